@@ -106,7 +106,7 @@ export class Server {
 
   private readonly id: number
   private readonly clock: Clock
-  private readonly carry: Carry
+  private readonly carry: Carry | null
   private readonly peers: Peer[] = []
   private readonly lines: Line[] = []
   private readonly grpcServer = new grpc.Server(CHANNEL_OPTIONS)
@@ -116,7 +116,7 @@ export class Server {
   constructor({ carry, ...options }: ServerOptions) {
     this.id = options.id
     this.clock = options.clock
-    this.carry = carry ?? ((_message, arrive) => arrive())
+    this.carry = carry ?? null
     this.consensus = new ConsensusModule({
       ...options,
       peers: this.peers,
@@ -162,7 +162,7 @@ export class Server {
     const call =
       <Reply>(method: Method) =>
       (args: object, onReply: (reply: Reply) => void) =>
-        this.call(line, id, method, args, (reply) => onReply(reply as Reply))
+        this.call(line, id, method, args, onReply as Pending['onReply'])
     this.peers.push({
       id,
       requestVote: call<RequestVoteReply>('RequestVote'),
@@ -196,12 +196,12 @@ export class Server {
     const id = `${this.id}-${this.callsMade}`
     const rpc: Message = { id, method, kind: 'request', from: this.id, to, args }
     this.consensus.trace('send', `sends ${method} to ${to}`, { rpc })
-    this.carry(rpc, () => {
-      if (this.consensus.role !== 'Dead') this.transmit(line, { rpc, onReply })
-    })
+    if (this.carry) this.carry(rpc, () => this.transmit(line, { rpc, onReply }))
+    else this.transmit(line, { rpc, onReply })
   }
 
   private transmit(line: Line, request: Pending): void {
+    if (this.consensus.role === 'Dead') return
     const { stream } = line.connection ?? this.open(line)
     const first = line.pending.get(stream.first?.id ?? '')
     line.pending.set(request.rpc.id, request)
@@ -261,12 +261,16 @@ export class Server {
     }
     const kind = 'reply'
     const rpc: Message = { ...request.rpc, kind, from: to, to: from, args: reply }
-    this.carry(rpc, () => {
-      this.consensus.trace('receive', `receives the answer to ${method} from ${to}`, {
-        rpc,
-      })
-      request.onReply(reply)
+    if (this.carry) this.carry(rpc, () => this.takeReply(request, rpc))
+    else this.takeReply(request, rpc)
+  }
+
+  private takeReply(request: Pending, rpc: Message): void {
+    const { method, from, args } = rpc
+    this.consensus.trace('receive', `receives the answer to ${method} from ${from}`, {
+      rpc,
     })
+    request.onReply(args)
   }
 
   private serve(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
@@ -293,7 +297,8 @@ export class Server {
       return
     }
     const rpc: Message = { id, method, kind: 'request', from, to: this.id, args }
-    this.carry(rpc, () => this.answer(stream, rpc))
+    if (this.carry) this.carry(rpc, () => this.answer(stream, rpc))
+    else this.answer(stream, rpc)
   }
 
   private answer(stream: MessageStream, request: Message): void {
@@ -309,7 +314,8 @@ export class Server {
       args: reply,
     }
     this.consensus.trace('send', `answers ${method} of ${from}`, { rpc })
-    this.carry(rpc, () => stream.send(toParcel(rpc)))
+    if (this.carry) this.carry(rpc, () => stream.send(toParcel(rpc)))
+    else stream.send(toParcel(rpc))
   }
 
   /** An error in a handler ends the process; grpc-js would go on. */

@@ -65,9 +65,6 @@ export interface Message {
  */
 export type Carry = (message: Message, arrive: () => void) => void
 
-/** Delivers every message at once. */
-export const deliver: Carry = (_message, arrive) => arrive()
-
 export interface ServerOptions extends Omit<ConsensusModuleOptions, 'peers'> {
   /** For tests that lose, delay and repeat messages. */
   readonly carry?: Carry
@@ -114,8 +111,8 @@ interface Pending {
 
 export class Server {
   readonly consensus: ConsensusModule
-  /** Replaced while this server is cut off from its peers. */
-  carry: Carry
+  /** Null unless a test disturbs the messages, or this server is blocked. */
+  carry: Carry | null
 
   private readonly id: number
   private readonly clock: Clock
@@ -129,7 +126,7 @@ export class Server {
   constructor({ carry, onHeartbeat, ...options }: ServerOptions) {
     this.id = options.id
     this.clock = options.clock
-    this.carry = carry ?? deliver
+    this.carry = carry ?? null
     this.onHeartbeat = onHeartbeat ?? (() => {})
     this.consensus = new ConsensusModule({
       ...options,
@@ -180,7 +177,7 @@ export class Server {
     const call =
       <Reply>(method: Method) =>
       (args: object, onReply: (reply: Reply) => void) =>
-        this.call(line, id, method, args, (reply) => onReply(reply as Reply))
+        this.call(line, id, method, args, onReply as Pending['onReply'])
     this.peers.push({
       id,
       requestVote: call<RequestVoteReply>('RequestVote'),
@@ -215,12 +212,12 @@ export class Server {
     const id = `${this.id}-${this.callsMade}`
     const rpc: Message = { id, method, kind: 'request', from: this.id, to, args }
     this.consensus.trace('send', `sends ${method} to ${to}`, { rpc })
-    this.carry(rpc, () => {
-      if (this.consensus.role !== 'Dead') this.transmit(line, { rpc, onReply })
-    })
+    if (this.carry) this.carry(rpc, () => this.transmit(line, { rpc, onReply }))
+    else this.transmit(line, { rpc, onReply })
   }
 
   private transmit(line: Line, request: Pending): void {
+    if (this.consensus.role === 'Dead') return
     const { stream } = line.connection ?? this.open(line)
     const first = line.pending.get(stream.first?.id ?? '')
     line.pending.set(request.rpc.id, request)
@@ -280,13 +277,17 @@ export class Server {
     }
     const kind = 'reply'
     const rpc: Message = { ...request.rpc, kind, from: to, to: from, args: reply }
-    this.carry(rpc, () => {
-      this.consensus.trace('receive', `receives the answer to ${method} from ${to}`, {
-        rpc,
-      })
-      if (isHeartbeat(request.rpc)) this.onHeartbeat(rpc)
-      request.onReply(reply)
+    if (this.carry) this.carry(rpc, () => this.takeReply(request, rpc))
+    else this.takeReply(request, rpc)
+  }
+
+  private takeReply(request: Pending, rpc: Message): void {
+    const { method, from, args } = rpc
+    this.consensus.trace('receive', `receives the answer to ${method} from ${from}`, {
+      rpc,
     })
+    if (isHeartbeat(request.rpc)) this.onHeartbeat(rpc)
+    request.onReply(args)
   }
 
   private serve(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
@@ -313,10 +314,13 @@ export class Server {
       return
     }
     const rpc: Message = { id, method, kind: 'request', from, to: this.id, args }
-    this.carry(rpc, () => {
-      if (isHeartbeat(rpc)) this.onHeartbeat(rpc)
-      this.answer(stream, rpc)
-    })
+    if (this.carry) this.carry(rpc, () => this.takeRequest(stream, rpc))
+    else this.takeRequest(stream, rpc)
+  }
+
+  private takeRequest(stream: MessageStream, rpc: Message): void {
+    if (isHeartbeat(rpc)) this.onHeartbeat(rpc)
+    this.answer(stream, rpc)
   }
 
   private answer(stream: MessageStream, request: Message): void {
@@ -332,7 +336,8 @@ export class Server {
     const { method, from } = request
     const rpc: Message = { ...request, kind: 'reply', from: this.id, to: from, args }
     this.consensus.trace('send', `answers ${method} of ${from}`, { rpc })
-    this.carry(rpc, () => stream.send(toParcel(rpc)))
+    if (this.carry) this.carry(rpc, () => stream.send(toParcel(rpc)))
+    else stream.send(toParcel(rpc))
   }
 
   /** An error in a handler ends the process; grpc-js would go on. */
@@ -383,7 +388,7 @@ function read(
   if (!definition) return `there is no RPC ${method}`
   try {
     const message = definition[`${type}Deserialize`](Buffer.from(bytes))
-    return faultOf(message) ?? withCommands(message)
+    return faultOf(message) ?? ('entries' in message ? withCommands(message) : message)
   } catch (error) {
     return `its bytes are not a ${type} of ${method}: ${(error as Error).message}`
   }
@@ -391,7 +396,7 @@ function read(
 
 /** The wire format has no null, so an entry without a command gets it back here. */
 function withCommands(message: object): object {
-  const { entries = [] } = message as Partial<AppendEntriesArgs>
+  const { entries } = message as AppendEntriesArgs
   if (entries.every(({ command }) => command !== undefined)) return message
   const whole = entries.map(({ term, command = null }) => ({ term, command }))
   return { ...message, entries: whole }

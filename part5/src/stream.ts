@@ -130,12 +130,11 @@ export class MessageStream {
     } else {
       this.partial.set(id, [bytes])
     }
-    this.acknowledge()
+    if (this.received - this.receivedSaid >= ACKNOWLEDGE_FROM) this.acknowledge()
   }
 
-  /** Sends an acknowledgement, unless it can wait for a message that carries it. */
+  /** Sends an acknowledgement that cannot wait for a message to carry it. */
   private acknowledge(): void {
-    if (this.received - this.receivedSaid < ACKNOWLEDGE_FROM) return
     const nothing = { id: '', method: '', bytes: new Uint8Array(), isLast: true }
     this.write({ ...nothing, received: this.received, refusal: '' })
   }
@@ -152,6 +151,6 @@ export class MessageStream {
       this.acknowledged = end
       this.onTheirWay.shift()
     }
-    this.sendPieces()
+    if (this.queue.length > 0) this.sendPieces()
   }
 }

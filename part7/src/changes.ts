@@ -81,6 +81,8 @@ export class Changes {
   private readonly electionTimeoutMs: number
   private pending: Pending | null = null
   private leaving: Leaving[] = []
+  /** The last configuration that was committed. Other entries change nothing here. */
+  private committed: PlacedConfiguration | null = null
 
   constructor(leader: Leader, clock: Clock, electionTimeoutMs: number) {
     this.leader = leader
@@ -161,10 +163,12 @@ export class Changes {
 
   /** A peer has the entries of this message, and knows how many are committed. */
   noteAnswer(peerId: number, args: AppendEntriesArgs): void {
-    const { prevLogIndex, entries, leaderCommit } = args
-    const committed = Math.min(prevLogIndex + entries.length, leaderCommit)
-    // A server that knows of its removal needs no more messages.
-    this.keepLeaving(({ member, index }) => member.id !== peerId || index > committed)
+    if (this.leaving.length > 0) {
+      const { prevLogIndex, entries, leaderCommit } = args
+      const committed = Math.min(prevLogIndex + entries.length, leaderCommit)
+      // A server that knows of its removal needs no more messages.
+      this.keepLeaving(({ member, index }) => member.id !== peerId || index > committed)
+    }
     const learning = this.pending?.learning
     if (learning?.member.id === peerId) this.noteLearned(learning)
   }
@@ -182,8 +186,11 @@ export class Changes {
   /** @returns whether this server must step down because it was removed. */
   noteCommitted(commitIndex: number): boolean {
     const { configurations } = this.leader
+    const { latest } = configurations
+    if (latest === this.committed || latest.index > commitIndex) return false
+    this.committed = latest
     const { id, isLeader } = this.leader.report()
-    if (!isLeader || configurations.latest.index > commitIndex) return false
+    if (!isLeader) return false
     if (this.pending && !this.pending.learning) this.end(DONE)
     // It has led until now, although it did not count itself (4.2.2).
     return configurations.isRemoved(id, commitIndex)

@@ -69,9 +69,9 @@ export class Configurations {
   replaceFrom(firstIndex: number, entries: readonly LogEntry[]): boolean {
     const { latest } = this
     while (this.all.length > 1 && this.latest.index >= firstIndex) this.all.pop()
-    entries.forEach(({ configuration }, i) => {
+    for (const [i, { configuration }] of entries.entries()) {
       if (configuration) this.all.push({ index: firstIndex + i, configuration })
-    })
+    }
     return this.latest !== latest
   }
 
@@ -81,10 +81,11 @@ export class Configurations {
 
   /** The highest value that a majority has reached. */
   reachedByMajority(reached: (id: number) => number): number {
-    const { members } = this.latest.configuration
-    // Ascending: a typed array sorts its values as numbers.
-    const values = Float64Array.from(members, ({ id }) => reached(id)).sort()
-    return values[Math.floor((values.length - 1) / 2)] ?? 0
+    const values: number[] = []
+    for (const { id } of this.latest.configuration.members) values.push(reached(id))
+    // A typed array sorts its values as numbers.
+    const ascending = new Float64Array(values).sort()
+    return ascending[Math.floor((values.length - 1) / 2)] ?? 0
   }
 
   /**

@@ -82,9 +82,6 @@ export interface Message {
  */
 export type Carry = (message: Message, arrive: () => void) => void
 
-/** Delivers every message at once. */
-export const deliver: Carry = (_message, arrive) => arrive()
-
 /** The cluster that a server belongs to. */
 export interface Belonging {
   /** Null until it is known. */
@@ -173,8 +170,8 @@ interface Pending {
 
 export class Server {
   readonly consensus: ConsensusModule
-  /** Replaced while this server is cut off from its peers. */
-  carry: Carry
+  /** Null unless a test disturbs the messages, or this server is blocked. */
+  carry: Carry | null
 
   private readonly id: number
   private readonly clock: Clock
@@ -195,7 +192,7 @@ export class Server {
       options
     this.id = options.id
     this.clock = options.clock
-    this.carry = carry ?? deliver
+    this.carry = carry ?? null
     this.onHeartbeat = onHeartbeat ?? (() => {})
     this.raftAddressOf = raftAddressOf
     this.identity = identity ?? { cluster: null, join() {} }
@@ -262,7 +259,7 @@ export class Server {
     const call =
       <Reply>(method: Method) =>
       (args: object, onReply: (reply: Reply) => void) =>
-        this.call(line, id, method, args, (reply) => onReply(reply as Reply))
+        this.call(line, id, method, args, onReply as Pending['onReply'])
     const peer: Peer = {
       id,
       preVote: call<RequestVoteReply>('PreVote'),
@@ -313,14 +310,14 @@ export class Server {
     const id = `${this.id}-${this.callsMade}`
     const rpc: Message = { id, method, kind: 'request', from: this.id, to, args }
     this.consensus.trace('send', `sends ${method} to ${to}`, { rpc })
-    this.carry(rpc, () => {
-      // By now, the leader may have dropped this peer.
-      const isPeer = this.lines.includes(line)
-      if (isPeer && this.consensus.role !== 'Dead') this.transmit(line, { rpc, onReply })
-    })
+    if (this.carry) this.carry(rpc, () => this.transmit(line, { rpc, onReply }))
+    else this.transmit(line, { rpc, onReply })
   }
 
   private transmit(line: Line, request: Pending): void {
+    if (this.consensus.role === 'Dead') return
+    // By now, the leader may have dropped this peer.
+    if (!this.lines.includes(line)) return
     if (!line.connection && this.isUnreachable(line)) {
       this.noteLost(request.rpc, 'it cannot be reached')
       return
@@ -423,13 +420,17 @@ export class Server {
     }
     const kind = 'reply'
     const rpc: Message = { ...request.rpc, kind, from: to, to: from, args: reply }
-    this.carry(rpc, () => {
-      this.consensus.trace('receive', `receives the answer to ${method} from ${to}`, {
-        rpc,
-      })
-      if (isHeartbeat(request.rpc)) this.onHeartbeat(rpc)
-      request.onReply(reply)
+    if (this.carry) this.carry(rpc, () => this.takeReply(request, rpc))
+    else this.takeReply(request, rpc)
+  }
+
+  private takeReply(request: Pending, rpc: Message): void {
+    const { method, from, args } = rpc
+    this.consensus.trace('receive', `receives the answer to ${method} from ${from}`, {
+      rpc,
     })
+    if (isHeartbeat(request.rpc)) this.onHeartbeat(rpc)
+    request.onReply(args)
   }
 
   private serve(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
@@ -471,16 +472,19 @@ export class Server {
       return
     }
     const rpc: Message = { id, method, kind: 'request', from, to: this.id, args }
-    this.carry(rpc, () => {
-      const isOfLeader = 'leaderId' in args
-      if (isOfLeader && sender.cluster !== null) this.identity.join(sender.cluster)
-      if (isHeartbeat(rpc)) {
-        this.onHeartbeat(rpc)
-        // Done here, since a heartbeat is not as urgent as entries.
-        this.keepConnected()
-      }
-      this.answer(stream, rpc)
-    })
+    if (this.carry) this.carry(rpc, () => this.takeRequest(stream, rpc, sender))
+    else this.takeRequest(stream, rpc, sender)
+  }
+
+  private takeRequest(stream: MessageStream, rpc: Message, sender: Sender): void {
+    const isOfLeader = 'leaderId' in rpc.args
+    if (isOfLeader && sender.cluster !== null) this.identity.join(sender.cluster)
+    if (isHeartbeat(rpc)) {
+      this.onHeartbeat(rpc)
+      // Done here, since a heartbeat is not as urgent as entries.
+      this.keepConnected()
+    }
+    this.answer(stream, rpc)
   }
 
   /** Connects in advance: the first message of a follower is a request for votes. */
@@ -532,7 +536,8 @@ export class Server {
     const { method, from } = request
     const rpc: Message = { ...request, kind: 'reply', from: this.id, to: from, args }
     this.consensus.trace('send', `answers ${method} of ${from}`, { rpc })
-    this.carry(rpc, () => stream.send(toParcel(rpc)))
+    if (this.carry) this.carry(rpc, () => stream.send(toParcel(rpc)))
+    else stream.send(toParcel(rpc))
   }
 
   /** An error ends the process, unless the message is to blame. grpc-js would go on. */
@@ -608,7 +613,7 @@ function read(
     if ('checksum' in message && message.checksum !== checksumOf(message)) {
       return 'its data does not match its checksum'
     }
-    return faultOf(message) ?? withCommands(message)
+    return faultOf(message) ?? ('entries' in message ? withCommands(message) : message)
   } catch (error) {
     return `its bytes are not a ${type} of ${method}: ${(error as Error).message}`
   }
@@ -616,7 +621,7 @@ function read(
 
 /** The wire format has no null, so an entry without a command gets it back here. */
 function withCommands(message: object): object {
-  const { entries = [] } = message as Partial<AppendEntriesArgs>
+  const { entries } = message as AppendEntriesArgs
   if (entries.every(isWhole)) return message
   const whole = entries.map(({ term, command = null, configuration }) => {
     return configuration ? { term, command, configuration } : { term, command }

@@ -99,7 +99,7 @@ function routesOfStore({ service, node, metrics }: HttpOptions): Routes {
     }
     return replyOf(call, operation, service.readStale(operation))
   }
-  const change = async (call: Call, op: 'put' | 'append') => {
+  const change = (op: 'put' | 'append') => async (call: Call) => {
     parametersOf(call, [])
     // A client that asks before it sends the body is redirected before it sends it.
     const refusal = call.incoming.headers.expect ? service.refusalOf() : null
@@ -123,8 +123,8 @@ function routesOfStore({ service, node, metrics }: HttpOptions): Routes {
         conditionOf(call)
         return read(call, { op: 'get', key: keyOf(call) }, consistency)
       },
-      PUT: (call) => change(call, 'put'),
-      POST: (call) => change(call, 'append'),
+      PUT: change('put'),
+      POST: change('append'),
       DELETE(call) {
         parametersOf(call, [])
         return carryOut(call, { op: 'delete', key: keyOf(call), ...conditionOf(call) })

@@ -9,8 +9,8 @@
  *
  * The app is a function from a request to its reply; listen.ts puts it on a socket.
  */
-import { ImpossibleOperation, type Operation, type Read } from '../kv.ts'
-import type { Answer, KeyValueService } from '../service.ts'
+import { ImpossibleOperation, type Read } from '../kv.ts'
+import type { Answer, Consistency, KeyValueService } from '../service.ts'
 import type { Request } from '../sessions.ts'
 import { Feed } from './feed.ts'
 import type { Metrics } from './metrics.ts'
@@ -62,9 +62,6 @@ export interface HttpOptions {
   readonly allowed: Allowed
 }
 
-/** Asks the service. @returns the function to call when the client has gone. */
-type Ask = (onAnswer: (answer: Answer) => void) => () => void
-
 type Handler = (call: Call) => Reply | Promise<Reply>
 
 /** By method. */
@@ -92,30 +89,29 @@ export function createApp(options: HttpOptions): App {
 }
 
 function routesOfStore({ service, node, metrics }: HttpOptions): Routes {
-  const answered = (
+  const carryOut = (
     call: Call,
-    asked: Request | Operation,
-    ask: Ask,
+    asked: Request | Read,
+    consistency: Consistency = 'linearizable',
   ): Promise<Reply> => {
     const stop = metrics.start(asked.op)
     return new Promise((resolve) => {
-      const hangUp = ask((answer) => {
+      const onAnswer = (answer: Answer) => {
         stop(answer.outcome)
         resolve(replyTo(call, asked, answer, node.addresses))
-      })
+      }
+      const hangUp =
+        asked.op === 'get' || asked.op === 'list'
+          ? service.read(asked, consistency, onAnswer)
+          : service.request(asked, onAnswer)
       // Also called after the answer, when it does nothing.
       call.outgoing.once('close', hangUp)
     })
   }
-  const carryOut = (call: Call, request: Request): Promise<Reply> => {
-    return answered(call, request, (onAnswer) => service.request(request, onAnswer))
-  }
   const read = (call: Call, operation: Read, asked: string | undefined) => {
     const consistency = consistencyOf(asked)
     if (consistency === 'stale') return readStale(call, operation)
-    return answered(call, operation, (onAnswer) =>
-      service.read(operation, consistency, onAnswer),
-    )
+    return carryOut(call, operation, consistency)
   }
   const readStale = (call: Call, operation: Read): Reply => {
     const { result, lastApplied } = service.readStale(operation)
@@ -125,7 +121,7 @@ function routesOfStore({ service, node, metrics }: HttpOptions): Routes {
       headers: { ...headers, ...ageOf(lastApplied, node.leaderHeardMsAgo()) },
     }
   }
-  const change = async (call: Call, op: 'put' | 'append') => {
+  const change = (op: 'put' | 'append') => async (call: Call) => {
     parametersOf(call, [])
     // A client that asks before it sends the body is redirected before it sends it.
     const refusal = call.incoming.headers.expect
@@ -153,8 +149,8 @@ function routesOfStore({ service, node, metrics }: HttpOptions): Routes {
         conditionOf(call)
         return read(call, { op: 'get', key: keyOf(call) }, consistency)
       },
-      PUT: (call) => change(call, 'put'),
-      POST: (call) => change(call, 'append'),
+      PUT: change('put'),
+      POST: change('append'),
       DELETE(call) {
         parametersOf(call, [])
         const condition = conditionOf(call)

@@ -145,7 +145,7 @@ function oneOf(list: string, header: string): Condition {
 }
 
 /** The body. @throws Refusal when it is too long or not UTF-8. */
-export async function textOf({ incoming }: Call): Promise<string> {
+export function textOf({ incoming }: Call): Promise<string> {
   const { headers } = incoming
   const encoding = headers['content-encoding'] ?? 'identity'
   if (encoding.toLowerCase() !== 'identity') {
@@ -160,13 +160,7 @@ export async function textOf({ incoming }: Call): Promise<string> {
   }
   const length = Number(headers['content-length'] ?? 0)
   if (length > MAX_VALUE_BYTES) throw new Refusal(413, tooLong(length))
-  const bytes = await bytesOf(incoming)
-  if (isUtf8(bytes)) return bytes.toString()
-  throw new Refusal(400, 'the body is not valid UTF-8 text')
-}
-
-/** Reads a body, even if its length is not known in advance. */
-function bytesOf(incoming: Readable): Promise<Buffer> {
+  // The length of a chunked body is not known in advance.
   const pieces: Buffer[] = []
   let total = 0
   return new Promise((resolve, reject) => {
@@ -176,7 +170,9 @@ function bytesOf(incoming: Readable): Promise<Buffer> {
       else reject(new Refusal(413, tooLong(`${total} or more`)))
     })
     incoming.on('end', () => {
-      resolve(pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces))
+      const bytes = pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces)
+      if (isUtf8(bytes)) resolve(bytes.toString())
+      else reject(new Refusal(400, 'the body is not valid UTF-8 text'))
     })
     incoming.on('close', () => {
       if (!incoming.readableEnded) reject(new Refusal(400, 'the body was cut off'))

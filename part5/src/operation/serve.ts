@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import type { Logger } from 'pino'
 import type { Report } from '../messages.ts'
 import type { Timing } from '../raft.ts'
-import { type Carry, deliver, Server } from '../server.ts'
+import { type Carry, Server } from '../server.ts'
 import { KeyValueService } from '../service.ts'
 import { FileStorage } from '../storage.ts'
 import { StartError } from './errors.ts'
@@ -173,7 +173,7 @@ export class KeyValueServer {
   }
 
   private get isBlocked(): boolean {
-    return this.server.carry !== deliver
+    return this.server.carry !== null
   }
 
   /** A blocked server sends nothing, and ignores what arrives. */
@@ -183,7 +183,7 @@ export class KeyValueServer {
       const text = `loses ${rpc.method} from ${rpc.from} to ${rpc.to}`
       consensus.trace('drop', text, { rpc, reason: 'this server is blocked' })
     }
-    this.server.carry = isBlocked ? lose : deliver
+    this.server.carry = isBlocked ? lose : null
     const message = isBlocked ? 'is cut off from its peers' : 'is let back to its peers'
     this.options.logger.warn({ isBlocked }, message)
     consensus.trace('note', message)

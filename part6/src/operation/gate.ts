@@ -18,17 +18,15 @@ const REFUSAL = JSON.stringify({ error: 'too many requests have arrived at once'
 
 type Arrived = Parameters<RequestListener>
 
-/** Requests of operators about the server itself do not wait behind clients. */
-function isOfClient({ url = '' }: IncomingMessage): boolean {
-  return url.startsWith('/kv') || url.startsWith('/sessions')
-}
-
 /** @returns a listener that passes requests on to `listener` in time, or refuses them */
 export function gate(listener: RequestListener): RequestListener {
   const ofClients = oneAfterTheOther(listener, PER_TURN)
   const ofOthers = oneAfterTheOther(listener, OTHERS_PER_TURN)
   return (request, response) => {
-    if (isOfClient(request)) ofClients(request, response)
+    const { url = '' } = request
+    // Requests of operators about the server itself do not wait behind clients.
+    if (url.startsWith('/kv') || url.startsWith('/sessions'))
+      ofClients(request, response)
     else ofOthers(request, response)
   }
 }
