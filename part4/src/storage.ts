@@ -115,7 +115,7 @@ export class StorageError extends Error {
  */
 export class FileStorage implements Storage {
   private readonly file: string
-  private readonly fd: number
+  private fd: number
   private unsynced = ''
   /** Where the next record begins, and how much of the file is on the disk; in bytes. */
   private end = 0
@@ -190,6 +190,8 @@ export class FileStorage implements Storage {
     // Closing is not enough: a child process that is just starting shares the lock.
     unlock(this.fd)
     fs.closeSync(this.fd)
+    // The next file to be opened gets the same number: a late write must not go there.
+    this.fd = -1
   }
 
   private append(record: StorageRecord): void {

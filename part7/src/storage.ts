@@ -409,6 +409,8 @@ export class FileStorage implements Storage {
     this.reading = []
     unlock(this.fd)
     fs.closeSync(this.fd)
+    // The next file to be opened gets the same number: a late write must not go there.
+    this.fd = -1
     release(this.lock)
   }
 
