@@ -146,7 +146,11 @@ pageTest(
     expect(await page.locator('.telling h2').textContent()).toContain(
       `restart server ${second}`,
     )
-    await page.getByRole('button', { name: 'Go on live' }).click()
+    // The button keeps the focus while more events arrive.
+    await page.getByRole('button', { name: 'Go on live' }).focus()
+    const held = await page.locator('.livebar').textContent()
+    await expect.poll(() => page.locator('.livebar').textContent(), LONG).not.toBe(held)
+    await page.keyboard.press('Enter')
     await expect.poll(() => page.locator('.livebar').textContent()).toContain('Live')
 
     expect(await seriousProblems(page)).toEqual([])

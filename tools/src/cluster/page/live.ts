@@ -14,6 +14,10 @@ const SHARE = 8
 export class LiveTimeline {
   /** Shows whether it follows. */
   readonly bar = h('div', { class: 'livebar', role: 'status' })
+  private readonly words = h('span')
+  /** Made once: a button that is replaced loses the focus, and a click that has begun. */
+  private readonly goOnButton = button('Go on live', () => this.goOn())
+  private readonly how = h('small', {}, 'Scroll up, or click on an event, to hold them.')
   private readonly root: HTMLElement
   private app: App | null = null
   private isFollowing = true
@@ -34,6 +38,7 @@ export class LiveTimeline {
     root.addEventListener('pointerdown', ({ target }) => {
       if ((target as HTMLElement).classList.contains('table')) hold()
     })
+    this.bar.append(h('span', { class: 'lamp' }), this.words, this.how, this.goOnButton)
     this.renderBar()
   }
 
@@ -92,18 +97,11 @@ export class LiveTimeline {
 
   private renderBar(): void {
     this.bar.dataset.live = String(this.isFollowing)
-    if (this.isFollowing) {
-      const text = `Live · ${count(this.events)} events so far, the latest below. `
-      const how = h('small', {}, 'Scroll up, or click on an event, to hold them.')
-      this.bar.replaceChildren(h('span', { class: 'lamp' }), text, how)
-      return
-    }
-    const more = this.events - this.shown
-    this.bar.replaceChildren(
-      h('span', { class: 'lamp' }),
-      `Held, while you look · ${count(more)} more since `,
-      button('Go on live', () => this.goOn()),
-    )
+    this.words.textContent = this.isFollowing
+      ? `Live · ${count(this.events)} events so far, the latest below. `
+      : `Held, while you look · ${count(this.events - this.shown)} more since `
+    this.how.hidden = !this.isFollowing
+    this.goOnButton.hidden = this.isFollowing
   }
 }
 
