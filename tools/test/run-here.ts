@@ -22,7 +22,6 @@ let runs = 0
  */
 export async function runHere(program: string, ...args: string[]): Promise<Outcome> {
   const { argv, exit, exitCode } = process
-  const listeners = process.stdout.listeners('error')
   const stdout = capture(process.stdout)
   const stderr = capture(process.stderr)
   process.argv = [process.execPath, resolve(ROOT, program), ...args]
@@ -47,10 +46,6 @@ export async function runHere(program: string, ...args: string[]): Promise<Outco
   } finally {
     stdout.restore()
     stderr.restore()
-    for (const listener of process.stdout.listeners('error')) {
-      if (!listeners.includes(listener))
-        process.stdout.off('error', listener as () => void)
-    }
     process.argv = argv
     process.exit = exit
     process.exitCode = exitCode
@@ -60,10 +55,14 @@ export async function runHere(program: string, ...args: string[]): Promise<Outco
 /** Keeps what is written, instead of writing it. */
 function capture(stream: NodeJS.WriteStream) {
   const { write } = stream
+  const listeners = stream.listeners('error')
   const captured = {
     text: '',
     restore() {
       stream.write = write
+      for (const listener of stream.listeners('error')) {
+        if (!listeners.includes(listener)) stream.off('error', listener as () => void)
+      }
     },
   }
   stream.write = (text: string | Uint8Array) => {
