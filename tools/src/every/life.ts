@@ -18,9 +18,9 @@ export class Timer {
   readonly kind: TimerKind
   readonly callback: () => void
   /** Timers with the same name have the same effect. */
-  readonly name: string
+  readonly name: number
 
-  constructor(kind: TimerKind, callback: () => void, name: string) {
+  constructor(kind: TimerKind, callback: () => void, name: number) {
     this.kind = kind
     this.callback = callback
     this.name = name
@@ -36,7 +36,7 @@ export interface Message extends Omit<Rpc, 'id'> {
   /** Objects that the asker held for its peer then: `onReply` may refer to them. */
   readonly held: readonly object[]
   /** Messages with equal names act alike, if both or neither `held` is still held. */
-  readonly name: string
+  readonly name: number
   /** The same message as it was before the asking server crashed. */
   readonly before?: Message
 }
@@ -133,7 +133,7 @@ export class Life {
     const answer = handlers[this.place.part.rpcs[method] ?? '']?.(args)
     // A server that has crashed no longer knows that it asked.
     if (!answer || !onReply) return
-    this.send({ ...message, kind: 'reply', from: to, to: from, args: answer }, name)
+    this.send({ ...message, kind: 'reply', from: to, to: from, args: answer }, `${name}`)
   }
 
   /** @param about distinguishes the message from others with the same contents. */

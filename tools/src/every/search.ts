@@ -7,9 +7,9 @@ import type { Part } from '../lab/part.ts'
 import { RULES } from '../lab/rules/index.ts'
 import { Referee } from '../lab/rules/referee.ts'
 import { InvariantViolation } from '../lab/rules/rule.ts'
-import { type Crash, LUCK, type Message, type Timer } from './life.ts'
+import type { Crash, Message, Timer } from './life.ts'
 import { putBack, remember, textOf } from './memory.ts'
-import { Names } from './names.ts'
+import { keyOf, Names } from './names.ts'
 import {
   type Effect,
   type Event,
@@ -89,8 +89,10 @@ export class Search {
   private readonly isThrifty: boolean
   private readonly servers: readonly SearchedServer[]
   private readonly referee: Referee
-  private readonly histories = new Map<string, History>()
+  private readonly histories = new Map<number, History>()
   private readonly orphans = new Map<Message, Message>()
+  /** The names of messages whose askers no longer hold their objects. */
+  private readonly staleNames = new WeakMap<Message, number>()
   readonly start: Situation
 
   /**
@@ -131,9 +133,8 @@ export class Search {
         for (const step of this.stepsFrom(situation, bounds)) {
           const { after: end, violation } = this.take(situation, step)
           if (violation) return { ...found, states, depth: depth + 1, end, violation }
-          const name = this.nameOf(end)
-          if (seen.has(name)) continue
-          seen.add(name)
+          const known = seen.size
+          if (seen.add(this.nameOf(end)).size === known) continue
           if (isGoal?.(end)) return { ...found, states, depth: depth + 1, end }
           next.push(end)
         }
@@ -164,20 +165,13 @@ export class Search {
         steps.push({ ...step, arrivesAgain: true })
       }
       if (spent.crashes >= bounds.crashes) return
-      const crashed: Effect[] = []
-      for (let moment = 0; moment < Math.max(effect.moments, 1); moment += 1) {
-        for (const luck of LUCK.keys()) {
-          const crash = { moment, luck }
-          const effect = host.effectOf(state, event, crash)
-          if (crashed.some((other) => isSameEffect(other, effect))) continue
-          crashed.push(effect)
-          steps.push({ ...step, crash, effect })
-        }
+      for (const { crash, effect } of host.crashesOf(state, event)) {
+        steps.push({ server, event, crash, effect, arrivesAgain: false })
       }
     }
-    const names = messages.map((message) => nameOfMessage(message, servers))
+    const names = messages.map((message) => this.nameOfMessage(message, servers))
     for (const [i, message] of messages.entries()) {
-      const isTwin = names.indexOf(names[i] as string) < i
+      const isTwin = names.indexOf(names[i] as number) < i
       if (!isTwin) add(message.to, { do: 'message', what: message })
     }
     for (const [id, { timers }] of servers.entries()) {
@@ -202,32 +196,48 @@ export class Search {
     step: Step,
   ): { readonly after: Situation; readonly violation: Error | null } {
     const { server: id, effect } = step
-    const { hasRestarted, sent, state, error } = effect
-    const servers = before.servers.with(id, state)
-    const at = step.arrivesAgain
-      ? -1
-      : before.messages.indexOf(step.event.what as Message)
-    const left = at === -1 ? before.messages : before.messages.toSpliced(at, 1)
-    const known = hasRestarted ? left.flatMap((one) => this.orphan(one, id)) : left
-    const messages = [...known, ...sent]
-    const { history } = before
-    const spent = sumOf(before.spent, boundsOf(step))
-    const after = { servers, messages, history, spent, before, step }
+    const { state, error, isNews } = effect
+    const verdict =
+      error || !isNews ? before.history : this.verdictOn(before, id, effect)
+    const isBroken = verdict instanceof InvariantViolation
+    const servers = before.servers.slice()
+    servers[id] = state
+    const after = {
+      servers,
+      messages: this.messagesAfter(before.messages, step),
+      history: isBroken ? before.history : verdict,
+      spent: spentAfter(before.spent, step),
+      before,
+      step,
+    }
     if (error) return { after, violation: asError(error) }
-    if (!effect.isNews) return { after, violation: null }
-    const verdict = this.verdictOn(before, id, effect)
-    if (verdict instanceof InvariantViolation) return { after, violation: verdict }
-    return { after: { ...after, history: verdict }, violation: null }
+    return { after, violation: isBroken ? verdict : null }
+  }
+
+  private messagesAfter(before: readonly Message[], step: Step): Message[] {
+    const { server, event, effect, arrivesAgain } = step
+    const arrived = arrivesAgain ? -1 : before.indexOf(event.what as Message)
+    const messages: Message[] = []
+    for (let i = 0; i < before.length; i += 1) {
+      const message = before[i] as Message
+      const left = effect.hasRestarted ? this.orphan(message, server) : message
+      if (left && i !== arrived) messages.push(left)
+    }
+    for (const message of effect.sent) messages.push(message)
+    return messages
   }
 
   /** The memory of the rules after an event, or the violation that it caused. */
   private verdictOn(before: Situation, id: number, effect: Effect) {
     if (!this.isThrifty) return this.askRules(before, id, effect)
     // The rules depend only on the servers and on their own memory.
-    const names = before.servers.map(({ name }) => name).join('')
-    const known = effect.verdicts.get(names + before.history.name)
-    const verdict = known ?? this.askRules(before, id, effect)
-    effect.verdicts.set(names + before.history.name, verdict)
+    const names = before.servers.map(({ name }) => name)
+    names.push(before.history.name)
+    const key = keyOf(names)
+    const known = effect.verdicts.get(key)
+    if (known) return known
+    const verdict = this.askRules(before, id, effect)
+    effect.verdicts.set(key, verdict)
     return verdict
   }
 
@@ -264,44 +274,50 @@ export class Search {
   }
 
   /** After a crash, a server's requests may still arrive, but it awaits no answers. */
-  private orphan(message: Message, crashed: number): Message[] {
+  private orphan(message: Message, crashed: number): Message | null {
     const { kind, from, to } = message
-    if (kind === 'reply') return to === crashed ? [] : [message]
-    if (from !== crashed) return [message]
+    if (kind === 'reply') return to === crashed ? null : message
+    if (from !== crashed) return message
+    const known = this.orphans.get(message)
+    if (known) return known
     const text = `${from}>${to} ${message.method} ${JSON.stringify(message.args)}`
     const name = this.names.of(text)
-    const orphan = { ...message, onReply: null, before: message, held: [], name }
-    const known = this.orphans.get(message) ?? orphan
-    this.orphans.set(message, known)
-    return [known]
+    const before = message.before ?? message
+    const orphan = { ...message, onReply: null, before, held: [], name }
+    this.orphans.set(message, orphan)
+    return orphan
   }
 
   /** Two situations with the same name continue in the same way. */
   nameOf({ servers, messages, history, spent }: Situation): string {
-    const names = messages.map((message) => nameOfMessage(message, servers))
     const { timeouts, heartbeats, commands, crashes, doubled } = spent
-    const ofServers = servers.map(({ name }) => name).join('')
-    const counts = String.fromCharCode(timeouts, heartbeats, commands, crashes, doubled)
-    return ofServers + history.name + counts + names.sort().join('')
+    const names = [history.name, timeouts, heartbeats, commands, crashes, doubled]
+    for (const { name } of servers) names.push(name)
+    // Messages have no order, so their names are sorted. For so few, insertion is fastest.
+    const first = names.length
+    for (const message of messages) {
+      const name = this.nameOfMessage(message, servers)
+      let at = names.length
+      for (; at > first && (names[at - 1] as number) > name; at -= 1) {
+        names[at] = names[at - 1] as number
+      }
+      names[at] = name
+    }
+    return keyOf(names)
   }
-}
 
-/** A message's own name, and whether the server that asked still holds its objects. */
-function nameOfMessage(message: Message, servers: readonly State[]): string {
-  const { held, kind, from, to, name } = message
-  const [asker, other] = kind === 'request' ? [from, to] : [to, from]
-  const now = servers[asker]?.held[other] ?? []
-  const isHeld = held.length === now.length && held.every((one, i) => one === now[i])
-  return name + (isHeld ? '.' : `!${held.map(jsonOf)}`)
-}
-
-function isSameEffect(a: Effect, b: Effect): boolean {
-  const isSame = a.state === b.state && a.applied.length === b.applied.length
-  return (
-    isSame &&
-    a.sent.length === b.sent.length &&
-    a.sent.every((one, i) => one === b.sent[i])
-  )
+  /** A message has another name once the server that asked has dropped its objects. */
+  private nameOfMessage(message: Message, servers: readonly State[]): number {
+    const { held, kind, from, to, name } = message
+    const now = kind === 'request' ? servers[from]?.held[to] : servers[to]?.held[from]
+    if (held.length === now?.length && held.every((one, i) => one === now[i]))
+      return name
+    const known = this.staleNames.get(message)
+    if (known !== undefined) return known
+    const stale = this.names.of(`stale ${name} ${held.map(jsonOf)}`)
+    this.staleNames.set(message, stale)
+    return stale
+  }
 }
 
 function isTurn({ kind }: Timer): boolean {
@@ -310,15 +326,16 @@ function isTurn({ kind }: Timer): boolean {
 
 const COMMANDS = ['a', 'b', 'c', 'd', 'e', 'f']
 
-function boundsOf({ event, crash, arrivesAgain }: Step): Bounds {
+function spentAfter(spent: Bounds, { event, crash, arrivesAgain }: Step): Bounds {
+  if (event.do === 'message' && !crash && !arrivesAgain) return spent
   const kind = event.do === 'timer' ? event.what.kind : event.do
-  return {
+  return sumOf(spent, {
     timeouts: kind === 'election' ? 1 : 0,
     heartbeats: kind === 'heartbeat' ? 1 : 0,
     commands: kind === 'submit' ? 1 : 0,
     crashes: crash ? 1 : 0,
     doubled: arrivesAgain ? 1 : 0,
-  }
+  })
 }
 
 export function sumOf(a: Bounds, b: Bounds): Bounds {

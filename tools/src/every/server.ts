@@ -21,12 +21,12 @@ export interface State {
   /** The referee's latest view of it. */
   readonly seen: Watched
   /** From two states with the same name, a server continues in the same way. */
-  readonly name: string
+  readonly name: number
   /** The objects that it holds for each peer, for example entries without an answer. */
   readonly held: readonly (readonly object[])[]
   readonly memory: Memory
   /** The effects of the events that were tried in this state, by `event.what`. */
-  readonly effects: Map<unknown, Effect[]>
+  readonly effects: Map<unknown, Effect>
 }
 
 /** The effect of an event. */
@@ -42,11 +42,18 @@ export interface Effect {
   readonly moments: number
   /** The verdicts of the rules, by their memory and the states of all servers. */
   readonly verdicts: Map<string, History | InvariantViolation>
+  /** The same event with a loss of power; null until that is tried. */
+  crashes: readonly Crashed[] | null
+}
+
+interface Crashed {
+  readonly crash: Crash
+  readonly effect: Effect
 }
 
 /** The memory that the rules have of a run. */
 export interface History {
-  readonly name: string
+  readonly name: number
   readonly memory: Memory
 }
 
@@ -88,13 +95,29 @@ export class SearchedServer {
     return state.life.view
   }
 
-  effectOf(state: State, event: Event, crash: Crash | null = null): Effect {
-    if (!this.isThrifty) return this.tryOut(state, event, crash)
-    const known = state.effects.get(event.what) ?? []
-    state.effects.set(event.what, known)
-    const variant = crash ? 1 + crash.moment * LUCK.length + crash.luck : 0
-    known[variant] ??= this.tryOut(state, event, crash)
-    return known[variant]
+  effectOf(state: State, event: Event): Effect {
+    const known = state.effects.get(event.what)
+    if (known) return known
+    const effect = this.tryOut(state, event, null)
+    if (this.isThrifty) state.effects.set(event.what, effect)
+    return effect
+  }
+
+  /** The different ways in which a loss of power can cut an event short. */
+  crashesOf(state: State, event: Event): readonly Crashed[] {
+    const whole = this.effectOf(state, event)
+    if (whole.crashes) return whole.crashes
+    const crashes: Crashed[] = []
+    for (let moment = 0; moment < Math.max(whole.moments, 1); moment += 1) {
+      for (const luck of LUCK.keys()) {
+        const crash = { moment, luck }
+        const effect = this.tryOut(state, event, crash)
+        const isNew = !crashes.some((other) => isSameEffect(other.effect, effect))
+        if (isNew) crashes.push({ crash, effect })
+      }
+    }
+    whole.crashes = crashes
+    return crashes
   }
 
   private tryOut(state: State, event: Event, crash: Crash | null): Effect {
@@ -130,6 +153,7 @@ export class SearchedServer {
       error,
       moments,
       verdicts,
+      crashes: null,
     }
   }
 
@@ -163,7 +187,8 @@ export class SearchedServer {
     // Some code compares entries and similar objects by reference.
     const objects: number[] = []
     const text = textOf(memory, (value) => {
-      if (value instanceof Timer) return life.timers.includes(value) ? value.name : '-'
+      if (value instanceof Timer)
+        return life.timers.includes(value) ? `@${value.name}` : '-'
       if (life.isConstant(value)) return ''
       objects.push(numberOf(value))
       return jsonOf(value)
@@ -207,9 +232,18 @@ function act(life: Life, event: Event, { part }: Place): void {
   }
 }
 
+function isSameEffect(a: Effect, b: Effect): boolean {
+  const isSame = a.state === b.state && a.applied.length === b.applied.length
+  return (
+    isSame &&
+    a.sent.length === b.sent.length &&
+    a.sent.every((one, i) => one === b.sent[i])
+  )
+}
+
 function causeOf({ do: kind, what }: Event): string {
   if (what === null) return kind
-  return typeof what === 'string' ? what : what.name
+  return typeof what === 'string' ? what : `@${what.name}`
 }
 
 const numbers = new WeakMap<object, number>()

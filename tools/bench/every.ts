@@ -1,0 +1,56 @@
+/** The speed of the search through every order, beside its simple version. */
+import { Search } from '../src/every/search.ts'
+import { taskFor } from '../src/explore/every.ts'
+import { loadPart } from '../src/explore/load.ts'
+import { compilePart } from '../src/parts/compile.ts'
+import { benchmark, type OnStep } from './benchmark.ts'
+import { MACHINE, table, whole } from './report.ts'
+
+const PARTS = ['part1', 'part2', 'part3']
+const LIMIT_S = 5
+
+const HELP = `
+Each part is searched with its default bounds, on one core, for at most ${LIMIT_S} s. The
+simple search runs the part's code and asks the rules at every step; the real one remembers
+what an event does to a server in each of its states.`
+
+interface Row {
+  readonly part: string
+  readonly states: number
+  readonly perSecond: number
+  readonly simplePerSecond: number
+}
+
+export const run = benchmark({
+  help: HELP,
+  options: (command) => command,
+  steps: () => 2 * PARTS.length,
+  measure: (_options, onStep) => measure(onStep),
+  describe: (rows) =>
+    table([
+      [MACHINE, 'states', 'states/s', 'simple search'],
+      ...rows.map(({ part, states, perSecond, simplePerSecond }) => [
+        part,
+        ...[states, perSecond, simplePerSecond].map(whole),
+      ]),
+    ]),
+})
+
+async function measure(onStep: OnStep): Promise<Row[]> {
+  const rows: Row[] = []
+  for (const name of PARTS) {
+    const part = await loadPart(await compilePart(name))
+    const { servers, bounds, limitMs } = taskFor(part, name, { limit: LIMIT_S })
+    const time = (isThrifty: boolean) => {
+      onStep(isThrifty ? name : `${name}, simple`)
+      const beganAt = performance.now()
+      const tookMs = () => performance.now() - beganAt
+      const search = new Search(part, servers, isThrifty)
+      const isOver = () => tookMs() > limitMs
+      const { states } = search.run(search.start, { bounds, isGoal: null, isOver })
+      return { states, perSecond: (1000 * states) / tookMs() }
+    }
+    rows.push({ part: name, ...time(true), simplePerSecond: time(false).perSecond })
+  }
+  return rows
+}
