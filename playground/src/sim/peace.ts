@@ -60,7 +60,9 @@ function sameness(servers: readonly Able[]): string | null {
     const own = view.entryAt(lastIndex)
     // An entry that a snapshot has replaced cannot be compared.
     const differs = own && last && own.term !== last.term
-    return view.lastIndex !== lastIndex || differs
+    // Entries beyond the leader's log stay until it has one of its own to send (5.3).
+    const isTooLong = view.lastIndex > lastIndex && last?.term === term
+    return view.lastIndex < lastIndex || isTooLong || differs
   })
   if (behind) return `the log of server ${behind.id} is not the leader’s`
   // An entry of an older term waits for one of the leader's own (5.4.2).

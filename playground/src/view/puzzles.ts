@@ -32,6 +32,7 @@ export class Puzzles {
   static readonly first = { part: 1, servers: 3, seed: 1, actions: [] }
   readonly element = h('div', { class: 'playground puzzles' })
   private readonly queue = new Queue()
+  private readonly elsewhere = h('p', { class: 'problem', role: 'alert', hidden: true })
   private readonly playback = new Playback(Puzzles.first)
   private readonly watcher: Watcher
   private readonly list = new CodeList((line) => this.point(line))
@@ -96,13 +97,15 @@ export class Puzzles {
       this.list.element,
     )
     const board = h('div', { class: 'board' }, this.watcher.element, code)
-    this.element.append(setup, board)
+    this.element.append(this.elsewhere, setup, board)
   }
 
   /** Opens the puzzle that the address names, or the current one, or the next one. */
   private follow(): void {
     const [, number] = /^#puzzle=(\d+)$/.exec(window.location.hash) ?? []
     const named = PUZZLES.find((puzzle) => `${puzzle.number}` === number)
+    this.elsewhere.hidden = number === undefined || named !== undefined
+    this.elsewhere.textContent = `This page has no puzzle ${number}; npm run puzzle has more.`
     if (named) {
       if (named !== this.puzzle) this.open(named.number)
       return
@@ -110,7 +113,8 @@ export class Puzzles {
     if (this.puzzle) return
     const { current, attempts } = this.progress
     const isAtHand = attempts[String(current)]?.state === 'open'
-    if (isAtHand && current !== null) this.open(current)
+    const begun = PUZZLES.find((puzzle) => puzzle.number === current)
+    if (isAtHand && begun) this.open(begun.number)
     else this.openNext()
   }
 
