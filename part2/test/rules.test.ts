@@ -364,6 +364,12 @@ test('a server knows who leads its term, once it has heard of it (Figure 2)', ()
   expect(server.report().leaderId).toBeNull()
 })
 
+test('a server that wins alone reports its candidacy before its victory', () => {
+  const { clock, changes } = oneServerOf(1)
+  clock.advance(TIMEOUT_MS)
+  expect(changes.map(({ role }) => role)).toEqual(['Follower', 'Candidate', 'Leader'])
+})
+
 test('every change of role or term is told to whoever asked for it', () => {
   const { server, clock, votes, changes } = oneServerOf(3)
   clock.advance(TIMEOUT_MS)

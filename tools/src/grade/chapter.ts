@@ -2,20 +2,31 @@
 import { readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { writeWhole } from '../cli/whole.ts'
+import { bodyTexts } from '../exercise/bodies.ts'
 import { partsWithExercise, placeOf, readPlan, shortName } from '../exercise/plan.ts'
 import { blocksOf, headingsOf, linksOf } from '../markdown/read.ts'
 
+interface Places {
+  readonly root: string
+  /** The exercise's folder. */
+  readonly folder: string
+  readonly outDir: string
+}
+
 /** Writes it to a file. @returns the file and the heading's line: `…/part1.md:279`. */
 export async function writeWithoutCode(
-  root: string,
+  { root, folder, outDir }: Places,
   part: string,
   heading: string,
-  folder: string,
 ): Promise<string> {
   const docs = join(root, 'docs')
-  const file = join(folder, `${part}.md`)
+  const file = join(outDir, `${part}.md`)
   const text = readFileSync(join(docs, `${part}.md`), 'utf8')
-  const bare = withoutCode(text, methodsIn(root))
+  const own = relative(root, folder).replaceAll('\\', '/')
+  const bare = withoutQuotes(withoutCode(text, methodsIn(root)), solutionOf(root, part))
+    // The part's sources are the solution, so links lead to the reader's own.
+    .replaceAll(`](../${part}/src/`, `](../${own}/src/`)
+    .replaceAll(`[\`${part}/src/`, '[`src/')
   await writeWhole(file, [withLinksFrom(bare, relative(dirname(file), docs))])
   const line = headingsOf(bare).find((each) => each.text === heading)?.line ?? 1
   return `${relative(root, file)}:${line}`
@@ -40,6 +51,26 @@ export function withoutCode(text: string, methods: ReadonlySet<string>): string 
     lines.splice(firstLine - 3, length, `${indentation}${instead}`)
   }
   return lines.join('\n')
+}
+
+/** Leaves out expressions that the text quotes from the solution. Names stay. */
+function withoutQuotes(text: string, solution: string): string {
+  return text.replaceAll(/`([^`\n]+)`/g, (quote, code: string) =>
+    /\S \S+ \S/.test(code) && solution.includes(code) ? '`…`' : quote,
+  )
+}
+
+/** The bodies of all methods that a part's exercise asks for. */
+function solutionOf(root: string, part: string): string {
+  const { stages } = readPlan(root, part)
+  const places = stages.flatMap(({ write }) =>
+    write.map(({ symbol }) => placeOf(symbol)),
+  )
+  const bodies = [...new Set(places.map(({ file }) => file))].flatMap((file) => {
+    const all = bodyTexts(readFileSync(join(root, part, file), 'utf8'), file)
+    return places.map(({ name }) => all.get(name) ?? '')
+  })
+  return bodies.join('\n')
 }
 
 /** As excerpts name them: `part1/src/raft.ts#ConsensusModule.requestVote`. */

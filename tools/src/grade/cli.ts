@@ -98,7 +98,7 @@ async function once(name: string, options: Options, bench?: Bench): Promise<Grad
   }
   const lower = await comparedWithLast(graded, folder, join(outDir, 'last.json'))
   if (lower && !options.json) say(`\n${lower}`)
-  if (options.junit) await writeWhole(resolve(options.junit), [junitOf(graded)])
+  if (options.junit) await writeWhole(resolve(options.junit), [await junitOf(graded)])
   const { failure } = graded
   if (options.open && failure?.timeline) await openPage(failure.timeline)
   return graded

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Failure as FailedTest } from '../dotest/tests.ts'
-import { Lender } from '../exercise/lend.ts'
+import { Lender, type Text } from '../exercise/lend.ts'
 import { type Plan, readPlan, type Stage } from '../exercise/plan.ts'
 import { partOf } from '../parts/find.ts'
 import { Bench } from './bench.ts'
@@ -89,13 +89,10 @@ export async function grade(options: GradeOptions): Promise<Grade> {
 }
 
 /** Adds a chapter without the code that is to be written. */
-async function withChapter(
-  failure: Failure,
-  { root, outDir }: GradeOptions,
-): Promise<Failure> {
+async function withChapter(failure: Failure, options: GradeOptions): Promise<Failure> {
   const [, part = '', heading = ''] =
     /docs\/(part\d+)\.md, “(.+)”$/.exec(failure.read) ?? []
-  const readWithoutCode = await writeWithoutCode(root, part, heading, outDir)
+  const readWithoutCode = await writeWithoutCode(options, part, heading)
   return { ...failure, readWithoutCode }
 }
 
@@ -108,6 +105,8 @@ class Run {
   private bench: Bench | null
   /** The reader's methods that cause the failure. */
   private mistake: readonly string[] = []
+  /** Faulty methods of later stages. The part's own stand in for them until then. */
+  private postponed: readonly { readonly method: string; readonly test: string }[] = []
 
   constructor(options: GradeOptions) {
     const { root, name, folder } = options
@@ -135,7 +134,7 @@ class Run {
       if (at === end) break
       const tests = testsOf(this.plan, stage, names)
       this.note(at, null, count(tests.length, 'test'))
-      const failure = await this.runTests(loaded, at, tests)
+      const failure = await this.runTests(loaded, at, [...this.takeDue(at), ...tests])
       if (failure) return failure
     }
     if (end === -1) return this.explore()
@@ -164,8 +163,29 @@ class Run {
     this.bench?.close()
   }
 
+  /** Puts this stage's postponed methods back. @returns the tests that they failed. */
+  private takeDue(at: number): string[] {
+    const due = this.postponed.filter(({ method }) => this.stageOf(method) === at)
+    this.postponed = this.postponed.filter((each) => !due.includes(each))
+    return due.map(({ test }) => test)
+  }
+
+  /** The stage that asks for a method; -1 if none does. */
+  private stageOf(method: string | undefined): number {
+    return this.plan.stages.findIndex(({ write }) =>
+      write.some((w) => w.symbol === method),
+    )
+  }
+
+  /** The reader's files, with missing, postponed and `given` methods from the part. */
+  private textsWith(given: readonly string[]): Text[] {
+    const postponed = this.postponed.map(({ method }) => method)
+    return this.lender?.with([...postponed, ...given]) ?? []
+  }
+
   private notWritten(at: number, failure: Failure | null): Failure | null {
     const tests = this.plan.stages[at]?.tests
+    this.mistake = []
     this.note(at, failure, tests ? count(tests.length, 'test') : '')
     return failure
   }
@@ -188,10 +208,27 @@ class Run {
     if (reply.kind !== 'ran') return null
     const order = ({ name }: { name: string }) => tests.indexOf(name)
     for (const failure of reply.failures.toSorted((a, b) => order(a) - order(b))) {
+      this.mistake = await this.mistakeBehind(failure.name)
+      const later = this.mistake.filter((method) => this.stageOf(method) > at)
+      if (later.length > 0) {
+        const more = later.map((method) => ({ method, test: failure.name }))
+        this.postponed = [...this.postponed, ...more]
+        return this.runTests(loaded, at, tests, seeds)
+      }
       const { told, place } = await this.tellOf(failure, at)
       if (told) return failed(told, place)
     }
     return null
+  }
+
+  private mistakeBehind(test: string): Promise<readonly string[]> {
+    const running = (this.lender?.written ?? []).filter(
+      (each) => !this.postponed.some(({ method }) => method === each),
+    )
+    return findMistake(running, async (given) => {
+      const reply = await this.runNamed([test], given)
+      return reply.kind === 'ran' && reply.failures.length === 0
+    })
   }
 
   /** @returns how to explain a failed test; nothing if another way is equally good. */
@@ -200,19 +237,15 @@ class Run {
     const log = join(this.options.outDir, 'failure.log')
     // Runs it again with the test log, to see when it failed, and what happened before.
     rmSync(log, { force: true })
-    const texts = this.lender?.with([]) ?? []
+    const texts = this.textsWith([])
     if (seed !== null) await this.ask({ kind: 'tests', names: [name], seed, log, texts })
-    this.mistake = await findMistake(this.lender?.written ?? [], async (given) => {
-      const reply = await this.runNamed([name], given)
-      return reply.kind === 'ran' && reply.failures.length === 0
-    })
     const [method, ...others] = this.mistake
     const { stages } = this.plan
-    const home = stages.findIndex(({ write }) => write.some((w) => w.symbol === method))
+    const home = this.stageOf(method)
     const toWrite = stages[home]?.write.find(({ symbol }) => symbol === method)
     if (others.length === 0 && toWrite?.ownWay?.includes(name)) return { told: null }
     // The stage of this method does not hold, though its own tests may have passed.
-    const place = home === -1 ? at : Math.min(home, at)
+    const place = home === -1 ? at : home
     const lesson = lessonOf(this.about, method, { name, error: failed.errors[0] })
     const stage = stages[place] as Stage
     const about = { ...this.about, stage, ...(lesson && { lesson }) }
@@ -222,13 +255,12 @@ class Run {
     }
   }
 
-  /** Runs tests with missing methods and `given` ones taken from the part. */
   private runNamed(
     names: readonly string[],
     given: readonly string[] = [],
     seeds = this.options.scenarioSeeds,
   ) {
-    const texts = this.lender?.with(given) ?? []
+    const texts = this.textsWith(given)
     return this.ask({ kind: 'tests', names, seeds, texts })
   }
 
@@ -259,7 +291,7 @@ class Run {
     const seeds = 3 * found.seed + 100
     const tried = join(this.options.outDir, 'tried.log')
     this.mistake = await findMistake(this.lender?.written ?? [], async (given) => {
-      const texts = this.lender?.with(given) ?? []
+      const texts = this.textsWith(given)
       const reply = await this.ask({ kind: 'explore', seeds, log: tried, texts })
       return reply.kind === 'explored' && reply.found === null
     })

@@ -1,5 +1,4 @@
 import { readFileSync } from 'node:fs'
-import Handlebars from 'handlebars'
 import { paint, say } from '../cli/print.ts'
 import type { Failure } from './failure.ts'
 import type { Grade, Step } from './grade.ts'
@@ -53,7 +52,9 @@ function signOf(state: Step['state']): string {
 }
 
 /** The grade as JUnit's XML: each step is a test case. */
-export function junitOf({ exercise, steps, failure }: Grade): string {
+export async function junitOf({ exercise, steps, failure }: Grade): Promise<string> {
+  // Loaded only here, since every grade would wait for it.
+  const { default: Handlebars } = await import('handlebars')
   const template = readFileSync(new URL('report.hbs', import.meta.url), 'utf8')
   const number = (state: Step['state']) => steps.filter((s) => s.state === state).length
   return Handlebars.compile(template)({

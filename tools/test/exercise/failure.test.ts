@@ -88,8 +88,8 @@ describe('what fails', () => {
     expect(details).toBe('')
   })
 
-  test('stands in JUnit’s XML, with what was not reached', () => {
-    const xml = junitOf({
+  test('stands in JUnit’s XML, with what was not reached', async () => {
+    const xml = await junitOf({
       part: 'part1',
       exercise: 'exercises/part1',
       percent: 0,

@@ -101,6 +101,27 @@ describe.concurrent('what fails', () => {
     expect(percent).toBe(0)
   })
 
+  test('is the stage that asks for the method, not an earlier one', SLOW, async () => {
+    const folder = copyOf('part1')
+    // Stage 1 now calls a method of stage 3, which has a mistake.
+    const counts = 'if (this.votesReceived.size'
+    const asks = "if (!this.isStill('Candidate', this.currentTerm)) return"
+    change(folder, 'src/raft.ts', counts, `${asks}\n${counts}`)
+    change(
+      folder,
+      'src/raft.ts',
+      'this.currentTerm === term',
+      'this.currentTerm++ === term',
+    )
+    const { steps, failure } = await gradeOf('part1', folder)
+    expect(failure?.mistake).toContain('isStill')
+    expect(steps.slice(0, 3).map(({ state }) => state)).toEqual([
+      'holds',
+      'holds',
+      'fails',
+    ])
+  })
+
   test('is what waits for ever', SLOW, async () => {
     const folder = copyOf('part4')
     const begins = 'let backoffMs = FIRST_BACKOFF_MS'

@@ -5,7 +5,7 @@ import { ROOT } from '../../src/cli/root.ts'
 import { Lender } from '../../src/exercise/lend.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
 import { readPlan } from '../../src/exercise/plan.ts'
-import { withoutCode } from '../../src/grade/chapter.ts'
+import { withoutCode, writeWithoutCode } from '../../src/grade/chapter.ts'
 import { findMistake } from '../../src/grade/mistake.ts'
 import { withoutWording } from '../../src/grade/wording.ts'
 import { change, emptyFolder } from './copy.ts'
@@ -77,6 +77,17 @@ test('a chapter is read without the code that is to be written', () => {
   expect(bare).toContain('a help')
   expect(bare).not.toContain('the solution')
   expect(bare).toMatch(/^Before\..*After\.$/s)
+})
+
+test('the copy of a chapter neither quotes the solution nor links to it', async () => {
+  const folder = emptyFolder('part1')
+  const outDir = join(folder, 'out')
+  await writeWithoutCode({ root: ROOT, folder, outDir }, 'part1', 'Heartbeats')
+  const copy = readFileSync(join(outDir, 'part1.md'), 'utf8')
+  expect(copy).not.toMatch(/Math\.floor|observeTerm\(reply/)
+  expect(copy).toContain('`observeTerm` comes first')
+  const [, link = ''] = /\]\((\S+raft\.ts)\)/.exec(copy) ?? []
+  expect(join(outDir, link)).toBe(join(folder, 'src/raft.ts'))
 })
 
 test('errors are graded by their being there, not by their words', () => {
