@@ -13,12 +13,14 @@ import { explanationOf } from 'tools/puzzle/explanation'
 import { readPuzzles } from 'tools/puzzle/puzzles'
 import { hintsFor, riddleOf } from 'tools/puzzle/riddle'
 import type { Plugin } from 'vite'
+import { storyText } from './src/sim/story.ts'
 
 const ROOT = join(import.meta.dirname, '..')
 const GALLERY = join(import.meta.dirname, 'src/sim/gallery.ts')
 const PUZZLES = join(import.meta.dirname, 'src/sim/puzzles.ts')
 const SKELETONS = join(import.meta.dirname, 'src/own/skeletons.ts')
 const RUNS = join(import.meta.dirname, 'src/sim/runs.json')
+const SHORTEST = join(ROOT, 'tools/gallery/shortest.json')
 /** The explorer's cases, for mistakes that this page shows no run of. */
 const CASES = join(import.meta.dirname, 'src/explorer/cases.json')
 /** Prefix of the module with the text of the changed file. */
@@ -139,8 +141,18 @@ function puzzleModule(number: number): string {
   const riddle = riddleOf(mistake)
   const hints = hintsFor(riddle, mistake)
   const explanation = explanationOf(mistake, riddle)
-  const puzzle = { ...riddle, hints, explanation, run: readRuns()[mistake.name] }
+  const run = shortestRunOf(mistake.name) ?? readRuns()[mistake.name]
+  const puzzle = { ...riddle, hints, explanation, run }
   return `export const puzzle = ${JSON.stringify(puzzle)}`
+}
+
+/** As a link; null if the search through every order has not found the mistake. */
+function shortestRunOf(mistake: string): string | null {
+  const found: Case | undefined = JSON.parse(readFileSync(SHORTEST, 'utf8'))[mistake]
+  if (!found?.schedule.story) return null
+  const { servers, story } = found.schedule
+  const part = found.part.slice('part'.length)
+  return `part=${part}&servers=${servers}&story=${storyText(story)}`
 }
 
 function readRuns(): Record<string, string> {

@@ -52,10 +52,9 @@ export interface OwnPart extends PartElsewhere {
 }
 
 export async function partWith(change: Change): Promise<OwnPart> {
-  const { file, text } = change
+  const { file } = change
   const right = partOf(change.part)
-  const texts = { ...(await textsOf(change.part)), [file]: text }
-  const workshop = new Workshop(change.part, texts, openWorker)
+  const workshop = await workshopFor(change)
   const own: OwnPart = {
     ...right,
     sources: right.sources.map((source) => (source.file === file ? change : source)),
@@ -65,6 +64,10 @@ export async function partWith(change: Change): Promise<OwnPart> {
     close: () => workshop.close(),
   }
   return own
+}
+
+export async function workshopFor({ part, file, text }: Change): Promise<Workshop> {
+  return new Workshop(part, { ...(await textsOf(part)), [file]: text }, openWorker)
 }
 
 function openWorker(): Port {

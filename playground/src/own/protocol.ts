@@ -1,4 +1,5 @@
 /** The messages between the page and the worker that runs a person's own code. */
+import type { Report, Task } from 'tools/every/task'
 import type { Action, Setup } from '../sim/action.ts'
 import type { Request as Asked, Flight, PlayEvent, Run } from '../sim/simulation.ts'
 
@@ -13,11 +14,14 @@ export type Request =
   | { readonly do: 'perform'; readonly action: Action }
   | { readonly do: 'runTo'; readonly time: number }
   | { readonly do: 'step'; readonly end: number }
+  /** Tries every order with the part that was loaded last. */
+  | { readonly do: 'search'; readonly task: Task }
 
 export type Reply =
   /** A sign of life: the run makes progress. */
   | { readonly kind: 'works' }
   | { readonly kind: 'loaded'; readonly problem: Problem | null }
+  | { readonly kind: 'searched'; readonly report: Report }
   /** An error after which the simulation cannot continue. */
   | { readonly kind: 'failed'; readonly text: string }
   | { readonly kind: 'state'; readonly state: State; readonly hasHappened: boolean }

@@ -1,4 +1,5 @@
 /** Runs in a worker, which are stopped when they do not end by themselves. */
+import type { Report, Task } from 'tools/every/task'
 import { InvariantViolation } from 'tools/lab/rules/rule'
 import { type Action, MAX_TIME_MS, type Setup } from '../sim/action.ts'
 import type { Part } from '../sim/part.ts'
@@ -40,6 +41,13 @@ export class Workshop {
     const answer = await this.ask({ do: 'load', part, texts })
     if (answer.kind === 'loaded') return answer.problem
     return { text: answer.kind === 'failed' ? answer.text : ENDLESS, line: null }
+  }
+
+  /** Tries every order, after `check`. @returns the report, or why there is none. */
+  async search(task: Task): Promise<Report | string> {
+    const answer = await this.ask({ do: 'search', task })
+    if (answer.kind === 'searched') return answer.report
+    return answer.kind === 'failed' ? answer.text : ENDLESS
   }
 
   /** Sends one request at a time. The promise never rejects. */

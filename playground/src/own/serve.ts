@@ -1,4 +1,5 @@
 /** The worker's side: runs a person's own code as the page asks. */
+import { search, type Task } from 'tools/every/task'
 import { Simulation } from '../sim/simulation.ts'
 import { LoadError, loadPart } from './compile.ts'
 import type { Reply, Request, ServerState, State } from './protocol.ts'
@@ -31,6 +32,9 @@ export class Bench {
       case 'load':
         this.reply({ kind: 'loaded', problem: this.load(request) })
         return
+      case 'search':
+        this.search(request.task)
+        return
       case 'begin':
         this.begin(request.setup)
         break
@@ -55,6 +59,12 @@ export class Bench {
       if (error instanceof LoadError) return error.problem
       throw error
     }
+  }
+
+  private search(task: Task): void {
+    if (!this.lab) throw new Error('nothing is loaded')
+    const report = search(this.lab, task, () => this.reply({ kind: 'works' }))
+    this.reply({ kind: 'searched', report })
   }
 
   private begin(setup: Simulation['setup']): void {

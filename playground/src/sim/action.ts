@@ -113,6 +113,7 @@ export const recordingSchema = z.object({
   lease: z.optional(
     z.literal('yes', { error: 'lease can be yes, or must be left out' }),
   ),
+  story: z.optional(z.string()),
   time,
   actions: z.array(z.discriminatedUnion('do', actions as OneOrMore)).check(
     z.maxLength(MAX_ACTIONS, {
@@ -132,6 +133,8 @@ export interface Setup {
   readonly change?: string | undefined
   /** Reads are answered in a lease, where the part has leases. */
   readonly lease?: 'yes' | undefined
+  /** The order of the first events, as a search has found it. Any action ends it. */
+  readonly story?: string | undefined
 }
 
 /** All that was done to a cluster: enough to repeat the run. */

@@ -1,3 +1,4 @@
+import { canBeSearched } from 'tools/every/worlds'
 import {
   type Action,
   fieldsOf,
@@ -6,8 +7,10 @@ import {
   MOST_SERVERS,
   type Recording,
   recordingSchema,
+  type Setup,
 } from './action.ts'
 import { PART_NUMBERS } from './part.ts'
+import { scenesIn } from './story.ts'
 
 /** What a link opens: a ready-made scene, or a run of somebody's own. */
 export type Target =
@@ -35,13 +38,14 @@ const TEXTS: readonly string[] = ['command', 'what', 'key', 'value']
  *     part=5&servers=3&seed=7&mistake=lease-without-promise&lease=yes&t=0
  */
 export function toHash(
-  { part, servers, seed, mistake, change, lease, actions }: Recording,
+  { part, servers, seed, mistake, change, lease, story, actions }: Recording,
   time: number,
 ): string {
   const wrong = mistake === undefined ? '' : `&mistake=${mistake}`
   const reads = lease === undefined ? '' : `&lease=${lease}`
   const cluster = `part=${part}&servers=${servers}&seed=${seed}${wrong}${reads}`
-  const base = `${cluster}&t=${inTenths(time)}`
+  const order = story === undefined ? '' : `&story=${story}`
+  const base = `${cluster}${order}&t=${inTenths(time)}`
   const deeds = actions.map(toText).join(';')
   const done = deeds === '' ? base : `${base}&do=${deeds}`
   return change === undefined ? done : `${done}&change=${change}`
@@ -68,12 +72,14 @@ export function fromHash(hash: string): Target | null {
     mistake: fields.get('mistake'),
     change: fields.get('change'),
     lease: fields.get('lease'),
+    story: fields.get('story'),
     time: numberIn(fields.get('t') ?? '0'),
     actions: deeds.map(toAction),
   })
   if (!data) throw new LinkError(error.issues[0]?.message ?? 'it is none')
   const { time, ...recording } = data
   mustHaveServers(recording as Recording)
+  mustBePlayable(recording)
   return { recording: recording as Recording, time }
 }
 
@@ -132,4 +138,10 @@ function mustHaveServers({ servers, actions }: Recording): void {
       `the link’s server is "${missing}", and not from 0 to ${all - 1}`,
     )
   }
+}
+
+function mustBePlayable({ part, servers, story }: Setup): void {
+  if (story === undefined) return
+  if (!canBeSearched(`part${part}`)) throw new LinkError(`part ${part} plays no stories`)
+  if (!scenesIn(story, servers)) throw new LinkError('its story was cut, or changed')
 }

@@ -210,12 +210,13 @@ export class Playback {
   }
 }
 
-function setupOf({ part, servers, seed, mistake, change, lease }: Setup): Setup {
+function setupOf({ part, servers, seed, mistake, change, lease, story }: Setup): Setup {
   return {
     ...{ part, servers, seed },
     ...(mistake !== undefined && { mistake }),
     ...(change !== undefined && { change }),
     ...(lease !== undefined && { lease }),
+    ...(story !== undefined && { story }),
   }
 }
 

@@ -1,3 +1,5 @@
+import { Director } from 'tools/every/play'
+import { TIMING as STORY_TIMING } from 'tools/every/timing'
 import type { VirtualClock } from 'tools/lab/clock'
 import { buttonsAt, press } from 'tools/lab/faults/buttons'
 import { begin, cause, end } from 'tools/lab/faults/index'
@@ -13,7 +15,8 @@ import type { STANDINGS } from 'tools/viz/page/timeline'
 import { type Action, MAX_TIME_MS, MOST_SERVERS, type Setup } from './action.ts'
 import type { Part } from './part.ts'
 import { mustWork, PEACE_MS } from './peace.ts'
-import { LATENCY_MS, TIMING } from './timing.ts'
+import { scenesIn } from './story.ts'
+import { AFTER_STORY_LATENCY_MS, LATENCY_MS, TIMING } from './timing.ts'
 import { nextTurn } from './turn.ts'
 import { type ElectionTimer, WatchedClock } from './watched-clock.ts'
 
@@ -103,6 +106,7 @@ export class Simulation {
 
   private readonly clock: VirtualClock
   private readonly world: World
+  private readonly director: Director | null
   private readonly clocks = new Map<number, WatchedClock>()
   private readonly votes = new Map<number, Set<number>>()
   /** The role in the last log line of each server. */
@@ -120,18 +124,24 @@ export class Simulation {
   constructor(setup: Setup, part: Part) {
     this.setup = setup
     this.part = part
+    const { servers, story } = setup
+    const scenes = story === undefined ? null : scenesIn(story, servers)
+    this.director = scenes && new Director(part.lab, { servers, scenes })
+    const timing = scenes ? STORY_TIMING : TIMING
+    const build = this.director?.options.build ?? part.lab.build
     this.world = new World({
-      part: this.part.lab,
-      size: setup.servers,
+      part: part.lab,
+      ...this.director?.options,
+      size: servers,
       seed: setup.seed,
-      timing: TIMING,
-      latencyMs: LATENCY_MS,
+      timing,
+      latencyMs: scenes ? AFTER_STORY_LATENCY_MS : LATENCY_MS,
       lease: setup.lease === 'yes',
       logger: () => this.recorder({}),
       build: (surroundings) => {
-        const clock = new WatchedClock(surroundings.clock, TIMING.electionTimeout)
+        const clock = new WatchedClock(surroundings.clock, timing.electionTimeout)
         this.clocks.set(surroundings.id, clock)
-        return this.part.lab.build({ ...surroundings, clock })
+        return build({ ...surroundings, clock })
       },
       onTravel: (rpc, delayMs) => this.setOff(rpc, delayMs),
       onEvent: () => this.mustNotTalkForEver(),
@@ -139,6 +149,7 @@ export class Simulation {
     })
     this.clock = this.world.clock as VirtualClock
     this.guardNow(() => this.world.startAll())
+    this.director?.direct(this.world)
     this.awaitPeace()
   }
 
@@ -262,6 +273,7 @@ export class Simulation {
 
   perform(action: Action): void {
     if (this.isOver) return
+    this.director?.end()
     this.guardNow(() => this.carryOut(action))
     this.performed += 1
     this.awaitPeace()

@@ -66,6 +66,11 @@ export class App {
     leave: () => this.leaveVariant(),
     edit: () => void this.edit(),
     toBreak: () => this.toBreak(),
+    play: (recording) => {
+      this.begin(null, { ...recording, ...this.variant?.inLink }, this.variant)
+      this.change((playback) => playback.play())
+      this.twinStage.element.scrollIntoView({ block: 'nearest' })
+    },
   })
   private chooser: Promise<MistakeChooser> | null = null
   private own: Promise<Own> | null = null
@@ -152,6 +157,7 @@ export class App {
     document.removeEventListener('keydown', this.onKey)
     cancelAnimationFrame(this.frame)
     this.announcer.dispose()
+    this.card.render(null)
     close(this.varied)
   }
 
@@ -398,7 +404,7 @@ export class App {
     this.board.lay(twin?.part.difference ?? null)
     this.stage.render(simulation, selected)
     if (twin) this.twinStage.render(twin, selected)
-    if (this.variant) this.card.render(this.variant)
+    this.card.render(this.variant)
     this.transport.render(playback)
     this.panel.render(simulation, selected)
     this.console.render(subject)

@@ -1,10 +1,13 @@
 import { button, h } from 'tools/viz/page/dom'
-import type { Explored, Variant } from './variant.ts'
+import type { Recording } from '../sim/action.ts'
+import type { Explored, Searching, Variant } from './variant.ts'
 
 /** The card that shows a change to the code. */
 export class VariantCard {
   readonly element = h('section', { class: 'mistake', 'aria-label': 'What was changed' })
   private shown: Variant | null = null
+  private searching: Searching | undefined
+  private readonly play: (recording: Recording) => void
   private readonly leave: HTMLButtonElement
   private readonly edit: HTMLButtonElement
   private readonly toBreak: HTMLButtonElement
@@ -15,7 +18,9 @@ export class VariantCard {
     readonly leave: () => void
     readonly edit: () => void
     readonly toBreak: () => void
+    readonly play: (recording: Recording) => void
   }) {
+    this.play = actions.play
     this.leave = button('Leave', actions.leave)
     this.edit = button('Edit it', actions.edit)
     const toBreak = () =>
@@ -23,9 +28,13 @@ export class VariantCard {
     this.toBreak = button('Run until it breaks', toBreak, { class: 'primary' })
   }
 
-  render(variant: Variant): void {
+  /** @param variant null when the change is left. */
+  render(variant: Variant | null): void {
     if (variant === this.shown) return
     this.shown = variant
+    this.searching?.stop()
+    this.searching = variant?.tryEvery?.(this.play)
+    if (!variant) return
     const { title, story, note, explored, difference, text } = variant
     this.edit.hidden = text === null
     this.ends.replaceChildren()
@@ -36,6 +45,7 @@ export class VariantCard {
       ...(explored ? [stepsOf(explored), this.ends] : []),
       differenceLines(difference, 'What was changed'),
       h('div', { class: 'row' }, this.toBreak, this.edit, this.leave),
+      ...(this.searching ? [this.searching.element] : []),
     )
   }
 

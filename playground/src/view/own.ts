@@ -1,4 +1,6 @@
 /** A person's own change to the code: written here, or brought by a link. */
+
+import { canBeSearched } from 'tools/every/worlds'
 import { button, h } from 'tools/viz/page/dom'
 import {
   type Change,
@@ -13,6 +15,7 @@ import type { Recording } from '../sim/action.ts'
 import { fromHash } from '../sim/link.ts'
 import runs from '../sim/runs.json' with { type: 'json' }
 import { Editor } from './editor.ts'
+import { EveryOrder } from './every.ts'
 import { differenceLines } from './mistakes.ts'
 import type { Variant } from './variant.ts'
 
@@ -103,6 +106,9 @@ export class Own {
       text,
       load: () => partWith(change),
       search: () => search(change),
+      ...(canBeSearched(`part${part}`) && {
+        tryEvery: (play) => new EveryOrder(change, play),
+      }),
     }
   }
 }

@@ -25,6 +25,14 @@ export interface Variant {
     readonly found: Recording | null
     readonly tried: number
   }>
+  /** Begins the search through every order, in parts that have one. */
+  readonly tryEvery?: (play: (recording: Recording) => void) => Searching
+}
+
+/** A search in the background, and the element that shows how far it is. */
+export interface Searching {
+  readonly element: HTMLElement
+  stop(): void
 }
 
 /** A run of the explorer that shows a mistake. */

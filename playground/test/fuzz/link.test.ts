@@ -2,6 +2,7 @@
 import { expect } from 'vitest'
 import { fc, fuzz } from '../../../tools/test/fuzz/fuzz.ts'
 import { fromHash, LinkError } from '../../src/sim/link.ts'
+import { scenesIn, storyText } from '../../src/sim/story.ts'
 
 const FIELDS = ['part=3', 'servers=5', 'seed=1', 't=1e3', 't=12.5', 'scene=__proto__']
 const DEEDS = ['do=1,crash,0', 'do=1,submit,0,%E0', 'do=1,cut,0,9;2,mend,0,1', 'do=;;,']
@@ -17,4 +18,20 @@ fuzz('a link is followed or refused, whatever it says', link, (hash) => {
   } catch (error) {
     expect(error).toBeInstanceOf(LinkError)
   }
+})
+
+const EVENTS = ['election,0', 'turn,1', 'reply,RequestVote,2,1', 'submit,a', 'crash']
+const scene = fc.tuple(
+  fc.nat(9_999).map((tenths) => tenths / 10),
+  fc.nat(3),
+  fc.oneof({ weight: 9, arbitrary: fc.constantFrom(...EVENTS) }, fc.constant('turn,')),
+  fc.constantFrom([], ['power', 0, 0], ['power', 2, 0.34], ['power']),
+)
+const story = fc
+  .array(scene, { maxLength: 3 })
+  .map((scenes) => scenes.map((words) => words.flat().join(',')).join(';'))
+
+fuzz('a story is refused, or read with nothing lost', story, (text) => {
+  const scenes = scenesIn(text, 3)
+  if (scenes) expect(storyText(scenes)).toBe(text)
 })

@@ -77,7 +77,7 @@ export class Director {
       part: this.withLuck(part),
       size: servers,
       timing: TIMING,
-      luck: () => () => 0,
+      luck: (random) => () => (this.isOver ? random() : 0),
       build: (given) => {
         const clock = new StoryClock(given.clock, () => this.isOver)
         this.clocks.set(given.id, clock)
@@ -92,32 +92,41 @@ export class Director {
   direct(world: World): void {
     this.world = world
     const at = (ms: number, act: () => void) => {
-      world.clock.setTimeout(act, ms - world.clock.now())
+      world.clock.setTimeout(() => {
+        if (!this.isOver) act()
+      }, ms - world.clock.now())
     }
     for (const scene of this.scenes) {
-      const { atMs, server, crash } = scene
+      const { atMs, crash } = scene
       if (crash) at(atMs - MOMENT_MS, () => this.prepareCrash(scene))
       at(atMs, () => this.perform(scene, world))
-      if (!crash) continue
-      at(atMs + MOMENT_MS, () => {
-        world.reboot(server)
-        world.run(server)
-      })
     }
-    at(this.endsAt, () => {
-      this.isOver = true
-      for (const clock of this.clocks.values()) clock.goOn()
-    })
+    at(this.endsAt, () => this.end())
+  }
+
+  /** Drops the scenes that are left: from now on, time and chance decide. */
+  end(): void {
+    this.isOver = true
+    for (const clock of this.clocks.values()) clock.goOn()
   }
 
   private perform(scene: Scene, world: World): void {
-    const { server } = scene
+    const { server, crash } = scene
+    if (crash) world.clock.setTimeout(() => this.restart(server, world), MOMENT_MS)
     if (scene.do === 'submit') world.submit(server, scene.command)
     if (scene.do === 'crash') world.crash(server)
     // A message arrives by itself: its delay was set when it was sent.
     if (scene.do !== 'timer') return
     const callback = this.clocks.get(server)?.take(scene.timer, scene.nth)
     if (callback) world.machine(server).run(callback)
+  }
+
+  private restart(server: number, world: World): void {
+    // Code that has been changed since the search may write less, and so miss its crash.
+    if (!world.machine(server).crashed) world.crash(server)
+    this.power = null
+    world.reboot(server)
+    world.run(server)
   }
 
   private prepareCrash({ server, crash, do: what }: Scene): void {
@@ -142,7 +151,9 @@ export class Director {
       if (scene.do !== 'receive' || scene.nth !== nth) return false
       return linkOf({ ...scene, to: scene.server }) === link
     })
-    return arrivals.map(({ atMs }) => atMs - (this.world?.clock.now() ?? 0))
+    const delays = arrivals.map(({ atMs }) => atMs - (this.world?.clock.now() ?? 0))
+    // Changed code may send a message too late for its scene: then it is lost.
+    return delays.filter((ms) => ms > 0)
   }
 
   /** Makes disks lose the same data in a crash as in the story. */

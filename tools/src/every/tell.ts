@@ -1,6 +1,8 @@
-/** A story in words, with a line for each event. */
+/** The result of a search in words. */
 import type { Scene } from './story.ts'
+import type { Report, Task } from './task.ts'
 
+/** A line for each event. */
 export function tellStory(scenes: readonly Scene[]): string[] {
   // The end of a turn is worth a line only if something else happened before it.
   const told = scenes.filter((scene, i) => {
@@ -36,3 +38,34 @@ const TIMERS = {
   heartbeat: 'sends its heartbeats',
   turn: 'goes on with what it has begun',
 } as const
+
+/** The result in one sentence, with what was tried. */
+export function sentenceOf(task: Task, report: Report): string {
+  const { states, isAll, missing, violation } = report
+  const begins = task.after.map((situation) => `after "${situation}"\n`).join('')
+  const world = `${begins}${worldOf(task)}`
+  const shorter = task.after.length > 0 ? 'No run from there' : 'No run that breaks one'
+  const number = states.toLocaleString('en')
+  if (violation) return `${world}: a rule is broken. ${shorter} is shorter:`
+  if (missing !== null && isAll) return `${world}: it never comes to "${missing}"`
+  if (isAll) return `${world}: all ${number} states, no rule is broken`
+  return `${world}: not all, ${number} states, and no rule is broken in these`
+}
+
+/** The bounds of the search in a few words, for every answer. */
+function worldOf({ servers, bounds }: Task): string {
+  const { timeouts, heartbeats, commands, crashes, doubled } = bounds
+  const counts = [
+    count(servers, 'server'),
+    count(timeouts, 'timeout'),
+    count(heartbeats, 'heartbeat'),
+    count(commands, 'command'),
+    count(crashes, 'crash', 'crashes'),
+    count(doubled, 'doubled message'),
+  ]
+  return counts.filter((text) => !text.startsWith('0 ')).join(', ')
+}
+
+function count(n: number, one: string, many = `${one}s`): string {
+  return `${n} ${n === 1 ? one : many}`
+}

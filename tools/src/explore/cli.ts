@@ -1,4 +1,5 @@
 /** Looks for schedules of faults that break a part. */
+
 import { Console } from 'node:console'
 import { parse, resolve } from 'node:path'
 import { keepTemporaryFilesIn } from '../cli/ending.ts'
@@ -7,13 +8,14 @@ import { openPage } from '../cli/open.ts'
 import { say } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { keepShare, readShares } from '../cli/shard.ts'
+import { sentenceOf } from '../every/tell.ts'
 import type { Part } from '../lab/index.ts'
 import { compilePart } from '../parts/compile.ts'
 import { listParts, partNamed } from '../parts/find.ts'
 import { compileMistake, findMistake } from '../parts/mistake.ts'
 import { readCase } from './case.ts'
 import { drawSchedule } from './draw.ts'
-import { caseOf, optionsOfTask, sentenceOf, taskFor, tryEvery } from './every.ts'
+import { caseOf, optionsOfTask, taskFor, tryEvery } from './every.ts'
 import { addAll, Explorer, NO_END, type Search } from './explore.ts'
 import { loadPart } from './load.ts'
 import {

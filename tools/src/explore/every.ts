@@ -8,7 +8,6 @@ import type { Progress, Report, Task } from '../every/task.ts'
 import type { Part } from '../lab/index.ts'
 import { compileWorker } from './bundle.ts'
 import type { Case } from './case.ts'
-import { count } from './describe.ts'
 import type { Said, Work } from './every-worker.ts'
 import type { EveryOptions } from './options.ts'
 
@@ -50,20 +49,6 @@ export function taskFor(part: Part, name: string, options: EveryOptions): Task {
   }
   const bounds = { timeouts, heartbeats, commands, crashes, doubled }
   return { servers, bounds, after, limitMs: limit * 1000 }
-}
-
-/** The bounds of the search in a few words, for every answer. */
-function worldOf({ servers, bounds }: Task): string {
-  const { timeouts, heartbeats, commands, crashes, doubled } = bounds
-  const counts = [
-    count(servers, 'server'),
-    count(timeouts, 'timeout'),
-    count(heartbeats, 'heartbeat'),
-    count(commands, 'command'),
-    crashes === 1 ? '1 crash' : `${crashes} crashes`,
-    count(doubled, 'doubled message'),
-  ]
-  return counts.filter((text) => !text.startsWith('0 ')).join(', ')
 }
 
 /**
@@ -128,19 +113,6 @@ export function caseOf(part: string, { servers }: Task, report: Report): Case | 
       ...{ faults: [], commandsAtMs: [], file: null, story: story.scenes },
     },
   }
-}
-
-/** The result in one sentence, with what was tried. */
-export function sentenceOf(task: Task, report: Report): string {
-  const { states, isAll, missing, violation } = report
-  const begins = task.after.map((situation) => `after "${situation}"\n`).join('')
-  const world = `${begins}${worldOf(task)}`
-  const shorter = task.after.length > 0 ? 'No run from there' : 'No run that breaks one'
-  const number = states.toLocaleString('en')
-  if (violation) return `${world}: a rule is broken. ${shorter} is shorter:`
-  if (missing !== null && isAll) return `${world}: it never comes to "${missing}"`
-  if (isAll) return `${world}: all ${number} states, no rule is broken`
-  return `${world}: not all, ${number} states, and no rule is broken in these`
 }
 
 /** The options for this search, including the defaults for the part. */

@@ -1,6 +1,12 @@
 import { expect, test } from 'vitest'
+import { keyOf } from '../../src/every/names.ts'
 import { play } from '../../src/every/play.ts'
-import { type Bounds, Search, type Situation } from '../../src/every/search.ts'
+import {
+  type Bounds,
+  Search,
+  type Situation,
+  type Step,
+} from '../../src/every/search.ts'
 import { situationNamed } from '../../src/every/situations.ts'
 import { storyOf } from '../../src/every/story.ts'
 import { silentLogger } from '../../src/lab/index.ts'
@@ -166,3 +172,23 @@ test.each([
     expect(violation?.message).toBe(found.violation?.message)
   },
 )
+
+test('rows of names have different keys, however large the names are', () => {
+  const rows = [[0], [1, 0], [0x8000], [0x8001, 0], [0x10000], [2, 0], [0, 0x8000]]
+  expect(new Set(rows.map(keyOf)).size).toBe(rows.length)
+})
+
+test('a request can arrive after its sender has crashed twice', async () => {
+  const search = new Search(await partNamed('part3'), 3)
+  const { end } = search.run(search.start, {
+    bounds: only({ timeouts: 1 }),
+    isGoal: ({ messages }) => messages.length > 0,
+    isOver: () => false,
+  })
+  let now = end as Situation
+  for (const what of ['crash', 'crash', 'message']) {
+    const steps = search.stepsFrom(now, only({ crashes: 2 }))
+    now = search.take(now, steps.find(({ event }) => event.do === what) as Step).after
+  }
+  expect(storyOf(now).scenes.at(-1)).toMatchObject({ do: 'receive', from: 0, nth: 1 })
+})

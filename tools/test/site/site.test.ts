@@ -501,6 +501,32 @@ pageTest.each(['light', 'dark'] as const)(
   },
 )
 
+pageTest('a change is tried in every order, and its shortest run plays', async () => {
+  const { page, errors, press } = await playground('part=1&servers=5&seed=1')
+  await press('Edit …')
+  await write(page, MAJORITY, 'Math.floor(servers / 2)')
+  await press('Run it')
+  await press('Play the shortest run')
+  await page.locator('.alarm', { hasText: /At 155\.0 ms .* servers 0 and 1/ }).waitFor()
+  expect(await page.locator('.every li').allTextContents()).toEqual([
+    'at 150 ms server 0 times out, and stands for election',
+    'at 155 ms server 1 times out, and stands for election',
+  ])
+  expect(page.url()).toContain(
+    'servers=3&seed=1&story=150,0,election,0;155,1,election,0',
+  )
+  expect(await seriousProblems(page, '.mistake')).toEqual([])
+  // Correct code takes longer to search. Leaving it ends the search.
+  await press('Edit it')
+  await write(page, MAJORITY, '1 + Math.floor(servers / 2)')
+  await press('Run it')
+  await page.locator('.every', { hasText: /search [2-4] of/ }).waitFor()
+  await press('Leave')
+  await expect.poll(() => page.workers(), { timeout: STEP_TIMEOUT_MS }).toEqual([])
+  expect(errors).toEqual([])
+  await page.close()
+})
+
 pageTest('a link carries a change, and nothing of it runs before a click', async () => {
   const { page, press } = await playground('part=1&servers=4&seed=7')
   await press('Edit …')
@@ -525,7 +551,11 @@ pageTest('a link carries a change, and nothing of it runs before a click', async
   await consent.waitFor()
   await shared.press('Run it')
   await shared.page.locator('.alarm', { hasText: 'of term 1' }).waitFor()
-  expect(shared.page.workers()).toHaveLength(1)
+  // The search has a worker of its own, until it has found a run.
+  await shared.page.getByRole('button', { name: 'Play the shortest run' }).waitFor()
+  await expect
+    .poll(() => shared.page.workers(), { timeout: STEP_TIMEOUT_MS })
+    .toHaveLength(1)
   await shared.press('Leave')
   await shared.page.locator('figcaption').waitFor({ state: 'detached' })
   await vi.waitFor(() => expect(shared.page.workers()).toEqual([]))
@@ -677,7 +707,7 @@ pageTest.each([
 
 pageTest('the run of a puzzle can be gone through, and given up', async () => {
   const { page, errors, press } = await puzzles('#puzzle=17')
-  await press('Start')
+  await press(/^Start$/)
   await page.locator('.alarm').waitFor({ state: 'hidden' })
   for (let i = 0; i < 4; i += 1) await press('Faster')
   await press('Play')
@@ -687,6 +717,12 @@ pageTest('the run of a puzzle can be gone through, and given up', async () => {
   expect(await page.locator('.listing .answer').count()).toBe(1)
   expect(await page.locator('.mistake').isVisible()).toBe(true)
   expect(errors).toEqual([])
+  await page.close()
+})
+
+pageTest('a puzzle that only the command has gives way to another', async () => {
+  const { page } = await puzzles('#puzzle=999')
+  expect(await page.locator('.problem').textContent()).toContain('no puzzle 999')
   await page.close()
 })
 

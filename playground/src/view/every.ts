@@ -1,0 +1,75 @@
+/** Tries a person's change in every order, in the background, and shows the result. */
+import type { Story } from 'tools/every/story'
+import { sentenceOf, tellStory } from 'tools/every/tell'
+import { tasksFor } from 'tools/every/worlds'
+import { button, h } from 'tools/viz/page/dom'
+import { type Change, workshopFor } from '../own/index.ts'
+import type { Workshop } from '../own/remote.ts'
+import type { Recording } from '../sim/action.ts'
+import { storyText } from '../sim/story.ts'
+
+/** The time for each world. It also limits the memory, to some hundred MB. */
+const LIMIT_MS = 4_000
+
+export class EveryOrder {
+  private readonly status = h('p', { role: 'status' })
+  readonly element = h('div', { class: 'every' }, this.status)
+  private readonly change: Change
+  private readonly play: (recording: Recording) => void
+  private workshop: Workshop | null = null
+  private isStopped = false
+
+  constructor(change: Change, play: (recording: Recording) => void) {
+    this.change = change
+    this.play = play
+    this.search()
+      .catch((error: Error) => {
+        this.status.textContent = `Every order cannot be tried: ${error.message}.`
+      })
+      .finally(() => this.stop())
+  }
+
+  stop(): void {
+    this.isStopped = true
+    this.workshop?.close()
+  }
+
+  private async search(): Promise<void> {
+    const workshop = await workshopFor(this.change)
+    this.workshop = workshop
+    const problem = this.isStopped ? null : await workshop.check()
+    if (problem) throw new Error(problem.text)
+    const tasks = tasksFor(`part${this.change.part}`, LIMIT_MS)
+    const tried: string[] = []
+    for (const [i, task] of tasks.entries()) {
+      if (this.isStopped) return
+      this.status.textContent = `Trying every order: search ${i + 1} of ${tasks.length} …`
+      const report = await workshop.search(task)
+      if (typeof report === 'string') throw new Error(report)
+      const sentence = sentenceOf(task, report).replaceAll('\n', ', ')
+      const { story, violation } = report
+      if (story && violation) return this.offer(story, violation.message, sentence)
+      tried.push(sentence)
+    }
+    this.status.textContent = `${tasks.length} searches through small clusters found no broken rule.`
+    this.element.append(folded('What was tried', listOf(tried)))
+  }
+
+  private offer({ servers, scenes }: Story, broken: string, sentence: string): void {
+    const { part } = this.change
+    const recording = { part, servers, seed: 1, story: storyText(scenes), actions: [] }
+    this.status.textContent = `One order of events breaks a rule. ${broken}.`
+    this.element.append(
+      button('Play the shortest run', () => this.play(recording), { class: 'primary' }),
+      folded('Its events', h('p', {}, sentence), listOf(tellStory(scenes))),
+    )
+  }
+}
+
+function folded(title: string, ...contents: readonly HTMLElement[]): HTMLElement {
+  return h('details', {}, h('summary', {}, title), ...contents)
+}
+
+function listOf(lines: readonly string[]): HTMLElement {
+  return h('ol', { class: 'steps' }, ...lines.map((line) => h('li', {}, line)))
+}

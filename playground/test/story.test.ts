@@ -1,0 +1,58 @@
+/** Stories of the search through every order: in a link, and in the playground. */
+import type { Scene } from 'tools/every/story'
+import { expect, test } from 'vitest'
+import shortest from '../../tools/gallery/shortest.json' with { type: 'json' }
+import { GALLERY, type Mistake } from '../src/sim/gallery.ts'
+import { fromHash, LinkError, toHash } from '../src/sim/link.ts'
+import { withMistake } from '../src/sim/part.ts'
+import { PEACE_MS } from '../src/sim/peace.ts'
+import { Playback } from '../src/sim/playback.ts'
+import { scenesIn, storyText } from '../src/sim/story.ts'
+import './parts.ts'
+
+test.each(Object.entries(shortest))(
+  'the shortest run of %s breaks its rule, and the correct part goes on',
+  async (name, { schedule, violation }) => {
+    const mistake = GALLERY.find((each) => each.name === name) as Mistake
+    const { servers } = schedule
+    const story = storyText(schedule.story as Scene[])
+    expect(scenesIn(story, servers)).toEqual(schedule.story)
+    const recording = { part: mistake.part, servers, seed: 1, story, actions: [] }
+    expect(fromHash(toHash(recording, 0))).toEqual({ recording, time: 0 })
+    const playback = new Playback(recording, await withMistake(mistake))
+    await playback.toBreak()
+    expect(playback.twin?.violation?.invariant).toBe(violation.invariant)
+    expect(playback.time).toBeCloseTo(violation.atMs)
+    await playback.goTo(PEACE_MS + 1)
+    expect(playback.simulation.violation).toBeNull()
+    expect(playback.simulation.leader).not.toBeNull()
+  },
+)
+
+const CLUSTER = { part: 3, servers: 3, seed: 1, actions: [] }
+
+test('an action ends a story', async () => {
+  const playback = new Playback({ ...CLUSTER, story: '150,0,election,0' })
+  await playback.act({ do: 'timeout', server: 2 })
+  await playback.goTo(400)
+  expect(playback.simulation.view(2)).toMatchObject({ role: 'Leader', term: 1 })
+})
+
+test('a server that misses the write at which it loses power still restarts', async () => {
+  const playback = new Playback({ ...CLUSTER, story: '150,0,election,0,power,9,0' })
+  await playback.goTo(151)
+  const { violation, events } = playback.simulation
+  expect(violation).toBeNull()
+  expect(events.map(({ msg }) => msg)).toContain('server 0 restarts')
+})
+
+test.each([
+  'part=1&story=',
+  'part=1&story=150,0,elec',
+  'part=1&servers=3&story=150,3,election,0',
+  'part=1&story=150,0,election,0;100,1,election,0',
+  'part=3&story=150,0,crash',
+  'part=4&story=150,0,election,0',
+])('%s is refused', (hash) => {
+  expect(() => fromHash(hash)).toThrow(LinkError)
+})
