@@ -87,6 +87,8 @@ export class App {
   private varied: Part | PartElsewhere | null = null
   /** The outcome of a request, shown where no scene has a caption. */
   private remark = ''
+  /** The number of runs that have been asked for. */
+  private runs = 0
   private selected = 0
   /** The event that somebody asked about. */
   private asked: PlayEvent | null = null
@@ -269,11 +271,14 @@ export class App {
   private showOwn(variant: Variant): void {
     const { mistake: _, change: __, ...recording } = this.playback.recording
     this.begin(null, { ...recording, ...variant.inLink }, variant)
+    const { runs } = this
     this.change(async (playback) => {
       await playback.toBreak()
       if (playback.twin?.violation) return
       const { found, tried } = (await variant.search?.()) ?? { found: null, tried: 0 }
       await playback.goTo(0)
+      // A run that the person has chosen in the meantime must not be replaced.
+      if (this.runs !== runs) return
       if (found) {
         this.begin(null, { ...found, ...variant.inLink }, variant)
         this.change((playback) => playback.toBreak())
@@ -306,6 +311,7 @@ export class App {
     variant: Variant | null,
     time = 0,
   ): void {
+    this.runs += 1
     this.problem.hidden = true
     void this.queue.add(async () => {
       const varied = variant && (await variant.load())

@@ -8,7 +8,7 @@ import type { Workshop } from '../own/remote.ts'
 import type { Recording } from '../sim/action.ts'
 import { storyText } from '../sim/story.ts'
 
-/** The time for each world. It also limits the memory, to some hundred MB. */
+/** The time for each world. It also limits how many states are kept in memory. */
 const LIMIT_MS = 4_000
 
 export class EveryOrder {

@@ -127,6 +127,7 @@ export class Puzzles {
   private open(number: number): void {
     const puzzle = PUZZLES.find((puzzle) => puzzle.number === number)
     if (!puzzle) return
+    if (this.puzzle) this.elsewhere.hidden = true
     void this.queue.add(async () => {
       const { part: lab, puzzle: loaded } = await puzzle.load()
       const path = `part${puzzle.part}/${loaded.file}`
