@@ -161,12 +161,12 @@ test('a follower that hears nothing becomes a candidate and votes for itself (5.
 })
 
 test('every wait for a leader is drawn anew, between its bounds (5.2)', () => {
-  const draws = [0.5, 0.25]
+  const draws = [0.5, 0.2]
   const { server, clock } = notStarted(() => draws.shift() ?? 0)
   server.start()
   clock.advance(200)
   server.appendEntries(heartbeat(0, 1))
-  clock.advance(187)
+  clock.advance(179)
   expect(server.report().role).toBe('Follower')
   clock.advance(1)
   expect(server.report().role).toBe('Leader')

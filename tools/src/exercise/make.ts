@@ -183,6 +183,8 @@ What is to be written says \`not yet\`. Signatures and the text above them stay.
 
 ${stages.join('\n')}
 
+The grader adds two steps, with random faults. The chapter contains the solution, so the grader names a copy without it.
+
 | command, from the repository’s folder | does |
 |---|---|
 | \`npm run grade -- ${name}\` | says what holds, what fails first, and why |

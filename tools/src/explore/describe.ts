@@ -4,16 +4,20 @@ import type { FileStory } from './file.ts'
 import type { FolderStep, FolderStory } from './folder.ts'
 import type { Fault, Schedule } from './schedule.ts'
 
-/** A schedule as a person would describe it, with a line for each fault. */
-export function describeSchedule(schedule: Schedule): string[] {
+/**
+ * A schedule as a person would describe it, with a line for each fault.
+ * @param untilMs the end of the run: later faults are left out.
+ */
+export function describeSchedule(schedule: Schedule, untilMs = Infinity): string[] {
   if (schedule.story) return tellStory(schedule.story)
   const { faults, durationMs, file, folder, commandLength, lease, forgets } = schedule
-  const lines = faults.map(
-    (fault) => `at ${fault.atMs} ms ${describeFault(fault)}${howLong(fault)}`,
-  )
+  const lines = faults
+    .filter(({ atMs }) => atMs <= untilMs)
+    .map((fault) => `at ${fault.atMs} ms ${describeFault(fault)}${howLong(fault)}`)
   if (commandLength) lines.unshift(`each command has ${commandLength} characters`)
   if (lease) lines.unshift('reads are answered in a lease')
-  const end = faults.length > 0 ? [`at ${durationMs} ms the faults stop`] : []
+  const haveStopped = faults.length > 0 && durationMs <= untilMs
+  const end = haveStopped ? [`at ${durationMs} ms the faults stop`] : []
   if (forgets) end.push('and then: a follower comes back without its last entry')
   return [...lines, ...end, ...describeFile(file), ...describeFolder(folder)]
 }

@@ -6,6 +6,10 @@ import { bodyTexts } from '../exercise/bodies.ts'
 import { partsWithExercise, placeOf, readPlan, shortName } from '../exercise/plan.ts'
 import { blocksOf, headingsOf, linksOf } from '../markdown/read.ts'
 
+const PREFACE =
+  '> This copy leaves out the code that you are to write; `…` stands for a piece of it. ' +
+  'Its commands run the finished part: name your exercise instead to run your own code.'
+
 interface Places {
   readonly root: string
   /** The exercise's folder. */
@@ -24,6 +28,7 @@ export async function writeWithoutCode(
   const text = readFileSync(join(docs, `${part}.md`), 'utf8')
   const own = relative(root, folder).replaceAll('\\', '/')
   const bare = withoutQuotes(withoutCode(text, methodsIn(root)), solutionOf(root, part))
+    .replace('\n', `\n\n${PREFACE}\n`)
     // The part's sources are the solution, so links lead to the reader's own.
     .replaceAll(`](../${part}/src/`, `](../${own}/src/`)
     .replaceAll(`[\`${part}/src/`, '[`src/')
@@ -44,8 +49,8 @@ export function withoutCode(text: string, methods: ReadonlySet<string>): string 
     if (!isHidden) continue
     const instead =
       kind === 'change'
-        ? '*A change to the code is shown here.*'
-        : `*The code of \`${shortName(symbol)}\` is shown here: it is yours to write.*`
+        ? '*This experiment quotes the solution. Try it in the full chapter later.*'
+        : `*The code of \`${shortName(symbol)}\` is left out: it is yours to write.*`
     // Including the comment above it, and both fences.
     const length = block.lines.length + 3
     lines.splice(firstLine - 3, length, `${indentation}${instead}`)

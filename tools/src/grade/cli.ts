@@ -84,7 +84,7 @@ async function once(name: string, options: Options, bench?: Bench): Promise<Grad
     ...{ root: ROOT, name, folder, ...asked, outDir, showSeeds },
     ...(bench && { bench }),
     ...(!options.json && {
-      onMissing: (sentence) => complain(`${sentence}; first, what is written is run`),
+      onMissing: (sentence) => complain(`${sentence}; testing what you have so far …`),
       onGrade: (graded) => {
         tell(graded)
         if (graded.failure?.mistake) complain('\nlooking for a run that shows it …')

@@ -206,7 +206,9 @@ class Run {
     const reply = await this.runNamed(tests, [], seeds)
     if (reply.kind === 'stopped') return failed(stopFailure(reply, about))
     if (reply.kind !== 'ran') return null
-    const order = ({ name }: { name: string }) => tests.indexOf(name)
+    // A test of one server, which has no seed, names a mistake better than a scenario.
+    const order = ({ name, seed }: FailedTest) =>
+      tests.indexOf(name) + (seed === null ? 0 : tests.length)
     for (const failure of reply.failures.toSorted((a, b) => order(a) - order(b))) {
       this.mistake = await this.mistakeBehind(failure.name)
       const later = this.mistake.filter((method) => this.stageOf(method) > at)

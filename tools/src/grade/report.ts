@@ -26,7 +26,9 @@ export function tellRun({ run }: Failure): void {
   }
   const { servers, story, what, atMs, timeline } = run
   const size = servers === 1 ? '1 server' : `${servers} servers`
-  say(`\n${paint('bold', 'What it does to a cluster')} (${size}, nothing else wrong):\n`)
+  say(
+    `\n${paint('bold', 'What it does to a cluster')} (${size}, with no other mistake):\n`,
+  )
   for (const line of story) say(`  ${line}`)
   say(`  at ${Math.round(atMs)} ms ${paint('red', what)}\n`)
   say(`timeline    ${timeline}`)

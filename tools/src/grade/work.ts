@@ -187,7 +187,13 @@ async function explore(
   return {
     kind: 'explored',
     seeds: tally.seeds,
-    found: { seed, servers, violation, isLogged, story: describeSchedule(schedule) },
+    found: {
+      seed,
+      servers,
+      violation,
+      isLogged,
+      story: describeSchedule(schedule, violation.atMs),
+    },
   }
 }
 

@@ -73,7 +73,7 @@ test('a chapter is read without the code that is to be written', () => {
     'After.',
   ].join('\n')
   const bare = withoutCode(chapter, new Set(['part1/src/raft.ts#A.vote']))
-  expect(bare).toContain('The code of `vote` is shown here: it is yours to write.')
+  expect(bare).toContain('The code of `vote` is left out: it is yours to write.')
   expect(bare).toContain('a help')
   expect(bare).not.toContain('the solution')
   expect(bare).toMatch(/^Before\..*After\.$/s)
