@@ -164,7 +164,9 @@ function messageOf(error: TestError | undefined, { folder, exercise }: About): s
 function framed({ part, stage, lesson }: About, rule: string | null): Failure {
   const section = [...RULES, ...SERVICE_RULES].find(({ name }) => name === rule)?.section
   const read = lesson ?? { part, sections: stage.read, chapter: stage.chapter }
-  const sections = section ? `${section}; ${read.sections}` : read.sections
+  const sections = [...new Set([...(section?.split('; ') ?? []), read.sections])].join(
+    '; ',
+  )
   return {
     stage: stage.title,
     ...{ why: '', details: '', test: null, seed: null, rule, atMs: null },

@@ -206,9 +206,8 @@ class Run {
     const reply = await this.runNamed(tests, [], seeds)
     if (reply.kind === 'stopped') return failed(stopFailure(reply, about))
     if (reply.kind !== 'ran') return null
-    // A test of one server, which has no seed, names a mistake better than a scenario.
-    const order = ({ name, seed }: FailedTest) =>
-      tests.indexOf(name) + (seed === null ? 0 : tests.length)
+    const order = (test: FailedTest) =>
+      tests.indexOf(test.name) + (isVague(test) ? tests.length : 0)
     for (const failure of reply.failures.toSorted((a, b) => order(a) - order(b))) {
       this.mistake = await this.mistakeBehind(failure.name)
       const later = this.mistake.filter((method) => this.stageOf(method) > at)
@@ -332,6 +331,11 @@ function testsOf({ stages }: Plan, stage: Stage, names: readonly string[]): stri
   if (stage.tests) return stage.tests
   const others = new Set(stages.flatMap(({ tests = [] }) => tests))
   return names.filter((name) => !others.has(name))
+}
+
+/** A scenario that breaks no rule tells less than a rule, or a test of one server. */
+function isVague({ seed, errors: [error] }: FailedTest): boolean {
+  return seed !== null && error?.name !== 'InvariantViolation'
 }
 
 function count(n: number, what: string): string {

@@ -87,7 +87,8 @@ describe.concurrent('what fails', () => {
     expect(failure?.why).toMatch(/ \(seed \d+, at \d+ ms\)$/)
     expect(failure?.command).toMatch(/^\.\/dotest\.sh exercises\/part1 '.+' --seed \d+$/)
     expect(existsSync(fileURLToPath(failure?.timeline ?? ''))).toBe(true)
-    expect(failure?.read).toMatch(/^5\.\d.*; docs\/part1\.md, “.+”$/)
+    expect(failure?.rule).toBe('Election Safety')
+    expect(failure?.read).toBe('Figure 3; 5.2; docs/part1.md, “Asking for votes”')
   })
 
   test('is a body that is missing, though no test has called it', SLOW, async () => {
