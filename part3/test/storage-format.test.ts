@@ -43,3 +43,14 @@ test('the records that the code’s own text shows are those that it writes', ()
   expect(shown.join('')).toBe(written)
   expect(written).toMatch(/^\w+ \d+ 0 {"format":2,/)
 })
+
+test.each([
+  ['second', 'e42a99e7 34 0 {"format":2,"term":1,"votedFor":0}\n06e72338 {"term":1}'],
+  ['shifted', 'x06e72338 {"term":1}'],
+])('a %s line like those of the first format is damage', (name, text) => {
+  const file = join(folder, `${name}.log`)
+  writeFileSync(file, `${text}\n`)
+  const storage = new FileStorage(file)
+  expect(() => storage.load()).toThrow('damaged')
+  storage.close()
+})

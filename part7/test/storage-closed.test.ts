@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { FileStorage, StorageError } from '../src/storage.ts'
+import { FileStorage } from '../src/storage.ts'
 
 test('a closed storage does not write into the file that is opened next', () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-closed-'))
@@ -12,6 +12,6 @@ test('a closed storage does not write into the file that is opened next', () => 
   closed.close()
   const next = new FileStorage(join(folder, 'two'))
   onTestFinished(() => next.close())
-  expect(() => closed.saveTermAndVote(7, 1)).toThrow(StorageError)
+  expect(() => closed.saveTermAndVote(7, 1)).toThrow(/cannot write .*("fd"|EBADF)/)
   expect(next.load().currentTerm).toBe(0)
 })
