@@ -1,8 +1,8 @@
 /**
  * Finds a browser for everything that needs one: tests, screenshots and benches.
  *
- * An installed browser is used as it is. Without one, this installs it: tests that are
- * skipped on a bare machine are tests that nobody runs there.
+ * An installed browser is used as it is. Otherwise we install Debian's (only in CI or
+ * with RAFT_APT=1) or download Playwright's into the user's cache.
  */
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
@@ -47,7 +47,8 @@ export async function findBrowser(mayInstall = true): Promise<string> {
   if (found !== undefined) return found
   throw new Error(
     'There is no browser here, and none could be installed. ' +
-      'Install Chromium, Chrome or Edge, or set CHROMIUM to one.',
+      'Install Chromium, Chrome or Edge, set CHROMIUM to one, ' +
+      'or set RAFT_APT=1 to allow sudo apt-get.',
   )
 }
 

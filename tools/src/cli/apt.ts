@@ -9,7 +9,8 @@ const INSTALL = `
   done`
 
 /**
- * Installs packages, and names them first. Does nothing where it cannot.
+ * Prints the notice and installs packages, if apt is available. This changes the system,
+ * so it happens only in CI or with RAFT_APT=1.
  *
  * @param choices each one or more packages; the first available one is installed.
  */
@@ -17,6 +18,7 @@ export async function installWithApt(
   notice: string,
   choices: readonly string[],
 ): Promise<void> {
+  if (process.env.CI !== 'true' && process.env.RAFT_APT !== '1') return
   if (!(await succeeds('apt-get', '--version'))) return
   const isRoot = process.getuid?.() === 0
   if (!isRoot && !(await succeeds('sudo', '-n', 'true'))) return

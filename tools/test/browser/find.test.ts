@@ -2,6 +2,8 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -42,8 +44,10 @@ const SUDO = 'export PATH=$PATH:/usr/bin:/bin AS_ROOT=yes; shift; exec "$@"'
 
 let bin: string
 let finder: ChildProcess
+const downloads = createServer((_, response) => response.writeHead(404).end())
 
-beforeAll(() => {
+beforeAll(async () => {
+  await once(downloads.listen(0, '127.0.0.1'), 'listening')
   bin = mkdtempSync(join(tmpdir(), 'raft browser '))
   finder = spawn(
     process.execPath,
@@ -58,6 +62,7 @@ beforeAll(() => {
 
 afterAll(() => {
   finder.kill()
+  downloads.close()
   rmSync(bin, { recursive: true })
 })
 
@@ -74,11 +79,12 @@ function command(name: string, script: string): string {
 
 /** What is found, or the error; and what was said on the way. */
 async function find(env: NodeJS.ProcessEnv = {}) {
+  const { port } = downloads.address() as AddressInfo
   const machine = {
     PATH: bin,
     HOME: bin,
     PLAYWRIGHT_BROWSERS_PATH: bin,
-    PLAYWRIGHT_DOWNLOAD_HOST: 'http://127.0.0.1:9',
+    PLAYWRIGHT_DOWNLOAD_HOST: `http://127.0.0.1:${port}`,
   }
   finder.send({ ...machine, ...env })
   const [answer] = await once(finder, 'message')
@@ -106,24 +112,29 @@ test('an installed browser is taken, if it starts', async () => {
 /** A Mac has its browsers in one place, whatever $PATH says. */
 const testWithoutBrowsers = test.skipIf(process.platform === 'darwin')
 
-testWithoutBrowsers.each(['chromium-headless-shell', 'chromium'])(
-  'apt brings one where there is none, if only %s',
-  async (name) => {
-    command('apt-get', apt(name))
-    command('sudo', SUDO)
-    const { found, said } = await find()
-    expect(found).toBe(join(bin, name))
-    expect(said).toEqual([
-      expect.stringMatching(/installing .* apt-get \(once, a minute/),
-    ])
-  },
-)
+testWithoutBrowsers('neither sudo nor apt-get runs unless requested', async () => {
+  for (const name of ['apt-get', 'sudo']) command(name, ': > "$HOME/called"')
+  const { found } = await find({ CI: 'false' })
+  expect(readdirSync(bin)).not.toContain('called')
+  expect(found).toContain('RAFT_APT=1')
+})
+
+testWithoutBrowsers.each([
+  ['chromium-headless-shell', { CI: 'true' }],
+  ['chromium', { RAFT_APT: '1' }],
+])('apt installs %s with %j', async (name, env) => {
+  command('apt-get', apt(name))
+  command('sudo', SUDO)
+  const { found, said } = await find(env)
+  expect(found).toBe(join(bin, name))
+  expect(said).toEqual([expect.stringMatching(/installing .* apt-get \(once, a minute/)])
+})
 
 testWithoutBrowsers('where nothing helps, it is said what to install', async () => {
   // Nobody can be asked for a password.
   command('apt-get', apt('chromium'))
   command('sudo', FAILS)
-  const { found, said } = await find()
+  const { found, said } = await find({ RAFT_APT: '1' })
   expect(found).toMatch(/^There is no browser here, .* Install Chromium, Chrome or Edge/)
   expect(said).toEqual([
     expect.stringMatching(/downloading .* playwright-core \(once, minutes/),

@@ -7,8 +7,10 @@ export default async function setup(project: TestProject) {
   // `npm test` installs nothing that is not in the lockfile.
   if (process.env.RAFT_TESTS === 'quick') return
   if (!project.vitest.state.getPaths().some(needsNamespaces)) return
-  if (process.platform !== 'linux' || (await succeeds('nft', '--version'))) return
-  const notice = 'Installing what makes networks, with apt-get (once, seconds) …'
+  // The namespace tests are skipped for other users.
+  if (process.platform !== 'linux' || process.getuid?.() !== 0) return
+  if (await succeeds('nft', '--version')) return
+  const notice = 'Installing iproute2 and nftables with apt-get (once, seconds) …'
   await installWithApt(notice, ['iproute2 nftables faketime', 'iproute2 nftables'])
 }
 
