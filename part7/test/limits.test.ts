@@ -107,12 +107,16 @@ test(
   LONG_MS,
 )
 
-test(
-  'a server can listen at all addresses of its machine, and not at its name alone',
+test('listening on all interfaces requires --insecure', async () => {
+  const rejected = await run('serve', '--id', '0', '--listen', '0.0.0.0')
+  expect(rejected).toMatchObject({ code: 2 })
+  expect(rejected.errors).toContain('--insecure')
+})
+
+// macOS has no 127.0.0.2.
+test.runIf(process.platform === 'linux')(
+  'a server listens on all interfaces only when asked to',
   async () => {
-    const refused = await run('serve', '--id', '0', '--listen', '0.0.0.0')
-    expect(refused).toMatchObject({ code: 2 })
-    expect(refused.errors).toContain('--insecure')
     const { address } = await start(1, '--listen', '0.0.0.0', '--insecure')
     const other = address.replace('127.0.0.1', '127.0.0.2')
     expect(await statusOf(other, '/status')).toBe(200)
