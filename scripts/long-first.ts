@@ -1,5 +1,6 @@
+import { relative } from 'node:path'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
-import { isLong } from './long-tests.ts'
+import { isSlow } from './long-tests.ts'
 
 /** Minutes each; the longest first. */
 const LONGEST = ['docs/commands', 'site/site', 'exercise/grade', 'diff/command']
@@ -23,5 +24,6 @@ function rankOf({ project, moduleId }: TestSpecification): number {
   if (project.name !== 'tools') return LONGEST.length + 2
   const at = LONGEST.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`))
   if (at !== -1) return at
-  return LONGEST.length + (isLong(moduleId) ? 0 : 1)
+  const file = relative(project.vitest.config.root, moduleId)
+  return LONGEST.length + (isSlow(file) ? 0 : 1)
 }

@@ -1,62 +1,67 @@
-/**
- * The files of tests that take most of the time, because they start programs or a browser.
- * `npm test` leaves them out; `npm run test:all` begins with them.
- */
-import { readdirSync, readFileSync } from 'node:fs'
+/** Classifies test files by name. All paths and globs are relative to the repository. */
+import { readdirSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
+import { createFilter, normalizePath } from 'vite'
 import { parseCLI } from 'vitest/node'
 
-/** The modules with which a test starts a program or a browser. */
-const STARTS_SOMETHING =
-  /\bspawn\b.* from 'node:child_process'|from '(execa|\S+\/(process-cluster|scratch|page-test|command|bench)\.ts)'/
+/** Tests that start processes or a browser. Name new ones `*.slow.test.ts`. */
+const SLOW = [
+  '**/*.slow.test.ts',
+  'part*/test/{backup,changing,limits,main,processes,readme,ready}.test.ts',
+  'part*/test/{snapshot-failure,storage-lock,tls}.test.ts',
+  'tools/test/{browser,package,viz/browser}/**',
+  'tools/test/*/{cli,command,commands}.test.ts',
+  'tools/test/{dotest,dotest-watch,ending,hostile,install}.test.ts',
+  'tools/test/{cluster/page,exercise/{grade,types},explore/hostile,site/site}.test.ts',
+]
 
-export function isLong(file: string): boolean {
-  return STARTS_SOMETHING.test(readFileSync(file, 'utf8'))
+/** Quick tests that wait for real sockets, timers or file watchers. */
+const QUICK_REAL_TIME = [
+  'part*/test/{client,gate,hostile,http,joining,server}.test.ts',
+  'tools/test/{cluster/{network,web},formats/folders,saves,serving}.test.ts',
+]
+
+// Resolved globs would include the checkout's path, which may contain glob syntax.
+function matcher(globs: readonly string[]): (file: string) => boolean {
+  return createFilter(globs, null, { resolve: false })
+}
+
+export const isSlow = matcher(SLOW)
+export const runsInRealTime = matcher([...SLOW, ...QUICK_REAL_TIME])
+
+export function listTestFiles(root: string, projects: readonly string[]): string[] {
+  return projects.flatMap((name) =>
+    readdirSync(join(root, name, 'test'), { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.test.ts'))
+      .map((file) => normalizePath(join(name, 'test', file))),
+  )
 }
 
 /**
- * The test files that a run leaves out: a quick run skips the long files, unless they
- * are named, and a long run all others.
+ * The files to exclude. A quick run skips slow files unless the user names them, and a
+ * long run skips all the others.
  *
- * @param args those of vitest's command line.
+ * @param mode the value of RAFT_TESTS.
+ * @param args vitest's command-line arguments.
  */
-export function leftOut(
-  run: 'quick' | 'long',
+export function excludedFiles(
+  mode: string | undefined,
   root: string,
-  projects: readonly string[],
+  files: readonly string[],
   args: readonly string[],
 ): string[] {
-  const files = projects.flatMap((name) =>
-    readdirSync(join(root, name, 'test'), { recursive: true, encoding: 'utf8' })
-      .filter((file) => file.endsWith('.test.ts'))
-      .map((file) => join(name, 'test', file)),
-  )
-  if (run === 'long') return files.filter((file) => !isLong(join(root, file)))
+  if (mode === 'long') return files.filter((file) => !isSlow(file))
+  if (mode !== 'quick') return []
   const { filter, options } = parseCLI(['vitest', ...args])
-  // A test that is named can be in any file.
+  // A named test can be in any file.
   if (options.testNamePattern !== undefined) return []
-  const texts = filter.map((text) => relative(root, resolve(root, text)).toLowerCase())
-  const has = (path: string) => texts.some((text) => path.toLowerCase().includes(text))
-  const chosen = files.filter((file) => texts.length === 0 || has(file))
-  const long = chosen.filter((file) => isLong(join(root, file)))
-  // Files that the user names are run, and so is a folder with only long files.
-  if (long.length === chosen.length) return []
-  return long.filter((file) => texts.length === 0 || has(`${dirname(file)}/`))
-}
-
-/** Whether a command line selects all tests. */
-export function namesNothing(args: readonly string[]): boolean {
-  const { filter, options } = parseCLI(['vitest', ...args])
-  return filter.length === 0 && options.testNamePattern === undefined
-}
-
-/** Reports the number of skipped files of a quick run below vitest's summary. */
-export function tellAtEnd(files: readonly string[]): void {
-  if (files.length === 0) return
-  process.once('exit', () => {
-    process.stdout.write(
-      `Left out: ${files.length} files of tests that start programs or a browser. ` +
-        'npm run test:all runs them, too.\n',
-    )
-  })
+  const filters = filter.map((text) =>
+    normalizePath(relative(root, resolve(root, text))).toLowerCase(),
+  )
+  const matches = (path: string): boolean =>
+    filters.length === 0 || filters.some((text) => path.toLowerCase().includes(text))
+  const selected = files.filter(matches)
+  // Named files run, and so does a directory that has only slow files.
+  if (selected.every(isSlow)) return []
+  return selected.filter((file) => isSlow(file) && matches(`${dirname(file)}/`))
 }

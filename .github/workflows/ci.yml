@@ -11,13 +11,15 @@ concurrency:
 jobs:
   ci:
     runs-on: ubuntu-24.04
+    # The network namespace tests need root and mounts. --init reaps killed servers.
+    container:
+      image: node:24-bookworm
+      options: --privileged --init
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@34e114876b0b11c390a56381ad16ebd13914f8d5 # v4.3.1
         with:
           persist-credentials: false
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
-        with:
-          node-version: 24
-      # All of it: what runs here runs on any machine.
+      # Git rejects a checkout that belongs to another user.
+      - run: chown -R root:root . "$HOME"
       - run: bash .ci/run

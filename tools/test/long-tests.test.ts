@@ -1,48 +1,28 @@
-/** Which files of tests `npm test` leaves out. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
-import { leftOut } from '../../scripts/long-tests.ts'
+/** Which test files `npm test` skips. */
+import { expect, test } from 'vitest'
+import { excludedFiles } from '../../scripts/long-tests.ts'
 
-const root = mkdtempSync(join(tmpdir(), 'raft-long-tests-'))
-afterAll(() => rmSync(root, { recursive: true }))
-
-const FILES = {
-  'part1/test/rules.test.ts': "import { expect, test } from 'vitest'",
-  'part1/test/main.test.ts': "import { run } from './process-cluster.ts'",
-  'part1/test/process-cluster.ts': "import { spawn } from 'node:child_process'",
-  'part2/test/storage.test.ts': "import { execFileSync } from 'node:child_process'",
-  'part2/test/readme.test.ts': "import { spawn } from 'node:child_process'",
-  'part2/test/page/look.test.ts': "import { pageTest } from '../page-test.ts'",
-  'part2/test/page/touch.test.ts': "import { execa } from 'execa'",
-}
-for (const [file, text] of Object.entries(FILES)) {
-  mkdirSync(dirname(join(root, file)), { recursive: true })
-  writeFileSync(join(root, file), text)
-}
-
-const MAIN = 'part1/test/main.test.ts'
-const README = 'part2/test/readme.test.ts'
-const PAGES = ['part2/test/page/look.test.ts', 'part2/test/page/touch.test.ts']
+const ROOT = '/home/raft-main (1)'
+const MAIN = 'part4/test/main.test.ts'
+const SOAK = 'part5/test/soak.slow.test.ts'
+const PACKAGE = ['tools/test/package/a.test.ts', 'tools/test/package/b/c.test.ts']
+const QUICK = ['part4/test/rules.test.ts', 'part5/test/slow.test.ts']
+const FILES = [MAIN, SOAK, ...PACKAGE, ...QUICK]
 
 test.each([
-  ['all that start programs or a browser', [], [MAIN, README, ...PAGES]],
-  ['those of the part that is named', ['part1'], [MAIN]],
-  ['none that is named itself', ['part1/test/main'], []],
-  ['the others when one is named', ['part1', 'readme'], [MAIN]],
-  ['none of a folder that has nothing else', ['part2/test/page'], []],
-  ['none where a test is named', ['part1', '-t', 'is killed'], []],
-  ['the same with other options', ['--reporter=dot', '--project', 'x', 'part1'], [MAIN]],
-])('npm test leaves out %s: %j', (_, args, expected) => {
-  const files = leftOut('quick', root, ['part1', 'part2'], ['run', ...args])
-  expect(files.toSorted()).toEqual(expected.toSorted())
+  ['every slow file by default', [], [MAIN, SOAK, ...PACKAGE]],
+  ['the slow files of a named part', ['part4'], [MAIN]],
+  ['the same for an absolute path', [`${ROOT}/part4`], [MAIN]],
+  ['no named file', ['part4/test/main'], []],
+  ['only the slow files that are not named', ['part4', 'soak'], [MAIN]],
+  ['nothing in a directory of slow files', ['tools/test/package'], []],
+  ['nothing when a test is named', ['part4', '-t', 'is killed'], []],
+  ['the same with other options', ['--reporter=dot', '--project', 'x', 'part4'], [MAIN]],
+])('a quick run skips %s: %j', (_, args, expected) => {
+  expect(excludedFiles('quick', ROOT, FILES, ['run', ...args])).toEqual(expected)
 })
 
-test('what npm test leaves out is the rest', () => {
-  const files = leftOut('long', root, ['part1', 'part2'], ['run'])
-  expect(files.toSorted()).toEqual([
-    'part1/test/rules.test.ts',
-    'part2/test/storage.test.ts',
-  ])
+test('a long run skips the quick files, and a full run skips nothing', () => {
+  expect(excludedFiles('long', ROOT, FILES, ['run'])).toEqual(QUICK)
+  expect(excludedFiles(undefined, ROOT, FILES, ['run'])).toEqual([])
 })

@@ -81,7 +81,7 @@ test('a mistake that calls what a later part does not have is not made there', a
 })
 
 describe.skipIf(noNamespaces !== null)(
-  'with a network namespace for each server',
+  'with a network namespace for each server (needs root)',
   () => {
     test('a few seconds of it can be explained', async () => {
       const short = ['--minutes', '0.1', '--network', 'namespaces', '--seed', '902']
