@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { check } from 'tools/histories/check'
 import { readHistory } from 'tools/histories/read'
-import { ClientHistory } from 'tools/lab'
+import { ClientHistory, type Random, randomStreams } from 'tools/lab'
 import { request } from 'undici'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { KeyValueClient, UnknownOutcome } from '../src/client.ts'
@@ -69,9 +69,10 @@ class Load {
   }
 
   private async run(id: number, client: KeyValueClient): Promise<void> {
+    const random = randomStreams(id)()
     let seen = 0
     while (!this.isStopped) {
-      const operation = this.draw(seen)
+      const operation = this.draw(random, seen)
       const result = await this.recorder.execute(id, client, operation)
       if (result === null) continue
       this.done += 1
@@ -80,10 +81,10 @@ class Load {
   }
 
   /** Every value is another, so that what is read tells which write it was. */
-  private draw(seen: number): Operation {
-    const name = KEYS[Math.floor(Math.random() * KEYS.length)] as string
-    const chance = Math.random()
-    const past = Math.ceil(Math.random() * this.period)
+  private draw(random: Random, seen: number): Operation {
+    const name = KEYS[Math.floor(random() * KEYS.length)] as string
+    const chance = random()
+    const past = Math.ceil(random() * this.period)
     const key = `${name}${chance < 0.35 ? past : this.period}`
     this.asked += 1
     const value = `${this.asked}.`

@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import * as fc from 'fast-check'
+import { seeded } from 'tools/harness'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { FileStorage, MemoryStorage, StorageError } from '../src/storage.ts'
 
@@ -225,7 +226,7 @@ test('whichever bytes of a file become others, it is refused', SLOW, () => {
       fc.pre(!damaged.equals(life.bytes))
       expectRefusal(damaged)
     }),
-    { numRuns: 300 },
+    seeded(300),
   )
 })
 
@@ -255,7 +256,7 @@ for (const bytesPerSector of [SECTOR_BYTES, 4_096]) {
           const next = { ...state, currentTerm: 99, votedFor: 3 }
           expectState({ ...opened.load() }, next)
         }),
-        { numRuns: 300 },
+        seeded(300),
       )
     },
   )
@@ -278,7 +279,7 @@ test(
         fc.pre(!rest.equals(bytes))
         expectRefusal(rest)
       }),
-      { numRuns: 300 },
+      seeded(300),
     )
   },
 )
@@ -328,7 +329,7 @@ test('a file that is something else is refused', () => {
       fc.pre(!/^[0-9a-f]{1,8}$|^\0+$/.test(bytes.toString('latin1')))
       expectRefusal(bytes, 0)
     }),
-    { numRuns: 1_000 },
+    seeded(1_000),
   )
 })
 

@@ -1,5 +1,6 @@
 /** What the state machine does with one operation after the other; no cluster. */
 import fc from 'fast-check'
+import { seeded } from 'tools/harness'
 import { expect, test } from 'vitest'
 import {
   type Condition,
@@ -163,6 +164,7 @@ test('a list is in the order of code units, however keys came and went', () => {
       expect(listed).toEqual(sorted.slice(0, limit))
       expect(store.size).toBe(keys.size)
     }),
+    seeded(100),
   )
 })
 
@@ -201,6 +203,6 @@ test('bytes are counted as UTF-8 has them', () => {
       expect(faultOf(put('x', value + rest))).toBeNull()
       expect(faultOf(put('x', `${value + rest}x`))).toContain('value too long')
     }),
-    { numRuns: 50 },
+    seeded(50),
   )
 })

@@ -4,6 +4,7 @@ import { crc32 } from 'node:zlib'
 import * as grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
 import fc from 'fast-check'
+import { seeded } from 'tools/harness'
 import { realClock, silentLogger } from 'tools/lab'
 import { expect, test } from 'vitest'
 import type { Configuration, Member } from '../src/messages.ts'
@@ -40,7 +41,7 @@ class Target {
     members: membersOf(3),
     raftAddressOf: (member) => member.address,
     clock: realClock,
-    random: Math.random,
+    random: () => 0,
     logger: silentLogger,
     storage: new MemoryStorage(),
     apply: (entry) => this.service.apply(entry),
@@ -166,6 +167,8 @@ const message = fc.oneof(
 test(
   'messages that no server of ours would send end none, and take nothing back',
   async () => {
+    let termsAdopted = 0
+    let logsCompared = 0
     await fc.assert(
       fc.asyncProperty(
         fc.array(message, { minLength: MESSAGES, maxLength: MESSAGES }),
@@ -178,16 +181,21 @@ test(
             const { consensus } = target.server
             expect(consensus.role).not.toBe('Dead')
             expect(consensus.currentTerm).toBeLessThan(2 ** 53)
+            if (consensus.currentTerm > HEARTBEAT.term) termsAdopted += 1
             // A snapshot that can be read stands for them.
             if (consensus.base.index > 0) return
+            logsCompared += 1
             expect(consensus.log.slice(0, KEPT.length)).toEqual(KEPT_ENTRIES)
           } finally {
             await target.close()
           }
         },
       ),
-      { numRuns: RUNS, timeout: TIMEOUT_MS / 2 },
+      { ...seeded(RUNS), timeout: TIMEOUT_MS / 2 },
     )
+    // A server that rejected every message would satisfy the property, too.
+    expect(termsAdopted).toBeGreaterThan(RUNS / 2)
+    expect(logsCompared).toBeGreaterThan(RUNS / 2)
   },
   TIMEOUT_MS,
 )

@@ -3,6 +3,7 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import fc from 'fast-check'
+import { seeded } from 'tools/harness'
 import { request } from 'undici'
 import { expect, onTestFinished, test } from 'vitest'
 import { eventually, ProcessCluster, run } from './process-cluster.ts'
@@ -205,7 +206,7 @@ test(
           expect(await statusOf(address, '/status')).toBe(200)
         },
       ),
-      { numRuns: 150 },
+      seeded(150),
     )
     const kept = await request(`http://${address}/kv/keep?consistency=follower`)
     expect([200, 503]).toContain(kept.statusCode)

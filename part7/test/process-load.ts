@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs'
 import { check } from 'tools/histories/check'
 import { readHistory } from 'tools/histories/read'
-import { ClientHistory } from 'tools/lab'
+import { ClientHistory, type Random, randomStreams } from 'tools/lab'
 import { request } from 'undici'
 import { expect, onTestFinished } from 'vitest'
 import { KeyValueClient, UnknownOutcome } from '../src/client.ts'
@@ -76,9 +76,10 @@ export class Load {
   }
 
   private async run(id: number, client: KeyValueClient): Promise<void> {
+    const random = randomStreams(id)()
     let seen = 0
     while (!this.isStopped) {
-      const operation = this.draw(seen)
+      const operation = this.draw(random, seen)
       const result = await this.recorder.execute(id, client, operation)
       if (result === null) {
         this.lost += 1
@@ -96,10 +97,10 @@ export class Load {
   }
 
   /** Every value is another, so that what is read tells which write it was. */
-  private draw(seen: number): Operation {
-    const name = KEYS[Math.floor(Math.random() * KEYS.length)] as string
-    const chance = Math.random()
-    const past = Math.ceil(Math.random() * this.period)
+  private draw(random: Random, seen: number): Operation {
+    const name = KEYS[Math.floor(random() * KEYS.length)] as string
+    const chance = random()
+    const past = Math.ceil(random() * this.period)
     const key = `${name}${chance < 0.35 ? past : this.period}`
     this.asked += 1
     const value = `${this.asked}.`

@@ -16,6 +16,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import * as fc from 'fast-check'
+import { seeded } from 'tools/harness'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { NOBODY } from '../src/configuration.ts'
 import type { LogEntry, Position } from '../src/raft.ts'
@@ -199,7 +200,7 @@ test('with a damaged snapshot and none before it, a server does not start', () =
       writeFileSync(latest, damage(whole))
       expect(refusal()).toContain(`${latest} cannot be used: it `)
     }),
-    { numRuns: 100 },
+    seeded(100),
   )
 })
 
@@ -226,7 +227,7 @@ test('a whole one from before a damaged one serves, with the log after it', () =
       // What is damaged stays for who wants to look at it.
       expect(readFileSync(latest).equals(damaged)).toBe(true)
     }),
-    { numRuns: 50 },
+    seeded(50),
   )
 })
 

@@ -2,6 +2,7 @@ import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { linesOf } from '../src/cli/lines.ts'
+import { seeded } from '../src/harness/seeded.ts'
 
 /** Reads lines from bytes that arrive in pieces of a given size. */
 async function read(bytes: Buffer, size = 64 * 1024): Promise<string[]> {
@@ -64,7 +65,7 @@ describe('lines of a file', () => {
     const line = fc.string({ unit: 'grapheme-ascii' })
     const lines = fc.array(line, { minLength: 1, maxLength: 20 })
     const property = fc.asyncProperty(lines, fc.integer({ min: 1, max: 9 }), same)
-    await fc.assert(property, { seed: 1, numRuns: 200 })
+    await fc.assert(property, seeded(200))
   })
 })
 

@@ -10,13 +10,17 @@ const piece = fc.oneof(
   fc.constantFrom(...FIELDS, ...DEEDS, '&', '=', '#', ';', ',', '%'),
   fc.string(),
 )
-const link = fc.array(piece).map((pieces) => `#${pieces.join('&')}`)
+const link = fc
+  .tuple(fc.constantFrom('#', '#part=3&'), fc.array(piece))
+  .map(([start, pieces]) => `${start}${pieces.join('&')}`)
 
 fuzz('a link is followed or refused, whatever it says', link, (hash) => {
   try {
-    fromHash(hash)
+    const target = fromHash(hash)
+    return target && 'recording' in target ? 'accepted' : 'trivial'
   } catch (error) {
     expect(error).toBeInstanceOf(LinkError)
+    return 'rejected'
   }
 })
 
@@ -34,4 +38,6 @@ const story = fc
 fuzz('a story is refused, or read with nothing lost', story, (text) => {
   const scenes = scenesIn(text, 3)
   if (scenes) expect(storyText(scenes)).toBe(text)
+  if (!scenes) return 'rejected'
+  return scenes.length > 0 ? 'accepted' : 'trivial'
 })

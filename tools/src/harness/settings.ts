@@ -42,7 +42,7 @@ export function readSettings(
   }
 }
 
-function wholeNumber(
+export function wholeNumber(
   name: string,
   text: string | undefined,
   least: number,

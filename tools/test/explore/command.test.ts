@@ -7,6 +7,7 @@ import { afterAll, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { saveCase } from '../../src/explore/case.ts'
 import { type ExploreOptions, seedsOfShard } from '../../src/explore/options.ts'
+import { seeded } from '../../src/harness/seeded.ts'
 import { hunt, SLOW } from './hunt.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'raft-explore-'))
@@ -192,5 +193,6 @@ test('the shares of all machines are all seeds, each once', () => {
       }
       expect(next).toBe(from + seeds)
     }),
+    seeded(100),
   )
 })

@@ -40,20 +40,34 @@ const CASE = {
   },
 }
 
-fuzz('a case is one that can be told, or is refused', spoilt(CASE), async (value) => {
+// Corrupting the whole case rarely leaves it valid, so some inputs vary only its faults.
+const savedCase = fc.oneof(
+  spoilt(CASE),
+  fc
+    .subarray(CASE.schedule.faults, { minLength: 1 })
+    .chain(spoilt)
+    .map((faults) => ({ ...CASE, schedule: { ...CASE.schedule, faults } })),
+)
+
+fuzz('a saved case is described or rejected', savedCase, async (value) => {
   writeFileSync(file, JSON.stringify(value) ?? '')
   try {
     describeSchedule((await readCase(file)).schedule)
   } catch (error) {
     expect(error).toBeInstanceOf(UsageError)
+    return 'rejected'
   }
+  return 'accepted'
 })
 
 const invoke = { type: 'invoke', process: 0, f: 'put', key: 'x', value: '1', time: 1 }
 const HISTORY = [invoke, { ...invoke, type: 'ok', time: 2 }]
 
 const history = fc
-  .array(fc.oneof(...HISTORY.map(spoilt), fc.string()), { maxLength: 6 })
+  .oneof(
+    fc.tuple(...HISTORY.map(spoilt)),
+    fc.array(fc.oneof(...HISTORY.map(spoilt), fc.string()), { maxLength: 6 }),
+  )
   .map((lines) => {
     const texts = lines.map((l) => (typeof l === 'string' ? l : JSON.stringify(l)))
     return texts.join('\n')
@@ -62,9 +76,11 @@ const history = fc
 fuzz('a history is read, or refused', history, async (text) => {
   writeFileSync(file, text)
   try {
-    await readHistory(file)
+    const { operations } = (await readHistory(file)).history
+    return operations.length > 0 ? 'accepted' : 'trivial'
   } catch (error) {
     expect(error).toBeInstanceOf(HistoryError)
+    return 'rejected'
   }
 })
 
@@ -81,12 +97,19 @@ const PIECES = [
     '\n\n',
   ],
 ]
-const chapter = fc
+const prose = fc
   .array(fc.oneof(fc.constantFrom(...PIECES), fc.string()))
   .map((pieces) => pieces.join(''))
+const EXCERPT = '\n\n<!-- excerpt: a.ts#X -->\n```ts\n```\n\n'
+const chapter = fc.oneof(
+  prose,
+  fc.tuple(prose, prose).map((around) => around.join(EXCERPT)),
+)
 
 fuzz('a chapter with problems is left as it is', chapter, (text) => {
   const filled = fillExcerpts(text, () => 'export const X = 1\n')
   if (filled.problems.length > 0) expect(filled.text).toBe(text)
   for (const problem of filled.problems) expect(problem).toMatch(/^\d+: ./)
+  if (filled.problems.length > 0) return 'rejected'
+  return filled.text === text ? 'trivial' : 'accepted'
 })

@@ -1,38 +1,102 @@
 /**
- * Properties that hold whatever comes in. `npm test` tries for a moment, from a seed that is
- * printed; `npm run fuzz` as long as one likes.
+ * Fuzz tests for parsers. `npm test` runs one batch of inputs from a fixed seed.
+ * `npm run fuzz` runs batches from fresh seeds until its time is up.
  */
+import { createContext, runInContext } from 'node:vm'
 import fc from 'fast-check'
 import { test } from 'vitest'
+import { fuzzSeconds, seeded } from '../../src/harness/seeded.ts'
 
 // For the tests of packages that do not have it.
 export { fc }
 
-/** In s, for each property. */
-const { FUZZ_SECONDS = '1', FUZZ_SEED } = process.env
-const TIME_MS = Number(FUZZ_SECONDS) * 1000
-const SEED = FUZZ_SEED === undefined ? Date.now() % 2 ** 31 : Number(FUZZ_SEED)
+/** An input is 'trivial' if it gave the parser nothing to validate. */
+export type Outcome = 'accepted' | 'rejected' | 'trivial'
 
-/** Far above what one try takes. */
-const GRACE_MS = 120_000
+/** Makes its assertions about one input, and reports what the parser did with it. */
+export type Property<T> = (input: T) => Outcome | Promise<Outcome>
+
+const BATCH_SIZE = 500
+/** Accepted and rejected inputs must each be this common, so that both are tested. */
+const MIN_OUTCOME_PERCENT = 2
+/** Both are far above what a busy machine needs. */
+const INPUT_TIMEOUT_MS = 30_000
+const BATCH_TIMEOUT_MS = 600_000
+
+class HangError extends Error {}
 
 export function fuzz<T>(
   name: string,
   input: fc.Arbitrary<T>,
-  holds: (input: T) => void | Promise<void>,
+  property: Property<T>,
 ): void {
-  test(name, { timeout: TIME_MS + GRACE_MS }, async () => {
-    console.log(`FUZZ_SEED=${SEED} tries the same again: ${name}`)
-    await fc.assert(
-      fc.asyncProperty(input, async (value) => holds(value)),
-      {
-        seed: SEED,
-        numRuns: Number.MAX_SAFE_INTEGER,
-        interruptAfterTimeLimit: TIME_MS,
-        markInterruptAsFailure: false,
-      },
-    )
+  const timeout = fuzzSeconds(process.env) * 1000 + BATCH_TIMEOUT_MS
+  test(name, { timeout, retry: 0 }, () => runFuzz(input, property))
+}
+
+/** Fails if the property throws, hangs, or almost always has the same outcome. */
+export async function runFuzz<T>(
+  input: fc.Arbitrary<T>,
+  property: Property<T>,
+  { env = process.env, timeoutMs = INPUT_TIMEOUT_MS, batchSize = BATCH_SIZE } = {},
+): Promise<void> {
+  const deadline = performance.now() + fuzzSeconds(env) * 1000
+  const counts = { accepted: 0, rejected: 0, trivial: 0 }
+  let hasHung = false
+  const counted = fc.asyncProperty(input, async (value) => {
+    // Don't shrink a hang: every attempt would cost another timeout.
+    if (hasHung) return
+    try {
+      const outcome = await withTimeout(() => property(value), timeoutMs)
+      counts[outcome] += 1
+    } catch (error) {
+      hasHung = error instanceof HangError
+      throw error
+    }
   })
+  const parameters = seeded(batchSize, env)
+  do {
+    await fc.assert(counted, parameters).catch((error: Error) => {
+      const replay = `Replay: FUZZ_SEED=${parameters.seed} npm run fuzz -- 1`
+      throw new Error(`${error.message}\n${replay}`, { cause: error.cause })
+    })
+    parameters.seed += 1
+  } while (performance.now() < deadline)
+  requireBothOutcomes(counts)
+}
+
+function requireBothOutcomes(counts: Record<Outcome, number>): void {
+  const total = counts.accepted + counts.rejected + counts.trivial
+  for (const outcome of ['accepted', 'rejected'] as const) {
+    if ((100 * counts[outcome]) / total >= MIN_OUTCOME_PERCENT) continue
+    throw new Error(
+      `Only ${counts[outcome]} of ${total} inputs were ${outcome}; ` +
+        `expected at least ${MIN_OUTCOME_PERCENT}%. Check the parser and the generator.`,
+    )
+  }
+}
+
+const context = createContext()
+
+/** The timer catches a promise that never settles, and `vm` a loop before any `await`. */
+async function withTimeout(
+  run: () => Outcome | Promise<Outcome>,
+  timeout: number,
+): Promise<Outcome> {
+  const hang = () => new HangError(`The property did not finish in ${timeout} ms`)
+  let timer: NodeJS.Timeout | undefined
+  const expired = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(hang()), timeout)
+  })
+  try {
+    context.run = run
+    return await Promise.race([runInContext('run()', context, { timeout }), expired])
+  } catch (error) {
+    const code = (error as NodeJS.ErrnoException | undefined)?.code
+    throw code === 'ERR_SCRIPT_EXECUTION_TIMEOUT' ? hang() : error
+  } finally {
+    clearTimeout(timer)
+  }
 }
 
 /** Any JSON, with what is special somewhere more often than elsewhere. */

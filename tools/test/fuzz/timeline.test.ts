@@ -95,9 +95,10 @@ fuzz('a log becomes pages that can be read, or is refused', log, async (bytes) =
   const written = await write(bytes).catch((error) => error)
   if (written instanceof Error) {
     expect(written).toBeInstanceOf(InputError)
-    return
+    return 'rejected'
   }
   for (const { file } of written.pages) await mustBeReadable(file)
+  return written.pages.length > 0 ? 'accepted' : 'trivial'
 })
 
 /** Does with a page what its script does for each row that somebody selects. */

@@ -1,6 +1,7 @@
 /** What the checker says of histories, and that it says what trying every order says. */
 import fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
 import { check } from '../../src/histories/check.ts'
 import type {
   Answer,
@@ -508,9 +509,10 @@ test('says what trying every order says', () => {
         expect(check(drawn, options).verdict).toBe(expected)
       }
     }),
-    { numRuns: 10_000 },
+    seeded(10_000),
   )
   expect(explained).toBeGreaterThan(100)
+  expect(explained).toBeLessThan(9_900)
 })
 
 test('a register compares and sets', () => {

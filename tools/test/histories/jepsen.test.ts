@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
 import { check } from '../../src/histories/check.ts'
 import { readHistory } from '../../src/histories/read.ts'
 
@@ -191,6 +192,6 @@ test('all forms of a history have the same operations', async () => {
       )
       for (const other of others) expect(other).toEqual(first)
     }),
-    { seed: 1, numRuns: 200 },
+    seeded(200),
   )
 })

@@ -43,6 +43,7 @@ test('draws fill the range from 0 to 1, without 1, evenly', () => {
 test('a number between two lies between them', () => {
   expect(between(() => 0, 10, 20)).toBe(10)
   expect(between(() => 0.5, 10, 20)).toBe(15)
-  const values = draw(() => between(Math.random, 10, 20), 1_000)
+  const random = randomStreams(1)()
+  const values = draw(() => between(random, 10, 20), 1_000)
   expect(values.every((value) => value >= 10 && value < 20)).toBe(true)
 })

@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
 import { ROLES } from '../../src/viz/shared/format.ts'
 import { folder, logOf, readPage, write } from './logs.ts'
 
@@ -272,5 +273,5 @@ test('any prefix with a number in it is removed, in whatever pieces a log arrive
     const prefixed = eachLine((line, i) => a + blank + (first + i) + b + e + line)(GO)
     expect(await shown(prefixed)).toEqual(expected)
   }
-  await fc.assert(fc.asyncProperty(parts, end, same), { seed: 5, numRuns: 60 })
+  await fc.assert(fc.asyncProperty(parts, end, same), seeded(60))
 })

@@ -35,7 +35,7 @@ async function openPicture(
   rows: readonly HistoryRow[],
   options: Parameters<typeof open>[1] = {},
 ): Promise<Page> {
-  const file = join(dir, `${Math.random()}.ndjson`)
+  const file = join(dir, `${crypto.randomUUID()}.ndjson`)
   writeFileSync(file, rows.map((row) => `${JSON.stringify(row)}\n`).join(''))
   const { history, model } = await readHistory(file)
   const limits = { deadline: Number.POSITIVE_INFINITY, maxSteps: 1_000 }
