@@ -15,8 +15,8 @@ export function readSources(onSource = () => {}) {
       onLoad({ filter: /\.ts$/ }, ({ path }) => {
         onSource(path)
         const contents = readFileSync(path, 'utf8')
-          .replaceAll('import.meta.dirname', JSON.stringify(dirname(path)))
-          .replaceAll('import.meta.url', JSON.stringify(pathToFileURL(path).href))
+          .replaceAll('import.meta.dirname', () => JSON.stringify(dirname(path)))
+          .replaceAll('import.meta.url', () => JSON.stringify(pathToFileURL(path).href))
         return { contents, loader: 'ts' }
       })
     },
