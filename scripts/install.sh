@@ -31,7 +31,12 @@ if [ "$number" -ge 22002 ] && [ "$number" -lt 22012 ]; then
   echo "Node $version works, though some of the tools ask for 22.12 or later." >&2
 fi
 echo 'Installing the packages that the lockfile names (once) …' >&2
-# In a terminal it would ask before it replaces packages, and block other installations.
-npx --yes --package=pnpm@10 -- pnpm install --frozen-lockfile --reporter=append-only \
-  --config.confirm-modules-purge=false >&2 || exit
+# `npm install` knows neither the workspace nor the lockfile, so replace what it installed.
+[ -f node_modules/.package-lock.json ] && rm -rf node_modules
+# --ignore-scripts skips building the package, which a clone doesn't need. Without the last
+# option, pnpm would prompt before replacing packages and block other installs.
+npx --yes --package=pnpm@10.34.10 -- pnpm install --frozen-lockfile --ignore-scripts \
+  --reporter=append-only --config.confirm-modules-purge=false >&2 || exit
 packages >node_modules/.packages
+# Without a lockfile of its own, a later `npm install` reads pnpm's symlinks and crashes.
+[ -f package-lock.json ] || echo '{"lockfileVersion":3,"packages":{"":{}}}' >package-lock.json

@@ -1,2 +1,42 @@
-import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);
-import{i as l}from"./chunk-BSFYU6II.js";import"./chunk-HCG3E3Q3.js";import{b as d,c as m,e as y,f as p}from"./chunk-J4C32EXU.js";import{e as c}from"./chunk-SHKJVQLC.js";import"./chunk-AYGDGVNU.js";import{a as s}from"./chunk-DMUFM7HA.js";var w=16e6;function b(r,o=6e4){let n=new m;r.forEach((g,a)=>{p("history",`:${a+1}`,()=>n.take(JSON.stringify(g),a+1))});let{history:e,model:i}=y("history",n,null),f={deadline:performance.now()+o,maxSteps:w},t=c(e,{model:i,split:!0,limits:f}),u=t.verdict==="not linearizable";return{verdict:t.verdict,explanation:u?d(t):[]}}s(b,"checkHistory");async function _(r,o){let{pages:n,index:e}=await l({inputs:[r],outDir:o});return[...e?[e]:[],...n.map(({file:i})=>i)]}s(_,"writeTimelines");export{b as checkHistory,_ as writeTimelines};
+#!/usr/bin/env node
+import {
+  NdjsonSource,
+  explain,
+  historyFrom,
+  inFile
+} from "./chunk-HCBH7FJ7.js";
+import {
+  check
+} from "./chunk-RUCGRBBB.js";
+import {
+  writeTimelines
+} from "./chunk-VE6CT2S7.js";
+import "./chunk-LYFMCBHQ.js";
+import "./chunk-3NYBYMT7.js";
+import {
+  __name
+} from "./chunk-X23RLUZU.js";
+
+// tools/src/package/api.ts
+var MAX_STEPS = 16e6;
+function checkHistory(rows, timeoutMs = 6e4) {
+  const source = new NdjsonSource();
+  rows.forEach((row, i) => {
+    inFile("history", `:${i + 1}`, () => source.take(JSON.stringify(row), i + 1));
+  });
+  const { history, model } = historyFrom("history", source, null);
+  const limits = { deadline: performance.now() + timeoutMs, maxSteps: MAX_STEPS };
+  const found = check(history, { model, split: true, limits });
+  const isWrong = found.verdict === "not linearizable";
+  return { verdict: found.verdict, explanation: isWrong ? explain(found) : [] };
+}
+__name(checkHistory, "checkHistory");
+async function writeTimelines2(log, outDir) {
+  const { pages, index } = await writeTimelines({ inputs: [log], outDir });
+  return [...index ? [index] : [], ...pages.map(({ file }) => file)];
+}
+__name(writeTimelines2, "writeTimelines");
+export {
+  checkHistory,
+  writeTimelines2 as writeTimelines
+};

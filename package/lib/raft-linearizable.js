@@ -1,21 +1,135 @@
 #!/usr/bin/env node
-import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);
-import{a as O,b,c as $,d as k}from"./chunk-AOST4GDK.js";import{c as w}from"./chunk-UB2MKGUO.js";import{a as S,b as j,d as C}from"./chunk-J4C32EXU.js";import{d as x,e as N,f as H}from"./chunk-SHKJVQLC.js";import{a as l,b as d,c as g,e as f,f as E}from"./chunk-AYGDGVNU.js";import{a}from"./chunk-DMUFM7HA.js";import{parse as R}from"node:path";var p=O("npm run linearizable --"),v=`
+import {
+  openPage,
+  program,
+  wholeNumber,
+  wordsThatStart
+} from "./chunk-ARP73RLJ.js";
+import {
+  HistoryError,
+  explain,
+  readHistory
+} from "./chunk-HCBH7FJ7.js";
+import {
+  MODELS,
+  NOTHING,
+  check
+} from "./chunk-RUCGRBBB.js";
+import {
+  EXIT_USAGE,
+  complain,
+  exitCodeOf,
+  paint,
+  say
+} from "./chunk-3NYBYMT7.js";
+import {
+  __name
+} from "./chunk-X23RLUZU.js";
+
+// tools/src/linearizable/cli.ts
+import { parse } from "node:path";
+import { Option } from "commander";
+var COMMAND = wordsThatStart("npm run linearizable --");
+var HELP = `
 A file holds events as NDJSON or as a JSON array, or it is a history.edn, a history.txt or a
 jepsen.log of Jepsen's. Lines without an operation are counted.
 
 Examples:
-  ${p} history.ndjson
-  ${p} store/*/history.edn --model register --timeout 60
-  ${p.replace("run","run --silent")} history.ndjson --json
-  ${p} history.ndjson --open
+  ${COMMAND} history.ndjson
+  ${COMMAND} store/*/history.edn --model register --timeout 60
+  ${COMMAND.replace("run", "run --silent")} history.ndjson --json
+  ${COMMAND} history.ndjson --open
 
 Exit codes:
   0  all of them are linearizable
   1  one is not
   2  a file cannot be read, or there is no such option
-  3  unknown for one: not enough time or memory, or lines may be missing`,M={linearizable:0,"not linearizable":1,unknown:3},T={...H,verdict:"unknown"},z=16e6,u=null;process.exitCode=await E(D);async function D(){let n=b(p).description("Looks for an order of the operations that explains every answer.").argument("<file...>","histories").addOption(new w("--model <name>","the kind of service (default: by the operations)").choices(Object.keys(x))).option("--timeout <s>","for each file, in seconds",$(
-1),60).option("--no-split","check all keys together").option("--json","print a JSON array of rows",!1).option("--open","draw each, and open the picture in the browser",!1).option("--out-dir <folder>","where pictures go","timelines/histories").addHelpText("after",v);n.parse();let o=n.opts(),i=[],e=0;for(let r of n.args){let s=await L(r,o);s===null?e=f:i.push(s)}if(o.json&&l(JSON.stringify(i)),e===f)return e;let t=i.map(({verdict:r})=>M[r]);return t.includes(1)?1:Math.max(0,...t)}a(D,"main");async function L(n,o){
-let i=performance.now();try{let{history:e,model:t,left:r}=await C(n,o.model??null);r.count>0&&d(`${n}: ${J(r)}`);let c={deadline:i+o.timeout*1e3,maxSteps:z},m=r.missing===null?N(e,{model:t,split:o.split,limits:c}):T,P=Math.round(performance.now()-i),y=r.missing??(m.reason&&`not enough ${m.reason}`),h={file:n,verdict:m.verdict,operations:e.operations.length,ms:P,...y&&{reason:y}};return o.json||_(h,m),o.open&&await A(n,{history:e,model:t,found:m},o),h}catch(e){let t=e instanceof RangeError;if(!(e instanceof
-S||t)&&!(e instanceof Error&&"syscall"in e))throw e;let{message:s}=e,c=t?`${n} has values that are nested too deeply`:s;return d(`error: ${c}`),null}}a(L,"checkFile");async function A(n,o,{json:i,outDir:e}){if(!u){let{HistoryPages:r}=await import("./history-5JHB5MD4.js");u=new r(e)}let t=await u.draw(R(n).name,o);i||l(`  picture: ${t}`),await k(t)}a(A,"draw");function J({count:n,first:o}){return n===1?`line ${o} has no operation and is left out`:`${n} lines have no operation and are left out\
-; the first is line ${o}`}a(J,"leftOutText");function _({file:n,verdict:o,operations:i,ms:e,reason:t},r){if(l(`${g(o==="linearizable"?"green":o==="unknown"?"yellow":"red",o)}  ${n}  ${i} operations, ${e} ms`),o==="unknown"){l(`  ${t}`);return}if(o!=="linearizable")for(let c of j(r))l(`  ${c}`)}a(_,"sayRow");
+  3  unknown for one: not enough time or memory, or lines may be missing`;
+var EXIT_CODES = {
+  linearizable: 0,
+  "not linearizable": 1,
+  unknown: 3
+};
+var UNCHECKED = { ...NOTHING, verdict: "unknown" };
+var MAX_STEPS = 16e6;
+var pages = null;
+process.exitCode = await exitCodeOf(main);
+async function main() {
+  const command = program(COMMAND).description("Looks for an order of the operations that explains every answer.").argument("<file...>", "histories").addOption(
+    new Option(
+      "--model <name>",
+      "the kind of service (default: by the operations)"
+    ).choices(Object.keys(MODELS))
+  ).option("--timeout <s>", "for each file, in seconds", wholeNumber(1), 60).option("--no-split", "check all keys together").option("--json", "print a JSON array of rows", false).option("--open", "draw each, and open the picture in the browser", false).option("--out-dir <folder>", "where pictures go", "timelines/histories").addHelpText("after", HELP);
+  command.parse();
+  const options = command.opts();
+  const rows = [];
+  let exitCode = 0;
+  for (const file of command.args) {
+    const row = await checkFile(file, options);
+    if (row === null) exitCode = EXIT_USAGE;
+    else rows.push(row);
+  }
+  if (options.json) say(JSON.stringify(rows));
+  if (exitCode === EXIT_USAGE) return exitCode;
+  const codes = rows.map(({ verdict }) => EXIT_CODES[verdict]);
+  return codes.includes(1) ? 1 : Math.max(0, ...codes);
+}
+__name(main, "main");
+async function checkFile(file, options) {
+  const startedAt = performance.now();
+  try {
+    const { history, model, left } = await readHistory(file, options.model ?? null);
+    if (left.count > 0) complain(`${file}: ${leftOutText(left)}`);
+    const deadline = startedAt + options.timeout * 1e3;
+    const limits = { deadline, maxSteps: MAX_STEPS };
+    const found = left.missing === null ? check(history, { model, split: options.split, limits }) : UNCHECKED;
+    const ms = Math.round(performance.now() - startedAt);
+    const reason = left.missing ?? (found.reason && `not enough ${found.reason}`);
+    const row = {
+      file,
+      verdict: found.verdict,
+      operations: history.operations.length,
+      ms,
+      ...reason && { reason }
+    };
+    if (!options.json) sayRow(row, found);
+    if (options.open) await draw(file, { history, model, found }, options);
+    return row;
+  } catch (error) {
+    const isTooDeep = error instanceof RangeError;
+    const isOurs = error instanceof HistoryError || isTooDeep;
+    if (!isOurs && !(error instanceof Error && "syscall" in error)) throw error;
+    const { message } = error;
+    const reason = isTooDeep ? `${file} has values that are nested too deeply` : message;
+    complain(`error: ${reason}`);
+    return null;
+  }
+}
+__name(checkFile, "checkFile");
+async function draw(file, checked, { json, outDir }) {
+  if (!pages) {
+    const { HistoryPages } = await import("./history-X62JWFTL.js");
+    pages = new HistoryPages(outDir);
+  }
+  const picture = await pages.draw(parse(file).name, checked);
+  if (!json) say(`  picture: ${picture}`);
+  await openPage(picture);
+}
+__name(draw, "draw");
+function leftOutText({ count, first }) {
+  if (count === 1) return `line ${first} has no operation and is left out`;
+  return `${count} lines have no operation and are left out; the first is line ${first}`;
+}
+__name(leftOutText, "leftOutText");
+function sayRow({ file, verdict, operations, ms, reason }, found) {
+  const style = verdict === "linearizable" ? "green" : verdict === "unknown" ? "yellow" : "red";
+  say(`${paint(style, verdict)}  ${file}  ${operations} operations, ${ms} ms`);
+  if (verdict === "unknown") {
+    say(`  ${reason}`);
+    return;
+  }
+  if (verdict === "linearizable") return;
+  for (const line of explain(found)) say(`  ${line}`);
+}
+__name(sayRow, "sayRow");

@@ -1,6 +1,59 @@
 #!/usr/bin/env node
-import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);
-import{b as w,e as u}from"./chunk-AOST4GDK.js";import"./chunk-UB2MKGUO.js";import{a as $,b as P,h as l,i as T}from"./chunk-BSFYU6II.js";import{a as b,d as v}from"./chunk-HCG3E3Q3.js";import{a as m,b as h,c as g,f as y}from"./chunk-AYGDGVNU.js";import{a as i}from"./chunk-DMUFM7HA.js";import{statSync as z}from"node:fs";import{pathToFileURL as S}from"node:url";async function x(t,e){if(!process.stderr.isTTY)return{update:i(()=>{},"update"),stop:i(()=>{},"stop")};let{Presets:o,SingleBar:s}=await import("./cli-progress-ZOUMYULJ.js"),a={format:t,clearOnComplete:!0,hideCursor:!0},n=new s(a,o.shades_classic),r=performance.now(),p=i(()=>n.stop(),"stop"),c=b(p);return{update(f,A){n.isActive||n.start(e,0,{rate:0});let C=Math.round(f*1e3/(performance.now()-r));n.update(f,{rate:C,...A})},stop(){c(),p()}}}i(x,"showProgress");var M=`
+import {
+  program,
+  show
+} from "./chunk-ARP73RLJ.js";
+import {
+  InputError,
+  skippedText,
+  summaryOf,
+  writeTimelines
+} from "./chunk-VE6CT2S7.js";
+import {
+  atEnd,
+  shorten
+} from "./chunk-LYFMCBHQ.js";
+import {
+  complain,
+  exitCodeOf,
+  paint,
+  say
+} from "./chunk-3NYBYMT7.js";
+import {
+  __name
+} from "./chunk-X23RLUZU.js";
+
+// tools/src/viz/cli.ts
+import { statSync } from "node:fs";
+import { pathToFileURL } from "node:url";
+
+// tools/src/cli/progress.ts
+async function showProgress(format, total) {
+  if (!process.stderr.isTTY) return { update: /* @__PURE__ */ __name(() => {
+  }, "update"), stop: /* @__PURE__ */ __name(() => {
+  }, "stop") };
+  const { Presets, SingleBar } = await import("cli-progress");
+  const options = { format, clearOnComplete: true, hideCursor: true };
+  const bar = new SingleBar(options, Presets.shades_classic);
+  const startedAt = performance.now();
+  const stop = /* @__PURE__ */ __name(() => bar.stop(), "stop");
+  const forget = atEnd(stop);
+  return {
+    update(done, values) {
+      if (!bar.isActive) bar.start(total, 0, { rate: 0 });
+      const rate = Math.round(done * 1e3 / (performance.now() - startedAt));
+      bar.update(done, { rate, ...values });
+    },
+    stop() {
+      forget();
+      stop();
+    }
+  };
+}
+__name(showProgress, "showProgress");
+
+// tools/src/viz/cli.ts
+var EXAMPLES = `
 Examples:
   raft-testlog-viz run.log                    a page for each test of the log
   raft-testlog-viz --test 'comes back' --open run.log
@@ -12,11 +65,130 @@ With more than 100 tests, the pages share a script and a style in files beside t
 
 Exit codes: 0 when the pages were written; 1 when a log could not be read, had no event in
 it, or no test whose name matches.
-`,R=50,_=2e7,B=120;process.exitCode=await y(j,{prefix:"raft-testlog-viz",exitCode:1});async function j(){return await w("raft-testlog-viz").description("Writes timelines of Raft runs: one HTML file for each test of a test log, with all that it needs inside.").argument("[file...]","test logs; the standard input when there is none").option("-o, --out-dir <folder>","where the pages go","timelines").option("-t, --test <pattern>","only tests whose name matches: text, or /expression/").option("--compa\
-re","with two logs: one page with both runs of a test").option("--open","open the page in the browser when it is written").addHelpText("after",M).action(D).parseAsync(),0}i(j,"main");async function D(t,e){if(e.compare)return H(t,e);if(t.length===0&&process.stdin.isTTY)throw new l("There is no log to read: name a file, or pipe one in. See --help for examples.");let o=t.length>0?t:[{name:"The standard input",stream:process.stdin}],s=await k(t),a=0,n=await O(e.test),r=await T({inputs:o,outDir:e.outDir,
-...n!==void 0&&{testPattern:n},onBytes:i(c=>{a+=c,s.update(a)},"onBytes")}).finally(s.stop);if(r.pages.length===0)throw L(e.test??"",r.tests);N(r);let p=r.index??r.pages[0]?.file;e.open&&p&&await u(p)}i(D,"run");async function H(t,e){let[o,s,...a]=t;if(o===void 0||s===void 0||a.length>0)throw new l("--compare takes two logs, of two runs of one test");let n=await O(e.test),{outDir:r}=e,{compareRuns:p}=await import("./compare-34GREYPR.js"),f=await p({logs:[o,s],outDir:r,...n&&{testPattern:n}});
-I(f),e.open&&await u(f.file)}i(H,"compare");function I({file:t,pages:e,differences:o}){let[s,a]=e,n=[`A ${s.status}, B ${a.status}: ${s.test}`];for(let{what:r,a:p,b:c}of o)n.push(r,`  A  ${E(p.text)}`,`  B  ${E(c.text)}`);o.length===0&&n.push("The two runs are the same, event by event."),m([...n,d(t)].join(`
-`))}i(I,"reportCompared");function E(t){return v(t,B)}i(E,"cut");async function O(t){let[,e]=/^\/(.*)\/$/.exec(t??"")??[];if(e===void 0)return t;let{matcher:o}=await import("./pattern-WPADN5R2.js");try{return o(e)}catch{throw new l(`${t} is not a valid regular expression`)}}i(O,"patternOf");function L(t,e){let o=[...new Set(e)],s=o.slice(0,R);o.length>s.length&&s.push(`\u2026 ${o.length-s.length} more`);let a=s.map(n=>`
-  ${n}`).join("");return new l(`No test matches "${t}". The log has:${a}`)}i(L,"noMatch");function N({pages:t,index:e,skipped:o,problems:s}){let a=Math.max(...t.map(({status:r})=>r.length)),n=t.map(r=>`${g(W(r),r.status.padEnd(a))}  ${r.test}
-${" ".repeat(a)}  ${d(r.file)}`);n.push(`${$(t)}${o>0?`; ${P(o)}`:""}`),e&&n.push(d(e)),m(n.join(`
-`));for(let r of s)h(`raft-testlog-viz: ${r}`)}i(N,"report");function W({status:t}){return t==="pass"?"green":t==="fail"?"red":"yellow"}i(W,"colorOf");function d(t){return S(t).href}i(d,"addressOf");async function k(t){let e=t.reduce((o,s)=>o+Y(s),0);return e<_?{update(){},stop(){}}:x("reading {bar} {percentage}%",e)}i(k,"progressBar");function Y(t){return z(t,{throwIfNoEntry:!1})?.size??0}i(Y,"sizeOf");
+`;
+var MOST_NAMES = 50;
+var WORTH_A_BAR = 2e7;
+var LINE_CHARACTERS = 120;
+process.exitCode = await exitCodeOf(main, { prefix: "raft-testlog-viz", exitCode: 1 });
+async function main() {
+  await program("raft-testlog-viz").description(
+    "Writes timelines of Raft runs: one HTML file for each test of a test log, with all that it needs inside."
+  ).argument("[file...]", "test logs; the standard input when there is none").option("-o, --out-dir <folder>", "where the pages go", "timelines").option(
+    "-t, --test <pattern>",
+    "only tests whose name matches: text, or /expression/"
+  ).option("--compare", "with two logs: one page with both runs of a test").option("--open", "open the page in the browser when it is written").addHelpText("after", EXAMPLES).action(run).parseAsync();
+  return 0;
+}
+__name(main, "main");
+async function run(files, options) {
+  if (options.compare) return compare(files, options);
+  if (files.length === 0 && process.stdin.isTTY) {
+    throw new InputError(
+      "There is no log to read: name a file, or pipe one in. See --help for examples."
+    );
+  }
+  const inputs = files.length > 0 ? files : [{ name: "The standard input", stream: process.stdin }];
+  const bar = await progressBar(files);
+  let bytes = 0;
+  const testPattern = await patternOf(options.test);
+  const timelines = await writeTimelines({
+    inputs,
+    outDir: options.outDir,
+    ...testPattern !== void 0 && { testPattern },
+    onBytes: /* @__PURE__ */ __name((read) => {
+      bytes += read;
+      bar.update(bytes);
+    }, "onBytes")
+  }).finally(bar.stop);
+  if (timelines.pages.length === 0) throw noMatch(options.test ?? "", timelines.tests);
+  report(timelines);
+  const page = timelines.index ?? timelines.pages[0]?.file;
+  if (options.open && page) await show(page);
+}
+__name(run, "run");
+async function compare(files, options) {
+  const [a, b, ...more] = files;
+  if (a === void 0 || b === void 0 || more.length > 0) {
+    throw new InputError("--compare takes two logs, of two runs of one test");
+  }
+  const testPattern = await patternOf(options.test);
+  const { outDir } = options;
+  const { compareRuns } = await import("./compare-EHCZ5UUR.js");
+  const logs = [a, b];
+  const compared = await compareRuns({
+    logs,
+    outDir,
+    ...testPattern && { testPattern }
+  });
+  reportCompared(compared);
+  if (options.open) await show(compared.file);
+}
+__name(compare, "compare");
+function reportCompared({ file, pages, differences }) {
+  const [a, b] = pages;
+  const lines = [`A ${a.status}, B ${b.status}: ${a.test}`];
+  for (const { what, a: a2, b: b2 } of differences) {
+    lines.push(what, `  A  ${cut(a2.text)}`, `  B  ${cut(b2.text)}`);
+  }
+  if (differences.length === 0) lines.push("The two runs are the same, event by event.");
+  say([...lines, addressOf(file)].join("\n"));
+}
+__name(reportCompared, "reportCompared");
+function cut(text) {
+  return shorten(text, LINE_CHARACTERS);
+}
+__name(cut, "cut");
+async function patternOf(text) {
+  const [, expression] = /^\/(.*)\/$/.exec(text ?? "") ?? [];
+  if (expression === void 0) return text;
+  const { matcher } = await import("./pattern-2OO6CRP3.js");
+  try {
+    return matcher(expression);
+  } catch {
+    throw new InputError(`${text} is not a valid regular expression`);
+  }
+}
+__name(patternOf, "patternOf");
+function noMatch(pattern, tests) {
+  const names = [...new Set(tests)];
+  const shown = names.slice(0, MOST_NAMES);
+  if (names.length > shown.length) shown.push(`\u2026 ${names.length - shown.length} more`);
+  const list = shown.map((name) => `
+  ${name}`).join("");
+  return new InputError(`No test matches "${pattern}". The log has:${list}`);
+}
+__name(noMatch, "noMatch");
+function report({ pages, index, skipped, problems }) {
+  const width = Math.max(...pages.map(({ status }) => status.length));
+  const lines = pages.map((page) => {
+    const status = paint(colorOf(page), page.status.padEnd(width));
+    return `${status}  ${page.test}
+${" ".repeat(width)}  ${addressOf(page.file)}`;
+  });
+  lines.push(`${summaryOf(pages)}${skipped > 0 ? `; ${skippedText(skipped)}` : ""}`);
+  if (index) lines.push(addressOf(index));
+  say(lines.join("\n"));
+  for (const problem of problems) complain(`raft-testlog-viz: ${problem}`);
+}
+__name(report, "report");
+function colorOf({ status }) {
+  if (status === "pass") return "green";
+  return status === "fail" ? "red" : "yellow";
+}
+__name(colorOf, "colorOf");
+function addressOf(file) {
+  return pathToFileURL(file).href;
+}
+__name(addressOf, "addressOf");
+async function progressBar(files) {
+  const bytes = files.reduce((sum, file) => sum + sizeOf(file), 0);
+  if (bytes < WORTH_A_BAR) return { update() {
+  }, stop() {
+  } };
+  return showProgress("reading {bar} {percentage}%", bytes);
+}
+__name(progressBar, "progressBar");
+function sizeOf(file) {
+  return statSync(file, { throwIfNoEntry: false })?.size ?? 0;
+}
+__name(sizeOf, "sizeOf");

@@ -154,8 +154,21 @@ test('every npm script installs what is missing first', () => {
   const others = Object.entries<string>(scripts).filter(([, script]) => {
     return !/^([A-Z_]+=\S+ )*sh scripts\/run\.sh /.test(script)
   })
-  // It only says that it has another name.
-  expect(others.map(([name]) => name)).toEqual(['lab'])
+  // `lab` only prints its replacement, and `prepare` runs during an install.
+  expect(others.map(([name]) => name)).toEqual(['lab', 'prepare'])
+})
+
+test('pnpm is pinned to the same version everywhere', () => {
+  const { packageManager } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
+  expect(install().stderr).toContain(`--package=${packageManager} `)
+  expect(readFileSync(join(ROOT, 'deploy/Dockerfile'), 'utf8')).toContain(packageManager)
+})
+
+test('the package declares the dependency versions that the workspace tests', () => {
+  const dependencies = (name: string) =>
+    JSON.parse(readFileSync(join(ROOT, name, 'package.json'), 'utf8')).dependencies
+  const tested = { ...dependencies('tools'), ...dependencies('part7') }
+  expect(tested).toMatchObject(dependencies('.'))
 })
 
 test('every package asks for the Node that the script asks for', () => {

@@ -1,90 +1,69 @@
 /**
- * Builds the package for `npm install` from a tarball or a git address: a few programs,
- * each with its dependencies, in the folder `package`. npm cannot build a workspace of
- * pnpm's, so the result is committed, and `--check` fails when it is old.
+ * Builds the installable package into `package/`. Only our own code is bundled; npm
+ * installs the dependencies that the root manifest lists.
+ *
+ * This is the `prepare` script. In an install from a git URL it runs without the pnpm
+ * workspace, so it can use only the root manifest's dependencies.
  */
 import { execFileSync } from 'node:child_process'
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { isBuiltin } from 'node:module'
 import { tmpdir } from 'node:os'
-import { dirname, join, relative } from 'node:path'
+import { join } from 'node:path'
 import { build, type Metafile, type Plugin } from 'esbuild'
-import { complain } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { HISTORY, loadAssets, TIMELINE } from '../viz/write/assets.ts'
 
-const FOLDER = join(ROOT, 'package')
+const OUT_DIR = join(ROOT, 'package')
 const PART = 'part7'
+const API = 'tools/src/package/api.ts'
 
-/** By the names of their commands; the last one is a library. */
-const PROGRAMS = {
+const ENTRY_POINTS = {
   'raft-tutorial': `${PART}/src/operation/main.ts`,
   'raft-testlog-viz': 'tools/src/viz/cli.ts',
   'raft-linearizable': 'tools/src/linearizable/cli.ts',
-  index: 'tools/src/package/api.ts',
+  index: API,
 }
 
-/** It finds its binaries from its own folder, so npm installs it. */
-const NATIVE = 'fs-native-extensions'
+const COPIED_FILES = {
+  'example.mjs': 'tools/src/package/example.mjs',
+  'raft.proto': `${PART}/raft.proto`,
+  templates: 'tools/src/viz/templates',
+}
 
-const files = new Map<string, string | Buffer>()
-const { outputFiles, metafile } = await build({
-  entryPoints: Object.entries(PROGRAMS).map(([out, file]) => ({
-    out,
-    in: join(ROOT, file),
-  })),
-  outdir: join(FOLDER, 'lib'),
+rmSync(OUT_DIR, { recursive: true, force: true })
+const { metafile } = await build({
+  entryPoints: ENTRY_POINTS,
+  outdir: join(OUT_DIR, 'lib'),
   absWorkingDir: ROOT,
   bundle: true,
   splitting: true,
-  minify: true,
-  lineLimit: 500,
+  packages: 'external',
   keepNames: true,
-  external: [NATIVE],
   format: 'esm',
   platform: 'node',
   target: 'node20',
-  legalComments: 'none',
-  // Packages in the older format load each other by `require`.
-  banner: {
-    js: "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);",
-  },
-  // The part's name is that of the folder that contained its code.
+  banner: { js: '#!/usr/bin/env node' },
+  // The server derives the name of its part from its source directory.
   define: { 'import.meta.dirname': JSON.stringify(`/${PART}/src`) },
-  plugins: [builtPages()],
+  plugins: [prebuiltAssets()],
   metafile: true,
-  write: false,
 })
-for (const { path, contents } of outputFiles) {
-  const name = relative(FOLDER, path)
-  const isCommand = name.startsWith('lib/raft-')
-  const start = Buffer.from(isCommand ? '#!/usr/bin/env node\n' : '')
-  files.set(name, Buffer.concat([start, contents]))
+for (const [name, source] of Object.entries(COPIED_FILES)) {
+  cpSync(join(ROOT, source), join(OUT_DIR, name), { recursive: true })
 }
-files.set('example.mjs', readFileSync(join(import.meta.dirname, 'example.mjs')))
-files.set('raft.proto', readFileSync(join(ROOT, PART, 'raft.proto')))
-const templates = join(ROOT, 'tools/src/viz/templates')
-for (const name of readdirSync(templates)) {
-  files.set(`templates/${name}`, readFileSync(join(templates, name)))
+writeFileSync(join(OUT_DIR, 'index.d.ts'), emitDeclarations(API))
+for (const name of undeclaredDependencies(metafile)) {
+  process.stderr.write(`error: add ${name} to "dependencies" in the root package.json\n`)
+  process.exitCode = 1
 }
-files.set('LICENSES.txt', licencesOf(metafile))
-files.set('index.d.ts', typesOf('package/api'))
-if (process.argv.includes('--check')) check()
-else write()
 
-/** A page's script and style are built here, and not on the user's machine. */
-function builtPages(): Plugin {
+/** Inlines each page's script and stylesheet, so that users don't need esbuild. */
+function prebuiltAssets(): Plugin {
   return {
-    name: 'built pages',
+    name: 'prebuilt assets',
     setup({ onLoad }) {
-      onLoad({ filter: /viz\/write\/assets\.ts$/ }, async () => {
+      onLoad({ filter: /viz[\\/]write[\\/]assets\.ts$/ }, async () => {
         const kinds = await Promise.all(
           [TIMELINE, HISTORY].map(async (kind) => [kind.name, await loadAssets(kind)]),
         )
@@ -99,61 +78,40 @@ function builtPages(): Plugin {
   }
 }
 
-/** The declarations of a file, which names no types of other files. */
-function typesOf(name: string): string {
+/** The file's exported signatures must not refer to types from other files. */
+function emitDeclarations(file: string): string {
   const outDir = mkdtempSync(join(tmpdir(), 'raft-types-'))
-  const tsc = join(ROOT, 'node_modules/typescript/bin/tsc')
-  const options = {
-    ...{ declaration: true, emitDeclarationOnly: true, noEmit: false, outDir },
-    ...{
-      rootDir: join(ROOT, 'tools/src'),
-      typeRoots: [join(ROOT, 'node_modules/@types')],
-    },
-  }
   const config = {
     extends: join(ROOT, 'tsconfig.json'),
-    compilerOptions: options,
-    files: [join(ROOT, 'tools/src', `${name}.ts`)],
+    compilerOptions: {
+      declaration: true,
+      emitDeclarationOnly: true,
+      noEmit: false,
+      // Type checking needs the workspace's @types packages.
+      noCheck: true,
+      outDir,
+      rootDir: ROOT,
+      typeRoots: [join(ROOT, 'node_modules/@types')],
+    },
+    files: [join(ROOT, file)],
     include: [],
   }
-  writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(config))
-  execFileSync(process.execPath, [tsc, '-p', outDir], { stdio: 'inherit' })
-  const text = readFileSync(join(outDir, `${name}.d.ts`), 'utf8')
-  rmSync(outDir, { recursive: true })
-  return text
-}
-
-/** The licences of all packages in the programs. */
-function licencesOf({ inputs }: Metafile): string {
-  const folders = Object.keys(inputs).flatMap((path) => {
-    const [, folder] = /^(.*\/node_modules\/(?:@[^/]+\/)?[^/]+)\//.exec(path) ?? []
-    return folder === undefined ? [] : [join(ROOT, folder)]
-  })
-  const texts = [...new Set(folders)].map((folder) => {
-    const { name, version, license } = JSON.parse(
-      readFileSync(join(folder, 'package.json'), 'utf8'),
-    )
-    const file = readdirSync(folder).find((each) => /^licen[cs]e/i.test(each))
-    const text = file ? readFileSync(join(folder, file), 'utf8').trim() : ''
-    return `${name} ${version}: ${license}\n\n${text}\n`
-  })
-  return [...new Set(texts)].sort().join(`\n${'-'.repeat(80)}\n\n`)
-}
-
-function check(): void {
-  const old = [...files].filter(([name, text]) => {
-    const path = join(FOLDER, name)
-    return !existsSync(path) || !readFileSync(path).equals(Buffer.from(text))
-  })
-  if (old.length === 0) return
-  complain(`package/${old[0]?.[0]} is older than its sources: npm run pack`)
-  process.exitCode = 1
-}
-
-function write(): void {
-  rmSync(FOLDER, { recursive: true, force: true })
-  for (const [name, text] of files) {
-    mkdirSync(dirname(join(FOLDER, name)), { recursive: true })
-    writeFileSync(join(FOLDER, name), text)
+  try {
+    writeFileSync(join(outDir, 'tsconfig.json'), JSON.stringify(config))
+    const tsc = join(ROOT, 'node_modules/typescript/bin/tsc')
+    execFileSync(process.execPath, [tsc, '-p', outDir], { stdio: 'inherit' })
+    return readFileSync(join(outDir, file.replace(/\.ts$/, '.d.ts')), 'utf8')
+  } finally {
+    rmSync(outDir, { recursive: true })
   }
+}
+
+/** Packages that the bundle imports but that npm would not install with it. */
+function undeclaredDependencies({ outputs }: Metafile): Set<string> {
+  const { dependencies } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
+  const names = Object.values(outputs)
+    .flatMap(({ imports }) => imports)
+    .filter(({ external, path }) => external && !isBuiltin(path))
+    .map(({ path }) => path.split('/', path.startsWith('@') ? 2 : 1).join('/'))
+  return new Set(names.filter((name) => !(name in dependencies)))
 }

@@ -1,19 +1,20 @@
 /** The package in an empty folder, as somebody without a clone has it. */
-import { execFileSync, spawn, spawnSync } from 'node:child_process'
-import { once } from 'node:events'
+import { execFileSync, spawnSync } from 'node:child_process'
 import {
   cpSync,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
+  readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { pathToFileURL } from 'node:url'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
-import { freePorts } from '../../src/processes/ports.ts'
+import { commitWorkingTree, putAndGet } from './fixtures.ts'
 
 const TIMEOUT_MS = 300_000
 
@@ -37,53 +38,35 @@ function run(cwd: string, command: string, ...args: string[]): string {
   return execFileSync(command, args, { cwd, encoding: 'utf8', stdio: 'pipe' })
 }
 
-/** What a clone has that npm looks at, with all that is not committed yet. */
-function clone(): string {
-  const copy = join(folder, 'clone')
-  mkdirSync(copy)
-  for (const name of ['package.json', 'package', 'pnpm-workspace.yaml', 'README.md']) {
-    cpSync(join(ROOT, name), join(copy, name), { recursive: true })
-  }
-  run(copy, 'git', 'init', '--quiet')
-  run(copy, 'git', 'add', '.')
-  const author = ['-c', 'user.name=test', '-c', 'user.email=test@localhost']
-  run(copy, 'git', ...author, 'commit', '--quiet', '--message', 'All')
-  return copy
-}
-
 const sources: Record<string, string> = {}
 beforeAll(() => {
-  const copy = clone()
-  const tarball = run(copy, 'npm', 'pack', '--silent').trim()
-  sources['a tarball'] = join(copy, tarball)
-  sources['a git address'] = `git+file://${copy.replaceAll(' ', '%20')}`
+  const copy = commitWorkingTree(join(folder, 'clone'))
+  symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'))
+  sources['a tarball'] = join(copy, run(copy, 'npm', 'run', '--silent', 'pack').trim())
+  sources['a git URL'] = `git+${pathToFileURL(copy)}`
 }, TIMEOUT_MS)
 
-/** Starts a server of its own, and asks it. */
-async function serve(home: string, command: string): Promise<string> {
-  const [raft, http] = await freePorts(2)
-  const cluster = `0=127.0.0.1:${raft}/${http}`
-  const server = spawn(
-    command,
-    ['serve', '--id', '0', '--cluster', cluster, '--data', 'data'],
-    { cwd: home, stdio: 'ignore' },
-  )
-  onTestFinished(async () => {
-    const ended = once(server, 'exit')
-    server.kill()
-    await ended
-  })
-  const to = ['--server', `127.0.0.1:${http}`, '--timeout', '60']
-  run(home, command, 'put', 'color', 'blue', ...to)
-  return run(home, command, 'get', 'color', ...to)
-}
+test('a command that was installed without being built says what to do', () => {
+  const bin = join(folder, 'unbuilt/tools/bin/package')
+  cpSync(join(ROOT, 'tools/bin/package'), bin, { recursive: true })
+  const { status, stderr } = spawnSync(join(bin, 'raft-testlog-viz.js'), ['--help'])
+  expect(status).toBe(2)
+  expect(String(stderr)).toMatch(/^error: .*--ignore-scripts=false.*\n$/)
+})
 
-test.each(['a tarball', 'a git address'])(
-  '%s brings the commands, and they do their work',
+test.each(['a tarball', 'a git URL'])(
+  'installing from %s provides working commands and types',
   async (source) => {
     const home = mkdtempSync(join(folder, 'home-'))
     writeFileSync(join(home, 'package.json'), '{}')
-    run(home, 'npm', 'install', '--no-audit', '--no-fund', sources[source] as string)
+    run(
+      home,
+      'npm',
+      'install',
+      '--no-audit',
+      '--prefer-offline',
+      sources[source] as string,
+    )
     const command = (name: string) => join(home, 'node_modules/.bin', name)
 
     const lines = (rows: object[]) => rows.map((row) => JSON.stringify(row)).join('\n')
@@ -101,10 +84,14 @@ test.each(['a tarball', 'a git address'])(
     expect(help).toContain('Usage: raft-linearizable')
     expect(help).not.toContain('npm run')
 
-    expect(await serve(home, command('raft-tutorial'))).toBe('blue\n')
+    expect(await putAndGet([command('raft-tutorial')], 'blue', { cwd: home })).toBe(
+      'blue',
+    )
 
     const example = join(home, 'node_modules/raft-tutorial/package/example.mjs')
     expect(run(home, 'node', example)).toContain('not linearizable')
+    const types = readFileSync(join(example, '../index.d.ts'), 'utf8')
+    expect(types).toContain('export declare function checkHistory')
   },
   TIMEOUT_MS,
 )

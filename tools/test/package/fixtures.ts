@@ -1,0 +1,39 @@
+import { cpSync, existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { execa, execaSync, type Options } from 'execa'
+import { ROOT } from '../../src/cli/root.ts'
+import { freePorts } from '../../src/processes/ports.ts'
+
+/** Commits the working tree, including uncommitted changes, to a new repository. */
+export function commitWorkingTree(repository: string): string {
+  const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard']
+  for (const file of execaSync('git', list, { cwd: ROOT }).stdout.split('\0')) {
+    const source = join(ROOT, file)
+    if (file && existsSync(source)) cpSync(source, join(repository, file))
+  }
+  const git = (...args: string[]) => execaSync('git', args, { cwd: repository })
+  git('init', '--quiet')
+  git('add', '.')
+  git('-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '-qm', 'All')
+  return repository
+}
+
+/** Starts a single-server cluster, writes a value and reads it back. */
+export async function putAndGet(
+  [file = '', ...prefix]: string[],
+  value: string,
+  options: Options,
+): Promise<unknown> {
+  const run = (...args: string[]) => execa(file, [...prefix, ...args], options)
+  const [raft, http] = await freePorts(2)
+  const cluster = `0=127.0.0.1:${raft}/${http}`
+  const server = run('serve', '--id', '0', '--cluster', cluster, '--data', 'data')
+  try {
+    const to = ['--server', `127.0.0.1:${http}`, '--timeout', '60']
+    await Promise.race([server, run('put', 'key', value, ...to)])
+    return (await run('get', 'key', ...to)).stdout
+  } finally {
+    server.kill()
+    await Promise.allSettled([server])
+  }
+}
