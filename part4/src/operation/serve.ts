@@ -11,6 +11,7 @@ import type { Timing } from '../raft.ts'
 import { type Carry, Server } from '../server.ts'
 import { KeyValueService } from '../service.ts'
 import { FileStorage } from '../storage.ts'
+import { bound } from './bind.ts'
 import { StartError } from './errors.ts'
 import { TestLog } from './feed.ts'
 import { LOG_FILE, makeFolder, mustUnderstand } from './folder.ts'
@@ -108,11 +109,11 @@ export class KeyValueServer {
   async start(): Promise<void> {
     const { id, members, logger } = this.options
     const { raft, http } = this.own
-    await orStartError(() => this.server.listen(raft))
+    await bound('Raft', raft, this.server.listen(raft))
     const port = Number(http.slice(http.lastIndexOf(':') + 1))
     const host = hostOf(http).replace(/^\[|\]$/g, '')
     this.http.listen(port, host)
-    await orStartError(() => once(this.http, 'listening'))
+    await bound('HTTP', http, once(this.http, 'listening'))
     for (const member of members) {
       if (member.id !== id) this.server.connect(member.id, member.raft)
     }

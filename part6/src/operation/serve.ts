@@ -11,6 +11,7 @@ import type { Timing } from '../raft.ts'
 import { type Carry, Server } from '../server.ts'
 import { KeyValueService } from '../service.ts'
 import { FileStorage, StorageError } from '../storage.ts'
+import { bound } from './bind.ts'
 import { StartError } from './errors.ts'
 import { TestLog } from './feed.ts'
 import { LOG_FILE, makeFolder, mustUnderstand } from './folder.ts'
@@ -117,9 +118,10 @@ export class KeyValueServer {
     const { id, members, logger } = this.options
     const { raft, http } = this.own
     const { listen = hostOf(http) } = this.options
-    await orStartError(() => this.server.listen(`${listen}:${portOf(raft)}`))
+    const raftAddress = `${listen}:${portOf(raft)}`
+    await bound('Raft', raftAddress, this.server.listen(raftAddress))
     this.http.listen(portOf(http), listen.replace(/^\[|\]$/g, ''))
-    await orStartError(() => once(this.http, 'listening'))
+    await bound('HTTP', `${listen}:${portOf(http)}`, once(this.http, 'listening'))
     for (const member of members) {
       if (member.id !== id) this.server.connect(member.id, member.raft)
     }

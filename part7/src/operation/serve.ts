@@ -14,6 +14,7 @@ import { type Carry, Server } from '../server.ts'
 import { KeyValueService } from '../service.ts'
 import type { Restoration } from '../snapshots.ts'
 import { FileStorage, StorageError } from '../storage.ts'
+import { bound } from './bind.ts'
 import { StartError, UsageError } from './errors.ts'
 import { TestLog } from './feed.ts'
 import { LOG_FILE, makeFolder, mustUnderstand } from './folder.ts'
@@ -150,9 +151,16 @@ export class KeyValueServer {
     const { id, logger } = this.options
     const { raft, http } = this.self.own
     const { listen = hostOf(http) } = this.options
-    await orStartError(() => this.server.listen(`${listen}:${portOf(raft)}`))
+    const orMove = ', or in an existing cluster with --address and --join'
+    const raftAddress = `${listen}:${portOf(raft)}`
+    await bound('Raft', raftAddress, this.server.listen(raftAddress), orMove)
     this.http.listen(portOf(http), listen.replace(/^\[|\]$/g, ''))
-    await orStartError(() => once(this.http, 'listening'))
+    await bound(
+      'HTTP',
+      `${listen}:${portOf(http)}`,
+      once(this.http, 'listening'),
+      orMove,
+    )
     this.server.start()
     const scheme = this.tls ? 'https' : 'http'
     logger.info({ id, raft, http }, `server ${id} listens at ${scheme}://${http}`)

@@ -145,14 +145,17 @@ export const rmSync = live('rmSync')
 export const readdirSync = live('readdirSync')
 export function syncBuiltinESMExports(): void {}
 
-export function tryLock(fd: number): boolean {
+/** The only package that a storage requires is the one with the file locks. */
+export const createRequire = () => () => ({ tryLock, unlock })
+
+function tryLock(fd: number): boolean {
   const file = fileOf(fd)
   if (locks.has(file)) return false
   locks.set(file, fd)
   return true
 }
 
-export function unlock(fd: number): void {
+function unlock(fd: number): void {
   const file = fileOf(fd)
   if (locks.get(file) === fd) locks.delete(file)
 }

@@ -27,7 +27,7 @@ const BUILT: Record<string, Record<string, unknown>> = import.meta.glob(
   { eager: true },
 )
 /** The modules that storages import for files. No file is ever opened here. */
-const OF_NODE = /^(node:|fs-native-extensions$)/
+const OF_NODE = /^(node:|\.\/platform\.ts$)/
 
 /**
  * @param evaluate runs a text of JavaScript.

@@ -11,6 +11,7 @@ import { randomStreams } from '../lab/random.ts'
 import { loadClients } from '../processes/clients.ts'
 import { Cluster } from '../processes/cluster.ts'
 import type { Namespaces } from '../processes/namespaces.ts'
+import type { PortOptions } from '../processes/port-options.ts'
 import type { Program } from '../processes/program.ts'
 import { type Round, runRound } from './round.ts'
 import {
@@ -22,7 +23,7 @@ import {
   wordFor,
 } from './shares.ts'
 
-export interface ChaosOptions {
+export interface ChaosOptions extends PortOptions {
   readonly minutes: number
   readonly seed: number
   readonly servers: number
@@ -72,6 +73,7 @@ export class Chaos {
       servers: options.servers,
       folder,
       usualPorts: false,
+      ports: options,
       ...(electionTimeout && { serveArgs: ['--election-timeout', electionTimeout] }),
       ...(this.namespaces && { namespaces: this.namespaces }),
       onLine: ({ bytes }) => {
@@ -94,11 +96,14 @@ export class Chaos {
 
   private get command(): string {
     const { minutes, seed, servers, clients, mistake, electionTimeout } = this.options
+    const { raftPort, httpPort } = this.options
     const network = this.namespaces ? 'namespaces' : 'relays'
     const options = [`--minutes ${minutes}`, `--seed ${seed}`, `--servers ${servers}`]
     options.push(
       `--clients ${clients}`,
       `--network ${network}`,
+      ...(raftPort ? [`--raft-port ${raftPort}`] : []),
+      ...(httpPort ? [`--http-port ${httpPort}`] : []),
       ...(mistake ? [`--mistake ${mistake}`] : []),
       ...(electionTimeout ? [`--election-timeout ${electionTimeout}`] : []),
     )

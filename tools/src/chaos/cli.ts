@@ -9,6 +9,7 @@ import { complain } from '../cli/print.ts'
 import { type ShardOptions, withShards } from '../cli/shard.ts'
 import { Namespaces } from '../processes/namespaces.ts'
 import { folderWithin, runWithin, whyNone } from '../processes/own-namespaces.ts'
+import { checkPorts, parsePort } from '../processes/port-options.ts'
 import { programOf, programWith } from '../processes/program.ts'
 import type { ChaosOptions } from './chaos.ts'
 import { keepSeen, merge, shareOfMinutes } from './shares.ts'
@@ -45,7 +46,7 @@ Exit codes:
   0  what the clients saw can be explained
   1  it cannot, a server ended by itself, or nothing was done, or servers did not agree,
      though nothing was broken
-  2  the command line cannot be understood
+  2  the command line is wrong, a port is in use, or the platform is unsupported
   3  unknown: the check took too long`
 
 process.exitCode = await exitCodeOf(main)
@@ -64,6 +65,8 @@ async function main(): Promise<number> {
         .choices(['namespaces', 'relays'])
         .default(undefined, 'namespaces if possible'),
     )
+    .option('--raft-port <port>', 'Raft port of server 0; server N adds N', parsePort)
+    .option('--http-port <port>', 'HTTP port of server 0; server N adds N', parsePort)
     .option('--mistake <name>', 'run servers with a mistake of the gallery')
     .option('--out-dir <folder>', 'where failures are saved', 'timelines/chaos')
     .option('--no-open', 'do not open the results in a browser')
@@ -76,6 +79,7 @@ async function main(): Promise<number> {
   const part = programOf(command.args[0])
   const options = shareOfMinutes(asked)
   const within = folderWithin()
+  if (within === null) await checkPorts(options, options.servers)
   if (within === null && mayRunWithin(options)) return runWithin()
   const folder = join(options.outDir, `${part.part}-seed-${options.seed}`)
   const chosen = options.mistake

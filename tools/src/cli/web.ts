@@ -17,9 +17,9 @@ export class PrivateWeb {
   private readonly server: Server
 
   /** @param routes their paths begin with `/:token/`. */
-  static async start(routes: Hono): Promise<PrivateWeb> {
+  static async start(routes: Hono, port = 0): Promise<PrivateWeb> {
     const web = new PrivateWeb(routes)
-    web.server.listen(0, LOOPBACK)
+    web.server.listen(port, LOOPBACK)
     await once(web.server, 'listening')
     return web
   }

@@ -6,12 +6,13 @@ import { temporaryFolder } from '../cli/ending.ts'
 import { exitCodeOf, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
 import { complain, paint, say } from '../cli/print.ts'
+import { checkPorts, type PortOptions, parsePort } from '../processes/port-options.ts'
 import { programOf } from '../processes/program.ts'
 import type { View } from './standing.ts'
 import { MOST_SERVERS, type News, TOO_MANY, Watch } from './watch.ts'
 import { startWeb } from './web.ts'
 
-interface Options {
+interface Options extends PortOptions {
   readonly part?: string
   readonly servers: number
   readonly data?: string
@@ -32,13 +33,14 @@ Examples:
   npm run cluster
   npm run cluster -- --part part4 --servers 5
   npm run cluster -- --data my-cluster        keeps the servers' data, and saved runs
+  npm run cluster -- --raft-port 7100 --http-port 8100
   npm run cluster -- --chaos                  causes random faults
   npm run --silent cluster -- --json          a line of JSON for each event
 
 Exit codes:
   0  it was stopped
   1  it could not start; or with --chaos: what clients saw could not be explained
-  2  the command line is wrong`
+  2  the command line is wrong, a port is in use, or the platform is unsupported`
 
 const EXIT_FOUND = 1
 
@@ -50,6 +52,9 @@ async function main(): Promise<number> {
     .option('--part <part>', 'a part that has a service (default: the last one)')
     .option('--servers <n>', `how many, up to ${MOST_SERVERS}`, wholeNumber(1), 3)
     .option('--data <folder>', 'keep all data in this folder (default: a temporary one)')
+    .option('--raft-port <port>', 'Raft port of server 0; server N adds N', parsePort)
+    .option('--http-port <port>', 'HTTP port of server 0; server N adds N', parsePort)
+    .option('--page-port <port>', 'port of the page (default: any free one)', parsePort)
     .option('--chaos', 'cause random faults, while clients are busy', false)
     .option('--seed <n>', 'decides the faults of --chaos', wholeNumber(0), 1)
     .option('--no-open', 'do not open the page in a browser')
@@ -59,6 +64,7 @@ async function main(): Promise<number> {
   const options = command.opts<Options>()
   if (options.servers > MOST_SERVERS) throw new UsageError(TOO_MANY)
   const chosen = programOf(options.part)
+  await checkPorts(options, options.servers)
   const folder = options.data
     ? resolve(options.data)
     : temporaryFolder(`raft-cluster-${chosen.part}-`)
@@ -69,9 +75,13 @@ async function main(): Promise<number> {
     servers: options.servers,
     folder,
     seed: options.seed,
+    ports: options,
     onNews: tell,
   })
-  const web = await startWeb(watch, folder)
+  const web = await startWeb(watch, folder, options.pagePort).catch(async (error) => {
+    await watch.close()
+    throw error
+  })
   sayWhere(watch, web.address, options)
   if (options.open && !options.json) await openPage(web.address)
   if (options.chaos) watch.setChaos(true)

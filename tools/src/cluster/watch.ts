@@ -21,6 +21,7 @@ import {
 } from '../processes/clients.ts'
 import { Cluster } from '../processes/cluster.ts'
 import { LogFiles } from '../processes/log-files.ts'
+import type { PortOptions } from '../processes/port-options.ts'
 import type { Program } from '../processes/program.ts'
 import type { Status } from '../processes/server.ts'
 import { ask } from '../processes/status.ts'
@@ -39,6 +40,7 @@ export interface WatchOptions {
   readonly servers: number
   readonly folder: string
   readonly seed: number
+  readonly ports?: PortOptions
   readonly onNews: (news: News) => void
 }
 
@@ -79,7 +81,7 @@ export class Watch {
   hasFound = false
 
   static async start(options: WatchOptions): Promise<Watch> {
-    const { program, servers, folder, onNews } = options
+    const { program, servers, folder, ports = {}, onNews } = options
     const clients = await loadClients(program)
     mkdirSync(folder, { recursive: true })
     const window = new LogWindow(program.part, servers, MOST_EVENTS)
@@ -89,6 +91,7 @@ export class Watch {
       servers,
       folder,
       usualPorts: true,
+      ports,
       comesBack: clients.hasMembers,
       onLine: ({ event, bytes }) => {
         window.add(event, bytes)

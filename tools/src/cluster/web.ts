@@ -51,7 +51,11 @@ const question = z.object({
 const SLOW_MS = 200
 
 /** @param savedIn the folder in which the watch saves runs. */
-export function startWeb(watch: Watch, savedIn: string): Promise<PrivateWeb> {
+export function startWeb(
+  watch: Watch,
+  savedIn: string,
+  port?: number,
+): Promise<PrivateWeb> {
   const app = new Hono()
   app.onError((error, c) => {
     if (error instanceof HTTPException)
@@ -88,7 +92,7 @@ export function startWeb(watch: Watch, savedIn: string): Promise<PrivateWeb> {
     const { folder, file } = c.req.param()
     return savedFile(join(savedIn, folder, file))
   })
-  return PrivateWeb.start(app)
+  return PrivateWeb.start(app, port)
 }
 
 async function pageFor(watch: Watch): Promise<Response> {

@@ -14,8 +14,14 @@ import { addressOf, LOOPBACK, listOf, type Member, placeOf } from './members.ts'
 import { type Line, Merge } from './merge.ts'
 import type { Namespaces } from './namespaces.ts'
 import { type Link, Network } from './network.ts'
-import { areFree, freePorts } from './ports.ts'
-import { commandLine, type Program } from './program.ts'
+import {
+  checkSavedPorts,
+  isAvailable,
+  MAX_PORT,
+  type PortOptions,
+} from './port-options.ts'
+import { freePorts } from './ports.ts'
+import { checkPlatformFor, commandLine, type Program } from './program.ts'
 import type { Condition, Status } from './server.ts'
 import { answerOf, ask, type Question, statusOf } from './status.ts'
 
@@ -30,6 +36,8 @@ export interface ClusterOptions {
   readonly serveArgs?: readonly string[]
   /** Uses the default ports of the part's command line if they are free; else any. */
   readonly usualPorts: boolean
+  /** Ports from the command line, which take precedence. */
+  readonly ports?: PortOptions
   /** Saves the servers' addresses: the same folder then starts the same cluster. */
   readonly comesBack?: boolean
   /** Called with each line of the test log: from the servers, and about faults. */
@@ -83,7 +91,8 @@ export class Cluster {
 
   static async start(options: ClusterOptions): Promise<Cluster> {
     const ids = Array.from({ length: options.servers }, (_, id) => id)
-    const kept = options.comesBack ? await keptIn(options.folder) : null
+    await checkPlatformFor(options.program, options.folder)
+    const kept = options.comesBack ? await keptIn(options) : null
     const first = kept?.first ?? (await membersFor(options, ids))
     const cluster = new Cluster(options, { first, joined: kept?.joined ?? [] })
     await cluster.begin()
@@ -243,7 +252,8 @@ export class Cluster {
     this.namespaces?.add(id)
     // A cluster that has the usual ports of the first servers may soon take these, too.
     const usualPorts = this.first[0]?.httpPort === USUAL_HTTP_PORT
-    const [member] = await membersFor({ ...this.options, usualPorts }, [id])
+    const others = [...this.places.values()]
+    const [member] = await membersFor({ ...this.options, usualPorts }, [id], others)
     this.places.set(id, member as Member)
     await this.prepare(id)
     this.tellFault(`server ${id} is to join`, {
@@ -564,34 +574,48 @@ function nameOf({ from, to }: Link): string {
   return `${from} → ${to}`
 }
 
-/** @throws UsageError when other programs use the servers' old ports. */
-async function keptIn(folder: string): Promise<Places | null> {
+/** @throws UsageError when the servers cannot have their old ports. */
+async function keptIn({ folder, ports = {} }: ClusterOptions): Promise<Places | null> {
   const file = join(folder, PLACES)
   if (!existsSync(file)) return null
   const places = fromStored(readFileSync(file, 'utf8'), file) as Places
-  const ports = [...places.first, ...places.joined].flatMap(({ raftPort, httpPort }) => [
-    raftPort,
-    httpPort,
-  ])
-  if (await areFree(ports)) return places
-  throw new UsageError(
-    `other programs use ports of the servers in ${folder}; end the ones that ` +
-      `listen on ${ports.join(', ')}`,
-  )
+  await checkSavedPorts([...places.first, ...places.joined], ports, folder)
+  return places
 }
 
+/** Prefers the requested ports, then the usual ones, then any that are free. */
 async function membersFor(
-  { usualPorts, namespaces }: ClusterOptions,
+  { usualPorts, namespaces, ports = {} }: ClusterOptions,
   ids: readonly number[],
+  others: readonly Member[] = [],
 ): Promise<Member[]> {
-  const usual = ids.flatMap((id) => [USUAL_RAFT_PORT + id, USUAL_HTTP_PORT + id])
-  // On a machine of its own, a server has all ports to itself.
-  const areUsual = namespaces || (usualPorts && (await areFree(usual)))
-  const ports = areUsual ? usual : await freePorts(usual.length)
+  // A server that is down still owns its ports.
+  const reserved = others.flatMap(({ raftPort, httpPort }) => [raftPort, httpPort])
+  if (ports.pagePort) reserved.push(ports.pagePort)
+  const reserve = async (base: number | undefined): Promise<number[] | null> => {
+    if (base === undefined) return null
+    const range = ids.map((id) => base + id)
+    for (const port of range) {
+      // On a machine of its own, a server has all ports to itself.
+      const isFree = namespaces ? port <= MAX_PORT : await isAvailable(port)
+      if (!isFree || reserved.includes(port)) return null
+    }
+    reserved.push(...range)
+    return range
+  }
+  let raft = await reserve(ports.raftPort)
+  let http = await reserve(ports.httpPort)
+  if (usualPorts || namespaces) {
+    raft ??= await reserve(USUAL_RAFT_PORT)
+    // Another cluster may have the Raft ports, and be about to open the HTTP ports.
+    if (raft) http ??= await reserve(USUAL_HTTP_PORT)
+  }
+  raft ??= await freePorts(ids.length, reserved)
+  http ??= await freePorts(ids.length, [...reserved, ...raft])
   return ids.map((id, i) => ({
     id,
     host: namespaces?.hostOf(id) ?? LOOPBACK,
-    raftPort: ports[2 * i] as number,
-    httpPort: ports[2 * i + 1] as number,
+    raftPort: raft[i] as number,
+    httpPort: http[i] as number,
   }))
 }

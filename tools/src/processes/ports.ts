@@ -10,11 +10,14 @@ const LAST_PORT = 32_000
  * Finds free ports. They are below those that systems give to connections: one of those
  * could be taken before a server listens there.
  */
-export async function freePorts(count: number): Promise<number[]> {
+export async function freePorts(
+  count: number,
+  reserved: readonly number[] = [],
+): Promise<number[]> {
   const ports = new Set<number>()
   while (ports.size < count) {
     const port = randomInt(FIRST_PORT, LAST_PORT)
-    if (await isFree(port)) ports.add(port)
+    if (!reserved.includes(port) && (await isFree(port))) ports.add(port)
   }
   return [...ports]
 }

@@ -1,0 +1,39 @@
+/** Explains why a server cannot listen, and names the option that moves it. */
+import { StartError } from './errors.ts'
+
+const ADVICE =
+  'with --cluster ID=HOST:RAFT_PORT/HTTP_PORT,… (the same list on every server)'
+
+/** Waits until a port is open. @throws StartError */
+export async function bound(
+  kind: 'Raft' | 'HTTP',
+  address: string,
+  listening: Promise<unknown>,
+  moreAdvice = '',
+): Promise<void> {
+  try {
+    await listening
+  } catch (error) {
+    const { message } = error as Error
+    const port = `the ${kind} port ${address.slice(address.lastIndexOf(':') + 1)}`
+    const problem = explain(message, port)
+    throw new StartError(
+      problem
+        ? `cannot listen at ${address}: ${problem} ${ADVICE}${moreAdvice}`
+        : message,
+    )
+  }
+}
+
+/** Goes by the message, because gRPC drops the error's `code`. */
+function explain(message: string, port: string): string | null {
+  if (message.includes('EADDRINUSE')) {
+    const hint = port.endsWith(' 7000') ? ' (on macOS, often by AirPlay Receiver)' : ''
+    return `${port} is already in use${hint}. Stop that program, or choose another port`
+  }
+  if (message.includes('EACCES')) return `this user may not open ${port}. Choose another`
+  if (message.includes('EADDRNOTAVAIL')) {
+    return 'this machine does not have that address. Choose another host'
+  }
+  return null
+}

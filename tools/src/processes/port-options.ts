@@ -1,0 +1,72 @@
+/** The options that choose a cluster's ports: server N listens on the base port plus N. */
+import { InvalidArgumentError } from 'commander'
+import { UsageError } from '../cli/exit.ts'
+import { parseWholeNumber } from '../cli/numbers.ts'
+import type { Member } from './members.ts'
+import { areFree } from './ports.ts'
+
+export interface PortOptions {
+  readonly raftPort?: number
+  readonly httpPort?: number
+  readonly pagePort?: number
+}
+
+export const MAX_PORT = 65_535
+const FLAGS = { raftPort: '--raft-port', httpPort: '--http-port' } as const
+const PORT_KINDS = ['raftPort', 'httpPort'] as const
+
+export function parsePort(text: string): number {
+  const port = parseWholeNumber(text, 1)
+  if (port !== null && port <= MAX_PORT) return port
+  throw new InvalidArgumentError(`It must be a port from 1 to ${MAX_PORT}.`)
+}
+
+export async function isAvailable(port: number): Promise<boolean> {
+  return port <= MAX_PORT && areFree([port])
+}
+
+/** @throws UsageError unless the servers, and the page, can have the requested ports. */
+export async function checkPorts(
+  requested: PortOptions,
+  servers: number,
+): Promise<void> {
+  const owners = new Map<number, string>()
+  const claim = async (port: number, flag: string): Promise<void> => {
+    const owner = owners.get(port)
+    if (owner) throw new UsageError(`${owner} and ${flag} overlap at port ${port}`)
+    owners.set(port, flag)
+    if (await isAvailable(port)) return
+    const problem = port > MAX_PORT ? 'out of range' : 'already in use, or restricted'
+    throw new UsageError(`port ${port} is ${problem}; choose another with ${flag}`)
+  }
+  for (const kind of PORT_KINDS) {
+    const base = requested[kind]
+    if (base === undefined) continue
+    for (let id = 0; id < servers; id += 1) await claim(base + id, FLAGS[kind])
+  }
+  if (requested.pagePort) await claim(requested.pagePort, '--page-port')
+}
+
+/** A saved cluster has its addresses in its log, so it cannot move. @throws UsageError */
+export async function checkSavedPorts(
+  members: readonly Member[],
+  requested: PortOptions,
+  folder: string,
+): Promise<void> {
+  const cluster = `the cluster in ${folder}`
+  const otherwise = 'or start a new cluster with another --data'
+  for (const kind of PORT_KINDS) {
+    const ports = members.map((member) => member[kind])
+    if (requested[kind] !== undefined && requested[kind] !== ports[0]) {
+      throw new UsageError(
+        `${cluster} keeps ports ${ports.join(', ')}; omit ${FLAGS[kind]}, ${otherwise}`,
+      )
+    }
+    for (const port of ports) {
+      if (await isAvailable(port)) continue
+      throw new UsageError(
+        `${cluster} needs port ${port}, which is already in use; stop that program, ${otherwise}`,
+      )
+    }
+  }
+}
