@@ -46,6 +46,10 @@ beforeAll(() => {
   sources['a git URL'] = `git+${pathToFileURL(copy)}`
 }, TIMEOUT_MS)
 
+test('no build output is tracked', () => {
+  expect(run(ROOT, 'git', 'ls-files', 'package')).toBe('')
+})
+
 test('a command that was installed without being built says what to do', () => {
   const bin = join(folder, 'unbuilt/tools/bin/package')
   cpSync(join(ROOT, 'tools/bin/package'), bin, { recursive: true })
