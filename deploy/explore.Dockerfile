@@ -4,5 +4,7 @@ FROM node:24-slim
 WORKDIR /raft
 COPY . .
 RUN sh scripts/install.sh && npm cache clean --force
+# Only the results folder is writable; caches go to /tmp.
+RUN install -d -o node -g node timelines
 USER node
 CMD ["npm", "run", "explore", "--", "--help"]

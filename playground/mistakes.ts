@@ -8,6 +8,7 @@ import { takeOut } from 'tools/exercise/bodies'
 import { partsWithExercise, readPlan } from 'tools/exercise/plan'
 import type { Case } from 'tools/explore/case'
 import { describeSchedule, sizeOf } from 'tools/explore/describe'
+import { isPartSource } from 'tools/parts/find'
 import { findMistake, readGallery, textWith } from 'tools/parts/mistake'
 import { explanationOf } from 'tools/puzzle/explanation'
 import { readPuzzles } from 'tools/puzzle/puzzles'
@@ -53,7 +54,7 @@ export function mistakes(): Plugin {
       const found = await this.resolve(id, importer?.replace(MARK, ''), {
         skipSelf: true,
       })
-      const isOfPart = found && /\/part\d+\/[^?]+\.ts$/.test(found.id)
+      const isOfPart = found && isPartSource(found.id, ROOT)
       return isOfPart ? `${found.id}?mistake=${name}` : found
     },
     load(id) {

@@ -1,10 +1,10 @@
 import { join } from 'node:path'
 import type { Plugin } from 'vitepress'
 import { ROOT } from '../../tools/src/cli/root.ts'
+import { isPartSource } from '../../tools/src/parts/find.ts'
 import { findMistake } from '../../tools/src/parts/mistake.ts'
 
 const MARK = /\?mistake=([a-z0-9-]+)$/
-const OF_PART = /\/part\d+\/[^?]+\.ts$/
 
 /** The part of Rollup's context that is used here. */
 interface Modules {
@@ -29,7 +29,7 @@ export function sharedFiles(): Plugin {
       if (name === undefined || !id.startsWith('.')) return null
       const options = { skipSelf: true }
       const found = await this.resolve(id, importer?.replace(MARK, ''), options)
-      if (!found || !OF_PART.test(found.id)) return null
+      if (!found || !isPartSource(found.id)) return null
       const file = changed.get(name) ?? join(ROOT, findMistake(name).path)
       changed.set(name, file)
       return (await reaches(found.id, file, this)) ? null : found
@@ -43,7 +43,7 @@ async function reaches(from: string, file: string, modules: Modules): Promise<bo
   for (const id of files) {
     if (id === file) return true
     const { importedIds } = await modules.load({ id, resolveDependencies: true })
-    for (const next of importedIds) if (OF_PART.test(next)) files.add(next)
+    for (const next of importedIds) if (isPartSource(next)) files.add(next)
   }
   return false
 }

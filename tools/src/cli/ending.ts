@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 
@@ -28,9 +28,9 @@ function watchEnd(): void {
   }
 }
 
-/** A temporary folder that is removed when the process ends. */
+/** The real path of a new temporary folder that is removed when the process ends. */
 export function temporaryFolder(prefix: string): string {
-  const folder = mkdtempSync(join(tmpdir(), prefix))
+  const folder = realpathSync(mkdtempSync(join(tmpdir(), prefix)))
   atEnd(() => rmSync(folder, { recursive: true, force: true }))
   return folder
 }

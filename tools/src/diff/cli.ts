@@ -9,6 +9,7 @@ import { openPage } from '../cli/open.ts'
 import { say } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { writeWhole } from '../cli/whole.ts'
+import { writableFolder } from '../cli/writable.ts'
 import { listParts, partNamed, partOf } from '../parts/find.ts'
 import { passagesOf } from './chapter.ts'
 import {
@@ -53,7 +54,7 @@ async function main(): Promise<number> {
   const all = compareParts(ROOT, from, to)
   const comparison = file === undefined ? all : only(all, [findFile(all, file)])
   const name = `${from}-${to}`.replaceAll('/', '-')
-  const page = resolve(out ?? join(ROOT, 'timelines', 'diff', `${name}.html`))
+  const page = resolve(out ?? join(writableFolder('timelines'), 'diff', `${name}.html`))
   const docs = relative(dirname(page), join(ROOT, 'docs')).split(sep).join('/')
   const later = partsBetween(from, to)
   const notes = later.map((part) => readNote(ROOT, part)).filter((note) => note !== null)

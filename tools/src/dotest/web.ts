@@ -1,9 +1,10 @@
 /** Serves the timeline that `--watch` keeps up to date, to one browser. */
 import { readFile } from 'node:fs/promises'
-import { extname, join, relative, sep } from 'node:path'
+import { dirname, extname, join, relative, sep } from 'node:path'
 import { Hono } from 'hono'
 import { streamSSE } from 'hono/streaming'
 import { PrivateWeb } from '../cli/web.ts'
+import { writableFolder } from '../cli/writable.ts'
 import { withNews } from '../viz/write/page.ts'
 
 /** The pages, and the chapters that they link to. */
@@ -18,6 +19,7 @@ export interface TimelineWeb {
 
 /** @param root the repository's folder. */
 export async function startWeb(root: string): Promise<TimelineWeb> {
+  const outputRoot = dirname(writableFolder('timelines', root))
   let runs = 0
   /** Pages that wait for the next run. */
   const waiting = new Set<() => void>()
@@ -31,7 +33,11 @@ export async function startWeb(root: string): Promise<TimelineWeb> {
   )
   app.get('/:token/:path{.+}', (c) => {
     const { token, path } = c.req.param()
-    return fileAt(root, path, `/${token}/after/${runs}`)
+    return fileAt(
+      path.startsWith('docs/') ? root : outputRoot,
+      path,
+      `/${token}/after/${runs}`,
+    )
   })
   const { address } = await PrivateWeb.start(app)
   return {
@@ -41,7 +47,7 @@ export async function startWeb(root: string): Promise<TimelineWeb> {
       waiting.clear()
     },
     addressOf: (file) => {
-      const names = relative(root, file).split(sep)
+      const names = relative(outputRoot, file).split(sep)
       return address + names.map(encodeURIComponent).join('/')
     },
   }

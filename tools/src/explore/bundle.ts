@@ -3,9 +3,11 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import * as esbuild from 'esbuild'
 import { ROOT } from '../cli/root.ts'
+import { cacheFolder } from '../cli/writable.ts'
 
-/** Next to the packages that the workers need, and out of sight. */
-const CACHE = join(ROOT, 'tools/node_modules/.cache/explore')
+/** Bundled CommonJS packages load Node's built-in modules with `require`. */
+const DEFINE_REQUIRE =
+  "import { createRequire } from 'node:module'; const require = createRequire(process.execPath);"
 
 /**
  * Compiles a file of this folder for workers. In some versions of Node, loaders of
@@ -20,13 +22,15 @@ export async function compileWorker(name: 'worker' | 'every-worker'): Promise<st
     format: 'esm',
     platform: 'node',
     target: 'node20',
-    packages: 'external',
+    // Packages are bundled too, since the cache may be outside the checkout.
+    banner: { js: DEFINE_REQUIRE },
   })
   const [output] = outputFiles
   if (!output) throw new Error('esbuild gave nothing for the worker')
+  const cache = cacheFolder('explore')
   // Named by its hash: explorers of different versions can run side by side.
-  const file = join(CACHE, `${name}-${output.hash.replaceAll(/\W/g, '')}.mjs`)
-  mkdirSync(CACHE, { recursive: true })
+  const file = join(cache, `${name}-${output.hash.replaceAll(/\W/g, '')}.mjs`)
+  mkdirSync(cache, { recursive: true })
   writeFileSync(`${file}.${process.pid}`, output.contents)
   renameSync(`${file}.${process.pid}`, file)
   return pathToFileURL(file).href

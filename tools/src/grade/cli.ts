@@ -1,13 +1,15 @@
 /** Shows how far a reader's own part is, and what fails first. */
 import { join, resolve } from 'node:path'
+import { checkPathFor } from '../cli/checkout-path.ts'
 import { program, wholeNumber } from '../cli/command.ts'
 import { exitCodeOf, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
 import { complain, say } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { writeWhole } from '../cli/whole.ts'
+import { writableFolder } from '../cli/writable.ts'
 import { Saves } from '../dotest/saves.ts'
-import { linkPackages } from '../exercise/make.ts'
+import { linkPackages } from '../parts/packages.ts'
 import { comparedWithLast } from './before.ts'
 import { Bench } from './bench.ts'
 import { tellWhatIsNext } from './done.ts'
@@ -67,6 +69,7 @@ async function main(): Promise<number> {
     .addHelpText('after', HELP)
     .parse()
   const options = command.opts<Options>()
+  checkPathFor('Vite', ROOT)
   const name = exerciseNamed(command.args[0] ?? '')
   if (!options.watch) return (await once(name, options)).percent === 100 ? 0 : 1
   if (options.json)
@@ -77,7 +80,7 @@ async function main(): Promise<number> {
 async function once(name: string, options: Options, bench?: Bench): Promise<Grade> {
   const folder = join(ROOT, name)
   linkPackages(ROOT, folder)
-  const outDir = join(ROOT, 'timelines', name, 'grade')
+  const outDir = join(writableFolder('timelines'), name, 'grade')
   const asked = { seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }
   const showSeeds = options.watch ? WATCH_SEEDS : SHOW_SEEDS
   const graded = await grade({

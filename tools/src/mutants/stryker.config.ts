@@ -7,7 +7,7 @@ import { declareValuePlugin, PluginKind } from '@stryker-mutator/api/plugin'
 export default {
   testRunner: 'vitest',
   vitest: {
-    configFile: fileURLToPath(import.meta.resolve('./vitest.config.ts')),
+    configFile: fileURLToPath(import.meta.resolve('./vitest.config.cjs')),
     related: false,
   },
   plugins: [import.meta.resolve('@stryker-mutator/vitest-runner'), import.meta.url],

@@ -16,8 +16,8 @@ const sourceDirs = ['../page', '../shared', '../../testlog'].map((dir) =>
   join(here, dir),
 )
 const pageDir = join(here, '../page')
-/** The tools' folder for files that can be made again, or a package's own folder. */
-const cacheDir = join(here, '../../../node_modules/.cache/raft-testlog-viz')
+/** Optional: a read-only checkout bundles the assets once per process instead. */
+const cacheDir = join(here, '../../../dist/cache/viz')
 
 /** A kind of page: the files with which its script and its style begin. */
 export interface PageKind {

@@ -1,0 +1,24 @@
+import { sep } from 'node:path'
+import { UsageError } from './exit.ts'
+
+const UNSUPPORTED_CHARACTERS = {
+  // It treats file paths as URLs without escaping them.
+  Vite: /[#?%]/,
+  // It treats absolute paths as globs, and would find nothing to mutate.
+  StrykerJS: /\[.+\]|\{.*,.*\}|[!+@*]\(.*\)/,
+}
+
+/** @throws UsageError naming the folder to rename if the tool cannot work in this path. */
+export function checkPathFor(
+  tool: keyof typeof UNSUPPORTED_CHARACTERS,
+  path: string,
+): void {
+  for (const name of path.split(sep)) {
+    const [found] = UNSUPPORTED_CHARACTERS[tool].exec(name) ?? []
+    if (found === undefined) continue
+    throw new UsageError(
+      `the folder name "${name}" contains "${found}", which ${tool} does not support ` +
+        'in a path; rename that folder or move the checkout',
+    )
+  }
+}

@@ -1,0 +1,53 @@
+/** Finds a place for caches and generated files, even in a read-only checkout. */
+import { createHash } from 'node:crypto'
+import { accessSync, constants, lstatSync, mkdirSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { isSystemError, UsageError } from './exit.ts'
+import { ROOT } from './root.ts'
+
+/** Read at startup: some commands later point TMPDIR at a folder they delete on exit. */
+const TEMP = tmpdir()
+
+/**
+ * Resolves a folder in the checkout or, if the user cannot write there, in their private
+ * temporary folder. The result may not exist yet.
+ *
+ * @param path relative to the checkout, like `timelines`.
+ */
+export function writableFolder(path: string, root = ROOT, temp = TEMP): string {
+  const preferred = join(root, path)
+  if (isWritable(preferred)) return preferred
+  const checkout = createHash('sha256').update(root).digest('hex').slice(0, 8)
+  return join(privateFolder(temp), checkout, path)
+}
+
+/** A writable folder for files that can be rebuilt. It may not exist yet. */
+export function cacheFolder(name: string): string {
+  return writableFolder(join('tools/dist/cache', name))
+}
+
+function isWritable(folder: string): boolean {
+  try {
+    accessSync(folder, constants.W_OK)
+    return true
+  } catch (error) {
+    return isSystemError(error) && error.code === 'ENOENT' && isWritable(dirname(folder))
+  }
+}
+
+/** Cached code gets executed, so no other user may have access to this folder. */
+function privateFolder(temp: string): string {
+  const uid = process.getuid?.()
+  const folder = join(temp, `raft-tutorial-${uid ?? 'user'}`)
+  mkdirSync(folder, { recursive: true, mode: 0o700 })
+  // Windows has no user IDs, but gives each user a separate temporary folder.
+  if (uid === undefined) return folder
+  const stats = lstatSync(folder)
+  if (stats.isDirectory() && stats.uid === uid && (stats.mode & 0o077) === 0)
+    return folder
+  throw new UsageError(
+    `the checkout is read-only and ${folder} is not private to you; ` +
+      'remove that folder, or set TMPDIR to another one',
+  )
+}
