@@ -1,5 +1,5 @@
 /** Copies of a part elsewhere in the repository. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix, relative } from 'node:path'
 import { filesBelow, findSource } from './files.ts'
 
@@ -9,7 +9,7 @@ export function leadBack(root: string, folder: string): void {
     const file = join(folder, test)
     const text = readFileSync(file, 'utf8')
     const before = '../'.repeat(test.split('/').length)
-    const way = relative(dirname(file), root).replaceAll('\\', '/')
+    const way = relative(realpathSync(dirname(file)), root).replaceAll('\\', '/')
     const led = text.replaceAll(`'${before}`, `'${way}/`)
     if (led !== text) writeFileSync(file, led)
   }

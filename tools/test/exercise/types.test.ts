@@ -1,3 +1,4 @@
+import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { describe, expect, test } from 'vitest'
@@ -12,7 +13,9 @@ describe.each(partsWithExercise(ROOT))('the plan of %s', (part) => {
     makeExercise({ root: ROOT, part, folder, stage: 1, force: false })
     const tsc = join(ROOT, 'node_modules/.bin/tsc')
     const types = ['--typeRoots', join(ROOT, 'node_modules/@types')]
-    const { stdout } = await execa(tsc, ['-p', folder, ...types], { reject: false })
+    const { stdout } = await execa(tsc, ['-p', realpathSync(folder), ...types], {
+      reject: false,
+    })
     expect(stdout).toBe('')
   })
 })
