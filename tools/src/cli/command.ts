@@ -1,5 +1,6 @@
 import { basename } from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
+import type { InputLimits } from './input-limits.ts'
 import { parseWholeNumber, wholeNumbersFrom } from './numbers.ts'
 import { complain } from './print.ts'
 
@@ -28,4 +29,18 @@ export function wholeNumber(least: number): (text: string) => number {
     if (value !== null) return value
     throw new InvalidArgumentError(`It must be ${wholeNumbersFrom(least)}.`)
   }
+}
+
+/** Adds --max-events and --max-bytes, which parse into the fields of InputLimits. */
+export function withLimitOptions(command: Command, defaults: InputLimits): Command {
+  const { maxEvents, maxBytes } = defaults
+  return command
+    .option('--max-events <n>', 'event or line limit per file', parseLimit, maxEvents)
+    .option('--max-bytes <n>', 'uncompressed size limit per file', parseLimit, maxBytes)
+}
+
+function parseLimit(text: string): number {
+  const limit = Number(text)
+  if (Number.isSafeInteger(limit) && limit > 0) return limit
+  throw new InvalidArgumentError('It must be a positive integer, such as 5000 or 4e9.')
 }

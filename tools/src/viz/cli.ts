@@ -1,16 +1,17 @@
 import { statSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
-import { program } from '../cli/command.ts'
+import { program, withLimitOptions } from '../cli/command.ts'
 import { exitCodeOf } from '../cli/exit.ts'
+import type { InputLimits } from '../cli/input-limits.ts'
 import { show } from '../cli/open.ts'
 import { complain, paint, say } from '../cli/print.ts'
 import { type Progress, showProgress } from '../cli/progress.ts'
 import type { Compared } from './compare.ts'
-import { InputError, type Timelines, writeTimelines } from './index.ts'
+import { DEFAULT_LIMITS, InputError, type Timelines, writeTimelines } from './index.ts'
 import { shorten } from './shared/text.ts'
 import { type Page, skippedText, summaryOf } from './write/index-page.ts'
 
-interface Options {
+interface Options extends InputLimits {
   readonly outDir: string
   readonly test?: string
   readonly open?: boolean
@@ -43,7 +44,7 @@ const LINE_CHARACTERS = 120
 process.exitCode = await exitCodeOf(main, { prefix: 'raft-testlog-viz', exitCode: 1 })
 
 async function main(): Promise<number> {
-  await program('raft-testlog-viz')
+  const command = program('raft-testlog-viz')
     .description(
       'Writes timelines of Raft runs: one HTML file for each test of a test log, with all ' +
         'that it needs inside.',
@@ -56,6 +57,7 @@ async function main(): Promise<number> {
     )
     .option('--compare', 'with two logs: one page with both runs of a test')
     .option('--open', 'open the page in the browser when it is written')
+  await withLimitOptions(command, DEFAULT_LIMITS)
     .addHelpText('after', EXAMPLES)
     .action(run)
     .parseAsync()
@@ -76,6 +78,7 @@ async function run(files: readonly string[], options: Options): Promise<void> {
   const testPattern = await patternOf(options.test)
   const timelines = await writeTimelines({
     inputs,
+    limits: options,
     outDir: options.outDir,
     ...(testPattern !== undefined && { testPattern }),
     onBytes: (read) => {
@@ -100,6 +103,7 @@ async function compare(files: readonly string[], options: Options): Promise<void
   const logs = [a, b] as const
   const compared = await compareRuns({
     logs,
+    limits: options,
     outDir,
     ...(testPattern && { testPattern }),
   })

@@ -14,6 +14,7 @@ import { loadTemplate } from './write/page.ts'
 export interface CompareOptions {
   readonly logs: readonly [a: string, b: string]
   readonly outDir: string
+  readonly limits?: WriteOptions['limits']
   readonly testPattern?: WriteOptions['testPattern']
 }
 
@@ -40,11 +41,17 @@ addEventListener('click', ({ target }) => {
 
 /** @throws InputError when the logs have no test in common. */
 export async function compareRuns(options: CompareOptions): Promise<Compared> {
-  const { logs, outDir } = options
+  const { logs, outDir, limits } = options
   const test = await testOfBoth(options)
   const write = async (log: string, suffix: string) => {
     const testPattern = (name: string) => name === test
-    const written = await writeTimelines({ inputs: [log], outDir, testPattern, suffix })
+    const written = await writeTimelines({
+      inputs: [log],
+      outDir,
+      limits,
+      testPattern,
+      suffix,
+    })
     return written.pages[0] as Page
   }
   const a = await write(logs[0], 'a')
@@ -59,9 +66,10 @@ export async function compareRuns(options: CompareOptions): Promise<Compared> {
 async function testOfBoth({
   logs,
   outDir,
+  limits,
   testPattern,
 }: CompareOptions): Promise<string> {
-  const [a, b] = await Promise.all(logs.map((log) => testsIn(log, outDir)))
+  const [a, b] = await Promise.all(logs.map((log) => testsIn(log, outDir, limits)))
   const isWanted = (name: string) =>
     testPattern === undefined ||
     (typeof testPattern === 'string' ? name.includes(testPattern) : testPattern(name))
@@ -79,9 +87,13 @@ async function testOfBoth({
   return test
 }
 
-async function testsIn(log: string, outDir: string): Promise<string[]> {
+async function testsIn(
+  log: string,
+  outDir: string,
+  limits: WriteOptions['limits'],
+): Promise<string[]> {
   const testPattern = () => false
-  const { tests } = await writeTimelines({ inputs: [log], outDir, testPattern })
+  const { tests } = await writeTimelines({ inputs: [log], outDir, limits, testPattern })
   return [...new Set(tests)]
 }
 

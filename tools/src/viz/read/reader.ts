@@ -1,3 +1,4 @@
+import type { InputLimits } from '../../cli/input-limits.ts'
 import { linesOf, TOO_LONG } from '../../cli/lines.ts'
 import type { RunEvent } from '../shared/event.ts'
 import { GoJsonReader } from './gojson.ts'
@@ -12,6 +13,7 @@ import { Wrapping } from './wrapped.ts'
 
 interface ReadOptions {
   readonly runs: Runs
+  readonly limits?: InputLimits
   /**
    * Called for each line that is no event, with a reason if it looks as if it were meant
    * to be one.
@@ -31,7 +33,7 @@ export async function readLog(
 ): Promise<Told> {
   const reader = new LogReader(options)
   try {
-    for await (const lines of linesOf(source)) {
+    for await (const lines of linesOf(source, options.limits)) {
       let bytes = 0
       for (const line of lines) {
         reader.take(line, lines)
