@@ -31,6 +31,7 @@ const LABORATORY = [
   { text: 'The playground', link: '/playground' },
   { text: 'Exploring thousands of runs', link: '/exploring' },
   { text: 'Without a clone', link: '/package' },
+  { text: 'Checking histories', link: '/histories' },
   { text: 'Running it', link: '/running' },
   { text: 'Storage and transport', link: '/storage' },
   { text: 'Security', link: '/security' },

@@ -1,37 +1,22 @@
-/** Jepsen's history.edn: a map a line, or a vector of maps, on one line or over many. */
-import { EDNListParser, type ParseOptions } from 'edn-data/dist/parse.js'
-import { z } from 'zod'
-import type { ModelName } from './check.ts'
+/** Jepsen's history.edn: one map per line, or a vector of maps in any layout. */
+import { createEdnParser, ednToJson, keywordName } from './edn-values.ts'
 import { HistoryError } from './events.ts'
-import { eventsOf, type JepsenOperation } from './jepsen.ts'
-import { type Found, type HistorySource, nothingLeftOut } from './source.ts'
-
-const OPTIONS: ParseOptions = { mapAs: 'object', keywordAs: 'string' }
+import type { HistorySource, LeftOut, RawEvent } from './source.ts'
+import { isRecord } from './values.ts'
 
 /** The bottom of the parser's stack while it is in a vector or a list. */
 const SEQUENCES: readonly unknown[] = [0, 1]
 
-/** In a ms: Jepsen's times are in nanoseconds. */
-const NANOSECONDS = 1_000_000
-
-const operation = z.object({
-  type: z.enum(['invoke', 'ok', 'fail', 'info']),
-  process: z.union([z.int(), z.string()]),
-  f: z.string(),
-  key: z.unknown().optional(),
-  value: z.unknown().optional(),
-  time: z.number().optional(),
-})
+const NANOSECONDS_PER_MS = 1_000_000
 
 export class EdnSource implements HistorySource {
-  readonly left = nothingLeftOut()
-  private readonly parser = new EDNListParser(OPTIONS)
-  private readonly operations: JepsenOperation[] = []
+  private readonly left: LeftOut
+  private readonly parser = createEdnParser()
+  private readonly events: RawEvent[] = []
   private lastLine = 0
 
-  constructor() {
-    // The parser reads one list. Here that is the whole file.
-    this.parser.next('(')
+  constructor(left: LeftOut) {
+    this.left = left
   }
 
   take(line: string, number: number): void {
@@ -39,16 +24,11 @@ export class EdnSource implements HistorySource {
     for (const value of this.valuesIn(`${line}\n`)) this.add(value, number)
   }
 
-  finish(): readonly Found[] {
+  finish(): readonly RawEvent[] {
     if (this.parser.stack.length > 0 || this.parser.mode !== 0) {
       this.left.missing = `line ${this.lastLine} ends in the middle of an operation`
     }
-    return eventsOf(this.operations)
-  }
-
-  /** A missing key reads as the empty text. */
-  initial(model: ModelName): unknown {
-    return model === 'kv' ? '' : null
+    return this.events
   }
 
   /** The complete values, without waiting for the end of the vector around them. */
@@ -61,38 +41,14 @@ export class EdnSource implements HistorySource {
   }
 
   private add(value: unknown, line: number): void {
-    const plain = plainOf(value)
-    // The end of a vector whose maps have already been taken out.
-    if (Array.isArray(plain)) {
-      for (const item of plain) this.add(item, line)
+    if (Array.isArray(value)) {
+      for (const item of value) this.add(item, line)
       return
     }
-    const { process, time, ...rest } = z.parse(operation, plain)
-    // A nemesis injects faults into the servers, and is no client.
-    if (typeof process === 'string') return
-    const timeMs = time === undefined ? time : time / NANOSECONDS
-    this.operations.push({
-      ...rest,
-      value: rest.value ?? null,
-      process,
-      time: timeMs,
-      line,
-    })
+    const fields = ednToJson(isRecord(value) && 'tag' in value ? value.val : value)
+    if (!isRecord(fields)) throw new HistoryError('an event must be a map')
+    for (const name of ['type', 'process', 'f']) fields[name] = keywordName(fields[name])
+    if (typeof fields.time === 'number') fields.time /= NANOSECONDS_PER_MS
+    this.events.push({ fields, line, format: 'edn' })
   }
-}
-
-/** The first complete value in a text, or undefined if there is none. */
-export function firstValueIn(text: string): unknown {
-  const parser = new EDNListParser(OPTIONS)
-  const [value] = parser.next(`(${text} )`)
-  return parser.stack.length === 0 ? plainOf(value) : undefined
-}
-
-/** Removes the type tags of newer versions: `#jepsen.history.Op{…}` is a map. */
-function plainOf(value: unknown): unknown {
-  if (typeof value === 'bigint') return value.toString()
-  if (Array.isArray(value)) return value.map(plainOf)
-  if (typeof value !== 'object' || value === null) return value
-  if ('tag' in value && 'val' in value) return plainOf(value.val)
-  return 'list' in value ? plainOf(value.list) : value
 }

@@ -1,4 +1,5 @@
 import type { Answer, Condition, Operation, Pair } from './history.ts'
+import { isSame } from './values.ts'
 
 /**
  * The behaviour of a service, one operation after the other. A state is a value that is
@@ -32,13 +33,12 @@ export const register: Model<unknown> = {
   operations: ['read', 'write', 'cas'],
   initial: (value) => value ?? null,
   step(state, { f, value, answer }) {
-    if (f === 'write') return value
+    if (!agrees(answer?.previous, state)) return undefined
+    if (f === 'write') return answer?.held === false ? state : value
     if (f === 'read')
       return answer === null || isSame(answer.value, state) ? state : undefined
-    const [expected, next] = value as [unknown, unknown]
-    const holds = isSame(expected, state)
-    if (answer?.held !== undefined && answer.held !== holds) return undefined
-    return holds ? next : state
+    if (!casAgrees(value, answer, state)) return undefined
+    return answer?.held === false ? state : (value as unknown[])[1]
   },
   textOf: (state) => JSON.stringify(state),
   tell: (state) => (state === null ? 'nothing' : JSON.stringify(state)),
@@ -46,10 +46,16 @@ export const register: Model<unknown> = {
   mayLead: () => true,
 }
 
+/** A cas with an unknown outcome matters only if it matched, so assume that it did. */
+function casAgrees(pair: unknown, answer: Answer | null, current: unknown): boolean {
+  const matches = isSame((pair as unknown[])[0], current)
+  return matches === (answer?.held ?? true) && agrees(answer?.previous, current)
+}
+
 /** The contents of a key. */
 interface Cell {
   /** Null when the key is absent. */
-  readonly value: string | null
+  readonly value: unknown
   /**
    * The version of its last change, if it is known: a change with an unknown outcome can
    * have any version that no other change has.
@@ -60,24 +66,25 @@ interface Cell {
 }
 
 /**
- * A key of a key/value store: get, put, append, delete, with or without a condition.
+ * A key of a key/value store: get, put, append, delete (optionally conditional), cas.
  *
  * @param told the versions of answered changes: no other change has one of them.
  */
 export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
   name: 'kv',
-  operations: ['get', 'put', 'append', 'delete'],
+  operations: ['get', 'put', 'append', 'delete', 'cas'],
   initial: (value) => ({
-    value: (value as string | null) ?? null,
+    value: value ?? null,
     version: null,
     above: Number.NEGATIVE_INFINITY,
   }),
   step(before, operation) {
-    const { condition, answer } = operation
+    const { f, value, condition, answer } = operation
+    if (f === 'cas' && !casAgrees(value, answer, before.value)) return undefined
     const cell = condition ? underCondition(before, condition, answer, told) : before
     if (cell === undefined) return undefined
     if (answer?.held === false) return cell
-    if (operation.f === 'get') return answer ? afterGet(cell, answer, told) : cell
+    if (f === 'get') return answer ? afterGet(cell, answer, told) : cell
     if (answer && !agrees(answer.previous, cell.value)) return undefined
     const version = answer?.version ?? Number.POSITIVE_INFINITY
     if (version <= (cell.version ?? cell.above)) return undefined
@@ -87,6 +94,7 @@ export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
     `${version ?? `>${above}`}:${JSON.stringify(value)}`,
   tell: ({ value }) => (value === null ? 'nothing' : JSON.stringify(value)),
   mayLead(_change, after, { f, condition, answer }, others) {
+    if (f === 'cas' || others.some((other) => other.f === 'cas')) return true
     const { value: found, previous, version, held } = answer ?? {}
     const isAbsent = after.value === null
     // One of the others may be needed, if its condition holds only now.
@@ -109,9 +117,11 @@ export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
         f === 'append' || condition !== null || (f === 'get' && version !== undefined)
       )
     }
-    if (seen === null || after.value === seen) return after.value === seen
-    if (!`${seen}`.startsWith(after.value ?? '')) return false
-    const rest = `${seen}`.slice(after.value?.length ?? 0)
+    if (isSame(after.value, seen)) return true
+    const prefix = after.value ?? ''
+    if (typeof seen !== 'string' || typeof prefix !== 'string') return false
+    if (!seen.startsWith(prefix)) return false
+    const rest = seen.slice(prefix.length)
     return appends.some(({ value }) => rest.startsWith(`${value}`))
   },
 })
@@ -180,17 +190,14 @@ function afterChange(cell: Cell, { f, value, answer }: Operation): Cell {
   const version = answer?.version ?? null
   const above = version === null ? (cell.version ?? cell.above) : 0
   if (f === 'delete') return { value: null, version, above }
-  const text = f === 'append' ? `${cell.value ?? ''}${value}` : String(value)
-  return { value: text, version, above }
+  if (f === 'cas') return { value: (value as unknown[])[1], version, above }
+  const next = f === 'append' ? `${cell.value ?? ''}${value}` : value
+  return { value: next, version, above }
 }
 
 /** Whether an answer is true, or contains nothing. */
 function agrees(said: unknown, is: unknown): boolean {
   return said === undefined || isSame(said, is)
-}
-
-function isSame(a: unknown, b: unknown): boolean {
-  return a === b || JSON.stringify(a) === JSON.stringify(b)
 }
 
 /** The states of all keys together, for lists and for checks that do not split. */
@@ -202,6 +209,9 @@ export function whole<State>(
   initial: unknown,
 ): Model<Whole<State>> {
   const none = model.initial(initial)
+  // A register can hold null, so `??` would wrongly restore its initial value.
+  const stateOf = (all: Whole<State>, key: string): State =>
+    all.has(key) ? (all.get(key) as State) : none
   return {
     name: model.name,
     operations: [...model.operations, 'list'],
@@ -209,7 +219,7 @@ export function whole<State>(
     step(state, operation) {
       if (operation.f === 'list') return afterList(model, state, operation)
       const { key } = operation
-      const before = state.get(key) ?? none
+      const before = stateOf(state, key)
       const after = model.step(before, operation)
       if (after === undefined) return undefined
       if (after === before) return state
@@ -218,15 +228,13 @@ export function whole<State>(
     mayLead(change, after, answered, others) {
       if (answered.f === 'list') return change.key.startsWith(answered.key)
       if (answered.key !== change.key) return false
-      const cell = after.get(change.key) ?? none
+      const cell = stateOf(after, change.key)
       const ofKey = others.filter(({ key }) => key === change.key)
       return model.mayLead(change, cell, answered, ofKey)
     },
     textOf(state) {
       const keys = [...state.keys()].sort()
-      return keys
-        .map((key) => `${key}=${model.textOf(state.get(key) ?? none)}`)
-        .join(' ')
+      return keys.map((key) => `${key}=${model.textOf(stateOf(state, key))}`).join(' ')
     },
     tell(state) {
       const cells = [...state].map(([key, cell]) => [key, model.tell(cell)] as const)

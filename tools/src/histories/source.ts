@@ -1,21 +1,17 @@
-/** The interface that the readers of the different formats share. */
-import type { ModelName } from './check.ts'
-import type { HistoryEvent } from './events.ts'
+/** What the readers share. They handle syntax only; normalize.ts assigns the meaning. */
 
-/** An event, and its place in the file, as a text that follows the file's name. */
-export interface Found {
-  readonly event: HistoryEvent
-  readonly place: string
+/** One event as the file spells it, converted to JSON values. */
+export interface RawEvent {
+  readonly fields: Readonly<Record<string, unknown>>
+  readonly line: number
+  readonly format: 'json' | 'edn' | 'log' | 'old log'
 }
 
-/** Takes the lines of a file one by one. Throws an error when one cannot be understood. */
+/** Takes a file's lines one by one, and throws on a syntax error. */
 export interface HistorySource {
   take(line: string, number: number): void
   /** Returns the events, after the last line. */
-  finish(): readonly Found[]
-  /** A key's value before the first write. */
-  initial(model: ModelName): unknown
-  readonly left: LeftOut
+  finish(): readonly RawEvent[]
 }
 
 /** Lines without an operation. */
@@ -27,6 +23,8 @@ export interface LeftOut {
   missing: string | null
 }
 
-export function nothingLeftOut(): LeftOut {
-  return { count: 0, first: 0, missing: null }
+export function skipLine(left: LeftOut, number: number, isFragment: boolean): void {
+  left.count += 1
+  left.first ||= number
+  if (isFragment) left.missing ??= `line ${number} has only part of an operation`
 }

@@ -8,6 +8,7 @@
  */
 import { type Fault, momentsOf } from './fault.ts'
 import type { History, Operation, Pair, StaleRead } from './history.ts'
+import { isSame } from './values.ts'
 
 /**
  * @param deadline by performance.now(), in ms.
@@ -73,8 +74,10 @@ class Past {
   private readonly versions = new Set<number>()
   /** By key: changes of unknown version; those without an answer may have none. */
   private readonly guesses = new Map<string, Operation[]>()
+  private readonly initial: unknown
 
-  constructor({ operations, staleReads }: History) {
+  constructor({ operations, staleReads, initial }: History) {
+    this.initial = initial
     for (const operation of operations) this.note(operation)
     for (const read of [...operations, ...staleReads]) this.noteFound(read)
     for (const ofKey of this.changes.values())
@@ -149,7 +152,7 @@ class Past {
     const changes = this.changes.get(key) ?? []
     const last = changes[countUpTo(changes, index) - 1]
     const isOpen = last !== undefined && last.value === undefined
-    const isRight = isOpen || (last?.value ?? null) === value
+    const isRight = isOpen || isSame(last ? last.value : this.initial, value)
     const version = read.answer?.version
     if (version !== undefined) return isRight && last?.version === version
     if (isRight) return true
@@ -173,6 +176,7 @@ function countUpTo(changes: readonly Change[], index: number): number {
 
 function valueAfter({ f, value, answer }: Operation): unknown {
   if (f === 'delete') return null
+  if (f === 'cas') return (value as unknown[])[1]
   if (f !== 'append') return value
   return answer?.previous === undefined ? undefined : `${answer.previous ?? ''}${value}`
 }
@@ -180,5 +184,6 @@ function valueAfter({ f, value, answer }: Operation): unknown {
 /** Whether a change can have led to a value. */
 function leavesBehind({ f, value }: Operation, found: unknown): boolean {
   if (f === 'delete') return found === null
-  return f === 'append' ? `${found}`.endsWith(`${value}`) : found === value
+  if (f === 'append') return typeof found === 'string' && found.endsWith(`${value}`)
+  return isSame(found, f === 'cas' ? (value as unknown[])[1] : value)
 }

@@ -3,9 +3,15 @@
  * young objects: a million operations then take a fifth less processor time.
  */
 import { parse } from 'node:path'
-import { Option } from 'commander'
-import { program, wholeNumber, wordsThatStart } from '../cli/command.ts'
+import { InvalidArgumentError, Option } from 'commander'
+import {
+  program,
+  wholeNumber,
+  withLimitOptions,
+  wordsThatStart,
+} from '../cli/command.ts'
 import { EXIT_USAGE, exitCodeOf } from '../cli/exit.ts'
+import type { InputLimits } from '../cli/input-limits.ts'
 import { openPage } from '../cli/open.ts'
 import { complain, paint, say } from '../cli/print.ts'
 import {
@@ -17,13 +23,16 @@ import {
 } from '../histories/check.ts'
 import { HistoryError } from '../histories/events.ts'
 import { explain } from '../histories/explain.ts'
+import { parseInitial, suggestInitial } from '../histories/initial-value.ts'
 import type { CheckedHistory } from '../histories/picture.ts'
-import { readHistory } from '../histories/read.ts'
+import { HISTORY_LIMITS, ReadAbortedError, readHistory } from '../histories/read.ts'
 import type { Verdict } from '../histories/search.ts'
 import type { LeftOut } from '../histories/source.ts'
 import type { HistoryPages } from '../viz/history.ts'
 
-interface Options {
+interface Options extends InputLimits {
+  /** Wrapped, because Commander replaces a null option value. */
+  readonly initial?: { readonly value: unknown }
   readonly model?: ModelName
   readonly timeout: number
   readonly split: boolean
@@ -39,6 +48,8 @@ interface Row {
   readonly ms: number
   /** The reason for the verdict "unknown". */
   readonly reason?: string
+  /** Assumptions behind the verdict, and hints. */
+  readonly notes?: readonly string[]
 }
 
 const COMMAND = wordsThatStart('npm run linearizable --')
@@ -56,7 +67,7 @@ Examples:
 Exit codes:
   0  all of them are linearizable
   1  one is not
-  2  a file cannot be read, or there is no such option
+  2  a file is invalid or too large, or there is no such option
   3  unknown for one: not enough time or memory, or lines may be missing`
 
 const EXIT_CODES: Readonly<Record<Verdict, number>> = {
@@ -85,13 +96,18 @@ async function main(): Promise<number> {
         'the kind of service (default: by the operations)',
       ).choices(Object.keys(MODELS)),
     )
-    .option('--timeout <s>', 'for each file, in seconds', wholeNumber(1), 60)
+    .option(
+      '--initial <value>',
+      'what each key starts as, in JSON or EDN (default: null)',
+      initialOption,
+    )
+    .option('--timeout <s>', 'seconds to read and check each file', wholeNumber(1), 60)
     .option('--no-split', 'check all keys together')
     .option('--json', 'print a JSON array of rows', false)
     .option('--open', 'draw each, and open the picture in the browser', false)
     .option('--out-dir <folder>', 'where pictures go', 'timelines/histories')
     .addHelpText('after', HELP)
-  command.parse()
+  withLimitOptions(command, HISTORY_LIMITS).parse()
   const options = command.opts<Options>()
   const rows: Row[] = []
   let exitCode = 0
@@ -106,17 +122,33 @@ async function main(): Promise<number> {
   return codes.includes(1) ? 1 : Math.max(0, ...codes)
 }
 
+function initialOption(text: string): Options['initial'] {
+  const value = parseInitial(text)
+  if (value !== undefined) return { value }
+  throw new InvalidArgumentError('It must be one JSON or EDN value, such as 0 or null.')
+}
+
+function initialHint(json: string): string {
+  const quoted = /^[\w.-]+$/.test(json) ? json : `'${json.replaceAll("'", "'\\''")}'`
+  return `if keys start as ${json}, the history is linearizable: use --initial ${quoted}`
+}
+
 async function checkFile(file: string, options: Options): Promise<Row | null> {
   const startedAt = performance.now()
   try {
-    const { history, model, left } = await readHistory(file, options.model ?? null)
-    if (left.count > 0) complain(`${file}: ${leftOutText(left)}`)
     const deadline = startedAt + options.timeout * 1000
+    const read = await readHistory(file, options.model ?? null, {
+      initial: options.initial?.value,
+      limits: options,
+      deadline,
+    })
+    const { history, model, left } = read
+    if (left.count > 0) complain(`${file}: ${leftOutText(left)}`)
     const limits = { deadline, maxSteps: MAX_STEPS }
-    const found =
-      left.missing === null
-        ? check(history, { model, split: options.split, limits })
-        : UNCHECKED
+    const checkOptions = { model, split: options.split, limits }
+    const found = left.missing === null ? check(history, checkOptions) : UNCHECKED
+    const suggestion = !options.initial && suggestInitial(history, found, checkOptions)
+    const notes = suggestion ? [...read.notes, initialHint(suggestion)] : read.notes
     const ms = Math.round(performance.now() - startedAt)
     const reason = left.missing ?? (found.reason && `not enough ${found.reason}`)
     const row: Row = {
@@ -125,11 +157,24 @@ async function checkFile(file: string, options: Options): Promise<Row | null> {
       operations: history.operations.length,
       ms,
       ...(reason && { reason }),
+      ...(notes.length > 0 && { notes }),
     }
     if (!options.json) sayRow(row, found)
     if (options.open) await draw(file, { history, model, found }, options)
     return row
   } catch (error) {
+    if (error instanceof ReadAbortedError) {
+      const ms = Math.round(performance.now() - startedAt)
+      const row: Row = {
+        file,
+        verdict: 'unknown',
+        operations: 0,
+        ms,
+        reason: error.message,
+      }
+      if (!options.json) sayRow(row, UNCHECKED)
+      return row
+    }
     const isTooDeep = error instanceof RangeError
     const isOurs = error instanceof HistoryError || isTooDeep
     if (!isOurs && !(error instanceof Error && 'syscall' in error)) throw error
@@ -160,10 +205,12 @@ function leftOutText({ count, first }: LeftOut): string {
   return `${count} lines have no operation and are left out; the first is line ${first}`
 }
 
-function sayRow({ file, verdict, operations, ms, reason }: Row, found: Finding): void {
+function sayRow(row: Row, found: Finding): void {
+  const { file, verdict, operations, ms, reason, notes = [] } = row
   const style =
     verdict === 'linearizable' ? 'green' : verdict === 'unknown' ? 'yellow' : 'red'
   say(`${paint(style, verdict)}  ${file}  ${operations} operations, ${ms} ms`)
+  for (const note of notes) say(`  note: ${note}`)
   if (verdict === 'unknown') {
     say(`  ${reason}`)
     return

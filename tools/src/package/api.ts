@@ -1,8 +1,10 @@
 /** For tests of other Raft implementations: timelines of their logs, and verdicts. */
 import { check } from '../histories/check.ts'
+import { atLine } from '../histories/error-location.ts'
 import { explain } from '../histories/explain.ts'
+import { suggestInitial } from '../histories/initial-value.ts'
 import { NdjsonSource } from '../histories/ndjson.ts'
-import { historyFrom, inFile } from '../histories/read.ts'
+import { normalize } from '../histories/normalize.ts'
 import { writeTimelines as write } from '../viz/index.ts'
 
 /** An event of a history: a client's request, or its outcome. */
@@ -13,6 +15,13 @@ export interface HistoryRow {
   readonly key?: string
   readonly value?: unknown
   readonly [field: string]: unknown
+}
+
+export interface CheckHistoryOptions {
+  /** The time limit for the search; 60 seconds by default. */
+  readonly timeoutMs?: number
+  /** Every key's value before its first write; null (absent) by default. */
+  readonly initial?: unknown
 }
 
 export interface Judgement {
@@ -28,22 +37,41 @@ const MAX_STEPS = 16_000_000
 /**
  * Checks whether one order of the operations explains all answers that the clients saw.
  *
- * @param timeoutMs how long to look for that order.
+ * @param options a number is short for `{ timeoutMs }`.
  * @throws Error when an event is not one of a history.
  */
 export function checkHistory(
   rows: readonly HistoryRow[],
-  timeoutMs = 60_000,
+  options: number | CheckHistoryOptions = {},
 ): Judgement {
+  const { timeoutMs = 60_000, initial }: CheckHistoryOptions =
+    typeof options === 'number' ? { timeoutMs: options } : options
   const source = new NdjsonSource()
   rows.forEach((row, i) => {
-    inFile('history', `:${i + 1}`, () => source.take(JSON.stringify(row), i + 1))
+    atLine('history', i + 1, () => {
+      toStrictJson([row.key, row.value, row.previous])
+      source.take(JSON.stringify(row), i + 1)
+    })
   })
-  const { history, model } = historyFrom('history', source, null)
+  const { history, model } = normalize('history', source.finish(), {
+    initial: JSON.parse(toStrictJson(initial ?? null)),
+  })
   const limits = { deadline: performance.now() + timeoutMs, maxSteps: MAX_STEPS }
-  const found = check(history, { model, split: true, limits })
-  const isWrong = found.verdict === 'not linearizable'
-  return { verdict: found.verdict, explanation: isWrong ? explain(found) : [] }
+  const checkOptions = { model, split: true, limits }
+  const found = check(history, checkOptions)
+  const explanation = found.verdict === 'not linearizable' ? explain(found) : []
+  const hint = initial === undefined && suggestInitial(history, found, checkOptions)
+  if (hint) explanation.push(`it is linearizable with the option { initial: ${hint} }`)
+  return { verdict: found.verdict, explanation }
+}
+
+/** Throws on values that JSON.stringify would make indistinguishable. */
+function toStrictJson(root: unknown): string {
+  return JSON.stringify(root, (_name, value: unknown) => {
+    const isNonFinite = typeof value === 'number' && !Number.isFinite(value)
+    if (!isNonFinite && !(value instanceof Map || value instanceof Set)) return value
+    throw new Error(`${value} is not a JSON value; use a string, array or plain object`)
+  })
 }
 
 /**

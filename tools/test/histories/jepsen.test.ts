@@ -153,7 +153,7 @@ test('lines without an operation are counted', async () => {
 
 test('a number that JavaScript would round is refused', async () => {
   const text = '0\t:invoke\t:write\t9007199254740993\n'
-  await expect(judge(text)).rejects.toThrow('write it as a text')
+  await expect(judge(text)).rejects.toThrow('write it as a string')
 })
 
 const someRows = fc

@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { afterAll, expect, test } from 'vitest'
-import { readHistory } from '../../src/histories/read.ts'
+import { ReadAbortedError, readHistory } from '../../src/histories/read.ts'
 import { checkHistory } from '../../src/histories/rows.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'histories '))
@@ -59,4 +60,19 @@ test('a list is of pairs, or of what the service says of each key', async () => 
     const { history } = await readHistory(file)
     expect(checkHistory(history).verdict).toBe('linearizable')
   }
+})
+
+test('reading stops at the size limits and at the deadline', async () => {
+  const file = join(folder, 'limits.gz')
+  const write = invoke('"f":"write","value":1')
+  const text = (write + write.replace('invoke', 'ok')).repeat(50)
+  writeFileSync(file, gzipSync(text))
+  const read = (maxEvents: number, maxBytes: number) =>
+    readHistory(file, null, { limits: { maxEvents, maxBytes } })
+  expect((await read(100, text.length)).history.operations).toHaveLength(50)
+  await expect(read(99, text.length)).rejects.toThrow('--max-events')
+  await expect(read(100, text.length - 1)).rejects.toThrow('--max-bytes')
+  await expect(readHistory(file, null, { deadline: 0 })).rejects.toThrow(
+    ReadAbortedError,
+  )
 })

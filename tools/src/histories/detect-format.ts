@@ -1,0 +1,52 @@
+/** Skips the noise before the first event, and then hands over to the right reader. */
+import { EdnSource } from './edn.ts'
+import { JepsenLogSource, LOG_EVENT, LOG_FRAGMENT } from './jepsen-log.ts'
+import { NdjsonSource } from './ndjson.ts'
+import { type HistorySource, type LeftOut, type RawEvent, skipLine } from './source.ts'
+
+const JSON_START = /^(?:\[\s*)?\{\s*"/
+const JSON_FIELD = /"f"\s*:|"type"\s*:\s*"(?:invoke|ok|fail)"/
+const EDN_START = /^(?:[[(]\s*)?(?:#[\w./-]+\s*)?\{\s*:/
+const EDN_FIELD = /[{,\s]:(?:type|process|f|value|key|index|time)\s/
+const EDN_FRAGMENT = /:type\s+:(?:invoke|ok|fail)\b/
+const MAX_OPENING_LENGTH = 100
+
+export class AutoDetectSource implements HistorySource {
+  readonly left: LeftOut = { count: 0, first: 0, missing: null }
+  private reader: HistorySource | null = null
+  /** Opening brackets from the preceding lines. */
+  private opening = ''
+
+  take(line: string, number: number): void {
+    if (line.trim() === '') return
+    if (this.reader) this.reader.take(line, number)
+    else if (!/^\s*;/.test(line)) this.detect(this.opening + line.trimStart(), number)
+  }
+
+  finish(): readonly RawEvent[] {
+    return this.reader?.finish() ?? []
+  }
+
+  private detect(text: string, number: number): void {
+    const isOpening = text.length < MAX_OPENING_LENGTH && /^[[({\s]*$/.test(text)
+    this.opening = isOpening ? text : ''
+    if (isOpening) return
+    this.reader = this.readerFor(text)
+    if (this.reader) this.reader.take(text, number)
+    else {
+      const patterns = [JSON_FIELD, EDN_FRAGMENT, LOG_FRAGMENT]
+      const isFragment = patterns.some((pattern) => pattern.test(text))
+      skipLine(this.left, number, isFragment)
+    }
+  }
+
+  private readerFor(text: string): HistorySource | null {
+    if (JSON_START.test(text) && JSON_FIELD.test(text)) return new NdjsonSource()
+    if (EDN_START.test(text)) {
+      // A jepsen.log also has maps before its first event, but never on the first line.
+      const opensFile = this.left.count === 0 && !text.trimEnd().endsWith('}')
+      if (opensFile || EDN_FIELD.test(text)) return new EdnSource(this.left)
+    }
+    return LOG_EVENT.test(text) ? new JepsenLogSource(this.left) : null
+  }
+}

@@ -1,0 +1,19 @@
+import { z } from 'zod'
+import { HistoryError } from './events.ts'
+
+/** Runs `read`, and adds the file and line to any error. */
+export function atLine<T>(file: string, line: number, read: () => T): T {
+  try {
+    return read()
+  } catch (error) {
+    throw new HistoryError(`${file}:${line}: ${describe(error as Error)}`)
+  }
+}
+
+function describe(error: Error): string {
+  if (error instanceof RangeError) return 'a value is nested too deeply'
+  if (!(error instanceof z.ZodError)) return error.message
+  const [issue] = error.issues
+  const path = issue?.path.join('.') ?? ''
+  return path === '' ? `${issue?.message}` : `${path}: ${issue?.message}`
+}

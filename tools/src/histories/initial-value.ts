@@ -1,0 +1,50 @@
+/** Parses and suggests the value that keys have before their first write. */
+import { type CheckOptions, check, type Finding } from './check.ts'
+import { parseEdn } from './edn-values.ts'
+import type { History, Operation } from './history.ts'
+import { isPair } from './values.ts'
+
+const MAX_CANDIDATES = 3
+/** A hint must not delay the verdict for long. */
+const MAX_HINT_MS = 5000
+
+/** Accepts JSON, EDN or a bare string. Returns undefined for malformed input. */
+export function parseInitial(text: string): unknown {
+  try {
+    return JSON.parse(text)
+  } catch {
+    if (!/^(?:nil$|-?\d+N$|[:[{(#"])/.test(text)) return text
+    const values = parseEdn(text)
+    return values.length === 1 ? values[0] : undefined
+  }
+}
+
+/** An initial value, as JSON, that makes a failed history linearizable; or null. */
+export function suggestInitial(
+  history: History,
+  { verdict, operations, stuckAt }: Finding,
+  options: CheckOptions,
+): string | null {
+  const uses = (name: string) => history.operations.some(({ f }) => f === name)
+  if (verdict !== 'not linearizable' || uses('list')) return null
+  const first = operations.find((operation) => observedValue(operation) !== undefined)
+  const hasAppends = uses('append')
+  const candidates = new Set(
+    [first, ...stuckAt.map((index) => operations[index])]
+      .map((operation) => operation && observedValue(operation))
+      .filter(
+        (value) => value !== undefined && (!hasAppends || typeof value === 'string'),
+      )
+      .map((value) => JSON.stringify(value)),
+  )
+  candidates.delete(JSON.stringify(history.initial))
+  const deadline = Math.min(options.limits.deadline, performance.now() + MAX_HINT_MS)
+  const retry = { ...options, limits: { ...options.limits, deadline } }
+  const passes = (json: string) =>
+    check({ ...history, initial: JSON.parse(json) }, retry).verdict === 'linearizable'
+  return [...candidates].slice(0, MAX_CANDIDATES).find(passes) ?? null
+}
+
+function observedValue({ f, value, answer }: Operation): unknown {
+  return f === 'cas' && answer?.held && isPair(value) ? value[0] : answer?.value
+}

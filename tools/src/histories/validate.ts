@@ -1,0 +1,108 @@
+/** Rejects events that the model would otherwise misread or silently ignore. */
+import { z } from 'zod'
+import { type Conventions, isRead, OPERATIONS } from './conventions.ts'
+import { keywordName } from './edn-values.ts'
+import { HistoryError } from './events.ts'
+import type { Pair } from './history.ts'
+import type { HistoryRow } from './rows.ts'
+import { isPair, isSame } from './values.ts'
+
+export const ALL_OPERATIONS = [...new Set(Object.values(OPERATIONS).flat())]
+
+const conditionSchema = z.union([
+  z.object({ version: z.int() }).strict(),
+  z.object({ absent: z.literal(true) }).strict(),
+])
+
+export const eventSchema = z.object({
+  type: z.enum(['invoke', 'ok', 'fail', 'info']),
+  process: z.union([z.int(), z.string()]),
+  f: z.string(),
+  if: conditionSchema.optional(),
+  version: z.int().nullish(),
+  held: z.boolean().optional(),
+  stale: z.literal(true).optional(),
+  server: z.int().optional(),
+  life: z.int().optional(),
+  time: z.number().optional(),
+})
+
+/** The result of a list, as tuples or as the objects that the service returns. */
+export const listSchema = z.object({
+  value: z.array(
+    z.union([
+      z.tuple([z.string(), z.unknown()]),
+      z.tuple([z.string(), z.unknown(), z.int()]),
+      z
+        .object({ key: z.string(), value: z.unknown(), version: z.int().optional() })
+        .transform(({ key, value, version }): Pair => [key, value, version]),
+    ]),
+  ),
+})
+
+export function validateInvocation(row: HistoryRow, conventions: Conventions): void {
+  const { f, value } = row
+  const { model, initial, hasOnlyStringKeys } = conventions
+  if (!ALL_OPERATIONS.includes(f))
+    reject(`f is ${f}; it must be one of ${ALL_OPERATIONS.join(', ')}`)
+  if (!OPERATIONS[model].includes(f))
+    reject(
+      `the ${model} model does not implement ${f}, only ${OPERATIONS[model].join(', ')}`,
+    )
+  if (f === 'cas' && !isPair(value))
+    reject('the value of a cas must be two values: the expected and the new one')
+  if (isWrite(f) && value === undefined) reject(`a ${f} must be invoked with a value`)
+  if (row.if && OPERATIONS.register.includes(f))
+    reject(`${f} does not support "if"; use put`)
+  if (f === 'list' && (initial !== null || !hasOnlyStringKeys))
+    reject('list requires string keys that start out absent')
+}
+
+/** Checks an `ok` event against its invocation. */
+export function validateResponse(row: HistoryRow, call: HistoryRow): void {
+  const { f, value, held } = row
+  if (row.stale && f !== 'get' && f !== 'list') reject('only get and list can be stale')
+  if (row.if && !isSame(row.if, call.if)) reject('"if" differs from the invocation')
+  if (isRead(f) && value === undefined && !(f === 'get' && held === false))
+    reject(`a successful ${f} must have a value; use null for a missing key`)
+  if (held !== undefined || !(isWrite(f) || f === 'cas')) return
+  if (isSame(value, call.value) || isAcknowledgment(value)) return
+  if (
+    f === 'cas' &&
+    isPair(call.value) &&
+    value !== false &&
+    isSame(value, call.value[1])
+  )
+    return
+  reject(
+    `this ${f} completes with a different value than it was invoked with; repeat or ` +
+      'omit the value, and report results in "previous" or "held"',
+  )
+}
+
+/** Checks an event on a key that is appended to. */
+export function validateAppendTarget(row: HistoryRow, initial: unknown): void {
+  const { type, f, value } = row
+  const written = f === 'cas' && isPair(value) ? value[1] : f === 'put' ? value : null
+  const isValid =
+    type === 'invoke'
+      ? typeof (f === 'append' ? value : (written ?? '')) === 'string'
+      : !(type === 'ok' && f === 'get' && Array.isArray(value))
+  if (isValid && typeof (initial ?? '') === 'string') return
+  reject(
+    'append is implemented for strings only, and this key has another type of value',
+  )
+}
+
+function isWrite(f: string): boolean {
+  return f === 'put' || f === 'write'
+}
+
+function isAcknowledgment(value: unknown): boolean {
+  const name = keywordName(value)
+  return value == null || value === true || name === 'ok' || name === 'OK'
+}
+
+function reject(reason: string): never {
+  throw new HistoryError(reason)
+}

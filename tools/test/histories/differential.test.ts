@@ -1,0 +1,170 @@
+/** Compares the checker with a brute-force oracle. HISTORIES sets the number of runs. */
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
+import { apply, type Call, isLinearizable } from './oracle.ts'
+import { verdictOf } from './verdict.ts'
+
+const RUNS = Number(process.env.HISTORIES ?? 500)
+
+const STRINGS = ['a', 'b', 'ab', '']
+const VALUE_POOLS: unknown[][] = [
+  STRINGS,
+  STRINGS,
+  [1, '1', [1], null],
+  [0, false, 'null', 'a "b"\t;]'],
+  [
+    [1, 2],
+    [2, 1],
+    [1, [1, 2]],
+    [1, null],
+  ],
+  [
+    { a: 1, b: { c: 2, d: 3 } },
+    { b: { d: 3, c: 2 }, a: 1 },
+    { a: 1 },
+    { tag: 'x', val: 1 },
+  ],
+]
+
+const step = fc.record({
+  kind: fc.constantFrom('read', 'read', 'write', 'cas', 'cas', 'append', 'delete'),
+  outcome: fc.constantFrom(
+    'ok',
+    'ok',
+    'ok',
+    'ok',
+    'fail',
+    'mismatch',
+    'info',
+    'pending',
+  ),
+  key: fc.constantFrom(1, 1, 1, '1'),
+  value: fc.nat(3),
+  expected: fc.nat(3),
+  isHonest: fc.constantFrom(true, true, false),
+  before: fc.nat(2),
+  after: fc.nat(2),
+})
+
+const scenarios = fc.record({
+  steps: fc.array(step, { minLength: 2, maxLength: 7 }),
+  pool: fc.constantFrom(...VALUE_POOLS),
+  keys: fc.constantFrom('none', 'field', 'tuple'),
+  isStore: fc.boolean(),
+  hasInitial: fc.boolean(),
+  repeatsArguments: fc.boolean(),
+  hasNoise: fc.boolean(),
+  split: fc.boolean(),
+})
+
+type Scenario = typeof scenarios extends fc.Arbitrary<infer T> ? T : never
+type Event = Record<string, unknown>
+
+/** Simulates a service that sometimes lies. A final read settles the tuple ambiguity. */
+function simulate({ steps, pool, keys, isStore }: Scenario, initial: unknown): Call[] {
+  const store = new Map<unknown, unknown>()
+  return steps.map((step, index) => {
+    let kind: Call['kind'] = index === steps.length - 1 ? 'read' : step.kind
+    if (kind === 'append' && !(isStore && pool === STRINGS)) kind = 'write'
+    if (kind === 'delete' && !isStore) kind = 'write'
+    const key = keys === 'none' ? 1 : step.key
+    const current = store.has(key) ? store.get(key) : initial
+    const observed = step.isHonest ? current : pool[step.expected]
+    const call: Call = {
+      kind,
+      key,
+      value: kind === 'read' ? observed : pool[step.value],
+      expected: observed,
+      outcome: step.outcome === 'mismatch' && kind !== 'cas' ? 'ok' : step.outcome,
+      start: index * 1.01 - step.before - 0.1,
+      end: index * 1.01 + step.after + 0.1,
+    }
+    if (call.outcome !== 'fail') store.set(key, apply(call, current))
+    return call
+  })
+}
+
+function toEvents(calls: Call[], scenario: Scenario, isLog: boolean): Event[] {
+  const { keys, isStore, repeatsArguments, hasNoise } = scenario
+  const names: Record<string, string> = isStore ? { read: 'get', write: 'put' } : {}
+  const events = calls.flatMap((call, process): Event[] => {
+    const { kind, key, value, outcome } = call
+    const wrap = (value: unknown) => {
+      if (keys === 'none') return { value }
+      return keys === 'tuple' || isLog ? { value: [key, value] } : { key, value }
+    }
+    const common = { process, f: names[kind] ?? kind }
+    const input = kind === 'read' || kind === 'delete' ? null : value
+    const args = wrap(kind === 'cas' ? [call.expected, value] : input)
+    const invocation = { ...common, type: 'invoke', time: call.start, ...args }
+    if (outcome === 'pending') return [invocation]
+    const completion = {
+      ...common,
+      type: outcome,
+      time: call.end,
+      ...(repeatsArguments && args),
+      ...(outcome === 'ok' && kind === 'read' && wrap(value)),
+      ...(outcome === 'fail' && { error: 'no leader' }),
+      ...(outcome === 'mismatch' &&
+        (isLog ? { type: 'fail', ...args } : { type: 'ok', held: false })),
+    }
+    return [invocation, completion]
+  })
+  if (hasNoise)
+    events.push({ process: 'nemesis', type: 'info', f: ['db', 'kill'], time: -1 })
+  return events.sort((a, b) => Number(a.time) - Number(b.time))
+}
+
+function edn(value: unknown, asKeyword = false): string {
+  if (value == null) return 'nil'
+  if (Array.isArray(value))
+    return `[${value.map((item) => edn(item, asKeyword)).join(' ')}]`
+  if (typeof value === 'string' && asKeyword) return `:${value}`
+  if (typeof value !== 'object') return JSON.stringify(value)
+  const fields = Object.entries(value).map(
+    ([name, item]) => `:${name} ${edn(item, ['type', 'f', 'process'].includes(name))}`,
+  )
+  return `{${fields.join(', ')}}`
+}
+
+function logLine({ process, type, f, value, error }: Event): string {
+  const head = [process, type, f].map((column) => edn(column, true))
+  return [...head, edn(value), ...(error ? [error] : [])].join('\t')
+}
+
+/** The history in every format, each with the calls that the format can express. */
+function render(calls: Call[], scenario: Scenario): [string, Call[]][] {
+  const events = toEvents(calls, scenario, false)
+  const maps = events.map((event) => edn(event))
+  const lines = toEvents(calls, scenario, true).map(logLine)
+  const log = (prefix: string) => lines.map((line) => prefix + line).join('\n')
+  const withoutMismatches = calls.filter(({ outcome }) => outcome !== 'mismatch')
+  return [
+    [events.map((event) => JSON.stringify(event)).join('\n'), calls],
+    [JSON.stringify(events), calls],
+    [maps.join('\n'), calls],
+    [`[\n${maps.map((map) => `#jepsen.history.Op${map}`).join(' ')}]`, calls],
+    [log('INFO  jepsen.util - '), calls],
+    [log('INFO [12:00:00,000] jepsen worker 3 - jepsen.util '), withoutMismatches],
+    [log(''), withoutMismatches],
+  ]
+}
+
+test('every format gets the same verdict as the oracle', { timeout: RUNS * 120 }, () => {
+  let passing = 0
+  const property = fc.property(scenarios, (scenario) => {
+    const initial = scenario.hasInitial ? scenario.pool[0] : null
+    const calls = simulate(scenario, initial)
+    const noise = scenario.hasNoise ? 'Starting jepsen\n{"level":"warn"}\n' : ''
+    if (isLinearizable(calls, initial)) passing += 1
+    for (const [text, expressed] of render(calls, scenario)) {
+      expect(verdictOf(noise + text, initial, scenario.split), text).toBe(
+        isLinearizable(expressed, initial) ? 'linearizable' : 'not linearizable',
+      )
+    }
+  })
+  fc.assert(property, seeded(RUNS))
+  expect(passing / RUNS).toBeGreaterThan(0.2)
+  expect(passing / RUNS).toBeLessThan(0.8)
+})

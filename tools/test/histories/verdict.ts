@@ -1,0 +1,14 @@
+import { check } from '../../src/histories/check.ts'
+import { AutoDetectSource } from '../../src/histories/detect-format.ts'
+import { normalize } from '../../src/histories/normalize.ts'
+import type { Verdict } from '../../src/histories/search.ts'
+
+/** Checks the contents of a history file without touching the disk. */
+export function verdictOf(text: string, initial?: unknown, split = true): Verdict {
+  const source = new AutoDetectSource()
+  for (const [index, line] of text.split('\n').entries()) source.take(line, index + 1)
+  const { history, model } = normalize('history', source.finish(), { initial })
+  if (source.left.missing) return 'unknown'
+  const limits = { deadline: Infinity, maxSteps: 100_000 }
+  return check(history, { model, split, limits }).verdict
+}
