@@ -32,8 +32,13 @@ export function withForgetting(
  */
 export async function forgetLastEntry(world: World, sent: () => number): Promise<void> {
   const leader = world.leader()
-  const follower = world.ids.find((id) => id !== leader && world.machine(id).isUp)
-  if (leader === null || follower === undefined) return
+  if (leader === null) return
+  // A removed server could lose the entry that removed it, and would rightly campaign.
+  const { members = world.ids } = world.view(leader)
+  const follower = world.ids.find(
+    (id) => id !== leader && members.includes(id) && world.machine(id).isUp,
+  )
+  if (follower === undefined) return
   const countSent = async () => {
     const before = sent()
     await world.sleep(COUNTED_MS)
