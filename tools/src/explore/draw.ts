@@ -4,6 +4,7 @@ import { FASTEST } from '../lab/faults/servers.ts'
 import type { Part } from '../lab/index.ts'
 import { between, logBetween, pick, type Random, randomStreams } from '../lab/random.ts'
 import { withClients, withOtherReads } from './clients.ts'
+import { withDivergence } from './divergence.ts'
 import { drawFileStory } from './file.ts'
 import { drawFolderStory } from './folder.ts'
 import { withForgetting } from './forgetful.ts'
@@ -94,7 +95,8 @@ export function drawSchedule(
   const leased = withLeases(whole, nextStream(), options)
   const stored = part?.takeSnapshot ? withSnapshots(leased, nextStream, options) : leased
   const changing = withHandovers(stored, nextStream())
-  return withForgetting(changing, nextStream(), options)
+  const forgetting = withForgetting(changing, nextStream(), options)
+  return withDivergence(forgetting, nextStream(), options)
 }
 
 /** Adds crashes at snapshots, and stories about the files of a log with snapshots. */

@@ -1,0 +1,61 @@
+import { expect, test } from 'vitest'
+import { withDivergence } from '../../src/explore/divergence.ts'
+import { loadPart } from '../../src/explore/load.ts'
+import { runSchedule } from '../../src/explore/run.ts'
+import { FAULT_KINDS, type Schedule } from '../../src/explore/schedule.ts'
+import { drawOptionsFor } from '../../src/explore/search.ts'
+import { takeVisits } from '../../src/lab/reached.ts'
+import { compilePart } from '../../src/parts/compile.ts'
+import { SLOW, scheduleOf } from './hunt.ts'
+
+const code = await compilePart('part7')
+const part7 = await loadPart(code)
+
+test('a removed server causes no Bounded Work violation', async () => {
+  const schedule = scheduleOf(part7, 548)
+  expect(schedule.forgets).toBe(true)
+  expect((await runSchedule(part7, schedule)).violation).toBeNull()
+})
+
+test('a leader that floods a follower is caught after a removal', SLOW, async () => {
+  const schedule: Schedule = {
+    seed: 1,
+    servers: 4,
+    durationMs: 1_000,
+    timeouts: 0,
+    faults: [{ kind: 'remove-server', atMs: 500, server: 0 }],
+    commandsAtMs: [],
+    file: null,
+    forgets: true,
+  }
+  const flooding = await loadPart(code.replace('args.prevLogIndex > known', 'true'))
+  const { violation } = await runSchedule(flooding, schedule)
+  expect(violation?.message).toMatch(/^Bounded Work: server [1-3] has lost/)
+  expect((await runSchedule(part7, schedule)).violation).toBeNull()
+})
+
+test('at least 1 seed in 200 overwrites entries from several terms', SLOW, async () => {
+  const seeds = 1_000
+  let overwrites = 0
+  for (let seed = 1; seed <= seeds; seed += 1) {
+    const schedule = scheduleOf(part7, seed)
+    // A lower bound is enough, so only the likely schedules run.
+    const [first, second] = schedule.faults
+    if (first?.kind !== 'transfer' || second?.kind !== 'partition') continue
+    takeVisits(part7)
+    expect((await runSchedule(part7, schedule)).violation).toBeNull()
+    const visits = takeVisits(part7)
+    if (visits['entries of several terms give way to a leader’s']) overwrites += 1
+  }
+  expect(overwrites).toBeGreaterThanOrEqual(seeds / 200)
+})
+
+test.each(['transfer', 'partition', 'crash'])(
+  'a search without %s faults gets no divergence scenario',
+  (excluded) => {
+    const faults = FAULT_KINDS.filter((kind) => kind !== excluded)
+    const options = drawOptionsFor(part7, { duration: 5, faults })
+    const schedule = scheduleOf(part7, 548)
+    expect(withDivergence(schedule, () => 0, options)).toBe(schedule)
+  },
+)
