@@ -56,6 +56,21 @@ describe.each([
   })
 })
 
+describe('the explorer', { timeout: TIMEOUT_MS }, () => {
+  const command = tool('explore', 'part3', '--seeds=10', '--jobs=1', '--no-open')
+
+  test('blames missing file locks on the platform, not the part', async () => {
+    const result = await run(command, preload(NO_LOCK_ADDON))
+    expect(result).toMatchObject({ exitCode: 2, stdout: '' })
+    expect(result.stderr).toMatch(/^error: .*file locks are unavailable.*--faults.*$/)
+  })
+
+  test('needs no directory fsync', async () => {
+    const { exitCode } = await run(command, preload(failDirectorySync('EPERM')))
+    expect(exitCode).toBe(0)
+  })
+})
+
 describe('with neither feature', { timeout: TIMEOUT_MS }, () => {
   const code = failDirectorySync('EPERM') + NO_LOCK_ADDON
 
