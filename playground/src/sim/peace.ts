@@ -4,11 +4,59 @@
  */
 import { InvariantViolation } from 'tools/lab/rules/rule'
 import type { View } from 'tools/lab/view'
+import { LATENCY_MS, TIMING } from './timing.ts'
 
 /** How long the cluster is left alone before the check: a dozen election timeouts. */
 export const PEACE_MS = 5_000
 /** No server may have stood for election during this last part of it. */
 const STABLE_MS = 3_000
+
+/** A candidate needs three messages to stop its rivals: request, vote and heartbeat. */
+const COLLISION_MS = 3 * LATENCY_MS[1]
+/** The longest that one collision can delay an election. */
+const RETRY_MS = TIMING.electionTimeout[1] + COLLISION_MS
+/** More collisions than this point to a bug. */
+const MAX_COLLISIONS = 25
+
+export interface Candidacy {
+  readonly server: number
+  readonly time: number
+}
+
+/**
+ * Random timeouts make split votes unlikely, not impossible (§5.2). Each collision
+ * between candidates therefore gives the cluster time for one more election.
+ *
+ * @param quietSince the time of the last action.
+ * @param candidacies oldest first.
+ * @returns how long to postpone `mustWork`; 0 to check now.
+ */
+export function gracePeriodMs(
+  now: number,
+  quietSince: number,
+  candidacies: readonly Candidacy[],
+): number {
+  const times = candidacies.map(({ time }) => time).filter((time) => time >= quietSince)
+  const collisions = Math.min(countCollisions(times), MAX_COLLISIONS)
+  const deadline = quietSince + PEACE_MS - STABLE_MS + collisions * RETRY_MS
+  const last = times.at(-1) ?? quietSince
+  return last > deadline ? 0 : Math.max(0, Math.ceil(last + STABLE_MS - now))
+}
+
+/** Counts bursts of candidacies. Identical times don't count: they aren't random. */
+function countCollisions(times: readonly number[]): number {
+  let collisions = 0
+  let previous = Number.NEGATIVE_INFINITY
+  let countedAt = previous
+  for (const time of new Set(times)) {
+    if (time - previous <= COLLISION_MS && time - countedAt > COLLISION_MS) {
+      collisions += 1
+      countedAt = time
+    }
+    previous = time
+  }
+  return collisions
+}
 
 /** A server that can do its work. */
 export interface Able {
@@ -46,7 +94,7 @@ function leadership(servers: readonly Able[]): string | null {
 }
 
 function stability(now: number, servers: readonly Able[]): string | null {
-  const restless = servers.find(({ stoodAt = 0 }) => stoodAt > now - STABLE_MS)
+  const restless = servers.find(({ stoodAt = 0 }) => stoodAt + STABLE_MS > now)
   if (!restless) return null
   return `server ${restless.id} still stood for election at ${restless.stoodAt} ms`
 }
