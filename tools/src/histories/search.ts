@@ -151,7 +151,9 @@ class Search<State> {
       const change = operations[operation] as Operation
       const leads = this.answeredUpTo(firstReturn).some((answered) => {
         // If the answer is right without it, and changes nothing, it can come first.
-        if (states.after(state, answered) === state) return false
+        // An empty append is the exception: after a delete, it recreates the key.
+        const isAppend = operations[answered]?.f === 'append'
+        if (!isAppend && states.after(state, answered) === state) return false
         return this.model.mayLead(
           change,
           after,

@@ -75,3 +75,10 @@ test('the API suggests an initial value only if that fixes the history', () => {
   )
   expect(() => checkHistory(read(new Set([1])))).toThrow('not a JSON value')
 })
+
+test('an empty append recreates a key that a pending delete removed', () => {
+  const pendingDelete = '{:process 1 :type :invoke :f :delete}\n'
+  const rest = call('append', '""') + call('get', '', '""')
+  expect(verdictOf(pendingDelete + rest, 'a')).toBe('linearizable')
+  expect(verdictOf(rest, 'a')).toBe('not linearizable')
+})
