@@ -1,5 +1,5 @@
 /** The worker's side: runs a person's own code as the page asks. */
-import { search, type Task } from 'tools/every/task'
+import { recheck, search, type Task } from 'tools/every/task'
 import { Simulation } from '../sim/simulation.ts'
 import { LoadError, loadPart } from './compile.ts'
 import type { Reply, Request, ServerState, State } from './protocol.ts'
@@ -11,6 +11,8 @@ export class Bench {
   private readonly reply: (reply: Reply) => void
   private readonly evaluate: (code: string) => unknown
   private lab: ReturnType<typeof loadPart> | null = null
+  private reload: (() => ReturnType<typeof loadPart>) | null = null
+  private source = ''
   private run: Simulation | null = null
   private told = 0
 
@@ -54,6 +56,8 @@ export class Bench {
   private load({ part, texts }: Request & { do: 'load' }) {
     try {
       this.lab = loadPart(part, texts, this.evaluate)
+      this.source = Object.values(texts).join('\n')
+      this.reload = () => loadPart(part, texts, this.evaluate)
       return null
     } catch (error) {
       if (error instanceof LoadError) return error.problem
@@ -62,9 +66,15 @@ export class Bench {
   }
 
   private search(task: Task): void {
-    if (!this.lab) throw new Error('nothing is loaded')
-    const report = search(this.lab, task, () => this.reply({ kind: 'works' }))
-    this.reply({ kind: 'searched', report })
+    if (!this.reload) throw new Error('nothing is loaded')
+    // Reloading discards any module-level state that an earlier search left behind.
+    const report = search(
+      this.reload(),
+      task,
+      () => this.reply({ kind: 'works' }),
+      this.source,
+    )
+    this.reply({ kind: 'searched', report: recheck(this.reload(), report) })
   }
 
   private begin(setup: Simulation['setup']): void {

@@ -41,6 +41,7 @@ export class EveryOrder {
     if (problem) throw new Error(problem.text)
     const tasks = tasksFor(`part${this.change.part}`, LIMIT_MS)
     const tried: string[] = []
+    const reasons: string[] = []
     for (const [i, task] of tasks.entries()) {
       if (this.isStopped) return
       this.status.textContent = `Trying every order: search ${i + 1} of ${tasks.length} …`
@@ -48,19 +49,33 @@ export class EveryOrder {
       if (typeof report === 'string') throw new Error(report)
       const sentence = sentenceOf(task, report).replaceAll('\n', ', ')
       const { story, violation } = report
-      if (story && violation) return this.offer(story, violation.message, sentence)
+      if (story && violation) {
+        const label = report.isShortest
+          ? 'Play the shortest run'
+          : 'Play the counterexample'
+        return this.offer(story, violation.message, sentence, label)
+      }
       tried.push(sentence)
+      if (report.inconclusive) reasons.push(report.inconclusive)
     }
-    this.status.textContent = `${tasks.length} searches through small clusters found no broken rule.`
+    this.status.textContent =
+      reasons.length > 0
+        ? `No violation found, but ${reasons.length} of ${tasks.length} searches were inconclusive: ${[...new Set(reasons)].join('; ')}.`
+        : `${tasks.length} searches through small clusters found no broken rule.`
     this.element.append(folded('What was tried', listOf(tried)))
   }
 
-  private offer({ servers, scenes }: Story, broken: string, sentence: string): void {
+  private offer(
+    { servers, scenes }: Story,
+    broken: string,
+    sentence: string,
+    label: string,
+  ): void {
     const { part } = this.change
     const recording = { part, servers, seed: 1, story: storyText(scenes), actions: [] }
     this.status.textContent = `One order of events breaks a rule. ${broken}.`
     this.element.append(
-      button('Play the shortest run', () => this.play(recording), { class: 'primary' }),
+      button(label, () => this.play(recording), { class: 'primary' }),
       folded('Its events', h('p', {}, sentence), listOf(tellStory(scenes))),
     )
   }

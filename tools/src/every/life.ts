@@ -39,6 +39,8 @@ export interface Message extends Omit<Rpc, 'id'> {
   readonly name: number
   /** The same message as it was before the asking server crashed. */
   readonly before?: Message
+  /** In a replay, identifies the sender's reply callback. */
+  readonly callbackIndex?: number
 }
 
 type OnReply = (reply: unknown) => void
@@ -86,6 +88,9 @@ export interface Place {
   readonly names: Names
   /** The draft of the current event. */
   readonly draft: () => Draft
+  /** The result of every `random()` call; 0 by default. */
+  readonly random?: number
+  readonly onClockRead?: () => void
 }
 
 export class Life {
@@ -169,7 +174,7 @@ export class Life {
       members: ids,
       peerTo,
       clock: this.clock(),
-      random: () => 0,
+      random: () => this.place.random ?? 0,
       logger: silentLogger,
       timing: TIMING,
       apply: (entry) => void draft().applied.push(entry),
@@ -183,7 +188,10 @@ export class Life {
     const { timers } = this
     const { names, draft } = this.place
     return {
-      now: () => 0,
+      now: () => {
+        this.place.onClockRead?.()
+        return 0
+      },
       setTimeout: (callback, ms) => {
         const kind = kindOfTimer(ms, TIMING.heartbeatInterval)
         // The callback at the end of a turn may refer to the event that began it.

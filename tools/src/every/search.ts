@@ -9,13 +9,16 @@ import { Referee } from '../lab/rules/referee.ts'
 import { InvariantViolation } from '../lab/rules/rule.ts'
 import type { Crash, Message, Timer } from './life.ts'
 import { putBack, remember, textOf } from './memory.ts'
+import type { Monitor } from './monitor.ts'
 import { keyOf, Names } from './names.ts'
+import { ReplayedServer } from './replay.ts'
 import {
   type Effect,
   type Event,
   type History,
   jsonOf,
   SearchedServer,
+  type ServerModel,
   type State,
 } from './server.ts'
 
@@ -84,28 +87,36 @@ const NOTHING_SPENT: Bounds = {
 /** The number of situations to try between two checks of the limit. */
 const ROUND = 256
 
+/** `checkIsolation` covers the first states, and one per round after that. */
+const ISOLATION_STATES = 2_000
+
 export class Search {
   private readonly names = new Names()
   private readonly isThrifty: boolean
-  private readonly servers: readonly SearchedServer[]
+  private readonly servers: readonly ServerModel[]
   private readonly referee: Referee
   private readonly histories = new Map<number, History>()
   private readonly orphans = new Map<Message, Message>()
   /** The names of messages whose askers no longer hold their objects. */
   private readonly staleNames = new WeakMap<Message, number>()
+  private readonly replayed: readonly ReplayedServer[] | undefined
   readonly start: Situation
+  hasElectedLeader = false
 
   /**
    * @param isThrifty whether each event is tried only once in each state of a server,
    * and the rules are asked only once. The search is the same, and much faster.
+   * @param monitor if given, states are restored by replay instead of by copying.
    */
-  constructor(part: Part, size: number, isThrifty = true) {
+  constructor(part: Part, size: number, isThrifty = true, monitor?: Monitor) {
     const { names } = this
     this.isThrifty = isThrifty
     const ids = Array.from({ length: size }, (_, id) => id)
-    this.servers = ids.map(
-      (id) => new SearchedServer({ part, id, ids, names }, isThrifty),
-    )
+    this.replayed =
+      monitor && ids.map((id) => new ReplayedServer({ part, id, ids, names }, monitor))
+    this.servers =
+      this.replayed ??
+      ids.map((id) => new SearchedServer({ part, id, ids, names }, isThrifty))
     this.referee = new Referee([...RULES, ...(part.rules ?? [])])
     this.start = {
       servers: this.servers.map((server) => server.start()),
@@ -128,6 +139,8 @@ export class Search {
       for (const situation of level) {
         expanded += 1
         const states = seen.size
+        if (expanded < ISOLATION_STATES || expanded % ROUND === 0)
+          this.checkIsolation(situation)
         if (expanded % ROUND === 0 && isOver(states, depth))
           return { ...found, states, depth }
         for (const step of this.stepsFrom(situation, bounds)) {
@@ -145,6 +158,15 @@ export class Search {
     return { ...found, states: seen.size, depth, isAll: true }
   }
 
+  /** Replays a trace with the servers interleaved, which exposes state that they share. */
+  private checkIsolation(end: Situation): void {
+    if (!this.replayed) return
+    const followers = this.replayed.map((server) => server.follow())
+    const steps: Step[] = []
+    for (let at: Situation | null = end; at?.step; at = at.before) steps.unshift(at.step)
+    for (const { server, effect } of steps) followers[server]?.(effect.state)
+  }
+
   /** All steps that can happen next. */
   stepsFrom(situation: Situation, bounds: Bounds): Step[] {
     const { servers, messages, spent } = situation
@@ -154,7 +176,7 @@ export class Search {
     const add = (server: number, event: Event) => {
       if (busy !== -1 && busy !== server) return
       const state = servers[server] as State
-      const host = this.servers[server] as SearchedServer
+      const host = this.servers[server] as ServerModel
       const effect = host.effectOf(state, event)
       const step = { server, event, crash: null, effect, arrivesAgain: false }
       // A server that does not lead takes no command.
@@ -259,10 +281,11 @@ export class Search {
       referee.goOnFrom(state.seen)
       if (other !== id) this.servers[other]?.bring(state)
     }
-    const view = (this.servers[id] as SearchedServer).bring(effect.state)
+    const view = (this.servers[id] as ServerModel).bring(effect.state)
     if (effect.hasRestarted) referee.restarted(id)
     for (const entry of effect.applied) referee.applied(id, view, entry)
     referee.observe(id, view)
+    if (view.role === 'Leader') this.hasElectedLeader = true
   }
 
   private historyNow(): History {

@@ -16,7 +16,6 @@ import { type Memory, putBack, remember, textOf } from './memory.ts'
 
 /** A server at some time. It never changes. */
 export interface State {
-  readonly life: Life
   readonly timers: readonly Timer[]
   /** The referee's latest view of it. */
   readonly seen: Watched
@@ -24,9 +23,21 @@ export interface State {
   readonly name: number
   /** The objects that it holds for each peer, for example entries without an answer. */
   readonly held: readonly (readonly object[])[]
-  readonly memory: Memory
   /** The effects of the events that were tried in this state, by `event.what`. */
   readonly effects: Map<unknown, Effect>
+}
+
+interface CopiedState extends State {
+  readonly life: Life
+  readonly memory: Memory
+}
+
+/** Computes a server's transitions. Accepts only states that it returned itself. */
+export interface ServerModel {
+  start(): State
+  bring(state: State): View
+  effectOf(state: State, event: Event): Effect
+  crashesOf(state: State, event: Event): readonly Crashed[]
 }
 
 /** The effect of an event. */
@@ -46,7 +57,7 @@ export interface Effect {
   crashes: readonly Crashed[] | null
 }
 
-interface Crashed {
+export interface Crashed {
   readonly crash: Crash
   readonly effect: Effect
 }
@@ -64,7 +75,8 @@ export type Event =
   | { readonly do: 'submit'; readonly what: string }
   | { readonly do: 'crash'; readonly what: null }
 
-export class SearchedServer {
+/** Restores states by copying fields. See copy-safety.ts for when that is exact. */
+export class SearchedServer implements ServerModel {
   private readonly place: Place
   /** Equal states are stored once, and no event is tried twice in the same state. */
   private readonly isThrifty: boolean
@@ -89,13 +101,13 @@ export class SearchedServer {
   }
 
   /** Puts everything back into an earlier state. */
-  bring(state: State): View {
+  bring(state: CopiedState): View {
     if (this.current !== state) putBack(state.memory)
     this.current = state
     return state.life.view
   }
 
-  effectOf(state: State, event: Event): Effect {
+  effectOf(state: CopiedState, event: Event): Effect {
     const known = state.effects.get(event.what)
     if (known) return known
     const effect = this.tryOut(state, event, null)
@@ -104,7 +116,7 @@ export class SearchedServer {
   }
 
   /** The different ways in which a loss of power can cut an event short. */
-  crashesOf(state: State, event: Event): readonly Crashed[] {
+  crashesOf(state: CopiedState, event: Event): readonly Crashed[] {
     const whole = this.effectOf(state, event)
     if (whole.crashes) return whole.crashes
     const crashes: Crashed[] = []
@@ -120,7 +132,7 @@ export class SearchedServer {
     return crashes
   }
 
-  private tryOut(state: State, event: Event, crash: Crash | null): Effect {
+  private tryOut(state: CopiedState, event: Event, crash: Crash | null): Effect {
     const { eyes } = this
     const { id } = this.place
     this.bring(state)
@@ -215,7 +227,7 @@ export class SearchedServer {
   }
 }
 
-function act(life: Life, event: Event, { part }: Place): void {
+export function act(life: Life, event: Event, { part }: Place): void {
   switch (event.do) {
     case 'message':
       life.take(event.what)

@@ -1,8 +1,17 @@
 /** A search, from the task to the story that it finds, all as plain data. */
 import type { Part } from '../lab/part.ts'
 import { silentLogger } from '../testlog/logger.ts'
+import { buildServer, isCopySafe, tokenize } from './copy-safety.ts'
+import { Monitor, REASONS } from './monitor.ts'
 import { type Ending, play } from './play.ts'
-import { type Bounds, Search, type Situation, sumOf } from './search.ts'
+import {
+  type Bounds,
+  type Found,
+  Search,
+  type SearchOptions,
+  type Situation,
+  sumOf,
+} from './search.ts'
 import { situationNamed } from './situations.ts'
 import { type Story, storyOf } from './story.ts'
 
@@ -26,67 +35,142 @@ export interface Report extends Progress {
   readonly isAll: boolean
   /** The first situation of `after` that was never reached. */
   readonly missing: string | null
-  /** The shortest story that breaks a rule; null when none does. */
+  /** The counterexample, or null if none was found. */
   readonly story: Story | null
   readonly violation: Ending['violation']
+  /** Whether shorter counterexamples have been ruled out. */
+  readonly isShortest: boolean
+  /** Why there is no verdict; null after a violation or an exhaustive search. */
+  readonly inconclusive: string | null
 }
 
 /** How often to report progress. */
 const TELL_MS = 200
 
+/** The size of the first replay pass, which finds shallow bugs and nondeterminism. */
+const PROBE_STATES = 10_000
+const PROBE_TIME_FRACTION = 0.2
+/** The part of the time limit after which copying gives way to replay. */
+const COPY_TIME_FRACTION = 0.75
+
+/** Bound early, so that the monitor doesn't see the search's own clock reads. */
+const now = performance.now.bind(performance)
+
+type StopCondition = SearchOptions['isOver']
+
+/**
+ * For code that isn't known to be safe to copy, only replay can give a clean verdict.
+ * Copying reaches deep bugs sooner, so it still proposes counterexamples to the simulator.
+ *
+ * @param source the server's code, including its helpers if available.
+ */
 export function search(
   part: Part,
   task: Task,
   onProgress: (progress: Progress) => void = () => {},
+  source = `${buildServer(part).constructor}`,
 ): Report {
-  const { bounds, after, limitMs } = task
-  const search = new Search(part, task.servers)
-  const endsAt = performance.now() + limitMs
-  let toldAt = 0
-  const isOver = (states: number, depth: number) => {
-    const now = performance.now()
-    if (now >= toldAt + TELL_MS) onProgress({ states, depth })
-    if (now >= toldAt + TELL_MS) toldAt = now
-    return now >= endsAt
+  const monitor = new Monitor()
+  const startedAt = now()
+  let reportedAt = 0
+  const until =
+    (limitMs: number, maxStates = Number.POSITIVE_INFINITY): StopCondition =>
+    (states, depth) => {
+      if (now() >= reportedAt + TELL_MS) {
+        reportedAt = now()
+        monitor.unwatched(() => onProgress({ states, depth }))
+      }
+      return monitor.aborted || states >= maxStates || now() >= startedAt + limitMs
+    }
+  // Both replay passes share one search, so that no transition is computed twice.
+  let replay: Search | undefined
+  const pass = (mode: 'copy' | 'replay', isOver: StopCondition): Report => {
+    const result = monitor.watch(() => {
+      if (mode === 'copy') return runStages(new Search(part, task.servers), task, isOver)
+      replay ??= new Search(part, task.servers, true, monitor)
+      return runStages(replay, task, isOver)
+    })
+    return toReport(part, result, monitor)
   }
+  if (isCopySafe(part)) return pass('copy', until(task.limitMs))
+
+  // An async function may call nothing that the monitor could intercept.
+  if (tokenize(source).includes('async')) monitor.note('async')
+  const probe = pass('replay', until(task.limitMs * PROBE_TIME_FRACTION, PROBE_STATES))
+  if (probe.inconclusive === null || monitor.aborted) return probe
+  try {
+    const guess = pass('copy', until(task.limitMs * COPY_TIME_FRACTION))
+    const isShortest =
+      guess.isShortest && task.after.length === 0 && guess.depth <= probe.depth + 1
+    if (guess.violation) return { ...guess, isShortest }
+  } catch {
+    // Some objects cannot be copied, such as cyclic or frozen ones. Replay handles them.
+  }
+  const full = pass('replay', until(task.limitMs))
+  return full.inconclusive === REASONS.time && full.states < probe.states ? probe : full
+}
+
+/** Confirms a counterexample on newly loaded code, whose module state is untouched. */
+export function recheck(freshPart: Part, report: Report): Report {
+  if (!report.story) return report
+  const { violation } = play(freshPart, report.story, () => silentLogger)
+  return violation
+    ? { ...report, violation }
+    : inconclusiveReport(report, REASONS.shared)
+}
+
+export function inconclusiveReport({ states, depth }: Progress, reason: string): Report {
+  return { ...NO_FINDINGS, states, depth, inconclusive: reason }
+}
+
+const NO_FINDINGS = {
+  isAll: false,
+  missing: null,
+  story: null,
+  violation: null,
+  isShortest: false,
+  inconclusive: null,
+} as const
+
+interface StageResult extends Found {
+  readonly missing: string | null
+  readonly hasElectedLeader: boolean
+}
+
+function runStages(search: Search, task: Task, isOver: StopCondition): StageResult {
   let from: Situation = search.start
-  for (const sentence of [...after, null]) {
-    const isGoal = sentence === null ? null : situationNamed(sentence)
-    const found = search.run(from, { bounds: sumOf(from.spent, bounds), isGoal, isOver })
-    const { states, depth, isAll, end, violation } = found
-    const report = { states, depth, isAll, missing: null, story: null, violation: null }
-    if (violation && end)
-      return { ...report, ...confirmed(part, storyOf(end), violation) }
-    if (sentence === null) return report
-    if (!end) return { ...report, missing: sentence }
-    // Messages on their way are lost: they would multiply the possible orders.
-    from = { ...end, messages: [] }
+  for (let stage = 0; ; stage += 1) {
+    const goal = task.after[stage] ?? null
+    const isGoal = goal === null ? null : situationNamed(goal)
+    const found = search.run(from, {
+      bounds: sumOf(from.spent, task.bounds),
+      isGoal,
+      isOver,
+    })
+    if (found.violation || !found.end) {
+      return { ...found, missing: goal, hasElectedLeader: search.hasElectedLeader }
+    }
+    // Messages in flight are dropped: they would multiply the interleavings.
+    from = { ...found.end, messages: [] }
   }
-  throw new Error('a search ends with its last leg')
 }
 
-/**
- * Plays a story in the ordinary laboratory, which has the last word.
- * @throws when no rule breaks there.
- */
-function confirmed(
-  part: Part,
-  story: Story,
-  found: Error,
-): Pick<Report, 'story' | 'violation'> {
-  const { violation } = play(part, story, () => silentLogger)
-  if (violation) return { story, violation }
-  throw new Unconfirmed(found.message)
+function toReport(part: Part, result: StageResult, monitor: Monitor): Report {
+  const { states, depth, end, missing } = result
+  if (end && !monitor.aborted) {
+    // A counterexample counts only if the simulator reproduces it.
+    const story = storyOf(end)
+    const { violation } = play(part, story, () => silentLogger)
+    const isShortest = monitor.reason === null
+    if (violation) return { ...NO_FINDINGS, states, depth, story, violation, isShortest }
+  }
+  const inconclusive = monitor.reason ?? whyIncomplete(result)
+  return { ...NO_FINDINGS, states, depth, missing, inconclusive, isAll: !inconclusive }
 }
 
-/** The search found a violation that the ordinary laboratory does not show. */
-export class Unconfirmed extends Error {
-  override readonly name = 'Unconfirmed'
-
-  constructor(message: string) {
-    super(
-      `the search came to "${message}", and the ordinary laboratory does not: this code may ` +
-        'change messages or entries in place, or keep what the search cannot put back',
-    )
-  }
+function whyIncomplete(result: StageResult): string | null {
+  if (result.violation) return REASONS.unconfirmed
+  if (!result.isAll) return REASONS.time
+  if (result.missing !== null) return `the cluster never reaches "${result.missing}"`
+  return result.hasElectedLeader ? null : REASONS.noLeader
 }

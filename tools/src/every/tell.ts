@@ -41,15 +41,15 @@ const TIMERS = {
 
 /** The result in one sentence, with what was tried. */
 export function sentenceOf(task: Task, report: Report): string {
-  const { states, isAll, missing, violation } = report
+  const { states, isAll, isShortest, inconclusive, violation } = report
   const begins = task.after.map((situation) => `after "${situation}"\n`).join('')
   const world = `${begins}${worldOf(task)}`
   const shorter = task.after.length > 0 ? 'No run from there' : 'No run that breaks one'
   const number = states.toLocaleString('en')
+  if (violation && !isShortest) return `${world}: a rule is broken. Counterexample:`
   if (violation) return `${world}: a rule is broken. ${shorter} is shorter:`
-  if (missing !== null && isAll) return `${world}: it never comes to "${missing}"`
   if (isAll) return `${world}: all ${number} states, no rule is broken`
-  return `${world}: not all, ${number} states, and no rule is broken in these`
+  return `${world}: inconclusive after ${number} states: ${inconclusive}`
 }
 
 /** The bounds of the search in a few words, for every answer. */

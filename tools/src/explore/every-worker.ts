@@ -1,7 +1,7 @@
 /** The thread of a search through every order. It can be ended at any time. */
 import { Console } from 'node:console'
 import { parentPort, workerData } from 'node:worker_threads'
-import { type Progress, type Report, search, type Task } from '../every/task.ts'
+import { type Progress, type Report, recheck, search, type Task } from '../every/task.ts'
 import { loadPart } from './load.ts'
 
 export interface Work {
@@ -22,8 +22,14 @@ const say = (said: Said) => parentPort?.postMessage(said)
 globalThis.console = new Console(process.stderr)
 const { code, task } = workerData as Work
 try {
-  const report = search(await loadPart(code), task, (progress) => say({ progress }))
-  say({ report })
+  const report = search(
+    await loadPart(code),
+    task,
+    (progress) => say({ progress }),
+    code,
+  )
+  // The extra line bypasses the module cache.
+  say({ report: recheck(await loadPart(`${code}\n`), report) })
 } catch (error) {
   // Sent as text, since only the message of an error reaches the other thread.
   say({ problem: error instanceof Error ? error.message : String(error) })

@@ -3,8 +3,14 @@ import { totalmem } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { UsageError } from '../cli/exit.ts'
 import { showProgress } from '../cli/progress.ts'
+import { REASONS } from '../every/monitor.ts'
 import { SITUATIONS, STORIES, situationNamed } from '../every/situations.ts'
-import type { Progress, Report, Task } from '../every/task.ts'
+import {
+  inconclusiveReport,
+  type Progress,
+  type Report,
+  type Task,
+} from '../every/task.ts'
 import type { Part } from '../lab/index.ts'
 import { compileWorker } from './bundle.ts'
 import type { Case } from './case.ts'
@@ -86,7 +92,7 @@ export async function tryEvery(name: string, code: string, task: Task): Promise<
       })
       worker.on('error', (error: NodeJS.ErrnoException) => {
         if (error.code !== 'ERR_WORKER_OUT_OF_MEMORY') reject(error)
-        resolve({ ...last, isAll: false, missing: null, story: null, violation: null })
+        resolve(inconclusiveReport(last, REASONS.memory))
       })
     })
   } finally {

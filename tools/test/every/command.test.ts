@@ -32,9 +32,11 @@ test(
   },
 )
 
-test('at its limit it says "not all"', SLOW, async () => {
+test('at its limit the search is inconclusive', SLOW, async () => {
   const { exitCode, stdout } = await explore('part1', '--timeouts', '9', '--limit', '1')
-  expect(stdout).toMatch(/^3 servers, 9 timeouts: not all, [\d,]+ states/)
+  expect(stdout).toMatch(
+    /^3 servers, 9 timeouts: inconclusive after [\d,]+ states: the time limit/,
+  )
   expect(exitCode).toBe(3)
 })
 
