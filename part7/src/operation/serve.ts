@@ -4,10 +4,9 @@
  */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { createReadStream } from 'node:fs'
 import type { Server as HttpServer } from 'node:http'
 import { join } from 'node:path'
-import type { Readable } from 'node:stream'
+import { Readable } from 'node:stream'
 import type { AppliedEntry, Report } from '../messages.ts'
 import type { Timing } from '../raft.ts'
 import { type Carry, Server } from '../server.ts'
@@ -308,8 +307,28 @@ export class KeyValueServer {
       if (lastIndex === null) return null
       if (lastIndex >= lastApplied) break
     }
-    const { fd, onClose } = this.storage.openSnapshotFile()
-    return createReadStream('', { fd }).once('close', onClose)
+    const body = Readable.from(this.backupChunks(), { objectMode: false })
+    return body.once('error', (error) => {
+      if (error instanceof StorageError) this.replaceCorruptSnapshot(error)
+    })
+  }
+
+  /** Yields to the event loop between chunks, so that heartbeats keep flowing. */
+  private async *backupChunks(): AsyncGenerator<Buffer> {
+    for (const chunk of this.storage.readSnapshotFile()) {
+      yield chunk
+      await new Promise(setImmediate)
+    }
+  }
+
+  /** The state in memory is still healthy, and it may be the only copy. */
+  private replaceCorruptSnapshot({ message }: StorageError): void {
+    const { consensus } = this.server
+    const { role, lastApplied } = consensus.report()
+    if (role === 'Dead') return
+    this.options.logger.error(`${message}; replacing the snapshot, so retry the backup`)
+    if (lastApplied > consensus.snapshots.last.index) consensus.takeSnapshot()
+    else consensus.snapshots.rewrite()
   }
 
   private get isBlocked(): boolean {
