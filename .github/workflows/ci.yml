@@ -20,6 +20,8 @@ jobs:
       - uses: actions/checkout@34e114876b0b11c390a56381ad16ebd13914f8d5 # v4.3.1
         with:
           persist-credentials: false
+          # The grader is tested against the solutions of earlier releases.
+          fetch-depth: 0
       # Git rejects a checkout that belongs to another user.
       - run: chown -R root:root . "$HOME"
       - run: bash .ci/run

@@ -15,6 +15,7 @@ import fs, {
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { wording } from 'tools/harness'
 import { beforeAll, describe, expect, test } from 'vitest'
 import {
   FileStorage,
@@ -126,7 +127,8 @@ test('a line that is missing, or stands twice, is refused', () => {
   const second = lines[0]?.length
   for (const changed of [lines.toSpliced(1, 1), lines.toSpliced(1, 0, lines[0] ?? '')]) {
     writeFileSync(file, changed.join(''))
-    expect(() => loadFile(file)).toThrow(
+    expectStorageError(
+      () => loadFile(file),
       `is damaged at byte ${second}: expected a record`,
     )
   }
@@ -147,8 +149,9 @@ test.each([
   act(storage)
   storage.sync()
   storage.close()
-  expect(String(errorOf(() => loadFile(file)))).toBe(
-    `StorageError: ${file} is damaged at byte ${size}: expected entry 2 or one before ` +
+  expectStorageError(
+    () => loadFile(file),
+    `${file} is damaged at byte ${size}: expected entry 2 or one before ` +
       'it, or a term from 5 on. Nothing in it was changed. Without it, or with an older ' +
       'one, this server must not start: it could break promises that it made',
   )
@@ -167,7 +170,7 @@ test('what was written and not synced is synced before it is believed', () => {
       },
     },
     () => {
-      expect(() => killed.sync()).toThrow('killed')
+      expect(() => killed.sync()).toThrow(wording('killed'))
     },
   )
   killed.close()
@@ -243,8 +246,9 @@ test('a file is read whole though the system gives few bytes at a time', () => {
     return few(...args)
   }
   withFs({ readSync: lessAndLess }, () => {
-    expect(String(errorOf(() => loadFile(file)))).toBe(
-      `StorageError: cannot read ${file}: it ends at byte ${size - 10}`,
+    expectStorageError(
+      () => loadFile(file),
+      `cannot read ${file}: it ends at byte ${size - 10}`,
     )
   })
 })
@@ -253,7 +257,10 @@ test('a file of more than 2 GiB that is something else is refused', () => {
   const file = newFile()
   writeFileSync(file, 'something else\n')
   truncateSync(file, 2 ** 31 + 2 ** 20)
-  expect(() => loadFile(file)).toThrow(`${file} is damaged at byte 0: expected a record`)
+  expectStorageError(
+    () => loadFile(file),
+    `${file} is damaged at byte 0: expected a record`,
+  )
   rmSync(file)
 })
 
@@ -282,7 +289,7 @@ test('a file can be read by a person', () => {
 
 test('a file that cannot be opened is a clear error', () => {
   const path = join(folder, 'no such folder', 'x.log')
-  expect(() => new FileStorage(path)).toThrow(`cannot open ${path}: `)
+  expectStorageError(() => new FileStorage(path), `cannot open ${path}: `)
 })
 
 test('what is no file is refused at once', () => {
@@ -294,12 +301,11 @@ test('what is no file is refused at once', () => {
     return link
   })
   for (const path of [pipe, ...links]) {
-    const error = errorOf(() => new FileStorage(path))
-    expect(String(error)).toBe(`StorageError: ${path} is not a file`)
+    expectStorageError(() => new FileStorage(path), `${path} is not a file`)
   }
   const other = newFile()
   mkdirSync(other)
-  expect(() => new FileStorage(other)).toThrow(`cannot open ${other}: EISDIR`)
+  expectStorageError(() => new FileStorage(other), `cannot open ${other}: EISDIR`)
 })
 
 test('the name of a file is synced too, and nothing else stays open', () => {
@@ -323,7 +329,7 @@ test('the name of a file is synced too, and nothing else stays open', () => {
     const storage = new FileStorage(file)
     expect(synced).toEqual([folder])
     expect([...open.values()]).toEqual([file])
-    expect(() => new FileStorage(file)).toThrow('is in use by')
+    expectStorageError(() => new FileStorage(file), 'is in use by')
     expect(open.size).toBe(1)
     storage.close()
     expect(open.size).toBe(0)
@@ -334,17 +340,17 @@ test('the name of a file is synced too, and nothing else stays open', () => {
 test('who comes second is told who has the file', () => {
   const file = newFile()
   const storage = new FileStorage(file)
-  const refusal = () => String(errorOf(() => new FileStorage(file)))
+  const open = () => new FileStorage(file)
   const refusalBy = (who: string) =>
-    `StorageError: ${file} is in use by ${who}. Two servers with one memory would vote ` +
+    `${file} is in use by ${who}. Two servers with one memory would vote ` +
     'twice: stop that one first'
-  expect(refusal()).toBe(refusalBy(`process ${process.pid}`))
+  expectStorageError(open, refusalBy(`process ${process.pid}`))
   for (const text of ['', '12', '12\n3', 'a12\n', 'other\n']) {
     writeFileSync(`${file}.pid`, text)
-    expect(refusal()).toBe(refusalBy('another process'))
+    expectStorageError(open, refusalBy('another process'))
   }
   rmSync(`${file}.pid`)
-  expect(refusal()).toBe(refusalBy('another process'))
+  expectStorageError(open, refusalBy('another process'))
   storage.close()
   new FileStorage(file).close()
 })
@@ -356,7 +362,7 @@ test('after a failed sync nothing is promised any more', () => {
   storage.saveEntries(1, [entry(1, 'a')])
   const failure = errorOf(() => storage.sync())
   expect(failure).toBeInstanceOf(StorageError)
-  expect(failure?.message).toContain('cannot write')
+  expect(failure?.message).toMatch(wording('cannot write'))
   // The very same error: it was not tried again.
   expect(errorOf(() => storage.sync())).toBe(failure)
   expect(errorOf(() => storage.saveTermAndVote(1, 0))).toBe(failure)
@@ -375,6 +381,12 @@ function errorOf(act: () => void): Error | null {
   } catch (error) {
     return error as Error
   }
+}
+
+function expectStorageError(act: () => unknown, message: string): void {
+  const error = errorOf(act)
+  expect(error).toBeInstanceOf(StorageError)
+  expect(error?.message).toMatch(wording(message))
 }
 
 /** Puts other functions in the place of some of node:fs while `act` runs. */

@@ -1,6 +1,6 @@
 /** What the state machine does with one operation after the other; no cluster. */
 import fc from 'fast-check'
-import { seeded } from 'tools/harness'
+import { seeded, wording } from 'tools/harness'
 import { expect, test } from 'vitest'
 import {
   type Condition,
@@ -182,14 +182,14 @@ test('an append that would make a value too long changes nothing', () => {
 })
 
 test('keys and values are bounded by their bytes in UTF-8', () => {
-  expect(faultOf(put('', '1'))).toBe('a key must not be empty')
+  expect(faultOf(put('', '1'))).toMatch(wording('a key must not be empty'))
   expect(faultOf(put('k'.repeat(MAX_KEY_BYTES), '1'))).toBeNull()
-  expect(faultOf(put('k'.repeat(MAX_KEY_BYTES + 1), '1'))).toContain('1025')
-  expect(faultOf(put('€'.repeat(342), '1'))).toContain('1026 bytes')
+  expect(faultOf(put('k'.repeat(MAX_KEY_BYTES + 1), '1'))).toMatch(wording('1025'))
+  expect(faultOf(put('€'.repeat(342), '1'))).toMatch(wording('1026 bytes'))
   expect(faultOf(put('x', '€'.repeat(87_381)))).toBeNull()
-  expect(faultOf(put('x', '€'.repeat(87_382)))).toContain('value too long')
-  expect(faultOf(put('x', '\ud800'))).toContain('well-formed')
-  expect(faultOf({ op: 'get', key: '\ud800' })).toContain('well-formed')
+  expect(faultOf(put('x', '€'.repeat(87_382)))).toMatch(wording('value too long'))
+  expect(faultOf(put('x', '\ud800'))).toMatch(wording('well-formed'))
+  expect(faultOf({ op: 'get', key: '\ud800' })).toMatch(wording('well-formed'))
   expect(faultOf({ op: 'list', prefix: '' })).toBeNull()
 })
 
@@ -201,7 +201,7 @@ test('bytes are counted as UTF-8 has them', () => {
       // The rest fills the value up to its last byte.
       const rest = 'x'.repeat(MAX_VALUE_BYTES - bytes)
       expect(faultOf(put('x', value + rest))).toBeNull()
-      expect(faultOf(put('x', `${value + rest}x`))).toContain('value too long')
+      expect(faultOf(put('x', `${value + rest}x`))).toMatch(wording('value too long'))
     }),
     seeded(50),
   )

@@ -3,6 +3,8 @@
  * leaders hand over (3.10). The scenarios are those of the thesis, of etcd-io/raft and of
  * hashicorp/raft, and what went wrong elsewhere.
  */
+
+import { wording } from 'tools/harness'
 import { expect } from 'vitest'
 import type { Change } from '../src/changes.ts'
 import { adding, type Harness, type HarnessOptions, scenario } from './harness.ts'
@@ -193,10 +195,13 @@ scenario('a server that never comes is not added, and holds up nobody', 3, async
     await h.sleepMs(100)
   }
   const busy = await h.tryChange(leader, { remove: others(h, leader)[0] as number })
-  expect(busy).toEqual({ outcome: 'not done', reason: 'another change is under way' })
+  expect(busy).toEqual({
+    outcome: 'not done',
+    reason: expect.stringMatching(wording('another change is under way')),
+  })
   const { outcome, reason } = await change
   expect(outcome).toBe('not done')
-  expect(reason).toMatch(`server ${id} has made no progress for `)
+  expect(reason).toMatch(wording(`server ${id} has made no progress for `))
   expect(h.report(leader)).toMatchObject({ isLeader: true, term })
   expect(h.members(leader)).toEqual([0, 1, 2])
 
@@ -217,7 +222,7 @@ scenario(
     h.slowLink(leader, id, 2_000)
     const { outcome, reason } = await h.tryChange(leader, adding(id))
     expect(outcome).toBe('not done')
-    expect(reason).toMatch(`server ${id} has made no progress for `)
+    expect(reason).toMatch(wording(`server ${id} has made no progress for `))
     expect(h.members(leader)).toEqual([0, 1, 2])
   },
   IN_VIRTUAL_TIME,
@@ -373,7 +378,9 @@ scenario(
 
     const again = await h.tryChange(id, adding(gone))
     expect(again.outcome).toBe('not done')
-    expect(again.reason).toMatch(`server ${gone} was removed. An id is never used twice`)
+    expect(again.reason).toMatch(
+      wording(`server ${gone} was removed. An id is never used twice`),
+    )
     // A new id, and an empty disk.
     await h.addServer()
     await untilMembers(h, others(h, id), h.members(id))
@@ -559,7 +566,7 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
       h.cutLink(next, withOld)
       while (!h.report(next).isLeader) await h.sleepMs(0.25)
       h.partition([ofNext, [...ofOld, withOld]])
-      const reason = 'the leader has just been elected'
+      const reason = expect.stringMatching(wording('the leader has just been elected'))
       const refused = { outcome: 'not done', reason }
       expect(await h.tryChange(next, secondChange)).toEqual(refused)
       await h.sleepMs(100)

@@ -1,4 +1,5 @@
 /** Who is told what, and when: one service, in virtual time. */
+import { wording } from 'tools/harness'
 import { VirtualClock } from 'tools/lab'
 import { expect, test } from 'vitest'
 import type { Read } from '../src/kv.ts'
@@ -135,7 +136,11 @@ test('a follower answers by itself when the leader has told it the index', () =>
   follower.read('follower')
   follower.confirm[0]?.(1)
   expect(follower.answers).toEqual([
-    { outcome: 'not done', reason: 'this server is not the leader', leaderId: 1 },
+    {
+      outcome: 'not done',
+      reason: expect.stringMatching(wording('this server is not the leader')),
+      leaderId: 1,
+    },
     { outcome: 'done', result: { kind: 'found', value: '1', version: 1 } },
   ])
   follower.becomes('Follower', 4, null)
@@ -151,7 +156,7 @@ test('what the leader of an earlier term would have said is not waited for', () 
   leader.becomes('Follower', 4, 1)
   const notDone = {
     outcome: 'not done',
-    reason: 'leadership has changed',
+    reason: expect.stringMatching(wording('leadership has changed')),
     leaderId: null,
   }
   expect(leader.answers).toEqual([notDone])
@@ -165,7 +170,7 @@ test('a read that nobody confirms is not done at the deadline', () => {
   const leader = new Scripted()
   leader.read()
   leader.clock.advance(5_000)
-  const reason = 'no leader confirmed it within 5000 ms'
+  const reason = expect.stringMatching(wording('no leader confirmed it within 5000 ms'))
   expect(leader.answers).toEqual([{ outcome: 'not done', reason, leaderId: null }])
   expect(leader.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
 })
@@ -174,7 +179,7 @@ test('reads that wait are bounded, and a client that hangs up leaves none behind
   const leader = new Scripted({ reads: 1 })
   const hangUp = leader.read()
   leader.read()
-  const reason = 'too many reads are waiting'
+  const reason = expect.stringMatching(wording('too many reads are waiting'))
   expect(leader.answers).toEqual([{ outcome: 'not done', reason, leaderId: null }])
   hangUp()
   expect(leader.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
@@ -209,7 +214,7 @@ test('a server that does not lead has taken nothing, and says who may', () => {
   const leader = new Scripted()
   leader.becomes('Follower', 4, 2)
   leader.ask(PUT)
-  const reason = 'this server is not the leader'
+  const reason = expect.stringMatching(wording('this server is not the leader'))
   expect(leader.answers).toEqual([{ outcome: 'not done', reason, leaderId: 2 }])
   leader.becomes('Candidate', 5)
   leader.ask(PUT)
@@ -223,7 +228,7 @@ test('a leader that is deposed does not know what becomes of what it took', () =
   leader.ask(PUT)
   leader.ask(PUT)
   leader.becomes('Follower', 4)
-  const reason = 'this server is no longer the leader'
+  const reason = expect.stringMatching(wording('this server is no longer the leader'))
   expect(leader.answers).toEqual([
     { outcome: 'unknown', reason },
     { outcome: 'unknown', reason },
@@ -240,7 +245,10 @@ test('a server that stops answers everyone who waits', () => {
   for (let i = 0; i < 100; i += 1) service.request(PUT, (a) => answers.push(a))
   consensus.stop()
   expect(answers).toHaveLength(100)
-  const unknown = { outcome: 'unknown', reason: 'this server stops' }
+  const unknown = {
+    outcome: 'unknown',
+    reason: expect.stringMatching(wording('this server stops')),
+  }
   for (const answer of answers) expect(answer).toEqual(unknown)
   expect(service.gauge()).toMatchObject({ clients: 0, entries: 0 })
   // And takes no more.
@@ -253,7 +261,7 @@ test('the entry of another term at its index is not the client’s', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.apply(1, 4, { op: 'put', key: 'x', value: 'of another' })
-  const reason = 'another entry was applied at its index'
+  const reason = expect.stringMatching(wording('another entry was applied at its index'))
   expect(leader.answers).toEqual([{ outcome: 'not done', reason, leaderId: null }])
   expect(leader.service.readStale(GET).result).toMatchObject({ value: 'of another' })
 })
@@ -275,7 +283,7 @@ test('at the deadline the outcome is unknown, and what comes later tells nobody'
   leader.clock.advance(4_999)
   expect(leader.answers).toEqual([])
   leader.clock.advance(1)
-  const reason = 'it was not decided within 5000 ms'
+  const reason = expect.stringMatching(wording('it was not decided within 5000 ms'))
   expect(leader.answers).toEqual([{ outcome: 'unknown', reason }])
   leader.apply(1, 3, PUT)
   expect(leader.answers).toHaveLength(1)
@@ -307,7 +315,7 @@ test('what is not applied is bounded in entries, whether its client waits or not
   const hangUps = [leader.ask(PUT), leader.ask(PUT), leader.ask(PUT)]
   for (const hangUp of hangUps) hangUp()
   leader.ask(PUT)
-  const reason = 'too many operations are waiting'
+  const reason = expect.stringMatching(wording('too many operations are waiting'))
   expect(leader.answers).toEqual([{ outcome: 'not done', reason, leaderId: null }])
   expect(leader.submitted).toHaveLength(3)
   leader.apply(1, 3, PUT)
@@ -346,10 +354,14 @@ test('a full server that does not lead sends on to who does', () => {
 test('an operation that no server can carry out is not taken', () => {
   const leader = new Scripted()
   const put: Request = { op: 'put', key: '', value: '' }
-  expect(() => leader.ask(put)).toThrow('a key must not be empty')
+  expect(() => leader.ask(put)).toThrow(wording('a key must not be empty'))
   const get: Read = { op: 'get', key: '' }
-  expect(() => leader.read('linearizable', get)).toThrow('a key must not be empty')
-  expect(() => leader.service.readStale({ op: 'get', key: '' })).toThrow('empty')
+  expect(() => leader.read('linearizable', get)).toThrow(
+    wording('a key must not be empty'),
+  )
+  expect(() => leader.service.readStale({ op: 'get', key: '' })).toThrow(
+    wording('empty'),
+  )
   expect(leader.submitted).toEqual([])
 })
 

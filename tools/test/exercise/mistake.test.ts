@@ -7,7 +7,6 @@ import { makeExercise } from '../../src/exercise/make.ts'
 import { readPlan } from '../../src/exercise/plan.ts'
 import { withoutCode, writeWithoutCode } from '../../src/grade/chapter.ts'
 import { findMistake } from '../../src/grade/mistake.ts'
-import { withoutWording } from '../../src/grade/wording.ts'
 import { change, emptyFolder } from './copy.ts'
 
 describe('the methods that something fails because of', () => {
@@ -88,11 +87,4 @@ test('the copy of a chapter neither quotes the solution nor links to it', async 
   expect(copy).toContain('`observeTerm` comes first')
   const [, link = ''] = /\]\((\S+raft\.ts)\)/.exec(copy) ?? []
   expect(join(outDir, link)).toBe(join(folder, 'src/raft.ts'))
-})
-
-test('errors are graded by their being there, not by their words', () => {
-  const wants = "expect(() => submit('x')).toThrow('too long')"
-  expect(withoutWording(wants)).toBe("expect(() => submit('x')).toThrow()")
-  const own = "apply(() => { throw new Error('broken') })\nexpect(f).toThrow('broken')"
-  expect(withoutWording(own)).toBe(own)
 })

@@ -1,0 +1,42 @@
+/** Replaces the messages in source code, as a reader with their own wording would. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { parseSync, type Span, Visitor } from 'oxc-parser'
+import { filesBelow } from '../../src/parts/files.ts'
+
+/** A word next to a space. */
+const PROSE = /[a-z]{2} | [a-z]{2}/i
+
+/** Replaces every prose string below `folder`, including its interpolated values. */
+export function rewordMessages(folder: string): void {
+  // Strings that appear in types, such as 'not done', are part of the API.
+  const tags = new Set<string>()
+  const files = filesBelow(folder).map((file) => {
+    const path = join(folder, file)
+    const text = readFileSync(path, 'utf8')
+    const spans: Span[] = []
+    new Visitor({
+      TSLiteralType({ start, end }) {
+        tags.add(text.slice(start, end))
+      },
+      Literal(node) {
+        if (typeof node.value === 'string' && PROSE.test(node.value)) spans.push(node)
+      },
+      TemplateLiteral(node) {
+        if (node.quasis.some(({ value }) => PROSE.test(value.raw))) spans.push(node)
+      },
+    }).visit(parseSync(path, text).program)
+    return { path, text, spans }
+  })
+  for (const { path, text, spans } of files) {
+    let reworded = ''
+    let position = 0
+    for (const { start, end } of spans) {
+      const isNested = start < position
+      if (isNested || tags.has(text.slice(start, end))) continue
+      reworded += `${text.slice(position, start)}'reworded'`
+      position = end
+    }
+    writeFileSync(path, reworded + text.slice(position))
+  }
+}
