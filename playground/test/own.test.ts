@@ -203,9 +203,7 @@ test('a change that has no place any more, or has no end, is refused', async () 
   const change = await changeTo(1, header)
   const other = await changeTo(3, `${originalOf(3)}${'// long\n'.repeat(100_000)}`)
   await expect(changeIn(other?.packed ?? '', 3)).rejects.toThrow('is too long')
-  await expect(changeIn(change?.packed ?? '', 3)).rejects.toThrow(
-    'has no place any more',
-  )
+  await expect(changeIn(change?.packed ?? '', 3)).rejects.toThrow('does not apply')
 })
 
 test.each(Object.entries(SKELETONS))(

@@ -1,6 +1,7 @@
 /** Changes to a file as diffs, and as links carry them. */
 import { applyPatch, createTwoFilesPatch } from 'diff'
 import { LinkError } from '../sim/link.ts'
+import { applyIgnoringComments } from './code-patch.ts'
 
 /** The longest text, in characters. Every file of a part is less than half as long. */
 const MOST_CHARACTERS = 200_000
@@ -41,16 +42,26 @@ export async function unpack(packed: string): Promise<string> {
   }
 }
 
-/** @throws LinkError when the change does not fit the text. */
+/** A readable change that does not apply to this version of the code. */
+export class ChangeConflict extends LinkError {
+  readonly difference: string
+
+  constructor(difference: string) {
+    super('its change does not apply to this version of the code')
+    this.difference = difference
+  }
+}
+
+/** @throws ChangeConflict when the change does not fit the text. */
 export function withDifference(before: string, difference: string): string {
   const after = difference === '' ? before : applied(before, difference)
   if (after !== false && after.length <= MOST_CHARACTERS) return after
-  throw new LinkError('the code has changed since, and its change has no place any more')
+  throw new ChangeConflict(difference)
 }
 
 function applied(before: string, difference: string): string | false {
   try {
-    return applyPatch(before, difference)
+    return applyPatch(before, difference) || applyIgnoringComments(before, difference)
   } catch {
     return false
   }

@@ -2,6 +2,7 @@
 
 import { canBeSearched } from 'tools/every/worlds'
 import { button, h } from 'tools/viz/page/dom'
+import { ChangeConflict } from '../own/change.ts'
 import {
   type Change,
   changeIn,
@@ -52,7 +53,10 @@ export class Own {
 
   /** Asks before any of the change runs. @returns null if refused. @throws LinkError */
   async ask(packed: string, part: number): Promise<Variant | null> {
-    const change = await changeIn(packed, part)
+    const change = await changeIn(packed, part).catch((error: unknown) => {
+      if (error instanceof ChangeConflict) this.showConflict(error.difference, part)
+      throw error
+    })
     const isAllowed = await new Promise<boolean>((resolve) => {
       const answer = (is: boolean) => {
         resolve(is)
@@ -78,6 +82,25 @@ export class Own {
       this.consent.showModal()
     })
     return isAllowed ? this.variantOf(change) : null
+  }
+
+  private showConflict(difference: string, part: number): void {
+    this.consent.replaceChildren(
+      h('h3', {}, 'The change in this link cannot be applied'),
+      h(
+        'p',
+        {},
+        `It was made for a different version of ${fileOf(part)}, and none of it has run. ` +
+          'To try it, copy the lines you need into the editor.',
+      ),
+      differenceLines(difference, 'The change'),
+      h(
+        'div',
+        { class: 'row' },
+        button('Close', () => this.consent.close()),
+      ),
+    )
+    this.consent.showModal()
   }
 
   private async run(part: number, text: string): Promise<Problem | null> {

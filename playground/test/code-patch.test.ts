@@ -1,0 +1,42 @@
+import { expect, test } from 'vitest'
+import { differenceOf, withDifference } from '../src/own/change.ts'
+
+/** Applies the edit from `old` to `edited` to `current`. A bar separates lines. */
+function rebase(old: string, edited: string, current: string): string {
+  const file = (text: string) => `${text.replaceAll('|', '\n')}\n`
+  const diff = differenceOf('raft.ts', file(old), file(edited))
+  return withDifference(file(current), diff).trimEnd().replaceAll('\n', '|')
+}
+
+test('an edit survives every combination of comments around it', () => {
+  const comments = ['', '|', " // it's", '|// a', '|/** b */', '|/**| * c| */']
+  const files = comments.flatMap((above) =>
+    comments.map((below) => `f(1)${above}|f(2)${below}|f(3)`),
+  )
+  for (const old of files) {
+    for (const current of files) {
+      const result = rebase(old, old.replace('f(2)', 'g(2)'), current)
+      expect(result.match(/\w\(\d\)/g)).toEqual(['f(1)', 'g(2)', 'f(3)'])
+    }
+  }
+})
+
+test.each([
+  ['an insertion', 'a|// x|b', 'a|n|// x|b', 'a|// y|b', 'a|n|// y|b'],
+  ['a deletion', 'a|// x|b|c', 'a|// x|c', 'a|b|c', 'a|c'],
+  ['commenting out', '// x|a|b', '// x|/*|a|*/|b', '// y|a|b', '// y|/*|a|*/|b'],
+  ['an edit in a comment', '/**| * x| */|a', '/**| * z| */|b', '// y|a', '// y|b'],
+  ['an edit to repeated code', '// x|a', '// x|b', 'c|a|// y|a', 'c|a|// y|b'],
+])('%s applies after comments change', (_, old, edited, current, expected) => {
+  expect(rebase(old, edited, current)).toBe(expected)
+})
+
+test.each([
+  ['the code differs', 'a|b', 'a|n', 'a|c'],
+  ['a string differs after //', "f('//x')", 'n', "f('//y')"],
+  ['only a bracket locates it', '}|// x', '}|n|// x', '}|// y|}|// z'],
+])('the error holds the change if %s', (_, old, edited, current) => {
+  expect(() => rebase(old, edited, current)).toThrow(
+    expect.objectContaining({ difference: expect.stringContaining('\n+n\n') }),
+  )
+})
