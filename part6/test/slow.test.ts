@@ -141,15 +141,21 @@ for (const [what, slowDown, againMs] of [
 }
 
 scenario(
-  'a leader with a slow disk commits what its followers have, before its own disk is done',
+  'a leader with a slow disk replicates during its sync, and commits after it',
   3,
   async (h) => {
     const cluster = await elect(h)
     const { leader } = cluster
-    h.slowDisk(leader.id, { syncMs: 40 })
+    const syncMs = 40
+    h.slowDisk(leader.id, { syncMs })
     const index = h.submitToServer(leader.id, 'one')
     await h.sleepMs(ROUND_TRIPS_MS)
     expect(h.report(cluster.slow).lastLogIndex).toBe(index)
+    // The sync blocks the leader's event loop, so the followers' replies have to wait.
+    await h.sleepMs(syncMs - ROUND_TRIPS_MS - 1)
+    expect(h.commandsOf(leader.id)).toEqual([])
+    await h.sleepMs(ROUND_TRIPS_MS)
+    expect(h.commandsOf(leader.id)).toEqual(['one'])
     await h.sleepMs(150)
     await expectAllCaughtUp(h, cluster)
   },
