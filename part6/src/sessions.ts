@@ -275,6 +275,10 @@ export class Sessions {
     }
   }
 
+  /**
+   * Evicts even sessions that hold no bytes. Sparing them would change what existing logs
+   * mean: a write that was rejected with 'no session' would execute on replay.
+   */
   private makeRoom(): void {
     const { sessions, bytes } = this.limits
     while (this.places.size > sessions || this.bytes > bytes) {
