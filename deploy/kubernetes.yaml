@@ -21,6 +21,8 @@ metadata:
   labels: { app: raft }
 spec:
   # Any server that is ready; it redirects to the leader, by its name above.
+  # To resolve that name, a client in another namespace needs this namespace's domain
+  # (NAMESPACE.svc.cluster.local) in its dnsConfig.searches.
   selector: { app: raft }
   ports:
     - { name: http, port: 8000, targetPort: http }
@@ -83,7 +85,16 @@ spec:
               --id "${HOSTNAME##*-}" --data /data --insecure --listen 0.0.0.0
               --cluster 0=raft-0.raft:7000/8000,1=raft-1.raft:7000/8000,2=raft-2.raft:7000/8000
               --allow-host raft-clients --allow-host "$POD_IP"
+              --allow-host "raft-clients.$NAMESPACE"
+              --allow-host "raft-clients.$NAMESPACE.svc"
+              --allow-host "raft-clients.$NAMESPACE.svc.$CLUSTER_DOMAIN"
+              --allow-host "raft.$NAMESPACE.svc.$CLUSTER_DOMAIN"
+              --allow-host "$HOSTNAME.raft.$NAMESPACE.svc.$CLUSTER_DOMAIN"
           env:
+            - name: NAMESPACE
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+            - name: CLUSTER_DOMAIN
+              value: cluster.local
             # Prometheus uses the pod's address.
             - name: POD_IP
               valueFrom: { fieldRef: { fieldPath: status.podIP } }

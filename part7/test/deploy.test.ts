@@ -1,9 +1,13 @@
 /** What stands in deploy/ fits what the servers are and say. */
+import { EventEmitter } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { areNear, parseMembers } from '../src/operation/members.ts'
 import { createMetrics } from '../src/operation/metrics.ts'
+import { guard } from '../src/operation/origin.ts'
+import { json } from '../src/operation/reply.ts'
+import type { Incoming } from '../src/operation/request.ts'
 import { Single } from './single.ts'
 
 const FOLDER = join(import.meta.dirname, '../../deploy')
@@ -45,4 +49,20 @@ test('the board asks for what a server has', async () => {
   )
   expect(names.length).toBeGreaterThan(10)
   for (const name of names) expect(said).toContain(`\n${name}`)
+})
+
+test.each([
+  ['raft-clients', 200],
+  ['raft-clients.shop.svc', 200],
+  ['raft-clients.shop.svc.cluster.local', 200],
+  ['raft-clients.shop.svc.cluster.local.', 200],
+  ['raft-clients.other.svc.cluster.local', 403],
+])('a pod in the namespace shop answers Host: %s with %i', async (name, status) => {
+  const manifest = textOf('kubernetes.yaml')
+    .replaceAll('$NAMESPACE', 'shop')
+    .replaceAll('$CLUSTER_DOMAIN', 'cluster.local')
+  const hosts = manifest.match(/(?<=--allow-host "?)[^\s"]+/g) ?? []
+  const app = guard({ hosts, origins: [] }, () => json(200, {}))
+  const request = { headers: { host: `${name}:8000` } } as Incoming
+  expect((await app(request, new EventEmitter())).status).toBe(status)
 })
