@@ -1,55 +1,9 @@
-/** What every part that serves clients owes to those who speak HTTP by hand. */
-import { mkdtempSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { pino } from 'pino'
-import { afterEach, describe, expect, test, vi } from 'vitest'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
-import { freePorts } from '../src/processes/ports.ts'
-
-const ending: (() => Promise<void> | void)[] = []
-afterEach(async () => {
-  for (const end of ending.splice(0).reverse()) await end()
-})
-
-/** Some servers; the first to lead, and one that follows it. */
-async function serve(part: string, size: number, options: object = {}) {
-  const { startServer } = await import(join(ROOT, part, 'src/operation/serve.ts'))
-  const folder = mkdtempSync(join(tmpdir(), 'raft-serving-'))
-  ending.push(() => rmSync(folder, { recursive: true }))
-  const ports = await freePorts(2 * size)
-  const members = Array.from({ length: size }, (_, id) => ({
-    id,
-    raft: `127.0.0.1:${ports[2 * id]}`,
-    http: `127.0.0.1:${ports[2 * id + 1]}`,
-  }))
-  for (const { id } of members) {
-    const server = await startServer({
-      ...{ id, members, join: [], folder: join(folder, `${id}`), timeoutMs: 5_000 },
-      ...{ allowOrigins: [], maxConnections: 10, insecure: false, lease: false },
-      logger: pino({ level: 'silent' }),
-      ...options,
-    })
-    ending.push(() => server.stop())
-  }
-  return vi.waitFor(
-    async () => {
-      const all = await Promise.all(
-        members.map(async ({ http }) => {
-          const answer = await fetch(`http://${http}/status`)
-          const { role, leader } = (await answer.json()) as Record<string, unknown>
-          return { http, role, leader }
-        }),
-      )
-      const leader = all.find(({ role }) => role === 'Leader')
-      if (!leader || all.some((each) => each.leader === null)) throw new Error('none')
-      return { leader: leader.http, follower: all.find((one) => one !== leader)?.http }
-    },
-    { timeout: 60_000 },
-  )
-}
+import { serve } from './http-cluster.ts'
 
 /** Says something to an address. @returns the connection, and all that comes back. */
 function say(address: string, said: string) {
@@ -105,7 +59,7 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
     // Behind the last answer, nothing is carried out.
     socket.write(`${'x'.repeat(1e6)}${put('/kv/y', 1)}y${put('/kv/x', 1e12)}`)
     const sending = setInterval(() => socket.write('x'.repeat(1e4)), 10)
-    ending.push(() => clearInterval(sending))
+    onTestFinished(() => clearInterval(sending))
     await closed
     expect((await fetch(`http://${leader}/kv/y`)).status).toBe(404)
   })
@@ -148,7 +102,7 @@ test.each(['part4', 'part5', 'part6', 'part7'])(
   async (part) => {
     const { Feed } = await import(join(ROOT, part, 'src/operation/feed.ts'))
     vi.useFakeTimers()
-    ending.push(() => void vi.useRealTimers())
+    onTestFinished(() => void vi.useRealTimers())
     const unfollow = vi.fn()
     const reader = new Feed(() => unfollow).open()
     vi.advanceTimersByTime(60_000)

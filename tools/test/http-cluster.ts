@@ -1,0 +1,44 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pino } from 'pino'
+import { onTestFinished, vi } from 'vitest'
+import { ROOT } from '../src/cli/root.ts'
+import { freePorts } from '../src/processes/ports.ts'
+
+/** Runs a cluster for one test. @returns the leader's address and a follower's. */
+export async function serve(part: string, size: number, options: object = {}) {
+  const { startServer } = await import(join(ROOT, part, 'src/operation/serve.ts'))
+  const folder = mkdtempSync(join(tmpdir(), 'raft-serving-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const ports = await freePorts(2 * size)
+  const members = Array.from({ length: size }, (_, id) => ({
+    id,
+    raft: `127.0.0.1:${ports[2 * id]}`,
+    http: `127.0.0.1:${ports[2 * id + 1]}`,
+  }))
+  for (const { id } of members) {
+    const server = await startServer({
+      ...{ id, members, join: [], folder: join(folder, `${id}`), timeoutMs: 5_000 },
+      ...{ allowOrigins: [], maxConnections: 10, insecure: false, lease: false },
+      logger: pino({ level: 'silent' }),
+      ...options,
+    })
+    onTestFinished(() => server.stop())
+  }
+  return vi.waitFor(
+    async () => {
+      const all = await Promise.all(
+        members.map(async ({ http }) => {
+          const answer = await fetch(`http://${http}/status`)
+          const { role, leader } = (await answer.json()) as Record<string, unknown>
+          return { http, role, leader }
+        }),
+      )
+      const leader = all.find(({ role }) => role === 'Leader')
+      if (!leader || all.some((each) => each.leader === null)) throw new Error('none')
+      return { leader: leader.http, follower: all.find((one) => one !== leader)?.http }
+    },
+    { timeout: 60_000 },
+  )
+}
