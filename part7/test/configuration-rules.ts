@@ -11,6 +11,8 @@ export interface MembersView extends View {
   readonly isHandingOver: boolean
   /** Whether it knows that it was removed. */
   readonly isRemoved: boolean
+  /** Whether a quorum has answered a round begun within the election timeout. */
+  readonly hasRecentQuorum: boolean
 }
 
 const isChanging = (part: { readonly members?: unknown }) => part.members !== undefined
@@ -214,6 +216,25 @@ const theyLetGo: Rule = {
   }),
 }
 
+/** Within a term, a leader steps down only for CheckQuorum or its own removal. */
+const leaderStability: Rule = {
+  name: 'Leader Stability',
+  text: 'CheckQuorum never deposes a leader that a quorum has recently answered',
+  section: 'thesis 6.2',
+  ofLogs: false,
+  watch: () => ({
+    changed({ id, now, before }) {
+      if (before.role !== 'Leader' || now.role !== 'Follower') return
+      const { term, isRemoved, hasRecentQuorum } = now as MembersView
+      if (term !== before.term || isRemoved || !hasRecentQuorum) return
+      return (
+        `leader ${id} stepped down in term ${term}, although a quorum had answered ` +
+        'a round begun within the election timeout'
+      )
+    },
+  }),
+}
+
 /** Only marks. */
 const events: Rule = {
   name: 'Changes',
@@ -253,6 +274,7 @@ export const configurationRules: readonly Rule[] = [
   onlyMembersCount,
   termsBeginWithCandidates,
   theyLetGo,
+  leaderStability,
   events,
 ]
 

@@ -50,14 +50,14 @@ export class Admin {
     return this.ask({ method: 'GET', path: '/members' })
   }
 
-  add({ id, raft, http }: Member): Promise<View> {
+  add({ id, raft, http }: Member, force = false): Promise<View> {
     const addresses = `${raft}/${http.slice(hostOf(http).length + 1)}`
     const body = JSON.stringify({ id, addresses })
-    return this.ask({ method: 'POST', path: '/members', body })
+    return this.ask({ method: 'POST', path: `/members${forceQuery(force)}`, body })
   }
 
-  remove(id: number): Promise<View> {
-    return this.ask({ method: 'DELETE', path: `/members/${id}` })
+  remove(id: number, force = false): Promise<View> {
+    return this.ask({ method: 'DELETE', path: `/members/${id}${forceQuery(force)}` })
   }
 
   /** @param to null for any server; then an unknown outcome must not be repeated. */
@@ -111,6 +111,10 @@ export class Admin {
       return replyWithout(error as Error, server, signal)
     }
   }
+}
+
+function forceQuery(force: boolean): string {
+  return force ? '?force=true' : ''
 }
 
 function viewIn(text: string): View | null {

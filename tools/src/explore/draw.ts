@@ -16,6 +16,7 @@ import {
   type Schedule,
   TEMPER_KINDS,
 } from './schedule.ts'
+import { withSlowReads } from './slow-reads.ts'
 import {
   withCrashesAtSnapshots,
   withHandovers,
@@ -61,7 +62,7 @@ const FOLDER_CHANCE = 0.1
 export function drawSchedule(
   seed: number,
   options: DrawOptions,
-  part?: Pick<Part, 'clients' | 'takeSnapshot'>,
+  part?: Pick<Part, 'clients' | 'takeSnapshot' | 'members'>,
 ): Schedule {
   const nextStream = randomStreams(seed)
   const random = nextStream()
@@ -96,7 +97,8 @@ export function drawSchedule(
   const stored = part?.takeSnapshot ? withSnapshots(leased, nextStream, options) : leased
   const changing = withHandovers(stored, nextStream())
   const forgetting = withForgetting(changing, nextStream(), options)
-  return withDivergence(forgetting, nextStream(), options)
+  const diverging = withDivergence(forgetting, nextStream(), options)
+  return withSlowReads(diverging, nextStream(), options, part)
 }
 
 /** Adds crashes at snapshots, and stories about the files of a log with snapshots. */

@@ -82,6 +82,7 @@ test.each([
   ['reads-beside-log', 'Linearizability'],
   ['waiting-forgotten', 'Every Request Is Answered'],
   ['lease-without-promise', 'Lease Safety'],
+  ['check-quorum-counts-rounds', 'Leader Stability'],
 ])('%s breaks %s', SLOW, async (name, invariant) => {
   const { violation } = await hunt(name, 500)
   expect(violation.invariant).toBe(invariant)

@@ -1,0 +1,44 @@
+/**
+ * Schedules with steady reads on a slow network. Many heartbeat rounds are then in flight
+ * at once, which tests CheckQuorum. Random faults and clients rarely coincide like that.
+ */
+import type { Part } from '../lab/index.ts'
+import { between, type Random } from '../lab/random.ts'
+import type { DrawOptions, Fault, Schedule } from './schedule.ts'
+
+const CHANCE = 0.02
+const READERS = 5
+const READS = 20
+const MAX_DELAY_MS = [150, 250] as const
+
+/** Adds readers and a network delay to a few schedules of parts with CheckQuorum. */
+export function withSlowReads(
+  schedule: Schedule,
+  random: Random,
+  { kinds }: DrawOptions,
+  part?: Pick<Part, 'clients' | 'members'>,
+): Schedule {
+  // CheckQuorum is introduced together with membership changes.
+  const read = part?.members && part.clients?.asks?.get
+  if (!read || !kinds.includes('delay') || random() >= CHANCE) return schedule
+  const { durationMs, faults, clients = [] } = schedule
+  const atMs = Math.round(durationMs * between(random, 0.1, 0.3))
+  const maxMs = Math.round(between(random, ...MAX_DELAY_MS))
+  const delay: Fault = {
+    kind: 'delay',
+    atMs,
+    forMs: durationMs - atMs,
+    chance: 1,
+    maxMs,
+  }
+  const readers = Array.from({ length: READERS }, () => ({
+    startsAtMs: atMs,
+    gapMs: 1,
+    operations: Array.from({ length: READS }, () => read('key 0', '')),
+  }))
+  return {
+    ...schedule,
+    faults: [...faults, delay].sort((a, b) => a.atMs - b.atMs),
+    clients: [...clients, ...readers],
+  }
+}
