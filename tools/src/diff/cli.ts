@@ -11,6 +11,7 @@ import { ROOT } from '../cli/root.ts'
 import { writeWhole } from '../cli/whole.ts'
 import { writableFolder } from '../cli/writable.ts'
 import { listParts, partNamed, partOf } from '../parts/find.ts'
+import { currentPath } from '../parts/moved.ts'
 import { passagesOf } from './chapter.ts'
 import {
   type Comparison,
@@ -104,12 +105,12 @@ function readParts(args: readonly string[]): [from: string, to: string] {
   return [from, to]
 }
 
-/** The one file whose path is, or ends with, the requested one. */
+/** The one file whose path is, was, or ends with, the requested one. */
 function findFile(comparison: Comparison, name: string): string {
   const { paths } = comparison
   const found = paths.filter((path) => `/${path}`.endsWith(`/${name}`))
-  const [path] = found.includes(name) ? [name] : found
-  if (path !== undefined && (found.length === 1 || path === name)) return path
+  const path = currentPath(name, paths) ?? (found.length === 1 ? found[0] : undefined)
+  if (path !== undefined) return path
   const candidates = found.length > 1 ? found : paths
   const problem = found.length > 1 ? 'there is more than one file' : 'there is no file'
   throw new UsageError(`${problem} "${name}"; there are ${candidates.join(', ')}`)
