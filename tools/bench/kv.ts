@@ -32,6 +32,25 @@ interface Kind {
 /** The rounds of all clusters are in the same order. */
 type Measured = Kind & { readonly reports: LoadReport[] }
 
+/** A leader's log length, heap and disk usage around a workload. */
+interface Growth {
+  readonly cluster: string
+  readonly before: Memory
+  readonly after: Memory
+}
+
+type Memory = Awaited<ReturnType<typeof memoryOf>>
+
+/** From the last start, for the parts that never compact their log. */
+interface LogGrowth {
+  readonly growth: readonly Growth[]
+  readonly growthByGets: readonly Growth[]
+}
+
+export interface KvResults extends LogGrowth {
+  readonly rows: readonly Row[]
+}
+
 const CONNECTIONS: readonly number[] = [1, 16, 64, 256]
 const MOST_CONNECTIONS = 256
 /**
@@ -79,17 +98,18 @@ Examples:
   steps({ puts, parts, starts, rounds, connections }) {
     return puts ?? starts * (parts.length + 2 * connections.length * rounds)
   },
-  async measure(options: Options, onStep: OnStep) {
+  async measure(options: Options, onStep: OnStep): Promise<KvResults | Growth> {
     const parts = options.parts.map((name) => programOf(name).part)
     if (options.puts !== undefined) {
       return grow(parts[0] as string, options.puts, options, onStep)
     }
     const measured: Measured[] = []
+    let growth: LogGrowth = { growth: [], growthByGets: [] }
     for (let start = 0; start < options.starts; start += 1) {
       const order = start % 2 === 0 ? parts : parts.toReversed()
-      await measureOnce(order, options, measured, onStep)
+      growth = await measureOnce(order, options, measured, onStep)
     }
-    return { rows: measured.map(rowOf) }
+    return { rows: measured.map(rowOf), ...growth }
   },
   describe: (results, options) =>
     'rows' in results ? describe(results.rows, options) : growthText(results),
@@ -101,7 +121,7 @@ async function measureOnce(
   options: Options,
   measured: Measured[],
   onStep: OnStep,
-): Promise<void> {
+): Promise<LogGrowth> {
   const clusters: KvCluster[] = []
   try {
     for (const part of parts) clusters.push(await startPart(part))
@@ -110,12 +130,20 @@ async function measureOnce(
       onStep(`${cluster.name}: warming up`)
       await warmUp(cluster, options)
     }
-    for (const operation of ['put', 'get'] as const) {
+    const runWorkload = async (operation: Kind['operation']) => {
       for (const connections of options.connections) {
         const load = { ...loadOf(options), operation, connections }
         await measureLoad(clusters, load, options.rounds, measured, onStep)
       }
     }
+    const growing = clusters.filter(
+      ({ name }) => parts.includes(name) && keepsWholeLog(name),
+    )
+    const sinceStart = await trackGrowth(growing)
+    await runWorkload('put')
+    const sincePuts = await trackGrowth(growing)
+    await runWorkload('get')
+    return { growth: await sinceStart(), growthByGets: await sincePuts() }
   } finally {
     await Promise.all(clusters.map((cluster) => cluster.stop()))
   }
@@ -233,6 +261,21 @@ async function grow(part: string, puts: number, options: Options, onStep: OnStep
   }
 }
 
+/** Takes a baseline, and returns a function that measures the growth since then. */
+async function trackGrowth(
+  clusters: readonly KvCluster[],
+): Promise<() => Promise<Growth[]>> {
+  const baselines = await Promise.all(clusters.map(memoryOf))
+  return () =>
+    Promise.all(
+      clusters.map(async (cluster, i) => ({
+        cluster: cluster.name,
+        before: baselines[i] as Memory,
+        after: await memoryOf(cluster),
+      })),
+    )
+}
+
 async function memoryOf(cluster: KvCluster) {
   const leader = await cluster.leader()
   const figure = await metricsOf(leader)
@@ -244,11 +287,7 @@ async function memoryOf(cluster: KvCluster) {
 }
 
 /** Only the log grows: there are no more keys than before. */
-function growthText({
-  cluster,
-  before,
-  after,
-}: Awaited<ReturnType<typeof grow>>): string {
+function growthText({ cluster, before, after }: Growth): string {
   const entries = after.entries - before.entries
   const grown = (bytes: number) =>
     `${mebibytes(bytes)} (${whole(bytes / entries)} bytes an entry)`

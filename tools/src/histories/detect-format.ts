@@ -2,7 +2,13 @@
 import { EdnSource } from './edn.ts'
 import { JepsenLogSource, LOG_EVENT, LOG_FRAGMENT } from './jepsen-log.ts'
 import { NdjsonSource } from './ndjson.ts'
-import { type HistorySource, type LeftOut, type RawEvent, skipLine } from './source.ts'
+import {
+  type HistorySource,
+  type LeftOut,
+  nothingLeftOut,
+  type RawEvent,
+  skipLine,
+} from './source.ts'
 
 const JSON_START = /^(?:\[\s*)?\{\s*"/
 const JSON_FIELD = /"f"\s*:|"type"\s*:\s*"(?:invoke|ok|fail)"/
@@ -12,7 +18,7 @@ const EDN_FRAGMENT = /:type\s+:(?:invoke|ok|fail)\b/
 const MAX_OPENING_LENGTH = 100
 
 export class AutoDetectSource implements HistorySource {
-  readonly left: LeftOut = { count: 0, first: 0, missing: null }
+  readonly left: LeftOut = nothingLeftOut()
   private reader: HistorySource | null = null
   /** Opening brackets from the preceding lines. */
   private opening = ''

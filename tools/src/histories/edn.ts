@@ -1,7 +1,13 @@
 /** Jepsen's history.edn: one map per line, or a vector of maps in any layout. */
+import { EDNListParser } from 'edn-data/dist/parse.js'
 import { createEdnParser, ednToJson, keywordName } from './edn-values.ts'
 import { HistoryError } from './events.ts'
-import type { HistorySource, LeftOut, RawEvent } from './source.ts'
+import {
+  type HistorySource,
+  type LeftOut,
+  nothingLeftOut,
+  type RawEvent,
+} from './source.ts'
 import { isRecord } from './values.ts'
 
 /** The bottom of the parser's stack while it is in a vector or a list. */
@@ -10,12 +16,12 @@ const SEQUENCES: readonly unknown[] = [0, 1]
 const NANOSECONDS_PER_MS = 1_000_000
 
 export class EdnSource implements HistorySource {
-  private readonly left: LeftOut
+  readonly left: LeftOut
   private readonly parser = createEdnParser()
   private readonly events: RawEvent[] = []
   private lastLine = 0
 
-  constructor(left: LeftOut) {
+  constructor(left: LeftOut = nothingLeftOut()) {
     this.left = left
   }
 
@@ -51,4 +57,22 @@ export class EdnSource implements HistorySource {
     if (typeof fields.time === 'number') fields.time /= NANOSECONDS_PER_MS
     this.events.push({ fields, line, format: 'edn' })
   }
+}
+
+/** @deprecated Use `parseEdn` in edn-values.ts, which tells keywords from strings. */
+export function firstValueIn(text: string): unknown {
+  const parser = new EDNListParser({
+    mapAs: 'object',
+    keywordAs: 'string',
+    listAs: 'array',
+  })
+  const unwrap = (value: unknown): unknown => {
+    if (typeof value === 'bigint') return `${value}`
+    if (Array.isArray(value)) return value.map(unwrap)
+    return isRecord(value) && 'tag' in value && 'val' in value
+      ? unwrap(value.val)
+      : value
+  }
+  const [first] = parser.next(`(${text} )`)
+  return parser.stack.length === 0 ? unwrap(first) : undefined
 }

@@ -3,10 +3,15 @@ import { HistoryError } from './events.ts'
 
 /** Runs `read`, and adds the file and line to any error. */
 export function atLine<T>(file: string, line: number, read: () => T): T {
+  return inFile(file, `:${line}`, read)
+}
+
+/** Like `atLine`, with any text after the file name. */
+export function inFile<T>(file: string, place: string, read: () => T): T {
   try {
     return read()
   } catch (error) {
-    throw new HistoryError(`${file}:${line}: ${describe(error as Error)}`)
+    throw new HistoryError(`${file}${place}: ${describe(error as Error)}`)
   }
 }
 

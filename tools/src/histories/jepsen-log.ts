@@ -1,6 +1,12 @@
 /** Reads the operations in a jepsen.log, in Jepsen's output, or in a history.txt. */
 import { parseEdn } from './edn-values.ts'
-import { type HistorySource, type LeftOut, type RawEvent, skipLine } from './source.ts'
+import {
+  type HistorySource,
+  type LeftOut,
+  nothingLeftOut,
+  type RawEvent,
+  skipLine,
+} from './source.ts'
 
 /**
  * Process, type, function, value and an optional error, separated by tabs. The prefix
@@ -14,10 +20,10 @@ export const LOG_FRAGMENT =
   /jepsen\.util(?: -|:)? *\d+\s|\s:(?:invoke|ok|fail|info)\s+:|^\d+\s+:\w/
 
 export class JepsenLogSource implements HistorySource {
-  private readonly left: LeftOut
+  readonly left: LeftOut
   private readonly events: RawEvent[] = []
 
-  constructor(left: LeftOut) {
+  constructor(left: LeftOut = nothingLeftOut()) {
     this.left = left
   }
 
@@ -46,4 +52,9 @@ function parseLine(text: string, line: number): RawEvent | null {
   const isOld = text.slice(0, match.index).trimEnd().endsWith('jepsen.util -')
   const fields = { process, type, f: keyword ?? vector, value, error }
   return { fields, line, format: isOld ? 'old log' : 'log' }
+}
+
+/** @deprecated Use `LOG_EVENT`. */
+export function holdsOperation(line: string): boolean {
+  return LOG_EVENT.test(line)
 }

@@ -10,7 +10,7 @@ import { AutoDetectSource } from './detect-format.ts'
 import { atLine } from './error-location.ts'
 import { HistoryError } from './events.ts'
 import { type NormalizedHistory, normalize } from './normalize.ts'
-import type { LeftOut } from './source.ts'
+import type { HistorySource, LeftOut } from './source.ts'
 
 export interface Read extends NormalizedHistory {
   readonly left: LeftOut
@@ -82,3 +82,15 @@ function decode(line: Buffer): string {
   if (line !== TOO_LONG) return stripVTControlCharacters(line.toString('utf8'))
   throw new HistoryError('this line is too long for a history')
 }
+
+/** @deprecated Use `normalize` in normalize.ts. */
+export function historyFrom(
+  file: string,
+  source: HistorySource & { readonly left: LeftOut },
+  model: ModelName | null,
+): Read {
+  return { ...normalize(file, source.finish(), { model }), left: source.left }
+}
+
+/** @deprecated Import it from error-location.ts. */
+export { inFile } from './error-location.ts'

@@ -1,4 +1,5 @@
 /** What the readers share. They handle syntax only; normalize.ts assigns the meaning. */
+import type { HistoryEvent } from './events.ts'
 
 /** One event as the file spells it, converted to JSON values. */
 export interface RawEvent {
@@ -23,8 +24,18 @@ export interface LeftOut {
   missing: string | null
 }
 
+export function nothingLeftOut(): LeftOut {
+  return { count: 0, first: 0, missing: null }
+}
+
 export function skipLine(left: LeftOut, number: number, isFragment: boolean): void {
   left.count += 1
   left.first ||= number
   if (isFragment) left.missing ??= `line ${number} has only part of an operation`
+}
+
+/** @deprecated Use `RawEvent`. */
+export interface Found {
+  readonly event: HistoryEvent
+  readonly place: string
 }

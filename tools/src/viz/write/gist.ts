@@ -126,3 +126,10 @@ export function commandText(command: unknown): string {
   const text = typeof command === 'string' ? command : (JSON.stringify(command) ?? '')
   return text.length > LONGEST_COMMAND ? `${text.slice(0, LONGEST_COMMAND)}…` : text
 }
+
+/** @deprecated Use `shortTextOf` in short.ts, which covers every kind of event. */
+export function shortTextOf({ event, rpc }: RunEvent): string | null {
+  if (!rpc || !['send', 'receive', 'drop'].includes(event)) return null
+  const name = rpc.kind === 'request' ? rpc.method : 'reply'
+  return event === 'receive' ? `${name} from ${rpc.from}` : `${name} to ${rpc.to}`
+}

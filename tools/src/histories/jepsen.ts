@@ -1,0 +1,61 @@
+/** A released converter for Jepsen operations. The checker itself uses normalize.ts. */
+import type { HistoryEvent } from './events.ts'
+import type { Found } from './source.ts'
+
+/** @deprecated Use `RawEvent` in source.ts. */
+export interface JepsenOperation {
+  readonly type: HistoryEvent['type']
+  readonly process: number
+  readonly f: string
+  readonly key?: unknown
+  /** For keys that are independent of each other: the key, and the value itself. */
+  readonly value: unknown
+  /** In ms. */
+  readonly time?: number | undefined
+  /** Whether a compare-and-set failed because its comparison did not hold. */
+  readonly isRefused?: boolean
+  /** The number of its line. */
+  readonly line: number
+}
+
+/** @deprecated Use `normalize` in normalize.ts. */
+export function eventsOf(operations: readonly JepsenOperation[]): Found[] {
+  const invocations = operations.filter(({ type }) => type === 'invoke')
+  const areTuples = invocations.length > 0 && invocations.every(hasTuple)
+  /** By process: the key of its last invocation. */
+  const keys = new Map<number, string>()
+  return operations.map((operation) => {
+    const { process, line } = operation
+    const isSplit = areTuples && hasTuple(operation)
+    const [tupleKey, value] = isSplit ? (operation.value as [unknown, unknown]) : []
+    const key = isSplit ? textOf(tupleKey) : keyOf(operation, keys.get(process))
+    keys.set(process, key)
+    const own = isSplit ? { ...operation, value } : operation
+    return { event: eventOf(own, key), place: `:${line}` }
+  })
+}
+
+/** Whether the value is a `[key value]` tuple, as in `jepsen.independent`. */
+function hasTuple({ f, key, value }: JepsenOperation): boolean {
+  if (key !== undefined && key !== null) return false
+  if (!Array.isArray(value) || value.length !== 2) return false
+  return f !== 'cas' || Array.isArray(value[1])
+}
+
+function keyOf({ type, key }: JepsenOperation, invoked: string | undefined): string {
+  if (key !== undefined && key !== null) return textOf(key)
+  return type === 'invoke' ? '' : (invoked ?? '')
+}
+
+function textOf(key: unknown): string {
+  return typeof key === 'string' ? key : JSON.stringify(key)
+}
+
+function eventOf(operation: JepsenOperation, key: string): HistoryEvent {
+  const { type, f, value, time, isRefused = false } = operation
+  const event = { f, key, value, time, process: `${operation.process}`, condition: null }
+  if (isRefused) return { ...event, type: 'ok', answer: { held: false } }
+  if (type !== 'ok') return { ...event, type, answer: {} }
+  if (f === 'cas') return { ...event, type, answer: { held: true } }
+  return { ...event, type, answer: f === 'get' || f === 'read' ? { value } : {} }
+}
