@@ -35,6 +35,7 @@ const LABORATORY = [
   { text: 'Running it', link: '/running' },
   { text: 'Storage and transport', link: '/storage' },
   { text: 'Security', link: '/security' },
+  { text: 'Compatibility', link: '/compatibility' },
   { text: 'Measured', link: '/measured' },
   { text: 'Architecture', link: '/architecture' },
   { text: 'Beside the Go original', link: '/go' },

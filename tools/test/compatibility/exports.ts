@@ -1,0 +1,49 @@
+/** Lists what a checkout exports, without running it. */
+import { existsSync, readFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { parseSync } from 'oxc-parser'
+import { filesBelow } from '../../src/parts/files.ts'
+import { listParts } from '../../src/parts/find.ts'
+import { itemsOf, type Surface } from './surface.ts'
+
+type Module = readonly [specifier: string, file: string]
+
+export function exportSurface(root: string): Surface {
+  const partFiles = listParts(root).flatMap((part) => [
+    ...filesBelow(join(root, part, 'src')).map((path) => `${part}/src/${path}`),
+    `${part}/test/harness.ts`,
+    `${part}/test/lab.ts`,
+  ])
+  const modules: Module[] = [
+    ...partFiles.map((file): Module => [file, file]),
+    ...toolModules(root),
+    ['raft-tutorial', 'tools/src/package/api.ts'],
+  ]
+  return modules.flatMap(([name, file]) =>
+    itemsOf(name, exportedNames(join(root, file))),
+  )
+}
+
+function toolModules(root: string): Module[] {
+  const manifest = JSON.parse(readFileSync(join(root, 'tools/package.json'), 'utf8'))
+  return Object.entries<string>(manifest.exports).flatMap(([key, target]): Module[] => {
+    const [specifier, file] = [join('tools', key), join('tools', target)]
+    if (!key.endsWith('*')) return [[specifier, file]]
+    return filesBelow(join(root, dirname(file)))
+      .filter((path) => path.endsWith('.ts'))
+      .map((path) => path.replace(/\.ts$/, ''))
+      .map((name) => [specifier.replace('*', name), file.replace('*', name)])
+  })
+}
+
+/** Includes types, and follows `export *`. */
+function exportedNames(file: string): string[] {
+  if (!existsSync(file)) return []
+  return parseSync(file, readFileSync(file, 'utf8'))
+    .module.staticExports.flatMap(({ entries }) => entries)
+    .flatMap(({ exportName, moduleRequest }) =>
+      exportName.kind === 'None' && moduleRequest
+        ? exportedNames(join(dirname(file), moduleRequest.value))
+        : [exportName.name ?? 'default'],
+    )
+}
