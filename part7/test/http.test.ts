@@ -35,6 +35,7 @@ class Cluster {
     [0, 1, 2].map((id) => ({ id, address: `127.0.0.1:700${id}/800${id}` })),
   )
   learner: Member | null = null
+  wasForced = false
   private readonly leaderId: number | null
 
   constructor(leaderId: number | null = 0) {
@@ -42,8 +43,10 @@ class Cluster {
   }
 
   get changes() {
-    const ask = (what: unknown, onOutcome: OnOutcome) =>
+    const ask = (what: unknown, onOutcome: OnOutcome, force = false) => {
       this.asked.push({ what, onOutcome })
+      this.wasForced = force
+    }
     const { learner } = this
     return { learner, handover: null, request: ask, handOver: ask }
   }
@@ -1131,6 +1134,24 @@ async function answerTo(
   site.cluster.asked[0]?.onOutcome(outcome)
   return asked
 }
+
+test('only force=true forces a membership change', async () => {
+  for (const [method, path, init] of [
+    ['POST', '/members', add('127.0.0.1:7003/8003')],
+    ['DELETE', '/members/2', {}],
+  ] as const) {
+    for (const query of ['', '?force=false', '?force=true']) {
+      const site = new Site()
+      const response = site.send(method, path + query, init)
+      await turn()
+      await turn()
+      site.cluster.asked[0]?.onOutcome({ outcome: 'done', reason: '' })
+      expect((await response).status).toBe(200)
+      expect(site.cluster.wasForced).toBe(query === '?force=true')
+    }
+    expect((await new Site().ask(method, `${path}?force=yes`, init)).status).toBe(400)
+  }
+})
 
 test('a change that is not done can be repeated, elsewhere or later, or never', async () => {
   for (const [method, path, init] of [
