@@ -1,6 +1,8 @@
 /** TLS: who is let in, who is turned away, and what is said of it. */
+
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { request as httpsRequest } from 'node:https'
 import { connect as connectSocket } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -642,6 +644,29 @@ test(
       code: 2,
       errors: 'error: --tls-cert, --tls-key and --token-file also need a --tls-ca\n',
     })
+  },
+  TIMEOUT_MS,
+)
+
+test(
+  "followers proxy a page's request over mutual TLS, once it is authenticated",
+  async () => {
+    const cluster = await Cluster.start(3, own)
+    const put = (id: number, files: TlsFiles) =>
+      new Promise((resolve, reject) => {
+        const { ca, cert, key } = readSecrets(files) ?? {}
+        const headers = { Origin: 'http://localhost' }
+        const options = { ca, cert, key, headers, method: 'PUT', agent: false }
+        httpsRequest(`https://${cluster.http(id)}/kv/x`, options)
+          .on('response', (response) => resolve(response.resume().statusCode))
+          .on('error', reject)
+          .end('a')
+      })
+    const client = await ca.certify('page')
+    for (const id of [0, 1, 2]) {
+      await expect.poll(() => put(id, client), { timeout: 30_000 }).toBe(200)
+      expect(await put(id, { tlsCa: ca.file })).toBe(401)
+    }
   },
   TIMEOUT_MS,
 )

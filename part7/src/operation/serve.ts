@@ -251,7 +251,7 @@ export class KeyValueServer {
         },
         origins: allowOrigins,
       },
-      ...(tls && { tokens: () => tls.secrets.tokens }),
+      ...(tls && { tokens: () => tls.secrets.tokens, credentials: () => tls.secrets }),
     })
     const listener = listenerOf(app, (error) => {
       if (error instanceof StorageError) {
