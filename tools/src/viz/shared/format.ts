@@ -3,6 +3,7 @@
  * has columns with a number a row, since a million objects would not fit in a browser.
  */
 import type { Outcome } from '../../testlog/event.ts'
+import type { Analysis } from './analysis.ts'
 
 /** Position 0 is an unknown role. */
 export const ROLES = ['Unknown', 'Follower', 'Candidate', 'Leader', 'Dead'] as const
@@ -71,7 +72,8 @@ export interface Failure {
   readonly stack: string | null
 }
 
-export type Status = 'pass' | 'fail' | 'skip' | 'unfinished'
+/** A test's result; `log` for a log that is not from a test. */
+export type Status = 'pass' | 'fail' | 'skip' | 'unfinished' | 'log'
 
 /** The types of numbers in columns, the narrowest first: their size and range. */
 export const NUMBERS = {
@@ -113,8 +115,9 @@ export interface Header {
   readonly seed: number | null
   readonly network: string | null
   readonly replay: string | null
-  /** The source of the lines: this project's test log, or `go test -v`. */
-  readonly source: 'raft' | 'go'
+  /** The source of the lines: this project's test log, `go test -v`, or any other. */
+  readonly source: 'raft' | 'go' | 'cluster'
+  readonly analysis?: Analysis
   /** The first event's time: ms since the epoch, or since the test's start. */
   readonly startTime: number
   readonly lanes: readonly Lane[]

@@ -1,0 +1,62 @@
+/** The interface between the log formats and the code that merges a cluster's logs. */
+import type { EventName, LoggedEntry, RaftFacts, Role } from '../../shared/event.ts'
+import type { Fields } from '../ndjson.ts'
+
+/** A parsed line. Servers still have the IDs that the log uses. */
+export interface LogRecord extends RaftFacts<string> {
+  /** In ms. Defaults to the time in the line's prefix, or that of the previous line. */
+  readonly time?: number
+  /** How much later the event may have happened: 1000 for whole-second timestamps. */
+  readonly timeResolutionMs?: number
+  /** Defaults to the server that wrote the stream's other lines. */
+  readonly server?: string
+  /** A display name for that server. */
+  readonly serverName?: string
+  /** Streams with different cluster IDs get separate timelines. */
+  readonly clusterId?: string
+  /** `start` marks a process start, and `other` a line that says nothing about Raft. */
+  readonly event: EventName
+  readonly msg: string
+  /** The server's own term and role after the event, if the line shows them. */
+  readonly term?: number
+  readonly role?: Role
+  /** The server's vote in `term`. Never a pre-vote. */
+  readonly votedFor?: string
+  readonly commitIndex?: number
+  readonly index?: number
+  readonly command?: unknown
+  readonly entries?: readonly LoggedEntry[]
+  /** On `send` and `receive`. The two ends are matched by these fields. */
+  readonly rpc?: {
+    readonly method: string
+    readonly kind: 'request' | 'reply'
+    readonly peer: string
+    readonly term?: number
+  }
+  /** On `test-start`, which begins a new timeline. */
+  readonly test?: string
+  /** On `test-end`. */
+  readonly status?: 'pass' | 'fail' | 'skip'
+}
+
+export interface FormatOptions {
+  /** From --field: maps our field names to the log's. */
+  readonly fields?: Readonly<Record<string, string>> | undefined
+  /** From --pattern: a regular expression with named groups. */
+  readonly pattern?: string | undefined
+}
+
+/** Parses one stream: a file, or one container's lines in a combined log. */
+export interface StreamParser {
+  /** @param fields the parsed line, if it is a JSON object. */
+  parse(text: string, fields: Fields | null): LogRecord
+  /** What was inferred and what was ignored, for the user. */
+  notes?(): string[]
+}
+
+export interface LogFormat {
+  readonly name: string
+  /** Whether this line, without its container prefix, identifies the format. */
+  recognizes(text: string, fields: Fields | null, options: FormatOptions): boolean
+  createParser(options: FormatOptions): StreamParser
+}

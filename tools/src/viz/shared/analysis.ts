@@ -1,0 +1,42 @@
+/** What a log proves about a run. Shown on the page, in the terminal and by --json. */
+
+export interface Evidence {
+  readonly file: string
+  /** Starts at 1. */
+  readonly line: number
+  /** The event's row in the timeline. */
+  readonly row: number
+  readonly text: string
+}
+
+export interface Violation {
+  readonly invariant: string
+  readonly message: string
+  /** The lines that contradict each other. */
+  readonly evidence: readonly Evidence[]
+}
+
+/** A term with two leaders has two summaries. Servers appear under their display names. */
+export interface TermSummary {
+  readonly term: number
+  /** Null if the log shows no winner. */
+  readonly leader: string | null
+  /** The election's result, or the term's first event if it has no leader. */
+  readonly row: number
+  /** That row's time, on the same clock as `Header.startTime`. */
+  readonly time: number
+  readonly voters: readonly string[]
+  /** How long the cluster had no leader before this one; null if unknown. */
+  readonly leaderlessMs: number | null
+  readonly cause: string | null
+}
+
+export interface Analysis {
+  readonly terms: readonly TermSummary[]
+  readonly violations: readonly Violation[]
+  /** Contradictions that a wiped or restored server could explain. */
+  readonly warnings: readonly Violation[]
+  /** The invariants that this log has the evidence to check, and the rest. */
+  readonly checked: readonly string[]
+  readonly unchecked: readonly string[]
+}
