@@ -1,0 +1,54 @@
+/** Parses the timestamps that common loggers write. */
+
+interface Timestamp {
+  /** In ms since 1970, or since midnight if there is no date. */
+  readonly time: number
+  readonly timeResolutionMs: number
+}
+
+const DATE_TIME =
+  /^((?:\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d?:[0-5]\d):([0-5]\d|60)(?:[.,](\d{1,12}))? ?(?:Z|UTC|GMT|([+-]\d\d(?::?\d\d)?)(?: [\w+-]+)?(?: m=\S+)?)?$/i
+const DECIMAL = /^\d+(?:\.\d+)?$/
+/** Indexed by the number of digits after the seconds. */
+const RESOLUTIONS_MS = Array.from({ length: 13 }, (_, digits) => 1000 / 10 ** digits)
+
+/** Consecutive lines mostly share their minute, and parsing a date is slow. */
+let cached = { minute: '', zone: '', time: Number.NaN }
+
+/**
+ * Accepts ISO 8601 and its Python and Go variants (UTC if there is no zone), a time of
+ * day, and epoch times. The magnitude of a number tells its unit: s, ms, µs or ns.
+ */
+export function parseTimestamp(value: unknown): Timestamp | null {
+  if (typeof value === 'number') return parseEpoch(value)
+  if (typeof value !== 'string') return null
+  const match = DATE_TIME.exec(value)
+  if (match === null) return DECIMAL.test(value) ? parseEpoch(Number(value)) : null
+  const minute = match[1] ?? ''
+  const fraction = match[3] ?? ''
+  const zone = match[4] ?? '+00'
+  if (minute !== cached.minute || zone !== cached.zone) {
+    cached = { minute, zone, time: parseMinute(minute, zone) }
+  }
+  if (Number.isNaN(cached.time)) return null
+  const timeResolutionMs = RESOLUTIONS_MS[fraction.length] ?? 0
+  const offsetMs = Number(match[2]) * 1000 + Number(fraction) * timeResolutionMs
+  return { time: cached.time + offsetMs, timeResolutionMs }
+}
+
+function parseMinute(minute: string, zone: string): number {
+  const hasDate = minute.length > 5
+  const date = hasDate ? minute.slice(0, 10).replaceAll('/', '-') : '1970-01-01'
+  const clock = minute.slice(hasDate ? 11 : 0).padStart(5, '0')
+  const zoneMinutes = zone.length > 3 ? zone.slice(-2) : '00'
+  return Date.parse(`${date}T${clock}${zone.slice(0, 3)}:${zoneMinutes}`)
+}
+
+function parseEpoch(value: number): Timestamp | null {
+  if (!(value >= 0 && value < 1e20)) return null
+  if (value >= 1e17) return { time: value / 1e6, timeResolutionMs: 1e-6 }
+  if (value >= 1e14) return { time: value / 1e3, timeResolutionMs: 1e-3 }
+  // A number too small for a recent date counts ms since the program started.
+  if (value >= 1e11 || value < 1e9) return { time: value, timeResolutionMs: 1 }
+  return { time: value * 1000, timeResolutionMs: Number.isInteger(value) ? 1000 : 1 }
+}
