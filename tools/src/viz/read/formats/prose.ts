@@ -1,0 +1,33 @@
+/** Guesses events from free text. They are drawn, but never checked. */
+import {
+  announcedRole,
+  classify,
+  MAX_MESSAGE_LENGTH,
+  rpcOf,
+  wordsOf,
+} from './event-words.ts'
+import { type Draft, toCount } from './values.ts'
+
+export const PROSE_NOTE =
+  'roles and terms guessed from free text are drawn but not checked'
+
+const TERM = /\b(?:T|(?:current_?)?term)[ :=]{0,2}(\d+)\b/i
+const ARROW = /^(->|<-) ?\[?[a-z]{0,6} ?(\d+)/i
+const TAGS = /^(?:[[(][^\])]*[\])]|T\d+|term[ =:]\d+|[\s:,])+/i
+
+export function guessEvent(msg: string): Draft {
+  const head = msg.slice(0, MAX_MESSAGE_LENGTH)
+  const values = { msg: head.replace(TAGS, '') }
+  const [, arrow, peer] = ARROW.exec(values.msg) ?? []
+  let event = classify(values)
+  if (arrow && event !== 'drop') event = arrow === '->' ? 'send' : 'receive'
+  return {
+    event,
+    msg,
+    isProse: true,
+    role: announcedRole(values),
+    term:
+      event === 'role' || event === 'vote' ? toCount(TERM.exec(head)?.[1]) : undefined,
+    rpc: rpcOf(event, wordsOf(values), peer),
+  }
+}

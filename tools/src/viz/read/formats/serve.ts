@@ -1,0 +1,40 @@
+/** The redirected output of this tutorial's `serve` command, parts 4 to 7. */
+import type { Fields } from '../ndjson.ts'
+import type { LogFormat } from './format.ts'
+import { type Draft, toCount, toId, toRecord, toRole, toText, toTime } from './values.ts'
+
+const MESSAGES: readonly (readonly [RegExp, (fields: Fields) => Draft])[] = [
+  [
+    /^(?:leads term \d+|is a \w+ in term \d+|no longer takes part|takes no part any more)$/,
+    ({ role, term }) => ({ event: 'role', role: toRole(role), term: toCount(term) }),
+  ],
+  [/^server \d+ listens at http/, ({ id }) => ({ server: toId(id) })],
+  [/^is of cluster /, ({ cluster }) => ({ clusterId: toId(cluster) })],
+  [/^has handed leadership over to /, () => ({ electionCause: 'leadership transfer' })],
+]
+
+export const serve: LogFormat = {
+  name: 'raft-tutorial serve',
+  recognizes: (_text, fields) =>
+    typeof fields?.pid === 'number' &&
+    fields.test === undefined &&
+    MESSAGES.some(([message]) => message.test(toText(fields.msg) ?? '')),
+  createParser() {
+    let pid: unknown
+    let isListening = false
+    return {
+      parse(text, fields) {
+        const msg = toText(fields?.msg)
+        if (!fields || msg === undefined) return { event: 'other', msg: text }
+        const draft = MESSAGES.find(([message]) => message.test(msg))?.[1](fields) ?? {}
+        // A restarted container reuses its PID, but announces its address again.
+        const isStart = fields.pid !== pid || (isListening && draft.server !== undefined)
+        isListening = draft.server !== undefined || (isListening && !isStart)
+        pid = fields.pid
+        // A rotated log can begin in mid-election.
+        if (isStart && (draft.role ?? 'Follower') === 'Follower') draft.event = 'start'
+        return toRecord({ ...toTime(fields.time), ...draft, msg })
+      },
+    }
+  },
+}

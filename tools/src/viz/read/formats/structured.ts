@@ -1,0 +1,159 @@
+/** Decides what a structured line proves about its writer. Doubtful values are left out. */
+import type { EventName } from '../../shared/event.ts'
+import {
+  announcedRole,
+  classify,
+  isAboutOthers,
+  isNegated,
+  isReply,
+  rpcOf,
+  wordsOf,
+} from './event-words.ts'
+import type { Values } from './field-names.ts'
+import type { LogRecord } from './format.ts'
+import { type Draft, toRecord } from './values.ts'
+
+interface Line {
+  readonly values: Values
+  readonly event: EventName
+  readonly words: string
+  readonly isPreVote: boolean
+  readonly isRejected: boolean
+}
+
+const PRE_VOTE = /(?<![a-z])pre[-_ ]?(?:vot|candidate|elect)[a-z]*\b(?!"\s*:|=)/i
+const NEW_LEADER = /\b(?:new leader|leader (?:elected|changed?)|elected leader)\b/
+
+export class StructuredReader {
+  private readonly terms = new Map<string | undefined, number>()
+  private cluster: string | undefined
+  private hasOtherClusters = false
+
+  read(values: Values, text: string): LogRecord {
+    const words = wordsOf(values)
+    const line: Line = {
+      values,
+      words,
+      event: classify(values),
+      isPreVote: values.preVote === true || PRE_VOTE.test(words) || PRE_VOTE.test(text),
+      isRejected:
+        values.granted === false || values.rejected === true || isNegated(words),
+    }
+    const base = {
+      ...values.time,
+      server: values.server,
+      msg: values.msg ?? values.event ?? text,
+    }
+    this.cluster ??= values.cluster
+    if (values.cluster !== undefined && values.cluster !== this.cluster) {
+      this.hasOtherClusters = true
+      return toRecord({ ...base, event: 'other' })
+    }
+    const peer = values.peer ?? (line.event === 'send' ? values.to : values.from)
+    const isRaft =
+      line.event !== 'note' ||
+      (values.term ?? values.currentTerm ?? values.role) !== undefined
+    const draft: Draft = {
+      ...base,
+      clusterId: values.cluster,
+      event: isRaft ? line.event : 'other',
+      rpc: rpcOf(line.event, words, peer),
+      ...this.state(line),
+      ...voteFacts(line),
+      ...logFacts(line),
+    }
+    if (draft.term !== undefined && !draft.isTermInferred)
+      this.terms.set(values.server, draft.term)
+    return toRecord(draft)
+  }
+
+  notes(): string[] {
+    return this.hasOtherClusters
+      ? [
+          'this log mixes several Raft groups, and only the first was checked; split it by group',
+        ]
+      : []
+  }
+
+  private state(line: Line): Draft {
+    const { values, event, words } = line
+    const { leader, server } = values
+    const term =
+      (event === 'role' ? values.newTerm : undefined) ??
+      values.currentTerm ??
+      values.term
+    if (leader !== undefined && leader !== server && NEW_LEADER.test(words)) {
+      // Many implementations use 0 for "no leader".
+      if (leader === '0' || line.isRejected || values.term !== term)
+        return { event: 'note' }
+      if (term === undefined || term < (this.terms.get(server) ?? 0))
+        return { event: 'note' }
+      return { event: 'note', term, knownLeader: leader }
+    }
+    if (event === 'note' && /\bpeer\b/.test(words)) return {}
+    const isElected = leader !== undefined && NEW_LEADER.test(words) && !line.isRejected
+    const role = isElected ? 'Leader' : (announcedRole(values) ?? values.role)
+    if (term === undefined) return event === 'role' || event === 'start' ? { role } : {}
+    if (this.isOwnTerm(line, term, role)) return { term, role }
+    return role === 'Leader' ? {} : { role }
+  }
+
+  /** A plain `term` may belong to a message, a log entry, or an election that never starts. */
+  private isOwnTerm(line: Line, term: number, role: Draft['role']): boolean {
+    const { values, event, words } = line
+    const previous = this.terms.get(values.server)
+    if (term === previous || event === 'start') return true
+    if (line.isPreVote) return false
+    if (event === 'role') return true
+    // A deposed leader may log its new term just before it changes its role.
+    if (role === 'Leader' && previous !== undefined && /\bterm\b/.test(words))
+      return false
+    if (values.currentTerm !== undefined) return true
+    if (line.isRejected || term < (previous ?? 0)) return false
+    if (event === 'send') return !isReply(words)
+    if (event === 'timer') return true
+    return (
+      event === 'note' &&
+      !isAboutOthers(words) &&
+      (values.index ?? values.peer ?? values.from) === undefined
+    )
+  }
+}
+
+function voteFacts({ values, event, words, isPreVote, isRejected }: Line): Draft {
+  const noVote = event === 'vote' ? { event: 'note' } : {}
+  if (isPreVote || isRejected) return noVote
+  const isGrant = values.granted === true && /vot/.test(words)
+  if (event !== 'vote' && !isGrant) return noVote
+  if (isReply(words) && event !== 'send') return noVote
+  // With only a peer, "vote granted" could come from the voter or from the candidate.
+  const isActive =
+    /\b(?:voted|voting|vote for|granted to|(?:grant|cast)\w* vote)\b/.test(words) &&
+    !/\b(?:from|by|me|us)\b/.test(words)
+  const recipient = isActive ? (values.to ?? values.peer) : undefined
+  const votedFor =
+    values.candidate ?? (event === 'vote' ? (values.votedFor ?? recipient) : undefined)
+  const term = values.term ?? values.currentTerm
+  if (votedFor === undefined || term === undefined) return noVote
+  if (votedFor === values.server && (values.peer ?? values.from) !== undefined)
+    return noVote
+  // A voter adopts the candidate's term, so a Leader role on this line is out of date.
+  return {
+    event: 'vote',
+    votedFor,
+    term,
+    role: values.role === 'Leader' ? undefined : values.role,
+  }
+}
+
+function logFacts({ values, event, words }: Line): Draft {
+  if (event !== 'apply' && event !== 'commit' && event !== 'append') return {}
+  const { index, command, entryTerm: term } = values
+  const isFailedAppend = event === 'append' && values.granted === false
+  if (isNegated(words) || values.rejected || isFailedAppend) return { event: 'note' }
+  if (event === 'apply') return { index, command }
+  if (event === 'commit') return { commitIndex: values.commitIndex ?? index }
+  return index === undefined || term === undefined
+    ? {}
+    : { entries: [{ index, term, command }] }
+}

@@ -1,0 +1,37 @@
+/** The lines that `go test` and the 6.5840 tester print around each test. */
+import type { LogRecord } from './format.ts'
+
+export const TEST_BANNER = /^(Test(?: \(\w+\))?: .*)\.\.\.$/
+const RUN = /^=== RUN +(\S+)/
+const RESULT = /^--- (PASS|FAIL|SKIP): /
+const PASSED = /^ *\.\.\. Passed\b/
+const REASON = /^(?:Fatal: |panic: |fatal error: | +\w+\.go:\d+: )/
+const EXIT = /^(?:FAIL\b|exit status \d)/
+
+export class TestFraming {
+  /** Who announced the current test. With -v both do, and Go's name and result win. */
+  private openedBy: 'go' | 'tester' | null = null
+  private reason: string | undefined
+
+  /** Returns null for a line that is not part of the framing. */
+  parse(msg: string): LogRecord | null {
+    const name = RUN.exec(msg)?.[1]
+    const test = name ?? TEST_BANNER.exec(msg)?.[1]?.trim()
+    if (test !== undefined && (name !== undefined || this.openedBy !== 'go')) {
+      this.openedBy = name === undefined ? 'tester' : 'go'
+      this.reason = undefined
+      return { event: 'test-start', test, msg }
+    }
+    if (this.openedBy === null) return null
+    if (REASON.test(msg)) this.reason = msg.trim()
+    const result = RESULT.exec(msg)?.[1]
+    if (result === 'FAIL' || EXIT.test(msg)) return this.end('fail', this.reason ?? msg)
+    if (result) return this.end(result === 'PASS' ? 'pass' : 'skip', msg)
+    return this.openedBy === 'tester' && PASSED.test(msg) ? this.end('pass', msg) : null
+  }
+
+  private end(status: 'pass' | 'fail' | 'skip', msg: string): LogRecord {
+    this.openedBy = null
+    return { event: 'test-end', status, msg }
+  }
+}

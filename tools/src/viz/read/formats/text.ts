@@ -1,0 +1,88 @@
+/** Handwritten debug logs: a time, some tags, the server, then free text. */
+import { MAX_MESSAGE_LENGTH } from './event-words.ts'
+import type { LogFormat } from './format.ts'
+import { guessEvent, PROSE_NOTE } from './prose.ts'
+import { TEST_BANNER, TestFraming } from './test-framing.ts'
+import { type Timestamp, toRecord, toTime } from './values.ts'
+
+const TIMES: readonly (readonly [RegExp, (time: string) => Timestamp | undefined])[] = [
+  // 6.5840's suggested logger counts tenths of a millisecond.
+  [
+    /^(\d{6,8}) (?=\[?[A-Z])/,
+    (ticks) => ({ time: Number(ticks) / 10, timeResolutionMs: 0.1 }),
+  ],
+  [/^\[? *(\d+(?:\.\d+)?) ?ms\]?/, toTime],
+  [/^\[?(\d{10,19}(?:\.\d+)?)\]? /, toTime],
+  [/^\[? *(\d+\.\d+)s?\]? /, (seconds) => toTime(Number(seconds) * 1000)],
+  // Not anchored, because log.SetPrefix puts its text first.
+  [
+    /\[?((?:\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?)\]?/,
+    toTime,
+  ],
+]
+/** The earliest match names the writer; later ones name its peers. */
+const SERVERS: readonly RegExp[] = [
+  /[[({]?\b(?<!(?:to|from|for|by) [[({]?)(?:(?:server|node|peer|raft|replica|rf|me|id|leader|follower|candidate)(?:_?id)?[-_ :=#[(]{0,2}[sn]?|[snpr])(\d{1,5})\b(?!\.\d)[\])}]?/i,
+  /(?<!\w|(?:term|index|to|from|for|by) )[[({<] ?(\d{1,3})(?:[\])}>]|(?=[ :|,/@-]+[a-z]))/i,
+  /^(?:\S+\.go:\d+: )?(\d{1,2})(?::| (?=[a-z]))/i,
+]
+const RAFT_WORDS =
+  /\b(?:term|T\d+)\b|leader|candidate|follower|election|vot(?:e|ing)|heartbeat|append|commit/i
+
+interface Parts {
+  readonly time: Timestamp | undefined
+  readonly server: string | undefined
+  readonly msg: string
+}
+
+function splitTime(line: string): [Timestamp | undefined, string] {
+  for (const [expression, convert] of TIMES) {
+    const match = expression.exec(line.slice(0, MAX_MESSAGE_LENGTH))
+    const time = match && convert(match[1] ?? '')
+    if (match && time) return [time, line.replace(match[0], '').trim()]
+  }
+  return [undefined, line]
+}
+
+function split(line: string): Parts {
+  const [time, rest] = splitTime(line)
+  const [match] = SERVERS.map((expression) =>
+    expression.exec(rest.slice(0, MAX_MESSAGE_LENGTH)),
+  )
+    .filter((found) => found !== null)
+    .sort((a, b) => a.index - b.index)
+  // Without a time, a server in mid-line is probably part of the tester's output.
+  if (!match || (!time && match.index > 0 && !rest.startsWith('[')))
+    return { time, server: undefined, msg: rest }
+  const after = rest.slice(match.index + match[0].length).replace(/^[\s:,|]+/, '')
+  const isMidSentence = /(?:^| )[a-z]+ /.test(rest.slice(0, match.index))
+  return {
+    time,
+    server: String(Number(match[1])),
+    msg: isMidSentence || after === '' ? rest : after,
+  }
+}
+
+export const text: LogFormat = {
+  name: 'text',
+  recognizes(line, fields) {
+    if (fields || line.startsWith('{"')) return false
+    if (TEST_BANNER.test(line)) return true
+    if (!RAFT_WORDS.test(line)) return false
+    const { time, server } = split(line)
+    return time !== undefined && server !== undefined
+  },
+  createParser() {
+    const framing = new TestFraming()
+    return {
+      parse(line) {
+        const frame = framing.parse(line)
+        if (frame) return frame
+        const { time, server, msg } = split(line)
+        if (server === undefined) return { ...time, event: 'other', msg }
+        return toRecord({ ...time, server, ...guessEvent(msg) })
+      },
+      notes: () => [PROSE_NOTE],
+    }
+  },
+}

@@ -1,0 +1,63 @@
+/** Converts loosely typed log values. Each converter returns undefined for anything else. */
+import type { Role } from '../../shared/event.ts'
+import { MOST_COUNT } from '../limits.ts'
+import type { LogRecord } from './format.ts'
+import { parseTimestamp } from './timestamp.ts'
+
+/** A record under construction. */
+export type Draft = { -readonly [Name in keyof LogRecord]?: LogRecord[Name] | undefined }
+export type Timestamp = Required<Pick<LogRecord, 'time' | 'timeResolutionMs'>>
+
+const NO_SERVER =
+  /^(?:|-\d*|none|null|<?nil>?|undefined|unknown|nobody|n\/a|4294967295|1844674407370955\d{4})$/i
+const ROLE =
+  /^(?:(?:raft|node|server)?(?:state|role)[_.:]*)?(?:pre[-_]?(?=c))?([a-z]+?)(?:_?state)?$/
+const ROLES: ReadonlyMap<string, Role> = new Map([
+  ['follower', 'Follower'],
+  ['learner', 'Follower'],
+  ['candidate', 'Candidate'],
+  ['leader', 'Leader'],
+  ['dead', 'Dead'],
+  ['shutdown', 'Dead'],
+])
+
+export function toRecord(draft: Draft): LogRecord {
+  const record: LogRecord & Record<string, unknown> = { event: 'note', msg: '' }
+  for (const [name, value] of Object.entries(draft)) {
+    if (value !== undefined) record[name] = value
+  }
+  return record
+}
+
+export function toText(value: unknown): string | undefined {
+  return typeof value === 'string' ? value : undefined
+}
+
+export function toId(value: unknown): string | undefined {
+  if (typeof value !== 'string' && typeof value !== 'number') return undefined
+  // Rust prints an Option as Some(2).
+  const id = String(value)
+    .trim()
+    .replace(/^Some\("?(.*?)"?\)$/, '$1')
+  return NO_SERVER.test(id) ? undefined : id
+}
+
+export function toCount(value: unknown): number | undefined {
+  const count = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value
+  if (typeof count !== 'number' || !Number.isInteger(count)) return undefined
+  return count >= 0 && count <= MOST_COUNT ? count : undefined
+}
+
+export function toRole(value: unknown): Role | undefined {
+  if (typeof value !== 'string') return undefined
+  return ROLES.get(ROLE.exec(value.trim().toLowerCase())?.[1] ?? '')
+}
+
+/** A number too small to be a date counts ms since the start of the run. */
+export function toTime(value: unknown): Timestamp | undefined {
+  const time =
+    typeof value === 'string' && /^\d+(?:\.\d+)?$/.test(value) ? Number(value) : value
+  if (typeof time === 'number' && time >= 0 && time < 1e9)
+    return { time, timeResolutionMs: 1 }
+  return parseTimestamp(time) ?? undefined
+}
