@@ -1,3 +1,4 @@
+import type { SourceLocation } from '../shared/event.ts'
 import { GoReader } from './golog.ts'
 import type { Fields } from './ndjson.ts'
 import { plainText } from './plain.ts'
@@ -13,6 +14,8 @@ interface Package {
   readonly reader: GoReader
   /** The beginning of a line whose end has not been printed yet. */
   line: string
+  /** Where that line began. */
+  location?: SourceLocation | undefined
 }
 
 /** Reads `go test -json`: the output of each package, in pieces that may end anywhere. */
@@ -25,20 +28,28 @@ export class GoJsonReader {
   }
 
   /** Returns false when the fields are not an event of `go test -json`. */
-  take(fields: Fields): boolean {
+  take(fields: Fields, location?: SourceLocation): boolean {
     const { Action, Package, Test, Output, Elapsed } = fields
     if (typeof Action !== 'string') return false
     const of = this.packageOf(Package)
-    if (typeof Output === 'string') this.print(of, Output)
+    // The Test field replaces the `=== NAME` lines of `go test -v`.
+    if (typeof Test === 'string' && of.line === '') of.reader.switchTo(Test)
+    if (typeof Output === 'string') this.print(of, Output, location)
     const result = RESULTS.get(Action)
     if (result === undefined || typeof Test !== 'string') return true
     this.print(of, of.line && '\n')
     // A program that dies prints no result.
     const seconds = typeof Elapsed === 'number' ? Elapsed : 0
     if (of.reader.isRunning(Test)) {
-      this.print(of, `--- ${result}: ${Test} (${seconds.toFixed(2)}s)\n`)
+      if (result === 'FAIL') of.reader.abort(Test)
+      this.print(of, `--- ${result}: ${Test} (${seconds.toFixed(2)}s)\n`, location)
     }
     return true
+  }
+
+  /** Warnings about the log as a whole. */
+  notes(): string[] {
+    return [...this.packages.values()].flatMap(({ reader }) => reader.notes())
   }
 
   finish(): void {
@@ -56,7 +67,8 @@ export class GoJsonReader {
     return of
   }
 
-  private print(of: Package, output: string): void {
+  private print(of: Package, output: string, location?: SourceLocation): void {
+    if (of.line === '') of.location = location
     if (!output.includes('\n')) {
       of.line += output
       return
@@ -64,7 +76,8 @@ export class GoJsonReader {
     const lines = (of.line + output).split(/\r?\n/)
     of.line = lines.pop() ?? ''
     for (const line of lines.map((line) => plainText(line).trimEnd())) {
-      if (line !== '') of.reader.take(line, Buffer.from(line))
+      if (line !== '') of.reader.take(line, Buffer.from(line), of.location)
+      of.location = location
     }
   }
 }

@@ -1,38 +1,43 @@
-import type { RunEvent } from '../shared/event.ts'
-import { GoMatcher } from './gomatch.ts'
-import { type Prose, readHarnessProse, readServerProse } from './goprose.ts'
-import type { Runs, RunTaker } from './runs.ts'
+import type { SourceLocation } from '../shared/event.ts'
+import { shorten, visible } from '../shared/text.ts'
+import { GoCluster, GoProcess } from './gocluster.ts'
+import { type GoLine, GoRun } from './gorun.ts'
+import type { Runs } from './runs.ts'
 
-const EVENT = /^(\d\d):(\d\d):(\d\d(?:\.\d+)?) \[([^\]]*)\] ?(.*)$/s
-const BEGINS = /^=== RUN\s+(.*)$/
-const CONTINUES = /^=== (?:CONT|NAME|PAUSE)\s+(.*)$/
+/** The header of Go's `log` package (date, time, file), and the rest of the line. */
+const LOGGED =
+  /^(\d{4}\/\d\d\/\d\d )?(\d\d):(\d\d):(\d\d(?:\.\d+)?) (\S+\.go:\d+: )?(.*)$/s
+const TAGGED = /^\[([^\]]*)\] ?(.*)$/s
+const KNOWN_TAG = /^(?:(?:kv |client)?\d+|TEST)$/
+const FRAME = /^=== (RUN|CONT|NAME|PAUSE)(?:\s+(.*))?$/
+const BEGINS = /^=== RUN\s/
 const RESULT = /^\s*--- (PASS|FAIL|SKIP): (.*) \(([\d.]+)s\)\s*$/
-const ASSERTION = /^\s+\S+\.go:\d+: (.*)$/s
-const INDENTED = /^ {4,}(\S.*)$/s
 /** The summary of the package, which `go test` prints after its tests. */
-const TRAILER = /^(?:PASS|FAIL|ok\s|\?\s|exit status|FAIL\s|coverage:|testing:|go: )/
+const TRAILER = /^(?:PASS|FAIL|ok\s|\?\s|exit status|coverage:|testing:|go: )/
+const EXIT = /^(?:exit status [1-9]\d*|Process completed with exit code [1-9]\d*\.)$/
 const PANIC = /^(?:panic: |fatal error: )/
 /** The last line of a package, after which no line belongs to its tests. */
 const PACKAGE = /^(ok|FAIL|\?)\s+\S+\s+(?:[\d.]+s|\(cached\)|\[)/
+/** GitHub Actions puts this before anything that looks like a compiler error. */
+const ANNOTATION = /^##\[(?:error|warning)\]/
 
-const DAY_MS = 24 * 60 * 60 * 1000
 /** The name for lines that come before any test. */
 const NO_TEST = 'log'
-
-interface GoRun {
-  readonly run: RunTaker
-  readonly matcher: GoMatcher
-  /** The messages of assertions, by row: the reason for a failure if the test fails. */
-  readonly said: string[]
-  isSpeaking: boolean
-  lastMs: number
-  days: number
-}
+const MAX_NAMES_LENGTH = 120
 
 /** Reads the output of `go test -v`, whose lines belong together by position. */
 export class GoReader {
   private readonly runs: Runs
   private readonly unfinished = new Map<string, GoRun>()
+  private readonly clusters = new WeakMap<GoRun, GoCluster>()
+  private readonly paused = new Set<GoRun>()
+  /** Tests that have resumed after `t.Parallel()` and have no result yet. */
+  private readonly parallel = new Set<GoRun>()
+  private readonly interleaved = new Set<string>()
+  private readonly mixed = new Set<string>()
+  /** Go can print the reason for these failures after their results. */
+  private recentFailures: GoRun[] = []
+  private process = new GoProcess()
   private current: GoRun | null = null
   private hasFailed = false
 
@@ -41,17 +46,19 @@ export class GoReader {
   }
 
   /** Whether the line belongs to `go test -v`; other lines are left alone. */
-  take(line: string, bytes: Buffer): boolean {
-    const at = this.startOfGlued(line)
+  take(text: string, bytes: Buffer, location?: SourceLocation): boolean {
+    const line = { text: withoutAnnotation(text), bytes, location }
+    const at = this.startOfGlued(line.text)
     if (at > 0) {
-      this.take(line.slice(0, at), Buffer.from(line.slice(0, at)))
-      return this.take(line.slice(at), Buffer.from(line.slice(at)))
+      const [before, after] = [line.text.slice(0, at), line.text.slice(at)]
+      this.take(before, Buffer.from(before), location)
+      return this.take(after, Buffer.from(after), location)
     }
     return (
-      this.takeEvent(line, bytes) ||
+      this.takeLogged(line) ||
       this.takeFrame(line) ||
-      this.takeResult(line, bytes) ||
-      this.takeText(line, bytes)
+      this.takeResult(line) ||
+      this.takeText(line)
     )
   }
 
@@ -59,16 +66,55 @@ export class GoReader {
     return this.unfinished.has(test)
   }
 
-  /** A run without a result has failed if the test binary died, or if its package failed. */
-  finish(): void {
-    for (const { run, said } of this.unfinished.values()) {
-      const panic = said.find((text) => PANIC.test(text))
-      const message = panic ?? (this.hasFailed ? said[0] : undefined)
-      if (message) run.setResult('fail', null, { message, stack: said.join('\n') })
-    }
+  /** Attributes the following lines to a test, if it is running. */
+  switchTo(test: string): void {
+    this.current = this.unfinished.get(test) ?? this.current
   }
 
-  /** The place of `=== RUN` or a result after text that a program has printed. */
+  /** Fails a running test because the test binary has exited. */
+  abort(test: string): void {
+    const run = this.unfinished.get(test)
+    run?.crash(run.exitReason())
+  }
+
+  /** Warnings about the log as a whole. */
+  notes(): string[] {
+    const mixed = [...this.mixed].filter((name) => !this.interleaved.has(name))
+    return [
+      ...warning(
+        [...this.interleaved],
+        'parallel tests share one output, so lines may appear under the wrong test and are not checked',
+        'rerun with go test -parallel 1',
+      ),
+      ...warning(
+        mixed,
+        'some lines seem to come from a second cluster or an earlier test, so the checks stop there',
+        'run one test at a time with go test -v -run',
+      ),
+    ]
+  }
+
+  /** Ends a package. If it failed, so did the tests that were running. */
+  finish(): void {
+    const run = this.activeRun()
+    const hasCrashed =
+      this.hasFailed && run && run.name !== NO_TEST && this.isRunning(run.name)
+    if (hasCrashed) this.crash(run, run.exitReason())
+    for (const other of this.unfinished.values()) {
+      const hasLostResult = this.hasFailed && !hasCrashed && !this.paused.has(other)
+      if (hasLostResult && other.hasMessages) other.end('fail', null)
+      else other.report()
+    }
+    this.reportFailures()
+    this.unfinished.clear()
+    this.paused.clear()
+    this.parallel.clear()
+    this.process = new GoProcess()
+    this.current = null
+    this.hasFailed = false
+  }
+
+  /** The position of `=== RUN` or a result after text that a program has printed. */
   private startOfGlued(line: string): number {
     const at = Math.max(line.lastIndexOf('--- '), line.lastIndexOf('=== '))
     if (at <= 0 || line.slice(0, at).trim() === '') return 0
@@ -77,142 +123,124 @@ export class GoReader {
     return this.isRunning(test) || BEGINS.test(rest) ? at : 0
   }
 
-  private takeEvent(line: string, bytes: Buffer): boolean {
-    const [, hours, minutes, seconds, who, text] = EVENT.exec(line) ?? []
-    if (who === undefined || text === undefined) return false
-    const goRun = this.current ?? this.begin(NO_TEST)
-    const time = this.timeOf(goRun, Number(hours), Number(minutes), Number(seconds))
-    goRun.isSpeaking = false
-    goRun.run.add(eventOf(goRun, time, who, text), bytes)
+  private takeLogged(line: GoLine): boolean {
+    const [, date, hours, minutes, seconds, file, rest] = LOGGED.exec(line.text) ?? []
+    if (rest === undefined) return false
+    const [, tag, text = ''] = TAGGED.exec(rest) ?? []
+    // Libraries use the default header too, with tags such as [INFO].
+    const isEvent = tag !== undefined && (!(date || file) || KNOWN_TAG.test(tag))
+    if (!isEvent && !this.current) return false
+    const run = this.activeRun() ?? this.begin(NO_TEST)
+    const secondOfDay = (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)
+    run.setTimeOfDay(Math.round(secondOfDay * 1e6) / 1000)
+    this.markInterleaved(run)
+    if (isEvent) {
+      const cluster = this.clusterOf(run)
+      run.add(cluster.read(tag, text), line)
+      if (cluster.isMixed) this.mixed.add(run.name)
+    } else run.addText(line)
     return true
   }
 
-  private takeFrame(line: string): boolean {
-    const [, begun] = BEGINS.exec(line) ?? []
-    if (begun !== undefined) {
-      this.begin(begun)
-      return true
+  private markInterleaved(run: GoRun): void {
+    for (const other of this.parallel) {
+      if (other.contains(run) || run.contains(other)) continue
+      for (const test of [other, run]) {
+        this.interleaved.add(test.name)
+        this.clusterOf(test).isMixed = true
+      }
     }
-    const [, continued] = CONTINUES.exec(line) ?? []
-    if (continued === undefined) return false
-    this.current = this.unfinished.get(continued) ?? this.current
+  }
+
+  private takeFrame({ text }: GoLine): boolean {
+    const [, verb, test] = FRAME.exec(text) ?? []
+    if (test === undefined) return verb === 'NAME'
+    const run = verb === 'RUN' ? this.begin(test) : this.unfinished.get(test)
+    if (!run) return true
+    this.current = run
+    if (verb === 'PAUSE') this.paused.add(run)
+    if (verb === 'CONT' && this.paused.delete(run)) this.parallel.add(run)
     return true
   }
 
-  private takeResult(line: string, bytes: Buffer): boolean {
-    const [, verdict, test, seconds] = RESULT.exec(line) ?? []
+  private takeResult(line: GoLine): boolean {
+    const [, verdict, test, seconds] = RESULT.exec(line.text) ?? []
     if (verdict === undefined || test === undefined) return false
-    const goRun = this.unfinished.get(test) ?? this.begin(test)
+    const run = this.unfinished.get(test) ?? this.begin(test)
     this.unfinished.delete(test)
+    this.parallel.delete(run)
     const status = verdict.toLowerCase() as 'pass' | 'fail' | 'skip'
     const durationMs = Math.round(Number(seconds) * 1000)
-    const event: RunEvent = {
-      time: goRun.lastMs,
-      test,
-      event: 'test-end',
-      msg: line.trim(),
-      status,
-      durationMs,
+    run.add({ event: 'test-end', msg: line.text.trim(), status, durationMs }, line)
+    run.end(status, durationMs)
+    if (status === 'fail') {
+      this.current = run
+      this.recentFailures.push(run)
     }
-    goRun.run.add(event, bytes)
-    const message = goRun.said.join('\n')
-    const failure = status === 'fail' && message ? { message, stack: null } : null
-    goRun.run.setResult(status, durationMs, failure)
     return true
   }
 
-  /** Text without a time: an assertion's, and the lines that continue it. */
-  private takeText(line: string, bytes: Buffer): boolean {
-    const [, verdict] = PACKAGE.exec(line) ?? []
+  private takeText(line: GoLine): boolean {
+    const { text } = line
+    const [, verdict] = PACKAGE.exec(text) ?? []
     if (verdict !== undefined) {
-      this.hasFailed ||= verdict === 'FAIL'
-      this.current = null
+      this.hasFailed = verdict === 'FAIL'
+      this.finish()
       return true
     }
-    const goRun = this.current
-    if (!goRun) return TRAILER.test(line)
-    const [, assertion] = ASSERTION.exec(line) ?? []
-    const [, more] = goRun.isSpeaking ? (INDENTED.exec(line) ?? []) : []
-    const isPanic = PANIC.test(line)
-    goRun.isSpeaking = assertion !== undefined || more !== undefined || isPanic
-    if (!goRun.isSpeaking && TRAILER.test(line)) return true
-    if (goRun.isSpeaking) goRun.said.push(line.trim())
-    goRun.run.add(
-      {
-        time: goRun.lastMs,
-        test: goRun.run.test,
-        event: goRun.isSpeaking ? 'check' : 'note',
-        msg: line.trim(),
-        isFailure: assertion !== undefined || isPanic,
-      },
-      bytes,
-    )
+    const run = this.current?.status === 'fail' ? this.current : this.activeRun()
+    if (!run) return TRAILER.test(text)
+    if (EXIT.test(text)) this.hasFailed = true
+    else if (PANIC.test(text)) {
+      run.add({ event: 'check', msg: text, isFailure: true }, line)
+      this.crash(run, text)
+    } else if (!TRAILER.test(text)) run.addText(line)
     return true
+  }
+
+  /** The test binary died in this test, along with its parents and any parallel tests. */
+  private crash(run: GoRun, reason: string): void {
+    for (const other of [...this.unfinished.values(), ...this.recentFailures]) {
+      const isUnexplained =
+        run.contains(other) && other.status === 'fail' && !other.hasMessages
+      const isSuspect = this.parallel.has(other) && this.isRunning(run.name)
+      if (other.contains(run) || isUnexplained || isSuspect) other.crash(reason)
+    }
+  }
+
+  /** When a parallel test ends, Go does not announce which one prints next. */
+  private activeRun(): GoRun | null {
+    if (this.current && this.isRunning(this.current.name)) return this.current
+    return [...this.parallel].at(-1) ?? this.current
+  }
+
+  private clusterOf(run: GoRun): GoCluster {
+    const cluster = this.clusters.get(run) ?? new GoCluster(this.process)
+    this.clusters.set(run, cluster)
+    return cluster
+  }
+
+  private reportFailures(): void {
+    for (const run of this.recentFailures) run.report()
+    this.recentFailures = []
   }
 
   private begin(test: string): GoRun {
-    const run = this.runs.begin(test, 'go')
-    const lastMs = this.current?.lastMs ?? 0
-    const matcher = new GoMatcher()
-    const goRun = { run, matcher, said: [], isSpeaking: false, lastMs, days: 0 }
-    this.unfinished.set(test, goRun)
-    this.current = goRun
-    return goRun
-  }
-
-  /** In ms since midnight; the next day begins where the clock falls by half a day. */
-  private timeOf(goRun: GoRun, hours: number, minutes: number, seconds: number): number {
-    const ofDay = Math.round(((hours * 60 + minutes) * 60 + seconds) * 1e6) / 1000
-    let time = ofDay + goRun.days * DAY_MS
-    if (goRun.run.rows > 0 && time < goRun.lastMs - DAY_MS / 2) {
-      goRun.days += 1
-      time += DAY_MS
-    }
-    goRun.lastMs = time
-    return time
+    this.reportFailures()
+    this.unfinished.get(test)?.report()
+    this.current = new GoRun(this.runs.begin(test, 'go'))
+    this.unfinished.set(test, this.current)
+    return this.current
   }
 }
 
-function eventOf(
-  { run, matcher }: GoRun,
-  time: number,
-  who: string,
-  text: string,
-): RunEvent {
-  const line = { time, test: run.test }
-  if (/^\d+$/.test(who)) {
-    return serverEvent(line, matcher, Number(who), text, readServerProse(text))
-  }
-  const [, kvServer] = /^kv (\d+)$/.exec(who) ?? []
-  if (kvServer !== undefined) {
-    return { ...line, event: 'note', server: Number(kvServer), msg: `kv: ${text}` }
-  }
-  if (who === 'TEST') {
-    const { event, fault } = readHarnessProse(text)
-    return { ...line, event, msg: text, ...(fault && { fault }) }
-  }
-  const fromClient = who.startsWith('client')
-  return { ...line, event: 'note', msg: `${who}: ${text}`, fromClient }
+function withoutAnnotation(text: string): string {
+  if (!ANNOTATION.test(text)) return text
+  return text.replace(ANNOTATION, '').replace(/^\S+\.go:\d+:/, '    $&')
 }
 
-function serverEvent(
-  line: { time: number; test: string },
-  matcher: GoMatcher,
-  server: number,
-  text: string,
-  prose: Prose,
-): RunEvent {
-  const { event, role, term, commitIndex, message, entries } = prose
-  const rpc = message ? matcher.match(server, message) : null
-  return {
-    ...line,
-    event,
-    server,
-    msg: text,
-    ...(role && { role }),
-    ...(entries && { entries }),
-    ...(term !== undefined && { term }),
-    ...(commitIndex !== undefined && { state: { commitIndex } }),
-    ...(rpc && { rpc, isGuess: true }),
-  }
+function warning(tests: readonly string[], problem: string, advice: string): string[] {
+  if (tests.length === 0) return []
+  const names = shorten(visible(tests.join(', ')), MAX_NAMES_LENGTH)
+  return [`${problem} (${names}); ${advice}`]
 }

@@ -49,6 +49,7 @@ export function readServerProse(text: string): Prose {
   if (commitIndex !== undefined) {
     return { event: 'commit', commitIndex: Number(commitIndex) }
   }
+  if (text.startsWith('listening at ')) return { event: 'start' }
   if (SUBMITS.test(text)) return { event: 'submit' }
   if (LOSES.test(text)) return { event: 'drop' }
   if (text.startsWith('election timer started')) {
