@@ -6,6 +6,7 @@ import { suggestInitial } from '../histories/initial-value.ts'
 import { NdjsonSource } from '../histories/ndjson.ts'
 import { normalize } from '../histories/normalize.ts'
 import { writeTimelines as write } from '../viz/index.ts'
+import { toJsonReport } from '../viz/report.ts'
 
 /** An event of a history: a client's request, or its outcome. */
 export interface HistoryRow {
@@ -83,4 +84,50 @@ function toStrictJson(root: unknown): string {
 export async function writeTimelines(log: string, outDir: string): Promise<string[]> {
   const { pages, index } = await write({ inputs: [log], outDir })
   return [...(index ? [index] : []), ...pages.map(({ file }) => file)]
+}
+
+export interface CheckLogsOptions {
+  /** Where the pages go; `timelines` by default. */
+  readonly outDir?: string
+  /** Maps our field names to a JSON log's, such as `{ server: 'node_id' }`. */
+  readonly fields?: Readonly<Record<string, string>>
+  /** A regular expression with named groups, for text logs. */
+  readonly pattern?: string
+}
+
+export interface LogViolation {
+  readonly invariant: string
+  /** The two lines that contradict each other. Line numbers start at 1. */
+  readonly evidence: readonly { readonly file: string; readonly line: number }[]
+}
+
+/** The result for one test or cluster, as `raft-testlog-viz --json` prints it. */
+export interface LogReport {
+  readonly name: string
+  /** The test's own result, regardless of violations; `log` if there is no test. */
+  readonly status: 'pass' | 'fail' | 'skip' | 'unfinished' | 'log'
+  /** The timeline's absolute path. */
+  readonly page: string
+  readonly leaders: readonly { readonly term: number; readonly server: string }[]
+  readonly violations: readonly LogViolation[]
+  /** Contradictions that a wiped or restored server could explain. */
+  readonly warnings: readonly LogViolation[]
+  /** The invariants that the log has no evidence for. */
+  readonly unchecked: readonly string[]
+}
+
+/**
+ * Checks Raft's invariants in log files, and writes a timeline per test or cluster.
+ *
+ * @throws Error when a log cannot be read, or has no event in it.
+ */
+export async function checkLogs(
+  logs: string | readonly string[],
+  options: CheckLogsOptions = {},
+): Promise<LogReport[]> {
+  const { outDir = 'timelines', fields, pattern } = options
+  const inputs = typeof logs === 'string' ? [logs] : logs
+  if (inputs.length === 0) throw new Error('checkLogs needs at least one log file')
+  const { pages } = await write({ inputs, outDir, fields, pattern })
+  return pages.map(toJsonReport)
 }

@@ -1,26 +1,33 @@
 import { statSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
+import { InvalidArgumentError, Option } from 'commander'
 import { program, withLimitOptions } from '../cli/command.ts'
-import { exitCodeOf } from '../cli/exit.ts'
+import { EXIT_USAGE, exitCodeOf } from '../cli/exit.ts'
 import type { InputLimits } from '../cli/input-limits.ts'
 import { show } from '../cli/open.ts'
-import { complain, paint, say } from '../cli/print.ts'
+import { complain, say } from '../cli/print.ts'
 import { type Progress, showProgress } from '../cli/progress.ts'
 import type { Compared } from './compare.ts'
 import { DEFAULT_LIMITS, InputError, type Timelines, writeTimelines } from './index.ts'
-import { shorten } from './shared/text.ts'
-import { type Page, skippedText, summaryOf } from './write/index-page.ts'
+import { formatJson, formatText } from './report.ts'
+import { shorten, singleLine } from './shared/text.ts'
 
 interface Options extends InputLimits {
   readonly outDir: string
   readonly test?: string
   readonly open?: boolean
   readonly compare?: boolean
+  readonly json?: boolean
+  readonly check?: boolean
+  readonly field?: Readonly<Record<string, string>>
+  readonly pattern?: string
 }
 
 const EXAMPLES = `
 Examples:
   raft-testlog-viz run.log                    a page for each test of the log
+  raft-testlog-viz n1.log n2.log n3.log       one timeline for a cluster, such as etcd
+  raft-testlog-viz --check --field server=node_id *.log
   raft-testlog-viz --test 'comes back' --open run.log
   raft-testlog-viz --compare seed-7.log seed-8.log
                                               two runs of a test, where they first differ
@@ -30,6 +37,8 @@ With more than 100 tests, the pages share a script and a style in files beside t
 
 Exit codes: 0 when the pages were written; 1 when a log could not be read, had no event in
 it, or no test whose name matches.
+With --check: 0 no violation, 1 violation, 2 unreadable log or bad usage, 3 nothing could
+be checked.
 `
 
 /** How many names a person reads in a list. */
@@ -41,31 +50,63 @@ const WORTH_A_BAR = 20_000_000
 /** The longest line of text in the terminal. */
 const LINE_CHARACTERS = 120
 
-process.exitCode = await exitCodeOf(main, { prefix: 'raft-testlog-viz', exitCode: 1 })
+const EXIT_VIOLATION = 1
+const EXIT_UNCHECKED = 3
+
+process.exitCode = await exitCodeOf(main, {
+  prefix: 'raft-testlog-viz',
+  // Decided before parsing, so that a mistyped option never looks like a violation.
+  exitCode: process.argv.includes('--check') ? EXIT_USAGE : 1,
+})
 
 async function main(): Promise<number> {
+  let exitCode = 0
   const command = program('raft-testlog-viz')
     .description(
-      'Writes timelines of Raft runs: one HTML file for each test of a test log, with all ' +
-        'that it needs inside.',
+      'Draws Raft logs as timelines and checks their invariants. Writes one ' +
+        'self-contained HTML file per test or cluster.',
     )
-    .argument('[file...]', 'test logs; the standard input when there is none')
+    .argument('[file...]', 'test or server logs; the standard input when there is none')
     .option('-o, --out-dir <folder>', 'where the pages go', 'timelines')
     .option(
       '-t, --test <pattern>',
       'only tests whose name matches: text, or /expression/',
     )
-    .option('--compare', 'with two logs: one page with both runs of a test')
+    .option('--check', 'report invariant violations in the exit code')
+    .option('--json', 'print leaders and violations as JSON')
+    .option(
+      '--field <name=key>',
+      'map a JSON field, such as server=node_id (repeatable)',
+      addField,
+    )
+    .option(
+      '--pattern <regex>',
+      'parse text lines with named groups, such as (?<server>\\w+)',
+    )
+    .addOption(
+      new Option(
+        '--compare',
+        'with two logs: one page with both runs of a test',
+      ).conflicts(['check', 'json']),
+    )
     .option('--open', 'open the page in the browser when it is written')
   await withLimitOptions(command, DEFAULT_LIMITS)
     .addHelpText('after', EXAMPLES)
-    .action(run)
+    .action(async (files: readonly string[], options: Options) => {
+      if (options.compare) await compare(files, options)
+      else exitCode = await run(files, options)
+    })
     .parseAsync()
-  return 0
+  return exitCode
 }
 
-async function run(files: readonly string[], options: Options): Promise<void> {
-  if (options.compare) return compare(files, options)
+function addField(text: string, fields: Options['field']): Options['field'] {
+  const [, name, key] = /^([^=]+)=(.+)$/.exec(text) ?? []
+  if (name && key) return { ...fields, [name]: key }
+  throw new InvalidArgumentError('It must be name=key, such as server=node_id.')
+}
+
+async function run(files: readonly string[], options: Options): Promise<number> {
   if (files.length === 0 && process.stdin.isTTY) {
     throw new InputError(
       'There is no log to read: name a file, or pipe one in. See --help for examples.',
@@ -80,6 +121,8 @@ async function run(files: readonly string[], options: Options): Promise<void> {
     inputs,
     limits: options,
     outDir: options.outDir,
+    fields: options.field,
+    pattern: options.pattern,
     ...(testPattern !== undefined && { testPattern }),
     onBytes: (read) => {
       bytes += read
@@ -87,9 +130,20 @@ async function run(files: readonly string[], options: Options): Promise<void> {
     },
   }).finally(bar.stop)
   if (timelines.pages.length === 0) throw noMatch(options.test ?? '', timelines.tests)
-  report(timelines)
+  say(
+    options.json ? formatJson(timelines) : formatText(timelines, options.check ?? false),
+  )
+  for (const problem of timelines.problems) {
+    complain(`raft-testlog-viz: ${singleLine(problem)}`)
+  }
   const page = timelines.index ?? timelines.pages[0]?.file
   if (options.open && page) await show(page)
+  return options.check ? checkExitCode(timelines) : 0
+}
+
+function checkExitCode({ pages }: Timelines): number {
+  if (pages.some(({ analysis }) => analysis.violations.length > 0)) return EXIT_VIOLATION
+  return pages.some(({ analysis }) => analysis.checked.length > 0) ? 0 : EXIT_UNCHECKED
 }
 
 async function compare(files: readonly string[], options: Options): Promise<void> {
@@ -103,6 +157,8 @@ async function compare(files: readonly string[], options: Options): Promise<void
   const logs = [a, b] as const
   const compared = await compareRuns({
     logs,
+    fields: options.field,
+    pattern: options.pattern,
     limits: options,
     outDir,
     ...(testPattern && { testPattern }),
@@ -118,7 +174,7 @@ function reportCompared({ file, pages, differences }: Compared): void {
     lines.push(what, `  A  ${cut(a.text)}`, `  B  ${cut(b.text)}`)
   }
   if (differences.length === 0) lines.push('The two runs are the same, event by event.')
-  say([...lines, addressOf(file)].join('\n'))
+  say([...lines.map(singleLine), addressOf(file)].join('\n'))
 }
 
 function cut(text: string): string {
@@ -143,25 +199,8 @@ function noMatch(pattern: string, tests: readonly string[]): InputError {
   const names = [...new Set(tests)]
   const shown = names.slice(0, MOST_NAMES)
   if (names.length > shown.length) shown.push(`… ${names.length - shown.length} more`)
-  const list = shown.map((name) => `\n  ${name}`).join('')
+  const list = shown.map((name) => `\n  ${singleLine(name)}`).join('')
   return new InputError(`No test matches "${pattern}". The log has:${list}`)
-}
-
-function report({ pages, index, skipped, problems }: Timelines): void {
-  const width = Math.max(...pages.map(({ status }) => status.length))
-  const lines = pages.map((page) => {
-    const status = paint(colorOf(page), page.status.padEnd(width))
-    return `${status}  ${page.test}\n${' '.repeat(width)}  ${addressOf(page.file)}`
-  })
-  lines.push(`${summaryOf(pages)}${skipped > 0 ? `; ${skippedText(skipped)}` : ''}`)
-  if (index) lines.push(addressOf(index))
-  say(lines.join('\n'))
-  for (const problem of problems) complain(`raft-testlog-viz: ${problem}`)
-}
-
-function colorOf({ status }: Page): 'green' | 'red' | 'yellow' {
-  if (status === 'pass') return 'green'
-  return status === 'fail' ? 'red' : 'yellow'
 }
 
 function addressOf(file: string): string {

@@ -7,11 +7,11 @@ import { type Difference, differencesOf } from './differences.ts'
 import { InputError, type WriteOptions, writeTimelines } from './index.ts'
 import { decode, unpack } from './page/decode.ts'
 import { Timeline } from './page/timeline.ts'
-import { shorten, visible } from './shared/text.ts'
+import { shorten, singleLine, visible } from './shared/text.ts'
 import type { Page } from './write/index-page.ts'
 import { loadTemplate } from './write/page.ts'
 
-export interface CompareOptions {
+export interface CompareOptions extends Pick<WriteOptions, 'fields' | 'pattern'> {
   readonly logs: readonly [a: string, b: string]
   readonly outDir: string
   readonly limits?: WriteOptions['limits']
@@ -41,14 +41,13 @@ addEventListener('click', ({ target }) => {
 
 /** @throws InputError when the logs have no test in common. */
 export async function compareRuns(options: CompareOptions): Promise<Compared> {
-  const { logs, outDir, limits } = options
+  const { logs, outDir } = options
   const test = await testOfBoth(options)
   const write = async (log: string, suffix: string) => {
     const testPattern = (name: string) => name === test
     const written = await writeTimelines({
+      ...options,
       inputs: [log],
-      outDir,
-      limits,
       testPattern,
       suffix,
     })
@@ -63,13 +62,9 @@ export async function compareRuns(options: CompareOptions): Promise<Compared> {
 }
 
 /** The one test that both logs have, or the one of them that matches the pattern. */
-async function testOfBoth({
-  logs,
-  outDir,
-  limits,
-  testPattern,
-}: CompareOptions): Promise<string> {
-  const [a, b] = await Promise.all(logs.map((log) => testsIn(log, outDir, limits)))
+async function testOfBoth(options: CompareOptions): Promise<string> {
+  const { logs, testPattern } = options
+  const [a, b] = await Promise.all(logs.map((log) => testsIn(log, options)))
   const isWanted = (name: string) =>
     testPattern === undefined ||
     (typeof testPattern === 'string' ? name.includes(testPattern) : testPattern(name))
@@ -79,7 +74,7 @@ async function testOfBoth({
     throw new InputError(`${logs[0]} and ${logs[1]} have no such test in common`)
   }
   if (another !== undefined) {
-    const names = both.map((name) => `\n  ${name}`).join('')
+    const names = both.map((name) => `\n  ${singleLine(name)}`).join('')
     throw new InputError(
       `Two runs of one test are compared: choose by --test. Both have:${names}`,
     )
@@ -87,13 +82,9 @@ async function testOfBoth({
   return test
 }
 
-async function testsIn(
-  log: string,
-  outDir: string,
-  limits: WriteOptions['limits'],
-): Promise<string[]> {
+async function testsIn(log: string, options: CompareOptions): Promise<string[]> {
   const testPattern = () => false
-  const { tests } = await writeTimelines({ inputs: [log], outDir, limits, testPattern })
+  const { tests } = await writeTimelines({ ...options, inputs: [log], testPattern })
   return [...new Set(tests)]
 }
 

@@ -135,6 +135,8 @@ export class Pages {
       terms: run.terms,
       leaderChanges: run.leaderChanges,
       openAt: header.openAt,
+      source: run.source,
+      analysis: run.analyze(),
     }
   }
 }

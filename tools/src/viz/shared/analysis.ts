@@ -28,6 +28,8 @@ export interface TermSummary {
   readonly voters: readonly string[]
   /** How long the cluster had no leader before this one; null if unknown. */
   readonly leaderlessMs: number | null
+  /** The log doesn't show when the last leader was lost, so it may have been longer. */
+  readonly isLowerBound?: boolean
   readonly cause: string | null
 }
 
@@ -36,6 +38,8 @@ export interface Analysis {
   readonly violations: readonly Violation[]
   /** Contradictions that a wiped or restored server could explain. */
   readonly warnings: readonly Violation[]
+  /** How many more violations and warnings were found than are listed. */
+  readonly omitted?: number
   /** The invariants that this log has the evidence to check, and the rest. */
   readonly checked: readonly string[]
   readonly unchecked: readonly string[]

@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { writeWhole } from '../../cli/whole.ts'
-import type { Status } from '../shared/format.ts'
+import type { Analysis } from '../shared/analysis.ts'
+import type { Header, Status } from '../shared/format.ts'
 import { shorten, visible } from '../shared/text.ts'
 import { render } from './page.ts'
 
@@ -20,6 +21,8 @@ export interface Page {
   readonly leaderChanges: number
   /** The row of the event that broke the test. */
   readonly openAt: number | null
+  readonly source: Header['source']
+  readonly analysis: Analysis
 }
 
 /** Writes the page that lists the runs, failed ones first, as they matter most. */
@@ -38,8 +41,11 @@ export async function writeIndex(
 
 function rowOf(page: Page): object {
   const { test, status, failure, durationMs, openAt } = page
+  const violated = new Set(page.analysis.violations.map(({ invariant }) => invariant))
   return {
     status,
+    tone: violated.size > 0 ? 'fail' : status,
+    violated: [...violated].join(', '),
     test: visible(test),
     failure: failure && shorten(visible(failure), LONGEST_FAILURE),
     href: `${basename(page.file)}${openAt === null ? '' : `#e=${openAt + 1}`}`,
@@ -50,8 +56,20 @@ function rowOf(page: Page): object {
   }
 }
 
-/** "3 tests: 2 pass, 1 fail". */
-export function summaryOf(pages: readonly Pick<Page, 'status'>[]): string {
+/** "3 tests: 2 pass, 1 fail; 1 cluster log; 1 with invariant violations". */
+export function summaryOf(
+  pages: readonly (Pick<Page, 'status'> & Partial<Page>)[],
+): string {
+  const tests = pages.filter(({ status }) => status !== 'log')
+  const logs = pages.length - tests.length
+  const violated = pages.filter(({ analysis }) => analysis?.violations.length).length
+  const parts = tests.length > 0 ? [testCounts(tests)] : []
+  if (logs > 0) parts.push(logs === 1 ? '1 cluster log' : `${logs} cluster logs`)
+  if (violated > 0) parts.push(`${violated} with invariant violations`)
+  return parts.join('; ')
+}
+
+function testCounts(pages: readonly Pick<Page, 'status'>[]): string {
   const counts = (['pass', 'fail', 'skip', 'unfinished'] as const)
     .map((status) => [status, pages.filter((page) => page.status === status).length])
     .filter(([, count]) => count !== 0)

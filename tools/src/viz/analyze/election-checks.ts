@@ -1,0 +1,106 @@
+import type { Evidence } from '../shared/analysis.ts'
+import { type Findings, type LogLine, toEvidence } from './findings.ts'
+
+const ACROSS_RESTART = ' across a restart; it may have been wiped or restored'
+
+/** Election Safety. Only terms matter: leaders of different terms may overlap in time. */
+export class LeaderCheck {
+  private readonly terms = new Map<
+    number,
+    { leader: number; evidence: Evidence; isOwnLine: boolean }[]
+  >()
+
+  add(leader: number, term: number, line: LogLine): void {
+    const claims = this.terms.get(term) ?? []
+    const known = claims.find((claim) => claim.leader === leader)
+    const isOwnLine = line.event.server === leader
+    if (known && (known.isOwnLine || !isOwnLine)) return
+    const claim = { leader, evidence: toEvidence(line), isOwnLine }
+    if (known) Object.assign(known, claim)
+    else this.terms.set(term, [...claims, claim])
+  }
+
+  finish(findings: Findings): void {
+    if (this.terms.size > 0) findings.checked.add('Election Safety')
+    for (const [term, [first, ...others]] of this.terms) {
+      if (!first) continue
+      for (const other of others) {
+        findings.add({
+          invariant: 'Election Safety',
+          evidence: [first.evidence, other.evidence],
+          describe: (name) =>
+            `servers ${name(first.leader)} and ${name(other.leader)} both led term ${term}`,
+        })
+      }
+    }
+  }
+}
+
+interface Observation {
+  readonly value: number
+  readonly incarnation: number
+  readonly evidence: Evidence
+}
+
+/** Monotonic Term and One Vote per Term, from one server's own lines. */
+export class TermAndVoteCheck {
+  private readonly id: number
+  private readonly findings: Findings
+  private incarnation = 0
+  private term: Observation | null = null
+  private readonly votes = new Map<number, Observation>()
+
+  constructor(id: number, findings: Findings) {
+    this.id = id
+    this.findings = findings
+  }
+
+  restart(): void {
+    this.incarnation += 1
+  }
+
+  addTerm(term: number, line: LogLine): void {
+    const before = this.term
+    if (before) this.findings.checked.add('Monotonic Term')
+    if (before?.value === term && before.incarnation === this.incarnation) return
+    this.term = this.observe(term, line)
+    if (before && term < before.value) this.reportTerm(before, this.term)
+  }
+
+  addVote(candidate: number, term: number, line: LogLine): void {
+    const before = this.votes.get(term)
+    if (before?.value === candidate && before.incarnation === this.incarnation) return
+    this.findings.checked.add('One Vote per Term')
+    const vote = this.observe(candidate, line)
+    this.votes.set(term, vote)
+    if (before && before.value !== candidate) this.reportVote(before, vote, term)
+  }
+
+  private observe(value: number, line: LogLine): Observation {
+    return { value, incarnation: this.incarnation, evidence: toEvidence(line) }
+  }
+
+  private reportTerm(before: Observation, after: Observation): void {
+    const isWarning = before.incarnation !== after.incarnation
+    this.findings.add({
+      invariant: 'Monotonic Term',
+      isWarning,
+      evidence: [before.evidence, after.evidence],
+      describe: (name) =>
+        `server ${name(this.id)} went from term ${before.value} back to term ` +
+        `${after.value}${isWarning ? ACROSS_RESTART : ''}`,
+    })
+  }
+
+  private reportVote(before: Observation, after: Observation, term: number): void {
+    const isWarning = before.incarnation !== after.incarnation
+    this.findings.add({
+      invariant: 'One Vote per Term',
+      isWarning,
+      evidence: [before.evidence, after.evidence],
+      describe: (name) =>
+        `server ${name(this.id)} voted for both ${name(before.value)} and ` +
+        `${name(after.value)} in term ${term}${isWarning ? ACROSS_RESTART : ''}`,
+    })
+  }
+}

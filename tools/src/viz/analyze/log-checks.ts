@@ -1,0 +1,139 @@
+import type { Evidence } from '../shared/analysis.ts'
+import type { LoggedEntry } from '../shared/event.ts'
+import { shorten } from '../shared/text.ts'
+import { type Findings, type LogLine, toEvidence } from './findings.ts'
+
+/** To save memory, later indexes keep their line's message instead of the whole line. */
+const MAX_QUOTED_APPLIES = 10_000
+const MAX_COMMAND_LENGTH = 60
+
+/** State Machine Safety: every server applies the same command at an index. */
+export class ApplyCheck {
+  private readonly findings: Findings
+  private readonly applied = new Map<
+    number,
+    { server: number; command: unknown; evidence: Evidence; isReported: boolean }
+  >()
+
+  constructor(findings: Findings) {
+    this.findings = findings
+  }
+
+  add(server: number, line: LogLine): void {
+    const { index, command, msg } = line.event
+    if (index === undefined || command === undefined) return
+    const first = this.applied.get(index)
+    if (!first) {
+      this.findings.checked.add('State Machine Safety')
+      const text = this.applied.size < MAX_QUOTED_APPLIES ? undefined : msg || 'apply'
+      const evidence = toEvidence(line, text)
+      this.applied.set(index, { server, command, evidence, isReported: false })
+    } else if (!first.isReported && commandsDiffer(first.command, command)) {
+      first.isReported = true
+      this.findings.add({
+        invariant: 'State Machine Safety',
+        evidence: [first.evidence, toEvidence(line)],
+        describe: (name) =>
+          `at index ${index}, server ${name(first.server)} applied ` +
+          `${show(first.command)} and server ${name(server)} applied ${show(command)}`,
+      })
+    }
+  }
+}
+
+interface Truncation {
+  readonly index: number
+  readonly commit: LogLine
+  readonly line: LogLine
+}
+
+/** Monotonic Commit: a running server never replaces an entry it knows is committed. */
+export class CommitCheck {
+  private readonly id: number
+  private readonly findings: Findings
+  /** By index; sparse where lines are missing. */
+  private entries: (LoggedEntry | undefined)[] = []
+  private commitIndex = 0
+  private commitLine: LogLine | null = null
+  /** Harmless if the next append writes the same entries again. */
+  private truncation: Truncation | null = null
+
+  constructor(id: number, findings: Findings) {
+    this.id = id
+    this.findings = findings
+  }
+
+  add(line: LogLine): void {
+    const { event, entries, index, state, command } = line.event
+    if (event === 'truncate' && index !== undefined) this.truncate(index, line)
+    if (event === 'append' && entries) this.append(entries, line)
+    if (event === 'apply' && index !== undefined) {
+      // The line that replaced this entry before it committed may be missing.
+      if (commandsDiffer(this.entries[index]?.command, command)) {
+        this.entries[index] = undefined
+      }
+    }
+    // Last, because a line shows the commit index after its own changes to the log.
+    const isCommitted = event === 'commit' || event === 'apply'
+    const commitIndex = state?.commitIndex ?? (isCommitted ? index : undefined) ?? 0
+    if (commitIndex <= this.commitIndex) return
+    this.commitIndex = commitIndex
+    this.commitLine = line
+    if (this.entries.length > 0) this.findings.checked.add('Monotonic Commit')
+  }
+
+  /** Ends the server's incarnation: it may come back with another disk. */
+  finish(): void {
+    if (this.truncation) this.report('removed', this.truncation)
+    this.truncation = null
+    this.entries = []
+    this.commitIndex = 0
+    this.commitLine = null
+  }
+
+  private truncate(index: number, line: LogLine): void {
+    const commit = this.commitLine
+    if (commit && index <= this.commitIndex) this.truncation ??= { index, commit, line }
+    else if (index < this.entries.length) this.entries.length = index
+  }
+
+  private append(entries: readonly LoggedEntry[], line: LogLine): void {
+    if (this.truncation?.index === entries[0]?.index) this.truncation = null
+    let replaced: number | undefined
+    for (const entry of entries) {
+      const { index, term, command } = entry
+      const old = this.entries[index]
+      if (old && (old.term !== term || commandsDiffer(old.command, command))) {
+        replaced ??= index
+        this.entries.length = index
+      }
+      this.entries[index] = entry
+    }
+    if (replaced !== undefined && replaced <= this.commitIndex && this.commitLine) {
+      this.report('replaced', { index: replaced, commit: this.commitLine, line })
+    }
+  }
+
+  private report(verb: string, { index, commit, line }: Truncation): void {
+    this.findings.add({
+      invariant: 'Monotonic Commit',
+      evidence: [toEvidence(commit), toEvidence(line)],
+      describe: (name) => `server ${name(this.id)} ${verb} committed entry ${index}`,
+    })
+  }
+}
+
+/** Key order is irrelevant, and a command that wasn't logged matches any other. */
+function commandsDiffer(a: unknown, b: unknown): boolean {
+  if (a === b || a === undefined || b === undefined) return false
+  return JSON.stringify(a, sortKeys) !== JSON.stringify(b, sortKeys)
+}
+
+function sortKeys(_key: string, value: unknown): unknown {
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
+  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+}
+
+function show(command: unknown): string {
+  return shorten(JSON.stringify(command), MAX_COMMAND_LENGTH)
+}

@@ -1,0 +1,145 @@
+/** The results of a run of the visualizer, for the terminal and for programs. */
+import { pathToFileURL } from 'node:url'
+import { paint } from '../cli/print.ts'
+import type { Timelines } from './index.ts'
+import type { Analysis, TermSummary, Violation } from './shared/analysis.ts'
+import type { Status } from './shared/format.ts'
+import { shorten, singleLine } from './shared/text.ts'
+import { type Page, skippedText, summaryOf } from './write/index-page.ts'
+
+const MAX_TERMS = 50
+const MAX_CELL_LENGTH = 80
+const DAY_MS = 86_400_000
+const HEADINGS = ['term', 'leader', 'time', 'voters', 'leaderless', 'cause']
+
+interface JsonViolation {
+  readonly invariant: string
+  readonly evidence: readonly { readonly file: string; readonly line: number }[]
+}
+
+export interface JsonReport {
+  readonly name: string
+  readonly status: Status
+  readonly page: string
+  readonly leaders: readonly { readonly term: number; readonly server: string }[]
+  readonly violations: readonly JsonViolation[]
+  readonly warnings: readonly JsonViolation[]
+  readonly unchecked: readonly string[]
+}
+
+export function toJsonReport({ test, status, file, analysis }: Page): JsonReport {
+  return {
+    name: test,
+    status,
+    page: file,
+    leaders: analysis.terms.flatMap(({ term, leader }) =>
+      leader === null ? [] : [{ term, server: leader }],
+    ),
+    violations: analysis.violations.map(toJsonViolation),
+    warnings: analysis.warnings.map(toJsonViolation),
+    unchecked: analysis.unchecked,
+  }
+}
+
+function toJsonViolation({ invariant, evidence }: Violation): JsonViolation {
+  return { invariant, evidence: evidence.map(({ file, line }) => ({ file, line })) }
+}
+
+/** Escapes the control characters that JSON allows but a terminal would interpret. */
+export function formatJson({ pages }: Timelines): string {
+  return JSON.stringify(pages.map(toJsonReport)).replace(
+    /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  )
+}
+
+/** @param isCheck lists the checked invariants for tests too, not only for clusters. */
+export function formatText(
+  { pages, index, skipped }: Timelines,
+  isCheck: boolean,
+): string {
+  const width = pages.reduce((max, { status }) => Math.max(max, status.length), 0)
+  const lines = pages.flatMap((page) => {
+    const { analysis } = page
+    const isCluster = page.source === 'cluster' || page.status === 'log'
+    const details = [
+      pathToFileURL(page.file).href,
+      ...(isCluster ? termTable(analysis.terms) : []),
+      ...findingLines(analysis),
+      ...(isCluster || isCheck ? coverageLines(analysis) : []),
+    ]
+    return [
+      `${paint(statusColor(page), page.status.padEnd(width))}  ${singleLine(page.test)}`,
+      ...details.map((line) => `${' '.repeat(width)}  ${line}`),
+    ]
+  })
+  lines.push(`${summaryOf(pages)}${skipped > 0 ? `; ${skippedText(skipped)}` : ''}`)
+  if (index) lines.push(pathToFileURL(index).href)
+  return lines.join('\n')
+}
+
+function statusColor({ status, analysis }: Page): 'green' | 'red' | 'yellow' | 'cyan' {
+  if (status === 'fail' || analysis.violations.length > 0) return 'red'
+  if (status === 'log') return 'cyan'
+  return status === 'pass' ? 'green' : 'yellow'
+}
+
+function findingLines({ violations, warnings, omitted }: Analysis): string[] {
+  const format = (label: string, { invariant, message, evidence }: Violation) => [
+    `${label} ${invariant}: ${singleLine(message)}`,
+    ...evidence.map(({ file, line, text }) => singleLine(`  ${file}:${line}: ${text}`)),
+  ]
+  return [
+    ...violations.flatMap((found) => format(paint('red', 'VIOLATION'), found)),
+    ...warnings.flatMap((found) => format(paint('yellow', 'warning'), found)),
+    ...(omitted ? [`… and ${omitted} more for the same invariants`] : []),
+  ]
+}
+
+function coverageLines({ checked, unchecked, violations }: Analysis): string[] {
+  const label = violations.length > 0 ? 'Checked' : 'No violation found of'
+  return [
+    ...(checked.length > 0 ? [`${label}: ${checked.join(', ')}`] : []),
+    ...(unchecked.length > 0 ? [`Could not check: ${unchecked.join(', ')}`] : []),
+  ]
+}
+
+function termTable(terms: readonly TermSummary[]): string[] {
+  if (terms.length === 0) return []
+  const shown = terms.slice(-MAX_TERMS)
+  const days = new Set(shown.map(({ time }) => Math.floor(time / DAY_MS)))
+  const rows = [HEADINGS, ...shown.map((term) => termCells(term, days.size > 1))]
+  const widths = HEADINGS.map((_, i) =>
+    Math.max(...rows.map((row) => row[i]?.length ?? 0)),
+  )
+  const lines = rows.map((row) =>
+    row
+      .map((cell, i) => cell.padEnd(widths[i] ?? 0))
+      .join('  ')
+      .trimEnd(),
+  )
+  const hidden = terms.length - shown.length
+  if (hidden > 0) lines.push(`… and ${hidden} earlier terms; --json lists every leader`)
+  return lines
+}
+
+function termCells(summary: TermSummary, showsDate: boolean): string[] {
+  const { term, leader, time, voters, leaderlessMs, isLowerBound, cause } = summary
+  const bound = isLowerBound ? '≥ ' : ''
+  return [
+    String(term),
+    leader,
+    formatTime(time, showsDate),
+    voters.join(', '),
+    leaderlessMs === null ? null : `${bound}${leaderlessMs.toLocaleString('en')} ms`,
+    cause,
+  ].map((cell) => singleLine(shorten(cell || '-', MAX_CELL_LENGTH)))
+}
+
+function formatTime(time: number, showsDate: boolean): string | null {
+  const date = new Date(time)
+  if (Number.isNaN(date.getTime())) return null
+  const [day, timeOfDay = ''] = date.toISOString().slice(0, -1).split('T')
+  // A log without dates counts from the epoch.
+  return showsDate && date.getUTCFullYear() > 1970 ? `${day} ${timeOfDay}` : timeOfDay
+}
