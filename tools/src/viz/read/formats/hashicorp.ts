@@ -133,8 +133,10 @@ class HashicorpParser implements StreamParser {
         this.#addressesById.set(id, address)
       }
     }
-    const address = OWN_ADDRESS.exec(msg)?.[1]
-    if (address === undefined) return
+    const shown = OWN_ADDRESS.exec(msg)?.[1]
+    if (shown === undefined) return
+    // During initialization, Vault shows its ID in place of its address.
+    const address = this.#addressesById.get(shown) ?? shown
     if (address !== this.#address && !this.#expectsAddress) this.#isShared = true
     this.#expectsAddress = false
     this.#address = address
