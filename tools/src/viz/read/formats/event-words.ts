@@ -86,7 +86,7 @@ export function announcedRole({ event, msg }: Values): Role | undefined {
 }
 
 export function classify(values: Values): EventName {
-  if (announcedRole(values)) return 'role'
+  if (announcedRole(values) || (values.newRole && values.to === undefined)) return 'role'
   return (
     lookUp(EVENTS, toWords(values.event)) ??
     lookUp(EVENTS, toWords(values.msg)) ??

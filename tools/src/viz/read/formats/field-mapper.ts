@@ -168,7 +168,10 @@ export class FieldMapper {
     if (cached) return cached
     const named = this.explicit.filter((field) => field.path === path)
     const isFree = ({ name }: Meaning): boolean =>
-      this.explicit.every((field) => field.name !== name)
+      this.explicit.every(
+        (field) =>
+          field.name !== name && !(field.name === 'term' && name === 'currentTerm'),
+      )
     const meanings = named.length > 0 ? named : inferMeanings(path).filter(isFree)
     if (this.meanings.size < MAX_PATHS) this.meanings.set(path, meanings)
     return meanings

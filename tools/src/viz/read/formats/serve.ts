@@ -21,14 +21,19 @@ export const serve: LogFormat = {
     MESSAGES.some(([message]) => message.test(toText(fields.msg) ?? '')),
   createParser() {
     let pid: unknown
+    let term = 0
     let isListening = false
     return {
       parse(text, fields) {
         const msg = toText(fields?.msg)
         if (!fields || msg === undefined) return { event: 'other', msg: text }
         const draft = MESSAGES.find(([message]) => message.test(msg))?.[1](fields) ?? {}
-        // A restarted container reuses its PID, but announces its address again.
-        const isStart = fields.pid !== pid || (isListening && draft.server !== undefined)
+        // A restarted container reuses its PID, but announces its address again. If it was
+        // wiped or restored, it first reports an older term.
+        const isRewound = draft.role === 'Follower' && (draft.term ?? term) < term
+        const isStart =
+          fields.pid !== pid || isRewound || (isListening && draft.server !== undefined)
+        term = draft.term ?? term
         isListening = draft.server !== undefined || (isListening && !isStart)
         pid = fields.pid
         // A rotated log can begin in mid-election.

@@ -26,6 +26,7 @@ const NEW_LEADER = /\b(?:new leader|leader (?:elected|changed?)|elected leader)\
 
 export class StructuredReader {
   private readonly terms = new Map<string | undefined, number>()
+  private readonly roles = new Map<string | undefined, Draft['role']>()
   private cluster: string | undefined
   private hasOtherClusters = false
 
@@ -62,8 +63,8 @@ export class StructuredReader {
       ...voteFacts(line),
       ...logFacts(line),
     }
-    if (draft.term !== undefined && !draft.isTermInferred)
-      this.terms.set(values.server, draft.term)
+    if (draft.term !== undefined) this.terms.set(values.server, draft.term)
+    if (draft.role) this.roles.set(values.server, draft.role)
     return toRecord(draft)
   }
 
@@ -84,7 +85,7 @@ export class StructuredReader {
       values.term
     if (leader !== undefined && leader !== server && NEW_LEADER.test(words)) {
       // Many implementations use 0 for "no leader".
-      if (leader === '0' || line.isRejected || values.term !== term)
+      if (leader === '0' || line.isRejected || (values.term ?? term) !== term)
         return { event: 'note' }
       if (term === undefined || term < (this.terms.get(server) ?? 0))
         return { event: 'note' }
@@ -92,7 +93,7 @@ export class StructuredReader {
     }
     if (event === 'note' && /\bpeer\b/.test(words)) return {}
     const isElected = leader !== undefined && NEW_LEADER.test(words) && !line.isRejected
-    const role = isElected ? 'Leader' : (announcedRole(values) ?? values.role)
+    const role = isElected ? 'Leader' : roleOf(line)
     if (term === undefined) return event === 'role' || event === 'start' ? { role } : {}
     if (this.isOwnTerm(line, term, role)) return { term, role }
     return role === 'Leader' ? {} : { role }
@@ -106,8 +107,9 @@ export class StructuredReader {
     if (line.isPreVote) return false
     if (event === 'role') return true
     // A deposed leader may log its new term just before it changes its role.
-    if (role === 'Leader' && previous !== undefined && /\bterm\b/.test(words))
-      return false
+    const wasLeader =
+      previous !== undefined && this.roles.get(values.server) === 'Leader'
+    if (role === 'Leader' && wasLeader) return false
     if (values.currentTerm !== undefined) return true
     if (line.isRejected || term < (previous ?? 0)) return false
     if (event === 'send') return !isReply(words)
@@ -118,6 +120,14 @@ export class StructuredReader {
       (values.index ?? values.peer ?? values.from) === undefined
     )
   }
+}
+
+/** A transition may be logged just before the role field changes, so its message wins. */
+function roleOf({ values, event }: Line): Draft['role'] {
+  if (event !== 'role') return values.role
+  const announced = announcedRole(values)
+  const isHearsay = announced === 'Leader' && values.role === 'Follower'
+  return values.newRole ?? (isHearsay ? undefined : announced) ?? values.role
 }
 
 function voteFacts({ values, event, words, isPreVote, isRejected }: Line): Draft {

@@ -11,7 +11,7 @@ export type Timestamp = Required<Pick<LogRecord, 'time' | 'timeResolutionMs'>>
 const NO_SERVER =
   /^(?:|-\d*|none|null|<?nil>?|undefined|unknown|nobody|n\/a|4294967295|1844674407370955\d{4})$/i
 const ROLE =
-  /^(?:(?:raft|node|server)?(?:state|role)[_.:]*)?(?:pre[-_]?(?=c))?([a-z]+?)(?:_?state)?$/
+  /^(?:(?:raft|node|server)?_?(?:state|role)[_.:]*)?(?:pre[-_]?(?=c))?([a-z]+?)(?:_?state)?$/
 const ROLES: ReadonlyMap<string, Role> = new Map([
   ['follower', 'Follower'],
   ['learner', 'Follower'],
