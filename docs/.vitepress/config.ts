@@ -31,6 +31,8 @@ const LABORATORY = [
   { text: 'The playground', link: '/playground' },
   { text: 'Exploring thousands of runs', link: '/exploring' },
   { text: 'Without a clone', link: '/package' },
+  { text: 'Cluster logs', link: '/cluster-logs' },
+  { text: 'Log format', link: '/log-format' },
   { text: 'Checking histories', link: '/histories' },
   { text: 'Running it', link: '/running' },
   { text: 'Storage and transport', link: '/storage' },
