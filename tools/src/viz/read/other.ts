@@ -26,8 +26,8 @@ export class OtherFile {
     if (this.advice !== null) return this.advice
     const first = shorten(visible(this.first ?? ''), SHOWN_CHARACTERS)
     return (
-      'it has no lines of our test log, or of `go test -v` of the Go original; it begins ' +
-      `with "${first}"`
+      'it has no lines of a known log format (describe yours with --field or --pattern); ' +
+      `it begins with "${first}"`
     )
   }
 }

@@ -1,162 +1,137 @@
 import type { InputLimits } from '../../cli/input-limits.ts'
-import { linesOf, TOO_LONG } from '../../cli/lines.ts'
-import type { RunEvent } from '../shared/event.ts'
-import { GoJsonReader } from './gojson.ts'
-import { GoReader } from './golog.ts'
-import { type Fields, parseObject, testLogEvent, whyNoEvent } from './ndjson.ts'
+import { linesOf } from '../../cli/lines.ts'
+import { type InputLine, splitContainer } from './cluster/containers.ts'
+import { addTimelines } from './cluster/timelines.ts'
+import type { Segment } from './cluster/track.ts'
+import { pattern } from './formats/pattern.ts'
 import { OtherFile } from './other.ts'
-import { plainText } from './plain.ts'
-import { Prefix } from './prefix.ts'
-import type { Runs } from './runs.ts'
-import { TerminalReader } from './terminal.ts'
-import { Wrapping } from './wrapped.ts'
+import { LogStream, type StreamOptions } from './stream.ts'
 
-interface ReadOptions {
-  readonly runs: Runs
+/** Beyond this many, the prefixes are unlikely to be container names. */
+const MAX_CONTAINERS = 200
+
+interface ReadOptions extends StreamOptions {
+  /** The input's name in source locations. */
+  readonly file?: string
   readonly limits?: InputLimits
-  /**
-   * Called for each line that is no event, with a reason if it looks as if it were meant
-   * to be one.
-   */
-  readonly onSkip: (reason: string | null, line: number) => void
-  /** Called for each piece of input; the next is read when the promise has resolved. */
+  /** Collects server logs for a merge across inputs. By default, the input stands alone. */
+  readonly onSegment?: (segment: Segment) => void
+  /** Called for each chunk of input; the next is read when the promise has resolved. */
   readonly onBytes: (bytes: number) => Promise<void>
 }
 
-/**
- * Reads a log, of this project or of the Go original, line by line into runs. Unknown
- * lines are left out, and the reading goes on.
- */
-export async function readLog(
-  source: AsyncIterable<Buffer>,
-  options: ReadOptions,
-): Promise<Told> {
-  const reader = new LogReader(options)
-  try {
-    for await (const lines of linesOf(source, options.limits)) {
-      let bytes = 0
-      for (const line of lines) {
-        reader.take(line, lines)
-        bytes += line.length + 1
-      }
-      await options.onBytes(bytes)
-    }
-  } finally {
-    // The events before a damaged place are also shown.
-    reader.finish()
-  }
-  return reader.told()
-}
-
-/** Messages for the person who opened the log. */
-interface Told {
-  /** Warnings about the log as a whole. */
+interface ReadResult {
+  /** What was inferred and what was ignored. */
   readonly notes: readonly string[]
   /** An explanation, in case the log has no events. */
   readonly other: string
 }
 
-/** A line that waits for the next one, which may be a continuation. */
-interface Pending {
-  readonly text: string
-  /** The length of its last piece. */
-  readonly length: number
-  /** The original line; null if it was joined from several. */
-  readonly line: Buffer | null
-  readonly number: number
+/** Reads one input in any supported format. */
+export async function readLog(
+  source: AsyncIterable<Buffer>,
+  options: ReadOptions,
+): Promise<ReadResult> {
+  const input = new Demultiplexer(options)
+  try {
+    for await (const lines of linesOf(source, options.limits)) {
+      input.take(lines)
+      await options.onBytes(lines.reduce((bytes, line) => bytes + line.length + 1, 0))
+    }
+  } finally {
+    // A corrupt file still shows the events before the corruption.
+    const segments = input.finish()
+    if (options.onSegment) segments.forEach(options.onSegment)
+    else
+      input.notes.push(
+        ...(await addTimelines(segments, options.runs, () => options.onBytes(0))),
+      )
+  }
+  return { notes: [...new Set(input.notes)], other: input.other.describe() }
 }
 
-class LogReader {
+/** Splits an input into one stream per container, and one for lines without a prefix. */
+class Demultiplexer {
+  readonly other = new OtherFile()
+  readonly notes: string[] = []
   private readonly options: ReadOptions
-  private readonly goReader: GoReader
-  private readonly goJsonReader: GoJsonReader
-  private readonly terminalReader: TerminalReader
-  private readonly prefix = new Prefix()
-  private readonly wrapping = new Wrapping()
-  private pending: Pending | null = null
+  private readonly plain: LogStream
+  private readonly containers = new Map<string, LogStream>()
   private number = 0
-  private readonly other = new OtherFile()
 
   constructor(options: ReadOptions) {
     this.options = options
-    this.goReader = new GoReader(options.runs)
-    this.goJsonReader = new GoJsonReader(options.runs)
-    this.terminalReader = new TerminalReader(options.runs)
+    this.plain = this.createStream()
   }
 
-  /** @param lines the batch that contains the line. */
-  take(line: Buffer, lines: readonly Buffer[]): void {
-    this.number += 1
-    const fields = parseObject(line)
-    if (fields || line === TOO_LONG || line.length === 0) {
-      this.takePending()
-      if (line.length > 0) this.takeWhole(fields, line, this.number)
-      return
+  take(lines: readonly Buffer[]): void {
+    for (const bytes of lines) {
+      this.number += 1
+      const line = { bytes, number: this.number }
+      if (!this.addToContainer(line)) this.plain.add(line)
     }
-    const text = this.textOf(line)
-    const { pending, number } = this
-    const joined =
-      pending && this.wrapping.join(pending, text, lines, (line) => this.textOf(line))
-    if (joined) {
-      this.pending = { ...pending, text: joined, length: text.length, line: null }
-    } else {
-      this.takePending()
-      this.pending = { text, length: text.length, line, number }
+    this.plain.flush()
+    for (const stream of this.containers.values()) stream.flush()
+  }
+
+  finish(): Segment[] {
+    const streams = [this.plain, ...this.containers.values()]
+    const results = streams.map((stream) => ({ stream, segments: stream.finish() }))
+    const hasRaft = results.some(({ segments }) => segments.some(isAboutRaft))
+    const ignored: string[] = []
+    const kept = results.flatMap(({ stream, segments }) => {
+      const { container } = stream.origin
+      const isUnrelated = hasRaft && segments.length > 0 && !segments.some(isAboutRaft)
+      if (container !== undefined && (isUnrelated || !stream.isRecognized))
+        ignored.push(container)
+      if (isUnrelated) this.skip(segments)
+      else this.notes.push(...stream.notes())
+      return isUnrelated ? [] : segments
+    })
+    if (ignored.length > 0)
+      this.notes.push(`ignored containers without Raft logs: ${ignored.join(', ')}`)
+    return kept
+  }
+
+  private addToContainer(line: InputLine): boolean {
+    const { containers, plain } = this
+    if (containers.size === 0 && plain.isRecognized) return false
+    const split = splitContainer(line)
+    // The user's pattern may describe the prefix itself.
+    if (!split || (this.matchesPattern(line) && !this.matchesPattern(split.line)))
+      return false
+    let stream = containers.get(split.container)
+    if (!stream && containers.size < MAX_CONTAINERS && !plain.isDetected) {
+      stream = this.createStream(split.container)
+      containers.set(split.container, stream)
     }
+    stream?.add(split.line)
+    return stream !== undefined
   }
 
-  finish(): void {
-    this.takePending()
-    this.goReader.finish()
-    this.goJsonReader.finish()
-    this.terminalReader.finish()
+  private matchesPattern({ bytes }: InputLine): boolean {
+    return (
+      this.options.pattern !== undefined &&
+      pattern.recognizes(bytes.toString('utf8'), null, this.options)
+    )
   }
 
-  told(): Told {
-    return { notes: this.wrapping.notes(), other: this.other.describe() }
+  private createStream(container?: string): LogStream {
+    const { file = 'log' } = this.options
+    return new LogStream({ file, container }, this.options, this.other)
   }
 
-  /** The line without colours, and without the prefix that another program has added. */
-  private textOf(line: Buffer): string {
-    return this.prefix.remove(plainText(line.toString('utf8')))
-  }
-
-  private takePending(): void {
-    const { pending } = this
-    this.pending = null
-    const text = pending?.text.trimEnd()
-    if (!pending || !text) return
-    // An unchanged line is kept byte for byte.
-    const isSame = text.length === pending.line?.length
-    const line = pending.line && isSame ? pending.line : Buffer.from(text)
-    this.takeWhole(parseObject(line), line, pending.number, text)
-  }
-
-  private takeWhole(
-    fields: Fields | null,
-    line: Buffer,
-    number: number,
-    knownText?: string,
-  ): void {
-    if (fields && this.takeFields(fields, line)) return
-    if (line !== TOO_LONG) {
-      const text = knownText ?? line.toString('utf8')
-      if (this.terminalReader.take(text) || this.goReader.take(text, line)) return
-      this.other.add(text)
+  private skip(segments: readonly Segment[]): void {
+    for (const track of segments.flatMap(({ tracks }) => tracks)) {
+      for (const { number } of track.lines.drain()) this.options.onSkip(null, number)
     }
-    this.options.onSkip(whyNoEvent(line), number)
-  }
-
-  private takeFields(fields: Fields, line: Buffer): boolean {
-    const event = testLogEvent(fields)
-    if (event) addEvent(this.options.runs, event, line)
-    return event !== null || this.goJsonReader.take(fields)
   }
 }
 
-function addEvent(runs: Runs, event: RunEvent, line: Buffer): void {
-  const latest = runs.latestOf(event.test)
-  const isAnother = event.event === 'test-start' && latest?.isStarted
-  const run = latest && !isAnother ? latest : runs.begin(event.test, 'raft')
-  run.add(event, line)
+function isAboutRaft({ isGeneric, test, tracks }: Segment): boolean {
+  return (
+    !isGeneric ||
+    test !== undefined ||
+    tracks.some(({ firstTerm }) => firstTerm !== undefined)
+  )
 }

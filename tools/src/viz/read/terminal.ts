@@ -1,4 +1,4 @@
-import type { Role, RunEvent } from '../shared/event.ts'
+import type { Role, RunEvent, SourceLocation } from '../shared/event.ts'
 import type { Runs, RunTaker } from './runs.ts'
 
 const HEADING = /^\s*time {2}server {2}role +term {2}what happens$/
@@ -28,7 +28,7 @@ export class TerminalReader {
     this.runs = runs
   }
 
-  take(text: string): boolean {
+  take(text: string, location?: SourceLocation): boolean {
     const before = this.lineBefore
     this.lineBefore = text
     if (HEADING.test(text) && before !== '') {
@@ -41,7 +41,7 @@ export class TerminalReader {
       return true
     }
     if (!this.current) return false
-    return this.takeRow(this.current.run, text) || this.takeResult(text)
+    return this.takeRow(this.current.run, text, location) || this.takeResult(text)
   }
 
   finish(): void {
@@ -52,7 +52,7 @@ export class TerminalReader {
     }
   }
 
-  private takeRow(run: RunTaker, text: string): boolean {
+  private takeRow(run: RunTaker, text: string, location?: SourceLocation): boolean {
     const [, time, client, server, role, term, msg = ''] = ROW.exec(text) ?? []
     if (time === undefined) return false
     const event: RunEvent = {
@@ -65,7 +65,7 @@ export class TerminalReader {
       ...(role !== undefined && { role: role as Role }),
       ...(term !== undefined && { term: Number(term) }),
     }
-    run.add(event, Buffer.from(JSON.stringify(event)))
+    run.add(event, Buffer.from(JSON.stringify(event)), location)
     return true
   }
 

@@ -12,6 +12,8 @@ import type {
 export interface RaftFacts<Id> {
   /** The term comes from an earlier line, so it cannot prove a violation. */
   readonly isTermInferred?: boolean
+  /** The indexes of `entries` were guessed, so they cannot prove a violation. */
+  readonly isIndexInferred?: boolean
   /** The fields were guessed from free text: they are drawn, but never checked. */
   readonly isProse?: boolean
   /** The line says that this server leads the event's term. */

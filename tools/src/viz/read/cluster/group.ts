@@ -1,0 +1,185 @@
+/**
+ * Decides which logs come from the same cluster. Clusters often reuse IDs and addresses,
+ * and merging two of them would show two leaders in a term, so IDs alone aren't enough.
+ */
+import { MAX_SKEW_MS } from './causality.ts'
+import { groupBy } from './group-by.ts'
+import { parentOf } from './names.ts'
+import {
+  byTime,
+  endTimeOf,
+  type Segment,
+  serversOf,
+  startTimeOf,
+  type Track,
+} from './track.ts'
+
+/** Whole-second timestamps can make consecutive files appear to overlap. */
+const ROTATION_OVERLAP_MS = 1000
+
+interface Group {
+  readonly segments: readonly Segment[]
+  readonly tracks: readonly Track[]
+  readonly servers: ReadonlySet<string>
+  readonly peers: ReadonlySet<string>
+  readonly parents: ReadonlySet<string>
+  readonly clusterId: string | undefined
+  readonly start: number
+  readonly end: number
+}
+
+/** Returns the segments of each timeline, oldest first. Timelines are in input order. */
+export function groupSegments(segments: readonly Segment[]): (readonly Segment[])[] {
+  const groups = new Map(segments.map((segment) => [segment, createGroup([segment])]))
+  const partial = segments.filter(
+    ({ test, tracks }) => test === undefined || serversOf(tracks).size <= 1,
+  )
+  for (const candidates of groupBy(
+    partial,
+    ({ format, test }) => `${format} ${test}`,
+  ).values()) {
+    const pairs = closestPairs(candidates)
+    for (const canJoin of [areConcurrent, areConsecutive]) {
+      for (const pair of pairs) {
+        const [a, b] = pair.map((segment) => groups.get(segment))
+        if (!a || !b || a === b || areUnrelated(a, b)) continue
+        if (!((a.start - b.start || a.end - b.end) > 0 ? canJoin(b, a) : canJoin(a, b)))
+          continue
+        const joined = createGroup([...a.segments, ...b.segments].sort(byTime))
+        for (const segment of joined.segments) groups.set(segment, joined)
+      }
+    }
+  }
+  return [...new Set(groups.values())].map((group) => group.segments)
+}
+
+function createGroup(segments: readonly Segment[]): Group {
+  const tracks = segments.flatMap((segment) => segment.tracks)
+  return {
+    segments,
+    tracks,
+    servers: serversOf(tracks),
+    peers: new Set(tracks.flatMap(({ peers }) => [...peers])),
+    parents: new Set(segments.map(({ origin }) => parentOf(origin))),
+    clusterId: tracks.find(({ clusterId }) => clusterId !== undefined)?.clusterId,
+    start: startTimeOf(tracks),
+    end: endTimeOf(tracks),
+  }
+}
+
+/** Orders pairs by directory, then by how similar their names are, then by start time. */
+function closestPairs(segments: readonly Segment[]): Segment[][] {
+  const items = segments.map((segment) => ({
+    segment,
+    parent: parentOf(segment.origin),
+    words:
+      `${segment.origin.file} ${segment.origin.container}`.match(/\d+|\p{L}+/gu) ?? [],
+    start: startTimeOf(segment.tracks),
+  }))
+  return items
+    .flatMap((a, i) =>
+      items
+        .slice(i + 1)
+        .filter((b) => b.segment.origin !== a.segment.origin)
+        .map((b) => ({
+          pair: [a.segment, b.segment],
+          parent: Number(a.parent !== b.parent),
+          name:
+            a.words.filter((word, at) => word !== b.words[at]).length +
+            Math.max(0, b.words.length - a.words.length),
+          time: Math.abs(a.start - b.start),
+        })),
+    )
+    .sort((a, b) => a.parent - b.parent || a.name - b.name || a.time - b.time || 0)
+    .map(({ pair }) => pair)
+}
+
+function intersects<T>(a: ReadonlySet<T>, b: ReadonlySet<T>): boolean {
+  return [...a].some((value) => b.has(value))
+}
+
+function areUnrelated(a: Group, b: Group): boolean {
+  // A stream is only split where another test or cluster begins.
+  if (
+    a.segments.some(({ origin }) => b.segments.some((other) => other.origin === origin))
+  )
+    return true
+  if (a.clusterId !== undefined && b.clusterId !== undefined)
+    return a.clusterId !== b.clusterId
+  const members = ({ servers, peers }: Group) => new Set([...servers, ...peers])
+  if (intersects(members(a), members(b))) return false
+  if (a.peers.size > 0 && b.peers.size > 0) return true
+  const isSelfContained = ({ servers, parents }: Group) =>
+    servers.size > 1 && parents.size === 1
+  return isSelfContained(a) && isSelfContained(b) && !intersects(a.parents, b.parents)
+}
+
+/** Whether these are different servers that ran at the same time. */
+function areConcurrent(earlier: Group, later: Group): boolean {
+  if (intersects(earlier.servers, later.servers)) return false
+  const hasHarness = ({ tracks }: Group) =>
+    tracks.some(({ server }) => server === undefined)
+  if (hasHarness(earlier) && hasHarness(later)) return false
+  if (later.start === Infinity) return intersects(earlier.parents, later.parents)
+  // The second condition admits logs so short that clock skew hides their overlap.
+  return later.start <= earlier.end || later.start <= earlier.start + MAX_SKEW_MS
+}
+
+/** Whether `later` continues `earlier`, after a log rotation or a restart. */
+function areConsecutive(earlier: Group, later: Group): boolean {
+  if (earlier.servers.size === 0 || later.servers.size === 0) return false
+  const keptRunning = earlier.tracks.some(
+    ({ server = '', endTime }) => !later.servers.has(server) && endTime > later.start,
+  )
+  const isNearby = intersects(earlier.parents, later.parents)
+  const shared = [...later.servers].filter((server) => earlier.servers.has(server))
+  if (
+    !shared.every((server) =>
+      isOneHistory(server, earlier, later, keptRunning && isNearby),
+    )
+  )
+    return false
+  if (keptRunning) return true
+  const isRotated = (id: string) =>
+    !later.tracks.find(({ server }) => server === id)?.hasStart
+  const lastTerm = earlier.tracks.reduce(
+    (term, track) => Math.max(term, track.lastTerm),
+    0,
+  )
+  if (
+    shared.length === 0 &&
+    later.tracks.some(({ firstTerm = Infinity }) => firstTerm < lastTerm)
+  )
+    return false
+  if (isNearby && shared.some(isRotated) && later.start <= earlier.end + MAX_SKEW_MS)
+    return true
+  // After a gap, a second election in the same term means that the cluster was recreated.
+  return !later.tracks.some((b) =>
+    earlier.tracks.some(
+      (a) => (a.server !== b.server || b.hasStart) && intersects(a.termsLed, b.termsLed),
+    ),
+  )
+}
+
+/** Whether a server's logs in both groups follow each other in time and in term. */
+function isOneHistory(server: string, a: Group, b: Group, allowWipe: boolean): boolean {
+  const logs = [...a.segments, ...b.segments]
+    .sort(byTime)
+    .map(({ tracks }) => tracks.filter((track) => track.server === server))
+    .filter((tracks) => tracks.length > 0)
+  let [start, end, term] = [-Infinity, -Infinity, 0]
+  for (const tracks of logs) {
+    const first = startTimeOf(tracks)
+    const tolerance =
+      first % ROTATION_OVERLAP_MS === 0 && first !== start ? ROTATION_OVERLAP_MS : 0
+    if (first < end - tolerance) return false
+    const withTerms = tracks.filter(({ firstTerm }) => firstTerm !== undefined)
+    const [next] = withTerms
+    const isWiped = next?.hasStart && (allowWipe || next !== tracks[0])
+    if ((next?.firstTerm ?? term) < term && !isWiped) return false
+    start = first
+    end = endTimeOf(tracks)
+    term = withTerms.at(-1)?.lastTerm ?? term
+  }
+  return true
+}

@@ -1,0 +1,154 @@
+/** Merges a cluster's logs by time, except that no effect comes before its cause. */
+import { groupBy } from './group-by.ts'
+import {
+  Causes,
+  type Dependencies,
+  DependencyScanner,
+  MAX_SKEW_MS,
+} from './causality.ts'
+
+import type { ParsedLine } from './record-buffer.ts'
+import { type Segment, serversOf, startTimeOf, type Track } from './track.ts'
+
+/** Per server. Bounds memory when a log is very dense or has no timestamps. */
+const MAX_LOOKAHEAD = 20_000
+
+export interface MergedLine extends ParsedLine {
+  readonly file: string
+  readonly server: string | undefined
+  readonly time: number
+  readonly dependencies: Dependencies | null
+  next: MergedLine | undefined
+}
+
+interface Source {
+  readonly track: Track
+  readonly file: string
+  /** The server of the lines that name none. */
+  readonly owner: string | undefined
+}
+
+/** Each server's lines keep their order. */
+export function* mergeSegments(
+  segments: readonly Segment[],
+): Generator<MergedLine, void> {
+  const sources = segments.flatMap(({ tracks, origin, isGeneric }) => {
+    const isShared = isGeneric && serversOf(tracks).size > 1
+    return tracks.map((track) => ({
+      track,
+      file: origin.file,
+      owner: isShared ? undefined : track.server,
+    }))
+  })
+  const start = startTimeOf(sources.map(({ track }) => track))
+  const causes = new Causes()
+  const queues = [...groupBy(sources, ({ track }) => track.server ?? '')].map(
+    ([server, own]) =>
+      new Queue(readServer(server, own, start === Infinity ? 0 : start), causes),
+  )
+  const hasFacts = ({ dependencies }: MergedLine) =>
+    !dependencies || !causes.awaitsFact(dependencies)
+  // Guesses from prose must not reorder a single file.
+  const isReady = (line: MergedLine) =>
+    !line.dependencies ||
+    (line.record.isProse === true && segments.length === 1) ||
+    (hasFacts(line) && !causes.awaitsMessage(line.dependencies))
+  for (let first = earliest(queues); first?.head; first = earliest(queues)) {
+    const horizon = first.head.time + MAX_SKEW_MS
+    for (const queue of queues) queue.readUntil(horizon)
+    // Missing lines can create a cycle. Message pairs are the least certain part of it.
+    const queue = isReady(first.head)
+      ? first
+      : (earliest(queues, horizon, isReady) ??
+        earliest(queues, horizon, hasFacts) ??
+        first)
+    const line = queue.shift()
+    if (line) yield line
+  }
+}
+
+function earliest(
+  queues: readonly Queue[],
+  horizon = Infinity,
+  accepts?: (line: MergedLine) => boolean,
+): Queue | undefined {
+  let best: Queue | undefined
+  for (const queue of queues) {
+    const { head } = queue
+    if (!head || head.time > horizon) continue
+    if (best?.head && compare(head, best.head) >= 0) continue
+    if (!accepts || accepts(head)) best = queue
+  }
+  return best
+}
+
+function compare(a: MergedLine, b: MergedLine): number {
+  if (a.time !== b.time) return a.time - b.time
+  const terms = a.file === b.file ? 0 : (a.record.term ?? 0) - (b.record.term ?? 0)
+  return terms || a.number - b.number
+}
+
+function* readServer(
+  id: string,
+  sources: readonly Source[],
+  start: number,
+): Generator<MergedLine, void> {
+  const scanner = new DependencyScanner(id)
+  let time = start
+  for (const { track, file, owner } of sources) {
+    if (track.startTime !== Infinity) time = Math.max(time, track.startTime)
+    for (const { record, bytes, number } of track.lines.drain()) {
+      time = Math.max(time, record.time ?? time)
+      const server = record.server ?? owner
+      yield {
+        record,
+        bytes,
+        number,
+        file,
+        server,
+        time,
+        dependencies: scanner.scan(record),
+        next: undefined,
+      }
+    }
+  }
+}
+
+/** A server's next lines, read far enough ahead to find causes with late timestamps. */
+class Queue {
+  head: MergedLine | undefined
+  private tail: MergedLine | undefined
+  private length = 0
+  private readonly lines: Iterator<MergedLine, void>
+  private readonly causes: Causes
+
+  constructor(lines: Iterator<MergedLine, void>, causes: Causes) {
+    this.lines = lines
+    this.causes = causes
+    this.readUntil(-Infinity)
+  }
+
+  readUntil(time: number): void {
+    while (!this.tail || (this.tail.time <= time && this.length < MAX_LOOKAHEAD)) {
+      const { value: line } = this.lines.next()
+      if (!line) return
+      if (line.dependencies) this.causes.expect(line.dependencies)
+      if (this.tail) this.tail.next = line
+      else this.head = line
+      this.tail = line
+      this.length += 1
+    }
+  }
+
+  shift(): MergedLine | undefined {
+    const line = this.head
+    if (!line) return undefined
+    if (line.dependencies) this.causes.complete(line.dependencies)
+    this.head = line.next
+    line.next = undefined
+    this.length -= 1
+    if (!this.head) this.tail = undefined
+    this.readUntil(-Infinity)
+    return line
+  }
+}

@@ -1,0 +1,101 @@
+/** Names servers and timelines, and assigns each server a column. */
+import { basename, dirname, resolve } from 'node:path'
+import { groupBy } from './group-by.ts'
+import { type Origin, type Segment, serversOf } from './track.ts'
+
+const ROTATION_SUFFIX = /[-_.](?:\d{8,}|\d{4}-\d\d-\d\d[\dT:._-]*|old|prev|previous)$/
+const EXTENSION = /\.(?:log|txt|out|jsonl?|ndjson)(?:[-.][^/\\]*)?$/
+
+/** The directory or combined log in which a stream's siblings are likely to be. */
+export function parentOf({ file, container }: Origin): string {
+  return container === undefined ? dirname(resolve(file)) : resolve(file)
+}
+
+/** The name that all rotated files of a log share. */
+function stemOf({ file, container }: Origin): string {
+  if (container !== undefined) return container.replace(/\/.*/, '')
+  return basename(file, '.gz').replace(EXTENSION, '').replace(ROTATION_SUFFIX, '')
+}
+
+/**
+ * Identifies the server of each segment that names none, from its other rotated files
+ * or else from the name of its file or container.
+ *
+ * @returns notes for the user.
+ */
+export function identifyServers(segments: readonly Segment[]): string[] {
+  const notes: string[] = []
+  const parents = groupBy(segments, ({ origin }) => parentOf(origin))
+  for (const [parent, siblings] of parents) {
+    const logs = groupBy(siblings, ({ origin }) => stemOf(origin))
+    for (const [stem, files] of logs) {
+      const known = [...serversOf(files.flatMap(({ tracks }) => tracks))]
+      const label =
+        logs.size === 1 && parents.size > 1 ? `${basename(parent)}/${stem}` : stem
+      const server = known.length === 1 ? known[0] : label
+      for (const { tracks, test, origin } of files) {
+        if (test !== undefined || serversOf(tracks).size > 0) continue
+        for (const track of tracks) track.server = server
+        notes.push(`${origin.file}: no line names its server; assuming ${server}`)
+      }
+    }
+  }
+  return notes
+}
+
+export function timelineName(segments: readonly Segment[]): string {
+  const [first] = segments
+  if (first?.test !== undefined) return first.test
+  const files = new Set(segments.map(({ origin }) => origin.file))
+  const directories = new Set([...files].map((file) => dirname(resolve(file))))
+  const [file = ''] = files
+  const [directory = ''] = directories
+  if (files.size === 1) return stemOf({ file }) || 'cluster'
+  return (directories.size === 1 && basename(directory)) || 'cluster'
+}
+
+/** Maps the IDs in a log to server numbers. Small numeric IDs keep their value. */
+export class ServerNumbers {
+  private readonly numbers = new Map<string, number>()
+  private readonly names: Map<number, string>
+  private next = 0
+
+  /** @param names receives the display names. */
+  constructor(segments: readonly Segment[], names: Map<number, string>) {
+    this.names = names
+    const servers = [...displayNames(segments)]
+    servers.sort(([, a], [, b]) => a.localeCompare(b, 'en', { numeric: true }))
+    for (const [id, name] of servers) {
+      const isAmbiguous = servers.some((other) => other[0] !== id && other[1] === name)
+      names.set(this.get(id), isAmbiguous ? `${name} (${id})` : name)
+    }
+  }
+
+  get(id: string): number {
+    const known = this.numbers.get(id)
+    if (known !== undefined) return known
+    while (this.names.has(this.next)) this.next += 1
+    const number =
+      isSmallNumber(id) && !this.names.has(Number(id)) ? Number(id) : this.next
+    this.numbers.set(id, number)
+    this.names.set(number, id)
+    return number
+  }
+}
+
+const isSmallNumber = (id: string): boolean => /^\d{1,6}$/.test(id)
+
+/** Prefers the member name. A hash or an address gives way to the name of its log. */
+function displayNames(segments: readonly Segment[]): Map<string, string> {
+  const names = new Map<string, string>()
+  const stems = new Set(segments.map(({ origin }) => stemOf(origin)))
+  for (const { tracks, origin, isGeneric } of segments) {
+    const useStem = !isGeneric && stems.size > 1 && serversOf(tracks).size === 1
+    for (const { server, serverName } of tracks) {
+      if (server === undefined) continue
+      const fallback = useStem && !isSmallNumber(server) ? stemOf(origin) : server
+      names.set(server, serverName ?? names.get(server) ?? fallback)
+    }
+  }
+  return names
+}

@@ -1,0 +1,73 @@
+import { groupBy } from './group-by.ts'
+import type { ClusterRecord, ParsedLine } from './record-buffer.ts'
+import { type Segment, Track } from './track.ts'
+
+/** More than this suggests that a request ID was mistaken for the server. */
+const MAX_SERVERS = 64
+
+/** Splits a stream by test, by cluster and by server. */
+export class SegmentBuilder {
+  private readonly stream: Omit<Segment, 'tracks'>
+  private readonly segments: Segment[] = []
+  private readonly byServer = new Map<string, Track>()
+  private tracks: Track[] = []
+  private current: Track | undefined
+  private test: string | undefined
+
+  constructor(stream: Omit<Segment, 'tracks'>) {
+    this.stream = stream
+    this.test = stream.test
+  }
+
+  add(line: ParsedLine): void {
+    const { record } = line
+    if (record.event === 'test-start') {
+      this.endTest()
+      this.test = record.test ?? this.stream.test
+    }
+    if (record.event === 'test-end') this.test ??= record.test
+    this.current = this.trackFor(record)
+    this.current.add(line)
+  }
+
+  finish(): Segment[] {
+    this.endTest()
+    return this.segments
+  }
+
+  private trackFor({ server, event }: ClusterRecord): Track {
+    const { current, byServer } = this
+    const isSame =
+      server === undefined || current?.server === undefined || current.server === server
+    if (current && !isSame && byServer.size >= MAX_SERVERS && !byServer.has(server))
+      return current
+    let track = isSame ? current : byServer.get(server)
+    const isRestart =
+      event === 'start' && (track?.server ?? track?.firstTerm) !== undefined
+    if (!track || isRestart) {
+      track?.lines.compress()
+      track = new Track()
+      this.tracks.push(track)
+    }
+    if (server !== undefined && track.server === undefined) byServer.set(server, track)
+    return track
+  }
+
+  /** A process that never identifies itself inherits the IDs of its predecessor. */
+  private endTest(): void {
+    const { tracks, test } = this
+    let server = tracks.find((track) => track.server !== undefined)?.server
+    let clusterId = tracks.find((track) => track.clusterId !== undefined)?.clusterId
+    for (const track of tracks) {
+      server = track.server ??= server
+      clusterId = track.clusterId ??= clusterId
+      track.lines.compress()
+    }
+    for (const cluster of groupBy(tracks, (track) => track.clusterId).values()) {
+      this.segments.push({ ...this.stream, test, tracks: cluster })
+    }
+    this.tracks = []
+    this.current = undefined
+    this.byServer.clear()
+  }
+}

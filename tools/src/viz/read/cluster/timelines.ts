@@ -1,0 +1,75 @@
+/** Turns the buffered logs of all inputs into one run per cluster or test. */
+import type { RunEvent } from '../../shared/event.ts'
+import type { Runs } from '../runs.ts'
+import { EventConverter } from './events.ts'
+import { groupSegments } from './group.ts'
+import { mergeSegments } from './merge.ts'
+import { identifyServers, ServerNumbers, timelineName } from './names.ts'
+import { LIVE_LOG, TEST_LOG } from './own-events.ts'
+import type { Segment } from './track.ts'
+
+const BATCH_LINES = 2000
+
+/**
+ * @param drain waits for the output to catch up.
+ * @returns notes for the user.
+ */
+export async function addTimelines(
+  segments: readonly Segment[],
+  runs: Runs,
+  drain: () => Promise<void>,
+): Promise<string[]> {
+  const notes = identifyServers(segments)
+  const groups = groupSegments(segments)
+  const clusters = groups.filter(([first]) => first?.test === undefined)
+  for (const group of groups) {
+    const name = timelineName(group)
+    if (clusters.length > 1 && clusters.includes(group)) {
+      const logs = group.map(({ origin }) => origin.container ?? origin.file)
+      notes.push(`${name}: treated as a separate cluster: ${logs.join(', ')}`)
+    }
+    const shiftMs = Math.round(await addTimeline(name, group, runs, drain))
+    if (shiftMs > 0) {
+      notes.push(
+        `${name}: some lines are shown up to ${shiftMs} ms after their timestamps, so that effects follow their causes`,
+      )
+    }
+    await drain()
+  }
+  return notes
+}
+
+/** @returns the largest shift of a line beyond the resolution of its timestamp, in ms. */
+async function addTimeline(
+  name: string,
+  group: readonly Segment[],
+  runs: Runs,
+  drain: () => Promise<void>,
+): Promise<number> {
+  const format = group[0]?.format
+  const isOwn = format === TEST_LOG || format === LIVE_LOG
+  const run = runs.begin(name, isOwn ? 'raft' : 'cluster')
+  const converter = new EventConverter(name, new ServerNumbers(group, run.serverNames))
+  let time = -Infinity
+  let shiftMs = 0
+  let end: RunEvent | undefined
+  for (const line of mergeSegments(group)) {
+    const { record, bytes, file, number } = line
+    time = Math.max(time, line.time)
+    shiftMs = Math.max(
+      shiftMs,
+      time - (record.time ?? time) - (record.timeResolutionMs ?? 0),
+    )
+    let event = converter.convert(line, time)
+    if (event.event === 'test-end') {
+      // One server's pass must not hide another's failure.
+      if (end?.status === 'fail') event = { ...end, time, msg: event.msg }
+      end = event
+    }
+    run.add(event, bytes, { file, line: number })
+    if (run.rows % BATCH_LINES === 0) await drain()
+  }
+  const isTest = run.isStarted || end || (format === TEST_LOG && group.length === 1)
+  if (!isTest) run.setResult('log', null, null)
+  return shiftMs
+}
