@@ -66,7 +66,11 @@ export class CommitCheck {
   add(line: LogLine): void {
     const { event, entries, index, state, command } = line.event
     if (event === 'truncate' && index !== undefined) this.truncate(index, line)
-    if (event === 'append' && entries) this.append(entries, line)
+    if (event === 'append' && line.event.isIndexInferred) {
+      // Any entry may have been rewritten.
+      this.entries = []
+      this.truncation = null
+    } else if (entries && event === 'append') this.append(entries, line)
     if (event === 'apply' && index !== undefined) {
       // The line that replaced this entry before it committed may be missing.
       if (commandsDiffer(this.entries[index]?.command, command)) {

@@ -16,7 +16,7 @@ const TIME_FIELD = /[{,] ?"time": ?-?\d/
 const TEST_OUTPUT =
   /"Action":"(?:start|run|output)"|time {2}server {2}role +term {2}what happens/
 const GO_ORIGINAL =
-  /:\d\d(?:\.\d+)? \[(?:TEST\] |kv \d+\] |\d+\] (?:election timer started \(|listening at |becomes (?:Follower with term=|Candidate \(currentTerm=|Leader; term=|Dead)|(?:RequestVote|AppendEntries): \{Term:))/
+  /:\d\d(?:\.\d+)? (?:\S+\.go:\d+: )?\[(?:TEST\] |kv \d+\] |\d+\] (?:election timer started \(|listening at |becomes (?:Follower with term=|Candidate \(currentTerm=|Leader; term=|Dead)|(?:RequestVote|AppendEntries): \{Term:))/
 /** The layout of the Go original, which its forks fill with their own messages. */
 const GO_LAYOUT = /(?<!\d{4}[-/]\d\d[-/]\d\d[ T])\d\d:\d\d:\d\d(?:\.\d+)? \[\d+\]/
 const GO_TEST = /=== RUN |--- (?:PASS|FAIL|SKIP): /

@@ -60,7 +60,9 @@ export class LogStream {
 
   flush(): void {
     if (!this.reader) return
-    const lines = this.lines.splice(0)
+    const batch = this.lines.splice(0)
+    const lines =
+      this.detector.format === LIVE_LOG ? batch.flatMap(withoutEventFraming) : batch
     for (const line of lines) this.reader.take(line, lines)
   }
 
@@ -93,9 +95,6 @@ export class LogStream {
     const { format = TEST_LOG } = this.detector
     if (typeof format !== 'string')
       return new FormatReader(origin, format, options, onSkip)
-    // Server-sent events start with a comment.
-    if (format === LIVE_LOG)
-      this.lines = this.lines.filter(({ bytes }) => bytes.indexOf(':') !== 0)
     const events = new OwnEvents(
       origin,
       runs,
@@ -104,4 +103,12 @@ export class LogStream {
     )
     return new TestLogReader({ file: origin.file, runs, events, other, onSkip })
   }
+}
+
+/** A saved /log stream consists of server-sent events and comments. */
+function withoutEventFraming(line: InputLine): InputLine[] {
+  const [prefix = ''] = /^(?:data: ?|:)/.exec(line.bytes.toString('latin1', 0, 6)) ?? []
+  return prefix === ':'
+    ? []
+    : [{ ...line, bytes: prefix ? line.bytes.subarray(prefix.length) : line.bytes }]
 }

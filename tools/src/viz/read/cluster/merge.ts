@@ -1,11 +1,12 @@
 /** Merges a cluster's logs by time, except that no effect comes before its cause. */
-import { groupBy } from './group-by.ts'
+
 import {
   Causes,
   type Dependencies,
   DependencyScanner,
   MAX_SKEW_MS,
 } from './causality.ts'
+import { groupBy } from './group-by.ts'
 
 import type { ParsedLine } from './record-buffer.ts'
 import { type Segment, serversOf, startTimeOf, type Track } from './track.ts'
