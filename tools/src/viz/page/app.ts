@@ -1,7 +1,6 @@
 import { banner } from './banner.ts'
 import { causeOf, nextOf } from './causes.ts'
-import { type DetailActions, details } from './details.ts'
-import { h } from './dom.ts'
+import { button, h } from './dom.ts'
 import {
   applyFilters,
   type Filtered,
@@ -16,11 +15,10 @@ import { type Command, listenToKeys } from './keys.ts'
 import { Layout, type Spacing } from './layout.ts'
 import type { Look } from './look.ts'
 import { Overview } from './overview.ts'
-import { statePanel } from './panel.ts'
 import type { Lines } from './raw.ts'
 import { sheetHandle } from './sheet.ts'
+import { SidePanel } from './side-panel.ts'
 import { Table } from './table.ts'
-import { telling } from './telling.ts'
 import { type MarkKind, NONE, positionNotAfter, type Timeline } from './timeline.ts'
 import { Toolbar } from './toolbar.ts'
 import { counted } from './words.ts'
@@ -59,7 +57,14 @@ export class App {
   private readonly overview: Overview
   private readonly toolbar: Toolbar
   private readonly table: Table
-  private readonly side = h('aside', { 'aria-label': 'State and details', tabindex: 0 })
+  private readonly side = new SidePanel({
+    select: (row) => this.select(row),
+    selectTerm: (row) => this.onTapped(row, true),
+    togglePin: (row) => this.togglePin(row),
+    copy: () => void this.copyRaw(),
+    line: (row) => this.raw.line(row),
+    isPinned: (row) => this.pinned.has(row),
+  })
   private readonly main = h('main')
   private readonly toast = h('p', { class: 'toast', role: 'status' })
   private readonly help: HTMLDialogElement
@@ -91,7 +96,7 @@ export class App {
 
   /** Fills the page, with the view in the address. */
   mount(root: HTMLElement): void {
-    this.main.append(this.table.element, sheetHandle(this.main), this.side)
+    this.main.append(this.table.element, sheetHandle(this.main), this.side.element)
     root.replaceChildren(this.overview.element, this.toolbar.element, this.main)
     root.append(this.toast, this.help)
     // A live run has no end to jump to, and its view has no address.
@@ -127,7 +132,8 @@ export class App {
     return h(
       'header',
       {},
-      banner(this.timeline, index, (row) => this.select(row)),
+      banner(this.timeline, index, (row) => this.onTapped(row)),
+      button('Summary of terms', () => this.showSummary(), { class: 'summary-link' }),
       legend(chapter, this.timeline.header),
     )
   }
@@ -142,12 +148,12 @@ export class App {
     this.chosenLook = view.look
     this.overview.setCompressed(view.spacing === 'even')
     this.filters = view.filters
-    const selected = view.selected ?? this.timeline.header.openAt ?? 0
+    const selected = view.selected ?? this.timeline.openingRow
     this.selected = Math.min(selected, this.timeline.rows - 1)
     // Set before the table is drawn, so that it is not drawn twice.
     this.table.choose(this.selected, this.pinned)
     await this.refilter()
-    this.renderSide()
+    this.renderSide(selected === this.timeline.openingRow)
     if (view.top !== null) this.scrollToRow(view.top)
     else if (this.selected !== NONE) this.table.reveal(this.selected)
   }
@@ -167,6 +173,7 @@ export class App {
     // A newer search has begun in the meantime: show its result instead.
     if (search !== this.searches) return
     this.filtered = applyFilters(timeline, filters, found)
+    this.table.fitLanesTo(this.filtered.rows)
     this.overview.setFound(this.filtered.found)
     this.relayout()
     this.toolbar.showFound(this.filtered, this.selected)
@@ -214,9 +221,9 @@ export class App {
     }
   }
 
-  private select(row: number): void {
+  private select(row: number, withSummary = false): void {
     this.stay()
-    this.setSelected(row)
+    this.setSelected(row, withSummary)
     this.table.reveal(row)
   }
 
@@ -226,37 +233,29 @@ export class App {
   }
 
   /** On a phone, the explanation of a row appears below it. */
-  private onTapped(row: number): void {
-    this.select(row)
+  private onTapped(row: number, withSummary = false): void {
+    this.select(row, withSummary)
     this.main.scrollIntoView({ block: 'nearest' })
+    this.table.element.scrollIntoView({ block: 'nearest' })
   }
 
-  private setSelected(row: number): void {
+  private setSelected(row: number, withSummary = false): void {
     this.selected = row
     this.table.setSelected(row, this.pinned)
     this.toolbar.showFound(this.filtered, row)
-    this.renderSide()
+    this.renderSide(withSummary)
     this.saveHash()
   }
 
-  private renderSide(): void {
+  private renderSide(withSummary = false): void {
     if (this.selected < 0) return
-    if (this.isFollowing) {
-      this.side.replaceChildren(statePanel(this.timeline, this.selected))
-      return
-    }
-    const actions: DetailActions = {
-      select: (row) => this.select(row),
-      togglePin: (row) => this.togglePin(row),
-      copy: () => void this.copyRaw(),
-      line: (row) => this.raw.line(row),
-      isPinned: (row) => this.pinned.has(row),
-    }
-    this.side.replaceChildren(
-      telling(this.timeline, this.selected, actions),
-      statePanel(this.timeline, this.selected),
-      details(this.timeline, this.selected, actions),
-    )
+    if (this.isFollowing) this.side.showLive(this.timeline, this.selected)
+    else this.side.show(this.timeline, this.selected, withSummary)
+  }
+
+  private showSummary(): void {
+    this.stay()
+    this.side.focusSummary()
   }
 
   private goTo(row: number): void {
@@ -388,6 +387,7 @@ export class App {
       command('PageUp', 'a page back', () => this.move(-this.rowsPerPage)),
       command(['Home', 'g'], 'first event', () => this.move(-this.timeline.rows)),
       command(['End', 'G'], 'last event', () => this.move(this.timeline.rows)),
+      command('s', 'summary of terms', () => this.showSummary()),
       command('l', 'next leader', jump('leader', 1)),
       command('L', 'previous leader', jump('leader', -1)),
       command('f', 'next fault', jump('fault', 1)),

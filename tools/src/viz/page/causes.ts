@@ -38,7 +38,7 @@ export function effectsOf(timeline: Timeline, row: number): number[] {
     const next = rows[at] ?? NONE
     const isAnswer = isReply(timeline, next) && timeline.rpc[next] === timeline.rpc[row]
     const isInTurn = isSameTurn(timeline, row, next)
-    if (causeOf(timeline, next) === row) effects.push(next)
+    if ((isAnswer || isInTurn) && causeOf(timeline, next) === row) effects.push(next)
     // The answer comes last, and can come after its turn: storage takes time.
     if (isAnswer || (!isRequest && !isInTurn)) break
   }
@@ -82,6 +82,8 @@ function turnOf(timeline: Timeline, row: number): number {
 }
 
 function isSameTurn(timeline: Timeline, from: number, to: number): boolean {
+  // With coarse timestamps and missing lines, being adjacent doesn't make a cause.
+  if (timeline.isPartial) return false
   const ms = (timeline.times[to] ?? 0) - (timeline.times[from] ?? 0)
   return ms <= (timeline.header.network === 'simulated' ? 0 : TURN_MS)
 }

@@ -1,4 +1,4 @@
-import { FLAG } from '../shared/format.ts'
+import { FLAG, UNRECOGNIZED } from '../shared/format.ts'
 import type { Timeline } from './timeline.ts'
 
 /** The search, and the events that are hidden in the table. */
@@ -49,13 +49,24 @@ export const NOTHING_SHOWN: Filtered = {
 const DROWNING_SHARE = 0.4
 const DROWNING_ROWS = 60
 
-/** The filters of a new page: it hides heartbeats if they are most of the run. */
+/** The filters of a new page: it hides unrecognized lines, and heartbeats if many. */
 export function firstFilters(timeline: Timeline): Filters {
   let heartbeats = 0
   for (const flags of timeline.flags) if (flags & FLAG.heartbeat) heartbeats += 1
   const drown =
     timeline.rows > DROWNING_ROWS && heartbeats > DROWNING_SHARE * timeline.rows
-  return { ...NO_FILTERS, hideHeartbeats: drown }
+  const other = timeline.header.events.indexOf(UNRECOGNIZED)
+  // Hiding every line of the servers would leave an empty table.
+  const hideOther =
+    other !== -1 &&
+    timeline.event.some(
+      (kind, row) => kind !== other && timeline.isServer(timeline.lane[row] ?? 0),
+    )
+  return {
+    ...NO_FILTERS,
+    hideHeartbeats: drown,
+    events: hideOther ? [UNRECOGNIZED] : [],
+  }
 }
 
 /**
@@ -73,6 +84,8 @@ export function applyFilters(
   )
   const methodHidden = methods.map((name) => filters.methods.includes(name))
   const hits = foundRows ?? (filters.text ? timeline.find(filters.text) : null)
+  // In a text log, `term=3` is part of the message rather than a JSON field.
+  if (foundRows && timeline.isPartial) timeline.message.find(filters.text, foundRows)
   const eventHidden = events.map((name) => filters.events.includes(name))
   const hidden = { heartbeats: 0, servers: 0, methods: 0, events: 0, text: 0 }
   const rows = new Int32Array(timeline.rows)

@@ -57,7 +57,8 @@ export function readHash(hash: string, rows: number, first: Filters): View {
       hideHeartbeats: heartbeats === null ? first.hideHeartbeats : heartbeats === '0',
       servers: list('hs').map(Number).filter(Number.isInteger),
       methods: fields.getAll('hm'),
-      events: list('he'),
+      // `writeHash` always writes `hb`, so without it the defaults apply.
+      events: heartbeats === null && !fields.has('he') ? first.events : list('he'),
     },
   }
 }

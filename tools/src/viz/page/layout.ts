@@ -11,6 +11,8 @@ const MOST_SCROLLED = 15_000_000
 /** Time without any visible event for this long counts as idle. */
 export const IDLE_MS = 20
 const PX_PER_MS = 6
+/** The scale shrinks until the longest gap fits, since the canvas has to span it. */
+const MAX_GAP_PX = 8000
 
 /** The positions of the visible rows, in px from the top of the first row. */
 export class Layout {
@@ -24,6 +26,7 @@ export class Layout {
   readonly rowHeight: number
   private readonly tops: Float64Array
   private readonly times: Float64Array
+  private readonly pxPerMs: number
 
   constructor(
     rows: Int32Array,
@@ -37,6 +40,10 @@ export class Layout {
     this.count = rows.length
     this.spacing = spacing
     this.tops = new Float64Array(rows.length + 1)
+    this.pxPerMs =
+      spacing === 'time'
+        ? Math.min(PX_PER_MS, MAX_GAP_PX / this.longestGap())
+        : PX_PER_MS
     let top = 0
     for (let i = 0; i < rows.length; i += 1) {
       top += this.space(i)
@@ -90,6 +97,12 @@ export class Layout {
     return (this.height - viewport) / (this.scrollHeight - viewport)
   }
 
+  private longestGap(): number {
+    let longest = 0
+    for (let i = 1; i < this.count; i += 1) longest = Math.max(longest, this.gap(i))
+    return longest
+  }
+
   private gap(position: number): number {
     if (position === 0) return 0
     const before = this.times[this.rows[position - 1] ?? 0] ?? 0
@@ -98,6 +111,6 @@ export class Layout {
 
   private space(position: number): number {
     if (this.spacing === 'even') return this.breakBefore(position) > 0 ? BREAK_HEIGHT : 0
-    return Math.max(0, this.gap(position) * PX_PER_MS - this.rowHeight)
+    return Math.max(0, this.gap(position) * this.pxPerMs - this.rowHeight)
   }
 }

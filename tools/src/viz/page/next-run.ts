@@ -36,7 +36,7 @@ function selectAgain(timeline: Timeline): number | null {
   const hash = readFields()
   if (hash.has(SELECTED)) return null
   const place = sessionStorage.getItem(PLACE)
-  if (place === null) return timeline.header.openAt ?? 0
+  if (place === null) return timeline.openingRow
   const row = nearestTo(timeline, JSON.parse(place))
   hash.set(SELECTED, String(row + 1))
   history.replaceState(null, '', `#${hash}`)

@@ -1,7 +1,8 @@
+import { ROLES } from '../shared/format.ts'
 import { h, listen } from './dom.ts'
 import { NONE, positionNotAfter, type Timeline } from './timeline.ts'
 import { TimeScale } from './timescale.ts'
-import { count, durationText, roleName, timeText } from './words.ts'
+import { abbreviate, count, durationText, roleName } from './words.ts'
 
 /** All in px. */
 const TERMS_HEIGHT = 18
@@ -10,6 +11,8 @@ const MARKS_HEIGHT = 16
 const MARK_WIDTH = 9
 const GAP = 3
 const HATCH = 4
+/** With less width per break, the zigzags would erase the strip. */
+const MIN_BREAK_SPACING = 40
 
 interface OverviewActions {
   /** Called when the person points at a time of the run. */
@@ -98,8 +101,8 @@ export class Overview {
     this.frame.style.left = `${left}%`
     this.frame.style.width = `max(6px, ${Math.max(0, right - left)}%)`
     this.strip.setAttribute('aria-valuenow', String(first + 1))
-    const time = timeText(this.timeline.times[first] ?? 0)
-    const where = `event ${count(first + 1)} of ${count(this.timeline.rows)}, ${time} ms`
+    const time = this.timeline.clock.label(first)
+    const where = `event ${count(first + 1)} of ${count(this.timeline.rows)}, ${time}`
     this.strip.setAttribute('aria-valuetext', where)
   }
 
@@ -122,7 +125,7 @@ export class Overview {
       return element
     }
     const lanes = this.serverLanes.map((lane) =>
-      name(this.timeline.header.lanes[lane]?.label ?? '', LANE_HEIGHT),
+      name(abbreviate(this.timeline.header.lanes[lane]?.label ?? ''), LANE_HEIGHT),
     )
     const names = [
       name('Terms', TERMS_HEIGHT + GAP),
@@ -254,6 +257,8 @@ export class Overview {
   }
 
   private drawRoles(context: CanvasRenderingContext2D, width: number): void {
+    const roles = ROLES.map((role) => role.toLowerCase())
+    const colors = new Map(roles.map((role) => [role, this.color(`--strip-${role}`)]))
     for (const [i, lane] of this.serverLanes.entries()) {
       const y = TERMS_HEIGHT + GAP + i * LANE_HEIGHT
       const rows = this.timeline.changes[lane] ?? []
@@ -262,7 +267,7 @@ export class Overview {
         const x0 = this.placeOf(row) * width
         const next = rows[j + 1]
         const x1 = next === undefined ? width : this.placeOf(next) * width
-        context.fillStyle = this.color(`--strip-${role}`)
+        context.fillStyle = colors.get(role) ?? ''
         // The height also shows the role, so that colours are not needed for that.
         const inset = role === 'leader' ? 0 : role === 'candidate' ? 1.5 : 3
         const height = LANE_HEIGHT - 1 - 2 * inset
@@ -352,7 +357,8 @@ export class Overview {
   private drawBreaks(context: CanvasRenderingContext2D, width: number): void {
     context.strokeStyle = this.color('--surface')
     context.lineWidth = 3
-    for (const { at } of this.scale.breaks) {
+    const longest = this.scale.breaks.toSorted((a, b) => b.ms - a.ms)
+    for (const { at } of longest.slice(0, width / MIN_BREAK_SPACING)) {
       const x = (at / this.scale.length) * width
       context.beginPath()
       for (let y = 0, side = 1; y <= this.height; y += 5, side = -side) {

@@ -1,6 +1,13 @@
 import { h } from './dom.ts'
 import { type LogEntry, type Snapshot, STANDINGS, type Timeline } from './timeline.ts'
-import { count, laneName, roleLetter, roleName } from './words.ts'
+import {
+  abbreviate,
+  count,
+  laneName,
+  roleLetter,
+  roleName,
+  serverLabel,
+} from './words.ts'
 
 /** How many entries of each log to show; the last ones matter. */
 const ENTRIES_SHOWN = 7
@@ -11,15 +18,30 @@ const TERM_COLORS = 6
 export function statePanel(timeline: Timeline, row: number): HTMLElement {
   const lanes = timeline.header.lanes.flatMap((lane, i) =>
     lane.kind === 'server' && !timeline.isToCome(i, row)
-      ? [{ id: lane.id, now: timeline.snapshot(i, row) }]
+      ? [
+          {
+            id: lane.id,
+            label: serverLabel(timeline, lane.id),
+            now: timeline.snapshot(i, row),
+          },
+        ]
       : [],
   )
   return h(
     'section',
     { class: 'states', 'aria-label': 'Every server at this event' },
-    h('h2', {}, 'Servers', h('small', {}, ` after event ${count(row + 1)}`)),
+    h(
+      'h2',
+      {},
+      'Servers',
+      h(
+        'small',
+        {},
+        `${timeline.isPartial ? ' as last logged,' : ''} after event ${count(row + 1)}`,
+      ),
+    ),
     serverTable(timeline, lanes, row),
-    ...configurations(lanes),
+    ...configurations(timeline, lanes),
     ...deposedNotes(timeline, row),
     timeline.hasLogs ? logTable(timeline, lanes) : null,
   )
@@ -27,6 +49,7 @@ export function statePanel(timeline: Timeline, row: number): HTMLElement {
 
 interface Server {
   readonly id: number
+  readonly label: string
   readonly now: Snapshot
 }
 
@@ -36,6 +59,12 @@ function deposedNotes(timeline: Timeline, row: number): HTMLElement[] {
     const deposed = timeline.deposedAt(lane, row)
     if (!deposed) return []
     const by = laneName(timeline, deposed.by)
+    if (timeline.isPartial) {
+      const note =
+        `${by} was elected in term ${deposed.term}, but ${laneName(timeline, lane)} has ` +
+        'not logged stepping down. It may be down, paused or partitioned.'
+      return [h('p', { class: 'deposed-note' }, note)]
+    }
     const text =
       `${laneName(timeline, lane)} still believes that it leads. It was deposed at event ` +
       `${count(deposed.fromRow + 1)}, when ${by} came to lead term ${deposed.term}: a ` +
@@ -46,13 +75,13 @@ function deposedNotes(timeline: Timeline, row: number): HTMLElement[] {
 }
 
 /** The members of the cluster: the last configuration in each log, which may differ. */
-function configurations(servers: readonly Server[]): HTMLElement[] {
-  const at = new Map<string, number[]>()
-  for (const { id, now } of servers) {
+function configurations(timeline: Timeline, servers: readonly Server[]): HTMLElement[] {
+  const at = new Map<string, string[]>()
+  for (const { label, now } of servers) {
     const { members } = now.state
     if (!Array.isArray(members)) continue
-    const names = members.join(', ') || 'nobody'
-    at.set(names, [...(at.get(names) ?? []), id])
+    const names = members.map((id) => serverLabel(timeline, id)).join(', ') || 'nobody'
+    at.set(names, [...(at.get(names) ?? []), label])
   }
   if (at.size === 0) return []
   const list = [...at].map(([names, ids]) => {
@@ -70,7 +99,7 @@ function serverTable(
 ): HTMLElement {
   const head = ['', 'Role', 'Term', 'Voted for']
   if (timeline.hasLogs) head.push('Commit', 'Applied')
-  const rows = servers.map(({ id, now }) => {
+  const rows = servers.map(({ id, label, now }) => {
     const { role, term, state } = now
     const name = h('span', { class: `role role-${roleName(role).toLowerCase()}` })
     name.append(
@@ -85,10 +114,18 @@ function serverTable(
       name.append(h('small', {}, ` ${STANDINGS[outsider.kind]}`))
     }
     const cells = [
-      h('th', { scope: 'row' }, String(id)),
+      h('th', { scope: 'row', title: label }, abbreviate(label)),
       h('td', {}, name),
-      h('td', { class: 'number' }, String(term)),
-      h('td', { class: 'number' }, textOf(state.votedFor)),
+      h(
+        'td',
+        { class: 'number' },
+        timeline.isPartial && term === 0 ? '–' : String(term),
+      ),
+      h(
+        'td',
+        { class: 'number' },
+        abbreviate(serverLabel(timeline, state.votedFor ?? '–')),
+      ),
     ]
     if (timeline.hasLogs) {
       cells.push(h('td', { class: 'number' }, textOf(state.commitIndex)))
@@ -129,13 +166,14 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
   const measure = leader
     ? nodesOf(timeline, leader, from, to)
     : agreedNodes(timeline, servers, from, to)
-  const rows = servers.map(({ id, now }) => {
-    const nodes = nodesOf(timeline, { id, now }, from, to)
+  const rows = servers.map((server) => {
+    const { label, now } = server
+    const nodes = nodesOf(timeline, server, from, to)
     const marks = {
       commit: commitIndex(timeline, now),
       applied: now.state.lastApplied ?? timeline.first - 1,
       snapshot: (now.state.firstLogIndex ?? timeline.first) - 1,
-      than: leader ? `the log of server ${leader.id}, the leader` : 'most logs',
+      than: leader ? `the log of server ${leader.label}, the leader` : 'most logs',
     }
     const cells = indexes.map((index) => {
       const node = nodes.get(index)
@@ -150,7 +188,7 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
     })
     const more = lastIndex(timeline, now) - to
     const rest = h('td', { class: 'more' }, more > 0 ? `+${count(more)}` : '')
-    const name = leader?.id === id ? `★ ${id}` : String(id)
+    const name = `${leader === server ? '★ ' : ''}${abbreviate(label)}`
     return h('tr', {}, h('th', { scope: 'row' }, name), ...cells, rest)
   })
   const hasSnapshot = servers.some(({ now }) => (now.state.firstLogIndex ?? 0) > from)
@@ -171,7 +209,7 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
 
 function keyOf(leader: Server | null, hasSnapshot: boolean): string {
   const than = leader
-    ? `than in the log of server ${leader.id} (★)`
+    ? `than in the log of server ${leader.label} (★)`
     : 'than in most logs'
   const folded = hasSnapshot ? ' ⛁: in a snapshot.' : ''
   return `Thick line: committed. ✓: applied.${folded} Red: another ${than}, or missing.`
@@ -197,8 +235,8 @@ function nodesOf(
   return new Map(entries.map(({ index, node }) => [index, node]))
 }
 
-function captionOf({ first }: Timeline, from: number, last: number): string {
-  if (last < first) return ' all empty'
+function captionOf({ first, isPartial }: Timeline, from: number, last: number): string {
+  if (last < first) return isPartial ? ' no entries logged yet' : ' all empty'
   return from > first ? ` entries before ${count(from)} not shown` : ''
 }
 

@@ -20,7 +20,7 @@ export function telling(
   actions: TellingActions,
 ): HTMLElement {
   const [, gist, message] = rowText(timeline, row)
-  const time = timeText(timeline.times[row] ?? 0)
+  const time = timeline.clock.label(row)
   const rest = gist && !message.includes(gist) ? `: ${gist}` : ''
   const why = h('div', { class: 'why' })
   void toldOf(timeline, row, actions).then((told) => {
@@ -33,7 +33,7 @@ export function telling(
     h(
       'p',
       { class: 'muted' },
-      `${timeline.eventName(row)}, event ${count(row + 1)} at ${time} ms`,
+      `${timeline.eventName(row)}, event ${count(row + 1)} at ${time}`,
     ),
     why,
     ...chain(timeline, row, actions),

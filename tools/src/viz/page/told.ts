@@ -1,11 +1,11 @@
 /** Explains one event: the rule of the paper, and what the server knew then. */
 import type { Role, Rpc, State } from '../../testlog/event.ts'
 import { familyOf } from '../../testlog/rpc.ts'
-import { type Rule, ruleNameFor, ruleOf } from '../../testlog/rules.ts'
+import { type Rule, type RuleName, ruleNameFor, ruleOf } from '../../testlog/rules.ts'
 import { FLAG } from '../shared/format.ts'
 import { textOfValue } from '../shared/text.ts'
 import { EVENT, NONE, type Snapshot, type Timeline } from './timeline.ts'
-import { laneName, roleName } from './words.ts'
+import { laneName, roleName, serverLabel } from './words.ts'
 
 export interface Told {
   /** Null for events that no rule of Figure 2 covers. */
@@ -32,6 +32,7 @@ export interface Fields {
   readonly entries?: unknown
   readonly state?: State
   readonly snapshot?: unknown
+  readonly invariant?: string
 }
 
 /**
@@ -41,10 +42,11 @@ export interface Fields {
 export function fieldsOf(line: string): Fields {
   const fields = objectOf(parsed(line)) ?? {}
   const args = objectOf(objectOf(fields.rpc)?.args)
-  const { entries, snapshot } = fields
+  const { entries, snapshot, invariant } = fields
   return {
     args,
     index: typeof fields.index === 'number' ? fields.index : undefined,
+    ...(typeof invariant === 'string' && { invariant }),
     ...(Array.isArray(entries) && { entries }),
     ...(objectOf(snapshot) && { snapshot }),
     ...(objectOf(fields.state) && { state: fields.state as State }),
@@ -68,9 +70,10 @@ function objectOf(value: unknown): Args | null {
 export function tell(
   timeline: Timeline,
   row: number,
-  { args, index, entries, state, snapshot }: Fields,
+  { args, index, entries, state, snapshot, invariant }: Fields,
   request: Args | null,
 ): Told {
+  if (timeline.isPartial) return explainPartial(timeline, row)
   const rpc = args && rpcOf(timeline, row, args)
   const role = roleName(timeline.role[row] ?? 0)
   const was = roleName(snapshotBefore(timeline, row).role)
@@ -90,8 +93,37 @@ export function tell(
     ? [before(timeline, row), ...decided(timeline, row, { rpc, index, request })]
     : []
   const counted = countedAt(timeline, row)
-  const rule = name === null ? null : ruleOf(name)
+  // A test's own assertion says nothing about the invariants of Figure 3.
+  const isAssertion = name === 'broken' && invariant === undefined
+  const rule = name === null || isAssertion ? null : ruleOf(name)
   return { rule, knew: knew.filter(Boolean), counted }
+}
+
+/** Sticks to what was logged: the cluster's size and most messages are unknown. */
+function explainPartial(timeline: Timeline, row: number): Told {
+  const { role, term } = snapshotBefore(timeline, row)
+  const knew: string[] = []
+  if (role !== 0) {
+    const server = laneName(timeline, timeline.lane[row] ?? 0)
+    const inTerm = term > 0 ? ` in term ${term}` : ''
+    knew.push(
+      `Before this line, ${server} was last seen as ${ROLE_WORDS[role]}${inTerm}.`,
+    )
+  }
+  const election = timeline.header.analysis?.terms.find((summary) => summary.row === row)
+  if (election?.voters.length)
+    knew.push(`The log shows votes from ${election.voters.join(', ')}.`)
+  const name = partialRule(timeline, row)
+  return { rule: name && ruleOf(name), knew, counted: [] }
+}
+
+/** Only rules that apply whatever the reason for the event was. */
+function partialRule(timeline: Timeline, row: number): RuleName | null {
+  const event = timeline.event[row]
+  if (event === EVENT.apply) return 'apply'
+  if (event === EVENT.vote) return 'vote'
+  const isLeader = roleName(timeline.role[row] ?? 0) === 'Leader'
+  return event === EVENT.role && isLeader && timeline.changesRole(row) ? 'leader' : null
 }
 
 function rpcOf(timeline: Timeline, row: number, args: Args): Rpc {
@@ -120,9 +152,11 @@ function before(timeline: Timeline, row: number): string {
       ? ''
       : votedFor === null
         ? ', had given no vote in it'
-        : `, had voted for ${votedFor} in it`
+        : `, had voted for ${serverLabel(timeline, votedFor)} in it`
   const name = laneName(timeline, timeline.lane[row] ?? 0)
-  const logEnd = hasLog(timeline, row) ? `, and its log ${lastOf(timeline, log)}` : ''
+  const isLogKnown = timeline.hasLogs || state.lastLogIndex === 0
+  const logEnd =
+    hasLog(timeline, row) && isLogKnown ? `, and its log ${lastOf(timeline, log)}` : ''
   return `${name} was ${ROLE_WORDS[role]} in term ${term}${vote}${logEnd}.`
 }
 
@@ -229,6 +263,8 @@ function votersAt(timeline: Timeline, row: number): Set<number> | null {
     const { term: peerTerm, state } = timeline.snapshot(timeline.laneOfServer(peer), row)
     return peerTerm === term && state.votedFor === id
   })
+  // Another implementation may simply not log its votes.
+  if (others.length === 0 && timeline.header.part === null) return null
   return new Set([id, ...others])
 }
 
@@ -282,7 +318,10 @@ function namesOf(timeline: Timeline, row: number, ids: ReadonlySet<number>): str
   const own = idOf(timeline, timeline.lane[row] ?? 0)
   const members = membersAt(timeline, row)
   const others = members.filter((id) => id !== own && ids.has(id))
-  return others.toSorted((a, b) => a - b).join(', ')
+  return others
+    .toSorted((a, b) => a - b)
+    .map((id) => serverLabel(timeline, id))
+    .join(', ')
 }
 
 /** The size of the majority, and of the cluster; only a member counts itself. */

@@ -1,3 +1,4 @@
+import { FLAG, UNRECOGNIZED } from '../shared/format.ts'
 import { button, h, listen } from './dom.ts'
 import {
   type Filtered,
@@ -9,7 +10,7 @@ import {
 import type { Spacing } from './layout.ts'
 import type { Look } from './look.ts'
 import type { MarkKind, Timeline } from './timeline.ts'
-import { count } from './words.ts'
+import { count, memberName, serverLabel } from './words.ts'
 
 export interface ToolbarActions {
   readonly setFilters: (filters: Partial<Filters>) => void
@@ -50,6 +51,12 @@ export class Toolbar {
   private readonly heartbeats: HTMLInputElement
   private readonly toScale: HTMLInputElement
   private readonly inLanes: HTMLInputElement
+  private filters = NO_FILTERS
+  private readonly otherLines = this.checkbox(() => {
+    const events = this.filters.events.filter((name) => name !== UNRECOGNIZED)
+    if (!this.otherLines.checked) events.push(UNRECOGNIZED)
+    this.actions.setFilters({ events })
+  })
   private boxes: {
     box: HTMLInputElement
     isHidden: (f: Filters) => boolean
@@ -99,7 +106,10 @@ export class Toolbar {
       this.search,
       this.hits,
       this.menus,
-      label(this.heartbeats, 'Hide heartbeats'),
+      timeline.header.events.includes(UNRECOGNIZED)
+        ? label(this.otherLines, 'Show other lines')
+        : null,
+      mayHaveHeartbeats(timeline) ? label(this.heartbeats, 'Hide heartbeats') : null,
       label(this.toScale, 'Time to scale'),
       label(this.inLanes, 'Lanes'),
       this.jumps,
@@ -134,6 +144,8 @@ export class Toolbar {
   /** Describes what is visible and what is hidden, and why. */
   show({ filters, filtered, spacing, look, note }: Shown): void {
     if (this.search.value !== filters.text) this.search.value = filters.text
+    this.filters = filters
+    this.otherLines.checked = !filters.events.includes(UNRECOGNIZED)
     this.onlyFound.checked = filters.onlyFound
     this.hits.hidden = filters.text === ''
     this.heartbeats.checked = filters.hideHeartbeats
@@ -143,7 +155,7 @@ export class Toolbar {
     const shown = filtered.rows.length
     const text = `${count(shown)} of ${count(this.timeline.rows)} events`
     const hidden = REASONS.filter((reason) => filtered.hidden[reason] > 0).map(
-      (reason) => hiddenText(reason, filtered.hidden[reason], filters),
+      (reason) => hiddenText(this.timeline, reason, filtered.hidden[reason], filters),
     )
     this.status.replaceChildren(h('b', {}, text))
     if (hidden.length > 0) {
@@ -177,7 +189,12 @@ export class Toolbar {
     const ids = this.timeline.header.lanes
       .filter(({ kind }) => kind === 'server')
       .map(({ id }) => id)
-    return this.menu('Servers', ids, (id) => `Server ${id}`, 'servers')
+    return this.menu(
+      'Servers',
+      ids,
+      (id) => memberName(serverLabel(this.timeline, id)),
+      'servers',
+    )
   }
 
   private methodMenu(): HTMLElement | null {
@@ -238,16 +255,28 @@ export class Toolbar {
   }
 }
 
+function mayHaveHeartbeats({ isPartial, flags }: Timeline): boolean {
+  return !isPartial || flags.some((bits) => bits & FLAG.heartbeat)
+}
+
 function label(box: HTMLInputElement, text: string): HTMLElement {
   return h('label', {}, box, ` ${text}`)
 }
 
-function hiddenText(reason: Reason, rows: number, filters: Filters): string {
+function hiddenText(
+  timeline: Timeline,
+  reason: Reason,
+  rows: number,
+  filters: Filters,
+): string {
   const names: Record<Reason, string> = {
     heartbeats: 'of heartbeats',
-    servers: `of server ${filters.servers.join(', ')}`,
+    servers: `of server ${filters.servers.map((id) => serverLabel(timeline, id)).join(', ')}`,
     methods: `of ${filters.methods.join(', ')}`,
-    events: `of ${filters.events.join(', ')} events`,
+    events:
+      filters.events.join() === UNRECOGNIZED
+        ? `other line${rows === 1 ? '' : 's'}`
+        : `of ${filters.events.join(', ')} events`,
     text: `without “${filters.text}”`,
   }
   return `${count(rows)} ${names[reason]}`

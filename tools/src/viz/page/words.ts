@@ -1,8 +1,10 @@
 import { isKnown, type KnownEvent } from '../../testlog/event.ts'
-import { ROLES } from '../shared/format.ts'
+import { ROLES, UNRECOGNIZED } from '../shared/format.ts'
 import { textOfValue, visible } from '../shared/text.ts'
 import type { TextColumn } from './texts.ts'
 import { NONE, type Timeline } from './timeline.ts'
+
+export { count, counted, durationText, timeText } from './numbers.ts'
 
 /** The letter of a role, for people who cannot see its colour. */
 const ROLE_LETTERS = ['·', 'F', 'C', 'L', '†'] as const
@@ -42,7 +44,7 @@ const SIGNS: Readonly<Record<Exclude<KnownEvent, 'send' | 'receive'>, string>> =
 /** The word for a kind of event that has no sign. */
 export function unknownKind(timeline: Timeline, row: number): string | null {
   const event = timeline.eventName(row)
-  return isKnown(event) ? null : event
+  return isKnown(event) || event === UNRECOGNIZED ? null : event
 }
 
 export function signOf(timeline: Timeline, row: number): string {
@@ -80,30 +82,26 @@ const NO_LANE = { kind: 'test', id: NONE, label: '' } as const
 export function laneName(timeline: Timeline, lane: number): string {
   const { kind, id, label } = timeline.header.lanes[lane] ?? NO_LANE
   if (kind === 'client') return id === NONE ? label : `Client ${label}`
-  return kind === 'server' ? `Server ${label}` : label
+  if (kind === 'server') return memberName(label)
+  return timeline.header.status === 'log' ? 'LOG' : label
 }
 
-/** A time of the run, in ms with enough decimals to tell events apart. */
-export function timeText(ms: number): string {
-  return grouped((Math.round(ms * 10) / 10).toFixed(1))
+export function isNumeric(label: string): boolean {
+  return /^\d{1,4}$/.test(label)
 }
 
-export function durationText(ms: number): string {
-  if (ms < 10) return `${Math.round(ms * 100) / 100} ms`
-  if (ms < 1000) return `${Math.round(ms)} ms`
-  return `${grouped(String(Math.round(ms / 10) / 100))} s`
+/** "Server 2" for a number; a name such as "node2" stands alone. */
+export function memberName(label: string): string {
+  return isNumeric(label) ? `Server ${label}` : visible(label)
 }
 
-export function count(value: number): string {
-  return grouped(String(value))
+/** The name or number that the log uses for a server. */
+export function serverLabel(timeline: Timeline, id: unknown): string {
+  const lane = typeof id === 'number' ? timeline.laneOfServer(id) : NONE
+  return visible(timeline.header.lanes[lane]?.label ?? textOfValue(id))
 }
 
-/** Like `toLocaleString`, whose first call takes a page 30 ms. */
-function grouped(number: string): string {
-  return number.replace(/\d(?=(\d{3})+(\.|$))/g, '$&,')
-}
-
-/** "1 event", "2 events". */
-export function counted(value: number, noun: string): string {
-  return `${count(value)} ${noun}${value === 1 ? '' : 's'}`
+/** Drops the middle of a long name: hashes differ at the start, host names at the end. */
+export function abbreviate(name: string): string {
+  return name.length > 11 ? `${name.slice(0, 4)}…${name.slice(-6)}` : name
 }

@@ -10,6 +10,9 @@ export const ROLES = ['Unknown', 'Follower', 'Candidate', 'Leader', 'Dead'] as c
 
 export type RoleName = (typeof ROLES)[number]
 
+/** The event kind of a line that no reader recognized. */
+export const UNRECOGNIZED = 'other'
+
 export type LaneKind = 'test' | 'client' | 'server'
 
 /** A column of the table: for the harness, for one or several clients, or a server. */

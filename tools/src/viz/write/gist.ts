@@ -2,6 +2,7 @@ import { configurationIn, membersText } from '../../testlog/configuration.ts'
 import { isKnown, ownFields } from '../../testlog/event.ts'
 import { isHeartbeat } from '../../testlog/rpc.ts'
 import type { LoggedEntry, Rpc, RunEvent } from '../shared/event.ts'
+import { UNRECOGNIZED } from '../shared/format.ts'
 import { textOfValue } from '../shared/text.ts'
 
 /** A longer command would push everything else out of the row. */
@@ -15,6 +16,7 @@ export type ChangeAt = (index: number, term: number) => string | null
 
 /** A row's text in addition to the event's message: its most important fields. */
 export function gistOf(event: Omit<RunEvent, 'test'>, changeAt?: ChangeAt): string {
+  if (event.event === UNRECOGNIZED) return ''
   if (!isKnown(event.event)) return namedFields(ownFields(event)).join(', ')
   if (event.event === 'invoke' || event.event === 'return') return askedGist(event)
   if (event.reason !== undefined) return lossText(event.reason)

@@ -82,6 +82,10 @@ async function renderShell(
   const fields = {
     title: visible(header.test),
     status: header.status,
+    verdict:
+      header.status !== 'fail' && header.analysis?.violations.length
+        ? 'violation'
+        : header.status,
     mark,
     indexHref,
     chapterHref,

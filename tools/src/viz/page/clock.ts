@@ -1,0 +1,56 @@
+import type { Header } from '../shared/format.ts'
+import { timeText } from './numbers.ts'
+
+const HOUR_MS = 3_600_000
+/** Times between 1973 and the year 5138 count as dates. */
+const MIN_EPOCH_MS = 1e11
+const MAX_EPOCH_MS = 1e14
+
+/** Formats the time of a row: time of day for wall-clock logs, otherwise elapsed ms. */
+export class Clock {
+  readonly isWallClock: boolean
+  private readonly hasDate: boolean
+  private readonly hasMilliseconds: boolean
+  private readonly startTime: number
+  private readonly times: Float64Array
+
+  constructor({ startTime, source, status }: Header, times: Float64Array) {
+    this.startTime = startTime
+    this.times = times
+    // Some loggers print a time of day without a date.
+    const earliest = source === 'cluster' ? HOUR_MS : MIN_EPOCH_MS
+    this.isWallClock =
+      (source === 'cluster' || status === 'log') &&
+      startTime >= earliest &&
+      startTime < MAX_EPOCH_MS
+    this.hasDate = this.isWallClock && startTime >= MIN_EPOCH_MS
+    this.hasMilliseconds = times.some((time) => (startTime + time) % 1000 >= 1)
+  }
+
+  get heading(): string {
+    if (!this.isWallClock) return 'ms'
+    return this.hasDate ? 'UTC' : 'Time'
+  }
+
+  /** The time alone, for the column under `heading`. */
+  time(row: number): string {
+    if (!this.isWallClock) return timeText(this.times[row] ?? 0)
+    return this.iso(row).slice(11, this.hasMilliseconds ? 23 : 19)
+  }
+
+  /** Empty if the log has no dates. */
+  date(row: number): string {
+    return this.hasDate ? this.iso(row).slice(0, 10) : ''
+  }
+
+  /** The time with its unit, or with its date if the log spans several days. */
+  label(row: number): string {
+    if (!this.isWallClock) return `${this.time(row)} ms`
+    const isOneDay = this.date(0) === this.date(this.times.length - 1)
+    return isOneDay ? this.time(row) : `${this.date(row)} ${this.time(row)}`
+  }
+
+  private iso(row: number): string {
+    return new Date(this.startTime + (this.times[row] ?? 0)).toISOString()
+  }
+}

@@ -1,0 +1,36 @@
+/** Formats counts, times and durations. */
+
+/** A time of the run, in ms with enough decimals to tell events apart. */
+export function timeText(ms: number): string {
+  return grouped((Math.round(ms * 10) / 10).toFixed(1))
+}
+
+export function durationText(ms: number): string {
+  if (ms < 10) return `${Math.round(ms * 100) / 100} ms`
+  if (ms < 1000) return `${Math.round(ms)} ms`
+  if (ms < 120_000) return `${Math.round(ms / 10) / 100} s`
+  if (ms < 3_600_000) return twoUnits(ms / 1000, 60, 'min', 's')
+  if (ms < 48 * 3_600_000) return twoUnits(ms / 60_000, 60, 'h', 'min')
+  return twoUnits(ms / 3_600_000, 24, 'days', 'h')
+}
+
+/** "6 h 5 min", from an amount of the smaller unit. */
+function twoUnits(amount: number, ratio: number, large: string, small: string): string {
+  const rounded = Math.round(amount)
+  const whole = `${count(Math.floor(rounded / ratio))} ${large}`
+  return rounded % ratio === 0 ? whole : `${whole} ${rounded % ratio} ${small}`
+}
+
+export function count(value: number): string {
+  return grouped(String(value))
+}
+
+/** Like `toLocaleString`, whose first call takes a page 30 ms. */
+function grouped(number: string): string {
+  return number.replace(/\d(?=(\d{3})+(\.|$))/g, '$&,')
+}
+
+/** "1 event", "2 events". */
+export function counted(value: number, noun: string): string {
+  return `${count(value)} ${noun}${value === 1 ? '' : 's'}`
+}

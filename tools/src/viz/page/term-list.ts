@@ -1,0 +1,138 @@
+import type { TermSummary } from '../shared/analysis.ts'
+import { visible } from '../shared/text.ts'
+import { h, listen } from './dom.ts'
+import type { Timeline } from './timeline.ts'
+import { durationText, memberName } from './words.ts'
+
+const PAGE_SIZE = 100
+const TERM_COLORS = 6
+/** A shorter list is easy to scan without a filter. */
+const MIN_TERMS_TO_FILTER = 12
+
+const KEY_STEPS: Readonly<Record<string, number>> = {
+  ArrowDown: 1,
+  ArrowUp: -1,
+  PageDown: 10,
+  PageUp: -10,
+  Home: Number.NEGATIVE_INFINITY,
+  End: Number.POSITIVE_INFINITY,
+}
+
+/** One button per term, a page at a time. The list is one tab stop; arrows move in it. */
+export class TermList {
+  readonly element: HTMLElement
+  private readonly timeline: Timeline
+  private readonly select: (row: number) => void
+  private readonly list = h('ol', { class: 'term-list', 'aria-label': 'Terms' })
+  private readonly pages = h('select', { 'aria-label': 'Range of terms' })
+  private terms: readonly TermSummary[] = []
+  private buttons: HTMLElement[] = []
+  private page = -1
+  /** The position in `terms` of the tab stop. */
+  private cursor = 0
+
+  constructor(timeline: Timeline, select: (row: number) => void) {
+    this.timeline = timeline
+    this.select = select
+    const all = timeline.header.analysis?.terms ?? []
+    const controls = h('div', { class: 'term-controls' }, this.pages, this.filter(all))
+    this.element = h('div', {}, controls, this.list)
+    listen(this.pages, {
+      onchange: () => this.moveTo(this.pages.selectedIndex * PAGE_SIZE),
+    })
+    listen(this.list, { onkeydown: (event) => this.onKey(event) })
+    this.setTerms(all)
+  }
+
+  /** Highlights the latest election at or before a row of the timeline. */
+  highlight(row: number): void {
+    let position = -1
+    for (const [i, term] of this.terms.entries()) {
+      if (term.row <= row && term.row > (this.terms[position]?.row ?? -1)) position = i
+    }
+    const current = this.moveTo(position)
+    for (const item of this.buttons) {
+      item.setAttribute('aria-current', String(position >= 0 && item === current))
+    }
+  }
+
+  focus(): void {
+    this.moveTo(this.cursor)?.focus()
+  }
+
+  private filter(all: readonly TermSummary[]): HTMLElement | null {
+    const won = all.filter(({ leader }) => leader !== null)
+    if (all.length < MIN_TERMS_TO_FILTER || won.length === all.length) return null
+    const box = h('input', { type: 'checkbox' })
+    listen(box, { onchange: () => this.setTerms(box.checked ? won : all) })
+    return h('label', {}, box, ' Only terms with a leader')
+  }
+
+  private setTerms(terms: readonly TermSummary[]): void {
+    this.terms = terms
+    this.pages.replaceChildren()
+    for (let start = 0; start < terms.length; start += PAGE_SIZE) {
+      const last = terms[start + PAGE_SIZE - 1] ?? terms.at(-1)
+      this.pages.append(h('option', {}, `Terms ${terms[start]?.term}–${last?.term}`))
+    }
+    this.pages.hidden = terms.length <= PAGE_SIZE
+    this.page = -1
+    this.moveTo(0)
+  }
+
+  private moveTo(position: number): HTMLElement | undefined {
+    this.cursor = Math.max(0, Math.min(this.terms.length - 1, position))
+    const page = Math.floor(this.cursor / PAGE_SIZE)
+    if (page !== this.page) this.renderPage(page)
+    const current = this.buttons[this.cursor % PAGE_SIZE]
+    for (const item of this.buttons) item.tabIndex = item === current ? 0 : -1
+    return current
+  }
+
+  private renderPage(page: number): void {
+    this.page = page
+    this.pages.selectedIndex = page
+    const start = page * PAGE_SIZE
+    this.buttons = this.terms
+      .slice(start, start + PAGE_SIZE)
+      .map((term) =>
+        listen(termButton(this.timeline, term), {
+          onclick: () => this.select(term.row),
+        }),
+      )
+    this.list.replaceChildren(...this.buttons.map((item) => h('li', {}, item)))
+    this.list.scrollTop = 0
+  }
+
+  private onKey(event: KeyboardEvent): void {
+    const step = KEY_STEPS[event.key]
+    if (step === undefined) return
+    event.preventDefault()
+    event.stopPropagation()
+    this.moveTo(this.cursor + step)?.focus()
+  }
+}
+
+function termButton(timeline: Timeline, summary: TermSummary): HTMLElement {
+  const { term, leader, row, voters, leaderlessMs, cause } = summary
+  const facts = [
+    ...(voters.length > 0 ? [`votes from ${voters.join(', ')}`] : []),
+    ...(leaderlessMs ? [`${durationText(leaderlessMs)} without a leader`] : []),
+  ]
+  const note = (text: string) => h('span', { class: 'term-note' }, visible(text))
+  return h(
+    'button',
+    { type: 'button' },
+    h('span', { class: `term-number term-${term % TERM_COLORS}` }, `Term ${term}`),
+    h(
+      'span',
+      {},
+      leader === null ? 'no leader seen' : h('b', {}, `★ ${memberName(leader)}`),
+      ' ',
+      timeline.evidenceRows.has(row) ? h('span', { class: 'mark' }, 'violation') : null,
+    ),
+    h('small', {}, timeline.clock.label(row)),
+    cause === null ? null : note(`Cause: ${cause}`),
+    facts.length > 0 ? note(facts.join(' · ')) : null,
+  )
+}
