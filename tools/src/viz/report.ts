@@ -97,7 +97,7 @@ function findingLines({ violations, warnings, omitted }: Analysis): string[] {
 }
 
 function coverageLines({ checked, unchecked, violations }: Analysis): string[] {
-  const label = violations.length > 0 ? 'Checked' : 'No violation found of'
+  const label = violations.length > 0 ? 'Checked' : 'Checked, no violations'
   return [
     ...(checked.length > 0 ? [`${label}: ${checked.join(', ')}`] : []),
     ...(unchecked.length > 0 ? [`Could not check: ${unchecked.join(', ')}`] : []),
