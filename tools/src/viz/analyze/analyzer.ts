@@ -16,6 +16,8 @@ interface Server {
   role: Role | undefined
   term: number | undefined
   votedFor: number | null
+  /** Its latest line about Raft. */
+  lastRow: number
   /** The last term that its own lines prove it led. */
   ledTerm: number | undefined
 }
@@ -40,6 +42,10 @@ export class Analyzer {
     if (event.fault) this.addFault(event.fault, event.time)
     const server = this.server(event.server)
     if (!server) return
+    if (event.event === 'start' && server.role === 'Leader' && server.term) {
+      this.table.addLeaderRestart(server.term, server.lastRow)
+    }
+    if (event.event !== 'other') server.lastRow = line.row
     if (this.isRestart(server, event)) this.restart(server)
     this.table.tracker.add(server.id, event)
     // A stopped server can still log while its successor runs.
@@ -135,6 +141,7 @@ export class Analyzer {
       role: undefined,
       term: undefined,
       votedFor: null,
+      lastRow: 0,
       ledTerm: undefined,
     }
     this.servers.set(id, server)

@@ -18,6 +18,8 @@ export interface Outage {
   readonly isLowerBound: boolean
 }
 
+export const UNKNOWN_OUTAGE: Outage = { leaderlessMs: null, isLowerBound: false }
+
 /** Follows one leader until the next is elected, to tell when and why it was lost. */
 export class OutageTracker {
   readonly term: number
@@ -81,8 +83,9 @@ export class OutageTracker {
     const steppedDown = this.end?.isLate === false ? this.end.time : undefined
     const known = this.fault?.time ?? steppedDown ?? this.lastHeard
     const since = known ?? this.end?.time ?? this.campaigns.get(winner)
-    if (since === undefined) return { leaderlessMs: null, isLowerBound: false }
+    if (since === undefined) return UNKNOWN_OUTAGE
     const leaderlessMs = Math.max(0, Math.round(time - since))
+    if (known === null && leaderlessMs === 0) return UNKNOWN_OUTAGE
     return { leaderlessMs, isLowerBound: known === null }
   }
 
@@ -97,7 +100,7 @@ export class OutageTracker {
     }
   }
 
-  private recentCause(server: number | null, time: number): string | null {
+  recentCause(server: number | null, time: number): string | null {
     const hint = server === null ? undefined : this.hints.get(server)
     return hint && time - hint.time <= HINT_LIFETIME_MS ? hint.cause : null
   }

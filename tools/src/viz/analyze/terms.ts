@@ -1,8 +1,8 @@
 import type { TermSummary } from '../shared/analysis.ts'
 import type { LogLine, ServerName } from './findings.ts'
-import { type Outage, OutageTracker } from './outage.ts'
+import { type Outage, OutageTracker, UNKNOWN_OUTAGE } from './outage.ts'
 
-const UNKNOWN_OUTAGE: Outage = { leaderlessMs: null, isLowerBound: false }
+const SILENT_LEADER = 'leader silent until its restart'
 
 interface Winner extends Outage {
   readonly id: number
@@ -17,7 +17,7 @@ interface Term {
   readonly time: number
   readonly winners: Winner[]
   readonly votes: { readonly voter: number; readonly candidate: number }[]
-  readonly campaigns: { readonly candidate: number; readonly cause: string | null }[]
+  readonly campaigns: { readonly candidate: number; cause: string | null }[]
 }
 
 /** Builds the summary of each term. It explains a run, and proves nothing. */
@@ -40,13 +40,25 @@ export class TermTable {
     const previous = this.terms.get(term - 1)
     const isRetry = previous?.winners.length === 0 && previous.campaigns.length > 0
     const retry = isRetry ? `no winner seen in term ${term - 1}` : null
-    const isNews = term > this.tracker.term
-    const cause = isNews ? this.tracker.cause(candidate, line.event.time) : null
-    const stated = line.event.electionCause
-    campaigns.push({
-      candidate,
-      cause: cause ?? (typeof stated === 'string' ? stated : retry),
-    })
+    const { tracker } = this
+    const { time } = line.event
+    // What happens to a leader can't explain an election for its own term.
+    const cause =
+      term > tracker.term
+        ? tracker.cause(candidate, time)
+        : tracker.recentCause(candidate, time)
+    campaigns.push({ candidate, cause: cause ?? retry })
+  }
+
+  /** A killed leader logs nothing, so its restart explains the election in hindsight. */
+  addLeaderRestart(ledTerm: number, lastRow: number): void {
+    const next = this.terms.get(ledTerm + 1)
+    if (!next || next.row < lastRow) return
+    for (const campaign of next.campaigns) {
+      campaign.cause = campaign.cause
+        ? `${campaign.cause}; ${SILENT_LEADER}`
+        : SILENT_LEADER
+    }
   }
 
   addVote(voter: number, candidate: number, term: number, line: LogLine): void {
