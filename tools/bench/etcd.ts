@@ -24,8 +24,14 @@ export function besideText(): string {
     : 'etcd is not installed here (apt-get install etcd-server): it was left out'
 }
 
-/** @param args of each server, in addition to the addresses. */
-export async function startEtcd(args: readonly string[] = []): Promise<KvCluster> {
+/**
+ * @param args of each server, in addition to the addresses.
+ * @param logFiles where each server's log is appended. By default it is discarded.
+ */
+export async function startEtcd(
+  args: readonly string[] = [],
+  logFiles: readonly string[] = [],
+): Promise<KvCluster> {
   const folder = mkdtempSync(join(tmpdir(), 'raft-bench-etcd-'))
   const ports = await freePorts(6)
   const address = (i: number) => `127.0.0.1:${ports[i]}`
@@ -38,8 +44,9 @@ export async function startEtcd(args: readonly string[] = []): Promise<KvCluster
     own.push('--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer)
     own.push('--listen-client-urls', client, '--advertise-client-urls', client)
     own.push('--initial-cluster', list, '--initial-cluster-state', 'new')
+    const file = logFiles[i]
     return execa('etcd', [...own, '--log-level', 'error', ...args], {
-      stdio: 'ignore',
+      stdio: ['ignore', 'ignore', file ? { file, append: true } : 'ignore'],
       reject: false,
     })
   }
@@ -88,19 +95,20 @@ async function converged(addresses: readonly string[]): Promise<void> {
 /** The fields that are used here. */
 interface Status {
   readonly leader?: string
+  readonly raftTerm?: string
   readonly raftAppliedIndex?: string
   readonly header?: { readonly member_id: string }
 }
 
 /** If the server does not answer, all fields are undefined. */
-async function statusOf(address: string) {
+export async function statusOf(address: string) {
   const url = `http://${address}/v3/maintenance/status`
   const signal = AbortSignal.timeout(LOOKS.forMs)
   const status: Status = await fetch(url, { method: 'POST', body: '{}', signal })
     .then((response) => response.json() as Status)
     .catch(() => ({}))
-  const { leader, raftAppliedIndex: applied, header } = status
-  return { leader, applied, id: header?.member_id }
+  const { leader, raftAppliedIndex: applied, raftTerm: term, header } = status
+  return { leader, applied, term, id: header?.member_id }
 }
 
 /** Keys and values are in base64. */
