@@ -82,13 +82,14 @@ export class GoCluster {
       hasSavedTerm(prose) &&
       (term ?? 0) > server.term &&
       this.process.ranElsewhere(id, this)
+    const isStale = hasSavedTerm(prose) && (term ?? 0) < server.term
     const result: GoEvent = {
       event,
       server: id,
       msg: text,
       ...(role && { role }),
       ...(entries && { entries }),
-      ...(term !== undefined && !isStray && { term }),
+      ...(term !== undefined && !isStray && !isStale && { term }),
       ...(commitIndex !== undefined && { state: { commitIndex } }),
       ...(rpc && { rpc, isGuess: true }),
       ...voteFacts(id, server, prose, rpc),
@@ -103,7 +104,10 @@ export class GoCluster {
     const server = this.server(id)
     if (prose.term !== undefined && !hasSavedTerm(prose)) server.term = prose.term
     this.highestTerm = Math.max(this.highestTerm, server.term)
-    if (prose.event === 'start') server.mayStart = false
+    if (prose.event === 'start') {
+      server.mayStart = false
+      this.process.record(id, this, true)
+    }
     if (!prose.role) return
     // A late reply can revive a stopped server, which then runs until the binary exits.
     if (server.role === 'Dead' && prose.role !== 'Dead') {

@@ -1,0 +1,127 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
+import { write } from './logs.ts'
+
+const START = [0, 1, 2].map((id) => `[${id}] listening at [::]:900${id}`)
+const STOP = [0, 1, 2].map((id) => `[${id}] becomes Dead`)
+
+function election(leader: number, voter: number, term: number): string[] {
+  const request = `{Term:${term} CandidateId:${leader}}`
+  const reply = `{Term:${term} VoteGranted:true}`
+  return [
+    `[${leader}] becomes Candidate (currentTerm=${term}); log=[]`,
+    `[${leader}] sending RequestVote to ${voter}: ${request}`,
+    `[${voter}] RequestVote: ${request} [currentTerm=${term - 1}, votedFor=-1]`,
+    `[${voter}] becomes Follower with term=${term}; log=[]`,
+    `[${voter}] ... RequestVote reply: &${reply}`,
+    `[${leader}] received RequestVoteReply ${reply}`,
+    `[${leader}] becomes Leader; term=${term}; log=[]`,
+  ]
+}
+
+function passing(name: string, ...lines: string[]): string[] {
+  return [`=== RUN   ${name}`, ...START, ...lines, `--- PASS: ${name} (1.00s)`]
+}
+
+async function analyze(...lines: string[]) {
+  const { pages, problems } = await write(
+    lines.join('\n').replaceAll(/^\[/gm, '09:00:00.5 ['),
+  )
+  const violations = pages.flatMap(({ analysis }) => analysis.violations)
+  const warnings = pages.flatMap(({ analysis }) => analysis.warnings)
+  return { violations, warnings, problems, terms: pages.at(-1)?.analysis.terms }
+}
+
+const CLEAN = { violations: [], warnings: [], problems: [] }
+const FIRST_TEST = passing('TestA', ...election(0, 1, 1), ...STOP)
+
+test('leaders and voters are summarized despite stale timers and requests', async () => {
+  const stale = [
+    '[0] election timer started (200ms), term=0',
+    '[0] sending AppendEntries to 2: ni=0, args={Term:1 LeaderId:0}',
+  ]
+  const log = passing('TestB', ...election(0, 1, 1), ...election(1, 0, 2), ...stale)
+  expect(await analyze(...FIRST_TEST, ...log)).toMatchObject({
+    ...CLEAN,
+    terms: [
+      { term: 1, leader: '0', voters: ['0', '1'] },
+      { term: 2, leader: '1', voters: ['0', '1'] },
+    ],
+  })
+})
+
+test('a real split brain is reported with its lines, also in a later test', async () => {
+  const log = [
+    ...FIRST_TEST,
+    ...passing('TestB', ...election(0, 1, 1), ...election(2, 1, 1)),
+  ]
+  const { violations } = await analyze(...log)
+  expect(violations.map(({ invariant }) => invariant)).toEqual([
+    'One Vote per Term',
+    'Election Safety',
+  ])
+  expect(violations[1]?.evidence.map(({ line }) => log[line - 1])).toEqual(
+    [0, 2].map((id) => `[${id}] becomes Leader; term=1; log=[]`),
+  )
+})
+
+test('a term that decreases is a violation, but only a warning across a restart', async () => {
+  const before = [
+    ...election(0, 1, 1),
+    ...election(1, 0, 2),
+    '[0] election timer started (200ms), term=0',
+  ]
+  const restart = ['[TEST] Restart 0', '[0] listening at [::]:9000']
+  const after = '[0] becomes Follower with term=1; log=[]'
+  const found = [{ invariant: 'Monotonic Term' }]
+  expect(await analyze(...passing('TestA', ...before, after))).toMatchObject({
+    ...CLEAN,
+    violations: found,
+  })
+  expect(await analyze(...passing('TestA', ...before, ...restart, after))).toMatchObject(
+    { ...CLEAN, warnings: found },
+  )
+})
+
+test('parallel tests get a warning instead of a verdict, unless they take turns', async () => {
+  const paused = ['A', 'B'].flatMap((id) => [
+    `=== RUN   Test${id}`,
+    `=== PAUSE Test${id}`,
+  ])
+  const first = [...paused, '=== CONT  TestA', ...election(0, 1, 1), ...STOP]
+  const second = ['=== CONT  TestB', ...election(2, 1, 1)]
+  expect(await analyze(...first, ...second, ...election(1, 0, 1))).toMatchObject({
+    ...CLEAN,
+    problems: [expect.stringContaining('-parallel 1')],
+  })
+  expect(await analyze(...first, '--- PASS: TestA (1.00s)', ...second)).toMatchObject(
+    CLEAN,
+  )
+})
+
+test.each([
+  ['a second cluster', [...election(0, 1, 1), ...STOP, ...START]],
+  ['a server revived by a late reply', ['[1] becomes Follower with term=7; log=[]']],
+])('%s gets a warning instead of a verdict', async (_name, lines) => {
+  const log = passing('TestB', ...lines, ...election(2, 1, 1))
+  expect(await analyze(...FIRST_TEST, ...log)).toMatchObject({
+    ...CLEAN,
+    problems: [expect.stringContaining('(TestB)')],
+  })
+})
+
+test('a cluster that outlives its test raises no alarm in any interleaving', async () => {
+  const turns = fc.array(fc.boolean(), { minLength: 28, maxLength: 28 })
+  const property = fc.asyncProperty(fc.nat(10), turns, async (testEnd, choices) => {
+    const leaked = [...election(0, 1, 1), ...election(1, 0, 2)]
+    const own = [...election(2, 1, 1), ...election(2, 1, 2)]
+    const first = passing('TestA', ...leaked.splice(0, testEnd))
+    const mixed = choices.flatMap((isOwn) => (isOwn ? own : leaked).splice(0, 1))
+    expect(await analyze(...first, ...passing('TestB', ...mixed))).toMatchObject({
+      violations: [],
+      warnings: [],
+    })
+  })
+  await fc.assert(property, seeded(60))
+})
