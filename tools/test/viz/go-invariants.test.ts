@@ -6,13 +6,18 @@ import { write } from './logs.ts'
 const START = [0, 1, 2].map((id) => `[${id}] listening at [::]:900${id}`)
 const STOP = [0, 1, 2].map((id) => `[${id}] becomes Dead`)
 
-function election(leader: number, voter: number, term: number): string[] {
+function election(
+  leader: number,
+  voter: number,
+  term: number,
+  voterTerm = term - 1,
+): string[] {
   const request = `{Term:${term} CandidateId:${leader}}`
   const reply = `{Term:${term} VoteGranted:true}`
   return [
     `[${leader}] becomes Candidate (currentTerm=${term}); log=[]`,
     `[${leader}] sending RequestVote to ${voter}: ${request}`,
-    `[${voter}] RequestVote: ${request} [currentTerm=${term - 1}, votedFor=-1]`,
+    `[${voter}] RequestVote: ${request} [currentTerm=${voterTerm}, votedFor=-1]`,
     `[${voter}] becomes Follower with term=${term}; log=[]`,
     `[${voter}] ... RequestVote reply: &${reply}`,
     `[${leader}] received RequestVoteReply ${reply}`,
@@ -54,7 +59,7 @@ test('leaders and voters are summarized despite stale timers and requests', asyn
 test('a real split brain is reported with its lines, also in a later test', async () => {
   const log = [
     ...FIRST_TEST,
-    ...passing('TestB', ...election(0, 1, 1), ...election(2, 1, 1)),
+    ...passing('TestB', ...election(0, 1, 1), ...election(2, 1, 1, 1)),
   ]
   const { violations } = await analyze(...log)
   expect(violations.map(({ invariant }) => invariant)).toEqual([

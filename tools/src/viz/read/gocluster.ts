@@ -83,6 +83,8 @@ export class GoCluster {
       (term ?? 0) > server.term &&
       this.process.ranElsewhere(id, this)
     const isStale = hasSavedTerm(prose) && (term ?? 0) < server.term
+    // Two servers with one id may each vote once in a term.
+    const isAmbiguous = event === 'send' && this.process.runsElsewhere(id, this)
     const result: GoEvent = {
       event,
       server: id,
@@ -93,7 +95,7 @@ export class GoCluster {
       ...(commitIndex !== undefined && { state: { commitIndex } }),
       ...(rpc && { rpc, isGuess: true }),
       ...voteFacts(id, server, prose, rpc),
-      ...(hasSavedTerm(prose) && { isTermInferred: true }),
+      ...((hasSavedTerm(prose) || isAmbiguous) && { isTermInferred: true }),
       ...((this.isMixed || isStray) && { isProse: true }),
     }
     this.update(id, prose)
@@ -148,7 +150,9 @@ function canFollow(server: Server, prose: Prose): boolean {
   if (term === undefined)
     return server.term > 0 || (event !== 'commit' && event !== 'append')
   if (hasSavedTerm(prose)) return term <= server.term
-  if (role === 'Follower') return term >= server.term
+  if (role === 'Follower') {
+    return term > server.term || (term === server.term && server.role === 'Candidate')
+  }
   if (role === 'Candidate') return term === server.term + 1
   return term === server.term && (role !== 'Leader' || server.role === 'Candidate')
 }
