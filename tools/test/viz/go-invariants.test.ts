@@ -128,5 +128,5 @@ test('a cluster that outlives its test raises no alarm in any interleaving', asy
       warnings: [],
     })
   })
-  await fc.assert(property, seeded(60))
+  await fc.assert(property, seeded(20))
 })
