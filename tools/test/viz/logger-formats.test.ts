@@ -190,6 +190,19 @@ describe('JSON loggers', () => {
     )
   })
 
+  test('stops checking a file that mixes unnamed servers or Raft groups', () => {
+    const start = { msg: 'started', term: 0 }
+    const vote = { msg: 'voted', term: 1, voted_for: 'a' }
+    expect(parse(json, [start, vote])[1]).not.toHaveProperty('isProse')
+    expect(parse(json, [start, start, vote])[2]).toHaveProperty('isProse', true)
+    expect(
+      parse(
+        json,
+        [1, 2].map((group) => ({ ...vote, group })),
+      ),
+    ).toMatchObject([{ event: 'vote' }, { event: 'other' }])
+  })
+
   test('returns valid records for arbitrary values', () => {
     const lines = fc.array(
       fc.dictionary(fc.constantFrom(...SYNONYMS), fc.jsonValue({ maxDepth: 2 })),

@@ -52,7 +52,7 @@ function inferMeanings(path: string): Meaning[] {
 }
 
 /** @throws UsageError for an invalid --field. */
-export function explicitFields({ fields = {} }: FormatOptions): Meaning[] {
+function explicitFields({ fields = {} }: FormatOptions): Meaning[] {
   return Object.entries(fields).map(([given, path]) => {
     const name = fieldNamed(given, '--field')
     if (path === '')

@@ -6,10 +6,10 @@ import { StructuredReader } from './structured.ts'
 export const json: LogFormat = {
   name: 'JSON',
   recognizes(_text, fields, options) {
+    // Created first, so that an invalid --field is reported for text input too.
+    const mapper = new FieldMapper(options)
     if (!fields) return false
-    const { time, server, role, term, currentTerm, msg, event } = new FieldMapper(
-      options,
-    ).read(fields)
+    const { time, server, role, term, currentTerm, msg, event } = mapper.read(fields)
     const hasState = (term ?? currentTerm ?? role) !== undefined
     if (hasState) return (server ?? time) !== undefined
     return (

@@ -24,7 +24,7 @@ function compile(source: string): RE2JS {
 }
 
 /** @throws UsageError for an invalid --pattern. */
-export function patternExtractor(options: FormatOptions): Extractor {
+function patternExtractor(options: FormatOptions): Extractor {
   const cached = extractors.get(options)
   if (cached) return cached
   const expression = compile(options.pattern ?? '')

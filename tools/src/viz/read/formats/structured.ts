@@ -24,11 +24,18 @@ interface Line {
 const PRE_VOTE = /(?<![a-z])pre[-_ ]?(?:vot|candidate|elect)[a-z]*\b(?!"\s*:|=)/i
 const NEW_LEADER = /\b(?:new leader|leader (?:elected|changed?)|elected leader)\b/
 
+const MIXED_GROUPS =
+  'this log mixes Raft groups, and only the first was checked; split it by group'
+const MIXED_SERVERS =
+  'this log seems to mix servers without naming them, so it was not fully checked'
+
 export class StructuredReader {
   private readonly terms = new Map<string | undefined, number>()
   private readonly roles = new Map<string | undefined, Draft['role']>()
   private cluster: string | undefined
-  private hasOtherClusters = false
+  private readonly warnings = new Set<string>()
+  private previousWords = ''
+  private hasServer = false
 
   read(values: Values, text: string): LogRecord {
     const words = wordsOf(values)
@@ -47,7 +54,7 @@ export class StructuredReader {
     }
     this.cluster ??= values.cluster
     if (values.cluster !== undefined && values.cluster !== this.cluster) {
-      this.hasOtherClusters = true
+      this.warnings.add(MIXED_GROUPS)
       return toRecord({ ...base, event: 'other' })
     }
     const peer = values.peer ?? (line.event === 'send' ? values.to : values.from)
@@ -63,17 +70,27 @@ export class StructuredReader {
       ...voteFacts(line),
       ...logFacts(line),
     }
+    if (this.mixesServers(line, draft.term)) draft.isProse = true
     if (draft.term !== undefined) this.terms.set(values.server, draft.term)
     if (draft.role) this.roles.set(values.server, draft.role)
     return toRecord(draft)
   }
 
   notes(): string[] {
-    return this.hasOtherClusters
-      ? [
-          'this log mixes several Raft groups, and only the first was checked; split it by group',
-        ]
-      : []
+    return [...this.warnings]
+  }
+
+  /** Without IDs, several healthy servers look like one that contradicts itself. */
+  private mixesServers({ values, event, words }: Line, term = Infinity): boolean {
+    this.hasServer ||= values.server !== undefined
+    if (this.hasServer) return false
+    const isSuspect =
+      event === 'start'
+        ? words === this.previousWords
+        : term < (this.terms.get(undefined) ?? 0)
+    this.previousWords = words
+    if (isSuspect) this.warnings.add(MIXED_SERVERS)
+    return this.warnings.has(MIXED_SERVERS)
   }
 
   private state(line: Line): Draft {
