@@ -9,7 +9,7 @@ const REASON = /^(?:Fatal: |panic: |fatal error: | +\w+\.go:\d+: )/
 const EXIT = /^(?:FAIL\b|exit status \d)/
 
 export class TestFraming {
-  /** Who announced the current test. With -v both do, and Go's name and result win. */
+  /** The program that announced the test. With -v both do, and Go takes precedence. */
   private openedBy: 'go' | 'tester' | null = null
   private reason: string | undefined
 
