@@ -8,20 +8,23 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { fileURLToPath, pathToFileURL } from 'node:url'
-import { execa } from 'execa'
+import { execa, execaNode } from 'execa'
 import type { Browser } from 'playwright-core'
 import { requireBrowser } from '../src/browser/find.ts'
 import { launchBrowser } from '../src/browser/launch.ts'
 import { temporaryFolder } from '../src/cli/ending.ts'
 import { say } from '../src/cli/print.ts'
 import { SyntheticLog } from '../test/viz/synthetic.ts'
+import { memberLog } from '../test/viz/synthetic-etcd.ts'
 import type { Run } from './benchmark.ts'
 import { mebibytes, ms, whole } from './report.ts'
 import { median } from './statistics.ts'
+import type { ReadCost, ReadRequest } from './viz-reader.ts'
 
 const TIMES = 5
 /** Chromium’s address bar consists of pages, which it loads while ours opens. */
 const NO_PAGES_BESIDE = '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup'
+const READER = fileURLToPath(new URL('viz-reader.ts', import.meta.url))
 const VIZ = fileURLToPath(new URL('../bin/raft-testlog-viz.js', import.meta.url))
 
 export const run: Run = async (command, args) => {
@@ -34,10 +37,37 @@ export const run: Run = async (command, args) => {
     await pipeline(Readable.from(pieces), createWriteStream(log))
     say(`\n${whole(lines)} lines, ${await sizeOf(log)}`)
     const page = await measureWriting(log, folder, lines > 100_000 ? 1 : TIMES)
+    await measureCost([log], folder)
     await measureOpening(pathToFileURL(page).href)
     await measureUse(pathToFileURL(page).href)
   }
+  await measureEtcd(1_000_000)
   return 0
+}
+
+async function measureEtcd(lines: number): Promise<void> {
+  const folder = temporaryFolder('bench-viz-')
+  const logs = [1, 2, 3].map((member) => join(folder, `node${member}.log`))
+  for (const [member, log] of logs.entries()) {
+    await pipeline(Readable.from(memberLog(member, lines)), createWriteStream(log))
+  }
+  const sizes = await Promise.all(logs.map(sizeOf))
+  say(`\n${whole(lines)} etcd lines, ${sizes.join(' + ')}`)
+  await measureCost(logs, folder)
+}
+
+async function measureCost(inputs: readonly string[], folder: string): Promise<void> {
+  const requests: Record<string, ReadRequest> = {
+    'read and parse only': { inputs },
+    'whole timeline': { inputs, outDir: join(folder, 'cost') },
+  }
+  for (const [name, request] of Object.entries(requests)) {
+    const { stdout } = await execaNode(READER, [JSON.stringify(request)], {
+      nodeOptions: ['--import', 'tsx'],
+    })
+    const { cpuMs, peakBytes }: ReadCost = JSON.parse(stdout)
+    tell(name, `${ms(cpuMs)} of CPU time, ${mebibytes(peakBytes)} of memory`)
+  }
 }
 
 async function measureWriting(

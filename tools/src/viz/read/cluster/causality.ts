@@ -20,6 +20,7 @@ export interface Dependencies {
 export class DependencyScanner {
   private readonly server: string
   private term: number | undefined
+  private voteReceivedIn: number | undefined
   private role: string | undefined
   private votedFor: string | undefined
 
@@ -49,23 +50,28 @@ export class DependencyScanner {
   ): void {
     const { server } = this
     const { role, votedFor, voteFrom, knownLeader } = record
+    // A log's first line may show a role that the server took long before.
+    const isChange = this.term !== undefined || record.event === 'role'
     if (term !== this.term) {
-      if (role === 'Candidate') provides.push(`${term}`, `${term} candidate ${server}`)
+      if (role === 'Candidate' && isChange)
+        provides.push(`${term}`, `${term} candidate ${server}`)
       else requires.push(`${term}`)
       this.term = term
       this.role = this.votedFor = undefined
     }
-    if (role === 'Leader' && this.role !== role) {
+    if (role === 'Leader' && this.role !== role && isChange) {
       provides.push(`${term} leader ${server}`)
-      requires.push(`${term} vote ${server}`)
+      if (this.voteReceivedIn !== term) requires.push(`${term} vote ${server}`)
     }
     if (votedFor !== undefined && votedFor !== server && votedFor !== this.votedFor) {
       provides.push(`${term} vote ${votedFor}`, `${term} vote ${votedFor} ${server}`)
       requires.push(`${term} candidate ${votedFor}`)
       this.votedFor = votedFor
     }
-    if (voteFrom !== undefined && voteFrom !== server)
+    if (voteFrom !== undefined && voteFrom !== server) {
+      this.voteReceivedIn = term
       requires.push(`${term} vote ${server} ${voteFrom}`)
+    }
     if (knownLeader !== undefined && knownLeader !== server)
       requires.push(`${term} leader ${knownLeader}`)
     this.role = role ?? this.role

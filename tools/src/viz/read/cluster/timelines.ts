@@ -6,6 +6,7 @@ import { groupSegments } from './group.ts'
 import { mergeSegments } from './merge.ts'
 import { identifyServers, ServerNumbers, timelineName } from './names.ts'
 import { LIVE_LOG, TEST_LOG } from './own-events.ts'
+import { splitRecreated } from './recreated.ts'
 import type { Segment } from './track.ts'
 
 const BATCH_LINES = 2000
@@ -20,7 +21,7 @@ export async function addTimelines(
   drain: () => Promise<void>,
 ): Promise<string[]> {
   const notes = identifyServers(segments)
-  const groups = groupSegments(segments)
+  const groups = groupSegments(segments).flatMap(splitRecreated)
   const clusters = groups.filter(([first]) => first?.test === undefined)
   for (const group of groups) {
     const name = timelineName(group)
@@ -58,7 +59,7 @@ async function addTimeline(
     time = Math.max(time, line.time)
     shiftMs = Math.max(
       shiftMs,
-      time - (record.time ?? time) - (record.timeResolutionMs ?? 0),
+      record.time === line.time ? time - line.time - (record.timeResolutionMs ?? 0) : 0,
     )
     let event = converter.convert(line, time)
     if (event.event === 'test-end') {

@@ -19,6 +19,7 @@ export class Track {
   endTime = -Infinity
   firstTerm: number | undefined
   lastTerm = 0
+  lastTermTime = -Infinity
 
   add(line: ParsedLine): void {
     const { record } = line
@@ -35,6 +36,7 @@ export class Track {
     if (term !== undefined && !record.isTermInferred) {
       this.firstTerm ??= term
       this.lastTerm = term
+      this.lastTermTime = this.endTime
     }
     if (term !== undefined && record.role === 'Leader') this.termsLed.add(term)
     this.addPeer(record.rpc?.peer)

@@ -1,0 +1,302 @@
+import { gzipSync } from 'node:zlib'
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
+import { writeTimelines } from '../../src/viz/index.ts'
+import { addTimelines } from '../../src/viz/read/cluster/timelines.ts'
+import type { Segment } from '../../src/viz/read/cluster/track.ts'
+import { readLog } from '../../src/viz/read/reader.ts'
+import { Runs } from '../../src/viz/read/runs.ts'
+import type { RunEvent, SourceLocation } from '../../src/viz/shared/event.ts'
+import { folder, input, logOf } from './logs.ts'
+import { asText, asZap, type EtcdLine, election } from './synthetic-etcd.ts'
+
+type Files = Record<string, string | Buffer>
+type Row = RunEvent & Partial<SourceLocation> & { raw: string }
+
+/** The rows of each timeline, without the cost of writing pages. */
+async function read(files: Files): Promise<Row[][]> {
+  const timelines: Row[][] = []
+  const runs = new Runs((name) => {
+    const rows: Row[] = []
+    timelines.push(rows)
+    return {
+      test: name,
+      rows: 1,
+      isStarted: false,
+      serverNames: new Map(),
+      add: (event, bytes, location) =>
+        rows.push({ ...event, ...location, raw: `${bytes}` }),
+      setResult() {},
+    }
+  })
+  const segments: Segment[] = []
+  const onSegment = (segment: Segment) => segments.push(segment)
+  const ignore = async () => {}
+  for (const [file, text] of Object.entries(files)) {
+    await readLog(input(text).stream, {
+      runs,
+      file,
+      hasSiblings: true,
+      onSegment,
+      onSkip: ignore,
+      onBytes: ignore,
+    })
+  }
+  await addTimelines(segments, runs, ignore)
+  return timelines
+}
+
+async function summarize(files: Files) {
+  const inputs = Object.entries(files).map(([name, text]) => input(text, name))
+  const { pages, problems } = await writeTimelines({ inputs, outDir: folder() })
+  return {
+    problems,
+    statuses: pages.map(({ status }) => status),
+    leaders: pages.map(({ analysis }) => analysis.terms.map(({ leader }) => leader)),
+    violations: pages.flatMap(({ analysis }) =>
+      analysis.violations.map(({ invariant }) => invariant),
+    ),
+  }
+}
+
+const elections = (...winners: number[]) =>
+  winners.flatMap((winner, i) => election(i + 2, winner))
+const delay = (lines: EtcdLine[], ms: number) =>
+  lines.map((line) => ({ ...line, time: line.time + ms }))
+
+/** One file per member, whose number replaces the `#` in `name`. */
+function filesOf(lines: EtcdLine[], name = 'm#.log', format = asText): Files {
+  const files: Record<string, string> = {}
+  for (const line of lines) {
+    const file = name.replace('#', `${line.member}`)
+    files[file] = (files[file] ?? '') + format(line)
+  }
+  return files
+}
+
+const winners = fc.array(fc.nat(2), { minLength: 2, maxLength: 8 })
+const skew = fc.integer({ min: -2000, max: 2000 })
+
+describe('merging', () => {
+  test('causes precede effects despite clock skew and whole-second timestamps', async () => {
+    const property = fc.asyncProperty(
+      winners,
+      fc.tuple(skew, skew, skew),
+      fc.constantFrom(asText, asZap),
+      async (won, skews, format) => {
+        const lines = elections(...won).flatMap((line) =>
+          delay([line], skews[line.member] ?? 0),
+        )
+        const [rows = []] = await read(filesOf(lines, 'm#.log', format))
+        expect(rows).toHaveLength(lines.length)
+        for (const [i, row] of rows.entries()) {
+          const past = rows.slice(0, i + 1).filter(({ term }) => term === row.term)
+          expect(past[0]?.role).toBe('Candidate')
+          expect(row.time).toBeGreaterThanOrEqual(rows[i - 1]?.time ?? 0)
+          if (row.knownLeader !== undefined)
+            expect(past.map(({ role }) => role)).toContain('Leader')
+          if (row.voteFrom === undefined) continue
+          const vote = past.find(
+            ({ server, event }) => server === row.voteFrom && event === 'send',
+          )
+          expect(vote?.rpc).toEqual(row.rpc)
+        }
+      },
+    )
+    await fc.assert(property, seeded(30))
+  })
+
+  test('shuffled and missing lines lose no other line and reorder no file', async () => {
+    const lines = fc.shuffledSubarray(elections(0, 1, 2, 1), { minLength: 1 })
+    await fc.assert(
+      fc.asyncProperty(lines, (some) => expectEveryLine(filesOf(some))),
+      seeded(30),
+    )
+  })
+
+  test('a log that spans many buffer blocks keeps every line', async () => {
+    await expectEveryLine(filesOf(elections(...Array.from({ length: 400 }, () => 1))))
+  })
+
+  async function expectEveryLine(files: Files): Promise<void> {
+    const rows = (await read(files)).flat()
+    for (const [name, text] of Object.entries(files)) {
+      const own = rows.filter(({ file }) => file === name)
+      expect(own.map(({ raw }) => `${raw}\n`).join('')).toBe(text)
+      expect(own.map(({ line }) => line)).toEqual(own.map((_, i) => i + 1))
+    }
+  }
+})
+
+describe('grouping', () => {
+  test('rotated files form one timeline wherever they were cut', async () => {
+    const cut = fc.nat(60)
+    const property = fc.asyncProperty(
+      winners,
+      fc.tuple(cut, cut, cut),
+      fc.constantFrom('m#.log', 'm#/etcd.log'),
+      async (won, cuts, name) => {
+        const lines = elections(...won)
+        const old = lines.filter(({ member }, i) => i < (cuts[member] ?? 0))
+        const recent = lines.filter((line) => !old.includes(line))
+        const timelines = await read({
+          ...filesOf(recent, name),
+          ...filesOf(old, `${name}.1`),
+        })
+        expect(timelines.map((rows) => rows.length)).toEqual([lines.length])
+      },
+    )
+    await fc.assert(property, seeded(40))
+  })
+
+  test('two clusters with the same IDs stay separate', async () => {
+    const name = fc.constantFrom('/m#.log', '-m#.log', '/m#/etcd.log')
+    const property = fc.asyncProperty(
+      winners,
+      winners,
+      fc.nat(20_000),
+      name,
+      async (a, b, ms, file) => {
+        const timelines = await read({
+          ...filesOf(elections(...a), `a${file}`),
+          ...filesOf(delay(elections(...b), ms), `b${file}`),
+        })
+        expect(
+          timelines.map((rows) => [...new Set(rows.map((row) => row.file?.[0]))]),
+        ).toEqual([['a'], ['b']])
+      },
+    )
+    await fc.assert(property, seeded(40))
+  })
+
+  test('a cluster that was recreated in the same files gets a second timeline', async () => {
+    const boot = election(1, 0)
+      .filter(({ msg }) => msg.startsWith('raft.node'))
+      .flatMap((line) => {
+        const id = line.msg.split(' ')[1]
+        return [
+          `starting member ${id} in cluster abc`,
+          `${id} became follower at term 0`,
+        ].map((msg) => ({ ...line, msg }))
+      })
+    const lines = [
+      ...boot,
+      ...elections(0, 1),
+      ...delay([...boot, ...elections(2, 0)], 60_000),
+    ]
+    expect(await summarize(filesOf(lines))).toMatchObject({
+      statuses: ['log', 'log'],
+      violations: [],
+    })
+  })
+
+  test('a split brain is one cluster', async () => {
+    const rival = delay(election(3, 2), 100).filter(({ member }) => member === 2)
+    const lines = [
+      ...election(2, 0),
+      ...election(3, 1).filter(({ member }) => member !== 2),
+      ...rival,
+    ]
+    const { statuses, violations } = await summarize(filesOf(lines))
+    expect(statuses).toEqual(['log'])
+    expect(violations).toContain('Election Safety')
+  })
+})
+
+describe('combined logs', () => {
+  const stamp = (time: number) => new Date(time).toISOString().replace('Z', '000000Z')
+  test.each<[string, (name: string, time: number) => string]>([
+    ['compose', (name) => `${name}  | `],
+    [
+      'compose with colors',
+      (name, time) => `\u001b[36m${name} | \u001b[0m${stamp(time)} `,
+    ],
+    ['kubectl', (name) => `[pod/${name}/main] `],
+    ['kubectl with timestamps', (name, time) => `[pod/${name}/main] ${stamp(time)} `],
+  ])('%s: members get columns and other containers are ignored', async (_, prefix) => {
+    const lines = elections(2, 0).map(
+      (line) => prefix(`m${line.member}`, line.time) + asText(line),
+    )
+    const database = `${prefix('db', 0)}2025-06-01 12:00:01.000 UTC [7] LOG: commit\n`
+    const result = await summarize({
+      'all.gz': gzipSync(`Attaching to m0\n${database}${lines.join('')}`),
+    })
+    expect(result).toMatchObject({
+      statuses: ['log'],
+      leaders: [['m2', 'm0']],
+      violations: [],
+    })
+    expect(result.problems.join()).toContain('ignored containers without Raft logs: db')
+  })
+})
+
+describe('our own format', () => {
+  const leader = (server: number) => ({ server, event: 'role', role: 'Leader', term: 1 })
+
+  test('saved /log streams are merged by RPC ID', async () => {
+    const rpc = {
+      id: '1-4',
+      method: 'AppendEntries',
+      kind: 'request',
+      from: 1,
+      to: 0,
+      args: {},
+    }
+    const stream = (event: object) => `: hello\n\ndata: ${logOf({ ...event, rpc })}\n`
+    const files = {
+      a: stream({ server: 0, event: 'receive', time: 0 }),
+      b: stream({ server: 1, event: 'send', time: 2000 }),
+    }
+    expect(await read(files)).toMatchObject([
+      [
+        { file: 'b', line: 3 },
+        { file: 'a', time: 2000 },
+      ],
+    ])
+    expect((await summarize(files)).statuses).toEqual(['log'])
+  })
+
+  test('per-server files are merged, and whole tests are not', async () => {
+    const merged = await summarize({ a: logOf(leader(0)), b: logOf(leader(1)) })
+    expect(merged.violations).toEqual(['Election Safety'])
+    const separate = await summarize({
+      a: logOf(leader(0), { server: 1 }),
+      b: logOf(leader(1), { server: 0 }),
+    })
+    expect(separate).toMatchObject({ leaders: [['0'], ['1']], violations: [] })
+  })
+
+  const [x, y] = [
+    { term: 1, command: 'x' },
+    { term: 2, command: 'y' },
+  ]
+  const append = { server: 0, event: 'append' }
+
+  test.each([
+    [{ entries: [x], index: 4 }, [4], false],
+    [{ entries: [x, y], index: 3, state: { log: [x, x, y] } }, [2, 3], false],
+    [{ entries: [x, y] }, [1, 2], true],
+    [{ state: { log: [{ term: 0 }, x, y] } }, [1, 2], true],
+    [{ state: { log: [x, y], lastLogIndex: 9 } }, [8, 9], false],
+  ])('%j has the indexes %j', async (fields, indexes, isIndexInferred) => {
+    const entries = indexes.map((index) => ({ index }))
+    expect(await read({ a: logOf({ ...append, ...fields }) })).toMatchObject([
+      [{ entries, isIndexInferred }],
+    ])
+  })
+
+  test('only a logged index proves that a committed entry was replaced', async () => {
+    const check = async (fields: object) => {
+      const lines = [x, y].map((entry) => ({
+        ...append,
+        ...fields,
+        entries: [entry],
+        state: { commitIndex: 1, log: [entry] },
+      }))
+      return (await summarize({ a: logOf(...lines) })).violations
+    }
+    expect(await check({})).toEqual([])
+    expect(await check({ index: 1 })).toEqual(['Monotonic Commit'])
+  })
+})
