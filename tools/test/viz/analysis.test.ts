@@ -110,6 +110,12 @@ test.each<[string, string, Line[], number[]]>([
     [...COMMITTED, truncate(1), append(1, 1, 'b')],
     [2, 4],
   ],
+  [
+    'Monotonic Commit',
+    'a partial rewrite',
+    [...COMMITTED, apply(0, 2, 'b'), truncate(1), append(1, 1, 'a')],
+    [3, 4],
+  ],
   ['Monotonic Commit', 'truncation', [...COMMITTED, truncate(1)], [2, 3]],
 ])('violates %s: %s', (invariant, _name, lines, numbers) => {
   const evidence = numbers.map((line) => ({

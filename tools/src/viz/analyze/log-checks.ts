@@ -55,7 +55,7 @@ export class CommitCheck {
   private entries: (LoggedEntry | undefined)[] = []
   private commitIndex = 0
   private commitLine: LogLine | null = null
-  /** Harmless if the next append writes the same entries again. */
+  /** Harmless if later appends write the same entries again. */
   private truncation: Truncation | null = null
 
   constructor(id: number, findings: Findings) {
@@ -102,7 +102,10 @@ export class CommitCheck {
   }
 
   private append(entries: readonly LoggedEntry[], line: LogLine): void {
-    if (this.truncation?.index === entries[0]?.index) this.truncation = null
+    if (this.truncation && this.truncation.index === entries[0]?.index) {
+      const index = this.truncation.index + entries.length
+      this.truncation = index > this.commitIndex ? null : { ...this.truncation, index }
+    }
     let replaced: number | undefined
     for (const entry of entries) {
       const { index, term, command } = entry
