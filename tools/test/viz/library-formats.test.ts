@@ -221,6 +221,15 @@ describe('hashicorp', () => {
     expect(read(START, enter('Follower', '', 'west'))[1]?.server).toBe('b:1')
   })
 
+  test.each([
+    ['election won: tally=2', 1],
+    ['election won: term=2 tally=2', 0],
+  ])('after "%s", has %i notes about inferred terms', (won, count) => {
+    const parser = hashicorp.createParser({})
+    for (const line of [won, enter('Leader')]) parser.parse(line, null)
+    expect(parser.notes?.()).toHaveLength(count)
+  })
+
   test('does not identify a server by a wildcard address', () => {
     expect(read(enter('Leader', '', '[::]:7000'))[0]).not.toHaveProperty('server')
   })

@@ -104,6 +104,8 @@ class HashicorpParser implements StreamParser {
   #expectsAddress = true
   #expectsOwnJoin = false
   #mayPreVote = true
+  #hasLeaderWithoutTerm = false
+  #hasJustWon = false
   /** Several servers write to this stream, so a line without an address could be anyone's. */
   #isShared = false
 
@@ -125,6 +127,13 @@ class HashicorpParser implements StreamParser {
       this.#readTerm(msg, rule, facts)
     }
     return facts as LogRecord
+  }
+
+  notes(): string[] {
+    if (!this.#hasLeaderWithoutTerm) return []
+    return [
+      "a leader's term is inferred from earlier lines, and may be too low if some are missing",
+    ]
   }
 
   #readAddresses(msg: string, facts: Facts): void {
@@ -181,6 +190,9 @@ class HashicorpParser implements StreamParser {
       this.#mayPreVote = false
     }
     const stated = rule.term && TERM.exec(msg)?.[1]
+    if (facts.role === 'Leader' && !stated && !this.#hasJustWon)
+      this.#hasLeaderWithoutTerm = true
+    if (facts.role !== undefined) this.#hasJustWon = facts.role === 'Leader' && !!stated
     const inferred =
       facts.role === 'Leader' ? this.#electionTerms.get(this.#address) : undefined
     const term = stated ? Number(stated) : inferred
