@@ -22,20 +22,18 @@ if (etcdVersion() === null) {
 }
 
 /** Each member is named after its index. */
-function waitForLeader({ addresses }: KvCluster): Promise<Leader> {
-  return eventually(
-    'etcd elected no leader',
-    { everyMs: 50, forMs: 60_000 },
-    async () => {
-      const statuses = await Promise.all(addresses.map(statusOf))
-      const index = statuses.findIndex(
-        ({ id, leader }) => id !== undefined && id === leader,
-      )
-      return index < 0
-        ? null
-        : { term: Number(statuses[index]?.term), server: `${index}` }
-    },
-  )
+function waitForLeader(cluster: KvCluster): Promise<Leader> {
+  const polling = { everyMs: 50, forMs: 60_000 }
+  return eventually('etcd has no stable leader', polling, async () => {
+    const address = await cluster.leader()
+    // The status shows the term of the last applied entry, so apply one first.
+    const body = JSON.stringify({ key: btoa('key') })
+    const response = await fetch(`http://${address}/v3/kv/put`, { method: 'POST', body })
+    await response.text()
+    const { id, leader, term } = await statusOf(address)
+    if (!response.ok || id === undefined || id !== leader) return null
+    return { term: Number(term), server: `${cluster.addresses.indexOf(address)}` }
+  })
 }
 
 async function recordFailover(
