@@ -9,7 +9,7 @@ import { readLog } from '../../src/viz/read/reader.ts'
 import { Runs } from '../../src/viz/read/runs.ts'
 import type { RunEvent, SourceLocation } from '../../src/viz/shared/event.ts'
 import { folder, input, logOf } from './logs.ts'
-import { asText, asZap, type EtcdLine, election } from './synthetic-etcd.ts'
+import { asText, asZap, type EtcdLine, election, memberLog } from './synthetic-etcd.ts'
 
 type Files = Record<string, string | Buffer>
 type Row = RunEvent & Partial<SourceLocation> & { raw: string }
@@ -116,7 +116,12 @@ describe('merging', () => {
   })
 
   test('a log that spans many buffer blocks keeps every line', async () => {
-    await expectEveryLine(filesOf(elections(...Array.from({ length: 400 }, () => 1))))
+    const files = { a: [...memberLog(0, 4000)].join('') }
+    await expectEveryLine(files)
+    const rows = (await read(files)).flat()
+    expect(rows.map(({ time }) => time)).toEqual(
+      rows.map(({ raw }) => Date.parse(JSON.parse(raw).ts)),
+    )
   })
 
   async function expectEveryLine(files: Files): Promise<void> {

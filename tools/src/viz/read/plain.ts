@@ -3,5 +3,5 @@ import { stripVTControlCharacters } from 'node:util'
 /** Removes colours, and the non-breaking spaces of text copied from a web page. */
 export function plainText(text: string): string {
   const plain = text.includes('\u001b') ? stripVTControlCharacters(text) : text
-  return plain.replaceAll('\u00a0', ' ')
+  return plain.includes('\u00a0') ? plain.replaceAll('\u00a0', ' ') : plain
 }

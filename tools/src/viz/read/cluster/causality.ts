@@ -4,7 +4,7 @@ import type { ClusterRecord } from './record-buffer.ts'
 /** Covers two clocks that are each 2 s off, plus whole-second timestamps. */
 export const MAX_SKEW_MS = 5000
 /** Older facts are forgotten, since their effects have long been merged. */
-const MAX_FACTS = 20_000
+const MAX_FACTS = 2000
 
 export interface Dependencies {
   readonly server: string
@@ -112,8 +112,15 @@ export class Causes {
     return message !== undefined && !isSend && this.messages.get(message)?.inFlight === 0
   }
 
+  private forget(): void {
+    this.established.clear()
+    for (const [key, { upcoming }] of this.messages) {
+      if (upcoming === 0) this.messages.delete(key)
+    }
+  }
+
   complete({ provides, message, isSend }: Dependencies): void {
-    if (this.established.size > MAX_FACTS) this.established.clear()
+    if (this.established.size > MAX_FACTS) this.forget()
     for (const fact of provides) {
       this.upcoming.delete(fact)
       this.established.add(fact)

@@ -8,6 +8,9 @@ const BURST_MS = 30
 /** Per link and method. Older messages are assumed lost. */
 const MAX_IN_FLIGHT = 100
 
+/** Many sends have no logged receive, and would otherwise accumulate. */
+const MAX_UNMATCHED_LINKS = 5000
+
 type Draft = { -readonly [Field in keyof RunEvent]: RunEvent[Field] }
 
 /** Converts merged lines to timeline events, and pairs the two ends of each message. */
@@ -88,6 +91,7 @@ export class EventConverter {
   }
 
   private send(key: string, id: string, time: number): void {
+    if (this.inFlight.size > MAX_UNMATCHED_LINKS) this.inFlight.clear()
     const sent = this.inFlight.get(key)
     if (!sent) this.inFlight.set(key, [{ id, time }])
     else if (sent.push({ id, time }) > MAX_IN_FLIGHT) sent.shift()

@@ -15,10 +15,20 @@ export interface ParsedLine {
 
 const BLOCK_BYTES = 96 * 1024
 const FASTEST = { params: { [constants.BROTLI_PARAM_QUALITY]: 0 } }
+/** Per line: its number, its length, its time, and the position of its record. */
+const COLUMNS = 4
 
-/** Stores lines until all inputs are read. As objects, a million would take a gigabyte. */
+interface Block {
+  /** The columns, the raw lines and the records in JSON, compressed together. */
+  readonly data: Buffer
+  readonly count: number
+  readonly rawSize: number
+  readonly size: number
+}
+
+/** Stores lines compactly until all inputs are read. */
 export class RecordBuffer {
-  private readonly blocks: { data: Buffer; size: number; rawSize: number }[] = []
+  private readonly blocks: Block[] = []
   private lines: ParsedLine[] = []
   private rawSize = 0
 
@@ -29,16 +39,7 @@ export class RecordBuffer {
   }
 
   compress(): void {
-    const { lines, rawSize } = this
-    if (lines.length === 0) return
-    const rows = lines.map(({ record, number, bytes }) => [record, number, bytes.length])
-    const block = Buffer.concat([
-      ...lines.map(({ bytes }) => bytes),
-      Buffer.from(JSON.stringify(rows)),
-    ])
-    // The copy releases the rest of zlib's output buffer.
-    const data = Buffer.from(brotliCompressSync(block, FASTEST))
-    this.blocks.push({ data, size: block.length, rawSize })
+    if (this.lines.length > 0) this.blocks.push(encode(this.lines, this.rawSize))
     this.lines = []
     this.rawSize = 0
   }
@@ -46,18 +47,58 @@ export class RecordBuffer {
   /** Yields the lines in order and releases them. */
   *drain(): Generator<ParsedLine, void> {
     for (let block = this.blocks.shift(); block; block = this.blocks.shift()) {
-      const data = brotliDecompressSync(block.data, {
-        chunkSize: block.size + constants.Z_MIN_CHUNK,
-      })
-      const rows: [ClusterRecord, number, number][] = JSON.parse(
-        data.toString('utf8', block.rawSize),
-      )
-      let start = 0
-      for (const [record, number, length] of rows) {
-        yield { record, number, bytes: data.subarray(start, start + length) }
-        start += length
-      }
+      yield* decode(block)
     }
     yield* this.lines.splice(0)
   }
+}
+
+/** Most lines of a real log have only a time and a recurring message, and share a record. */
+function isPlain(record: ClusterRecord): boolean {
+  const { event, time, timeResolutionMs } = record
+  if (event !== 'other' || time === undefined || timeResolutionMs === undefined)
+    return false
+  return Object.keys(record).length === 4
+}
+
+function encode(lines: readonly ParsedLine[], rawSize: number): Block {
+  const columns = new Float64Array(lines.length * COLUMNS)
+  const parts: Buffer[] = [Buffer.from(columns.buffer)]
+  const records: ClusterRecord[] = []
+  const shared = new Map<string, number>()
+  let at = 0
+  for (const { record, bytes, number } of lines) {
+    const canShare = isPlain(record)
+    const known = canShare ? shared.get(record.msg) : undefined
+    const isRepeat =
+      known !== undefined && records[known]?.timeResolutionMs === record.timeResolutionMs
+    if (canShare && !isRepeat) shared.set(record.msg, records.length)
+    columns[at++] = number
+    columns[at++] = bytes.length
+    columns[at++] = isRepeat ? (record.time ?? 0) : Number.NaN
+    columns[at++] = isRepeat ? known : records.push(record) - 1
+    parts.push(bytes)
+  }
+  parts.push(Buffer.from(JSON.stringify(records)))
+  const block = Buffer.concat(parts)
+  // The copy releases the rest of zlib's output buffer.
+  const data = Buffer.from(brotliCompressSync(block, FASTEST))
+  return { data, count: lines.length, rawSize, size: block.length }
+}
+
+function decode({ data, count, rawSize, size }: Block): ParsedLine[] {
+  const block = brotliDecompressSync(data, { chunkSize: size + constants.Z_MIN_CHUNK })
+  const columns = new Float64Array(count * COLUMNS)
+  let start = block.copy(Buffer.from(columns.buffer))
+  const records: ClusterRecord[] = JSON.parse(block.toString('utf8', start + rawSize))
+  const lines: ParsedLine[] = []
+  for (let at = 0; at < columns.length; at += COLUMNS) {
+    const end = start + (columns[at + 1] ?? 0)
+    const time = columns[at + 2] ?? Number.NaN
+    const stored = records[columns[at + 3] ?? 0] as ClusterRecord
+    const record = Number.isNaN(time) ? stored : { ...stored, time }
+    lines.push({ record, bytes: block.subarray(start, end), number: columns[at] ?? 0 })
+    start = end
+  }
+  return lines
 }
