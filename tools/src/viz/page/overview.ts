@@ -36,7 +36,7 @@ export class Overview {
   constructor(timeline: Timeline, compress: boolean, actions: OverviewActions) {
     this.timeline = timeline
     this.actions = actions
-    this.scale = new TimeScale(timeline.times, compress)
+    this.scale = new TimeScale(timeline.times, compress, timeline.isPartial)
     this.isCompressed = compress
     this.strip = h(
       'div',
@@ -64,7 +64,7 @@ export class Overview {
   update(timeline: Timeline): void {
     this.timeline = timeline
     this.found = new Int32Array()
-    this.scale = new TimeScale(timeline.times, this.isCompressed)
+    this.scale = new TimeScale(timeline.times, this.isCompressed, timeline.isPartial)
     this.measure()
     this.setCompressed(this.isCompressed)
   }
@@ -79,7 +79,7 @@ export class Overview {
   setCompressed(compress: boolean): void {
     if (compress !== this.isCompressed) {
       this.isCompressed = compress
-      this.scale = new TimeScale(this.timeline.times, compress)
+      this.scale = new TimeScale(this.timeline.times, compress, this.timeline.isPartial)
     }
     this.draw()
     this.setInSight(this.inSight)
@@ -245,7 +245,7 @@ export class Overview {
   /** The beginning of each term for the cluster: when the first server enters it. */
   private termStarts(): { row: number; term: number }[] {
     const rows = this.timeline.changes.flat().sort((a, b) => a - b)
-    const starts = [{ row: 0, term: 0 }]
+    const starts = this.timeline.isPartial ? [] : [{ row: 0, term: 0 }]
     let highest = 0
     for (const row of rows) {
       const term = this.timeline.term[row] ?? 0

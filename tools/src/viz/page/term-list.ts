@@ -93,13 +93,11 @@ export class TermList {
     this.page = page
     this.pages.selectedIndex = page
     const start = page * PAGE_SIZE
-    this.buttons = this.terms
-      .slice(start, start + PAGE_SIZE)
-      .map((term) =>
-        listen(termButton(this.timeline, term), {
-          onclick: () => this.select(term.row),
-        }),
-      )
+    this.buttons = this.terms.slice(start, start + PAGE_SIZE).map((term) =>
+      listen(termButton(this.timeline, term), {
+        onclick: () => this.select(term.row),
+      }),
+    )
     this.list.replaceChildren(...this.buttons.map((item) => h('li', {}, item)))
     this.list.scrollTop = 0
   }
@@ -114,10 +112,15 @@ export class TermList {
 }
 
 function termButton(timeline: Timeline, summary: TermSummary): HTMLElement {
-  const { term, leader, row, voters, leaderlessMs, cause } = summary
+  const { term, leader, row, voters, leaderlessMs, isLowerBound, cause } = summary
+  const isOwnVoteOnly = voters.length === 1 && voters[0] === leader
+  const votes = isOwnVoteOnly
+    ? 'no votes from others logged'
+    : `votes from ${voters.join(', ')}`
+  const bound = isLowerBound ? 'at least ' : ''
   const facts = [
-    ...(voters.length > 0 ? [`votes from ${voters.join(', ')}`] : []),
-    ...(leaderlessMs ? [`${durationText(leaderlessMs)} without a leader`] : []),
+    ...(voters.length > 0 ? [votes] : []),
+    ...(leaderlessMs ? [`leaderless for ${bound}${durationText(leaderlessMs)}`] : []),
   ]
   const note = (text: string) => h('span', { class: 'term-note' }, visible(text))
   return h(

@@ -4,6 +4,8 @@ import { positionNotAfter } from './timeline.ts'
 const IDLE_SHOWN_MS = 12
 /** Idle, on the overview: longer than two heartbeats, so a working cluster is not. */
 const IDLE_MS = 100
+/** A log without heartbeats is quiet for seconds even in the middle of a failover. */
+const SPARSE_FACTOR = 100
 
 /** The overview's axis: time, with or without idle periods. */
 export class TimeScale {
@@ -12,17 +14,19 @@ export class TimeScale {
   private readonly from: number[] = [0]
   private readonly to: number[] = [0]
 
-  constructor(times: Float64Array, compress: boolean) {
+  constructor(times: Float64Array, compress: boolean, isSparse = false) {
+    const factor = isSparse ? SPARSE_FACTOR : 1
+    const shownMs = IDLE_SHOWN_MS * factor
     const breaks: { at: number; ms: number }[] = []
     let cut = 0
     let latest = 0
     for (const time of times) {
       const idle = time - latest
-      if (compress && idle > IDLE_MS) {
+      if (compress && idle > IDLE_MS * factor) {
         this.add(latest, latest - cut)
-        cut += idle - IDLE_SHOWN_MS
+        cut += idle - shownMs
         this.add(time, time - cut)
-        breaks.push({ at: time - cut - IDLE_SHOWN_MS / 2, ms: idle })
+        breaks.push({ at: time - cut - shownMs / 2, ms: idle })
       }
       latest = Math.max(latest, time)
     }

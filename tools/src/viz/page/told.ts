@@ -111,7 +111,7 @@ function explainPartial(timeline: Timeline, row: number): Told {
     )
   }
   const election = timeline.header.analysis?.terms.find((summary) => summary.row === row)
-  if (election?.voters.length)
+  if (election?.voters.some((voter) => voter !== election.leader))
     knew.push(`The log shows votes from ${election.voters.join(', ')}.`)
   const name = partialRule(timeline, row)
   return { rule: name && ruleOf(name), knew, counted: [] }

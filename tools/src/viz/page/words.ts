@@ -63,7 +63,8 @@ const ROW_CHARACTERS = 300
 /** A row's text, a summary of its fields, and the whole message for a closer look. */
 export function rowText(timeline: Timeline, row: number): [string, string, string] {
   const cut = (column: TextColumn) => visible(column.at(row).slice(0, ROW_CHARACTERS))
-  const message = cut(timeline.message)
+  const author = timeline.header.lanes[timeline.lane[row] ?? 0]?.label ?? ''
+  const message = timeline.memberIds.toNames(cut(timeline.message), author)
   return [cut(timeline.short) || message, cut(timeline.gist), message]
 }
 
