@@ -54,6 +54,10 @@ export class TermList {
     for (const item of this.buttons) {
       item.setAttribute('aria-current', String(position >= 0 && item === current))
     }
+    // `scrollIntoView` would also scroll the page, away from a violation at its top.
+    const top = current?.offsetTop ?? 0
+    const { scrollTop, clientHeight } = this.list
+    if (top < scrollTop || top > scrollTop + clientHeight) this.list.scrollTop = top
   }
 
   focus(): void {
@@ -136,6 +140,6 @@ function termButton(timeline: Timeline, summary: TermSummary): HTMLElement {
     ),
     h('small', {}, timeline.clock.label(row)),
     cause === null ? null : note(`Cause: ${cause}`),
-    facts.length > 0 ? note(facts.join(' · ')) : null,
+    ...facts.map(note),
   )
 }
