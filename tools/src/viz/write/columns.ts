@@ -95,7 +95,9 @@ export function pack(
     const lengths = Int32Array.from(strings, (text) => Buffer.byteLength(text))
     addColumn(packed, name, column.numbers.toArray())
     addColumn(packed, lengthsOf(name), lengths)
-    const bytes = Buffer.from(strings.join(''), 'utf8')
+    const bytes = Buffer.allocUnsafe(lengths.reduce((sum, length) => sum + length, 0))
+    let offset = 0
+    for (const text of strings) offset += bytes.write(text, offset)
     packed.tables.push({ name, bytes: bytes.length })
     tables.push(bytes)
   }
@@ -112,7 +114,8 @@ function addColumn(packed: PackedColumns, name: string, values: Int32Array): voi
 /** The narrowest type for all of these values. */
 function typeOf(values: Int32Array): NumberType {
   let [lowest, highest] = [0, 0]
-  for (const value of values) {
+  for (let i = 0; i < values.length; i += 1) {
+    const value = values[i] ?? 0
     if (value < lowest) lowest = value
     if (value > highest) highest = value
   }
