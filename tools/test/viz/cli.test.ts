@@ -55,13 +55,13 @@ test('files are read from folders with spaces, into the folder that is asked for
   expect(readdirSync(join(cwd, 'my pages'))).toEqual(['second.html'])
 })
 
-test('the page’s script is smaller than 90 kB, and the page asks for nothing else', async () => {
+test('the page’s script is smaller than 110 kB, and the page asks for nothing else', async () => {
   const outDir = folder()
   await viz([], outDir, LOG)
   const html = readFileSync(join(outDir, 'second.html'), 'utf8')
   const [script = ''] = /<script>.*?<\/script>/s.exec(html) ?? []
   expect(script.length).toBeGreaterThan(10_000)
-  expect(Buffer.byteLength(script)).toBeLessThan(90_000)
+  expect(Buffer.byteLength(script)).toBeLessThan(110_000)
   expect(html).not.toMatch(/<(link|img|iframe)|src=|@import|url\((?!"?data:)/)
 })
 

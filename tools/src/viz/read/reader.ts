@@ -21,7 +21,7 @@ interface ReadOptions extends StreamOptions {
 }
 
 interface ReadResult {
-  /** What was inferred and what was ignored. */
+  /** Notes on the inferred and ignored fields. */
   readonly notes: readonly string[]
   /** An explanation, in case the log has no events. */
   readonly other: string

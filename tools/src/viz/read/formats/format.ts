@@ -50,7 +50,7 @@ export interface FormatOptions {
 export interface StreamParser {
   /** @param fields the parsed line, if it is a JSON object. */
   parse(text: string, fields: Fields | null): LogRecord
-  /** What was inferred and what was ignored, for the user. */
+  /** Notes on the inferred and ignored fields, for the user. */
   notes?(): string[]
 }
 
