@@ -11,9 +11,6 @@ import { SCENES } from '../src/sim/scenes.ts'
 import type { PlayEvent, Simulation } from '../src/sim/simulation.ts'
 import { PARTS } from './parts.ts'
 
-/** A busy machine is no reason to fail. */
-vi.setConfig({ testTimeout: 30_000 })
-
 interface Witnessed {
   readonly event: PlayEvent
   /** The lines of the part that were at work when it was told. */
