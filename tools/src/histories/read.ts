@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { getHeapStatistics } from 'node:v8'
 import { UsageError } from '../cli/exit.ts'
-import { bytesOf, whyUnreadable } from '../cli/input.ts'
+import { bytesOf, precheckLimits, whyUnreadable } from '../cli/input.ts'
 import type { InputLimits } from '../cli/input-limits.ts'
 import { linesOf, TOO_LONG } from '../cli/lines.ts'
 import type { ModelName } from './check.ts'
@@ -52,6 +52,7 @@ export async function readHistory(
   const source = new AutoDetectSource()
   let number = 0
   try {
+    await precheckLimits(file, limits, deadline)
     for await (const lines of linesOf(bytesOf(file), limits)) {
       poll()
       for (const bytes of lines) {
