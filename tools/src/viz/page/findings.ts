@@ -4,8 +4,6 @@ import { shorten, visible } from '../shared/text.ts'
 import { button, h, listen } from './dom.ts'
 import { count, counted } from './words.ts'
 
-/** One bug can violate an invariant thousands of times. */
-const MAX_FINDINGS = 100
 const MAX_LINE_LENGTH = 600
 
 type Select = (row: number) => void
@@ -14,12 +12,13 @@ type Select = (row: number) => void
 export function violationBox(analysis: Analysis, select: Select): HTMLElement | null {
   const [first, ...rest] = analysis.violations
   if (!first) return null
+  const { omitted = 0 } = analysis
   return h(
     'div',
     { class: 'findings violations', role: 'alert' },
     finding(first, select),
     rest.length > 0
-      ? disclosure(counted(rest.length, 'more violation'), rest, select)
+      ? disclosure(counted(rest.length, 'more violation'), rest, select, omitted)
       : null,
   )
 }
@@ -35,15 +34,17 @@ function disclosure(
   title: string,
   all: readonly Violation[],
   select: Select,
+  omitted = 0,
 ): HTMLElement {
   const element = h('details', {}, h('summary', {}, title))
   return listen(element, {
     ontoggle: () => {
       if (element.childElementCount > 1) return
-      element.append(...all.slice(0, MAX_FINDINGS).map((one) => finding(one, select)))
-      const omitted = all.length - MAX_FINDINGS
+      element.append(...all.map((one) => finding(one, select)))
       if (omitted > 0)
-        element.append(h('p', {}, `${count(omitted)} more are not shown.`))
+        element.append(
+          h('p', {}, `${count(omitted)} more violations or warnings are not shown.`),
+        )
     },
   })
 }

@@ -1,6 +1,6 @@
 /** The beginning of a line that cannot continue the line before it. */
 const BEGINNING =
-  /^(?:\{"(?:level|time|Time)":|=== |\d\d:\d\d:\d\d(?:\.\d+)? \[|\s*--- [A-Z]{4}: |\s+\S+\.go:\d+: |(?:PASS|FAIL|ok|panic:)(?:\s|$))/
+  /^(?:\{"(?:level|time|Time)":|=== |##\[error\]|(?:\d{4}\/\d\d\/\d\d )?\d\d:\d\d:\d\d(?:\.\d+)? \[|\s*--- [A-Z]{4}: |\s+\S+\.go:\d+: |(?:PASS|FAIL|ok|panic:)(?:\s|$))/
 
 /** Nobody reads logs in a narrower terminal. */
 const LEAST_WIDTH = 40
