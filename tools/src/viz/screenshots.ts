@@ -72,10 +72,11 @@ const SHOTS: readonly Shot[] = [
   },
   {
     name: 'lost-entry',
-    height: 1170,
+    height: 1240,
     windowHeight: 600,
     write: timelineOfMistake,
-    pose: async () => {},
+    // Collapse the summary, so that the servers' logs are in view.
+    pose: (page) => page.locator('.summary-toggle').dispatchEvent('click'),
   },
   ...['fresh', 'stale'].map((name) => ({
     name: `${name}-history`,

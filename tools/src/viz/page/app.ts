@@ -129,13 +129,11 @@ export class App {
 
   private top(): HTMLElement {
     const { chapter = null, index = null } = document.body.dataset
-    return h(
-      'header',
-      {},
-      banner(this.timeline, index, (row) => this.onTapped(row)),
+    const title = banner(this.timeline, index, (row) => this.onTapped(row))
+    title.append(
       button('Summary of terms', () => this.showSummary(), { class: 'summary-link' }),
-      legend(chapter, this.timeline.header),
     )
+    return h('header', {}, title, legend(chapter, this.timeline.header))
   }
 
   /** Restores the view in the address's hash; without one, opens at the failure. */
