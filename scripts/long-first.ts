@@ -3,7 +3,13 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { isSlow } from './long-tests.ts'
 
 /** Minutes each; the longest first. */
-const LONGEST = ['docs/commands', 'site/site', 'exercise/grade', 'diff/command']
+const LONGEST = [
+  'docs/commands',
+  'site/site',
+  'exercise/releases.slow',
+  'exercise/grade',
+  'diff/command',
+]
 
 /**
  * The order of the test files. On a machine that has never run them, vitest begins with

@@ -1,3 +1,4 @@
+import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { ROOT } from '../src/cli/root.ts'
@@ -22,6 +23,8 @@ let runs = 0
  */
 export async function runHere(program: string, ...args: string[]): Promise<Outcome> {
   const { argv, exit, exitCode } = process
+  // Some commands point TMPDIR at a private folder.
+  const temp = tmpdir()
   const stdout = capture(process.stdout)
   const stderr = capture(process.stderr)
   process.argv = [process.execPath, resolve(ROOT, program), ...args]
@@ -46,6 +49,7 @@ export async function runHere(program: string, ...args: string[]): Promise<Outco
   } finally {
     stdout.restore()
     stderr.restore()
+    process.env.TMPDIR = temp
     process.argv = argv
     process.exit = exit
     process.exitCode = exitCode

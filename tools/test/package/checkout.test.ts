@@ -7,7 +7,6 @@ import {
   rmSync,
   symlinkSync,
 } from 'node:fs'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { expect, onTestFinished, test } from 'vitest'
@@ -16,7 +15,8 @@ import { commitWorkingTree, putAndGet } from './fixtures.ts'
 const NOBODY = 65534
 
 test('a non-root user can work in an awkward path with a symlinked TMPDIR', async () => {
-  const base = mkdtempSync(join(tmpdir(), 'raft-checkout-'))
+  // Another user may not be able to enter our TMPDIR.
+  const base = mkdtempSync('/tmp/raft-checkout-')
   onTestFinished(() => rmSync(base, { recursive: true }))
   const origin = commitWorkingTree(join(base, 'origin'))
   const cwd = join(base, 'projects/src/räft main (1)')
