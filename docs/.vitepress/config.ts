@@ -27,6 +27,7 @@ const CHAPTERS = [
 ]
 const LABORATORY = [
   { text: 'Exercises: write your own', link: '/exercises' },
+  { text: 'Debugging', link: '/debugging' },
   { text: 'Puzzles: find the line', link: '/puzzles' },
   { text: 'The playground', link: '/playground' },
   { text: 'Exploring thousands of runs', link: '/exploring' },

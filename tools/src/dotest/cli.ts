@@ -15,7 +15,7 @@ process.exitCode = await exitCodeOf(main)
 async function main(): Promise<number> {
   const request = readRequest(process.argv, listParts(ROOT))
   keepTemporaryFilesIn('raft-dotest-')
-  const tests = await PartTests.open(ROOT, request.part)
+  const tests = await openTests(request)
   try {
     const open = async (address: string) => {
       if (request.open) await openPage(address)
@@ -33,6 +33,12 @@ async function main(): Promise<number> {
   } finally {
     await tests.close()
   }
+}
+
+async function openTests({ part, inspect }: Request): Promise<PartTests> {
+  if (!inspect) return await PartTests.open(ROOT, part)
+  const { openForDebugging } = await import('./debug/open.ts')
+  return await openForDebugging(ROOT, part, inspect)
 }
 
 async function run(
