@@ -17,9 +17,14 @@ const PATIENCE_MS = 3_000
 
 const IN_VIRTUAL_TIME: HarnessOptions = { network: 'simulated' }
 
+/** The members in a server's log, sorted: a solution may store them in any order. */
+function membersAt(h: Harness, id: number): number[] {
+  return h.members(id).toSorted((a, b) => a - b)
+}
+
 /** The others, from the next one on. */
 function others(h: Harness, id: number): number[] {
-  return h.members(id).filter((other) => other !== id)
+  return membersAt(h, id).filter((other) => other !== id)
 }
 
 /** Clients that know who is there now work meanwhile, and go on afterwards. */
@@ -50,11 +55,11 @@ async function untilMembers(
   members: readonly number[],
 ): Promise<void> {
   for (let i = 0; i < 100; i += 1) {
-    const all = ids.map((id) => h.members(id).join())
+    const all = ids.map((id) => membersAt(h, id).join())
     if (all.every((each) => each === members.join())) return
     await h.sleepMs(50)
   }
-  const found = ids.map((id) => `server ${id} has ${h.members(id).join()}`).join('; ')
+  const found = ids.map((id) => `server ${id} has ${membersAt(h, id).join()}`).join('; ')
   throw new Error(`${found}, and not ${members.join()}`)
 }
 
@@ -75,10 +80,10 @@ scenario('a cluster grows from one server to three, five and seven', 1, async (h
   for (let i = 0; i < 6; i += 1) {
     const id = await h.addServer()
     const { id: leader } = await h.checkSingleLeader()
-    expect(h.members(leader)).toContain(id)
+    expect(membersAt(h, leader)).toContain(id)
   }
   const { id: leader } = await h.checkSingleLeader()
-  expect(h.members(leader)).toEqual([0, 1, 2, 3, 4, 5, 6])
+  expect(membersAt(h, leader)).toEqual([0, 1, 2, 3, 4, 5, 6])
 })
 
 scenario('a cluster shrinks from five servers to one', 5, async (h) => {
@@ -87,7 +92,7 @@ scenario('a cluster shrinks from five servers to one', 5, async (h) => {
     await h.removeServer(id)
   }
   const { id } = await h.checkSingleLeader()
-  expect(h.members(id)).toEqual([id])
+  expect(membersAt(h, id)).toEqual([id])
 })
 
 scenario('clients work while one server becomes seven, and one again', 1, async (h) => {
@@ -102,7 +107,7 @@ scenario('clients work while one server becomes seven, and one again', 1, async 
     })
   }
   const { id } = await h.checkSingleLeader()
-  expect(h.members(id)).toEqual([id])
+  expect(membersAt(h, id)).toEqual([id])
   expect(await h.client().get('kept')).toMatchObject({ value: 'all the while' })
 })
 
@@ -116,7 +121,7 @@ scenario('every server is replaced, one by one, while clients work', 3, async (h
     await h.crashPeer(old)
   }
   const { id } = await h.checkSingleLeader()
-  expect(h.members(id)).toEqual([3, 4, 5])
+  expect(membersAt(h, id)).toEqual([3, 4, 5])
   const client = h.client({ servers: ['3', '4', '5'] })
   expect(await client.get('kept')).toMatchObject({ value: 'all the while' })
 })
@@ -152,7 +157,7 @@ scenario(
     const id = await h.addServer()
     expect(h.report(id).snapshotIndex).toBeGreaterThan(10)
     await h.sleepMs(200)
-    expect(h.members(id)).toEqual([0, 1, 2, 3])
+    expect(membersAt(h, id)).toEqual([0, 1, 2, 3])
 
     // The entries that say who is there are in no log any more: only in snapshots.
     for (let i = 0; i < 60; i += 1) await client.put(`key ${i}`, 'x'.repeat(50))
@@ -203,12 +208,12 @@ scenario('a server that never comes is not added, and holds up nobody', 3, async
   expect(outcome).toBe('not done')
   expect(reason).toMatch(wording(`server ${id} has made no progress for `))
   expect(h.report(leader)).toMatchObject({ isLeader: true, term })
-  expect(h.members(leader)).toEqual([0, 1, 2])
+  expect(membersAt(h, leader)).toEqual([0, 1, 2])
 
   // When it comes after all, it can be added.
   await h.restartPeer(id)
   await h.change(adding(id))
-  expect(h.members(leader)).toEqual([0, 1, 2, id])
+  expect(membersAt(h, leader)).toEqual([0, 1, 2, id])
 })
 
 scenario(
@@ -223,7 +228,7 @@ scenario(
     const { outcome, reason } = await h.tryChange(leader, adding(id))
     expect(outcome).toBe('not done')
     expect(reason).toMatch(wording(`server ${id} has made no progress for `))
-    expect(h.members(leader)).toEqual([0, 1, 2])
+    expect(membersAt(h, leader)).toEqual([0, 1, 2])
   },
   IN_VIRTUAL_TIME,
 )
@@ -373,7 +378,7 @@ scenario(
     for (let i = 0; i < 10; i += 1) await client.put('x', `${i}`)
     await h.sleepMs(PATIENCE_MS)
     await h.restartPeer(gone)
-    expect(h.members(gone)).toEqual([0, 1, 2])
+    expect(membersAt(h, gone)).toEqual([0, 1, 2])
     await nobodyDisturbs(h, 3 * ELECTION_MS)
 
     const again = await h.tryChange(id, adding(gone))
@@ -383,8 +388,8 @@ scenario(
     )
     // A new id, and an empty disk.
     await h.addServer()
-    await untilMembers(h, others(h, id), h.members(id))
-    expect(h.members(id)).not.toContain(gone)
+    await untilMembers(h, others(h, id), membersAt(h, id))
+    expect(membersAt(h, id)).not.toContain(gone)
   },
 )
 
@@ -407,7 +412,7 @@ for (const [name, changeFor] of Object.entries(CHANGES)) {
   scenario(`a leader that ${name} crashes at some step of it`, 4, async (h) => {
     await h.client().put('kept', 'all the while')
     const { id: leader } = await leaderWithEntry(h)
-    const before = h.members(leader)
+    const before = membersAt(h, leader)
     const change = await changeFor(h, leader)
     const asked = h.tryChange(leader, change)
     await h.sleepMs(h.chance() * 25)
@@ -428,7 +433,7 @@ for (const [name, changeFor] of Object.entries(CHANGES)) {
   scenario(`all restart while a leader ${name}`, 4, async (h) => {
     await h.client().put('kept', 'all the while')
     const { id: leader } = await leaderWithEntry(h)
-    const before = h.members(leader)
+    const before = membersAt(h, leader)
     const change = await changeFor(h, leader)
     const asked = h.tryChange(leader, change)
     await h.sleepMs(h.chance() * 25)
@@ -452,9 +457,9 @@ scenario('a new leader undoes what an old one has not committed', 3, async (h) =
   const asked = h.tryChange(old.id, { remove: one })
   await h.sleepMs(50)
   // In force where it is in the log, and nowhere else.
-  expect(h.members(old.id)).not.toContain(one)
+  expect(membersAt(h, old.id)).not.toContain(one)
   const next = await h.checkSingleLeader()
-  expect(h.members(next.id)).toEqual([0, 1, 2])
+  expect(membersAt(h, next.id)).toEqual([0, 1, 2])
   expect(await asked).toMatchObject({ outcome: 'unknown' })
 
   h.reconnectPeer(old.id)
@@ -468,7 +473,7 @@ scenario('a server whose addition is undone waits to be added again', 3, async (
   h.partition([[old.id, id], others(h, old.id)])
   const asked = h.tryChange(old.id, adding(id))
   await h.sleepMs(200)
-  expect(h.members(id)).toEqual([0, 1, 2, id])
+  expect(membersAt(h, id)).toEqual([0, 1, 2, id])
   // Two of four: neither commits it nor elects.
   const next = await h.checkSingleLeader()
   expect(next.id).not.toBe(old.id)
@@ -478,7 +483,7 @@ scenario('a server whose addition is undone waits to be added again', 3, async (
   h.heal()
   await untilMembers(h, [0, 1, 2], [0, 1, 2])
   // Its log still says that it is a member.
-  expect(h.members(id)).toEqual([0, 1, 2, id])
+  expect(membersAt(h, id)).toEqual([0, 1, 2, id])
   await nobodyDisturbs(h, 2 * ELECTION_MS)
   await h.change(adding(id))
   await untilMembers(h, [0, 1, 2, id], [0, 1, 2, id])
@@ -493,13 +498,13 @@ scenario(
       await underLoad(h, async () => {
         await h.addServer()
         const { id } = await h.checkSingleLeader()
-        const members = h.members(id)
+        const members = membersAt(h, id)
         await h.removeServer(members[Math.floor(h.chance() * members.length)] as number)
         h.setReliable(true)
       })
     }
     const { id } = await h.checkSingleLeader()
-    expect(h.members(id)).toHaveLength(3)
+    expect(membersAt(h, id)).toHaveLength(3)
   },
 )
 
@@ -558,7 +563,7 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
       h.partition([[...ofNext, withOld], ofOld])
       const firstAsked = h.tryChange(old, firstChange)
       await h.sleepMs(100)
-      expect(h.members(old)).toEqual(membersAfter([0, 1, 2, 3], firstChange))
+      expect(membersAt(h, old)).toEqual(membersAfter([0, 1, 2, 3], firstChange))
 
       // The next is elected. Of its entry, one voter hears nothing: it is not committed.
       h.timeoutNow(next)
