@@ -9,6 +9,8 @@ export interface NaturalMistake {
   readonly part: string
   /** Headings of the chapters. A lesson must name at least one of them. */
   readonly explainedIn: readonly string[]
+  /** What the hint must say, for bugs whose opposite fails a similar test. */
+  readonly hint?: RegExp
   /** Makes it, in a copy of the part. */
   readonly make: (folder: string) => void
 }
@@ -52,14 +54,44 @@ function edit(
   explainedIn: readonly string[],
   from: string,
   to: string,
+  hint?: RegExp,
 ): NaturalMistake {
   return {
     ...{ name, part, explainedIn },
+    ...(hint && { hint }),
     make: (folder) => change(folder, RAFT, from, to),
   }
 }
 
 const OWN = [
+  edit(
+    'a stale heartbeat resets the timer',
+    ...(['part1', ['Heartbeats']] as const),
+    '// A term has one leader (5.2)',
+    "if (this.role !== 'Leader') this.resetElectionTimer()\n// (5.2)",
+    /reject a stale leader .* leave the election timer alone/,
+  ),
+  edit(
+    'a heartbeat resets the timer before the role is checked',
+    ...(['part1', ['Heartbeats']] as const),
+    '// A term has one leader (5.2)',
+    'this.resetElectionTimer()\n// (5.2)',
+    /reject a stale leader .* leave the election timer alone/,
+  ),
+  edit(
+    'a granted vote does not reset the timer',
+    ...(['part1', ['Giving a vote']] as const),
+    '      this.resetElectionTimer()\n    }\n    return { term',
+    '    }\n    return { term',
+    /restart the election timer when you grant the vote, but never when you deny it/,
+  ),
+  edit(
+    'the term of a late reply is ignored',
+    ...(['part2', ['Answers']] as const),
+    "this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
+    "if (this.role === 'Leader') this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
+    /term of every reply to observeTerm, even if the reply is late/,
+  ),
   edit(
     'a candidate sets no new timer',
     ...(['part1', ['Asking for votes']] as const),

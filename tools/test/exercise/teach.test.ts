@@ -10,21 +10,26 @@ import { copyOf, SLOW } from './copy.ts'
 import { NATURAL_MISTAKES } from './mistakes.ts'
 
 const isWhole = Boolean(process.env.EXERCISE_ALL)
-/** One that one server shows, and one that takes a cluster. */
-const SAMPLE = ['a candidate sets no new timer', 'figure-8']
+/** One that one server shows, one that takes a cluster, and one with an opposite bug. */
+const SAMPLE = [
+  'a candidate sets no new timer',
+  'figure-8',
+  'a stale heartbeat resets the timer',
+]
 const chosen = NATURAL_MISTAKES.filter(({ name }) => isWhole || SAMPLE.includes(name))
 
 let explained = 0
 let shown = 0
 
-describe.each(chosen)('$name', ({ name, part, make, explainedIn }) => {
+describe.each(chosen)('$name', ({ name, part, make, explainedIn, hint }) => {
   test('is explained, and shown', SLOW, async () => {
     const folder = copyOf(part)
     make(folder)
     const exercise = `exercises/${part}`
-    const asked = { seeds: 1_000, scenarioSeeds: 3, showSeeds: 3_000 }
+    const asked = { seeds: 1_000, scenarioSeeds: 3, showSeeds: hint ? 0 : 3_000 }
     const home = { root: ROOT, name: exercise, folder, outDir: join(folder, 'out') }
     const { failure } = await grade({ ...home, ...asked })
+    if (hint) expect(failure?.why).toMatch(hint)
     const isExplained = explainedIn.some((heading) => failure?.read.includes(heading))
     if (isExplained) explained += 1
     if (failure?.run) shown += 1
@@ -33,7 +38,7 @@ describe.each(chosen)('$name', ({ name, part, make, explainedIn }) => {
       console.log([name, failure?.why, failure?.read, run, isExplained].join('\n    '))
     } else {
       expect(failure?.read).toContain(explainedIn[0])
-      expect(failure?.run?.story).toBeDefined()
+      if (!hint) expect(failure?.run?.story).toBeDefined()
     }
   })
 })
