@@ -79,7 +79,9 @@ export class Lender {
 }
 
 function isSame(one: string, other: string): boolean {
-  return one === other || inOneLine(one) === inOneLine(other)
+  if (one === other) return true
+  const line = inOneLine(one)
+  return line !== null && line === inOneLine(other)
 }
 
 /** As long as the body that it replaces, so that errors name the reader's own lines. */

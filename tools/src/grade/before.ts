@@ -11,8 +11,6 @@ import type { Grade } from './grade.ts'
 /** The data that is saved of a grade. */
 interface Before {
   readonly percent: number
-  /** The titles of the stages that held. */
-  readonly holding: readonly string[]
   /** The hash of each method's text. */
   readonly methods: Readonly<Record<string, string>>
 }
@@ -22,30 +20,30 @@ interface Before {
  * @returns an explanation if it is lower; null otherwise.
  */
 export async function comparedWithLast(
-  { steps, percent }: Grade,
+  { steps, percent, failure }: Grade,
   folder: string,
   file: string,
 ): Promise<string | null> {
-  const holding = steps
-    .filter(({ state }) => state === 'holds')
-    .map(({ title }) => title)
-  const now: Before = { percent, holding, methods: methodsIn(folder) }
+  // No test ran, so the next grade should be compared with the last real one.
+  if (failure?.kind === 'unloadable') return null
+  const now: Before = { percent, methods: methodsIn(folder) }
   const before = read(file)
   await writeWhole(file, [JSON.stringify(now)])
   if (!before || before.percent <= percent) return null
-  const lost = before.holding.find((title) => !holding.includes(title))
+  // A stub or a hang is not something that a correct change exposes.
+  if (failure?.kind) return null
+  const lost = steps.find(({ state }) => state !== 'holds')?.title
   const names = Object.keys(now.methods).filter(
     (name) => before.methods[name] !== now.methods[name],
   )
   const changed = names.map((name) => shortName(name)).join(', ')
-  return [
-    `It was ${before.percent} % the last time, when “${lost}” held.`,
-    changed === '' ? '' : `Since then you have changed ${changed}.`,
-    'The score counts the stages up to the first that fails, so a correct change can lower it: ' +
-      'it may bring out a mistake that another one hid.',
-  ]
-    .filter(Boolean)
-    .join(' ')
+  const previous = `The previous score was ${before.percent}%, and “${lost}” passed.`
+  if (changed === '') return previous
+  return (
+    `${previous} Since then you have changed ${changed}. ` +
+    'The score counts the stages up to the first failure, so even a correct change can ' +
+    'lower it by exposing a bug that another bug was hiding.'
+  )
 }
 
 function methodsIn(folder: string): Record<string, string> {
@@ -66,12 +64,8 @@ function hashOf(text: string): string {
 /** @returns null if nothing was graded yet or the file is damaged: it is only a help. */
 function read(file: string): Before | null {
   try {
-    const { percent, holding, methods }: Partial<Before> = JSON.parse(
-      readFileSync(file, 'utf8'),
-    )
-    return typeof percent === 'number' && Array.isArray(holding) && methods
-      ? { percent, holding, methods }
-      : null
+    const { percent, methods }: Partial<Before> = JSON.parse(readFileSync(file, 'utf8'))
+    return typeof percent === 'number' && methods ? { percent, methods } : null
   } catch {
     return null
   }

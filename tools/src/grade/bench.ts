@@ -12,6 +12,7 @@ import {
   SECONDS,
   type Stopped,
 } from './protocol.ts'
+import { readRunaway } from './runaway.ts'
 
 /** In characters: enough for a stack trace. */
 const MOST_COMPLAINT = 4_000
@@ -23,6 +24,7 @@ export class Bench {
   private readonly folder = temporaryFolder('raft-grade-')
   /** This file names the current test: a stuck thread can report it in no other way. */
   private readonly at = join(this.folder, 'at')
+  private readonly runawayFile = join(this.folder, 'runaway.json')
   /** The end of its output on stderr. */
   private complaint = ''
 
@@ -38,6 +40,7 @@ export class Bench {
         ...process.env,
         TMPDIR: this.folder,
         RAFT_GRADE_AT: this.at,
+        RAFT_GRADE_RUNAWAY: this.runawayFile,
         RAFT_GRADE_SECONDS: `${seconds}`,
       },
       // Nobody has asked for its output.
@@ -60,7 +63,10 @@ export class Bench {
       const onExit = (code: number | null, signal: string | null) => {
         this.child.off('message', onMessage)
         const how = howItEnded(code, signal, this.complaint, this.seconds)
-        if (how) resolve({ kind: 'stopped', how, test: this.testAt() })
+        // After a timeout, the report may be about a big loop that did finish.
+        const timedOut = code === EXIT_ENDLESS || code === EXIT_WAITING
+        const runaway = timedOut ? null : readRunaway(this.runawayFile)
+        if (how) resolve({ kind: 'stopped', how, test: this.testAt(), runaway })
         else reject(new Error(`the process of the tests ended: ${this.complaint}`))
       }
       this.child.once('message', onMessage)

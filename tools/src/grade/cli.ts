@@ -90,7 +90,8 @@ async function once(name: string, options: Options, bench?: Bench): Promise<Grad
       onMissing: (sentence) => complain(`${sentence}; testing what you have so far …`),
       onGrade: (graded) => {
         tell(graded)
-        if (graded.failure?.mistake) complain('\nlooking for a run that shows it …')
+        const { mistake, kind } = graded.failure ?? {}
+        if (mistake && !kind) complain('\nlooking for a run that shows it …')
       },
     }),
   })

@@ -15,7 +15,11 @@ import {
 import { findSource } from '../parts/files.ts'
 
 export interface Lesson {
+  /** The method's full name: `src/raft.ts#ConsensusModule.requestVote`. */
+  readonly symbol: string
   readonly method: string
+  /** Where else the bug may be: the method's helpers, and the other suspects. */
+  readonly related: readonly string[]
   /** Where it is: `exercises/part1/src/raft.ts:184`. */
   readonly place: string
   /** Describes the mistake; null if only the test shows it. */
@@ -38,19 +42,40 @@ interface Home {
 /** A timer or random number of the machine, which no test can control. */
 const OF_THE_MACHINE = /(?<![.\w])(setTimeout|setInterval|Math\.random|Date\.now)\b/
 
+const COMMENT = /\/\/.*|\/\*[\s\S]*?\*\//g
+const CRASH = /(^|threw )(Type|Reference|Range)Error\b/
+
 /** A test that fails, or a rule that is broken. */
 export interface Symptom {
   readonly name: string
   readonly error: SerializedError | undefined
 }
 
-/** @param method as `findMistake` names it. */
+/**
+ * @param suspects the result of `findMistake`. Methods that share a field the learner
+ * added can only be replaced together, so some of them may be correct.
+ */
 export function lessonOf(
-  { root, part, exercise, folder }: Home,
-  method: string | undefined,
+  home: Home,
+  suspects: readonly string[],
   symptom: Symptom,
 ): Lesson | null {
-  if (method === undefined) return null
+  const lessons = suspects.flatMap((method) => lessonFor(home, method, symptom) ?? [])
+  const lesson = lessons.find(({ says }) => says !== null) ?? lessons[0]
+  if (!lesson) return null
+  const names = [
+    ...suspects.map(shortName),
+    ...lessons.flatMap(({ related }) => related),
+  ]
+  const related = [...new Set(names)].filter((name) => name !== lesson.method)
+  return { ...lesson, related }
+}
+
+function lessonFor(
+  { root, part, exercise, folder }: Home,
+  method: string,
+  symptom: Symptom,
+): Lesson | null {
   const seen = textOf(root, symptom)
   const homes = homesOf(root, part, method)
   const isKnown = ({ when }: KnownMistake) => new RegExp(when, 's').test(seen)
@@ -61,14 +86,22 @@ export function lessonOf(
   const { file, name } = placeOf(method)
   const own = findSource(folder, file) ?? file
   const text = readText(join(folder, own))
-  const body = bodyTexts(text, own).get(name) ?? ''
+  const bodies = bodyTexts(text, own)
+  const body = bodies.get(name) ?? ''
+  const given = bodyTexts(readText(join(root, part, file)), file)
+  const helpers = helpersOf(
+    body,
+    new Map([...bodies].filter(([key]) => !given.has(key))),
+  )
   const line = text.slice(0, text.indexOf(body)).split('\n').length
-  const [machine] = OF_THE_MACHINE.exec(body) ?? []
+  const [machine] = OF_THE_MACHINE.exec(body.replaceAll(COMMENT, '')) ?? []
   return {
+    symbol: method,
     method: shortName(method),
+    related: helpers,
     place: `${exercise}/${own}:${line}`,
     says: machine
-      ? `time and chance come from this.clock and this.random, and yours calls ${machine}`
+      ? `use this.clock and this.random instead of ${machine}, which the simulator can't control`
       : (known?.says ?? null),
     part: home.part,
     chapter: known?.chapter ?? home.chapter,
@@ -77,11 +110,24 @@ export function lessonOf(
   }
 }
 
+/** The names of the `added` functions that a body uses, directly or indirectly. */
+function helpersOf(body: string, added: ReadonlyMap<string, string>): string[] {
+  const words = new Set(body.match(/#?[\w$]+/g))
+  return [...added].flatMap(([key, helperBody]) => {
+    const name = key.slice(key.lastIndexOf('.') + 1)
+    if (!words.has(name)) return []
+    const others = new Map([...added].filter(([other]) => other !== key))
+    return [name, ...helpersOf(helperBody, others)]
+  })
+}
+
 /** The text for patterns: the test's name, its error, and the line that failed. */
 function textOf(root: string, { name, error }: Symptom): string {
   if (!error) return name
   const lines = stripVTControlCharacters(describeError(root, error)).split('\n')
   const said = lines.filter((line, at) => at === 0 || /^[>+-] /.test(line))
+  // A crash has nothing to do with the requirement that the test is named after.
+  if (CRASH.test(said[0] ?? '')) return said[0] ?? ''
   return [name, ...said].join('\n')
 }
 

@@ -1,10 +1,23 @@
 /** Runs in the thread of the tests, and notes the current test in case it never ends. */
 import { writeFileSync } from 'node:fs'
 import { beforeEach } from 'vitest'
+import { VirtualClock } from '../lab/clock.ts'
+import { noteVirtualTime, resetBurst } from './guard.ts'
 import { console } from './quiet.ts'
+import { clearRunaway } from './runaway.ts'
 
 globalThis.console = console
 
+// Tests create their own clocks, so this is the one place to observe them all.
+const { step } = VirtualClock.prototype
+VirtualClock.prototype.step = function (this: VirtualClock, end: number): boolean {
+  noteVirtualTime(this.now())
+  return step.call(this, end)
+}
+resetBurst()
+
 beforeEach(({ task }) => {
+  resetBurst()
+  clearRunaway()
   writeFileSync(process.env.RAFT_GRADE_AT ?? '', task.fullTestName)
 })

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { comparedWithLast } from '../../src/grade/before.ts'
+import type { Failure } from '../../src/grade/failure.ts'
 import type { Grade } from '../../src/grade/grade.ts'
 import { change, copyOf } from './copy.ts'
 
@@ -23,9 +24,31 @@ test('a score that falls is explained, by what held and what was changed', async
   expect(await compare(graded('holds', 'holds', 'fails'))).toBeNull()
   change(folder, 'src/raft.ts', '/ 2) + 1', '/ 2) + 2 - 1')
   const lower = await compare(graded('holds', 'fails', 'not reached'))
-  expect(lower).toMatch(/^It was 66 % the last time, when “stage 2” held\./)
+  expect(lower).toMatch(/^The previous score was 66%, and “stage 2” passed\./)
   expect(lower).toContain('you have changed majority.')
   expect(await compare(graded('holds', 'fails', 'not reached'))).toBeNull()
   writeFileSync(file, '{')
   expect(await compare(graded('fails', 'fails', 'fails'))).toBeNull()
+})
+
+function failing(kind: Failure['kind']): Grade {
+  return { ...graded('fails', 'not reached'), failure: { kind } as Failure }
+}
+
+test('a syntax error gets no note, and the previous grade is remembered', async () => {
+  const folder = copyOf('part1')
+  const compare = (grade: Grade) => comparedWithLast(grade, folder, join(folder, 'last'))
+  await compare(graded('holds', 'holds'))
+  expect(await compare(failing('unloadable'))).toBeNull()
+  // No method has changed, so there is nothing to say about correct changes.
+  expect(await compare(graded('holds', 'fails'))).toBe(
+    'The previous score was 100%, and “stage 2” passed.',
+  )
+})
+
+test.each(['unwritten', 'stopped'] as const)('%s code gets no note', async (kind) => {
+  const folder = copyOf('part1')
+  const compare = (grade: Grade) => comparedWithLast(grade, folder, join(folder, 'last'))
+  await compare(graded('holds', 'holds'))
+  expect(await compare(failing(kind))).toBeNull()
 })

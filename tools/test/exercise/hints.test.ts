@@ -1,0 +1,59 @@
+/** Which hint a failing test selects for a method. */
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { lessonOf } from '../../src/grade/lesson.ts'
+import { change, copyOf } from './copy.ts'
+
+function lesson(
+  part: string,
+  methods: string[],
+  name: string,
+  { error = undefined, folder = '' }: Extra = {},
+) {
+  const home = { root: ROOT, part, exercise: part, folder: folder || join(ROOT, part) }
+  const symbols = methods.map((method) => `src/raft.ts#ConsensusModule.${method}`)
+  return lessonOf(home, symbols, { name, error })
+}
+
+interface Extra {
+  error?: { name: string; message: string }
+  folder?: string
+}
+
+test.each([
+  // Resetting the timer too often and too rarely both fail the first of these.
+  ['part1', 'appendEntries', 'every wait for a leader is drawn anew', /stale.*restart/],
+  ['part3', 'appendEntries', 'a leader of an older term is told', /timer alone/],
+  [
+    'part2',
+    'onAppendReply',
+    'a higher term, too, and so does a late answer',
+    /observeTerm/,
+  ],
+  ['part3', 'advanceCommitIndex', 'committed once a majority holds it', /lastSynced/],
+  ['part3', 'requestVote', 'Election Safety', /one vote per term, and persist/],
+])('%s, %s: the hint for “%s”', (part, method, name, hint) => {
+  expect(lesson(part, [method], name)?.says).toMatch(hint)
+})
+
+test('a crash gets no hint about the subject of the test', () => {
+  const name = 'a heartbeat holds back an election (5.2)'
+  const error = { name: 'TypeError', message: 'x is not a function' }
+  expect(lesson('part1', ['appendEntries'], name, { error })?.says).toBeNull()
+})
+
+test('a comment that mentions Math.random is not taken for a call', () => {
+  const folder = copyOf('part1')
+  change(folder, 'src/raft.ts', 'const timeoutMs', '// Not Math.random\nconst timeoutMs')
+  const { says } =
+    lesson('part1', ['resetElectionTimer'], 'drawn anew', { folder }) ?? {}
+  expect(says).toMatch(/^every call must cancel/)
+})
+
+test('of several suspects, the one with a hint leads, and the rest are listed', () => {
+  const suspects = ['startElection', 'onVoteReply']
+  expect(
+    lesson('part1', suspects, 'a vote that arrives twice counts once'),
+  ).toMatchObject({ method: 'onVoteReply', related: ['startElection'] })
+})
