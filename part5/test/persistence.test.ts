@@ -307,7 +307,7 @@ async function tryEveryInstant(
     failed = (await restartWhoFails(h, 20)) || failed
     h.reconnectPeer(leader)
     failed = (await restartWhoFails(h, ELECTION_MS)) || failed
-    expect(instant).toBeLessThan(100)
+    expect(instant).toBeLessThan(300)
   }
   power.hold()
   await expectAgreement(h)

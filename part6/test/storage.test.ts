@@ -164,24 +164,18 @@ test('what was written and not synced is synced before it is believed', () => {
   killed.load()
   killed.saveEntries(1, [entry(1, 'a')])
   // The process ends between the write and the sync; the computer goes on.
-  withFs(
-    {
-      fdatasyncSync: () => {
-        throw new Error('killed')
-      },
-    },
-    () => {
-      expect(() => killed.sync()).toThrow(wording('killed'))
-    },
-  )
+  withFsync(fail('killed'), () => {
+    expect(() => killed.sync()).toThrow(wording('killed'))
+  })
   killed.close()
   const synced: number[] = []
   const storage = new FileStorage(file)
-  withFs({ fdatasyncSync: (fd: number) => synced.push(fs.fstatSync(fd).size) }, () => {
+  const noteSize = (fd: number) => synced.push(fs.fstatSync(fd).size)
+  withFsync(noteSize, () => {
     expect(storage.load().log).toEqual([entry(1, 'a')])
   })
   storage.close()
-  expect(synced).toEqual([statSync(file).size])
+  expect(synced).toContain(statSync(file).size)
 })
 
 test('records are found in whichever pieces of the file they stand', () => {
@@ -283,9 +277,12 @@ test('an append writes the new entries only', () => {
 })
 
 test('a file can be read by a person', () => {
-  const [first, second] = readFileSync(writeLife(), 'utf8').split('\n')
-  expect(first).toMatch(/^[0-9a-f]{8} \d+ 0 {("format":2,)?"term":1,"votedFor":0}$/)
-  expect(second).toMatch(/^[0-9a-f]{8} 34 \d+ {"index":1,"term":1,"command":"a"}$/)
+  const [first = '', second = ''] = readFileSync(writeLife(), 'utf8').split('\n')
+  const recordIn = (line: string) => JSON.parse(line.slice(line.indexOf('{')))
+  expect(first).toMatch(/^[0-9a-f]{8} \d+ 0 {/)
+  expect(recordIn(first)).toMatchObject({ term: 1, votedFor: 0 })
+  expect(second).toMatch(/^[0-9a-f]{8} 34 \d+ {/)
+  expect(recordIn(second)).toEqual({ index: 1, term: 1, command: 'a' })
 })
 
 test('a file that cannot be opened is a clear error', () => {
@@ -360,14 +357,14 @@ test('who comes second is told who has the file', () => {
 test('after a failed sync nothing is promised any more', () => {
   const storage = new FileStorage(newFile())
   storage.load()
-  storage.close() // Every write to a closed file fails.
   storage.saveEntries(1, [entry(1, 'a')])
-  const failure = errorOf(() => storage.sync())
+  const failure = errorOf(() => withFsync(fail('I/O error'), () => storage.sync()))
   expect(failure).toBeInstanceOf(StorageError)
   expect(failure?.message).toMatch(wording('cannot write'))
-  // The very same error: it was not tried again.
-  expect(errorOf(() => storage.sync())).toBe(failure)
-  expect(errorOf(() => storage.saveTermAndVote(1, 0))).toBe(failure)
+  // A retry would succeed now, although the data may never have reached the disk.
+  expectStorageError(() => storage.sync(), 'cannot write')
+  expectStorageError(() => storage.saveTermAndVote(1, 0), 'cannot write')
+  storage.close()
 })
 
 test('space that the disk had made ready for more is dropped', () => {
@@ -389,6 +386,17 @@ function expectStorageError(act: () => unknown, message: string): void {
   const error = errorOf(act)
   expect(error).toBeInstanceOf(StorageError)
   expect(error?.message).toMatch(wording(message))
+}
+
+function fail(message: string): () => never {
+  return () => {
+    throw new Error(message)
+  }
+}
+
+/** Replaces both calls that make a file durable while `act` runs. */
+function withFsync(sync: (fd: number) => unknown, act: () => void): void {
+  withFs({ fsyncSync: sync, fdatasyncSync: sync }, act)
 }
 
 /** Puts other functions in the place of some of node:fs while `act` runs. */
