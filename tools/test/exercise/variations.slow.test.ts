@@ -4,13 +4,13 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { type Grade, grade } from '../../src/grade/grade.ts'
-import { copyOf, SLOW } from './copy.ts'
+import { change, copyOf, SLOW } from './copy.ts'
 import { readVariation, variationNames } from './variations.ts'
 
 /** EXERCISE_ALL=1 grades every variation, with the seeds of `npm run grade`. */
 const ALL = Boolean(process.env.EXERCISE_ALL)
 const SEEDS = ALL ? { seeds: 1_000, scenarioSeeds: 10 } : { seeds: 20, scenarioSeeds: 1 }
-const SAMPLE = ['votes-in-closure']
+const SAMPLE = ['timer-reset-twice', 'retry-immediately', 'timeout-from-maximum']
 
 function gradeCopy(part: string, folder: string): Promise<Grade> {
   const outDir = join(folder, 'out')
@@ -29,3 +29,14 @@ test.each(ALL ? variationNames() : SAMPLE)(
     expect(percent).toBe(100)
   },
 )
+
+test.each([
+  ['heartbeatInterval', '50', 'sendHeartbeats'],
+  ['electionTimeout', '[150, 300]', 'resetElectionTimer'],
+])('a hard-coded %s is rejected', SLOW, async (setting, value, method) => {
+  const folder = copyOf('part1')
+  change(folder, 'src/raft.ts', `this.timing.${setting}`, value)
+  const { failure, percent } = await gradeCopy('part1', folder)
+  expect(percent).toBeLessThan(100)
+  expect(failure?.mistake).toContain(method)
+})
