@@ -200,6 +200,8 @@ scenario(
 scenario('a read leaves no entry behind, and no write', 3, async (h) => {
   const client = h.client()
   await client.put('x', '1')
+  // The put needed only a majority; let it reach the remaining follower.
+  await h.sleepMs(200)
   const before = h.ids.map((id) => h.report(id).lastLogIndex)
   for (let i = 0; i < 100; i += 1) {
     expect(await client.get('x')).toMatchObject({ value: '1' })
@@ -380,12 +382,12 @@ test('beyond that bound a read in a lease can be old', async () => {
   }
   await h.sleepMs(100)
   await reader.get('x')
-  h.cause({ kind: 'clock', server: id, rate: 0.6 })
+  h.cause({ kind: 'clock', server: id, rate: 0.1 })
   cutFromPeers(h, id)
   const elected = () => others(h, id).find((other) => h.report(other).isLeader)
   while (elected() === undefined) await h.sleepMs(1)
   await h.client({ servers: [`${elected()}`] }).put('x', 'new')
-  // Three times as slow as theirs, the old leader’s clock says that its lease still runs.
+  // The old leader’s clock is so slow that its lease outlasts even a split vote.
   expect(await reader.get('x')).toMatchObject({ value: 'old' })
   await expect(h.shutdown()).rejects.toThrow('Linearizability')
 })
