@@ -1,0 +1,38 @@
+import type { Rpc, World } from '../lab/index.ts'
+
+const WINDOW_MS = 100
+/** Per link and window. Heartbeats and vote requests alone are a handful. */
+const MAX_REQUESTS = 30
+
+/**
+ * Ends a duplication fault once it sets off a storm of requests.
+ *
+ * A leader may retry after every rejection (Figure 2). When the network duplicates
+ * requests and replies, those retries multiply with each step of the backoff, although
+ * each chain of them ends. Code that really loops keeps going without the duplicates,
+ * and still violates Bounded Work. From part 3 on, a leader has one batch in flight per
+ * peer, so duplicates must not multiply its requests.
+ */
+export class StormGuard {
+  private readonly world: World
+  private readonly requests = new Map<string, number>()
+  private windowEndsAt = 0
+
+  constructor(world: World) {
+    this.world = world
+  }
+
+  noteSent({ kind, from, to }: Rpc): void {
+    const { network, clock, part } = this.world
+    if (network.faults.duplication === 0) return
+    if (kind !== 'request' || part.transport !== 'calls') return
+    if (clock.now() >= this.windowEndsAt) {
+      this.windowEndsAt = clock.now() + WINDOW_MS
+      this.requests.clear()
+    }
+    const link = `${from}>${to}`
+    const count = (this.requests.get(link) ?? 0) + 1
+    this.requests.set(link, count)
+    if (count > MAX_REQUESTS) network.faults = { ...network.faults, duplication: 0 }
+  }
+}

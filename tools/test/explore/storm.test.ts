@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest'
+import { loadPart } from '../../src/explore/load.ts'
+import { runSchedule } from '../../src/explore/run.ts'
+import type { Schedule } from '../../src/explore/schedule.ts'
+import { compilePart } from '../../src/parts/compile.ts'
+import { readVariation } from '../exercise/variations.ts'
+
+const RETRYING = readVariation('retry-immediately').files.get('src/raft.ts') ?? ''
+
+/** A follower misses 40 entries, and returns while messages are duplicated. */
+const SCHEDULE: Schedule = {
+  seed: 1,
+  servers: 3,
+  durationMs: 10_000,
+  timeouts: 0,
+  faults: [
+    { kind: 'disconnect', server: 1, fromLeader: true, atMs: 500, forMs: 1_000 },
+    { kind: 'duplication', chance: 0.5, atMs: 1_500, forMs: 3_000 },
+  ],
+  commandsAtMs: Array.from({ length: 40 }, (_, i) => 600 + i),
+  file: null,
+}
+
+async function violationOf(text: string) {
+  const code = await compilePart('part2', { path: 'part2/src/raft.ts', text })
+  return (await runSchedule(await loadPart(code), SCHEDULE)).violation
+}
+
+test('immediate retries that duplicates multiply are no violation', async () => {
+  expect(await violationOf(RETRYING)).toBeNull()
+})
+
+test('a leader that sends again after every reply violates Bounded Work', async () => {
+  const looping = RETRYING.replace(
+    'this.noteProgress(peer, matchIndex, matchIndex + 1)',
+    '$&; this.sendAppendEntries(peer)',
+  )
+  expect(await violationOf(looping)).toMatchObject({ invariant: 'Bounded Work' })
+})
