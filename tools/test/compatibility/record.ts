@@ -1,6 +1,9 @@
 /** Adds this checkout's public names to released/. Run it when making a release. */
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { ROOT } from '../../src/cli/root.ts'
+import { fingerprintsIn, RELEASED_CODE } from '../../src/exercise/carry-folder.ts'
+import { listParts } from '../../src/parts/find.ts'
 import { collectSurface, KINDS } from './collect.ts'
 import { formatSurface, readReleased, releasedFile } from './surface.ts'
 
@@ -8,3 +11,14 @@ for (const kind of KINDS) {
   const surface = [...readReleased(kind), ...(await collectSurface(kind, ROOT))]
   writeFileSync(releasedFile(kind), formatSurface(surface))
 }
+
+// Carry-over uses these to tell a learner's code from our own in an old exercise.
+const fingerprints = new Set([
+  ...readFileSync(RELEASED_CODE, 'utf8').trim().split(/\s+/),
+  ...listParts(ROOT).flatMap((part) => fingerprintsIn(join(ROOT, part))),
+])
+const lines = [...fingerprints]
+  .sort()
+  .join(' ')
+  .replaceAll(/((?:\w+ ){7}\w+) /g, '$1\n')
+writeFileSync(RELEASED_CODE, `${lines}\n`)

@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { isWritten, takeOut } from '../../src/exercise/bodies.ts'
-import { carryFile } from '../../src/exercise/carry.ts'
 import { giveMethod } from '../../src/exercise/give.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
 import { partsWithExercise, placeOf, readPlan } from '../../src/exercise/plan.ts'
@@ -75,35 +74,6 @@ test('a body that is taken out says what is to be written there', () => {
   ).toThrow('src/a.ts has no function or method A.no')
 })
 
-test('what a reader wrote comes along where the parts agree, and so does what was added', () => {
-  const before = `${text}\nfunction other(): number {\n  return 1\n}\n`
-  const after = before.replace('return 1\n', 'return 2\n')
-  const own = before
-    .replace('return a + 1', 'return this.one(a)')
-    .replace('return 1\n', 'return 9\n')
-    .replace(
-      '  }\n}',
-      '  }\n\n  /** Mine. */\n  private one(a: number): number {\n    return 1 + a\n  }\n}',
-    )
-  const carried = carryFile({ file: 'a.ts', own, before, after, exercise: after })
-  expect(carried.own).toEqual(['A.sum', 'A.one'])
-  expect(carried.changed).toEqual(['other'])
-  expect(carried.text).toBe(own.replace('return 9\n', 'return 2\n'))
-})
-
-test('what is to be written again begins as the reader had it', () => {
-  const after = text.replace('return a + 1', 'return a + 2')
-  const symbol = { symbol: 'src/a.ts#A.sum', sections: '1.2' }
-  const exercise = takeOut(after, 'src/a.ts', [symbol])
-  const own = text.replace('return a + 1', 'return 1 + a')
-  const carried = carryFile({ file: 'a.ts', own, before: text, after, exercise })
-  expect(carried.begun).toEqual(['A.sum'])
-  expect(carried.text).toMatch(
-    /not yet: sum.*\n.*As you wrote it.*\n {4}return 1 \+ a\n/,
-  )
-  expect(isWritten(carried.text)).toBe(false)
-})
-
 test('lines that are not the lesson stay, before what is to be written or after it', () => {
   const long = text.replace(
     'return a + 1',
@@ -116,20 +86,6 @@ test('lines that are not the lesson stay, before what is to be written or after 
     /check\(a\)\n +throw new .*\n {2}\}/,
   )
   expect(take({ from: 'return' })).toMatch(/\{\n +throw new .*\n +return b \+ 1\n {2}\}/)
-})
-
-test('what was added comes along with what it imports', () => {
-  const before = `import { a } from 'a'\n${text}`
-  const own = `${before.replace("'a'\n", "'a'\nimport {\n  b,\n} from 'b'\n")}\nconst c = b\n`
-  const carried = carryFile({
-    file: 'a.ts',
-    own,
-    before,
-    after: before,
-    exercise: before,
-  })
-  expect(carried.text).toContain("import {\n  b,\n} from 'b'\nimport { a } from 'a'\n")
-  expect(carried.text).toContain('const c = b\n')
 })
 
 test('an editor on Windows leaves nothing in what is carried along', () => {

@@ -1,0 +1,132 @@
+/** Splits a source file into declarations that can be compared and replaced one by one. */
+import { createHash } from 'node:crypto'
+import {
+  type ClassElement,
+  type Comment,
+  parseSync,
+  type Statement,
+  type TSSignature,
+} from 'oxc-parser'
+
+/** A top-level statement, or a member of a class or an interface. */
+export interface Declaration {
+  /** `Peer` or `Peer.requestVote`. A statement that has no name gets its fingerprint. */
+  readonly name: string
+  /** Unique among its siblings, even for overloads or a getter and its setter. */
+  readonly key: string
+  /** The comments and whitespace above it. */
+  readonly lead: string
+  readonly text: string
+  /** A hash of the code that ignores comments, formatting and how it is made private. */
+  readonly fingerprint: string
+  /** For a function or method: where its body's opening brace is in `text`. */
+  readonly bodyStart: number | null
+  /** For a class or an interface. */
+  readonly block: Block | null
+}
+
+/** A file, or a class or an interface. Its text is `head`, the members, then `tail`. */
+export interface Block {
+  readonly head: string
+  readonly members: readonly Declaration[]
+  readonly tail: string
+}
+
+type Node = Statement | ClassElement | TSSignature
+
+interface Source {
+  readonly text: string
+  readonly comments: readonly Comment[]
+}
+
+/** The imports, and everything above them, are the head. */
+export function parseDeclarations(text: string, file: string): Block {
+  const { program, comments } = parseSync(file, text)
+  const first = program.body.findIndex(({ type }) => type !== 'ImportDeclaration')
+  const imports = first === -1 ? program.body.length : first
+  const nodes = program.body.slice(imports)
+  const headEnd = program.body[imports - 1]?.end ?? 0
+  return blockOf({ text, comments }, nodes, '', [0, headEnd, text.length])
+}
+
+export function printBlock({ head, members, tail }: Block): string {
+  return head + members.map(({ lead, text }) => lead + text).join('') + tail
+}
+
+/** Every declaration that is not itself a class or an interface. */
+export function leavesOf({ members }: Block): Declaration[] {
+  return members.flatMap((member) => (member.block ? leavesOf(member.block) : [member]))
+}
+
+/** The name without its class. */
+export function memberName(name: string): string {
+  return name.slice(name.lastIndexOf('.') + 1)
+}
+
+export function fingerprintOf(code: string): string {
+  const tokens = code
+    .replaceAll(/\bprivate\b|[\s;#]/g, '')
+    .replaceAll('"', "'")
+    .replaceAll(/,(?=[)\]}])/g, '')
+  return createHash('sha256').update(tokens).digest('hex').slice(0, 10)
+}
+
+function blockOf(
+  source: Source,
+  nodes: readonly Node[],
+  prefix: string,
+  [start, headEnd, end]: readonly [number, number, number],
+): Block {
+  const { text } = source
+  const members: Declaration[] = []
+  let at = headEnd
+  for (const node of nodes) {
+    const trailing = /^;?(?:[ \t]*\/\/.*)?/.exec(text.slice(node.end, node.end + 500))
+    const stop = node.end + (trailing?.[0].length ?? 0)
+    const inner = (node.type === 'ExportNamedDeclaration' && node.declaration) || node
+    const fingerprint = fingerprintOf(withoutComments(source, node))
+    const name = prefix + (nameOf(inner) ?? fingerprint)
+    const hasMembers =
+      inner.type === 'ClassDeclaration' || inner.type === 'TSInterfaceDeclaration'
+    const body = bodyOf(inner)
+    members.push({
+      name,
+      key: `${name} ${members.filter((other) => other.name === name).length}`,
+      lead: text.slice(at, node.start),
+      text: text.slice(node.start, stop),
+      fingerprint,
+      bodyStart: body && body.start - node.start,
+      block: hasMembers
+        ? blockOf(source, inner.body.body, `${name}.`, [
+            node.start,
+            inner.body.start + 1,
+            stop,
+          ])
+        : null,
+    })
+    at = stop
+  }
+  return { head: text.slice(start, headEnd), members, tail: text.slice(at, end) }
+}
+
+function withoutComments({ text, comments }: Source, { start, end }: Node): string {
+  let code = ''
+  let at = start
+  for (const comment of comments.filter((c) => c.start >= start && c.end <= end)) {
+    code += text.slice(at, comment.start)
+    at = comment.end
+  }
+  return code + text.slice(at, end)
+}
+
+function nameOf(node: Node): string | null {
+  const [variable] = node.type === 'VariableDeclaration' ? node.declarations : []
+  const id = variable?.id ?? ('key' in node ? node.key : 'id' in node ? node.id : null)
+  if (id?.type === 'PrivateIdentifier') return `#${id.name}`
+  return id?.type === 'Identifier' ? id.name : null
+}
+
+function bodyOf(node: Node): { readonly start: number } | null {
+  if (node.type === 'FunctionDeclaration') return node.body
+  return node.type === 'MethodDefinition' ? node.value.body : null
+}

@@ -1,0 +1,34 @@
+/** Carries a learner's imports over, along with the code that uses them. */
+import { type ImportDeclaration, parseSync } from 'oxc-parser'
+import { parseDeclarations } from './declarations.ts'
+
+/** Adds the imports of `own` that `text` uses and doesn't have. */
+export function withOwnImports(text: string, own: string, file: string): string {
+  const existing = importsOf(text, file)
+  const { members } = parseDeclarations(text, file)
+  const declared = new Set([
+    ...existing.flatMap(({ specifiers }) => specifiers.map(({ local }) => local.name)),
+    ...members.map(({ name }) => name),
+  ])
+  const words = new Set(members.flatMap(({ text }) => text.match(/[\w$]+/g) ?? []))
+  const added = importsOf(own, file).flatMap((node) => {
+    const { specifiers, source, importKind } = node
+    const needed = specifiers.filter(
+      ({ local }) => words.has(local.name) && !declared.has(local.name),
+    )
+    if (needed.length === specifiers.length) return [own.slice(node.start, node.end)]
+    const keyword = importKind === 'type' ? 'import type' : 'import'
+    return needed.map(({ type, start, end }) => {
+      const name = own.slice(start, end)
+      const clause = type === 'ImportSpecifier' ? `{ ${name} }` : name
+      return `${keyword} ${clause} from '${source.value}'`
+    })
+  })
+  const at = existing[0]?.start ?? 0
+  return text.slice(0, at) + added.map((line) => `${line}\n`).join('') + text.slice(at)
+}
+
+function importsOf(text: string, file: string): ImportDeclaration[] {
+  const { body } = parseSync(file, text).program
+  return body.filter((statement) => statement.type === 'ImportDeclaration')
+}

@@ -1,0 +1,48 @@
+/** Renames declarations, so that a learner's code and ours can share a file. */
+import { type Block, leavesOf, memberName, parseDeclarations } from './declarations.ts'
+
+/** New names without their class, by old names like `ConsensusModule.electionTimer`. */
+export type Renames = ReadonlyMap<string, string>
+
+/** Renames declarations and their uses. A member is used only as `this.name`. */
+export function rename(text: string, file: string, renames: Renames): string {
+  let result = text
+  for (const [name, to] of renames) {
+    const from = memberName(name).replaceAll('$', '\\$')
+    if (!name.includes('.')) {
+      const uses = new RegExp(`(?<![\\w$#]|[^.]\\.)${from}(?![\\w$])`, 'g')
+      result = result.replaceAll(uses, () => to)
+      continue
+    }
+    const { members } = parseDeclarations(result, file)
+    const owner = members.find((each) => name.startsWith(`${each.name}.`))
+    if (!owner?.block) continue
+    let renamed = owner.text
+    for (const { text } of owner.block.members.filter((each) => each.name === name)) {
+      const declared = text.replace(new RegExp(`${from}(?![\\w$])`), () => to)
+      const valid = to.startsWith('#') ? declared.replace(/^private /, '') : declared
+      renamed = renamed.replace(text, () => valid)
+    }
+    const uses = new RegExp(`\\bthis\\.${from}(?![\\w$])`, 'g')
+    renamed = renamed.replaceAll(uses, () => `this.${to}`)
+    result = result.replace(owner.text, () => renamed)
+  }
+  return result
+}
+
+/** Our version of a file, adapted to the members that a learner has made `#private`. */
+export function withPrivateNames(ours: string, own: string, file: string): string {
+  if (!own.includes('this.#')) return ours
+  const parse = (text: string) => parseDeclarations(text, file)
+  return rename(ours, file, privateRenames(parse(own), parse(ours)))
+}
+
+/** Our members that a learner has turned into `#private` ones. */
+function privateRenames(own: Block, ours: Block): Renames {
+  const names = new Set(leavesOf(own).map(({ name }) => name))
+  return new Map(
+    leavesOf(ours)
+      .filter(({ name }) => !names.has(name) && names.has(name.replace('.', '.#')))
+      .map(({ name }) => [name, `#${memberName(name)}`]),
+  )
+}

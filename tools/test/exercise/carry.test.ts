@@ -1,0 +1,148 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { isWritten, takeOut } from '../../src/exercise/bodies.ts'
+import { carryFile } from '../../src/exercise/carry.ts'
+import {
+  leavesOf,
+  parseDeclarations,
+  printBlock,
+} from '../../src/exercise/declarations.ts'
+import { shortName } from '../../src/exercise/plan.ts'
+import { seeded } from '../../src/harness/index.ts'
+import { syntaxErrorIn } from '../../src/source/definitions.ts'
+
+const before = `import { a } from 'a'
+
+export class Counter {
+  private total = 0
+
+  add(n: number): void {
+    this.total += n
+  }
+
+  private double(n: number): number {
+    return 2 * n
+  }
+}
+`
+const changed = before.replace('+= n\n', '+= n\n    this.save()\n')
+const mine = before.replace('this.total += n', 'this.total = n + this.total')
+
+function carry(own: string, after = before, more = {}) {
+  const parts = { from: 'part1', to: 'part2' }
+  const carried = carryFile({
+    ...{ file: 'a.ts', own, before, after, exercise: after, parts },
+    ...more,
+  })
+  expect(syntaxErrorIn(carried.text, 'a.ts')).toBeNull()
+  return carried
+}
+
+function withMember(text: string, member: string): string {
+  return text.replace('  private double', `  ${member}\n\n  private double`)
+}
+
+function stubbed(text: string): string {
+  const symbol = { symbol: 'src/a.ts#Counter.add', sections: '1.2', rule: 'Save it.' }
+  return takeOut(text, 'a.ts', [symbol])
+}
+
+test('methods, fields, helpers and constants stay where the learner put them', () => {
+  const own = withMember(mine, '/** Mine. */\n  get #one() { return ONE } // why')
+    .replace('private total = 0', 'private total: number = 1 - ONE')
+    .replace('export class', 'const { ONE } = a\n\nexport class')
+  const carried = carry(own)
+  expect(carried.text).toBe(own)
+  expect(carried.own.map((name) => shortName(`a.ts#${name}`))).toEqual(
+    expect.arrayContaining(['total', 'add', '#one']),
+  )
+})
+
+test('a method that the next part changes is kept, and marked with that change', () => {
+  const carried = carry(mine, changed)
+  expect(carried).toMatchObject({ changed: ['Counter.add'], begun: [], dropped: [] })
+  expect(carried.text).toMatch(
+    /TODO\(part2\).*\n.*\n +\/\/ \+ +this\.save\(\)\n.*\n.*not yet: add.*\n.*Your version from part1:\n {4}this\.total = n \+ this\.total\n {2}\}/,
+  )
+})
+
+test('a method to write again gets the stub’s text, not the solution', () => {
+  const carried = carry(mine, changed, { exercise: stubbed(changed) })
+  expect(carried.begun).toEqual(['Counter.add'])
+  expect(carried.text).toMatch(/Save it\.\n.*not yet: add.*\n.*Your version.*\n.*= n \+/)
+  expect(carried.text).not.toContain('this.save()')
+})
+
+test('our own code is never labeled as the learner’s', () => {
+  const formatted = before.replace('+= n', '+= n; // a note')
+  const carried = carry(formatted, changed, { exercise: stubbed(changed) })
+  expect(carried).toMatchObject({ own: [], changed: [], begun: [] })
+  expect(carried.text).toContain("The tutorial's version from part1")
+  expect(carried.text).not.toContain('Your version')
+})
+
+test('our code from an earlier release is replaced by the current code', () => {
+  const old = withMember(mine, 'private gone(): void {}')
+  const fingerprints = leavesOf(parseDeclarations(old, 'a.ts')).map((d) => d.fingerprint)
+  expect(carry(old, changed, { released: new Set(fingerprints) }).text).toBe(changed)
+})
+
+test('a helper is renamed when the next part uses its name', () => {
+  const own = withMember(mine, 'private save(): number { return 7 }').replace(
+    '2 * n',
+    'this.save() * n',
+  )
+  const { text, renamed } = carry(own, withMember(before, 'private save(): void {}'))
+  expect(renamed).toEqual([['Counter.save', 'saveFromPart1']])
+  expect(text).toContain('private saveFromPart1(): number { return 7 }')
+  expect(text).toContain('return this.saveFromPart1() * n')
+  expect(text).toContain('private save(): void {}')
+})
+
+test('the next part’s code uses a field that the learner made #private', () => {
+  const toPrivate = (text: string) =>
+    text.replace('private total', '#total').replaceAll('this.total', 'this.#total')
+  const after = withMember(changed, 'save(): void { a(this.total) }')
+  expect(carry(toPrivate(before), after).text).toBe(toPrivate(after))
+})
+
+test('a deleted method stays deleted unless the next part calls it', () => {
+  const own = before.replace(/\n {2}private double[^}]*\}\n/, '')
+  expect(carry(own).text).toBe(own)
+  const after = before.replace('+= n', '+= this.double(n)')
+  expect(carry(own, after).text).toBe(after)
+})
+
+test('code that is not carried over is reported', () => {
+  const after = before.replace(/\n {2}private double[^}]*\}\n/, '')
+  expect(carry(before.replace('2 * n', 'n + n'), after).dropped).toEqual([
+    'Counter.double',
+  ])
+  const unfinished = carry(mine, changed).text
+  expect(isWritten(unfinished)).toBe(false)
+  expect(carry(unfinished).dropped).toEqual(['Counter.add'])
+})
+
+test('imports come along with the code that uses them', () => {
+  const own = before
+    .replace("{ a } from 'a'", "{ a, b as c, unused } from 'a'\nimport d from 'd'")
+    .replace('2 * n', 'c(d)')
+  expect(carry(own).text).toMatch(
+    /^import \{ b as c \} from 'a'\nimport d from 'd'\nimport \{ a \} from 'a'\n/,
+  )
+})
+
+test('any mix of members is parsed and carried over without losing a character', () => {
+  const member = fc.constantFrom(
+    ...['x$ = "ü🚢" // }', '#y = () => {}', 'static {}', '/* } */ [a]() {}'],
+    ...['get z() { return 1 }', 'set z(v) {}', '// a\n  async *w() { /* b */ }'],
+  )
+  fc.assert(
+    fc.property(fc.uniqueArray(member), (members) => {
+      const own = members.reduce((text, each) => withMember(text, `${each};`), mine)
+      expect(printBlock(parseDeclarations(own, 'a.ts'))).toBe(own)
+      expect(carry(own).text).toBe(own)
+    }),
+    seeded(50),
+  )
+})
