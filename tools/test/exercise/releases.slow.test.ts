@@ -4,6 +4,7 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
+import { makeExercise } from '../../src/exercise/make.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { linkPackages } from '../../src/parts/packages.ts'
 import { emptyFolder, SLOW } from './copy.ts'
@@ -21,8 +22,10 @@ const RELEASES = [
 /** Every graded test runs, but an incompatibility doesn't take many seeds to show. */
 const SEEDS = { seeds: 20, scenarioSeeds: 1 }
 
+const FILES = ['src', 'test/lab.ts', 'package.json', 'raft.proto']
+
 function extractSolution(commit: string, part: string): string {
-  const args = ['archive', `${commit}:${part}`, 'src', 'package.json', 'raft.proto']
+  const args = ['archive', `${commit}:${part}`, ...FILES]
   const git = spawnSync('git', args, { cwd: ROOT, maxBuffer: Number.POSITIVE_INFINITY })
   if (git.status !== 0) {
     throw new Error(
@@ -46,4 +49,21 @@ describe.each(RELEASES)('$commit with $messages messages', ({ commit, messages }
     expect(graded.failure).toBeNull()
     expect(graded.percent).toBe(100)
   })
+
+  test.each(PARTS.slice(1))(
+    'nothing in it passes for a learner’s code in %s',
+    (part) => {
+      const from = extractSolution(commit, PARTS[PARTS.indexOf(part) - 1] ?? '')
+      const folder = emptyFolder(part)
+      const made = makeExercise({
+        root: ROOT,
+        part,
+        folder,
+        stage: 1,
+        force: false,
+        from,
+      })
+      expect(made).toMatchObject({ own: [], changed: [], dropped: [], renamed: [] })
+    },
+  )
 })
