@@ -9,6 +9,7 @@ import { findSource } from '../parts/files.ts'
 import { syntaxErrorIn } from '../source/definitions.ts'
 import { bodyTexts, isWritten, withBodies } from './bodies.ts'
 import { type Plan, placeOf } from './plan.ts'
+import { withPrivateNames } from './rename.ts'
 
 /** The text that a file is to have, whatever is on disk. */
 export interface Text {
@@ -40,7 +41,8 @@ export class Lender {
       const path = findSource(folder, file)
       const text = path === null ? null : readText(join(folder, path))
       if (path === null || text === null || syntaxErrorIn(text, path)) return []
-      const given = bodyTexts(readText(join(root, part, file)), file)
+      const ours = withPrivateNames(readText(join(root, part, file)), text, file)
+      const given = bodyTexts(ours, file)
       return [
         { file, path: join(folder, path), text, own: bodyTexts(text, path), given },
       ]

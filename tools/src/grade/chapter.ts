@@ -49,7 +49,7 @@ export function withoutCode(text: string, methods: ReadonlySet<string>): string 
     if (!isHidden) continue
     const instead =
       kind === 'change'
-        ? '*This experiment shows code that is yours to write. Try it in the full chapter later.*'
+        ? '*This experiment is left out because it edits the finished code. Try it in the full chapter later.*'
         : `*The code of \`${shortName(symbol)}\` is left out: it is yours to write.*`
     // Including the comment above it, and both fences.
     const length = block.lines.length + 3

@@ -101,7 +101,7 @@ function lessonFor(
     related: helpers,
     place: `${exercise}/${own}:${line}`,
     says: machine
-      ? `use this.clock and this.random instead of ${machine}, which the simulator can't control`
+      ? `use the injected clock and random instead of ${machine}, which the simulator can't control`
       : (known?.says ?? null),
     part: home.part,
     chapter: known?.chapter ?? home.chapter,

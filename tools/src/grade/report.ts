@@ -21,7 +21,7 @@ export function tell({ exercise, steps, percent, failure }: Grade): void {
 export function tellRun({ run }: Failure): void {
   if (run === undefined) return
   if (run === null) {
-    say('\nNo run of a cluster was found in which it does harm.')
+    say('\nA short search of random fault schedules found no invariant violation.')
     return
   }
   const { servers, story, what, atMs, timeline } = run
