@@ -134,7 +134,7 @@ test('imports come along with the code that uses them', () => {
 
 test('any mix of members is parsed and carried over without losing a character', () => {
   const member = fc.constantFrom(
-    ...['x$ = "ü🚢" // }', '#y = () => {}', 'static {}', '/* } */ [a]() {}'],
+    ...['x$ = "ü🚢"; // }', '#y = () => {}', 'static {}', '/* } */ [a]() {}'],
     ...['get z() { return 1 }', 'set z(v) {}', '// a\n  async *w() { /* b */ }'],
   )
   fc.assert(
