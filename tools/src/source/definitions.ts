@@ -45,16 +45,6 @@ export function importsIn(text: string, file: string): Map<string, string> {
   )
 }
 
-/** The names that a file takes from other modules, as it calls them. */
-export function importedNames(text: string, file: string): string[] {
-  if (file.endsWith('.proto')) return []
-  return parseSync(file, text).program.body.flatMap((statement) =>
-    statement.type === 'ImportDeclaration'
-      ? statement.specifiers.map(({ local }) => local.name)
-      : [],
-  )
-}
-
 /** The body of a function or method: the places of its braces, both included. */
 export interface Body {
   /** As in a `Definition`. */
