@@ -1,0 +1,45 @@
+/** The saved patches against the parts: the bug gallery and the correct variations. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { applyPatch, parsePatch, type StructuredPatch } from 'diff'
+
+const FOLDERS = ['tools/gallery', 'tools/variations']
+
+export interface PatchFile {
+  /** Relative to the repository. */
+  readonly file: string
+  /** The description above the diff. */
+  readonly header: string
+  readonly patches: readonly StructuredPatch[]
+}
+
+export function readPatchFiles(root: string): PatchFile[] {
+  return FOLDERS.filter((folder) => existsSync(join(root, folder)))
+    .flatMap((folder) => readdirSync(join(root, folder)).map((f) => `${folder}/${f}`))
+    .filter((file) => file.endsWith('.diff'))
+    .map((file) => {
+      const text = readFileSync(join(root, file), 'utf8')
+      const start = text.indexOf('\n--- ') + 1
+      return { file, header: text.slice(0, start), patches: parse(text.slice(start)) }
+    })
+}
+
+/** Whether the whole file applies to the parts as they are on disk. */
+export function applies(root: string, { patches }: PatchFile): boolean {
+  return (
+    patches.length > 0 &&
+    patches.every((patch) => {
+      const path = join(root, patch.oldFileName ?? '')
+      return existsSync(path) && applyPatch(readFileSync(path, 'utf8'), patch) !== false
+    })
+  )
+}
+
+/** A malformed diff has no patches, so it is reported as one that doesn't apply. */
+function parse(diff: string): StructuredPatch[] {
+  try {
+    return parsePatch(diff).filter(({ oldFileName }) => oldFileName !== undefined)
+  } catch {
+    return []
+  }
+}
