@@ -1,4 +1,4 @@
-/** The process in which a reader's code is graded: `tools/src/grade/bench.ts` starts it. */
+/** The entry point of the child process that runs a student's code for the grader. */
 import { runCompiled } from './compiled.js'
 
 await runCompiled(new URL('../src/grade/work.ts', import.meta.url))

@@ -3,10 +3,10 @@ import { dirname } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
 /**
- * A plugin for esbuild: a source that is compiled into a file elsewhere still finds the
- * files in its own folder.
+ * An esbuild plugin that inlines `import.meta.url` and `import.meta.dirname`, so that
+ * bundled code can still find the files next to its source.
  *
- * @param onSource called with each source before it is read.
+ * @param onSource called with each source path before the file is read.
  */
 export function readSources(onSource = () => {}) {
   return {

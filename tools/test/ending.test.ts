@@ -1,4 +1,4 @@
-/** What a command leaves behind when it ends or is stopped: nothing. */
+/** Commands leave nothing behind, whether they finish or are interrupted. */
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -30,7 +30,7 @@ test.each([
   ['SIGINT', 130],
   ['SIGTERM', 143],
   ['SIGHUP', 129],
-] as const)('%s takes back what was made', SLOW, async (signal, expected) => {
+] as const)('%s runs the cleanup hooks', SLOW, async (signal, expected) => {
   const child = run()
   const [bytes] = await once(child.stderr, 'data')
   const folder = String(bytes).trim()
@@ -40,7 +40,7 @@ test.each([
   expect(existsSync(folder)).toBe(false)
 })
 
-test('and so does the end', SLOW, async () => {
+test('a normal exit runs the cleanup hooks', SLOW, async () => {
   const { exitCode, stdout, stderr: folder } = await run('end')
   expect(exitCode).toBe(0)
   expect(stdout).toBe('done')
@@ -49,20 +49,20 @@ test('and so does the end', SLOW, async () => {
 })
 
 test(
-  'nor does dotest.sh leave what test files make that it only reads',
+  'dotest.sh removes the temporary files of test files that it only loads',
   SLOW,
   async () => {
     const TMPDIR = mkdtempSync(join(tmpdir(), 'raft-ending-'))
     onTestFinished(() => rmSync(TMPDIR, { recursive: true }))
     const env = { TMPDIR, CI: 'true' }
     await execa(join(ROOT, 'dotest.sh'), ['part3', 'counts itself once'], { env })
-    // Tsx keeps there what it has compiled, for all who come after.
+    // tsx keeps its shared compile cache there.
     expect(readdirSync(TMPDIR).filter((name) => !name.startsWith('tsx-'))).toEqual([])
   },
 )
 
 test.each(['part4', 'part5', 'part6', 'part7'])(
-  'a server of %s ends, though nobody reads its log any more',
+  'a %s server shuts down even if its stderr is closed',
   SLOW,
   async (part) => {
     const folder = mkdtempSync(join(tmpdir(), 'raft-ending-'))

@@ -1,6 +1,6 @@
 /**
- * What every command does with arguments that nobody means well, and where what it prints
- * reaches nobody. A new command joins by a line in `COMMANDS`.
+ * How every command handles malicious arguments and unwritable output. Add new commands
+ * to `COMMANDS`.
  */
 import { type SpawnOptions, spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
@@ -9,10 +9,10 @@ import { describe, expect, test } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
 import { runHere } from './run-here.ts'
 
-/** For tests that start programs: on a busy machine they take their time. */
+/** Starting a process can be slow on a busy machine. */
 const SLOW = { timeout: 120_000 }
 
-/** By the words before their arguments; the exit code is that of bad usage. */
+/** Each command line, and its exit code for a usage error (2 by default). */
 const COMMANDS: readonly [words: string, exitCode?: number][] = [
   ['tools/bin/dotest.js'],
   ['tools/bin/parts-diff.js'],
@@ -40,7 +40,7 @@ const COMMANDS: readonly [words: string, exitCode?: number][] = [
   ['scripts/excerpts.ts'],
 ]
 
-/** What the files in `bin` import: a file there does so only once in a process. */
+/** The modules behind the `bin` wrappers, which can run only once per process. */
 const BEHIND: Readonly<Record<string, string>> = {
   'tools/bin/dotest.js': 'tools/src/dotest/cli.ts',
   'tools/bin/parts-diff.js': 'tools/src/diff/cli.ts',
@@ -51,8 +51,8 @@ const BEHIND: Readonly<Record<string, string>> = {
 const ESCAPES = '\u001b]0;owned\u0007\u001b[2J\u009b31m\u202e'
 
 const HOSTILE: Readonly<Record<string, string>> = {
-  'an option that is none': `--${ESCAPES}`,
-  'a name that is none': `../__proto__/${ESCAPES}\n${'x'.repeat(10_000)}`,
+  'an unknown option': `--${ESCAPES}`,
+  'an unknown name': `../__proto__/${ESCAPES}\n${'x'.repeat(10_000)}`,
 }
 
 interface Ended {
@@ -90,29 +90,32 @@ const STACK = /\n\s+at /
 const CONTROLS = /(?!\n)[\p{Cc}\u202a-\u202e]/u
 
 describe.each(COMMANDS)('%s', SLOW, (words, exitCode = 2) => {
-  test.each(Object.entries(HOSTILE))('refuses %s in a sentence', async (_what, text) => {
-    const [program = '', ...first] = words.split(' ')
-    const ended = await runHere(BEHIND[program] ?? program, ...first, text)
-    expect(ended).toMatchObject({ exitCode, stdout: '' })
-    expect(ended.stderr).toMatch(/^\S.* .*/)
-    expect(ended.stderr).not.toMatch(STACK)
-    expect(ended.stderr).not.toMatch(CONTROLS)
-  })
+  test.each(Object.entries(HOSTILE))(
+    'rejects %s with a clean error',
+    async (_what, text) => {
+      const [program = '', ...first] = words.split(' ')
+      const ended = await runHere(BEHIND[program] ?? program, ...first, text)
+      expect(ended).toMatchObject({ exitCode, stdout: '' })
+      expect(ended.stderr).toMatch(/^\S.* .*/)
+      expect(ended.stderr).not.toMatch(STACK)
+      expect(ended.stderr).not.toMatch(CONTROLS)
+    },
+  )
 })
 
 describe.concurrent.each(COMMANDS)('%s', SLOW, (words, exitCode = 2) => {
-  test('fails when what it says is lost', async () => {
+  test('fails if it cannot write its output', async () => {
     const ended = await run(words, ['--help'], { path: '/dev/full' })
     expect(ended.exitCode).toBe(exitCode)
-    expect(ended.stderr).toMatch(/^\S+: the results cannot be written: ENOSPC.*\n$/)
+    expect(ended.stderr).toMatch(/^\S+: cannot write the results: ENOSPC.*\n$/)
   })
 })
 
-describe.concurrent('what a search came to', SLOW, () => {
+describe.concurrent('the result of a search', SLOW, () => {
   const NOT_FOUND = ['figure-8', '--seeds', '1', '--no-open']
   const FOUND = ['second-vote', '--seeds', '100', '--json']
 
-  test('is in the exit code also where nobody reads it to its end', async () => {
+  test('sets the exit code even if stdout is closed early', async () => {
     const words = 'tools/src/gallery/cli.ts run'
     expect(await run(words, NOT_FOUND, 'closed')).toMatchObject({
       exitCode: 1,
@@ -121,7 +124,7 @@ describe.concurrent('what a search came to', SLOW, () => {
     expect(await run(words, FOUND, 'closed')).toMatchObject({ exitCode: 0, stderr: '' })
   })
 
-  test('is not told on a full disk, and that is a failure', async () => {
+  test('becomes a failure if the disk is full', async () => {
     const full = { path: '/dev/full' }
     const ended = await run('tools/src/gallery/cli.ts run', FOUND, full)
     expect(ended).toMatchObject({ exitCode: 2 })

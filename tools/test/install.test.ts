@@ -1,6 +1,6 @@
 /**
- * scripts/install.sh and scripts/run.sh, in a folder with few packages, on machines with an
- * npx that tells.
+ * Tests scripts/install.sh and scripts/run.sh in a minimal directory, with a fake npx
+ * that prints its arguments.
  */
 import {
   cpSync,
@@ -62,18 +62,18 @@ function install() {
 
 const NOTHING = { exitCode: 0, stderr: '' }
 
-test('what is installed is installed once', () => {
+test('packages are installed only once', () => {
   expect(install().stderr).toMatch(/^Installing .*\nnpx --yes --package=pnpm.*\n$/)
   expect(install()).toEqual(NOTHING)
 })
 
-test('a package that is gone is installed again', () => {
+test('a missing package is reinstalled', () => {
   install()
   rmSync(join(folder, 'node_modules/.pnpm/a@1/node_modules/a'), { recursive: true })
   expect(install().stderr).toMatch(/^Installing/)
 })
 
-test('a link of one of ours to a package is made again', () => {
+test('a missing workspace link is recreated', () => {
   mkdirSync(join(folder, 'tools/node_modules/@types/node'), { recursive: true })
   install()
   expect(install()).toEqual(NOTHING)
@@ -81,19 +81,19 @@ test('a link of one of ours to a package is made again', () => {
   expect(install().stderr).toMatch(/^Installing/)
 })
 
-test('packages of another lockfile are installed', () => {
+test('a changed lockfile triggers an install', () => {
   install()
   writeFileSync(join(folder, 'pnpm-lock.yaml'), `${LOCKFILE}packages: {}\n`)
   expect(install().stderr).toMatch(/^Installing/)
 })
 
-test('an installation that failed is tried again', () => {
+test('a failed install is retried', () => {
   command('npx', 'exit 3')
   expect(install().exitCode).toBe(3)
   expect(install().exitCode).toBe(3)
 })
 
-test.each(['v18.20.8', 'v20.18.3'])('Node %s is told to be too old', (version) => {
+test.each(['v18.20.8', 'v20.18.3'])('Node %s is rejected as too old', (version) => {
   command('node', `echo ${version}`)
   expect(install()).toEqual({
     exitCode: 1,
@@ -103,22 +103,25 @@ test.each(['v18.20.8', 'v20.18.3'])('Node %s is told to be too old', (version) =
   })
 })
 
-test.each(['v21.7.3', 'v22.1.0'])('Node %s is told what it lacks', (version) => {
-  command('node', `echo ${version}`)
-  const stderr = `Node ${version} has no CRC-32. Install 22.2 or later from nodejs.org.\n`
-  expect(install()).toEqual({ exitCode: 1, stderr })
-})
+test.each(['v21.7.3', 'v22.1.0'])(
+  'Node %s is rejected for lacking CRC-32',
+  (version) => {
+    command('node', `echo ${version}`)
+    const stderr = `Node ${version} has no CRC-32. Install 22.2 or later from nodejs.org.\n`
+    expect(install()).toEqual({ exitCode: 1, stderr })
+  },
+)
 
 test.each([
   ['v22.2.0', 1],
   ['v22.12.0', 0],
-])('Node %s is warned of %i thing, once', (version, warnings) => {
+])('Node %s gets %i warning(s), on the first run only', (version, warnings) => {
   command('node', `echo ${version}`)
   expect(install().stderr.split('some of the tools ask for')).toHaveLength(1 + warnings)
   expect(install()).toEqual(NOTHING)
 })
 
-test.each(['v20.19.0', 'v22.2.0', 'v100.0.0'])('Node %s will do', (version) => {
+test.each(['v20.19.0', 'v22.2.0', 'v100.0.0'])('Node %s is accepted', (version) => {
   install()
   command('node', `echo ${version}`)
   expect(install()).toEqual(NOTHING)
@@ -137,13 +140,13 @@ test('run.sh installs what is missing, and passes on arguments and exit code', (
   expect(sh('run.sh', 'program', ...ARGS)).toEqual({ exitCode: 7, stdout, stderr: '' })
 })
 
-test('run.sh runs TypeScript by Node', () => {
+test('run.sh runs TypeScript files with Node and tsx', () => {
   command('node', `[ "$*" = --version ] && echo v20.19.0 || printf '<%s>' "$@"`)
   const { stdout } = sh('run.sh', 'a.ts', 'two words')
   expect(stdout).toBe('<--import><tsx><a.ts><two words>')
 })
 
-test('run.sh runs nothing where the packages are missing', () => {
+test('run.sh runs nothing if the install fails', () => {
   command('npx', 'exit 3')
   command('program', 'echo runs')
   expect(sh('run.sh', 'program')).toMatchObject({ exitCode: 3, stdout: '' })
@@ -171,7 +174,7 @@ test('the package declares the dependency versions that the workspace tests', ()
   expect(tested).toMatchObject(dependencies('.'))
 })
 
-test('every package asks for the Node that the script asks for', () => {
+test('every package requires the same Node version as the script', () => {
   const folders = readdirSync(ROOT).filter((name) => /^(part\d+|tools|docs)$/.test(name))
   for (const name of ['.', ...folders]) {
     const text = readFileSync(join(ROOT, name, 'package.json'), 'utf8')

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest'
 import { linesOf } from '../src/cli/lines.ts'
 import { seeded } from '../src/harness/seeded.ts'
 
-/** Reads lines from bytes that arrive in pieces of a given size. */
+/** Reads lines from bytes that arrive in chunks of the given size. */
 async function read(bytes: Buffer, size = 64 * 1024): Promise<string[]> {
   const pieces = (async function* () {
     for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size)
@@ -22,7 +22,7 @@ const swapped = (text: string) => Buffer.from(text, 'utf16le').swap16()
 const FORMS: readonly (readonly [string, Buffer])[] = [
   ['UTF-8', Buffer.from(TEXT)],
   ['UTF-8 with a byte-order mark', Buffer.from(MARK + TEXT)],
-  ['Windows line ends', Buffer.from(TEXT.replaceAll('\n', '\r\n'))],
+  ['CRLF line endings', Buffer.from(TEXT.replaceAll('\n', '\r\n'))],
   ['UTF-16', Buffer.from(MARK + TEXT, 'utf16le')],
   ['big-endian UTF-16', swapped(MARK + TEXT)],
   ['gzip', gzipSync(TEXT)],
@@ -37,31 +37,33 @@ function zip(text: string): Buffer {
   return gzipSync(text)
 }
 
-describe('lines of a file', () => {
-  test.each(FORMS)('are the same in %s, however the bytes arrive', async (_, bytes) => {
+describe('the line reader', () => {
+  test.each(FORMS)('decodes %s with any chunk size', async (_, bytes) => {
     for (const size of [1, 2, 7, 64 * 1024]) {
       expect(await read(bytes, size)).toEqual(LINES)
     }
   })
 
-  test('have no byte-order mark where two files were joined', async () => {
+  test('strips byte-order marks from concatenated files', async () => {
     expect(await read(Buffer.from(`${MARK}a\n${MARK}b\n`))).toEqual(['a', 'b'])
   })
 
-  test('of damaged gzip end in a sentence', async () => {
+  test('reports corrupt gzip data', async () => {
     const whole = gzipSync(TEXT.repeat(100))
     const changed = Buffer.from(whole).fill(0xff, 20, 30)
     for (const bytes of [whole.subarray(0, -12), changed, whole.subarray(0, 5)]) {
-      await expect(read(bytes)).rejects.toThrow('its gzip data is damaged or cut off')
+      await expect(read(bytes)).rejects.toThrow('its gzip data is corrupt or truncated')
     }
   })
 
-  test('that are in a zip archive ask for it to be unpacked', async () => {
+  test('asks the user to extract a zip archive', async () => {
     const zipped = Buffer.from('PK\x03\x04\x14\0\0\0')
-    await expect(read(zipped, 1)).rejects.toThrow('it is a zip archive; unpack it first')
+    await expect(read(zipped, 1)).rejects.toThrow(
+      'it is a zip archive; extract it first',
+    )
   })
 
-  test('survive gzip and any division into pieces', async () => {
+  test('returns the same lines after gzip and arbitrary chunking', async () => {
     const line = fc.string({ unit: 'grapheme-ascii' })
     const lines = fc.array(line, { minLength: 1, maxLength: 20 })
     const property = fc.asyncProperty(lines, fc.integer({ min: 1, max: 9 }), same)

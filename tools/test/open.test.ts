@@ -8,7 +8,7 @@ const { spawn } = childProcess
 
 afterEach(() => vi.restoreAllMocks())
 
-/** Calls `show` with `launcher` in place of the system's xdg-open or its equivalent. */
+/** Calls `openInBrowser` with `launcher` in place of xdg-open or its equivalent. */
 async function showWith(launcher: string, address: string) {
   const spawned = vi
     .spyOn(childProcess, 'spawn')

@@ -1,6 +1,6 @@
 import { execaSync } from 'execa'
 
-/** A pipe with a name: who opens it waits until somebody writes. */
+/** Creates a named pipe. Opening it for reading blocks until there is a writer. */
 export function makePipe(path: string): void {
   execaSync('sh', ['-c', 'mkfifo "$0"', path])
 }

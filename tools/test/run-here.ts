@@ -3,7 +3,6 @@ import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { ROOT } from '../src/cli/root.ts'
 
-/** What came of a command line. */
 interface Outcome {
   readonly exitCode: number
   readonly stdout: string
@@ -16,10 +15,10 @@ class Exit extends Error {}
 let runs = 0
 
 /**
- * Runs a command line in the test's own process, one at a time: that takes milliseconds. A
- * process of its own is for what only a process has, such as signals and pipes.
+ * Runs a command in the test's own process, which takes only milliseconds. Calls must
+ * not overlap. Spawn a real process to test signals or pipes.
  *
- * @param program its file, from the top of the repository.
+ * @param program the entry point, relative to the repository root.
  */
 export async function runHere(program: string, ...args: string[]): Promise<Outcome> {
   const { argv, exit, exitCode } = process
@@ -35,7 +34,7 @@ export async function runHere(program: string, ...args: string[]): Promise<Outco
   }
   runs += 1
   try {
-    // Another address each time, or it would not run again.
+    // A unique URL bypasses the module cache.
     await import(`${pathToFileURL(process.argv[1] as string)}?run=${runs}`).catch(
       (error) => {
         if (!(error instanceof Exit)) throw error
@@ -56,7 +55,7 @@ export async function runHere(program: string, ...args: string[]): Promise<Outco
   }
 }
 
-/** Keeps what is written, instead of writing it. */
+/** Buffers a stream's output instead of writing it. */
 function capture(stream: NodeJS.WriteStream) {
   const { write } = stream
   const listeners = stream.listeners('error')

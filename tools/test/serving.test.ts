@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
 import { serve } from './http-cluster.ts'
 
-/** Says something to an address. @returns the connection, and all that comes back. */
+/** Sends raw bytes. Returns the socket and a promise of everything that comes back. */
 function say(address: string, said: string) {
   const [host, port] = address.split(':')
   const socket = connect(Number(port), host)
@@ -14,7 +14,7 @@ function say(address: string, said: string) {
 }
 
 describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
-  test('a body that is too long is stored as said, and then the rest refused', async () => {
+  test('bytes beyond Content-Length are rejected as a separate request', async () => {
     const { leader } = await serve(part, 1)
     const head = `PUT /kv/x HTTP/1.1\r\nHost: ${leader}\r\nContent-Length: 3\r\n\r\n`
     const { heard } = say(leader, `${head}abcdef\r\n\r\n`)
@@ -25,7 +25,7 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
     expect(await (await fetch(`http://${leader}/kv/x`)).text()).toBe('abc')
   })
 
-  test('who asks before a body is sent is told where to, or to go on', async () => {
+  test('Expect: 100-continue gets a redirect or a 100 Continue', async () => {
     const { leader, follower = '' } = await serve(part, 3)
     const head = (host: string) =>
       `PUT /kv/x HTTP/1.1\r\nHost: ${host}\r\nExpect: 100-continue\r\n` +
@@ -38,12 +38,12 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
     expect(await heard).toMatch(/^HTTP\/1\.1 100 Continue\r\n\r\nHTTP\/1\.1 200 /)
   })
 
-  test('who sends on after a refusal can read it, and is hung up on', async () => {
+  test('a client that keeps sending after a 413 can read it, and is disconnected', async () => {
     const { leader } = await serve(part, 1)
     const [host, port] = leader.split(':')
     const socket = connect({ host, port: Number(port), allowHalfOpen: true })
     const closed = new Promise((resolve) => socket.once('close', resolve))
-    socket.on('error', () => {}) // It is cut off while it sends.
+    socket.on('error', () => {}) // The server resets the connection mid-write.
     let heard = ''
     socket.on('data', (bytes) => {
       heard += bytes
@@ -56,7 +56,7 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
       ...['HTTP/1.1 404', 'Connection: keep-alive'],
       ...['HTTP/1.1 413', 'Connection: close'],
     ])
-    // Behind the last answer, nothing is carried out.
+    // Requests after the final response are not executed.
     socket.write(`${'x'.repeat(1e6)}${put('/kv/y', 1)}y${put('/kv/x', 1e12)}`)
     const sending = setInterval(() => socket.write('x'.repeat(1e4)), 10)
     onTestFinished(() => clearInterval(sending))
@@ -64,7 +64,7 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
     expect((await fetch(`http://${leader}/kv/y`)).status).toBe(404)
   })
 
-  test('a name that the operator gives is one of its own', async () => {
+  test('a host name that the operator allows is accepted', async () => {
     const { leader } = await serve(part, 1, { allowHosts: ['Raft.example'] })
     const as = (host: string) =>
       say(leader, `GET /status HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`)
@@ -75,7 +75,7 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
 })
 
 test.each(['part5', 'part6', 'part7'])(
-  '%s has the number of an operation in quotes, too, and once only',
+  '%s accepts a quoted Idempotency-Key, and rejects its reuse',
   async (part) => {
     const { leader } = await serve(part, 1)
     const made = await fetch(`http://${leader}/sessions`, { method: 'POST' })
@@ -98,7 +98,7 @@ test.each(['part5', 'part6', 'part7'])(
 )
 
 test.each(['part4', 'part5', 'part6', 'part7'])(
-  '%s says to who reads its log that it is still there',
+  '%s sends keep-alives on its log stream',
   async (part) => {
     const { Feed } = await import(join(ROOT, part, 'src/operation/feed.ts'))
     vi.useFakeTimers()

@@ -1,4 +1,4 @@
-/** Work that machines share, and what they found, joined. */
+/** Splitting a job across machines, and merging the results. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -31,13 +31,13 @@ async function write(...shares: readonly Written[]): Promise<string[]> {
   return Promise.all(written)
 }
 
-test('shares are joined in their order, whatever the order of the files', async () => {
+test('shards are merged in index order, regardless of file order', async () => {
   const asked = { part: 'part1' }
   const shares = await write({ index: 2, asked }, { index: 1, asked })
   expect(readShares('chaos', shares)).toEqual({ asked, found: [1, 2] })
 })
 
-test('a share that a shell of Windows has redirected is read', async () => {
+test('a shard saved as UTF-16 by a Windows shell is readable', async () => {
   const shares = await write({ index: 1 }, { index: 2 })
   const [file = ''] = shares
   writeFileSync(file, Buffer.from(`\ufeff${readFileSync(file, 'utf8')}`, 'utf16le'))
@@ -45,32 +45,32 @@ test('a share that a shell of Windows has redirected is read', async () => {
 })
 
 test.each([
-  ['one is missing', [{ index: 1, count: 2 }], /are missing: 2\/2$/],
-  ['some are missing', [{ index: 2, count: 4 }], /missing: 1\/4, 3\/4 to 4\/4$/],
-  ['one is there twice', [{ index: 1 }, { index: 1 }], /are the same share$/],
+  ['a shard is missing', [{ index: 1, count: 2 }], /are missing: 2\/2$/],
   [
-    'one is of something else',
+    'several shards are missing',
+    [{ index: 2, count: 4 }],
+    /missing: 1\/4, 3\/4 to 4\/4$/,
+  ],
+  ['a shard is duplicated', [{ index: 1 }, { index: 1 }], /are the same shard$/],
+  [
+    'the parameters differ',
     [{ index: 1 }, { index: 2, asked: { part: 'part2' } }],
-    /are shares of different work/,
+    /are shards of different jobs/,
   ],
-  [
-    'they are shares of different size',
-    [{ index: 1 }, { index: 2, count: 3 }],
-    /different work/,
-  ],
-])('it is told when %s', async (_what, shares, sentence) => {
+  ['the shard counts differ', [{ index: 1 }, { index: 2, count: 3 }], /different jobs/],
+])('merging fails when %s', async (_what, shares, sentence) => {
   const there = await write(...shares)
   expect(() => readShares('chaos', there)).toThrow(sentence)
 })
 
-test('a file of another command, or of none, is refused', async () => {
+test('a file that this command did not write is rejected', async () => {
   const [file = ''] = await write({ index: 1, count: 1 })
   expect(() => readShares('mutants', [file])).toThrow('was not written by mutants --out')
   writeFileSync(file, 'null')
   expect(() => readShares('chaos', [file])).toThrow('was not written by chaos --out')
 })
 
-test('a file that says no more than whose it is, and none at all, are refused', () => {
+test('an incomplete or unreadable file is rejected', () => {
   const file = join(folder, 'empty.json')
   writeFileSync(file, '{"of":"chaos"}')
   expect(() => readShares('chaos', [file])).toThrow(
@@ -79,14 +79,14 @@ test('a file that says no more than whose it is, and none at all, are refused', 
   expect(() => readShares('chaos', [folder])).toThrow(`${folder} cannot be read`)
 })
 
-test('a machine breaks a cluster for its share of the time, with a seed of its own', () => {
+test('each chaos shard gets its part of the duration and its own seed', () => {
   const all = { minutes: 60, seed: 7, servers: 3 }
   expect(shareOfMinutes(all)).toBe(all)
   const third = shareOfMinutes({ ...all, shard: { index: 3, count: 4 } })
   expect(third).toMatchObject({ minutes: 15, seed: 9, servers: 3 })
 })
 
-test('where one machine found that something is wrong, that is what was found', async () => {
+test('a failure in any shard fails the merged result', async () => {
   const seen = (exitCode: number) => ({ seed: 1, rows: [], exitCode })
   const codeOf = async (...codes: readonly number[]) => {
     const shares = codes.map((code, i) => ({
@@ -100,7 +100,7 @@ test('where one machine found that something is wrong, that is what was found', 
   expect(await codeOf(3, 1, 0)).toBe(1)
 })
 
-test('machines share all lines of a part, and no function is cut in two', () => {
+test('mutation shards cover every line without splitting a function', () => {
   const names = ['part1/src/raft.ts', 'part1/src/server.ts']
   const textOf = (name: string) => readFileSync(join(ROOT, name), 'utf8')
   const shares = [1, 2, 3].map((index) =>
@@ -131,7 +131,7 @@ test('machines share all lines of a part, and no function is cut in two', () => 
   expect(Math.max(...sizes) - Math.min(...sizes)).toBeLessThan(100)
 })
 
-test('the Job has as many pods as there are shares', () => {
+test('the Job has one pod per shard', () => {
   const job = readFileSync(join(ROOT, 'deploy/explore.yaml'), 'utf8')
   const numbers = [
     ...job.matchAll(/(?:completions|parallelism|maxFailedIndexes): (\d+)/g),

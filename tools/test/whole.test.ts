@@ -1,4 +1,4 @@
-/** A file is written whole, or stays as it was. */
+/** A file is either fully written or left unchanged. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -18,7 +18,7 @@ async function* halfOf(text: string): AsyncGenerator<string> {
   throw new Error('the rest is gone')
 }
 
-test('what fails on the way leaves what was there before, and nothing else', async () => {
+test('a failed write keeps the old contents and leaves no temporary file', async () => {
   const file = join(folder, 'deep/page.html')
   await writeWhole(file, ['one ', 'page'])
   await expect(writeWhole(file, halfOf('another'))).rejects.toThrow('the rest is gone')
@@ -26,14 +26,14 @@ test('what fails on the way leaves what was there before, and nothing else', asy
   expect(readdirSync(join(folder, 'deep'))).toEqual(['page.html'])
 })
 
-test('what is written replaces what was there', async () => {
+test('a write replaces the old contents', async () => {
   const file = join(folder, 'page.html')
   await writeWhole(file, ['one'])
   await writeWhole(file, ['another'])
   expect(readFileSync(file, 'utf8')).toBe('another')
 })
 
-test('a pipe takes what is written, and stays one', async () => {
+test('a named pipe is written to, not replaced', async () => {
   const pipe = join(folder, 'pipe')
   makePipe(pipe)
   const taken = readFile(pipe, 'utf8')

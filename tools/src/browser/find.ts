@@ -1,7 +1,7 @@
 /**
- * Finds a browser for everything that needs one: tests, screenshots and benches.
+ * Finds a browser for tests, screenshots and benchmarks.
  *
- * An installed browser is used as it is. Otherwise we install Debian's (only in CI or
+ * We prefer one that is already installed. Otherwise we install Debian's (only in CI or
  * with RAFT_APT=1) or download Playwright's into the user's cache.
  */
 import { existsSync } from 'node:fs'
@@ -11,9 +11,9 @@ import { chromium } from 'playwright-core'
 import { installWithApt, succeeds } from '../cli/apt.ts'
 import { UsageError } from '../cli/exit.ts'
 
-/** Chromium without windows. It opens a page with a quarter of the work. */
+/** Headless Chromium, which needs a quarter of the CPU time to open a page. */
 const SHELL = 'chromium-headless-shell'
-/** The names in $PATH of this shell, Chromium, Chrome and Edge. */
+/** Executables to look for in $PATH, in order of preference. */
 const COMMANDS = [
   SHELL,
   'chromium',
@@ -21,38 +21,38 @@ const COMMANDS = [
   'google-chrome-stable',
   'microsoft-edge',
 ]
-/** Their names in a Mac's folders of applications. */
+/** Application bundles to look for on macOS. */
 const APPLICATIONS = ['Chromium', 'Google Chrome', 'Microsoft Edge']
 
 const PLAYWRIGHT = join(import.meta.dirname, '../../node_modules/playwright-core/cli.js')
 
 /**
- * The path of a browser that starts. Fails with a sentence that says what to install.
+ * Returns the path of a working browser, or throws an error that says what to install.
  *
- * @param mayInstall whether to install a browser when none is found.
+ * @param mayInstall whether to install a browser if none is found.
  */
 export async function findBrowser(mayInstall = true): Promise<string> {
   const named = process.env.CHROMIUM
   if (named) {
     if (await starts(named)) return named
     throw new Error(
-      `CHROMIUM names ${named}, which does not start. ` +
-        'Set it to a Chromium, Chrome or Edge, or unset it to search for one.',
+      `CHROMIUM is set to ${named}, which does not start. ` +
+        'Point it at Chromium, Chrome or Edge, or unset it to search for a browser.',
     )
   }
   const installed = await firstThatStarts()
   if (installed !== undefined) return installed
-  if (!mayInstall) throw new Error('There is no Chromium, Chrome or Edge here.')
+  if (!mayInstall) throw new Error('Could not find Chromium, Chrome or Edge.')
   const found = (await install()) ?? (await download())
   if (found !== undefined) return found
   throw new Error(
-    'There is no browser here, and none could be installed. ' +
-      'Install Chromium, Chrome or Edge, set CHROMIUM to one, ' +
+    'No browser was found, and none could be installed. ' +
+      'Install Chromium, Chrome or Edge, set CHROMIUM to its path, ' +
       'or set RAFT_APT=1 to allow sudo apt-get.',
   )
 }
 
-/** For a program: without a browser it ends, with that sentence. @throws UsageError */
+/** Like `findBrowser`, but for CLIs: a missing browser is a UsageError. */
 export async function requireBrowser(): Promise<void> {
   try {
     await findBrowser()
@@ -69,7 +69,7 @@ async function firstThatStarts(): Promise<string | undefined> {
 }
 
 function places(): string[] {
-  // A browser from a snap has a /tmp of its own, and cannot open the pages written there.
+  // A snap has a private /tmp, so its browser cannot open the pages we write there.
   const folders = (process.env.PATH ?? '').split(delimiter)
   const usable = folders.filter((folder) => folder && !folder.startsWith('/snap/'))
   const macFolders = ['/Applications', join(homedir(), 'Applications')]
@@ -89,14 +89,14 @@ async function starts(path: string): Promise<boolean> {
 
 async function install(): Promise<string | undefined> {
   const notice =
-    'No browser here: installing Debian’s with apt-get (once, a minute or two) …'
+    'No browser found: installing Debian’s with apt-get (once; takes a minute or two) …'
   await installWithApt(notice, [SHELL, 'chromium'])
   return firstThatStarts()
 }
 
 async function download(): Promise<string | undefined> {
   process.stderr.write(
-    'No browser here: downloading Chromium with playwright-core (once, minutes) …\n',
+    'No browser found: downloading Chromium with playwright-core (once; takes minutes) …\n',
   )
   await succeeds(process.execPath, PLAYWRIGHT, 'install', '--no-shell', 'chromium')
   return firstThatStarts()

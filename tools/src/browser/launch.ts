@@ -1,11 +1,7 @@
 import { type Browser, chromium } from 'playwright-core'
 import { findBrowser } from './find.ts'
 
-/**
- * Starts a browser without its own network requests, and without a sandbox.
- *
- * @param more of its own options.
- */
+/** Launches a browser with background networking and the sandbox disabled. */
 export async function launchBrowser(...more: readonly string[]): Promise<Browser> {
   return chromium.launch({
     executablePath: await findBrowser(),

@@ -1,4 +1,4 @@
-/** Debian's packages, where apt can be used without a password. */
+/** Installs Debian packages on machines where apt needs no password. */
 import { execa } from 'execa'
 
 const INSTALL = `
@@ -12,7 +12,7 @@ const INSTALL = `
  * Prints the notice and installs packages, if apt is available. This changes the system,
  * so it happens only in CI or with RAFT_APT=1.
  *
- * @param choices each one or more packages; the first available one is installed.
+ * @param alternatives space-separated package lists; the first that installs wins.
  */
 export async function installWithApt(
   notice: string,

@@ -5,15 +5,17 @@ import { parseWholeNumber, wholeNumbersFrom } from './numbers.ts'
 import { complain } from './print.ts'
 
 /**
- * The words that started this program: its own name if it is installed as a command, and
- * otherwise the command to type in the repository.
+ * How the user invokes this program: its own name if it is installed as a command, and
+ * otherwise `repoCommand`.
  */
 export function wordsThatStart(inRepository: string): string {
   const name = basename(process.argv[1] ?? '', '.js')
   return name.startsWith('raft-') ? name : inRepository
 }
 
-/** A program named by the words that start it, to be parsed within `exitCodeOf`. */
+/**
+ * Creates a Commander program that throws instead of exiting. Parse it inside `runMain`.
+ */
 export function program(name: string): Command {
   return new Command(name).exitOverride().configureOutput({
     outputError: (text) => {
@@ -22,7 +24,7 @@ export function program(name: string): Command {
   })
 }
 
-/** Reads an option's number. */
+/** Returns a parser for an integer option of at least `min`. */
 export function wholeNumber(least: number): (text: string) => number {
   return (text) => {
     const value = parseWholeNumber(text, least)

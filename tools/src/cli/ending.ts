@@ -5,8 +5,9 @@ import { join } from 'node:path'
 const steps = new Set<() => void>()
 
 /**
- * Runs a step when the process ends, by itself or by a signal, to clean up the terminal
- * or the disk. @returns a function that cancels the step.
+ * Runs a cleanup hook when the process exits, normally or on a signal.
+ *
+ * @returns a function that unregisters the hook.
  */
 export function atEnd(step: () => void): () => void {
   watchEnd()
@@ -20,7 +21,7 @@ function watchEnd(): void {
   if (isWatched) return
   isWatched = true
   process.on('exit', () => {
-    // The last step registered runs first.
+    // Hooks run in reverse order of registration.
     for (const step of [...steps].reverse()) step()
   })
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -28,14 +29,14 @@ function watchEnd(): void {
   }
 }
 
-/** The real path of a new temporary folder that is removed when the process ends. */
+/** Creates a temporary directory that is removed on exit, and returns its real path. */
 export function temporaryFolder(prefix: string): string {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), prefix)))
   atEnd(() => rmSync(folder, { recursive: true, force: true }))
   return folder
 }
 
-/** Puts the temporary files of this process and its children into such a folder. */
+/** Points TMPDIR, for this process and its children, at a directory removed on exit. */
 export function keepTemporaryFilesIn(prefix: string): void {
   process.env.TMPDIR = temporaryFolder(prefix)
 }

@@ -3,7 +3,9 @@ const [OPENING_BRACKET, CLOSING_BRACKET] = [91, 93]
 const [OPENING_BRACE, CLOSING_BRACE] = [123, 125]
 const [NEWLINE, SPACE] = [10, 32]
 
-/** The beginning of an array, as `jq -s` prints it, or of an object on many lines. */
+/**
+ * Matches the start of an array, as `jq -s` prints it, or of a pretty-printed object.
+ */
 const SPREAD = /^\ufeff?\s*(?:\[\s*\{|\{\s*\n)\s*"/
 
 /**
@@ -27,7 +29,7 @@ class Spread {
   private isText = false
   private isEscaped = false
 
-  /** Removes the white space between fields, and ends each object with a newline. */
+  /** Strips whitespace between tokens and ends each top-level object with a newline. */
   gather(bytes: Buffer): Buffer {
     const gathered = Buffer.allocUnsafe(2 * bytes.length)
     let length = 0

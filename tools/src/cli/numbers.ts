@@ -1,7 +1,7 @@
-/** The largest number of 32 bits. */
+/** The largest unsigned 32-bit integer. */
 export const MAX_SEED = 2 ** 32 - 1
 
-/** @returns null if the text is not a whole number from `least` to the largest seed. */
+/** @returns null unless the text is an integer between `min` and MAX_SEED. */
 export function parseWholeNumber(text: string, least: number): number | null {
   const value = /^\d+$/.test(text) ? Number(text) : Number.NaN
   return value >= least && value <= MAX_SEED ? value : null

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url'
 import { complain } from './print.ts'
 
-/** Opens a page in the browser, if there is a screen to show it. */
+/** Opens a page in the browser, unless the machine is headless. */
 export async function openPage(address: string): Promise<void> {
   if (hasDisplay(process.env, process.platform)) await show(address)
 }

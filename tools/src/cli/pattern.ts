@@ -1,8 +1,8 @@
 import { RE2JS } from 're2js'
 
 /**
- * Whether a regular expression that a user typed matches anywhere in a text. The time is
- * proportional to the text, whatever the expression: JavaScript's own may never end.
+ * Compiles a user-supplied regular expression into an unanchored predicate. RE2 matches
+ * in linear time, whereas JavaScript's engine can backtrack forever.
  */
 export function matcher(
   expression: string,

@@ -2,7 +2,7 @@ import { styleText } from 'node:util'
 
 type Style = Parameters<typeof styleText>[0]
 
-/** Whether standard output shows colours. */
+/** Whether to color stdout. */
 export const color = showsColor(process.stdout, process.env)
 
 export function say(text: string): void {
@@ -15,8 +15,8 @@ export function complain(text: string): void {
 }
 
 /**
- * A text that cannot take over a terminal, whatever file or name it comes from: control
- * characters show as pictures, except line breaks, tabs and our colours.
+ * Keeps untrusted text from controlling the terminal. Control characters are replaced
+ * with visible symbols, except for newlines, tabs and our own color codes.
  */
 function printable(text: string): string {
   return text.replace(CONTROLS, (found) => {
@@ -27,19 +27,19 @@ function printable(text: string): string {
   })
 }
 
-/** The codes of `paint`, and control characters, also those for text direction. */
+/** The codes that `colorize` emits, control characters, and bidirectional overrides. */
 const CONTROLS =
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what it looks for
+  // biome-ignore lint/suspicious/noControlCharactersInRegex: matching them is the point
   /\u001b\[(?:1|2|22|3\d|90)m|(?![\n\t])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu
-/** The first of Unicode's pictures of control characters. */
+/** The start of Unicode's Control Pictures block. */
 const PICTURES = 0x2400
 
-/** A text in a style, if the output shows styles. */
+/** Styles the text if stdout supports color. */
 export function paint(style: Style, text: string): string {
   return color ? styleText(style, text, { validateStream: false }) : text
 }
 
-/** A diff, with added and removed lines in their colours. */
+/** Colors the added and removed lines of a diff. */
 export function paintDiff(diff: string): string {
   const lines = diff.trimEnd().split('\n')
   return lines.map((line) => paint(styleOfDiff(line), line)).join('\n')
@@ -52,7 +52,7 @@ function styleOfDiff(line: string): Style {
   return line.startsWith('+') ? 'green' : 'reset'
 }
 
-/** Whether a stream shows colours, unless the environment asks for something else. */
+/** Whether to color a stream. NO_COLOR and FORCE_COLOR override TTY detection. */
 export function showsColor(
   stream: { readonly isTTY?: boolean },
   env: Readonly<Record<string, string | undefined>>,

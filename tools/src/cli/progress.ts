@@ -1,26 +1,26 @@
 import { atEnd } from './ending.ts'
 
 export interface Progress {
-  /** @param values for the format's other words. */
+  /** @param values fills the format's other placeholders. */
   update(done: number, values?: object): void
   stop(): void
 }
 
 /**
- * Shows the progress of a long task on stderr, if a person is there to see it. It
- * appears at the first update and disappears when the task is over.
+ * Shows a progress bar on stderr if it is a terminal. The bar appears at the first
+ * update and is cleared when the task stops.
  *
- * @param format as in cli-progress; `{rate}` is how much was done in a second.
+ * @param format a cli-progress format; `{rate}` is the number of items per second.
  */
 export async function showProgress(format: string, total: number): Promise<Progress> {
   if (!process.stderr.isTTY) return { update: () => {}, stop: () => {} }
-  // Loaded when there is something to show: most runs are over sooner.
+  // Imported lazily, because most runs never show a bar.
   const { Presets, SingleBar } = await import('cli-progress')
   const options = { format, clearOnComplete: true, hideCursor: true }
   const bar = new SingleBar(options, Presets.shades_classic)
   const startedAt = performance.now()
   const stop = () => bar.stop()
-  // Also when the user interrupts the task: the bar has hidden the cursor.
+  // The bar hides the cursor, so restore it on Ctrl-C too.
   const forget = atEnd(stop)
   return {
     update(done, values) {

@@ -1,4 +1,4 @@
 import { join } from 'node:path'
 
-/** The repository's folder. */
+/** The root directory of the repository. */
 export const ROOT = join(import.meta.dirname, '../../..')

@@ -1,6 +1,6 @@
 /**
- * Work that several machines share: each does its part and writes its results into a
- * file, and these files are merged.
+ * Splits a job across machines. Each runs one shard and writes its results to a file,
+ * and `--merge` combines the files.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type Command, InvalidArgumentError, Option } from 'commander'
@@ -9,43 +9,43 @@ import { fromStored, toStored } from './stored.ts'
 import { readText } from './text.ts'
 import { writeWhole } from './whole.ts'
 
-/** One of several machines, counted from 1. */
+/** Shard `index` of `count`, numbered from 1. */
 export interface Shard {
   readonly index: number
   readonly count: number
 }
 
-/** The options that such a command has in addition to its own. */
+/** The options that `withShardOptions` adds to a command. */
 export interface ShardOptions {
   readonly shard?: Shard
   readonly out?: string
   readonly merge?: readonly string[]
 }
 
-/** A file: the task, which share of it this is, and the results. */
+/** The stored results of one shard. */
 interface Share<Asked, Found> {
-  /** The command. */
+  /** The command that wrote the file. */
   readonly of: string
-  /** The same in all shares. */
+  /** The job's parameters, which must match across shards. */
   readonly asked: Asked
   readonly shard: Shard
   readonly found: Found
 }
 
-/** @param others the options that do not affect the results. */
+/** @param conflictingOptions further options that cannot be combined with --merge. */
 export function withShards(command: Command, others: readonly string[]): Command {
   return command
-    .option('--shard <i/n>', 'only the i-th of n shares of the work', shard)
-    .option('--out <file>', 'also write the results, for --merge')
+    .option('--shard <i/n>', 'run only shard i of n', shard)
+    .option('--out <file>', 'also save the results to a file, for --merge')
     .addOption(
       new Option(
         '--merge <file...>',
-        'merge the results of all shares, instead of working',
+        'merge the saved results of all shards instead of running',
       ).conflicts(['shard', 'out', ...others]),
     )
 }
 
-/** The range of items in one share of the work: from `first` up to `end`. */
+/** The half-open range of items, [first, end), that belongs to a shard. */
 export function shareOf(
   total: number,
   { index, count }: Shard = { index: 1, count: 1 },
@@ -56,7 +56,7 @@ export function shareOf(
   }
 }
 
-/** Writes the results, if that was asked for. */
+/** Saves the shard's results if --out was given. */
 export async function keepShare<Asked, Found>(
   { out, shard = { index: 1, count: 1 } }: ShardOptions,
   share: Omit<Share<Asked, Found>, 'shard'>,
@@ -66,9 +66,9 @@ export async function keepShare<Asked, Found>(
 }
 
 /**
- * Reads the results of all shares, in their order.
+ * Reads the results of all shards, in shard order.
  *
- * @throws UsageError when a share is missing, is there twice, or belongs to other work.
+ * @throws UsageError if a shard is missing, duplicated, or from a different job.
  */
 export function readShares<Asked, Found>(
   of: string,
@@ -83,9 +83,9 @@ export function readShares<Asked, Found>(
       isDeepStrictEqual(share.asked, first.asked) &&
       share.shard.count === first.shard.count
     if (!isOfFirst)
-      throw new UsageError(`${file} and ${firstFile} are shares of different work`)
+      throw new UsageError(`${file} and ${firstFile} are shards of different jobs`)
     const twin = byIndex.get(share.shard.index)
-    if (twin) throw new UsageError(`${twin.file} and ${file} are the same share`)
+    if (twin) throw new UsageError(`${twin.file} and ${file} are the same shard`)
     byIndex.set(share.shard.index, { file, share })
   }
   const { count } = first.shard
@@ -95,13 +95,13 @@ export function readShares<Asked, Found>(
     const names = missing.map(([first, last]) =>
       first === last ? `${first}/${count}` : `${first}/${count} to ${last}/${count}`,
     )
-    throw new UsageError(`some shares are missing: ${names.join(', ')}`)
+    throw new UsageError(`some shards are missing: ${names.join(', ')}`)
   }
   const shares = indexes.flatMap((index) => byIndex.get(index)?.share ?? [])
   return { asked: first.asked, found: shares.map(({ found }) => found) }
 }
 
-/** The first and the last of each run of consecutive numbers. */
+/** Groups sorted numbers into inclusive ranges. */
 function runsIn(numbers: readonly number[]): [first: number, last: number][] {
   const runs: [number, number][] = []
   for (const number of numbers) {
@@ -140,5 +140,7 @@ function shard(text: string): Shard {
   const [, index, count] = /^(\d+)\/(\d+)$/.exec(text) ?? []
   const value = { index: Number(index), count: Number(count) }
   if (value.index >= 1 && value.index <= value.count) return value
-  throw new InvalidArgumentError('It must look like 2/8, from 1/8 to 8/8.')
+  throw new InvalidArgumentError(
+    'It must have the form i/n with i from 1 to n, such as 2/8.',
+  )
 }

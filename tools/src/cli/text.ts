@@ -3,8 +3,8 @@ import { TextDecoder } from 'node:util'
 import { decoderFor } from './utf8.ts'
 
 /**
- * Reads a small text file that a person may have edited: it can be in UTF-16, or have a
- * byte-order mark or Windows line ends. Large files are read with `linesOf`.
+ * Reads a small, possibly hand-edited text file, tolerating UTF-16, a byte-order mark
+ * and CRLF line endings. Use `readLines` for large files.
  */
 export function readText(file: string): string {
   const bytes = readFileSync(file)

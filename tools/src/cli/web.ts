@@ -1,7 +1,7 @@
 /**
- * Serves a page to one browser on this machine. Other pages in that browser, and other
- * programs here, can also send requests. So the address contains a secret word, and a
- * request must come from this page, by a host name that leads nowhere else.
+ * Serves a page to the local user's browser. Other sites in that browser and other local
+ * programs can reach the port too, so the URL contains a secret token. We also check the
+ * Origin and Host headers, against cross-site requests and DNS rebinding.
  */
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
@@ -16,7 +16,7 @@ export class PrivateWeb {
   private readonly token = randomBytes(24).toString('base64url')
   private readonly server: Server
 
-  /** @param routes their paths begin with `/:token/`. */
+  /** @param routes every path must start with `/:token/`. */
   static async start(routes: Hono, port = 0): Promise<PrivateWeb> {
     const web = new PrivateWeb(routes)
     web.server.listen(port, LOOPBACK)
@@ -37,16 +37,16 @@ export class PrivateWeb {
     return (this.server.address() as AddressInfo).port
   }
 
-  /** Only this page may send requests, and only if it knows the secret address. */
+  /** Rejects cross-origin requests and requests without the token. */
   private guard(): MiddlewareHandler {
     return async (c, next) => {
       const hosts = [`${LOOPBACK}:${this.port}`, `localhost:${this.port}`]
       const host = c.req.header('host') ?? ''
       const origin = c.req.header('origin')
       const isOurs = origin === undefined || origin === `http://${host}`
-      if (!hosts.includes(host) || !isOurs) return c.text('This is not for you.', 403)
+      if (!hosts.includes(host) || !isOurs) return c.text('Forbidden.', 403)
       const [, token = ''] = c.req.path.split('/')
-      if (!isSame(token, this.token)) return c.text('There is nothing here.', 404)
+      if (!isSame(token, this.token)) return c.text('Not found.', 404)
       await next()
       c.header('Referrer-Policy', 'no-referrer')
       c.header('X-Content-Type-Options', 'nosniff')
@@ -56,7 +56,7 @@ export class PrivateWeb {
   }
 }
 
-/** Takes the same time however much of the word was right. */
+/** Compares in constant time, so that timing doesn't leak the token. */
 function isSame(a: string, b: string): boolean {
   const [left, right] = [Buffer.from(a), Buffer.from(b)]
   return left.length === right.length && timingSafeEqual(left, right)

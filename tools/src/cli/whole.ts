@@ -7,18 +7,18 @@ import { atEnd } from './ending.ts'
 type Pieces = Iterable<string> | AsyncIterable<string>
 
 /**
- * Writes a file whole or not at all: a reader finds either the old contents or all of
- * the new ones. Its folder is made if it is missing.
+ * Writes a file atomically, so that a reader sees either the old contents or all of the
+ * new ones. Creates the parent directory if needed.
  */
 export async function writeWhole(file: string, pieces: Pieces): Promise<void> {
   await mkdir(dirname(file), { recursive: true })
   const found = statSync(file, { throwIfNoEntry: false })
-  // A pipe or a device is written to directly, and must not be replaced.
+  // Write straight to a pipe or device; a rename would replace it.
   if (found && !found.isFile()) return pipeline(pieces, createWriteStream(file))
   const unfinished = `${file}.${process.pid}.unfinished`
   const forget = atEnd(() => rmSync(unfinished, { force: true }))
   try {
-    // The file exists before the first piece is requested, so removing it is final.
+    // Create the file before pulling a chunk, so that it can't reappear after cleanup.
     const handle = await open(unfinished, 'w')
     await pipeline(pieces, handle.createWriteStream())
     await rename(unfinished, file)

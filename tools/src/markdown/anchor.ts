@@ -1,4 +1,4 @@
-/** The anchor that code hosts and the site give to a heading. */
+/** The URL fragment that GitHub and the site generate for a heading. */
 export function anchorOf(heading: string): string {
   return heading
     .toLowerCase()

@@ -1,7 +1,9 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** The Markdown files below a folder, sorted, except installed, built and own ones. */
+/**
+ * Lists Markdown files recursively, skipping dependencies, build output and exercises.
+ */
 export function markdownFiles(root: string, folder = ''): string[] {
   const entries = readdirSync(join(root, folder), { withFileTypes: true })
   return entries

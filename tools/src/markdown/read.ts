@@ -1,27 +1,27 @@
-/** Finds the elements of a Markdown text. Lines count from 1, as in an editor. */
+/** Extracts elements from Markdown. Line numbers start at 1. */
 import MarkdownIt, { type Token } from 'markdown-it'
 
 const parser = new MarkdownIt({ html: true })
 
-/** A fenced block, and the comment on the line before it, if there is one. */
+/** A fenced code block, with the marker comment on the preceding line, if any. */
 export interface Block {
   /** The text of the comment: `run`, `excerpt: …`. */
   readonly marker: string
-  /** The word behind the backticks. */
+  /** The info string after the opening fence. */
   readonly language: string
-  /** Without the indentation that a block in a list has. */
+  /** The contents, without the indentation of an enclosing list. */
   readonly lines: readonly string[]
   readonly indentation: string
-  /** The first line of its text. */
+  /** The line number just after the opening fence. */
   readonly firstLine: number
 }
 
-/** A block that never ends, for example because its last line is misspelt. */
+/** A code block has no closing fence, perhaps because of a typo. */
 export class OpenBlockError extends Error {
   readonly line: number
 
   constructor(line: number) {
-    super(`line ${line}: a block that does not end`)
+    super(`line ${line}: unclosed code block`)
     this.line = line
   }
 }
@@ -45,9 +45,9 @@ export function blocksOf(text: string): Block[] {
   })
 }
 
-/** A comment anywhere except in code, within a line or in a block. */
+/** An HTML comment, either inline or on its own lines. */
 export interface Comment {
-  /** Its text, if it has a line to itself, as `<!-- … -->`; null otherwise. */
+  /** Null unless the comment is alone on one line, as `<!-- … -->`. */
   readonly text: string | null
   readonly line: number
   /** Whether a block follows on the next line. */
@@ -66,7 +66,7 @@ export function commentsOf(text: string): Comment[] {
   })
 }
 
-/** A comment indented so far that it is code, or within a sentence, marks nothing. */
+/** Includes inline and over-indented comments, which don't work as markers. */
 function hasComment(token: Token): boolean {
   if (token.type === 'inline') return (token.children ?? []).some(hasComment)
   const isHtml = ['html_block', 'html_inline', 'code_block'].includes(token.type)
@@ -98,7 +98,7 @@ export interface Link {
   readonly line: number
 }
 
-/** Links and pictures, also those in HTML. */
+/** Finds links and images, including those in raw HTML. */
 export function linksOf(text: string): Link[] {
   let line = 1
   return parser.parse(text, {}).flatMap((token) => {
@@ -127,8 +127,8 @@ function linksInHtml(html: string, firstLine: number): Link[] {
   )
 }
 
-/** The first line of a token, from 0, and the line behind its last. */
+/** A token's zero-based, half-open range of lines. */
 function linesOf(token: Token): [start: number, end: number] {
   if (token.map) return token.map
-  throw new Error(`Markdown of the type ${token.type} has no line`)
+  throw new Error(`Markdown token of type ${token.type} has no line number`)
 }

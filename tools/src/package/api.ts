@@ -1,4 +1,4 @@
-/** For tests of other Raft implementations: timelines of their logs, and verdicts. */
+/** The public API: timelines and linearizability checks for any Raft implementation. */
 import { check } from '../histories/check.ts'
 import { atLine } from '../histories/error-location.ts'
 import { explain } from '../histories/explain.ts'
@@ -8,7 +8,7 @@ import { normalize } from '../histories/normalize.ts'
 import { writeTimelines as write } from '../viz/index.ts'
 import { toJsonReport } from '../viz/report.ts'
 
-/** An event of a history: a client's request, or its outcome. */
+/** One event in a history: a client's invocation or its completion. */
 export interface HistoryRow {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
   readonly process: number | string
@@ -26,20 +26,20 @@ export interface CheckHistoryOptions {
 }
 
 export interface Judgement {
-  /** Unknown when the time or the memory was not enough. */
+  /** Unknown if the search ran out of time or memory. */
   readonly verdict: 'linearizable' | 'not linearizable' | 'unknown'
-  /** Why the history is not linearizable, in sentences; empty when it is. */
+  /** Lines that explain why the history is not linearizable; otherwise empty. */
   readonly explanation: readonly string[]
 }
 
-/** Enough for long histories; the memory that it takes is some 400 MB at most. */
+/** Enough for long histories, and uses at most about 400 MB. */
 const MAX_STEPS = 16_000_000
 
 /**
- * Checks whether one order of the operations explains all answers that the clients saw.
+ * Checks whether a history is linearizable.
  *
  * @param options a number is short for `{ timeoutMs }`.
- * @throws Error when an event is not one of a history.
+ * @throws Error if an event is invalid.
  */
 export function checkHistory(
   rows: readonly HistoryRow[],
@@ -76,10 +76,10 @@ function toStrictJson(root: unknown): string {
 }
 
 /**
- * Writes a page for each test of a test log.
+ * Writes a timeline page for each test in a test log.
  *
- * @returns the files that were written.
- * @throws Error when the log cannot be read, or has no event in it.
+ * @returns the paths of the pages.
+ * @throws Error if the log cannot be read or contains no events.
  */
 export async function writeTimelines(log: string, outDir: string): Promise<string[]> {
   const { pages, index } = await write({ inputs: [log], outDir })
@@ -119,7 +119,7 @@ export interface LogReport {
 /**
  * Checks Raft's invariants in log files, and writes a timeline per test or cluster.
  *
- * @throws Error when a log cannot be read, or has no event in it.
+ * @throws Error if a log cannot be read or contains no events.
  */
 export async function checkLogs(
   logs: string | readonly string[],

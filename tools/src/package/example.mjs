@@ -1,8 +1,8 @@
-/** A log and a history in the form that tests of any Raft can write, and their pages. */
+/** Draws a timeline and checks a history, in formats that any Raft's tests can emit. */
 import { writeFileSync } from 'node:fs'
 import { checkHistory, writeTimelines } from 'raft-tutorial'
 
-/** The servers' events in a test, one a line. */
+/** The server events of one test. Each becomes a line of the log. */
 const events = [
   { time: 0, test: 'election', event: 'test-start' },
   { time: 151, test: 'election', server: 0, event: 'role', role: 'Candidate', term: 1 },
@@ -10,7 +10,7 @@ const events = [
   { time: 200, test: 'election', event: 'test-end', status: 'pass', durationMs: 200 },
 ]
 
-/** The clients' operations: the second one reads an old value. */
+/** The client operations. The second is a stale read. */
 const history = [
   { type: 'invoke', process: 1, f: 'put', key: 'x', value: 'new' },
   { type: 'ok', process: 1, f: 'put', key: 'x', value: 'new' },

@@ -5,15 +5,15 @@ import {
   type TSSignature,
 } from 'oxc-parser'
 
-/** A definition in a file. Lines count from 1, and the last one is included. */
+/** A definition in a source file. The line range is 1-based and inclusive. */
 export interface Definition {
-  /** `Peer`, `Peer.requestVote`, or a test's sentence in single quotes. */
+  /** `Peer`, `Peer.requestVote`, or a test name in single quotes. */
   readonly name: string
   readonly firstLine: number
   readonly lastLine: number
 }
 
-/** A file's definitions, without their comments: TypeScript, or RPCs in a .proto. */
+/** Finds the definitions in a TypeScript or .proto file, excluding their comments. */
 export function definitionsIn(text: string, file: string): Definition[] {
   if (file.endsWith('.proto')) return protoDefinitions(text)
   const { program } = parseSync(file, text)
@@ -26,7 +26,7 @@ export function definitionsIn(text: string, file: string): Definition[] {
   )
 }
 
-/** The place and reason of a syntax error in a TypeScript file; null without one. */
+/** Describes the first syntax error in a TypeScript file, or returns null. */
 export function syntaxErrorIn(text: string, file: string): string | null {
   if (file.endsWith('.proto')) return null
   const [error] = parseSync(file, text).errors
@@ -34,7 +34,7 @@ export function syntaxErrorIn(text: string, file: string): string | null {
   return `line ${lineAt(text, error.labels[0]?.start ?? 0)}: ${error.message}`
 }
 
-/** The names that a file imports, by module. */
+/** Maps each imported module to the text of its import statement. */
 export function importsIn(text: string, file: string): Map<string, string> {
   if (file.endsWith('.proto')) return new Map()
   const imports = parseSync(file, text).program.body.filter(
@@ -45,7 +45,7 @@ export function importsIn(text: string, file: string): Map<string, string> {
   )
 }
 
-/** The body of a function or method: the places of its braces, both included. */
+/** The offsets of a function or method body, including its braces. */
 export interface Body {
   /** As in a `Definition`. */
   readonly name: string
@@ -53,7 +53,6 @@ export interface Body {
   readonly end: number
 }
 
-/** The bodies of a file's functions and methods. */
 export function bodiesIn(text: string, file: string): Body[] {
   const { program } = parseSync(file, text)
   return program.body.flatMap(definedBy).flatMap(({ name, node }) => {
@@ -110,7 +109,7 @@ function member(owner: string, node: ClassElement | TSSignature): Named[] {
   return key.type === 'Identifier' ? [{ name: `${owner}.${key.name}`, node }] : []
 }
 
-/** The sentence of a call like test('a leader …', …). */
+/** Extracts the name from a call such as test('a leader …', …). */
 function sentenceOf(
   call: Extract<Statement, { type: 'ExpressionStatement' }>['expression'],
 ): string | null {
@@ -126,7 +125,7 @@ function lineAt(text: string, offset: number): number {
   return text.slice(0, offset).split('\n').length
 }
 
-/** Messages and services begin at the margin, and so do the braces that end them. */
+/** Assumes that messages, services and their closing braces are not indented. */
 function protoDefinitions(text: string): Definition[] {
   const lines = text.split('\n')
   return lines.flatMap((line, at) => {

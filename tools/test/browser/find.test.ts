@@ -1,4 +1,4 @@
-/** Where a browser comes from, on machines whose commands are all made here. */
+/** Browser discovery, tested against a $PATH that contains only fake commands. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -9,15 +9,15 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest'
 
-/** In real time, for processes that start. */
+/** Real time, since these tests start processes. */
 vi.setConfig({ testTimeout: 120_000 })
 
 const TOOLS = join(import.meta.dirname, '../..')
 const FIND = pathToFileURL(join(TOOLS, 'src/browser/find.ts')).href
 /**
- * Looks for a browser whenever it is sent an environment: to load all that it needs takes
- * longer than to look. Whoever runs the tests, it is a user like others, with what sudo
- * gives to them.
+ * Searches for a browser each time it receives an environment. One process serves all
+ * the tests, since its imports are slower than the search. It always pretends not to be
+ * root, so that it has to use sudo.
  */
 const PROGRAM = `
   process.getuid = () => 1000
@@ -33,13 +33,13 @@ const PROGRAM = `
 
 const WORKS = 'exit 0'
 const FAILS = 'exit 1'
-/** Brings to root what it has, and nothing else that is asked for. */
+/** A fake apt-get that installs only the given package, and only as root. */
 const apt = (has: string) => `
   PATH=/usr/bin:/bin
   for name; do :; done
   [ "$1$AS_ROOT" = installyes ] || exit 0
   [ "$name" = ${has} ] && cp "$0" "$(dirname "$0")/$name"`
-/** Asks for no password: runs what stands behind `-n`. */
+/** A fake passwordless sudo, which runs the command after `-n`. */
 const SUDO = 'export PATH=$PATH:/usr/bin:/bin AS_ROOT=yes; shift; exec "$@"'
 
 let bin: string
@@ -77,7 +77,7 @@ function command(name: string, script: string): string {
   return path
 }
 
-/** What is found, or the error; and what was said on the way. */
+/** Returns the browser's path or the error message, and the lines printed to stderr. */
 async function find(env: NodeJS.ProcessEnv = {}) {
   const { port } = downloads.address() as AddressInfo
   const machine = {
@@ -91,25 +91,25 @@ async function find(env: NodeJS.ProcessEnv = {}) {
   return answer as { found: string; said: string[] }
 }
 
-test('the browser that CHROMIUM names is taken before others', async () => {
+test('CHROMIUM takes precedence over installed browsers', async () => {
   command('chromium', WORKS)
   const named = command('mine', WORKS)
   expect(await find({ CHROMIUM: named })).toEqual({ found: named, said: [] })
 })
 
-test('another is not taken in silence when the one that CHROMIUM names fails', async () => {
+test('a broken CHROMIUM is an error, with no silent fallback', async () => {
   command('chromium', WORKS)
   const { found } = await find({ CHROMIUM: '/no/such' })
-  expect(found).toMatch(/^CHROMIUM names \/no\/such, which does not start\. Set it/)
+  expect(found).toMatch(/^CHROMIUM is set to \/no\/such, which does not start\. Point/)
 })
 
-test('an installed browser is taken, if it starts', async () => {
+test('the first installed browser that starts is used', async () => {
   command('chromium', FAILS)
   const chrome = command('google-chrome', WORKS)
   expect(await find()).toEqual({ found: chrome, said: [] })
 })
 
-/** A Mac has its browsers in one place, whatever $PATH says. */
+/** On macOS, browsers are found in /Applications regardless of $PATH. */
 const testWithoutBrowsers = test.skipIf(process.platform === 'darwin')
 
 testWithoutBrowsers('neither sudo nor apt-get runs unless requested', async () => {
@@ -127,16 +127,19 @@ testWithoutBrowsers.each([
   command('sudo', SUDO)
   const { found, said } = await find(env)
   expect(found).toBe(join(bin, name))
-  expect(said).toEqual([expect.stringMatching(/installing .* apt-get \(once, a minute/)])
+  expect(said).toEqual([expect.stringMatching(/installing .* apt-get \(once; takes/)])
 })
 
-testWithoutBrowsers('where nothing helps, it is said what to install', async () => {
-  // Nobody can be asked for a password.
-  command('apt-get', apt('chromium'))
-  command('sudo', FAILS)
-  const { found, said } = await find({ RAFT_APT: '1' })
-  expect(found).toMatch(/^There is no browser here, .* Install Chromium, Chrome or Edge/)
-  expect(said).toEqual([
-    expect.stringMatching(/downloading .* playwright-core \(once, minutes/),
-  ])
-})
+testWithoutBrowsers(
+  'if every method fails, the error says what to install',
+  async () => {
+    // sudo would need a password.
+    command('apt-get', apt('chromium'))
+    command('sudo', FAILS)
+    const { found, said } = await find({ RAFT_APT: '1' })
+    expect(found).toMatch(/^No browser was found, .* Install Chromium, Chrome or Edge/)
+    expect(said).toEqual([
+      expect.stringMatching(/downloading .* playwright-core \(once; takes minutes/),
+    ])
+  },
+)

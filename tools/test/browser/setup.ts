@@ -1,4 +1,4 @@
-/** Runs once, before the tests of the tools: finds a browser, for those that need one. */
+/** Global setup for the tools' tests: finds a browser if any of them needs one. */
 import { readFileSync } from 'node:fs'
 import type { TestProject } from 'vitest/node'
 import { findBrowser } from '../../src/browser/find.ts'
@@ -9,7 +9,7 @@ declare module 'vitest' {
   }
 }
 
-/** Threads that each found none would each install one: so it is found here, ahead. */
+/** Done once up front, so that workers don't each install their own. */
 export default async function setup(project: TestProject) {
   if (!project.vitest.state.getPaths().some(needsBrowser)) return undefined
   try {
@@ -20,9 +20,9 @@ export default async function setup(project: TestProject) {
   } catch (error) {
     project.provide('hasBrowser', false)
     const { message } = error as Error
-    // When all is done: the line stands where a reader looks, below the counts.
+    // Printed at teardown, so that it appears below the summary, where people look.
     return () => {
-      process.stderr.write(`The tests that need a page were skipped. ${message}\n`)
+      process.stderr.write(`Skipped the tests that need a browser. ${message}\n`)
     }
   }
 }

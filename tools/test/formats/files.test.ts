@@ -1,4 +1,4 @@
-/** What the tools keep for later. The samples are of before their format had a version. */
+/** Compatibility of saved files. The samples predate format versioning. */
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ const sample = (name: string) => join(SAMPLES, name)
 const folder = mkdtempSync(join(tmpdir(), 'raft-formats-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-test('a case is read as it was saved, with a version or without', async () => {
+test('a saved case loads with or without a format version', async () => {
   const found = await readCase(sample('case.json'))
   expect(found).toMatchObject({ mistake: 'removed-server-campaigns', foundWithSeed: 6 })
   const file = join(folder, 'case.json')
@@ -23,7 +23,7 @@ test('a case is read as it was saved, with a version or without', async () => {
   expect(await readCase(file)).toEqual(found)
 })
 
-test('shares are joined, with a version or without', async () => {
+test('shards merge with or without a format version', async () => {
   const { asked, found } = readShares(
     'explore',
     [1, 2].map((i) => sample(`share-${i}.json`)),
@@ -35,21 +35,21 @@ test('shares are joined, with a version or without', async () => {
   expect(readShares('explore', [out])).toEqual({ asked, found: [found[0]] })
 })
 
-test.each(['progress.json', 'servers.json'])('%s says what it said', (name) => {
+test.each(['progress.json', 'servers.json'])('%s survives a round trip', (name) => {
   const text = readFileSync(sample(name), 'utf8')
   expect(fromStored(text, name)).toEqual(JSON.parse(text))
   expect(fromStored(toStored(JSON.parse(text)), name)).toEqual(JSON.parse(text))
 })
 
-test('what a later version wrote is refused by its format', async () => {
+test('a file in a newer format is rejected', async () => {
   const file = join(folder, 'later.json')
   writeFileSync(file, '{"format":2,"part":"part1"}')
-  const message = `${file} has format 2, and this version reads 1`
+  const message = `${file} has format 2, but this release reads only format 1`
   await expect(readCase(file)).rejects.toThrow(message)
   expect(() => readShares('explore', [file])).toThrow(message)
 })
 
-test('a log of part 3 in its first format is converted, and kept', async () => {
+test('a format 1 log from part 3 is converted, and the original is kept', async () => {
   const file = join(folder, 'old.log')
   copyFileSync(sample('part3-format-1.log'), file)
   const convert = () => runHere('scripts/convert-log.ts', file)

@@ -1,4 +1,6 @@
-/** What servers have stored, and which parts go on with it. The samples are of 22 December 2026. */
+/**
+ * Which parts can open which data directories. The samples date from December 22, 2026.
+ */
 import fs, { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
@@ -13,7 +15,7 @@ const SAMPLES = join(import.meta.dirname, 'folders')
 const copies = mkdtempSync(join(tmpdir(), 'raft-formats-'))
 afterAll(() => rmSync(copies, { recursive: true }))
 
-/** By the folder's part: those that go on with it. Any other refuses it. */
+/** For each writer, the parts that can open its directory. The others must reject it. */
 const GO_ON: Record<string, readonly string[]> = {
   part4: ['part4'],
   part5: ['part5', 'part6', 'part7'],
@@ -49,7 +51,7 @@ const contentOf = (folder: string) =>
   readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'latin1')])
 
 test.each(cells)(
-  'of a folder of %s, %s has all or changes nothing',
+  'given a directory from %s, %s loads all of it or changes nothing',
   async (writer, part) => {
     const folder = copyOf(writer)
     const before = contentOf(folder)
@@ -61,7 +63,7 @@ test.each(cells)(
       expect(contentOf(folder)).toEqual(before)
       return
     }
-    // What it writes itself, it can go on with as well.
+    // The second start checks that the part can also read what it wrote.
     for (let life = 1; life <= 2; life += 1) {
       const { server, address } = await start(part, folder)
       const list = await vi.waitFor(
@@ -85,7 +87,7 @@ test.each(cells)(
   },
 )
 
-test('a snapshot of part 6 is enough for a server that joins part 7', async () => {
+test('a part 6 snapshot can bootstrap a server that joins part 7', async () => {
   const first = await start('part7', copyOf('part6'))
   const second = await start('part7', mkdtempSync(join(copies, 'new-')), [first.address])
   await second.server.join()
@@ -95,7 +97,7 @@ test('a snapshot of part 6 is enough for a server that joins part 7', async () =
   await first.server.stop()
 })
 
-test('a backup begins a cluster, also one that part 6 wrote', async () => {
+test('a backup from part 6 or 7 restores to a new cluster', async () => {
   for (const writer of ['part6', 'part7']) {
     const file = join(SAMPLES, writer, 'raft.log.snapshot-18')
     const folder = join(mkdtempSync(join(copies, 'new-')), 'data')
@@ -108,7 +110,7 @@ test('a backup begins a cluster, also one that part 6 wrote', async () => {
   }
 })
 
-test('a folder that part 7 has just begun is none for the others', async () => {
+test('earlier parts reject a directory that part 7 has just created', async () => {
   const folder = mkdtempSync(join(copies, 'new-'))
   const { server } = await start('part7', folder)
   await server.stop()
@@ -120,7 +122,7 @@ test('a folder that part 7 has just begun is none for the others', async () => {
 })
 
 test.each(Object.keys(GO_ON))(
-  '%s makes a folder whose name is durable',
+  '%s fsyncs the parents of a new data directory',
   async (part) => {
     const { makeFolder } = await import(join(ROOT, part, 'src/operation/folder.ts'))
     const { openSync, fsyncSync } = fs
@@ -144,7 +146,7 @@ test.each(Object.keys(GO_ON))(
     }
     expect(synced).toEqual(new Set([above, join(above, 'data')]))
     expect(readdirSync(join(above, 'data'))).toEqual(['0'])
-    // Where no folder can be, that is said at once.
+    // An impossible path fails immediately.
     expect(() => makeFolder('/dev/null/data')).toThrow(/ENOTDIR/)
   },
 )

@@ -1,4 +1,4 @@
-/** The package in an empty folder, as somebody without a clone has it. */
+/** Installs the package into an empty directory, as a user without a clone would. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
   cpSync,
