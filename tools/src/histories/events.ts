@@ -1,7 +1,7 @@
 /** Turns recorded events into operations. */
 import type { Answer, Condition, History, Operation, StaleRead } from './history.ts'
 
-/** One line of a history, whatever the format of its file. */
+/** One event in a history, independent of the file format. */
 export interface HistoryEvent {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
   readonly process: string
@@ -10,25 +10,27 @@ export interface HistoryEvent {
   readonly value: unknown
   readonly condition: Condition | null
   readonly answer: Answer
-  /** On the return of a stale read; includes the server's life, if that is known. */
+  /**
+   * Set when a stale read returns. `life` identifies the server incarnation, if known.
+   */
   readonly stale?: { readonly life: string | null } | null
-  /** In ms, if it is known. Only the order of the events matters. */
+  /** In ms, if known. The checker relies only on the order of events. */
   readonly time?: number | undefined
 }
 
 export class HistoryError extends Error {}
 
-/** Matches invocations with returns: a process does one thing at a time. */
+/** Pairs invocations with returns. Each process has at most one operation in flight. */
 export class HistoryBuilder {
   private readonly operations: Operation[] = []
   private readonly staleReads: StaleRead[] = []
   private readonly others: Operation[] = []
   private readonly times: (number | undefined)[] = [undefined]
-  /** By process: the operation that has not returned yet. */
+  /** The in-flight operation of each process. */
   private readonly open = new Map<string, Operation>()
   private events = 0
 
-  /** @throws HistoryError when the event cannot follow the earlier ones. */
+  /** @throws HistoryError if the event is inconsistent with the earlier ones. */
   add(event: HistoryEvent): void {
     const { type, process, f, key, answer, stale } = event
     this.events += 1
@@ -65,14 +67,14 @@ export class HistoryBuilder {
     return { operations, staleReads, others, times, initial }
   }
 
-  /** A read without an answer says nothing about the service. */
+  /** A read with no response constrains nothing, so the search can skip it. */
   private addUnknown(asked: Operation): void {
     if (READS.has(asked.f)) this.others.push(asked)
     else this.operations.push(asked)
   }
 }
 
-/** Until it returns, its outcome is unknown. */
+/** Creates an operation whose outcome is unknown until it returns. */
 function invokedBy(event: HistoryEvent, invokedAt: number): Operation {
   const { process, f, key, value, condition } = event
   const returnedAt = Number.POSITIVE_INFINITY

@@ -4,15 +4,15 @@ import type { Operation } from './history.ts'
 
 const SHOWN_OPERATIONS = 8
 
-/** Explains why a history is not linearizable, by the longest order that was found. */
+/** Explains why a history is not linearizable, using its longest valid prefix. */
 export function explain(found: Finding): string[] {
   if (found.fault) return explainFault(found.fault)
-  const ofKey = found.key === null ? '' : ` of key ${JSON.stringify(found.key)}`
+  const ofKey = found.key === null ? '' : ` for key ${JSON.stringify(found.key)}`
   const last = found.longest.slice(-SHOWN_OPERATIONS)
   return [
-    `the longest explanation${ofKey} has ${found.longest.length} operations, the last of them`,
+    `the longest valid order${ofKey} has ${found.longest.length} operations, ending with`,
     ...last.map((at) => `  ${tellAt(found, at)}`),
-    'and nowhere after it is there a place for',
+    'and cannot be extended with',
     ...found.stuckAt.slice(0, SHOWN_OPERATIONS).map((at) => `  ${tellAt(found, at)}`),
   ]
 }

@@ -1,16 +1,18 @@
 import type { Operation, StaleRead } from './history.ts'
 
-/** A violation although there is an order that explains every answer. */
+/** A consistency violation that the linearizability search does not cover. */
 export interface Fault<T extends Operation = Operation | StaleRead> {
   readonly rule: 'Stale Reads' | 'Versions'
-  /** A sentence. */
+  /** A full sentence, for display. */
   readonly reason: string
   readonly operation: T
-  /** The operation that contradicts it; null if it contradicts the whole history. */
+  /**
+   * The conflicting operation, or null if the conflict is with the history as a whole.
+   */
   readonly before: T | null
 }
 
-/** Their invocations and their returns, in order. */
+/** Yields the operations' invocations and returns in chronological order. */
 export function* momentsOf<T extends Operation>(operations: readonly T[]) {
   const invoked = [...operations].sort((a, b) => a.invokedAt - b.invokedAt)
   const returned = [...operations].sort((a, b) => a.returnedAt - b.returnedAt)

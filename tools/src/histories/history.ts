@@ -1,24 +1,24 @@
 /**
- * A history: the clients' requests and their answers, in the order of both. It contains
- * nothing about servers.
+ * A history records the requests and responses that clients observed, in order. It
+ * treats the servers as a black box.
  */
 
-/** A condition of an operation, which is carried out only if it holds. */
+/** A precondition: the operation takes effect only if it is met. */
 export type Condition = { readonly version: number } | { readonly absent: true }
 
-/** A client's knowledge of an answer. It did not learn the missing fields. */
+/** What the client learned from a response. Missing fields are unknown. */
 export interface Answer {
-  /** The result of a get; null if the key is absent. Of a list: `Pair`s. */
+  /** The result of a get (null if the key is absent), or the `ListItem`s of a list. */
   readonly value?: unknown
-  /** The version found or written; null if a condition failed for want of a key. */
+  /** The version read or written; null if a condition failed on a missing key. */
   readonly version?: number | null | undefined
-  /** The value before a change; null if the key was absent. */
+  /** The value before a write; null if the key was absent. */
   readonly previous?: unknown
-  /** Whether the condition held. */
+  /** Whether the condition was met. */
   readonly held?: boolean | undefined
 }
 
-/** In a list: a key, its value, and its version, if that is known. */
+/** One result of a list operation. */
 export type Pair = readonly [key: string, value: unknown, version?: number | undefined]
 
 export interface Operation {
@@ -27,33 +27,37 @@ export interface Operation {
   /** For a list: its prefix. */
   readonly key: string
   /**
-   * The value to write; for a compare-and-set, the expected and the new value; for a
-   * list, the largest number of results, if it is limited.
+   * The value to write; for a compare-and-swap, the expected and new values; for a list,
+   * the maximum number of results, if any.
    */
   readonly value: unknown
   readonly condition: Condition | null
   /** The invocation and the return, as positions in the history. */
   readonly invokedAt: number
-  /** Infinity when the outcome is unknown: it may take effect at any later time, or never. */
+  /**
+   * Infinity if the outcome is unknown: it may take effect at any later time, or never.
+   */
   readonly returnedAt: number
   /** Null when the outcome is unknown. */
   readonly answer: Answer | null
 }
 
-/** A read of the state that one server has applied, which may be old. */
+/** A read of one server's applied state, which may lag behind the leader's. */
 export interface StaleRead extends Operation {
-  /** The server that answered, and in which of its lives; null if that is not known. */
+  /**
+   * The responding server and its incarnation, as `server.incarnation`; null if unknown.
+   */
   readonly life: string | null
 }
 
 export interface History {
-  /** In the order of their invocations, without those certainly not carried out. */
+  /** Sorted by invocation. Excludes operations that definitely did not execute. */
   readonly operations: readonly Operation[]
-  /** Stale reads that were answered. They have a rule of their own. */
+  /** Completed stale reads, which are checked separately. */
   readonly staleReads: readonly StaleRead[]
-  /** Operations that tell nothing about the service: not done, or unanswered reads. */
+  /** Operations that constrain nothing: those not done, and reads with no response. */
   readonly others: readonly Operation[]
-  /** By position in the history, from 1 on: its time in ms, if it is known. */
+  /** The time of each event in ms, if known, indexed by 1-based position. */
   readonly times: readonly (number | undefined)[]
   /** A key's value before the first write. */
   readonly initial: unknown

@@ -8,13 +8,13 @@ export interface JepsenOperation {
   readonly process: number
   readonly f: string
   readonly key?: unknown
-  /** For keys that are independent of each other: the key, and the value itself. */
+  /** With `jepsen.independent`, a `[key, value]` tuple. */
   readonly value: unknown
   /** In ms. */
   readonly time?: number | undefined
-  /** Whether a compare-and-set failed because its comparison did not hold. */
+  /** Whether a compare-and-swap failed because the value did not match. */
   readonly isRefused?: boolean
-  /** The number of its line. */
+  /** The line number in the source file. */
   readonly line: number
 }
 
@@ -22,7 +22,7 @@ export interface JepsenOperation {
 export function eventsOf(operations: readonly JepsenOperation[]): Found[] {
   const invocations = operations.filter(({ type }) => type === 'invoke')
   const areTuples = invocations.length > 0 && invocations.every(hasTuple)
-  /** By process: the key of its last invocation. */
+  /** The key of each process's latest invocation. */
   const keys = new Map<number, string>()
   return operations.map((operation) => {
     const { process, line } = operation

@@ -2,22 +2,23 @@ import type { Answer, Condition, Operation, Pair } from './history.ts'
 import { isSame } from './values.ts'
 
 /**
- * The behaviour of a service, one operation after the other. A state is a value that is
- * never changed; two states are the same when their texts are.
+ * The sequential specification of a service. States are immutable, and two states are
+ * equal if `textOf` returns the same string for both.
  */
 export interface Model<State> {
   readonly name: string
   readonly operations: readonly string[]
   initial(value: unknown): State
-  /** The state after an operation; undefined if the operation's answer is impossible. */
+  /** The state after an operation, or undefined if its response is impossible. */
   step(state: State, operation: Operation): State | undefined
   textOf(state: State): string
-  /** Describes a state to people. */
+  /** Formats a state for display. */
   tell(state: State): string
   /**
-   * Whether a change without an answer, which led to `after`, can be needed to explain
-   * the next answer. Some of the `others` without an answer may come in between, but
-   * none that undoes the change: without it, all would be the same.
+   * Whether a `write` with an unknown outcome, which produced the state `after`, could
+   * be needed to explain the response to `completed`. Some of the `others` with unknown
+   * outcomes may come in between, but none that overwrites it, since the write would
+   * then be unobservable.
    */
   mayLead(
     change: Operation,
@@ -27,7 +28,7 @@ export interface Model<State> {
   ): boolean
 }
 
-/** A register: read, write, compare-and-set. */
+/** A register with read, write and compare-and-swap. */
 export const register: Model<unknown> = {
   name: 'register',
   operations: ['read', 'write', 'cas'],
@@ -42,7 +43,7 @@ export const register: Model<unknown> = {
   },
   textOf: (state) => JSON.stringify(state),
   tell: (state) => (state === null ? 'nothing' : JSON.stringify(state)),
-  // A compare-and-set without an answer may have compared with the value it wrote.
+  // A pending compare-and-swap may depend on the written value, so never prune.
   mayLead: () => true,
 }
 
@@ -52,23 +53,25 @@ function casAgrees(pair: unknown, answer: Answer | null, current: unknown): bool
   return matches === (answer?.held ?? true) && agrees(answer?.previous, current)
 }
 
-/** The contents of a key. */
+/** The state of one key. */
 interface Cell {
   /** Null when the key is absent. */
   readonly value: unknown
   /**
-   * The version of its last change, if it is known: a change with an unknown outcome can
-   * have any version that no other change has.
+   * The version of the last write, if known. A write with an unknown outcome can have
+   * any version that no other write has.
    */
   readonly version: number | null
-  /** While the version is unknown: the last known one, which is lower. */
+  /** An exclusive lower bound on an unknown version: the last known one. */
   readonly above: number
 }
 
 /**
- * A key of a key/value store: get, put, append, delete (optionally conditional), cas.
+ * One key of a key/value store, with cas and optionally conditional get, put, append and
+ * delete.
  *
- * @param told the versions of answered changes: no other change has one of them.
+ * @param knownVersions the versions of acknowledged writes, which no other write can
+ * have.
  */
 export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
   name: 'kv',
@@ -97,7 +100,7 @@ export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
     if (f === 'cas' || others.some((other) => other.f === 'cas')) return true
     const { value: found, previous, version, held } = answer ?? {}
     const isAbsent = after.value === null
-    // One of the others may be needed, if its condition holds only now.
+    // This delete may be what lets another pending write meet its condition.
     const isOnAbsence = ({ condition }: Operation) => condition && 'absent' in condition
     if (isAbsent && others.some(isOnAbsence)) return true
     const appends = others.filter((other) => other.f === 'append')
@@ -112,7 +115,7 @@ export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
     if (f === 'get' && found !== null && told.has(version)) return false
     const seen = f === 'get' ? found : previous
     if (seen === undefined) {
-      // The value before it is unknown; but it may end with what this appends.
+      // The previous value was not reported, but a later read may still reveal it.
       return (
         f === 'append' || condition !== null || (f === 'get' && version !== undefined)
       )
@@ -126,25 +129,25 @@ export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
   },
 })
 
-/** The versions of answered changes. */
+/** The versions of all acknowledged writes. */
 export function versionsTold(operations: readonly Operation[]): ReadonlySet<unknown> {
   return new Set(operations.map(changedTo).filter((version) => version !== null))
 }
 
-/** The version of a change, if it was made and the answer contains it. */
+/** The version that a successful write reported, or null. */
 export function changedTo({ f, answer }: Operation): number | null {
   const isRead = f === 'get' || f === 'list'
   return isRead || answer?.held === false ? null : (answer?.version ?? null)
 }
 
-/** The cell, as far as the condition determines it; undefined if the answer is wrong. */
+/** Refines the state using the condition's result; undefined if they contradict. */
 function underCondition(
   before: Cell,
   condition: Condition,
   answer: Answer | null,
   told: ReadonlySet<unknown>,
 ): Cell | undefined {
-  // An unanswered change whose condition failed may as well not have been made.
+  // A pending write whose condition failed is a no-op, so assume that it was met.
   const held = answer?.held ?? true
   const cell = held ? before : withVersion(before, answer?.version, told)
   if (cell === undefined) return undefined
@@ -166,7 +169,7 @@ function afterGet(
   return cell.value === null ? cell : withVersion(cell, version, told)
 }
 
-/** The cell, if it can have that version; null if the key is absent. */
+/** Refines the state with an observed version (null: absent); undefined on conflict. */
 function withVersion(
   cell: Cell,
   version: Answer['version'],
@@ -181,7 +184,7 @@ function withVersion(
   return cell.version === version ? cell : undefined
 }
 
-/** The cell with its version, now known; undefined if the version is too low. */
+/** Fills in an unknown version; undefined if it violates the lower bound. */
 function knownAs(version: number, { value, above }: Cell): Cell | undefined {
   return version > above ? { value, version, above: 0 } : undefined
 }
@@ -195,15 +198,15 @@ function afterChange(cell: Cell, { f, value, answer }: Operation): Cell {
   return { value: next, version, above }
 }
 
-/** Whether an answer is true, or contains nothing. */
+/** True if the response omitted the field or reported it correctly. */
 function agrees(said: unknown, is: unknown): boolean {
   return said === undefined || isSame(said, is)
 }
 
-/** The states of all keys together, for lists and for checks that do not split. */
+/** The state of every key, for list operations and for --no-split. */
 export type Whole<State> = ReadonlyMap<string, State>
 
-/** Makes a model of all keys from that of one key; for a kv, it includes lists. */
+/** Lifts a single-key model to a whole store, and adds list operations. */
 export function whole<State>(
   model: Model<State>,
   initial: unknown,
@@ -244,7 +247,7 @@ export function whole<State>(
   }
 }
 
-/** A list shows all existing keys with the prefix, in order, as gets would. */
+/** A list must return every existing key with the prefix, in order, as gets would. */
 function afterList<State>(
   model: Model<State>,
   state: Whole<State>,

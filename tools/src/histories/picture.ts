@@ -1,6 +1,6 @@
 /**
- * The data for a picture of a history: every operation as a bar from invocation to
- * return, and the order that was found, with the states between its steps.
+ * The data for visualizing a history: each operation as a bar from invocation to return,
+ * and the linearization that was found, with the state after each step.
  */
 import { check, type Finding, MODELS, type ModelName } from './check.ts'
 import type {
@@ -19,10 +19,10 @@ export type Outcome = 'done' | 'not done' | 'unknown' | 'stale'
 export interface Bar {
   /** Position in `lanes`. */
   readonly lane: number
-  /** The request and its answer, short enough for a bar. */
+  /** The request (`asks`) and the response (`told`), abbreviated to fit on a bar. */
   readonly asks: string
   readonly told: string
-  /** The same in full. */
+  /** The unabbreviated description. */
   readonly detail: string
   readonly outcome: Outcome
   /** Positions in the history. There is no end when the outcome is unknown. */
@@ -33,10 +33,10 @@ export interface Bar {
   readonly toMs: number | null
 }
 
-/** An operation of the order, and the service's state before it and after. */
+/** One step of the linearization, with the state before and after it. */
 export interface Step {
   readonly bar: number
-  /** Its position in the order, from 1 on. */
+  /** Its 1-based position in the linearization. */
   readonly number: number
   readonly before: string
   readonly after: string
@@ -48,23 +48,23 @@ export interface Picture {
   /** Describes the picture in a sentence or two. */
   readonly summary: string
   readonly lanes: readonly string[]
-  /** In the order of their invocations. */
+  /** Sorted by invocation. */
   readonly bars: readonly Bar[]
   readonly steps: readonly Step[]
-  /** Bars that have no place after the last step, or that break another rule. */
+  /** The bars that cannot follow the last step, or that show an anomaly. */
   readonly stuck: readonly number[]
-  /** The violation of another rule although there is an order, as a sentence. */
+  /** The description of a stale read or version anomaly, if any. */
   readonly fault: string | null
   /** The operation that the violation contradicts. */
   readonly before: number | null
 }
 
-/** The most bars that a person looks at: of a longer history, the last are shown. */
+/** A longer history is cut down to its last bars, or to those around the violation. */
 const MOST_BARS = 300
-/** How many of these can follow the first that has no place. */
+/** How many bars to keep after the violation. */
 const BARS_BEHIND = 40
 
-/** In steps of the search: all keys are drawn together if that is quickly done. */
+/** All keys share one picture if the combined search stays within these limits. */
 const STEPS_FOR_ALL = 100_000
 const OPERATIONS_FOR_ALL = 200
 
@@ -107,7 +107,9 @@ export function pictureOf(
   }
 }
 
-/** One picture of all keys, if nothing is wrong and there is one order for them. */
+/**
+ * Rechecks a small linearizable history without splitting, to draw all keys together.
+ */
 function ofAllKeys(history: History, model: ModelName, found: Finding): Finding {
   const isSmall = history.operations.length <= OPERATIONS_FOR_ALL
   const isRight = found.verdict === 'linearizable' || found.fault !== null
@@ -116,11 +118,11 @@ function ofAllKeys(history: History, model: ModelName, found: Finding): Finding 
   const together = isSmall && check(history, { model, split: false, limits })
   if (together && together.verdict !== 'unknown') return together
   if (found.fault?.rule !== 'Versions') return found
-  // All operations, whatever their keys, in no order.
+  // A version anomaly can span keys, so show every operation, with no linearization.
   return { ...found, key: null, operations: history.operations, longest: [] }
 }
 
-/** The steps of the order, with the states between them. */
+/** Replays the linearization to recover the state before and after each step. */
 function stepsOf(history: History, name: ModelName, found: Finding) {
   const { operations, longest, key } = found
   const one = MODELS[name](history.operations)
@@ -134,7 +136,7 @@ function stepsOf(history: History, name: ModelName, found: Finding) {
   })
 }
 
-/** Operations without a place in the order: not done, without an answer, or stale. */
+/** Operations outside the linearization: not done, unanswered reads, and stale reads. */
 function asideOf({ others, staleReads }: History, { key, fault }: Finding): Operation[] {
   const isOfKey = (operation: Operation) => key === null || operation.key === key
   const life = fault && 'life' in fault.operation ? fault.operation.life : null
@@ -145,7 +147,7 @@ function asideOf({ others, staleReads }: History, { key, fault }: Finding): Oper
   ]
 }
 
-/** Of many operations, those before the violation, and a few after it. */
+/** Selects the operations leading up to the violation, and a few after it. */
 function around(all: readonly Operation[], wrong: readonly Operation[]): Operation[] {
   const last = Math.max(...wrong.map((operation) => all.indexOf(operation)), -1)
   const end = last === -1 ? all.length : Math.min(all.length, last + BARS_BEHIND)
@@ -158,19 +160,18 @@ function summaryOf(history: History, found: Finding, leftOut: number): string {
   const count = `${operations.length} operations${ofKey}`
   const rest = history.operations.length - operations.length
   const more = rest > 0 ? `, ${rest} on other keys` : ''
-  const notAll = leftOut > 0 ? ` Of them, ${leftOut} are not drawn.` : ''
+  const notAll = leftOut > 0 ? ` ${leftOut} operations are not shown.` : ''
   return `${count}${more}. ${sentence()}${notAll}`
 
   function sentence(): string {
     if (fault) return fault.reason
-    if (verdict === 'unknown')
-      return `Unknown whether there is an order: not enough ${reason}.`
+    if (verdict === 'unknown') return `The verdict is unknown: not enough ${reason}.`
     if (verdict === 'linearizable') {
-      return 'In this order, each at some moment between invocation and return, every answer is right.'
+      return 'In this order, each operation takes effect between its invocation and return, and every response is correct.'
     }
     return (
-      `The longest order in which every answer is right has ${longest.length} of them. ` +
-      'After that, none of the operations that must come next has a place.'
+      `The longest valid order includes ${longest.length} of them. ` +
+      'None of the operations that must come next can extend it.'
     )
   }
 }
@@ -199,7 +200,7 @@ function barOf(
   }
 }
 
-/** In characters: for a value in a bar, and for one in a description. */
+/** Maximum value lengths, in characters. */
 const SHORT = 12
 const LONG = 400
 
@@ -217,7 +218,7 @@ function askedOf(operation: Operation, key: string | null, length: number): stri
 
 function toldOf({ f }: Operation, answer: Answer | null, length: number): string {
   if (answer === null) return '?'
-  if (answer.held === false) return 'does not hold'
+  if (answer.held === false) return 'condition failed'
   if (f === 'list') {
     const pairs = (answer.value ?? []) as readonly Pair[]
     const texts = pairs.map(([key, value]) => `${key} = ${quoted(value, length)}`)
@@ -230,20 +231,21 @@ function detailOf(operation: Operation | StaleRead, outcome: Outcome): string {
   const { process, answer } = operation
   const asks = askedOf(operation, null, LONG)
   const by = `process ${process}: ${asks}`
-  if (outcome === 'not done') return `${by}. It was certainly not done.`
+  if (outcome === 'not done') return `${by}. It was definitely not done.`
   if (outcome === 'unknown') return `${by}. Its outcome is unknown.`
   const { version, previous } = answer ?? {}
   const facts = [
     toldOf(operation, answer, LONG),
     ...(version == null ? [] : [`version ${version}`]),
-    ...(previous === undefined ? [] : [`before that ${quoted(previous, LONG)}`]),
+    ...(previous === undefined ? [] : [`previous value ${quoted(previous, LONG)}`]),
   ]
   const [server, life] = 'life' in operation ? (operation.life?.split('.') ?? []) : []
-  const from = server === undefined ? '' : `, from server ${server} in its life ${life}`
+  const from =
+    server === undefined ? '' : `, from server ${server} (incarnation ${life})`
   return `${by} → ${facts.join(', ')}${outcome === 'stale' ? `, stale${from}` : ''}`
 }
 
-/** A value; only the end of a long one, since the last appended text tells most. */
+/** Keeps the end of a long string, since the latest append is the most informative. */
 function quoted(value: unknown, length: number): string {
   if (value === null || value === undefined) return 'nothing'
   if (typeof value !== 'string') return JSON.stringify(value)

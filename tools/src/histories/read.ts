@@ -20,7 +20,7 @@ export interface ReadOptions {
   /** Every key's value before its first write. */
   readonly initial?: unknown
   readonly limits?: InputLimits
-  /** By performance.now(), in ms. */
+  /** On the performance.now() clock, in ms. */
   readonly deadline?: number
 }
 

@@ -1,13 +1,13 @@
-/** A history in this repository's format: one row an event. */
+/** This project's history format, with one row per event. */
 import { check, type Finding } from './check.ts'
 import { HistoryBuilder, type HistoryEvent } from './events.ts'
 import type { Answer, Condition, History } from './history.ts'
 
-/** The invocation or return of an operation, in Jepsen's words. */
+/** An operation's invocation or completion, using Jepsen's field names. */
 export interface HistoryRow {
-  /** Carried out; certainly not, now or ever; nobody knows. */
+  /** `ok` means done, `fail` means not done, and `info` means unknown. */
   readonly type: 'invoke' | 'ok' | 'fail' | 'info'
-  /** A client. It does one thing at a time, and nothing after an unknown outcome. */
+  /** A client. It has one operation in flight at most, and stops after an `info`. */
   readonly process: number | string
   /** The name of the operation. */
   readonly f: string
@@ -15,16 +15,16 @@ export interface HistoryRow {
   readonly key: string
   /** In ms; only the order of the rows matters. */
   readonly time?: number | undefined
-  /** The value written or found. */
+  /** The value written or read. */
   readonly value?: unknown
   readonly if?: Condition | undefined
-  /** Whether the condition held. */
+  /** Whether the condition was met. */
   readonly held?: boolean | undefined
   readonly version?: number | null | undefined
   readonly previous?: unknown
-  /** Marks a read of the state that one server has applied. */
+  /** Marks a stale read, which one server answers from its applied state. */
   readonly stale?: true | undefined
-  /** The server that answered a stale read, and in which of its lives. */
+  /** The server that answered a stale read, and its incarnation. */
   readonly server?: number | undefined
   readonly life?: number | undefined
 }
@@ -51,13 +51,13 @@ function answerOf({ f, value, previous, version, held }: HistoryRow): Answer {
   return {
     value: isRead ? value : undefined,
     previous: isRead ? undefined : previous,
-    // A missing version means something only if a condition failed.
+    // A null version is meaningful only when a condition failed.
     version: version === null && held !== false ? undefined : version,
     held,
   }
 }
 
-/** @throws HistoryError when a row cannot follow the earlier ones. */
+/** @throws HistoryError if a row is inconsistent with the earlier ones. */
 export function historyOf(rows: readonly HistoryRow[]): History {
   const builder = new HistoryBuilder()
   for (const row of rows) builder.add(eventOfRow(row))
@@ -65,13 +65,13 @@ export function historyOf(rows: readonly HistoryRow[]): History {
 }
 
 /**
- * Checks whether the answers that clients saw can be explained, key by key. It gives up
- * after a number of steps, not after a time: the same history has the same verdict.
+ * Checks a key/value history for linearizability, key by key. The limit is in steps
+ * rather than time, so that the verdict is deterministic.
  */
 export function checkHistory(history: History): Finding {
   const limits = { deadline: Number.POSITIVE_INFINITY, maxSteps: MAX_STEPS }
   return check(history, { model: 'kv', split: true, limits })
 }
 
-/** A hundred times the steps of the laboratory's histories; some 200 MB. */
+/** 100 times what the simulator's histories need; about 200 MB. */
 const MAX_STEPS = 4_000_000

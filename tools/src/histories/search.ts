@@ -1,16 +1,15 @@
 /**
- * Wing and Gong's search for an order in which one operation after the other explains all
- * answers, with Lowe's memory of where it has been. ("Testing and verifying concurrent
- * objects", 1993; "Testing for linearizability", 2017.)
+ * The Wing and Gong linearizability search with Lowe's memoization ("Testing and
+ * verifying concurrent objects", 1993; "Testing for linearizability", 2017).
  *
- * It goes through the history's events in time. At an invocation it tries to let the
- * operation take effect here; at a return of one that has not, it has gone wrong and takes
- * the last choice back.
+ * It walks the events in time order. At an invocation, it tries to linearize the
+ * operation there. At the return of an operation that isn't linearized yet, it
+ * backtracks.
  *
- * An operation with an unknown outcome can take effect at any time, or never, so several of
- * them have very many orders. Each is needed only if the next answer would be wrong without
- * it. So it is tried last, and only if the model finds that it may lead to one of the answers
- * that can come next.
+ * An operation with an unknown outcome can take effect at any later time, or never, so a
+ * few of them make the search space explode. Such an operation matters only if some
+ * response would be wrong without it. We therefore try it last, and only if the model
+ * says that it could explain one of the responses that can come next.
  */
 import type { Operation } from './history.ts'
 import type { Model } from './model.ts'
@@ -22,23 +21,22 @@ export interface Result {
   readonly verdict: Verdict
   /** The limit that was reached, if the verdict is unknown. */
   readonly reason: 'time' | 'memory' | null
-  /** The operations in the order of the longest explanation, as positions in the list. */
+  /** The longest valid order found, as indexes into the operations. */
   readonly longest: readonly number[]
-  /** The operations at which all of the longest explanations end. */
+  /** The operations that could not be linearized after an order of that length. */
   readonly stuckAt: readonly number[]
 }
 
 export interface Limits {
-  /** By performance.now(), in ms. */
+  /** On the performance.now() clock, in ms. */
   readonly deadline: number
-  /** The number of steps to remember; each takes some 24 bytes. */
+  /** The maximum number of search states to memoize, at about 24 bytes each. */
   readonly maxSteps: number
 }
 
-/** How many steps to take between two looks at the clock. */
 const STEPS_A_LOOK = 4096
 
-/** Looks for an order of `operations`, which are in the order of their invocations. */
+/** Searches for a linearization of `operations`, which must be sorted by invocation. */
 export function search<State>(
   model: Model<State>,
   initial: unknown,
@@ -59,7 +57,7 @@ class Search<State> {
   private readonly seen: Seen
   private readonly areGuesses: boolean
 
-  /** The operations that have taken effect, in order, and the states before them. */
+  /** The operations linearized so far, and the state before each. */
   private readonly order: number[] = []
   private readonly before: number[] = []
   private longest: number[] = []
@@ -90,9 +88,9 @@ class Search<State> {
     let state = 0
     let steps = 0
     let at = events.first
-    /** The first operation without an answer that was not yet tried at this place. */
+    /** The index of the first pending operation not yet tried at this depth. */
     let untried = 0
-    // At the end, every answered operation has taken effect.
+    // The list is empty once every completed operation has been linearized.
     while (at !== END) {
       steps += 1
       if (steps % STEPS_A_LOOK === 0 && performance.now() > this.limits.deadline) {
@@ -135,7 +133,7 @@ class Search<State> {
     return this.result('linearizable', null)
   }
 
-  /** The next unanswered operation that may explain a later answer; or NONE. */
+  /** The next pending operation that could explain a later response, or NONE. */
   private unanswered(from: number, firstReturn: number, state: number): number {
     const { states, operations } = this
     const candidates = this.events.unansweredBefore(firstReturn)
@@ -150,8 +148,8 @@ class Search<State> {
       const after = states.stateOf(next)
       const change = operations[operation] as Operation
       const leads = this.answeredUpTo(firstReturn).some((answered) => {
-        // If the answer is right without it, and changes nothing, it can come first.
-        // An empty append is the exception: after a delete, it recreates the key.
+        // A no-op whose response is already correct can be linearized first instead. An
+        // empty append is the exception: after a delete, it recreates the key.
         const isAppend = operations[answered]?.f === 'append'
         if (!isAppend && states.after(state, answered) === state) return false
         return this.model.mayLead(
@@ -166,7 +164,7 @@ class Search<State> {
     return NONE
   }
 
-  /** The answered operations of which one takes effect before all others. */
+  /** The completed operations that are candidates to be linearized next. */
   private answeredUpTo(firstReturn: number): number[] {
     const found: number[] = []
     for (let at = this.events.first; ; at = this.events.after(at)) {
@@ -175,7 +173,7 @@ class Search<State> {
     }
   }
 
-  /** No explanation goes on from here: this answered operation has no place. */
+  /** Records that this completed operation cannot extend the current order. */
   private noteStuck(operation: number): void {
     if (this.order.length < this.longest.length) return
     if (this.order.length > this.longest.length) {
@@ -191,9 +189,9 @@ class Search<State> {
 }
 
 /**
- * Whether an unanswered change names a version that is in no answer: it may be the
- * version of another unanswered change, which was then needed although it led to no
- * answer.
+ * Whether a pending write is conditional on a version that no response mentions. That
+ * version may belong to another pending write, which then matters even though it
+ * explains no response, so pruning would be unsound.
  */
 function areGuesses(operations: readonly Operation[]): boolean {
   const name = (key: string, version: unknown) => `${version} of ${key}`
@@ -214,10 +212,10 @@ function areGuesses(operations: readonly Operation[]): boolean {
 const IMPOSSIBLE = -1
 const NONE = -1
 
-/** How many answers of the model to keep; a Map has room for some four times as many. */
+/** About a quarter of the most entries that a Map can hold. */
 const MOST_KNOWN = 4_000_000
 
-/** Numbers the states, and remembers the state that each operation leads to. */
+/** Interns model states as integers, and memoizes the transitions between them. */
 class States<State> {
   private readonly model: Model<State>
   private readonly operations: readonly Operation[]
@@ -259,24 +257,24 @@ class States<State> {
   }
 }
 
-/** Before the first event, and after the last. */
+/** The sentinel at both ends of the event list. */
 const START = 0
 const END = 0
 
 /**
- * The invocations and returns in the order of time, as a list from which an operation
- * can be taken out and put back. Event 0 is both ends of it. Operations that were never
- * answered are in a list of their own, in the order of their invocations.
+ * The invocations and returns in time order, as a circular doubly linked list that
+ * supports removing an operation and restoring it. Event 0 is the sentinel. Pending
+ * operations, which never returned, are kept in a separate list sorted by invocation.
  */
 class Events {
   private readonly next: Int32Array
   private readonly previous: Int32Array
   private readonly operations: Int32Array
   private readonly invocations: Int32Array
-  /** 0 for operations that were never answered. */
+  /** 0 for pending operations. */
   private readonly returns: Int32Array
   private readonly unanswered: readonly number[]
-  /** By operation: its position among the unanswered. */
+  /** Each pending operation's index in `unanswered`. */
   private readonly places: Int32Array
   private readonly removed: Uint8Array
 
@@ -346,7 +344,7 @@ class Events {
     return this.returns[operation] !== 0
   }
 
-  /** The operations that have not taken effect, in the order of their invocations. */
+  /** The pending operations invoked before `event` that aren't linearized yet. */
   unansweredBefore(event: number): number[] {
     const found: number[] = []
     for (const operation of this.unanswered) {
@@ -367,7 +365,7 @@ class Events {
     this.unlink(this.returns[operation] as number)
   }
 
-  /** Puts back the operation that was taken out last. */
+  /** Undoes the most recent `remove`. */
   restore(operation: number): void {
     this.removed[operation] = 0
     if (!this.isAnswered(operation)) return

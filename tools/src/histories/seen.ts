@@ -1,10 +1,9 @@
 /**
- * The set of places that a search has visited: the operations put in order, and the
- * state after them. One table of numbers, since there can be tens of millions.
+ * The search states visited so far, each a set of linearized operations plus a model
+ * state. There can be tens of millions, so this is a flat open-addressing table.
  *
- * The operations are identified by a hash of 64 bits, drawn at random for each
- * operation. Two sets with the same hash would end the search too early in one of some
- * 10^6 histories that take ten million steps.
+ * A set of operations is identified by a 64-bit Zobrist hash. A collision would prune
+ * the search wrongly, in about one of 10^6 histories that take ten million steps.
  */
 export class Seen {
   private table = new Uint32Array(3 * MIN_SLOTS)
@@ -12,7 +11,7 @@ export class Seen {
   private count = 0
   private readonly limit: number
 
-  /** @param limit the largest number of members. */
+  /** @param limit the maximum number of entries. */
   constructor(limit: number) {
     this.limit = limit
   }
@@ -21,7 +20,7 @@ export class Seen {
     return this.count >= this.limit
   }
 
-  /** Adds a member; returns false if it was there. `state` counts from 0. */
+  /** Returns false if the entry was already present. `state` starts at 0. */
   add(low: number, high: number, state: number): boolean {
     if (2 * this.count >= this.slots) this.grow()
     const isNew = this.put(low >>> 0, high >>> 0, state + 1)
@@ -55,5 +54,5 @@ export class Seen {
 }
 
 const MIN_SLOTS = 1024
-/** 2^32 divided by the golden ratio: it spreads neighbours. */
+/** 2^32 divided by the golden ratio, for Fibonacci hashing. */
 const FACTOR = 0x9e3779b1

@@ -8,17 +8,17 @@ export interface RawEvent {
   readonly format: 'json' | 'edn' | 'log' | 'old log'
 }
 
-/** Takes a file's lines one by one, and throws on a syntax error. */
+/** Consumes a file line by line, and throws on a syntax error. */
 export interface HistorySource {
   take(line: string, number: number): void
   /** Returns the events, after the last line. */
   finish(): readonly RawEvent[]
 }
 
-/** Lines without an operation. */
+/** The lines that were skipped because they contain no operation. */
 export interface LeftOut {
   count: number
-  /** The number of the first one. */
+  /** The line number of the first one. */
   first: number
   /** Why an operation may be missing, or null. If one is, no verdict is certain. */
   missing: string | null

@@ -1,18 +1,18 @@
 /**
- * The rule of stale reads. Each shows a state that the service was in before the read
- * returned; and a server, in one life, never shows an older one to a read that begins
- * after another has returned.
+ * Checks stale reads. Each must return a state that existed before the read returned,
+ * and reads from one server incarnation must be monotonic: a read that starts after
+ * another has returned cannot see an older state.
  *
- * A key's version is the log index of its last change. So the versions put all changes
- * in one order, and a state consists of the keys' values after one of them.
+ * A key's version is the log index of its last write. Versions therefore order all
+ * writes, and each valid state corresponds to a prefix of that order.
  */
 import { type Fault, momentsOf } from './fault.ts'
 import type { History, Operation, Pair, StaleRead } from './history.ts'
 import { isSame } from './values.ts'
 
 /**
- * @param deadline by performance.now(), in ms.
- * @returns the first read, by its return, that breaks the rule.
+ * @param deadline on the performance.now() clock, in ms.
+ * @returns the violation by the earliest read to return, if any.
  */
 export function staleFault(
   history: History,
@@ -48,18 +48,19 @@ export function staleFault(
   return null
 }
 
-/** The service's progress, as far as a read shows it. */
+/** The log index that a read proves its server had reached. */
 interface Place {
   readonly index: number
   readonly read: StaleRead | null
 }
 
-const GOES_BACK = 'A stale read shows an older state than its server had shown before.'
-const NEVER = 'A stale read shows a state that never existed.'
+const GOES_BACK =
+  'A stale read returned an older state than an earlier read from the same server.'
+const NEVER = 'A stale read returned a state that never existed.'
 
 const START: Place = { index: 0, read: null }
 
-/** A change, as far as it is known from its answer, or from a read that found it. */
+/** A write, as known from its response or from a read that observed it. */
 interface Change {
   readonly version: number
   /** Null if it removed the key; undefined if the value is unknown. */
@@ -67,12 +68,12 @@ interface Change {
   readonly invokedAt: number
 }
 
-/** The former values of the keys, by the versions of their changes. */
+/** The past values of each key, by version. */
 class Past {
-  /** By key, in the order of their versions. */
+  /** Each key's writes, sorted by version. */
   private readonly changes = new Map<string, Change[]>()
   private readonly versions = new Set<number>()
-  /** By key: changes of unknown version; those without an answer may have none. */
+  /** Each key's writes of unknown version. Pending ones may never have taken effect. */
   private readonly guesses = new Map<string, Operation[]>()
   private readonly initial: unknown
 
@@ -84,7 +85,7 @@ class Past {
       ofKey.sort((a, b) => a.version - b.version)
   }
 
-  /** The first index from `floor` on at which a read is right; null if there is none. */
+  /** The first index at or after `floor` that is consistent with the read, or null. */
   indexOf(read: StaleRead, floor: number): number | null {
     const shown = this.shownBy(read)
     const later = [...shown.keys()].flatMap((key) =>
@@ -111,7 +112,7 @@ class Past {
     }
   }
 
-  /** A read shows the version of a change whose own answer was lost. */
+  /** A read can reveal the version of a write whose response was lost. */
   private noteFound({ f, key, answer }: Operation): void {
     const { value, version } = answer ?? {}
     if (f !== 'get' || answer?.held === false || typeof version !== 'number') return
@@ -134,7 +135,7 @@ class Past {
     return changes.slice(countUpTo(changes, index))
   }
 
-  /** The value of each key in a read: a list also shows which keys are absent. */
+  /** The values that a read observed. A list also shows which keys are absent. */
   private shownBy({ f, key, value: limit, answer }: StaleRead): Map<string, unknown> {
     if (f !== 'list') return new Map([[key, answer?.value]])
     const pairs = (answer?.value ?? []) as readonly Pair[]
@@ -147,7 +148,7 @@ class Past {
     return new Map([...absent.map((name) => [name, null] as const), ...found])
   }
 
-  /** Whether a key had this value after all changes up to an index. */
+  /** Whether the key could have had this value after all writes up to `index`. */
   private showed(read: StaleRead, key: string, value: unknown, index: number): boolean {
     const changes = this.changes.get(key) ?? []
     const last = changes[countUpTo(changes, index) - 1]
@@ -163,7 +164,7 @@ class Past {
   }
 }
 
-/** The number of changes with a version up to an index; they are sorted by version. */
+/** Counts the writes whose version is at most `index`, by binary search. */
 function countUpTo(changes: readonly Change[], index: number): number {
   let [low, high] = [0, changes.length]
   while (low < high) {
@@ -181,7 +182,7 @@ function valueAfter({ f, value, answer }: Operation): unknown {
   return answer?.previous === undefined ? undefined : `${answer.previous ?? ''}${value}`
 }
 
-/** Whether a change can have led to a value. */
+/** Whether a write could have produced the observed value. */
 function leavesBehind({ f, value }: Operation, found: unknown): boolean {
   if (f === 'delete') return found === null
   if (f === 'append') return typeof found === 'string' && found.endsWith(`${value}`)

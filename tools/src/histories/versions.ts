@@ -1,26 +1,26 @@
 /**
- * The rule of versions. A key's version is the log index of its last change. So each
- * change has a version of its own, higher than all that were known before the change
- * began; and a key's version never becomes lower than a known one.
+ * Checks versions. A key's version is the log index of its last write, so every write
+ * has a unique version, higher than any observed before the write was invoked, and a
+ * key's version never decreases.
  */
 import { type Fault, momentsOf } from './fault.ts'
 import type { History, Operation, Pair } from './history.ts'
 import { changedTo } from './model.ts'
 
-/** An answer that contains a key's version. */
+/** A key's version, as reported in a response. */
 interface Sight {
   readonly operation: Operation
   readonly key: string
   readonly version: number
 }
 
-/** The highest versions known when an operation began: of all keys, and of its own. */
+/** The highest versions observed before an operation began, overall and per key. */
 interface Floor {
   readonly all: Sight | undefined
   readonly ofKey: (key: string) => Sight | undefined
 }
 
-/** @returns the first violation, by its return. */
+/** @returns the violation by the earliest operation to return, if any. */
 export function versionFault({ operations }: History): Fault | null {
   const answered = operations.filter(({ answer }) => answer !== null)
   const floors = new Map<Operation, Floor>()
@@ -55,14 +55,14 @@ class Told {
     return { all, ofKey: () => highest }
   }
 
-  /** Returns the violation in an answer; if there is none, remembers its version. */
+  /** Returns the violation that an observation reveals, or else records it. */
   faultOf(sight: Sight, floor: Floor): Fault | null {
     const { operation, key, version } = sight
     const first = this.first.get(version) ?? sight
     if (first.key !== key) return fault('Two keys have the same version.', sight, first)
     const isChange = changedTo(operation) !== null
     const twin = this.changes.get(version)
-    if (isChange && twin) return fault('Two changes have the same version.', sight, twin)
+    if (isChange && twin) return fault('Two writes have the same version.', sight, twin)
     const { all, ofKey } = floor
     if (isChange && all && all.version >= version) return fault(NOT_HIGHER, sight, all)
     const last = ofKey(key)
@@ -76,7 +76,7 @@ class Told {
   }
 }
 
-const NOT_HIGHER = 'A change has a version no higher than one known before it began.'
+const NOT_HIGHER = 'A write has a version no higher than one observed before it began.'
 const FALLS = 'A key has a lower version than it had before.'
 
 function fault(reason: string, { operation }: Sight, before: Sight): Fault {

@@ -1,6 +1,6 @@
 /**
- * Checks files of histories for linearizability. Its npm script gives Node more room for
- * young objects: a million operations then take a fifth less processor time.
+ * Checks history files for linearizability. The npm script enlarges V8's young
+ * generation, which cuts the CPU time for a million operations by 20%.
  */
 import { parse } from 'node:path'
 import { InvalidArgumentError, Option } from 'commander'
@@ -55,8 +55,8 @@ interface Row {
 const COMMAND = wordsThatStart('npm run linearizable --')
 
 const HELP = `
-A file holds events as NDJSON or as a JSON array, or it is a history.edn, a history.txt or a
-jepsen.log of Jepsen's. Lines without an operation are counted.
+Each file contains events as NDJSON or a JSON array, or is a Jepsen history.edn, history.txt
+or jepsen.log. Lines without an operation are skipped and counted.
 
 Examples:
   ${COMMAND} history.ndjson
@@ -65,10 +65,10 @@ Examples:
   ${COMMAND} history.ndjson --open
 
 Exit codes:
-  0  all of them are linearizable
-  1  one is not
-  2  a file is invalid or too large, or there is no such option
-  3  unknown for one: not enough time or memory, or lines may be missing`
+  0  every history is linearizable
+  1  at least one history is not linearizable
+  2  a file is invalid or too large, or an option is invalid
+  3  at least one verdict is unknown: not enough time or memory, or lines may be missing`
 
 const EXIT_CODES: Readonly<Record<Verdict, number>> = {
   linearizable: 0,
@@ -76,10 +76,12 @@ const EXIT_CODES: Readonly<Record<Verdict, number>> = {
   unknown: 3,
 }
 
-/** A change that is missing would acquit a wrong history, or convict a right one. */
+/**
+ * Used when lines may be missing, since a lost write could flip the verdict either way.
+ */
 const UNCHECKED: Finding = { ...NOTHING, verdict: 'unknown' }
 
-/** Each takes 24 bytes, and half of the room stays free: some 800 MB. */
+/** About 800 MB: each step takes 24 bytes, and the hash table stays half empty. */
 const MAX_STEPS = 16_000_000
 
 let pages: HistoryPages | null = null
@@ -88,24 +90,24 @@ process.exitCode = await exitCodeOf(main)
 
 async function main(): Promise<number> {
   const command = program(COMMAND)
-    .description('Looks for an order of the operations that explains every answer.')
-    .argument('<file...>', 'histories')
+    .description('Checks whether histories of client operations are linearizable.')
+    .argument('<file...>', 'history files')
     .addOption(
       new Option(
         '--model <name>',
-        'the kind of service (default: by the operations)',
+        'the data model (default: inferred from the operations)',
       ).choices(Object.keys(MODELS)),
     )
     .option(
       '--initial <value>',
-      'what each key starts as, in JSON or EDN (default: null)',
+      'the initial value of every key, in JSON or EDN (default: null)',
       initialOption,
     )
     .option('--timeout <s>', 'seconds to read and check each file', wholeNumber(1), 60)
     .option('--no-split', 'check all keys together')
-    .option('--json', 'print a JSON array of rows', false)
-    .option('--open', 'draw each, and open the picture in the browser', false)
-    .option('--out-dir <folder>', 'where pictures go', 'timelines/histories')
+    .option('--json', 'print the results as a JSON array', false)
+    .option('--open', 'visualize each history and open it in the browser', false)
+    .option('--out-dir <folder>', 'output directory for --open', 'timelines/histories')
     .addHelpText('after', HELP)
   withLimitOptions(command, HISTORY_LIMITS).parse()
   const options = command.opts<Options>()
@@ -185,7 +187,7 @@ async function checkFile(file: string, options: Options): Promise<Row | null> {
   }
 }
 
-/** Loaded only when needed: it takes longer than to check most histories. */
+/** Imports the renderer lazily, because loading it takes longer than most checks. */
 async function draw(
   file: string,
   checked: CheckedHistory,
@@ -201,8 +203,8 @@ async function draw(
 }
 
 function leftOutText({ count, first }: LeftOut): string {
-  if (count === 1) return `line ${first} has no operation and is left out`
-  return `${count} lines have no operation and are left out; the first is line ${first}`
+  if (count === 1) return `skipped line ${first}, which has no operation`
+  return `skipped ${count} lines that have no operation, starting at line ${first}`
 }
 
 function sayRow(row: Row, found: Finding): void {

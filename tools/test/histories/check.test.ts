@@ -1,4 +1,4 @@
-/** What the checker says of histories, and that it says what trying every order says. */
+/** Tests the linearizability checker on examples, and against a brute-force search. */
 import fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
@@ -16,7 +16,9 @@ const LIMITS = { deadline: Number.POSITIVE_INFINITY, maxSteps: 100_000 }
 
 type Told = Partial<Operation> & { at: readonly [number, number | null] }
 
-/** `at`: when it was invoked and when it returned; null for never. */
+/**
+ * `at` is the invocation and return time; a null return means that it never returned.
+ */
 function historyOf(told: readonly Told[]): History {
   const operations = told
     .map(({ at: [invokedAt, returnedAt], ...operation }, i) => ({
@@ -37,7 +39,7 @@ function historyOf(told: readonly Told[]): History {
 function verdict(told: readonly Told[]): string {
   const options = { model: 'kv', limits: LIMITS } as const
   const split = check(historyOf(told), { ...options, split: true }).verdict
-  // What is true of each key is true of all together.
+  // Checking all keys together must give the same verdict.
   expect(check(historyOf(told), { ...options, split: false }).verdict).toBe(split)
   return split
 }
@@ -57,17 +59,17 @@ const onlyIf = (condition: Condition, told: Told): Told => ({ ...told, condition
 
 describe('a history is linearizable when', () => {
   test.each<[string, Told[]]>([
-    ['nothing happened', []],
-    ['one thing happens after the other', [put([1, 2], 'a'), get([3, 4], 'a')]],
-    ['a read sees a write that is under way', [put([1, 4], 'a'), get([2, 3], 'a')]],
-    ['a read does not see one yet', [put([1, 4], 'a'), get([2, 3], null)]],
+    ['it is empty', []],
+    ['operations run sequentially', [put([1, 2], 'a'), get([3, 4], 'a')]],
+    ['a read sees a concurrent write', [put([1, 4], 'a'), get([2, 3], 'a')]],
+    ['a read misses a concurrent write', [put([1, 4], 'a'), get([2, 3], null)]],
     [
-      'an unknown write takes effect after everything else',
+      'a pending write takes effect after all the others',
       [put([1, null], 'a'), get([2, 3], null), put([4, 5], 'b'), get([6, 7], 'a')],
     ],
-    ['an unknown write never takes effect', [put([1, null], 'a'), get([2, 3], null)]],
+    ['a pending write never takes effect', [put([1, null], 'a'), get([2, 3], null)]],
     [
-      'a condition holds once',
+      'only one of two conditional writes succeeds',
       [
         onlyIf({ absent: true }, put([1, 4], 'a', { held: true })),
         onlyIf({ absent: true }, put([2, 3], 'b', { held: false })),
@@ -75,11 +77,11 @@ describe('a history is linearizable when', () => {
       ],
     ],
     [
-      'a version is found that a change of unknown outcome may have',
+      'reads report the version of a pending write',
       [put([1, null], 'a'), get([2, 3], 'a', 7), get([4, 5], 'a', 7)],
     ],
     [
-      'an unknown delete is needed for the condition of an unknown write',
+      'a pending delete satisfies the condition of a pending write',
       [
         put([1, 2], 'a'),
         { at: [3, null], f: 'delete' },
@@ -94,9 +96,9 @@ describe('a history is not linearizable when', () => {
   test.each<[string, Told[]]>([
     ['a read is stale', [put([1, 2], 'a'), put([3, 4], 'b'), get([5, 6], 'a')]],
     ['a write is lost', [put([1, 2], 'a'), get([3, 4], null)]],
-    ['an append is carried out twice', [append([1, 2], 'a'), get([3, 4], 'aa')]],
+    ['an append is executed twice', [append([1, 2], 'a'), get([3, 4], 'aa')]],
     [
-      'two reads see two changes in different orders',
+      'reads see two writes in different orders',
       [
         put([1, 9], 'a'),
         put([1, 9], 'b'),
@@ -106,32 +108,32 @@ describe('a history is not linearizable when', () => {
       ],
     ],
     [
-      'a condition held twice',
+      'two put-if-absent writes both succeed',
       [
         onlyIf({ absent: true }, put([1, 4], 'a', { held: true })),
         onlyIf({ absent: true }, put([2, 3], 'b', { held: true })),
       ],
     ],
     [
-      'a condition held that did not',
+      'a write succeeds although its condition is false',
       [onlyIf({ version: 3 }, put([1, 2], 'a', { held: true }))],
     ],
     [
-      'what was there before is another',
+      'a write reports the wrong previous value',
       [put([1, 2], 'a'), put([3, 4], 'b', { previous: 'c' })],
     ],
     [
-      'a version changes by itself',
+      'a version changes without a write',
       [put([1, 2], 'a', { version: 1 }), get([3, 4], 'a', 2)],
     ],
     [
-      'a value is seen before the write of it began',
+      'a value is read before its write is invoked',
       [get([1, 2], 'a'), put([3, 4], 'a')],
     ],
   ])('%s', (_, told) => expect(verdict(told)).toBe('not linearizable'))
 })
 
-test('keys tell nothing of each other, but a list tells of all', () => {
+test('keys are independent unless a list spans them', () => {
   const told: Told[] = [
     { ...put([1, 2], 'a'), key: 'x' },
     { ...put([3, 4], 'b'), key: 'y' },
@@ -143,7 +145,7 @@ test('keys tell nothing of each other, but a list tells of all', () => {
 })
 
 describe('a stale read', () => {
-  /** Key x is a, then b, then away; y is c in between. One change has no answer. */
+  /** x is set to a, then b, then deleted; y is set in between. The append is pending. */
   const changes = [
     put([1, 2], 'a', { version: 2, previous: null }),
     { ...put([3, 4], 'c', { version: 3, previous: null }), key: 'y' },
@@ -165,34 +167,34 @@ describe('a stale read', () => {
       ...{ model: 'kv', split: true, limits: LIMITS },
     })
     expect(fault === null).toBe(verdict === 'linearizable')
-    if (!fault) return 'in order'
+    if (!fault) return 'valid'
     expect(fault.rule).toBe('Stale Reads')
-    return fault.before ? 'goes back' : 'never was'
+    return fault.before ? 'non-monotonic' : 'impossible'
   }
 
   test.each<[string, StaleRead[]]>([
-    ['shows what is long past', [stale(get([10, 11], 'a', 2))]],
-    ['shows nothing yet', [stale(get([10, 11], null))]],
-    ['goes forward', [stale(get([10, 11], 'a', 2)), stale(get([12, 13], 'b', 5))]],
+    ['returns an old value', [stale(get([10, 11], 'a', 2))]],
+    ['returns the initial state', [stale(get([10, 11], null))]],
     [
-      'shows a key that is away again',
-      [stale(get([10, 11], 'b', 5)), stale(get([12, 13], null))],
+      'moves forward in time',
+      [stale(get([10, 11], 'a', 2)), stale(get([12, 13], 'b', 5))],
     ],
+    ['sees a later delete', [stale(get([10, 11], 'b', 5)), stale(get([12, 13], null))]],
     [
-      'is older than that of another server',
+      'lags behind a read from another server',
       [stale(get([10, 11], 'b', 5)), stale(get([12, 13], 'a', 2), 'server 1')],
     ],
     [
-      'is older than that of an unknown one',
+      'lags behind a read from an unknown server',
       [stale(get([10, 11], 'b', 5), null), stale(get([12, 13], 'a', 2), null)],
     ],
     [
-      'is older than one that was under way with it',
+      'lags behind a concurrent read',
       [stale(get([10, 13], 'b', 5)), stale(get([11, 12], 'a', 2))],
     ],
-    ['shows a change without an answer', [stale(get([10, 11], 'd', 10))]],
+    ['sees a pending write', [stale(get([10, 11], 'd', 10))]],
     [
-      'lists one moment',
+      'lists a consistent snapshot',
       [
         stale(
           list(
@@ -205,20 +207,20 @@ describe('a stale read', () => {
         ),
       ],
     ],
-  ])('is right when it %s', (_, reads) => expect(verdictOf(reads)).toBe('in order'))
+  ])('is valid when it %s', (_, reads) => expect(verdictOf(reads)).toBe('valid'))
 
   test.each<[string, StaleRead[]]>([
-    ['a value that nobody wrote', [stale(get([10, 11], 'z', 2))]],
-    ['a version that nobody made', [stale(get([10, 11], 'a', 4))]],
-    ['what is written only later', [stale(get([2.5, 2.6], 'b', 5))]],
-    ['a change without an answer before it began', [stale(get([8.5, 8.6], 'd', 10))]],
-    ['two moments in one list', [stale(list([10, 11], [['x', 'b']]))]],
-  ])('is wrong when it shows %s', (_, reads) =>
-    expect(verdictOf(reads)).toBe('never was'),
+    ['a value that was never written', [stale(get([10, 11], 'z', 2))]],
+    ['a version that never existed', [stale(get([10, 11], 'a', 4))]],
+    ['a future write', [stale(get([2.5, 2.6], 'b', 5))]],
+    ['a pending write that has not been invoked yet', [stale(get([8.5, 8.6], 'd', 10))]],
+    ['a list that mixes two points in time', [stale(list([10, 11], [['x', 'b']]))]],
+  ])('is invalid when it returns %s', (_, reads) =>
+    expect(verdictOf(reads)).toBe('impossible'),
   )
 
   test.each<[string, StaleRead[]]>([
-    ['of the key', [stale(get([10, 11], 'b', 5)), stale(get([12, 13], 'a', 2))]],
+    ['of the same key', [stale(get([10, 11], 'b', 5)), stale(get([12, 13], 'a', 2))]],
     [
       'of another key',
       [
@@ -228,11 +230,11 @@ describe('a stale read', () => {
       ],
     ],
     [
-      'of a change without an answer',
+      'of a pending write',
       [stale(get([10, 11], 'd', 10)), stale(get([12, 13], 'b', 5))],
     ],
     [
-      'in a list',
+      'that was a list',
       [
         stale(
           list(
@@ -246,8 +248,8 @@ describe('a stale read', () => {
         stale(get([12, 13], 'a', 2)),
       ],
     ],
-  ])('is wrong when it is older than what the server had shown %s', (_, reads) =>
-    expect(verdictOf(reads)).toBe('goes back'),
+  ])('is invalid when it lags behind the server’s earlier read %s', (_, reads) =>
+    expect(verdictOf(reads)).toBe('non-monotonic'),
   )
 })
 
@@ -270,50 +272,44 @@ describe('versions', () => {
   const absent: Told = { ...mismatch([5, 6], null), key: 'y' }
 
   test.each<[string, Told[]]>([
+    ['increase, even with gaps', [is(1, [1, 2]), is(4, [3, 4]), get([5, 6], 'a', 4)]],
+    ['are in either order for concurrent writes', [is(4, [1, 3]), is(1, [2, 4])]],
+    ['are reported by a failed condition', [is(1, [1, 2]), mismatch([3, 4], 1)]],
+    ['are null for a missing key', [is(1, [1, 2]), absent]],
+    ['are reported by a list', [is(1, [1, 2]), list([3, 4], 1)]],
     [
-      'grow, whatever is between them',
-      [is(1, [1, 2]), is(4, [3, 4]), get([5, 6], 'a', 4)],
-    ],
-    ['of what was under way together are in any order', [is(4, [1, 3]), is(1, [2, 4])]],
-    ['are told by a condition that does not hold', [is(1, [1, 2]), mismatch([3, 4], 1)]],
-    ['are none where there is no key', [is(1, [1, 2]), absent]],
-    ['are told by a list', [is(1, [1, 2]), list([3, 4], 1)]],
-    [
-      'of a change without an answer are told by a list',
+      'are revealed by a list for a pending write',
       [put([1, null], 'a'), list([3, 4], 1)],
     ],
-  ])('are right when they %s', (_, told) => expect(verdict(told)).toBe('linearizable'))
+  ])('are valid when they %s', (_, told) => expect(verdict(told)).toBe('linearizable'))
 
   test.each<[string, Told[]]>([
-    ['two changes have one', [is(1, [1, 3]), is(1, [2, 4])]],
+    ['two writes share one', [is(1, [1, 3]), is(1, [2, 4])]],
+    ['writes to two keys share one', [is(1, [1, 3]), { ...is(1, [2, 4]), key: 'y' }]],
+    ['a later write has a lower one', [is(4, [1, 2]), is(1, [3, 4])]],
     [
-      'two changes of two keys have one',
-      [is(1, [1, 3]), { ...is(1, [2, 4]), key: 'y' }],
-    ],
-    ['a later change has a lower one', [is(4, [1, 2]), is(1, [3, 4])]],
-    [
-      'a later change of another key has',
+      'a later write to another key has a lower one',
       [is(4, [1, 2]), { ...is(1, [3, 4]), key: 'y' }],
     ],
     [
-      'a change has a lower one than was seen before',
+      'a write has a lower one than an earlier read saw',
       [put([0, null], 'a'), get([1, 2], 'a', 4), is(3, [3, 4])],
     ],
+    ['a failed condition reports the wrong one', [is(1, [1, 2]), mismatch([3, 4], 2)]],
+    ['a true condition is reported as failed', [is(7, [1, 2]), mismatch([3, 4], 7)]],
     [
-      'a condition that does not hold tells another',
-      [is(1, [1, 2]), mismatch([3, 4], 2)],
+      'a list reports the same one for two keys',
+      [put([1, null], 'a'), both([3, 4], 9, 9)],
     ],
-    ['a condition that holds is said not to', [is(7, [1, 2]), mismatch([3, 4], 7)]],
-    ['two keys are said to have one', [put([1, null], 'a'), both([3, 4], 9, 9)]],
     [
-      'two keys have one, of changes without an answer',
+      'pending writes to two keys share one',
       [
         ...[put([1, null], 'a'), { ...put([2, null], 'a'), key: 'y' }],
         ...[get([3, 4], 'a', 9), { ...get([5, 6], 'a', 9), key: 'y' }],
       ],
     ],
     [
-      'the later of two that were under way together has the lower one',
+      'the concurrent write that wins has the lower one',
       [
         put([1, 4], 'a', { version: 4 }),
         put([2, 3], 'b', { version: 1 }),
@@ -321,34 +317,34 @@ describe('versions', () => {
       ],
     ],
     [
-      'a change stands behind one with a higher one',
+      'a write overwrites a value with a higher one',
       [
         put([1, 4], 'a', { version: 4 }),
         put([2, 3], 'b', { version: 1, previous: 'a' }),
       ],
     ],
     [
-      'that of a key falls, by what was read',
+      'successive reads of a key see a decrease',
       [
         ...[put([1, null], 'a'), put([2, null], 'b')],
         ...[get([3, 4], 'a', 9), get([5, 6], 'b', 3)],
       ],
     ],
     [
-      'that of a key falls, by what was read after a change',
+      'a read sees a lower one than an earlier write',
       [is(9, [1, 2]), put([3, null], 'b'), get([4, 5], 'b', 3)],
     ],
-    ['there is said to be no key', [is(1, [1, 2]), mismatch([3, 4], null)]],
-    ['there is no key, and it is said to have one', [mismatch([3, 4], 1)]],
-    ['a list tells another', [is(1, [1, 2]), list([3, 4], 2)]],
+    ['an existing key is reported as missing', [is(1, [1, 2]), mismatch([3, 4], null)]],
+    ['a missing key is reported to have one', [mismatch([3, 4], 1)]],
+    ['a list disagrees with the write', [is(1, [1, 2]), list([3, 4], 2)]],
     [
-      'a list tells another than a get',
+      'a list disagrees with a get',
       [put([1, null], 'a'), get([3, 4], 'a', 2), list([5, 6], 3)],
     ],
-  ])('are wrong when %s', (_, told) => expect(verdict(told)).toBe('not linearizable'))
+  ])('are invalid when %s', (_, told) => expect(verdict(told)).toBe('not linearizable'))
 })
 
-test('a condition that does not hold tells no value of a key', () => {
+test('a failed condition reveals nothing about the value', () => {
   const mismatch = onlyIf(
     { version: 7 },
     { ...get([3, 4], null), answer: { held: false, version: 1 } },
@@ -363,7 +359,7 @@ test('a condition that does not hold tells no value of a key', () => {
   expect(verdict).toBe('linearizable')
 })
 
-test('what cannot be explained is told: how far one comes, and what has no place', () => {
+test('a violation reports the longest valid order and the blocked operation', () => {
   const told = [put([1, 2], 'a'), put([3, 4], 'b'), get([5, 6], 'a'), get([7, 8], 'b')]
   const options = { model: 'kv', split: true, limits: LIMITS } as const
   const found = check(historyOf(told), options)
@@ -372,7 +368,7 @@ test('what cannot be explained is told: how far one comes, and what has no place
   expect(found.key).toBe('x')
 })
 
-test('a search that would take too much says so', () => {
+test('the verdict is unknown when the search runs out of memory or time', () => {
   const told = Array.from({ length: 12 }, (_, i) => put([i, 100 + i], `${i}`))
   const history = historyOf([...told, get([200, 201], 'none of them')])
   const options = { model: 'kv', split: true } as const
@@ -394,8 +390,8 @@ test('a search that would take too much says so', () => {
   })
 })
 
-test('a key that takes for ever does not hide one that is wrong', () => {
-  // The clock goes on by 1 at each look, and a search looks once in some thousand steps.
+test('an intractable key does not hide a violation in another', () => {
+  // The clock advances by 1 per read, and the search reads it every few thousand steps.
   const clock = vi.spyOn(performance, 'now')
   let now = 0
   clock.mockImplementation(() => (now += 1))
@@ -409,7 +405,7 @@ test('a key that takes for ever does not hide one that is wrong', () => {
   const limits = { deadline: 100, maxSteps: 16_000_000 }
   const found = check(history, { model: 'kv', split: true, limits })
   expect(found).toMatchObject({ verdict: 'not linearizable', key: 'wrong' })
-  // The time is not used up.
+  // The deadline was not reached.
   expect(now).toBeLessThan(50)
   clock.mockRestore()
 })
@@ -435,7 +431,7 @@ const operation = (names: readonly string[]) =>
     for: fc.integer({ min: 0, max: 9 }),
   })
 
-/** Five operations of a service at random: some histories can be explained, most cannot. */
+/** Random short histories. Some are linearizable, but most are not. */
 const history = (names: readonly string[]) =>
   fc.array(operation(names), { maxLength: 6 }).map((told) =>
     historyOf(
@@ -443,14 +439,14 @@ const history = (names: readonly string[]) =>
         ...rest,
         condition: condition as Condition | null,
         answer: answer as Answer | null,
-        // No two events at the same place.
+        // Gives every event a distinct time.
         at: [10 * from + i, answer === null ? null : 10 * (from + lasts) + i + 0.5],
       })),
     ),
   )
 
-test('an operation of unknown outcome can be what another one needed', () => {
-  // A delete that nobody heard of, a put where nothing is, and the get that shows it.
+test('one pending operation can enable another', () => {
+  // A pending delete, a pending put-if-absent, and a get that observes the put.
   const told: Told[] = [
     put([0, 1], 'a', { version: 1 }),
     { at: [2, null], f: 'delete', answer: null },
@@ -461,7 +457,9 @@ test('an operation of unknown outcome can be what another one needed', () => {
   expect(verdict(told.filter(({ f }) => f !== 'delete'))).toBe('not linearizable')
 })
 
-/** Tries every order that time allows, by all those who may be left out. */
+/**
+ * Tries every order that respects real time, with and without each pending operation.
+ */
 function canBeExplained({ operations, initial }: History): boolean {
   const model = whole(keyValue(versionsTold(operations)), initial)
   const visit = (
@@ -478,7 +476,7 @@ function canBeExplained({ operations, initial }: History): boolean {
   return visit(operations, model.initial(initial))
 }
 
-/** Looks at every pair of operations; none of them is a list. */
+/** Compares every pair of operations. Does not support lists. */
 function areVersionsRight({ operations }: History): boolean {
   const sights = operations.filter(({ answer }) => typeof answer?.version === 'number')
   const versionOf = ({ answer }: Operation) => answer?.version ?? 0
@@ -496,7 +494,7 @@ function areVersionsRight({ operations }: History): boolean {
   )
 }
 
-test('says what trying every order says', () => {
+test('the checker agrees with a brute-force search', () => {
   const names = ['put', 'append', 'delete', 'get']
   let explained = 0
   fc.assert(
@@ -515,7 +513,7 @@ test('says what trying every order says', () => {
   expect(explained).toBeLessThan(9_900)
 })
 
-test('a register compares and sets', () => {
+test('the register model supports compare-and-swap', () => {
   const at = { process: '0', key: '', condition: null, invokedAt: 0, returnedAt: 1 }
   const cas = { ...at, f: 'cas', value: [1, 2] }
   expect(register.step(1, { ...cas, answer: { held: true } })).toBe(2)

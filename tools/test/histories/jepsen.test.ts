@@ -1,4 +1,4 @@
-/** Histories in the forms in which Jepsen writes them, and people save them. */
+/** Reading the history formats that Jepsen writes. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -35,19 +35,19 @@ const edn = ([process, type, f, value]: Row, index: number) =>
 const columns = ([process, type, f, value, error]: Row) =>
   [process, `:${type}`, `:${f}`, value, ...(error ? [error] : [])].join('\t')
 
-/** By name: how a file of a form is written. */
+/** A serializer for each format. */
 const FORMS: Record<string, (rows: readonly Row[]) => string> = {
-  'a map a line': (rows) => rows.map(edn).join('\n'),
-  'a map a line, with its type': (rows) =>
+  'one EDN map per line': (rows) => rows.map(edn).join('\n'),
+  'one tagged EDN map per line': (rows) =>
     rows.map((row, i) => `#jepsen.history.Op${edn(row, i)}`).join('\n'),
-  'a vector on one line': (rows) => `[${rows.map(edn).join(' ')}]`,
-  'a vector over many lines': (rows) =>
+  'a single-line EDN vector': (rows) => `[${rows.map(edn).join(' ')}]`,
+  'a multi-line EDN vector': (rows) =>
     `; of a run\n[\n${rows.map(edn).join(',\n\n').replaceAll(', :f', ',\n  :f')}\n]\n`,
-  'a list': (rows) => `(${rows.map(edn).join('\n ')})\n`,
-  'the lines of a history.txt': (rows) => rows.map(columns).join('\r\n'),
-  'an old log': (rows) =>
+  'an EDN list': (rows) => `(${rows.map(edn).join('\n ')})\n`,
+  'history.txt': (rows) => rows.map(columns).join('\r\n'),
+  'an old jepsen.log': (rows) =>
     rows.map((row) => `INFO  jepsen.util - ${columns(row)}`).join('\n'),
-  'a log of today': (rows) =>
+  'a current jepsen.log': (rows) =>
     [
       '2024-05-01 10:00:00,000{GMT}\tINFO\t[main] jepsen.core: Running test',
       ...rows.map(
@@ -58,7 +58,7 @@ const FORMS: Record<string, (rows: readonly Row[]) => string> = {
     ].join('\n'),
 }
 
-FORMS['a log with colours'] = (rows) =>
+FORMS['a colored jepsen.log'] = (rows) =>
   rows.map((row) => `\u001b[34mINFO\u001b[0m  jepsen.util - ${columns(row)}`).join('\n')
 
 const WRITE_AND_READ: readonly Row[] = [
@@ -95,19 +95,19 @@ const OF_THE_OTHER_KEY: readonly Row[] = [
 
 describe.each(Object.entries(FORMS))('%s', (_, write) => {
   test.each([
-    ['a read of what was written', WRITE_AND_READ, 'linearizable'],
-    ['a read of what was before', OLD_READ, 'not linearizable'],
-    ['a compare-and-set that held, and could not', IMPOSSIBLE_CAS, 'not linearizable'],
+    ['a read of the latest write', WRITE_AND_READ, 'linearizable'],
+    ['a stale read', OLD_READ, 'not linearizable'],
+    ['an impossible compare-and-swap', IMPOSSIBLE_CAS, 'not linearizable'],
     ['independent keys', INDEPENDENT, 'linearizable'],
-    ['the value of another key', OF_THE_OTHER_KEY, 'not linearizable'],
-  ])('has %s', async (_, rows, expected) => {
+    ['a read of another key’s value', OF_THE_OTHER_KEY, 'not linearizable'],
+  ])('checks %s', async (_, rows, expected) => {
     const { verdict, left } = await judge(write(rows))
     expect(verdict).toBe(expected)
     expect(left.missing).toBeNull()
   })
 })
 
-test('a change of unknown outcome can take effect late', async () => {
+test('a write with an unknown outcome can take effect late', async () => {
   const rows: Row[] = [
     [0, 'invoke', 'write', '3'],
     [0, 'info', 'write', '3', 'indeterminate'],
@@ -125,13 +125,13 @@ test('a change of unknown outcome can take effect late', async () => {
   }
 })
 
-test('a compare-and-set that failed with an error says nothing of the value', async () => {
+test('a compare-and-swap that failed with an error reveals nothing', async () => {
   const rows = (error?: string): Row[] => [
     ...WRITE_AND_READ,
     [0, 'invoke', 'cas', '[3 4]'],
     [0, 'fail', 'cas', '[3 4]', ...(error ? [error] : [])] as unknown as Row,
   ]
-  const write = FORMS['an old log'] as (rows: readonly Row[]) => string
+  const write = FORMS['an old jepsen.log'] as (rows: readonly Row[]) => string
   expect((await judge(write(rows(':connection-refused')))).verdict).toBe('linearizable')
   expect((await judge(write(rows()))).verdict).toBe('not linearizable')
 })
@@ -141,17 +141,17 @@ test.each([
   ['0\t:invoke\t:write\t[3\n0\t:invoke\t:write\t3\n', 'line 1 has only part of'],
   ['{:type :invoke, :f :write, :value 3, :process 0}\n{:type :ok, :f', 'line 2 ends in'],
   ['[{:type :invoke, :f :write, :value 3, :process 0}\n', 'line 1 ends in the middle'],
-])('%j may lack an operation', async (text, reason) => {
+])('%j is reported as possibly incomplete', async (text, reason) => {
   expect((await judge(text)).left.missing).toContain(reason)
 })
 
 test('lines without an operation are counted', async () => {
-  const log = `INFO  jepsen.core - begins\n${FORMS['an old log']?.(WRITE_AND_READ)}\nat x.y\n`
+  const log = `INFO  jepsen.core - begins\n${FORMS['an old jepsen.log']?.(WRITE_AND_READ)}\nat x.y\n`
   const { left } = await judge(log)
   expect(left).toEqual({ count: 2, first: 1, missing: null })
 })
 
-test('a number that JavaScript would round is refused', async () => {
+test('a number that JavaScript would round is rejected', async () => {
   const text = '0\t:invoke\t:write\t9007199254740993\n'
   await expect(judge(text)).rejects.toThrow('write it as a string')
 })
@@ -167,11 +167,11 @@ const someRows = fc
     { minLength: 1, maxLength: 8 },
   )
   .map((drawn) =>
-    // One after the other: each process returns before it asks again.
+    // Sequential: each operation returns before the next is invoked.
     drawn.flatMap(({ process, f, value, outcome }, i): Row[] => {
       const text = f === 'cas' ? `[${value} 1]` : `${value}`
       const who = outcome === 'info' ? 100 + i : process
-      // What a log says of a failure depends on its error.
+      // In a log, a failure without an error would also assert a mismatch.
       const error = outcome === 'ok' ? [] : ['refused']
       return [
         [who, 'invoke', f, f === 'read' ? 'nil' : text],
@@ -180,7 +180,7 @@ const someRows = fc
     }),
   )
 
-test('all forms of a history have the same operations', async () => {
+test('every format yields the same operations', async () => {
   await fc.assert(
     fc.asyncProperty(someRows, async (rows) => {
       const [first, ...others] = await Promise.all(

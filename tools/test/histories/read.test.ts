@@ -1,4 +1,4 @@
-/** Files that hold no history: refused with the place, without reading them for ever. */
+/** Invalid history files are rejected promptly, with the location of the problem. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,11 +14,11 @@ test.each([
   ['/no/such/file', '/no/such/file does not exist'],
   [folder, `${folder} is a folder, not a history`],
   ['/dev/zero', '/dev/zero is a device, not a history'],
-])('%s is refused', async (file, reason) => {
+])('%s is rejected', async (file, reason) => {
   await expect(readHistory(file)).rejects.toThrow(reason)
 })
 
-test('a line that has no end is refused, with its number', async () => {
+test('an oversized line is rejected with its line number', async () => {
   const file = join(folder, 'long.ndjson')
   writeFileSync(file, `\n${'x'.repeat(17_000_000)}\n`)
   await expect(readHistory(file)).rejects.toThrow(
@@ -41,13 +41,13 @@ test.each([
     ':2: value: Invalid input: expected array',
   ],
   ['INFO  jepsen.util - 0\t:invoke\t:cas\t3\n', ':1: the value of a cas must be two'],
-])('what no model knows is refused: %j', async (text, reason) => {
+])('an invalid operation is rejected: %j', async (text, reason) => {
   const file = join(folder, 'unknown.ndjson')
   writeFileSync(file, text)
   await expect(readHistory(file)).rejects.toThrow(`${file}${reason}`)
 })
 
-test('a list is of pairs, or of what the service says of each key', async () => {
+test('a list result can contain tuples or objects', async () => {
   const put = invoke('"f":"put","key":"x","value":"1"')
   const list = invoke('"f":"list","key":""')
   for (const pair of ['["x","1"]', '{"key":"x","value":"1","version":3}']) {
