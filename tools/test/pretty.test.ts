@@ -29,7 +29,7 @@ const rpc = (args: object): Partial<TestLogLine> => ({
   },
 })
 
-test('a line tells the time, the server, its role and term, and what happened', () => {
+test('a line shows the time, server, role, term and message', () => {
   expect(prettyLine(LINE)).toBe(
     '   1193.278  1       Candidate t12   becomes Candidate in term 12  votedFor=1',
   )
@@ -42,7 +42,7 @@ test.each([
     '{"time":1,"msg":"m","rpc":{"method":"a","args":null}}',
   ],
   '{"time":1,"msg":"m","rpc":7}',
-])('a line that is none is shown as it is: %s', (text) => {
+])('an invalid line is printed verbatim: %s', (text) => {
   const written = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   try {
     for (const isVerbose of [true, false]) linePrinter(isVerbose)(text)
@@ -52,14 +52,14 @@ test.each([
   }
 })
 
-test('the time counts from the start of the test', () => {
+test('times are relative to the start of the test', () => {
   const line = { ...LINE, time: 1_700_000_000_123.25 }
   expect(prettyLine(line, { startTime: 1_700_000_000_000 })).toMatch(
     /^ {4}123\.250 {2}1/,
   )
 })
 
-test('the harness’s own lines stand in the column of the test', () => {
+test('the harness’s own lines are labeled TEST', () => {
   const line: TestLogLine = { time: 0, test: 'a', event: 'fault', msg: 'a link is cut' }
   expect(prettyLine(line)).toBe(`      0.000  TEST                    a link is cut`)
 })
@@ -70,7 +70,7 @@ test('an RPC shows its arguments in short form', () => {
   )
   const entries = [1, 2, 3, 4, 5].map((n) => ({ term: n, command: `set ${n}` }))
   expect(prettyLine({ ...LINE, ...rpc({ entries }) })).toMatch(
-    / {2}entries=\[1:"set 1", 2:"set 2", 3:"set 3", … 2 more\]$/,
+    / {2}entries=\["set 1"@t1, "set 2"@t2, "set 3"@t3, … 2 more\]$/,
   )
   expect(prettyLine({ ...LINE, ...rpc({ entries: [] }) })).toMatch(/ {2}entries=\[\]$/)
   const long = prettyLine({ ...LINE, ...rpc({ blob: 'x'.repeat(10_000) }) })
@@ -78,19 +78,19 @@ test('an RPC shows its arguments in short form', () => {
   expect(long).toContain('…')
 })
 
-test('a kind that nobody knows shows its word and the fields of its own', () => {
+test('a custom event shows its kind and its own fields', () => {
   const line = { ...LINE, event: 'lease', msg: 'takes one', until: 40 }
   expect(prettyLine(line)).toMatch(/ {2}\[lease\] takes one {2}until=40$/)
 })
 
-test('an event is one line, whatever it holds, and does not command the terminal', () => {
+test('newlines and control characters are escaped', () => {
   const evil = '\u001b[2Ja\nb\r\nc\u0007\u009b'
   const text = prettyLine({ ...LINE, msg: evil, ...rpc({ [evil]: evil }) })
   expect(text).not.toMatch(/\p{Cc}/u)
   expect(prettyLine({ ...LINE, msg: evil })).toContain('a ⏎ b ⏎ c')
 })
 
-test('colours tell the roles apart, and without them the text is the same', () => {
+test('each role has its own color, and color does not change the text', () => {
   const roles = ['Follower', 'Candidate', 'Leader', 'Dead'] as const
   const painted = roles.map((role) => prettyLine({ ...LINE, role }, { color: true }))
   const codes = painted.map((text) => text.match(/\p{Cc}\[\d+m(?=(Fo|Ca|Le|De))/u)?.[0])
@@ -101,7 +101,7 @@ test('colours tell the roles apart, and without them the text is the same', () =
   )
 })
 
-test('colours are for terminals that want them', () => {
+test('color depends on the terminal, NO_COLOR and FORCE_COLOR', () => {
   const terminal = { isTTY: true }
   expect(showsColor(terminal, {})).toBe(true)
   expect(showsColor(terminal, { NO_COLOR: '1' })).toBe(false)
@@ -112,10 +112,10 @@ test('colours are for terminals that want them', () => {
   expect(showsColor({}, { FORCE_COLOR: '1', NO_COLOR: '1' })).toBe(false)
 })
 
-test('of an entry that changes the cluster it tells who is in it then', () => {
+test('a configuration entry shows the new members', () => {
   const configuration = { members: [{ id: 0 }, { id: 2 }], removed: [1] }
   const entries = [{ term: 1, command: null, configuration }]
   expect(prettyLine({ ...LINE, ...rpc({ entries }) })).toContain(
-    'entries=[1:members 0, 2]',
+    'entries=[(members 0, 2)@t1]',
   )
 })

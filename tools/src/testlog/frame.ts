@@ -4,14 +4,14 @@ import type { TestLogLine } from './event.ts'
 
 type StartFields = Pick<TestLogLine, 'part' | 'seed' | 'network' | 'servers' | 'replay'>
 
-/** The first line of a run in the test log. */
+/** Logs the first line of a run. */
 export function logTestStart(logger: Logger, fields: Required<StartFields>): void {
   const { servers, seed } = fields
   const size = servers === 1 ? '1 server' : `${servers} servers`
   logger.info({ event: 'test-start', ...fields }, `${size}, seed ${seed}`)
 }
 
-/** The last one, with the error that failed the run if there was one. */
+/** Logs the last line of a run. `error` is null if the test passed. */
 export function logTestEnd(logger: Logger, ms: number, error: unknown): void {
   const durationMs = Math.round(ms * 1000) / 1000
   if (error === null) {
@@ -29,7 +29,7 @@ export function logTestEnd(logger: Logger, ms: number, error: unknown): void {
   logger.info(fields, `fails: ${message}`)
 }
 
-/** An error from vitest has an error's fields, but not its class. */
+/** Vitest's serialized errors have the usual fields but aren't Error instances. */
 function describe(error: unknown): Pick<Error, 'message' | 'stack'> {
   const { message } = Object(error) as Partial<Error>
   return typeof message === 'string' ? (error as Error) : { message: inspect(error) }

@@ -1,11 +1,11 @@
 import { type DestinationStream, type Logger, pino } from 'pino'
 
-/** A logger that writes nothing; pino makes its methods empty, so they cost nothing. */
+/** A disabled logger. Pino replaces its methods with no-ops, so calls are free. */
 export const silentLogger: Logger = pino({ enabled: false })
 
 /**
- * Writes the lines of one test, with `time` from the test's own clock: so a test in
- * virtual time writes the same bytes for the same seed.
+ * Creates the logger for one test. Timestamps come from the test's own clock, so in
+ * virtual time the same seed produces a byte-identical log.
  */
 export function testLogger(
   destination: DestinationStream,

@@ -1,4 +1,4 @@
-/** Files that people hand over: what is wrong with one is told in a sentence, and it is left. */
+/** Malformed user files must produce a clear error and be left unmodified. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -73,7 +73,7 @@ const history = fc
     return texts.join('\n')
   })
 
-fuzz('a history is read, or refused', history, async (text) => {
+fuzz('a history is parsed or rejected', history, async (text) => {
   writeFileSync(file, text)
   try {
     const { operations } = (await readHistory(file)).history
@@ -106,7 +106,7 @@ const chapter = fc.oneof(
   fc.tuple(prose, prose).map((around) => around.join(EXCERPT)),
 )
 
-fuzz('a chapter with problems is left as it is', chapter, (text) => {
+fuzz('a chapter with problems is left unchanged', chapter, (text) => {
   const filled = fillExcerpts(text, () => 'export const X = 1\n')
   if (filled.problems.length > 0) expect(filled.text).toBe(text)
   for (const problem of filled.problems) expect(problem).toMatch(/^\d+: ./)

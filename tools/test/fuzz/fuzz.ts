@@ -7,7 +7,7 @@ import fc from 'fast-check'
 import { test } from 'vitest'
 import { fuzzSeconds, seeded } from '../../src/harness/seeded.ts'
 
-// For the tests of packages that do not have it.
+// Re-exported for packages that don't depend on fast-check.
 export { fc }
 
 /** An input is 'trivial' if it gave the parser nothing to validate. */
@@ -99,12 +99,12 @@ async function withTimeout(
   }
 }
 
-/** Any JSON, with what is special somewhere more often than elsewhere. */
+/** Any JSON value, biased toward edge cases. */
 const anything: fc.Arbitrary<unknown> = fc.oneof(
   fc.constantFrom<unknown>(
     ...[null, true, -1, 0.5, 2 ** 31, 2 ** 53, 1e308, '', [], {}],
   ),
-  // An object that cannot be made a text or a number.
+  // Throws when converted to a string or a number.
   fc.constant({ toString: 1, valueOf: 1 }),
   fc.constantFrom(
     '__proto__',
@@ -116,7 +116,7 @@ const anything: fc.Arbitrary<unknown> = fc.oneof(
   fc.jsonValue({ maxDepth: 3 }),
 )
 
-/** An object with some of its fields, at any depth, replaced or taken away. */
+/** Generates copies of a value with random fields, at any depth, replaced or removed. */
 export function spoilt(value: unknown): fc.Arbitrary<unknown> {
   if (typeof value !== 'object' || value === null) return fc.constant(value)
   const fields = Object.entries(value).map(([name, field]) => {

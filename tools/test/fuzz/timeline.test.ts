@@ -1,4 +1,4 @@
-/** No log ends the viewer, and every page that it writes can be read. */
+/** No log can crash the viewer, and every page that it writes can be rendered. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { InputError } from '../../src/viz/index.ts'
@@ -78,7 +78,7 @@ const text = fc
   .tuple(fc.array(line, { maxLength: 30 }), fc.constantFrom('\n', '\r\n', '\n\n'))
   .map(([lines, end]) => Buffer.from(lines.join(end)))
 
-/** The whole of it, cut anywhere, or with some bytes that are others. */
+/** A log that is intact, truncated at a random point, or has some corrupt bytes. */
 const log = fc.oneof(
   text,
   fc
@@ -91,7 +91,7 @@ const log = fc.oneof(
   }),
 )
 
-fuzz('a log becomes pages that can be read, or is refused', log, async (bytes) => {
+fuzz('a log either produces renderable pages or is rejected', log, async (bytes) => {
   const written = await write(bytes).catch((error) => error)
   if (written instanceof Error) {
     expect(written).toBeInstanceOf(InputError)
@@ -101,7 +101,7 @@ fuzz('a log becomes pages that can be read, or is refused', log, async (bytes) =
   return written.pages.length > 0 ? 'accepted' : 'trivial'
 })
 
-/** Does with a page what its script does for each row that somebody selects. */
+/** Does what the page's script would do if the user selected each row. */
 async function mustBeReadable(file: string): Promise<void> {
   const { timeline, raw } = await readPage(file)
   for (let row = 0; row < timeline.rows; row += 1) {
@@ -116,7 +116,7 @@ async function mustBeReadable(file: string): Promise<void> {
   }
 }
 
-/** An object with `value` in the place of each of its fields, one after the other. */
+/** Yields one copy of the object per field, with that field set to `value`. */
 function* replaced(object: object, value: unknown): Generator<object> {
   for (const [name, field] of Object.entries(object)) {
     yield { ...object, [name]: value }
@@ -126,12 +126,12 @@ function* replaced(object: object, value: unknown): Generator<object> {
 }
 
 test.each([
-  ['an object that has no text', { toString: 1, valueOf: 1 }],
+  ['an object with no string conversion', { toString: 1, valueOf: 1 }],
   ['an array of such objects', [{ toString: 1 }]],
-  ['a text', 'x'],
-  ['nothing', null],
-])('any field may hold %s', async (_what, value) => {
-  // Each in a run of its own, where no line before it has told what it should.
+  ['a string', 'x'],
+  ['null', null],
+])('any field may contain %s', async (_what, value) => {
+  // Each line gets its own run, so that earlier lines can't supply the missing state.
   const lines = LINES.flatMap((line, i) =>
     [...replaced(line, value)].map((spoiltLine, j) => ({
       test: `${i} ${j}`,

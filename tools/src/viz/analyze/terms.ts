@@ -20,7 +20,7 @@ interface Term {
   readonly campaigns: { readonly candidate: number; cause: string | null }[]
 }
 
-/** Builds the summary of each term. It explains a run, and proves nothing. */
+/** Builds the summary of each term. It is informational; no check relies on it. */
 export class TermTable {
   tracker = new OutageTracker(null, -1)
   private readonly terms = new Map<number, Term>()

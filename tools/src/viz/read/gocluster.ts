@@ -10,7 +10,7 @@ interface Server {
   mayStart: boolean
 }
 
-/** What the tests of one test binary know about each other's servers. */
+/** Tracks servers across the tests of one test binary, since they can outlive a test. */
 export class GoProcess {
   /** The ids of servers that came back to life after they were stopped. */
   readonly revived = new Set<number>()
@@ -38,8 +38,9 @@ export class GoProcess {
 }
 
 /**
- * Turns the tagged lines of one Go test into events. Every cluster numbers its servers from
- * 0, so once the lines of two clusters are mixed, they are drawn but prove nothing.
+ * Turns the tagged lines of one Go test into events. Every cluster numbers its servers
+ * from 0, so once two clusters' lines are mixed, we still draw them but stop checking
+ * them.
  */
 export class GoCluster {
   isMixed = false

@@ -12,13 +12,13 @@ const RESULTS: ReadonlyMap<unknown, string> = new Map([
 
 interface Package {
   readonly reader: GoReader
-  /** The beginning of a line whose end has not been printed yet. */
+  /** The incomplete last line of output. */
   line: string
   /** Where that line began. */
   location?: SourceLocation | undefined
 }
 
-/** Reads `go test -json`: the output of each package, in pieces that may end anywhere. */
+/** Reads `go test -json`, whose output events can split a line anywhere. */
 export class GoJsonReader {
   private readonly runs: Runs
   private readonly packages = new Map<unknown, Package>()

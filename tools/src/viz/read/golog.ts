@@ -25,7 +25,7 @@ const ANNOTATION = /^##\[(?:error|warning)\]/
 const NO_TEST = 'log'
 const MAX_NAMES_LENGTH = 120
 
-/** Reads the output of `go test -v`, whose lines belong together by position. */
+/** Reads the output of `go test -v`, attributing each line to a test by position. */
 export class GoReader {
   private readonly runs: Runs
   private readonly unfinished = new Map<string, GoRun>()
@@ -114,7 +114,7 @@ export class GoReader {
     this.hasFailed = false
   }
 
-  /** The position of `=== RUN` or a result after text that a program has printed. */
+  /** Finds a `=== RUN` or result marker that follows output with no trailing newline. */
   private startOfGlued(line: string): number {
     const at = Math.max(line.lastIndexOf('--- '), line.lastIndexOf('=== '))
     if (at <= 0 || line.slice(0, at).trim() === '') return 0

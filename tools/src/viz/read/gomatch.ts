@@ -2,7 +2,7 @@ import type { Rpc } from '../shared/event.ts'
 import type { ProseMessage } from './goprose.ts'
 import { readGoFields } from './govalues.ts'
 
-/** A call in the Go original's log, which has no ids, as far as it is known. */
+/** An RPC reconstructed from the Go original's log, which has no call IDs. */
 interface Call {
   readonly id: string
   readonly method: string
@@ -10,23 +10,23 @@ interface Call {
   readonly to: number
   readonly body: string
   hasArrived: boolean
-  /** The answer, once it is sent. */
+  /** The reply's body, once it has been sent. */
   answer: string | null
   isAnswerHeard: boolean
 }
 
-/** How many calls to search: messages that are later than that are not matched. */
+/** How many recent calls to search. Messages delayed for longer go unmatched. */
 const CALLS_KEPT = 200
 
 /**
- * Guesses which lines of the Go original belong to one call, from the sender, the
- * receiver and the contents.
+ * Guesses which log lines of the Go original belong to the same RPC, from the sender,
+ * the receiver and the payload.
  */
 export class GoMatcher {
   private calls: Call[] = []
   private made = 0
 
-  /** The RPC that a server's line is about; null if that is uncertain. */
+  /** Returns the RPC that a server's line refers to, or null if none matches. */
   match(server: number, message: ProseMessage): Rpc | null {
     const { method, kind, body } = message
     const call = this.find(server, message)
@@ -68,7 +68,7 @@ export class GoMatcher {
     return call
   }
 
-  /** The newest call with these contents: older ones that are open are likely lost. */
+  /** Picks the newest matching call, since older undelivered ones were probably lost. */
   private arrive(to: number, { method, peer, body }: ProseMessage): Call | null {
     const found = this.calls.findLast(
       (call) =>
@@ -82,7 +82,7 @@ export class GoMatcher {
     return found ?? null
   }
 
-  /** A server answers under its lock, so the answer is to its last request. */
+  /** A server replies while holding its lock, so the reply is to its latest request. */
   private answer(from: number, { method, body }: ProseMessage): Call | null {
     const found = this.calls.findLast(
       (call) =>

@@ -1,7 +1,7 @@
 import type { EventName, Fault, LoggedEntry, Role } from '../shared/event.ts'
 import { splitGoList } from './govalues.ts'
 
-/** A server's state, as far as a line of the Go original is reliable about it. */
+/** The facts that can be reliably parsed from one log line of the Go original. */
 export interface Prose {
   readonly event: EventName
   readonly role?: Role
@@ -14,14 +14,14 @@ export interface Prose {
   readonly fault?: Fault
 }
 
-/** A message, as far as it is known before its two ends are matched. */
+/** One end of an RPC, before it is matched with the other. */
 export interface ProseMessage {
   readonly method: string
   readonly kind: 'request' | 'reply'
   readonly isSent: boolean
   /** The server at the other end, if the line names it. */
   readonly peer: number | null
-  /** The contents, as Go prints them; null if the line does not repeat them. */
+  /** The payload as Go prints it, or null if the line omits it. */
   readonly body: string | null
 }
 
@@ -37,7 +37,7 @@ const LOSES = /^(drop|delay) (RequestVote|AppendEntries)/
 const COMMITS = /(?:setting commitIndex=|leader sets commitIndex := )(-?\d+)/
 const SUBMITS = /^Submit received by /
 
-/** Reads the prose of a server's line. */
+/** Parses the free-form text that a server logs. */
 export function readServerProse(text: string): Prose {
   const message = readMessage(text)
   if (message)
@@ -73,7 +73,7 @@ function readLog(text: string): { entries?: LoggedEntry[] } {
   return { entries }
 }
 
-/** The term of the server, which is not always that of a message it received. */
+/** Extracts the server's own term, which can differ from an incoming message's. */
 function term(text: string): { term?: number } {
   const isFromAnother = RECEIVES.test(text) || HEARS_ANSWER.test(text)
   const own = isFromAnother ? /\bcurrentTerm=(\d+)/.exec(text) : TERM.exec(text)
@@ -127,7 +127,7 @@ const FAULT_KINDS: Readonly<Record<string, string>> = {
   Restart: 'restart',
 }
 
-/** Reads the prose of the harness's line. */
+/** Parses the free-form text that the test harness logs. */
 export function readHarnessProse(text: string): Prose {
   const [, verb = '', peer] = HARNESS.exec(text) ?? []
   const kind = FAULT_KINDS[verb]

@@ -59,7 +59,7 @@ export class GoRun {
     return other === this || other.name.startsWith(`${this.name}/`)
   }
 
-  /** The next day begins where the clock falls by half a day. */
+  /** Treats a backward jump of more than 12 hours as passing midnight. */
   setTimeOfDay(ms: number): void {
     if (ms + this.days * DAY_MS < (this.time ?? 0) - DAY_MS / 2) this.days += 1
     const isFirst = this.time === null

@@ -13,7 +13,7 @@ export function readGoFields(text: string): Record<string, unknown> {
   }
 }
 
-/** The length up to the blank that ends a value, outside of all brackets. */
+/** The length of the first value, which ends at the first space outside brackets. */
 function valueLength(text: string): number {
   let depth = 0
   for (let i = 0; i < text.length; i += 1) {
@@ -41,7 +41,7 @@ function readGoEntries(text: string): unknown[] {
   })
 }
 
-/** The items of a list as Go prints it: separated by blanks outside of brackets. */
+/** Splits a Go-formatted list at the spaces outside brackets. */
 export function splitGoList(text: string): string[] {
   const items: string[] = []
   let rest = text

@@ -1,10 +1,9 @@
 /**
- * The limits of a line: far above anything that a test writes, and below anything that
- * exhausts a reader's stack or its whole numbers.
+ * Limits on a log line. They are far above anything a test writes, but low enough to
+ * rule out stack and integer overflows.
  */
 
-/** The deepest nesting of brackets. */
 export const MOST_DEPTH = 500
 
-/** Ids, terms and indexes: the columns of a page have 32 bits. */
+/** The limit for IDs, terms and indexes, which pages store in 32-bit columns. */
 export const MOST_COUNT = 2 ** 31 - 1

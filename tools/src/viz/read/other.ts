@@ -1,18 +1,18 @@
 import { shorten, visible } from '../shared/text.ts'
 
-/** Other files that people try to open, recognized by one of their lines. */
+/** Files that users may mistake for logs, each recognized by one of its lines. */
 const OTHERS: readonly (readonly [line: RegExp, advice: string])[] = [
-  [/^<!doctype html/i, 'it is a page; open it in a browser'],
+  [/^<!doctype html/i, 'it is an HTML page; open it in a browser'],
   [/^\{"type":"(?:invoke|ok|fail|info)"/, 'it is a history; try npm run linearizable'],
   [
     /^\{.*"foundWithSeed":/,
-    'it is a case of the explorer; try npm run explore -- --replay',
+    'it is a case saved by the explorer; try npm run explore -- --replay',
   ],
 ]
 
 const SHOWN_CHARACTERS = 60
 
-/** Explains to a person why a file without events cannot be shown. */
+/** Explains why a file with no events cannot be shown. */
 export class OtherFile {
   private first: string | null = null
   private advice: string | null = null

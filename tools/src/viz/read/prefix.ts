@@ -1,22 +1,24 @@
-/** The beginning of a line in this project's logs, `go test -json`, and `go test -v`. */
+/** Matches the real start of a line in our logs, `go test -json` and `go test -v`. */
 const BEGINNING = /\{"(?=.*"(?:test|Action)":)|=== RUN |\d\d:\d\d:\d\d(?:\.\d+)? \[/
 
-/** In characters: the longest prefix. Those that programs add are much shorter. */
+/** In characters. Real prefixes are much shorter. */
 const LONGEST = 300
-/** In characters: how much to search. A line of JSON has the test's name early. */
+/** In characters. A JSON line mentions its test name early. */
 const LOOKED_AT = 2000
 
-/** Indentation, text with a number or a sign in it and a separator, or a file's name. */
+/**
+ * Indentation, a file name, or text with a digit, `|` or `>` that ends in a separator.
+ */
 const PREFIX = /^(?:\s*|[^"{}]*[\d|>][^"{}]*[\s:>|\]]|[^\s"{}]+:)$/
 
 /**
- * Removes the prefix that another program has added to each line: the timestamp of a CI system,
- * the name of a container, a line number, the `> ` of a quotation. The prefix is learned from
- * lines whose real beginning is recognized, so there is no list of such programs.
+ * Strips the prefix that another program added to each line, such as a CI timestamp, a
+ * container name, a line number or a `> ` quote marker. It learns the prefix from lines
+ * whose real start it recognizes, so it needs no list of such programs.
  */
 export class Prefix {
   private pattern: RegExp | null = null
-  /** Whether a line began without a prefix: then other lines have none either. */
+  /** Set once a line starts with no prefix, which means that no line has one. */
   private isAbsent = false
 
   remove(line: string): string {

@@ -14,8 +14,8 @@ interface Shown {
 }
 
 /**
- * Reads the saved output of `./dotest.sh`. It has the time, the server, the role and the
- * term of each event, but not its kind: so every event is a note.
+ * Reads the saved output of `./dotest.sh`. It shows each event's time, server, role and
+ * term but not its kind, so every event becomes a note.
  */
 export class TerminalReader {
   private readonly runs: Runs
@@ -79,7 +79,7 @@ export class TerminalReader {
     if (error !== undefined && this.current?.failedAfterMs != null) {
       this.current.errors.push(error)
     }
-    // The rest of the output counts heartbeats, and names files.
+    // Ignore the remaining lines, which are heartbeat counts and file paths.
     return true
   }
 }

@@ -22,10 +22,10 @@ interface TestLogOptions {
   readonly onSkip: SkipHandler
 }
 
-/** A line that waits for the next one, which may be a continuation. */
+/** A line held back in case the next one continues it. */
 interface Pending {
   readonly text: string
-  /** The length of its last piece. */
+  /** The length of its last fragment. */
   readonly length: number
   /** The original line; null if it was joined from several. */
   readonly line: Buffer | null
@@ -87,7 +87,7 @@ export class TestLogReader {
     ]
   }
 
-  /** The line without colours, and without the prefix that another program has added. */
+  /** Strips color codes and any prefix that another program added. */
   private textOf(line: Buffer): string {
     return this.prefix.remove(plainText(line.toString('utf8')))
   }

@@ -1,4 +1,4 @@
-/** The beginning of a line that cannot continue the line before it. */
+/** Matches the start of a new line, as opposed to a wrapped continuation. */
 const BEGINNING =
   /^(?:\{"(?:level|time|Time)":|=== |##\[error\]|(?:\d{4}\/\d\d\/\d\d )?\d\d:\d\d:\d\d(?:\.\d+)? \[|\s*--- [A-Z]{4}: |\s+\S+\.go:\d+: |(?:PASS|FAIL|ok|panic:)(?:\s|$))/
 
@@ -6,8 +6,8 @@ const BEGINNING =
 const LEAST_WIDTH = 40
 
 /**
- * Joins lines that were wrapped at the width of the terminal they were copied from. The width
- * is certain when one of the longest lines ends within brackets.
+ * Rejoins lines that were hard-wrapped when they were copied from a terminal. We infer
+ * the terminal's width when one of the longest lines ends inside brackets.
  */
 export class Wrapping {
   /** How many lines were joined to the previous ones. */
@@ -19,10 +19,10 @@ export class Wrapping {
   private searched: readonly unknown[] | null = null
 
   /**
-   * Returns both pieces as one line, or null if `next` is a line of its own.
+   * Returns the joined line, or null if `next` is not a continuation.
    *
-   * @param before the line so far; `length` is that of its last piece.
-   * @param lines the batch that contains `next`; `textOf` returns the text of a line.
+   * @param before the line so far, and the `length` of its last fragment.
+   * @param lines the batch that contains `next`.
    */
   join<Line>(
     before: { readonly text: string; readonly length: number },
@@ -45,18 +45,16 @@ export class Wrapping {
     return null
   }
 
-  /** Warnings for the person who copied the log. */
+  /** Warnings to show the user. */
   notes(): string[] {
     const { joined, doubtful, width } = this
     const notes: string[] = []
     if (joined > 0) {
-      notes.push(
-        `a terminal had wrapped lines at ${width} characters; they were joined again`,
-      )
+      notes.push(`rejoined lines that a terminal had wrapped at ${width} characters`)
     }
     if (doubtful > 0) {
       notes.push(
-        `${doubtful} of its lines end within brackets, as if a terminal had wrapped them; ` +
+        `${doubtful} lines end inside brackets, as if a terminal had wrapped them; ` +
           'save the output to a file instead of copying it',
       )
     }
@@ -64,7 +62,7 @@ export class Wrapping {
   }
 }
 
-/** The width at which lines were wrapped; null if that is not certain. */
+/** The width at which lines were wrapped, or null if it cannot be determined. */
 function widthOf(lines: readonly string[]): number | null {
   const width = lines.reduce((most, { length }) => Math.max(most, length), 0)
   const isWrapped = lines.some((line, i) => {
@@ -75,7 +73,7 @@ function widthOf(lines: readonly string[]): number | null {
   return isWrapped ? width : null
 }
 
-/** Whether an event ends within brackets. */
+/** Whether an event's line ends inside brackets. */
 function isCut(text: string): boolean {
   if (!BEGINNING.test(text)) return false
   const opening = text.match(/[[{(]/g)?.length ?? 0
