@@ -40,3 +40,11 @@ test.each([
     expect.objectContaining({ difference: expect.stringContaining('\n+n\n') }),
   )
 })
+
+test('an edit applies after a message was reworded and an identifier renamed', () => {
+  const old = "say('old words')|if (holdsToLeader()) return"
+  const current = "say('new words')|if (heardLeaderRecently()) return"
+  expect(rebase(old, old.replace('(holds', '(!holds'), current)).toBe(
+    current.replace('(heard', '(!heard'),
+  )
+})

@@ -1,5 +1,6 @@
 /** Changes to a file as diffs, and as links carry them. */
 import { applyPatch, createTwoFilesPatch } from 'diff'
+import { pendingRenames, replaceIdentifiers } from 'tools/parts/renamed-identifiers'
 import { LinkError } from '../sim/link.ts'
 import { applyIgnoringComments } from './code-patch.ts'
 
@@ -61,7 +62,8 @@ export function withDifference(before: string, difference: string): string {
 
 function applied(before: string, difference: string): string | false {
   try {
-    return applyPatch(before, difference) || applyIgnoringComments(before, difference)
+    const upgraded = replaceIdentifiers(difference, pendingRenames(difference))
+    return applyPatch(before, upgraded) || applyIgnoringComments(before, upgraded)
   } catch {
     return false
   }

@@ -123,5 +123,11 @@ function parseLine(text: string, index: number): Line {
 
 function codeOf(text: string): string {
   if (COMMENT_CONTINUATION.test(text)) return ''
-  return text.replace(STRING_OR_COMMENT, (match, quote) => (quote ? match : '')).trim()
+  return text
+    .replace(STRING_OR_COMMENT, (match, quote) => {
+      if (!quote) return ''
+      // A string with a space in it is a message, which may be reworded like a comment.
+      return match.includes(' ') ? "''" : match
+    })
+    .trim()
 }

@@ -7,7 +7,7 @@ export function withOwnImports(text: string, own: string, file: string): string 
   const existing = importsOf(text, file)
   const { members } = parseDeclarations(text, file)
   const declared = new Set([
-    ...existing.flatMap(({ specifiers }) => specifiers.map(({ local }) => local.name)),
+    ...importedNames(text, file),
     ...members.map(({ name }) => name),
   ])
   const words = new Set(members.flatMap(({ text }) => text.match(/[\w$]+/g) ?? []))
@@ -26,6 +26,12 @@ export function withOwnImports(text: string, own: string, file: string): string 
   })
   const at = existing[0]?.start ?? 0
   return text.slice(0, at) + added.map((line) => `${line}\n`).join('') + text.slice(at)
+}
+
+export function importedNames(text: string, file: string): string[] {
+  return importsOf(text, file).flatMap(({ specifiers }) =>
+    specifiers.map(({ local }) => local.name),
+  )
 }
 
 function importsOf(text: string, file: string): ImportDeclaration[] {

@@ -10,6 +10,7 @@ import { syntaxErrorIn } from '../source/definitions.ts'
 import { bodyTexts, isWritten, withBodies } from './bodies.ts'
 import { type Plan, placeOf } from './plan.ts'
 import { withPrivateNames } from './rename.ts'
+import { translatorFor } from './upgrade.ts'
 
 /** The text that a file is to have, whatever is on disk. */
 export interface Text {
@@ -37,9 +38,10 @@ export class Lender {
   static of(root: string, part: string, folder: string, plan: Plan): Lender | null {
     const symbols = plan.stages.flatMap(({ write }) => write.map(({ symbol }) => symbol))
     const files = [...new Set(symbols.map((symbol) => placeOf(symbol).file))]
+    const { upgrade } = translatorFor(folder)
     const sources = files.flatMap((file): Source[] => {
       const path = findSource(folder, file)
-      const text = path === null ? null : readText(join(folder, path))
+      const text = path === null ? null : upgrade(readText(join(folder, path)))
       if (path === null || text === null || syntaxErrorIn(text, path)) return []
       const ours = withPrivateNames(readText(join(root, part, file)), text, file)
       const given = bodyTexts(ours, file)

@@ -12,6 +12,7 @@ import {
   readPlan,
   shortName,
 } from '../exercise/plan.ts'
+import { translatorFor } from '../exercise/upgrade.ts'
 import { findSource } from '../parts/files.ts'
 
 export interface Lesson {
@@ -64,7 +65,7 @@ export function lessonOf(
   const lesson = lessons.find(({ says }) => says !== null) ?? lessons[0]
   if (!lesson) return null
   const names = [
-    ...suspects.map(shortName),
+    ...suspects.map(shortName).map(translatorFor(home.folder).downgrade),
     ...lessons.flatMap(({ related }) => related),
   ]
   const related = [...new Set(names)].filter((name) => name !== lesson.method)
@@ -85,7 +86,8 @@ function lessonFor(
   const known = home.mistakes?.find(isKnown)
   const { file, name } = placeOf(method)
   const own = findSource(folder, file) ?? file
-  const text = readText(join(folder, own))
+  const { upgrade, downgrade } = translatorFor(folder)
+  const text = upgrade(readText(join(folder, own)))
   const bodies = bodyTexts(text, own)
   const body = bodies.get(name) ?? ''
   const given = bodyTexts(readText(join(root, part, file)), file)
@@ -97,7 +99,7 @@ function lessonFor(
   const [machine] = OF_THE_MACHINE.exec(body.replaceAll(COMMENT, '')) ?? []
   return {
     symbol: method,
-    method: shortName(method),
+    method: downgrade(shortName(method)),
     related: helpers,
     place: `${exercise}/${own}:${line}`,
     says: machine
