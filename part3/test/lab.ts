@@ -1,9 +1,11 @@
-/** What the laboratory must know of this part, and all that it knows. */
+/**
+ * The adapter between this part and the simulator, which knows nothing else about it.
+ */
 import type { Part, View } from 'tools/lab'
 import { ConsensusModule } from '../src/raft.ts'
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
 
-/** The state of Figure 2. */
+/** Exposes the state from Figure 2 to the invariant checks. */
 class ServerView implements View {
   readonly firstIndex = 1
   private readonly server: ConsensusModule

@@ -1,37 +1,37 @@
-/** Sent at once, together, within bounds: many entries cost few syncs and messages. */
+/** Batching and flow control: many entries should cost few fsyncs and few messages. */
 import { referenceOnly, settings } from 'tools/harness'
 import { expect, vi } from 'vitest'
 import type { AppendEntriesArgs } from '../src/raft.ts'
 import { type Harness, type HarnessOptions, scenario } from './harness.ts'
 
-/** gRPC takes no message that is longer, in bytes. */
+/** The maximum size of a gRPC message, in bytes. */
 const GRPC_LIMIT = 4 * 1024 * 1024
 
 /** A simulated round trip takes 2 to 10 ms; a heartbeat comes every 50. */
 const ROUND_TRIP_MS = 10
 const HEARTBEATS_MS = 150
-/** Over real sockets, on a machine with other things to do. */
+/** A generous timeout for real sockets on a busy machine. */
 const REAL_TIME_MS = 10_000
 
-/** There, three servers share one thread: a long message to one holds up all. */
+/** Over gRPC all three servers share one thread, so a large message delays them all. */
 const PATIENT: HarnessOptions =
   settings.network === 'grpc'
     ? { timing: { electionTimeout: [400, 800], heartbeatInterval: 50 } }
     : {}
 
-/** Checks after `ms` in virtual time; in real time, until `check` throws no more. */
+/** Checks after `ms` of virtual time, or in real time polls until `check` passes. */
 async function within(h: Harness, ms: number, check: () => void): Promise<void> {
   if (isVirtual(h)) await h.sleepMs(ms)
   else await vi.waitFor(check, { timeout: REAL_TIME_MS, interval: 1 })
   check()
 }
 
-/** Bounds hold to the letter where nothing but the servers takes time. */
+/** Exact bounds apply only in virtual time, where nothing else causes delays. */
 function isVirtual(h: Harness): boolean {
   return h.run.network === 'simulated'
 }
 
-/** The messages to a server from now on, heartbeats too. */
+/** Records the AppendEntries that a server receives from now on, heartbeats included. */
 function watchMessagesTo(h: Harness, id: number): readonly AppendEntriesArgs[] {
   const messages: AppendEntriesArgs[] = []
   const server = h.consensus(id)
@@ -43,22 +43,21 @@ function watchMessagesTo(h: Harness, id: number): readonly AppendEntriesArgs[] {
   return messages
 }
 
-/** Of each message that has entries, how many. */
+/** The number of entries in each message, ignoring heartbeats. */
 function entriesIn(messages: readonly AppendEntriesArgs[]): number[] {
   return messages.map(({ entries }) => entries.length).filter((count) => count > 0)
 }
 
-/** In bytes. */
 function longestOf(messages: readonly AppendEntriesArgs[]): number {
   return Math.max(...messages.map((args) => Buffer.byteLength(JSON.stringify(args))))
 }
 
-/** All in one turn of the event loop. */
+/** Submits all the commands in one turn of the event loop. */
 function submitMany(h: Harness, id: number, count: number, name: string): void {
   for (let i = 1; i <= count; i += 1) h.consensus(id).submit(`${name}-${i}`)
 }
 
-/** A server that was cut off can cause an election; then a new command is committed. */
+/** Reconnecting can trigger an election, so this also commits a new command. */
 async function letCatchUp(h: Harness, id: number, lastIndex: number): Promise<void> {
   h.reconnectPeer(id)
   const leader = await h.checkSingleLeader()
@@ -84,11 +83,11 @@ scenario(
   PATIENT,
 )
 
-/** By server: how often its storage was told of an instant before or after a write. */
+/** Calls to onWrite per server: one before and one after each write. */
 const instants = new Map<number, number>()
 
 scenario(
-  'what is submitted in one turn shares one sync and one round',
+  'commands submitted in one turn share one sync and one round trip',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
@@ -107,7 +106,7 @@ scenario(
     for (const each of h.ids) {
       const writes = (instants.get(each) ?? 0) / 2
       expect(writes, 'storage calls for 1,000 commands').toBeLessThanOrEqual(10)
-      // Each saves all of them in one, and syncs once.
+      // The reference solution saves them all in one call and syncs once.
       referenceOnly(() => expect(writes).toBe(1 + 1))
     }
   },
@@ -120,12 +119,12 @@ scenario(
   async (h) => {
     const old = await h.checkSingleLeader()
     h.disconnectPeer(old.id)
-    // More than one message takes.
+    // More than fit in one message.
     submitMany(h, old.id, 7_000, 'lost')
     const next = await h.checkSingleLeader()
     submitMany(h, next.id, 7_000, 'kept')
     await within(h, HEARTBEATS_MS, () => h.checkCommittedN('kept-7000', 2))
-    // Who is elected now has a long log, and begins at its end: so far it must go back.
+    // Force an election, so that the leader must backtrack from the end of a long log.
     await h.crashPeer(next.id)
     await h.restartPeer(next.id)
     await h.checkSingleLeader()
@@ -139,7 +138,7 @@ scenario(
 )
 
 scenario(
-  'a follower that stands still delays nobody, and is not flooded',
+  'a paused follower delays nobody and is not flooded',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
@@ -155,8 +154,8 @@ scenario(
       })
     }
     h.resumePeer(slow)
-    // One message with entries waited for it; the others came when it had answered. When
-    // its own patience ended meanwhile, there is an election first.
+    // Only one batch was in flight during the pause; the rest follows its reply. If the
+    // follower's election timer expired meanwhile, there is an election first.
     const next = await h.checkSingleLeader()
     h.submitToServer(next.id, 51)
     await within(h, HEARTBEATS_MS, () => h.checkCommittedN(51, 3))
@@ -166,7 +165,7 @@ scenario(
 )
 
 scenario(
-  'a follower far behind is caught up in bounded messages',
+  'a lagging follower catches up with messages of bounded size',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
@@ -178,7 +177,7 @@ scenario(
     const messages = watchMessagesTo(h, behind)
     await letCatchUp(h, behind, last)
     expect(longestOf(messages)).toBeLessThan(GRPC_LIMIT)
-    // Five million characters, a million or so at a time; and what an election adds.
+    // Five million characters at about a million per message, plus any no-op entries.
     if (isVirtual(h)) expect(entriesIn(messages).length).toBeLessThanOrEqual(8)
   },
   PATIENT,

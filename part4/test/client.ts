@@ -1,4 +1,6 @@
-/** A client in the laboratory: its messages cross the world's network, and it is recorded. */
+/**
+ * A client that uses the simulated network and records its operations in the history.
+ */
 import type { Answered, Asked, Place, Random } from 'tools/lab'
 import {
   type ClientOptions,
@@ -15,9 +17,9 @@ import type { Answer } from '../src/service.ts'
 import type { KeyValueRequest } from './lab.ts'
 import { answeredIn, askedIn } from './recorder.ts'
 
-/** A connection that is silent for so long is taken for cut off, in ms. */
+/** A request with no response for this long is considered lost. */
 export const SILENCE_MS = 1_000
-/** How long a client of the explorer tries, in ms. */
+/** How long the explorer's clients keep retrying an operation. */
 const CLIENT_TIMEOUT_MS = 3_000
 
 /** Servers are addressed by their ids. */
@@ -50,7 +52,7 @@ class SimulatedTransport implements Transport {
       this.place.send(id, METHODS[operation.op], { ...request }, (answer) => {
         const reply = replyIn(answer as Told)
         if (reply.outcome === 'done') {
-          // In which life it answered is certain if there was but one all the while.
+          // We know which incarnation replied only if there was no restart meanwhile.
           const source = lifeOf(id) === life ? { server: id, life } : { server: id }
           this.sources.set(reply.result, source)
         }
@@ -59,7 +61,7 @@ class SimulatedTransport implements Transport {
     })
   }
 
-  /** Who gave this result. */
+  /** The server that returned this result. */
   sourceOf(result: Result): Source | undefined {
     return this.sources.get(result)
   }
@@ -70,10 +72,10 @@ interface Source {
   readonly life?: number
 }
 
-/** What a server says to a client. */
+/** A server's response to a client. */
 type Told = Answer | { readonly outcome: 'refused'; readonly reason: string }
 
-/** As the timeline calls them. */
+/** The RPC names shown in the timeline. */
 const METHODS = {
   get: 'Get',
   put: 'Put',
@@ -91,9 +93,9 @@ function replyIn(answer: Told): Reply {
   return { ...rest, leader: leaderId === null ? null : `${leaderId}` }
 }
 
-/** Writes down what it asks for and what it is told. */
+/** Records every invocation and response for the linearizability checker. */
 export class RecordedClient extends KeyValueClient {
-  /** Its place in the world: by it, it can be cut off. */
+  /** Its ID on the simulated network, used to inject faults on its links. */
   readonly id: number
   private readonly place: Place
   private readonly transport: SimulatedTransport
@@ -146,10 +148,10 @@ export class RecordedClient extends KeyValueClient {
   }
 }
 
-/** What clients of the explorer do, the likelier the more often it stands here. */
+/** The explorer's workload. Repeating an operation makes it more likely. */
 const KINDS = ['get', 'get', 'get', 'put', 'put', 'append', 'append', 'delete'] as const
 
-/** Draws an operation, now and then on a condition; version 0 is the one last seen. */
+/** A random operation, sometimes conditional. Version 0 means "the last one seen". */
 export function drawOperation(random: Random, key: string, value: string): Operation {
   const op = KINDS[Math.floor(random() * KINDS.length)] ?? 'get'
   const condition: Condition = random() < 0.5 ? { absent: true } : { version: 0 }
@@ -162,13 +164,13 @@ export function drawOperation(random: Random, key: string, value: string): Opera
   } as Operation
 }
 
-/** A read of many keys, or of what one server has applied. */
+/** A list, or a stale read from one server. */
 interface DrawnRead {
   readonly operation: Operation
   readonly staleFrom: number | null
 }
 
-/** Draws a list, or a stale read of whichever server. */
+/** Generates a list, or a stale read from a random server. */
 export function drawRead(random: Random, key: string, servers: number): DrawnRead {
   const prefixes = ['', key.slice(0, 1), key]
   const prefix = prefixes[Math.floor(random() * prefixes.length)] ?? ''
@@ -180,7 +182,7 @@ export function drawRead(random: Random, key: string, servers: number): DrawnRea
   }
 }
 
-/** A client that does what it is told, and lets every outcome pass. */
+/** Returns a function that runs operations and tolerates "not done" and "unknown". */
 export function clientAt(place: Place): (operation: object) => Promise<void> {
   const client = new RecordedClient(place, { timeoutMs: CLIENT_TIMEOUT_MS })
   const seen = new Map<string, number>()
@@ -192,7 +194,7 @@ export function clientAt(place: Place): (operation: object) => Promise<void> {
   }
   const read = async ({ operation, staleFrom }: DrawnRead) => {
     if (staleFrom === null) return ask(operation)
-    // One server is asked, and no other.
+    // Query only this server.
     const server = place.servers[staleFrom % place.servers.length] ?? 0
     const reader = new RecordedClient(place, {
       servers: [`${server}`],

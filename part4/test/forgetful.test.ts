@@ -1,12 +1,12 @@
-/** A disk that has lost what it had kept: the others must not suffer. */
+/** A server that loses persisted entries must not harm the rest of the cluster. */
 import { expect, test } from 'vitest'
 import { MemoryStorage } from '../src/storage.ts'
 import { Harness } from './harness.ts'
 
-/** Longer than it takes for a command to be committed everywhere, in ms. */
+/** Long enough for a command to commit on every server. */
 const COMMIT_MS = 250
 
-/** What a server breaks that has lost entries, whatever the others do. */
+/** The invariants that such data loss violates, whatever the other servers do. */
 const BROKEN = [
   ...['Log Matching', 'Leader Completeness', 'State Machine Safety', 'Equal States'],
   ...['Monotonic Term', 'Monotonic Commit', 'One Vote per Term'],
@@ -15,7 +15,7 @@ const BROKEN = [
 test.each([
   ['all its entries', 0],
   ['its last entry', -1],
-] as const)('a leader does not hurry one that has lost %s', async (_name, end) => {
+] as const)('a leader does not flood a follower that lost %s', async (_name, end) => {
   const disks = [0, 1, 2].map(() => new MemoryStorage())
   const openStorage = (id: number) => disks[id] as MemoryStorage
   const options = { network: 'simulated', seed: 3, openStorage, except: BROKEN } as const

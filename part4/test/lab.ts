@@ -1,4 +1,6 @@
-/** What the laboratory must know of this part, and all that it knows. */
+/**
+ * The adapter between this part and the simulator, which knows nothing else about it.
+ */
 import type { AppliedEntry, Part, Surroundings, View } from 'tools/lab'
 import { faultOf, isRead, type Operation } from '../src/kv.ts'
 import {
@@ -11,18 +13,18 @@ import { type Answer, KeyValueService } from '../src/service.ts'
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
 import { clientAt, drawOperation, drawRead } from './client.ts'
 
-/** What a client asks a server for, as http.ts has it from the request. */
+/** A client request, as http.ts parses it. */
 export interface KeyValueRequest {
   readonly operation: Operation
-  /** From what this server has applied. */
+  /** Read from this server's local state, which may be out of date. */
   readonly stale: boolean
 }
 
-/** Raft, and the service on top of it, as they stand together in a process. */
+/** Raft and the key-value service, wired together as in a real process. */
 export class KeyValueNode {
   readonly consensus: ConsensusModule
   readonly service: KeyValueService
-  /** Requests that are not answered yet. */
+  /** The number of pending client requests. */
   waiting = 0
   private readonly denied: Surroundings['denied']
 
@@ -74,7 +76,7 @@ export class KeyValueNode {
     } else this.request(operation, answer)
   }
 
-  /** Notes which entry an operation became, so that it can be told what was denied. */
+  /** Tracks the request's log entry, so the simulator can check a "not done" reply. */
   private request(operation: Operation, answer: (reply: Answer) => void): void {
     const { lastLogIndex } = this.consensus.report()
     let index = 0
@@ -94,14 +96,14 @@ export class KeyValueNode {
     if (isDenied) this.denied(index, term)
   }
 
-  /** The tests of Raft submit commands that are no operations. */
+  /** Returns null for the plain commands that the Raft tests submit. */
   private apply(entry: AppliedEntry): void {
     const command = entry.command as string
     if (command.startsWith('{"op":')) this.service.apply({ ...entry, command })
   }
 }
 
-/** The state of Figure 2, and what the state machine holds. */
+/** Exposes the state from Figure 2 and the state machine to the invariant checks. */
 class NodeView implements View {
   readonly firstIndex = 1
   private readonly server: ConsensusModule

@@ -1,16 +1,18 @@
-/** Where bytes and work take time: who is slow holds up itself, and nobody else. */
+/**
+ * Slow links, disks and CPUs: a slow follower must not hold up the rest of the cluster.
+ */
 import { expect } from 'vitest'
 import { type Harness, type HarnessOptions, scenario } from './harness.ts'
 
-/** Over sockets, links and disks are as fast as they are. */
+/** Only the simulator can slow down links and disks. */
 const SIMULATED: HarnessOptions = { network: 'simulated' }
 
-/** Characters in a command: its entry takes a few bytes more on the wire. */
+/** In characters. An entry is a few bytes longer on the wire. */
 const LENGTH = 2_000
 const COMMANDS = 200
 const BYTES = COMMANDS * LENGTH
 
-/** What two messages each way take at most, in ms, and the turns between them. */
+/** An upper bound on two round trips and the event loop turns between them. */
 const ROUND_TRIPS_MS = 20
 
 interface Cluster {
@@ -21,18 +23,18 @@ interface Cluster {
 
 async function elect(h: Harness): Promise<Cluster> {
   const leader = await h.checkSingleLeader()
-  // What the election brought about is over.
+  // Let the messages from the election settle.
   await h.sleepMs(ROUND_TRIPS_MS)
   const [slow = 0, fast = 0] = h.ids.filter((id) => id !== leader.id)
   return { leader, slow, fast }
 }
 
-/** All in one turn of the event loop: enough for a slow server to fall behind. */
+/** Submits enough commands in one turn to make a slow server fall behind. */
 function submitMany(h: Harness, id: number): void {
   for (let i = 1; i <= COMMANDS; i += 1) h.submitToServer(id, `${i}`.padEnd(LENGTH, '.'))
 }
 
-/** The cluster goes on: each command is committed before the next is submitted. */
+/** Submits commands one at a time, and expects each to commit promptly. */
 async function goOnFor(
   h: Harness,
   { leader, fast }: Cluster,
@@ -46,7 +48,7 @@ async function goOnFor(
   }
 }
 
-/** Nobody was deposed, and in the end everyone has everything. */
+/** Checks that the leader is unchanged and every server has applied the whole log. */
 async function expectAllCaughtUp(h: Harness, { leader }: Cluster): Promise<void> {
   const { lastLogIndex } = h.report(leader.id)
   expect(h.report(leader.id)).toMatchObject({ isLeader: true, term: leader.term })
@@ -54,7 +56,7 @@ async function expectAllCaughtUp(h: Harness, { leader }: Cluster): Promise<void>
 }
 
 scenario(
-  'a follower behind a slow link catches up while the cluster goes on',
+  'a follower on a slow link catches up without stalling the cluster',
   3,
   async (h) => {
     const cluster = await elect(h)
@@ -70,14 +72,14 @@ scenario(
     await goOnFor(h, cluster, neededMs)
     await h.sleepMs(1000)
     await expectAllCaughtUp(h, cluster)
-    // Once to each of the two; twice where a heartbeat overtakes what it follows on.
+    // One copy per follower, or two if a heartbeat overtakes the entries before it.
     expect(h.rpcBytes() - sentBefore).toBeLessThan(2 * 2 * BYTES)
   },
   SIMULATED,
 )
 
 scenario(
-  'a follower behind a link that was slow gets what it lacks once the link is fast',
+  'a follower catches up quickly once its slow link recovers',
   3,
   async (h) => {
     const cluster = await elect(h)
@@ -93,15 +95,15 @@ scenario(
   SIMULATED,
 )
 
-/** Of the disk and the machine; the machine also takes so many entries a second. */
+/** The speed of the slow disk and the slow machine, which also limits entries. */
 const BYTES_PER_SECOND = 500_000
 const ENTRIES_PER_SECOND = 1_000
-/** To take all commands from messages, in ms. */
+/** How long the slow machine needs to process all the commands. */
 const TAKING_MS =
   (BYTES / BYTES_PER_SECOND) * 1000 + (COMMANDS / ENTRIES_PER_SECOND) * 1000
 
 for (const [what, slowDown, againMs] of [
-  // It writes nothing again that it has.
+  // A resend costs nothing here, because stored entries aren't written again.
   [
     'disk',
     (h, id) => h.slowDisk(id, { bytesPerSecond: BYTES_PER_SECOND, syncMs: 50 }),
@@ -118,7 +120,7 @@ for (const [what, slowDown, againMs] of [
   ],
 ] as readonly [string, (h: Harness, id: number) => void, number][]) {
   scenario(
-    `a follower with a slow ${what} catches up while the cluster goes on`,
+    `a follower with a slow ${what} catches up without stalling the cluster`,
     3,
     async (h) => {
       const cluster = await elect(h)
@@ -129,7 +131,7 @@ for (const [what, slowDown, againMs] of [
       await h.sleepMs(ROUND_TRIPS_MS)
       await goOnFor(h, cluster, 400)
       expect(h.commandsOf(slow)).toEqual([])
-      // Once to each of the two; twice where a heartbeat overtakes what it follows on.
+      // One copy per follower, or two if a heartbeat overtakes the entries before it.
       const times = Math.round((h.rpcBytes() - sentBefore) / BYTES)
       expect(times).toBeLessThanOrEqual(2 * 2)
       await goOnFor(h, cluster, 1000)

@@ -1,4 +1,6 @@
-/** A client in the laboratory: its messages cross the world's network, and it is recorded. */
+/**
+ * A client that uses the simulated network and records its operations in the history.
+ */
 import type { Answered, Asked, Place, Random } from 'tools/lab'
 import {
   type Asked as AskedOfServer,
@@ -19,9 +21,9 @@ import type { Result } from '../src/sessions.ts'
 import type { KeyValueRequest } from './lab.ts'
 import { answeredIn, askedIn } from './recorder.ts'
 
-/** A connection that is silent for so long is taken for cut off, in ms. */
+/** A request with no response for this long is considered lost. */
 export const SILENCE_MS = 1_000
-/** How long a client of the explorer tries, in ms. */
+/** How long the explorer's clients keep retrying an operation. */
 const CLIENT_TIMEOUT_MS = 3_000
 
 /** Servers are addressed by their ids. */
@@ -54,7 +56,7 @@ class SimulatedTransport implements Transport {
       this.place.send(id, METHODS[asked.op], { ...request }, (answer) => {
         const reply = replyIn(answer as Told)
         if (reply.outcome === 'done') {
-          // In which life it answered is certain if there was but one all the while.
+          // We know which incarnation replied only if there was no restart meanwhile.
           const source = lifeOf(id) === life ? { server: id, life } : { server: id }
           this.sources.set(reply.result, source)
         }
@@ -63,7 +65,7 @@ class SimulatedTransport implements Transport {
     })
   }
 
-  /** Who gave this result. */
+  /** The server that returned this result. */
   sourceOf(result: Result): Source | undefined {
     return this.sources.get(result)
   }
@@ -74,10 +76,10 @@ interface Source {
   readonly life?: number
 }
 
-/** What a server says to a client. */
+/** A server's response to a client. */
 type Told = Answer | { readonly outcome: 'refused'; readonly reason: string }
 
-/** As the timeline calls them. */
+/** The RPC names shown in the timeline. */
 const METHODS = {
   get: 'Get',
   put: 'Put',
@@ -97,9 +99,9 @@ function replyIn(answer: Told): Reply {
   return { ...rest, leader: leaderId === null ? null : `${leaderId}` }
 }
 
-/** Writes down what it asks for and what it is told. */
+/** Records every invocation and response for the linearizability checker. */
 export class RecordedClient extends KeyValueClient {
-  /** Its place in the world: by it, it can be cut off. */
+  /** Its ID on the simulated network, used to inject faults on its links. */
   readonly id: number
   private readonly place: Place
   private readonly transport: SimulatedTransport
@@ -156,18 +158,18 @@ export class RecordedClient extends KeyValueClient {
   }
 }
 
-/** What clients of the explorer do, the likelier the more often it stands here. */
+/** The explorer's workload. Repeating an operation makes it more likely. */
 const KINDS = ['get', 'get', 'get', 'put', 'put', 'append', 'append', 'delete'] as const
-/** How often a read is answered by whichever server is asked. */
+/** The fraction of reads that any server may answer, not just the leader. */
 const FOLLOWER_CHANCE = 0.3
-/** How often somebody new does it, who knows no leader and begins at some server. */
+/** The fraction of operations sent by a new client, which starts at a random server. */
 const NEWCOMER_CHANCE = 0.2
 const MOST_SERVERS = 7
 
-/** What a client of the explorer does. */
+/** An operation in the explorer's workload. */
 type Act = Operation & Pick<ReadOptions, 'consistency'> & { readonly startsAt?: number }
 
-/** Draws an operation, now and then on a condition; version 0 is the one last seen. */
+/** A random operation, sometimes conditional. Version 0 means "the last one seen". */
 export function drawOperation(random: Random, key: string, value: string): Act {
   const op = KINDS[Math.floor(random() * KINDS.length)] ?? 'get'
   const condition: Condition = random() < 0.5 ? { absent: true } : { version: 0 }
@@ -182,7 +184,7 @@ export function drawOperation(random: Random, key: string, value: string): Act {
   } as Act
 }
 
-/** Reads of many keys, or at one server, several times in a row. */
+/** A get or list that is repeated several times, usually against one server. */
 interface DrawnRead {
   readonly operation: Operation
   readonly at: number | null
@@ -193,7 +195,7 @@ interface DrawnRead {
 const CONSISTENCIES = ['linearizable', 'linearizable', 'follower', 'stale'] as const
 const MOST_TIMES = 30
 
-/** Draws lists, or reads at whichever server. */
+/** Generates a burst of gets or lists with a random server and consistency level. */
 export function drawRead(random: Random, key: string, servers: number): DrawnRead {
   const prefixes = ['', key.slice(0, 1), key]
   const prefix = prefixes[Math.floor(random() * prefixes.length)] ?? ''
@@ -208,7 +210,7 @@ export function drawRead(random: Random, key: string, servers: number): DrawnRea
   }
 }
 
-/** A read of one key at one server, whose number somebody has typed. */
+/** A single read from a server whose ID the user typed. */
 export function readAt(
   server: string,
   key: string,
@@ -218,7 +220,7 @@ export function readAt(
   return { operation, at: Number(server) || 0, consistency, times: 1 }
 }
 
-/** A client that does what it is told, and lets every outcome pass. */
+/** Returns a function that runs operations and tolerates "not done" and "unknown". */
 export function clientAt(place: Place): (operation: object) => Promise<void> {
   const servers = place.servers.map(String)
   const beginningAt = (first: number) => {
@@ -236,7 +238,7 @@ export function clientAt(place: Place): (operation: object) => Promise<void> {
   }
   const read = async ({ operation, at, consistency, times }: DrawnRead) => {
     if (at === null) return ask(operation)
-    // It is asked first, and alone where it knows no other.
+    // The reader starts with only this server, and learns of others by redirect.
     const [server = ''] = rotated(servers, at)
     const options = { servers: [server], timeoutMs: SILENCE_MS }
     const reader = new RecordedClient(place, options)

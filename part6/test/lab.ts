@@ -1,4 +1,6 @@
-/** What the laboratory must know of this part, and all that it knows. */
+/**
+ * The adapter between this part and the simulator, which knows nothing else about it.
+ */
 import type { AppliedEntry, Part, Rule, Surroundings, View } from 'tools/lab'
 import type { Asked, Consistency } from '../src/client.ts'
 import type { Read } from '../src/kv.ts'
@@ -19,13 +21,13 @@ import { faultOf, type Request, type SessionLimits, toEntry } from '../src/sessi
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
 import { clientAt, drawOperation, drawRead, readAt } from './client.ts'
 
-/** What a client asks a server for, as http.ts has it from the request. */
+/** A client request, as http.ts parses it. */
 export interface KeyValueRequest {
   readonly asked: Asked
   readonly consistency: Consistency
 }
 
-/** What all servers of a cluster have alike. */
+/** Settings shared by all servers in a cluster. */
 export interface Settings {
   readonly lease?: boolean
   readonly sessionLimits?: SessionLimits
@@ -35,8 +37,8 @@ export interface Settings {
 }
 
 /**
- * So that sessions go all the time, and snapshots are taken and sent, in several pieces,
- * where the laboratory draws what happens.
+ * Small limits for randomized runs, so that sessions expire constantly and snapshots are
+ * taken often and sent in several chunks.
  */
 const FORGETFUL: Settings = {
   sessionLimits: { sessions: 8, bytes: 2_000, window: 8, idleMs: 2_000 },
@@ -44,11 +46,11 @@ const FORGETFUL: Settings = {
   pieceLength: 200,
 }
 
-/** Raft, and the service on top of it, as they stand together in a process. */
+/** Raft and the key-value service, wired together as in a real process. */
 export class KeyValueNode {
   readonly consensus: ConsensusModule
   readonly service: KeyValueService
-  /** Requests that are not answered yet. */
+  /** The number of pending client requests. */
   waiting = 0
   private readonly clock: Surroundings['clock']
   private readonly denied: Surroundings['denied']
@@ -80,7 +82,7 @@ export class KeyValueNode {
     })
   }
 
-  /** Whether it would answer a read now, and ask nobody. */
+  /** Whether it would serve a read right now without contacting a quorum. */
   get hasLease(): boolean {
     const { role, reads } = this.consensus
     return role === 'Leader' && reads.isLeased(this.clock.now())
@@ -137,7 +139,7 @@ export class KeyValueNode {
     })
   }
 
-  /** Notes which entry an operation became, so that it can be told what was denied. */
+  /** Tracks the request's log entry, so the simulator can check a "not done" reply. */
   private request(request: Request, answer: (reply: Answer) => void): void {
     const { lastLogIndex } = this.consensus.report()
     let index = 0
@@ -164,7 +166,7 @@ export class KeyValueNode {
   }
 }
 
-/** The state of Figure 2, and what the state machine holds. */
+/** Exposes the state from Figure 2 and the state machine to the invariant checks. */
 class NodeView implements View {
   private readonly server: ConsensusModule
   private readonly service: KeyValueService
@@ -225,42 +227,42 @@ class NodeView implements View {
     return this.node.hasLease
   }
 
-  /** The index of the last change of a key, if it holds something. */
+  /** The index of the entry that last changed a key, or null if the key is absent. */
   versionOf(key: string): number | null {
     const { result } = this.service.readStale({ op: 'get', key })
     return result.kind === 'found' ? result.version : null
   }
 }
 
-/** An operation is known by its client and its number, wherever it stands in the log. */
+/** An operation is identified by client ID and sequence number, not by log index. */
 const carriedOutOnce: Rule = {
   name: 'Carried Out Once',
-  text: 'an operation that has a number is carried out once, however often it comes',
+  text: 'an operation with a sequence number executes once, however often it is retried',
   section: '8; thesis 6.3',
   ofLogs: true,
   watch() {
-    /** By operation: the index at which it was carried out. */
+    /** The log index at which each operation was executed. */
     const known = new Map<string, number>()
     return {
       applied({ id, now }, index, { command }) {
         const request = typeof command === 'string' ? requestIn(command) : null
         if (!request || !('value' in request) || !request.session) return
-        // A key has the version of the entry that changed it.
+        // A key's version is the index of the entry that last changed it.
         if ((now as NodeView).versionOf(request.key) !== index) return
         const [client, serial] = request.session
         const first = known.get(`${client}:${serial}`) ?? index
         known.set(`${client}:${serial}`, first)
         if (first === index) return
         return (
-          `server ${id} carried out operation ${serial} of client ${client} ` +
-          `at entry ${index}, and it was carried out at entry ${first}`
+          `server ${id} executed operation ${serial} of client ${client} ` +
+          `at entry ${index}, but it was already executed at entry ${first}`
         )
       },
     }
   },
 }
 
-/** The tests of Raft submit commands that are no operations. */
+/** Returns null for the plain commands that the Raft tests submit. */
 function requestIn(command: string): Request | null {
   return command.startsWith('{"op":') ? toEntry(command) : null
 }

@@ -1,6 +1,6 @@
 /**
- * Snapshots: a log that begins after one, servers that get one, and what is left after a
- * crash. The scenarios are those of the MIT lab 6.824 (3D), and some that it has not.
+ * Snapshots: log compaction, InstallSnapshot and crash recovery. The scenarios come from
+ * the MIT 6.824 lab (3D), with some additions.
  */
 import { expect, test } from 'vitest'
 import type { Position } from '../src/raft.ts'
@@ -10,20 +10,19 @@ import { Load } from './load.ts'
 
 const ELECTION_MS = 1_000
 const ROUNDS = 30
-/** So many commands between two snapshots. */
 const EVERY = 10
-/** What a log may take, in characters of its entries. */
+/** The maximum size of a log, in characters. */
 const MAX_LOG = 2_000
 
-/** Logs keep next to nothing after a snapshot, which goes in several pieces. */
+/** Logs keep almost nothing after a snapshot, and snapshots take several chunks. */
 const BY_HAND: HarnessOptions = {
   settings: { pieceLength: 40, minSnapshotLength: 4_000 },
 }
 
-/** In virtual time alone: many rounds, or many pieces, which a file is too short for. */
+/** Simulator only: these scenarios have too many rounds or chunks for real files. */
 const IN_PIECES: HarnessOptions = { ...BY_HAND, network: 'simulated' }
 
-/** What happens to a follower in each round. */
+/** Injects a fault into a follower. @returns a function that repairs it. */
 type Trouble = (h: Harness, id: number) => Promise<() => Promise<void> | void>
 
 const cutOff: Trouble = async (h, id) => {
@@ -38,7 +37,7 @@ const crash: Trouble = async (h, id) => {
 
 const nothing: Trouble = async () => () => {}
 
-/** In each round a follower misses what happens, and a snapshot takes its place meanwhile. */
+/** In each round, a follower misses some entries and the others compact them away. */
 async function rounds(h: Harness, trouble: Trouble): Promise<void> {
   const client = h.client({ timeoutMs: 60_000 })
   for (let round = 0; round < ROUNDS; round += 1) {
@@ -61,34 +60,34 @@ function lengthOf(h: Harness, id: number): number {
   return JSON.stringify(h.consensus(id).log).length
 }
 
-/** Lets time pass until a first piece has come, and not the last. */
+/** Waits until a server has received some chunks of a snapshot, but not all. */
 async function untilItArrives(h: Harness, id: number): Promise<void> {
   for (let i = 0; i < 5_000; i += 1) {
     if (h.consensus(id).snapshots.isArriving) return
     await h.sleepMs(1)
   }
-  throw new Error(`server ${id} gets no snapshot`)
+  throw new Error(`server ${id} never started receiving a snapshot`)
 }
 
-/** Lets time pass until all servers have applied what one has committed by now. */
+/** Waits until every server has applied up to this server's current commit index. */
 async function allHave(h: Harness, id: number): Promise<void> {
   const { commitIndex } = h.report(id)
   for (let i = 0; i < 100; i += 1) {
     if (h.ids.every((each) => h.report(each).lastApplied >= commitIndex)) return
     await h.sleepMs(100)
   }
-  throw new Error(`not all servers have entry ${commitIndex}`)
+  throw new Error(`not all servers applied entry ${commitIndex}`)
 }
 
 scenario(
-  'a log is cut, round after round',
+  'the log is compacted repeatedly',
   3,
   async (h) => rounds(h, nothing),
   IN_PIECES,
 )
 
 scenario(
-  'a follower that was cut off gets a snapshot',
+  'a disconnected follower catches up from a snapshot',
   3,
   async (h) => {
     await rounds(h, cutOff)
@@ -99,14 +98,14 @@ scenario(
 )
 
 scenario(
-  'a follower that crashed gets a snapshot',
+  'a crashed follower catches up from a snapshot',
   3,
   async (h) => rounds(h, crash),
   IN_PIECES,
 )
 
 scenario(
-  'snapshots get through where messages are lost, late and doubled',
+  'snapshots are installed despite lost, delayed and duplicated messages',
   3,
   async (h) => {
     h.setReliable(false)
@@ -116,7 +115,7 @@ scenario(
 )
 
 scenario(
-  'the index does not go back when all crash',
+  'log indexes keep increasing after the whole cluster crashes',
   3,
   async (h) => {
     const client = h.client()
@@ -156,7 +155,7 @@ scenario(
 )
 
 scenario(
-  'a snapshot that is asked for cuts the log, however short that is',
+  'a manual snapshot compacts even a short log',
   3,
   async (h) => {
     const client = h.client()
@@ -175,7 +174,7 @@ scenario(
 )
 
 scenario(
-  'the log stays below twice the threshold by itself',
+  'automatic snapshots keep the log below twice the threshold',
   3,
   async (h) => {
     const client = h.client()
@@ -190,7 +189,7 @@ scenario(
 )
 
 scenario(
-  'an answer that a snapshot holds is given again',
+  'a retry is deduplicated by a session restored from a snapshot',
   3,
   async (h) => {
     const client = h.client()
@@ -209,7 +208,7 @@ scenario(
   BY_HAND,
 )
 
-/** The leader, and a follower that needs a snapshot as soon as it is let back. */
+/** Isolates a follower until it can catch up only from a snapshot. */
 async function oneBehind(
   h: Harness,
 ): Promise<{ readonly leader: number; readonly follower: number }> {
@@ -223,7 +222,7 @@ async function oneBehind(
 }
 
 scenario(
-  'a follower that restarts in the middle of a snapshot begins again',
+  'a snapshot transfer starts over when the follower restarts',
   3,
   async (h) => {
     const { leader, follower } = await oneBehind(h)
@@ -239,7 +238,7 @@ scenario(
 )
 
 scenario(
-  'a leader that crashes in the middle of sending one is followed by another',
+  'a new leader takes over when the leader crashes during a snapshot transfer',
   3,
   async (h) => {
     const { leader, follower } = await oneBehind(h)
@@ -256,7 +255,7 @@ scenario(
 )
 
 scenario(
-  'a snapshot that arrives stands for more than one that is taken meanwhile',
+  'an incoming snapshot supersedes an older local one',
   3,
   async (h) => {
     const { leader, follower } = await oneBehind(h)
@@ -270,7 +269,7 @@ scenario(
 )
 
 scenario(
-  'the cluster goes on while a long snapshot goes over a slow link',
+  'the cluster keeps working while a large snapshot crosses a slow link',
   3,
   async (h) => {
     const client = h.client()
@@ -289,7 +288,7 @@ scenario(
     }
     expect(h.report(follower).snapshotIndex).toBe(0)
     await allHave(h, leader)
-    // 1 MB at 250,000 bytes a second, and hardly more than once.
+    // 1 MB at 250 kB/s takes 4 s, which leaves little room for resends.
     expect(h.nowMs() - startedAt).toBeLessThan(7_000)
     expect(await h.checkSingleLeader()).toEqual({ id: leader, term })
   },
@@ -300,7 +299,7 @@ scenario(
 )
 
 scenario(
-  'two snapshots in short time: the follower has what the later one stands for',
+  'a follower catches up when the leader takes a second snapshot mid-transfer',
   3,
   async (h) => {
     const { leader, follower } = await oneBehind(h)
@@ -309,7 +308,7 @@ scenario(
     const client = h.client()
     for (let i = 0; i < EVERY; i += 1) await client.put('x', `${i}`)
     const later = await h.snapshot(leader)
-    // In the midst of the first one, which is sent to its end.
+    // The first transfer is still in progress, and will run to completion.
     expect(h.report(follower).snapshotIndex).toBe(0)
     await allHave(h, leader)
     expect(h.report(follower).lastApplied).toBeGreaterThanOrEqual(Number(later))
@@ -319,14 +318,14 @@ scenario(
 )
 
 scenario(
-  'a retry at who leads with a leader’s snapshot gets the first answer',
+  'a leader that installed a snapshot answers a retry with the original result',
   3,
   async (h) => {
     const client = h.client({ timeoutMs: 60_000 })
     await client.put('x', '')
     const { leader, follower } = await oneBehind(h)
     const others = h.ids.filter((id) => id !== follower)
-    // It is carried out, and whoever has done so cannot say it.
+    // The append executes, but the client never gets the response.
     for (const id of others) h.cutLink(id, client.id)
     const append = client.append('x', 'once ')
     await h.sleepMs(100)
@@ -338,7 +337,7 @@ scenario(
     await allHave(h, last)
     await h.sleepMs(100)
     if (last !== follower) await h.crashPeer(last)
-    // Nobody else can be elected: what others ask is lost.
+    // Drop the others' requests, so that only this follower can win an election.
     for (const id of others) h.peerDropCallsAfterN(id, 0)
     for (let i = 0; i < 200 && !h.report(follower).isLeader; i += 1) await h.sleepMs(100)
     expect(h.report(follower).isLeader).toBe(true)
@@ -349,7 +348,7 @@ scenario(
 )
 
 scenario(
-  'who reads at a follower that gets a snapshot sees the past, or all, and never a part',
+  'reads at a follower never see a partially installed snapshot',
   3,
   async (h) => {
     const { leader, follower } = await oneBehind(h)
@@ -364,7 +363,7 @@ scenario(
       lists += 1
     }
     expect(lists).toBeGreaterThan(1)
-    // Confirmed by the leader, it waits for what the snapshot stands for.
+    // The follower read waited for the snapshot to be installed.
     expect(await asked).toHaveLength(50)
     await allHave(h, leader)
     expect(await reader.list('key-', { consistency: 'stale' })).toHaveLength(50)
@@ -372,11 +371,11 @@ scenario(
   IN_PIECES,
 )
 
-/** What follows on all keys of these is in the log alone. */
+/** The configuration and position of the prebuilt snapshot below. */
 const MANY: Position = { index: 5, term: 1 }
 const PAIR_LENGTH = 100_000
 
-/** A disk with a snapshot of so many characters, as `Sessions` writes it. */
+/** A disk with a snapshot of `length` characters, in the format `Sessions` writes. */
 function diskWith(length: number): MemoryStorage {
   const storage = new MemoryStorage()
   storage.saveTermAndVote(MANY.term, null)
@@ -395,15 +394,15 @@ function diskWith(length: number): MemoryStorage {
   return storage
 }
 
-/** More takes a minute: all that is sent is written to the test log, too. */
+/** A larger snapshot would take a minute, because every message is also logged. */
 const LONG = 20_000_000
 const BYTES_PER_SECOND = 2_000_000
 
-// With one seed, for the same reason.
-test('a follower behind a slow link gets 20 MB, and the cluster goes on meanwhile', async () => {
+// Runs with a single seed for the same reason.
+test('a follower on a slow link installs 20 MB without stalling the cluster', async () => {
   const h = await Harness.create(3, {
     network: 'simulated',
-    // The last one is empty, and so cannot be elected.
+    // The last server's log is empty, so it can't be elected.
     openStorage: (id) => (id === 2 ? new MemoryStorage() : diskWith(LONG)),
   })
   const { id: leader, term } = await h.checkSingleLeader()
@@ -423,21 +422,21 @@ test('a follower behind a slow link gets 20 MB, and the cluster goes on meanwhil
     await h.sleepMs(100)
   }
   expect(h.report(follower).snapshotIndex).toBe(MANY.index)
-  // As long as its bytes take on that link, and the turns between its pieces.
+  // The raw transfer time, plus 30% for the round trips between chunks.
   expect(h.nowMs() - startedAt).toBeLessThan(1.3 * (LONG / BYTES_PER_SECOND) * 1_000)
   await allHave(h, leader)
   expect(await h.checkSingleLeader()).toEqual({ id: leader, term })
 })
 
-// Those of the MIT lab: kvraft B, with a stricter bound for the log.
+// Scenarios from the MIT lab, kvraft part B, with a stricter bound on the log.
 
-/** So little that snapshots are taken all the time. */
+/** A threshold so low that servers take snapshots constantly. */
 const ALL_THE_TIME: HarnessOptions = {
   settings: { minSnapshotLength: 1_000, pieceLength: 200 },
 }
 
 scenario(
-  'one key takes no more than 500 bytes of snapshot, and twice the threshold of log',
+  'with one key, the snapshot stays within 500 bytes and the log stays bounded',
   3,
   async (h) => {
     const client = h.client()
@@ -458,7 +457,7 @@ scenario(
 )
 
 scenario(
-  'a thousand operations wait for no snapshot',
+  'a thousand operations never wait for a snapshot',
   3,
   async (h) => {
     const client = h.client()
@@ -473,7 +472,7 @@ scenario(
 )
 
 scenario(
-  'a majority that needs who has missed all gives it a snapshot, and goes on',
+  'a lagging server installs a snapshot to complete a majority',
   3,
   async (h) => {
     const client = h.client()
@@ -499,7 +498,7 @@ scenario(
   ALL_THE_TIME,
 )
 
-/** Splits the servers anew, by chance, and then lets them be whole for a moment. */
+/** Partitions the servers at random for a while, then heals the network. */
 async function split(h: Harness): Promise<void> {
   const sides: number[][] = [[], []]
   for (const id of h.ids) sides[h.chance() < 0.5 ? 0 : 1]?.push(id)
@@ -519,12 +518,12 @@ for (const [clients, servers, keys, troubles] of [
   const has = (trouble: string) => (troubles as readonly string[]).includes(trouble)
   const who = clients === 1 ? 'one client' : `${clients} clients`
   scenario(
-    `snapshots all the time: ${who} of ${servers} servers, ${troubles.join(', ')}`,
+    `frequent snapshots: ${who}, ${servers} servers, ${troubles.join(', ')}`,
     servers,
     async (h) => {
       h.setReliable(!has('an unreliable network'))
       const load = new Load(h, { clients, keys })
-      // Many do as much in one round as few in three.
+      // With many clients, one round generates enough load.
       for (let i = 0; i < (clients > 5 ? 1 : 3); i += 1) {
         await h.sleepMs(ELECTION_MS)
         if (has('partitions')) await split(h)

@@ -1,6 +1,6 @@
 /**
- * Where a log begins after a snapshot (section 7): the rules of terms and indexes there,
- * one server at a time.
+ * Single-server tests for snapshots (§7): terms and indexes at the boundary between the
+ * snapshot and the log, and InstallSnapshot.
  */
 import { silentLogger, VirtualClock } from 'tools/lab'
 import { expect, test } from 'vitest'
@@ -17,15 +17,15 @@ import {
 import { MemoryStorage } from '../src/storage.ts'
 import { membersOf } from './single.ts'
 
-/** With `random` at 0 every election timer runs this long. */
+/** The election timeout when `random` returns 0. */
 const TIMEOUT_MS = 150
-/** A snapshot of a few pieces takes no longer. */
+/** Long enough to write a snapshot of a few chunks. */
 const TAKEN_MS = 20
 const NOW = { index: 0, configuration: { members: membersOf(3), removed: [] } }
 const SNAPSHOT = { index: 5, term: 2, placed: NOW }
 const CANDIDATE = { candidateId: 1, isHandover: false }
 
-/** Entries of these terms, each with a command that names its index and term. */
+/** One entry per given term, each with a command that names its index and term. */
 const entriesAfter = (index: number, ...terms: number[]): LogEntry[] =>
   terms.map((term, i) => ({ command: `${index + 1 + i} of ${term}`, term }))
 
@@ -35,7 +35,7 @@ interface Sent<Args, Reply> {
   readonly reply: (reply: Reply) => void
 }
 
-/** A life of server 0 of three. What it applies, and what it is brought, are its lines. */
+/** Starts server 0 of three. Its state machine is a list of lines, one per command. */
 function serverOn(storage: MemoryStorage, minSnapshotLength = 0) {
   const clock = new VirtualClock()
   const votes: Sent<RequestVoteArgs, RequestVoteReply>[] = []
@@ -49,7 +49,7 @@ function serverOn(storage: MemoryStorage, minSnapshotLength = 0) {
     connect: (others) =>
       others.map(({ id: to }) => ({
         id: to,
-        // Whoever is asked would vote for this server.
+        // Every peer grants pre-votes.
         preVote: ({ term }, reply) => reply({ term: term - 1, voteGranted: true }),
         requestVote: (args, reply) => votes.push({ to, args, reply }),
         appendEntries: (args, reply) => appends.push({ to, args, reply }),
@@ -139,13 +139,13 @@ const piece = (
   done,
 })
 
-/** All of one, in a single piece. */
+/** A complete snapshot in one chunk. */
 const whole = (term: number, last: Position) => piece(term, last, 0, 'all\n', true)
 
 const terms = ({ server }: { server: ConsensusModule }) =>
   server.log.map(({ term }) => term)
 
-test('a log that begins after a snapshot ends there when it is empty (7)', () => {
+test('an empty log ends at the last index of the snapshot (7)', () => {
   const { server } = serverAfterSnapshot()
   expect(server.report()).toMatchObject({
     commitIndex: 5,
@@ -156,7 +156,7 @@ test('a log that begins after a snapshot ends there when it is empty (7)', () =>
   })
 })
 
-test('the first entry after a snapshot follows on its last term (5.3)', () => {
+test('the entry after a snapshot must match its last term (5.3)', () => {
   const { server } = serverAfterSnapshot()
   expect(server.appendEntries(append(3, 5, 1, 3))?.success).toBe(false)
   expect(server.appendEntries(append(3, 5, 3, 3))?.success).toBe(false)
@@ -164,7 +164,7 @@ test('the first entry after a snapshot follows on its last term (5.3)', () => {
   expect(server.log).toEqual(entriesAfter(5, 3))
 })
 
-test('what a snapshot stands for agrees with every leader, whatever is said of it', () => {
+test('a prevLogIndex inside the snapshot always passes the log check', () => {
   const { server } = serverAfterSnapshot(3)
   for (const prevLogIndex of [0, 1, 4]) {
     const late = append(3, prevLogIndex, prevLogIndex === 0 ? 0 : 1)
@@ -173,7 +173,7 @@ test('what a snapshot stands for agrees with every leader, whatever is said of i
   expect(server.log).toEqual(entriesAfter(5, 3))
 })
 
-test('of entries that begin before the snapshot’s end, those after it are taken', () => {
+test('a follower skips entries that its snapshot covers and appends the rest', () => {
   const { server, storage } = serverAfterSnapshot()
   const args = append(3, 3, 1, 2, 2, 3, 3)
   expect(server.appendEntries(args)?.success).toBe(true)
@@ -181,7 +181,7 @@ test('of entries that begin before the snapshot’s end, those after it are take
   expect(storage.load().log).toEqual(entriesAfter(5, 3, 3))
 })
 
-test('entries that end before the snapshot’s end remove nothing and add nothing', () => {
+test('entries entirely inside the snapshot leave the log unchanged', () => {
   const { server } = serverAfterSnapshot(2, 3)
   for (const args of [
     append(3, 0, 0, 1, 1),
@@ -193,14 +193,14 @@ test('entries that end before the snapshot’s end remove nothing and add nothin
   }
 })
 
-test('a conflict right after a snapshot replaces all of the log', () => {
+test('a conflict right after a snapshot replaces the whole log', () => {
   const { server, storage } = serverAfterSnapshot(2, 2)
   expect(server.appendEntries(append(4, 3, 1, 2, 2, 4))?.success).toBe(true)
   expect(server.log).toEqual(entriesAfter(5, 4))
   expect(storage.load()).toMatchObject({ base: SNAPSHOT, log: entriesAfter(5, 4) })
 })
 
-test('a message that speaks of what a snapshot stands for commits nothing anew', () => {
+test('a request that ends inside the snapshot commits nothing new', () => {
   const { server, applied } = serverAfterSnapshot(3)
   server.appendEntries({ ...append(3, 2, 1, 1, 2), leaderCommit: 9 })
   expect(server.report()).toMatchObject({ commitIndex: 5, lastApplied: 5 })
@@ -209,15 +209,15 @@ test('a message that speaks of what a snapshot stands for commits nothing anew',
   expect(applied).toEqual([6])
 })
 
-test('a hint does not name an entry before the snapshot’s last (5.3)', () => {
+test('a conflict hint never points before the last index of the snapshot (5.3)', () => {
   const { server } = serverAfterSnapshot(2, 2)
-  // All that the log has is of the term that conflicts, and so is the snapshot's last.
+  // The whole log is from the conflicting term, and so is the snapshot's last entry.
   expect(server.appendEntries(append(4, 7, 3))).toMatchObject({
     success: false,
     conflictTerm: 2,
     conflictIndex: 5,
   })
-  // The term that conflicts begins in the log.
+  // Here the conflicting term starts after the snapshot.
   const { server: other } = serverAfterSnapshot(3, 3)
   expect(other.appendEntries(append(4, 7, 4))).toMatchObject({
     conflictTerm: 3,
@@ -225,7 +225,7 @@ test('a hint does not name an entry before the snapshot’s last (5.3)', () => {
   })
 })
 
-test('a log that is empty after a snapshot names its end as too short (5.3)', () => {
+test('an empty log hints at the index after the snapshot (5.3)', () => {
   const { server } = serverAfterSnapshot()
   expect(server.appendEntries(append(4, 8, 3))).toMatchObject({
     success: false,
@@ -234,8 +234,8 @@ test('a log that is empty after a snapshot names its end as too short (5.3)', ()
   })
 })
 
-// Not as in part6: a candidate says whether its leader asked for the election.
-test('a vote is compared with the snapshot’s last entry when the log is empty (5.4.1)', () => {
+// Not as in part6: a vote request says whether it is for a leadership transfer.
+test('a voter with an empty log compares against its snapshot (5.4.1)', () => {
   const { server } = serverAfterSnapshot()
   const ask = (term: number, lastLogIndex: number, lastLogTerm: number) =>
     server.requestVote({ ...CANDIDATE, term, lastLogIndex, lastLogTerm })?.voteGranted
@@ -245,8 +245,8 @@ test('a vote is compared with the snapshot’s last entry when the log is empty 
   expect(ask(7, 1, 3)).toBe(true)
 })
 
-// Not as in part6: a candidate says whether its leader asked for the election.
-test('a candidate whose log is empty stands for election with the snapshot’s last entry', () => {
+// Not as in part6: a vote request says whether it is for a leadership transfer.
+test('a candidate with an empty log sends the last index and term of its snapshot', () => {
   const { clock, votes } = serverAfterSnapshot()
   clock.advance(TIMEOUT_MS)
   expect(votes.map(({ args }) => args)).toEqual(
@@ -260,7 +260,7 @@ test('a candidate whose log is empty stands for election with the snapshot’s l
   )
 })
 
-/** Leads term 4. Its log begins after the snapshot, and ends with that term's first entry. */
+/** A leader of term 4 whose log starts after the snapshot and ends with its no-op. */
 function leaderAfterSnapshot(...terms: number[]) {
   const life = serverAfterSnapshot(...terms)
   const { clock, votes, appends } = life
@@ -271,7 +271,7 @@ function leaderAfterSnapshot(...terms: number[]) {
   return { ...life, heartbeat, entries, entriesToOther }
 }
 
-test('a leader’s first entry after a snapshot is sent with the snapshot’s last term', () => {
+test('the first entry after a snapshot is sent with its last term as prevLogTerm', () => {
   const { heartbeat, entries } = leaderAfterSnapshot()
   expect(heartbeat?.args).toMatchObject({ prevLogIndex: 5, prevLogTerm: 2 })
   expect(entries?.args).toMatchObject({
@@ -281,7 +281,7 @@ test('a leader’s first entry after a snapshot is sent with the snapshot’s la
   })
 })
 
-/** How a leader goes on to its first peer, after that has refused. */
+/** A leader whose first peer has just rejected its entries with this hint. */
 function afterRefusal(conflictTerm: number, conflictIndex: number) {
   const leader = leaderAfterSnapshot(3)
   const refusal = { term: 4, success: false, conflictTerm, conflictIndex }
@@ -289,14 +289,14 @@ function afterRefusal(conflictTerm: number, conflictIndex: number) {
   return leader
 }
 
-test('a follower whose log ends where the snapshot does gets entries, and no snapshot', () => {
+test('a follower whose log reaches the end of the snapshot gets only entries', () => {
   const { appends, pieces } = afterRefusal(0, 6)
   expect(appends.at(-1)?.args).toMatchObject({ prevLogIndex: 5, prevLogTerm: 2 })
   expect(appends.at(-1)?.args.entries).toHaveLength(2)
   expect(pieces).toEqual([])
 })
 
-test('a follower that lacks the snapshot’s last entry gets the snapshot', () => {
+test('a follower that lacks the last entry of the snapshot gets the snapshot', () => {
   const { server, appends, pieces } = afterRefusal(0, 5)
   expect(appends).toEqual([])
   const [first] = pieces
@@ -306,32 +306,32 @@ test('a follower that lacks the snapshot’s last entry gets the snapshot', () =
   expect(server.nextIndex.get(1)).toBe(6)
 })
 
-test('a conflict in the snapshot’s last term may end with its last entry (5.3)', () => {
+test('a conflict in the last term of the snapshot is retried at its last index (5.3)', () => {
   const { appends, pieces } = afterRefusal(2, 3)
   expect(appends.at(-1)?.args).toMatchObject({ prevLogIndex: 5, prevLogTerm: 2 })
   expect(pieces).toEqual([])
 })
 
-test('a conflict in a term from before the snapshot’s last needs the snapshot', () => {
+test('a conflict in an earlier term requires the snapshot', () => {
   const { pieces } = afterRefusal(1, 2)
   expect(pieces[0]?.args).toMatchObject({ lastIncludedIndex: 5, lastIncludedTerm: 2 })
 })
 
-test('heartbeats stand before everything while a snapshot is on its way', () => {
+test('heartbeats use prevLogIndex 0 while a snapshot is in flight', () => {
   const { clock, appends } = afterRefusal(0, 1)
   clock.advance(50)
   const [heartbeat] = appends.filter(({ to }) => to === 1)
   expect(heartbeat?.args).toMatchObject({ prevLogIndex: 0, prevLogTerm: 0, entries: [] })
 })
 
-test('after a snapshot a follower is sent what follows on it', () => {
+test('replication resumes after the snapshot is installed', () => {
   const { server, appends, pieces } = afterRefusal(0, 1)
   pieces[0]?.reply({ term: 4, installed: true, received: 0 })
   expect(server.matchIndex.get(1)).toBe(5)
   expect(appends.at(-1)?.args).toMatchObject({ prevLogIndex: 5, prevLogTerm: 2 })
 })
 
-test('the next piece begins where the follower says, though it was sent before', () => {
+test('the next chunk starts at the offset the follower reports, even if already sent', () => {
   const { pieces } = afterRefusal(0, 1)
   for (const received of [5, 0, 5]) {
     pieces.at(-1)?.reply({ term: 4, installed: false, received })
@@ -340,21 +340,21 @@ test('the next piece begins where the follower says, though it was sent before',
   expect(pieces).toHaveLength(4)
 })
 
-test('a snapshot that is being sent is sent to its end, though there is a later one', () => {
+test('a snapshot transfer finishes even if the leader takes a newer snapshot', () => {
   const { server, clock, pieces, entriesToOther } = afterRefusal(0, 1)
-  // With what the other holds it commits, and takes a snapshot of its own.
+  // The other follower's reply commits the entries and triggers a new snapshot.
   entriesToOther?.reply({ term: 4, success: true })
   clock.advance(TAKEN_MS)
   expect(server.report()).toMatchObject({ snapshotIndex: 7, firstLogIndex: 8 })
   pieces[0]?.reply({ term: 4, installed: false, received: 5 })
   expect(pieces[1]?.args).toMatchObject({ lastIncludedIndex: 5, data: 'entries\n' })
-  // What follows on it is not in the log any more: the later one is next.
+  // The entries after it have been compacted, so the newer snapshot goes next.
   pieces[1]?.reply({ term: 4, installed: true, received: 0 })
   expect(server.matchIndex.get(1)).toBe(5)
   expect(pieces[2]?.args).toMatchObject({ lastIncludedIndex: 7, offset: 0 })
 })
 
-test('an answer to a piece that comes late, or twice, sends nothing', () => {
+test('a late or duplicated reply to a chunk sends nothing', () => {
   const { pieces, appends } = afterRefusal(0, 1)
   const lost = { term: 4, installed: false, received: 0 }
   pieces[0]?.reply(lost)
@@ -364,7 +364,7 @@ test('an answer to a piece that comes late, or twice, sends nothing', () => {
   expect(appends).toEqual([])
 })
 
-test('answers to a leader that was deposed send no piece', () => {
+test('a deposed leader sends no more chunks', () => {
   const { server, pieces } = afterRefusal(0, 1)
   server.appendEntries(append(5, 0, 0))
   pieces[0]?.reply({ term: 4, installed: false, received: 0 })
@@ -372,24 +372,24 @@ test('answers to a leader that was deposed send no piece', () => {
   expect(server.snapshots.isSending).toBe(false)
 })
 
-test('who answers a piece with a later term deposes the leader (5.1)', () => {
+test('a higher term in the reply to a chunk deposes the leader (5.1)', () => {
   const { server, pieces } = afterRefusal(0, 1)
   pieces[0]?.reply({ term: 9, installed: false, received: 0 })
   expect(server.report()).toMatchObject({ role: 'Follower', term: 9 })
   expect(pieces).toHaveLength(1)
 })
 
-test('a heartbeat that is answered, and the piece is not, is followed by a question', () => {
+test('a leader probes when a heartbeat is acknowledged but the chunk is not', () => {
   const { clock, appends, pieces } = afterRefusal(0, 1)
   clock.advance(50)
   appends.find(({ to }) => to === 1)?.reply({ term: 4, success: true })
   expect(pieces[1]?.args).toMatchObject({ offset: 0, data: '', done: false })
-  // The answer to that says whether the piece has come.
+  // The reply to the probe shows whether the chunk arrived.
   pieces[1]?.reply({ term: 4, installed: false, received: 0 })
   expect(pieces[2]?.args).toMatchObject({ data: 'five\n', offset: 0 })
 })
 
-test('a follower lets a snapshot replace a log that ends before it (Figure 13, step 7)', () => {
+test('a snapshot replaces a log that ends before it (Figure 13, step 7)', () => {
   const follower = serverOn(new MemoryStorage())
   const { server, state, storage } = follower
   server.appendEntries(append(1, 0, 0, 1, 1))
@@ -408,7 +408,7 @@ test('a follower lets a snapshot replace a log that ends before it (Figure 13, s
   expect(storage.load()).toMatchObject({ base: last, log: [] })
 })
 
-test('entries after the snapshot’s last are kept if that is in the log (step 6)', () => {
+test('entries after a snapshot are kept if its last entry matches (step 6)', () => {
   const follower = serverOn(new MemoryStorage())
   const { server, storage } = follower
   server.appendEntries(append(2, 0, 0, 1, 2, 2, 2))
@@ -417,7 +417,7 @@ test('entries after the snapshot’s last are kept if that is in the log (step 6
   expect(storage.load().log).toEqual(entriesAfter(2, 2, 2))
 })
 
-test('a log that has another entry at the snapshot’s last is gone, all of it (step 7)', () => {
+test('the whole log is discarded if it conflicts with the snapshot (step 7)', () => {
   const follower = serverOn(new MemoryStorage())
   const { server, storage } = follower
   server.appendEntries(append(1, 0, 0, 1, 1, 1, 1))
@@ -426,7 +426,7 @@ test('a log that has another entry at the snapshot’s last is gone, all of it (
   expect(storage.load()).toMatchObject({ base: { index: 2, term: 2 }, log: [] })
 })
 
-test('a log that ends with the snapshot’s last entry is empty after it', () => {
+test('a log that ends exactly at the snapshot becomes empty', () => {
   const follower = serverOn(new MemoryStorage())
   const { server, storage } = follower
   server.appendEntries(append(2, 0, 0, 1, 2))
@@ -435,7 +435,7 @@ test('a log that ends with the snapshot’s last entry is empty after it', () =>
   expect(storage.load()).toMatchObject({ base: { index: 2, term: 2 }, log: [] })
 })
 
-test('after a snapshot the next entry is applied, and none that it stands for', () => {
+test('applying resumes with the first entry after the snapshot', () => {
   const { server, applied, state } = serverOn(new MemoryStorage())
   server.appendEntries({ ...append(1, 0, 0, 1, 1, 1, 1), leaderCommit: 1 })
   server.installSnapshot(whole(1, { index: 3, term: 1 }))
@@ -444,7 +444,7 @@ test('after a snapshot the next entry is applied, and none that it stands for', 
   expect(state()).toBe('all\n4 of 1\n5 of 1\n')
 })
 
-test('a snapshot of what is committed here changes nothing, nor sets anything back', () => {
+test('a snapshot of already committed entries changes nothing', () => {
   const { server, state } = serverOn(new MemoryStorage())
   server.appendEntries({ ...append(1, 0, 0, 1, 1, 1), leaderCommit: 2 })
   const before = { ...server.report() }
@@ -457,7 +457,7 @@ test('a snapshot of what is committed here changes nothing, nor sets anything ba
   expect(state()).toBe('1 of 1\n2 of 1\n')
 })
 
-test('the last piece that comes twice is acknowledged, and changes nothing', () => {
+test('a duplicated final chunk is acknowledged and changes nothing', () => {
   const { server, state } = serverOn(new MemoryStorage())
   const last = { index: 3, term: 1 }
   server.installSnapshot(whole(1, last))
@@ -467,7 +467,7 @@ test('the last piece that comes twice is acknowledged, and changes nothing', () 
   expect(state()).toBe('all\n4 of 1\n')
 })
 
-test('one that is not complete changes nothing', () => {
+test('an incomplete snapshot changes nothing', () => {
   const { server, state } = serverOn(new MemoryStorage())
   server.appendEntries({ ...append(1, 0, 0, 1), leaderCommit: 1 })
   server.installSnapshot(piece(1, SNAPSHOT, 0, 'a\n', false))
@@ -475,7 +475,7 @@ test('one that is not complete changes nothing', () => {
   expect(state()).toBe('1 of 1\n')
 })
 
-/** A follower that has been sent two pieces of a snapshot, four characters. */
+/** A follower that has received two chunks of a snapshot, four characters in all. */
 function followerOfTwoPieces() {
   const follower = serverOn(new MemoryStorage())
   const receive = (offset: number, data: string, done = false) =>
@@ -485,7 +485,7 @@ function followerOfTwoPieces() {
   return { ...follower, receive }
 }
 
-test('a piece that comes late, or twice, is not there twice', () => {
+test('a late or duplicated chunk is not stored twice', () => {
   const { receive, state } = followerOfTwoPieces()
   for (const [offset, data] of [
     [0, 'a\n'],
@@ -497,7 +497,7 @@ test('a piece that comes late, or twice, is not there twice', () => {
   expect(state()).toBe('a\nb\nc\n')
 })
 
-test('a piece that comes before those between is not taken, nor the last one', () => {
+test('a chunk that leaves a gap is ignored, even the final one', () => {
   const { receive, state } = followerOfTwoPieces()
   expect(receive(6, 'd\n')).toMatchObject({ received: 4 })
   expect(receive(6, 'd\n', true)).toMatchObject({ installed: false, received: 4 })
@@ -506,27 +506,27 @@ test('a piece that comes before those between is not taken, nor the last one', (
   expect(state()).toBe('a\nb\nc\nd\n')
 })
 
-test('a snapshot that nothing has come of begins with its first piece', () => {
+test('a snapshot transfer must start at offset 0', () => {
   const { server } = serverOn(new MemoryStorage())
   const later = piece(1, SNAPSHOT, 2, 'b\n', true)
   expect(server.installSnapshot(later)).toMatchObject({ installed: false, received: 0 })
   expect(server.snapshots.isArriving).toBe(false)
 })
 
-test('a question says how much has come, and takes nothing', () => {
+test('a probe reports the received offset and stores nothing', () => {
   const { receive } = followerOfTwoPieces()
   for (const offset of [0, 2, 4, 99]) {
     expect(receive(offset, '')).toMatchObject({ installed: false, received: 4 })
   }
 })
 
-test('a question does not begin a snapshot', () => {
+test('a probe does not start a snapshot transfer', () => {
   const { server } = serverOn(new MemoryStorage())
   server.installSnapshot(piece(1, SNAPSHOT, 0, '', false))
   expect(server.snapshots.isArriving).toBe(false)
 })
 
-test('one that arrives is given up when the server takes one that stands for as much', () => {
+test('an incoming snapshot is abandoned once a local one covers as much', () => {
   const { server, clock } = followerOfTwoPieces()
   server.appendEntries({ ...append(1, 0, 0, 1, 1, 1, 1), leaderCommit: 4 })
   server.takeSnapshot()
@@ -537,7 +537,7 @@ test('one that arrives is given up when the server takes one that stands for as 
   expect(server.snapshots.isArriving).toBe(false)
 })
 
-test('a snapshot that says nothing is one', () => {
+test('an empty snapshot is valid', () => {
   const { server, state } = serverOn(new MemoryStorage())
   server.appendEntries({ ...append(1, 0, 0, 1), leaderCommit: 1 })
   const reply = server.installSnapshot(piece(1, SNAPSHOT, 0, '', true))
@@ -545,7 +545,7 @@ test('a snapshot that says nothing is one', () => {
   expect(state()).toBe('')
 })
 
-test('of two snapshots of one leader the later one is taken, whichever came first', () => {
+test('the newer of two snapshots from one leader wins, in any arrival order', () => {
   const later = { index: 8, term: 2 }
   const { server, receive, state } = followerOfTwoPieces()
   expect(server.installSnapshot(piece(1, later, 2, 'x\n', true))).toMatchObject({
@@ -554,7 +554,7 @@ test('of two snapshots of one leader the later one is taken, whichever came firs
   expect(server.installSnapshot(piece(1, later, 0, 'x\n', false))).toMatchObject({
     received: 2,
   })
-  // What is left of the earlier one is late.
+  // The remaining chunks of the older snapshot are now stale.
   expect(receive(0, 'a\n')).toMatchObject({ received: 0 })
   expect(receive(4, 'c\n', true)).toMatchObject({ installed: false, received: 0 })
   expect(server.installSnapshot(piece(1, later, 2, 'y\n', true))).toMatchObject({
@@ -565,9 +565,9 @@ test('of two snapshots of one leader the later one is taken, whichever came firs
 })
 
 test.each([
-  ['hears of the next one', false],
-  ['stood for election in the term of the next one', true],
-])('pieces of two leaders do not make one snapshot: the follower %s', (_, stands) => {
+  ['hears from the new leader', false],
+  ['was a candidate in the new term', true],
+])('chunks from two leaders are never mixed: the follower %s', (_, stands) => {
   const { server, clock, state } = followerOfTwoPieces()
   if (stands) clock.advance(TIMEOUT_MS)
   const next = (offset: number, data: string, done: boolean) =>
@@ -577,7 +577,7 @@ test.each([
   expect(state()).toBe('all of it\n')
 })
 
-test('of pieces that came before a restart nothing is left', () => {
+test('a restart discards a partially received snapshot', () => {
   const { storage } = followerOfTwoPieces()
   const { server, state } = serverOn(storage)
   expect(server.report()).toMatchObject({ snapshotIndex: 0, lastLogIndex: 0 })
@@ -589,7 +589,7 @@ test('of pieces that came before a restart nothing is left', () => {
   expect(state()).toBe('all of it\n')
 })
 
-test('a follower that restarts with a snapshot that came has what it says', () => {
+test('an installed snapshot survives a restart', () => {
   const { storage, receive } = followerOfTwoPieces()
   receive(4, 'c\n', true)
   const { server, state } = serverOn(storage)
@@ -598,18 +598,18 @@ test('a follower that restarts with a snapshot that came has what it says', () =
   expect(server.appendEntries(append(2, 5, 2, 2))?.success).toBe(true)
 })
 
-test('a piece of an older term is answered with the newer one, and not taken (5.1)', () => {
+test('a chunk from an older term is rejected with the current term (5.1)', () => {
   const { server, clock, votes } = serverAfterSnapshot()
   clock.advance(TIMEOUT_MS - 1)
   const reply = server.installSnapshot(whole(2, { index: 9, term: 2 }))
   expect(reply).toEqual({ term: 3, installed: false, received: 0 })
   expect(server.report().commitIndex).toBe(5)
-  // Nor does it count as having heard a leader.
+  // It doesn't reset the election timer either.
   clock.advance(1)
   expect(votes).toHaveLength(2)
 })
 
-test('a piece says who leads, and holds back an election, as a heartbeat does (5.2)', () => {
+test('a chunk sets the leader and resets the election timer (5.2)', () => {
   const { server, clock, votes } = serverAfterSnapshot()
   clock.advance(TIMEOUT_MS - 1)
   server.installSnapshot(piece(4, { index: 9, term: 2 }, 0, 'a\n', false))
@@ -618,7 +618,7 @@ test('a piece says who leads, and holds back an election, as a heartbeat does (5
   expect(votes).toEqual([])
 })
 
-test('a candidate that gets a piece in its term follows (5.2)', () => {
+test('a candidate steps down when it gets a chunk in its term (5.2)', () => {
   const { server, clock } = serverAfterSnapshot()
   clock.advance(TIMEOUT_MS)
   expect(server.report()).toMatchObject({ role: 'Candidate', term: 4 })
@@ -627,14 +627,14 @@ test('a candidate that gets a piece in its term follows (5.2)', () => {
   expect(server.report()).toMatchObject({ role: 'Follower', term: 4, leaderId: 1 })
 })
 
-test('a leader takes no snapshot from another of its term (5.2)', () => {
+test('a leader rejects a snapshot from its own term (5.2)', () => {
   const { server } = leaderAfterSnapshot()
   const reply = server.installSnapshot(whole(4, { index: 9, term: 2 }))
   expect(reply).toEqual({ term: 4, installed: false, received: 0 })
   expect(server.report()).toMatchObject({ isLeader: true, commitIndex: 5 })
 })
 
-test('a server that was stopped takes no piece', () => {
+test('a stopped server ignores chunks', () => {
   const { server, state } = serverOn(new MemoryStorage())
   server.stop()
   expect(server.installSnapshot(whole(1, SNAPSHOT))).toBeNull()
@@ -648,11 +648,11 @@ function followerOfThree(minSnapshotLength: number) {
   return follower
 }
 
-/** So that no snapshot is begun by itself, and no entry is kept from before one. */
+/** High enough to prevent automatic snapshots, and low enough to keep no log tail. */
 const BY_HAND = 600
 
-// Not as in part6: a snapshot says who was in the cluster, too.
-test('a snapshot stands for what is applied, and no further', () => {
+// Not as in part6: a snapshot also includes the configuration.
+test('a snapshot covers exactly the applied entries', () => {
   const { server, clock, storage } = followerOfThree(BY_HAND)
   server.takeSnapshot()
   clock.advance(TAKEN_MS)
@@ -663,7 +663,7 @@ test('a snapshot stands for what is applied, and no further', () => {
   expect(next.log).toEqual(entriesAfter(2, 1))
 })
 
-test('what comes while a snapshot is taken is in the log, and not in the snapshot', () => {
+test('entries applied while a snapshot is written stay in the log', () => {
   const { server, clock, storage } = followerOfThree(BY_HAND)
   server.takeSnapshot()
   server.appendEntries({ ...append(1, 3, 1, 1), leaderCommit: 3 })
@@ -674,7 +674,7 @@ test('what comes while a snapshot is taken is in the log, and not in the snapsho
   expect(next.log).toEqual(entriesAfter(2, 1, 1))
 })
 
-test('until a snapshot is complete the log is what it was', () => {
+test('the log is not compacted until the snapshot is complete', () => {
   const { server, storage } = followerOfThree(BY_HAND)
   server.takeSnapshot()
   expect(server.report()).toMatchObject({ snapshotIndex: 0, firstLogIndex: 1 })
@@ -682,7 +682,7 @@ test('until a snapshot is complete the log is what it was', () => {
   expect(next.report()).toMatchObject({ snapshotIndex: 0, lastLogIndex: 3 })
 })
 
-test('a snapshot is not begun twice, nor where nothing was applied since the last', () => {
+test('takeSnapshot does nothing if one is in progress or nothing new was applied', () => {
   const { server, clock } = followerOfThree(BY_HAND)
   server.takeSnapshot()
   server.appendEntries({ ...append(1, 3, 1), leaderCommit: 3 })
@@ -696,7 +696,7 @@ test('a snapshot is not begun twice, nor where nothing was applied since the las
   expect(server.report().snapshotIndex).toBe(3)
 })
 
-test('a server that was stopped takes no snapshot, nor goes on with one', () => {
+test('a stopped server neither starts nor finishes a snapshot', () => {
   const { server, clock, storage } = followerOfThree(BY_HAND)
   server.takeSnapshot()
   server.stop()
@@ -707,7 +707,7 @@ test('a server that was stopped takes no snapshot, nor goes on with one', () => 
   expect(serverOn(storage).server.report().snapshotIndex).toBe(0)
 })
 
-test('a snapshot is begun as soon as enough was applied, and not before', () => {
+test('a snapshot starts exactly when the applied entries reach the threshold', () => {
   const { server } = serverOn(new MemoryStorage(), BY_HAND)
   const lengthOfOne = 150 + '1 of 1'.length
   const enough = Math.ceil(BY_HAND / lengthOfOne)
@@ -718,7 +718,7 @@ test('a snapshot is begun as soon as enough was applied, and not before', () => 
   expect(server.snapshots.isTaking).toBe(true)
 })
 
-test('one that is taken does not take the place of a later one that came meanwhile', () => {
+test('a local snapshot does not replace a newer one installed meanwhile', () => {
   const { server, clock, storage, state } = followerOfThree(BY_HAND)
   server.takeSnapshot()
   server.installSnapshot(whole(1, { index: 9, term: 1 }))
@@ -732,7 +732,7 @@ test('one that is taken does not take the place of a later one that came meanwhi
   expect(serverOn(storage).state()).toBe('all\n')
 })
 
-test('one that arrives does not take the place of what was taken and goes further', () => {
+test('an incoming snapshot does not replace a newer local one', () => {
   const { server, clock, state } = followerOfThree(BY_HAND)
   const last = { index: 2, term: 1 }
   server.installSnapshot(piece(1, { index: 3, term: 1 }, 0, 'late\n', false))
@@ -748,13 +748,13 @@ test('one that arrives does not take the place of what was taken and goes furthe
   expect(state()).toBe('1 of 1\n2 of 1\n3 of 1\n4 of 1\n')
 })
 
-test('of what a snapshot stands for, the log keeps a tail for who is a little behind', () => {
+test('compaction keeps a tail of the log for slightly lagging followers', () => {
   const { server, clock } = serverOn(new MemoryStorage(), 8_000)
   const entries = append(1, 0, 0, ...Array(40).fill(1))
   server.appendEntries({ ...entries, leaderCommit: 30 })
   server.takeSnapshot()
   clock.advance(200)
-  // A quarter of what was applied: seven of thirty.
+  // The tail is a quarter of the applied entries: seven of thirty.
   expect(server.report()).toMatchObject({ snapshotIndex: 30, firstLogIndex: 24 })
   expect(server.log).toEqual(entriesAfter(23, ...Array(17).fill(1)))
   expect(server.base).toEqual({ index: 23, term: 1 })

@@ -1,6 +1,6 @@
 /**
- * A service and its clients: what they are answered, and what they see. When a scenario is
- * over, an order of all operations is looked for that explains every answer.
+ * The key-value service as its clients see it. After every scenario, the harness checks
+ * that the recorded history is linearizable.
  */
 import { expect } from 'vitest'
 import { UnknownOutcome } from '../src/client.ts'
@@ -8,27 +8,27 @@ import { type RecordedClient, SILENCE_MS } from './client.ts'
 import { type Harness, scenario } from './harness.ts'
 import { Load } from './load.ts'
 
-/** In ms: within this a new leader is elected, and has told everyone. */
+/** Long enough to elect a new leader and for every server to learn of it. */
 const ELECTION_MS = 1_000
 
 function clientsOf(h: Harness, count: number): RecordedClient[] {
   return Array.from({ length: count }, () => h.client())
 }
 
-/** The ids of the others, from the next one on. */
+/** The IDs of the other servers, starting with the one after `id`. */
 function others(h: Harness, id: number): number[] {
   return h.ids.slice(1).map((i) => (id + i) % h.ids.length)
 }
 
-/** In real time it is up to the machine how long things take. */
+/** Checked only in virtual time, because real timing depends on the machine. */
 function expectWithin(h: Harness, sinceMs: number, ms: number): void {
   if (h.run.network === 'simulated') expect(h.nowMs() - sinceMs).toBeLessThan(ms)
 }
 
-// Those of the Go original.
+// Scenarios from the Go original.
 
 scenario(
-  'a service starts, and stops, though nobody asks for anything',
+  'an idle service starts and stops cleanly',
   3,
   async (h) => {
     await h.checkSingleLeader()
@@ -36,21 +36,21 @@ scenario(
   },
 )
 
-scenario('a request that comes before there is a leader waits for one', 3, async (h) => {
+scenario('a request sent before the first election waits for a leader', 3, async (h) => {
   const client = h.client()
   expect(h.ids.some((id) => h.report(id).isLeader)).toBe(false)
   await client.put('x', '1')
   expect(await client.get('x')).toMatchObject({ value: '1' })
 })
 
-scenario('a client gets what it put, and nothing where it put nothing', 3, async (h) => {
+scenario('get returns the value put, or null for a missing key', 3, async (h) => {
   const client = h.client()
   const { version } = await client.put('x', '1')
   expect(await client.get('x')).toEqual({ value: '1', version })
   expect(await client.get('y')).toBeNull()
 })
 
-scenario('a change tells what was there before', 3, async (h) => {
+scenario('a write returns the previous value', 3, async (h) => {
   const client = h.client()
   expect(await client.put('x', '1')).toMatchObject({ held: true, previous: null })
   expect(await client.append('x', '2')).toMatchObject({ previous: '1' })
@@ -59,7 +59,7 @@ scenario('a change tells what was there before', 3, async (h) => {
   expect(await client.delete('x')).toMatchObject({ version: null, previous: null })
 })
 
-scenario('what one client puts, another gets', 3, async (h) => {
+scenario('a write by one client is visible to another', 3, async (h) => {
   const [first, second] = clientsOf(h, 2) as [RecordedClient, RecordedClient]
   await first.put('x', 'of the first')
   expect(await second.get('x')).toMatchObject({ value: 'of the first' })
@@ -67,7 +67,7 @@ scenario('what one client puts, another gets', 3, async (h) => {
   expect(await first.get('x')).toMatchObject({ value: 'of the second' })
 })
 
-scenario('a change on a condition is made only where it holds', 3, async (h) => {
+scenario('a conditional write applies only if its condition is met', 3, async (h) => {
   const client = h.client()
   const first = await client.put('x', '1', { if: { absent: true } })
   expect(first.held).toBe(true)
@@ -83,7 +83,7 @@ scenario('a change on a condition is made only where it holds', 3, async (h) => 
   expect(await client.get('x')).toMatchObject({ value: '2' })
 })
 
-scenario('of twenty clients that change one version, one does', 3, async (h) => {
+scenario('exactly one of twenty concurrent compare-and-swaps succeeds', 3, async (h) => {
   const clients = clientsOf(h, 20)
   const { version } = await (clients[0] as RecordedClient).put('x', 'none')
   const changes = clients.map((client, i) =>
@@ -94,7 +94,7 @@ scenario('of twenty clients that change one version, one does', 3, async (h) => 
 })
 
 for (const size of [3, 5]) {
-  scenario(`nine clients at once are served by ${size} servers`, size, async (h) => {
+  scenario(`${size} servers serve nine concurrent clients`, size, async (h) => {
     const clients = clientsOf(h, 9)
     await Promise.all(
       clients.map(async (client, i) => {
@@ -107,7 +107,7 @@ for (const size of [3, 5]) {
   })
 }
 
-scenario('what was put outlives that its leader is cut off', 3, async (h) => {
+scenario('writes survive a disconnected leader', 3, async (h) => {
   const client = h.client()
   const { id } = await h.checkSingleLeader()
   for (const key of ['a', 'b', 'c']) await client.put(key, `of ${key}`)
@@ -121,7 +121,7 @@ scenario('what was put outlives that its leader is cut off', 3, async (h) => {
   expect(await client.get('d')).toMatchObject({ value: 'of a later term' })
 })
 
-scenario('nothing is done while too many servers are cut off', 3, async (h) => {
+scenario('requests fail while a majority is disconnected', 3, async (h) => {
   const client = h.client({ timeoutMs: 2_000 })
   const { id } = await h.checkSingleLeader()
   await client.put('x', '1')
@@ -132,7 +132,7 @@ scenario('nothing is done while too many servers are cut off', 3, async (h) => {
   expect(await client.get('x')).toMatchObject({ value: '1' })
 })
 
-scenario('a follower that crashes is not missed', 3, async (h) => {
+scenario('clients are unaffected by a follower crash', 3, async (h) => {
   const client = h.client()
   const { id } = await h.checkSingleLeader()
   await client.put('x', '1')
@@ -141,7 +141,7 @@ scenario('a follower that crashes is not missed', 3, async (h) => {
   expect(await client.get('x')).toMatchObject({ value: '12' })
 })
 
-scenario('what was put outlives its leader', 3, async (h) => {
+scenario('writes survive a leader crash', 3, async (h) => {
   const client = h.client()
   const { id } = await h.checkSingleLeader()
   await client.put('x', '1')
@@ -150,7 +150,7 @@ scenario('what was put outlives its leader', 3, async (h) => {
 })
 
 // Not as in part4: reads have three kinds of consistency.
-scenario('a leader that crashes and returns has what it missed', 3, async (h) => {
+scenario('a crashed leader catches up after it restarts', 3, async (h) => {
   const client = h.client()
   const { id } = await h.checkSingleLeader()
   await client.put('x', '1')
@@ -159,28 +159,28 @@ scenario('a leader that crashes and returns has what it missed', 3, async (h) =>
   await client.append('x', '2')
   await h.restartPeer(id)
   await h.sleepMs(ELECTION_MS)
-  // It answers by itself, from what it has applied.
+  // A stale read comes from this server's own state.
   const there = h.client({ servers: [`${id}`] })
   expect(await there.get('x', { consistency: 'stale' })).toMatchObject({ value: '12' })
 })
 
-// Those of the MIT lab: kvraft A.
+// Scenarios from the MIT lab, kvraft part A.
 
 scenario(
-  'a thousand operations one after the other wait for no heartbeat',
+  'a thousand sequential operations never wait for a heartbeat',
   3,
   async (h) => {
     const client = h.client()
     await client.put('x', '')
     const startedAtMs = h.nowMs()
     for (let i = 0; i < 1_000; i += 1) await client.put('x', `${i}`)
-    // Each takes two messages to the leader and back, and two to a follower and back.
+    // Each takes one round trip to the leader and one from there to a follower.
     expectWithin(h, startedAtMs, 33_300)
   },
 )
 
 scenario(
-  'clients that are busy with the same keys agree on what happened',
+  'clients contending for the same keys see a linearizable history',
   5,
   async (h) => {
     const load = new Load(h, { clients: 5 })
@@ -190,7 +190,7 @@ scenario(
   },
 )
 
-scenario('clients agree over an unreliable network', 5, async (h) => {
+scenario('histories stay linearizable on an unreliable network', 5, async (h) => {
   h.setReliable(false)
   const load = new Load(h, { clients: 5 })
   await h.sleepMs(5_000)
@@ -200,7 +200,7 @@ scenario('clients agree over an unreliable network', 5, async (h) => {
 })
 
 scenario(
-  'appends to one key over an unreliable network are in one order',
+  'appends to one key stay in order on an unreliable network',
   3,
   async (h) => {
     h.setReliable(false)
@@ -229,7 +229,7 @@ scenario(
   },
 )
 
-scenario('a minority answers nothing, and a majority goes on', 5, async (h) => {
+scenario('a minority serves no requests while the majority continues', 5, async (h) => {
   const { id } = await h.checkSingleLeader()
   const minority = [id, (id + 1) % 5]
   const majority = h.ids.filter((other) => !minority.includes(other))
@@ -251,7 +251,7 @@ scenario('a minority answers nothing, and a majority goes on', 5, async (h) => {
   expectWithin(h, healedAtMs, 3_000)
 })
 
-/** Splits the servers anew every so often, each time by chance. */
+/** Repartitions the servers at random, about once per ELECTION_MS. */
 async function splitAgainAndAgain(h: Harness, ms: number): Promise<void> {
   for (let passed = 0; passed < ms; passed += ELECTION_MS) {
     const sides: number[][] = [[], []]
@@ -264,7 +264,7 @@ async function splitAgainAndAgain(h: Harness, ms: number): Promise<void> {
 
 for (const count of [1, 5]) {
   const who = count === 1 ? 'one client' : `${count} clients`
-  scenario(`partitions again and again do not confuse ${who}`, 5, async (h) => {
+  scenario(`histories stay linearizable under repeated partitions with ${who}`, 5, async (h) => {
     const load = new Load(h, { clients: count })
     await splitAgainAndAgain(h, 5_000)
     await h.sleepMs(ELECTION_MS)
@@ -273,7 +273,7 @@ for (const count of [1, 5]) {
   })
 }
 
-/** All servers lose power, and come back. */
+/** Cuts the power to all servers, then restarts them. */
 async function crashAll(h: Harness): Promise<void> {
   for (const id of h.ids) await h.crashPeer(id)
   await h.sleepMs(100)
@@ -291,7 +291,7 @@ for (const [count, reliable, split] of [
   const partitions = split ? ', between partitions' : ''
   const whose = count === 1 ? 'one client' : `${count} clients`
   scenario(
-    `power failures of all lose nothing of ${whose}${network}${partitions}`,
+    `power failures lose no writes with ${whose}${network}${partitions}`,
     5,
     async (h) => {
       h.setReliable(reliable)
@@ -309,7 +309,7 @@ for (const [count, reliable, split] of [
   )
 }
 
-scenario('fifteen clients of seven servers, and everything at once', 7, async (h) => {
+scenario('fifteen clients and seven servers survive all faults at once', 7, async (h) => {
   h.setReliable(false)
   const load = new Load(h, { clients: 15 })
   for (let i = 0; i < 2; i += 1) {
@@ -322,16 +322,16 @@ scenario('fifteen clients of seven servers, and everything at once', 7, async (h
   load.mustHaveDone(0)
 })
 
-// Those of the MIT lab: rsm.
+// Scenarios from the MIT lab, rsm.
 
-// Not as in part6: their leader hears no majority, and steps down.
+// Not as in part6: CheckQuorum makes the isolated leader step down.
 scenario(
-  'a hundred operations in a minority wait, and are all answered',
+  'a hundred operations sent to a minority complete after it heals',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
     h.partition([[id], others(h, id)])
-    // What it holds may be about to be committed; what it is asked for now cannot be.
+    // Entries already in its log may still commit, but new ones can't.
     const { lastLogIndex } = h.report(id)
     let [done, unknown] = [0, 0]
     const client = h.client({ servers: [`${id}`] })
@@ -355,7 +355,7 @@ scenario(
   },
 )
 
-scenario('who waits at a server that stops is served by the others', 3, async (h) => {
+scenario('requests pending at a stopped server fail over to the others', 3, async (h) => {
   const clients = clientsOf(h, 100)
   await Promise.all(clients.map((client, i) => client.put(`key ${i}`, 'before')))
   const { id } = await h.checkSingleLeader()
@@ -372,10 +372,10 @@ scenario('who waits at a server that stops is served by the others', 3, async (h
   expectWithin(h, stoppedAtMs, ELECTION_MS + SILENCE_MS)
 })
 
-// And what neither has.
+// Additional scenarios.
 
 scenario(
-  'a leader that cannot hear answers "unknown", and others answer',
+  'clients fail over from a leader that cannot receive',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
@@ -392,7 +392,7 @@ scenario(
   },
 )
 
-scenario('a leader that stood still does not answer from the past', 3, async (h) => {
+scenario('a leader that resumes after a pause serves no stale reads', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   const load = new Load(h, { clients: 5, keys: 1 })
   for (let i = 0; i < 5; i += 1) {
@@ -406,7 +406,7 @@ scenario('a leader that stood still does not answer from the past', 3, async (h)
   load.mustHaveDone(0)
 })
 
-scenario('a client that is cut off is told in the end, and goes on', 3, async (h) => {
+scenario('an isolated client gets an unknown outcome and recovers', 3, async (h) => {
   const client = h.client()
   await client.put('x', '1')
   const change = client.append('x', '2').catch((error: Error) => error)
@@ -414,11 +414,11 @@ scenario('a client that is cut off is told in the end, and goes on', 3, async (h
   const outcome = await change
   expect(outcome).toBeInstanceOf(UnknownOutcome)
   h.mendClient(client)
-  // It finds out by itself which of the two it was.
+  // The append may or may not have happened; only a read can tell.
   expect(['1', '12']).toContain((await client.get('x'))?.value)
 })
 
-scenario('clocks that differ change nothing that clients see', 5, async (h) => {
+scenario('clock drift does not affect what clients see', 5, async (h) => {
   for (const id of h.ids) h.cause({ kind: 'clock', server: id, rate: 0.6 + 0.3 * id })
   const load = new Load(h, { clients: 4 })
   await h.sleepMs(ELECTION_MS)
@@ -444,7 +444,7 @@ scenario(
 )
 
 scenario(
-  'leader after leader loses power, and nothing that was answered',
+  'repeated leader crashes lose no acknowledged writes',
   5,
   async (h) => {
     const load = new Load(h, { clients: 5 })

@@ -1,10 +1,10 @@
-/** What must hold of configurations, whatever happens; and what a search must get to see. */
+/** Invariants and coverage goals for membership changes. */
 import type { Entry, Rule, View } from 'tools/lab'
 import { mark } from 'tools/lab/reached'
 import type { Configuration } from '../src/messages.ts'
 import type { LogEntry } from '../src/raft.ts'
 
-/** What the laboratory sees of a server of this part. */
+/** The server state that the membership invariants need. */
 export interface MembersView extends View {
   readonly members: readonly number[]
   readonly learner: number | null
@@ -29,10 +29,10 @@ const learnsBySnapshot = sees('a learner gets a snapshot')
 const learnsToTheEnd = sees('a learner is given up, or its leader deposed')
 export const handsOver = sees('a leader hands over, and another leads')
 
-/** Two that follow each other in a log differ by one server, or by an address. */
+/** Consecutive configurations differ by at most one server, or by an address. */
 const majoritiesMeet: Rule = {
   name: 'Majorities Meet',
-  text: 'every majority of a configuration meets every majority of the next',
+  text: 'any majority of a configuration overlaps any majority of the next one',
   section: '6; thesis 4.1',
   ofLogs: true,
   watch: () => ({
@@ -47,13 +47,13 @@ const majoritiesMeet: Rule = {
       if (gone.length > 0) removed()
       if (come.length + gone.length > 1) {
         return (
-          `entry ${index} of server ${id} makes ${idsIn(next)} of ${idsIn(last)}: ` +
-          'majorities of the two need have no server in common'
+          `entry ${index} on server ${id} changes the members from ${idsIn(last)} to ${idsIn(next)}: ` +
+          'their majorities may not overlap'
         )
       }
       const again = next.members.find((each) => last.removed.includes(each.id))
       if (!again) return
-      return `entry ${index} of server ${id} uses the id ${again.id} a second time`
+      return `entry ${index} on server ${id} reuses the removed ID ${again.id}`
     },
     removed({ before }, index) {
       for (let at = index; at <= before.lastIndex; at += 1) {
@@ -66,41 +66,41 @@ const majoritiesMeet: Rule = {
 
 const oneChangeAtATime: Rule = {
   name: 'One Change at a Time',
-  text: 'a leader’s log has at most one configuration beyond what is committed',
+  text: 'a leader’s log has at most one uncommitted configuration',
   section: '6; thesis 4.1',
   ofLogs: true,
   watch: () => ({
     added({ id, now }, index, entry) {
       if (now.role !== 'Leader' || !configurationOf(entry)) return
       if (!changesBeyond(now, now.commitIndex, index - 1)) return
-      return `leader ${id} has begun a change at entry ${index}, and one is not committed`
+      return `leader ${id} started a change at entry ${index} before the previous one committed`
     },
   }),
 }
 
-/** Before that, another leader’s change may be in more logs than it knows of. */
+/** Until then, an earlier leader's change may be in logs that it doesn't know about. */
 const ownTermFirst: Rule = {
   name: 'Own Term First',
-  text: 'a leader changes the cluster when it has committed an entry of its term',
-  section: 'thesis 4.1, as mended in 2015',
+  text: 'a leader changes the membership only after committing an entry in its own term',
+  section: 'thesis 4.1, as corrected in 2015',
   ofLogs: true,
   watch: () => ({
     added({ id, now }, index, entry) {
       const { commitIndex, role, term } = now
       if (role !== 'Leader' || !configurationOf(entry)) return
-      // The first configuration of all stands in the entry that begins a term.
+      // The initial configuration is part of the term's first entry, so it's exempt.
       if (now.entryAt(index - 1)?.term !== term) return
       const isKnown = commitIndex >= now.firstIndex
       if (!isKnown || now.entryAt(commitIndex)?.term === term) return
-      return `leader ${id} changes the cluster, and has committed nothing in term ${term}`
+      return `leader ${id} changed the membership before committing an entry in term ${term}`
     },
   }),
 }
 
-/** By its log, or where that has none, by what was committed where it begins. */
+/** If the log has no configuration, the last one committed before its start applies. */
 const theLatestIsInForce: Rule = {
   name: 'The Latest Is in Force',
-  text: 'a server counts by the latest configuration in its log',
+  text: 'a server uses the latest configuration in its log',
   section: '6; thesis 4.1',
   ofLogs: true,
   watch() {
@@ -116,8 +116,8 @@ const theLatestIsInForce: Rule = {
       const expected = expectedOf(now)
       if (!expected || idsIn(expected) === members.join(', ')) return
       return (
-        `server ${id} counts by ${members.join(', ') || 'nobody'}, ` +
-        `and the latest configuration in its log is ${idsIn(expected)}`
+        `server ${id} uses the members ${members.join(', ') || '(none)'}, ` +
+        `but the latest configuration in its log is ${idsIn(expected)}`
       )
     }
     return {
@@ -133,17 +133,17 @@ const theLatestIsInForce: Rule = {
   },
 }
 
-/** Learners have no vote, nor have those who were removed, nor is anybody else counted. */
+/** Learners, removed servers and other non-members never count toward a quorum. */
 const onlyMembersCount: Rule = {
   name: 'Only Members Count',
-  text: 'elections and commits rest on a majority of the configuration in force',
+  text: 'elections and commits require a majority of the current configuration',
   section: '6; thesis 4.1, 4.2.1',
   ofLogs: true,
   watch: (servers) => ({
     elected({ id, now }) {
       const { members, isRemoved } = now as MembersView
       if (changesBeyond(now, now.commitIndex, lastOfEarlierTerms(now))) inherited()
-      if (isRemoved) return `server ${id} leads, and knows that it was removed`
+      if (isRemoved) return `server ${id} became leader although it knows it was removed`
       const voters = members.filter((member) => {
         const view = servers.get(member)?.now
         const hasVoted = view?.term === now.term && view.votedFor === id
@@ -151,8 +151,8 @@ const onlyMembersCount: Rule = {
       })
       if (voters.length > members.length / 2) return
       return (
-        `server ${id} leads term ${now.term} by the votes of ${voters.join(', ')}, ` +
-        `who are no majority of ${members.join(', ')}`
+        `server ${id} won term ${now.term} with votes from ${voters.join(', ')}, ` +
+        `which is not a majority of ${members.join(', ')}`
       )
     },
     advanced({ id, now, before }) {
@@ -166,52 +166,52 @@ const onlyMembersCount: Rule = {
       })
       if (holders.length > members.length / 2) return
       return (
-        `leader ${id} has committed entry ${now.commitIndex}, which is held by ` +
-        `${holders.join(', ') || 'nobody'}: no majority of ${members.join(', ')}`
+        `leader ${id} committed entry ${now.commitIndex}, but it is stored on ` +
+        `${holders.join(', ') || 'no server'}, which is not a majority of ${members.join(', ')}`
       )
     },
   }),
 }
 
-/** Pre-vote asks for a term that nobody has, and may never have (9.6). */
+/** A pre-vote only proposes a term, so nobody may adopt it (thesis §9.6). */
 const termsBeginWithCandidates: Rule = {
   name: 'Terms Begin with Candidates',
-  text: 'no server has a term in which nobody has stood for election',
+  text: 'a term exists only if some server has been a candidate in it',
   section: 'thesis 9.6',
   ofLogs: false,
   watch() {
     const begun = new Set([0])
     return {
       changed({ id, now: { term, votedFor }, before }) {
-        // One that starts may have it on its disk from before anybody looked.
+        // A restarting server may load a term from before the checks began.
         if (votedFor === id || before.role === 'Dead') begun.add(term)
         if (begun.has(term)) return
-        return `server ${id} has term ${term}, in which nobody has stood for election`
+        return `server ${id} is in term ${term}, but no server has been a candidate in it`
       },
     }
   },
 }
 
-/** What a server must not do any more when it has been removed, or is about to lead no more. */
+/** Limits what a server may do after its removal or during a leadership transfer. */
 const theyLetGo: Rule = {
   name: 'Who Leaves Lets Go',
-  text: 'who was removed leads no more; who hands over takes nothing',
+  text: 'a removed server stops leading; a leader accepts no commands during a transfer',
   section: 'thesis 3.10, 4.2.2',
   ofLogs: true,
   watch: () => ({
     changed({ id, now }) {
       const { isRemoved, role, term } = now as MembersView
       if (!isRemoved || role !== 'Candidate') return
-      return `server ${id} stands for election in term ${term}, and knows that it was removed`
+      return `server ${id} is a candidate in term ${term} although it knows it was removed`
     },
     advanced({ id, now }) {
       if (!(now as MembersView).isRemoved || now.role !== 'Leader') return
-      return `server ${id} still leads term ${now.term}, and its removal is committed`
+      return `server ${id} still leads term ${now.term} after its removal committed`
     },
     added({ id, now }, index, { command }) {
       const { isHandingOver, role } = now as MembersView
       if (!isHandingOver || role !== 'Leader' || command === null) return
-      return `leader ${id} takes entry ${index} while it hands its leadership over`
+      return `leader ${id} accepted entry ${index} during a leadership transfer`
     },
   }),
 }
@@ -235,10 +235,10 @@ const leaderStability: Rule = {
   }),
 }
 
-/** Only marks. */
+/** Not a real invariant: it only records coverage goals. */
 const events: Rule = {
   name: 'Changes',
-  text: 'what a search must get to see',
+  text: 'coverage goals for membership changes',
   section: 'thesis 4',
   ofLogs: true,
   watch() {
@@ -278,7 +278,7 @@ export const configurationRules: readonly Rule[] = [
   events,
 ]
 
-/** Whether a log has a configuration behind one entry, up to another. */
+/** Whether the log has a configuration after `index`, up to `lastIndex`. */
 function changesBeyond(view: View, index: number, lastIndex = view.lastIndex): boolean {
   for (let at = Math.max(index + 1, view.firstIndex); at <= lastIndex; at += 1) {
     if (configurationOf(view.entryAt(at))) return true

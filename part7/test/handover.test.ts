@@ -1,4 +1,4 @@
-/** Handing over, as far as no other server has a say in it: a leader in virtual time. */
+/** The leader's side of a leadership transfer, with stub followers in virtual time. */
 import { silentLogger, VirtualClock } from 'tools/lab'
 import { expect, test } from 'vitest'
 import type { Outcome } from '../src/messages.ts'
@@ -8,7 +8,7 @@ import { membersOf, stateless } from './single.ts'
 
 const nothing = () => {}
 
-/** Grants every vote, and has every entry; it does not stand for election. */
+/** Grants every vote and accepts every entry, but never starts an election. */
 const follower = (id: number): Peer => ({
   id,
   preVote: ({ term }, onReply) => onReply({ term: term - 1, voteGranted: true }),
@@ -21,7 +21,7 @@ const follower = (id: number): Peer => ({
 
 const LEARNER = 3
 
-/** Answers 10 ms later than another. */
+/** Delays a peer's AppendEntries replies by 10 ms. */
 const late = (peer: Peer, clock: VirtualClock): Peer => ({
   ...peer,
   appendEntries: (args, onReply) => {
@@ -29,7 +29,7 @@ const late = (peer: Peer, clock: VirtualClock): Peer => ({
   },
 })
 
-/** A leader of three servers, which hands over to the second; and what came of it. */
+/** A leader of three servers that has started a transfer to server 1. */
 function handingOver(before = (_leader: ConsensusModule) => {}) {
   const clock = new VirtualClock()
   const leader = new ConsensusModule({
@@ -54,7 +54,7 @@ function handingOver(before = (_leader: ConsensusModule) => {}) {
   return { clock, leader, outcomes }
 }
 
-test('a leader that hands over takes no command, and changes nothing', () => {
+test('a leader rejects commands and membership changes during a transfer', () => {
   const { leader } = handingOver()
   expect(leader.report().isLeader).toBe(true)
   expect(leader.submit('x')).toBeNull()
@@ -66,7 +66,7 @@ test('a leader that hands over takes no command, and changes nothing', () => {
   expect(outcomes).toHaveLength(2)
 })
 
-test('a leader that stops tells who waits for another one, and leaves no timer', () => {
+test('stopping a leader ends its pending transfer and leaves no timer', () => {
   const { clock, leader, outcomes } = handingOver()
   leader.stop()
   expect(outcomes).toEqual([
@@ -75,7 +75,7 @@ test('a leader that stops tells who waits for another one, and leaves no timer',
   expect(clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
-test('who has learnt everything is a member after the handover, and not during it', () => {
+test('a caught-up learner is promoted after a transfer, not during it', () => {
   const outcomes: Outcome[] = []
   const { clock, leader } = handingOver(({ changes }) => {
     const add = { id: LEARNER, address: 'server-3' }

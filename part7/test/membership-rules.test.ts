@@ -27,15 +27,15 @@ import {
 import { MemoryStorage } from '../src/storage.ts'
 import { stateless } from './single.ts'
 
-/** With `random` at 0 every election timer runs this long. */
+/** The election timeout when `random` returns 0. */
 const TIMEOUT_MS = 150
-/** No election timer runs longer. */
+/** The maximum election timeout. */
 const LONGEST_MS = 300
 const HEARTBEAT_MS = 50
-/** So many heartbeats last as long as the longest election timer. */
+/** The number of heartbeats in the maximum election timeout. */
 const ROUNDS = LONGEST_MS / HEARTBEAT_MS
 
-/** What a server was sent, and the way back. */
+/** A request sent to a peer, with the callback for its reply. */
 interface Sent<Args, Reply> {
   readonly to: number
   readonly args: Args
@@ -49,7 +49,7 @@ const configurationOf = (ids: number[], removed: number[] = []): Configuration =
   removed,
 })
 
-/** Server 0 of a cluster whose other servers are played by the test. */
+/** Server 0 of a cluster. The test plays the other servers. */
 function oneServerOf(
   ids: readonly number[],
   options: Partial<ConsensusModuleOptions> = {},
@@ -84,7 +84,7 @@ function oneServerOf(
   })
   server.start()
 
-  /** These answer all that they were sent: they vote for it, and have its entries. */
+  /** These peers reply to all their requests, granting votes and accepting entries. */
   const answer = (...from: number[]) => {
     elect(...from)
     for (const { args, reply } of takeOf(appends, from))
@@ -97,7 +97,7 @@ function oneServerOf(
     if (open.some(({ to }) => from.includes(to))) answer(...from)
   }
 
-  /** These would vote for it, and do. */
+  /** These peers grant their pending pre-votes and votes. */
   const elect = (...from: number[]) => {
     for (const { args, reply } of takeOf(preVotes, from))
       reply({ term: args.term - 1, voteGranted: true })
@@ -105,7 +105,7 @@ function oneServerOf(
       reply({ term: args.term, voteGranted: true })
   }
 
-  /** Lets time pass, heartbeat by heartbeat, which these answer. */
+  /** Advances time one heartbeat at a time, with these peers replying. */
   const pass = (ms: number, ...from: number[]) => {
     for (let passed = 0; passed < ms; passed += HEARTBEAT_MS) {
       clock.advance(HEARTBEAT_MS)
@@ -113,7 +113,7 @@ function oneServerOf(
     }
   }
 
-  /** To whom messages went since this was asked last. */
+  /** The peers that have unanswered requests. Clears those requests. */
   const sentTo = () => {
     const open = [...preVotes, ...votes, ...appends, ...pieces]
     for (const each of [preVotes, votes, appends, pieces]) each.length = 0
@@ -135,7 +135,7 @@ function takeOf<T extends { readonly to: number }>(
   return taken
 }
 
-/** It leads term 1. All have its first entry, which says who they are, and is committed. */
+/** A leader of term 1 whose first entry, with the configuration, is on every server. */
 function leaderOf(
   ids: readonly number[],
   options: Partial<ConsensusModuleOptions> = {},
@@ -150,7 +150,7 @@ function leaderOf(
   return cluster
 }
 
-/** Asks for a change. @returns what has come of it, as soon as that is known. */
+/** Requests a change. @returns an array that receives the outcome once it's known. */
 function ask({ server }: { server: ConsensusModule }, change: Change): Outcome[] {
   const outcomes: Outcome[] = []
   server.changes.request(change, (outcome) => outcomes.push(outcome))
@@ -167,7 +167,7 @@ const DONE = [{ outcome: 'done', reason: '' }]
 
 const notDone = (reason: string) => [{ outcome: 'not done', reason }]
 
-/** It is not done however often it is asked for. */
+/** A final rejection: retrying won't help. */
 const never = (reason: string) => [{ outcome: 'not done', reason, isFinal: true }]
 
 const vote = (term: number, candidateId: number): RequestVoteArgs => ({
@@ -193,7 +193,7 @@ const entry = (term: number, configuration?: Configuration): LogEntry => ({
   ...(configuration && { configuration }),
 })
 
-/** A follower of server 1 in term 1, in a cluster of 0, 1 and 2, with more in its log. */
+/** A follower of server 1 in term 1, with members 0, 1 and 2 and these extra entries. */
 function followerWith(...entries: LogEntry[]) {
   const cluster = oneServerOf([0, 1, 2])
   const all = [entry(1, configurationOf([0, 1, 2])), ...entries]
@@ -201,15 +201,15 @@ function followerWith(...entries: LogEntry[]) {
   return cluster
 }
 
-/** What a server would find if its machine lost power now, and all that was not synced. */
+/** Simulates a power failure that loses all unsynced writes. */
 function afterCrash(storage: MemoryStorage): MemoryStorage {
   storage.crash(() => 0)
   return storage
 }
 
-// A configuration, and where it is in force (4.1).
+// When a configuration takes effect (§4.1).
 
-test('a configuration is in force as soon as it is in the log, for votes (4.1)', () => {
+test('a configuration applies to elections as soon as it is in the log (4.1)', () => {
   const { server, clock, elect, preVotes, membersNow } = followerWith(
     entry(1, configurationOf([0, 1, 2, 3])),
   )
@@ -217,7 +217,7 @@ test('a configuration is in force as soon as it is in the log, for votes (4.1)',
   expect(server.commitIndex).toBe(1)
   clock.advance(TIMEOUT_MS)
   expect(preVotes.map(({ to }) => to)).toEqual([1, 2, 3])
-  // Two of four are no majority.
+  // Two of four is not a majority.
   elect(3)
   expect(server.report().role).toBe('Follower')
   elect(2)
@@ -226,7 +226,7 @@ test('a configuration is in force as soon as it is in the log, for votes (4.1)',
   expect(server.report().role).toBe('Leader')
 })
 
-test('a configuration is in force as soon as it is in the log, for commits (4.1)', () => {
+test('a configuration applies to commits as soon as it is in the log (4.1)', () => {
   const leader = leaderOf([0, 1])
   const { server, clock, answer, membersNow } = leader
   ask(leader, { add: member(2) })
@@ -238,7 +238,7 @@ test('a configuration is in force as soon as it is in the log, for commits (4.1)
   expect(server.commitIndex).toBe(3)
 })
 
-test('a configuration that is overwritten is in force no more (4.1)', () => {
+test('an overwritten configuration is rolled back (4.1)', () => {
   const { server, clock, preVotes, membersNow } = followerWith(
     entry(1, configurationOf([0, 1, 2, 3])),
   )
@@ -249,7 +249,7 @@ test('a configuration that is overwritten is in force no more (4.1)', () => {
   expect(preVotes.map(({ to }) => to)).toEqual([1, 2])
 })
 
-test('a configuration stays in force when only what follows it is overwritten (4.1)', () => {
+test('a configuration stays when only later entries are overwritten (4.1)', () => {
   const changed = entry(1, configurationOf([0, 1, 2, 3]))
   const { server, membersNow } = followerWith(changed, entry(1))
   const after = { ...heartbeat(2, 2), prevLogIndex: 1, prevLogTerm: 1 }
@@ -261,19 +261,19 @@ test('a configuration survives a restart, committed or not (4.1)', () => {
   const { storage } = followerWith(entry(1, configurationOf([0, 1, 2, 3])))
   const next = oneServerOf([], { storage: afterCrash(storage) })
   expect(next.membersNow()).toEqual([0, 1, 2, 3])
-  // And so does what it undoes when it is overwritten.
+  // So does the previous one, which applies again after a rollback.
   const after = { ...heartbeat(2, 2), prevLogIndex: 1, prevLogTerm: 1 }
   next.server.appendEntries({ ...after, entries: [entry(2)] })
   expect(next.membersNow()).toEqual([0, 1, 2])
 })
 
-test('once the log says who is in the cluster, it does not matter what the server is told', () => {
+test('a configuration in the log overrides the initial members', () => {
   const { storage } = followerWith()
   const next = oneServerOf([0, 7, 8], { storage: afterCrash(storage) })
   expect(next.membersNow()).toEqual([0, 1, 2])
 })
 
-test('a snapshot has the configuration of its last entry, and not one after it (4.4)', () => {
+test('a snapshot has the configuration as of its last entry (4.4)', () => {
   const uncommitted = entry(1, configurationOf([0, 1, 2, 3]))
   const { server, clock, storage } = followerWith(entry(1), uncommitted)
   const seen = { ...heartbeat(1, 1), prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 2 }
@@ -283,7 +283,7 @@ test('a snapshot has the configuration of its last entry, and not one after it (
   const placed = { index: 1, configuration: configurationOf([0, 1, 2]) }
   expect(server.snapshots.last).toEqual({ index: 2, term: 1, placed })
 
-  // What the log has after it is still in force, until it is overwritten.
+  // The later configuration in the log still applies until it is overwritten.
   const next = oneServerOf([], { storage: afterCrash(storage) })
   expect(next.membersNow()).toEqual([0, 1, 2, 3])
   const after = { ...heartbeat(2, 2), prevLogIndex: 2, prevLogTerm: 1 }
@@ -314,7 +314,7 @@ test('a configuration does not survive a snapshot that replaces its log (4.4)', 
   expect(next.membersNow()).toEqual([0, 1])
 })
 
-test('a configuration survives a snapshot that the log goes on after (4.4)', () => {
+test('a configuration survives a snapshot that ends before it (4.4)', () => {
   const { server, membersNow } = followerWith(
     entry(1),
     entry(1, configurationOf([0, 1, 2, 3])),
@@ -323,7 +323,7 @@ test('a configuration survives a snapshot that the log goes on after (4.4)', () 
   expect(membersNow()).toEqual([0, 1, 2, 3])
 })
 
-test('the first leader’s first entry says who is in the cluster, and no later one', () => {
+test('only the first entry of the first leader carries the initial configuration', () => {
   const first = leaderOf([0, 1, 2])
   expect(first.server.log).toEqual([entry(1, configurationOf([0, 1, 2]))])
   const next = followerWith()
@@ -332,15 +332,15 @@ test('the first leader’s first entry says who is in the cluster, and no later 
   expect(next.server.log).toEqual([entry(1, configurationOf([0, 1, 2])), entry(2)])
 })
 
-// Who stands for election.
+// Which servers may start an election.
 
-test('a server that was never a member stands for no election', () => {
+test('a server that was never a member starts no election', () => {
   const { server, clock, sentTo } = oneServerOf([])
   const entries = [entry(1, configurationOf([1, 2, 3])), entry(1)]
   server.appendEntries({ ...heartbeat(1, 1), entries, leaderCommit: 1 })
   clock.advance(10 * TIMEOUT_MS)
   expect(sentTo()).toEqual([])
-  // As soon as its log has it, it may have to: the leader may have died.
+  // Once its log makes it a member it may have to, since the leader could crash.
   const after = { ...heartbeat(1, 1), prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 1 }
   const added = [entry(1, configurationOf([0, 1, 2, 3]))]
   server.appendEntries({ ...after, entries: added })
@@ -348,19 +348,19 @@ test('a server that was never a member stands for no election', () => {
   expect(sentTo()).toEqual([1, 2, 3])
 })
 
-test('a server that does not know its removal committed stands for election (4.2.2)', () => {
+test('a server can start an election until it knows its removal committed (4.2.2)', () => {
   const { server, clock, elect, answer, sentTo } = followerWith(
     entry(1, configurationOf([1, 2], [0])),
   )
   clock.advance(TIMEOUT_MS)
-  // It is no member: it takes both others to elect it.
+  // It isn't a member, so it needs the votes of both others.
   elect(1)
   expect(server.report().role).toBe('Follower')
   elect(2)
   expect(server.report().role).toBe('Candidate')
   elect(1)
   expect(server.report()).toMatchObject({ role: 'Leader', term: 2 })
-  // It commits that it has left, with an entry of its term, and is not needed any more.
+  // Its no-op entry commits the removal, and then it steps down.
   clock.advance(0)
   answer(1)
   expect(server.report()).toMatchObject({ role: 'Leader', commitIndex: 1 })
@@ -371,7 +371,7 @@ test('a server that does not know its removal committed stands for election (4.2
   expect(sentTo()).toEqual([])
 })
 
-test('a server that knows its removal committed stands for no election (4.2.2)', () => {
+test('a server that knows its removal committed starts no election (4.2.2)', () => {
   const { server, clock, sentTo } = followerWith(entry(1, configurationOf([1, 2], [0])))
   const seen = { ...heartbeat(1, 1), prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 2 }
   server.appendEntries(seen)
@@ -380,9 +380,9 @@ test('a server that knows its removal committed stands for no election (4.2.2)',
   expect(server.report()).toMatchObject({ role: 'Follower', term: 1 })
 })
 
-// What may be changed, and when.
+// Which changes are allowed, and when.
 
-test('another change can begin when the one before is committed (4.1)', () => {
+test('a change can start only after the previous one commits (4.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { clock, answer, membersNow } = leader
   const first = ask(leader, { add: member(3) })
@@ -390,7 +390,7 @@ test('another change can begin when the one before is committed (4.1)', () => {
   expect(ask(leader, { add: member(4) })).toEqual(busy)
   expect(ask(leader, { remove: 1 })).toEqual(busy)
   leader.pass(HEARTBEAT_MS, 3)
-  // It is in force, and not committed.
+  // The change is in effect but not yet committed.
   expect(membersNow()).toEqual([0, 1, 2, 3])
   expect(ask(leader, { add: member(4) })).toEqual(busy)
   expect(ask(leader, { remove: 1 })).toEqual(busy)
@@ -402,12 +402,12 @@ test('another change can begin when the one before is committed (4.1)', () => {
   expect(membersNow()).toEqual([0, 2, 3])
 })
 
-test('nothing is changed before an entry of the leader’s term is committed (2015)', () => {
+test('a leader rejects changes until it commits an entry in its term (2015)', () => {
   const next = followerWith(entry(1))
   const { clock, elect, pass } = next
   clock.advance(TIMEOUT_MS)
   elect(2)
-  // It does not know what another leader has begun and may have committed.
+  // It can't know yet whether an earlier leader's change has committed.
   const tooEarly = notDone('the leader has just been elected')
   expect(ask(next, { remove: 1 })).toEqual(tooEarly)
   expect(ask(next, { add: member(3) })).toEqual(tooEarly)
@@ -415,7 +415,7 @@ test('nothing is changed before an entry of the leader’s term is committed (20
   expect(ask(next, { remove: 1 })).toEqual([])
 })
 
-test('a leader changes nothing on top of what another has left uncommitted (4.1)', () => {
+test('a leader rejects changes while an inherited one is uncommitted (4.1)', () => {
   const next = followerWith(entry(1, configurationOf([0, 1, 2, 3])))
   next.clock.advance(TIMEOUT_MS)
   next.elect(1, 2, 3)
@@ -444,7 +444,7 @@ test('the last server cannot be removed', () => {
   expect(leader.server.report().role).toBe('Leader')
 })
 
-test('who asks for what is done already is told so, and nothing is changed', () => {
+test('requesting a change that is already in effect succeeds as a no-op', () => {
   const leader = leaderOf([0, 1, 2])
   expect(ask(leader, { add: member(1) })).toEqual(DONE)
   expect(ask(leader, { add: member(0) })).toEqual(DONE)
@@ -455,7 +455,7 @@ test('who asks for what is done already is told so, and nothing is changed', () 
   expect(leader.server.report().lastLogIndex).toBe(lastLogIndex)
 })
 
-test('who asks for what is under way is told what comes of it, too', () => {
+test('duplicate requests for a pending change all get its outcome', () => {
   const leader = leaderOf([0, 1, 2])
   const outcomes = [1, 2, 3].map(() => ask(leader, { add: member(3) }))
   leader.pass(HEARTBEAT_MS, 3)
@@ -465,7 +465,7 @@ test('who asks for what is under way is told what comes of it, too', () => {
   expect(leader.server.log.filter(({ configuration }) => configuration)).toHaveLength(2)
 })
 
-test('a member gets another address without learning first', () => {
+test('changing the address of a member needs no catch-up phase', () => {
   const leader = leaderOf([0, 1, 2])
   const moved = { id: 1, address: 'elsewhere' }
   const outcomes = ask(leader, { add: moved })
@@ -474,7 +474,7 @@ test('a member gets another address without learning first', () => {
   expect(outcomes).toEqual(DONE)
 })
 
-test('what cannot be changed is refused with a sentence', () => {
+test('an invalid change is rejected with a reason', () => {
   const follower = followerWith()
   const noLeader = notDone('this server is not the leader')
   expect(ask(follower, { add: member(3) })).toEqual(noLeader)
@@ -484,7 +484,7 @@ test('what cannot be changed is refused with a sentence', () => {
   expect(ask(leader, { remove: 9 })).toEqual(stranger)
 })
 
-test('a leader that is deposed does not know what will come of its change', () => {
+test('the outcome of a change is unknown if its leader is deposed', () => {
   const leader = leaderOf([0, 1, 2])
   const outcomes = ask(leader, { remove: 2 })
   leader.server.appendEntries(heartbeat(2, 1))
@@ -492,9 +492,9 @@ test('a leader that is deposed does not know what will come of its change', () =
   expect(outcomes).toEqual([{ outcome: 'unknown', reason }])
 })
 
-// Learners (4.2.1).
+// Learners (§4.2.1).
 
-test('a new server becomes a member once it has what the log had (4.2.1)', () => {
+test('a learner becomes a member once it has caught up (4.2.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, appends, answer, membersNow, sentTo } = leader
   const outcomes = ask(leader, { add: member(3) })
@@ -518,13 +518,13 @@ test('a new server becomes a member once it has what the log had (4.2.1)', () =>
   expect(outcomes).toEqual(DONE)
 })
 
-test('a learner counts in no majority: not for commits, reads, nor the leader (4.2.1)', () => {
+test('a learner does not count toward commits, reads or CheckQuorum (4.2.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, appends } = leader
   ask(leader, { add: member(3) })
   clock.advance(0)
   server.submit('x')
-  // It has what was there before, and takes too long to tell: it stays a learner.
+  // It replies too late to finish a round in time, so it stays a learner.
   clock.advance(LONGEST_MS - HEARTBEAT_MS)
   expect(server.report().role).toBe('Leader')
   const reads: number[] = []
@@ -540,7 +540,7 @@ test('a learner counts in no majority: not for commits, reads, nor the leader (4
   expect(server.report()).toMatchObject({ role: 'Follower', commitIndex: 1 })
 })
 
-/** A leader that adds server 3, whose log is empty: it has been sent the first entry. */
+/** A leader that is adding server 3, and has sent the first entry to its empty log. */
 function leaderWithLearner() {
   const leader = leaderOf([0, 1, 2])
   const { server, appends, pass } = leader
@@ -548,7 +548,7 @@ function leaderWithLearner() {
   pass(HEARTBEAT_MS, 1, 2)
   const refusal = { success: false, conflictTerm: 0, conflictIndex: 1 }
   takeOf(appends, [3])[0]?.reply({ term: 1, ...refusal })
-  /** Takes so long to store what it was sent, while there is more to come. */
+  /** The learner takes `ms` to store its batch, while the log keeps growing. */
   const learn = (ms: number) => {
     server.submit('x')
     pass(ms, 1, 2)
@@ -559,7 +559,7 @@ function leaderWithLearner() {
   return { ...leader, outcomes, learn }
 }
 
-test('a round that takes an election timeout is followed by another (4.2.1)', () => {
+test('a catch-up round that takes an election timeout is followed by another (4.2.1)', () => {
   const { learn, pass, membersNow, outcomes } = leaderWithLearner()
   learn(LONGEST_MS)
   learn(LONGEST_MS)
@@ -570,7 +570,7 @@ test('a round that takes an election timeout is followed by another (4.2.1)', ()
   expect(outcomes).toEqual(DONE)
 })
 
-test('a round ends where the log ended when it began (4.2.1)', () => {
+test('a catch-up round covers only the entries that existed at its start (4.2.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, appends } = leader
   ask(leader, { add: member(3) })
@@ -580,12 +580,12 @@ test('a round ends where the log ended when it began (4.2.1)', () => {
   server.submit('y')
   clock.advance(0)
   leader.answer(1, 2)
-  // It has two less than the log has by now.
+  // The learner is now two entries behind.
   first?.reply({ term: 1, success: true })
   expect(leader.membersNow()).toEqual([0, 1, 2, 3])
 })
 
-test('a learner that is too slow in every round is given up (4.2.1)', () => {
+test('a leader gives up on a learner that is too slow in every round (4.2.1)', () => {
   const { learn, pass, membersNow, outcomes } = leaderWithLearner()
   for (let round = 0; round < 10; round += 1) {
     expect(outcomes).toEqual([])
@@ -597,7 +597,7 @@ test('a learner that is too slow in every round is given up (4.2.1)', () => {
   expect(outcomes).toEqual(notDone(reason))
 })
 
-test('a learner that makes no progress is given up, and sent no more (4.2.1)', () => {
+test('a leader gives up on a stalled learner and stops sending to it (4.2.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { pass, sentTo } = leader
   const outcomes = ask(leader, { add: member(3) })
@@ -609,18 +609,18 @@ test('a learner that makes no progress is given up, and sent no more (4.2.1)', (
   sentTo()
   pass(HEARTBEAT_MS, 1, 2)
   expect(sentTo()).toEqual([])
-  // It can be tried again.
+  // The change can be retried.
   expect(ask(leader, { add: member(3) })).toEqual([])
   pass(HEARTBEAT_MS, 1, 2, 3)
   expect(leader.membersNow()).toEqual([0, 1, 2, 3])
 })
 
-test('a learner that answers, and learns nothing, makes no progress (4.2.1)', () => {
+test('replies to heartbeats alone do not count as learner progress (4.2.1)', () => {
   const { server, appends, pass, outcomes, membersNow } = leaderWithLearner()
   for (let ms = HEARTBEAT_MS; ms < 10 * LONGEST_MS; ms += HEARTBEAT_MS) {
     expect(outcomes).toEqual([])
     pass(HEARTBEAT_MS, 1, 2)
-    // What it is sent to learn is lost, and only that.
+    // Heartbeats get through, but every request with entries is lost.
     for (const { args, reply } of takeOf(appends, [3])) {
       if (args.prevLogIndex === 0 && args.entries.length === 0)
         reply({ term: 1, success: true })
@@ -631,7 +631,7 @@ test('a learner that answers, and learns nothing, makes no progress (4.2.1)', ()
   expect(server.report().role).toBe('Leader')
 })
 
-test('a learner makes progress while pieces of a snapshot arrive (4.2.1)', () => {
+test('receiving snapshot chunks counts as learner progress (4.2.1)', () => {
   const storage = new MemoryStorage()
   const piece = 'x'.repeat(1_000)
   const stateMachine = { ...stateless, snapshot: () => Array(40).fill(piece).values() }
@@ -646,7 +646,7 @@ test('a learner makes progress while pieces of a snapshot arrive (4.2.1)', () =>
   clock.advance(HEARTBEAT_MS)
   const [first] = takeOf(appends, [3])
   first?.reply({ term: 1, success: false, conflictTerm: 0, conflictIndex: 1 })
-  // Never silent for long, and slow all in all: it is neither given up nor a member.
+  // Slow but steady progress: the learner is neither dropped nor promoted.
   const receive = (received: number) => {
     takeOf(pieces, [3])[0]?.reply({ term: 1, installed: false, received })
   }
@@ -655,7 +655,7 @@ test('a learner makes progress while pieces of a snapshot arrive (4.2.1)', () =>
     receive(i)
   }
   expect(outcomes).toEqual([])
-  // What is sent now is lost: it has no more than it had.
+  // From here on the chunks are lost, so the offset stops advancing.
   for (let i = 0; i < 10; i += 1) {
     expect(outcomes).toEqual([])
     pass(LONGEST_MS, 1, 2)
@@ -664,7 +664,7 @@ test('a learner makes progress while pieces of a snapshot arrive (4.2.1)', () =>
   expect(outcomes).toEqual(notDone('server 3 has made no progress for 3000 ms'))
 })
 
-test('who leads no more teaches nobody, and what it began to add is not added', () => {
+test('a deposed leader abandons its learner', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, sentTo } = leader
   const outcomes = ask(leader, { add: member(3) })
@@ -676,7 +676,7 @@ test('who leads no more teaches nobody, and what it began to add is not added', 
   expect(sentTo()).toEqual([1, 2])
 })
 
-test('the late answer of a learner that was given up makes it no member', () => {
+test('a late reply from an abandoned learner does not promote it', () => {
   const leader = leaderOf([0, 1, 2])
   ask(leader, { add: member(3) })
   leader.pass(10 * LONGEST_MS, 1, 2)
@@ -684,7 +684,7 @@ test('the late answer of a learner that was given up makes it no member', () => 
   expect(leader.membersNow()).toEqual([0, 1, 2])
 })
 
-test('a learner that was given up may come again with nothing (4.2.1)', () => {
+test('an abandoned learner can be added again with an empty log (4.2.1)', () => {
   const leader = leaderWithLearner()
   const { server, appends, learn, pass } = leader
   learn(LONGEST_MS)
@@ -704,9 +704,9 @@ test('a learner that was given up may come again with nothing (4.2.1)', () => {
   expect(outcomes).toEqual(DONE)
 })
 
-// Removing (4.2.2).
+// Removing servers (§4.2.2).
 
-test('a leader that removes itself does not count itself, and steps down in the end (4.2.2)', () => {
+test('a leader that removes itself does not count itself, then steps down (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, answer, appends, sentTo } = leader
   const outcomes = ask(leader, { remove: 0 })
@@ -714,7 +714,7 @@ test('a leader that removes itself does not count itself, and steps down in the 
   clock.advance(0)
   expect(server.log).toHaveLength(3)
   answer(1)
-  // One of the two that are left.
+  // Only one of the two remaining members has replied.
   expect(server.report()).toMatchObject({ role: 'Leader', commitIndex: 1 })
   const reads: number[] = []
   server.readIndex((index) => reads.push(index))
@@ -731,7 +731,7 @@ test('a leader that removes itself does not count itself, and steps down in the 
   expect(sentTo()).toEqual([])
 })
 
-test('who is removed counts in no majority from then on (4.1)', () => {
+test('a removed server stops counting toward the quorum immediately (4.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, answer } = leader
   ask(leader, { remove: 2 })
@@ -743,7 +743,7 @@ test('who is removed counts in no majority from then on (4.1)', () => {
   expect(server.commitIndex).toBe(2)
 })
 
-test('from two servers to one, the one that is left commits it alone (4.1)', () => {
+test('when two servers shrink to one, the survivor commits the change alone (4.1)', () => {
   const leader = leaderOf([0, 1])
   const outcomes = ask(leader, { remove: 1 })
   leader.clock.advance(0)
@@ -751,12 +751,12 @@ test('from two servers to one, the one that is left commits it alone (4.1)', () 
   expect(outcomes).toEqual(DONE)
 })
 
-test('who is removed is sent to until it has said that it knows it committed (4.2.2)', () => {
+test('a leader contacts a removed server until it acknowledges the commit (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
   const { clock, answer, appends, sentTo } = leader
   ask(leader, { remove: 2 })
   clock.advance(0)
-  // It has the entry, and cannot know that it is committed.
+  // It has the entry, but doesn't know yet that it is committed.
   answer(2)
   answer(1)
   clock.advance(HEARTBEAT_MS)
@@ -770,13 +770,13 @@ test('who is removed is sent to until it has said that it knows it committed (4.
   expect(sentTo()).toEqual([1])
 })
 
-test('who is removed and has not got the entry yet is not taken to know it (4.2.2)', () => {
+test('a removed server that lacks the entry is not considered informed (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
   const { clock, answer, appends, sentTo } = leader
   ask(leader, { remove: 2 })
   clock.advance(0)
   answer(1)
-  // It answers what stands before the entry, which is lost.
+  // The entry is lost, and it acknowledges only a heartbeat from before it.
   clock.advance(HEARTBEAT_MS)
   const beat = takeOf(appends, [2]).find(({ args }) => args.entries.length === 0)
   expect(beat?.args).toMatchObject({ prevLogIndex: 1, leaderCommit: 2 })
@@ -786,7 +786,7 @@ test('who is removed and has not got the entry yet is not taken to know it (4.2.
   expect(sentTo()).toEqual([1, 2])
 })
 
-test('who has got the entry meanwhile is not taken to know it by an older answer (4.2.2)', () => {
+test('a reply to an older heartbeat does not mark a removed server informed (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
   const { clock, answer, appends, sentTo } = leader
   ask(leader, { remove: 2 })
@@ -802,7 +802,7 @@ test('who has got the entry meanwhile is not taken to know it by an older answer
   expect(sentTo()).toEqual([1, 2])
 })
 
-test('who is removed and says nothing is sent to for a bounded time (4.2.2)', () => {
+test('a leader contacts a silent removed server for a bounded time (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
   const { pass, sentTo } = leader
   ask(leader, { remove: 2 })
@@ -812,7 +812,7 @@ test('who is removed and says nothing is sent to for a bounded time (4.2.2)', ()
   expect(sentTo()).toEqual([])
 })
 
-test('the next change does not end what those hear who were removed before', () => {
+test('a leader keeps contacting removed servers during later changes', () => {
   const leader = leaderOf([0, 1, 2, 3, 4])
   const { pass, sentTo } = leader
   ask(leader, { remove: 4 })
@@ -829,7 +829,7 @@ test('the next change does not end what those hear who were removed before', () 
   expect(sentTo()).toEqual([3, 4])
 })
 
-test('a change is done when its own entry is committed, and not before', () => {
+test('a change is done only when its own entry commits', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, appends, answer } = leader
   server.submit('x')
@@ -845,7 +845,7 @@ test('a change is done when its own entry is committed, and not before', () => {
   expect(outcomes).toEqual(DONE)
 })
 
-test('who leads no more has nothing to do with those who have left', () => {
+test('a deposed leader stops contacting removed servers', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, pass, sentTo } = leader
   ask(leader, { remove: 2 })
@@ -857,7 +857,7 @@ test('who leads no more has nothing to do with those who have left', () => {
   expect(sentTo()).toEqual([1])
 })
 
-test('a new leader tells those whose removal it finds uncommitted in its log (4.2.2)', () => {
+test('a new leader informs servers whose removal it inherited uncommitted (4.2.2)', () => {
   const next = followerWith(entry(1, configurationOf([0, 1], [2])))
   const { clock, answer, pass, sentTo } = next
   clock.advance(TIMEOUT_MS)
@@ -871,9 +871,9 @@ test('a new leader tells those whose removal it finds uncommitted in its log (4.
   expect(sentTo()).toEqual([])
 })
 
-// Pre-vote (9.6), and who is ignored (4.2.3).
+// Pre-vote (§9.6) and disruptive servers (§4.2.3).
 
-test('a pre-vote changes nothing, and holds back no election (9.6)', () => {
+test('a pre-vote changes no state and does not reset the election timer (9.6)', () => {
   const { server, clock, preVotes, storage } = oneServerOf([0, 1, 2])
   clock.advance(TIMEOUT_MS - 1)
   const granted = { term: 0, voteGranted: true }
@@ -884,11 +884,11 @@ test('a pre-vote changes nothing, and holds back no election (9.6)', () => {
   expect(afterCrash(storage).load()).toMatchObject({ currentTerm: 0, votedFor: null })
   clock.advance(1)
   expect(preVotes).toHaveLength(2)
-  // To have asked binds it no more than to have answered.
+  // Neither granting nor requesting a pre-vote uses up its real vote.
   expect(server.requestVote(vote(1, 1))).toEqual({ term: 1, voteGranted: true })
 })
 
-test('a pre-vote is refused to a log that is not up to date (5.4.1, 9.6)', () => {
+test('a pre-vote requires an up-to-date log (5.4.1, 9.6)', () => {
   const { server, clock } = followerWith(entry(1))
   clock.advance(TIMEOUT_MS)
   const wouldVote = (lastLogIndex: number, lastLogTerm: number) =>
@@ -898,14 +898,14 @@ test('a pre-vote is refused to a log that is not up to date (5.4.1, 9.6)', () =>
   expect(wouldVote(1, 2)).toEqual({ term: 1, voteGranted: true })
 })
 
-test('a pre-vote is refused for a term that is not higher: it tells the higher one (9.6)', () => {
+test('a pre-vote for a stale term is denied with the current term (9.6)', () => {
   const { server } = oneServerOf([0, 1, 2])
   server.requestVote(vote(5, 1))
   expect(server.preVote(vote(5, 2))).toEqual({ term: 5, voteGranted: false })
   expect(server.preVote(vote(6, 2))).toEqual({ term: 5, voteGranted: true })
 })
 
-test('a pre-vote is not answered while a leader is heard, nor by one that is (4.2.3)', () => {
+test('a live leader and its followers ignore pre-votes (4.2.3)', () => {
   const follower = oneServerOf([0, 1, 2], { random: () => 0.5 })
   follower.server.appendEntries(heartbeat(1, 1))
   follower.clock.advance(TIMEOUT_MS - 1)
@@ -922,7 +922,7 @@ test('a pre-vote is not answered while a leader is heard, nor by one that is (4.
   expect(leader.server.preVote(upToDate)).toEqual({ term: 1, voteGranted: true })
 })
 
-test('who would get no majority of votes raises no term (9.6)', () => {
+test('a server that loses the pre-vote does not raise its term (9.6)', () => {
   const { server, clock, preVotes, votes } = oneServerOf([0, 1, 2])
   for (let i = 1; i <= 10; i += 1) {
     clock.advance(TIMEOUT_MS)
@@ -935,7 +935,7 @@ test('who would get no majority of votes raises no term (9.6)', () => {
   expect(votes).toEqual([])
 })
 
-test('a pre-vote that is refused in a higher term makes its server follow in it (9.6)', () => {
+test('a server adopts a higher term from a denied pre-vote (9.6)', () => {
   const { server, clock, preVotes } = oneServerOf([0, 1, 2])
   clock.advance(TIMEOUT_MS)
   preVotes[0]?.reply({ term: 4, voteGranted: false })
@@ -945,7 +945,7 @@ test('a pre-vote that is refused in a higher term makes its server follow in it 
   expect(preVotes.at(-1)?.args.term).toBe(5)
 })
 
-test('the answer to a pre-vote is no vote, however late it comes (9.6)', () => {
+test('a late pre-vote reply does not count as a vote (9.6)', () => {
   const { server, clock, preVotes } = oneServerOf([0, 1, 2, 3, 4])
   clock.advance(TIMEOUT_MS)
   for (const { reply } of preVotes) reply({ term: 0, voteGranted: true })
@@ -953,7 +953,7 @@ test('the answer to a pre-vote is no vote, however late it comes (9.6)', () => {
   expect(server.report()).toMatchObject({ role: 'Candidate', term: 1 })
 })
 
-test('pre-votes of one time are not counted with those of the next (9.6)', () => {
+test('pre-votes from different rounds are not combined (9.6)', () => {
   const { server, clock, preVotes } = oneServerOf([0, 1, 2, 3, 4])
   clock.advance(TIMEOUT_MS)
   const [first, ...others] = preVotes.splice(0)
@@ -966,7 +966,7 @@ test('pre-votes of one time are not counted with those of the next (9.6)', () =>
   expect(server.report()).toMatchObject({ role: 'Candidate', term: 1 })
 })
 
-test('pre-votes that come after a leader was heard, or the server stopped, are too late', () => {
+test('pre-vote replies are ignored after a heartbeat, a vote or a stop', () => {
   const heard = oneServerOf([0, 1, 2])
   heard.clock.advance(TIMEOUT_MS)
   heard.server.appendEntries(heartbeat(0, 1))
@@ -987,7 +987,7 @@ test('pre-votes that come after a leader was heard, or the server stopped, are t
   expect(stopped.server.preVote(vote(1, 1))).toBeNull()
 })
 
-test('a candidate that was not elected asks for pre-votes again before the next term (9.6)', () => {
+test('a candidate that times out runs a new pre-vote first (9.6)', () => {
   const { server, clock, answer, preVotes, votes } = oneServerOf([0, 1, 2])
   clock.advance(TIMEOUT_MS)
   preVotes[0]?.reply({ term: 0, voteGranted: true })
@@ -1002,9 +1002,9 @@ test('a candidate that was not elected asks for pre-votes again before the next 
   expect(server.report()).toMatchObject({ role: 'Leader', term: 2 })
 })
 
-// Check-quorum (6.2).
+// CheckQuorum (§6.2).
 
-test('a leader that no majority answers for an election timeout steps down (6.2)', () => {
+test('a leader steps down after an election timeout without a quorum (6.2)', () => {
   const { server, clock } = leaderOf([0, 1, 2])
   clock.advance(LONGEST_MS)
   expect(server.report()).toMatchObject({ role: 'Leader', term: 1 })
@@ -1013,13 +1013,13 @@ test('a leader that no majority answers for an election timeout steps down (6.2)
   expect(server.submit('x')).toBeNull()
 })
 
-test('fewer than a majority that answer do not keep a leader (6.2)', () => {
+test('replies from a minority do not satisfy CheckQuorum (6.2)', () => {
   const { server, pass } = leaderOf([0, 1, 2, 3])
   pass(LONGEST_MS + HEARTBEAT_MS, 1)
   expect(server.report()).toMatchObject({ role: 'Follower', term: 1 })
 })
 
-test('a majority that answers keeps a leader, whoever they are (6.2)', () => {
+test('replies from any majority satisfy CheckQuorum (6.2)', () => {
   const { server, pass } = leaderOf([0, 1, 2, 3, 4])
   pass(LONGEST_MS, 1, 2)
   pass(LONGEST_MS, 3, 4)
@@ -1027,7 +1027,7 @@ test('a majority that answers keeps a leader, whoever they are (6.2)', () => {
   expect(server.report()).toMatchObject({ role: 'Leader', term: 1 })
 })
 
-test('answers to what was sent long ago keep no leader (6.2)', () => {
+test('replies to old requests do not satisfy CheckQuorum (6.2)', () => {
   const { server, clock, appends } = leaderOf([0, 1, 2])
   clock.advance(HEARTBEAT_MS)
   const old = appends.splice(0)
@@ -1040,15 +1040,15 @@ test('answers to what was sent long ago keep no leader (6.2)', () => {
   expect(server.report()).toMatchObject({ role: 'Follower', term: 1 })
 })
 
-test('a leader alone in its cluster stays (6.2)', () => {
+test('the leader of a cluster of one never steps down (6.2)', () => {
   const { server, clock } = leaderOf([0])
   clock.advance(100 * LONGEST_MS)
   expect(server.report()).toMatchObject({ role: 'Leader', term: 1 })
 })
 
-// Handing over (3.10).
+// Leadership transfer (§3.10).
 
-test('a leader asks for an election once the other has all of the log (3.10)', () => {
+test('a leader sends TimeoutNow once the target has caught up (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, answer, elections } = leader
   server.submit('x')
@@ -1059,19 +1059,19 @@ test('a leader asks for an election once the other has all of the log (3.10)', (
   answer(1, 2)
   clock.advance(HEARTBEAT_MS)
   expect(elections.map(({ to, args }) => [to, args])).toEqual([[1, { term: 1 }]])
-  // It may be lost.
+  // TimeoutNow can get lost, so the leader repeats it.
   clock.advance(HEARTBEAT_MS)
   expect(elections).toHaveLength(2)
 })
 
-test('a leader that hands over takes no commands meanwhile (3.10)', () => {
+test('a leader rejects commands during a transfer (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
   handOver(leader, 1)
   expect(leader.server.submit('x')).toBeNull()
   expect(leader.server.log).toHaveLength(1)
 })
 
-test('leadership goes to whoever has most of the log, if nobody is named (3.10)', () => {
+test('a transfer without a target picks the most up-to-date follower (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
   leader.server.submit('x')
   leader.clock.advance(0)
@@ -1080,7 +1080,7 @@ test('leadership goes to whoever has most of the log, if nobody is named (3.10)'
   expect(leader.elections.map(({ to }) => to)).toEqual([2])
 })
 
-test('handing over is done when the other leads (3.10)', () => {
+test('a transfer is done when the target becomes leader (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server } = leader
   const outcomes = handOver(leader, 1)
@@ -1091,7 +1091,7 @@ test('handing over is done when the other leads (3.10)', () => {
   expect(outcomes).toEqual(DONE)
 })
 
-test('handing over is not done when another leads (3.10)', () => {
+test('a transfer is not done if another server becomes leader (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
   const outcomes = handOver(leader, 1)
   leader.server.appendEntries(heartbeat(2, 2))
@@ -1100,7 +1100,7 @@ test('handing over is not done when another leads (3.10)', () => {
   ])
 })
 
-test('handing over ends after an election timeout: commands are taken again (3.10)', () => {
+test('a transfer aborts after an election timeout, and commands resume (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, pass, elections } = leader
   const asked = handOver(leader, 1)
@@ -1110,7 +1110,7 @@ test('handing over ends after an election timeout: commands are taken again (3.1
   expect(asked).toEqual([])
   clock.advance(1)
   const reason = 'server 1 has not taken the lead in time'
-  // It was asked, and can still stand for election.
+  // The target was sent TimeoutNow, so it may still start an election.
   expect(asked).toEqual([{ outcome: 'unknown', reason }])
   leader.answer(2)
   expect(server.submit('x')).toBe(2)
@@ -1122,7 +1122,7 @@ test('handing over ends after an election timeout: commands are taken again (3.1
   expect(lagging).toEqual(notDone(reason))
 })
 
-test('from when an election was asked for, there is no lease in this term (3.10, 6.4.1)', () => {
+test('sending TimeoutNow ends the lease for the rest of the term (3.10, 6.4.1)', () => {
   const leader = leaderOf([0, 1, 2], { lease: true })
   const { server, clock, pass } = leader
   const askToRead = () => {
@@ -1135,18 +1135,18 @@ test('from when an election was asked for, there is no lease in this term (3.10,
   leader.answer(2)
   expect(askToRead()).toEqual([2])
   const outcomes = handOver(leader, 1)
-  // The other lacks an entry: it was not asked yet.
+  // The target is one entry behind, so TimeoutNow hasn't been sent yet.
   expect(askToRead()).toEqual([2])
   pass(HEARTBEAT_MS, 1, 2)
   pass(HEARTBEAT_MS, 1, 2)
   expect(askToRead()).toEqual([])
   pass(LONGEST_MS, 1, 2)
   expect(outcomes).toHaveLength(1)
-  // What was asked can arrive late.
+  // TimeoutNow could still arrive late.
   expect(askToRead()).toEqual([])
 })
 
-test('who is asked to stand for election does so at once, and says who asked (3.10)', () => {
+test('TimeoutNow starts an election at once, marked as a transfer (3.10)', () => {
   const { server, votes, preVotes } = followerWith()
   server.timeoutNow({ term: 1 })
   expect(server.report()).toMatchObject({ role: 'Candidate', term: 2 })
@@ -1155,7 +1155,7 @@ test('who is asked to stand for election does so at once, and says who asked (3.
   expect(preVotes).toEqual([])
 })
 
-test('only the first election is one that the leader asked for (3.10)', () => {
+test('only the first election after TimeoutNow is marked as a transfer (3.10)', () => {
   const { server, clock, votes, preVotes, answer } = followerWith()
   server.timeoutNow({ term: 1 })
   votes.length = 0
@@ -1167,20 +1167,20 @@ test('only the first election is one that the leader asked for (3.10)', () => {
   expect(server.report()).toMatchObject({ role: 'Leader', term: 3 })
 })
 
-test('who asks for an election in an old term is told of the new one, and no more (3.10)', () => {
+test('a stale TimeoutNow only gets the current term in reply (3.10)', () => {
   const { server } = followerWith()
   server.appendEntries(heartbeat(3, 2))
   expect(server.timeoutNow({ term: 1 })).toEqual({ term: 3 })
   expect(server.report()).toMatchObject({ role: 'Follower', term: 3 })
 })
 
-test('who was removed meanwhile stands for no election, though it is asked to (3.10)', () => {
+test('a removed server ignores TimeoutNow (3.10)', () => {
   const { server } = followerWith(entry(1, configurationOf([1, 2], [0])))
   server.timeoutNow({ term: 1 })
   expect(server.report()).toMatchObject({ role: 'Follower', term: 1 })
 })
 
-test('who leads, or does not run, stands for no election (3.10)', () => {
+test('a leader or stopped server ignores TimeoutNow (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
   leader.server.timeoutNow({ term: 1 })
   expect(leader.server.report()).toMatchObject({ role: 'Leader', term: 1 })
@@ -1189,7 +1189,7 @@ test('who leads, or does not run, stands for no election (3.10)', () => {
   expect(leader.server.report()).toMatchObject({ role: 'Dead', term: 1 })
 })
 
-test('a request that the leader asked for is not ignored by who hears it (3.10)', () => {
+test('a vote request for a transfer is granted despite a live leader (3.10)', () => {
   const { server } = followerWith()
   const request = { ...vote(2, 2), lastLogIndex: 1, lastLogTerm: 1 }
   expect(server.requestVote(request)).toBeNull()
@@ -1199,7 +1199,7 @@ test('a request that the leader asked for is not ignored by who hears it (3.10)'
   })
 })
 
-test('leadership goes to members alone, by one who leads, one at a time (3.10)', () => {
+test('only a leader can transfer, to another member, one transfer at a time (3.10)', () => {
   expect(handOver(followerWith(), 1)).toEqual(notDone('this server is not the leader'))
   const leader = leaderOf([0, 1, 2])
   ask(leader, { add: member(3) })

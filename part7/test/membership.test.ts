@@ -1,7 +1,7 @@
 /**
- * Servers are added and removed while the cluster works (section 6; thesis, chapter 4), and
- * leaders hand over (3.10). The scenarios are those of the thesis, of etcd-io/raft and of
- * hashicorp/raft, and what went wrong elsewhere.
+ * Membership changes in a running cluster (§6; thesis chapter 4) and leadership transfer
+ * (thesis §3.10). The scenarios come from the thesis, etcd-io/raft, hashicorp/raft and
+ * bugs reported in other implementations.
  */
 
 import { wording } from 'tools/harness'
@@ -10,9 +10,9 @@ import type { Change } from '../src/changes.ts'
 import { adding, type Harness, type HarnessOptions, scenario } from './harness.ts'
 import { Load } from './load.ts'
 
-/** Longer than an election takes, in ms. */
+/** Long enough for an election to finish. */
 const ELECTION_MS = 1_000
-/** For so long a leader goes on sending to who was removed, or does not learn. */
+/** How long a leader keeps sending to a removed server or a stalled learner. */
 const PATIENCE_MS = 3_000
 
 const IN_VIRTUAL_TIME: HarnessOptions = { network: 'simulated' }
@@ -22,12 +22,12 @@ function membersAt(h: Harness, id: number): number[] {
   return h.members(id).toSorted((a, b) => a - b)
 }
 
-/** The others, from the next one on. */
+/** The other members, in ascending order. */
 function others(h: Harness, id: number): number[] {
   return membersAt(h, id).filter((other) => other !== id)
 }
 
-/** Clients that know who is there now work meanwhile, and go on afterwards. */
+/** Runs `work` under client load, and checks that the clients make progress after it. */
 async function underLoad(h: Harness, work: () => Promise<unknown>): Promise<void> {
   const load = new Load(h, { clients: 2 })
   await work()
@@ -41,14 +41,14 @@ async function endWhenItGoesOn(h: Harness, load: Load): Promise<void> {
   await load.end()
 }
 
-/** The leader, when it has committed an entry of its own: from then on it changes things. */
+/** Waits for a leader to commit its no-op entry, so that it accepts changes. */
 async function leaderWithEntry(h: Harness): Promise<{ id: number; term: number }> {
   const leader = await h.checkSingleLeader()
   await h.sleepMs(100)
   return leader
 }
 
-/** Lets time pass until all of these have the same members in their logs, and these. */
+/** Waits until each of the servers in `ids` has exactly these members. */
 async function untilMembers(
   h: Harness,
   ids: readonly number[],
@@ -60,16 +60,16 @@ async function untilMembers(
     await h.sleepMs(50)
   }
   const found = ids.map((id) => `server ${id} has ${membersAt(h, id).join()}`).join('; ')
-  throw new Error(`${found}, and not ${members.join()}`)
+  throw new Error(`expected the members ${members.join()}, but ${found}`)
 }
 
-/** Whether a server knows that it is gone for good. */
+/** Whether a server knows that its removal has committed. */
 function knowsItWasRemoved(h: Harness, id: number): boolean {
   const { configurations, commitIndex } = h.consensus(id)
   return configurations.isRemoved(id, commitIndex)
 }
 
-/** The leader stays who it is, and so does the term. */
+/** Checks that neither the leader nor the term changes for `ms`. */
 async function nobodyDisturbs(h: Harness, ms: number): Promise<void> {
   const leader = await h.checkSingleLeader()
   await h.sleepMs(ms)
@@ -95,14 +95,14 @@ scenario('a cluster shrinks from five servers to one', 5, async (h) => {
   expect(membersAt(h, id)).toEqual([id])
 })
 
-scenario('clients work while one server becomes seven, and one again', 1, async (h) => {
+scenario('clients keep working as one server grows to seven and back', 1, async (h) => {
   const client = h.client()
   await client.put('kept', 'all the while')
   for (let i = 0; i < 6; i += 1) await underLoad(h, () => h.addServer())
   for (let i = 0; i < 6; i += 1) {
     await underLoad(h, async () => {
       const { id } = await h.checkSingleLeader()
-      // The leader itself, or another, by turns.
+      // Alternate between removing the leader and a follower.
       await h.removeServer(i % 2 === 0 ? id : (others(h, id)[0] as number))
     })
   }
@@ -126,7 +126,7 @@ scenario('every server is replaced, one by one, while clients work', 3, async (h
   expect(await client.get('kept')).toMatchObject({ value: 'all the while' })
 })
 
-scenario('a client that came before a server is led to it', 3, async (h) => {
+scenario('an existing client is redirected to a newly added leader', 3, async (h) => {
   const client = h.client()
   await client.put('x', 'before')
   const id = await h.addServer()
@@ -135,7 +135,7 @@ scenario('a client that came before a server is led to it', 3, async (h) => {
   expect(await client.get('x')).toMatchObject({ value: 'after' })
 })
 
-scenario('a new server has all that was done before it came', 3, async (h) => {
+scenario('a new server has all earlier writes', 3, async (h) => {
   const client = h.client()
   for (let i = 0; i < 20; i += 1) await client.put(`key ${i}`, `${i}`)
   const id = await h.addServer()
@@ -146,7 +146,7 @@ scenario('a new server has all that was done before it came', 3, async (h) => {
 })
 
 scenario(
-  'a new server gets a snapshot of what the log has no more',
+  'a new server catches up from a snapshot',
   3,
   async (h) => {
     const client = h.client()
@@ -159,7 +159,7 @@ scenario(
     await h.sleepMs(200)
     expect(membersAt(h, id)).toEqual([0, 1, 2, 3])
 
-    // The entries that say who is there are in no log any more: only in snapshots.
+    // Compact the configuration entries, so that only snapshots list the members.
     for (let i = 0; i < 60; i += 1) await client.put(`key ${i}`, 'x'.repeat(50))
     for (const each of h.ids) await h.snapshot(each)
     const { index } = h.consensus(id).configurations.latest
@@ -174,7 +174,7 @@ scenario(
   { settings: { pieceLength: 400, minSnapshotLength: 4_000 } },
 )
 
-scenario('a new server counts: four servers need three', 3, async (h) => {
+scenario('a new server counts toward the quorum: four servers need three', 3, async (h) => {
   await h.addServer()
   const { id } = await h.checkSingleLeader()
   const [one, two] = others(h, id) as [number, number]
@@ -189,7 +189,7 @@ scenario('a new server counts: four servers need three', 3, async (h) => {
   h.checkNotCommitted('two are left')
 })
 
-scenario('a server that never comes is not added, and holds up nobody', 3, async (h) => {
+scenario('an unreachable server is not added and blocks no writes', 3, async (h) => {
   const client = h.client()
   const id = await h.newServer()
   await h.crashPeer(id)
@@ -210,14 +210,14 @@ scenario('a server that never comes is not added, and holds up nobody', 3, async
   expect(h.report(leader)).toMatchObject({ isLeader: true, term })
   expect(membersAt(h, leader)).toEqual([0, 1, 2])
 
-  // When it comes after all, it can be added.
+  // Once it is reachable, it can be added.
   await h.restartPeer(id)
   await h.change(adding(id))
   expect(membersAt(h, leader)).toEqual([0, 1, 2, id])
 })
 
 scenario(
-  'a server behind a link too slow for it is not added',
+  'a server whose link is too slow is not added',
   3,
   async (h) => {
     const client = h.client()
@@ -234,7 +234,7 @@ scenario(
 )
 
 scenario(
-  'a new server that crashes each time in the middle of a snapshot is given up',
+  'a leader gives up on a learner that keeps crashing mid-snapshot',
   3,
   async (h) => {
     const client = h.client()
@@ -261,21 +261,21 @@ scenario(
   { ...IN_VIRTUAL_TIME, settings: { pieceLength: 200, minSnapshotLength: 4_000 } },
 )
 
-scenario('the leader is removed, and the others go on', 3, async (h) => {
+scenario('the cluster continues after its leader is removed', 3, async (h) => {
   const { id: old } = await h.checkSingleLeader()
   const left = others(h, old)
   await underLoad(h, () => h.removeServer(old))
   const next = await h.checkSingleLeader()
   expect(left).toContain(next.id)
   await untilMembers(h, left, left)
-  // It knows, and stands for no election.
+  // It knows it was removed, so it starts no elections.
   expect(knowsItWasRemoved(h, old)).toBe(true)
   const { term } = h.report(old)
   await nobodyDisturbs(h, 2 * ELECTION_MS)
   expect(h.report(old)).toMatchObject({ role: 'Follower', term })
 })
 
-scenario('a server that is removed learns it, and then stands still', 5, async (h) => {
+scenario('a removed server learns of its removal and stays quiet', 5, async (h) => {
   const { id } = await h.checkSingleLeader()
   const [gone] = others(h, id) as [number]
   await h.removeServer(gone)
@@ -287,7 +287,7 @@ scenario('a server that is removed learns it, and then stands still', 5, async (
 })
 
 scenario(
-  'a server is removed while it is cut off, and hears of it in time',
+  'a server removed while disconnected finds out if it reconnects in time',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
@@ -304,7 +304,7 @@ scenario(
 )
 
 scenario(
-  'a server that never heard of its removal disturbs nobody (4.2.3)',
+  'a server unaware of its removal is not disruptive (4.2.3)',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
@@ -315,11 +315,11 @@ scenario(
     const { term } = h.report(gone)
     h.reconnectPeer(gone)
     await nobodyDisturbs(h, 3 * ELECTION_MS)
-    // It still tries, and has raised no term.
+    // It keeps asking for pre-votes, but never raises its term.
     expect(knowsItWasRemoved(h, gone)).toBe(false)
     expect(h.report(gone)).toMatchObject({ role: 'Follower', term })
 
-    // Nor is it elected when the leader is gone: it takes both of the two that are left.
+    // It can't win after the leader crashes either: a quorum needs both members.
     await h.crashPeer(id)
     await h.sleepMs(2 * ELECTION_MS)
     expect([gone, left].map((each) => h.report(each).role)).not.toContain('Leader')
@@ -328,12 +328,12 @@ scenario(
   },
 )
 
-scenario('a server that hears and cannot speak is removed', 3, async (h) => {
+scenario('a server that can receive but not send is removed', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   const [gone] = others(h, id) as [number]
   for (const other of h.ids) h.cutLink(gone, other)
   await h.removeServer(gone)
-  // Nobody can tell it what is committed before it has said what it has.
+  // It can't learn that the change committed until its replies get through.
   await nobodyDisturbs(h, ELECTION_MS)
   expect(knowsItWasRemoved(h, gone)).toBe(false)
   h.heal()
@@ -343,7 +343,7 @@ scenario('a server that hears and cannot speak is removed', 3, async (h) => {
 })
 
 scenario(
-  'a server that speaks and cannot hear is removed, and disturbs nobody',
+  'a server that can send but not receive is removed without disruption',
   3,
   async (h) => {
     const { id, term } = await h.checkSingleLeader()
@@ -356,7 +356,7 @@ scenario(
   },
 )
 
-scenario('a server that comes back after long raises no term (9.6)', 5, async (h) => {
+scenario('a server returning from a long partition does not raise the term (9.6)', 5, async (h) => {
   const { id } = await h.checkSingleLeader()
   const [away] = others(h, id) as [number]
   h.disconnectPeer(away)
@@ -367,7 +367,7 @@ scenario('a server that comes back after long raises no term (9.6)', 5, async (h
 })
 
 scenario(
-  'a removed server that comes back with its old disk stays out',
+  'a removed server that restarts with its old disk stays out',
   3,
   async (h) => {
     const client = h.client()
@@ -386,14 +386,14 @@ scenario(
     expect(again.reason).toMatch(
       wording(`server ${gone} was removed. An id is never used twice`),
     )
-    // A new id, and an empty disk.
+    // It can rejoin only with a new ID and an empty disk.
     await h.addServer()
     await untilMembers(h, others(h, id), membersAt(h, id))
     expect(membersAt(h, id)).not.toContain(gone)
   },
 )
 
-/** What can be asked of a leader, with who is in the cluster when it is done. */
+/** The kinds of membership change that the scenarios below interrupt. */
 const CHANGES: Record<string, (h: Harness, leader: number) => Promise<Change>> = {
   'adds a server': async (h) => adding(await h.newServer()),
   'removes a follower': async (h, leader) => ({
@@ -409,7 +409,7 @@ function membersAfter(members: readonly number[], change: Change): number[] {
 }
 
 for (const [name, changeFor] of Object.entries(CHANGES)) {
-  scenario(`a leader that ${name} crashes at some step of it`, 4, async (h) => {
+  scenario(`a leader crashes at a random point while it ${name}`, 4, async (h) => {
     await h.client().put('kept', 'all the while')
     const { id: leader } = await leaderWithEntry(h)
     const before = membersAt(h, leader)
@@ -419,7 +419,7 @@ for (const [name, changeFor] of Object.entries(CHANGES)) {
     await h.crashPeer(leader)
     const { outcome } = await asked
 
-    // Each change leaves those who are left one server from what they had.
+    // Whether or not the change survived, the members differ by at most one server.
     await h.checkSingleLeader()
     await h.restartPeer(leader)
     const after = membersAfter(before, change)
@@ -430,7 +430,7 @@ for (const [name, changeFor] of Object.entries(CHANGES)) {
     expect(await h.client().get('kept')).toMatchObject({ value: 'all the while' })
   })
 
-  scenario(`all restart while a leader ${name}`, 4, async (h) => {
+  scenario(`all servers restart while a leader ${name}`, 4, async (h) => {
     await h.client().put('kept', 'all the while')
     const { id: leader } = await leaderWithEntry(h)
     const before = membersAt(h, leader)
@@ -450,13 +450,13 @@ for (const [name, changeFor] of Object.entries(CHANGES)) {
   })
 }
 
-scenario('a new leader undoes what an old one has not committed', 3, async (h) => {
+scenario('a new leader rolls back an uncommitted change', 3, async (h) => {
   const old = await leaderWithEntry(h)
   const [one] = others(h, old.id) as [number]
   h.disconnectPeer(old.id)
   const asked = h.tryChange(old.id, { remove: one })
   await h.sleepMs(50)
-  // In force where it is in the log, and nowhere else.
+  // The change takes effect only on servers that have its entry.
   expect(membersAt(h, old.id)).not.toContain(one)
   const next = await h.checkSingleLeader()
   expect(membersAt(h, next.id)).toEqual([0, 1, 2])
@@ -467,14 +467,14 @@ scenario('a new leader undoes what an old one has not committed', 3, async (h) =
   await nobodyDisturbs(h, ELECTION_MS)
 })
 
-scenario('a server whose addition is undone waits to be added again', 3, async (h) => {
+scenario('a server whose addition is rolled back can be added again', 3, async (h) => {
   const old = await leaderWithEntry(h)
   const id = await h.newServer()
   h.partition([[old.id, id], others(h, old.id)])
   const asked = h.tryChange(old.id, adding(id))
   await h.sleepMs(200)
   expect(membersAt(h, id)).toEqual([0, 1, 2, id])
-  // Two of four: neither commits it nor elects.
+  // Two of four can neither commit the change nor elect a leader.
   const next = await h.checkSingleLeader()
   expect(next.id).not.toBe(old.id)
   expect(await asked).toMatchObject({ outcome: 'unknown' })
@@ -490,7 +490,7 @@ scenario('a server whose addition is undone waits to be added again', 3, async (
 })
 
 scenario(
-  'clients work while servers come and go, and messages are lost',
+  'clients keep working through membership changes on a lossy network',
   3,
   async (h) => {
     for (let round = 0; round < 3; round += 1) {
@@ -508,19 +508,19 @@ scenario(
   },
 )
 
-// The flaw of 2015: leaders of two terms change the same configuration, each by one server,
-// and what they change it to has majorities that do not meet. So a leader must have committed
-// an entry of its own before it may change anything.
+// The bug found in 2015: leaders of two terms each change the same configuration by one
+// server, and the two results have majorities that don't overlap. The fix is that a
+// leader must commit an entry from its own term before it starts a change.
 
-/** Four servers: an old leader, a next one, one more on the side of each. */
+/** The old and the next leader of a four-server cluster, each with one ally. */
 interface Two {
   readonly old: number
   readonly next: number
-  /** Who hears nothing but the vote that is asked for of what the next leader says. */
+  /** Votes for the next leader, but receives none of its entries. */
   readonly withOld: number
 }
 
-/** A change that the old leader begins, cut off, and one that the next would at once. */
+/** The isolated old leader starts `first`; the next leader attempts `second`. */
 interface TwoChanges {
   readonly first: (h: Harness, all: Two) => Promise<Change>
   readonly second: (h: Harness, all: Two) => Promise<Change>
@@ -548,7 +548,7 @@ function added(change: Change): number[] {
 
 for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
   scenario(
-    `${name} by leaders of two terms leave majorities that meet (2015)`,
+    `${name} by leaders of two terms keep majorities overlapping (2015)`,
     4,
     async (h) => {
       const { id: old } = await leaderWithEntry(h)
@@ -565,7 +565,7 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
       await h.sleepMs(100)
       expect(membersAt(h, old)).toEqual(membersAfter([0, 1, 2, 3], firstChange))
 
-      // The next is elected. Of its entry, one voter hears nothing: it is not committed.
+      // Elect the next leader, but keep its no-op from one voter so it can't commit.
       h.timeoutNow(next)
       while (h.consensus(withOld).votedFor !== next) await h.sleepMs(0.25)
       h.cutLink(next, withOld)
@@ -577,7 +577,7 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
       await h.sleepMs(100)
       expect(await h.tryChange(next, secondChange)).toEqual(refused)
 
-      // The old one has a majority of what it changed to, and leads again.
+      // The old leader's side has a majority of its new configuration, and wins.
       await h.sleepMs(4 * ELECTION_MS)
       const wins = [...ofOld, withOld].filter((id) => h.report(id).isLeader)
       expect(wins).toHaveLength(1)
@@ -587,7 +587,7 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
       h.heal()
       const after = membersAfter([0, 1, 2, 3], firstChange)
       await untilMembers(h, after, after)
-      // One after the other, both can be had.
+      // Made one at a time, both changes succeed.
       await h.change(secondChange)
       const last = membersAfter(after, secondChange)
       await untilMembers(h, last, last)
@@ -595,9 +595,9 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
   )
 }
 
-// Handing over (3.10).
+// Leadership transfer (thesis §3.10).
 
-scenario('leadership is handed to the server that is asked for', 3, async (h) => {
+scenario('leadership is transferred to the requested server', 3, async (h) => {
   const { id, term } = await h.checkSingleLeader()
   const to = (id + 1) % 3
   expect(await h.transferLeadership(to)).toMatchObject({ outcome: 'done' })
@@ -605,7 +605,7 @@ scenario('leadership is handed to the server that is asked for', 3, async (h) =>
 })
 
 scenario(
-  'leadership goes round while clients work, and no operation is lost',
+  'repeated leadership transfers lose no client operations',
   3,
   async (h) => {
     const client = h.client()
@@ -625,14 +625,14 @@ scenario(
     }
     isOver = true
     await work
-    // Each was answered as done: none was lost, none was in doubt.
+    // Every operation was done: none failed or had an unknown outcome.
     expect(done).toBe(asked)
     const value = Array.from({ length: done }, (_, i) => `${i + 1} `).join('')
     expect(await client.get('x')).toMatchObject({ value })
   },
 )
 
-scenario('a server that lags behind gets the rest before it leads', 3, async (h) => {
+scenario('a lagging transfer target catches up before it leads', 3, async (h) => {
   const { id, term } = await h.checkSingleLeader()
   const [to] = others(h, id) as [number]
   h.disconnectPeer(to)
@@ -644,7 +644,7 @@ scenario('a server that lags behind gets the rest before it leads', 3, async (h)
   expect(await client.get('key 29')).toMatchObject({ value: 'x'.repeat(1_000) })
 })
 
-scenario('leadership is not handed to a server that cannot catch up', 3, async (h) => {
+scenario('a transfer fails if its target cannot catch up', 3, async (h) => {
   const leader = await h.checkSingleLeader()
   const [to] = others(h, leader.id) as [number]
   const client = h.client()
@@ -661,7 +661,7 @@ scenario('leadership is not handed to a server that cannot catch up', 3, async (
 })
 
 scenario(
-  'leadership is handed to a server that dies, with writes meanwhile',
+  'writes continue when the target crashes during a transfer',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
@@ -675,13 +675,13 @@ scenario(
       await h.sleepMs(ELECTION_MS)
       expect(outcomes).toHaveLength(1)
     })
-    // Whether it had led before or not, the others have a leader.
+    // Whether or not the target won before it crashed, the others have a leader.
     expect([id, other]).toContain((await h.checkSingleLeader()).id)
   },
 )
 
 scenario(
-  'a leader that dies while it hands over is followed by another',
+  'a leader that crashes during a transfer is replaced',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
@@ -697,7 +697,7 @@ scenario(
 )
 
 scenario(
-  'no read is answered from a lease that a handed over leader had',
+  'a leader serves no lease reads after starting a transfer',
   3,
   async (h) => {
     const writer = h.client()
@@ -705,7 +705,7 @@ scenario(
     const { id } = await h.checkSingleLeader()
     const [to] = others(h, id) as [number]
     const reader = h.client({ servers: [`${id}`], timeoutMs: 500 })
-    // Its lease has just begun. It asks, and then hears nothing of what it has asked for.
+    // With a fresh lease, it starts the transfer and then stops receiving messages.
     const { reads } = h.consensus(id)
     while (h.nowMs() > reads.confirmed.beganAt + 15) await h.sleepMs(0.5)
     h.consensus(id).changes.handOver(to, () => {})
@@ -713,7 +713,7 @@ scenario(
     while (!h.report(to).isLeader) await h.sleepMs(0.5)
     await h.client({ servers: [`${to}`] }).put('x', 'new')
     expect(h.report(id).isLeader).toBe(true)
-    // It answers nothing, or what the other has done meanwhile is in it.
+    // It must not serve the read from its lease, because the value is stale.
     await expect(reader.get('x')).rejects.toThrow(Error)
     h.heal()
   },

@@ -1,30 +1,30 @@
 /**
- * Exactly once, and reads that write nothing: what a client sees while servers are cut off,
- * crash, and change. Whatever a client asks for anew must be done once.
+ * Exactly-once writes, ReadIndex and lease reads, as clients see them during partitions,
+ * crashes and leader changes. A retried operation must execute only once.
  */
 import { expect, test } from 'vitest'
 import { NotDone, UnknownOutcome } from '../src/client.ts'
 import { type RecordedClient, SILENCE_MS } from './client.ts'
 import { Harness, scenario } from './harness.ts'
 
-/** In ms: within this a new leader is elected, and has told everyone. */
+/** Long enough to elect a new leader and for every server to learn of it. */
 const ELECTION_MS = 1_000
-/** Clocks that run 10 % too slow and too fast: as far as leases hold. */
+/** Clocks 10% slow and 10% fast: the most drift that leases tolerate. */
 const SLOW = 0.9
 const FAST = 1.1
 
-/** The ids of the others, from the next one on. */
+/** The IDs of the other servers, starting with the one after `id`. */
 function others(h: Harness, id: number): number[] {
   return h.ids.slice(1).map((i) => (id + i) % h.ids.length)
 }
 
-/** Whatever `id` says to a client is lost, until what is returned is called. */
+/** Drops a server's responses to a client. @returns a function that restores them. */
 function silence(h: Harness, id: number, client: RecordedClient): () => void {
   h.cutLink(id, client.id)
   return () => h.mendLink(id, client.id)
 }
 
-/** Cuts a leader off from its peers, though not from clients. @returns what ends it. */
+/** Isolates a server from its peers but not its clients. @returns the undo function. */
 function cutFromPeers(h: Harness, id: number): () => void {
   for (const other of others(h, id)) {
     h.cutLink(id, other)
@@ -35,7 +35,7 @@ function cutFromPeers(h: Harness, id: number): () => void {
 
 // Exactly once.
 
-scenario('an append whose answer was lost is made once', 3, async (h) => {
+scenario('an append whose response is lost executes once', 3, async (h) => {
   const client = h.client()
   await client.put('x', '')
   const { id } = await h.checkSingleLeader()
@@ -47,7 +47,7 @@ scenario('an append whose answer was lost is made once', 3, async (h) => {
   expect(await client.get('x')).toMatchObject({ value: 'once ' })
 })
 
-scenario('an append whose answer comes 300 ms late is made once', 3, async (h) => {
+scenario('an append whose response is 300 ms late executes once', 3, async (h) => {
   const client = h.client()
   await client.put('x', '')
   const { id } = await h.checkSingleLeader()
@@ -59,7 +59,7 @@ scenario('an append whose answer comes 300 ms late is made once', 3, async (h) =
   expect(await client.get('x')).toMatchObject({ value: 'once ' })
 })
 
-scenario('the next leader gives the answer that the last one lost', 3, async (h) => {
+scenario('a new leader answers a retry with the original result', 3, async (h) => {
   const client = h.client()
   await client.put('x', '')
   const { id } = await h.checkSingleLeader()
@@ -71,7 +71,7 @@ scenario('the next leader gives the answer that the last one lost', 3, async (h)
   expect(await client.get('x')).toMatchObject({ value: 'once ' })
 })
 
-scenario('what was carried out is known after all have crashed', 3, async (h) => {
+scenario('a retry is deduplicated after the whole cluster restarts', 3, async (h) => {
   const client = h.client()
   await client.put('x', '')
   const { id } = await h.checkSingleLeader()
@@ -86,7 +86,7 @@ scenario('what was carried out is known after all have crashed', 3, async (h) =>
 })
 
 scenario(
-  'a condition that held is not asked again by what comes twice',
+  'a retried conditional write returns its original result',
   3,
   async (h) => {
     const client = h.client()
@@ -100,7 +100,7 @@ scenario(
   },
 )
 
-scenario('each append of several clients stands there once', 3, async (h) => {
+scenario('concurrent appends execute once on an unreliable network', 3, async (h) => {
   const clients = Array.from({ length: 5 }, () => h.client())
   h.setReliable(false)
   await Promise.all(
@@ -113,12 +113,12 @@ scenario('each append of several clients stands there once', 3, async (h) => {
   const values = found?.value.trim().split(' ') ?? []
   expect(values).toHaveLength(50)
   expect(new Set(values).size).toBe(50)
-  // Of one client, in its order.
+  // Each client's appends keep their order.
   const ofFirst = values.filter((value) => value.startsWith('0.'))
   expect(ofFirst).toEqual(Array.from({ length: 10 }, (_, n) => `0.${n}`))
 })
 
-scenario('appends over one leader after the other are made once each', 5, async (h) => {
+scenario('appends execute once across repeated leader crashes', 5, async (h) => {
   const clients = Array.from({ length: 3 }, () => h.client({ timeoutMs: 30_000 }))
   const work = Promise.all(
     clients.map(async (client, i) => {
@@ -143,7 +143,7 @@ scenario('appends over one leader after the other are made once each', 5, async 
 const FEW_SESSIONS = { sessions: 2, bytes: 10_000, window: 8, idleMs: 600_000 }
 
 scenario(
-  'of an operation whose session goes meanwhile the client knows nothing',
+  'the outcome is unknown if the session expires mid-request',
   3,
   async (h) => {
     const client = h.client()
@@ -152,19 +152,19 @@ scenario(
     const hear = silence(h, id, client)
     const append = client.append('x', 'once ').catch((error: Error) => error)
     await h.sleepMs(SILENCE_MS / 2)
-    // Two others come, and there is room for two.
+    // The limit is two sessions, so two new clients evict this one.
     for (const other of [h.client(), h.client()]) await other.put('y', '1')
     hear()
     expect(await append).toBeInstanceOf(UnknownOutcome)
     expect(await client.get('x')).toMatchObject({ value: 'once ' })
-    // It registers anew.
+    // The client registers a new session.
     expect(await client.append('x', 'twice')).toMatchObject({ previous: 'once ' })
   },
   { settings: { sessionLimits: FEW_SESSIONS } },
 )
 
 scenario(
-  'a client whose session has gone goes on with another when nothing is open',
+  'an idle client replaces its expired session transparently',
   3,
   async (h) => {
     const client = h.client()
@@ -176,7 +176,7 @@ scenario(
 )
 
 scenario(
-  'an idle client that says that it is there keeps its session',
+  'keep-alives preserve the session of an idle client',
   3,
   async (h) => {
     const client = h.client()
@@ -189,15 +189,15 @@ scenario(
     const { lastLogIndex } = h.report(id)
     expect(lastLogIndex).toBe((first.version as number) + 10)
     await client.put('x', '2')
-    // One entry: it did not have to register.
+    // Only one new entry, so the client didn't have to register again.
     expect(h.report(id).lastLogIndex).toBe(lastLogIndex + 1)
   },
   { settings: { sessionLimits: { ...FEW_SESSIONS, idleMs: 2_000 } } },
 )
 
-// Reads that write nothing.
+// ReadIndex.
 
-scenario('a read leaves no entry behind, and no write', 3, async (h) => {
+scenario('a read appends nothing to the log', 3, async (h) => {
   const client = h.client()
   await client.put('x', '1')
   // The put needed only a majority; let it reach the remaining follower.
@@ -209,18 +209,18 @@ scenario('a read leaves no entry behind, and no write', 3, async (h) => {
   expect(h.ids.map((id) => h.report(id).lastLogIndex)).toEqual(before)
 })
 
-scenario('reads that come together share a round of heartbeats', 3, async (h) => {
+scenario('concurrent reads share a round of heartbeats', 3, async (h) => {
   const clients = Array.from({ length: 50 }, () => h.client())
   await (clients[0] as RecordedClient).put('x', '1')
   await Promise.all(clients.map((client) => client.get('x')))
   const before = h.rpcCount()
   await Promise.all(clients.map((client) => client.get('x')))
-  // One a client, and a few to each follower.
+  // One request per client, plus a few to each follower.
   expect(h.rpcCount() - before).toBeLessThan(clients.length + 40)
 })
 
-// Not as in part6: it stands still for a while, or else it would know that nobody answers.
-scenario('a deposed leader that does not know it answers no read', 3, async (h) => {
+// Not as in part6: the leader is paused, or CheckQuorum would make it step down.
+scenario('a stale leader serves no linearizable reads', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   const writer = h.client({ servers: others(h, id).map(String) })
   const reader = h.client({ servers: [`${id}`], timeoutMs: 3_000 })
@@ -242,13 +242,13 @@ scenario('a deposed leader that does not know it answers no read', 3, async (h) 
 
 // Not as in part6: after 500 ms it would have stepped down.
 scenario(
-  'a leader that hears the others again answers the reads that waited',
+  'pending reads complete when the leader regains its quorum',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
     const client = h.client()
     await client.put('x', '1')
-    // It can still send: nobody stands for election.
+    // It can still send heartbeats, so nobody starts an election.
     for (const other of others(h, id)) h.cutLink(other, id)
     const read = client.get('x')
     await h.sleepMs(200)
@@ -259,7 +259,7 @@ scenario(
 )
 
 scenario(
-  'a follower answers reads with what was done before they came',
+  'a follower read sees every earlier write',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
@@ -275,7 +275,7 @@ scenario(
   },
 )
 
-scenario('a follower that was cut off for long waits until it has all', 3, async (h) => {
+scenario('a follower read waits for a lagging follower to catch up', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   const [follower] = others(h, id) as [number]
   const writer = h.client()
@@ -288,7 +288,7 @@ scenario('a follower that was cut off for long waits until it has all', 3, async
   expect(found).toMatchObject({ value: '49' })
 })
 
-scenario('a follower that is cut off answers no read', 3, async (h) => {
+scenario('an isolated follower serves no follower reads', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   const [follower] = others(h, id) as [number]
   const client = h.client({ servers: [`${follower}`], timeoutMs: 2_000 })
@@ -302,7 +302,7 @@ scenario('a follower that is cut off answers no read', 3, async (h) => {
 })
 
 scenario(
-  'a read right after an election sees all that was done before',
+  'a read right after an election sees every earlier write',
   5,
   async (h) => {
     const client = h.client()
@@ -317,7 +317,7 @@ scenario(
 )
 
 scenario(
-  'a read after all have restarted sees all that was done before',
+  'a read after a full restart sees every earlier write',
   3,
   async (h) => {
     const client = h.client()
@@ -328,19 +328,19 @@ scenario(
   },
 )
 
-// In a lease. Over sockets clocks cannot be made to differ.
+// Lease reads. Only the simulator can make clocks drift.
 
 const LEASE = { settings: { lease: true }, network: 'simulated' } as const
 
 scenario(
-  'in a lease a read is answered without a message',
+  'a lease read needs no messages between servers',
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
     const client = h.client({ servers: [`${id}`] })
     await client.put('x', '1')
     await client.get('x')
-    // No longer than a lease, and shorter than a heartbeat’s interval.
+    // These reads fit within one lease and one heartbeat interval.
     const before = h.rpcCount()
     for (let i = 0; i < 5; i += 1) await client.get('x')
     expect(h.rpcCount() - before).toBeLessThan(5 + 10)
@@ -349,14 +349,14 @@ scenario(
 )
 
 scenario(
-  'in a lease no read is old, with clocks that differ by 10 %, whoever is cut off',
+  'lease reads are never stale with 10% clock drift and an isolated leader',
   3,
   async (h) => {
     await h.checkSingleLeader()
     const readers = h.ids.map((id) => h.client({ servers: [`${id}`], timeoutMs: 20 }))
     for (let round = 0; round < 4; round += 1) {
       const leader = h.ids.find((id) => h.report(id).isLeader) ?? 0
-      // The leader’s lease is long, and the others’ promises are short.
+      // The worst case: the leader's lease runs long and the followers' promises short.
       for (const id of h.ids) {
         h.cause({ kind: 'clock', server: id, rate: id === leader ? SLOW : FAST })
       }
@@ -364,7 +364,7 @@ scenario(
       const mend = cutFromPeers(h, leader)
       const puts = []
       for (let i = 0; i < 40; i += 1) {
-        // Each asks those who elect another, and does not know the leader yet.
+        // Each new writer contacts the majority side, without knowing its leader.
         const writer = h.client({ servers: others(h, leader).map(String) })
         puts.push(writer.put('x', `${round}.${i}`).catch(notKnown))
         await Promise.all(readers.map((reader) => reader.get('x').catch(notKnown)))
@@ -377,7 +377,7 @@ scenario(
   LEASE,
 )
 
-test('beyond that bound a read in a lease can be old', async () => {
+test('a lease read can be stale if clocks drift beyond the bound', async () => {
   const h = await Harness.create(3, { seed: 2, ...LEASE, except: ['Lease Safety'] })
   const { id } = await h.checkSingleLeader()
   const reader = h.client({ servers: [`${id}`], timeoutMs: 100 })
@@ -398,7 +398,7 @@ test('beyond that bound a read in a lease can be old', async () => {
 })
 
 scenario(
-  'in a lease whoever does not hear the leader cannot take its place',
+  'with leases, a follower that cannot hear the leader cannot depose it',
   3,
   async (h) => {
     const { id, term } = await h.checkSingleLeader()
@@ -408,7 +408,7 @@ scenario(
     await writer.put('x', 'old')
     h.cutLink(id, deaf)
     h.cutLink(deaf, id)
-    // It stands for election again and again, and the third server hears the leader.
+    // It keeps timing out, but the third server still hears the leader.
     for (let i = 0; i < 50; i += 1) {
       const put = writer.put('x', `${i}`)
       await h.sleepMs(10)
@@ -421,14 +421,14 @@ scenario(
 )
 
 scenario(
-  'with leases a server that has restarted elects nobody at once',
+  'with leases, a restarted server waits before it votes',
   3,
   async (h) => {
     const { id, term } = await h.checkSingleLeader()
     const [first, second] = others(h, id) as [number, number]
     const client = h.client()
     await client.put('x', '1')
-    // Both may have promised the leader’s lease, and both forget it.
+    // The lease may depend on promises from both, and a restart erases them.
     for (const other of [first, second]) await h.crashPeer(other)
     for (const other of [first, second]) await h.restartPeer(other)
     await h.sleepMs(100)

@@ -1,4 +1,4 @@
-/** Crashes and restarts: what was promised is kept (5.1 to 5.4, persistent state). */
+/** Crashes and restarts: persistent state must survive them (§5.1 to §5.4). */
 import { existsSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,14 +7,14 @@ import { expect, test } from 'vitest'
 import { FileStorage, type Storage } from '../src/storage.ts'
 import { Harness, scenario } from './harness.ts'
 
-/** Longer than it takes for a command to be committed everywhere, in ms. */
+/** Long enough for a command to commit on every server. */
 const COMMIT_MS = 250
-/** Longer than an election takes. */
+/** Long enough for an election to finish. */
 const ELECTION_MS = 450
-/** For hundreds of writes to a disk that others use, too. */
+/** Enough time for hundreds of writes to a busy disk. */
 const REAL_DISK_MS = 60_000
 
-scenario('a crashed follower is missed by nobody', 3, async (h) => {
+scenario('the cluster keeps committing after a follower crashes', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   await h.crashPeer((id + 1) % 3)
   h.submitToServer(id, 5)
@@ -22,7 +22,7 @@ scenario('a crashed follower is missed by nobody', 3, async (h) => {
   h.checkCommittedN(5, 2)
 })
 
-scenario('a follower that restarts applies everything anew, once', 3, async (h) => {
+scenario('a restarted follower reapplies every entry exactly once', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   for (const command of [5, 6, 7]) h.submitToServer(id, command)
   await h.sleepMs(COMMIT_MS)
@@ -39,7 +39,7 @@ scenario('a follower that restarts applies everything anew, once', 3, async (h) 
   expect(h.commandsOf(follower)).toEqual(['5', '6', '7', '8'])
 })
 
-scenario('a leader that crashes is replaced, and comes to follow', 3, async (h) => {
+scenario('a crashed leader is replaced and rejoins as a follower', 3, async (h) => {
   const old = await h.checkSingleLeader()
   h.submitToServer(old.id, 5)
   await h.sleepMs(COMMIT_MS)
@@ -56,7 +56,7 @@ scenario('a leader that crashes is replaced, and comes to follow', 3, async (h) 
   h.checkCommittedN(6, 3)
 })
 
-scenario('a cluster that crashes as a whole forgets nothing', 3, async (h) => {
+scenario('committed entries survive a crash of the whole cluster', 3, async (h) => {
   const old = await h.checkSingleLeader()
   for (const command of [5, 6, 7]) h.submitToServer(old.id, command)
   await h.sleepMs(COMMIT_MS)
@@ -71,7 +71,7 @@ scenario('a cluster that crashes as a whole forgets nothing', 3, async (h) => {
   for (const id of h.ids) expect(h.commandsOf(id)).toEqual(['5', '6', '7', '8'])
 })
 
-scenario('entries that only a lost leader had are replaced everywhere', 3, async (h) => {
+scenario('uncommitted entries of an isolated leader are overwritten', 3, async (h) => {
   const old = await h.checkSingleLeader()
   for (const command of [5, 6]) h.submitToServer(old.id, command)
   await h.sleepMs(COMMIT_MS)
@@ -96,7 +96,7 @@ scenario('entries that only a lost leader had are replaced everywhere', 3, async
   }
 })
 
-scenario('a command is committed or lost when its leader crashes', 3, async (h) => {
+scenario('servers agree on a command in flight when its leader crashes', 3, async (h) => {
   const old = await h.checkSingleLeader()
   h.submitToServer(old.id, 5)
   await h.sleepMs(1)
@@ -105,13 +105,13 @@ scenario('a command is committed or lost when its leader crashes', 3, async (h) 
   await h.restartPeer(old.id)
   h.submitToServer(next.id, 6)
   await h.sleepMs(ELECTION_MS)
-  // Nobody was told that 5 was committed; either is right, but all must agree.
+  // Nobody saw 5 commit, so it may be lost, as long as all servers agree.
   const [first, ...others] = h.ids.map((id) => h.commandsOf(id))
   for (const other of others) expect(other).toEqual(first)
   expect([['6'], ['5', '6']]).toContainEqual(first)
 })
 
-scenario('a command survives that its leader is cut off right after', 3, async (h) => {
+scenario('a command survives a brief disconnect of its leader', 3, async (h) => {
   const old = await h.checkSingleLeader()
   h.submitToServer(old.id, 5)
   await h.sleepMs(15)
@@ -122,7 +122,7 @@ scenario('a command survives that its leader is cut off right after', 3, async (
   h.checkCommittedN(5, 3)
 })
 
-scenario('a leader that is gone for a moment stays the leader', 3, async (h) => {
+scenario('a briefly disconnected leader stays the leader', 3, async (h) => {
   const old = await h.checkSingleLeader()
   h.submitToServer(old.id, 5)
   await h.sleepMs(COMMIT_MS)
@@ -136,7 +136,7 @@ scenario('a leader that is gone for a moment stays the leader', 3, async (h) => 
   expect(h.report(old.id)).toMatchObject({ isLeader: true, term: old.term })
 })
 
-scenario('a command is committed once calls get through again', 3, async (h) => {
+scenario('commands commit once requests are no longer dropped', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   h.submitToServer(id, 5)
   await h.sleepMs(COMMIT_MS)
@@ -154,7 +154,7 @@ scenario('a command is committed once calls get through again', 3, async (h) => 
   h.checkCommittedN(7, 3)
 })
 
-scenario('servers crash and restart in turn, and all is kept', 5, async (h) => {
+scenario('committed entries survive rolling crashes and restarts', 5, async (h) => {
   const commands = ['a', 'b', 'c', 'd', 'e']
   for (const [round, command] of commands.entries()) {
     const { id } = await h.checkSingleLeader()
@@ -171,7 +171,7 @@ scenario('servers crash and restart in turn, and all is kept', 5, async (h) => {
   for (const id of h.ids) expect(h.commandsOf(id)).toEqual([...commands, 'f'])
 })
 
-scenario('of two who have an entry one restart is enough to keep it', 3, async (h) => {
+scenario('an entry survives if one of its two replicas restarts', 3, async (h) => {
   const { id: leader } = await h.checkSingleLeader()
   const [follower, behind] = others(h, leader) as [number, number]
   await commit(h, 101, 3)
@@ -189,17 +189,17 @@ scenario('of two who have an entry one restart is enough to keep it', 3, async (
   for (const id of h.ids) expect(h.commandsOf(id)).toEqual(['101', '102', '103', '104'])
 })
 
-scenario('logs agree though leaders crash and restart (figure 8)', 5, async (h) => {
+scenario('logs agree despite leader crashes (figure 8)', 5, async (h) => {
   await crashAndRestart(h)
 })
 
-scenario('… and although messages are lost, late and doubled, too', 5, async (h) => {
+scenario('logs agree despite leader crashes on an unreliable network', 5, async (h) => {
   h.setReliable(false)
   await crashAndRestart(h)
 })
 
 scenario(
-  'what was committed stays though servers crash, leave and return',
+  'committed entries survive random crashes and disconnects',
   5,
   async (h) => {
     const random = randomStreams(h.run.seed)()
@@ -223,7 +223,7 @@ scenario(
   },
 )
 
-scenario('crashes, cuts and a bad network together lose nothing', 5, async (h) => {
+scenario('crashes, partitions and message loss together lose nothing', 5, async (h) => {
   h.setReliable(false)
   for (let round = 0; round < 20; round += 1) {
     const id = (round * 3) % 5
@@ -244,17 +244,17 @@ scenario('crashes, cuts and a bad network together lose nothing', 5, async (h) =
   h.checkCommittedN('last', 5)
 })
 
-/** In the simulated world power can fail between any two instructions of the storage. */
+/** The simulator can cut the power before or after any storage operation. */
 for (const victim of ['leader', 'follower'] as const) {
   const power = powerSupply()
-  const name = `power fails at every instant of a ${victim}’s writing, and nothing is lost`
+  const name = `a ${victim} loses nothing when power fails at any point in a write`
   scenario(name, 3, (h) => tryEveryInstant(h, victim, power), {
     network: 'simulated',
     onWrite: power.instant,
   })
 
-  // With one seed only: files take their time.
-  const onDisk = `whenever power fails, a ${victim}’s file has all that it promised`
+  // Real files are slow, so this runs with a single seed.
+  const onDisk = `the log file of a ${victim} keeps acknowledged writes across power failures`
   test(onDisk, { timeout: REAL_DISK_MS }, async () => {
     await withFiles(power.instant, async (openStorage) => {
       const h = await Harness.create(3, { network: 'simulated', openStorage })
@@ -265,7 +265,7 @@ for (const victim of ['leader', 'follower'] as const) {
 
 type PowerSupply = ReturnType<typeof powerSupply>
 
-/** Of one server. It fails at one instant of its writing: the first, the second, … */
+/** Cuts one server's power at its nth crash point. */
 function powerSupply() {
   let victim: number | null = null
   let instantsLeft = 0
@@ -286,8 +286,8 @@ function powerSupply() {
 }
 
 /**
- * The same story again and again: with entries, lost entries and an election. Each time
- * power fails an instant later, until it does not fail before the end.
+ * Repeats one schedule that has committed entries, overwritten entries and an election.
+ * Each run cuts the power one crash point later, until a run finishes without a crash.
  */
 async function tryEveryInstant(
   h: Harness,
@@ -313,7 +313,7 @@ async function tryEveryInstant(
   await expectAgreement(h)
 }
 
-/** Lets time pass. Who loses power is back at once. */
+/** Advances time, restarting crashed servers at once. @returns whether any crashed. */
 async function restartWhoFails(h: Harness, ms: number): Promise<boolean> {
   let failed = false
   for (let waited = 0; waited < ms; waited += 5) {
@@ -326,12 +326,12 @@ async function restartWhoFails(h: Harness, ms: number): Promise<boolean> {
   return failed
 }
 
-/** Gives every server a file in place of its simulated disk, until `body` is over. */
+/** Runs `body` with real files in place of the simulated disks. */
 async function withFiles(
   instant: (id: number) => void,
   body: (openStorage: (id: number) => Storage) => Promise<void>,
 ): Promise<void> {
-  // In memory, where the system has a folder for that: a disk takes its time.
+  // Prefer a RAM disk if there is one, because fsync is slow on a real disk.
   const inMemory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
   const folder = mkdtempSync(join(inMemory, 'raft-'))
   const files = new Map<number, FileStorage>()
@@ -353,7 +353,7 @@ async function withFiles(
   }
 }
 
-/** A file that is left half written when power fails in the middle of a write. */
+/** Leaves a torn write behind when the power fails during a sync. */
 class TearingFile extends FileStorage {
   private readonly path: string
   private readonly middle: () => void
@@ -377,7 +377,7 @@ class TearingFile extends FileStorage {
   }
 }
 
-/** Has a command committed by `n` servers, whichever of them leads. */
+/** Submits a command to the current leader and expects `n` servers to apply it. */
 async function commit(h: Harness, command: unknown, n: number): Promise<void> {
   await h.sleepMs(ELECTION_MS)
   const { id } = await h.checkSingleLeader()
@@ -386,7 +386,7 @@ async function commit(h: Harness, command: unknown, n: number): Promise<void> {
   h.checkCommittedN(command, n)
 }
 
-/** Crashes each leader soon after it took a command, and restarts another server. */
+/** Repeatedly crashes the leader just after a submit, and restarts another server. */
 async function crashAndRestart(h: Harness): Promise<void> {
   const random = randomStreams(h.run.seed)()
   for (let round = 0; round < 150; round += 1) {
@@ -395,7 +395,7 @@ async function crashAndRestart(h: Harness): Promise<void> {
     await h.sleepMs(15 * random())
     const leader = h.ids.find((id) => h.report(id).isLeader)
     if (leader !== undefined) {
-      // What it sent last is lost with it: the command is on some servers, or on none.
+      // Drop its messages in flight, so the command reaches only some servers, or none.
       h.disconnectPeer(leader)
       await h.crashPeer(leader)
     }
@@ -411,7 +411,7 @@ async function bringBack(h: Harness, id: number): Promise<void> {
   if (!h.isAlive(id)) await h.restartPeer(id)
 }
 
-/** Every server must have applied the same commands, one last one included. */
+/** Commits one last command and checks that all servers applied the same sequence. */
 async function expectAgreement(h: Harness): Promise<void> {
   h.setReliable(true)
   await h.sleepMs(2 * ELECTION_MS)

@@ -1,10 +1,10 @@
-/** How what clients ask for, and what they are answered, is written down: a history. */
+/** Records client invocations and responses as a history for linearizability checks. */
 import type { Answered, Asked, ClientHistory } from 'tools/lab'
 import { type KeyValueClient, NotDone, UnknownOutcome } from '../src/client.ts'
 import type { Operation } from '../src/kv.ts'
 import type { Result } from '../src/sessions.ts'
 
-/** For clients that are called by whoever tests. */
+/** Records the operations of clients that a test drives directly. */
 export class Recorder {
   private readonly history: ClientHistory
   private readonly now: () => number
@@ -14,7 +14,7 @@ export class Recorder {
     this.now = now
   }
 
-  /** Has a client carry out an operation, and writes that down. */
+  /** Executes an operation and records it. Returns null unless the outcome is done. */
   async execute(
     id: number,
     client: KeyValueClient,
