@@ -96,20 +96,24 @@ scenario('uncommitted entries of an isolated leader are overwritten', 3, async (
   }
 })
 
-scenario('servers agree on a command in flight when its leader crashes', 3, async (h) => {
-  const old = await h.checkSingleLeader()
-  h.submitToServer(old.id, 5)
-  await h.sleepMs(1)
-  await h.crashPeer(old.id)
-  const next = await h.checkSingleLeader()
-  await h.restartPeer(old.id)
-  h.submitToServer(next.id, 6)
-  await h.sleepMs(ELECTION_MS)
-  // Nobody saw 5 commit, so it may be lost, as long as all servers agree.
-  const [first, ...others] = h.ids.map((id) => h.commandsOf(id))
-  for (const other of others) expect(other).toEqual(first)
-  expect([['6'], ['5', '6']]).toContainEqual(first)
-})
+scenario(
+  'servers agree on a command in flight when its leader crashes',
+  3,
+  async (h) => {
+    const old = await h.checkSingleLeader()
+    h.submitToServer(old.id, 5)
+    await h.sleepMs(1)
+    await h.crashPeer(old.id)
+    const next = await h.checkSingleLeader()
+    await h.restartPeer(old.id)
+    h.submitToServer(next.id, 6)
+    await h.sleepMs(ELECTION_MS)
+    // Nobody saw 5 commit, so it may be lost, as long as all servers agree.
+    const [first, ...others] = h.ids.map((id) => h.commandsOf(id))
+    for (const other of others) expect(other).toEqual(first)
+    expect([['6'], ['5', '6']]).toContainEqual(first)
+  },
+)
 
 scenario('a command survives a brief disconnect of its leader', 3, async (h) => {
   const old = await h.checkSingleLeader()
@@ -198,30 +202,26 @@ scenario('logs agree despite leader crashes on an unreliable network', 5, async 
   await crashAndRestart(h)
 })
 
-scenario(
-  'committed entries survive random crashes and disconnects',
-  5,
-  async (h) => {
-    const random = randomStreams(h.run.seed)()
-    const committed = new Set<string>()
-    for (let round = 0; round < 100; round += 1) {
-      const id = Math.floor(random() * 5)
-      const chance = random()
-      if (chance < 0.2) h.disconnectPeer(id)
-      else if (chance < 0.4 && h.isAlive(id)) await h.crashPeer(id)
-      else await bringBack(h, id)
-      submitToLeaders(h, round)
-      await h.sleepMs(60 * random())
-      const commands = h.ids.flatMap((each) => h.commandsOf(each))
-      for (const command of commands) committed.add(command)
-    }
+scenario('committed entries survive random crashes and disconnects', 5, async (h) => {
+  const random = randomStreams(h.run.seed)()
+  const committed = new Set<string>()
+  for (let round = 0; round < 100; round += 1) {
+    const id = Math.floor(random() * 5)
+    const chance = random()
+    if (chance < 0.2) h.disconnectPeer(id)
+    else if (chance < 0.4 && h.isAlive(id)) await h.crashPeer(id)
+    else await bringBack(h, id)
+    submitToLeaders(h, round)
+    await h.sleepMs(60 * random())
+    const commands = h.ids.flatMap((each) => h.commandsOf(each))
+    for (const command of commands) committed.add(command)
+  }
 
-    for (const id of h.ids) await bringBack(h, id)
-    await expectAgreement(h)
-    expect(committed.size).toBeGreaterThan(0)
-    expect(h.commandsOf(0)).toEqual(expect.arrayContaining([...committed]))
-  },
-)
+  for (const id of h.ids) await bringBack(h, id)
+  await expectAgreement(h)
+  expect(committed.size).toBeGreaterThan(0)
+  expect(h.commandsOf(0)).toEqual(expect.arrayContaining([...committed]))
+})
 
 scenario('crashes, partitions and message loss together lose nothing', 5, async (h) => {
   h.setReliable(false)

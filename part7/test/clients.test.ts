@@ -27,14 +27,10 @@ function expectWithin(h: Harness, sinceMs: number, ms: number): void {
 
 // Scenarios from the Go original.
 
-scenario(
-  'an idle service starts and stops cleanly',
-  3,
-  async (h) => {
-    await h.checkSingleLeader()
-    h.client()
-  },
-)
+scenario('an idle service starts and stops cleanly', 3, async (h) => {
+  await h.checkSingleLeader()
+  h.client()
+})
 
 scenario('a request sent before the first election waits for a leader', 3, async (h) => {
   const client = h.client()
@@ -166,18 +162,14 @@ scenario('a crashed leader catches up after it restarts', 3, async (h) => {
 
 // Scenarios from the MIT lab, kvraft part A.
 
-scenario(
-  'a thousand sequential operations never wait for a heartbeat',
-  3,
-  async (h) => {
-    const client = h.client()
-    await client.put('x', '')
-    const startedAtMs = h.nowMs()
-    for (let i = 0; i < 1_000; i += 1) await client.put('x', `${i}`)
-    // Each takes one round trip to the leader and one from there to a follower.
-    expectWithin(h, startedAtMs, 33_300)
-  },
-)
+scenario('a thousand sequential operations never wait for a heartbeat', 3, async (h) => {
+  const client = h.client()
+  await client.put('x', '')
+  const startedAtMs = h.nowMs()
+  for (let i = 0; i < 1_000; i += 1) await client.put('x', `${i}`)
+  // Each takes one round trip to the leader and one from there to a follower.
+  expectWithin(h, startedAtMs, 33_300)
+})
 
 scenario(
   'clients contending for the same keys see a linearizable history',
@@ -199,35 +191,31 @@ scenario('histories stay linearizable on an unreliable network', 5, async (h) =>
   load.mustHaveDone(10)
 })
 
-scenario(
-  'appends to one key stay in order on an unreliable network',
-  3,
-  async (h) => {
-    h.setReliable(false)
-    const clients = clientsOf(h, 5)
-    const appended = await Promise.all(
-      clients.map(async (client, i) => {
-        const known: string[] = []
-        for (let n = 0; n < 10; n += 1) {
-          const text = `(${i} ${n})`
-          await client.append('x', text).then(
-            () => known.push(text),
-            () => {},
-          )
-        }
-        return known
-      }),
-    )
-    h.setReliable(true)
-    const { value } = (await h.client().get('x')) ?? { value: '' }
-    for (const known of appended) {
-      const places = known.map((text) => value.indexOf(text))
-      expect(places).not.toContain(-1)
-      expect(places).toEqual([...places].sort((a, b) => a - b))
-      for (const text of known) expect(value.split(text)).toHaveLength(2)
-    }
-  },
-)
+scenario('appends to one key stay in order on an unreliable network', 3, async (h) => {
+  h.setReliable(false)
+  const clients = clientsOf(h, 5)
+  const appended = await Promise.all(
+    clients.map(async (client, i) => {
+      const known: string[] = []
+      for (let n = 0; n < 10; n += 1) {
+        const text = `(${i} ${n})`
+        await client.append('x', text).then(
+          () => known.push(text),
+          () => {},
+        )
+      }
+      return known
+    }),
+  )
+  h.setReliable(true)
+  const { value } = (await h.client().get('x')) ?? { value: '' }
+  for (const known of appended) {
+    const places = known.map((text) => value.indexOf(text))
+    expect(places).not.toContain(-1)
+    expect(places).toEqual([...places].sort((a, b) => a - b))
+    for (const text of known) expect(value.split(text)).toHaveLength(2)
+  }
+})
 
 scenario('a minority serves no requests while the majority continues', 5, async (h) => {
   const { id } = await h.checkSingleLeader()
@@ -264,13 +252,17 @@ async function splitAgainAndAgain(h: Harness, ms: number): Promise<void> {
 
 for (const count of [1, 5]) {
   const who = count === 1 ? 'one client' : `${count} clients`
-  scenario(`histories stay linearizable under repeated partitions with ${who}`, 5, async (h) => {
-    const load = new Load(h, { clients: count })
-    await splitAgainAndAgain(h, 5_000)
-    await h.sleepMs(ELECTION_MS)
-    await load.end()
-    load.mustHaveDone(0)
-  })
+  scenario(
+    `histories stay linearizable under repeated partitions with ${who}`,
+    5,
+    async (h) => {
+      const load = new Load(h, { clients: count })
+      await splitAgainAndAgain(h, 5_000)
+      await h.sleepMs(ELECTION_MS)
+      await load.end()
+      load.mustHaveDone(0)
+    },
+  )
 }
 
 /** Cuts the power to all servers, then restarts them. */
@@ -309,18 +301,22 @@ for (const [count, reliable, split] of [
   )
 }
 
-scenario('fifteen clients and seven servers survive all faults at once', 7, async (h) => {
-  h.setReliable(false)
-  const load = new Load(h, { clients: 15 })
-  for (let i = 0; i < 2; i += 1) {
-    await splitAgainAndAgain(h, 2 * ELECTION_MS)
-    await crashAll(h)
-    await h.sleepMs(ELECTION_MS)
-  }
-  h.setReliable(true)
-  await load.end()
-  load.mustHaveDone(0)
-})
+scenario(
+  'fifteen clients and seven servers survive all faults at once',
+  7,
+  async (h) => {
+    h.setReliable(false)
+    const load = new Load(h, { clients: 15 })
+    for (let i = 0; i < 2; i += 1) {
+      await splitAgainAndAgain(h, 2 * ELECTION_MS)
+      await crashAll(h)
+      await h.sleepMs(ELECTION_MS)
+    }
+    h.setReliable(true)
+    await load.end()
+    load.mustHaveDone(0)
+  },
+)
 
 // Scenarios from the MIT lab, rsm.
 
@@ -355,42 +351,42 @@ scenario(
   },
 )
 
-scenario('requests pending at a stopped server fail over to the others', 3, async (h) => {
-  const clients = clientsOf(h, 100)
-  await Promise.all(clients.map((client, i) => client.put(`key ${i}`, 'before')))
-  const { id } = await h.checkSingleLeader()
-  for (const other of others(h, id)) h.disconnectPeer(other)
-  const { lastLogIndex } = h.report(id)
-  const changes = clients.map((client, i) => client.append(`key ${i}`, '!'))
-  while (h.report(id).lastLogIndex < lastLogIndex + changes.length) await h.sleepMs(10)
-  const stoppedAtMs = h.nowMs()
-  h.stopPeer(id)
-  for (const other of others(h, id)) h.reconnectPeer(other)
-  for (const change of await Promise.all(changes)) {
-    expect(change.previous).toBe('before')
-  }
-  expectWithin(h, stoppedAtMs, ELECTION_MS + SILENCE_MS)
-})
+scenario(
+  'requests pending at a stopped server fail over to the others',
+  3,
+  async (h) => {
+    const clients = clientsOf(h, 100)
+    await Promise.all(clients.map((client, i) => client.put(`key ${i}`, 'before')))
+    const { id } = await h.checkSingleLeader()
+    for (const other of others(h, id)) h.disconnectPeer(other)
+    const { lastLogIndex } = h.report(id)
+    const changes = clients.map((client, i) => client.append(`key ${i}`, '!'))
+    while (h.report(id).lastLogIndex < lastLogIndex + changes.length) await h.sleepMs(10)
+    const stoppedAtMs = h.nowMs()
+    h.stopPeer(id)
+    for (const other of others(h, id)) h.reconnectPeer(other)
+    for (const change of await Promise.all(changes)) {
+      expect(change.previous).toBe('before')
+    }
+    expectWithin(h, stoppedAtMs, ELECTION_MS + SILENCE_MS)
+  },
+)
 
 // Additional scenarios.
 
-scenario(
-  'clients fail over from a leader that cannot receive',
-  3,
-  async (h) => {
-    const { id } = await h.checkSingleLeader()
-    const load = new Load(h, { clients: 3 })
-    await h.sleepMs(500)
-    for (const other of others(h, id)) h.cutLink(other, id)
-    await h.sleepMs(ELECTION_MS)
-    for (const other of others(h, id)) h.mendLink(other, id)
-    await h.sleepMs(ELECTION_MS)
-    const before = load.done
-    await h.sleepMs(500)
-    await load.end()
-    load.mustHaveDone(before)
-  },
-)
+scenario('clients fail over from a leader that cannot receive', 3, async (h) => {
+  const { id } = await h.checkSingleLeader()
+  const load = new Load(h, { clients: 3 })
+  await h.sleepMs(500)
+  for (const other of others(h, id)) h.cutLink(other, id)
+  await h.sleepMs(ELECTION_MS)
+  for (const other of others(h, id)) h.mendLink(other, id)
+  await h.sleepMs(ELECTION_MS)
+  const before = load.done
+  await h.sleepMs(500)
+  await load.end()
+  load.mustHaveDone(before)
+})
 
 scenario('a leader that resumes after a pause serves no stale reads', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
@@ -443,23 +439,19 @@ scenario(
   { network: 'simulated' },
 )
 
-scenario(
-  'repeated leader crashes lose no acknowledged writes',
-  5,
-  async (h) => {
-    const load = new Load(h, { clients: 5 })
-    for (let i = 0; i < 5; i += 1) {
-      await h.sleepMs(ELECTION_MS)
-      const leader = h.ids.find((id) => h.isAlive(id) && h.report(id).isLeader)
-      if (leader === undefined) continue
-      await h.crashPeer(leader)
-      await h.sleepMs(200)
-      await h.restartPeer(leader)
-    }
+scenario('repeated leader crashes lose no acknowledged writes', 5, async (h) => {
+  const load = new Load(h, { clients: 5 })
+  for (let i = 0; i < 5; i += 1) {
     await h.sleepMs(ELECTION_MS)
-    await load.end()
-    load.mustHaveDone(100)
-  },
-)
+    const leader = h.ids.find((id) => h.isAlive(id) && h.report(id).isLeader)
+    if (leader === undefined) continue
+    await h.crashPeer(leader)
+    await h.sleepMs(200)
+    await h.restartPeer(leader)
+  }
+  await h.sleepMs(ELECTION_MS)
+  await load.end()
+  load.mustHaveDone(100)
+})
 
 function nothing(): void {}

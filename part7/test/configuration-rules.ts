@@ -47,8 +47,8 @@ const majoritiesMeet: Rule = {
       if (gone.length > 0) removed()
       if (come.length + gone.length > 1) {
         return (
-          `entry ${index} on server ${id} changes the members from ${idsIn(last)} to ${idsIn(next)}: ` +
-          'their majorities may not overlap'
+          `entry ${index} on server ${id} changes the members from ${idsIn(last)} ` +
+          `to ${idsIn(next)}, whose majorities need not overlap`
         )
       }
       const again = next.members.find((each) => last.removed.includes(each.id))
@@ -73,7 +73,7 @@ const oneChangeAtATime: Rule = {
     added({ id, now }, index, entry) {
       if (now.role !== 'Leader' || !configurationOf(entry)) return
       if (!changesBeyond(now, now.commitIndex, index - 1)) return
-      return `leader ${id} started a change at entry ${index} before the previous one committed`
+      return `leader ${id} started a change at entry ${index} with another uncommitted`
     },
   }),
 }
@@ -92,7 +92,7 @@ const ownTermFirst: Rule = {
       if (now.entryAt(index - 1)?.term !== term) return
       const isKnown = commitIndex >= now.firstIndex
       if (!isKnown || now.entryAt(commitIndex)?.term === term) return
-      return `leader ${id} changed the membership before committing an entry in term ${term}`
+      return `leader ${id} changed the members before committing anything in term ${term}`
     },
   }),
 }
@@ -167,7 +167,7 @@ const onlyMembersCount: Rule = {
       if (holders.length > members.length / 2) return
       return (
         `leader ${id} committed entry ${now.commitIndex}, but it is stored on ` +
-        `${holders.join(', ') || 'no server'}, which is not a majority of ${members.join(', ')}`
+        `${holders.join(', ') || 'no server'}, not a majority of ${members.join(', ')}`
       )
     },
   }),
@@ -202,7 +202,7 @@ const theyLetGo: Rule = {
     changed({ id, now }) {
       const { isRemoved, role, term } = now as MembersView
       if (!isRemoved || role !== 'Candidate') return
-      return `server ${id} is a candidate in term ${term} although it knows it was removed`
+      return `server ${id} is a candidate in term ${term} but knows it was removed`
     },
     advanced({ id, now }) {
       if (!(now as MembersView).isRemoved || now.role !== 'Leader') return

@@ -174,20 +174,24 @@ scenario(
   { settings: { pieceLength: 400, minSnapshotLength: 4_000 } },
 )
 
-scenario('a new server counts toward the quorum: four servers need three', 3, async (h) => {
-  await h.addServer()
-  const { id } = await h.checkSingleLeader()
-  const [one, two] = others(h, id) as [number, number]
-  h.disconnectPeer(one)
-  h.submitToServer(id, 'three are left')
-  await h.sleepMs(250)
-  h.checkCommitted('three are left')
+scenario(
+  'a new server counts toward the quorum: four servers need three',
+  3,
+  async (h) => {
+    await h.addServer()
+    const { id } = await h.checkSingleLeader()
+    const [one, two] = others(h, id) as [number, number]
+    h.disconnectPeer(one)
+    h.submitToServer(id, 'three are left')
+    await h.sleepMs(250)
+    h.checkCommitted('three are left')
 
-  h.disconnectPeer(two)
-  h.submitToServer(id, 'two are left')
-  await h.sleepMs(ELECTION_MS)
-  h.checkNotCommitted('two are left')
-})
+    h.disconnectPeer(two)
+    h.submitToServer(id, 'two are left')
+    await h.sleepMs(ELECTION_MS)
+    h.checkNotCommitted('two are left')
+  },
+)
 
 scenario('an unreachable server is not added and blocks no writes', 3, async (h) => {
   const client = h.client()
@@ -303,30 +307,26 @@ scenario(
   },
 )
 
-scenario(
-  'a server unaware of its removal is not disruptive (4.2.3)',
-  3,
-  async (h) => {
-    const { id } = await h.checkSingleLeader()
-    const [gone, left] = others(h, id) as [number, number]
-    h.disconnectPeer(gone)
-    await h.removeServer(gone)
-    await h.sleepMs(PATIENCE_MS + ELECTION_MS)
-    const { term } = h.report(gone)
-    h.reconnectPeer(gone)
-    await nobodyDisturbs(h, 3 * ELECTION_MS)
-    // It keeps asking for pre-votes, but never raises its term.
-    expect(knowsItWasRemoved(h, gone)).toBe(false)
-    expect(h.report(gone)).toMatchObject({ role: 'Follower', term })
+scenario('a server unaware of its removal is not disruptive (4.2.3)', 3, async (h) => {
+  const { id } = await h.checkSingleLeader()
+  const [gone, left] = others(h, id) as [number, number]
+  h.disconnectPeer(gone)
+  await h.removeServer(gone)
+  await h.sleepMs(PATIENCE_MS + ELECTION_MS)
+  const { term } = h.report(gone)
+  h.reconnectPeer(gone)
+  await nobodyDisturbs(h, 3 * ELECTION_MS)
+  // It keeps asking for pre-votes, but never raises its term.
+  expect(knowsItWasRemoved(h, gone)).toBe(false)
+  expect(h.report(gone)).toMatchObject({ role: 'Follower', term })
 
-    // It can't win after the leader crashes either: a quorum needs both members.
-    await h.crashPeer(id)
-    await h.sleepMs(2 * ELECTION_MS)
-    expect([gone, left].map((each) => h.report(each).role)).not.toContain('Leader')
-    await h.restartPeer(id)
-    expect([id, left]).toContain((await h.checkSingleLeader()).id)
-  },
-)
+  // It can't win after the leader crashes either: a quorum needs both members.
+  await h.crashPeer(id)
+  await h.sleepMs(2 * ELECTION_MS)
+  expect([gone, left].map((each) => h.report(each).role)).not.toContain('Leader')
+  await h.restartPeer(id)
+  expect([id, left]).toContain((await h.checkSingleLeader()).id)
+})
 
 scenario('a server that can receive but not send is removed', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
@@ -356,42 +356,42 @@ scenario(
   },
 )
 
-scenario('a server returning from a long partition does not raise the term (9.6)', 5, async (h) => {
-  const { id } = await h.checkSingleLeader()
-  const [away] = others(h, id) as [number]
-  h.disconnectPeer(away)
-  await h.sleepMs(5 * ELECTION_MS)
-  h.reconnectPeer(away)
-  await nobodyDisturbs(h, ELECTION_MS)
-  expect(h.report(away).leaderId).toBe(id)
-})
-
 scenario(
-  'a removed server that restarts with its old disk stays out',
-  3,
+  'a server returning from a long partition does not raise the term (9.6)',
+  5,
   async (h) => {
-    const client = h.client()
     const { id } = await h.checkSingleLeader()
-    const [gone] = others(h, id) as [number]
-    await h.crashPeer(gone)
-    await h.removeServer(gone)
-    for (let i = 0; i < 10; i += 1) await client.put('x', `${i}`)
-    await h.sleepMs(PATIENCE_MS)
-    await h.restartPeer(gone)
-    expect(membersAt(h, gone)).toEqual([0, 1, 2])
-    await nobodyDisturbs(h, 3 * ELECTION_MS)
-
-    const again = await h.tryChange(id, adding(gone))
-    expect(again.outcome).toBe('not done')
-    expect(again.reason).toMatch(
-      wording(`server ${gone} was removed. An id is never used twice`),
-    )
-    // It can rejoin only with a new ID and an empty disk.
-    await h.addServer()
-    await untilMembers(h, others(h, id), membersAt(h, id))
-    expect(membersAt(h, id)).not.toContain(gone)
+    const [away] = others(h, id) as [number]
+    h.disconnectPeer(away)
+    await h.sleepMs(5 * ELECTION_MS)
+    h.reconnectPeer(away)
+    await nobodyDisturbs(h, ELECTION_MS)
+    expect(h.report(away).leaderId).toBe(id)
   },
 )
+
+scenario('a removed server that restarts with its old disk stays out', 3, async (h) => {
+  const client = h.client()
+  const { id } = await h.checkSingleLeader()
+  const [gone] = others(h, id) as [number]
+  await h.crashPeer(gone)
+  await h.removeServer(gone)
+  for (let i = 0; i < 10; i += 1) await client.put('x', `${i}`)
+  await h.sleepMs(PATIENCE_MS)
+  await h.restartPeer(gone)
+  expect(membersAt(h, gone)).toEqual([0, 1, 2])
+  await nobodyDisturbs(h, 3 * ELECTION_MS)
+
+  const again = await h.tryChange(id, adding(gone))
+  expect(again.outcome).toBe('not done')
+  expect(again.reason).toMatch(
+    wording(`server ${gone} was removed. An id is never used twice`),
+  )
+  // It can rejoin only with a new ID and an empty disk.
+  await h.addServer()
+  await untilMembers(h, others(h, id), membersAt(h, id))
+  expect(membersAt(h, id)).not.toContain(gone)
+})
 
 /** The kinds of membership change that the scenarios below interrupt. */
 const CHANGES: Record<string, (h: Harness, leader: number) => Promise<Change>> = {
@@ -604,33 +604,29 @@ scenario('leadership is transferred to the requested server', 3, async (h) => {
   expect(await h.checkSingleLeader()).toEqual({ id: to, term: term + 1 })
 })
 
-scenario(
-  'repeated leadership transfers lose no client operations',
-  3,
-  async (h) => {
-    const client = h.client()
-    let [done, asked] = [0, 0]
-    let isOver = false
-    const work = (async () => {
-      for (; !isOver; done += 1) {
-        asked += 1
-        await client.append('x', `${asked} `)
-      }
-    })()
-    for (let i = 0; i < 6; i += 1) {
-      const { id } = await h.checkSingleLeader()
-      const to = others(h, id)[i % 2] as number
-      expect(await h.transferLeadership(to)).toMatchObject({ outcome: 'done' })
-      expect((await h.checkSingleLeader()).id).toBe(to)
+scenario('repeated leadership transfers lose no client operations', 3, async (h) => {
+  const client = h.client()
+  let [done, asked] = [0, 0]
+  let isOver = false
+  const work = (async () => {
+    for (; !isOver; done += 1) {
+      asked += 1
+      await client.append('x', `${asked} `)
     }
-    isOver = true
-    await work
-    // Every operation was done: none failed or had an unknown outcome.
-    expect(done).toBe(asked)
-    const value = Array.from({ length: done }, (_, i) => `${i + 1} `).join('')
-    expect(await client.get('x')).toMatchObject({ value })
-  },
-)
+  })()
+  for (let i = 0; i < 6; i += 1) {
+    const { id } = await h.checkSingleLeader()
+    const to = others(h, id)[i % 2] as number
+    expect(await h.transferLeadership(to)).toMatchObject({ outcome: 'done' })
+    expect((await h.checkSingleLeader()).id).toBe(to)
+  }
+  isOver = true
+  await work
+  // Every operation was done: none failed or had an unknown outcome.
+  expect(done).toBe(asked)
+  const value = Array.from({ length: done }, (_, i) => `${i + 1} `).join('')
+  expect(await client.get('x')).toMatchObject({ value })
+})
 
 scenario('a lagging transfer target catches up before it leads', 3, async (h) => {
   const { id, term } = await h.checkSingleLeader()
@@ -660,41 +656,33 @@ scenario('a transfer fails if its target cannot catch up', 3, async (h) => {
   expect(await client.get('x')).toMatchObject({ value: 'meanwhile' })
 })
 
-scenario(
-  'writes continue when the target crashes during a transfer',
-  3,
-  async (h) => {
-    const { id } = await h.checkSingleLeader()
-    const [to, other] = others(h, id) as [number, number]
-    await underLoad(h, async () => {
-      const asked = h.consensus(id).changes
-      const outcomes: string[] = []
-      asked.handOver(to, ({ outcome }) => outcomes.push(outcome))
-      await h.sleepMs(h.chance() * 15)
-      await h.crashPeer(to)
-      await h.sleepMs(ELECTION_MS)
-      expect(outcomes).toHaveLength(1)
-    })
-    // Whether or not the target won before it crashed, the others have a leader.
-    expect([id, other]).toContain((await h.checkSingleLeader()).id)
-  },
-)
+scenario('writes continue when the target crashes during a transfer', 3, async (h) => {
+  const { id } = await h.checkSingleLeader()
+  const [to, other] = others(h, id) as [number, number]
+  await underLoad(h, async () => {
+    const asked = h.consensus(id).changes
+    const outcomes: string[] = []
+    asked.handOver(to, ({ outcome }) => outcomes.push(outcome))
+    await h.sleepMs(h.chance() * 15)
+    await h.crashPeer(to)
+    await h.sleepMs(ELECTION_MS)
+    expect(outcomes).toHaveLength(1)
+  })
+  // Whether or not the target won before it crashed, the others have a leader.
+  expect([id, other]).toContain((await h.checkSingleLeader()).id)
+})
 
-scenario(
-  'a leader that crashes during a transfer is replaced',
-  3,
-  async (h) => {
-    const { id } = await h.checkSingleLeader()
-    const [to] = others(h, id) as [number]
-    await underLoad(h, async () => {
-      h.consensus(id).changes.handOver(to, () => {})
-      await h.sleepMs(h.chance() * 15)
-      await h.crashPeer(id)
-      await h.sleepMs(ELECTION_MS)
-    })
-    expect((await h.checkSingleLeader()).id).not.toBe(id)
-  },
-)
+scenario('a leader that crashes during a transfer is replaced', 3, async (h) => {
+  const { id } = await h.checkSingleLeader()
+  const [to] = others(h, id) as [number]
+  await underLoad(h, async () => {
+    h.consensus(id).changes.handOver(to, () => {})
+    await h.sleepMs(h.chance() * 15)
+    await h.crashPeer(id)
+    await h.sleepMs(ELECTION_MS)
+  })
+  expect((await h.checkSingleLeader()).id).not.toBe(id)
+})
 
 scenario(
   'a leader serves no lease reads after starting a transfer',

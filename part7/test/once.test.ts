@@ -85,20 +85,16 @@ scenario('a retry is deduplicated after the whole cluster restarts', 3, async (h
   expect(await client.get('x')).toMatchObject({ value: 'once ' })
 })
 
-scenario(
-  'a retried conditional write returns its original result',
-  3,
-  async (h) => {
-    const client = h.client()
-    const { version } = await client.put('x', '1')
-    const { id } = await h.checkSingleLeader()
-    const hear = silence(h, id, client)
-    const put = client.put('x', '2', { if: { version: version as number } })
-    await h.sleepMs(SILENCE_MS + 500)
-    hear()
-    expect(await put).toMatchObject({ held: true, previous: '1' })
-  },
-)
+scenario('a retried conditional write returns its original result', 3, async (h) => {
+  const client = h.client()
+  const { version } = await client.put('x', '1')
+  const { id } = await h.checkSingleLeader()
+  const hear = silence(h, id, client)
+  const put = client.put('x', '2', { if: { version: version as number } })
+  await h.sleepMs(SILENCE_MS + 500)
+  hear()
+  expect(await put).toMatchObject({ held: true, previous: '1' })
+})
 
 scenario('concurrent appends execute once on an unreliable network', 3, async (h) => {
   const clients = Array.from({ length: 5 }, () => h.client())
@@ -241,39 +237,31 @@ scenario('a stale leader serves no linearizable reads', 3, async (h) => {
 })
 
 // Not as in part6: after 500 ms it would have stepped down.
-scenario(
-  'pending reads complete when the leader regains its quorum',
-  3,
-  async (h) => {
-    const { id } = await h.checkSingleLeader()
-    const client = h.client()
-    await client.put('x', '1')
-    // It can still send heartbeats, so nobody starts an election.
-    for (const other of others(h, id)) h.cutLink(other, id)
-    const read = client.get('x')
-    await h.sleepMs(200)
-    expect(h.report(id).isLeader).toBe(true)
-    h.heal()
-    expect(await read).toMatchObject({ value: '1' })
-  },
-)
+scenario('pending reads complete when the leader regains its quorum', 3, async (h) => {
+  const { id } = await h.checkSingleLeader()
+  const client = h.client()
+  await client.put('x', '1')
+  // It can still send heartbeats, so nobody starts an election.
+  for (const other of others(h, id)) h.cutLink(other, id)
+  const read = client.get('x')
+  await h.sleepMs(200)
+  expect(h.report(id).isLeader).toBe(true)
+  h.heal()
+  expect(await read).toMatchObject({ value: '1' })
+})
 
-scenario(
-  'a follower read sees every earlier write',
-  3,
-  async (h) => {
-    const { id } = await h.checkSingleLeader()
-    const writer = h.client()
-    for (const other of others(h, id)) {
-      const reader = h.client({ servers: [`${other}`] })
-      for (let i = 0; i < 20; i += 1) {
-        await writer.put('x', `${other}.${i}`)
-        const found = await reader.get('x', { consistency: 'follower' })
-        expect(found).toMatchObject({ value: `${other}.${i}` })
-      }
+scenario('a follower read sees every earlier write', 3, async (h) => {
+  const { id } = await h.checkSingleLeader()
+  const writer = h.client()
+  for (const other of others(h, id)) {
+    const reader = h.client({ servers: [`${other}`] })
+    for (let i = 0; i < 20; i += 1) {
+      await writer.put('x', `${other}.${i}`)
+      const found = await reader.get('x', { consistency: 'follower' })
+      expect(found).toMatchObject({ value: `${other}.${i}` })
     }
-  },
-)
+  }
+})
 
 scenario('a follower read waits for a lagging follower to catch up', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
@@ -301,32 +289,24 @@ scenario('an isolated follower serves no follower reads', 3, async (h) => {
   await h.sleepMs(ELECTION_MS)
 })
 
-scenario(
-  'a read right after an election sees every earlier write',
-  5,
-  async (h) => {
-    const client = h.client()
-    for (let round = 0; round < 3; round += 1) {
-      await client.put('x', `${round}`)
-      const { id } = await h.checkSingleLeader()
-      await h.crashPeer(id)
-      expect(await client.get('x')).toMatchObject({ value: `${round}` })
-      await h.restartPeer(id)
-    }
-  },
-)
+scenario('a read right after an election sees every earlier write', 5, async (h) => {
+  const client = h.client()
+  for (let round = 0; round < 3; round += 1) {
+    await client.put('x', `${round}`)
+    const { id } = await h.checkSingleLeader()
+    await h.crashPeer(id)
+    expect(await client.get('x')).toMatchObject({ value: `${round}` })
+    await h.restartPeer(id)
+  }
+})
 
-scenario(
-  'a read after a full restart sees every earlier write',
-  3,
-  async (h) => {
-    const client = h.client()
-    await client.put('x', '1')
-    for (const id of h.ids) await h.crashPeer(id)
-    for (const id of h.ids) await h.restartPeer(id)
-    expect(await client.get('x')).toMatchObject({ value: '1' })
-  },
-)
+scenario('a read after a full restart sees every earlier write', 3, async (h) => {
+  const client = h.client()
+  await client.put('x', '1')
+  for (const id of h.ids) await h.crashPeer(id)
+  for (const id of h.ids) await h.restartPeer(id)
+  expect(await client.get('x')).toMatchObject({ value: '1' })
+})
 
 // Lease reads. Only the simulator can make clocks drift.
 

@@ -155,24 +155,20 @@ scenario(
   BY_HAND,
 )
 
-scenario(
-  'a manual snapshot compacts even a short log',
-  3,
-  async (h) => {
-    const client = h.client()
-    for (let i = 0; i < 40; i += 1) await client.put('x', `${i}`)
-    for (const id of h.ids) {
-      const { first: firstBefore, last } = h.logBounds(id)
-      const index = await h.snapshot(id)
-      const { first } = h.logBounds(id)
-      expect(firstBefore).toBe(1)
-      expect(first).toBeGreaterThan(last / 2)
-      expect(first).toBeLessThanOrEqual(Number(index) + 1)
-    }
-    await client.put('x', 'after')
-    expect(await client.get('x')).toMatchObject({ value: 'after' })
-  },
-)
+scenario('a manual snapshot compacts even a short log', 3, async (h) => {
+  const client = h.client()
+  for (let i = 0; i < 40; i += 1) await client.put('x', `${i}`)
+  for (const id of h.ids) {
+    const { first: firstBefore, last } = h.logBounds(id)
+    const index = await h.snapshot(id)
+    const { first } = h.logBounds(id)
+    expect(firstBefore).toBe(1)
+    expect(first).toBeGreaterThan(last / 2)
+    expect(first).toBeLessThanOrEqual(Number(index) + 1)
+  }
+  await client.put('x', 'after')
+  expect(await client.get('x')).toMatchObject({ value: 'after' })
+})
 
 scenario(
   'automatic snapshots keep the log below twice the threshold',

@@ -1,0 +1,179 @@
+/** Single-server tests for what must be persisted, and when (thesis §3.8, §10.2.1). */
+import { referenceOnly } from 'tools/harness'
+import { expect, test, vi } from 'vitest'
+import { MemoryStorage } from '../src/storage.ts'
+import {
+  afterCrash,
+  entriesOf,
+  heartbeat,
+  leaderOf,
+  oneServerOf,
+  timeOut,
+  vote,
+} from './rules-setup.ts'
+
+test('a candidate persists its term and vote before requesting votes', () => {
+  const { server, clock, votes, storage } = oneServerOf(3)
+  timeOut(server, clock)
+  expect(votes).toHaveLength(2)
+  expect(afterCrash(storage)).toMatchObject({ currentTerm: 1, votedFor: 0 })
+})
+
+test('a vote is persisted before the reply is sent', () => {
+  const { server, storage } = oneServerOf(3)
+  expect(server.requestVote(vote(4, 2))).toMatchObject({ voteGranted: true })
+  expect(afterCrash(storage)).toMatchObject({ currentTerm: 4, votedFor: 2 })
+
+  const { server: next } = oneServerOf(3, storage)
+  expect(next.requestVote(vote(4, 1))).toMatchObject({ voteGranted: false })
+  expect(next.requestVote(vote(4, 2))).toMatchObject({ voteGranted: true })
+})
+
+test('a higher term is persisted as soon as it is seen', () => {
+  const { server, clock, votes, storage } = oneServerOf(3)
+  timeOut(server, clock)
+  votes[0]?.reply({ term: 7, voteGranted: false })
+  expect(afterCrash(storage)).toMatchObject({ currentTerm: 7, votedFor: null })
+  server.appendEntries(heartbeat(9, 1))
+  expect(afterCrash(storage)).toMatchObject({ currentTerm: 9, votedFor: null })
+})
+
+test('a follower persists entries before it acknowledges them', () => {
+  const { server, storage } = oneServerOf(3)
+  server.appendEntries({ ...heartbeat(1, 1), entries: entriesOf(1, 1, 1) })
+  server.appendEntries({ ...heartbeat(2, 2), entries: entriesOf(1, 2) })
+  expect(afterCrash(storage).log).toEqual(entriesOf(1, 2))
+})
+
+test('a leader sends entries before it syncs them (10.2.1)', () => {
+  const { server, clock, appends, storage, last } = leaderOf(3)
+  const carrying = () => appends.filter(({ args }) => args.entries.length > 0)
+  const sentBeforeSync: number[] = []
+  const sync = storage.sync.bind(storage)
+  storage.sync = () => {
+    sentBeforeSync.push(carrying().length)
+    sync()
+  }
+  server.submit('x')
+  server.submit('y')
+  clock.advance(0)
+  expect(sentBeforeSync[0]).toBe(2)
+  referenceOnly(() => expect(sentBeforeSync).toHaveLength(1))
+  expect(afterCrash(storage).log).toHaveLength(last + 2)
+})
+
+test('a leader counts itself only after it syncs an entry (10.2.1)', () => {
+  const { server, clock, appends, storage, last } = leaderOf(5)
+  const committedBefore: number[] = []
+  const sync = storage.sync.bind(storage)
+  storage.sync = () => {
+    const carrying = appends.filter(({ args }) => args.entries.length > 0)
+    // Two of five have the entry, so the leader's copy would make a majority.
+    for (const { reply } of carrying.slice(0, 2)) reply({ term: 1, success: true })
+    committedBefore.push(server.commitIndex)
+    sync()
+  }
+  server.submit('x')
+  clock.advance(0)
+  expect(committedBefore[0]).toBe(last)
+  expect(server.commitIndex).toBe(last + 1)
+})
+
+test('a leader deposed before its sync does not commit the unsynced entries', () => {
+  const { server, clock, appends, storage, last, before } = leaderOf(5)
+  server.submit('x')
+  let durable = last
+  clock.setTimeout(() => {
+    durable = storage.load().log.length
+    const carrying = appends.filter(({ args }) => args.entries.length > 0)
+    for (const { reply } of carrying.slice(0, 2)) reply({ term: 1, success: true })
+    server.appendEntries({ ...heartbeat(2, 4), ...before, entries: entriesOf(2) })
+  }, 0)
+  clock.advance(0)
+  expect(server.report()).toMatchObject({ role: 'Follower', commitIndex: durable })
+})
+
+test('a leader persists every accepted entry, however large the batch', () => {
+  const { server, clock, storage, last } = leaderOf(3)
+  for (const letter of ['a', 'b', 'c']) server.submit(letter.repeat(600_000))
+  clock.advance(0)
+  expect(afterCrash(storage).log).toHaveLength(last + 3)
+})
+
+test('a heartbeat does not make a follower sync', () => {
+  const { server, storage } = oneServerOf(3)
+  server.appendEntries({ ...heartbeat(1, 1), entries: entriesOf(1) })
+  const sync = vi.spyOn(storage, 'sync')
+  const saveEntries = vi.spyOn(storage, 'saveEntries')
+  server.appendEntries({ ...heartbeat(1, 1), prevLogIndex: 1, prevLogTerm: 1 })
+  // A redundant sync is only slow, but rewriting entries makes the file grow forever.
+  expect(saveEntries.mock.calls.flatMap(([, entries]) => entries)).toEqual([])
+  referenceOnly(() => expect(sync).not.toHaveBeenCalled())
+})
+
+test('a stopped server persists nothing more', () => {
+  const { server, clock, storage, last } = leaderOf(3)
+  server.submit('x')
+  // Stop the server after it sends the entry but before it syncs.
+  let durable = last
+  clock.setTimeout(() => {
+    server.stop()
+    durable = storage.load().log.length
+  }, 0)
+  clock.advance(1_000)
+  expect(afterCrash(storage).log).toHaveLength(durable)
+  referenceOnly(() => expect(durable).toBe(last))
+})
+
+test('a majority of followers can commit an entry before the leader syncs it', () => {
+  const { server, clock, appends, storage, last } = leaderOf(3)
+  const sync = storage.sync.bind(storage)
+  storage.sync = () => {
+    for (const { args, reply } of appends) {
+      if (args.entries.length > 0) reply({ term: 1, success: true })
+    }
+    referenceOnly(() => expect(server.commitIndex).toBe(last + 1))
+    sync()
+  }
+  server.submit('x')
+  clock.advance(0)
+  expect(server.commitIndex).toBe(last + 1)
+})
+
+test('a deposed leader syncs its own entries before it acknowledges them', () => {
+  const { server, storage, last } = leaderOf(3)
+  server.submit('x')
+  // The new leader has the entry too, and its heartbeat arrives before our sync.
+  const next = { ...heartbeat(2, 2), prevLogIndex: last + 1, prevLogTerm: 1 }
+  expect(server.appendEntries(next)).toMatchObject({ success: true })
+  expect(afterCrash(storage).log).toHaveLength(last + 1)
+})
+
+test('a restarted server loads its log, then commits and applies it again', () => {
+  const { server, storage } = oneServerOf(3)
+  const entries = entriesOf(1, 1)
+  server.appendEntries({ ...heartbeat(3, 1), entries, leaderCommit: 2 })
+  server.stop()
+
+  const { server: next, applied } = oneServerOf(3, storage)
+  expect(next.report()).toMatchObject({ term: 3, lastLogIndex: 2, commitIndex: 0 })
+  next.appendEntries({
+    ...heartbeat(3, 1),
+    prevLogIndex: 2,
+    prevLogTerm: 1,
+    leaderCommit: 2,
+  })
+  expect(applied.map(({ index }) => index)).toEqual([1, 2])
+})
+
+test('a storage failure stops the server before it replies', () => {
+  class FullDisk extends MemoryStorage {
+    override sync(): void {
+      throw new Error('no space left on device')
+    }
+  }
+  const { server } = oneServerOf(3, new FullDisk())
+  expect(() => server.requestVote(vote(1, 1))).toThrow('no space left on device')
+  expect(server.report().role).toBe('Dead')
+  expect(server.requestVote(vote(1, 1))).toBeNull()
+})
