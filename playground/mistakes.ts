@@ -1,6 +1,6 @@
 /**
- * Compiles the gallery of mistakes into the page: for each mistake, a copy of its part
- * in which one file is changed. None of it is loaded before somebody asks.
+ * A Vite plugin that compiles the bug gallery into the page. Each bug becomes a lazily
+ * loaded copy of its part, with one file patched.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -22,11 +22,11 @@ const PUZZLES = join(import.meta.dirname, 'src/sim/puzzles.ts')
 const SKELETONS = join(import.meta.dirname, 'src/own/skeletons.ts')
 const RUNS = join(import.meta.dirname, 'src/sim/runs.json')
 const SHORTEST = join(ROOT, 'tools/gallery/shortest.json')
-/** The explorer's cases, for mistakes that this page shows no run of. */
+/** Explorer cases for the bugs that have no playground run. */
 const CASES = join(import.meta.dirname, 'src/explorer/cases.json')
-/** Prefix of the module with the text of the changed file. */
+/** ID prefix of the virtual module that exports a patched file's text. */
 const CHANGED = '\0changed-by:'
-/** Prefix of the module with a puzzle's hints and explanation, by its number. */
+/** ID prefix of the virtual module that exports a puzzle's hints and explanation. */
 const PUZZLE = '\0puzzle:'
 const MARK = /\?mistake=([a-z0-9-]+)$/
 
@@ -40,7 +40,7 @@ export function mistakes(): Plugin {
   return {
     name: 'mistakes',
     enforce: 'pre',
-    // These modules are made from other files, so Vitest must not cache them.
+    // These modules are generated from other files, so Vitest must not cache them.
     configureVitest(vitest: KeptByVitest) {
       vitest.experimental_defineCacheKeyGenerator(({ id }) =>
         isOurs(id) ? false : null,
@@ -49,7 +49,7 @@ export function mistakes(): Plugin {
     async resolveId(id, importer) {
       if (id.startsWith(CHANGED) || id.startsWith(PUZZLE)) return id
       const name = MARK.exec(importer ?? '')?.[1]
-      // The part's own files are copied with the mistake; packages are shared.
+      // Each bug gets its own copy of the part's files; packages are shared.
       if (name === undefined || !id.startsWith('.')) return null
       const found = await this.resolve(id, importer?.replace(MARK, ''), {
         skipSelf: true,
@@ -95,11 +95,11 @@ function galleryModule(): string {
   return `export const GALLERY = [${rows.join(',\n')}]`
 }
 
-/** Describes what the explorer does, one step per line. */
+/** Describes the explorer's schedule, one step per line. */
 function tell(found: Case | undefined): string[] {
   if (!found) return []
   const { schedule } = found
-  // A case about files needs no cluster.
+  // Storage cases run without a cluster.
   const isOfFiles = schedule.file || schedule.folder
   return [
     ...(isOfFiles ? [] : [`with ${sizeOf(schedule)}`]),
@@ -107,7 +107,7 @@ function tell(found: Case | undefined): string[] {
   ]
 }
 
-/** The puzzles whose run fails in the page; the command has runs for the others. */
+/** Only puzzles with a failing playground run. The CLI covers the rest. */
 function puzzlesModule(): string {
   const runs = readRuns()
   const shown = readPuzzles().filter(({ mistake }) => runs[mistake.name] !== undefined)
@@ -127,7 +127,7 @@ function skeletonsModule(): string {
     const symbols = readPlan(ROOT, part)
       .stages.flatMap(({ write }) => write)
       .filter(({ symbol }) => symbol.startsWith(`${file}#`))
-    // The exercise of part 4 is about the files next to raft.ts.
+    // Part 4's exercise doesn't touch raft.ts.
     if (symbols.length === 0) return []
     const text = readFileSync(join(ROOT, part, file), 'utf8')
     return [[part.slice('part'.length), takeOut(text, file, symbols)]]
@@ -147,7 +147,7 @@ function puzzleModule(number: number): string {
   return `export const puzzle = ${JSON.stringify(puzzle)}`
 }
 
-/** As a link; null if the search through every order has not found the mistake. */
+/** The shortest counterexample as a link, or null if the model checker found none. */
 function shortestRunOf(mistake: string): string | null {
   const found: Case | undefined = JSON.parse(readFileSync(SHORTEST, 'utf8'))[mistake]
   if (!found?.schedule.story) return null

@@ -1,2 +1,2 @@
-/** A plugin for the site's Vite and for the tests' Vite, which are not the same. */
+/** Typed loosely, because the site and the tests use different versions of Vite. */
 export function mistakes(): { name: string; enforce: 'pre' }

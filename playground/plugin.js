@@ -1,7 +1,6 @@
 /**
- * The configurations that take this are read by Node itself, which knows no TypeScript. What
- * runs TypeScript is loaded when a page asks for it: each run of tests reads a configuration,
- * and few look at a page.
+ * Node loads the configs that import this file directly, so it can't be TypeScript. The
+ * real plugin is loaded lazily, because every test run reads a config and few need it.
  */
 export function mistakes() {
   let loaded

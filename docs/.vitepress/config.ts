@@ -9,12 +9,12 @@ import { sharedFiles } from './shared-files.ts'
 import { DOCS, sectionsOf, sourcePageFor } from './source-pages.ts'
 import { withoutNode } from './without-node.ts'
 
-/** So VitePress splits the page by its headings, though its types do not say so. */
+/** Returning undefined makes VitePress split by headings, though its types forbid it. */
 const OTHERWISE = undefined as unknown as []
 
 const TITLE = 'Raft in TypeScript'
 
-/** In reading order; a chapter that is not written yet is left out. */
+/** In reading order. Chapters that don't exist yet are omitted. */
 const CHAPTERS = [
   { text: 'Part 0: consensus, and Raft', link: '/part0' },
   { text: 'Part 1: elections', link: '/part1' },
@@ -53,7 +53,7 @@ export default defineConfig({
   ignoreDeadLinks: [isToBeWritten],
   srcExclude: ['figures/**', 'public/**'],
   markdown: {
-    // Links to headings lead where they do on a code host.
+    // Generate the same heading anchors as a code host does.
     anchor: { slugify: anchorOf },
     shikiSetup: rememberLines,
     config: (md) => {
@@ -77,17 +77,17 @@ export default defineConfig({
       provider: 'local',
       options: {
         miniSearch: {
-          // Pages of source files have no headings: the search uses their definitions.
+          // Source pages have no headings, so search indexes them by definition.
           _splitIntoSections: (file) => sectionsOf(file) ?? OTHERWISE,
         },
       },
     },
     outline: { level: [2, 3] },
-    docFooter: { prev: 'Before this', next: 'After this' },
+    docFooter: { prev: 'Previous', next: 'Next' },
   },
   vite: {
     plugins: [withoutNode(), sharedFiles(), mistakes()],
-    // Listed in advance: an open page need not reload when they are first needed.
+    // Pre-bundled, so that an open page doesn't reload when they are first imported.
     optimizeDeps: {
       include: [
         ...['commands', 'lang-javascript', 'language', 'state', 'view'].map(
@@ -103,11 +103,11 @@ export default defineConfig({
         ].map((name) => `playground > ${name}`),
       ],
     },
-    // The parts' code is built as it is: smaller code would be another program.
+    // The parts' code is built as is: minified code would be a different program.
     build: {
       chunkSizeWarningLimit: 1000,
       rollupOptions: {
-        // Warnings about comments in packages, which matter to nobody here.
+        // Ignore warnings about annotation comments in dependencies.
         onwarn: (warning, warn) => {
           if (warning.code !== 'INVALID_ANNOTATION') warn(warning)
         },
@@ -135,7 +135,7 @@ interface Coloured {
 
 type Highlight = (code: string, language: string, attributes: string) => string
 
-/** Two parts can have the same file, and the search reads each chapter again. */
+/** Parts share identical files, and the search indexer renders each chapter again. */
 function colourOnce({ options }: Coloured): void {
   const { highlight } = options
   if (!highlight) return
@@ -156,7 +156,7 @@ interface Token {
   attrSet(name: string, value: string): void
 }
 
-/** On a phone a picture scrolls sideways: also by keyboard, once it can be focused. */
+/** Images scroll horizontally on phones. Focus lets keyboard users scroll them too. */
 function reachPictures({ tokens }: { tokens: Token[] }): void {
   for (const [i, token] of tokens.entries()) {
     if (token.type === 'html_block') {
@@ -168,7 +168,7 @@ function reachPictures({ tokens }: { tokens: Token[] }): void {
   }
 }
 
-/** Links to files and folders of the repository lead to the pages that show them. */
+/** Rewrites links to repository files and directories to point at their source pages. */
 function linkToSource({ tokens }: { tokens: Token[] }): void {
   for (const token of tokens.flatMap(({ children }) => children ?? [])) {
     if (token.type !== 'link_open') continue

@@ -1,10 +1,10 @@
 /**
- * Lines of code: those on a file's page can be linked to, and code in a chapter links to
- * its place in the repository.
+ * Adds line anchors to source pages, and links each excerpt in a chapter to its source
+ * line.
  */
 import { lineOf, sourcePageFor } from './source-pages.ts'
 
-/** The part of markdown-it that is used here, in VitePress' own version. */
+/** The subset of markdown-it that we use, in the version that VitePress bundles. */
 export interface Markdown {
   readonly core: {
     readonly ruler: { push(name: string, rule: (state: State) => void): void }
@@ -41,7 +41,7 @@ export function withLines(md: Markdown): void {
   const { fence } = md.renderer.rules
   if (!fence) return
   md.renderer.rules.fence = (tokens, at, ...rest) => {
-    // VitePress removes the mark once it has read it.
+    // Check first: VitePress strips this marker while rendering.
     const isFile = tokens[at]?.info.includes(':line-numbers')
     const html = fence(tokens, at, ...rest)
     if (!isFile) return html
@@ -53,7 +53,7 @@ export function withLines(md: Markdown): void {
   }
 }
 
-/** A line of its own below the code. */
+/** Builds the link paragraph that goes below an excerpt. */
 function linkTo({ Token }: State, file: string, excerpt: string): Token[] {
   const page = sourcePageFor(`../${file}`)
   const line = lineOf(file, excerpt)

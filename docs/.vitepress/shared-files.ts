@@ -6,7 +6,7 @@ import { findMistake } from '../../tools/src/parts/mistake.ts'
 
 const MARK = /\?mistake=([a-z0-9-]+)$/
 
-/** The part of Rollup's context that is used here. */
+/** The subset of Rollup's plugin context that we use. */
 interface Modules {
   load(module: { id: string; resolveDependencies: true }): Promise<{
     readonly importedIds: readonly string[]
@@ -14,11 +14,11 @@ interface Modules {
 }
 
 /**
- * Each mistake of the gallery is a copy of its part. Here the copy has only the file with the
- * mistake and those that import it; it shares the others with the part.
+ * Each gallery bug is a copy of its part. This plugin limits the copy to the patched
+ * file and its importers, and shares everything else with the original.
  */
 export function sharedFiles(): Plugin {
-  /** The files with the mistakes, by the mistakes' names. */
+  /** The file that each bug patches, keyed by bug name. */
   const changed = new Map<string, string>()
   return {
     name: 'shared-files',

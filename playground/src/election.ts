@@ -1,4 +1,4 @@
-/** Puts an election into a page. It runs until somebody breaks it. */
+/** Mounts the home page's interactive election demo. */
 import './style.css'
 import { fetchPart } from './sim/part.ts'
 import { Election, type ElectionOptions } from './view/election.ts'

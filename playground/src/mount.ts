@@ -1,4 +1,4 @@
-/** Puts the playground into a page. @returns a function that removes it. */
+/** Mounts the playground. @returns a function that unmounts it. */
 import './style.css'
 import { fetchPart } from './sim/part.ts'
 import { App, type AppOptions } from './view/app.ts'

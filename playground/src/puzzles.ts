@@ -1,4 +1,4 @@
-/** Puts the puzzles into a page. @returns a function that removes them. */
+/** Mounts the puzzles. @returns a function that unmounts them. */
 import './style.css'
 import './puzzles.css'
 import { fetchPart } from './sim/part.ts'

@@ -1,4 +1,4 @@
-/** A person holds back what a leader answers: the client does not know, and asks again. */
+/** Holding back the leader's responses leaves the client unsure, so it retries. */
 import { expect, test } from 'vitest'
 import type { Deed } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
@@ -6,7 +6,7 @@ import { partOf } from '../src/sim/part.ts'
 import { Simulation } from '../src/sim/simulation.ts'
 import './parts.ts'
 
-/** Does something, and lets time pass. */
+/** Performs an action, then advances time. */
 async function act(simulation: Simulation, deed: Deed, ms: number): Promise<void> {
   simulation.perform({ ...deed, at: simulation.now })
   await simulation.runTo(simulation.now + ms)
@@ -22,7 +22,7 @@ async function led(part: number): Promise<Simulation> {
 
 const append: Deed = { do: 'ask', what: 'append', key: 'x', value: 'b' }
 
-/** How often the append stands in the leader's log. */
+/** How many times the append appears in the leader's log. */
 function appends(simulation: Simulation): number {
   const view = simulation.view(0)
   const commands = Array.from({ length: view.lastIndex }, (_, i) =>
@@ -31,7 +31,7 @@ function appends(simulation: Simulation): number {
   return commands.filter((command) => command.includes('append')).length
 }
 
-test('a client whose answers are held back asks again, and it is carried out once', async () => {
+test('a client retries when responses are held back, and the append applies once', async () => {
   const simulation = await led(5)
   await act(simulation, { do: 'ask', what: 'put', key: 'x', value: 'a' }, 400)
   await act(simulation, { do: 'hold' }, 10)
@@ -47,7 +47,7 @@ test('a client whose answers are held back asks again, and it is carried out onc
   expect(simulation.requests.at(-1)?.answer).toMatchObject({ value: 'ab' })
 })
 
-test('in part 4 it does not ask again, and does not know', async () => {
+test('part 4’s client does not retry, and the outcome is unknown', async () => {
   const simulation = await led(4)
   await act(simulation, { do: 'hold' }, 10)
   await act(simulation, append, 3000)
@@ -55,7 +55,7 @@ test('in part 4 it does not ask again, and does not know', async () => {
   expect(simulation.requests.at(-1)?.outcome).toBe('unknown')
 })
 
-test('where nobody leads, or there are no clients, nothing is held back', async () => {
+test('holding responses does nothing without a leader or a client', async () => {
   for (const part of [3, 5]) {
     const simulation = new Simulation({ part, servers: 3, seed: 1 }, partOf(part))
     await act(simulation, { do: 'hold' }, 10)
@@ -65,7 +65,7 @@ test('where nobody leads, or there are no clients, nothing is held back', async 
   }
 })
 
-test('whoever asks one server is told what that has applied', async () => {
+test('a stale read returns what that server has applied', async () => {
   const simulation = await led(5)
   await act(simulation, { do: 'disconnect', server: 2 }, 10)
   await act(simulation, { do: 'ask', what: 'put', key: 'x', value: 'a' }, 400)
@@ -82,7 +82,7 @@ test('whoever asks one server is told what that has applied', async () => {
   expect(simulation.violation).toBeNull()
 })
 
-test('a link says when answers were held back', () => {
+test('hold and release actions round-trip through a link', () => {
   const actions = [
     { do: 'hold', at: 100 },
     { do: 'release', at: 200 },

@@ -35,7 +35,7 @@ test.each([
   ['the code differs', 'a|b', 'a|n', 'a|c'],
   ['a string differs after //', "f('//x')", 'n', "f('//y')"],
   ['only a bracket locates it', '}|// x', '}|n|// x', '}|// y|}|// z'],
-])('the error holds the change if %s', (_, old, edited, current) => {
+])('the error includes the diff if %s', (_, old, edited, current) => {
   expect(() => rebase(old, edited, current)).toThrow(
     expect.objectContaining({ difference: expect.stringContaining('\n+n\n') }),
   )

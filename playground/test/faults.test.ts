@@ -1,8 +1,8 @@
 import type { World } from 'tools/lab/world'
 import { expect, onTestFinished, test, vi } from 'vitest'
 
-test('a fault that gets buttons in the table has them here, and words in links', async () => {
-  // The table is read once, when it is loaded.
+test('adding buttons to the fault table adds them to the UI and to links', async () => {
+  // The table is read only once, at import time.
   vi.resetModules()
   onTestFinished(() => void vi.resetModules())
   const { FAULTS } = await import('tools/lab/faults/index')
@@ -20,7 +20,7 @@ test('a fault that gets buttons in the table has them here, and words in links',
   const { Simulation } = await import('../src/sim/simulation.ts')
 
   const target = fromHash('part=1&servers=3&seed=1&do=10,hurry,2')
-  if (!target || !('recording' in target)) throw new Error('it is a recording')
+  if (!target || !('recording' in target)) throw new Error('expected a recording')
   const simulation = new Simulation(target.recording, await fetchPart(1))
   const texts = () => simulation.buttonsAt(2).map(({ text }) => text)
   expect(texts()).toEqual(['Pause server', 'Disconnect', 'Hurry'])

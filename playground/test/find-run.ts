@@ -1,4 +1,4 @@
-/** Looks for a run in which a mistake breaks a rule, as a person would: by trying. */
+/** Searches for a run that exposes a bug by trying random user actions. */
 import { randomStreams } from 'tools/lab/random'
 import type { Action, Deed, Recording } from '../src/sim/action.ts'
 import type { Mistake } from '../src/sim/gallery.ts'
@@ -11,9 +11,9 @@ import './parts.ts'
 
 const SIZES = [3, 5, 4]
 const KEYS = ['x', 'y']
-/** Not the same each time: they look at a clock that is none of the simulation's. */
+/** These bugs read the wall clock, so their runs aren't reproducible. */
 const BY_REAL_TIME = ['lease-by-time-of-day']
-/** When all is in order again, a cluster has this long to show that it works, in ms. */
+/** How long the cluster gets to recover after all faults are healed. */
 const PEACE_MS = 6_000
 
 interface Found {
@@ -21,7 +21,7 @@ interface Found {
   readonly told: string
 }
 
-/** @param patienceMs so long it looks, in ms of real time, where no run is known. */
+/** @param timeoutMs how long to search, in real time, if no run is known. */
 export async function findRun(
   mistake: Mistake,
   known: string | undefined,
@@ -43,7 +43,7 @@ export async function findRun(
   return null
 }
 
-/** How a run with the mistake ends, where the part as it is breaks no rule in it. */
+/** The buggy part's violation, provided that the original passes the same run. */
 export async function breaks(
   part: Part,
   recording: Recording,
@@ -110,7 +110,7 @@ function drawDeed(
     () => ({ do: simulation.hasLink(server, other) ? 'cut' : 'mend', server, other }),
     () => (i % 3 === 0 ? { do: 'align' } : { do: 'timeout', server: other }),
   ]
-  // Half of the runs are left to a reliable network: what happens there is easier to follow.
+  // Half of the runs use a reliable network, which makes them easier to follow.
   if (seed % 2 === 1) {
     const toggle = (): Deed => ({
       do: simulation.isReliable ? 'unreliable' : 'reliable',
@@ -154,7 +154,7 @@ function drawDeed(
   return pick(kinds)()
 }
 
-/** The same with less in it. */
+/** Removes actions for as long as the run still fails. */
 async function shrink(part: Part, drawn: Recording): Promise<Found | null> {
   let best = drawn
   for (let again = true; again; ) {

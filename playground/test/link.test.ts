@@ -1,4 +1,4 @@
-/** A link holds a whole run; one that was cut or made up is refused with a reason. */
+/** A link encodes a whole run. Truncated or invalid links are rejected with a reason. */
 import { expect, test } from 'vitest'
 import type { Recording } from '../src/sim/action.ts'
 import { fromHash, LinkError, toHash } from '../src/sim/link.ts'
@@ -17,7 +17,7 @@ const RUN: Recording = {
   ],
 }
 
-test('a link holds part, servers, seed, time and actions', () => {
+test('a link encodes the part, servers, seed, time and actions', () => {
   const hash = toHash(RUN, 1234.9)
   expect(hash).toMatch(
     /^part=3&servers=5&seed=42&t=1234.9&do=12\.3,timeout,4;200,submit/,
@@ -25,12 +25,12 @@ test('a link holds part, servers, seed, time and actions', () => {
   expect(fromHash(`#${hash}`)).toEqual({ recording: RUN, time: 1234.9 })
 })
 
-test('a link says whether reads are answered in a lease', () => {
+test('a link preserves the lease setting', () => {
   const recording: Recording = { ...RUN, part: 5, lease: 'yes' }
   expect(fromHash(toHash(recording, 0))).toEqual({ recording, time: 0 })
 })
 
-test('a link opens no sooner than what was seen when it was made', () => {
+test('a link never rounds its time down', () => {
   const actions = [{ do: 'crash', at: 908.9, server: 1 } as const]
   for (const time of [908.9, 908.8123, 1.1, 0.3]) {
     const target = fromHash(toHash({ ...RUN, actions }, time))
@@ -47,27 +47,27 @@ test('a link can name a scene, or nothing', () => {
 })
 
 test.each([
-  ['part=99', 'part is "99"'],
-  ['part=', 'part is ""'],
-  ['part=1&servers=99', 'there can be 3, 4, 5, 7 servers, not "99"'],
-  ['part=1&seed=-1', 'seed is "-1"'],
-  ['part=1&seed=1e9', 'seed is "1e9"'],
-  ['part=1&t=9999999', '"9999999" where a time in ms'],
-  ['part=1&t=-1', '"-1" where a time in ms'],
-  ['part=1&t=600000.1', '"600000.1" where a time in ms'],
-  ['part=1&do=1,explode,0', 'nothing that can be done'],
-  ['part=1&do=1,crash,5', 'server is "5"'],
-  ['part=1&do=x,crash,0', '"x" where a time in ms'],
-  ['part=1&do=1,cut,0', 'server is ""'],
-  ['part=1&do=1,submit,0', 'a command has 1 to 40 characters'],
-  ['part=1&do=1,ask,put,,1', 'a key has 1 to 40 characters'],
-  ['part=1&servers=3&do=1,crash,4', 'server is "4", and not from 0 to 2'],
-  ['part=1&mistake=../x', 'no mistake is called so'],
-  ['part=5&lease=no', 'lease can be yes, or must be left out'],
+  ['part=99', 'part must be one of'],
+  ['part=', 'got ""'],
+  ['part=1&servers=99', 'servers must be one of 3, 4, 5, 7, got "99"'],
+  ['part=1&seed=-1', 'seed must be from 0 to 2147483647, got "-1"'],
+  ['part=1&seed=1e9', 'seed must be from 0 to 2147483647, got "1e9"'],
+  ['part=1&t=9999999', 'a time in ms, got "9999999"'],
+  ['part=1&t=-1', 'a time in ms, got "-1"'],
+  ['part=1&t=600000.1', 'a time in ms, got "600000.1"'],
+  ['part=1&do=1,explode,0', 'unknown action "explode"'],
+  ['part=1&do=1,crash,5', 'server must be from 0 to 4, got "5"'],
+  ['part=1&do=x,crash,0', 'a time in ms, got "x"'],
+  ['part=1&do=1,cut,0', 'server must be from 0 to 8, got ""'],
+  ['part=1&do=1,submit,0', 'a command must have 1 to 40 characters'],
+  ['part=1&do=1,ask,put,,1', 'a key must have 1 to 40 characters'],
+  ['part=1&servers=3&do=1,crash,4', 'server must be from 0 to 2, got "4"'],
+  ['part=1&mistake=../x', 'invalid bug name'],
+  ['part=5&lease=no', 'lease must be "yes" or omitted'],
   [`part=1&t=${'1'.repeat(100_000)}`, 'too long'],
-  ['part=1&do=1,submit,0,%E0%A4%A', 'cannot be read'],
+  ['part=1&do=1,submit,0,%E0%A4%A', 'cannot decode'],
   [`part=1&do=${'1,crash,0;'.repeat(501)}`, 'more than 500 actions'],
-])('%s is refused', (hash, reason) => {
+])('%s is rejected', (hash, reason) => {
   expect(() => fromHash(hash)).toThrow(LinkError)
   expect(() => fromHash(hash)).toThrow(reason)
 })

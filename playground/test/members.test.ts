@@ -1,4 +1,4 @@
-/** A person adds servers to the cluster, removes them, and lets another lead. */
+/** Membership changes and leadership transfer in the playground. */
 import { expect, test } from 'vitest'
 import type { Deed } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
@@ -10,7 +10,7 @@ function simulate(part = 7): Simulation {
   return new Simulation({ part, servers: 3, seed: 1 }, partOf(part))
 }
 
-/** Does something, and lets time pass. */
+/** Performs an action, then advances time. */
 async function act(simulation: Simulation, deed: Deed, ms: number): Promise<void> {
   simulation.perform({ ...deed, at: simulation.now })
   await simulation.runTo(simulation.now + ms)
@@ -24,7 +24,7 @@ async function led(): Promise<Simulation> {
   return simulation
 }
 
-test('a server that is added learns, and is a member then', async () => {
+test('an added server catches up and becomes a member', async () => {
   const simulation = await led()
   await act(simulation, { do: 'add' }, 10)
   expect(simulation.ids).toEqual([0, 1, 2, 3])
@@ -40,7 +40,7 @@ test('a server that is added learns, and is a member then', async () => {
   expect(simulation.changesAt(3)?.canLead).toBe(true)
 })
 
-test('one that is removed is gone, and the cluster is at peace without it', async () => {
+test('a removed server leaves, and the cluster stays live without it', async () => {
   const simulation = await led()
   await act(simulation, { do: 'remove', server: 0 }, 3000)
   expect(simulation.members).toEqual([1, 2])
@@ -49,13 +49,13 @@ test('one that is removed is gone, and the cluster is at peace without it', asyn
   expect(simulation.violation).toBeNull()
 })
 
-test('a server that is told to leads', async () => {
+test('leadership transfers to the chosen server', async () => {
   const simulation = await led()
   await act(simulation, { do: 'lead', server: 2 }, 500)
   expect(simulation.leader).toBe(2)
 })
 
-test('where clusters stay what they are, nothing of it can be done', async () => {
+test('membership actions do nothing in parts without membership changes', async () => {
   const simulation = simulate(6)
   expect(simulation.changesAt(0)).toBeNull()
   await act(simulation, { do: 'add' }, 100)
@@ -63,12 +63,12 @@ test('where clusters stay what they are, nothing of it can be done', async () =>
   expect(simulation.ids).toEqual([0, 1, 2])
 })
 
-test('a link may name a server that was added, and no other', () => {
+test('a link can refer to an added server, but not to a nonexistent one', () => {
   const hash = (actions: string) => `part=7&servers=3&seed=1&t=900&do=${actions}`
   const target = fromHash(hash('100,add;200,lead,3;300,remove,3'))
-  if (!target || !('recording' in target)) throw new Error('it was one')
+  if (!target || !('recording' in target)) throw new Error('expected a recording')
   expect(toHash(target.recording, target.time)).toBe(
     hash('100,add;200,lead,3;300,remove,3'),
   )
-  expect(() => fromHash(hash('100,add;200,lead,4'))).toThrow('not from 0 to 3')
+  expect(() => fromHash(hash('100,add;200,lead,4'))).toThrow('must be from 0 to 3')
 })

@@ -1,4 +1,4 @@
-/** Any mistake of the gallery can be played with, beside the part as it stands. */
+/** Every gallery bug can run side by side with the original part. */
 import type { Case } from 'tools/explore/case'
 import { runSchedule } from 'tools/explore/run'
 import { readGallery } from 'tools/parts/mistake'
@@ -20,41 +20,38 @@ function recordingOf({ run }: Mistake) {
   throw new Error(`no run: ${run}`)
 }
 
-test('the whole gallery is there', () => {
+test('the playground includes every gallery bug', () => {
   const names = readGallery().mistakes.map(({ name }) => name)
   expect(GALLERY.map(({ name }) => name)).toEqual(names)
   expect(names).toEqual(expect.arrayContaining(Object.keys(runs)))
 })
 
-test('of each there is a run, or it is told what the explorer did', () => {
+test('every bug has either a playground run or an explorer case', () => {
   const isShown = ({ run, told }: Mistake) => (run === null) === told.length > 0
   expect(GALLERY.filter((mistake) => !isShown(mistake))).toEqual([])
 })
 
-test.each(GALLERY)(
-  '$name is a change of one file, and the part works',
-  async (mistake) => {
-    const part = await withMistake(mistake)
-    const right = partOf(mistake.part)
-    expect(part.lab).not.toBe(right.lab)
-    const [changed, ...more] = part.sources.filter((one) => !right.sources.includes(one))
-    expect(more).toEqual([])
-    const added = mistake.diff.split('\n').find((line) => /^\+[^+]/.test(line))
-    if (added) expect(changed?.text).toContain(added.slice(1))
-  },
-)
+test.each(GALLERY)('$name loads and changes exactly one file', async (mistake) => {
+  const part = await withMistake(mistake)
+  const right = partOf(mistake.part)
+  expect(part.lab).not.toBe(right.lab)
+  const [changed, ...more] = part.sources.filter((one) => !right.sources.includes(one))
+  expect(more).toEqual([])
+  const added = mistake.diff.split('\n').find((line) => /^\+[^+]/.test(line))
+  if (added) expect(changed?.text).toContain(added.slice(1))
+})
 
 test.each(GALLERY.filter(({ run }) => run !== null))(
-  '$name breaks a rule, and the part as it stands does not',
+  '$name violates an invariant in a run that the original passes',
   async (mistake) => {
     expect(await breaks(await withMistake(mistake), recordingOf(mistake))).not.toBeNull()
   },
 )
 
 test.each(GALLERY.filter(({ told }) => told.length > 0))(
-  '$name breaks the rule that is told, and the part as it stands does not',
+  '$name fails its explorer case as recorded, and the original passes',
   async (mistake) => {
-    // One of them looks at the time of day, which would go on meanwhile.
+    // One bug reads the wall clock, so freeze it.
     vi.useFakeTimers({ toFake: ['Date'] })
     onTestFinished(() => void vi.useRealTimers())
     const { schedule, violation } = cases[mistake.name as keyof typeof cases]
@@ -65,7 +62,7 @@ test.each(GALLERY.filter(({ told }) => told.length > 0))(
   },
 )
 
-test('whoever watches stops where the rule breaks, and can go on', async () => {
+test('playback stops at a violation, and the original can continue', async () => {
   const mistake = named('half-is-enough')
   const playback = new Playback(recordingOf(mistake), await withMistake(mistake))
   await playback.toBreak()
@@ -82,7 +79,7 @@ test('whoever watches stops where the rule breaks, and can go on', async () => {
   expect(playback.twin?.violation).toBeNull()
 })
 
-test('where no rule breaks, that is said by where it ends', async () => {
+test('without a violation, playback stops at the time limit', async () => {
   const mistake = named('file-not-locked')
   const own = { part: 3, servers: 3, seed: 1, actions: [], mistake: mistake.name }
   const playback = new Playback(own, await withMistake(mistake))

@@ -1,4 +1,4 @@
-/** A person lets the network lose, delay and double messages, and the cluster bears it. */
+/** The cluster tolerates dropped, delayed and duplicated messages. */
 import { expect, test } from 'vitest'
 import { partOf } from '../src/sim/part.ts'
 import { Simulation } from '../src/sim/simulation.ts'
@@ -17,7 +17,7 @@ test('messages are lost until the network is reliable again', async () => {
   expect(lostMeanwhile).toBeGreaterThan(0)
   expect(toOrder(simulation)).toEqual([{ do: 'reliable' }])
   simulation.perform({ do: 'reliable', at: 6_000 })
-  // Those that were late by then have come.
+  // By now, all delayed messages have arrived.
   await simulation.runTo(7_000)
   const lostInAll = lost()
   await simulation.runTo(12_000)
@@ -25,7 +25,7 @@ test('messages are lost until the network is reliable again', async () => {
   expect(simulation.violation).toBeNull()
 })
 
-test('nothing is asked of a server that is cut off from a majority', async () => {
+test('the liveness check ignores an isolated server', async () => {
   const simulation = new Simulation({ part: 2, servers: 3, seed: 1 }, partOf(2))
   simulation.perform({ do: 'disconnect', server: 2, at: 0 })
   await simulation.runTo(1_000)

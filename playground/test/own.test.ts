@@ -1,4 +1,4 @@
-/** A person's own change: what is run of it, what stops it, and the link that carries it. */
+/** The user's own code changes: running them, stopping them and sharing them. */
 import { runInThisContext } from 'node:vm'
 import { expect, test } from 'vitest'
 import { changeIn, changeTo, originalOf } from '../src/own/index.ts'
@@ -13,14 +13,14 @@ import { partOf } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import { PARTS } from './parts.ts'
 
-/** A worker without a thread: whatever is sent is copied, as between threads. */
+/** A fake worker on this thread. Messages are cloned, as they are between threads. */
 function portHere(): Port {
   const bench = new Bench(
     (reply: Reply) => {
       const data = structuredClone(reply)
       queueMicrotask(() => port.onmessage?.({ data }))
     },
-    // As in the worker, where it sees no names of the file.
+    // As in the real worker, the code can't see this module's scope.
     (code) => {
       const [, filename = ''] = /sourceURL=(.*)$/.exec(code) ?? []
       return runInThisContext(code, { filename })
@@ -53,7 +53,7 @@ async function ownPart(part: number, from: string, to: string, open = portHere) 
 const RUN = { servers: 4, seed: 7, actions: [] }
 
 test.each(PARTS.map(({ number }) => number))(
-  'part %i runs there as it does in the page, event by event',
+  'part %i produces the same events in the worker as in the page',
   async (part) => {
     const { own, workshop } = await ownPart(part, '', '')
     expect(await workshop.check()).toBeNull()
@@ -88,7 +88,7 @@ test.each(PARTS.map(({ number }) => number))(
   },
 )
 
-test('a rule that breaks is told as in the page', async () => {
+test('the worker reports violations the same way as the page', async () => {
   const { own } = await ownPart(
     1,
     'Math.floor(servers / 2) + 1',
@@ -128,7 +128,7 @@ test.each([
     'oh',
     true,
   ],
-])('what cannot be run is told, with its line: %s', async (from, to, text, hasLine) => {
+])('a load error is reported with its line: %s', async (from, to, text, hasLine) => {
   const { workshop } = await ownPart(1, from, to)
   const before = originalOf(1).split('\n')
   const line = before.findIndex((line) => line.includes(from)) + 1
@@ -138,7 +138,7 @@ test.each([
   expect(problem?.line).toBe(hasLine ? line : null)
 })
 
-test('what is thrown says at which line', async () => {
+test('an exception is reported with its line', async () => {
   const { own } = await ownPart(
     1,
     'private majority(): number {',
@@ -154,13 +154,13 @@ test('what is thrown says at which line', async () => {
   )
 })
 
-test('what does not come to an end is stopped, and the next run goes on', async () => {
+test('an infinite loop is stopped, and the next run gets a new worker', async () => {
   let opened = 0
   const open = () => {
     opened += 1
     const port = portHere()
     const send = port.postMessage
-    // The first of them has a loop without end.
+    // The first worker hangs.
     if (opened === 1) {
       port.postMessage = (request) => {
         if (request.do !== 'runTo' || request.time < 100) send(request)
@@ -181,7 +181,7 @@ test('what does not come to an end is stopped, and the next run goes on', async 
   expect(opened).toBe(2)
 })
 
-test('a link carries a change, and nothing but that', async () => {
+test('a code change round-trips through a link', async () => {
   const text = originalOf(2).replace('+ 1', '+ 1 // é ✓')
   const change = await changeTo(2, text)
   expect(change?.packed).toMatch(/^[\w-]{50,400}$/)
@@ -193,12 +193,12 @@ test.each([
   ['AAAA', 2, 'cannot be read'],
   ['%', 2, 'cannot be read'],
   ['', 2, 'cannot be read'],
-])('the change %j is refused', async (packed, part, reason) => {
+])('the encoded change %j is rejected', async (packed, part, reason) => {
   await expect(changeIn(packed, part)).rejects.toThrow(LinkError)
   await expect(changeIn(packed, part)).rejects.toThrow(reason)
 })
 
-test('a change that has no place any more, or has no end, is refused', async () => {
+test('a change that is too long or no longer applies is rejected', async () => {
   const header = originalOf(1).replace('Part 1: leader election', 'Part 1: elections')
   const change = await changeTo(1, header)
   const other = await changeTo(3, `${originalOf(3)}${'// long\n'.repeat(100_000)}`)
@@ -207,7 +207,7 @@ test('a change that has no place any more, or has no end, is refused', async () 
 })
 
 test.each(Object.entries(SKELETONS))(
-  'the exercise of part %s can be written here',
+  'the exercise skeleton for part %s loads',
   async (number, skeleton) => {
     const part = Number(number)
     expect(skeleton).toContain("throw new Error('not yet: ")
@@ -216,7 +216,7 @@ test.each(Object.entries(SKELETONS))(
   },
 )
 
-test('what is not written yet is told when it is reached', async () => {
+test('calling an unimplemented method reports its name', async () => {
   const { own } = await ownPart(1, originalOf(1), SKELETONS[1] ?? '')
   const run = own.begin({ part: 1, ...RUN })
   await run.runTo(1_000)

@@ -1,4 +1,4 @@
-/** The playground's time: on, back, and the same again. */
+/** Playing, rewinding and deterministic replay. */
 import { expect, test } from 'vitest'
 import type { Recording } from '../src/sim/action.ts'
 import { Playback } from '../src/sim/playback.ts'
@@ -6,7 +6,6 @@ import './parts.ts'
 
 const FIVE: Recording = { part: 3, servers: 5, seed: 7, actions: [] }
 
-/** All that can be seen of a playback. */
 function pictureOf({ simulation, time }: Playback) {
   const servers = simulation.ids.map((id) => {
     const view = simulation.view(id)
@@ -19,7 +18,7 @@ function pictureOf({ simulation, time }: Playback) {
   return structuredClone({ time, servers, flights, events, violation })
 }
 
-/** A run with something of everything in it. */
+/** A run with a bit of everything. */
 async function lively(): Promise<Playback> {
   const playback = new Playback(FIVE)
   playback.play()
@@ -41,27 +40,27 @@ async function lively(): Promise<Playback> {
   return playback
 }
 
-test('what is recorded happens again, to the last message', async () => {
+test('replaying a recording reproduces every message', async () => {
   const live = await lively()
   const again = new Playback(live.recording)
   await again.goTo(live.time)
   expect(pictureOf(again)).toEqual(pictureOf(live))
 })
 
-test('when a run holds no more actions it says so', async () => {
+test('a run reports when it reaches the action limit', async () => {
   const playback = new Playback({ part: 1, servers: 3, seed: 1, actions: [] })
   for (let i = 0; i < 250; i += 1) {
     await playback.act({ do: 'pause', server: 0 })
     expect(playback.whyNoMore).toBeNull()
     await playback.act({ do: 'resume', server: 0 })
   }
-  expect(playback.whyNoMore).toBe('A run holds 500 actions, and this one has them')
+  expect(playback.whyNoMore).toBe('This run has reached the limit of 500 actions')
   await playback.act({ do: 'pause', server: 0 })
   expect(playback.recording.actions).toHaveLength(500)
   expect(playback.simulation.condition(0).isPaused).toBe(false)
 })
 
-test('however time is cut into frames, the same happens', async () => {
+test('the frame rate does not affect the run', async () => {
   const whole = new Playback(FIVE)
   await whole.goTo(2000)
   const cut = new Playback(FIVE)
@@ -70,7 +69,7 @@ test('however time is cut into frames, the same happens', async () => {
   expect(pictureOf(cut)).toEqual(pictureOf(whole))
 })
 
-test('a step goes to the next event, and back to the one before', async () => {
+test('step goes to the next event, and back to the previous one', async () => {
   const playback = new Playback(FIVE)
   await playback.step()
   const first = pictureOf(playback)
@@ -90,7 +89,7 @@ test('a step goes to the next event, and back to the one before', async () => {
   expect(playback.time).toBe(0)
 })
 
-test('recorded actions are steps, too', async () => {
+test('recorded actions count as steps', async () => {
   const actions = [{ do: 'disconnect', at: 50, server: 3 }] as const
   const playback = new Playback({ ...FIVE, actions })
   await playback.step()
@@ -101,7 +100,7 @@ test('recorded actions are steps, too', async () => {
   expect(playback.actionsAhead).toBe(1)
 })
 
-test('who goes back and does something else makes another future', async () => {
+test('acting after a rewind discards the later actions', async () => {
   const playback = await lively()
   await playback.goTo(100)
   expect(playback.actionsAhead).toBeGreaterThan(0)
@@ -113,7 +112,7 @@ test('who goes back and does something else makes another future', async () => {
   ])
 })
 
-test('time passes as fast as it is set to, and never in leaps', async () => {
+test('time advances at the chosen speed, and long frames are capped', async () => {
   const playback = new Playback(FIVE)
   await playback.tick(50)
   expect(playback.time).toBe(0)
@@ -128,7 +127,7 @@ test('time passes as fast as it is set to, and never in leaps', async () => {
   expect(playback.time).toBeCloseTo(56)
 })
 
-test('a frame from before it began changes nothing', async () => {
+test('a frame with a negative duration changes nothing', async () => {
   const playback = new Playback(FIVE)
   await playback.load(FIVE, [0])
   playback.play()
@@ -137,7 +136,7 @@ test('a frame from before it began changes nothing', async () => {
   expect(playback.isPlaying).toBe(true)
 })
 
-test('a playback stops where there is something to read', async () => {
+test('playback pauses at captions', async () => {
   const playback = new Playback(FIVE)
   await playback.load(FIVE, [0, 4, 100])
   playback.play()
@@ -146,7 +145,7 @@ test('a playback stops where there is something to read', async () => {
   expect(playback.isPlaying).toBe(false)
 })
 
-test('a server whose time is up becomes a candidate at once', async () => {
+test('a forced timeout makes a server a candidate immediately', async () => {
   const playback = new Playback(FIVE)
   await playback.act({ do: 'timeout', server: 4 })
   const server = playback.simulation.view(4)
@@ -159,13 +158,13 @@ test('a server whose time is up becomes a candidate at once', async () => {
   expect(playback.simulation.condition(4).electionTimer).toBeNull()
 })
 
-test('whoever does not lead takes no command, and says so', async () => {
+test('a follower rejects a command and says why', async () => {
   const playback = new Playback(FIVE)
   await playback.act({ do: 'submit', server: 1, command: 'x=1' })
-  expect(playback.simulation.events.at(-1)?.msg).toContain('server 1 does not lead')
+  expect(playback.simulation.events.at(-1)?.msg).toContain('server 1 is not the leader')
 })
 
-test('a run is not endless', async () => {
+test('a run ends at the time limit', async () => {
   const playback = new Playback({ ...FIVE, part: 1, servers: 3 })
   await playback.goTo(1e9)
   expect(playback.time).toBe(600_000)
@@ -174,7 +173,7 @@ test('a run is not endless', async () => {
   expect(playback.isPlaying).toBe(false)
 })
 
-test('what a service waits for is not taken for an election timer', async () => {
+test('a service’s timer is not mistaken for an election timer', async () => {
   const playback = new Playback({ part: 4, servers: 3, seed: 1, actions: [] })
   await playback.act({ do: 'timeout', server: 0 })
   await playback.goTo(200)
@@ -189,7 +188,7 @@ test('what a service waits for is not taken for an election timer', async () => 
   expect(elections).toHaveLength(1)
 })
 
-test('what a client asks is the same, however time is cut into frames', async () => {
+test('the frame rate does not affect client requests', async () => {
   const asks = [700, 700.5, 900, 1300].map((at) => {
     return { do: 'ask', at, what: 'append', key: 'x', value: `${at}` } as const
   })

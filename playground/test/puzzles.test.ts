@@ -1,4 +1,4 @@
-/** The puzzles of the page: each has a run that fails, its lines, and three hints. */
+/** Each puzzle on the page has a failing run, a solution and three hints. */
 import { judge } from 'tools/puzzle/judge'
 import { readPuzzles } from 'tools/puzzle/puzzles'
 import { expect, test } from 'vitest'
@@ -10,7 +10,7 @@ import { keepProgress, nextOf, readProgress, UNTRIED } from '../src/sim/progress
 import { PUZZLES } from '../src/sim/puzzles.ts'
 import './parts.ts'
 
-/** As a browser has one. */
+/** A fake localStorage. */
 function storageWith(text: string | null): Storage {
   let kept = text
   return {
@@ -21,7 +21,7 @@ function storageWith(text: string | null): Storage {
   } as unknown as Storage
 }
 
-test('they are those of the command, by the same numbers, the easier ones first', () => {
+test('the page’s puzzles have the same numbers and order as the CLI’s', () => {
   const numbers = readPuzzles().map(({ number }) => number)
   const shown = PUZZLES.map(({ number }) => number)
   expect(shown.length).toBeGreaterThan((numbers.length * 2) / 3)
@@ -29,7 +29,7 @@ test('they are those of the command, by the same numbers, the easier ones first'
 })
 
 test.each(PUZZLES)(
-  'puzzle $number breaks a rule, and has its answer and hints',
+  'puzzle $number violates an invariant, and has a solution and hints',
   async ({ number, part, load }) => {
     const { part: lab, puzzle } = await load()
     const { file, lines, hints, text, explanation } = puzzle
@@ -52,7 +52,7 @@ test.each(PUZZLES)(
   },
 )
 
-test('how far one is outlives the page, and nonsense does not', () => {
+test('progress is saved, and corrupt progress is ignored', () => {
   const storage = storageWith(null)
   const progress = { current: 7, attempts: { 7: { ...UNTRIED, hints: 2, tries: 1 } } }
   keepProgress(storage, progress)
@@ -65,7 +65,7 @@ test('how far one is outlives the page, and nonsense does not', () => {
   keepProgress(null, progress)
 })
 
-test('none comes twice, and what was set aside comes last', () => {
+test('solved puzzles never repeat, and skipped ones come last', () => {
   const open = UNTRIED
   const solved = { ...UNTRIED, state: 'solved' } as const
   const numbers = [3, 1, 2]

@@ -1,8 +1,8 @@
-/** Whatever is pressed while a run is rebuilt waits for its turn. */
+/** Input that arrives during a replay waits its turn. */
 import { expect, test } from 'vitest'
 import { Queue } from '../src/view/queue.ts'
 
-test('one thing is done after the other, also after one that failed', async () => {
+test('tasks run in order, even after one fails', async () => {
   const queue = new Queue()
   const told: string[] = []
   const slow = queue.add(async () => {
@@ -18,7 +18,7 @@ test('one thing is done after the other, also after one that failed', async () =
   expect(queue.isBusy).toBe(false)
 })
 
-test('of the times that a slider passes over, the last one counts', async () => {
+test('only the latest slider position is used', async () => {
   const queue = new Queue()
   const times: number[] = []
   const go = async (time: number) => void times.push(time)

@@ -1,4 +1,4 @@
-/** Whatever happens is explained by the code that did it: runs of the parts say which. */
+/** Checks against real runs that each event's explanation shows the code behind it. */
 import { RULE_NAMES, type RuleName, ruleNameFor } from 'tools/testlog/rules'
 import { expect, test, vi } from 'vitest'
 import type { Recording } from '../src/sim/action.ts'
@@ -13,7 +13,7 @@ import { PARTS } from './parts.ts'
 
 interface Witnessed {
   readonly event: PlayEvent
-  /** The lines of the part that were at work when it was told. */
+  /** The part's stack frames when the event was logged. */
   readonly lines: readonly Line[]
 }
 
@@ -23,11 +23,11 @@ interface Line {
 }
 
 const STACK_DEPTH = 12
-/** Beside the line of `trace` itself. */
+/** The frame of `trace` itself, plus its caller. */
 const TOLD_BY_CODE = 2
 const END_MS = 8000
 
-/** Two stand for one term, and one of them wins it. */
+/** Two candidates compete in one term, and one wins. */
 const RIVALS: Recording = {
   part: 1,
   servers: 5,
@@ -38,7 +38,7 @@ const RIVALS: Recording = {
   ],
 }
 
-/** What a client is answered: done, not done, and unknown. */
+/** Covers all three client outcomes: done, not done and unknown. */
 const CLIENTS: Recording = {
   part: 4,
   servers: 3,
@@ -65,7 +65,7 @@ const CLIENTS: Recording = {
   ],
 }
 
-/** A follower comes back when the leader's log has no more what it lacks. */
+/** A follower returns after the leader has compacted the entries it needs. */
 const SNAPSHOTS: Recording = {
   part: 6,
   servers: 3,
@@ -80,7 +80,7 @@ const SNAPSHOTS: Recording = {
   ],
 }
 
-/** A leader that hears nobody any more. */
+/** A leader loses contact with its quorum. */
 const ALONE: Recording = {
   part: 7,
   servers: 3,
@@ -92,7 +92,7 @@ const ALONE: Recording = {
   ],
 }
 
-/** Servers join, leave, and are told to lead. */
+/** Servers join and leave, and leadership is transferred. */
 const CHANGES: Recording = {
   part: 7,
   servers: 3,
@@ -108,7 +108,7 @@ const CHANGES: Recording = {
 
 const witnessed = new Map<Part, Promise<Witnessed[]>>()
 
-/** Everything that happens in the scenes, played with the code of a part. */
+/** Every event from the recordings and scenes, run with this part's code. */
 function witness(part: Part): Promise<Witnessed[]> {
   const known = witnessed.get(part) ?? witnessAll(part)
   witnessed.set(part, known)
@@ -157,7 +157,7 @@ async function play(recording: Recording): Promise<Witnessed[]> {
   })
 }
 
-/** From part 4 on a server is Raft, and a service on top of it. */
+/** From part 4 on, a server is a service that wraps the consensus module. */
 function raftOf({ simulation }: Playback): object {
   const server = (simulation as Simulation).server(0)
   return 'consensus' in server ? (server.consensus as object) : server
@@ -169,11 +169,11 @@ function linesOf(stack: string): Line[] {
 }
 
 test.each(PARTS)(
-  'part $number: each event’s rule is in the code that told it',
+  'part $number: each explanation shows the code that logged the event',
   async (part) => {
     for (const { event, lines } of await witness(part)) {
       const { title, excerpt } = explain(event, part)
-      // Who carries a message tells of its arrival, and the world of what it does itself.
+      // Skip events logged by the transport or the simulator.
       if (lines.length < TOLD_BY_CODE || excerpt === null) continue
       const end = excerpt.firstLine + excerpt.lines.length
       const isThere = lines.some(({ file, line }) => {
@@ -186,7 +186,7 @@ test.each(PARTS)(
 )
 
 test.each(PARTS)(
-  'part $number: each rule that fires marks a line of its code',
+  'part $number: every rule that fires highlights a line of code',
   async (part) => {
     for (const { event } of await witness(part)) {
       const name = ruleNameFor(event, part.hasLog)
@@ -198,21 +198,24 @@ test.each(PARTS)(
   },
 )
 
-test.each(PARTS)('part $number: a term is called higher where it is', async (part) => {
-  const terms = new Map<number, number>()
-  for (const { event } of await witness(part)) {
-    const { server = -1, term = 0 } = event
-    if (event.time === 0) terms.clear()
-    const name = ruleNameFor(event, part.hasLog)
-    const hasRisen = term > (terms.get(server) ?? 0)
-    if (name === 'follower') expect(hasRisen, event.msg).toBe(true)
-    if (name === 'giveUp') expect(hasRisen, event.msg).toBe(false)
-    // What is saved on the way has the new term already.
-    if (event.event !== 'persist') terms.set(server, term)
-  }
-})
+test.each(PARTS)(
+  'part $number: only real term increases are explained as such',
+  async (part) => {
+    const terms = new Map<number, number>()
+    for (const { event } of await witness(part)) {
+      const { server = -1, term = 0 } = event
+      if (event.time === 0) terms.clear()
+      const name = ruleNameFor(event, part.hasLog)
+      const hasRisen = term > (terms.get(server) ?? 0)
+      if (name === 'follower') expect(hasRisen, event.msg).toBe(true)
+      if (name === 'giveUp') expect(hasRisen, event.msg).toBe(false)
+      // A persist event in mid-transition already has the new term.
+      if (event.event !== 'persist') terms.set(server, term)
+    }
+  },
+)
 
-test('every rule fires, for the kind of event that it is the rule of', async () => {
+test('every rule fires, and only for the expected kinds of event', async () => {
   const shapes = new Map<RuleName, Set<string>>()
   for (const part of PARTS) {
     for (const { event } of await witness(part)) {
@@ -297,7 +300,7 @@ function shapeOf({ event, role, rpc }: PlayEvent): string {
   return event === 'role' || event === 'commit' ? `${event} ${role}` : event
 }
 
-/** A part that has what no part has yet. */
+/** A made-up part with an event and an RPC that no real part has. */
 const STRANGE: Part = {
   ...partOf(1),
   sources: [
@@ -324,7 +327,7 @@ export class ConsensusModule {
 }
 const [SOURCE = { file: '', text: '' }] = STRANGE.sources
 
-test('a kind that has no rule is told by its fields, and by the code that says it', () => {
+test('an event with no rule is explained by its fields and the code that logs it', () => {
   const event = { time: 0, event: 'handover', server: 1, msg: 'hands over', upTo: 7 }
   expect(explain(event, STRANGE)).toMatchObject({
     title: 'handover',
@@ -338,7 +341,7 @@ test('a kind that has no rule is told by its fields, and by the code that says i
   })
 })
 
-test('so is an RPC, at its caller and where it is handled', () => {
+test('an unknown RPC is explained by its call site and its handler', () => {
   const told = (event: string, kind: 'request' | 'reply') => {
     const args = { term: 2, upTo: 7 }
     const rpc = { id: '1', method: 'WakeUp', kind, from: 0, to: 1, args }
@@ -351,12 +354,12 @@ test('so is an RPC, at its caller and where it is handled', () => {
     `WakeUp arrives: ${rest}, wakeUp`,
   ])
   expect([told('send', 'reply'), told('receive', 'reply')]).toEqual([
-    `The answer to WakeUp is sent: ${rest}, wakeUp`,
-    `The answer to WakeUp arrives: ${rest}, handOver`,
+    `The WakeUp reply is sent: ${rest}, wakeUp`,
+    `The WakeUp reply arrives: ${rest}, handOver`,
   ])
 })
 
-test('an excerpt is a whole method of the class, or nothing', () => {
+test('an excerpt is a whole method, or null', () => {
   expect(excerptOf(SOURCE, 'wakeUp', 'this.load')).toEqual({
     file: 'part9/src/raft.ts',
     symbol: 'wakeUp',

@@ -1,11 +1,11 @@
-/** The ready-made scenes show what their captions say. */
+/** The built-in scenes do what their captions say. */
 import { expect, test } from 'vitest'
 import { Playback } from '../src/sim/playback.ts'
 import { mostTelling } from '../src/sim/rules.ts'
 import { SCENES, sceneOf } from '../src/sim/scenes.ts'
 import './parts.ts'
 
-/** A server in short: role and term, and its log, a star for what it knows committed. */
+/** A server's role, term and log. A star marks entries it knows are committed. */
 function brief(playback: Playback, id: number): string {
   const view = playback.simulation.view(id)
   const { role, term, lastIndex, commitIndex } = view
@@ -29,7 +29,7 @@ function watch(id: string) {
   }
 }
 
-test('a first election: server 1 is first, and wins', async () => {
+test('first election: server 1 times out first and wins', async () => {
   const { at } = watch('first-election')
   expect(await at(317.4)).toEqual(['F0', 'C1', 'F0', 'F0', 'F0'])
   expect(await at(345)).toEqual(['F1', 'C1', 'F1', 'F1', 'F1'])
@@ -37,7 +37,7 @@ test('a first election: server 1 is first, and wins', async () => {
   expect(await at(3000)).toEqual(['F1', 'L1', 'F1', 'F1', 'F1'])
 })
 
-test('a split vote: two votes each, and then another term', async () => {
+test('split vote: two votes each, then a new term', async () => {
   const { playback, at } = watch('split-vote')
   expect(await at(180)).toEqual(['C1', 'C1', 'F1', 'F1'])
   for (const id of [0, 1]) {
@@ -46,7 +46,7 @@ test('a split vote: two votes each, and then another term', async () => {
   expect(await at(660)).toEqual(['F2', 'F2', 'L2', 'F2'])
 })
 
-test('an old leader returns, and its uncommitted entry goes', async () => {
+test('an old leader returns, and its uncommitted entry is overwritten', async () => {
   const { at } = watch('old-leader-returns')
   expect(await at(590)).toEqual(['L1 x=1/1*', ...Array(4).fill('F1 x=1/1*')])
   expect((await at(690))[0]).toBe('L1 x=1/1* x=2/1')
@@ -55,7 +55,7 @@ test('an old leader returns, and its uncommitted entry goes', async () => {
   expect((await at(1700))[0]).toBe('F2 x=1/1* x=3/2*')
 })
 
-test('a server of part 2 that comes back from a crash breaks a rule', async () => {
+test('restarting a part 2 server violates an invariant', async () => {
   const { playback, at } = watch('a-crash-forgets')
   await at(399)
   expect(playback.simulation.violation).toBeNull()
@@ -64,7 +64,7 @@ test('a server of part 2 that comes back from a crash breaks a rule', async () =
   expect(playback.simulation.isOver).toBe(true)
 })
 
-test('figure 8: an entry on a majority is replaced, since it was not committed', async () => {
+test('figure 8: an uncommitted entry on a majority is overwritten', async () => {
   const { playback, at } = watch('figure-8')
   expect((await at(849)).slice(0, 2)).toEqual(['L2 a/1 b/2', 'F2 a/1* b/2'])
   expect((await at(1059))[4]).toBe('L3 a/1* c/3')
@@ -92,7 +92,7 @@ test('figure 8: an entry of the leader’s own term commits those before it', as
   expect(playback.simulation.violation).toBeNull()
 })
 
-test('scenes are told in order, and end before they are over', async () => {
+test('scene IDs are unique, and captions are in order starting at 0', async () => {
   expect(new Set(SCENES.map(({ id }) => id)).size).toBe(SCENES.length)
   for (const { captions } of SCENES) {
     const times = captions.map(({ at }) => at)
@@ -101,14 +101,14 @@ test('scenes are told in order, and end before they are over', async () => {
   }
 })
 
-test('of one instant, what changes most is told', async () => {
+test('the most significant of several simultaneous events is chosen', async () => {
   const { playback, at } = watch('first-election')
   await at(317.4)
   expect(mostTelling(playback.simulation.events)?.msg).toContain('becomes Candidate')
   expect(mostTelling([])).toBeNull()
 })
 
-test('an answer that is late: the append is entered twice, and carried out once', async () => {
+test('delayed response: the append is logged twice but applied once', async () => {
   const { playback, at } = watch('a-late-answer')
   await at(890)
   expect(playback.simulation.answersHeld).toBe(0)

@@ -1,4 +1,4 @@
-/** A person lets a server take a snapshot, and a follower get one. */
+/** Taking and installing snapshots in the playground. */
 import { expect, test } from 'vitest'
 import type { Action, Deed } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
@@ -13,7 +13,7 @@ async function lead(part = 6): Promise<Simulation> {
   return simulation
 }
 
-/** Does something, and lets time pass after it. */
+/** Performs an action, then advances time. */
 async function act(simulation: Simulation, deed: Deed, ms: number): Promise<void> {
   simulation.perform({ ...deed, at: simulation.now } as Action)
   await simulation.runTo(simulation.now + ms)
@@ -25,7 +25,7 @@ function messages({ events }: Simulation): string[] {
   return events.map(({ msg }) => msg)
 }
 
-test('a server takes a snapshot when it is told to, and its log begins after that', async () => {
+test('a server takes a snapshot on request', async () => {
   const simulation = await lead()
   await act(simulation, ask('x'), 1_000)
   expect(simulation.canTakeSnapshot(0)).toBe(true)
@@ -33,11 +33,11 @@ test('a server takes a snapshot when it is told to, and its log begins after tha
   await act(simulation, { do: 'snapshot', server: 0 }, 100)
   expect(simulation.view(0).snapshots?.lastIndex).toBe(lastApplied)
   expect(messages(simulation)).toContain(`begins a snapshot up to entry ${lastApplied}`)
-  // Others have taken none.
+  // The other servers haven't taken one.
   expect(simulation.view(1).snapshots?.lastIndex).toBe(0)
 })
 
-test('where there is nothing new, or nobody there, none can be taken', async () => {
+test('a snapshot needs a running server and newly applied entries', async () => {
   const simulation = await lead()
   await act(simulation, ask('x'), 1_000)
   await act(simulation, { do: 'snapshot', server: 0 }, 100)
@@ -53,14 +53,14 @@ test('where there is nothing new, or nobody there, none can be taken', async () 
   expect(simulation.events).toHaveLength(before)
 })
 
-test('a part that has no snapshots has nothing to take one by', async () => {
+test('the snapshot action does nothing in parts without snapshots', async () => {
   const simulation = await lead(5)
   expect(simulation.canTakeSnapshot(0)).toBeNull()
   await act(simulation, { do: 'snapshot', server: 0 }, 100)
   expect(messages(simulation).join()).not.toContain('snapshot')
 })
 
-test('a follower that comes back gets the snapshot of the leader', async () => {
+test('a reconnected follower installs the leader’s snapshot', async () => {
   const simulation = await lead()
   await act(simulation, { do: 'disconnect', server: 2 }, 10)
   for (let i = 0; i < 8; i += 1) await act(simulation, ask(`key-${i}`), 400)
@@ -68,16 +68,16 @@ test('a follower that comes back gets the snapshot of the leader', async () => {
   expect(simulation.view(0).firstIndex).toBeGreaterThan(1)
   await act(simulation, { do: 'reconnect', server: 2 }, 5_000)
   expect(simulation.violation).toBeNull()
-  // By then another may lead: who comes back has a higher term.
+  // The leader may have changed, because the returning server has a higher term.
   const leader = simulation.view(simulation.leader as number)
   const last = leader.snapshots?.lastIndex
   expect(messages(simulation)).toContain(`installs a snapshot up to entry ${last}`)
 })
 
-test('a link tells that a snapshot was taken, and where', () => {
+test('a snapshot action round-trips through a link', () => {
   const hash = 'part=6&servers=3&seed=1&t=500&do=400,snapshot,2'
   const target = fromHash(hash)
-  if (!target || !('recording' in target)) throw new Error('it is a recording')
+  if (!target || !('recording' in target)) throw new Error('expected a recording')
   expect(target.recording.actions).toEqual([{ do: 'snapshot', at: 400, server: 2 }])
   expect(toHash(target.recording, 500)).toBe(hash)
 })

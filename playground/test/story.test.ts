@@ -1,4 +1,4 @@
-/** Stories of the search through every order: in a link, and in the playground. */
+/** Encoding model checker traces in links, and replaying them in the playground. */
 import type { Scene } from 'tools/every/story'
 import { expect, test } from 'vitest'
 import shortest from '../../tools/gallery/shortest.json' with { type: 'json' }
@@ -11,7 +11,7 @@ import { scenesIn, storyText } from '../src/sim/story.ts'
 import './parts.ts'
 
 test.each(Object.entries(shortest))(
-  'the shortest run of %s breaks its rule, and the correct part goes on',
+  'the shortest trace for %s fails with the bug and passes without it',
   async (name, { schedule, violation }) => {
     const mistake = GALLERY.find((each) => each.name === name) as Mistake
     const { servers } = schedule
@@ -31,14 +31,14 @@ test.each(Object.entries(shortest))(
 
 const CLUSTER = { part: 3, servers: 3, seed: 1, actions: [] }
 
-test('an action ends a story', async () => {
+test('a user action cancels the trace', async () => {
   const playback = new Playback({ ...CLUSTER, story: '150,0,election,0' })
   await playback.act({ do: 'timeout', server: 2 })
   await playback.goTo(400)
   expect(playback.simulation.view(2)).toMatchObject({ role: 'Leader', term: 1 })
 })
 
-test('a server that misses the write at which it loses power still restarts', async () => {
+test('a server restarts even if it never reaches the write set to lose power', async () => {
   const playback = new Playback({ ...CLUSTER, story: '150,0,election,0,power,9,0' })
   await playback.goTo(151)
   const { violation, events } = playback.simulation
@@ -53,6 +53,6 @@ test.each([
   'part=1&story=150,0,election,0;100,1,election,0',
   'part=3&story=150,0,crash',
   'part=4&story=150,0,election,0',
-])('%s is refused', (hash) => {
+])('%s is rejected', (hash) => {
   expect(() => fromHash(hash)).toThrow(LinkError)
 })

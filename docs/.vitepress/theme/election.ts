@@ -1,7 +1,7 @@
 import { withBase } from 'vitepress'
 import { mounted } from './mounted.ts'
 
-/** The election's place on the home page. */
+/** The election demo on the home page. */
 export const Election = mounted('election-place', null, async () => {
   const { mountElection } = await import('playground/election')
   const playgroundHref = (hash: string) => withBase(`/playground.html#${hash}`)

@@ -1,9 +1,9 @@
 import { defineComponent, h, onBeforeUnmount, onMounted, ref } from 'vue'
 
-/** Fills an element; the returned function empties it again. */
+/** Renders into an element, and returns a function that unmounts it. */
 type Mount = (root: HTMLElement) => Promise<() => void>
 
-/** A place in a page for a program, whose code is loaded when the page is seen. */
+/** A Vue wrapper for a widget whose code loads only when the page is shown. */
 export function mounted(name: string, text: string | null, load: () => Promise<Mount>) {
   return defineComponent({
     setup() {

@@ -2,8 +2,8 @@ import { useData, useRoute } from 'vitepress'
 import { nextTick, onMounted, watch } from 'vue'
 
 /**
- * Pictures follow the system's choice between dark and light. If a reader has chosen
- * otherwise with the site's own switch, the pictures must follow that.
+ * Images follow the system's color scheme by default. This makes them follow the site's
+ * own dark mode toggle instead.
  */
 export function followTheSwitch(): void {
   const { isDark } = useData()
@@ -14,7 +14,7 @@ export function followTheSwitch(): void {
     )) {
       source.media = isDark.value ? 'all' : 'not all'
     }
-    // On a phone pictures scroll sideways: also by keyboard.
+    // Images scroll horizontally on phones; let keyboard users scroll them too.
     for (const box of document.querySelectorAll<HTMLElement>(
       '.vp-doc picture, .vp-doc p:has(> img)',
     )) {
@@ -33,7 +33,7 @@ export function followTheSwitch(): void {
   })
 }
 
-/** Marks the line that a link leads to. */
+/** Highlights the line named in the URL fragment. */
 function showLine(): void {
   for (const line of document.querySelectorAll('.linked-line')) {
     line.classList.remove('linked-line')

@@ -1,7 +1,7 @@
 import { withBase } from 'vitepress'
 import { mounted } from './mounted.ts'
 
-/** The site's address for a line of a file of the repository. */
+/** The site's URL for a line in a repository file. */
 function sourceHref(file: string, line: number): string {
   const slug = file.replace(/[^A-Za-z0-9]+/g, '-')
   return withBase(`/source/${slug}.html#L${line}`)

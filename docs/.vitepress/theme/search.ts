@@ -1,8 +1,8 @@
 import { onMounted } from 'vue'
 
 /**
- * VitePress' search box claims to be a button, and its results to be options with links
- * inside. For screen readers this makes it a dialog, and each link an option.
+ * VitePress marks its search box as a button, and its results as options that contain
+ * links. For screen readers, we make the box a dialog and each link an option.
  */
 export function mendSearch(): void {
   onMounted(() => {
@@ -41,7 +41,7 @@ function mend(box: HTMLElement): void {
     link.setAttribute('role', 'option')
     link.removeAttribute('aria-label')
     const isSelected = String(link.classList.contains('selected'))
-    // Setting an attribute calls this again, even if the value stays the same.
+    // Setting an attribute retriggers the observer, even if the value is unchanged.
     if (link.getAttribute('aria-selected') !== isSelected) {
       link.setAttribute('aria-selected', isSelected)
     }

@@ -1,10 +1,10 @@
-/** The globals that programs for Node expect. */
+/** Browser shims for Node's globals. */
 import { Buffer } from 'buffer/'
 import { nextTurn } from '../sim/turn.ts'
 
 Object.assign(globalThis, {
   Buffer,
-  // Other code in the page takes it for Node’s process, and reads its settings.
+  // Other code on the page assumes this is Node's process and reads these fields.
   process: { pid: 1, env: {}, versions: {}, on() {}, off() {} },
   setImmediate: (callback: () => void) => void nextTurn().then(callback),
 })

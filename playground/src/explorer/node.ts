@@ -1,6 +1,6 @@
 /**
- * On the site, this replaces the modules of Node that storages and the explorer's
- * stories of files import. The files are in memory, and only these calls work.
+ * Browser replacements for the Node modules that the storage backends and the explorer's
+ * storage tests import. Files live in memory, and only the calls below are supported.
  */
 import * as checksum from 'crc-32'
 
@@ -8,11 +8,11 @@ interface File {
   bytes: Buffer
 }
 
-/** A file that was opened; null stands for a folder, which only groups names. */
+/** An open descriptor. `file` is null for a directory, which is just a path prefix. */
 interface Opened {
   readonly file: File | null
   readonly appends: boolean
-  /** Where the next write goes. */
+  /** The offset of the next write. */
   at: number
 }
 
@@ -92,7 +92,7 @@ const files = {
     const rest = inFolder(path).map((name) => name.slice(path.length + 1))
     return [...new Set(rest.map((name) => name.split('/')[0] ?? ''))]
   },
-  // A folder exists as soon as something is in it.
+  // Directories are implicit: one exists as soon as it contains a file.
   mkdirSync() {},
   rmdirSync() {},
   mkdtempSync(prefix: string): string {
@@ -120,7 +120,7 @@ function cut(file: File, length: number): void {
   file.bytes = file.bytes.subarray(0, length)
 }
 
-/** Looks the function up when it is called, since it may be replaced for a while. */
+/** Looks up the function on each call, because fault injection may replace it. */
 function live<N extends keyof typeof files>(name: N): (typeof files)[N] {
   const call = (...args: never[]) =>
     (files[name] as (...args: never[]) => unknown)(...args)
@@ -145,7 +145,7 @@ export const rmSync = live('rmSync')
 export const readdirSync = live('readdirSync')
 export function syncBuiltinESMExports(): void {}
 
-/** The only package that a storage requires is the one with the file locks. */
+/** The only package that the storage code requires is the file-locking one. */
 export const createRequire = () => () => ({ tryLock, unlock })
 
 function tryLock(fd: number): boolean {

@@ -1,6 +1,6 @@
 /**
- * Runs of the explorer in this page, for mistakes that show when something happens to a
- * file, when clocks are wrong, or with more than one client.
+ * Runs explorer cases in the page, for bugs that need disk faults, clock skew or
+ * multiple clients.
  */
 import './globals.ts'
 import { runSchedule } from 'tools/explore/run'
@@ -8,7 +8,7 @@ import type { Mistake } from '../sim/gallery.ts'
 import { type Part, partOf, withMistake } from '../sim/part.ts'
 import cases from './cases.json'
 
-/** The ends of a run with and without a mistake; null if no rule breaks. */
+/** The violation message with and without the bug; null if the run passes. */
 export interface Ends {
   readonly changed: string | null
   readonly original: string | null

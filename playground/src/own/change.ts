@@ -1,15 +1,15 @@
-/** Changes to a file as diffs, and as links carry them. */
+/** Creates and applies diffs, and encodes them for links. */
 import { applyPatch, createTwoFilesPatch } from 'diff'
 import { pendingRenames, replaceIdentifiers } from 'tools/parts/renamed-identifiers'
 import { LinkError } from '../sim/link.ts'
 import { applyIgnoringComments } from './code-patch.ts'
 
-/** The longest text, in characters. Every file of a part is less than half as long. */
+/** In characters. Every source file in the parts is less than half this long. */
 const MOST_CHARACTERS = 200_000
-/** Lines around a change: enough to find its place again. */
+/** Enough context to locate a hunk. */
 const CONTEXT = 2
 
-/** A diff like those in the gallery. Empty when there is no difference. */
+/** A unified diff in the gallery's format. Empty if nothing changed. */
 export function differenceOf(file: string, before: string, after: string): string {
   if (before === after) return ''
   const patch = createTwoFilesPatch(file, file, before, after, '', '', {
@@ -18,7 +18,7 @@ export function differenceOf(file: string, before: string, after: string): strin
   return patch.slice(patch.indexOf('---'))
 }
 
-/** The difference for a link: compressed, in characters that need no escaping. */
+/** Compresses a diff and encodes it as base64url. */
 export async function pack(difference: string): Promise<string> {
   const stream = new Blob([difference])
     .stream()
@@ -28,7 +28,7 @@ export async function pack(difference: string): Promise<string> {
   return btoa(binary).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '')
 }
 
-/** @throws LinkError when it cannot be read or is too long. */
+/** @throws LinkError if the input is corrupt or too long. */
 export async function unpack(packed: string): Promise<string> {
   try {
     const binary = atob(packed.replaceAll('-', '+').replaceAll('_', '/'))
@@ -39,7 +39,7 @@ export async function unpack(packed: string): Promise<string> {
     return await textOf(stream)
   } catch (error) {
     if (error instanceof LinkError) throw error
-    throw new LinkError('the change to the code that it carries cannot be read')
+    throw new LinkError('its code change cannot be read')
   }
 }
 
@@ -53,7 +53,7 @@ export class ChangeConflict extends LinkError {
   }
 }
 
-/** @throws ChangeConflict when the change does not fit the text. */
+/** @throws ChangeConflict if the diff doesn't apply. */
 export function withDifference(before: string, difference: string): string {
   const after = difference === '' ? before : applied(before, difference)
   if (after !== false && after.length <= MOST_CHARACTERS) return after
@@ -69,7 +69,7 @@ function applied(before: string, difference: string): string | false {
   }
 }
 
-/** A short compressed text can be very long once it is decompressed. */
+/** Enforces the size limit while streaming, to guard against decompression bombs. */
 async function textOf(stream: ReadableStream<Uint8Array>): Promise<string> {
   const decoder = new TextDecoder()
   const reader = stream.getReader()
@@ -80,6 +80,6 @@ async function textOf(stream: ReadableStream<Uint8Array>): Promise<string> {
     text += decoder.decode(value, { stream: true })
     if (text.length <= MOST_CHARACTERS) continue
     await reader.cancel()
-    throw new LinkError('the change to the code that it carries is too long')
+    throw new LinkError('its code change is too long')
   }
 }

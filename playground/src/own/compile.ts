@@ -1,9 +1,9 @@
-/** Compiles a person's own TypeScript into a part that runs. */
+/** Compiles the user's TypeScript into a runnable part. */
 import { transform } from 'sucrase'
 import type { Part as PartInLab } from 'tools/lab/part'
 import type { Problem, Texts } from './protocol.ts'
 
-/** Code that cannot be loaded, and why. */
+/** The user's code failed to compile or load. */
 export class LoadError extends Error {
   override readonly name = 'LoadError'
   readonly problem: Problem
@@ -17,7 +17,7 @@ export class LoadError extends Error {
 type Module = { exports: Record<string, unknown> }
 type Evaluate = (code: string) => unknown
 
-/** Files that import packages: they are built with the page. */
+/** These files import packages, so they are bundled with the page. */
 const BUILT: Record<string, Record<string, unknown>> = import.meta.glob(
   [
     '../../../part*/src/**/ordered-map.ts',
@@ -26,11 +26,11 @@ const BUILT: Record<string, Record<string, unknown>> = import.meta.glob(
   ],
   { eager: true },
 )
-/** The modules that storages import for files. No file is ever opened here. */
+/** Imports that the storage code needs for file access, which never happens here. */
 const OF_NODE = /^(node:|\.\/platform\.ts$)/
 
 /**
- * @param evaluate runs a text of JavaScript.
+ * @param evaluate runs JavaScript source.
  * @throws LoadError
  */
 export function loadPart(part: number, texts: Texts, evaluate: Evaluate): PartInLab {
@@ -49,11 +49,11 @@ export function loadPart(part: number, texts: Texts, evaluate: Evaluate): PartIn
       if (OF_NODE.test(from)) return { __esModule: true }
       if (from.startsWith('.')) return load(placeOf(from, file))
       throw new LoadError({
-        text: `“${from}” is not here: only files of the part can be imported`,
+        text: `cannot import “${from}”: only files of the part are available`,
         line: lineWith(text, from),
       })
     }
-    // Each line stays where it was, so that errors name the line as it was written.
+    // Line numbers are preserved, so that errors point at the original source.
     const wrapped = `(function (require, exports, module) {${compile(text, file)}\n})`
     const run = evaluate(`${wrapped}\n//# sourceURL=${file}`) as (
       ...of: [typeof take, Module['exports'], Module]
@@ -80,7 +80,7 @@ function compile(text: string, file: string): string {
     })
     return code
   } catch (error) {
-    // As in `Unexpected token (12:5)`.
+    // For example, `Unexpected token (12:5)`.
     const { message } = error as Error
     const [, line] = /\((\d+):\d+\)$/.exec(message) ?? []
     const said = message.replace(/^Error transforming [^:]*: /, '')
@@ -92,7 +92,7 @@ function compile(text: string, file: string): string {
   }
 }
 
-/** Resolves an import like `../src/raft.ts` of a file. */
+/** Resolves a specifier such as `../src/raft.ts` relative to `file`. */
 function placeOf(from: string, file: string): string {
   return new URL(from, `file:///${file}`).pathname.slice(1)
 }

@@ -1,4 +1,4 @@
-/** Parts whose raft.ts a person has changed. They run in a worker, loaded on demand. */
+/** Parts whose raft.ts the user has edited. They run in a lazily loaded worker. */
 import type { PartElsewhere } from '../sim/elsewhere.ts'
 import { LinkError } from '../sim/link.ts'
 import { fetchPart, partOf } from '../sim/part.ts'
@@ -11,10 +11,10 @@ import { textsOf } from './texts.ts'
 export interface Change {
   readonly part: number
   readonly file: string
-  /** The file with the change. */
+  /** The full text of the edited file. */
   readonly text: string
   readonly difference: string
-  /** The difference, as links carry it. */
+  /** The diff, encoded for a link. */
   readonly packed: string
 }
 
@@ -27,7 +27,7 @@ export function originalOf(part: number): string {
   return partOf(part).sources.find((source) => source.file === file)?.text ?? ''
 }
 
-/** @returns null when the text changes nothing. */
+/** @returns null if the text is unchanged. */
 export async function changeTo(part: number, text: string): Promise<Change | null> {
   const file = fileOf(part)
   const difference = differenceOf(file, originalOf(part), text)
@@ -35,19 +35,19 @@ export async function changeTo(part: number, text: string): Promise<Change | nul
   return { part, file, text, difference, packed: await pack(difference) }
 }
 
-/** The change that a link carries. Nothing of it is run here. @throws LinkError */
+/** Decodes a link's code change without running it. @throws LinkError */
 export async function changeIn(packed: string, part: number): Promise<Change> {
   const difference = await unpack(packed)
   await fetchPart(part)
   const text = withDifference(originalOf(part), difference)
   const change = await changeTo(part, text)
   if (change) return { ...change, packed }
-  throw new LinkError('the change to the code that it carries changes nothing')
+  throw new LinkError('its code change is empty')
 }
 
 /** The part with a change, run in a worker. */
 export interface OwnPart extends PartElsewhere {
-  /** Why it cannot be run at all; null when it can. */
+  /** @returns the load error, or null if the code loads. */
   check(): Promise<Problem | null>
 }
 
@@ -58,7 +58,7 @@ export async function partWith(change: Change): Promise<OwnPart> {
   const own: OwnPart = {
     ...right,
     sources: right.sources.map((source) => (source.file === file ? change : source)),
-    difference: 'as changed',
+    difference: 'with your change',
     begin: (setup) => new RemoteRun(setup, own, workshop),
     check: () => workshop.check(),
     close: () => workshop.close(),

@@ -1,24 +1,24 @@
-/** The messages between the page and the worker that runs a person's own code. */
+/** Messages between the page and the worker that runs the user's code. */
 import type { Report, Task } from 'tools/every/task'
 import type { Action, Setup } from '../sim/action.ts'
 import type { Request as Asked, Flight, PlayEvent, Run } from '../sim/simulation.ts'
 
-/** A part's files as text, by their paths in the repository. */
+/** A part's source files, keyed by repository path. */
 export type Texts = Readonly<Record<string, string>>
 
 export type Request =
   /** Loads a part, and reports whether that worked. */
   | { readonly do: 'load'; readonly part: number; readonly texts: Texts }
-  /** Begins a run of the part that was loaded last. */
+  /** Starts a run of the most recently loaded part. */
   | { readonly do: 'begin'; readonly setup: Setup }
   | { readonly do: 'perform'; readonly action: Action }
   | { readonly do: 'runTo'; readonly time: number }
   | { readonly do: 'step'; readonly end: number }
-  /** Tries every order with the part that was loaded last. */
+  /** Model checks the most recently loaded part. */
   | { readonly do: 'search'; readonly task: Task }
 
 export type Reply =
-  /** A sign of life: the run makes progress. */
+  /** A keepalive: the run is still making progress. */
   | { readonly kind: 'works' }
   | { readonly kind: 'loaded'; readonly problem: Problem | null }
   | { readonly kind: 'searched'; readonly report: Report }
@@ -29,7 +29,7 @@ export type Reply =
 /** Why code cannot be loaded. */
 export interface Problem {
   readonly text: string
-  /** From 1; null when no line is to blame. */
+  /** 1-based; null if the error has no location. */
   readonly line: number | null
 }
 

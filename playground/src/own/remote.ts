@@ -1,4 +1,4 @@
-/** Runs in a worker, which are stopped when they do not end by themselves. */
+/** The page's side of the worker protocol. A worker that hangs is terminated. */
 import type { Report, Task } from 'tools/every/task'
 import { InvariantViolation } from 'tools/lab/rules/rule'
 import { type Action, MAX_TIME_MS, type Setup } from '../sim/action.ts'
@@ -6,12 +6,12 @@ import type { Part } from '../sim/part.ts'
 import type { Request as Asked, Flight, PlayEvent, Run } from '../sim/simulation.ts'
 import type { Problem, Reply, Request, ServerState, Texts } from './protocol.ts'
 
-/** The longest wait for a sign of life, in real time: a hundred times what it takes. */
+/** How long to wait for a keepalive, in real time: 100 times the usual interval. */
 const PATIENCE_MS = 5_000
 
 const ENDLESS = `the code is still running after ${PATIENCE_MS / 1000} s, and was stopped`
 
-/** The part of a Worker that is needed here. */
+/** The subset of Worker that we use. */
 export interface Port {
   postMessage(request: Request): void
   onmessage: ((event: { readonly data: Reply }) => void) | null
@@ -21,7 +21,7 @@ export interface Port {
 
 type Answer = Exclude<Reply, { kind: 'works' }> | { readonly kind: 'stopped' }
 
-/** Uses one worker at a time, and ends a worker that does not answer. */
+/** Talks to one worker at a time, and terminates it if it stops responding. */
 export class Workshop {
   private readonly open: () => Port
   private readonly part: number
@@ -35,7 +35,7 @@ export class Workshop {
     this.open = open
   }
 
-  /** Why it cannot be run at all; null when it can. */
+  /** @returns the load error, or null if the code loads. */
   async check(): Promise<Problem | null> {
     const { part, texts } = this
     const answer = await this.ask({ do: 'load', part, texts })
@@ -43,7 +43,7 @@ export class Workshop {
     return { text: answer.kind === 'failed' ? answer.text : ENDLESS, line: null }
   }
 
-  /** Tries every order, after `check`. @returns the report, or why there is none. */
+  /** Runs the model checker; call `check` first. @returns the report or an error. */
   async search(task: Task): Promise<Report | string> {
     const answer = await this.ask({ do: 'search', task })
     if (answer.kind === 'searched') return answer.report
@@ -92,7 +92,7 @@ export class Workshop {
   }
 }
 
-/** The state of a server before the worker has reported it. */
+/** A placeholder until the worker's first report arrives. */
 const NOTHING: ServerState = {
   view: {
     ...{ term: 0, votedFor: null, role: 'Follower' },
@@ -110,7 +110,7 @@ const NOTHING: ServerState = {
   linkedTo: [],
 }
 
-/** A run in the worker, as of its last report. */
+/** A local mirror of a run in the worker, as of its last report. */
 export class RemoteRun implements Run {
   readonly setup: Setup
   readonly part: Part
@@ -191,7 +191,7 @@ export class RemoteRun implements Run {
   }
 
   perform(action: Action): void {
-    // The next request waits for this one, and shows its effect.
+    // The next request waits for this one, and its reply reflects both.
     this.begun = this.ask({ do: 'perform', action })
   }
 

@@ -1,10 +1,10 @@
-/** The worker's side: runs a person's own code as the page asks. */
+/** The worker's side of the protocol: runs the user's code on request. */
 import { recheck, search, type Task } from 'tools/every/task'
 import { Simulation } from '../sim/simulation.ts'
 import { LoadError, loadPart } from './compile.ts'
 import type { Reply, Request, ServerState, State } from './protocol.ts'
 
-/** Simulated time from one sign of life to the next. */
+/** In simulated time. */
 const SLICE_MS = 250
 
 export class Bench {
@@ -66,7 +66,7 @@ export class Bench {
   }
 
   private search(task: Task): void {
-    if (!this.reload) throw new Error('nothing is loaded')
+    if (!this.reload) throw new Error('no part is loaded')
     // Reloading discards any module-level state that an earlier search left behind.
     const report = search(
       this.reload(),
@@ -78,7 +78,7 @@ export class Bench {
   }
 
   private begin(setup: Simulation['setup']): void {
-    if (!this.lab) throw new Error('nothing is loaded')
+    if (!this.lab) throw new Error('no part is loaded')
     this.told = 0
     this.run = new Simulation(setup, {
       ...{ number: setup.part, sources: [], lab: this.lab, difference: null },
@@ -105,7 +105,7 @@ export class Bench {
     try {
       this.reply(reply)
     } catch {
-      // Functions, for example, cannot be sent; the rest can.
+      // Some values, such as functions, can't be cloned. JSON drops them.
       this.reply(JSON.parse(JSON.stringify(reply)))
     }
   }
@@ -120,7 +120,7 @@ function stateOf(run: Simulation, told: number): State {
     members: [...run.members],
     violation: violation && {
       invariant: violation.invariant,
-      // Without the rule's name, since a violation adds that to its text.
+      // Strip the invariant's name, which InvariantViolation will prepend again.
       text: violation.message.slice(`${violation.invariant}: `.length),
     },
   }

@@ -1,5 +1,5 @@
 /**
- * The raft.ts of each part, without the code that its exercise asks for, by the part's
- * number. When the page is built, ../../mistakes.ts fills them in.
+ * Each part's raft.ts with the exercise's methods stubbed out, keyed by part number.
+ * ../../mistakes.ts fills this in at build time.
  */
 export const SKELETONS: Readonly<Record<number, string>> = {}

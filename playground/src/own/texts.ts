@@ -1,6 +1,6 @@
 import type { Texts } from './protocol.ts'
 
-/** All files that a part needs in the laboratory, loaded on demand. */
+/** Every file that a part needs to run in the simulator, loaded on demand. */
 const TEXTS = import.meta.glob(
   [
     '../../../part*/src/**/{raft,storage,kv,service,reads,sessions,client}.ts',
@@ -10,7 +10,7 @@ const TEXTS = import.meta.glob(
   { query: '?raw', import: 'default' },
 ) as Record<string, () => Promise<string>>
 
-/** A part's files, by their paths in the repository. */
+/** A part's source files, keyed by repository path. */
 export async function textsOf(part: number): Promise<Texts> {
   const ofPart = Object.entries(TEXTS).filter(([path]) => path.includes(`/part${part}/`))
   const rows = ofPart.map(async ([path, load]) => {

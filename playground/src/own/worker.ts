@@ -1,4 +1,4 @@
-/** Runs a person's own code, which can reach nothing outside and can be ended. */
+/** A sandbox for the user's code: it has no outside access and can be terminated. */
 import type { Request } from './protocol.ts'
 import { Bench } from './serve.ts'
 
@@ -7,10 +7,10 @@ const own = globalThis as unknown as Record<string, unknown> & {
   onmessage: ((event: MessageEvent<Request>) => void) | null
 }
 const reply = postMessage.bind(globalThis)
-// An indirect eval, which sees no names of this file.
+// An indirect eval, so that the code can't see this module's scope.
 const evaluate = own.eval
 
-/** Everything that leads out of the worker, or to stored data. */
+/** Globals that give access to the network, other contexts or stored data. */
 const WAYS_OUT = [
   ...['fetch', 'XMLHttpRequest', 'WebSocket', 'WebSocketStream', 'EventSource'],
   ...['WebTransport', 'Worker', 'SharedWorker', 'importScripts', 'RTCPeerConnection'],
@@ -20,13 +20,14 @@ const WAYS_OUT = [
 ]
 for (const name of WAYS_OUT) shut(own, name)
 
-// Code made from a text could import from anywhere; code that is compiled here cannot.
+// Code evaluated from a string could import from anywhere; code we compile cannot.
 const kinds = [() => {}, async () => {}, function* () {}, async function* () {}]
 for (const kind of kinds) shut(Object.getPrototypeOf(kind), 'constructor')
 for (const name of ['setTimeout', 'setInterval'] as const) {
   const original = own[name] as (...args: unknown[]) => unknown
   own[name] = (callback: unknown, ...rest: unknown[]) => {
-    if (typeof callback !== 'function') throw new TypeError('a timer takes a function')
+    if (typeof callback !== 'function')
+      throw new TypeError('the timer callback must be a function')
     return original(callback, ...rest)
   }
 }
@@ -37,7 +38,7 @@ own.onmessage = ({ data }) => {
   last = last.then(() => bench.answer(data))
 }
 
-/** Also shuts inherited names: some of these belong to prototypes. */
+/** Walks the prototype chain too, since some of these properties are inherited. */
 function shut(owner: object, name: string): void {
   for (let at: object | null = owner; at !== null; at = Object.getPrototypeOf(at)) {
     if (!Object.hasOwn(at, name)) continue

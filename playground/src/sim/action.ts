@@ -1,33 +1,33 @@
-/** The actions of a person on the cluster. With the seed, they decide everything. */
+/** User actions on the cluster. Together with the seed, they fully determine a run. */
 import { FAULT_WORDS, type FaultWord } from 'tools/lab/faults/buttons'
 import { z } from 'zod/mini'
 
 export const SIZES = [3, 4, 5, 7] as const
 export const MAX_SEED = 2 ** 31 - 1
-/** Ten minutes of simulated time: longer than anybody watches. */
+/** Ten minutes of simulated time, longer than anyone will watch. */
 export const MAX_TIME_MS = 600_000
 export const MAX_ACTIONS = 500
 export const MAX_COMMAND_LENGTH = 40
 
-/** The most servers, including those added in parts whose clusters can change. */
+/** The cluster size limit, including servers added by membership changes. */
 export const MOST_SERVERS = 9
 
-/** A whole number, with the error for anything else. */
+/** An integer from 0 to `max`. */
 function whole(name: string, max: number) {
   const error = ({ input }: { input?: unknown }) =>
-    `the link’s ${name} is "${input ?? ''}", and not from 0 to ${max}`
+    `${name} must be from 0 to ${max}, got "${input ?? ''}"`
   return z.int({ error }).check(z.gte(0, { error }), z.lte(max, { error }))
 }
 
 function text(name: string, min: number) {
-  const error = `a ${name} has ${min} to ${MAX_COMMAND_LENGTH} characters`
+  const error = `a ${name} must have ${min} to ${MAX_COMMAND_LENGTH} characters`
   return z
     .string({ error })
     .check(z.minLength(min, { error }), z.maxLength(MAX_COMMAND_LENGTH, { error }))
 }
 
 const badTime = ({ input }: { input?: unknown }) =>
-  `the link says "${input ?? ''}" where a time in ms should be`
+  `expected a time in ms, got "${input ?? ''}"`
 
 const time = z
   .number({ error: badTime })
@@ -35,31 +35,31 @@ const time = z
 
 const server = whole('server', MOST_SERVERS - 1)
 
-/** All actions with their fields, in the order in which a link has them. */
+/** Each action's fields, in the order they appear in a link. */
 const FIELDS = {
   timeout: { server },
-  // The laboratory's faults that a person can cause.
+  // The simulator faults that the user can inject.
   ...(Object.fromEntries(FAULT_WORDS.map((word) => [word, { server }])) as Record<
     FaultWord,
     { server: typeof server }
   >),
   submit: { server, command: text('command', 1) },
   snapshot: { server },
-  /** In parts whose clusters can change: a server joins, leaves, or is to lead. */
+  /** Membership changes and leadership transfer, in parts that support them. */
   add: {},
   remove: { server },
   lead: { server },
   cut: { server, other: server },
   mend: { server, other: server },
-  /** In parts that serve clients: a request, by a name that the part knows. */
+  /** A client request, in parts with a service. `what` names one of its operations. */
   ask: { what: text('request', 1), key: text('key', 1), value: text('value', 0) },
-  /** The leader's answers to that client do not arrive, until they are let through. */
+  /** Holds back the leader's responses to the client until they are released. */
   hold: {},
   release: {},
-  /** All election timers fire at the same moment, or well apart. */
+  /** Makes all election timers fire at once, or staggers them. */
   align: {},
   spread: {},
-  /** Messages are lost, delayed or duplicated by chance; or no longer. */
+  /** Turns random message loss, delay and duplication on or off. */
   unreliable: {},
   reliable: {},
 }
@@ -74,7 +74,7 @@ type Fields = {
   }
 }
 
-/** An action without its time. */
+/** An action without a timestamp. */
 export type Deed = Fields[Verb]
 
 export type Action = { readonly [V in Verb]: Fields[V] & { readonly at: number } }[Verb]
@@ -92,27 +92,25 @@ const actions = Object.entries(FIELDS).map(([verb, fields]) =>
 )
 type OneOrMore = [(typeof actions)[number], ...typeof actions]
 
-/** Checks what a link contains: nothing else is ever run. */
+/** Validates a link. Only input that passes this schema is ever run. */
 export const recordingSchema = z.object({
   part: z.int(),
   servers: z.literal(SIZES, {
     error: ({ input }: { input?: unknown }) =>
-      `there can be ${SIZES.join(', ')} servers, not "${input}"`,
+      `servers must be one of ${SIZES.join(', ')}, got "${input}"`,
   }),
   seed: whole('seed', MAX_SEED),
   mistake: z.optional(
-    z.string().check(z.regex(/^[a-z0-9-]{1,60}$/, { error: 'no mistake is called so' })),
+    z.string().check(z.regex(/^[a-z0-9-]{1,60}$/, { error: 'invalid bug name' })),
   ),
   change: z.optional(
     z.string().check(
       z.regex(/^[\w-]{1,60000}$/, {
-        error: 'the change to the code that it carries was cut, or is too long',
+        error: 'its code change is truncated or too long',
       }),
     ),
   ),
-  lease: z.optional(
-    z.literal('yes', { error: 'lease can be yes, or must be left out' }),
-  ),
+  lease: z.optional(z.literal('yes', { error: 'lease must be "yes" or omitted' })),
   story: z.optional(z.string()),
   time,
   actions: z.array(z.discriminatedUnion('do', actions as OneOrMore)).check(
@@ -122,32 +120,32 @@ export const recordingSchema = z.object({
   ),
 })
 
-/** The cluster before anything happens to it. */
+/** The cluster's initial configuration. */
 export interface Setup {
   readonly part: number
   readonly servers: number
   readonly seed: number
-  /** A mistake of the gallery: the part with it runs next to the original. */
+  /** A gallery bug. The buggy part runs side by side with the original. */
   readonly mistake?: string | undefined
-  /** A person's own change, as a link carries it. It runs in the same way. */
+  /** The user's own code change, encoded for a link. It also runs side by side. */
   readonly change?: string | undefined
-  /** Reads are answered in a lease, where the part has leases. */
+  /** Enables lease reads, in parts that support them. */
   readonly lease?: 'yes' | undefined
-  /** The order of the first events, as a search has found it. Any action ends it. */
+  /** A model checker trace that schedules the first events. Any action cancels it. */
   readonly story?: string | undefined
 }
 
-/** All that was done to a cluster: enough to repeat the run. */
+/** The setup plus every user action, which is enough to replay the run. */
 export interface Recording extends Setup {
   readonly actions: readonly Action[]
 }
 
-/** Times in links are whole tenths of a ms, which read well. */
+/** Times in links are rounded to 0.1 ms, to keep them readable. */
 const TENTHS = 10
-/** A time that is closer than this to a whole tenth is meant to be one. */
+/** Absorbs floating-point error in times that are already rounded. */
 const ROUNDING = 1e-6
 
-/** Rounds up to a tenth, so that whatever has happened by `time` is included. */
+/** Rounds up to 0.1 ms, so that everything that happened by `time` is included. */
 export function inTenths(time: number): number {
   return Math.ceil(time * TENTHS - ROUNDING) / TENTHS
 }

@@ -2,11 +2,11 @@ import type { Setup } from './action.ts'
 import type { Part } from './part.ts'
 import { type Run, Simulation } from './simulation.ts'
 
-/** A part that runs outside this page. */
+/** A part that runs in a worker. */
 export interface PartElsewhere extends Part {
-  /** Begins a run of it there. */
+  /** Starts a run in the worker. */
   readonly begin: (setup: Setup) => Run
-  /** Frees what its runs need. After that, none can be begun. */
+  /** Releases the worker. No runs can be started afterward. */
   readonly close: () => void
 }
 

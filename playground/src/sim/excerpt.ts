@@ -1,17 +1,17 @@
-/** A file of a part: its path in the repository, and its text. */
+/** One of a part's source files. `file` is relative to the repository. */
 export interface Source {
   readonly file: string
   readonly text: string
 }
 
-/** A method in a file of a part. */
+/** The source of one method. */
 export interface Excerpt {
   readonly file: string
   readonly symbol: string
   readonly lines: readonly string[]
-  /** The number of the first line in the file, from 1. */
+  /** The 1-based line number where the method starts. */
   readonly firstLine: number
-  /** The number of the line that a rule is about; null when there is none. */
+  /** The line to highlight, if any. */
   readonly markedLine: number | null
 }
 
@@ -19,7 +19,7 @@ const INDENT = '  '
 const CLASS = /^(export )?class /
 const MEMBER = /^ {2}(?:(?:private|async) )*(\w+)(?:<.*>)?\(/
 
-/** A method of the one class in a file. @returns null when it has no such method. */
+/** Extracts a method from the file's only class. @returns null if there is none. */
 export function excerptOf(
   { file, text }: Source,
   symbol: string,
@@ -30,7 +30,7 @@ export function excerptOf(
   return start === undefined ? null : { file, ...excerptFrom(lines, start, marked) }
 }
 
-/** The method that contains a text. @returns null unless it occurs exactly once. */
+/** Extracts the method containing `text`. @returns null unless the match is unique. */
 export function excerptWith(source: Source, text: string): Excerpt | null {
   const lines = source.text.split('\n')
   const [at, second] = lines.flatMap((line, i) => (line.includes(text) ? [i] : []))
@@ -40,7 +40,7 @@ export function excerptWith(source: Source, text: string): Excerpt | null {
   return { file: source.file, ...excerptFrom(lines, start, text) }
 }
 
-/** Where the methods of the class begin. */
+/** The indexes of the lines where the class's methods start. */
 function startsOf(lines: readonly string[]): number[] {
   const classAt = lines.findIndex((line) => CLASS.test(line))
   return lines.flatMap((line, i) => (i > classAt && MEMBER.test(line) ? [i] : []))

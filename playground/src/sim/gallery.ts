@@ -1,7 +1,7 @@
 /**
- * The mistakes of tools/gallery, loaded when somebody asks for them. When the page is
- * built, ../../mistakes.ts replaces this file: it compiles each mistake's part with the
- * mistake in it.
+ * A placeholder for the bugs in tools/gallery, which load on demand. At build time,
+ * ../../mistakes.ts replaces this module and compiles a patched copy of the part for
+ * each bug.
  */
 import type { Part as PartInLab } from 'tools/lab/part'
 import type { Source } from './excerpt.ts'
@@ -10,16 +10,16 @@ export interface Mistake {
   readonly name: string
   readonly title: string
   readonly group: string
-  /** The sentence of the paper that it breaks. */
+  /** The requirement in the paper that the bug violates. */
   readonly breaks: string
   readonly story: string
   readonly part: number
   readonly diff: string
-  /** Whether reads must be answered in a lease for the mistake to show. */
+  /** Whether the bug only shows with lease reads enabled. */
   readonly lease: boolean
-  /** A run in which a rule breaks, as a link; null where this page has none. */
+  /** A link to a run that violates an invariant; null if the playground has none. */
   readonly run: string | null
-  /** Without such a run: the steps by which the explorer breaks a rule. */
+  /** If there is no such run, the steps of the explorer's counterexample. */
   readonly told: readonly string[]
   readonly load: () => Promise<{ readonly part: PartInLab; readonly changed: Source }>
 }

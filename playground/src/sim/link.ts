@@ -12,24 +12,24 @@ import {
 import { PART_NUMBERS } from './part.ts'
 import { scenesIn } from './story.ts'
 
-/** What a link opens: a ready-made scene, or a run of somebody's own. */
+/** What a link opens: a built-in scene or a recorded run. */
 export type Target =
   | { readonly scene: string }
   | { readonly recording: Recording; readonly time: number }
 
-/** A link that cannot be followed, and why. */
+/** An invalid link. The message says what is wrong with it. */
 export class LinkError extends Error {
   override readonly name = 'LinkError'
 }
 
-/** The longest link that is read. 500 actions take less. */
+/** The length limit for a link, with room for 500 actions. */
 const MAX_LENGTH = 100_000
 
-/** These fields of an action are texts; all others are numbers. */
+/** Action fields that hold strings. All others are numbers. */
 const TEXTS: readonly string[] = ['command', 'what', 'key', 'value']
 
 /**
- * The part of a page's address after #, as in
+ * Encodes a run as a URL fragment. Examples:
  *
  *     scene=figure-8
  *     part=3&servers=5&seed=7&t=1200&do=400.5,submit,0,x%3D1;900,crash,0
@@ -51,7 +51,7 @@ export function toHash(
   return change === undefined ? done : `${done}&change=${change}`
 }
 
-/** @returns null when the address asks for nothing. @throws LinkError */
+/** @returns null if the fragment names no scene or run. @throws LinkError */
 export function fromHash(hash: string): Target | null {
   if (hash.length > MAX_LENGTH) throw new LinkError('the link is too long')
   const fields = new Map(
@@ -76,7 +76,7 @@ export function fromHash(hash: string): Target | null {
     time: numberIn(fields.get('t') ?? '0'),
     actions: deeds.map(toAction),
   })
-  if (!data) throw new LinkError(error.issues[0]?.message ?? 'it is none')
+  if (!data) throw new LinkError(error.issues[0]?.message ?? 'it is malformed')
   const { time, ...recording } = data
   mustHaveServers(recording as Recording)
   mustBePlayable(recording)
@@ -97,7 +97,7 @@ function toText(action: Action): string {
 function toAction(text: string): object {
   const [at = '', verb = '', ...rest] = text.split(',')
   if (!isVerb(verb)) {
-    throw new LinkError(`the link says "${verb}", which is nothing that can be done`)
+    throw new LinkError(`unknown action "${verb}"`)
   }
   const told = fieldsOf(verb).map((name, i) => {
     const text = rest[i] ?? ''
@@ -106,7 +106,7 @@ function toAction(text: string): object {
   return { do: verb, at: numberIn(at), ...Object.fromEntries(told) }
 }
 
-/** A number as links write it; any other text is left for the schema to refuse. */
+/** Parses a number in link format. Anything else is left for the schema to reject. */
 function numberIn(text: string): number | string {
   return /^\d{1,10}(\.\d)?$/.test(text) ? Number(text) : text
 }
@@ -115,16 +115,14 @@ function decode(text: string): string {
   try {
     return decodeURIComponent(text)
   } catch {
-    throw new LinkError(`the link has a command that cannot be read: ${text}`)
+    throw new LinkError(`cannot decode the command ${text}`)
   }
 }
 
 function partOf(text = ''): number {
   const part = PART_NUMBERS.find((number) => `${number}` === text)
   if (part !== undefined) return part
-  throw new LinkError(
-    `the link’s part is "${text}", and there are ${PART_NUMBERS.join(', ')}`,
-  )
+  throw new LinkError(`part must be one of ${PART_NUMBERS.join(', ')}, got "${text}"`)
 }
 
 function mustHaveServers({ servers, actions }: Recording): void {
@@ -134,14 +132,13 @@ function mustHaveServers({ servers, actions }: Recording): void {
     const { server = 0, other = 0 } = action as { server?: number; other?: number }
     const missing = [server, other].find((id) => id >= all)
     if (missing === undefined) continue
-    throw new LinkError(
-      `the link’s server is "${missing}", and not from 0 to ${all - 1}`,
-    )
+    throw new LinkError(`server must be from 0 to ${all - 1}, got "${missing}"`)
   }
 }
 
 function mustBePlayable({ part, servers, story }: Setup): void {
   if (story === undefined) return
-  if (!canBeSearched(`part${part}`)) throw new LinkError(`part ${part} plays no stories`)
-  if (!scenesIn(story, servers)) throw new LinkError('its story was cut, or changed')
+  if (!canBeSearched(`part${part}`))
+    throw new LinkError(`part ${part} cannot replay traces`)
+  if (!scenesIn(story, servers)) throw new LinkError('its trace is truncated or corrupt')
 }

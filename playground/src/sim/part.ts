@@ -1,6 +1,6 @@
 /**
- * The parts that can be played with: all that exist, with their unchanged code, in the
- * simulated world. The playground knows parts only from here.
+ * Loads the tutorial's parts, unmodified, to run in the simulator. This is the
+ * playground's only way to reach a part.
  */
 import type { Part as PartInLab } from 'tools/lab/part'
 import type { Source } from './excerpt.ts'
@@ -8,15 +8,15 @@ import type { Mistake } from './gallery.ts'
 
 export interface Part {
   readonly number: number
-  /** The text of the files in which explanations point to lines. */
+  /** The source files that explanations quote. */
   readonly sources: readonly Source[]
   readonly lab: PartInLab
   readonly hasLog: boolean
-  /** How it differs from the repository, in words like `with the mistake`. */
+  /** How it differs from the original, as a label such as `with the bug`. */
   readonly difference: string | null
 }
 
-// No type arguments: with them, vitest does not see that this depends on other files.
+// No type arguments here: they stop Vitest from seeing the dependency on these files.
 const modules: Record<string, () => Promise<unknown>> = import.meta.glob(
   '../../../part*/test/lab.ts',
 )
@@ -35,21 +35,21 @@ export const PART_NUMBERS: readonly number[] = Object.keys(modules)
 
 const parts = new Map<number, Part>()
 
-/** Loads a part, when somebody is about to play with it. */
+/** Loads a part on first use. */
 export async function fetchPart(number: number): Promise<Part> {
   const part = parts.get(number) ?? (await load(number))
   parts.set(number, part)
   return part
 }
 
-/** @throws when it was never fetched */
+/** @throws if `fetchPart` hasn't loaded the part yet. */
 export function partOf(number: number): Part {
   const part = parts.get(number)
   if (part) return part
   throw new Error(`part ${number} was not fetched`)
 }
 
-/** Loads the part with a mistake of the gallery in it. */
+/** Loads a part with a gallery bug applied. */
 export async function withMistake(mistake: Mistake): Promise<Part> {
   const { part: lab, changed } = await mistake.load()
   const right = await fetchPart(mistake.part)
@@ -61,7 +61,7 @@ export async function withMistake(mistake: Mistake): Promise<Part> {
     ...right,
     lab,
     sources: isNew ? [...sources, changed] : sources,
-    difference: 'with the mistake',
+    difference: 'with the bug',
   }
 }
 

@@ -1,14 +1,15 @@
 /**
- * Checks that an undisturbed majority works: it has a stable leader, equal logs, and an
- * answer for everyone. This is no rule of Figure 3, since it may take some time.
+ * The liveness check: a healthy majority must eventually have a stable leader, matching
+ * logs and no pending requests. Unlike the safety properties in Figure 3, this takes
+ * time to become true.
  */
 import { InvariantViolation } from 'tools/lab/rules/rule'
 import type { View } from 'tools/lab/view'
 import { LATENCY_MS, TIMING } from './timing.ts'
 
-/** How long the cluster is left alone before the check: a dozen election timeouts. */
+/** How long the cluster runs undisturbed before the check: a dozen election timeouts. */
 export const PEACE_MS = 5_000
-/** No server may have stood for election during this last part of it. */
+/** No election may start during this final stretch of the quiet period. */
 const STABLE_MS = 3_000
 
 /** A candidate needs three messages to stop its rivals: request, vote and heartbeat. */
@@ -29,7 +30,7 @@ export interface Candidacy {
  *
  * @param quietSince the time of the last action.
  * @param candidacies oldest first.
- * @returns how long to postpone `mustWork`; 0 to check now.
+ * @returns how long to postpone `assertLiveness`; 0 to check now.
  */
 export function gracePeriodMs(
   now: number,
@@ -58,7 +59,7 @@ function countCollisions(times: readonly number[]): number {
   return collisions
 }
 
-/** A server that can do its work. */
+/** A server that is running and connected. */
 export interface Able {
   readonly id: number
   readonly view: View
@@ -66,7 +67,7 @@ export interface Able {
   readonly stoodAt: number | undefined
 }
 
-/** @throws InvariantViolation when the servers, a majority, do not do their work. */
+/** @throws InvariantViolation if these servers, a majority, fail to make progress. */
 export function mustWork(now: number, servers: readonly Able[]): void {
   const problem =
     leadership(servers) ??
@@ -76,7 +77,7 @@ export function mustWork(now: number, servers: readonly Able[]): void {
   if (problem === null) return
   throw new InvariantViolation(
     'Availability',
-    `a majority has been in order for ${PEACE_MS / 1000} s, and ${problem}`,
+    `a majority has been healthy for ${PEACE_MS / 1000} s, but ${problem}`,
   )
 }
 
@@ -90,13 +91,13 @@ function leadership(servers: readonly Able[]): string | null {
   const states = servers.map(
     ({ id, view: { role, term } }) => `server ${id} is ${role} in term ${term}`,
   )
-  return `there is no leader that all follow: ${states.join('; ')}`
+  return `they have not agreed on a leader: ${states.join('; ')}`
 }
 
 function stability(now: number, servers: readonly Able[]): string | null {
   const restless = servers.find(({ stoodAt = 0 }) => stoodAt + STABLE_MS > now)
   if (!restless) return null
-  return `server ${restless.id} still stood for election at ${restless.stoodAt} ms`
+  return `server ${restless.id} started another election at ${restless.stoodAt} ms`
 }
 
 function sameness(servers: readonly Able[]): string | null {
@@ -106,14 +107,14 @@ function sameness(servers: readonly Able[]): string | null {
   const last = leader.entryAt(lastIndex)
   const behind = servers.find(({ view }) => {
     const own = view.entryAt(lastIndex)
-    // An entry that a snapshot has replaced cannot be compared.
+    // Compacted entries can't be compared.
     const differs = own && last && own.term !== last.term
-    // Entries beyond the leader's log stay until it has one of its own to send (5.3).
+    // Extra entries remain until the leader sends an entry from its own term (§5.3).
     const isTooLong = view.lastIndex > lastIndex && last?.term === term
     return view.lastIndex < lastIndex || isTooLong || differs
   })
-  if (behind) return `the log of server ${behind.id} is not the leader’s`
-  // An entry of an older term waits for one of the leader's own (5.4.2).
+  if (behind) return `server ${behind.id}’s log differs from the leader’s`
+  // Entries from earlier terms commit only with one from the current term (§5.4.2).
   if (last?.term !== term) return null
   const late = servers.find(({ view }) => view.lastApplied !== lastIndex)
   return late ? `server ${late.id} has not applied entry ${lastIndex}` : null
@@ -121,5 +122,5 @@ function sameness(servers: readonly Able[]): string | null {
 
 function answers(servers: readonly Able[]): string | null {
   const waiting = servers.find(({ view: { waiting = 0 } }) => waiting > 0)
-  return waiting ? `somebody still waits for an answer of server ${waiting.id}` : null
+  return waiting ? `a client is still waiting for server ${waiting.id}` : null
 }

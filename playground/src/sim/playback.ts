@@ -11,40 +11,39 @@ import { begin, type PartElsewhere } from './elsewhere.ts'
 import { fetchPart, type Part, partOf } from './part.ts'
 import { type Run, Simulation } from './simulation.ts'
 
-/** How many ms of simulated time pass in a second, from slow motion to real time. */
+/** Simulated ms per real second, from slow motion to real time. */
 const SPEEDS = [10, 20, 50, 100, 200, 500, 1000] as const
 const USUAL_SPEED = SPEEDS.indexOf(100)
 
-/** The longest wait for a rule to break, in simulated time. */
+/** How long to wait for a violation, in simulated time. */
 const LONG_MS = 30_000
 
-/** The longest frame. A page that was hidden must not catch up all at once. */
+/** Caps a frame's length, so that a hidden tab doesn't catch up all at once. */
 const LONGEST_FRAME_MS = 100
 
 /**
- * Lets a person control time: play, slower, faster, step by step, and back. Going back
- * runs the recording again from its seed. Actions recorded for later happen again, until
- * the person does something else. A part with a mistake runs next to the original, until
- * it breaks a rule.
+ * Time controls for a run: play, change speed, step and rewind. Rewinding replays the
+ * recording from its seed, and later actions recur unless the user does something new. A
+ * modified part runs side by side with the original until it violates an invariant.
  */
 export class Playback {
   simulation: Run
-  /** The same cluster, with a mistake in its code. */
+  /** The same cluster, running the modified code. */
   twin: Run | null = null
   isPlaying = false
-  /** The latest time that was reached; beyond it nothing is known. */
+  /** The latest time reached so far. */
   furthest = 0
   private mistaken: Part | PartElsewhere | null = null
-  /** The only part that runs, if it is not the original. */
+  /** A modified part that runs in place of the original. */
   private alone: Part | null = null
   private speedIndex = USUAL_SPEED
   private recorded: Action[]
-  /** The number of recorded actions that have happened. */
+  /** How many recorded actions have been performed. */
   private done = 0
   /** Playback pauses at these times, so that captions can be read. */
   private stops: readonly number[] = []
 
-  /** The recording's part must have been fetched. */
+  /** The recording's part must already be loaded with `fetchPart`. */
   constructor(recording: Recording, mistaken: Part | PartElsewhere | null = null) {
     this.recorded = inOrder(recording.actions)
     this.mistaken = mistaken
@@ -52,13 +51,13 @@ export class Playback {
     this.twin = mistaken && begin(setupOf(recording), mistaken)
   }
 
-  /** Begins with a changed part alone, without the original next to it. */
+  /** Runs a modified part by itself, without the original beside it. */
   async loadAlone(recording: Recording, part: Part): Promise<void> {
     this.alone = part
     await this.load(recording)
   }
 
-  /** Begins with another cluster. `mistaken` is the part with the mistake. */
+  /** Switches to another recording, optionally with a modified part beside it. */
   async load(
     recording: Recording,
     stops: readonly number[] = [],
@@ -74,7 +73,7 @@ export class Playback {
     await this.goTo(0)
   }
 
-  /** The run whose events are shown: the one with the mistake, if there is one. */
+  /** The run whose events are shown: the modified one, if any. */
   get subject(): Run {
     return this.twin ?? this.simulation
   }
@@ -91,7 +90,7 @@ export class Playback {
     return this.recorded.length - this.done
   }
 
-  /** In ms of simulated time per second. */
+  /** Simulated ms per real second. */
   get speed(): number {
     return SPEEDS[this.speedIndex] ?? 100
   }
@@ -112,10 +111,10 @@ export class Playback {
     this.isPlaying = false
   }
 
-  /** Lets time pass while somebody watches. */
+  /** Advances by one animation frame. */
   async tick(realMs: number): Promise<void> {
     if (!this.isPlaying) return
-    // A browser's first frame can be older than the moment that asked for it.
+    // The first frame's timestamp can predate the call that requested it.
     const watchedMs = Math.min(Math.max(realMs, 0), LONGEST_FRAME_MS)
     const end = this.time + (watchedMs * this.speed) / 1000
     const stop = this.stops.find((at) => at > this.time && at <= end)
@@ -125,13 +124,13 @@ export class Playback {
     if (stop !== undefined || hasBroken || this.simulation.isOver) this.pause()
   }
 
-  /** Goes on until the mistake breaks a rule, or until that takes too long. */
+  /** Runs until an invariant is violated or the time limit is reached. */
   async toBreak(): Promise<void> {
     this.pause()
     await this.advanceTo(Math.min(this.time + LONG_MS, MAX_TIME_MS), true)
   }
 
-  /** Goes to the next thing that happens. */
+  /** Advances to the next event. */
   async step(): Promise<void> {
     this.pause()
     const next = this.recorded[this.done]
@@ -140,7 +139,7 @@ export class Playback {
     await this.advanceTo(happened || !next ? ahead.now : next.at)
   }
 
-  /** Goes back to the last event before now. */
+  /** Rewinds to the previous event. */
   async back(): Promise<void> {
     this.pause()
     const events = [...this.simulation.events, ...(this.twin?.events ?? [])]
@@ -148,20 +147,20 @@ export class Playback {
     await this.goTo(times.reduce((latest, time) => Math.max(latest, time), 0))
   }
 
-  /** Goes to any time, by running up to it. */
+  /** Seeks to `time`, replaying from the start if it is in the past. */
   async goTo(time: number): Promise<void> {
     if (time < this.time) this.restart(this.simulation.setup)
     await this.advanceTo(time)
   }
 
-  /** Why no more actions are possible; null while they are. */
+  /** Why the run accepts no more actions, or null if it still does. */
   get whyNoMore(): string | null {
     if (this.simulation.isOver) return 'The run is over'
     if (this.done < MAX_ACTIONS) return null
-    return `A run holds ${MAX_ACTIONS} actions, and this one has them`
+    return `This run has reached the limit of ${MAX_ACTIONS} actions`
   }
 
-  /** Does and records something now. Actions recorded for later are forgotten. */
+  /** Performs and records an action now, discarding any recorded for later. */
   async act(deed: Deed): Promise<void> {
     if (this.whyNoMore !== null) return
     const at = inTenths(this.time)
@@ -171,7 +170,6 @@ export class Playback {
     await this.advanceTo(at)
   }
 
-  /** Drops the actions that are recorded for later. */
   forgetFuture(): void {
     this.recorded.length = this.done
     this.stops = []
@@ -185,7 +183,7 @@ export class Playback {
     this.done = 0
   }
 
-  /** Runs to a time. If somebody watches, it stops at the moment a rule breaks. */
+  /** Runs to `time`, performing the recorded actions along the way. */
   private async advanceTo(time: number, isWatched = false): Promise<void> {
     for (;;) {
       const next = this.recorded[this.done]
@@ -198,7 +196,7 @@ export class Playback {
     await this.runTo(time, isWatched)
   }
 
-  /** Runs both to one time. @returns whether a rule broke, which ended it sooner. */
+  /** Runs both clusters to `time`. @returns whether a violation stopped them early. */
   private async runTo(time: number, isWatched: boolean): Promise<boolean> {
     const { simulation, twin } = this
     const wasWhole = twin?.violation === null

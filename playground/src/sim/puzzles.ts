@@ -1,7 +1,6 @@
 /**
- * The gallery's mistakes that this page has a run of, as puzzles. When the page is
- * built, ../../mistakes.ts replaces this file. Nothing of a puzzle is loaded before it
- * is opened.
+ * A placeholder for the puzzles: the gallery bugs that have a playground run. At build
+ * time, ../../mistakes.ts replaces this module. Each puzzle loads when it is opened.
  */
 import type { Part as PartInLab } from 'tools/lab/part'
 import type { Explanation, Riddle } from 'tools/puzzle/judge'
@@ -19,7 +18,7 @@ export interface Puzzle {
 export interface LoadedPuzzle extends Riddle {
   readonly hints: readonly string[]
   readonly explanation: Explanation
-  /** A run in which a rule breaks, as a link of the playground. */
+  /** A playground link to a run that violates an invariant. */
   readonly run: string
 }
 

@@ -1,16 +1,16 @@
-/** Where the code follows the rules of Figure 2, and which events of a run tell most. */
+/** Maps the rules of Figure 2 to source lines, and ranks events by significance. */
 import { familyOf, isHeartbeat } from 'tools/testlog/rpc'
 import type { RuleName } from 'tools/testlog/rules'
 import type { PlayEvent } from './simulation.ts'
 
-/** A line of a part's raft.ts, or of another of its files. */
+/** Identifies a line in a part's source. `file` defaults to raft.ts. */
 interface Place {
   readonly file?: string
-  /** A method of the one class there. */
+  /** A method of the file's only class. */
   readonly symbol: string
-  /** A text that the line contains. */
+  /** A substring of the line. */
   readonly line: string
-  /** The place in parts that have no such method. */
+  /** The fallback for earlier parts that lack this method. */
   readonly before?: Place
 }
 
@@ -103,15 +103,15 @@ export function placeOf(name: RuleName): Place | null {
   return PLACES[name]
 }
 
-/** The laboratory numbers clients from here on. */
+/** The simulator assigns client IDs starting here. */
 const FIRST_CLIENT = 100
 
-/** A request of a client, or the answer to it. */
+/** Whether an RPC is a client's request or the reply to one. */
 export function isOfClient({ from, to }: { from: number; to: number }): boolean {
   return from >= FIRST_CLIENT || to >= FIRST_CLIENT
 }
 
-/** Whether an event is one of many that tell nothing new. */
+/** Whether an event is background noise, such as a heartbeat. */
 export function isRoutine({ event, rpc }: PlayEvent): boolean {
   if (event === 'persist') return true
   if (rpc && isOfClient(rpc)) return false
@@ -121,7 +121,7 @@ export function isRoutine({ event, rpc }: PlayEvent): boolean {
   return rpc.kind === 'reply' ? rpc.args.success === true : isHeartbeat(rpc)
 }
 
-/** Which of the events at one instant to tell first: the one with the most weight. */
+/** Among simultaneous events, the one with the highest weight gets explained. */
 const WEIGHTS: ReadonlyMap<string, number> = new Map(
   Object.entries({
     check: 9,
@@ -143,10 +143,10 @@ const WEIGHTS: ReadonlyMap<string, number> = new Map(
     drop: 0,
   }),
 )
-/** The weight of other kinds: a part's own events are worth a look. */
+/** Unlisted kinds are specific to a part, and usually worth a look. */
 const OTHER_WEIGHT = 5
 
-/** The most telling event of the last instant. */
+/** The most significant event among those with the latest timestamp. */
 export function mostTelling(events: readonly PlayEvent[]): PlayEvent | null {
   const last = events.at(-1)
   if (!last) return null

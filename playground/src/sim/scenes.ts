@@ -1,11 +1,11 @@
 import type { Action, Recording } from './action.ts'
 
-/** A run that a chapter links to, with its captions. */
+/** A captioned run that a chapter links to. */
 export interface Scene {
   readonly id: string
   readonly title: string
   readonly recording: Recording
-  /** The run pauses at each caption. Times are in ms of simulated time. */
+  /** Playback pauses at each caption. Times are in simulated ms. */
   readonly captions: readonly { readonly at: number; readonly text: string }[]
 }
 
@@ -33,32 +33,32 @@ const FIRST_ELECTION: Scene = {
     {
       at: 0,
       text:
-        'Five servers, all followers in term 0. Around each of them runs its election ' +
-        'timer, and each timer runs for a different time. Press play.',
+        'Five servers start as followers in term 0. The ring around each is its election ' +
+        'timer, and every timeout is different. Press Play.',
     },
     {
       at: 317.4,
       text:
-        'Server 1 was the first whose timer ran out. It is a candidate in term 1, has ' +
-        'voted for itself, and asks the others for their votes.',
+        'Server 1 was the first to time out. It is now a candidate in term 1, has ' +
+        'voted for itself, and requests votes from the others.',
     },
     {
       at: 345,
       text:
-        'The others had not voted in term 1, so they vote for server 1, and start their ' +
-        'timers anew. Their answers are on the way.',
+        'The others haven’t voted in term 1 yet, so they vote for server 1 and reset their ' +
+        'timers. Their replies are in flight.',
     },
     {
       at: 368,
       text:
-        'Three votes of five are a majority: server 1 leads term 1, and says so at once, ' +
-        'with a heartbeat to everyone.',
+        'Three votes out of five are a majority. Server 1 is the leader of term 1, and ' +
+        'immediately sends everyone a heartbeat.',
     },
     {
       at: 700,
       text:
-        'Every heartbeat starts the timers anew before they run out. So it goes on, until ' +
-        'something happens to the leader. Make something happen: select it, and disconnect it.',
+        'Each heartbeat resets the timers before they expire. This continues until ' +
+        'the leader fails. Try it: select the leader and disconnect it.',
     },
   ],
 }
@@ -73,7 +73,7 @@ const SPLIT_VOTE: Scene = {
     actions: [timeout(100, 0), timeout(100, 1)],
   },
   captions: [
-    { at: 0, text: 'Four servers. The timers of two will run out at the same moment.' },
+    { at: 0, text: 'There are four servers, and two will time out at the same moment.' },
     {
       at: 100,
       text: 'Servers 0 and 1 are both candidates in term 1. Who gets the other two votes?',
@@ -81,14 +81,14 @@ const SPLIT_VOTE: Scene = {
     {
       at: 180,
       text:
-        'Each got one. Two votes of four are no majority: term 1 has no leader, and will ' +
-        'never have one. Their timers run anew, each for a different time.',
+        'They get one each. Two votes out of four aren’t a majority, so term 1 will ' +
+        'never have a leader. Every timer restarts with a new random timeout.',
     },
     {
       at: 660,
       text:
-        'The timer of server 2 ran out first, and nobody was in its way: it leads term 2. ' +
-        'Chance resolves what a rule would have to forbid.',
+        'Server 2 timed out first, ran unopposed, and is the leader of term 2. ' +
+        'Randomized timeouts broke the tie without any extra rule.',
     },
   ],
 }
@@ -111,33 +111,33 @@ const OLD_LEADER: Scene = {
     ],
   },
   captions: [
-    { at: 0, text: 'Server 0 will lead, take a command, and then lose its connection.' },
+    { at: 0, text: 'Server 0 will lead, accept a command, and then be disconnected.' },
     {
       at: 590,
-      text: 'x=1 is on all servers, and committed: a majority holds it.',
+      text: 'x=1 has reached every server. A majority has it, so it is committed.',
     },
     {
       at: 690,
       text:
-        'Server 0 is cut off, and does not know. It took x=2, but nobody else gets it, so ' +
-        'it cannot commit it.',
+        'Server 0 is isolated but doesn’t know it. It accepted x=2, but can’t replicate ' +
+        'the entry, so it can’t commit it.',
     },
     {
       at: 1290,
       text:
-        'The others elected server 2, in term 2, and committed x=3. There are two leaders ' +
-        'now, of different terms; only one of them has a majority.',
+        'The others elected server 2 in term 2 and committed x=3. There are now two leaders ' +
+        'in different terms, but only one can reach a majority.',
     },
     {
       at: 1700,
       text:
-        'Server 0 came back, heard of term 2, and follows. x=2 was never committed; it had ' +
-        'to give way to x=3.',
+        'Server 0 reconnected, saw term 2 and stepped down. x=2 was never committed, so ' +
+        'x=3 overwrote it.',
     },
   ],
 }
 
-/** Up to (c) of the paper's figure 8; its S1 to S5 are the servers 0 to 4. */
+/** Steps (a) to (c) of the paper's Figure 8. Its S1 to S5 are servers 0 to 4. */
 const FIGURE_8_START: readonly Action[] = [
   timeout(100, 0),
   submit(250, 0, 'a'),
@@ -162,26 +162,26 @@ const FIGURE_8_CAPTIONS = [
   {
     at: 0,
     text:
-      'Figure 8 of the paper: why a leader does not commit entries of older terms by ' +
-      'counting. First, entry a gets committed everywhere.',
+      'Figure 8 of the paper shows why a leader never commits entries from earlier terms by ' +
+      'counting replicas. First, entry a is committed everywhere.',
   },
   {
     at: 849,
     text:
-      '(a) Server 0 leads term 2. Its entry b got to server 1, and no further. Now it ' +
+      '(a) Server 0 leads term 2 and has replicated entry b only to server 1. Now it ' +
       'crashes.',
   },
   {
     at: 1059,
     text:
-      '(b) Server 4 was elected in term 3, by the votes of 2, 3 and itself. It took c at ' +
-      'the place of b. Now it crashes, too, before anyone gets c.',
+      '(b) Server 4 won term 3 with votes from 2, 3 and itself. It appended c at ' +
+      'the same index as b. Now it crashes too, before replicating c.',
   },
   {
     at: 1390,
     text:
-      '(c) Server 0 is back and leads term 4. It gave b to server 2: b is on a majority, ' +
-      '0, 1 and 2. It is not committed all the same, since it is of term 2.',
+      '(c) Server 0 is back and leads term 4. It replicated b to server 2, so a majority ' +
+      '(0, 1 and 2) has b. Even so, b isn’t committed, because it is from term 2.',
   },
 ]
 
@@ -207,22 +207,22 @@ const FIGURE_8: Scene = {
     {
       at: 1690,
       text:
-        '(d) Server 0 crashed, and server 4 was elected in term 5: its last entry, c, is ' +
-        'of a later term than b. Now c replaces b everywhere, though b was on a majority. ' +
-        'Had b been committed, the lamps would be red.',
+        '(d) Server 0 crashed, and server 4 won term 5 because its last entry, c, has ' +
+        'a higher term than b. Now c overwrites b everywhere, even though a majority had b. ' +
+        'If b had been committed, this would violate an invariant.',
     },
     {
       at: 1900,
       text:
-        'With e, an entry of its own term, server 4 commits c as well. Compare the other ' +
-        'end of the story: “Figure 8: an entry of one’s own term”.',
+        'By committing e, an entry from its own term, server 4 also commits c. For the other ' +
+        'ending, see “Figure 8: an entry from the current term”.',
     },
   ],
 }
 
 const FIGURE_8_SAFE: Scene = {
   id: 'figure-8-safe',
-  title: 'Figure 8: an entry of one’s own term',
+  title: 'Figure 8: an entry from the current term',
   recording: {
     part: 3,
     servers: 5,
@@ -242,14 +242,14 @@ const FIGURE_8_SAFE: Scene = {
     {
       at: 1499,
       text:
-        '(e) This time server 0 takes d, of its own term 4, and a majority gets it. That ' +
-        'commits d, and with it b.',
+        '(e) This time server 0 appends d in its own term, 4, and a majority stores it. That ' +
+        'commits d, and b along with it.',
     },
     {
       at: 1600,
       text:
-        'Server 4 asks for votes in vain: 1 and 2 hold an entry of term 4, its own log ' +
-        'ends in term 3. Nobody who lacks d and b can win.',
+        'Server 4 can’t get enough votes: servers 1 and 2 have an entry from term 4, and its log ' +
+        'ends in term 3. No server can win without d and b.',
     },
   ],
 }
@@ -266,24 +266,24 @@ const FORGETS: Scene = {
   captions: [
     {
       at: 0,
-      text: 'Part 2 keeps all in memory. Here a server of it crashes, and comes back.',
+      text: 'Part 2 keeps all its state in memory. Watch a server crash and restart.',
     },
     {
       at: 399,
-      text: 'Server 1 voted for server 0 in term 1, and crashed. Now it starts again.',
+      text: 'Server 1 voted for server 0 in term 1, then crashed. Now it restarts.',
     },
     {
       at: 400,
       text:
-        'Server 1 knows nothing of term 1, nor that it voted: it could vote a second time. ' +
-        'A lamp is red. Part 3 keeps term, vote and log.',
+        'Server 1 has forgotten term 1 and its vote, so it could vote a second time. ' +
+        'That violates an invariant. Part 3 persists the term, the vote and the log.',
     },
   ],
 }
 
 const LATE_ANSWER: Scene = {
   id: 'a-late-answer',
-  title: 'An answer that is late',
+  title: 'A delayed response',
   recording: {
     part: 5,
     servers: 3,
@@ -304,26 +304,26 @@ const LATE_ANSWER: Scene = {
     {
       at: 890,
       text:
-        'The put is done. From now on, what server 0 answers to the client is held back. ' +
-        'The client does not know that, and appends.',
+        'The put is done. From now on, server 0’s responses to the client are held back. ' +
+        'Unaware of this, the client sends its append.',
     },
     {
       at: 1000,
       text:
-        'Entry 4 is committed and carried out: x is "ab" on server 0. The answer that says ' +
-        'so is held back.',
+        'Entry 4 is committed and applied, so x is "ab" on server 0. But the response ' +
+        'is held back.',
     },
     {
       at: 2290,
       text:
-        'For a second there was no answer, so the client asked again, under the same number: ' +
-        'entry 5. In part 4 it would not dare to, and part 4 would append "b" twice.',
+        'After a second of silence, the client retried with the same sequence number: ' +
+        'entry 5. Part 4’s client can’t retry safely, because "b" would be appended twice.',
     },
     {
       at: 2500,
       text:
-        'The answers were let through. Both say the same: the append was done once, as ' +
-        'version 4, which is entry 4. Ask for x: it is "ab".',
+        'Both responses arrive, and they agree: the append was applied once, as ' +
+        'version 4 (entry 4). Read x, and you’ll get "ab".',
     },
   ],
 }

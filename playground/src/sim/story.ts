@@ -1,6 +1,6 @@
 /**
- * A story of the search through every order, as a link carries it. Each scene has its
- * time, its server and its event, and perhaps the moment at which power is lost:
+ * Encodes a model checker trace for use in a link. Each step has a time, a server, an
+ * event and, optionally, the point at which the server loses power:
  *
  *     150,0,election,0;170,1,request,RequestVote,0,1,power,1,0.34;175,0,submit,a
  */
@@ -30,7 +30,7 @@ export function storyText(scenes: readonly Scene[]): string {
   return texts.join(';')
 }
 
-/** @returns null unless these are scenes of such a cluster, in the order of their times. */
+/** @returns null unless the steps are in time order and fit a cluster of this size. */
 export function scenesIn(text: string, servers: number): Scene[] | null {
   const scenes: Scene[] = []
   for (const piece of text.split(';')) {

@@ -1,9 +1,9 @@
 /**
- * In ms of simulated time: twice the times of the tests, with messages ten times as
- * slow, so that they can be seen. As the paper requires, they are still much faster than
- * election timeouts.
+ * In simulated ms. Timeouts are twice as long as in the tests, and messages are ten
+ * times slower so that they can be seen. Latency is still far below the election
+ * timeout, as the paper requires.
  */
 export const TIMING = { electionTimeout: [300, 600], heartbeatInterval: 100 } as const
 export const LATENCY_MS = [15, 35] as const
-/** Stories have the times of the tests, so messages after them take half as long. */
+/** Traces use the tests' timeouts, so the latency after a trace is halved to match. */
 export const AFTER_STORY_LATENCY_MS = [8, 18] as const

@@ -1,6 +1,6 @@
 /**
- * Waits until all promises that can settle have. A browser delays timers by 4 ms; a
- * message to oneself arrives at once, but after the promises.
+ * Waits for the microtask queue to drain. Browsers clamp timers to 4 ms, whereas a
+ * MessageChannel message arrives right after the pending promises.
  */
 export function nextTurn(): Promise<void> {
   return new Promise((resolve) => {

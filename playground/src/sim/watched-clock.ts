@@ -1,6 +1,6 @@
 import type { Clock } from 'tools/lab/clock'
 
-/** The election timer of a server, as it runs. In ms of simulated time. */
+/** A running election timer. Times are in simulated ms. */
 export interface ElectionTimer {
   readonly startedAt: number
   readonly dueAt: number
@@ -12,14 +12,14 @@ interface Running extends ElectionTimer {
 }
 
 /**
- * A server's clock that watches the election timer, which it recognizes by its duration.
- * It shows the timer to people, and can make it fire at another time.
+ * Wraps a server's clock to track its election timer, which it recognizes by duration.
+ * This lets the UI draw the timer and reschedule it.
  */
 export class WatchedClock implements Clock {
   private readonly clock: Clock
   private readonly leastMs: number
   private readonly mostMs: number
-  /** By the handles that the server has, the latest last. */
+  /** Keyed by the handle given to the server, oldest first. */
   private readonly running = new Map<unknown, Running>()
 
   constructor(clock: Clock, [leastMs, mostMs]: readonly [number, number]) {
@@ -38,7 +38,7 @@ export class WatchedClock implements Clock {
   }
 
   setTimeout(callback: () => void, ms: number): unknown {
-    // A service on top of Raft has deadlines of its own, which are longer.
+    // The service layer sets its own timers, which are longer.
     if (ms < this.leastMs || ms > this.mostMs) return this.clock.setTimeout(callback, ms)
     const handle = {}
     this.watch(handle, callback, ms)

@@ -1,8 +1,8 @@
-/** Highlights TypeScript in the colours of the site. */
+/** TypeScript syntax highlighting in the site's colors. */
 import { typescriptLanguage } from '@codemirror/lang-javascript'
 import { highlightCode, tagHighlighter, tags } from '@lezer/highlight'
 
-/** With the classes of the style sheet. */
+/** Maps syntax tags to the style sheet's classes. */
 export const COLOURS = [
   { tag: [tags.keyword, tags.modifier, tags.operatorKeyword], class: 'code-keyword' },
   { tag: [tags.string, tags.number, tags.bool, tags.null], class: 'code-literal' },
@@ -12,11 +12,11 @@ export const COLOURS = [
 
 export interface Piece {
   readonly text: string
-  /** A class; empty for text without a colour. */
+  /** A CSS class; empty for plain text. */
   readonly colour: string
 }
 
-/** The pieces of each line of a text. */
+/** Splits source code into lines of highlighted tokens. */
 export function colouredLines(text: string): Piece[][] {
   const lines: Piece[][] = [[]]
   highlightCode(

@@ -1,4 +1,4 @@
-/** Tries a person's change in every order, in the background, and shows the result. */
+/** Model checks the user's change in the background and shows the result. */
 import type { Story } from 'tools/every/story'
 import { sentenceOf, tellStory } from 'tools/every/tell'
 import { tasksFor } from 'tools/every/worlds'
@@ -8,7 +8,7 @@ import type { Workshop } from '../own/remote.ts'
 import type { Recording } from '../sim/action.ts'
 import { storyText } from '../sim/story.ts'
 
-/** The time for each world. It also limits how many states are kept in memory. */
+/** The time limit per configuration, which also bounds the states kept in memory. */
 const LIMIT_MS = 4_000
 
 export class EveryOrder {
@@ -24,7 +24,7 @@ export class EveryOrder {
     this.play = play
     this.search()
       .catch((error: Error) => {
-        this.status.textContent = `Every order cannot be tried: ${error.message}.`
+        this.status.textContent = `Model checking failed: ${error.message}.`
       })
       .finally(() => this.stop())
   }
@@ -44,7 +44,7 @@ export class EveryOrder {
     const reasons: string[] = []
     for (const [i, task] of tasks.entries()) {
       if (this.isStopped) return
-      this.status.textContent = `Trying every order: search ${i + 1} of ${tasks.length} …`
+      this.status.textContent = `Model checking: search ${i + 1} of ${tasks.length} …`
       const report = await workshop.search(task)
       if (typeof report === 'string') throw new Error(report)
       const sentence = sentenceOf(task, report).replaceAll('\n', ', ')
@@ -61,8 +61,8 @@ export class EveryOrder {
     this.status.textContent =
       reasons.length > 0
         ? `No violation found, but ${reasons.length} of ${tasks.length} searches were inconclusive: ${[...new Set(reasons)].join('; ')}.`
-        : `${tasks.length} searches through small clusters found no broken rule.`
-    this.element.append(folded('What was tried', listOf(tried)))
+        : `No violation found in ${tasks.length} searches of small clusters.`
+    this.element.append(folded('Search details', listOf(tried)))
   }
 
   private offer(
@@ -73,10 +73,10 @@ export class EveryOrder {
   ): void {
     const { part } = this.change
     const recording = { part, servers, seed: 1, story: storyText(scenes), actions: [] }
-    this.status.textContent = `One order of events breaks a rule. ${broken}.`
+    this.status.textContent = `The model checker found a violation. ${broken}.`
     this.element.append(
       button(label, () => this.play(recording), { class: 'primary' }),
-      folded('Its events', h('p', {}, sentence), listOf(tellStory(scenes))),
+      folded('Trace', h('p', {}, sentence), listOf(tellStory(scenes))),
     )
   }
 }

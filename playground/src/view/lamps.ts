@@ -2,7 +2,7 @@ import { RULES } from 'tools/lab/rules/index'
 import { h } from 'tools/viz/page/dom'
 import type { Run } from '../sim/simulation.ts'
 
-/** The rules of Figure 3 and those of the part: they are checked after every event. */
+/** Shows the invariants checked after every event: Figure 3's and the part's own. */
 export class Lamps {
   readonly element = h('details', { class: 'lamps' })
   private shown = ''
@@ -20,7 +20,7 @@ export class Lamps {
         { class: isBroken ? 'broken' : 'holds' },
         h('span', { class: 'lamp', 'aria-hidden': 'true' }, isBroken ? '✗' : '✓'),
         h('strong', {}, name),
-        h('span', { class: 'unseen' }, isBroken ? ' is broken: ' : ' holds: '),
+        h('span', { class: 'unseen' }, isBroken ? ' is violated: ' : ' holds: '),
         h('span', { class: 'text' }, text),
       )
     })
@@ -30,8 +30,8 @@ export class Lamps {
       violation ? '✗' : '✓',
     )
     const word = violation
-      ? `${violation.invariant} is broken`
-      : `All ${rules.length} rules hold`
+      ? `${violation.invariant} is violated`
+      : `All ${rules.length} invariants hold`
     this.element.classList.toggle('broken', violation !== null)
     this.element.replaceChildren(
       h('summary', {}, sign, ` ${word}`),

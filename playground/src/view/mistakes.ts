@@ -4,14 +4,14 @@ import type { Explored, Searching, Variant } from './variant.ts'
 
 /** The card that shows a change to the code. */
 export class VariantCard {
-  readonly element = h('section', { class: 'mistake', 'aria-label': 'What was changed' })
+  readonly element = h('section', { class: 'mistake', 'aria-label': 'Code change' })
   private shown: Variant | null = null
   private searching: Searching | undefined
   private readonly play: (recording: Recording) => void
   private readonly leave: HTMLButtonElement
   private readonly edit: HTMLButtonElement
   private readonly toBreak: HTMLButtonElement
-  /** The outcome of the explorer's run. */
+  /** The results of the explorer's run. */
   private readonly ends = h('div', { class: 'ends', role: 'status' })
 
   constructor(actions: {
@@ -21,14 +21,14 @@ export class VariantCard {
     readonly play: (recording: Recording) => void
   }) {
     this.play = actions.play
-    this.leave = button('Leave', actions.leave)
-    this.edit = button('Edit it', actions.edit)
+    this.leave = button('Exit', actions.leave)
+    this.edit = button('Edit code', actions.edit)
     const toBreak = () =>
       this.shown?.explored ? void this.explore(this.shown.explored) : actions.toBreak()
     this.toBreak = button('Run until it breaks', toBreak, { class: 'primary' })
   }
 
-  /** @param variant null when the change is left. */
+  /** @param variant null when only the original code is running. */
   render(variant: Variant | null): void {
     if (variant === this.shown) return
     this.shown = variant
@@ -43,7 +43,7 @@ export class VariantCard {
       ...(story === '' ? [] : [h('p', {}, story)]),
       h('p', { class: 'note' }, note),
       ...(explored ? [stepsOf(explored), this.ends] : []),
-      differenceLines(difference, 'What was changed'),
+      differenceLines(difference, 'Code change'),
       h('div', { class: 'row' }, this.toBreak, this.edit, this.leave),
       ...(this.searching ? [this.searching.element] : []),
     )
@@ -53,24 +53,24 @@ export class VariantCard {
     const { changed, original } = await explored.run()
     if (this.shown?.explored !== explored) return
     this.ends.replaceChildren(
-      h('p', { class: 'broken' }, `With the mistake: ${whatBroke(changed)}.`),
-      h('p', {}, `As it stands: ${whatBroke(original)}.`),
+      h('p', { class: 'broken' }, `With the bug: ${whatBroke(changed)}.`),
+      h('p', {}, `Original: ${whatBroke(original)}.`),
     )
     this.ends.scrollIntoView({ block: 'nearest' })
   }
 }
 
-/** Only the first line, without the history that clients saw. */
+/** Keeps only the first line, dropping the client history. */
 function whatBroke(message: string | null): string {
-  return message?.split('\n')[0] ?? 'no rule breaks'
+  return message?.split('\n')[0] ?? 'no violation'
 }
 
 function stepsOf({ steps }: Explored): HTMLElement {
   const lines = steps.map((line) => h('li', {}, line))
-  return h('ol', { class: 'steps', 'aria-label': 'What the explorer does' }, ...lines)
+  return h('ol', { class: 'steps', 'aria-label': 'Steps to reproduce' }, ...lines)
 }
 
-/** The lines of a diff, without file names and positions. */
+/** Renders a diff without its file and hunk headers. */
 export function differenceLines(difference: string, label: string): HTMLElement {
   const lines = difference
     .split('\n')

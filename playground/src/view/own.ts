@@ -1,4 +1,4 @@
-/** A person's own change to the code: written here, or brought by a link. */
+/** The user's own code change, either written in the editor or loaded from a link. */
 
 import { canBeSearched } from 'tools/every/worlds'
 import { button, h } from 'tools/viz/page/dom'
@@ -20,13 +20,13 @@ import { EveryOrder } from './every.ts'
 import { differenceLines } from './mistakes.ts'
 import type { Variant } from './variant.ts'
 
-/** Time for a cluster to show that it works, once nothing disturbs it. */
+/** How long a run continues after its last action, so that the liveness check fires. */
 const PEACE_MS = 6_000
 
 export interface OwnActions {
   /** Shows the part with a change. */
   readonly show: (variant: Variant) => void
-  /** Goes back to the part without a change. */
+  /** Returns to the original code. */
   readonly leave: () => void
 }
 
@@ -36,7 +36,7 @@ export class Own {
   private readonly editor: Editor
   private readonly consent = h('dialog', {
     class: 'consent',
-    'aria-label': 'A change that a link carries',
+    'aria-label': 'Code change in this link',
   })
 
   constructor(actions: OwnActions) {
@@ -51,7 +51,10 @@ export class Own {
     this.editor.open(part, fileOf(part), original, text ?? original)
   }
 
-  /** Asks before any of the change runs. @returns null if refused. @throws LinkError */
+  /**
+   * Asks for consent before running anything. @returns null if declined.
+   * @throws LinkError
+   */
   async ask(packed: string, part: number): Promise<Variant | null> {
     const change = await changeIn(packed, part).catch((error: unknown) => {
       if (error instanceof ChangeConflict) this.showConflict(error.difference, part)
@@ -64,19 +67,19 @@ export class Own {
       }
       this.consent.onclose = () => resolve(false)
       this.consent.replaceChildren(
-        h('h3', {}, 'This link carries a change to the code'),
+        h('h3', {}, 'This link contains a code change'),
         h(
           'p',
           {},
-          `Somebody has changed ${change.file}. Nothing of it has run. If you let it, it runs ` +
-            'in your browser, apart from this page, and reaches nothing beyond.',
+          `Someone has modified ${change.file}. None of it has run yet. If you allow it, it will run ` +
+            'in a sandbox in your browser, with no access to this page or the network.',
         ),
-        differenceLines(change.difference, 'The change'),
+        differenceLines(change.difference, 'Your change'),
         h(
           'div',
           { class: 'row' },
-          button('Run it', () => answer(true), { class: 'primary' }),
-          button('Leave it', () => answer(false)),
+          button('Run', () => answer(true), { class: 'primary' }),
+          button('Cancel', () => answer(false)),
         ),
       )
       this.consent.showModal()
@@ -93,7 +96,7 @@ export class Own {
         `It was made for a different version of ${fileOf(part)}, and none of it has run. ` +
           'To try it, copy the lines you need into the editor.',
       ),
-      differenceLines(difference, 'The change'),
+      differenceLines(difference, 'Your change'),
       h(
         'div',
         { class: 'row' },
@@ -121,9 +124,9 @@ export class Own {
     return {
       part,
       inLink: { change: packed },
-      title: 'The change',
+      title: 'Your change',
       story: '',
-      note: 'It runs in a worker of its own, beside the part as it stands.',
+      note: 'It runs in a separate worker, beside the original code.',
       difference,
       run: null,
       text,
@@ -136,7 +139,7 @@ export class Own {
   }
 }
 
-/** Tries runs in which the gallery's mistakes break a rule, until this change does. */
+/** Replays the runs that expose gallery bugs until one fails with this change. */
 async function search(
   change: Change,
 ): Promise<{ readonly found: Recording | null; readonly tried: number }> {

@@ -1,6 +1,6 @@
 /**
- * Does one thing at a time. Going back runs everything again, and other requests wait
- * for it. If a slider asks for several times, only the last one counts.
+ * Runs tasks one at a time. Rewinding replays the whole run, so other input has to wait.
+ * Slider seeks are coalesced, and only the latest one runs.
  */
 export class Queue {
   private last: Promise<void> = Promise.resolve()

@@ -5,16 +5,16 @@ import { type ControlActions, togglePlay } from './controls.ts'
 import type { Key } from './keys.ts'
 
 export interface ShortcutActions extends ControlActions {
-  /** Does several things at the same moment, in this order. */
+  /** Performs several actions in order, at the same instant. */
   readonly act: (...deeds: readonly Deed[]) => void
   readonly command: () => void
   readonly complain: (text: string) => void
 }
 
-/** The scene for the key with which RaftScope sets up logs that differ. */
+/** Our equivalent of RaftScope's shortcut for setting up diverging logs. */
 const SCENE_OF_LOGS = 'old-leader-returns'
 
-/** The actions of the keys. */
+/** Handles the keyboard shortcuts. */
 export class Shortcuts {
   private readonly actions: ShortcutActions
 
@@ -61,11 +61,11 @@ export class Shortcuts {
   }
 
   private lacks(what: string): void {
-    this.actions.complain(`The servers of this part have no ${what} yet.`)
+    this.actions.complain(`The servers in this part have no ${what} yet.`)
   }
 }
 
-/** The actions that bring back every server and every link. */
+/** The actions that recover every server and heal the network. */
 export function toOrder(simulation: Run): Deed[] {
   const { ids, isReliable } = simulation
   const ofServers = ids.flatMap((server): Deed[] => {

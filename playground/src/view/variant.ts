@@ -4,48 +4,48 @@ import type { PartElsewhere } from '../sim/elsewhere.ts'
 import type { Mistake } from '../sim/gallery.ts'
 import { type Part, withMistake } from '../sim/part.ts'
 
-/** A changed part, which runs next to the original. */
+/** A modified part that runs side by side with the original. */
 export interface Variant {
   readonly part: number
-  /** The fields by which a link names it. */
+  /** The link parameters that identify it. */
   readonly inLink: { readonly mistake?: string; readonly change?: string }
   readonly title: string
   readonly story: string
   readonly note: string
   readonly difference: string
-  /** A run in which a rule breaks, as a link; null where none is known. */
+  /** A link to a run that violates an invariant; null if none is known. */
   readonly run: string | null
-  /** For mistakes that no cluster in this page can show. */
+  /** Set for bugs that the playground's cluster can't reproduce. */
   readonly explored?: Explored
-  /** The text of its raft.ts, if a person has edited it. */
+  /** The source of raft.ts, if the user has edited it. */
   readonly text: string | null
   readonly load: () => Promise<Part | PartElsewhere>
-  /** Looks for a run in which a rule breaks, if none is known. */
+  /** Searches for a failing run when none is known. */
   readonly search?: () => Promise<{
     readonly found: Recording | null
     readonly tried: number
   }>
-  /** Begins the search through every order, in parts that have one. */
+  /** Starts the model checker, in parts that support it. */
   readonly tryEvery?: (play: (recording: Recording) => void) => Searching
 }
 
-/** A search in the background, and the element that shows how far it is. */
+/** A background search and the element that shows its progress. */
 export interface Searching {
   readonly element: HTMLElement
   stop(): void
 }
 
-/** A run of the explorer that shows a mistake. */
+/** An explorer run that reproduces a bug. */
 export interface Explored {
   /** The steps of the run, one per line. */
   readonly steps: readonly string[]
   readonly run: () => Promise<Ends>
 }
 
-const IN_LEASES = ' Reads are answered in a lease here.'
+const IN_LEASES = ' Lease reads are enabled here.'
 const NOT_HERE =
-  ' The servers here do not show it: it takes a disk that fails, say, or a clock that is ' +
-  'wrong. The explorer has these, and this is what it does:'
+  ' This cluster can’t reproduce it, because it needs something like a disk failure or ' +
+  'clock skew. The explorer can, with these steps:'
 
 export function variantOf(mistake: Mistake): Variant {
   const { part, name, title, story, breaks, diff, run, told, lease } = mistake
@@ -57,7 +57,7 @@ export function variantOf(mistake: Mistake): Variant {
     ...{ part, title, story, run, text: null },
     ...(run === null && { explored }),
     inLink: { mistake: name },
-    note: `Breaks ${breaks}.${lease ? IN_LEASES : ''}${run === null ? NOT_HERE : ''}`,
+    note: `Violates ${breaks}.${lease ? IN_LEASES : ''}${run === null ? NOT_HERE : ''}`,
     difference: diff,
     load: () => withMistake(mistake),
   }

@@ -18,9 +18,9 @@ export interface WatcherOptions {
   readonly onChange: (change: Change) => void
 }
 
-/** A run that can only be watched, back and forth: its servers cannot be changed. */
+/** A read-only view of a run: the user can play and rewind it, but not intervene. */
 export class Watcher {
-  readonly element = h('section', { class: 'pane', 'aria-label': 'The run that fails' })
+  readonly element = h('section', { class: 'pane', 'aria-label': 'The failing run' })
   private readonly options: WatcherOptions
   private readonly alarm = h('p', { class: 'alarm', role: 'alert', hidden: true })
   private readonly stage: Stage
@@ -91,7 +91,7 @@ export class Watcher {
     this.events.render(simulation)
     this.alarm.hidden = violation === null
     if (violation) {
-      setText(this.alarm, `At ${timeText(now)} a rule is broken. ${violation.message}`)
+      setText(this.alarm, `Invariant violated at ${timeText(now)}. ${violation.message}`)
     }
     if (playback.isPlaying) this.run()
   }

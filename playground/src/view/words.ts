@@ -2,7 +2,7 @@ import { isKnown } from 'tools/testlog/event'
 import { STANDINGS } from 'tools/viz/page/timeline'
 import type { PlayEvent, Run, ServerCondition } from '../sim/simulation.ts'
 
-/** The text below a server in the drawing: what its colours do not show. */
+/** The label under a server, for whatever its color doesn't convey. */
 export function statusOf(simulation: Run, id: number): string {
   const { isCrashed, isPaused, isConnected, votes } = simulation.condition(id)
   const { role, votedFor, members = simulation.ids } = simulation.view(id)
@@ -29,7 +29,7 @@ export function entries(count: number): string {
   return count === 1 ? '1 entry' : `${count} entries`
 }
 
-/** An event in a sentence. */
+/** Formats an event as a sentence. */
 export function sentenceOf({ server, client, msg, event }: PlayEvent): string {
   if (client !== undefined) {
     return event === 'return' ? `The client’s ${msg}` : `The client ${msg}`

@@ -1,4 +1,4 @@
-/** No link ends the playground. */
+/** No link can crash the playground. */
 import { expect } from 'vitest'
 import { fc, fuzz } from '../../../tools/test/fuzz/fuzz.ts'
 import { fromHash, LinkError } from '../../src/sim/link.ts'
@@ -14,7 +14,7 @@ const link = fc
   .tuple(fc.constantFrom('#', '#part=3&'), fc.array(piece))
   .map(([start, pieces]) => `${start}${pieces.join('&')}`)
 
-fuzz('a link is followed or refused, whatever it says', link, (hash) => {
+fuzz('any link either opens or is rejected with a LinkError', link, (hash) => {
   try {
     const target = fromHash(hash)
     return target && 'recording' in target ? 'accepted' : 'trivial'
@@ -35,7 +35,7 @@ const story = fc
   .array(scene, { maxLength: 3 })
   .map((scenes) => scenes.map((words) => words.flat().join(',')).join(';'))
 
-fuzz('a story is refused, or read with nothing lost', story, (text) => {
+fuzz('a trace either round-trips or is rejected', story, (text) => {
   const scenes = scenesIn(text, 3)
   if (scenes) expect(storyText(scenes)).toBe(text)
   if (!scenes) return 'rejected'

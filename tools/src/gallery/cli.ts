@@ -1,4 +1,4 @@
-/** The gallery: known mistakes, and the explorer that finds them. */
+/** The bug gallery CLI: lists known Raft bugs and runs the explorer to find them. */
 import { Console } from 'node:console'
 import { resolve } from 'node:path'
 import { program } from '../cli/command.ts'
@@ -25,14 +25,14 @@ import {
   readGallery,
 } from '../parts/mistake.ts'
 
-/** A mistake that takes more seeds than this is a reason to draw other schedules. */
+/** If a bug needs more seeds than this, the schedule generator needs improving. */
 const DEFAULT_SEEDS = 10_000
 
 interface RunOptions extends ExploreOptions {
   readonly all: boolean
 }
 
-/** A row of the table; the names of the columns are for programs. */
+/** A row of the results table. The field names are part of the JSON output. */
 interface Row {
   readonly name: string
   readonly found: boolean
@@ -42,49 +42,49 @@ interface Row {
 }
 
 const HELP = `
-Each mistake is one line of Raft left out or changed, kept as a diff in tools/gallery/.
+Each bug removes or changes one line of Raft, and is stored as a diff in tools/gallery/.
 
 Examples:
-  npm run gallery -- list                  the mistakes
-  npm run gallery -- show figure-8         one of them: what it breaks, and its diff
-  npm run gallery -- run figure-8          look for a schedule that shows it, and its timeline
-  npm run gallery -- run --all             look for all of them
-  npm run gallery -- run --all --json      rows of { name, found, seeds, invariant }
-  npm run gallery -- shortest figure-8     look for the shortest run of all, and keep it
+  npm run gallery -- list                  list the bugs
+  npm run gallery -- show figure-8         show what a bug violates, and its diff
+  npm run gallery -- run figure-8          find a failing schedule and show its timeline
+  npm run gallery -- run --all             search for every bug
+  npm run gallery -- run --all --json      print rows of { name, found, seeds, invariant }
+  npm run gallery -- shortest figure-8     find and save the shortest counterexample
 
 Exit codes:
-  0  every mistake that was looked for was found
-  1  one was not found
-  2  there is no such mistake or option, or its diff no longer applies`
+  0  every requested bug was found
+  1  a bug was not found
+  2  unknown bug or option, or the bug's diff no longer applies`
 
 process.exitCode = await exitCodeOf(main)
 
 async function main(): Promise<number> {
   let exitCode = 0
   const command = program('npm run gallery --')
-    .description('A gallery of broken Rafts, and the explorer that breaks them.')
+    .description('Browse known Raft bugs and watch the explorer find them.')
     .addHelpText('after', HELP)
   command
     .command('list')
-    .description('the mistakes, by group')
+    .description('list the bugs by group')
     .action(() => {
       exitCode = list()
     })
   command
     .command('show')
-    .description('what a mistake breaks, who made it, and its diff')
+    .description('show what a bug violates, where it was seen, and its diff')
     .argument('<name>')
     .action((name: string) => showMistake(findMistake(name)))
   withSearchOptions(command.command('run'), DEFAULT_SEEDS)
-    .description('look for schedules that show a mistake')
+    .description('search for a schedule that exposes a bug')
     .argument('[name]')
-    .option('--all', 'every mistake of the gallery', false)
+    .option('--all', 'search for every bug in the gallery', false)
     .action(async (name: string | undefined, options: RunOptions) => {
       exitCode = await runAsked(name, options)
     })
   command
     .command('shortest')
-    .description('look for the shortest runs that show mistakes, and keep them')
+    .description('find and save the shortest counterexample for each bug')
     .argument('<names...>')
     .action(async (names: readonly string[]) => {
       exitCode = await lookForShortest(names.map(findMistake))
@@ -93,7 +93,7 @@ async function main(): Promise<number> {
   return exitCode
 }
 
-/** Takes about a minute per mistake. @returns the exit code. */
+/** Takes about a minute per bug. @returns the exit code. */
 async function lookForShortest(mistakes: readonly Mistake[]): Promise<number> {
   let missed = 0
   for (const mistake of mistakes) {
@@ -126,14 +126,14 @@ function tellProblems(problems: readonly string[]): number {
 
 function showMistake({ title, breaks, seen, story, diff }: Mistake): void {
   say(`${paint('bold', title)}\n\n${story}\n`)
-  say(`Breaks  ${breaks}`)
-  say(`Seen    ${seen}\n`)
+  say(`Violates  ${breaks}`)
+  say(`Seen      ${seen}\n`)
   say(paintDiff(diff))
 }
 
 async function runAsked(name: string | undefined, options: RunOptions): Promise<number> {
   if (options.all === (name !== undefined)) {
-    throw new UsageError('name one mistake, or give --all for all of them')
+    throw new UsageError('specify either one bug name or --all')
   }
   keepTemporaryFilesIn('raft-explore-')
   globalThis.console = new Console(process.stderr)
@@ -160,17 +160,17 @@ async function runOne(
       await showFinding(finding, { outDir: resolve(options.outDir), open: options.open })
       await tellShortest(mistake, resolve(options.outDir))
     } else {
-      say(`\nNot found with ${row.seeds} seeds.`)
+      say(`\nNot found in ${row.seeds} seeds.`)
     }
   }
   return row.found ? 0 : EXIT_FOUND
 }
 
-/** The explorer's run is one of many. If a shortest run is known, shows it as well. */
+/** The explorer's run is one of many, so also show the shortest known one, if any. */
 async function tellShortest({ name }: Mistake, outDir: string): Promise<void> {
   const known = readShortest()[name]
   if (!known) return
-  say(`\nThe shortest run that is known, with ${sizeOf(known.schedule)}:\n`)
+  say(`\nThe shortest known run, with ${sizeOf(known.schedule)}:\n`)
   await showShortest(
     await loadPart(await compileMistake(findMistake(name))),
     { ...known, mistake: name },
@@ -182,7 +182,7 @@ async function runAll(explorer: Explorer, options: RunOptions): Promise<number> 
   const { mistakes, problems } = readGallery()
   const width = Math.max(...mistakes.map(({ name }) => name.length))
   const rows: Row[] = []
-  if (!options.json) say(paint('bold', `${'mistake'.padEnd(width)}  seeds  invariant`))
+  if (!options.json) say(paint('bold', `${'bug'.padEnd(width)}  seeds  invariant`))
   for (const mistake of mistakes) {
     const { row } = await lookFor(explorer, mistake, options)
     rows.push(row)
@@ -193,9 +193,7 @@ async function runAll(explorer: Explorer, options: RunOptions): Promise<number> 
   const missed = rows.filter(({ found }) => !found)
   if (options.json) say(JSON.stringify(rows))
   else
-    say(
-      `\n${rows.length - missed.length} of ${rows.length} mistakes found; ${spread(rows)}`,
-    )
+    say(`\n${rows.length - missed.length} of ${rows.length} bugs found; ${spread(rows)}`)
   return tellProblems(problems) || (missed.length > 0 ? EXIT_FOUND : 0)
 }
 

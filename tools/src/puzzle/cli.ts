@@ -1,4 +1,4 @@
-/** Puzzles: an unnamed mistake of the gallery, and a run in which a rule breaks. */
+/** The puzzle CLI: given an unnamed gallery bug and a failing run, find the line. */
 import { Console } from 'node:console'
 import { keepTemporaryFilesIn } from '../cli/ending.ts'
 import { exitCodeOf, UsageError } from '../cli/exit.ts'
@@ -64,7 +64,10 @@ async function open(options: PuzzleOptions): Promise<number> {
   const puzzle = choose(puzzles, options)
   if (puzzle === null) {
     if (options.json) say(JSON.stringify({ puzzle: null }))
-    else say('No such puzzle is left; --reset begins anew, and --list shows them all.')
+    else
+      say(
+        'No matching puzzles are left. Use --list to see them all, or --reset to start over.',
+      )
     return 0
   }
   const { number } = puzzle
@@ -95,10 +98,12 @@ function choose(puzzles: readonly Puzzle[], options: PuzzleOptions): Puzzle | nu
   if (number !== undefined) {
     const found = puzzles.find((puzzle) => puzzle.number === number)
     if (found) return found
-    throw new UsageError(`there is no puzzle ${number}; --list shows which there are`)
+    throw new UsageError(`there is no puzzle ${number}; use --list to see them all`)
   }
   if (part !== undefined && !listParts(ROOT).includes(part)) {
-    throw new UsageError(`there is no ${part}; there are ${listParts(ROOT).join(', ')}`)
+    throw new UsageError(
+      `there is no ${part}; choose from ${listParts(ROOT).join(', ')}`,
+    )
   }
   const fitting = puzzles.filter(
     (puzzle) =>
@@ -189,7 +194,7 @@ async function runAgain(options: PuzzleOptions): Promise<number> {
     say(
       violation
         ? `At ${inMs(violation.atMs)} ${violation.message}`
-        : 'No rule breaks in this run any more. Was it that? --solve says.',
+        : 'This run passes now. Use --solve to check that you found the bug.',
     )
     if (shown) say(`\ntest log  ${shown.log}\ntimeline  ${shown.timeline}`)
     if (shown && options.open) await openPage(shown.timeline)
@@ -219,6 +224,6 @@ function list({ json, part, difficulty }: PuzzleOptions): number {
 function reset({ json }: PuzzleOptions): number {
   resetProgress()
   if (json) say('{}')
-  else say('Forgotten. What is in the folders of puzzles/ is still there.')
+  else say('Progress reset. Your files in puzzles/ were kept.')
   return 0
 }

@@ -7,16 +7,16 @@ import type { Part } from '../lab/index.ts'
 
 /** In simulated seconds, like the explorer's default. */
 const DURATION_S = 5
-/** No mistake of the gallery needs this many seeds. */
+/** Every gallery bug is found well within this many seeds. */
 const MOST_SEEDS = 10_000
-/** The work to spend on shortening a run, in events: some seconds. */
+/** The shrinking budget, in events. It amounts to a few seconds. */
 const SHRINK_EVENTS = 1_000_000
 
 /**
- * Finds the first run from a seed on in which a rule breaks, and makes it small.
- * @param name the part's name in the run.
- * @param lease whether reads are answered in a lease.
- * @returns null when many seeds have none.
+ * Finds the first failing run, starting at `firstSeed`, and shrinks it.
+ * @param name the part's name, to record in the case.
+ * @param lease whether lease reads are enabled.
+ * @returns null if every seed tried passes.
  */
 export async function findRun(
   part: Part,

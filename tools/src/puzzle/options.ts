@@ -18,58 +18,61 @@ export interface PuzzleOptions {
   readonly open: boolean
 }
 
-/** Actions, of which one can be asked for at a time. */
+/** Mutually exclusive actions. */
 const VERBS = ['hint', 'solve', 'again', 'giveUp', 'next', 'list', 'reset'] as const
-/** Options that choose a puzzle, so that they do not fit actions on the current one. */
+/** Options that select a puzzle. They conflict with actions on the current one. */
 const WHICH = ['puzzle', 'difficulty', 'part', 'seed'] as const
 
-/** The exit code of an answer that is not right, and of a rule that still breaks. */
+/** The exit code for a wrong guess, or for a run that still fails. */
 export const EXIT_NOT_YET = 1
 
 const HELP = `
-A puzzle is a part in which one place was changed, by somebody who has made this mistake, and
-a run in which a rule breaks for it. Which line is it? The easier puzzles come first, and none
-comes twice. What you have done is kept in puzzles/progress.json.
+Each puzzle is a part with one real-world bug in it, plus a run in which that bug violates an
+invariant. Your job is to find the line. Easier puzzles come first, and none is repeated.
+Progress is saved in puzzles/progress.json.
 
 Examples:
-  npm run puzzle                                 the puzzle at hand, or the next one
-  npm run puzzle -- --hint                       a hint; there are three, each says more
-  npm run puzzle -- --solve src/raft.ts:120      is it this line?
-  npm run puzzle -- --again                      runs your copy, as you have changed it
-  npm run puzzle -- --give-up                    what it is, and who has made it
-  npm run puzzle -- --next --part part2          another one, of part 2
-  npm run puzzle -- --puzzle 7 --seed 100        puzzle 7, in another run than others have
+  npm run puzzle                                 show the current puzzle, or open the next
+  npm run puzzle -- --hint                       reveal the next of three hints
+  npm run puzzle -- --solve src/raft.ts:120      guess a line
+  npm run puzzle -- --again                      rerun with your edits
+  npm run puzzle -- --give-up                    show the bug and where it has been seen
+  npm run puzzle -- --next --part part2          skip to another puzzle from part 2
+  npm run puzzle -- --puzzle 7 --seed 100        open puzzle 7 with a different failing run
 
 Exit codes:
-  0  the puzzle is shown; the answer is right; no rule breaks any more
-  1  the answer is close, or wrong; a rule still breaks
-  2  there is no such puzzle, place or option`
+  0  the puzzle was shown, the guess is right, or the run now passes
+  1  the guess is close or wrong, or the run still fails
+  2  unknown puzzle, location or option`
 
 export function puzzleCommand(): Command {
   const command = program('npm run puzzle --')
-    .description('Here is a run that fails: find the line.')
-    .addOption(verb('--hint', 'a hint'))
+    .description('Find the line that makes a run fail.')
+    .addOption(verb('--hint', 'reveal the next hint'))
     .addOption(
-      new Option('--solve <file:line>', 'is it this line?').conflicts(others('solve')),
-    )
-    .addOption(verb('--again', 'run the copy in the puzzle’s folder as it is now'))
-    .addOption(verb('--give-up', 'tell what it is'))
-    .addOption(
-      verb('--next', 'another puzzle; this one comes again when no other is left'),
-    )
-    .addOption(verb('--list', 'all puzzles, and which of them are solved'))
-    .addOption(verb('--reset', 'forget what was done; the folders stay'))
-    .addOption(new Option('--puzzle <n>', 'this one').argParser(wholeNumber(1)))
-    .addOption(
-      new Option('--difficulty <how>', 'only such puzzles').choices(DIFFICULTIES),
-    )
-    .option('--part <part>', 'only puzzles of this part', part)
-    .addOption(
-      new Option('--seed <n>', 'look for a run that fails from this seed on').argParser(
-        wholeNumber(0),
+      new Option('--solve <file:line>', 'guess the line with the bug').conflicts(
+        others('solve'),
       ),
     )
-    .option('--json', 'write one JSON object instead of text', false)
+    .addOption(verb('--again', 'rerun the failing schedule on your edited copy'))
+    .addOption(verb('--give-up', 'reveal the bug'))
+    .addOption(verb('--next', 'skip this puzzle; it returns when no others are left'))
+    .addOption(verb('--list', 'list all puzzles and your progress'))
+    .addOption(verb('--reset', 'reset your progress, but keep the puzzle directories'))
+    .addOption(new Option('--puzzle <n>', 'open this puzzle').argParser(wholeNumber(1)))
+    .addOption(
+      new Option('--difficulty <how>', 'only puzzles of this difficulty').choices(
+        DIFFICULTIES,
+      ),
+    )
+    .option('--part <part>', 'only puzzles from this part', part)
+    .addOption(
+      new Option(
+        '--seed <n>',
+        'search for a failing run starting at this seed',
+      ).argParser(wholeNumber(0)),
+    )
+    .option('--json', 'print one JSON object instead of text', false)
     .option('--no-open', 'do not open the timeline in the browser')
     .addHelpText('after', HELP)
   return command
@@ -88,5 +91,5 @@ function others(name: (typeof VERBS)[number]): string[] {
 
 function part(text: string): string {
   if (/^(part)?\d+$/.test(text)) return `part${text.replace('part', '')}`
-  throw new InvalidArgumentError('It can be like part2.')
+  throw new InvalidArgumentError('Expected a part such as part2.')
 }

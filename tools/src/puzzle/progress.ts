@@ -8,7 +8,7 @@ import { fromStored, toStored } from '../cli/stored.ts'
 import { readText } from '../cli/text.ts'
 import { writeWhole } from '../cli/whole.ts'
 
-/** The folder for a reader's puzzles only: git ignores it. */
+/** Holds the reader's puzzles. Git ignores it. */
 export const PUZZLES_FOLDER = join(ROOT, 'puzzles')
 const FILE = join(PUZZLES_FOLDER, 'progress.json')
 
@@ -16,7 +16,7 @@ const count = z.int().min(0)
 
 const attempt = z.strictObject({
   state: z.enum(['open', 'solved', 'given up']),
-  /** The first seed that was tried for the run. */
+  /** The seed at which the search for a failing run started. */
   seed: count,
   hints: count,
   tries: count,
@@ -25,7 +25,7 @@ const attempt = z.strictObject({
 const progressSchema = z.strictObject({
   /** The number of the current puzzle. */
   current: count.nullable(),
-  /** By the puzzles' numbers. */
+  /** Keyed by puzzle number. */
   attempts: z.record(z.string().regex(/^\d+$/), attempt),
 })
 
@@ -36,7 +36,7 @@ export interface Progress {
   readonly attempts: Readonly<Record<string, Attempt>>
 }
 
-/** @throws UsageError when the file contains something else. */
+/** @throws UsageError if the file is corrupt. */
 export function readProgress(): Progress {
   if (!existsSync(FILE)) return { current: null, attempts: {} }
   try {
@@ -44,13 +44,12 @@ export function readProgress(): Progress {
   } catch (error) {
     if (error instanceof UsageError) throw error
     throw new UsageError(
-      `${relative(ROOT, FILE)} is not what was written there; ` +
-        'mend it, or begin anew with --reset',
+      `${relative(ROOT, FILE)} is corrupt; ` + 'fix it, or start over with --reset',
     )
   }
 }
 
-/** Saves the progress of a puzzle, which stays the current one until it is over. */
+/** Saves an attempt. The puzzle remains the current one until it is over. */
 export async function keep(
   number: number,
   attempt: Attempt,
@@ -62,7 +61,7 @@ export async function keep(
   await writeWhole(FILE, [toStored(progress, 2)])
 }
 
-/** Forgets the progress. The folders stay, since they may contain the reader's work. */
+/** Resets progress, but keeps the directories, which may contain the reader's work. */
 export function resetProgress(): void {
   rmSync(FILE, { force: true })
 }

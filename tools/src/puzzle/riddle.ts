@@ -1,4 +1,4 @@
-/** Turns a mistake into a riddle: a text with the mistake, and the lines to find. */
+/** Derives a puzzle's text, solution and hints from a gallery bug. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { diffLines } from 'diff'
@@ -7,13 +7,13 @@ import { type Mistake, textWith } from '../parts/mistake.ts'
 import { type Definition, definitionsIn } from '../source/definitions.ts'
 import { holds, type Riddle } from './judge.ts'
 
-/** @throws UsageError when the mistake no longer applies. */
+/** @throws UsageError if the bug's diff no longer applies. */
 export function riddleOf(mistake: Mistake): Riddle {
   const before = readFileSync(join(ROOT, mistake.path), 'utf8')
   return riddleFrom(before, textWith(mistake), mistake.path)
 }
 
-/** Makes a riddle from a file's original text and its text with the mistake. */
+/** Compares a file's original and buggy text to find the solution. */
 export function riddleFrom(before: string, mistaken: string, path: string): Riddle {
   const text = withoutItsComments(before, mistaken)
   const lines = changedLines(before, text)
@@ -25,18 +25,18 @@ export function riddleFrom(before: string, mistaken: string, path: string): Ridd
   }
 }
 
-/** The hints, in order: each says more than the one before. */
+/** The hints, from vaguest to most specific. */
 export function hintsFor(riddle: Riddle, { breaks }: Mistake): readonly string[] {
   const names = riddle.functions.map(({ name }) => name)
-  const where = names.length > 0 ? `in ${names.join(', and in ')}` : 'in no function'
+  const where = names.length > 0 ? `in ${names.join(' and ')}` : 'outside any function'
   return [
-    `The rule that it breaks: ${breaks}.`,
+    `The bug violates ${breaks}.`,
     `It is ${where}, in ${riddle.file}.`,
     `It is among these lines of ${riddle.file}:\n${excerpts(riddle).join('\n   …\n')}`,
   ]
 }
 
-/** Removes comments that come with the mistake, and may explain it. */
+/** Removes comments added by the bug's diff, which might give it away. */
 function withoutItsComments(before: string, mistaken: string): string {
   return diffLines(before, mistaken)
     .filter(({ removed }) => !removed)
@@ -52,7 +52,7 @@ function withoutComments(text: string): string {
     .join('')
 }
 
-/** The changed lines. For removed ones, the lines before and after their place. */
+/** The changed lines. For a deletion, the lines on either side of it. */
 function changedLines(before: string, text: string): number[] {
   const lines: number[] = []
   let next = 1
@@ -69,7 +69,7 @@ function functionsAt(
   lines: readonly number[],
   definitions: readonly Definition[],
 ): Definition[] {
-  // A class is too large a place: its methods are listed by themselves.
+  // A whole class is too vague, and its methods are listed separately.
   const innermost = definitions.filter(
     (one) => !definitions.some(({ name }) => name.startsWith(`${one.name}.`)),
   )
@@ -78,7 +78,7 @@ function functionsAt(
 
 /** Lines that are farther apart than this get separate excerpts. */
 const APART = 8
-/** The number of lines around them, unevenly split: the middle would be the answer. */
+/** Split unevenly above and below, so that the answer isn't always in the middle. */
 const AROUND = 7
 
 function excerpts({ lines, text }: Riddle): string[] {
@@ -92,7 +92,7 @@ function excerpts({ lines, text }: Riddle): string[] {
   })
 }
 
-/** The first and the last line of each group of neighbours. */
+/** Groups nearby lines into [first, last] ranges. */
 function groupsOf(lines: readonly number[]): [number, number][] {
   const groups: [number, number][] = []
   for (const line of lines) {

@@ -1,4 +1,4 @@
-/** The failing run of a puzzle: found once, and shown as often as somebody asks. */
+/** Finds a puzzle's failing run once, then replays it on demand. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../cli/exit.ts'
@@ -17,19 +17,19 @@ import type { Puzzle } from './puzzles.ts'
 
 export interface Shown {
   readonly case: Case
-  /** A path in the repository's folder. */
+  /** Relative to the repository. */
   readonly log: string
-  /** Addresses of pages. The picture shows what clients saw, if that was wrong. */
+  /** Page URLs. `picture` shows the client history, if that is what failed. */
   readonly timeline: string
   readonly picture: string | null
 }
 
 const AGAIN = 'npm run puzzle -- --again'
 
-/** The limits, in seconds and MB, after which a reader's change is taken for endless. */
+/** Beyond these limits, we assume that the reader's edit never terminates. */
 const LIMITS = { seconds: 20, megabytes: 1024 }
 
-/** Makes the puzzle's folder and its run, if they do not exist yet. */
+/** Creates the puzzle's directory and failing run, unless they already exist. */
 export async function prepare(
   puzzle: Puzzle,
   riddle: Riddle,
@@ -38,20 +38,22 @@ export async function prepare(
   layOut(puzzle, riddle)
   const file = caseFile(puzzle, seed)
   const { name: mistake, part: name, path, lease } = puzzle.mistake
-  // A short run teaches best. Somebody who asks for another seed wants another run.
+  // A short run teaches best, but a reader who passes a seed wants a different one.
   const shortest = seed === puzzle.seed ? readShortest()[mistake] : undefined
   const part = await loadPart(await compilePart(name, { path, text: riddle.text }))
   const found = existsSync(file)
     ? await readCase(file)
     : (shortest ?? (await findRun(part, name, seed, lease)))
   if (!found) {
-    throw new UsageError(`no run of puzzle ${puzzle.number} fails from seed ${seed} on`)
+    throw new UsageError(
+      `found no failing run for puzzle ${puzzle.number} starting at seed ${seed}`,
+    )
   }
   await saveCase(file, found)
   return show(part, found, runsOf(puzzle))
 }
 
-/** Runs the reader's copy, as it is now, with the same schedule. */
+/** Replays the same schedule against the reader's edited copy. */
 export async function again(
   puzzle: Puzzle,
   seed: number,
@@ -75,7 +77,7 @@ async function show(part: Part, found: Case, outDir: string): Promise<Shown> {
   return { case: found, log: shortPath(log), timeline, picture }
 }
 
-/** The file of the run that was found from a seed on. */
+/** Where the run found by searching from `seed` is cached. */
 function caseFile(puzzle: Puzzle, seed: number): string {
   return join(runsOf(puzzle), `from-seed-${seed}.json`)
 }

@@ -12,7 +12,7 @@ export function tellPuzzle(puzzle: Puzzle, shown: Shown, done: string): void {
   const { mistake, difficulty, number } = puzzle
   const { schedule, violation } = shown.case
   say(`${paint('bold', `Puzzle ${number}`)}: ${mistake.part}, ${difficulty} (${done})\n`)
-  say('One place in the code was changed, and here a rule breaks for it,')
+  say('This code has one bug, which violates an invariant in the following run')
   say(`with ${sizeOf(schedule)}:\n`)
   for (const line of describeSchedule(schedule)) say(`  ${line}`)
   const message = violation.message.replaceAll('\n', '\n    ')
@@ -22,9 +22,9 @@ export function tellPuzzle(puzzle: Puzzle, shown: Shown, done: string): void {
   say(`timeline  ${shown.timeline}`)
   if (shown.picture) say(`picture   ${shown.picture}`)
   say('\nWhich line is it?')
-  say('  npm run puzzle -- --solve FILE:LINE   src/raft.ts:120, say')
-  say('  npm run puzzle -- --hint              there are three, each says more')
-  say('  npm run puzzle -- --again             runs your copy, as you have changed it')
+  say('  npm run puzzle -- --solve FILE:LINE   for example, src/raft.ts:120')
+  say('  npm run puzzle -- --hint              reveal the next of three hints')
+  say('  npm run puzzle -- --again             rerun with your edits')
   say('  npm run puzzle -- --give-up')
 }
 
@@ -45,23 +45,22 @@ export function tellVerdict(verdict: Verdict, place: string, attempt: Attempt): 
   }
   say(
     verdict === 'close'
-      ? `${paint('yellow', 'Close')}: not ${place}, but the same function.`
-      : `${paint('red', 'No')}: it is not near ${place}.`,
+      ? `${paint('yellow', 'Close')}: not ${place}, but it is in that function.`
+      : `${paint('red', 'No')}: the bug is not near ${place}.`,
   )
 }
 
 export function tellExplanation(explanation: Explanation): void {
   const { mistake, title, story, breaks, seen, sources, diff } = explanation
   say(`${paint('bold', title)}\n\n${story}\n`)
-  say(`Breaks  ${breaks}`)
-  say(`Seen    ${seen}`)
-  for (const address of sources) say(`        ${address}`)
+  say(`Violates  ${breaks}`)
+  say(`Seen      ${seen}`)
+  for (const address of sources) say(`          ${address}`)
   say(`\n${paintDiff(diff)}\n`)
-  say(`Other runs that show it: npm run gallery -- run ${mistake}`)
-  say('The next puzzle: npm run puzzle')
+  say(`More runs with this bug: npm run gallery -- run ${mistake}`)
+  say('Next puzzle: npm run puzzle')
 }
 
-/** The number of solved puzzles, in words. */
 export function doneOf(puzzles: readonly Puzzle[], { attempts }: Progress): string {
   const states = puzzles.map(({ number }) => attempts[number]?.state)
   const solved = states.filter((state) => state === 'solved').length

@@ -1,4 +1,4 @@
-/** The command, in a copy of the repository: what a reader has done is theirs. */
+/** Runs the puzzle CLI in a scratch copy, so that real progress is left alone. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
@@ -23,7 +23,7 @@ async function puzzle(args: string) {
   return { output, exitCode, json: () => JSON.parse(output) }
 }
 
-test('a puzzle is solved, and the next one is another', SLOW, async () => {
+test('solving a puzzle moves on to a different one', SLOW, async () => {
   const opened = await puzzle('')
   expect(opened.exitCode).toBe(0)
   expect(opened.output).toContain(`Puzzle ${first.number}: ${first.mistake.part}, easy`)
@@ -43,7 +43,7 @@ test('a puzzle is solved, and the next one is another', SLOW, async () => {
   expect(right.output).toMatch(/^Right: .* with 2 tries and 2 hints\./)
   expect(right.output).toContain(first.mistake.title)
   expect(right.output).toContain(first.mistake.diff.trimEnd().split('\n').at(-1))
-  // Who looks at it again has still solved it.
+  // Reopening a solved puzzle leaves it solved.
   await puzzle(`--puzzle ${first.number} --json`)
   const rows = (await puzzle(`--list --part ${first.mistake.part} --json`)).json()
   expect(rows).toContainEqual(
@@ -56,7 +56,7 @@ test('a puzzle is solved, and the next one is another', SLOW, async () => {
   expect(next.json().puzzle).not.toBe(first.number)
 })
 
-test('nothing in the folder or on the pages names the mistake', SLOW, async () => {
+test('no file or page gives away the bug’s name', SLOW, async () => {
   const { output, json } = await puzzle(`--puzzle ${first.number} --json`)
   const { log } = json()
   const page = `${log.slice(0, -'.log'.length)}.html`
@@ -72,7 +72,7 @@ test('nothing in the folder or on the pages names the mistake', SLOW, async () =
   }
 })
 
-test('the same puzzle with the same seed is the same run', SLOW, async () => {
+test('the same puzzle and seed produce the same run', SLOW, async () => {
   const args = `--puzzle ${second.number} --seed 3 --json`
   const once = await puzzle(args)
   const log = () => readFileSync(join(scratch.folder, once.json().log), 'utf8')
@@ -82,7 +82,7 @@ test('the same puzzle with the same seed is the same run', SLOW, async () => {
   expect(log()).toBe(before)
 })
 
-test('a test of the part runs on the puzzle’s folder, and so does the explorer', {
+test('the part’s tests and the explorer run in a puzzle’s directory', {
   timeout: 4 * SLOW.timeout,
 }, async () => {
   const { output } = await puzzle(`--puzzle ${first.number} --json`)
@@ -103,7 +103,7 @@ test('a test of the part runs on the puzzle’s folder, and so does the explorer
   expect(explored.output).toContain(`npm run explore -- ${name}`)
 })
 
-test('a copy that was mended breaks no rule', SLOW, async () => {
+test('a fixed copy passes the run', SLOW, async () => {
   await puzzle(`--puzzle ${first.number}`)
   const still = await puzzle('--again')
   expect(still.exitCode).toBe(1)
@@ -117,13 +117,13 @@ test('a copy that was mended breaks no rule', SLOW, async () => {
   expect(broken.output).toMatch(
     /^error: puzzles\/\d+\/part\d+ cannot be compiled: puzzles\/\d+/,
   )
-  // A reader's own lines move the others.
+  // Lines that the reader adds shift the line numbers.
   writeFileSync(file, `// Where can it be?\n${mistaken}`)
   const line = (riddle.lines[0] ?? 0) + 1
   expect(await puzzle(`--solve ${riddle.file}:${line}`)).toMatchObject({ exitCode: 0 })
 })
 
-test('who gives up is told, and does not get it again', SLOW, async () => {
+test('giving up reveals the bug, and the puzzle does not come back', SLOW, async () => {
   const { number } = (await puzzle('--next --difficulty hard --json')).json()
   const given = await puzzle('--give-up --json')
   const { explanation } = given.json()
@@ -140,34 +140,30 @@ test('who gives up is told, and does not get it again', SLOW, async () => {
 })
 
 test.each([
-  ['--solve src/raft.ts', '"src/raft.ts" is no place'],
+  ['--solve src/raft.ts', 'expected FILE:LINE'],
   ['--solve src/none.ts:1', 'the puzzle has no src/none.ts'],
-  ['--solve src/raft.ts:9999', 'has the lines 1 to'],
+  ['--solve src/raft.ts:9999', 'there is no line 9999'],
   ['--puzzle 999', 'there is no puzzle 999'],
   ['--part part99', 'there is no part99'],
   ['--difficulty fiendish', 'Allowed choices are easy, medium, hard'],
   ['--hint --give-up', 'cannot be used with'],
-])('puzzle %s is refused in a sentence', SLOW, async (args, sentence) => {
+])('puzzle %s fails with a clear error', SLOW, async (args, sentence) => {
   const { output, exitCode } = await puzzle(args)
   expect(exitCode).toBe(2)
   expect(output).toContain(sentence)
   expect(output).not.toMatch(/\n\s+at /)
 })
 
-test(
-  'progress is forgotten when somebody asks, and the folders stay',
-  SLOW,
-  async () => {
-    await puzzle(`--puzzle ${first.number}`)
-    expect(await puzzle('--reset')).toMatchObject({ exitCode: 0 })
-    expect(existsSync(folder)).toBe(true)
-    const hint = await puzzle('--hint')
-    expect(hint.exitCode).toBe(2)
-    expect(hint.output).toContain('no puzzle is open')
-    await scratch.run('echo nonsense > puzzles/progress.json')
-    const spoilt = await puzzle('')
-    expect(spoilt.exitCode).toBe(2)
-    expect(spoilt.output).toContain('begin anew with --reset')
-    await puzzle('--reset')
-  },
-)
+test('--reset clears progress but keeps the directories', SLOW, async () => {
+  await puzzle(`--puzzle ${first.number}`)
+  expect(await puzzle('--reset')).toMatchObject({ exitCode: 0 })
+  expect(existsSync(folder)).toBe(true)
+  const hint = await puzzle('--hint')
+  expect(hint.exitCode).toBe(2)
+  expect(hint.output).toContain('no puzzle is open')
+  await scratch.run('echo nonsense > puzzles/progress.json')
+  const spoilt = await puzzle('')
+  expect(spoilt.exitCode).toBe(2)
+  expect(spoilt.output).toContain('start over with --reset')
+  await puzzle('--reset')
+})

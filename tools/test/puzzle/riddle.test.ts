@@ -26,7 +26,7 @@ function riddleWith(before: string, after: string) {
   return riddleFrom(CODE, CODE.replace(before, after), PATH)
 }
 
-test('the answer is the line that was changed, and its function is close', () => {
+test('the changed line is right, and the rest of its function is close', () => {
   const riddle = riddleWith('this.value += 1', 'this.value += 2')
   expect(riddle.file).toBe('src/raft.ts')
   expect(judge(riddle, 'src/raft.ts', 7)).toBe('right')
@@ -36,13 +36,13 @@ test('the answer is the line that was changed, and its function is close', () =>
   expect(judge(riddle, 'src/storage.ts', 7)).toBe('wrong')
 })
 
-test('a line that was taken out is where it stood', () => {
+test('for a deleted line, both neighbors are right', () => {
   const riddle = riddleWith('    this.check()\n', '')
   expect(riddle.lines).toEqual([5, 6])
   expect(judge(riddle, 'src/raft.ts', 7)).toBe('close')
 })
 
-test('what a mistake says of itself is not in the puzzle', () => {
+test('comments added by the bug are stripped', () => {
   const riddle = riddleWith(
     '    this.value += 1',
     '    // Two at once, which is wrong.\n    this.value += 2 // wrong\n    this.value -= 0',
@@ -53,35 +53,35 @@ test('what a mistake says of itself is not in the puzzle', () => {
   expect(riddle.lines).toEqual([7, 8])
 })
 
-test('each hint says more', () => {
+test('each hint is more specific than the last', () => {
   const riddle = riddleWith('this.value += 1', 'this.value += 2')
   const breaks = '5.1: what a counter counts'
   const hints = hintsFor(riddle, { breaks } as Mistake)
   expect(hints).toHaveLength(3)
-  expect(hints[0]).toBe('The rule that it breaks: 5.1: what a counter counts.')
+  expect(hints[0]).toBe('The bug violates 5.1: what a counter counts.')
   expect(hints[1]).toBe('It is in Counter.add, in src/raft.ts.')
   expect(hints[2]).toContain('     7      this.value += 2')
   expect(hints.slice(0, 2).join()).not.toContain('value')
 })
 
-test('a place is found again in a copy that somebody has written in', () => {
+test('line numbers in an edited copy map back to the original', () => {
   const now = CODE.replace('    this.check()', '    this.trace()\n    this.check()')
   expect(lineBefore(CODE, now, 5)).toBe(5)
   expect(lineBefore(CODE, now, 6)).toBeNull()
   expect(lineBefore(CODE, now, 8)).toBe(7)
 })
 
-test('every mistake is a puzzle, by a number of its own', () => {
+test('every bug is a puzzle with a unique number', () => {
   const names = readGallery().mistakes.map(({ name }) => name)
   const rows = readRows()
-  const how = 'npm run puzzle-seeds mends it'
+  const how = 'run npm run puzzle-seeds to fix this'
   expect(Object.keys(rows).toSorted(), how).toEqual(names.toSorted())
   expect(new Set(Object.values(rows).map(({ number }) => number)).size).toBe(
     names.length,
   )
 })
 
-test('the easier ones come first, and there are enough of each kind', () => {
+test('puzzles are sorted by difficulty, with enough at each level', () => {
   const difficulties = readPuzzles().map(({ difficulty }) => difficulty)
   const counts = ['easy', 'medium', 'hard'].map(
     (one) => difficulties.filter((difficulty) => difficulty === one).length,
@@ -106,7 +106,7 @@ test.each(readPuzzles())('puzzle $number has an answer and three hints', (puzzle
   }
 })
 
-test('a system that had a mistake is known by its address', () => {
+test('issue references become URLs', () => {
   expect(sourcesOf('etcd, issue 741; Consul, in its default mode')).toEqual([
     'https://github.com/etcd-io/etcd/issues/741',
   ])

@@ -5,7 +5,7 @@ import { preview } from 'vite'
 const ROOT = join(import.meta.dirname, '../../..')
 const VITEPRESS = join(ROOT, 'docs/node_modules/.bin/vitepress')
 
-/** Builds the site of the chapters into a folder, and serves it on this machine alone. */
+/** Builds the site into a directory and serves it on localhost. */
 export async function serveSite(
   folder: string,
 ): Promise<{ address: string; close: () => Promise<void> }> {
