@@ -33,8 +33,8 @@ const FIRST_ELECTION: Scene = {
     {
       at: 0,
       text:
-        'Five servers start as followers in term 0. The ring around each is its election ' +
-        'timer, and every timeout is different. Press Play.',
+        'Five servers start as followers in term 0. The ring around each is its ' +
+        'election timer, and every timeout is different. Press Play.',
     },
     {
       at: 317.4,
@@ -45,14 +45,14 @@ const FIRST_ELECTION: Scene = {
     {
       at: 345,
       text:
-        'The others haven’t voted in term 1 yet, so they vote for server 1 and reset their ' +
-        'timers. Their replies are in flight.',
+        'The others haven’t voted in term 1 yet, so they vote for server 1 and ' +
+        'reset their timers. Their replies are in flight.',
     },
     {
       at: 368,
       text:
-        'Three votes out of five are a majority. Server 1 is the leader of term 1, and ' +
-        'immediately sends everyone a heartbeat.',
+        'Three votes out of five are a majority. Server 1 is the leader of term 1, ' +
+        'and immediately sends everyone a heartbeat.',
     },
     {
       at: 700,
@@ -119,20 +119,20 @@ const OLD_LEADER: Scene = {
     {
       at: 690,
       text:
-        'Server 0 is isolated but doesn’t know it. It accepted x=2, but can’t replicate ' +
-        'the entry, so it can’t commit it.',
+        'Server 0 is isolated but doesn’t know it. It accepted x=2, but can’t ' +
+        'replicate the entry, so it can’t commit it.',
     },
     {
       at: 1290,
       text:
-        'The others elected server 2 in term 2 and committed x=3. There are now two leaders ' +
-        'in different terms, but only one can reach a majority.',
+        'The others elected server 2 in term 2 and committed x=3. There are now two ' +
+        'leaders in different terms, but only one can reach a majority.',
     },
     {
       at: 1700,
       text:
-        'Server 0 reconnected, saw term 2 and stepped down. x=2 was never committed, so ' +
-        'x=3 overwrote it.',
+        'Server 0 reconnected, saw term 2 and stepped down. x=2 was never ' +
+        'committed, so x=3 overwrote it.',
     },
   ],
 }
@@ -162,14 +162,14 @@ const FIGURE_8_CAPTIONS = [
   {
     at: 0,
     text:
-      'Figure 8 of the paper shows why a leader never commits entries from earlier terms by ' +
-      'counting replicas. First, entry a is committed everywhere.',
+      'Figure 8 of the paper shows why a leader never commits entries from earlier ' +
+      'terms by counting replicas. First, entry a is committed everywhere.',
   },
   {
     at: 849,
     text:
-      '(a) Server 0 leads term 2 and has replicated entry b only to server 1. Now it ' +
-      'crashes.',
+      '(a) Server 0 leads term 2 and has replicated entry b only to server 1. Now ' +
+      'it crashes.',
   },
   {
     at: 1059,
@@ -180,8 +180,9 @@ const FIGURE_8_CAPTIONS = [
   {
     at: 1390,
     text:
-      '(c) Server 0 is back and leads term 4. It replicated b to server 2, so a majority ' +
-      '(0, 1 and 2) has b. Even so, b isn’t committed, because it is from term 2.',
+      '(c) Server 0 is back and leads term 4. It replicated b to server 2, so a ' +
+      'majority (0, 1 and 2) has b. Even so, b isn’t committed, because it is from ' +
+      'term 2.',
   },
 ]
 
@@ -207,15 +208,15 @@ const FIGURE_8: Scene = {
     {
       at: 1690,
       text:
-        '(d) Server 0 crashed, and server 4 won term 5 because its last entry, c, has ' +
-        'a higher term than b. Now c overwrites b everywhere, even though a majority had b. ' +
-        'If b had been committed, this would violate an invariant.',
+        '(d) Server 0 crashed, and server 4 won term 5 because its last entry, c, ' +
+        'has a higher term than b. Now c overwrites b everywhere, even though a ' +
+        'majority had b. If b had been committed, this would violate an invariant.',
     },
     {
       at: 1900,
       text:
-        'By committing e, an entry from its own term, server 4 also commits c. For the other ' +
-        'ending, see “Figure 8: an entry from the current term”.',
+        'By committing e, an entry from its own term, server 4 also commits c. For ' +
+        'the other ending, see “Figure 8: an entry from the current term”.',
     },
   ],
 }
@@ -242,14 +243,14 @@ const FIGURE_8_SAFE: Scene = {
     {
       at: 1499,
       text:
-        '(e) This time server 0 appends d in its own term, 4, and a majority stores it. That ' +
-        'commits d, and b along with it.',
+        '(e) This time server 0 appends d in its own term, 4, and a majority stores ' +
+        'it. That commits d, and b along with it.',
     },
     {
       at: 1600,
       text:
-        'Server 4 can’t get enough votes: servers 1 and 2 have an entry from term 4, and its log ' +
-        'ends in term 3. No server can win without d and b.',
+        'Server 4 can’t get enough votes: servers 1 and 2 have an entry from term ' +
+        '4, and its log ends in term 3. No server can win without d and b.',
     },
   ],
 }
@@ -275,8 +276,9 @@ const FORGETS: Scene = {
     {
       at: 400,
       text:
-        'Server 1 has forgotten term 1 and its vote, so it could vote a second time. ' +
-        'That violates an invariant. Part 3 persists the term, the vote and the log.',
+        'Server 1 has forgotten term 1 and its vote, so it could vote a second ' +
+        'time. That violates an invariant. Part 3 persists the term, the vote and ' +
+        'the log.',
     },
   ],
 }
@@ -304,20 +306,21 @@ const LATE_ANSWER: Scene = {
     {
       at: 890,
       text:
-        'The put is done. From now on, server 0’s responses to the client are held back. ' +
-        'Unaware of this, the client sends its append.',
+        'The put is done. From now on, server 0’s responses to the client are held ' +
+        'back. Unaware of this, the client sends its append.',
     },
     {
       at: 1000,
       text:
-        'Entry 4 is committed and applied, so x is "ab" on server 0. But the response ' +
-        'is held back.',
+        'Entry 4 is committed and applied, so x is "ab" on server 0. But the ' +
+        'response is held back.',
     },
     {
       at: 2290,
       text:
-        'After a second of silence, the client retried with the same sequence number: ' +
-        'entry 5. Part 4’s client can’t retry safely, because "b" would be appended twice.',
+        'After a second of silence, the client retried with the same sequence ' +
+        'number: entry 5. Part 4’s client can’t retry safely, because "b" would be ' +
+        'appended twice.',
     },
     {
       at: 2500,

@@ -44,7 +44,7 @@ export function readProgress(): Progress {
   } catch (error) {
     if (error instanceof UsageError) throw error
     throw new UsageError(
-      `${relative(ROOT, FILE)} is corrupt; ` + 'fix it, or start over with --reset',
+      `${relative(ROOT, FILE)} is corrupt; fix it, or start over with --reset`,
     )
   }
 }
