@@ -1,6 +1,6 @@
 # Three servers, a client, Prometheus and Grafana; docs/running.md explains how to use
-# them. Nothing here is encrypted: the servers' messages stay in the network of these
-# containers, and published ports are on loopback only.
+# them. Nothing here is encrypted: traffic between servers stays on the Compose
+# network, and published ports are on loopback only.
 name: raft-tutorial
 
 x-server: &server
@@ -52,7 +52,7 @@ services:
     image: grafana/grafana:11.1.4
     ports: ["127.0.0.1:3000:3000"]
     environment:
-      # Everybody on this machine may look; nobody may change anything.
+      # Anonymous, read-only access from this machine.
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_DISABLE_LOGIN_FORM: "true"
     volumes:

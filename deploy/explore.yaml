@@ -1,5 +1,5 @@
-# A million seeds of part 7, shared by twenty pods: kubectl apply -f deploy/explore.yaml, once
-# the image raft-laboratory (deploy/explore.Dockerfile) is where the cluster finds it.
+# Runs a million seeds of part 7, sharded across 20 pods. Make the raft-laboratory image
+# (deploy/explore.Dockerfile) available, then run kubectl apply -f deploy/explore.yaml.
 #
 # The last line that a pod prints is its result. When all are done, merge the results with
 #   kubectl logs -l job-name=explore --tail 1 --max-log-requests 20 | split -l 1 - share-
@@ -13,7 +13,7 @@ spec:
   completionMode: Indexed
   completions: 20
   parallelism: 20
-  # A pod that fails has found something: the others continue, and it is not tried again.
+  # A failed pod has found a bug. Don't retry it, and let the others continue.
   backoffLimitPerIndex: 0
   maxFailedIndexes: 20
   template:
@@ -33,7 +33,7 @@ spec:
           image: raft-laboratory
           imagePullPolicy: IfNotPresent
           command: [sh, -c]
-          # Indexes count from 0, and shares from 1.
+          # Indexes count from 0, and shards from 1.
           args:
             - |
               npm run -s explore -- part7 --seeds 1000000 --jobs 1 --out-dir /tmp \

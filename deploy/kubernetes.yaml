@@ -1,12 +1,12 @@
-# Three servers in a StatefulSet: kubectl apply -f deploy/kubernetes.yaml, once the image
-# raft-tutorial is where the cluster finds it.
+# Three servers in a StatefulSet. Make the raft-tutorial image available to the cluster,
+# then run kubectl apply -f deploy/kubernetes.yaml.
 apiVersion: v1
 kind: Service
 metadata:
   name: raft
   labels: { app: raft }
 spec:
-  # A name for each server: raft-0.raft and so on. They need each other to become ready.
+  # One DNS name per server (raft-0.raft, …). Peers must resolve before they're ready.
   clusterIP: None
   publishNotReadyAddresses: true
   selector: { app: raft }
@@ -20,7 +20,7 @@ metadata:
   name: raft-clients
   labels: { app: raft }
 spec:
-  # Any server that is ready; it redirects to the leader, by its name above.
+  # Routes to any ready server, which redirects to the leader's DNS name above.
   # To resolve that name, a client in another namespace needs this namespace's domain
   # (NAMESPACE.svc.cluster.local) in its dnsConfig.searches.
   selector: { app: raft }
@@ -32,7 +32,7 @@ kind: PodDisruptionBudget
 metadata:
   name: raft
 spec:
-  # Of three servers one may be down: without a majority the cluster stops.
+  # Only one of the three servers may be down, or the cluster loses its quorum.
   maxUnavailable: 1
   selector:
     matchLabels: { app: raft }
@@ -45,7 +45,7 @@ metadata:
 spec:
   serviceName: raft
   replicas: 3
-  # A majority must run before the first can be ready.
+  # No pod becomes ready until a quorum is running.
   podManagementPolicy: Parallel
   updateStrategy: { type: RollingUpdate }
   # A server that is ready for only a moment must not let the next one stop.
@@ -78,7 +78,7 @@ spec:
           image: raft-tutorial
           imagePullPolicy: IfNotPresent
           command: [sh, -c]
-          # The name of a pod ends in the server's number.
+          # The pod's ordinal is the server ID.
           args:
             - >-
               exec node dist/main.js serve
@@ -101,7 +101,7 @@ spec:
           ports:
             - { name: raft, containerPort: 7000 }
             - { name: http, containerPort: 8000 }
-          # A server answers to its names and localhost; the kubelet knows its number.
+          # The kubelet connects by IP address, so send a Host that's always allowed.
           readinessProbe:
             httpGet:
               path: /ready

@@ -1,4 +1,4 @@
-/** Servers as processes of their own (process.ts), from the side of who starts them. */
+/** Starts and controls servers that run as child processes (see process.ts). */
 import { type ChildProcess, fork, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -11,17 +11,17 @@ import type { Answer, Calls, Hello, Question } from './process.ts'
 
 const PROGRAM = fileURLToPath(new URL('process.ts', import.meta.url))
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
-/** Compiles the program into one file, which starts in less than half of the time. */
+/** Bundles the program into one file, which more than halves its startup time. */
 const START = fileURLToPath(new URL('../../tools/bin/start.js', import.meta.url))
 
-/** How often to look whether something has come about, and for how long, in ms. */
+/** How often and for how long `eventually` polls. */
 const LOOK_INTERVAL_MS = 5
 const LOOK_TIMEOUT_MS = 30_000
 
-/** Servers did not do what they should have done. */
+/** The server processes didn't behave as expected. */
 export class ProcessError extends Error {}
 
-/** Waits until `look` gives something else than null. @throws when it takes too long. */
+/** Polls until the result isn't null. @throws on timeout. */
 export async function eventually<T>(
   what: string,
   look: () => Promise<T | null>,
@@ -32,31 +32,30 @@ export async function eventually<T>(
     if (found !== null) return found
     await sleep(LOOK_INTERVAL_MS)
   }
-  throw new ProcessError(`${what}: not within ${LOOK_TIMEOUT_MS / 1000} s`)
+  throw new ProcessError(`${what} (waited ${LOOK_TIMEOUT_MS / 1000} s)`)
 }
 
 export interface ProcessOptions {
   /** Multiplies the election timeouts. */
   readonly patience?: number
-  /** The most that its files may hold, in KiB. */
+  /** The maximum size of any file that it writes. */
   readonly fileLimitKiB?: number
-  /** As --cpu-prof. */
+  /** Flags for Node, such as --cpu-prof. */
   readonly nodeOptions?: readonly string[]
 }
 
 export interface ClusterOptions extends ProcessOptions {
-  /** Where one server reaches another, if not at the other's address. */
+  /** Overrides the address at which one server reaches another, as for a proxy. */
   readonly route?: (from: number, to: number, address: string) => Promise<string>
 }
 
-/** How a process is told to start. */
 interface Boot extends ProcessOptions {
   readonly id: number
   readonly file: string
   readonly address: string
 }
 
-/** How a process ended: by a signal, or with an exit code. */
+/** How a process exited: by a signal, or with an exit code. */
 export interface Ending {
   readonly code: number | null
   readonly signal: NodeJS.Signals | null
@@ -64,7 +63,7 @@ export interface Ending {
   readonly errors: string
 }
 
-/** One life of one server. */
+/** One incarnation of a server. */
 export class ServerProcess {
   readonly ended: Promise<Ending>
   private readonly child: ChildProcess
@@ -92,7 +91,7 @@ export class ServerProcess {
     })
   }
 
-  /** Where it listens. @throws when it ends instead. */
+  /** The address that it listens on. @throws if it exits first. */
   async address(): Promise<string> {
     const ended = this.ended.then(({ errors }) => {
       throw new ProcessError(`a server process could not start: ${errors}`)
@@ -100,7 +99,7 @@ export class ServerProcess {
     return Promise.race([this.listening, ended])
   }
 
-  /** Asks it something; null when it ends before it answers. */
+  /** Calls a method in the process. Returns null if it exits before replying. */
   ask<Method extends keyof Calls>(
     method: Method,
     ...args: Parameters<Calls[Method]>
@@ -110,12 +109,12 @@ export class ServerProcess {
     this.questions += 1
     return new Promise((resolve) => {
       this.waiting.set(number, (answer) => resolve(answer as never))
-      // That the channel is closed is known from the process's end, soon after.
+      // Ignore send errors. The exit that follows settles the call.
       this.child.send({ number, method, args } satisfies Question<Method>, () => {})
     })
   }
 
-  /** `kill -9`: it gets no chance to do anything more. */
+  /** Like `kill -9`, so it can't clean up. */
   async kill(): Promise<Ending> {
     this.child.kill('SIGKILL')
     return this.ended
@@ -133,7 +132,7 @@ function launch(boot: Boot): ChildProcess {
   if (fileLimitKiB === undefined) {
     return fork(START, args, { cwd: ROOT, execArgv: [...nodeOptions], silent: true })
   }
-  // tsx keeps what it compiled in files: they must not be cut by the limit.
+  // The limit would truncate the files in tsx's cache.
   const env = { ...process.env, TSX_DISABLE_CACHE: '1' }
   const command = `ulimit -f ${fileLimitKiB}; exec "$0" "$@"`
   const node = [process.execPath, ...nodeOptions, START, ...args]
@@ -144,7 +143,7 @@ function launch(boot: Boot): ChildProcess {
   })
 }
 
-/** Some servers, each with its file in one folder, and the address of its first life. */
+/** Servers whose log files share a directory. Addresses survive restarts. */
 export class ProcessCluster {
   readonly ids: readonly number[]
   private readonly folder = mkdtempSync(join(tmpdir(), 'raft-processes-'))
@@ -163,7 +162,7 @@ export class ProcessCluster {
       cluster.addresses = await Promise.all(cluster.servers.map((s) => s.address()))
       await Promise.all(cluster.ids.map((id) => cluster.begin(id)))
     } catch (error) {
-      // Nobody else has it: its servers would run on, and slow down all that follows.
+      // The caller has no handle yet, and leaked servers would slow down later tests.
       await cluster.remove()
       throw error
     }
@@ -193,25 +192,25 @@ export class ProcessCluster {
     await this.server(id).kill()
   }
 
-  /** Begins a new life with what is in the server's file. */
+  /** Restarts a server from its log file. */
   async restart(id: number): Promise<void> {
     await this.listen(id)
     await this.begin(id)
   }
 
-  /** The first half of a restart: it can be reached, and takes no part yet. */
+  /** The first half of a restart: the server is reachable, but not participating. */
   async listen(id: number): Promise<void> {
     this.launch(id)
     await this.server(id).address()
   }
 
-  /** The second half. */
+  /** The second half of a restart: the server starts participating. */
   async begin(id: number): Promise<void> {
     const ways = this.addresses.map((address, to) => this.route(id, to, address))
     await this.server(id).ask('start', await Promise.all(ways))
   }
 
-  /** The server that leads, in a term that no other is beyond. Waits for an election. */
+  /** Waits for a leader in the highest term, and returns its ID. */
   async leader(): Promise<number> {
     return eventually('no leader was elected', async () => {
       const reports = await this.reports()
@@ -221,7 +220,7 @@ export class ProcessCluster {
     })
   }
 
-  /** Waits until every server applied as much as the leader holds. */
+  /** Waits until every server has applied the leader's whole log. */
   async converged(): Promise<(readonly AppliedEntry[])[]> {
     await this.commitOne()
     await eventually('the servers did not converge', async () => {
@@ -240,19 +239,21 @@ export class ProcessCluster {
     return (await Promise.all(applied)).map((entries) => entries ?? [])
   }
 
-  /** Kills what still runs, and removes all files. */
+  /** Kills the remaining processes and deletes all files. */
   async remove(): Promise<void> {
     await Promise.all(this.servers.map((server) => server.kill()))
     rmSync(this.folder, { recursive: true })
   }
 
-  /** Of those that run. */
+  /** Reports from the running servers. */
   private async reports(): Promise<Report[]> {
     const reports = this.ids.map((id) => this.server(id).ask('report'))
     return (await Promise.all(reports)).filter((report) => report !== null)
   }
 
-  /** A leader commits what it inherited along with an entry of its own term (5.4.2). */
+  /**
+   * A leader only commits inherited entries along with one from its own term (§5.4.2).
+   */
   private async commitOne(): Promise<void> {
     await eventually('nothing could be committed', async () =>
       this.server(await this.leader()).ask('submit', ['the last']),

@@ -1,12 +1,12 @@
 /**
- * One server as a process of its own: gRPC on loopback, its log in a real file. For
- * tests that kill it, and for the bench; its other end is `ServerProcess` in
- * process-cluster.ts, which starts it by fork() and asks it things over Node's channel.
+ * Runs one server as a child process, with gRPC on loopback and its log in a real file,
+ * for crash tests and benchmarks. `ServerProcess` in process-cluster.ts forks it and
+ * calls its methods over Node's IPC channel.
  *
- *     node tools/bin/start.js part3/test/process.ts <id> <file> <host:port> [<patience>]
+ *     node tools/bin/start.js part3/test/process.ts <id> <file> <host:port> [<scale>]
  *
- * Patience multiplies the election timeouts: on a machine that is busy with other
- * things, a follower would else take a leader that waits for its turn for dead.
+ * The scale multiplies the election timeouts. Without it, followers on a busy machine
+ * would mistake a leader that is waiting for the CPU for a dead one.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { realClock, silentLogger } from 'tools/lab'
@@ -19,28 +19,28 @@ export interface Load {
   readonly commands: readonly Command[]
   /** How many are submitted at once, as one batch. */
   readonly batch: number
-  /** How many batches are under way at a time. */
+  /** How many batches are in flight at a time. */
   readonly inFlight: number
 }
 
 export interface Measurement {
   readonly entries: number
   readonly durationMs: number
-  /** Of every batch: from its submission until its last entry is applied; sorted. */
+  /** Each batch's time from submission until its last entry is applied, sorted. */
   readonly latenciesMs: readonly number[]
 }
 
-/** What the process can be asked. Null for an answer: it does not lead, or no more. */
+/** The methods that the parent can call. They return null if the server isn't leader. */
 export interface Calls {
   /** Connects it to its peers, by id, and starts it. */
   start(addresses: readonly string[]): null
   report(): Report
-  /** Answers when all of them are committed, with the index of the last. */
+  /** Resolves to the last command's index once all of them are committed. */
   submit(commands: readonly Command[]): Promise<number | null>
   measure(load: Load): Promise<Measurement | null>
-  /** Submits so many commands in one turn. How long it took to commit them, in ms. */
+  /** Submits `count` commands in one turn, and returns the time to commit them in ms. */
   flood(count: number): Promise<number | null>
-  /** All that it applied in this life. */
+  /** Every entry applied since the process started. */
   applied(): readonly AppliedEntry[]
 }
 
@@ -55,26 +55,26 @@ export interface Answer {
   readonly answer: unknown
 }
 
-/** What it says once, unasked: where it listens. */
+/** Sent once at startup, with the address that the server listens on. */
 export interface Hello {
   readonly address: string
 }
 
 type OnDecided = (index: number | null) => void
 
-/** How often to look whether this server still leads, in ms. */
+/** How often to check whether this server is still the leader. */
 const LOOK_INTERVAL_MS = 20
 const HEARTBEAT_MS = 50
 
 const [id, file, address, patience = '1'] = process.argv.slice(2)
 if (!id || !file || !address) {
-  console.error('usage: process.ts <id> <file> <host:port> [<patience>]')
+  console.error('usage: process.ts <id> <file> <host:port> [<scale>]')
   process.exit(2)
 }
 const electionTimeout = [150 * Number(patience), 300 * Number(patience)] as const
 
 const applied: AppliedEntry[] = []
-/** By index: the term of an entry that was submitted here, and who waits for it. */
+/** Entries submitted here, keyed by index, with their terms and callbacks. */
 const waiting = new Map<number, { term: number; onDecided: OnDecided }>()
 
 const server = new Server({
@@ -89,13 +89,13 @@ const server = new Server({
     const waiter = waiting.get(entry.index)
     if (!waiter) return
     waiting.delete(entry.index)
-    // An entry of another term is another entry: ours was replaced.
+    // A different term means that our entry was overwritten.
     waiter.onDecided(waiter.term === entry.term ? entry.index : null)
   },
 })
 const { consensus } = server
 
-/** What becomes of the entries of a leader that was deposed, it cannot tell. */
+/** A deposed leader can't tell what will happen to its entries, so stop waiting. */
 setInterval(() => {
   const { isLeader, term } = consensus.report()
   for (const [index, waiter] of waiting) {
@@ -106,8 +106,8 @@ setInterval(() => {
 }, LOOK_INTERVAL_MS)
 
 /**
- * The commands are submitted in one turn, so in one term: with the last of them those
- * before it are committed (the Log Matching property).
+ * Submits all commands in one turn, and so in one term. Once the last one commits, so
+ * have the others (the Log Matching property).
  */
 function submit(commands: readonly Command[]): Promise<number | null> {
   let last: number | null = null
@@ -120,7 +120,7 @@ function submit(commands: readonly Command[]): Promise<number | null> {
   })
 }
 
-/** The client is inside the leader: what is measured is Raft, not the way to it. */
+/** The client runs inside the leader, so this measures Raft without client latency. */
 async function measure(load: Load): Promise<Measurement | null> {
   const latenciesMs: number[] = []
   let next = 0
@@ -146,7 +146,7 @@ async function measure(load: Load): Promise<Measurement | null> {
 
 async function flood(count: number): Promise<number | null> {
   const commands = Array.from({ length: count }, (_, i) => `command ${i}`)
-  await sleep(HEARTBEAT_MS) // To make them is no part of that turn.
+  await sleep(HEARTBEAT_MS) // Keep building the commands out of the measured turn.
   const startedAt = performance.now()
   const index = await submit(commands)
   return index && performance.now() - startedAt
@@ -171,7 +171,7 @@ process.on('message', async ({ number, method, args }: Question) => {
   const call = calls[method] as (...args: unknown[]) => unknown
   process.send?.({ number, answer: await call(...args) } satisfies Answer)
 })
-// Nobody is there any more to ask: the test or the bench is over, or was killed.
+// The parent has finished or was killed.
 process.on('disconnect', () => process.exit())
 
 process.send?.({ address: await server.listen(address) } satisfies Hello)

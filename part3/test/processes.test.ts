@@ -1,4 +1,4 @@
-/** Real processes, real kills, real files; always in real time. */
+/** Real processes, kills and files. These tests always run in real time. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,12 +6,12 @@ import { expect, onTestFinished, test } from 'vitest'
 import { FileStorage } from '../src/storage.ts'
 import { eventually, ProcessCluster, ServerProcess } from './process-cluster.ts'
 
-/** How often the leader is killed, and what must be acknowledged between two kills. */
+/** How often to kill the leader, and how many commands to acknowledge in between. */
 const KILLS = 20
 const ACKNOWLEDGED_PER_KILL = 200
 const COMMANDS_IN_FLIGHT = 64
 
-/** In ms: far above what it takes, also on a machine with other things to do. */
+/** Generous enough for a busy machine. */
 const TIMEOUT_MS = 180_000
 
 async function startCluster(size: number): Promise<ProcessCluster> {
@@ -20,7 +20,7 @@ async function startCluster(size: number): Promise<ProcessCluster> {
   return cluster
 }
 
-/** Clients that each send a command after the other to whoever leads, until stopped. */
+/** Clients that each send one command after another to the leader, until stopped. */
 class Clients {
   readonly acknowledged: string[] = []
   private isStopped = false
@@ -34,10 +34,10 @@ class Clients {
     this.all = Array.from({ length: count }, () => this.run())
   }
 
-  /** Waits until that many more commands are acknowledged. */
+  /** Waits until `count` more commands are acknowledged. */
   async acknowledge(count: number): Promise<void> {
     const enough = this.acknowledged.length + count
-    await eventually(`${count} more commands acknowledged`, async () =>
+    await eventually(`${count} more commands were not acknowledged`, async () =>
       this.acknowledged.length >= enough ? true : null,
     )
   }
@@ -54,7 +54,7 @@ class Clients {
     }
   }
 
-  /** One search for all clients: those of each would keep the servers from an election. */
+  /** All clients share one search, since polling by each would starve the election. */
   private leader(): Promise<number> {
     this.search ??= this.cluster.leader().finally(() => {
       this.search = null
@@ -62,7 +62,7 @@ class Clients {
     return this.search
   }
 
-  /** Without an acknowledgement it is not known what became of a command: forget it. */
+  /** An unacknowledged command has an unknown outcome, so we don't track it. */
   private async sendOne(id: number): Promise<boolean> {
     if (this.isStopped) return false
     const command = `command ${this.sent}`
@@ -75,7 +75,7 @@ class Clients {
 }
 
 test(
-  'nothing acknowledged is lost when kill -9 meets the leader 20 times',
+  'no acknowledged command is lost when the leader is killed with SIGKILL 20 times',
   async () => {
     const cluster = await startCluster(3)
     const clients = new Clients(cluster, COMMANDS_IN_FLIGHT)
@@ -85,7 +85,7 @@ test(
       await cluster.kill(id)
       await cluster.restart(id)
     }
-    // A server that forgot is put right by the others; not when all have to remember.
+    // Peers can repair one server's lost data, so also kill them all at once.
     await clients.acknowledge(ACKNOWLEDGED_PER_KILL)
     await Promise.all(cluster.ids.map((id) => cluster.kill(id)))
     await Promise.all(cluster.ids.map((id) => cluster.restart(id)))
@@ -104,7 +104,7 @@ test(
 )
 
 test(
-  'a server whose disk is full says so, ends, and acknowledged what it kept',
+  'a server with a full disk reports it and exits, losing nothing it acknowledged',
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'raft-disk-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -127,7 +127,7 @@ test(
     expect(code).toBe(1)
     expect(errors).toContain(`cannot write ${file}: EFBIG: file too large`)
     expect(readFileSync(file)).toHaveLength(64 * 1024)
-    // The next life finds all that was acknowledged, and perhaps what came after.
+    // The file has every acknowledged command, and possibly some later ones.
     const kept = new FileStorage(file).load().log.map(({ command }) => command)
     expect(acknowledged.length).toBeGreaterThan(500)
     expect(kept.slice(0, acknowledged.length)).toEqual(acknowledged)
@@ -136,14 +136,14 @@ test(
 )
 
 test(
-  'very many commands of one turn are committed',
+  'a large burst of commands in one event loop turn is committed',
   async () => {
     const cluster = await ProcessCluster.start(3, { patience: 10 })
     onTestFinished(() => cluster.remove())
     const leader = cluster.server(await cluster.leader())
     expect(await leader.ask('flood', 60_000)).not.toBeNull()
     for (const applied of await cluster.converged()) {
-      // The last is of `converged`.
+      // `converged` adds one more command.
       expect(applied).toHaveLength(60_000 + 1)
     }
   },

@@ -1,4 +1,4 @@
-/** More requests at once than a server can begin with. */
+/** Admission control, when more requests arrive than a server can start at once. */
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import { type AddressInfo, connect, Socket } from 'node:net'
@@ -9,7 +9,7 @@ import { gate } from '../src/operation/gate.ts'
 const PER_TURN = 128
 const MOST_WAITING = 10_000
 
-/** Has requests arrive, and knows which were begun and which were answered by the gate. */
+/** Sends requests through the gate, and records which start and which are rejected. */
 class Door {
   readonly begun: string[] = []
   readonly refused: string[] = []
@@ -32,7 +32,7 @@ class Door {
   }
 }
 
-test('a turn begins with some, and those that came first are the next', async () => {
+test('each turn starts a limited number of requests, in arrival order', async () => {
   const door = new Door()
   const urls = Array.from({ length: 3 * PER_TURN }, (_, i) => `/kv/${i}`)
   for (const url of urls) door.knock(url)
@@ -46,7 +46,7 @@ test('a turn begins with some, and those that came first are the next', async ()
   expect(door.refused).toEqual([])
 })
 
-test('what there is no room for is refused, and only that', async () => {
+test('only requests that overflow the queue are rejected', async () => {
   const door = new Door()
   const most = PER_TURN + MOST_WAITING
   for (let i = 0; i < most + 5; i += 1) door.knock(`/kv/${i}`)
@@ -58,7 +58,7 @@ test('what there is no room for is refused, and only that', async () => {
   expect(door.begun.length).toBe(most + 1)
 })
 
-test('who asks after the server itself does not wait', () => {
+test("admin requests don't wait behind client requests", () => {
   const door = new Door()
   for (let i = 0; i < PER_TURN + MOST_WAITING; i += 1) door.knock('/sessions')
   door.knock('/metrics')
@@ -66,7 +66,7 @@ test('who asks after the server itself does not wait', () => {
   expect(door.refused).toEqual([])
 })
 
-test('who has gone is not begun with, and holds nobody up', async () => {
+test('requests from disconnected clients are skipped and delay nobody', async () => {
   const door = new Door()
   const socket = new Socket()
   for (let i = 0; i < PER_TURN; i += 1) door.knock('/kv/x')
@@ -78,7 +78,7 @@ test('who has gone is not begun with, and holds nobody up', async () => {
   expect(door.begun.at(-1)).toBe('/kv/last')
 })
 
-test('whose connection was not read is read again, though others have gone', async () => {
+test('a paused connection resumes even if those ahead of it have closed', async () => {
   const door = new Door()
   const sockets = Array.from({ length: 5 }, () => new Socket())
   for (let i = 0; i < PER_TURN; i += 1) door.knock('/kv/x')
@@ -92,7 +92,7 @@ test('whose connection was not read is read again, though others have gone', asy
   expect(last.isPaused()).toBe(false)
 })
 
-test('who sends on without waiting for answers is read as fast as served, and not refused', async () => {
+test('pipelining clients get backpressure instead of rejections', async () => {
   const server = createServer(
     gate((request, response) => {
       request.resume()

@@ -11,12 +11,12 @@ import type { Limits } from '../src/service.ts'
 import { Single } from './single.ts'
 
 interface Setup {
-  /** Who leads, as a server knows it that does not. */
+  /** Makes the server a follower that believes this server is the leader. */
   readonly leaderId?: number | null
   readonly limits?: Limits
 }
 
-/** A server of a cluster of three addresses; it leads if nothing else is said. */
+/** The HTTP app of one server out of three. It is the leader by default. */
 class Site {
   readonly single: Single
   readonly app: App
@@ -61,12 +61,12 @@ class Site {
     })
   }
 
-  /** How many entries came of what was asked. */
+  /** How many log entries the test's requests have added. */
   get taken(): number {
     return this.single.consensus.report().lastLogIndex - this.lastAtFirst
   }
 
-  /** Asks, and lets time pass until there is an answer. */
+  /** Sends a request, and advances the clock until the response arrives. */
   async ask(method: string, path: string, init: RequestInit = {}): Promise<Response> {
     let answer: Response | null = null
     const asked = this.send(method, path, init).then((response) => {
@@ -80,7 +80,7 @@ class Site {
     return answer as unknown as Response
   }
 
-  /** Without waiting; `outgoing` says when the client has gone. */
+  /** Sends a request without advancing the clock. `outgoing` signals a disconnect. */
   async send(
     method: string,
     path: string,
@@ -105,7 +105,7 @@ function responseOf({ body, ...head }: Reply): Response {
   return new Response(stream || (body as string | null), head)
 }
 
-/** As they come from a socket. */
+/** Splits a body into chunks, as a socket would. */
 function* piecesOf(bytes: Buffer): Iterable<Buffer> {
   for (let at = 0; at < bytes.length; at += PIECE) yield bytes.subarray(at, at + PIECE)
 }
@@ -136,7 +136,7 @@ test('PUT sets, GET reads, POST appends, DELETE removes', async () => {
 
   const remove = await site.ask('DELETE', '/kv/x')
   expect(await remove.json()).toEqual({ version: 4, previous: 'aä' })
-  expect(await errorOf(await site.ask('GET', '/kv/x'))).toBe('there is no key "x"')
+  expect(await errorOf(await site.ask('GET', '/kv/x'))).toBe('key not found: "x"')
   expect((await site.ask('GET', '/kv/x')).status).toBe(404)
   expect((await site.ask('DELETE', '/kv/x')).status).toBe(404)
 })
@@ -150,7 +150,7 @@ test('a value comes back byte for byte', async () => {
   }
 })
 
-test('keys are percent-encoded, whatever a URL would make of them', async () => {
+test('percent-encoded keys survive, even those that a URL parser would alter', async () => {
   const site = new Site()
   const keys = ['a/b', '..', '.', 'a b', '?', '%', '€', '#', 'a%2Fb', '+']
   for (const key of keys) {
@@ -166,7 +166,7 @@ test('keys are percent-encoded, whatever a URL would make of them', async () => 
   for (const { key, value } of pairs) expect(value).toBe(key)
 })
 
-test('what is no key is refused with a sentence', async () => {
+test('an invalid key is rejected with an explanation', async () => {
   const site = new Site()
   for (const [path, sentence] of [
     ['/kv/', 'a key must not be empty'],
@@ -184,7 +184,7 @@ test('what is no key is refused with a sentence', async () => {
   expect(site.taken).toBe(0)
 })
 
-test('what is no value is refused with a sentence', async () => {
+test('an invalid value is rejected with an explanation', async () => {
   const site = new Site()
   const bad = await site.ask('PUT', '/kv/x', { body: Uint8Array.of(0x61, 0xff) })
   expect(bad.status).toBe(400)
@@ -213,7 +213,7 @@ test('what is no value is refused with a sentence', async () => {
   expect((await site.ask('PUT', '/kv/x', plain)).status).toBe(200)
 })
 
-test('a value can be 256 KiB long, and an append makes it no longer', async () => {
+test('values are limited to 256 KiB, including after an append', async () => {
   const site = new Site()
   const body = '\u0000'.repeat(MAX_VALUE_BYTES)
   expect((await site.ask('PUT', '/kv/x', { body })).status).toBe(200)
@@ -226,7 +226,7 @@ test('a value can be 256 KiB long, and an append makes it no longer', async () =
   expect(await (await site.ask('GET', '/kv/x')).text()).toBe(body)
 })
 
-test('a change on a condition is made when it holds, and answered 412 when not', async () => {
+test('a conditional write succeeds if its condition holds, and is 412 otherwise', async () => {
   const site = new Site()
   const change = (name: string, value: string) =>
     site.ask('PUT', '/kv/x', { body: 'a', ...headers([name, value]) })
@@ -238,15 +238,15 @@ test('a change on a condition is made when it holds, and answered 412 when not',
   const old = await change('If-Match', '"2"')
   expect(old.status).toBe(412)
   expect(await old.json()).toEqual({
-    error: 'the condition does not hold: its version is 4',
+    error: 'condition failed: its version is 4',
     version: 4,
   })
   expect((await change('If-Match', '*')).status).toBe(200)
-  // A list has one that fits; a weak one never does, nor one of another server (13.1.1).
+  // A list matches if any tag does. Weak and foreign tags never match (§13.1.1).
   expect((await change('If-Match', '"a,b", , "6"')).status).toBe(200)
   expect((await change('If-Match', 'W/"7"')).status).toBe(412)
   expect((await change('If-Match', '"abc"')).status).toBe(412)
-  // All others than these.
+  // Matches any version except the listed ones.
   expect((await change('If-None-Match', '"7"')).status).toBe(412)
   expect((await change('If-None-Match', '"1", "2"')).status).toBe(200)
 })
@@ -263,7 +263,7 @@ test('POST and DELETE can have conditions', async () => {
   expect(remove.status).toBe(200)
 })
 
-test('a GET on a condition is 304 when the client has it, 412 when it is another', async () => {
+test('a conditional GET is 304 for If-None-Match and 412 for a failed If-Match', async () => {
   const site = new Site()
   const put = await site.ask('PUT', '/kv/x', { body: 'a' })
   const tag = put.headers.get('etag') ?? ''
@@ -279,7 +279,7 @@ test('a GET on a condition is 304 when the client has it, 412 when it is another
   expect(await get('If-Match', '*', '/kv/y')).toBe(412)
 })
 
-test('a condition that cannot be read is refused', async () => {
+test('a malformed condition is rejected', async () => {
   const site = new Site()
   for (const method of ['GET', 'PUT', 'POST', 'DELETE']) {
     for (const pairs of [
@@ -298,7 +298,7 @@ test('a condition that cannot be read is refused', async () => {
   }
 })
 
-test('GET /kv lists by prefix, in order, up to a limit, of one moment', async () => {
+test('GET /kv lists a consistent view by prefix, in order, up to a limit', async () => {
   const site = new Site()
   for (const key of ['b', 'a1', 'a2']) await site.ask('PUT', `/kv/${key}`, { body: key })
   const list = await site.ask('GET', '/kv?prefix=a')
@@ -325,7 +325,7 @@ test('GET /kv lists by prefix, in order, up to a limit, of one moment', async ()
   }
 })
 
-test('a long list is sent in pieces', async () => {
+test('a long list is streamed in chunks', async () => {
   const site = new Site()
   for (let i = 0; i < 1_000; i += 1) {
     site.single.service.request({ op: 'put', key: `${i}`, value: 'v' }, () => {})
@@ -335,7 +335,7 @@ test('a long list is sent in pieces', async () => {
   expect(text.trimEnd().split('\n')).toHaveLength(1_000)
 })
 
-test('a stale read is answered at any server, without the log', async () => {
+test('any server serves a stale read, without using the log', async () => {
   const site = new Site({ leaderId: null })
   site.single.service.apply({
     index: 1,
@@ -351,7 +351,7 @@ test('a stale read is answered at any server, without the log', async () => {
   expect((await site.ask('GET', '/kv/x?consistency=linearizable')).status).toBe(503)
 })
 
-test('who does not lead sends on to the leader, with the whole path', async () => {
+test('a follower redirects to the leader, preserving the path and query', async () => {
   const site = new Site({ leaderId: 2 })
   for (const [method, path] of [
     ['GET', '/kv/a%2Fb'],
@@ -370,14 +370,14 @@ test('who does not lead sends on to the leader, with the whole path', async () =
   }
 })
 
-test('who knows no leader asks to come again', async () => {
+test('a server that knows no leader responds 503 with Retry-After', async () => {
   const response = await new Site({ leaderId: null }).ask('PUT', '/kv/x', { body: 'a' })
   expect(response.status).toBe(503)
   expect(response.headers.get('retry-after')).toBe('1')
   expect(await response.json()).toMatchObject({ outcome: 'not done' })
 })
 
-test('where too much waits, one is asked to come again at once', async () => {
+test('an overloaded server responds 503 immediately', async () => {
   const site = new Site({ limits: { entries: 0, length: 0 } })
   const response = await site.send('PUT', '/kv/x', { body: 'a' })
   expect(response.status).toBe(503)
@@ -385,7 +385,7 @@ test('where too much waits, one is asked to come again at once', async () => {
   expect(await errorOf(response)).toContain('too many')
 })
 
-test('what nobody knows the outcome of is 504', async () => {
+test('an unknown outcome is 504', async () => {
   const site = new Site()
   const waiting = site.send('PUT', '/kv/x', { body: 'a' })
   await turn()
@@ -398,7 +398,7 @@ test('what nobody knows the outcome of is 504', async () => {
   })
 })
 
-test('a body that is cut off is no value', async () => {
+test('a truncated body is not stored', async () => {
   const site = new Site()
   const incoming = Object.assign(new PassThrough(), requestOf('PUT', '/kv/x'))
   incoming.write('half of i')
@@ -409,7 +409,7 @@ test('a body that is cut off is no value', async () => {
   expect(site.taken).toBe(0)
 })
 
-test('a client that hangs up is forgotten', async () => {
+test('a client that disconnects is forgotten', async () => {
   const site = new Site()
   const outgoing = new EventEmitter()
   site.send('PUT', '/kv/x', { body: 'a' }, outgoing)
@@ -419,7 +419,7 @@ test('a client that hangs up is forgotten', async () => {
   expect(site.single.service.gauge().clients).toBe(0)
 })
 
-test('HEAD is answered as GET is', async () => {
+test('HEAD gets the same status and headers as GET', async () => {
   const site = new Site()
   const put = await site.ask('PUT', '/kv/x', { body: 'abc' })
   const head = await site.ask('HEAD', '/kv/x')
@@ -428,7 +428,7 @@ test('HEAD is answered as GET is', async () => {
   expect((await site.ask('HEAD', '/kv/y')).status).toBe(404)
 })
 
-test('OPTIONS says what there is, and anything else is 405', async () => {
+test('OPTIONS lists the allowed methods, and any other method is 405', async () => {
   const site = new Site()
   for (const [path, allow] of [
     ['/kv/x', 'GET, PUT, POST, DELETE, HEAD, OPTIONS'],
@@ -448,13 +448,13 @@ test('OPTIONS says what there is, and anything else is 405', async () => {
   expect(site.isBlocked).toBe(false)
 })
 
-test('there is nothing at other paths', async () => {
+test('an unknown path is 404', async () => {
   const response = await new Site().ask('GET', '/nowhere')
   expect(response.status).toBe(404)
-  expect(await errorOf(response)).toBe('there is nothing at /nowhere')
+  expect(await errorOf(response)).toBe('no such path: /nowhere')
 })
 
-test('a server shows its state, what it applied, and its figures', async () => {
+test('a server reports its status, applied changes and metrics', async () => {
   const site = new Site()
   expect(await (await site.ask('GET', '/status')).json()).toEqual({ id: 0 })
   expect(await (await site.ask('GET', '/applied')).text()).toBe(
@@ -470,7 +470,7 @@ test('a server shows its state, what it applied, and its figures', async () => {
   expect(text).toContain('kv_keys 1')
 })
 
-test('the test log comes as events, for as long as somebody listens', async () => {
+test('the test log streams as server-sent events while a client listens', async () => {
   const site = new Site()
   const response = await site.ask('GET', '/log')
   expect(response.headers.get('content-type')).toBe('text/event-stream')
@@ -481,12 +481,12 @@ test('the test log comes as events, for as long as somebody listens', async () =
   expect(await read()).toBe('data: {"event":"note"}\n\n')
   await reader.cancel()
   expect(site.lines.size).toBe(0)
-  // Whoever asks only for the head follows nothing.
+  // A HEAD request doesn't subscribe.
   await site.ask('HEAD', '/log')
   expect(site.lines.size).toBe(0)
 })
 
-test('who reads the log too slowly is cut off', async () => {
+test('a client that reads the log too slowly is disconnected', async () => {
   const site = new Site()
   const response = await site.ask('GET', '/log')
   const line = 'x'.repeat(1024 * 1024)
@@ -498,7 +498,7 @@ test('who reads the log too slowly is cut off', async () => {
   await expect(response.text()).rejects.toThrow('too slow')
 })
 
-test('what a turn says is made into bytes once, however many read it', async () => {
+test('log lines are encoded once per turn and shared by all readers', async () => {
   const site = new Site()
   const open = async () => {
     const incoming = Object.assign(Readable.from([]), requestOf('GET', '/log'))
@@ -513,7 +513,7 @@ test('what a turn says is made into bytes once, however many read it', async () 
   expect(other).toBe(one)
 })
 
-test('a server can be cut off from its peers, and let back', async () => {
+test('a server can be isolated from its peers and reconnected', async () => {
   const site = new Site()
   expect(await (await site.ask('POST', '/block')).json()).toEqual({ blocked: true })
   expect(site.isBlocked).toBe(true)
@@ -521,7 +521,7 @@ test('a server can be cut off from its peers, and let back', async () => {
   expect(site.isBlocked).toBe(false)
 })
 
-test('requests for another host are refused: the name may lead here by a trick', async () => {
+test('an unknown Host is rejected, to prevent DNS rebinding', async () => {
   const site = new Site()
   const as = (host: string) => site.ask('GET', '/status', headers(['host', host]))
   for (const host of [
@@ -544,12 +544,12 @@ test('requests for another host are refused: the name may lead here by a trick',
     const response = await as(host)
     expect(response.status).toBe(status)
     const error = await errorOf(response)
-    expect(error).toContain(`and not ${host}`)
+    expect(error).toContain(`host not allowed: ${host}`)
     expect(error).not.toContain('Node-0')
   }
 })
 
-test('a page from elsewhere may not ask anything, unless it was allowed to', async () => {
+test('requests from other origins are rejected unless they are allowed', async () => {
   const site = new Site()
   for (const origin of ['http://evil.example', 'null', 'http://localhost.evil:1']) {
     for (const [method, path] of [
@@ -581,7 +581,7 @@ test('a page from elsewhere may not ask anything, unless it was allowed to', asy
   }
 })
 
-test('a page may not have this loaded as an image or a frame, and may link to it', async () => {
+test('other sites may link to the server, but not embed it as an image or frame', async () => {
   const site = new Site()
   const as = async (from: string, mode: string, dest: string) => {
     const pairs = {
@@ -594,7 +594,7 @@ test('a page may not have this loaded as an image or a frame, and may link to it
   for (const from of ['cross-site', 'same-site']) {
     const image = await as(from, 'no-cors', 'image')
     expect(image.status).toBe(403)
-    expect(await errorOf(image)).toContain('without its Origin')
+    expect(await errorOf(image)).toContain('need an Origin header')
     expect((await as(from, 'navigate', 'iframe')).status).toBe(403)
     expect((await as(from, 'navigate', 'document')).status).toBe(200)
   }
@@ -604,7 +604,7 @@ test('a page may not have this loaded as an image or a frame, and may link to it
   expect((await site.ask('GET', '/status', near)).status).toBe(200)
 })
 
-test('a browser that asks beforehand is told what it may send', async () => {
+test('a CORS preflight lists the allowed methods and headers', async () => {
   const site = new Site()
   const asking = headers(
     ['origin', 'http://page.example:1'],

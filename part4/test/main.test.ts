@@ -1,4 +1,4 @@
-/** The command line: what is said, and the exit codes that tell it. */
+/** The CLI's output and exit codes. */
 import { createServer, type Server } from 'node:http'
 import { type AddressInfo, connect } from 'node:net'
 import { text } from 'node:stream/consumers'
@@ -6,9 +6,9 @@ import { request } from 'undici'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { eventually, ProcessCluster, Program, run } from './process-cluster.ts'
 
-/** In ms: far above what it takes, also on a machine with other things to do. */
+/** Generous enough for a busy machine. */
 const TIMEOUT_MS = 120_000
-/** So patient that its leader stays, however busy the machine is. */
+/** Timeouts long enough that the leader survives on a busy machine. */
 const PATIENT = ['--election-timeout', '1500-3000', '--timeout', '20']
 
 const LONG = ['--timeout', '30']
@@ -21,7 +21,7 @@ beforeAll(async () => {
 
 afterAll(() => cluster.remove())
 
-/** Asks the server that leads, or one that does not. */
+/** Runs a command against the current leader. */
 async function ask(...args: readonly string[]) {
   const leader = cluster.address(await cluster.leader())
   return run(...args, '--server', leader, '--timeout', '30')
@@ -32,10 +32,10 @@ async function follower(): Promise<string> {
   return cluster.address((leader + 1) % 3)
 }
 
-/** Answers every request with a status, or cuts it off. */
+/** Responds to every request with `status`, or drops the connection if it's null. */
 async function pretender(
   status: number | null,
-  text = '{"error":"so it is"}',
+  text = '{"error":"some reason"}',
 ): Promise<string> {
   const server: Server = createServer((incoming, outgoing) => {
     incoming.resume()
@@ -49,7 +49,7 @@ async function pretender(
   return `127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
-/** Tells verbs that run in this process whether they print on a terminal. */
+/** Controls whether in-process commands believe they're printing to a terminal. */
 function setTerminal(isTTY: boolean): void {
   for (const stream of [process.stdout, process.stderr]) {
     const before = stream.isTTY
@@ -61,11 +61,11 @@ function setTerminal(isTTY: boolean): void {
 }
 
 test(
-  'put, get, append, delete: done is 0, and so is what it prints',
+  'put, get, append and delete exit with 0 and print their results',
   async () => {
     expect(await ask('put', 'x', 'a')).toMatchObject({
       code: 0,
-      output: expect.stringMatching(/^version \d+, before: nothing\n$/),
+      output: expect.stringMatching(/^version \d+, previous: nothing\n$/),
       errors: '',
     })
     const append = await ask('append', 'x', 'b', '--json')
@@ -78,23 +78,23 @@ test(
     expect(JSON.parse(get.output)).toEqual({ key: 'x', value: 'ab', version })
     expect(await ask('delete', 'x')).toMatchObject({
       code: 0,
-      output: expect.stringContaining('before: "ab"'),
+      output: expect.stringContaining('previous: "ab"'),
     })
   },
   TIMEOUT_MS,
 )
 
 test(
-  'not done is 1: there is no such key, or the condition does not hold',
+  'a missing key or a failed condition exits with 1 (not done)',
   async () => {
-    const absent = 'not done: there is no key none\n'
+    const absent = 'not done: key not found: none\n'
     expect(await ask('get', 'none')).toMatchObject({ code: 1, errors: absent })
     expect(await ask('delete', 'none')).toMatchObject({ code: 1, errors: absent })
     const put = await ask('put', 'none', 'v', '--if-version', '3')
     expect(put).toMatchObject({
       code: 1,
       output: '',
-      errors: 'not done: the condition does not hold: there is no such key\n',
+      errors: 'not done: condition failed: the key does not exist\n',
     })
     expect((await ask('put', 'cond', 'v', '--if-absent')).code).toBe(0)
     const again = await ask('put', 'cond', 'v', '--if-absent', '--json')
@@ -105,7 +105,7 @@ test(
 )
 
 test(
-  'not done is 1: nobody is there, or the server refuses',
+  'an unreachable server or a rejected request exits with 1 (not done)',
   async () => {
     const nobody = await run(
       'put',
@@ -123,27 +123,27 @@ test(
     const block = await run('block', '--server', '127.0.0.1:1')
     expect(block).toMatchObject({ code: 1, errors: nobody.errors })
     const refused = await run('put', 'x', 'v', '--server', await pretender(413))
-    expect(refused).toMatchObject({ code: 1, errors: 'not done: so it is\n' })
+    expect(refused).toMatchObject({ code: 1, errors: 'not done: some reason\n' })
     const other = await pretender(200, '<!doctype html>')
     const status = await run('status', '--server', other)
-    const sentence = `${other} does not answer as a server of this part does`
+    const sentence = `unexpected response from ${other}; is it a server of this part?`
     expect(status).toMatchObject({ code: 1, errors: `not done: ${sentence}\n` })
   },
   TIMEOUT_MS,
 )
 
 test(
-  'unknown is 3: cut off before there was an answer, or the server does not know',
+  'a dropped connection or a 504 exits with 3 (unknown)',
   async () => {
     const address = await pretender(null)
     const cutOff = await run('put', 'x', 'v', '--server', address)
     expect(cutOff.code).toBe(3)
-    expect(cutOff.errors).toMatch(/^unknown: .* was cut off/)
+    expect(cutOff.errors).toMatch(/^unknown: .* dropped the connection/)
     const unknown = await run('append', 'x', 'v', '--server', await pretender(504))
-    expect(unknown).toMatchObject({ code: 3, errors: 'unknown: so it is\n' })
+    expect(unknown).toMatchObject({ code: 3, errors: 'unknown: some reason\n' })
     const blocked = await run('block', '--server', address)
     expect(blocked).toMatchObject({ code: 3, errors: cutOff.errors })
-    // A read is asked again, until there is no more time.
+    // A read is retried until the timeout.
     const get = await run('get', 'x', '--server', address, '--timeout', '1')
     expect(get.code).toBe(3)
   },
@@ -151,7 +151,7 @@ test(
 )
 
 test(
-  'bad usage is 2, and says how it is meant',
+  'invalid usage exits with 2 and a one-line explanation',
   async () => {
     const all = [
       [['put'], "missing required argument 'key'"],
@@ -161,7 +161,7 @@ test(
       [['get', 'x', '--server', '127.0.0.1:99999'], 'It must be HOST:PORT'],
       [['serve', '--id', '0', '--cluster', '0=10.0.0.1:1/2'], '--insecure'],
       [['serve', '--id', '1', '--cluster', '0=127.0.0.1:1/2'], 'has no server 1'],
-      [['serve', '--id', '0', '--election-timeout', '20-40'], 'It must begin at 100'],
+      [['serve', '--id', '0', '--election-timeout', '20-40'], 'It must start at 100'],
     ] as const
     for (const [args, sentence] of all) {
       const { code, output, errors } = await run(...args)
@@ -174,22 +174,22 @@ test(
 )
 
 test(
-  'any server will do: it says who leads',
+  'a follower redirects the CLI, which reports the leader',
   async () => {
     const server = await follower()
     const leader = cluster.address(await cluster.leader())
-    // An address can be a URL, and stand before what is asked for.
+    // The address may be a URL, and may come before the arguments.
     const put = await run('put', '--server', `http://${server}/`, 'way', 'v', ...LONG)
     expect(put).toMatchObject({
       code: 0,
-      errors: `${server} is not the leader; it redirects to ${leader}\n`,
+      errors: `${server} is not the leader; redirected to ${leader}\n`,
     })
   },
   TIMEOUT_MS,
 )
 
 test(
-  'with the addresses of several servers, it matters not if one is gone',
+  'with several --server addresses, one of them may be down',
   async () => {
     const servers = ['--server', '127.0.0.1:1', '--server', cluster.address(0)]
     expect(await run('put', 'way', 'w', ...servers, ...LONG)).toMatchObject({ code: 0 })
@@ -198,14 +198,14 @@ test(
 )
 
 test(
-  'a value comes from standard input where there is none on the command line',
+  'a value that is omitted is read from stdin',
   async () => {
     const server = cluster.address(await cluster.leader())
     const put = new Program(['put', 'fed', '--server', server, '--timeout', '30'])
     put.feed('line 1\nline 2\n')
     expect((await put.ended).code).toBe(0)
     expect((await ask('get', 'fed')).output).toBe('line 1\nline 2\n\n')
-    // A mark of the byte order is text like any other.
+    // A byte order mark is ordinary text.
     const marked = new Program(['append', 'fed', '--server', server, '--timeout', '30'])
     marked.feed('\ufeffline 3')
     expect((await marked.ended).code).toBe(0)
@@ -214,14 +214,14 @@ test(
     other.feed(Buffer.from([0xff, 0xfe]))
     expect(await other.ended).toMatchObject({
       code: 2,
-      errors: 'error: the value read is not valid UTF-8 text\n',
+      errors: 'error: the value on stdin is not valid UTF-8\n',
     })
   },
   TIMEOUT_MS,
 )
 
 test(
-  'list shows pairs, in order',
+  'list prints pairs in key order',
   async () => {
     await ask('put', 'list/b', '2')
     await ask('put', 'list/a', '1')
@@ -234,7 +234,7 @@ test(
 )
 
 test(
-  'keys and values cannot command a terminal or forge a line; a pipe gets them exactly',
+  'control characters are escaped in a terminal and preserved in a pipe',
   async () => {
     const key = 'wild/\u001b[2J\n9'
     const value = '\u009b2J\t\n\u007f'
@@ -250,32 +250,32 @@ test(
     })
     setTerminal(false)
     expect(await printed()).toEqual({
-      put: expect.stringContaining('before: "\u009b2J\\t\\n\u007f"\n'),
+      put: expect.stringContaining('previous: "\u009b2J\\t\\n\u007f"\n'),
       get: `${value}\n`,
       raw: value,
       json: expect.stringContaining('"value":"\u009b2J\\t\\n\u007f"'),
       list: `${key}\t${value}\n`,
       print: expect.stringContaining(` put ${key} "\u009b2J\\t\\n\u007f"\n`),
-      absent: `not done: there is no key ${key}9\n`,
+      absent: `not done: key not found: ${key}9\n`,
     })
     setTerminal(true)
     const shown = 'wild/␛[2J␊9'
     expect(await printed()).toEqual({
-      put: expect.stringContaining('before: "\\u009b2J\\t\\n\\u007f"\n'),
-      // Nothing else is printed, so that its lines can stay lines.
+      put: expect.stringContaining('previous: "\\u009b2J\\t\\n\\u007f"\n'),
+      // The value is the only output, so its newlines can stay.
       get: '\\u009b2J\t\n\\u007f\n',
       raw: value,
       json: expect.stringContaining('"value":"\\u009b2J\\t\\n\\u007f"'),
       list: `${shown}\t\\u009b2J␉␊\\u007f\n`,
       print: expect.stringContaining(` put ${shown} "\\u009b2J\\t\\n\\u007f"\n`),
-      absent: `not done: there is no key ${shown}9\n`,
+      absent: `not done: key not found: ${shown}9\n`,
     })
   },
   TIMEOUT_MS,
 )
 
 test(
-  'messages appended at any server are counted and printed in order by each',
+  'every server counts and prints the same appends in the same order',
   async () => {
     for (const [i, server] of cluster.addresses.entries()) {
       await run('append', 'toy', `${i}`, '--server', server, '--timeout', '30')
@@ -289,7 +289,7 @@ test(
       const print = await run('print', 'toy', '--server', server)
       expect(print.output).toMatch(expected)
       printed.add(print.output)
-      // And by `serve --print` on its own standard output.
+      // `serve --print` writes the same lines to the server's stdout.
       const ofServer = cluster.program(id).said
       const lines = ofServer.split('\n').filter((line) => line.includes(' toy '))
       expect(`${lines.join('\n')}\n`).toBe(print.output)
@@ -302,7 +302,7 @@ test(
 )
 
 test(
-  'status shows the state of a server, and what it knows of its peers',
+  'status shows the state of a server and its peers',
   async () => {
     await ask('put', 'x', 'v')
     const leader = await cluster.leader()
@@ -321,7 +321,7 @@ test(
 )
 
 test(
-  'block cuts a server off from its peers, both ways, and unblock lets it back',
+  'block isolates a server in both directions, and unblock reconnects it',
   async () => {
     const server = await follower()
     const id = cluster.addresses.indexOf(server)
@@ -331,7 +331,7 @@ test(
     const behind = await run('get', 'x', '--stale', '--server', server)
     expect(behind.output).not.toBe('while it is away\n')
     expect((await run('unblock', '--server', server)).code).toBe(0)
-    await eventually('it does not come back', async () => {
+    await eventually('the server did not catch up', async () => {
       const { output } = await run('get', 'x', '--stale', '--server', server)
       return output === 'while it is away\n' || null
     })
@@ -340,7 +340,7 @@ test(
 )
 
 test(
-  'two servers do not share a folder, nor an address',
+  "two servers can't share a data directory or an address",
   async () => {
     const other = ['serve', '--id', '0', '--cluster', '0=127.0.0.1:1/2']
     const folder = await run(...other, '--data', cluster.data(0))
@@ -355,7 +355,7 @@ test(
 )
 
 test(
-  'HEAD says how long a value is, and not the value',
+  'HEAD returns the length of a value without the value',
   async () => {
     await ask('put', 'x', 'abc')
     const url = `http://${cluster.address(await cluster.leader())}/kv/x`
@@ -368,7 +368,7 @@ test(
 )
 
 test(
-  'what is no HTTP request is answered with a sentence',
+  'invalid HTTP gets a JSON error',
   async () => {
     const [host, port] = cluster.address(0).split(':')
     for (const [sent, status] of [
@@ -387,7 +387,7 @@ test(
 )
 
 test(
-  'the test log of a server can be followed while it runs',
+  'the test log of a running server can be streamed',
   async () => {
     const { body } = await request(`http://${cluster.address(0)}/log`)
     let text = ''

@@ -1,4 +1,4 @@
-/** Servers as processes of their own, as `./raft.sh part4 serve` starts them. */
+/** Runs servers as separate processes, the way `./raft.sh part4 serve` starts them. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -14,11 +14,11 @@ import type { Member } from '../src/operation/members.ts'
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const MAIN = fileURLToPath(new URL('../src/operation/main.ts', import.meta.url))
 
-/** How often to look whether something has come about, and for how long, in ms. */
+/** How often and for how long `eventually` polls. */
 const LOOK_INTERVAL_MS = 20
 const LOOK_TIMEOUT_MS = 90_000
 
-/** As far as tests look at it. */
+/** The fields of `GET /status` that tests use. */
 export interface Status {
   readonly id: number
   readonly term: number
@@ -32,7 +32,7 @@ export interface Status {
   readonly blocked: boolean
 }
 
-/** How a process ended, and what it said. */
+/** How a process exited, and what it printed. */
 export interface Ending {
   readonly code: number | null
   readonly signal: NodeJS.Signals | null
@@ -40,23 +40,23 @@ export interface Ending {
   readonly errors: string
 }
 
-/** As raft.sh starts it. */
+/** The same arguments that raft.sh uses. */
 const START = ['--max-semi-space-size=64', 'tools/bin/start.js', MAIN]
 
-/** A program of this part, from its start to its end. */
+/** One run of this part's CLI, as a child process. */
 export class Program {
   readonly ended: Promise<Ending>
   private readonly child: ChildProcess
   private output = ''
   private errors = ''
 
-  /** @param fileLimitKiB the most that its files may hold. */
+  /** @param fileLimitKiB the maximum size of any file that it writes. */
   constructor(args: readonly string[], fileLimitKiB?: number) {
     const node = [process.execPath, ...START, ...args]
     const limit = ['bash', '-c', `ulimit -f ${fileLimitKiB}; exec "$0" "$@"`]
     const [command = '', ...rest] =
       fileLimitKiB === undefined ? node : [...limit, ...node]
-    // tsx keeps what it compiled in files: they must not be cut by the limit.
+    // The limit would truncate the files in tsx's cache.
     const env = { ...process.env, ...(fileLimitKiB && { TSX_DISABLE_CACHE: '1' }) }
     this.child = spawn(command, rest, { cwd: ROOT, env, stdio: 'pipe' })
     this.child.stdout?.on('data', (text) => {
@@ -78,7 +78,7 @@ export class Program {
     return this.child.pid as number
   }
 
-  /** What it reads, whole. */
+  /** Writes the whole input, and closes stdin. */
   feed(input: string | Buffer): void {
     this.child.stdin?.end(input)
   }
@@ -89,12 +89,13 @@ export class Program {
   }
 }
 
-/** Those that have been run as a process of their own. */
+/** Commands that have already run once as a child process. */
 const verbs = new Set<string>()
 
 /**
- * Runs a verb to its end. A server is always a process of its own. Any other verb is one only
- * the first time, which shows how it ends: in the test's process it takes milliseconds.
+ * Runs a command to completion. `serve` always gets its own process. Other commands get
+ * one only the first time, to check how they exit, and then run in the test's process,
+ * which takes milliseconds.
  */
 export async function run(...args: readonly string[]): Promise<Ending> {
   const [verb = ''] = args
@@ -106,7 +107,7 @@ export async function run(...args: readonly string[]): Promise<Ending> {
   return { code: exitCode, signal: null, output: stdout, errors: stderr }
 }
 
-/** Waits until `look` gives something else than null. @throws when it takes too long. */
+/** Polls until the result isn't null. @throws on timeout. */
 export async function eventually<T>(
   what: string,
   look: () => Promise<T | null>,
@@ -117,13 +118,13 @@ export async function eventually<T>(
     if (found !== null) return found
     await sleep(LOOK_INTERVAL_MS)
   }
-  throw new Error(`${what}: not within ${LOOK_TIMEOUT_MS / 1000} s`)
+  throw new Error(`${what} (waited ${LOOK_TIMEOUT_MS / 1000} s)`)
 }
 
-/** Some servers, each with its folder; they keep their addresses. */
+/** Server processes with their own data directories and fixed addresses. */
 export class ProcessCluster {
   readonly members: readonly Member[]
-  /** Of `--cluster`. */
+  /** The value of `--cluster`. */
   readonly list: string
   private readonly folder = mkdtempSync(join(tmpdir(), 'raft-part4-'))
   private readonly programs = new Map<number, Program>()
@@ -143,10 +144,10 @@ export class ProcessCluster {
     try {
       for (const id of cluster.ids) cluster.launch(id)
       await cluster.leader()
-      // Those that it does not need may still be starting.
+      // Servers outside the quorum may still be starting.
       await cluster.converged()
     } catch (error) {
-      // Nobody else knows yet that it is there to be removed.
+      // The caller has no handle yet, so it can't clean up.
       await cluster.remove()
       throw error
     }
@@ -181,7 +182,7 @@ export class ProcessCluster {
     return this.programs.get(id) as Program
   }
 
-  /** Begins a life with what is in the server's folder. */
+  /** Starts or restarts a server from its data directory. */
   launch(id: number, fileLimitKiB?: number): Program {
     const own = ['serve', '--id', `${id}`, '--cluster', this.list]
     const args = [...own, '--data', this.data(id), ...this.args]
@@ -190,13 +191,13 @@ export class ProcessCluster {
     return program
   }
 
-  /** Another one at the same addresses, with a folder of its own. */
+  /** Starts a second server at the same addresses, with its own data directory. */
   launchTwin(id: number): Program {
     const own = ['serve', '--id', `${id}`, '--cluster', this.list]
     return new Program([...own, '--data', `${this.data(id)}-twin`])
   }
 
-  /** Null from one that does not run. */
+  /** Null if the server isn't running. */
   async status(id: number): Promise<Status | null> {
     try {
       const { body } = await request(`http://${this.address(id)}/status`)
@@ -206,7 +207,7 @@ export class ProcessCluster {
     }
   }
 
-  /** Who leads, in a term that no other is beyond. Waits for an election. */
+  /** Waits for a leader in the highest term, and returns its ID. */
   async leader(): Promise<number> {
     return eventually('no leader was elected', async () => {
       const all = await Promise.all(this.ids.map((id) => this.status(id)))
@@ -218,7 +219,7 @@ export class ProcessCluster {
     })
   }
 
-  /** Waits until every server has applied as much. */
+  /** Waits until every server has applied the whole log. */
   async converged(): Promise<void> {
     await eventually('the servers did not converge', async () => {
       const all = await Promise.all(this.ids.map((id) => this.status(id)))
@@ -227,7 +228,7 @@ export class ProcessCluster {
     })
   }
 
-  /** Kills what still runs, and removes all files. */
+  /** Kills the remaining processes and deletes all files. */
   async remove(): Promise<void> {
     await Promise.all([...this.programs.values()].map((program) => program.kill()))
     rmSync(this.folder, { recursive: true })

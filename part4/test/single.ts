@@ -1,4 +1,4 @@
-/** A service on a cluster of one server, in virtual time: it leads after an election. */
+/** A service on a single-server cluster, in virtual time. */
 import { silentLogger, VirtualClock } from 'tools/lab'
 import { ConsensusModule } from '../src/raft.ts'
 import { KeyValueService, type KeyValueServiceOptions } from '../src/service.ts'
@@ -13,7 +13,6 @@ class CountingStorage extends MemoryStorage {
   }
 }
 
-/** No election takes longer, in ms. */
 const ELECTED_MS = 400
 
 export class Single {
@@ -40,7 +39,7 @@ export class Single {
     })
   }
 
-  /** Leads from now on. */
+  /** Starts the server, and advances the clock until it's the leader. */
   elect(): this {
     this.consensus.start()
     this.clock.advance(ELECTED_MS)

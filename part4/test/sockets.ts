@@ -1,4 +1,4 @@
-/** In real time: a server's HTTP on a socket, and clients that call it there. */
+/** Real HTTP servers and clients, for scenarios that run in real time. */
 import { once } from 'node:events'
 import { createServer, type Server as HttpServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -15,11 +15,11 @@ import type { KeyValueNode } from './lab.ts'
 
 export { Server } from '../src/server.ts'
 
-/** What serve.ts puts around a service, without a process of its own. */
+/** The HTTP layer that serve.ts puts around a service, but in this process. */
 export class HttpFront {
   private readonly server: HttpServer
 
-  /** @param addresses of all servers by their ids, as they become known. */
+  /** @param addresses every server's address by ID, filled in as they start. */
   constructor({ service, consensus }: KeyValueNode, addresses: Map<number, string>) {
     const app = createApp({
       service,
@@ -40,14 +40,14 @@ export class HttpFront {
     this.server = createServer(listenerOf(app, ({ message }) => fail(500, message)))
   }
 
-  /** @returns where it listens: at a port of its choice if none is given. */
+  /** @returns the bound address. The default is any free port. */
   async listen(address = '127.0.0.1:0'): Promise<string> {
     this.server.listen(Number(address.split(':')[1]), '127.0.0.1')
     await once(this.server, 'listening')
     return `127.0.0.1:${(this.server.address() as AddressInfo).port}`
   }
 
-  /** Whoever waits is cut off, as when a process ends. */
+  /** Drops waiting clients, as if the process had exited. */
   async close(): Promise<void> {
     if (!this.server.listening) return
     const closed = once(this.server, 'close')
@@ -57,7 +57,7 @@ export class HttpFront {
   }
 }
 
-/** HTTP over the world's network: what that loses does not arrive. */
+/** Real HTTP, subject to the faults of the test's network. */
 export class CarriedTransport implements Transport {
   private readonly http = new HttpTransport()
   private readonly place: Place
@@ -70,7 +70,7 @@ export class CarriedTransport implements Transport {
   }
 
   send(server: string, operation: Operation, options: SendOptions): Promise<Reply> {
-    // The run is over: code that awaits stands still where it is.
+    // The run is over, so leave the caller suspended forever.
     if (this.isClosed) return new Promise(() => {})
     const { carry, clock } = this.place
     const to = this.idOf(server)
@@ -80,12 +80,12 @@ export class CarriedTransport implements Transport {
         options.signal.removeEventListener('abort', giveUp)
         resolve(reply)
       }
-      const giveUp = () => end({ outcome: 'unknown', reason: 'there was no answer' })
+      const giveUp = () => end({ outcome: 'unknown', reason: 'there was no response' })
       const timer = clock.setTimeout(giveUp, SILENCE_MS)
       options.signal.addEventListener('abort', giveUp)
       let hasArrived = false
       carry('there', to, async () => {
-        // A connection hands over once what the network has repeated.
+        // TCP delivers a duplicated packet only once.
         if (hasArrived) return
         hasArrived = true
         const reply = await this.http.send(server, operation, options)

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { areNear, parseMembers } from '../src/operation/members.ts'
 
-test('a cluster is its servers: id, host, Raft’s port, HTTP’s port', () => {
+test('a member has an ID, a host, a Raft port and an HTTP port', () => {
   expect(
     parseMembers('0=127.0.0.1:7000/8000,5=[::1]:7001/8001, 6=db-1.local:1/2'),
   ).toEqual([
@@ -11,7 +11,7 @@ test('a cluster is its servers: id, host, Raft’s port, HTTP’s port', () => {
   ])
 })
 
-test('what is no cluster is refused, with an example', () => {
+test('an invalid cluster is rejected with an example', () => {
   for (const text of [
     '',
     'here',
@@ -25,13 +25,13 @@ test('what is no cluster is refused, with an example', () => {
   }
 })
 
-test('no two servers share an id or an address, nor Raft and HTTP a port', () => {
-  expect(() => parseMembers('0=h:1/2,0=h:3/4')).toThrow('the cluster has 0 twice')
-  expect(() => parseMembers('0=h:1/2,1=h:3/2')).toThrow('the cluster has h:2 twice')
-  expect(() => parseMembers('0=h:1/1')).toThrow('the cluster has h:1 twice')
+test('duplicate IDs and addresses are rejected', () => {
+  expect(() => parseMembers('0=h:1/2,0=h:3/4')).toThrow('the cluster lists 0 twice')
+  expect(() => parseMembers('0=h:1/2,1=h:3/2')).toThrow('the cluster lists h:2 twice')
+  expect(() => parseMembers('0=h:1/1')).toThrow('the cluster lists h:1 twice')
 })
 
-test('a cluster is near when nobody else can read what it says', () => {
+test('a cluster counts as local only if every member is on loopback', () => {
   expect(areNear(parseMembers('0=127.0.0.1:1/2,1=localhost:3/4,2=[::1]:5/6'))).toBe(true)
   expect(areNear(parseMembers('0=127.0.0.1:1/2,1=10.0.0.1:3/4'))).toBe(false)
 })

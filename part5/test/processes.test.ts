@@ -1,4 +1,4 @@
-/** Real processes over HTTP, real kills, real files; always in real time. */
+/** Real processes, kills and files, over HTTP. These tests always run in real time. */
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -13,13 +13,13 @@ import { HttpTransport, realClock } from '../src/operation/transport.ts'
 import { eventually, ProcessCluster, type Program } from './process-cluster.ts'
 import { Recorder } from './recorder.ts'
 
-/** How often the leader is killed, and what must be done between two kills. */
+/** How often to kill the leader, and how many operations must complete in between. */
 const KILLS = 20
 const DONE_PER_KILL = 100
 const CLIENTS = 8
 const KEYS = ['a', 'b', 'c', 'd']
 
-/** In ms: far above what it takes, also on a machine with other things to do. */
+/** Generous enough for a busy machine. */
 const TIMEOUT_MS = 240_000
 const JUDGED_MS = 60_000
 
@@ -40,9 +40,9 @@ function newClient(servers: readonly string[], timeoutMs = 10_000): KeyValueClie
 }
 
 /**
- * Clients that ask for one thing after the other, at random, until stopped. They write to
- * other keys after each kill, and read all: of one key, few changes stay unknown then, and
- * it can be judged in what order they came.
+ * Clients that run random operations until stopped. After each kill they write to new
+ * keys but still read the old ones. That leaves few unknown outcomes per key, which
+ * keeps the linearizability check tractable.
  */
 class Load {
   readonly recorder = new Recorder(new ClientHistory(), () => realClock.now())
@@ -56,11 +56,11 @@ class Load {
     this.all = Array.from({ length: count }, (_, id) => this.run(id, newClient(servers)))
   }
 
-  /** Waits until that much more is done. */
+  /** Waits until `count` more operations have completed. */
   async more(count: number): Promise<void> {
     this.period += 1
     const enough = this.done + count
-    await eventually(`${count} more done`, async () => this.done >= enough || null)
+    await eventually(`${count} more operations did not complete`, async () => this.done >= enough || null)
   }
 
   async stop(): Promise<void> {
@@ -80,7 +80,7 @@ class Load {
     }
   }
 
-  /** Every value is another, so that what is read tells which write it was. */
+  /** Values are unique, so each read identifies the write that it saw. */
   private draw(random: Random, seen: number): Operation {
     const name = KEYS[Math.floor(random() * KEYS.length)] as string
     const chance = random()
@@ -103,9 +103,9 @@ async function judge({ recorder }: Load, file: string): Promise<string> {
   return check(history, { model: 'kv', split: true, limits }).verdict
 }
 
-/** Here, done twice is the same as done once: so what is unknown can be asked again. */
+/** Retries after an unknown outcome, so the change must be idempotent. */
 async function insist<T>(change: () => Promise<T>): Promise<T> {
-  return eventually('no change was made', async () => {
+  return eventually('the write did not succeed', async () => {
     try {
       return await change()
     } catch (error) {
@@ -115,7 +115,7 @@ async function insist<T>(change: () => Promise<T>): Promise<T> {
   })
 }
 
-/** What a server has applied, key by key. */
+/** The keys and values in a server's local state. */
 async function heldBy(address: string): Promise<string> {
   const { body } = await request(`http://${address}/kv?consistency=stale`)
   return body.text()
@@ -128,7 +128,7 @@ async function expectAllTheSame(cluster: ProcessCluster): Promise<void> {
   for (const other of others) expect(other).toBe(first)
 }
 
-/** For tests whose servers need no options, and all run again at the end. */
+/** Shared by tests that use default options and leave every server running. */
 let shared: ProcessCluster
 
 beforeAll(async () => {
@@ -138,7 +138,7 @@ beforeAll(async () => {
 afterAll(() => shared.remove())
 
 test(
-  'what clients saw can be explained when kill -9 meets the leader 20 times',
+  'the history is linearizable when the leader is killed with SIGKILL 20 times',
   async () => {
     const cluster = shared
     const load = new Load(cluster.addresses, CLIENTS)
@@ -148,7 +148,7 @@ test(
       await cluster.program(id).kill()
       cluster.launch(id)
     }
-    // A server that forgot is put right by the others; not when all have to remember.
+    // Peers can repair one server's lost data, so also kill them all at once.
     await load.more(DONE_PER_KILL)
     await Promise.all(cluster.ids.map((id) => cluster.program(id).kill()))
     for (const id of cluster.ids) cluster.launch(id)
@@ -163,7 +163,7 @@ test(
 )
 
 test(
-  'what was done is there when all servers start again',
+  'completed writes survive a restart of every server',
   async () => {
     const cluster = shared
     const client = newClient(cluster.addresses)
@@ -178,9 +178,9 @@ test(
   TIMEOUT_MS,
 )
 
-// Not as in part4: a client would go on to the others, and reads wait for a majority.
+// Not as in part4: a client would try other servers, and reads wait for a quorum.
 test(
-  'a leader cut off from its peers does not know what becomes of a command',
+  'a write to an isolated leader has an unknown outcome',
   async () => {
     const cluster = await startCluster(3, ['--timeout', '1'])
     const leader = await cluster.leader()
@@ -191,7 +191,7 @@ test(
 
     const others = cluster.addresses.filter((_, id) => id !== leader)
     await insist(() => newClient(others).put('x', 'kept'))
-    // Its own state is a past one, and it does not know: so it must not answer from it.
+    // Its state is stale and it can't know that, so it must not serve the read.
     expect((await request(`${there}/kv/x`)).statusCode).toBe(503)
     const stale = await request(`${there}/kv/x?consistency=stale`)
     expect(stale.statusCode).toBe(404)
@@ -206,14 +206,14 @@ test(
 )
 
 test(
-  'at SIGTERM a server answers who waits, takes no more, and gives back its folder',
+  'on SIGTERM a server replies to waiting clients, closes, and releases its data',
   async () => {
     const cluster = shared
     const leader = await cluster.leader()
     const address = cluster.address(leader)
     await request(`http://${address}/block`, { method: 'POST' })
     const waiting = request(`http://${address}/kv/x`, { method: 'PUT', body: '1' })
-    await eventually('nobody waits', async () =>
+    await eventually('the request did not arrive', async () =>
       (await cluster.status(leader))?.clients === 1 ? true : null,
     )
     const log = await request(`http://${address}/log`)
@@ -226,15 +226,14 @@ test(
     await cut
     await expect(request(`http://${address}/status`)).rejects.toThrow('ECONNREFUSED')
     cluster.launch(leader)
-    await eventually('it does not start again', () => cluster.status(leader))
+    await eventually('the server did not restart', () => cluster.status(leader))
   },
   TIMEOUT_MS,
 )
 
-/** How much a small disk holds. */
 const SMALL_DISK_KIB = 40
 
-/** Starts a server where its log has no room for much: a small disk if that can be had. */
+/** Starts a server with little room for its log: on a small tmpfs if possible. */
 function launchOnSmallDisk(cluster: ProcessCluster, id: number): Program {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) {
     return cluster.launch(id, SMALL_DISK_KIB)
@@ -249,20 +248,20 @@ function launchOnSmallDisk(cluster: ProcessCluster, id: number): Program {
 }
 
 test(
-  'a server whose disk is full says so and ends, and what was done is not lost',
+  'a server with a full disk reports it and exits, losing no completed writes',
   async () => {
     const cluster = await startCluster(3)
     const id = await cluster.leader()
     await cluster.program(id).kill()
     const program = launchOnSmallDisk(cluster, id)
-    await eventually('it does not start', () => cluster.status(id))
+    await eventually('the server did not start', () => cluster.status(id))
 
     const load = new Load(cluster.addresses, CLIENTS)
     const { code, errors } = await program.ended
     expect(code).toBe(1)
     expect(errors).toMatch(/cannot write .*raft\.log: (ENOSPC|EFBIG)/)
     expect(errors).not.toContain('    at ')
-    // The others go on without it.
+    // The others continue without it.
     await load.more(DONE_PER_KILL)
     await load.stop()
     expect(await judge(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
@@ -270,9 +269,9 @@ test(
   TIMEOUT_MS,
 )
 
-// Not as in part4: the client has a session before.
+// Not as in part4: the client opens a session first.
 test(
-  'a stopped leader is replaced, and what it took is unknown',
+  'a paused leader is replaced, and a write sent to it has an unknown outcome',
   async () => {
     const cluster = shared
     const leader = await cluster.leader()
@@ -285,7 +284,7 @@ test(
     await insist(() => others.put('x', '2'))
     process.kill(cluster.program(leader).pid, 'SIGCONT')
     await expectAllTheSame(cluster)
-    // A command that nobody took any more, or one that came before the other.
+    // The first write was either dropped or ordered before the second.
     expect(await others.get('x')).toMatchObject({ value: '2' })
   },
   TIMEOUT_MS,

@@ -1,4 +1,4 @@
-/** A new user's way: the lines that start three servers, and use them, are in part 4's README. */
+/** Runs the commands in part 4's README that start and use a cluster. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -14,12 +14,12 @@ const PART = basename(dirname(import.meta.dirname))
 const RAFT = fileURLToPath(new URL('../../raft.sh', import.meta.url))
 const BLOCK = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
 
-/** A leader stays, however busy the machine is. */
+/** Timeouts long enough that the leader survives on a busy machine. */
 const PATIENT = '--election-timeout 1500-3000'
 
 const TIMEOUT_MS = 120_000
 
-/** What is typed, and what is printed, of all blocks. */
+/** Splits console blocks into commands and expected output. */
 function readBlocks(): { typed: string[]; printed: string[] } {
   const blocks = [
     ...readFileSync(README, 'utf8').replaceAll('part4', PART).matchAll(BLOCK),
@@ -30,7 +30,7 @@ function readBlocks(): { typed: string[]; printed: string[] } {
   return { typed: typed.map((line) => line.slice(2)), printed }
 }
 
-/** The same lines for a cluster at other ports: nobody knows who has those. */
+/** Rewrites the commands to use free ports, since the default ones may be taken. */
 async function elsewhere(lines: readonly string[]): Promise<string> {
   const ports = await freePorts(6)
   const members = [0, 1, 2].map((id) => `${id}=127.0.0.1:${ports[id]}/${ports[3 + id]}`)
@@ -41,7 +41,7 @@ async function elsewhere(lines: readonly string[]): Promise<string> {
       line
         .replaceAll('./raft.sh', `'${RAFT}'`)
         .replace(' serve ', ` serve ${PATIENT} --cluster ${members.join(',')} `)
-        // Longer than a reader waits: this machine may have other things to do.
+        // Wait longer than a reader would, because this machine may be busy.
         .replace('sleep 1', 'sleep 5')
         .replace(/ put .*$/, `$& --timeout 60 ${servers}`)
         .replaceAll(/:800([0-2])/g, (_, id) => `:${http[Number(id)]}`)
@@ -53,7 +53,7 @@ async function elsewhere(lines: readonly string[]): Promise<string> {
     .join('\n')
 }
 
-/** As in the chapters, `…` stands for any text: what is expected, if the line is so. */
+/** Returns `expected` if the line matches it. As in the chapters, `…` is a wildcard. */
 function expectedFor(line: string, expected = ''): string {
   const [before = '', after = ''] = expected.split('…')
   const isSo = expected.includes('…')
@@ -63,7 +63,7 @@ function expectedFor(line: string, expected = ''): string {
 }
 
 test(
-  'three lines start three servers, which lose nothing when their leader is killed',
+  "the README's commands start a cluster that loses nothing when its leader is killed",
   async () => {
     const folder = mkdtempSync(join(tmpdir(), 'raft readme '))
     const { typed, printed } = readBlocks()
@@ -74,7 +74,7 @@ test(
     })
     onTestFinished(() => {
       try {
-        // All that it started, whatever became of it.
+        // Kill the whole process group, however the test ended.
         process.kill(-(shell.pid as number), 'SIGKILL')
       } catch {}
       rmSync(folder, { recursive: true })

@@ -12,12 +12,12 @@ import { toCommand } from '../src/sessions.ts'
 import { Single } from './single.ts'
 
 interface Setup {
-  /** Who leads, as a server knows it that does not. */
+  /** Makes the server a follower that believes this server is the leader. */
   readonly leaderId?: number | null
   readonly limits?: Limits
 }
 
-/** A server of a cluster of three addresses; it leads if nothing else is said. */
+/** The HTTP app of one server out of three. It is the leader by default. */
 class Site {
   readonly single: Single
   readonly app: App
@@ -25,7 +25,7 @@ class Site {
   isBlocked = false
   leaderHeardMsAgo: number | null = 1_700
   whyNotReady: string | null = null
-  /** Of reads that a server asks the leader for: what to call with its answer. */
+  /** Callbacks for the ReadIndex requests that the server has sent to the leader. */
   readonly confirmations: ((index: number) => void)[] = []
   private readonly lastAtFirst: number
 
@@ -70,18 +70,18 @@ class Site {
     })
   }
 
-  /** How many entries came of what was asked. */
+  /** How many log entries the test's requests have added. */
   get taken(): number {
     return this.single.consensus.report().lastLogIndex - this.lastAtFirst
   }
 
-  /** Another leader's entry is committed: x is put. */
+  /** Applies a put of key x, as if another leader had committed it. */
   apply(index: number, value: string): void {
     const command = toCommand({ op: 'put', key: 'x', value, elapsed: 0 })
     this.single.service.apply({ index, term: 1, command })
   }
 
-  /** Asks, and lets time pass until there is an answer. */
+  /** Sends a request, and advances the clock until the response arrives. */
   async ask(method: string, path: string, init: RequestInit = {}): Promise<Response> {
     let answer: Response | null = null
     const asked = this.send(method, path, init).then((response) => {
@@ -95,7 +95,7 @@ class Site {
     return answer as unknown as Response
   }
 
-  /** Without waiting; `outgoing` says when the client has gone. */
+  /** Sends a request without advancing the clock. `outgoing` signals a disconnect. */
   async send(
     method: string,
     path: string,
@@ -120,7 +120,7 @@ function responseOf({ body, ...head }: Reply): Response {
   return new Response(stream || (body as string | null), head)
 }
 
-/** As they come from a socket. */
+/** Splits a body into chunks, as a socket would. */
 function* piecesOf(bytes: Buffer): Iterable<Buffer> {
   for (let at = 0; at < bytes.length; at += PIECE) yield bytes.subarray(at, at + PIECE)
 }
@@ -133,7 +133,7 @@ async function errorOf(response: Response): Promise<string> {
   return ((await response.json()) as { error: string }).error
 }
 
-// Not as in part4: a leader’s first entry is its own, and reads have none.
+// Not as in part4: a leader starts with a no-op entry, and reads skip the log.
 test('PUT sets, GET reads, POST appends, DELETE removes', async () => {
   const site = new Site()
   const put = await site.ask('PUT', '/kv/x', { body: 'a' })
@@ -152,7 +152,7 @@ test('PUT sets, GET reads, POST appends, DELETE removes', async () => {
 
   const remove = await site.ask('DELETE', '/kv/x')
   expect(await remove.json()).toEqual({ version: 4, previous: 'aä' })
-  expect(await errorOf(await site.ask('GET', '/kv/x'))).toBe('there is no key "x"')
+  expect(await errorOf(await site.ask('GET', '/kv/x'))).toBe('key not found: "x"')
   expect((await site.ask('GET', '/kv/x')).status).toBe(404)
   expect((await site.ask('DELETE', '/kv/x')).status).toBe(404)
 })
@@ -166,7 +166,7 @@ test('a value comes back byte for byte', async () => {
   }
 })
 
-test('keys are percent-encoded, whatever a URL would make of them', async () => {
+test('percent-encoded keys survive, even those that a URL parser would alter', async () => {
   const site = new Site()
   const keys = ['a/b', '..', '.', 'a b', '?', '%', '€', '#', 'a%2Fb', '+']
   for (const key of keys) {
@@ -182,7 +182,7 @@ test('keys are percent-encoded, whatever a URL would make of them', async () => 
   for (const { key, value } of pairs) expect(value).toBe(key)
 })
 
-test('what is no key is refused with a sentence', async () => {
+test('an invalid key is rejected with an explanation', async () => {
   const site = new Site()
   for (const [path, sentence] of [
     ['/kv/', 'a key must not be empty'],
@@ -200,7 +200,7 @@ test('what is no key is refused with a sentence', async () => {
   expect(site.taken).toBe(0)
 })
 
-test('what is no value is refused with a sentence', async () => {
+test('an invalid value is rejected with an explanation', async () => {
   const site = new Site()
   const bad = await site.ask('PUT', '/kv/x', { body: Uint8Array.of(0x61, 0xff) })
   expect(bad.status).toBe(400)
@@ -229,7 +229,7 @@ test('what is no value is refused with a sentence', async () => {
   expect((await site.ask('PUT', '/kv/x', plain)).status).toBe(200)
 })
 
-test('a value can be 256 KiB long, and an append makes it no longer', async () => {
+test('values are limited to 256 KiB, including after an append', async () => {
   const site = new Site()
   const body = '\u0000'.repeat(MAX_VALUE_BYTES)
   expect((await site.ask('PUT', '/kv/x', { body })).status).toBe(200)
@@ -242,8 +242,8 @@ test('a value can be 256 KiB long, and an append makes it no longer', async () =
   expect(await (await site.ask('GET', '/kv/x')).text()).toBe(body)
 })
 
-// Not as in part4: a leader’s first entry is its own, and reads have none.
-test('a change on a condition is made when it holds, and answered 412 when not', async () => {
+// Not as in part4: a leader starts with a no-op entry, and reads skip the log.
+test('a conditional write succeeds if its condition holds, and is 412 otherwise', async () => {
   const site = new Site()
   const change = (name: string, value: string) =>
     site.ask('PUT', '/kv/x', { body: 'a', ...headers([name, value]) })
@@ -255,15 +255,15 @@ test('a change on a condition is made when it holds, and answered 412 when not',
   const old = await change('If-Match', '"3"')
   expect(old.status).toBe(412)
   expect(await old.json()).toEqual({
-    error: 'the condition does not hold: its version is 5',
+    error: 'condition failed: its version is 5',
     version: 5,
   })
   expect((await change('If-Match', '*')).status).toBe(200)
-  // A list has one that fits; a weak one never does, nor one of another server (13.1.1).
+  // A list matches if any tag does. Weak and foreign tags never match (§13.1.1).
   expect((await change('If-Match', '"a,b", , "7"')).status).toBe(200)
   expect((await change('If-Match', 'W/"8"')).status).toBe(412)
   expect((await change('If-Match', '"abc"')).status).toBe(412)
-  // All others than these.
+  // Matches any version except the listed ones.
   expect((await change('If-None-Match', '"8"')).status).toBe(412)
   expect((await change('If-None-Match', '"1", "2"')).status).toBe(200)
 })
@@ -280,7 +280,7 @@ test('POST and DELETE can have conditions', async () => {
   expect(remove.status).toBe(200)
 })
 
-test('a GET on a condition is 304 when the client has it, 412 when it is another', async () => {
+test('a conditional GET is 304 for If-None-Match and 412 for a failed If-Match', async () => {
   const site = new Site()
   const put = await site.ask('PUT', '/kv/x', { body: 'a' })
   const tag = put.headers.get('etag') ?? ''
@@ -296,7 +296,7 @@ test('a GET on a condition is 304 when the client has it, 412 when it is another
   expect(await get('If-Match', '*', '/kv/y')).toBe(412)
 })
 
-test('a condition that cannot be read is refused', async () => {
+test('a malformed condition is rejected', async () => {
   const site = new Site()
   for (const method of ['GET', 'PUT', 'POST', 'DELETE']) {
     for (const pairs of [
@@ -315,8 +315,8 @@ test('a condition that cannot be read is refused', async () => {
   }
 })
 
-// Not as in part4: a leader’s first entry is its own, and reads have none.
-test('GET /kv lists by prefix, in order, up to a limit, of one moment', async () => {
+// Not as in part4: a leader starts with a no-op entry, and reads skip the log.
+test('GET /kv lists a consistent view by prefix, in order, up to a limit', async () => {
   const site = new Site()
   for (const key of ['b', 'a1', 'a2']) await site.ask('PUT', `/kv/${key}`, { body: key })
   const list = await site.ask('GET', '/kv?prefix=a')
@@ -343,7 +343,7 @@ test('GET /kv lists by prefix, in order, up to a limit, of one moment', async ()
   }
 })
 
-test('a long list is sent in pieces', async () => {
+test('a long list is streamed in chunks', async () => {
   const site = new Site()
   for (let i = 0; i < 1_000; i += 1) {
     site.single.service.request({ op: 'put', key: `${i}`, value: 'v' }, () => {})
@@ -353,7 +353,7 @@ test('a long list is sent in pieces', async () => {
   expect(text.trimEnd().split('\n')).toHaveLength(1_000)
 })
 
-test('a stale read is answered at any server, without the log', async () => {
+test('any server serves a stale read, without using the log', async () => {
   const site = new Site({ leaderId: null })
   site.single.service.apply({
     index: 1,
@@ -369,7 +369,7 @@ test('a stale read is answered at any server, without the log', async () => {
   expect((await site.ask('GET', '/kv/x?consistency=linearizable')).status).toBe(503)
 })
 
-test('a stale read says how old it may be', async () => {
+test('a stale read reports how stale it may be', async () => {
   const site = new Site({ leaderId: 2 })
   const get = async (path: string) => {
     const response = await site.ask('GET', `${path}consistency=stale`)
@@ -382,14 +382,14 @@ test('a stale read says how old it may be', async () => {
   site.apply(1, 'a')
   expect(await get('/kv/x?')).toEqual(['1', '1700', '1'])
   expect(await get('/kv?')).toEqual(['1', '1700', '1'])
-  // Who has heard of no leader cannot say.
+  // Without a known leader, the age is unknown.
   site.leaderHeardMsAgo = null
   expect(await get('/kv/x?')).toEqual([null, null, '1'])
   const fresh = await new Site().ask('GET', '/kv/x')
   expect(fresh.headers.get('age')).toBeNull()
 })
 
-test('a follower that is asked for it answers a read itself, when the leader confirms', async () => {
+test('a follower serves a follower read once the leader confirms the read index', async () => {
   const site = new Site({ leaderId: 2 })
   site.apply(1, 'old')
   let answer: Response | null = null
@@ -413,7 +413,7 @@ test('a follower that is asked for it answers a read itself, when the leader con
   expect(await (await list).text()).toBe('{"key":"x","value":"new","version":2}\n')
 })
 
-test('a follower that hears nothing of the leader asks to come again', async () => {
+test('a follower read is 503 when the leader is unreachable', async () => {
   const knowsOne = await new Site({ leaderId: 2 }).ask(
     'GET',
     '/kv/x?consistency=follower',
@@ -429,7 +429,7 @@ test('a follower that hears nothing of the leader asks to come again', async () 
   expect(await errorOf(knowsNone)).toBe('this server knows no leader')
 })
 
-test('a read writes nothing', async () => {
+test('a read neither appends to the log nor syncs', async () => {
   const site = new Site()
   const { syncs } = site.single.storage
   for (const path of ['/kv/x', '/kv', '/kv/x?consistency=follower']) {
@@ -439,7 +439,7 @@ test('a read writes nothing', async () => {
   expect(site.single.storage.syncs).toBe(syncs)
 })
 
-test('POST /sessions registers a client, which can say that it is still there', async () => {
+test('POST /sessions opens a session, which the client can keep alive', async () => {
   const site = new Site()
   const registered = await site.ask('POST', '/sessions')
   expect(registered.status).toBe(201)
@@ -452,7 +452,7 @@ test('POST /sessions registers a client, which can say that it is still there', 
   expect(await kept.json()).toEqual({ kept: true })
   const unknown = await site.ask('POST', '/sessions/9')
   expect(unknown.status).toBe(410)
-  expect(await errorOf(unknown)).toContain('no such session')
+  expect(await errorOf(unknown)).toContain('unknown or expired session')
 
   const { taken } = site
   for (const client of ['0', '-1', 'x', '1.5', '1e3', '9'.repeat(16)]) {
@@ -467,17 +467,17 @@ test('POST /sessions registers a client, which can say that it is still there', 
   }
 })
 
-/** A change of a client: which of its own, and up to where it has the answers. */
+/** The header with a write's client ID, sequence number and acknowledgment. */
 const numbered = (key: string) => headers(['Idempotency-Key', key])
 
-test('a change of the same number is made once, and answered as the first time', async () => {
+test('a retry with the same Idempotency-Key runs once and gets the same response', async () => {
   const site = new Site()
   await site.ask('POST', '/sessions')
   for (const [serial, method, status] of [
     [1, 'PUT', 200],
     [2, 'POST', 200],
     [3, 'DELETE', 200],
-    // Not done is an answer, too, though the condition would hold by now.
+    // Failures are cached too, even if the operation would succeed by now.
     [4, 'DELETE', 404],
   ] as const) {
     const init = { body: 'a', ...numbered(`2:${serial}`) }
@@ -497,7 +497,7 @@ test('a change of the same number is made once, and answered as the first time',
   expect(await (await site.ask('GET', '/kv/x')).text()).toBe('b')
 })
 
-test('what is acknowledged is 409, and what has no session 410; neither is carried out', async () => {
+test('an acknowledged write is 409, an unknown session is 410, and neither runs', async () => {
   const site = new Site()
   await site.ask('POST', '/sessions')
   const append = (key: string) =>
@@ -507,16 +507,16 @@ test('what is acknowledged is 409, and what has no session 410; neither is carri
   const late = await append('2:1')
   expect(late.status).toBe(409)
   expect(await errorOf(late)).toContain('acknowledged')
-  // It was acknowledged by its absence: so far behind, no answer is kept.
+  // Responses this far behind are implicitly acknowledged and discarded.
   expect((await append('2:100')).status).toBe(200)
   expect((await append('2:3')).status).toBe(409)
   const unknown = await append('9:1')
   expect(unknown.status).toBe(410)
-  expect(await errorOf(unknown)).toContain('nothing was done')
+  expect(await errorOf(unknown)).toContain('was not executed')
   expect(await (await site.ask('GET', '/kv/x')).text()).toBe('aaa')
 })
 
-test('a number that cannot be read is refused', async () => {
+test('a malformed Idempotency-Key is rejected', async () => {
   const site = new Site()
   for (const key of [
     '2',
@@ -544,7 +544,7 @@ test('a number that cannot be read is refused', async () => {
   )
 })
 
-test('who does not lead sends on a client that registers', async () => {
+test('a follower redirects session requests to the leader', async () => {
   for (const path of ['/sessions', '/sessions/2']) {
     const response = await new Site({ leaderId: 2 }).ask('POST', path)
     expect(response.status).toBe(307)
@@ -552,7 +552,7 @@ test('who does not lead sends on a client that registers', async () => {
   }
 })
 
-test('a page is told that it may number its changes, and sees how old a read is', async () => {
+test('CORS allows Idempotency-Key and exposes the staleness headers', async () => {
   const site = new Site()
   const origin: [string, string] = ['origin', 'http://page.example:1']
   const asking = headers(origin, ['access-control-request-method', 'PUT'])
@@ -566,7 +566,7 @@ test('a page is told that it may number its changes, and sees how old a read is'
   }
 })
 
-test('who does not lead sends on to the leader, with the whole path', async () => {
+test('a follower redirects to the leader, preserving the path and query', async () => {
   const site = new Site({ leaderId: 2 })
   for (const [method, path] of [
     ['GET', '/kv/a%2Fb'],
@@ -585,15 +585,15 @@ test('who does not lead sends on to the leader, with the whole path', async () =
   }
 })
 
-test('who knows no leader asks to come again', async () => {
+test('a server that knows no leader responds 503 with Retry-After', async () => {
   const response = await new Site({ leaderId: null }).ask('PUT', '/kv/x', { body: 'a' })
   expect(response.status).toBe(503)
   expect(response.headers.get('retry-after')).toBe('1')
   expect(await response.json()).toMatchObject({ outcome: 'not done' })
 })
 
-// Not as in part4: reads have a bound of their own.
-test('where too much waits, one is asked to come again at once', async () => {
+// Not as in part4: reads have their own limit.
+test('an overloaded server responds 503 immediately', async () => {
   const site = new Site({ limits: { entries: 0, length: 0, reads: 0 } })
   const response = await site.send('PUT', '/kv/x', { body: 'a' })
   expect(response.status).toBe(503)
@@ -601,7 +601,7 @@ test('where too much waits, one is asked to come again at once', async () => {
   expect(await errorOf(response)).toContain('too many')
 })
 
-test('what nobody knows the outcome of is 504', async () => {
+test('an unknown outcome is 504', async () => {
   const site = new Site()
   const waiting = site.send('PUT', '/kv/x', { body: 'a' })
   await turn()
@@ -614,7 +614,7 @@ test('what nobody knows the outcome of is 504', async () => {
   })
 })
 
-test('a body that is cut off is no value', async () => {
+test('a truncated body is not stored', async () => {
   const site = new Site()
   const incoming = Object.assign(new PassThrough(), requestOf('PUT', '/kv/x'))
   incoming.write('half of i')
@@ -625,7 +625,7 @@ test('a body that is cut off is no value', async () => {
   expect(site.taken).toBe(0)
 })
 
-test('a client that hangs up is forgotten', async () => {
+test('a client that disconnects is forgotten', async () => {
   const site = new Site()
   const outgoing = new EventEmitter()
   site.send('PUT', '/kv/x', { body: 'a' }, outgoing)
@@ -635,7 +635,7 @@ test('a client that hangs up is forgotten', async () => {
   expect(site.single.service.gauge().clients).toBe(0)
 })
 
-test('HEAD is answered as GET is', async () => {
+test('HEAD gets the same status and headers as GET', async () => {
   const site = new Site()
   const put = await site.ask('PUT', '/kv/x', { body: 'abc' })
   const head = await site.ask('HEAD', '/kv/x')
@@ -644,7 +644,7 @@ test('HEAD is answered as GET is', async () => {
   expect((await site.ask('HEAD', '/kv/y')).status).toBe(404)
 })
 
-test('OPTIONS says what there is, and anything else is 405', async () => {
+test('OPTIONS lists the allowed methods, and any other method is 405', async () => {
   const site = new Site()
   for (const [path, allow] of [
     ['/kv/x', 'GET, PUT, POST, DELETE, HEAD, OPTIONS'],
@@ -664,25 +664,25 @@ test('OPTIONS says what there is, and anything else is 405', async () => {
   expect(site.isBlocked).toBe(false)
 })
 
-test('who balances the load is told whether a server should be asked, and why not', async () => {
+test('GET /ready tells a load balancer whether the server is ready, and why not', async () => {
   const site = new Site()
   const ready = await site.ask('GET', '/ready')
   expect(ready.status).toBe(200)
   expect(await ready.json()).toEqual({ ready: true })
-  site.whyNotReady = 'it hears no leader'
+  site.whyNotReady = 'no contact with a leader'
   const notYet = await site.ask('GET', '/ready')
   expect(notYet.status).toBe(503)
   expect(notYet.headers.get('retry-after')).toBe('1')
-  expect(await errorOf(notYet)).toBe('it hears no leader')
+  expect(await errorOf(notYet)).toBe('no contact with a leader')
 })
 
-test('there is nothing at other paths', async () => {
+test('an unknown path is 404', async () => {
   const response = await new Site().ask('GET', '/nowhere')
   expect(response.status).toBe(404)
-  expect(await errorOf(response)).toBe('there is nothing at /nowhere')
+  expect(await errorOf(response)).toBe('no such path: /nowhere')
 })
 
-test('a server shows its state, what it applied, and its figures', async () => {
+test('a server reports its status, applied changes and metrics', async () => {
   const site = new Site()
   expect(await (await site.ask('GET', '/status')).json()).toEqual({ id: 0 })
   expect(await (await site.ask('GET', '/applied')).text()).toBe(
@@ -698,7 +698,7 @@ test('a server shows its state, what it applied, and its figures', async () => {
   expect(text).toContain('kv_keys 1')
 })
 
-test('the test log comes as events, for as long as somebody listens', async () => {
+test('the test log streams as server-sent events while a client listens', async () => {
   const site = new Site()
   const response = await site.ask('GET', '/log')
   expect(response.headers.get('content-type')).toBe('text/event-stream')
@@ -709,12 +709,12 @@ test('the test log comes as events, for as long as somebody listens', async () =
   expect(await read()).toBe('data: {"event":"note"}\n\n')
   await reader.cancel()
   expect(site.lines.size).toBe(0)
-  // Whoever asks only for the head follows nothing.
+  // A HEAD request doesn't subscribe.
   await site.ask('HEAD', '/log')
   expect(site.lines.size).toBe(0)
 })
 
-test('who reads the log too slowly is cut off', async () => {
+test('a client that reads the log too slowly is disconnected', async () => {
   const site = new Site()
   const response = await site.ask('GET', '/log')
   const line = 'x'.repeat(1024 * 1024)
@@ -726,7 +726,7 @@ test('who reads the log too slowly is cut off', async () => {
   await expect(response.text()).rejects.toThrow('too slow')
 })
 
-test('what a turn says is made into bytes once, however many read it', async () => {
+test('log lines are encoded once per turn and shared by all readers', async () => {
   const site = new Site()
   const open = async () => {
     const incoming = Object.assign(Readable.from([]), requestOf('GET', '/log'))
@@ -741,7 +741,7 @@ test('what a turn says is made into bytes once, however many read it', async () 
   expect(other).toBe(one)
 })
 
-test('a server can be cut off from its peers, and let back', async () => {
+test('a server can be isolated from its peers and reconnected', async () => {
   const site = new Site()
   expect(await (await site.ask('POST', '/block')).json()).toEqual({ blocked: true })
   expect(site.isBlocked).toBe(true)
@@ -749,11 +749,11 @@ test('a server can be cut off from its peers, and let back', async () => {
   expect(site.isBlocked).toBe(false)
 })
 
-test('POST /snapshot has a server take one, and says what it stands for then', async () => {
+test('POST /snapshot takes a snapshot and returns its last index', async () => {
   const site = new Site()
   const value = 'x'.repeat(250_000)
   for (let i = 0; i < 6; i += 1) await site.ask('PUT', '/kv/x', { body: value })
-  // Whoever asks while one is taken waits for that.
+  // A request that arrives during a snapshot waits for that snapshot.
   const [one, other] = await Promise.all([
     site.ask('POST', '/snapshot'),
     site.ask('POST', '/snapshot'),
@@ -761,18 +761,18 @@ test('POST /snapshot has a server take one, and says what it stands for then', a
   expect(one.status).toBe(200)
   expect(await one.json()).toEqual({ lastIncludedIndex: 7 })
   expect(await other.json()).toEqual({ lastIncludedIndex: 7 })
-  // There is nothing new.
+  // Nothing has been applied since.
   const again = await site.ask('POST', '/snapshot')
   expect(await again.json()).toEqual({ lastIncludedIndex: 7 })
   expect((await site.ask('PUT', '/snapshot')).status).toBe(405)
-  // Its log keeps a quarter of what was applied since the one before.
+  // The log retains a quarter of what was applied since the previous snapshot.
   const metrics = await (await site.ask('GET', '/metrics')).text()
   expect(metrics).toContain('raft_snapshot_index 7\n')
   expect(metrics).toContain('raft_first_log_index 7\n')
   expect(metrics).toContain('raft_last_log_index 7\n')
 })
 
-test('whoever waits for a snapshot hears when the server stops', async () => {
+test('a pending snapshot request fails when the server stops', async () => {
   const site = new Site()
   await site.ask('PUT', '/kv/x', { body: 'x' })
   const waiting = site.send('POST', '/snapshot')
@@ -780,10 +780,10 @@ test('whoever waits for a snapshot hears when the server stops', async () => {
   site.single.consensus.stop()
   const response = await waiting
   expect(response.status).toBe(503)
-  expect(await response.json()).toEqual({ error: 'this server stops' })
+  expect(await response.json()).toEqual({ error: 'this server is shutting down' })
 })
 
-test('requests for another host are refused: the name may lead here by a trick', async () => {
+test('an unknown Host is rejected, to prevent DNS rebinding', async () => {
   const site = new Site()
   const as = (host: string) => site.ask('GET', '/status', headers(['host', host]))
   for (const host of [
@@ -806,12 +806,12 @@ test('requests for another host are refused: the name may lead here by a trick',
     const response = await as(host)
     expect(response.status).toBe(status)
     const error = await errorOf(response)
-    expect(error).toContain(`and not ${host}`)
+    expect(error).toContain(`host not allowed: ${host}`)
     expect(error).not.toContain('Node-0')
   }
 })
 
-test('a page from elsewhere may not ask anything, unless it was allowed to', async () => {
+test('requests from other origins are rejected unless they are allowed', async () => {
   const site = new Site()
   for (const origin of ['http://evil.example', 'null', 'http://localhost.evil:1']) {
     for (const [method, path] of [
@@ -843,7 +843,7 @@ test('a page from elsewhere may not ask anything, unless it was allowed to', asy
   }
 })
 
-test('a page may not have this loaded as an image or a frame, and may link to it', async () => {
+test('other sites may link to the server, but not embed it as an image or frame', async () => {
   const site = new Site()
   const as = async (from: string, mode: string, dest: string) => {
     const pairs = {
@@ -856,7 +856,7 @@ test('a page may not have this loaded as an image or a frame, and may link to it
   for (const from of ['cross-site', 'same-site']) {
     const image = await as(from, 'no-cors', 'image')
     expect(image.status).toBe(403)
-    expect(await errorOf(image)).toContain('without its Origin')
+    expect(await errorOf(image)).toContain('need an Origin header')
     expect((await as(from, 'navigate', 'iframe')).status).toBe(403)
     expect((await as(from, 'navigate', 'document')).status).toBe(200)
   }
@@ -866,7 +866,7 @@ test('a page may not have this loaded as an image or a frame, and may link to it
   expect((await site.ask('GET', '/status', near)).status).toBe(200)
 })
 
-test('a browser that asks beforehand is told what it may send', async () => {
+test('a CORS preflight lists the allowed methods and headers', async () => {
   const site = new Site()
   const asking = headers(
     ['origin', 'http://page.example:1'],

@@ -1,4 +1,4 @@
-/** Clients that are busy: each does one thing after the other, drawn from the seed. */
+/** A workload of clients that each run one seeded random operation after another. */
 import { type Random, randomStreams } from 'tools/lab'
 import { expect } from 'vitest'
 import { NotDone, UnknownOutcome } from '../src/client.ts'
@@ -7,13 +7,13 @@ import type { Harness } from './harness.ts'
 
 interface LoadOptions {
   readonly clients: number
-  /** How many keys they have in common. */
+  /** The number of keys that the clients share. */
   readonly keys?: number
 }
 
 type Act = (client: RecordedClient, key: string, value: string) => Promise<unknown>
 
-/** What a client does, the likelier the more often it stands here. */
+/** Actions are picked uniformly, so repeating one makes it more likely. */
 const ACTS: readonly Act[] = [
   (client, key) => client.get(key),
   (client, key) => client.get(key),
@@ -32,7 +32,7 @@ const ACTS: readonly Act[] = [
 ]
 
 export class Load {
-  /** What was carried out so far, for whichever client. */
+  /** Completed operations, across all clients. */
   done = 0
   readonly clients: readonly RecordedClient[]
   private readonly isVirtual: boolean
@@ -48,13 +48,13 @@ export class Load {
     this.work = this.clients.map((client) => this.keepBusy(client, nextStream()))
   }
 
-  /** Lets every client end what it has begun. */
+  /** Stops the workload, and waits for the operations in flight. */
   async end(): Promise<void> {
     this.isOver = true
     await Promise.all(this.work)
   }
 
-  /** In real time it is up to the machine how much that is. */
+  /** Only checked in virtual time. In real time, throughput depends on the machine. */
   mustHaveDone(least: number): void {
     if (this.isVirtual) expect(this.done).toBeGreaterThan(least)
   }

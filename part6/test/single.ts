@@ -1,4 +1,4 @@
-/** A service on a cluster of one server, in virtual time: it leads after an election. */
+/** A service on a single-server cluster, in virtual time. */
 import { silentLogger, VirtualClock } from 'tools/lab'
 import { ConsensusModule } from '../src/raft.ts'
 import { KeyValueService, type KeyValueServiceOptions } from '../src/service.ts'
@@ -14,13 +14,12 @@ class CountingStorage extends MemoryStorage {
   }
 }
 
-/** For a ConsensusModule whose entries change nothing. */
+/** For tests that don't care what the entries do. */
 export const stateless: StateMachine = {
   snapshot: () => [].values(),
   restore: () => ({ add() {}, end() {} }),
 }
 
-/** No election takes longer, in ms. */
 const ELECTED_MS = 400
 
 export class Single {
@@ -52,14 +51,14 @@ export class Single {
     })
   }
 
-  /** Leads from now on. */
+  /** Starts the server, and advances the clock until it's the leader. */
   elect(): this {
     this.consensus.start()
     this.clock.advance(ELECTED_MS)
     return this
   }
 
-  /** @returns the last entry that the snapshot then stands for; null when it stops before. */
+  /** @returns the snapshot's last index, or null if the server stops first. */
   takeSnapshot(): Promise<number | null> {
     this.consensus.takeSnapshot()
     return new Promise((resolve) => this.consensus.snapshots.whenTaken(resolve))

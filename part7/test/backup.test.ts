@@ -1,4 +1,4 @@
-/** Copies of all that a cluster holds, and clusters that begin with them. */
+/** Backing up a cluster, and restoring a new one from the backup. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,7 +8,7 @@ import { type Member, memberText } from '../src/operation/members.ts'
 import { eventually, type ProcessCluster, Program, run } from './process-cluster.ts'
 import { startCluster } from './process-load.ts'
 
-/** In ms: far above what it takes, also on a machine with other things to do. */
+/** Generous enough for a busy machine. */
 const TIMEOUT_MS = 240_000
 const QUICK = ['--election-timeout', '500-1000', '--timeout', '20']
 
@@ -26,7 +26,7 @@ function launch(...args: readonly string[]): Program {
   return program
 }
 
-/** At the addresses of an earlier cluster, with another memory. */
+/** Reuses the addresses of an earlier cluster with a new data directory. */
 function argsOf(cluster: ProcessCluster, id: number, folder: string): string[] {
   return [...placeOf(cluster, id), '--data', join(folder, `${id}`)]
 }
@@ -47,7 +47,7 @@ async function clusterOf(server: string): Promise<string> {
 }
 
 test(
-  'a cluster begins with the backup of another, which it then has nothing to do with',
+  'a cluster restored from a backup has the data and rejects the old servers',
   async () => {
     const cluster = await startCluster(3, QUICK)
     const [first = ''] = cluster.addresses
@@ -57,12 +57,12 @@ test(
     const follower = cluster.address(((await cluster.leader()) + 1) % 3)
     const backup = await run('backup', file, '--server', follower)
     expect(backup).toMatchObject({ code: 0, errors: '' })
-    expect(backup.output).toMatch(/backup has all up to entry \d+\n$/)
+    expect(backup.output).toMatch(/backup with entries up to \d+\n$/)
     expect(readFileSync(file, 'utf8')).toContain('"color=blue"')
-    // Nothing that is there is written over.
+    // An existing file is never overwritten.
     const again = await run('backup', file, '--server', follower)
     expect(again).toMatchObject({ code: 2 })
-    expect(again.errors).toContain('backup exists already')
+    expect(again.errors).toContain('backup already exists')
 
     const before = await clusterOf(first)
     expect(before).toMatch(/^[0-9a-f]{16}$/)
@@ -75,38 +75,38 @@ test(
     launch('serve', ...(args[0] as string[]))
     const server = launch('serve', ...(args[1] as string[]), '--join', first)
     const address = cluster.address(1)
-    await eventually('it is not added', async () => {
+    await eventually('the server did not join', async () => {
       return (await get('color', address)) === 'blue' || null
     })
     const after = await clusterOf(first)
     expect(after).toMatch(/^[0-9a-f]{16}$/)
     expect(after).not.toBe(before)
 
-    // One of the old cluster, with what it remembers of it.
+    // Start a server of the old cluster with its old data.
     const old = cluster.launch(2)
-    await eventually('it is not turned away', async () => {
+    await eventually('the old server was not rejected', async () => {
       return old.heard.includes(`of cluster ${after}, and server 2 of ${before}`) || null
     })
     const refusal = `refuses a message from 2: server 1 is of cluster ${after}`
-    await eventually('nobody is told', async () => {
+    await eventually('the rejection was not logged', async () => {
       return server.heard.includes(refusal) || null
     })
     await old.kill()
     const ownFolder = ['--data', cluster.data(2), '--join', first]
     const joins = await run('serve', ...placeOf(cluster, 2), ...ownFolder)
     expect(joins).toMatchObject({ code: 1 })
-    expect(joins.errors).toContain('give this server an empty folder with --data')
+    expect(joins.errors).toContain('give this server an empty directory with --data')
   },
   TIMEOUT_MS,
 )
 
 test(
-  'when most of a cluster is lost, what one server has kept is enough to begin with',
+  "one surviving server's data restores a cluster that has lost its quorum",
   async () => {
     const cluster = await startCluster(3, QUICK)
     await run('put', 'color', 'blue', '--server', cluster.address(0))
     const before = await clusterOf(cluster.address(0))
-    await eventually('it does not have it', async () => {
+    await eventually('the write was not replicated', async () => {
       const { output } = await run(
         'get',
         'color',
@@ -117,12 +117,12 @@ test(
       return output === 'blue\n' || null
     })
     for (const id of cluster.ids) await cluster.program(id).kill()
-    // It waits for another one that will never come, until it is told not to.
-    // Its folder says where it listens.
+    // Without a restore, it would wait forever for a quorum. Its address comes from its
+    // data directory.
     const kept = ['--id', '2', '--data', cluster.data(2)]
     const restored = await run('restore', ...kept)
     expect(restored).toMatchObject({ code: 0, errors: '' })
-    expect(restored.output).toContain('server 2 is a cluster of its own')
+    expect(restored.output).toContain('restored server 2 as new cluster')
     launch('serve', ...kept)
     expect(await get('color', cluster.address(2))).toBe('blue')
     expect(await clusterOf(cluster.address(2))).not.toBe(before)
@@ -130,7 +130,7 @@ test(
   TIMEOUT_MS,
 )
 
-test('a server that was removed from a cluster can begin another with its backup', () => {
+test("a removed server can start a new cluster from its old cluster's backup", () => {
   const member = (id: number) => ({ id, address: `server-${id}` })
   const before = { members: [member(0)], removed: [3] }
   const own = { term: 2, command: null }
@@ -145,15 +145,15 @@ test('a server that was removed from a cluster can begin another with its backup
   expect(configurations.mayCampaign(3, 9)).toBe(true)
 })
 
-test('what is no backup, or has nothing to go on with, is said in a sentence', async () => {
+test('restore explains an invalid backup or an empty data directory', async () => {
   const folder = newFolder()
   const file = join(folder, 'backup')
   const at = ['--id', '0', '--data', join(folder, 'data')]
   writeFileSync(file, 'no backup\n')
   const cases = [
-    [[file], 'backup is no valid backup: it is damaged: a line at its beginning or end'],
-    [[join(folder, 'missing')], 'missing is no valid backup: ENOENT'],
-    [[], 'has no log of a server to continue with; name a backup’s file'],
+    [[file], 'backup is not a valid backup: it is damaged: a line at its beginning or end'],
+    [[join(folder, 'missing')], 'missing is not a valid backup: ENOENT'],
+    [[], 'has no log to restore from; specify a backup file'],
   ] as const
   for (const [args, expected] of cases) {
     const { code, errors } = await run('restore', ...args, ...at)
@@ -163,5 +163,5 @@ test('what is no backup, or has nothing to go on with, is said in a sentence', a
     })
   }
   const { errors } = await run('restore', file, '--id', '0', '--data', folder)
-  expect(errors).toContain('is no valid backup')
+  expect(errors).toContain('is not a valid backup')
 })

@@ -1,4 +1,4 @@
-/** CAs, and what they sign, in files of a folder. */
+/** Test certificate authorities, which write their certificates to a directory. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { generate } from 'selfsigned'
@@ -15,14 +15,14 @@ interface Made {
 }
 
 export class Authority {
-  /** Where its certificate is, and what stands there. */
+  /** The path of the CA certificate. `text` is its PEM content. */
   readonly file: string
   readonly text: string
   private readonly folder: string
   private readonly key: string
   private readonly keyType: KeyType
 
-  /** @param keyType of its key, and of those that it certifies. */
+  /** @param keyType used for the CA's key and for the keys that it issues. */
   static async create(
     folder: string,
     name: string,
@@ -45,7 +45,7 @@ export class Authority {
     writeFileSync(this.file, text)
   }
 
-  /** Certifies somebody on this machine, in files that are called so. */
+  /** Issues a certificate for `name` and 127.0.0.1, as FILE.pem and FILE.key. */
   async certify(
     name: string,
     file = name,

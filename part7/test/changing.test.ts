@@ -1,4 +1,4 @@
-/** A cluster of real processes that changes while clients work. */
+/** Membership changes and rolling restarts of real processes under load. */
 import { expect, test } from 'vitest'
 import { eventually, type ProcessCluster, run } from './process-cluster.ts'
 import {
@@ -10,20 +10,20 @@ import {
 } from './process-load.ts'
 
 const CLIENTS = 4
-/** What must be done between two steps. */
+/** How many operations must complete between steps. */
 const DONE_PER_STEP = 40
-/** A client waits so long, in ms: what gets no answer then is lost. */
+/** An operation with no response by then counts as lost. */
 const PATIENCE_MS = 60_000
 
-/** In ms: far above what it takes, also on a machine with other things to do. */
+/** Generous enough for a busy machine. */
 const TIMEOUT_MS = 360_000
-/** So patient that a leader stays, however busy the machine is. */
+/** Timeouts long enough that the leader survives on a busy machine. */
 const PATIENT = ['--election-timeout', '1500-3000', '--timeout', '20']
 
-/** The others soon miss one that was killed, and do not because the machine is busy. */
+/** Detects a killed leader quickly, without spurious elections on a busy machine. */
 const QUICK = ['--election-timeout', '500-1000', '--timeout', '20']
 
-/** A verb of raft.sh, asked of all servers. */
+/** Runs a raft.sh command against the whole cluster, and expects it to succeed. */
 async function raft(cluster: ProcessCluster, ...args: readonly string[]) {
   const servers = cluster.addresses.flatMap((address) => ['--server', address])
   const ending = await run(...args, ...servers)
@@ -34,10 +34,10 @@ async function raft(cluster: ProcessCluster, ...args: readonly string[]) {
 async function restart(cluster: ProcessCluster, id: number): Promise<void> {
   await cluster.program(id).kill()
   cluster.launch(id)
-  await eventually('it does not start again', () => cluster.status(id))
+  await eventually('the server did not restart', () => cluster.status(id))
 }
 
-/** Waits until a server has itself in its log, committed. */
+/** Waits until a server's own log lists it as a member. */
 async function joined(cluster: ProcessCluster, id: number): Promise<void> {
   await eventually(`server ${id} is not added`, async () => {
     const status = await cluster.status(id)
@@ -45,17 +45,17 @@ async function joined(cluster: ProcessCluster, id: number): Promise<void> {
   })
 }
 
-/** Has a server removed by raft.sh, and waits for its end. */
+/** Removes a server with raft.sh, and waits for its process to exit. */
 async function remove(cluster: ProcessCluster, id: number): Promise<void> {
   cluster.forget(id)
   await raft(cluster, 'remove-server', `${id}`)
   const { code, errors } = await cluster.program(id).ended
-  expect(errors).toContain('was removed from the cluster; it stops')
+  expect(errors).toContain('removed from the cluster; shutting down')
   expect(code).toBe(0)
 }
 
 test(
-  'three servers become five and three again, and each is killed on the way',
+  'a cluster grows from three servers to five and back while each is killed',
   async () => {
     const cluster = await startCluster(3, QUICK)
     const load = new Load(cluster.addresses, CLIENTS, PATIENCE_MS)
@@ -92,7 +92,7 @@ test(
 )
 
 test(
-  'a rolling restart of three servers loses no operation, as leaders hand over',
+  'a rolling restart loses no operations, thanks to leadership transfer',
   async () => {
     const cluster = await startCluster(3, PATIENT)
     const load = new Load(cluster.addresses, CLIENTS, PATIENCE_MS)
@@ -104,17 +104,17 @@ test(
       expect(code).toBe(0)
       if (leader === id) {
         expect(errors).toContain('has handed leadership over')
-        // Nobody had to miss it: for that, not enough time has passed.
+        // There's already a new leader, although no election timeout has elapsed.
         const others = cluster.ids.filter((other) => other !== id)
         const after = await Promise.all(others.map((other) => cluster.status(other)))
         expect(after.map((status) => status?.role)).toContain('Leader')
         expect(after.map((status) => status?.term)).toContain((term ?? 0) + 1)
       }
       cluster.launch(id)
-      await eventually('it does not start again', () => cluster.status(id))
+      await eventually('the server did not restart', () => cluster.status(id))
       await load.more(DONE_PER_STEP)
     }
-    // Who led to begin with was among them.
+    // The original leader was among the restarted servers.
     await load.stop()
     const gap = Math.round(load.longestGapMs)
     process.stdout.write(`rolling restart: ${load.done} done, longest gap ${gap} ms\n`)
@@ -126,7 +126,7 @@ test(
 )
 
 test(
-  'all three servers are replaced, one after the other, while clients work',
+  'all three servers are replaced one at a time under load',
   async () => {
     const cluster = await startCluster(3, QUICK)
     const load = new Load(cluster.addresses, CLIENTS, PATIENCE_MS)
@@ -138,10 +138,10 @@ test(
       await remove(cluster, old)
       await load.more(DONE_PER_STEP)
     }
-    // One that had heard of nothing would disturb nobody, and is told by those it knows.
+    // A removed server that restarts doesn't disrupt the cluster, and exits again.
     const old = cluster.launch(0)
     expect(await old.ended).toMatchObject({ code: 0 })
-    // The clients were told of none of those who are left.
+    // None of the remaining servers is in the clients' original list.
     await cluster.program(await cluster.leader()).kill()
     await load.more(DONE_PER_STEP)
     await load.stop()

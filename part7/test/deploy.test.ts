@@ -1,4 +1,4 @@
-/** What stands in deploy/ fits what the servers are and say. */
+/** Checks that the files in deploy/ match the servers' options and metrics. */
 import { EventEmitter } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -17,7 +17,7 @@ function textOf(name: string): string {
 }
 
 test.each(['compose.yaml', 'kubernetes.yaml'])(
-  'the servers of %s are told of each other, and that others can read along',
+  'the servers in %s share one --cluster list and pass --insecure',
   (name) => {
     const text = textOf(name)
     const lists = [...text.matchAll(/--cluster (\S+)/g)].map(([, list = '']) => list)
@@ -30,7 +30,7 @@ test.each(['compose.yaml', 'kubernetes.yaml'])(
   },
 )
 
-test('the board asks for what a server has', async () => {
+test('the Grafana dashboard only queries metrics that exist', async () => {
   const { service, consensus, clock } = new Single()
   const metrics = createMetrics({
     service,

@@ -1,4 +1,4 @@
-/** Messages of Raft that no server of ours would send: they end none, and take nothing back. */
+/** Fuzzes a server with Raft messages that no correct peer would send. */
 import { fileURLToPath } from 'node:url'
 import { crc32 } from 'node:zlib'
 import * as grpc from '@grpc/grpc-js'
@@ -23,14 +23,14 @@ const { Raft, Transport } = grpc.loadPackageDefinition(loadSync(PROTO_FILE))
 const { service: methods } = Raft as grpc.ServiceClientConstructor
 const TransportClient = Transport as grpc.ServiceClientConstructor
 
-/** In ms; far above what anything here takes, however busy the machine is. */
+/** Generous enough for a busy machine. */
 const TIMEOUT_MS = 120_000
 const RUNS = 100
 const MESSAGES = 40
-/** Entries that are committed before anything hostile comes. */
+/** Keys that are committed before the fuzzing starts. */
 const KEPT = ['one', 'two', 'three']
 
-/** A server that never stands for election, and somebody who speaks to it as server 1. */
+/** A server that never starts an election, and a connection that poses as server 1. */
 class Target {
   readonly service = new KeyValueService({
     clock: realClock,
@@ -81,7 +81,7 @@ class Target {
     return id
   }
 
-  /** Waits for an answer, whatever it is. */
+  /** Sends a message and waits for any reply. */
   ask(method: string, args: object): Promise<void> {
     const id = this.send(method, args)
     return new Promise((resolve) => this.waiting.set(id, resolve))
@@ -110,7 +110,7 @@ const KEPT_ENTRIES = KEPT.map((key) => ({
 const small = { arbitrary: fc.nat(5), weight: 30 }
 const large = fc.constantFrom(-1, 2 ** 31, 2 ** 32, 2 ** 52, 2 ** 53, 2 ** 63)
 const number = fc.oneof(small, { arbitrary: large, weight: 3 })
-/** Most are believed: a term that is over, or beyond all others, ends what can be tried. */
+/** Usually plausible: after a stale or huge term, messages are simply rejected. */
 const term = fc.oneof({ arbitrary: fc.constant(2), weight: 60 }, number)
 const sender = fc.constantFrom(1, 1, 1, 1, 2, 7)
 const address = fc.oneof(fc.constant('127.0.0.1:1/2'), fc.string(), fc.constant('::/'))
@@ -120,7 +120,7 @@ const configuration = fc.record({
 })
 const placed = fc.record({ index: number, configuration }, { requiredKeys: [] })
 const text = fc.oneof(fc.string(), fc.constantFrom('', '{"pair":{}}\n', '{'))
-/** What cannot be read stops a server when it is applied: no leader could write it. */
+/** Always well-formed. Applying an unparsable command is fatal by design. */
 const command = fc
   .string()
   .map((value) => toCommand({ op: 'put', key: 'x', value, elapsed: 0 }))
@@ -165,7 +165,7 @@ const message = fc.oneof(
 )
 
 test(
-  'messages that no server of ours would send end none, and take nothing back',
+  'arbitrary messages never crash a server or undo a committed entry',
   async () => {
     let termsAdopted = 0
     let logsCompared = 0
@@ -182,7 +182,7 @@ test(
             expect(consensus.role).not.toBe('Dead')
             expect(consensus.currentTerm).toBeLessThan(2 ** 53)
             if (consensus.currentTerm > HEARTBEAT.term) termsAdopted += 1
-            // A snapshot that can be read stands for them.
+            // A valid snapshot has replaced the entries.
             if (consensus.base.index > 0) return
             logsCompared += 1
             expect(consensus.log.slice(0, KEPT.length)).toEqual(KEPT_ENTRIES)
@@ -200,7 +200,7 @@ test(
   TIMEOUT_MS,
 )
 
-test('what no leader can say is refused with a sentence', () => {
+test('requests that no correct leader could send are rejected with a reason', () => {
   const entry = { term: 1, command: 'x' }
   const other = { ...entry, term: 2 }
   const base = { index: 1, term: 1 }
@@ -218,7 +218,7 @@ test('what no leader can say is refused with a sentence', () => {
     append(entry, entry, other),
     append(entry, other),
     append(other),
-    // It was deposed, and is to be told so.
+    // A deposed leader needs a reply, so that it learns the new term.
     { ...append(entry, other), term: 2 },
     changing(of(first, second)),
     changing(of()),

@@ -1,4 +1,4 @@
-/** What only servers in this process show: how one joins again, and what stays open. */
+/** Rejoining and file descriptor leaks, tested with in-process servers. */
 import { once } from 'node:events'
 import {
   existsSync,
@@ -21,7 +21,7 @@ import type { View } from '../src/operation/membership.ts'
 import { type KeyValueServer, startServer } from '../src/operation/serve.ts'
 import { FileStorage } from '../src/storage.ts'
 
-/** Two members of which the first is a cluster. */
+/** Addresses for two servers. The first one forms the initial cluster. */
 async function twoMembers(): Promise<{ folder: string; one: Member; two: Member }> {
   const folder = mkdtempSync(join(tmpdir(), 'raft-joining-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -50,7 +50,7 @@ async function viewOf({ http }: Member): Promise<View> {
   return (await request(`http://${http}/members`)).body.json() as Promise<View>
 }
 
-/** The folder of a server whose log says that it was added; the cluster has undone that. */
+/** Writes a log that says the server was added, in an entry the cluster overwrote. */
 function writeUndoneAddition(folder: string, cluster: string, one: Member, two: Member) {
   mkdirSync(join(folder, `${two.id}`))
   const own = (name: string) => join(folder, `${two.id}`, name)
@@ -68,7 +68,7 @@ function writeUndoneAddition(folder: string, cluster: string, one: Member, two: 
   storage.close()
 }
 
-test('a server that only its own log takes for a member asks to be added', async () => {
+test('a server that only its own log lists as a member asks to be added', async () => {
   const { folder, one, two } = await twoMembers()
   await start(folder, one, { members: [one], join: [] })
   const { cluster } = await vi.waitFor(async () => {
@@ -83,7 +83,7 @@ test('a server that only its own log takes for a member asks to be added', async
   expect(members.map(({ id }) => id)).toEqual([0, 1])
 })
 
-test('who joins does not wait for a server that stands still', async () => {
+test("a joining server doesn't wait for an unresponsive contact", async () => {
   const { folder, one, two } = await twoMembers()
   await start(folder, one, { members: [one], join: [] })
   const silent = createServer().listen(0, '127.0.0.1')
@@ -95,7 +95,7 @@ test('who joins does not wait for a server that stands still', async () => {
   expect((await viewOf(one)).members.map(({ id }) => id)).toEqual([0, 1])
 })
 
-/** Of a server's folder: other tests run in this process, too. */
+/** Counts only this directory, because other tests share the process. */
 function openSnapshots(folder: string): number {
   const all = readdirSync('/proc/self/fd').map((fd) => `/proc/self/fd/${fd}`)
   const open = all.filter((fd) => existsSync(fd)).map((fd) => readlinkSync(fd))
@@ -109,7 +109,7 @@ onLinux('HEAD /snapshot leaves no file open', async () => {
   const { folder, one } = await twoMembers()
   await start(folder, one, { members: [one], join: [] })
   await vi.waitFor(async () => expect((await viewOf(one)).leader).toBe(0), 20_000)
-  // More than a stream reads ahead.
+  // More data than a stream buffers.
   for (let i = 0; i < 8; i += 1) {
     const put = { method: 'PUT', body: 'x'.repeat(200_000) } as const
     await (await request(`http://${one.http}/kv/${i}`, put)).body.dump()

@@ -1,4 +1,4 @@
-/** What one client, or many, can take from a server, and no more. */
+/** Limits on the resources that clients can use up. */
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -8,11 +8,11 @@ import { request } from 'undici'
 import { expect, onTestFinished, test } from 'vitest'
 import { eventually, ProcessCluster, run } from './process-cluster.ts'
 
-/** In ms: far above what it takes, also on a machine with other things to do. */
+/** Generous enough for a busy machine. */
 const LONG_MS = 240_000
 const MOST_WATCHERS = 32
 
-/** A server alone, or several. */
+/** Starts a cluster, and returns the address of server 0. */
 async function start(size: number, ...args: string[]) {
   const patient = ['--election-timeout', '1000-2000', ...args]
   const cluster = await ProcessCluster.start(size, patient)
@@ -20,7 +20,7 @@ async function start(size: number, ...args: string[]) {
   return { cluster, address: cluster.address(0) }
 }
 
-/** A connection, and what came over it. */
+/** Opens a raw connection and collects what it receives. */
 async function open(address: string) {
   const [host, port] = address.split(':')
   const socket = connect(Number(port), host)
@@ -46,7 +46,7 @@ async function statusOf(address: string, path: string): Promise<number | null> {
 }
 
 test(
-  'who does not finish the head of a request in time is told so, and hung up on',
+  'a client that sends its headers too slowly gets 408 and is disconnected',
   async () => {
     const { address } = await start(1)
     const { socket, ended, text } = await open(address)
@@ -59,26 +59,26 @@ test(
 )
 
 test(
-  'a server has so many connections and no more, and serves who is there',
+  'a server enforces --max-connections and serves the connections it accepted',
   async () => {
     const { address } = await start(1, '--max-connections', '6')
     const ask = 'GET /kv/x?consistency=stale HTTP/1.1\r\nHost: localhost\r\n\r\n'
     const all: Awaited<ReturnType<typeof open>>[] = []
-    // The first is one that this test's own requests have left open.
+    // This test's earlier requests have left one connection open.
     while (all.length < 20) all.push(await open(address))
     const stay = () => all.filter(({ socket }) => !socket.destroyed)
     await expect.poll(() => stay().length, { timeout: 20_000 }).toBeLessThanOrEqual(6)
     const served = new Set<Socket>()
     for (const { socket, text } of stay()) {
       socket.write(ask)
-      // One more of them may still be hung up on.
+      // The server may still close one more of them.
       const wait = () => socket.destroyed || text().includes('404 Not Found')
       await expect.poll(wait, { timeout: 20_000 }).toBe(true)
       if (text() !== '') served.add(socket)
     }
     expect(served.size).toBeGreaterThan(2)
     for (const socket of served) socket.destroy()
-    await eventually('there is no room', async () =>
+    await eventually('no slot became free', async () =>
       (await statusOf(address, '/status')) === 200 ? true : null,
     )
   },
@@ -86,7 +86,7 @@ test(
 )
 
 test(
-  'so many may watch the log, and others when one of them has gone',
+  'log watchers are limited, and a slot frees up when one leaves',
   async () => {
     const { address } = await start(1)
     const watchers: Socket[] = []
@@ -99,7 +99,7 @@ test(
     expect(await statusOf(address, '/log')).toBe(503)
     watchers[0]?.destroy()
     const { socket, text } = await open(address)
-    await eventually('there is no room', async () => {
+    await eventually('no slot became free', async () => {
       socket.write('GET /log HTTP/1.1\r\nHost: localhost\r\n\r\n')
       await sleep(100)
       return text().includes('200 OK') ? true : null
@@ -127,7 +127,7 @@ test.runIf(process.platform === 'linux')(
   LONG_MS,
 )
 
-/** What a person with bad intent, or a broken client, sends: noise, or a request that is off. */
+/** Corrupt or truncated requests, as from an attacker or a broken client. */
 const mutated = fc
   .record({
     method: fc.constantFrom('GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD', 'OPTIONS'),
@@ -155,7 +155,7 @@ const mutated = fc
     return whole.subarray(0, cutAt)
   })
 
-/** How HTTP/2 begins, which gRPC speaks: what follows is a frame, or none. */
+/** The preface of HTTP/2, which gRPC uses. Frames follow it. */
 const PREFACE = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
 const frames = fc
   .array(
@@ -182,7 +182,7 @@ const frames = fc
 const noise = fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes))
 
 test(
-  'no bytes at either port end a server, or change what it holds',
+  'garbage on either port never crashes a server or changes its data',
   async () => {
     const { cluster, address } = await start(3)
     await request(`http://${cluster.address(await cluster.leader())}/kv/keep`, {

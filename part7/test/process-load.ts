@@ -1,4 +1,4 @@
-/** Clients that keep servers busy which are processes, and what they saw, judged. */
+/** Runs a workload against server processes, and checks that it's linearizable. */
 import { writeFileSync } from 'node:fs'
 import { check } from 'tools/histories/check'
 import { readHistory } from 'tools/histories/read'
@@ -34,16 +34,16 @@ export function newClient(
 }
 
 /**
- * Clients that ask for one thing after the other, at random, until stopped. They write to
- * other keys after each kill, and read all: of one key, few changes stay unknown then, and
- * it can be judged in what order they came.
+ * Clients that run random operations until stopped. After each kill they write to new
+ * keys but still read the old ones. That leaves few unknown outcomes per key, which
+ * keeps the linearizability check tractable.
  */
 export class Load {
   readonly recorder = new Recorder(new ClientHistory(), () => realClock.now())
   done = 0
-  /** Operations of which a client does not know that they were done. */
+  /** Operations that the client didn't see complete. */
   lost = 0
-  /** For so long, in ms, nothing was done, for any client. */
+  /** The longest time during which no client completed an operation. */
   longestGapMs = 0
   private doneAt = Number.POSITIVE_INFINITY
   private isStopped = false
@@ -57,14 +57,14 @@ export class Load {
     )
   }
 
-  /** Waits until that much more is done. */
+  /** Waits until `count` more operations have completed. */
   async more(count: number): Promise<void> {
     this.period += 1
     const enough = this.done + count
-    await eventually(`${count} more done`, async () => this.done >= enough || null)
+    await eventually(`${count} more operations did not complete`, async () => this.done >= enough || null)
   }
 
-  /** From now on. */
+  /** Starts measuring `longestGapMs` from now. */
   measureGaps(): void {
     this.longestGapMs = 0
     this.doneAt = realClock.now()
@@ -96,7 +96,7 @@ export class Load {
     this.doneAt = now
   }
 
-  /** Every value is another, so that what is read tells which write it was. */
+  /** Values are unique, so each read identifies the write that it saw. */
   private draw(random: Random, seen: number): Operation {
     const name = KEYS[Math.floor(random() * KEYS.length)] as string
     const chance = random()
@@ -119,9 +119,9 @@ export async function judge({ recorder }: Load, file: string): Promise<string> {
   return check(history, { model: 'kv', split: true, limits }).verdict
 }
 
-/** Here, done twice is the same as done once: so what is unknown can be asked again. */
+/** Retries after an unknown outcome, so the change must be idempotent. */
 export async function insist<T>(change: () => Promise<T>): Promise<T> {
-  return eventually('no change was made', async () => {
+  return eventually('the write did not succeed', async () => {
     try {
       return await change()
     } catch (error) {
@@ -131,7 +131,7 @@ export async function insist<T>(change: () => Promise<T>): Promise<T> {
   })
 }
 
-/** What a server has applied, key by key. */
+/** The keys and values in a server's local state. */
 async function heldBy(address: string): Promise<string> {
   const { body } = await request(`http://${address}/kv?consistency=stale`)
   return body.text()

@@ -1,4 +1,4 @@
-/** Real processes over HTTP, real kills, real files; always in real time. */
+/** Real processes, kills and files, over HTTP. These tests always run in real time. */
 import { execFileSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { request } from 'undici'
@@ -14,15 +14,15 @@ import {
   startCluster,
 } from './process-load.ts'
 
-/** How often the leader is killed, and what must be done between two kills. */
+/** How often to kill the leader, and how many operations must complete in between. */
 const KILLS = 20
 const DONE_PER_KILL = 100
 const CLIENTS = 8
 
-/** In ms: far above what it takes, also on a machine with other things to do. */
+/** Generous enough for a busy machine. */
 const TIMEOUT_MS = 240_000
 
-/** For tests whose servers need no options, and all run again at the end. */
+/** Shared by tests that use default options and leave every server running. */
 let shared: ProcessCluster
 
 beforeAll(async () => {
@@ -32,7 +32,7 @@ beforeAll(async () => {
 afterAll(() => shared.remove())
 
 test(
-  'what clients saw can be explained when kill -9 meets the leader 20 times',
+  'the history is linearizable when the leader is killed with SIGKILL 20 times',
   async () => {
     const cluster = shared
     const load = new Load(cluster.addresses, CLIENTS)
@@ -42,7 +42,7 @@ test(
       await cluster.program(id).kill()
       cluster.launch(id)
     }
-    // A server that forgot is put right by the others; not when all have to remember.
+    // Peers can repair one server's lost data, so also kill them all at once.
     await load.more(DONE_PER_KILL)
     await Promise.all(cluster.ids.map((id) => cluster.program(id).kill()))
     for (const id of cluster.ids) cluster.launch(id)
@@ -57,7 +57,7 @@ test(
 )
 
 test(
-  'what was done is there when all servers start again',
+  'completed writes survive a restart of every server',
   async () => {
     const cluster = shared
     const client = newClient(cluster.addresses)
@@ -72,9 +72,9 @@ test(
   TIMEOUT_MS,
 )
 
-// Not as in part6: a leader that nobody answers steps down.
+// Not as in part6: a leader without a quorum steps down (CheckQuorum).
 test(
-  'a leader cut off from its peers does not know what becomes of a command',
+  'a write to an isolated leader has an unknown outcome',
   async () => {
     const cluster = await startCluster(3, ['--timeout', '1'])
     const leader = await cluster.leader()
@@ -85,14 +85,14 @@ test(
 
     const others = cluster.addresses.filter((_, id) => id !== leader)
     await insist(() => newClient(others).put('x', 'kept'))
-    await eventually('it leads still', async () => {
+    await eventually('the leader did not step down', async () => {
       return (await cluster.status(leader))?.role === 'Leader' ? null : true
     })
-    // Its own state is a past one, and it does not know: so it must not answer from it.
+    // Its state is stale and it can't know that, so it must not serve the read.
     expect((await request(`${there}/kv/x`)).statusCode).toBe(503)
     const stale = await request(`${there}/kv/x?consistency=stale`)
     expect(stale.statusCode).toBe(404)
-    // It stepped down, as nobody answered, and knows no leader that it could have heard.
+    // It stepped down after losing its quorum, and knows no other leader.
     expect(stale.headers['leader-heard-ms-ago']).toBeUndefined()
 
     await request(`${there}/unblock`, { method: 'POST' })
@@ -103,23 +103,23 @@ test(
   TIMEOUT_MS,
 )
 
-/** Who was heard within so long counts as being there, in ms. */
+/** A peer that was heard from within this time counts as responsive. */
 const LATELY_MS = 1_000
 
-// Not as in part6: a leader would hand over, and one that hears nobody would step down.
+// Not as in part6: we must avoid both a leadership transfer and CheckQuorum.
 test(
-  'at SIGTERM a server answers who waits, takes no more, and gives back its folder',
+  'on SIGTERM a server replies to waiting clients, closes, and releases its data',
   async () => {
     const cluster = await startCluster(3, ['--election-timeout', '8000-9000'])
     const leader = await cluster.leader()
     const address = cluster.address(leader)
     await request(`http://${address}/block`, { method: 'POST' })
     const waiting = request(`http://${address}/kv/x`, { method: 'PUT', body: '1' })
-    await eventually('nobody waits', async () =>
+    await eventually('the request did not arrive', async () =>
       (await cluster.status(leader))?.clients === 1 ? true : null,
     )
-    // Then it knows that there is nobody to hand over to.
-    await eventually('somebody was heard lately', async () => {
+    // Wait until it has no peer to transfer leadership to.
+    await eventually('a peer still counts as responsive', async () => {
       const { peers = [] } = (await cluster.status(leader)) ?? {}
       const isSilent = peers.every(({ heardMsAgo }) => (heardMsAgo ?? 0) > LATELY_MS)
       return peers.length > 0 && isSilent ? true : null
@@ -134,15 +134,14 @@ test(
     await cut
     await expect(request(`http://${address}/status`)).rejects.toThrow('ECONNREFUSED')
     cluster.launch(leader)
-    await eventually('it does not start again', () => cluster.status(leader))
+    await eventually('the server did not restart', () => cluster.status(leader))
   },
   TIMEOUT_MS,
 )
 
-/** How much a small disk holds. */
 const SMALL_DISK_KIB = 40
 
-/** Starts a server where its log has no room for much: a small disk if that can be had. */
+/** Starts a server with little room for its log: on a small tmpfs if possible. */
 function launchOnSmallDisk(cluster: ProcessCluster, id: number): Program {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) {
     return cluster.launch(id, SMALL_DISK_KIB)
@@ -157,20 +156,20 @@ function launchOnSmallDisk(cluster: ProcessCluster, id: number): Program {
 }
 
 test(
-  'a server whose disk is full says so and ends, and what was done is not lost',
+  'a server with a full disk reports it and exits, losing no completed writes',
   async () => {
     const cluster = await startCluster(3)
     const id = await cluster.leader()
     await cluster.program(id).kill()
     const program = launchOnSmallDisk(cluster, id)
-    await eventually('it does not start', () => cluster.status(id))
+    await eventually('the server did not start', () => cluster.status(id))
 
     const load = new Load(cluster.addresses, CLIENTS)
     const { code, errors } = await program.ended
     expect(code).toBe(1)
     expect(errors).toMatch(/cannot write .*raft\.log: (ENOSPC|EFBIG)/)
     expect(errors).not.toContain('    at ')
-    // The others go on without it.
+    // The others continue without it.
     await load.more(DONE_PER_KILL)
     await load.stop()
     expect(await judge(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
@@ -178,9 +177,9 @@ test(
   TIMEOUT_MS,
 )
 
-// Not as in part4: the client has a session before.
+// Not as in part4: the client opens a session first.
 test(
-  'a stopped leader is replaced, and what it took is unknown',
+  'a paused leader is replaced, and a write sent to it has an unknown outcome',
   async () => {
     const cluster = shared
     const leader = await cluster.leader()
@@ -193,7 +192,7 @@ test(
     await insist(() => others.put('x', '2'))
     process.kill(cluster.program(leader).pid, 'SIGCONT')
     await expectAllTheSame(cluster)
-    // A command that nobody took any more, or one that came before the other.
+    // The first write was either dropped or ordered before the second.
     expect(await others.get('x')).toMatchObject({ value: '2' })
   },
   TIMEOUT_MS,

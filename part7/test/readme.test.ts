@@ -1,4 +1,4 @@
-/** A new user's way: the lines of a text that start three servers, and use them. */
+/** Runs the documented commands that start and use a cluster, as a new user would. */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
@@ -9,14 +9,14 @@ import { fileURLToPath } from 'node:url'
 import { freePorts } from 'tools/processes/ports'
 import { expect, onTestFinished, test } from 'vitest'
 
-/** It has the lines that start three servers, for all parts. */
+/** Has the commands that start three servers, which apply to every part. */
 const OF_PART_4 = fileURLToPath(new URL('../../part4/README.md', import.meta.url))
 const README = fileURLToPath(new URL('../README.md', import.meta.url))
 const RUNNING = fileURLToPath(new URL('../../docs/running.md', import.meta.url))
 const RAFT = fileURLToPath(new URL('../../raft.sh', import.meta.url))
 const BLOCK = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
 
-/** A leader stays, however busy the machine is. */
+/** Timeouts long enough that the leader survives on a busy machine. */
 const PATIENT = '--election-timeout 1500-3000'
 
 const TIMEOUT_MS = 480_000
@@ -25,23 +25,23 @@ function blocksOf(file: string): string[] {
   return [...readFileSync(file, 'utf8').matchAll(BLOCK)].map(([, block = '']) => block)
 }
 
-/** What is typed, and what is printed, of all blocks. */
+/** Splits console blocks into commands and expected output. */
 function readBlocks(blocks: readonly string[]): { typed: string[]; printed: string[] } {
   const lines = blocks.flatMap((block) => block.trimEnd().split('\n'))
-  // Below a line that is not at its end, there are more.
+  // Indented lines continue the command above them.
   const isTyped = (line: string) => /^(\$| ) /.test(line)
   const typed = lines.filter(isTyped).map((line) => line.slice(2))
   return { typed, printed: lines.filter((line) => !isTyped(line)) }
 }
 
-/** The same lines for a cluster at other ports: nobody knows who has those. */
+/** Rewrites the commands to use free ports, since the default ones may be taken. */
 function elsewhere(lines: readonly string[], ports: readonly number[]): string[] {
   const raft = ports.slice(0, 4)
   const http = ports.slice(4)
   const members = [0, 1, 2].map((id) => `${id}=127.0.0.1:${raft[id]}/${http[id]}`)
   return lines.map((line) =>
     line
-      // Longer than a reader waits: this machine may have other things to do.
+      // Wait longer than a reader would, because this machine may be busy.
       .replace(/part7 (?!serve)[a-z-]+/, '$& --timeout 100')
       .replace(/\.?\.\/raft\.sh/, `'${RAFT}'`)
       .replace(' serve ', ` serve ${PATIENT} `)
@@ -51,7 +51,7 @@ function elsewhere(lines: readonly string[], ports: readonly number[]): string[]
   )
 }
 
-/** As in the chapters, `…` stands for any text: what is expected, if the line is so. */
+/** Returns `expected` if the line matches it. As in the chapters, `…` is a wildcard. */
 function expectedFor(line: string, expected = ''): string {
   const [before = '', after = ''] = expected.split('…')
   const isSo = expected.includes('…')
@@ -60,7 +60,7 @@ function expectedFor(line: string, expected = ''): string {
   return isSo ? expected : line
 }
 
-/** Types the lines of a text in a folder of their own, and compares what is printed. */
+/** Runs the commands in a temporary directory, and compares the output. */
 async function follow(text: readonly string[]): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'raft readme '))
   const blocks = readBlocks(text)
@@ -74,7 +74,7 @@ async function follow(text: readonly string[]): Promise<void> {
   })
   onTestFinished(() => {
     try {
-      // All that it started, whatever became of it.
+      // Kill the whole process group, however the test ended.
       process.kill(-(shell.pid as number), 'SIGKILL')
     } catch {}
     rmSync(folder, { recursive: true })
@@ -87,7 +87,7 @@ async function follow(text: readonly string[]): Promise<void> {
 }
 
 test(
-  'three lines start three servers; a fourth joins, one is removed, one hands over',
+  "the README's commands start a cluster, change its members and transfer leadership",
   () => {
     const [start = ''] = blocksOf(OF_PART_4)
     return follow([start.replaceAll('part4', 'part7'), ...blocksOf(README)])
@@ -98,7 +98,7 @@ test(
 const hasTools = ['openssl', 'curl'].every((tool) => !spawnSync(tool, ['--help']).error)
 
 test.skipIf(!hasTools)(
-  'certificates are made by hand, three servers know each other by them, and get new ones',
+  "the guide's commands create certificates, start a TLS cluster and rotate them",
   () => follow(blocksOf(RUNNING)),
   TIMEOUT_MS,
 )

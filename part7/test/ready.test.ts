@@ -1,4 +1,4 @@
-/** Who balances the load asks a server whether it should be asked: GET /ready. */
+/** GET /ready, which load balancers use to decide where to send requests. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { request } from 'undici'
@@ -8,20 +8,20 @@ import { eventually, ProcessCluster } from './process-cluster.ts'
 
 const LONG_MS = 240_000
 
-test('ready is who leads, or hears a leader and is not far behind', () => {
+test("a server is ready if it leads, or hears from a leader and isn't far behind", () => {
   const follower = { isLeader: false, heardMsAgo: 40, behind: 3 }
   expect(notReady(follower)).toBeNull()
   expect(notReady({ isLeader: true, heardMsAgo: null, behind: 0 })).toBeNull()
-  expect(notReady({ ...follower, heardMsAgo: null })).toBe('it hears no leader')
-  expect(notReady({ ...follower, heardMsAgo: 5_000 })).toBe('it hears no leader')
-  const late = 'it is 7000 entries behind its leader'
+  expect(notReady({ ...follower, heardMsAgo: null })).toBe('no contact with a leader')
+  expect(notReady({ ...follower, heardMsAgo: 5_000 })).toBe('no contact with a leader')
+  const late = '7000 entries behind the leader'
   expect(notReady({ ...follower, behind: 7_000 })).toBe(late)
 })
 
 test(
-  'a follower that is cut off is not ready, and is again when it is back',
+  'an isolated follower is not ready until it is reconnected',
   async () => {
-    // It stays a follower for long: a busy machine must not make it stand for election.
+    // A long election timeout keeps it a follower, even on a busy machine.
     const cluster = await ProcessCluster.start(3, ['--election-timeout', '2000-3000'])
     onTestFinished(() => cluster.remove())
     const leader = await cluster.leader()
@@ -29,7 +29,7 @@ test(
     const at = (id: number, path: string) => `http://${cluster.address(id)}${path}`
     const isReady = async (id: number) => (await request(at(id, '/ready'))).statusCode
     const becomes = (id: number, status: number) =>
-      eventually(`${status} of ${id}`, async () =>
+      eventually(`server ${id} did not respond with ${status}`, async () =>
         (await isReady(id)) === status ? true : null,
       )
     await becomes(leader, 200)
@@ -37,7 +37,7 @@ test(
     await request(at(follower, '/block'), { method: 'POST' })
     await becomes(follower, 503)
     const { body } = await request(at(follower, '/ready'))
-    expect(await body.json()).toEqual({ error: 'it hears no leader' })
+    expect(await body.json()).toEqual({ error: 'no contact with a leader' })
     await request(at(follower, '/unblock'), { method: 'POST' })
     await becomes(follower, 200)
   },
@@ -45,7 +45,7 @@ test(
 )
 
 test(
-  'a follower that has lost entries is not ready, and its leader names it',
+  'a follower that has lost entries is not ready, and the leader reports it',
   async () => {
     const cluster = await ProcessCluster.start(3, ['--election-timeout', '2000-3000'])
     onTestFinished(() => cluster.remove())
@@ -58,11 +58,11 @@ test(
     const lines = readFileSync(log, 'utf8').split(/(?<=\n)/)
     writeFileSync(log, lines.slice(0, -1).join(''))
     cluster.launch(follower)
-    await eventually('it does not start', () => cluster.status(follower))
-    await eventually('it seems ready', async () => {
+    await eventually('the server did not start', () => cluster.status(follower))
+    await eventually('the server still reports ready', async () => {
       const { body } = await request(`http://${cluster.address(follower)}/ready`)
       const { error } = (await body.json()) as { error?: string }
-      return error === 'it lacks entries of its leader, and gets none' || null
+      return error === 'behind the leader and not catching up' || null
     })
     const { errors } = await cluster.program(leader).kill('SIGTERM')
     expect(errors).toContain(`server ${follower} has lost entries from`)

@@ -1,4 +1,4 @@
-/** A service on a cluster of one server, in virtual time: it leads after an election. */
+/** A service on a single-server cluster, in virtual time. */
 import { silentLogger, VirtualClock } from 'tools/lab'
 import type { Member } from '../src/messages.ts'
 import { ConsensusModule } from '../src/raft.ts'
@@ -15,18 +15,17 @@ class CountingStorage extends MemoryStorage {
   }
 }
 
-/** For a ConsensusModule whose entries change nothing. */
+/** For tests that don't care what the entries do. */
 export const stateless: StateMachine = {
   snapshot: () => [].values(),
   restore: () => ({ add() {}, end() {} }),
 }
 
-/** Who is in a cluster of so many. */
+/** The members of a cluster of this size. */
 export function membersOf(size: number): Member[] {
   return Array.from({ length: size }, (_, id) => ({ id, address: `server-${id}` }))
 }
 
-/** No election takes longer, in ms. */
 const ELECTED_MS = 400
 
 export class Single {
@@ -59,14 +58,14 @@ export class Single {
     })
   }
 
-  /** Leads from now on. */
+  /** Starts the server, and advances the clock until it's the leader. */
   elect(): this {
     this.consensus.start()
     this.clock.advance(ELECTED_MS)
     return this
   }
 
-  /** @returns the last entry that the snapshot then stands for; null when it stops before. */
+  /** @returns the snapshot's last index, or null if the server stops first. */
   takeSnapshot(): Promise<number | null> {
     this.consensus.takeSnapshot()
     return new Promise((resolve) => this.consensus.snapshots.whenTaken(resolve))

@@ -1,4 +1,4 @@
-/** TLS: who is let in, who is turned away, and what is said of it. */
+/** TLS: which peers and clients are accepted, and how rejections are reported. */
 
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -28,7 +28,7 @@ import { Program, run } from './process-cluster.ts'
 import { membersOf, stateless } from './single.ts'
 
 const TIMEOUT_MS = 120_000
-/** Of RSA, in bits: OpenSSL takes no such key, nowhere. */
+/** An RSA key size that OpenSSL rejects on every platform. */
 const SHORT_KEY = 512
 const TOKEN = 'a-token-for-tests-0123456789'
 
@@ -37,7 +37,7 @@ let tokenFile: string
 let ca: Authority
 let otherCa: Authority
 let rsaCa: Authority
-/** By id. */
+/** Each server's certificate files, by ID. */
 let own: TlsFiles[]
 
 beforeAll(async () => {
@@ -54,7 +54,7 @@ beforeAll(async () => {
 const eventually = (check: () => unknown) =>
   vi.waitFor(check, { timeout: TIMEOUT_MS / 2, interval: 20 })
 
-/** What a server says of itself. */
+/** Collects a server's log messages. */
 class Said {
   readonly sentences: string[] = []
   readonly logger = pino(
@@ -67,7 +67,7 @@ class Said {
   }
 }
 
-/** Whole servers in this process. */
+/** Complete servers, running in this process. */
 class Cluster {
   readonly servers: KeyValueServer[] = []
   readonly said: Said[] = []
@@ -93,7 +93,7 @@ class Cluster {
     this.members = members
   }
 
-  /** One more, which has itself added. */
+  /** Starts one more server, which joins the cluster. */
   async grow(tls: TlsFiles): Promise<void> {
     const id = this.members.length
     const [raft, http] = await freePorts(2)
@@ -135,7 +135,7 @@ class Cluster {
   }
 }
 
-/** Somebody with what is in these files. */
+/** A transport that uses the credentials in these files. */
 function transportWith(files: TlsFiles): HttpTransport {
   const transport = new HttpTransport(readSecrets(files))
   onTestFinished(() => transport.close())
@@ -153,7 +153,7 @@ function clientOf(cluster: Cluster, files: TlsFiles): KeyValueClient {
 }
 
 test(
-  'three servers with certificates elect a leader, and take a put over HTTPS',
+  'three servers with certificates elect a leader and accept a put over HTTPS',
   async () => {
     const cluster = await Cluster.start(3, own)
     const byToken = clientOf(cluster, { tlsCa: ca.file, tokenFile })
@@ -161,23 +161,23 @@ test(
     const byCertificate = clientOf(cluster, await ca.certify('client'))
     expect(await byCertificate.append('x', 'b')).toMatchObject({ previous: 'a' })
     expect(await byToken.get('x')).toMatchObject({ value: 'ab' })
-    for (const said of cluster.said) expect(said.text).not.toContain('away')
+    for (const said of cluster.said) expect(said.text).not.toContain('rejected')
   },
   TIMEOUT_MS,
 )
 
 test(
-  'a server that joins shows its certificate to whom it asks',
+  'a joining server authenticates with its certificate',
   async () => {
     const cluster = await Cluster.start(1, own)
     await cluster.grow(own[1] as TlsFiles)
-    expect(cluster.said[1]?.text).toContain('is in the cluster, which is 0, 1 now')
+    expect(cluster.said[1]?.text).toContain('joined the cluster; its members are 0, 1')
   },
   TIMEOUT_MS,
 )
 
 test(
-  'who does not lead sends on to an address with https',
+  'a follower redirects to an https address',
   async () => {
     const cluster = await Cluster.start(3, own)
     const client = clientOf(cluster, { tlsCa: ca.file, tokenFile })
@@ -199,7 +199,7 @@ test(
 )
 
 test(
-  'who has neither a certificate of the CA nor a token is answered 401 and a sentence',
+  'a client with neither a trusted certificate nor a token gets 401',
   async () => {
     const cluster = await Cluster.start(1, own)
     const wrong = join(folder, 'wrong-token')
@@ -210,7 +210,7 @@ test(
     for (const files of [
       { tlsCa: ca.file },
       { tlsCa: ca.file, tokenFile: wrong },
-      // A client that trusts this server, and whose own certificate is another CA's.
+      // This client trusts the server, but its own certificate is from another CA.
       { ...stranger, tlsCa: bothIn(join(folder, 'trusted-by-client.pem')) },
     ]) {
       const transport = transportWith(files)
@@ -228,7 +228,7 @@ test(
         expect([path, answer.statusCode]).toEqual([path, 401])
         expect(answer.headers['www-authenticate']).toBe('Bearer')
         expect(await answer.body.json()).toEqual({
-          error: expect.stringMatching(/^this server does not know who asks; show a/),
+          error: expect.stringMatching(/^authentication required; present a/),
         })
       }
       const ready = { method: 'GET', path: '/ready' } as const
@@ -241,13 +241,13 @@ test(
   TIMEOUT_MS,
 )
 
-/** Both CAs in one file. */
+/** Writes both CA certificates to one file. */
 function bothIn(file: string): string {
   writeFileSync(file, ca.text + otherCa.text)
   return file
 }
 
-/** Asks without a certificate, and gives the session, too, if it is a new one. */
+/** Sends a request without a certificate, and also returns the TLS session. */
 async function askOnce(address: string, session?: Buffer) {
   const [host = '', port] = address.split(':')
   const options = { host, port: Number(port), ca: ca.text }
@@ -265,7 +265,7 @@ async function askOnce(address: string, session?: Buffer) {
 }
 
 test(
-  'who takes up a connection that had no certificate still has none',
+  "resuming a TLS session that had no certificate doesn't authenticate",
   async () => {
     const cluster = await Cluster.start(1, own)
     const first = await askOnce(cluster.http(0))
@@ -288,7 +288,7 @@ afterEach(async () => {
   for (const server of running.splice(0)) await server.stop()
 })
 
-/** Two servers as Raft knows them, and what the first one says of the other. */
+/** Starts two bare Raft servers with these TLS settings. */
 async function pairOf(first: Tls, second: Tls | null): Promise<Server[]> {
   const addresses: string[] = []
   const servers = [first, second].map((tls, id) => {
@@ -316,19 +316,19 @@ function tlsOf(id: number, files: TlsFiles, said = new Said()): Tls {
 }
 
 test(
-  'a server with a certificate of another CA is turned away with a sentence',
+  'a peer with a certificate from another CA is rejected with a reason',
   async () => {
     const said = new Said()
     const certified = await otherCa.certify('raft-server-1', 'stranger-1')
-    // It would take part, if it were let in.
+    // It trusts our CA, so only our side rejects the connection.
     const stranger = { ...certified, tlsCa: bothIn(join(folder, 'trusted-by-one.pem')) }
     const [server] = await pairOf(tlsOf(0, own[0] as TlsFiles, said), tlsOf(1, stranger))
     await eventually(() => {
-      // Who called, and who was called.
+      // Both incoming and outgoing connections are rejected.
       expect(said.text).toMatch(
-        /^turns 127.0.0.1 away: it has no certificate of the CA/m,
+        /^rejected 127.0.0.1: no trusted certificate/m,
       )
-      expect(said.text).toMatch(/^turns server 1 away: .*certificate/m)
+      expect(said.text).toMatch(/^rejected server 1: .*certificate/m)
     })
     expect(server?.consensus.report()).toMatchObject({ term: 0, leaderId: null })
   },
@@ -336,16 +336,16 @@ test(
 )
 
 test(
-  'a server whose certificate names another one is turned away with a sentence',
+  "a peer with another server's certificate is rejected with a reason",
   async () => {
     const said = new Said()
     const files = own[2] as TlsFiles
     const [server] = await pairOf(tlsOf(0, own[0] as TlsFiles, said), tlsOf(2, files))
     const names = 'DNS:raft-server-2, IP Address:127.0.0.1'
-    const fault = `its certificate is not of raft-server-1, but has the names ${names}`
+    const fault = `its certificate is not valid for raft-server-1; its names are ${names}`
     await eventually(() => {
-      expect(said.sentences).toContain(`turns the alleged server 1 away: ${fault}`)
-      expect(said.sentences).toContain(`turns server 1 away: ${fault}`)
+      expect(said.sentences).toContain(`rejected the alleged server 1: ${fault}`)
+      expect(said.sentences).toContain(`rejected server 1: ${fault}`)
     })
     expect(server?.consensus.report()).toMatchObject({ term: 0, leaderId: null })
   },
@@ -353,7 +353,7 @@ test(
 )
 
 test(
-  'who is no longer trusted is cut off when certificates are read anew',
+  'a peer that is no longer trusted is disconnected when certificates are reloaded',
   async () => {
     const trusted = bothIn(join(folder, 'trusted-for-now.pem'))
     const first = await otherCa.certify('raft-server-0', 'for-now')
@@ -364,30 +364,30 @@ test(
       transport: transportWith({ tlsCa: second.tlsCa, tokenFile }),
       signal: AbortSignal.timeout(TIMEOUT_MS),
     })
-    // Who has led has called the other, and is still connected.
+    // Let each server lead once, so that each has a connection to the other.
     for (const id of [0, 1]) await admin.transfer(id)
     const [said] = cluster.said as [Said]
-    expect(said.text).not.toContain('away')
+    expect(said.text).not.toContain('rejected')
 
     writeFileSync(trusted, otherCa.text)
     cluster.servers[0]?.renewSecrets()
     await eventually(() => {
       expect(said.text).toMatch(
-        /^turns 127.0.0.1 away: it has no certificate of the CA/m,
+        /^rejected 127.0.0.1: no trusted certificate/m,
       )
-      expect(said.text).toMatch(/^turns server 1 away: .*certificate/m)
+      expect(said.text).toMatch(/^rejected server 1: .*certificate/m)
     })
   },
   TIMEOUT_MS,
 )
 
 test(
-  'a server without TLS is turned away with a sentence',
+  'a peer without TLS is rejected with a reason',
   async () => {
     const said = new Said()
     const [server] = await pairOf(tlsOf(0, own[0] as TlsFiles, said), null)
     await eventually(() => {
-      expect(said.text).toMatch(/^turns a connection away: the TLS handshake failed/m)
+      expect(said.text).toMatch(/^rejected a connection: the TLS handshake failed/m)
     })
     expect(server?.consensus.report()).toMatchObject({ term: 0, leaderId: null })
   },
@@ -395,7 +395,7 @@ test(
 )
 
 test(
-  'who connects and says nothing is hung up on, at both ports',
+  'a connection that never starts its handshake is closed, on both ports',
   async () => {
     const cluster = await Cluster.start(1, own)
     const { raft, http } = cluster.members[0] as Member
@@ -410,7 +410,7 @@ test(
 )
 
 test(
-  'a server that stops does not wait for who says nothing',
+  "shutdown doesn't wait for a connection that never starts its handshake",
   async () => {
     const cluster = await Cluster.start(1, own)
     const [host = '', port] = cluster.http(0).split(':')
@@ -418,14 +418,14 @@ test(
     await once(socket, 'connect')
     const began = performance.now()
     await cluster.stop()
-    // Half of what the other could take.
+    // Half of the handshake timeout.
     expect(performance.now() - began).toBeLessThan(2_500)
   },
   TIMEOUT_MS,
 )
 
 test(
-  'servers change to another CA one after the other, and go on as a cluster',
+  'a rolling CA rotation keeps the cluster available',
   async () => {
     const old = await Authority.create(folder, 'old-ca')
     const next = await Authority.create(folder, 'next-ca')
@@ -457,15 +457,15 @@ test(
     }
     await put('with the new')
     for (const said of cluster.said) {
-      const times = said.sentences.filter((one) => one.includes('read its certificates'))
+      const times = said.sentences.filter((one) => one.includes('reloaded certificates'))
       expect(times).toHaveLength(3)
-      expect(said.text).not.toContain('away')
+      expect(said.text).not.toContain('rejected')
     }
   },
   TIMEOUT_MS,
 )
 
-test('whoever is turned away again and again does not fill the log', () => {
+test("repeated rejections don't flood the log", () => {
   vi.useFakeTimers({ toFake: ['performance'] })
   onTestFinished(() => {
     vi.useRealTimers()
@@ -473,7 +473,7 @@ test('whoever is turned away again and again does not fill the log', () => {
   const said = new Said()
   const tls = tlsOf(0, own[0] as TlsFiles, said)
   for (let i = 0; i < 10; i += 1) tls.turnAway('10.0.0.9', 'it has no certificate')
-  expect(said.sentences).toEqual(['turns 10.0.0.9 away: it has no certificate'])
+  expect(said.sentences).toEqual(['rejected 10.0.0.9: it has no certificate'])
   for (let i = 0; i < 1_000; i += 1) tls.turnAway(`host ${i}`, 'it has no certificate')
   expect(said.sentences).toHaveLength(100)
   vi.advanceTimersByTime(60_001)
@@ -481,7 +481,7 @@ test('whoever is turned away again and again does not fill the log', () => {
   expect(said.sentences).toHaveLength(101)
 })
 
-/** The certificate that a server shows. */
+/** The certificate that a server presents. */
 async function shownAt(address: string): Promise<string> {
   const [host = '', port] = address.split(':')
   const socket = connect({ host, port: Number(port), rejectUnauthorized: false })
@@ -492,7 +492,7 @@ async function shownAt(address: string): Promise<string> {
 }
 
 test(
-  'at SIGHUP files are read anew; wrong ones leave the old in force, and it is said',
+  'SIGHUP reloads the files, and keeps the old ones if the new are invalid',
   async () => {
     const [raft, http] = await freePorts(2)
     const address = `127.0.0.1:${http}`
@@ -524,10 +524,10 @@ test(
 
     writeFileSync(files.tlsKey, 'no key')
     process.kill(program.pid, 'SIGHUP')
-    const fault = `${files.tlsKey} has no private key in PEM, or one with a password`
+    const fault = `${files.tlsKey} contains no unencrypted PEM private key`
     await eventually(() => {
       expect(program.heard).toContain(
-        `keeps the certificates and tokens it has: ${fault}`,
+        `keeping the current certificates and tokens: ${fault}`,
       )
     })
     await rsaCa.certify('raft-server-0', 'hup', undefined, SHORT_KEY)
@@ -552,7 +552,7 @@ function optionsFor({ tlsCert, tlsKey, tlsCa, tokenFile }: TlsFiles): string[] {
   })
 }
 
-test('a file that is not what it should be is named in a sentence', async () => {
+test('an invalid TLS file is named in the error', async () => {
   const [good] = own as [TlsFiles]
   const yesterday = new Date(Date.now() - 86_400_000)
   const nextWeek = new Date(Date.now() + 604_800_000)
@@ -566,27 +566,27 @@ test('a file that is not what it should be is named in a sentence', async () => 
   for (const [files, sentence] of [
     [{ ...good, tlsCert: none }, `${none} cannot be read: ENOENT`],
     [{ ...good, tlsCa: none }, `${none} cannot be read: ENOENT`],
-    [{ ...good, tlsCert: garbage }, `${garbage} has no certificate in PEM`],
-    [{ ...good, tlsCa: good.tlsKey }, `${good.tlsKey} has no certificate in PEM`],
-    [{ ...good, tlsKey: good.tlsCert }, `${good.tlsCert} has no private key in PEM`],
+    [{ ...good, tlsCert: garbage }, `${garbage} contains no PEM certificate`],
+    [{ ...good, tlsCa: good.tlsKey }, `${good.tlsKey} contains no PEM certificate`],
+    [{ ...good, tlsKey: good.tlsCert }, `${good.tlsCert} contains no unencrypted PEM private key`],
     [
       { ...good, tlsKey: own[1]?.tlsKey },
-      `the key in ${own[1]?.tlsKey} is not that of ${good.tlsCert}`,
+      `the key in ${own[1]?.tlsKey} does not match ${good.tlsCert}`,
     ],
     [late, `${late.tlsCert} has expired: it was valid until`],
-    [early, `${early.tlsCert} is not valid yet: it will be from`],
+    [early, `${early.tlsCert} is not valid until`],
     [
       { ...foreign, tlsCa: ca.file },
       `${foreign.tlsCert} is not signed by a CA in ${ca.file}`,
     ],
     [weak, `${weak.tlsCert} with ${weak.tlsKey} cannot be used: `],
-    [own[1], `${own[1]?.tlsCert} is not of raft-server-0: it has the names DNS:raft-se`],
-    [{ ...good, tlsCa: undefined }, '--token-file also need a --tls-ca'],
+    [own[1], `${own[1]?.tlsCert} is not valid for raft-server-0: its names are DNS:raft`],
+    [{ ...good, tlsCa: undefined }, '--token-file require --tls-ca'],
     [{ ...good, tlsKey: undefined }, '--tls-cert and --tls-key must be given together'],
     [{ tlsCa: ca.file }, 'a server needs --tls-cert, --tls-key and --tls-ca'],
     [
       { ...good, tokenFile: garbage },
-      `${garbage} holds tokens, one a line, of 16 letters`,
+      `${garbage} must contain one token per line`,
     ],
   ] as [TlsFiles, string][]) {
     expect(() => tlsOf(0, files)).toThrow(sentence)
@@ -594,7 +594,7 @@ test('a file that is not what it should be is named in a sentence', async () => 
 })
 
 test(
-  'a server with wrong files does not start: a sentence, 2, and no folder',
+  'a server with invalid TLS files exits with 2 and creates no data directory',
   async () => {
     const data = join(folder, 'not-made')
     const serve = (...args: readonly string[]) =>
@@ -603,11 +603,11 @@ test(
     const other = { ...own[0], tlsKey }
     expect(await serve(...optionsFor(other))).toMatchObject({
       code: 2,
-      errors: `error: the key in ${tlsKey} is not that of ${own[0]?.tlsCert}\n`,
+      errors: `error: the key in ${tlsKey} does not match ${own[0]?.tlsCert}\n`,
     })
     expect(await serve(...optionsFor(own[1] as TlsFiles))).toMatchObject({
       code: 2,
-      errors: expect.stringMatching(`^error: ${tlsCert} is not of raft-server-0.*\n$`),
+      errors: expect.stringMatching(`^error: ${tlsCert} is not valid for raft-server-0.*\n$`),
     })
     expect(existsSync(data)).toBe(false)
   },
@@ -615,7 +615,7 @@ test(
 )
 
 test(
-  'the command line speaks TLS, and says what is wrong when it may not',
+  'the CLI speaks TLS, and explains authentication failures',
   async () => {
     const cluster = await Cluster.start(1, own)
     const http = cluster.http(0)
@@ -628,7 +628,7 @@ test(
     const client = await ca.certify('client')
     expect(await ask(['get', 'x'], client)).toMatchObject({ code: 0, output: 'a\n' })
     expect(await ask(['members'], known)).toMatchObject({ code: 0 })
-    const refused = 'not done: this server does not know who asks; show a certificate'
+    const refused = 'not done: authentication required; present a certificate'
     for (const verb of [['put', 'x', 'b'], ['members']]) {
       expect(await ask(verb, { tlsCa: ca.file })).toMatchObject({
         code: 1,
@@ -642,7 +642,7 @@ test(
     })
     expect(await ask(['get', 'x'], { tokenFile })).toMatchObject({
       code: 2,
-      errors: 'error: --tls-cert, --tls-key and --token-file also need a --tls-ca\n',
+      errors: 'error: --tls-cert, --tls-key and --token-file require --tls-ca\n',
     })
   },
   TIMEOUT_MS,

@@ -1,4 +1,4 @@
-/** Explains why a server cannot listen, and names the option that moves it. */
+/** Explains why a server can't listen, and which option changes its address. */
 import { StartError } from './errors.ts'
 
 const ADVICE =
@@ -25,13 +25,13 @@ export async function bound(
   }
 }
 
-/** Goes by the message, because gRPC drops the error's `code`. */
+/** Matches on the message, because gRPC drops the error's `code`. */
 function explain(message: string, port: string): string | null {
   if (message.includes('EADDRINUSE')) {
     const hint = port.endsWith(' 7000') ? ' (on macOS, often by AirPlay Receiver)' : ''
     return `${port} is already in use${hint}. Stop that program, or choose another port`
   }
-  if (message.includes('EACCES')) return `this user may not open ${port}. Choose another`
+  if (message.includes('EACCES')) return `permission denied for ${port}. Choose another`
   if (message.includes('EADDRNOTAVAIL')) {
     return 'this machine does not have that address. Choose another host'
   }

@@ -1,6 +1,6 @@
 /**
- * One server of part 4 as a process: a ConsensusModule on gRPC with its log in a file,
- * and a KeyValueService on HTTP. This file puts them together, and stops them.
+ * One server of part 4 as a process: a ConsensusModule on gRPC with file storage,
+ * and a KeyValueService on HTTP. This file wires them up and shuts them down.
  */
 import { once } from 'node:events'
 import type { Server as HttpServer } from 'node:http'
@@ -26,20 +26,20 @@ import { realClock } from './transport.ts'
 export interface ServeOptions {
   readonly id: number
   readonly members: readonly Member[]
-  /** For the server's memory; created if it is missing. Each server needs its own. */
+  /** The data directory, created if it's missing. Each server needs its own. */
   readonly folder: string
-  /** Takes what the process reports about itself. */
+  /** The operational log. */
   readonly logger: Logger
   readonly timeoutMs: number
   readonly allowOrigins: readonly string[]
-  /** Names by which clients call it, in addition to those of the members. */
+  /** Host names to accept in addition to those of the members. */
   readonly allowHosts?: readonly string[]
   readonly timing?: Partial<Timing>
   /** Called with each change that is applied. */
   readonly onApply?: (change: Change) => void
 }
 
-/** How long answers may take to leave when the server stops. */
+/** How long the last responses get to drain during shutdown. */
 const LAST_ANSWERS_MS = 200
 
 /** Starts a server. @throws StartError */
@@ -54,7 +54,7 @@ export async function startServer(options: ServeOptions): Promise<KeyValueServer
   return server
 }
 
-/** For errors of the operating system, and for a damaged file. */
+/** Converts operating system errors and corrupt files into a StartError. */
 async function orStartError<T>(work: () => T): Promise<Awaited<T>> {
   try {
     return await work()
@@ -105,7 +105,7 @@ export class KeyValueServer {
     this.http = this.createHttp()
   }
 
-  /** Begins to listen, and to take part in the cluster. @throws StartError */
+  /** Starts listening and participating in the cluster. @throws StartError */
   async start(): Promise<void> {
     const { id, members, logger } = this.options
     const { raft, http } = this.own
@@ -121,7 +121,9 @@ export class KeyValueServer {
     logger.info({ id, raft, http }, `server ${id} listens at http://${http}`)
   }
 
-  /** Takes no more requests, tells waiting clients "unknown", and closes its files. */
+  /**
+   * Stops accepting requests, replies "unknown" to waiting clients, and closes files.
+   */
   async stop(): Promise<void> {
     const closed = once(this.http, 'close')
     this.http.close()
@@ -156,7 +158,7 @@ export class KeyValueServer {
       },
     })
     const listener = listenerOf(app, (error) => {
-      logger.error(error, 'there is a bug in this server')
+      logger.error(error, 'internal error (this is a bug)')
       return fail(500, error.message)
     })
     return createHttp(listener, timeoutMs)
@@ -177,11 +179,11 @@ export class KeyValueServer {
   private setBlocked(isBlocked: boolean): void {
     const { consensus } = this.server
     const lose: Carry = (rpc) => {
-      const text = `loses ${rpc.method} from ${rpc.from} to ${rpc.to}`
+      const text = `drops ${rpc.method} from ${rpc.from} to ${rpc.to}`
       consensus.trace('drop', text, { rpc, reason: 'this server is blocked' })
     }
     this.server.carry = isBlocked ? lose : null
-    const message = isBlocked ? 'is cut off from its peers' : 'is let back to its peers'
+    const message = isBlocked ? 'is isolated from its peers' : 'is reconnected to its peers'
     this.options.logger.warn({ isBlocked }, message)
     consensus.trace('note', message)
   }

@@ -1,4 +1,4 @@
-/** The command line: runs a server of this part, or sends a request to one. */
+/** The CLI's entry point. It runs a server of this part, or sends requests to one. */
 import { isUtf8 } from 'node:buffer'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
@@ -21,25 +21,25 @@ import {
 import { inLine, say, warn } from './print.ts'
 import type { Change } from './status.ts'
 
-/** The part's folder contains this file, also when it is compiled. */
+/** Taken from this file's path, which includes the part even when compiled. */
 const PART = /part\d+(?!.*part\d)/.exec(import.meta.dirname)?.[0] ?? ''
 
 const HELP = `
 Examples:
-  ./raft.sh ${PART} serve --id 0              one of three servers; 1 and 2 likewise
+  ./raft.sh ${PART} serve --id 0              start server 0 of 3 (repeat for 1 and 2)
   ./raft.sh ${PART} put color blue
   ./raft.sh ${PART} get color --server 127.0.0.1:8001
   ./raft.sh ${PART} put color green --if-version 3
   curl -L -X PUT -d blue http://127.0.0.1:8000/kv/color
 
-An IPv6 address takes brackets: [::1]:8000.
+Put IPv6 addresses in brackets: [::1]:8000.
 
 Exit codes:
   0  done
-  1  not done: it certainly was not carried out, the condition did not hold, or there is
-     no such key
-  2  the command line cannot be understood
-  3  unknown: it may have been carried out, or may still be`
+  1  not done: the operation was definitely not executed, its condition failed, or the
+     key does not exist
+  2  invalid command line
+  3  unknown: the operation may have been executed, or may be executed later`
 
 interface Changing extends Asking {
   readonly ifVersion?: number
@@ -61,12 +61,12 @@ interface Serving {
 }
 
 const program = new Command(`./raft.sh ${PART}`)
-  .description('A key/value service on Raft: runs a server, or sends a request to one.')
+  .description('A key/value service built on Raft. Run a server, or send requests to one.')
   .addHelpText('after', HELP)
   .configureOutput({
     outputError: (text, write) => {
       write(
-        `${text.trim().replaceAll('\n', ' ')} (./raft.sh ${PART} --help says more)\n`,
+        `${text.trim().replaceAll('\n', ' ')} (see ./raft.sh ${PART} --help)\n`,
       )
     },
   })
@@ -75,32 +75,32 @@ const program = new Command(`./raft.sh ${PART}`)
 program
   .command('serve')
   .description('run a server until SIGTERM or Ctrl-C')
-  .requiredOption('--id <n>', 'the id of the server', wholeNumber)
+  .requiredOption('--id <n>', 'the server ID', wholeNumber)
   .option('--cluster <list>', 'all servers: ID=HOST:RAFTPORT/HTTPPORT,…', LOCAL_CLUSTER)
-  .option('--data <folder>', `its folder (default: ~/.raft-tutorial/${PART}/HOST_PORT)`)
-  .option('--timeout <s>', 'how long a client waits for an answer', seconds, 5)
+  .option('--data <folder>', `data directory (default: ~/.raft-tutorial/${PART}/HOST_PORT)`)
+  .option('--timeout <s>', 'seconds before a request times out', seconds, 5)
   .option('--election-timeout <min-max>', 'in ms (default: 150-300)', range)
-  .option('--allow-origin <origin>', 'a page that may use it, http://HOST:PORT', all, [])
-  .option('--allow-host <host>', 'an additional name by which clients call it', all, [])
-  .option('--insecure', 'allow addresses where others can read and change all', false)
+  .option('--allow-origin <origin>', 'allow requests from this web origin', all, [])
+  .option('--allow-host <host>', 'accept this additional Host name', all, [])
+  .option('--insecure', 'allow unencrypted traffic outside loopback', false)
   .option(
     '--lease',
-    'answer reads without asking a majority; use it on all servers or on none',
+    'serve reads under a leader lease; enable on all servers or none',
     false,
   )
-  .option('--print', 'print each change that is applied', false)
-  .option('--json', 'report in JSON, even in a terminal', false)
+  .option('--print', 'print each change as it is applied', false)
+  .option('--json', 'log as JSON, even in a terminal', false)
   .action(serve)
 
 change(
   'put <key> [value]',
-  'set a key (at most 1,024 bytes); a missing value is read from standard input',
+  'set a key (at most 1,024 bytes); reads the value from stdin if omitted',
 ).action(async (key: string, value: string | undefined, options: Changing) => {
   const text = value ?? (await readInput())
   await changing(options, key, (client, how) => client.put(key, text, how))
 })
 
-change('append <key> [value]', 'append a value to the value of a key').action(
+change('append <key> [value]', 'append to the value of a key').action(
   async (key: string, value: string | undefined, options: Changing) => {
     const text = value ?? (await readInput())
     await changing(options, key, (client, how) => client.append(key, text, how))
@@ -115,13 +115,13 @@ read('get <key>', 'print the value of a key')
   .option('--raw', 'print only the bytes of the value, without a newline', false)
   .action(async (key: string, options: Reading & { readonly raw: boolean }) => {
     const found = await withClient(options, (client) => client.get(key, how(options)))
-    if (!found) return notDone(`there is no key ${key}`)
+    if (!found) return notDone(`key not found: ${key}`)
     if (options.raw) process.stdout.write(found.value)
     else say(options.json ? JSON.stringify({ key, ...found }) : found.value)
   })
 
 read('list [prefix]', 'print all keys with this prefix, and their values')
-  .option('--limit <n>', 'the most keys to print', wholeNumber)
+  .option('--limit <n>', 'maximum number of keys to print', wholeNumber)
   .action(async (prefix = '', options: Reading & { readonly limit?: number }) => {
     const { limit } = options
     const asked = { ...how(options), ...(limit !== undefined && { limit }) }
@@ -144,7 +144,7 @@ function how({ stale, follower }: Reading): ReadOptions {
 
 ask(
   'count [key]',
-  'print how many changes this server has applied, to one key or to all',
+  'count the changes that a server has applied, optionally for one key',
 ).action(async (key: string | undefined, options: Asking) => {
   const changes = await changesAt(options, key)
   say(options.json ? JSON.stringify({ count: changes.length }) : `${changes.length}`)
@@ -158,24 +158,24 @@ ask('print [key]', 'print the changes that this server has applied, in order').a
   },
 )
 
-ask('status', 'print what a server knows about itself and the others').action(
+ask('status', 'print the state of a server and its peers').action(
   async (options: Asking) => {
     const status = parsed(await askOne(options, 'GET', '/status'), options)
     say(JSON.stringify(status, null, options.json ? undefined : 2))
   },
 )
 
-ask('block', 'cut a server off from its peers').action(async (options: Asking) => {
+ask('block', 'isolate a server from its peers').action(async (options: Asking) => {
   const answer = await askOne(options, 'POST', '/block')
-  say(options.json ? answer : `${options.server[0]} is cut off from its peers`)
+  say(options.json ? answer : `${options.server[0]} is isolated from its peers`)
 })
 
-ask('unblock', 'connect it to its peers again').action(async (options: Asking) => {
+ask('unblock', 'reconnect a server to its peers').action(async (options: Asking) => {
   const answer = await askOne(options, 'POST', '/unblock')
-  say(options.json ? answer : `${options.server[0]} is let back to its peers`)
+  say(options.json ? answer : `${options.server[0]} is reconnected to its peers`)
 })
 
-/** A verb that asks a server. */
+/** Defines a command that sends a request to a server. */
 function ask(usage: string, description: string): Command {
   return program
     .command(usage)
@@ -186,22 +186,22 @@ function ask(usage: string, description: string): Command {
       addresses,
       LOCAL_SERVERS,
     )
-    .option('--timeout <s>', 'how long to try', seconds, 5)
+    .option('--timeout <s>', 'seconds to keep trying', seconds, 5)
     .option('--json', 'print JSON', false)
 }
 
-/** A verb that reads. */
+/** Defines a command that reads keys. */
 function read(usage: string, description: string): Command {
   return ask(usage, description)
-    .option('--stale', 'read from this server only; the result may be old', false)
-    .option('--follower', 'read from this server, after it has asked the leader', false)
+    .option('--stale', 'read local state, which may be out of date', false)
+    .option('--follower', 'linearizable read from a follower (ReadIndex)', false)
 }
 
-/** A verb that changes a key. */
+/** Defines a command that writes a key. */
 function change(usage: string, description: string): Command {
   return ask(usage, description)
-    .option('--if-version <n>', 'only if this is the key’s version', wholeNumber)
-    .option('--if-absent', 'only if there is no such key')
+    .option('--if-version <n>', 'only if the key has this version', wholeNumber)
+    .option('--if-absent', 'only if the key does not exist')
 }
 
 async function changing(
@@ -220,13 +220,13 @@ async function changing(
   if (options.json) say(JSON.stringify({ key, ...changed }))
   const { held, version, previous } = changed
   if (!held) {
-    const is = version === null ? 'there is no such key' : `its version is ${version}`
-    return notDone(`the condition does not hold: ${is}`)
+    const is = version === null ? 'the key does not exist' : `its version is ${version}`
+    return notDone(`condition failed: ${is}`)
   }
-  if (version === null) return notDone(`there is no key ${key}`)
+  if (version === null) return notDone(`key not found: ${key}`)
   if (!options.json) {
     const before = previous === null ? 'nothing' : JSON.stringify(previous)
-    say(`version ${version}, before: ${before}`)
+    say(`version ${version}, previous: ${before}`)
   }
 }
 
@@ -236,15 +236,15 @@ async function serve(options: Serving): Promise<void> {
   if (!own) throw new UsageError(`the cluster has no server ${options.id}`)
   if (!areNear(members) && !options.insecure) {
     throw new UsageError(
-      'not all servers are on loopback, and what they say to each other and to clients ' +
-        'can be read and changed on its way; --insecure says that this may be',
+      'some addresses are not on loopback, so traffic could be read or modified in ' +
+        'transit; pass --insecure to accept the risk',
     )
   }
   const folder =
     options.data ??
     join(homedir(), '.raft-tutorial', PART, own.raft.replace(/[:[\]]+/g, '_'))
   const { electionTimeout } = options
-  // Loaded only here: the other verbs do not need it.
+  // Imported lazily, because no other command needs it.
   const { runServer } = await import('./process.ts')
   const server = {
     id: own.id,
@@ -263,7 +263,7 @@ async function serve(options: Serving): Promise<void> {
 async function readInput(): Promise<string> {
   const bytes = await buffer(process.stdin)
   if (isUtf8(bytes)) return bytes.toString()
-  throw new UsageError('the value read is not valid UTF-8 text')
+  throw new UsageError('the value on stdin is not valid UTF-8')
 }
 
 function notDone(reason: string): void {
@@ -271,7 +271,7 @@ function notDone(reason: string): void {
   process.exitCode = EXIT_NOT_DONE
 }
 
-// It is no error if a reader, such as `| head`, has seen enough.
+// A reader such as `| head` may close the pipe early, which isn't an error.
 process.stdout.on('error', () => process.exit())
 try {
   await program.parseAsync()

@@ -1,16 +1,16 @@
-/** Metrics: the numbers that Prometheus reads from a server, at GET /metrics. */
+/** Prometheus metrics, served at GET /metrics. */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
 import type { Report } from '../messages.ts'
 import type { Answer, KeyValueService } from '../service.ts'
 import { type Reply, text } from './reply.ts'
 
 export interface Metrics {
-  /** Call it when an operation begins, and the returned function with the outcome. */
+  /** Starts timing an operation. Call the returned function with its outcome. */
   start(op: string): (outcome: Answer['outcome']) => void
   reply(): Promise<Reply>
 }
 
-/** For the duration of an operation, in s: from a fast disk to the deadline. */
+/** Latency buckets in seconds, from a fast fsync to the request timeout. */
 const BUCKETS_S = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5]
 
 export interface MetricsOptions {
@@ -26,35 +26,35 @@ export function createMetrics({ service, report, now }: MetricsOptions): Metrics
   collectDefaultMetrics({ register: registry })
   const operations = new Counter({
     name: 'kv_operations_total',
-    help: 'Operations that were answered',
+    help: 'Completed operations, by type and outcome',
     labelNames: ['op', 'outcome'],
     registers,
   })
   const durations = new Histogram({
     name: 'kv_operation_duration_seconds',
-    help: 'From an operation’s arrival to its answer',
+    help: 'Latency from the arrival of an operation to its response',
     labelNames: ['op'],
     buckets: BUCKETS_S,
     registers,
   })
   const gauges: readonly [name: string, help: string, value: () => number][] = [
-    ['raft_term', 'The latest term it has seen', () => report().term],
-    ['raft_is_leader', 'Whether it leads', () => Number(report().isLeader)],
+    ['raft_term', 'Current term', () => report().term],
+    ['raft_is_leader', '1 if this server is the leader', () => Number(report().isLeader)],
     [
       'raft_commit_index',
-      'The last entry known to be committed',
+      'Index of the last entry known to be committed',
       () => report().commitIndex,
     ],
-    ['raft_last_applied', 'The last entry applied', () => report().lastApplied],
-    ['raft_last_log_index', 'The last entry of its log', () => report().lastLogIndex],
+    ['raft_last_applied', 'Index of the last applied entry', () => report().lastApplied],
+    ['raft_last_log_index', 'Index of the last entry', () => report().lastLogIndex],
     ['kv_keys', 'Keys in the store', () => service.gauge().keys],
-    ['kv_waiting_clients', 'Clients that wait', () => service.gauge().clients],
-    ['kv_waiting_entries', 'Entries taken, not applied', () => service.gauge().entries],
-    ['kv_waiting_reads', 'Reads not answered yet', () => service.gauge().reads],
-    ['kv_sessions', 'Sessions of clients', () => service.gauge().sessions],
+    ['kv_waiting_clients', 'Waiting clients', () => service.gauge().clients],
+    ['kv_waiting_entries', 'Accepted, unapplied entries', () => service.gauge().entries],
+    ['kv_waiting_reads', 'Pending reads', () => service.gauge().reads],
+    ['kv_sessions', 'Open client sessions', () => service.gauge().sessions],
     [
       'kv_answer_bytes',
-      'What the remembered answers take',
+      'Size of the responses cached for retries',
       () => service.gauge().answerBytes,
     ],
   ]

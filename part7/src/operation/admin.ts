@@ -1,6 +1,6 @@
 /**
- * Admin: asks a cluster for its members, and changes them. It finds the leader as every
- * client does. Repeating a request needs no session: a member is not added twice.
+ * A client for reading and changing a cluster's membership. It finds the leader like any
+ * other client. Its requests are idempotent, so retries need no session.
  */
 import { KeyValueClient, type Reply } from '../client.ts'
 import { hostOf, type Member } from './members.ts'
@@ -13,20 +13,20 @@ import {
 } from './transport.ts'
 
 export interface AdminOptions {
-  /** Addresses of servers; one that answers is enough. */
+  /** Server addresses. One reachable server is enough. */
   readonly servers: readonly string[]
   readonly transport: HttpTransport
-  /** Ends everything that it does. */
+  /** Aborts every request in flight. */
   readonly signal: AbortSignal
-  /** Called when a server redirects it to the leader. */
+  /** Called when a server redirects the client to the leader. */
   readonly onRedirect?: (from: string, to: string) => void
-  /** Called with the reason for asking again, once for each reason in a row. */
+  /** Called before a retry, unless the reason is the same as last time. */
   readonly onRetry?: (reason: string) => void
 }
 
 /**
- * A server that has not answered by then may be stuck, so another one is asked. A change
- * takes longer.
+ * Timeouts per attempt. A server that misses one may be stuck, so we try another.
+ * Membership changes get more time.
  */
 const PATIENCE_MS = 1_000
 const CHANGE_PATIENCE_MS = 30_000
@@ -45,7 +45,7 @@ export class Admin {
     })
   }
 
-  /** The members of the cluster, by the log of the first server that answers. */
+  /** The cluster's members, according to the log of the first server that responds. */
   members(): Promise<View> {
     return this.ask({ method: 'GET', path: '/members' })
   }
@@ -60,7 +60,7 @@ export class Admin {
     return this.ask({ method: 'DELETE', path: `/members/${id}${forceQuery(force)}` })
   }
 
-  /** @param to null for any server; then an unknown outcome must not be repeated. */
+  /** @param to null for any server, in which case an unknown outcome isn't retried. */
   transfer(to: number | null): Promise<View> {
     const body = JSON.stringify(to === null ? {} : { to })
     return this.ask({ method: 'POST', path: '/transfer', body }, to !== null)
@@ -96,14 +96,14 @@ export class Admin {
       if (statusCode === 200) {
         const view = viewIn(text)
         if (view) return { outcome: 'done', result: view }
-        const reason = `${server} does not answer as a server of this part does`
+        const reason = `unexpected response from ${server}; is it a server of this part?`
         return { outcome: 'not done', reason, leader: null, isFinal: true }
       }
       if (statusCode === 307) {
         const { host } = new URL(String(headers.location))
         return { outcome: 'not done', reason: 'it is not the leader', leader: host }
       }
-      const reason = reasonIn(text) ?? `${server} answered ${statusCode}`
+      const reason = reasonIn(text) ?? `${server} responded with ${statusCode}`
       if (statusCode === 503) return { outcome: 'not done', reason, leader: null }
       if (statusCode >= 500) return { outcome: 'unknown', reason }
       return { outcome: 'not done', reason, leader: null, isFinal: true }

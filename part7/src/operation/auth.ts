@@ -1,12 +1,12 @@
-/** With TLS, clients identify themselves by a certificate or a token. */
+/** With TLS, clients authenticate with a certificate or a bearer token. */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { type Allowed, share } from './origin.ts'
 import { type App, fail } from './reply.ts'
 import { isCertified } from './tls.ts'
 
-const HOW = 'show a certificate of the CA, or a token: Authorization: Bearer TOKEN'
+const HOW = 'present a certificate signed by the CA, or send Authorization: Bearer TOKEN'
 
-/** Anyone may ask whether the server is ready. Other requests need identification. */
+/** Requires authentication for every request except the readiness check. */
 export function authenticate(
   tokens: () => readonly string[],
   allowed: Allowed,
@@ -20,15 +20,15 @@ export function authenticate(
       isCertified(incoming.socket) ||
       tokens().some((one) => isSame(one, token))
     if (isKnown) return app(incoming, outgoing)
-    // A browser's preflight request has no token, and a page may read that it needs one.
+    // A CORS preflight carries no token, and allowed origins may read the 401.
     return share(allowed, incoming, () => {
-      const error = `this server does not know who asks; ${HOW}`
+      const error = `authentication required; ${HOW}`
       return fail(401, error, { 'WWW-Authenticate': 'Bearer' })
     })
   }
 }
 
-/** Takes the same time however much of the token is right. */
+/** Takes the same time no matter how much of the token matches. */
 function isSame(a: string, b: string): boolean {
   return timingSafeEqual(hashOf(a), hashOf(b))
 }

@@ -1,4 +1,4 @@
-/** A server as a process: what it reports, and how it ends. */
+/** Runs a server as a process: logging, signals and shutdown. */
 import { createWriteStream } from 'node:fs'
 import type { Writable } from 'node:stream'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -9,7 +9,7 @@ import { visible } from './print.ts'
 import { type KeyValueServer, type ServeOptions, startServer } from './serve.ts'
 
 const EXIT_FAILED = 1
-/** How long readers of the log have for its last lines. */
+/** How long to wait for the log to flush before exiting. */
 const LAST_LINES_MS = 200
 
 /** Runs a server until a signal or a failure ends the process. @throws StartError */
@@ -27,27 +27,27 @@ export async function runServer(
     isEnding = true
     await before?.()
     await server?.stop()
-    // Its last lines leave first, if anybody still reads them.
+    // Flush the last log lines, if anyone is still reading them.
     const written = new Promise((resolve) => log.end(resolve))
     await Promise.race([written, sleep(LAST_LINES_MS)])
     process.exit()
   }
   process.once('uncaughtException', (error) => {
-    // When the disk fails, waiting clients are told "unknown", and that must still leave.
-    if (error instanceof StorageError) logger.fatal(`${error.message}; it stops`)
+    // Shut down cleanly on a disk failure, so waiting clients still get "unknown".
+    if (error instanceof StorageError) logger.fatal(`${error.message}; shutting down`)
     else logger.fatal(error)
     end(EXIT_FAILED)
   })
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.once(signal, () => {
-      logger.info({ signal }, `stops at ${signal}`)
-      // Otherwise clients would have to wait until the others miss the old leader.
+      logger.info({ signal }, `received ${signal}; shutting down`)
+      // Transfer leadership, or clients would have to wait for an election timeout.
       end(0, () => server?.handOver() ?? Promise.resolve())
     })
   }
   if (options.tls) process.on('SIGHUP', () => server?.renewSecrets())
   const onRemoved = () => {
-    logger.info('was removed from the cluster; it stops')
+    logger.info('removed from the cluster; shutting down')
     end(0)
   }
   server = await startServer({ ...options, logger, onRemoved })
@@ -57,7 +57,7 @@ export async function runServer(
   })
 }
 
-/** On stderr: readable text in a terminal, otherwise one JSON object a line. */
+/** Logs to stderr: readable text in a terminal, otherwise one JSON object per line. */
 function createLogger(isJson: boolean, log: Writable): Logger {
   if (isJson || !process.stderr.isTTY) return pino(log)
   const stream = pretty({

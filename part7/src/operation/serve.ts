@@ -1,6 +1,6 @@
 /**
- * One server of part 7 as a process: a ConsensusModule on gRPC with its log in a file,
- * and a KeyValueService on HTTP. This file puts them together, and stops them.
+ * One server of part 7 as a process: a ConsensusModule on gRPC with file storage,
+ * and a KeyValueService on HTTP. This file wires them up and shuts them down.
  */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -37,28 +37,28 @@ import { realClock } from './transport.ts'
 import { Warnings } from './warnings.ts'
 
 export interface ServeOptions extends SelfOptions {
-  /** The cluster until the log names one; empty for a server that joins one. */
+  /** The initial members, used until the log has its own. Empty for a joining server. */
   readonly members: readonly Member[]
-  /** Permits listening where others can read and change the traffic. */
+  /** Allows unencrypted traffic outside loopback. */
   readonly insecure: boolean
-  /** With these, peers and clients identify themselves, and the traffic is encrypted. */
+  /** Enables encryption, and authentication of peers and clients. */
   readonly tls?: TlsFiles
-  /** For the server's memory; created if it is missing. Each server needs its own. */
+  /** The data directory, created if it's missing. Each server needs its own. */
   readonly folder: string
   readonly timeoutMs: number
   readonly allowOrigins: readonly string[]
   readonly timing?: Partial<Timing>
-  /** The host at which it listens, if others know it by a different one. */
+  /** The host to bind to, if it differs from the advertised one. */
   readonly listen?: string
-  /** The most connections of clients; any more are closed at once. */
+  /** Client connections beyond this limit are closed immediately. */
   readonly maxConnections: number
-  /** Answers reads in a lease. */
+  /** Serves reads under a leader lease. */
   readonly lease: boolean
   /** Called with each change that is applied. */
   readonly onApply?: (change: Change) => void
 }
 
-/** How long answers may take to leave when the server stops. */
+/** How long the last responses get to drain during shutdown. */
 const LAST_ANSWERS_MS = 200
 
 /** Starts a server. @throws StartError */
@@ -74,7 +74,7 @@ export async function startServer(options: ServeOptions): Promise<KeyValueServer
   return server
 }
 
-/** For errors of the operating system, and for a damaged file. */
+/** Converts operating system errors and corrupt files into a StartError. */
 async function orStartError<T>(work: () => T): Promise<Awaited<T>> {
   try {
     return await work()
@@ -145,7 +145,7 @@ export class KeyValueServer {
     this.http = this.createHttp()
   }
 
-  /** Begins to listen, and to take part in the cluster. @throws StartError */
+  /** Starts listening and participating in the cluster. @throws StartError */
   async start(): Promise<void> {
     const { id, logger } = this.options
     const { raft, http } = this.self.own
@@ -166,12 +166,14 @@ export class KeyValueServer {
     this.self.start(() => this.isBlocked)
   }
 
-  /** Asks for membership until it has it. @throws NotDone @throws StartError */
+  /** Joins the cluster, retrying as needed. @throws NotDone @throws StartError */
   join(): Promise<void> {
     return this.self.join()
   }
 
-  /** If this server leads, lets another one lead, so that clients need not wait. */
+  /**
+   * Transfers leadership if this server has it, so clients don't wait for an election.
+   */
   async handOver(): Promise<void> {
     const { logger } = this.options
     const heir = this.status.heir()
@@ -180,33 +182,35 @@ export class KeyValueServer {
       this.membership.transfer(heir, (answer) => {
         const isDone = answer.outcome === 'done'
         if (isDone) logger.info({ heir }, `has handed leadership over to ${heir}`)
-        else logger.warn({ heir }, `has not handed leadership over: ${answer.reason}`)
+        else logger.warn({ heir }, `leadership transfer failed: ${answer.reason}`)
         resolve()
       })
     })
   }
 
-  /** Reads certificates and tokens again. If they are invalid, the old ones stay. */
+  /** Reloads certificates and tokens, and keeps the old ones if the new are invalid. */
   renewSecrets(): void {
     const { tls } = this
     const { logger } = this.options
     if (!tls) return
     try {
       if (tls.renew()) {
-        // Other certificates are trusted now, so all connections are made again.
+        // The trusted CAs changed, so every connection must be verified again.
         this.server.reconnect()
         this.http.closeIdleConnections()
       }
     } catch (error) {
       const { message } = error as Error
-      logger.error(`keeps the certificates and tokens it has: ${message}`)
+      logger.error(`keeping the current certificates and tokens: ${message}`)
       return
     }
-    const until = `its own certificate is valid until ${tls.validTo}`
-    logger.info(`has read its certificates and tokens again; ${until}`)
+    const until = `the certificate is valid until ${tls.validTo}`
+    logger.info(`reloaded certificates and tokens; ${until}`)
   }
 
-  /** Takes no more requests, tells waiting clients "unknown", and closes its files. */
+  /**
+   * Stops accepting requests, replies "unknown" to waiting clients, and closes files.
+   */
   async stop(): Promise<void> {
     this.self.stop()
     const closed = once(this.http, 'close')
@@ -255,11 +259,11 @@ export class KeyValueServer {
     })
     const listener = listenerOf(app, (error) => {
       if (error instanceof StorageError) {
-        // A disk that fails ends the process, here as elsewhere.
+        // A disk failure is fatal, here as everywhere else.
         setImmediate(() => {
           throw error
         })
-      } else logger.error(error, 'there is a bug in this server')
+      } else logger.error(error, 'internal error (this is a bug)')
       return fail(500, error.message)
     })
     return createHttp(listener, timeoutMs, maxConnections, tls)
@@ -279,7 +283,7 @@ export class KeyValueServer {
       add: (piece) => restoration.add(piece),
       end: (index) => {
         restoration.end(index)
-        // The first snapshot is read while this server is still being put together.
+        // The first snapshot is restored in the constructor, before `self` exists.
         this.self?.noteConfiguration()
       },
     }
@@ -299,7 +303,7 @@ export class KeyValueServer {
     return new Promise((resolve) => consensus.snapshots.whenTaken(resolve))
   }
 
-  /** Covers everything applied so far: a snapshot under way may have begun earlier. */
+  /** Covers everything applied so far. A snapshot already in progress may not. */
   private async openSnapshot(): Promise<Readable | null> {
     const { lastApplied } = this.server.consensus.report()
     for (;;) {
@@ -339,17 +343,17 @@ export class KeyValueServer {
   private setBlocked(isBlocked: boolean): void {
     const { consensus } = this.server
     const lose: Carry = (rpc) => {
-      const text = `loses ${rpc.method} from ${rpc.from} to ${rpc.to}`
+      const text = `drops ${rpc.method} from ${rpc.from} to ${rpc.to}`
       consensus.trace('drop', text, { rpc, reason: 'this server is blocked' })
     }
     this.server.carry = isBlocked ? lose : null
-    const message = isBlocked ? 'is cut off from its peers' : 'is let back to its peers'
+    const message = isBlocked ? 'is isolated from its peers' : 'is reconnected to its peers'
     this.options.logger.warn({ isBlocked }, message)
     consensus.trace('note', message)
   }
 }
 
-/** Other hosts can read and change the traffic to them and from them. */
+/** Rejects a member whose traffic others could read or modify. */
 function objectionTo({ raft }: Member, insecure: boolean): string | null {
   const host = hostOf(raft)
   if (insecure || isLoopback(host)) return null
