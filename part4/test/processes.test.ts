@@ -60,7 +60,10 @@ class Load {
   async more(count: number): Promise<void> {
     this.period += 1
     const enough = this.done + count
-    await eventually(`${count} more operations did not complete`, async () => this.done >= enough || null)
+    await eventually(
+      `${count} more operations did not complete`,
+      async () => this.done >= enough || null,
+    )
   }
 
   async stop(): Promise<void> {

@@ -151,7 +151,9 @@ test(
     const at504 = ['--server', await pretender(504)]
     const unknown = await run('append', 'x', 'v', ...at504, ...brief)
     expect(unknown.code).toBe(3)
-    expect(unknown.errors).toMatch(/^unknown: (some reason|.* did not respond in time)\n$/)
+    expect(unknown.errors).toMatch(
+      /^unknown: (some reason|.* did not respond in time)\n$/,
+    )
     const blocked = await run('block', '--server', address)
     expect(blocked.code).toBe(3)
     expect(blocked.errors).toMatch(/^unknown: .* dropped the connection/)

@@ -65,7 +65,7 @@ test(
       return error === 'behind the leader and not catching up' || null
     })
     const { errors } = await cluster.program(leader).kill('SIGTERM')
-    expect(errors).toContain(`server ${follower} has lost entries from`)
+    expect(errors).toContain(`server ${follower} lost acknowledged entries from`)
   },
   LONG_MS,
 )

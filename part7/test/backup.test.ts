@@ -151,7 +151,10 @@ test('restore explains an invalid backup or an empty data directory', async () =
   const at = ['--id', '0', '--data', join(folder, 'data')]
   writeFileSync(file, 'no backup\n')
   const cases = [
-    [[file], 'backup is not a valid backup: it is damaged: a line at its beginning or end'],
+    [
+      [file],
+      'backup is not a valid backup: it is damaged: a line at its beginning or end',
+    ],
     [[join(folder, 'missing')], 'missing is not a valid backup: ENOENT'],
     [[], 'has no log to restore from; specify a backup file'],
   ] as const

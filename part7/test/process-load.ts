@@ -61,7 +61,10 @@ export class Load {
   async more(count: number): Promise<void> {
     this.period += 1
     const enough = this.done + count
-    await eventually(`${count} more operations did not complete`, async () => this.done >= enough || null)
+    await eventually(
+      `${count} more operations did not complete`,
+      async () => this.done >= enough || null,
+    )
   }
 
   /** Starts measuring `longestGapMs` from now. */

@@ -325,9 +325,7 @@ test(
     const [server] = await pairOf(tlsOf(0, own[0] as TlsFiles, said), tlsOf(1, stranger))
     await eventually(() => {
       // Both incoming and outgoing connections are rejected.
-      expect(said.text).toMatch(
-        /^rejected 127.0.0.1: no trusted certificate/m,
-      )
+      expect(said.text).toMatch(/^rejected 127.0.0.1: no trusted certificate/m)
       expect(said.text).toMatch(/^rejected server 1: .*certificate/m)
     })
     expect(server?.consensus.report()).toMatchObject({ term: 0, leaderId: null })
@@ -372,9 +370,7 @@ test(
     writeFileSync(trusted, otherCa.text)
     cluster.servers[0]?.renewSecrets()
     await eventually(() => {
-      expect(said.text).toMatch(
-        /^rejected 127.0.0.1: no trusted certificate/m,
-      )
+      expect(said.text).toMatch(/^rejected 127.0.0.1: no trusted certificate/m)
       expect(said.text).toMatch(/^rejected server 1: .*certificate/m)
     })
   },
@@ -568,7 +564,10 @@ test('an invalid TLS file is named in the error', async () => {
     [{ ...good, tlsCa: none }, `${none} cannot be read: ENOENT`],
     [{ ...good, tlsCert: garbage }, `${garbage} contains no PEM certificate`],
     [{ ...good, tlsCa: good.tlsKey }, `${good.tlsKey} contains no PEM certificate`],
-    [{ ...good, tlsKey: good.tlsCert }, `${good.tlsCert} contains no unencrypted PEM private key`],
+    [
+      { ...good, tlsKey: good.tlsCert },
+      `${good.tlsCert} contains no unencrypted PEM private key`,
+    ],
     [
       { ...good, tlsKey: own[1]?.tlsKey },
       `the key in ${own[1]?.tlsKey} does not match ${good.tlsCert}`,
@@ -580,14 +579,14 @@ test('an invalid TLS file is named in the error', async () => {
       `${foreign.tlsCert} is not signed by a CA in ${ca.file}`,
     ],
     [weak, `${weak.tlsCert} with ${weak.tlsKey} cannot be used: `],
-    [own[1], `${own[1]?.tlsCert} is not valid for raft-server-0: its names are DNS:raft`],
+    [
+      own[1],
+      `${own[1]?.tlsCert} is not valid for raft-server-0: its names are DNS:raft`,
+    ],
     [{ ...good, tlsCa: undefined }, '--token-file require --tls-ca'],
     [{ ...good, tlsKey: undefined }, '--tls-cert and --tls-key must be given together'],
     [{ tlsCa: ca.file }, 'a server needs --tls-cert, --tls-key and --tls-ca'],
-    [
-      { ...good, tokenFile: garbage },
-      `${garbage} must contain one token per line`,
-    ],
+    [{ ...good, tokenFile: garbage }, `${garbage} must contain one token per line`],
   ] as [TlsFiles, string][]) {
     expect(() => tlsOf(0, files)).toThrow(sentence)
   }
@@ -607,7 +606,9 @@ test(
     })
     expect(await serve(...optionsFor(own[1] as TlsFiles))).toMatchObject({
       code: 2,
-      errors: expect.stringMatching(`^error: ${tlsCert} is not valid for raft-server-0.*\n$`),
+      errors: expect.stringMatching(
+        `^error: ${tlsCert} is not valid for raft-server-0.*\n$`,
+      ),
     })
     expect(existsSync(data)).toBe(false)
   },

@@ -39,7 +39,11 @@ export function createMetrics({ service, report, now }: MetricsOptions): Metrics
   })
   const gauges: readonly [name: string, help: string, value: () => number][] = [
     ['raft_term', 'Current term', () => report().term],
-    ['raft_is_leader', '1 if this server is the leader', () => Number(report().isLeader)],
+    [
+      'raft_is_leader',
+      '1 if this server is the leader',
+      () => Number(report().isLeader),
+    ],
     [
       'raft_commit_index',
       'Index of the last entry known to be committed',

@@ -207,7 +207,9 @@ export class KeyValueServer {
       consensus.trace('drop', text, { rpc, reason: 'this server is blocked' })
     }
     this.server.carry = isBlocked ? lose : null
-    const message = isBlocked ? 'is isolated from its peers' : 'is reconnected to its peers'
+    const message = isBlocked
+      ? 'is isolated from its peers'
+      : 'is reconnected to its peers'
     this.options.logger.warn({ isBlocked }, message)
     consensus.trace('note', message)
   }

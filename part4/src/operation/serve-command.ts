@@ -1,0 +1,77 @@
+/** The CLI command that runs a server. */
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import type { Command } from 'commander'
+import { lineOf } from './ask.ts'
+import { PART } from './command-options.ts'
+import { UsageError } from './errors.ts'
+import { areNear, parseMembers } from './members.ts'
+import { all, LOCAL_CLUSTER, range, seconds, wholeNumber } from './options.ts'
+import { say } from './print.ts'
+import type { Change } from './status.ts'
+
+interface Serving {
+  readonly id: number
+  readonly cluster: string
+  readonly data?: string
+  readonly timeout: number
+  readonly electionTimeout?: readonly [number, number]
+  readonly allowOrigin: readonly string[]
+  readonly allowHost: readonly string[]
+  readonly insecure: boolean
+  readonly print: boolean
+  readonly json: boolean
+}
+
+export function addServeCommand(program: Command): void {
+  program
+    .command('serve')
+    .description('run a server until SIGTERM or Ctrl-C')
+    .requiredOption('--id <n>', 'the server ID', wholeNumber)
+    .option(
+      '--cluster <list>',
+      'all servers: ID=HOST:RAFTPORT/HTTPPORT,…',
+      LOCAL_CLUSTER,
+    )
+    .option(
+      '--data <folder>',
+      `data directory (default: ~/.raft-tutorial/${PART}/HOST_PORT)`,
+    )
+    .option('--timeout <s>', 'seconds before a request times out', seconds, 5)
+    .option('--election-timeout <min-max>', 'in ms (default: 150-300)', range)
+    .option('--allow-origin <origin>', 'allow requests from this web origin', all, [])
+    .option('--allow-host <host>', 'accept this additional Host name', all, [])
+    .option('--insecure', 'allow unencrypted traffic outside loopback', false)
+    .option('--print', 'print each change as it is applied', false)
+    .option('--json', 'log as JSON, even in a terminal', false)
+    .action(serve)
+}
+
+async function serve(options: Serving): Promise<void> {
+  const members = parseMembers(options.cluster)
+  const own = members.find(({ id }) => id === options.id)
+  if (!own) throw new UsageError(`the cluster has no server ${options.id}`)
+  if (!areNear(members) && !options.insecure) {
+    throw new UsageError(
+      'some addresses are not on loopback, so traffic could be read or modified in ' +
+        'transit; pass --insecure to accept the risk',
+    )
+  }
+  const folder =
+    options.data ??
+    join(homedir(), '.raft-tutorial', PART, own.raft.replace(/[:[\]]+/g, '_'))
+  const { electionTimeout } = options
+  // Imported lazily, because no other command needs it.
+  const { runServer } = await import('./process.ts')
+  const server = {
+    id: own.id,
+    members,
+    folder,
+    timeoutMs: options.timeout * 1000,
+    allowOrigins: options.allowOrigin,
+    allowHosts: options.allowHost,
+    ...(electionTimeout && { timing: { electionTimeout } }),
+    ...(options.print && { onApply: (change: Change) => say(lineOf(change)) }),
+  }
+  await runServer(server, options.json)
+}
