@@ -1,4 +1,4 @@
-/** Server: this part on real sockets. Scenarios run there, too: RAFT_NETWORK=grpc. */
+/** The Server on real sockets. RAFT_NETWORK=grpc runs the scenarios on them too. */
 import dns from 'node:dns'
 import { connect as connectSocket, createServer } from 'node:net'
 import { pino } from 'pino'
@@ -26,10 +26,10 @@ afterEach(async () => {
   for (const server of running.splice(0)) await server.stop()
 })
 
-/** In ms; far above what anything here takes, however busy the machine is. */
+/** Generous enough for a very busy machine. */
 const PATIENCE_MS = 60_000
 
-/** Waits in real time for what real sockets do. */
+/** Polls in real time, since the sockets are real. */
 const eventually = (check: () => void) =>
   vi.waitFor(check, { timeout: PATIENCE_MS, interval: 5 })
 
@@ -53,25 +53,25 @@ function connectAll(server: Server, id: number, addresses: string[]): void {
   })
 }
 
-test('servers listen on loopback unless told otherwise', async () => {
+test('servers listen on loopback by default', async () => {
   expect(await newServer(0).listen()).toMatch(/^127\.0\.0\.1:\d+$/)
 })
 
-test('an address that is taken is an error that names it', async () => {
+test('listening on an address in use fails with an error that names it', async () => {
   const address = await newServer(0).listen()
   await expect(newServer(1).listen(address)).rejects.toThrow(
     `cannot listen at ${address}`,
   )
 })
 
-test('a proxy for the web is no way to the others', async () => {
+test('peer connections ignore an HTTP proxy', async () => {
   vi.stubEnv('http_proxy', 'http://127.0.0.1:1')
   onTestFinished(() => void vi.unstubAllEnvs())
   const { servers } = await clusterOf(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
 })
 
-test('a peer that returns is heard again', async () => {
+test('a restarted peer is reconnected', async () => {
   const { servers, addresses } = await clusterOf(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const gone = servers.findIndex((server) => !isLeader(server))
@@ -90,9 +90,9 @@ test('a peer that returns is heard again', async () => {
   })
 })
 
-// Other systems have only one address of their own.
+// Other systems have only one loopback address.
 test.runIf(process.platform === 'linux')(
-  'a peer that returns at another address is found by its name',
+  'a peer that returns at a new IP address is found through DNS',
   async () => {
     let host = '127.0.0.1'
     const lookup = vi.spyOn(dns.promises, 'lookup') as unknown as Mock
@@ -107,10 +107,10 @@ test.runIf(process.platform === 'linux')(
     await eventually(() => expect([one, other].some(isLeader)).toBe(true))
     await other.stop()
 
-    // It was looked for where it had been, and is back only after that.
+    // The peer returns only after a lookup has yielded its old address.
     await eventually(() => expect(lookup).toHaveBeenCalledTimes(2))
     host = '127.0.0.2'
-    // It would lead by itself, and hear nobody.
+    // Otherwise it would become leader itself and receive no heartbeats.
     const again = newServer(1, { timing: { electionTimeout: [60_000, 60_000] } })
     await again.listen(`${host}:${port}`)
     const heard = (['requestVote', 'appendEntries'] as const).map((method) =>
@@ -118,13 +118,13 @@ test.runIf(process.platform === 'linux')(
     )
     again.connect(0, address)
     again.start()
-    // Unless that is said, a name is looked up again after 30 s.
+    // By default, gRPC re-resolves a name only after 30 s.
     const isHeard = () => heard.some(({ mock }) => mock.calls.length > 0)
     await vi.waitFor(() => expect(isHeard()).toBe(true), { timeout: 20_000 })
   },
 )
 
-test('garbage sent to a server’s port disturbs nobody', async () => {
+test('garbage sent to a server’s port does not disrupt the cluster', async () => {
   const { servers, addresses } = await clusterOf(3)
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   for (const address of addresses) await sendGarbage(address)
@@ -133,7 +133,7 @@ test('garbage sent to a server’s port disturbs nobody', async () => {
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
 })
 
-test('a term that cannot be counted on from is refused with a sentence', async () => {
+test('a term too large to increment is rejected with a clear message', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
   const { servers } = await clusterOf(2, { logger }, ([hostile]) => {
@@ -145,7 +145,7 @@ test('a term that cannot be counted on from is refused with a sentence', async (
   expect(servers[1]?.consensus.currentTerm).toBeLessThan(1_000)
 })
 
-test('who carries a server’s messages can cut it off, both ways', async () => {
+test('the carry hook can isolate a server in both directions', async () => {
   let cutOff: number | null = null
   const carry: Carry = ({ from, to }, arrive) => {
     if (from !== cutOff && to !== cutOff) arrive()
@@ -156,13 +156,13 @@ test('who carries a server’s messages can cut it off, both ways', async () => 
   const { term } = servers[old]?.consensus.report() ?? {}
   cutOff = old
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(2))
-  // It hears nothing of the new leader, not even in answers to what it has sent.
+  // It never hears of the new leader, not even through replies to its own requests.
   expect(servers[old]?.consensus.report()).toMatchObject({ isLeader: true, term })
   cutOff = null
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
 })
 
-test('a stopped server leaves its port to others', async () => {
+test('a stopped server releases its port', async () => {
   const server = newServer(0)
   const address = await server.listen()
   await server.stop()
@@ -186,7 +186,7 @@ function sendGarbage(address: string, prefix = ''): Promise<void> {
       const garbage = Buffer.alloc(4096, 0xa5)
       socket.end(Buffer.concat([Buffer.from(prefix), garbage]))
     })
-    socket.resume() // Nobody needs its answer, but unread it would not close.
+    socket.resume() // The socket won't close until its response is drained.
     socket.on('error', () => resolve())
     socket.on('close', () => resolve())
   })

@@ -1,4 +1,4 @@
-/** What servers say to each other: the arguments and the results of Figure 2's RPCs. */
+/** The arguments and replies of Raft's RPCs (Figure 2), and other shared types. */
 
 /** A command for the state machine. Opaque to Raft. */
 export type Command = string
@@ -9,10 +9,10 @@ export interface LogEntry {
   readonly term: number
 }
 
-/** A committed entry, as the state machine receives it. */
+/** A committed entry, as passed to the state machine. */
 export type AppliedEntry = LogEntry & { readonly index: number }
 
-/** RequestVote RPC, sent by candidates to gather votes (5.2). */
+/** RequestVote RPC, sent by candidates to gather votes (§5.2). */
 export interface RequestVoteArgs {
   readonly term: number
   readonly candidateId: number
@@ -21,12 +21,12 @@ export interface RequestVoteArgs {
 }
 
 export interface RequestVoteReply {
-  /** The voter's term. A candidate that is behind steps down when it sees it. */
+  /** The voter's term, so that a stale candidate can step down. */
   readonly term: number
   readonly voteGranted: boolean
 }
 
-/** AppendEntries RPC, sent by leaders to replicate their log; empty, a heartbeat. */
+/** AppendEntries RPC, sent by leaders to replicate entries. Empty in a heartbeat. */
 export interface AppendEntriesArgs {
   readonly term: number
   readonly leaderId: number
@@ -38,15 +38,15 @@ export interface AppendEntriesArgs {
 }
 
 export interface AppendEntriesReply {
-  /** The follower's term. A leader that is behind steps down when it sees it. */
+  /** The follower's term, so that a stale leader can step down. */
   readonly term: number
-  /** False when the follower's log lacks the entry just before the new ones. */
+  /** False if the follower has no entry matching prevLogIndex and prevLogTerm. */
   readonly success: boolean
 }
 
 /**
- * Another server, as this one sees it. Each method returns at once; `onReply` is called
- * later: once, several times, or never.
+ * The RPC client for another server. Each method returns immediately. The network is
+ * unreliable, so `onReply` may later be called once, several times, or never.
  */
 export interface Peer {
   readonly id: number
@@ -58,7 +58,7 @@ export interface Peer {
 }
 
 export interface Clock {
-  /** Calls `callback` once, `ms` from now. `clearTimeout` takes the value returned. */
+  /** Calls `callback` once after `ms`. Returns a handle for `clearTimeout`. */
   setTimeout(callback: () => void, ms: number): unknown
   clearTimeout(timer: unknown): void
 }

@@ -1,4 +1,4 @@
-/** Server: this part on real sockets. Scenarios run there, too: RAFT_NETWORK=grpc. */
+/** The Server on real sockets. RAFT_NETWORK=grpc runs the scenarios on them too. */
 import { connect as connectSocket, createServer } from 'node:net'
 import { pino } from 'pino'
 import { realClock, silentLogger } from 'tools/lab'
@@ -26,10 +26,10 @@ afterEach(async () => {
   for (const server of running.splice(0)) await server.stop()
 })
 
-/** In ms; far above what anything here takes, however busy the machine is. */
+/** Generous enough for a very busy machine. */
 const PATIENCE_MS = 60_000
 
-/** Waits in real time for what real sockets do. */
+/** Polls in real time, since the sockets are real. */
 const eventually = (check: () => void) =>
   vi.waitFor(check, { timeout: PATIENCE_MS, interval: 5 })
 
@@ -53,25 +53,25 @@ function connectAll(server: Server, id: number, addresses: string[]): void {
   })
 }
 
-test('servers listen on loopback unless told otherwise', async () => {
+test('servers listen on loopback by default', async () => {
   expect(await newServer(0).listen()).toMatch(/^127\.0\.0\.1:\d+$/)
 })
 
-test('an address that is taken is an error that names it', async () => {
+test('listening on an address in use fails with an error that names it', async () => {
   const address = await newServer(0).listen()
   await expect(newServer(1).listen(address)).rejects.toThrow(
     `cannot listen at ${address}`,
   )
 })
 
-test('a proxy for the web is no way to the others', async () => {
+test('peer connections ignore an HTTP proxy', async () => {
   vi.stubEnv('http_proxy', 'http://127.0.0.1:1')
   onTestFinished(() => void vi.unstubAllEnvs())
   const { servers } = await clusterOf(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
 })
 
-test('a peer that returns is heard again', async () => {
+test('a restarted peer is reconnected', async () => {
   const { servers, addresses } = await clusterOf(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const gone = servers.findIndex((server) => !isLeader(server))
@@ -90,7 +90,7 @@ test('a peer that returns is heard again', async () => {
   })
 })
 
-test('garbage sent to a server’s port disturbs nobody', async () => {
+test('garbage sent to a server’s port does not disrupt the cluster', async () => {
   const { servers, addresses } = await clusterOf(3)
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   for (const address of addresses) await sendGarbage(address)
@@ -99,7 +99,7 @@ test('garbage sent to a server’s port disturbs nobody', async () => {
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
 })
 
-test('a term that cannot be counted on from is refused with a sentence', async () => {
+test('a term too large to increment is rejected with a clear message', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
   const { servers } = await clusterOf(2, { logger }, ([hostile]) => {
@@ -111,7 +111,7 @@ test('a term that cannot be counted on from is refused with a sentence', async (
   expect(servers[1]?.consensus.currentTerm).toBeLessThan(1_000)
 })
 
-test('who carries a server’s messages can cut it off, both ways', async () => {
+test('the carry hook can isolate a server in both directions', async () => {
   let cutOff: number | null = null
   const carry: Carry = ({ from, to }, arrive) => {
     if (from !== cutOff && to !== cutOff) arrive()
@@ -122,13 +122,13 @@ test('who carries a server’s messages can cut it off, both ways', async () => 
   const { term } = servers[old]?.consensus.report() ?? {}
   cutOff = old
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(2))
-  // It hears nothing of the new leader, not even in answers to what it has sent.
+  // It never hears of the new leader, not even through replies to its own requests.
   expect(servers[old]?.consensus.report()).toMatchObject({ isLeader: true, term })
   cutOff = null
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
 })
 
-test('a stopped server leaves its port to others', async () => {
+test('a stopped server releases its port', async () => {
   const server = newServer(0)
   const address = await server.listen()
   await server.stop()
@@ -152,7 +152,7 @@ function sendGarbage(address: string, prefix = ''): Promise<void> {
       const garbage = Buffer.alloc(4096, 0xa5)
       socket.end(Buffer.concat([Buffer.from(prefix), garbage]))
     })
-    socket.resume() // Nobody needs its answer, but unread it would not close.
+    socket.resume() // The socket won't close until its response is drained.
     socket.on('error', () => resolve())
     socket.on('close', () => resolve())
   })

@@ -1,4 +1,4 @@
-/** One process has a file. Real processes, in real time. */
+/** File locking, tested with real processes in real time. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ function startOn(file: string): ServerProcess {
   return server
 }
 
-test('a file is one process’s, until that ends, however it ends', SLOW, async () => {
+test('a process holds the lock until it exits, however it exits', SLOW, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-lock-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'server-0.log')
@@ -22,14 +22,14 @@ test('a file is one process’s, until that ends, however it ends', SLOW, async 
   await holder.ask('start', [await holder.address()])
   await eventually('a leader', () => holder.ask('submit', ['kept']))
   const pid = Number(readFileSync(`${file}.pid`, 'utf8'))
-  const refusal = `${file} is in use by process ${pid}. Two servers with one memory`
+  const refusal = `${file} is in use by process ${pid}. Two servers sharing a log`
   const before = readFileSync(file)
 
   const second = await startOn(file).ended
   expect(second).toMatchObject({ code: 1, errors: expect.stringContaining(refusal) })
   expect(() => new FileStorage(file)).toThrow(StorageError)
 
-  // One that stands still may go on at any time, and believe that the file is its own.
+  // A paused process may resume at any time and assume that it still owns the file.
   process.kill(pid, 'SIGSTOP')
   expect(() => new FileStorage(file)).toThrow(refusal)
   expect(readFileSync(file)).toEqual(before)

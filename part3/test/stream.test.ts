@@ -1,17 +1,18 @@
-/** MessageStream: whole messages in pieces, over a link that is as slow as the test says. */
+/** MessageStream: chunking and flow control over a simulated link. */
 import { VirtualClock } from 'tools/lab'
 import { expect, test } from 'vitest'
 import { MessageStream, type Parcel, type Piece } from '../src/stream.ts'
 
-/** In bytes: what may be on its way at first, and at most. */
+/** The initial and maximum windows, in bytes. */
 const LEAST_WINDOW = 32 * 1024
 const LARGEST_WINDOW = 64 * 1024
-/** As between two processes of one machine. */
+/** Typical for two processes on one machine. */
 const LATENCY_MS = 0.1
 
 /**
- * Two ends of a stream. Each direction takes `bytesPerMs`, one piece behind the other;
- * `sent` has the pieces as one end wrote them, `arrived` what the other got whole.
+ * Two ends of a stream. Each direction carries `bytesPerMs`, one chunk at a time. `sent`
+ * holds the chunks that one end wrote, and `arrived` the messages that the other
+ * received.
  */
 function linked(bytesPerMs: number) {
   const clock = new VirtualClock()
@@ -57,7 +58,7 @@ function parcel(id: string, length: number): Parcel {
   return { id, method: 'AppendEntries', bytes }
 }
 
-test('messages of any length arrive whole, in the order in which they were sent', () => {
+test('messages of any length arrive complete and in order', () => {
   const { clock, stream, arrived } = linked(10_000)
   const lengths = [0, 1, 16_383, 16_384, 16_385, 3_000_000, 8_192, 500_000]
   const parcels = lengths.map((length, i) => parcel(`${i}`, length))
@@ -69,7 +70,7 @@ test('messages of any length arrive whole, in the order in which they were sent'
   }
 })
 
-test('what is sent ahead passes between the pieces of a long message', () => {
+test('an urgent message overtakes the remaining chunks of a long one', () => {
   const { clock, stream, arrived } = linked(500)
   stream.send(parcel('long', 1_000_000))
   stream.send(parcel('behind it', 10))
@@ -82,18 +83,18 @@ test('what is sent ahead passes between the pieces of a long message', () => {
 })
 
 for (const megabytesPerSecond of [0.5, 2, 8, 40]) {
-  test(`a link of ${megabytesPerSecond} MB/s is used, and nothing waits long on it`, () => {
+  test(`a ${megabytesPerSecond} MB/s link is kept busy without delaying urgent messages`, () => {
     const { clock, stream, arrived, longestWaitMs } = linked(megabytesPerSecond * 1_000)
     stream.send(parcel('long', 6_000_000))
     const idealMs = 6_000 / megabytesPerSecond
     clock.advance(1.2 * idealMs + 20)
     expect(arrived).toHaveLength(1)
-    // Below an election timeout, with a heartbeat’s interval to spare.
+    // Less than an election timeout, with a heartbeat interval to spare.
     expect(longestWaitMs()).toBeLessThan(100)
   })
 }
 
-test('of a link that has become slow no more is asked than it takes', () => {
+test('the window shrinks when the link slows down', () => {
   const { clock, stream, sent } = linked(Number.MIN_VALUE)
   stream.send(parcel('long', 6_000_000))
   const written = () => sent.reduce((sum, { bytes }) => sum + bytes.length, 0)

@@ -1,5 +1,5 @@
 /**
- * KeyValueClient: finds the leader, and repeats operations if that is safe.
+ * A key-value client that finds the leader and retries when that is safe.
  *
  *     const client = new KeyValueClient({ servers, transport, clock, random })
  *     await client.put('x', '1')          // { held: true, version: 7, previous: null }
@@ -8,13 +8,13 @@
  *     await client.append('x', '!')
  *     await client.list('x')              // [{ key: 'x', value: '2!', version: 9 }]
  *
- * The address of any one server is enough. An operation that was certainly not done is
- * sent again, to another server, until the deadline; and so is a read, which does no
- * harm. Any other operation may have been done even without an answer, and might be done
- * twice. So the client throws UnknownOutcome, and the caller has to find out.
+ * The address of any one server is enough. Until the deadline, the client retries
+ * operations that definitely did not execute, as well as reads, which are idempotent. A
+ * write that got no response may still have executed, and a retry could apply it twice.
+ * In that case the client throws UnknownOutcome and leaves the decision to the caller.
  *
- * It gets its transport, clock and random numbers from outside, so that the same code
- * calls servers over HTTP and in the simulated world.
+ * The transport, clock and random number generator are injected, so the same code runs
+ * over HTTP and in the simulator.
  */
 import {
   type Condition,
@@ -26,7 +26,7 @@ import {
 } from './kv.ts'
 import type { Clock } from './messages.ts'
 
-/** A server's answer, or what is known without one. */
+/** A server's response, or what the transport can tell without one. */
 export type Reply =
   | { readonly outcome: 'done'; readonly result: Result }
   | {
@@ -34,36 +34,36 @@ export type Reply =
       readonly reason: string
       /** The current leader, if it is known. */
       readonly leader: string | null
-      /** No server will ever do it: the operation itself is invalid. */
+      /** The operation itself is invalid, so retrying cannot help. */
       readonly isFinal?: true
     }
   | { readonly outcome: 'unknown'; readonly reason: string }
 
 export interface Transport {
   /**
-   * Sends an operation to a server. If the server cannot be reached, it has certainly
-   * not done it; if the connection broke before the answer, it may have. The promise
-   * never rejects, and resolves soon after the signal is aborted.
+   * Sends an operation to a server. The outcome is "not done" if the server was
+   * unreachable, and "unknown" if the connection broke before the response. The promise
+   * never rejects, and it resolves soon after the signal is aborted.
    */
   send(server: string, operation: Operation, options: SendOptions): Promise<Reply>
-  /** The addresses of all servers, as far as this one knows them. */
+  /** Asks a server for the addresses of all the servers it knows. */
   servers?(server: string): Promise<readonly string[]>
 }
 
 export interface SendOptions {
   readonly signal: AbortSignal
-  /** Whether the server answers a read from what it has applied itself. */
+  /** Whether the server may serve a read from its local state, bypassing the log. */
   readonly stale: boolean
 }
 
 export interface ClientOptions {
-  /** Addresses of servers, as the transport understands them. */
+  /** Server addresses, in the transport's format. */
   readonly servers: readonly string[]
   readonly transport: Transport
   readonly clock: Clock
-  /** A number in [0, 1), as Math.random gives. */
+  /** Returns a number in [0, 1), like Math.random. */
   readonly random: () => number
-  /** For one operation, including all attempts. */
+  /** The deadline for one operation, including all retries. */
   readonly timeoutMs?: number
   /** Called when a server redirects the client to the leader. */
   readonly onRedirect?: (from: string, to: string) => void
@@ -79,12 +79,12 @@ export interface ChangeOptions extends CallOptions {
 }
 
 export interface ReadOptions extends CallOptions {
-  /** Reads from any server, at once; the result may be old. */
+  /** Reads immediately from any server. The result may be out of date. */
   readonly stale?: boolean
 }
 
 export interface Changed {
-  /** Whether the condition held. If not, nothing was changed. */
+  /** Whether the condition was met. If not, nothing was changed. */
   readonly held: boolean
   /** The key's current version; null when the key does not exist. */
   readonly version: number | null
@@ -97,7 +97,7 @@ export interface Found {
   readonly version: number
 }
 
-/** The operation may have been carried out, or may still be. */
+/** The operation may have executed, or may yet execute. */
 export class UnknownOutcome extends Error {
   override readonly name = 'UnknownOutcome'
 
@@ -106,7 +106,7 @@ export class UnknownOutcome extends Error {
   }
 }
 
-/** The operation certainly was not carried out, and will not be. */
+/** The operation definitely did not execute, and never will. */
 export class NotDone extends Error {
   override readonly name = 'NotDone'
 
@@ -116,18 +116,19 @@ export class NotDone extends Error {
 }
 
 const DEFAULT_TIMEOUT_MS = 10_000
-/** The pause between two attempts doubles, from the first of these to the last. */
+/** Exponential backoff: the delay between retries doubles within these bounds. */
 const FIRST_BACKOFF_MS = 25
 const LAST_BACKOFF_MS = 500
 
 export class KeyValueClient {
   private readonly options: ClientOptions
-  /** All known servers. The first is asked next: the leader, as far as is known. */
+  /** All known servers, in the order to try them. The presumed leader comes first. */
   private servers: readonly string[]
   private hasLearned = false
 
   constructor(options: ClientOptions) {
-    if (options.servers.length === 0) throw new RangeError('a client needs a server')
+    if (options.servers.length === 0)
+      throw new RangeError('a client needs at least one server address')
     this.options = options
     this.servers = options.servers
   }
@@ -156,7 +157,7 @@ export class KeyValueClient {
     return this.change({ op: 'delete', key, ...conditionIn(options) }, options)
   }
 
-  /** All keys that begin with `prefix`, in order, as they were at one moment. */
+  /** Lists the keys that start with `prefix`, in order, as of a single point in time. */
   async list(
     prefix = '',
     { limit, ...options }: ReadOptions & { readonly limit?: number } = {},
@@ -171,9 +172,10 @@ export class KeyValueClient {
   }
 
   /**
-   * Carries out an operation, at most once.
+   * Executes an operation at most once.
    *
-   * @throws UnknownOutcome if it may have been done. @throws NotDone if it was not.
+   * @throws UnknownOutcome if it may have executed.
+   * @throws NotDone if it definitely did not.
    */
   async execute(operation: Operation, options: ReadOptions = {}): Promise<Result> {
     const { clock } = this.options
@@ -207,7 +209,7 @@ export class KeyValueClient {
     }
   }
 
-  /** Asks one server after the other, until one of them has done it. */
+  /** Tries one server after another until the operation is done. */
   private async attempt(operation: Operation, options: SendOptions): Promise<Result> {
     const { signal } = options
     let backoffMs = FIRST_BACKOFF_MS
@@ -223,7 +225,7 @@ export class KeyValueClient {
       if (leader === null) this.goOn(server)
       else this.follow(server, leader)
       if (signal.aborted || !mayRepeat(operation, reply)) throw failureFor(reply)
-      // Two servers that take each other for the leader must not keep the client busy.
+      // Back off if servers redirect in a loop, each naming another as the leader.
       redirects = leader === null ? 0 : redirects + 1
       if (leader !== null && redirects < this.servers.length) continue
       await this.pause(backoffMs, signal)
@@ -232,19 +234,19 @@ export class KeyValueClient {
     }
   }
 
-  /** If the leader is gone, the others are asked before the server that named it. */
+  /** Follows a redirect. Its sender goes last, in case the leader it named is gone. */
   private follow(from: string, leader: string): void {
     this.options.onRedirect?.(from, leader)
     const others = this.servers.filter((server) => server !== leader && server !== from)
     this.servers = [leader, ...others, from]
   }
 
-  /** This server does not lead or does not answer, so it goes to the end of the list. */
+  /** Moves a server that is unreachable or not the leader to the end of the list. */
   private goOn(server: string): void {
     if (this.servers[0] === server) this.servers = [...this.servers.slice(1), server]
   }
 
-  /** One address is enough to begin with, as long as that server lives. */
+  /** Service discovery: one live address is enough to find the others. */
   private learnFrom(server: string): void {
     const { transport } = this.options
     if (this.hasLearned || !transport.servers) return
@@ -260,7 +262,7 @@ export class KeyValueClient {
     )
   }
 
-  /** With jitter: clients that were cut off together do not come back together. */
+  /** Sleeps with jitter, so that clients don't all retry at once (a thundering herd). */
   private pause(ms: number, signal: AbortSignal): Promise<void> {
     const { clock, random } = this.options
     return new Promise((resolve) => {
@@ -281,7 +283,9 @@ function conditionIn(options: ChangeOptions): { if?: Condition } {
 
 type Failure = Exclude<Reply, { outcome: 'done' }>
 
-/** The lesson of this part: an operation without an answer may still have been done. */
+/**
+ * The lesson of this part: an operation that got no response may still have executed.
+ */
 function mayRepeat(operation: Operation, reply: Failure): boolean {
   return reply.outcome === 'unknown' ? isRead(operation) : !reply.isFinal
 }

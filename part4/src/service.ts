@@ -1,14 +1,14 @@
 /**
- * KeyValueService: connects clients with the ConsensusModule. It submits a client's
- * operation to the log, and answers when that entry is applied (section 8).
+ * Connects clients to the ConsensusModule. An operation is submitted to the log and
+ * answered when its entry is applied (§8).
  *
- * Every answer is one of three kinds. Done: the operation was carried out, with this
- * result. Not done: it certainly was not and never will be, so it is safe to repeat.
- * Unknown: it may have been carried out, or may still be. To say "not done" where
- * "unknown" is true loses data: the client repeats what was already done.
+ * Every response has one of three outcomes. "Done" means that the operation executed.
+ * "Not done" means that it did not and never will, so it is safe to retry. "Unknown"
+ * means that it may have executed, or may yet. Reporting "not done" instead of "unknown"
+ * corrupts data, because the client retries a write that already took effect.
  *
- * It has no sockets and never waits: a client is a callback. So the same code serves
- * HTTP and the clients of the simulated world.
+ * The service has no sockets and never blocks. A client is just a callback, so the same
+ * code serves HTTP clients and simulated ones.
  */
 
 import {
@@ -29,7 +29,7 @@ export type Answer =
   | {
       readonly outcome: 'not done'
       readonly reason: string
-      /** The server to ask instead, if this one is not the leader and knows it. */
+      /** The leader to redirect to, if this server is a follower and knows it. */
       readonly leaderId: number | null
     }
   | { readonly outcome: 'unknown'; readonly reason: string }
@@ -43,9 +43,9 @@ export interface Consensus {
 }
 
 export interface Limits {
-  /** The most entries that wait to be applied, … */
+  /** The maximum number of entries waiting to be applied. */
   readonly entries: number
-  /** … and the total length of their commands, in characters. */
+  /** The maximum total length of their commands, in characters. */
   readonly length: number
 }
 
@@ -54,20 +54,22 @@ const DEFAULT_TIMEOUT_MS = 5_000
 
 export interface KeyValueServiceOptions {
   readonly clock: Clock
-  /** Called late, since the ConsensusModule is created with methods of this service. */
+  /**
+   * A getter, because the ConsensusModule is constructed from this service's methods.
+   */
   readonly consensus: () => Consensus
-  /** How long a client waits before it is told that its operation has timed out. */
+  /** How long a request may wait before it times out. */
   readonly timeoutMs?: number
   readonly limits?: Limits
 }
 
-/** An entry that this server has created as a leader, and not applied yet. */
+/** An entry that this server proposed as leader and has not applied yet. */
 interface Taken {
   readonly index: number
   readonly operation: Operation
   readonly term: number
   readonly length: number
-  /** Null once the client has its answer or has gone. The entry stays in the log. */
+  /** Null once the client has a response or has disconnected. The entry stays. */
   client: Client | null
 }
 
@@ -83,7 +85,7 @@ export class KeyValueService {
   private readonly limits: Limits
 
   private readonly store = new KeyValueStore()
-  /** The entries that this server has created as the leader of this term, in order. */
+  /** This leader's pending proposals, in log order. */
   private taken: Taken[] = []
   private takenLength = 0
   private clients = 0
@@ -95,7 +97,7 @@ export class KeyValueService {
     this.limits = options.limits ?? DEFAULT_LIMITS
   }
 
-  /** How many clients and entries are waiting, and how many keys there are. */
+  /** Metrics: the numbers of waiting clients and entries, and the number of keys. */
   gauge(): {
     readonly clients: number
     readonly entries: number
@@ -105,11 +107,12 @@ export class KeyValueService {
   }
 
   /**
-   * Carries out an operation through the log, even a read: this server's state may be
-   * old without its knowing. The order of the log is the one order of all operations.
+   * Submits an operation to the log. Even reads go through it, because this server's
+   * state could be stale without its knowing. The log puts all operations in one order.
    *
-   * @param onAnswer is called once, possibly before this returns. It must not call back.
-   * @returns the function to call when the client has gone: it then gets no answer.
+   * @param onAnswer called once, possibly before this returns. It must not call back
+   * into the service.
+   * @returns a function that cancels the response, for when the client disconnects.
    * @throws ImpossibleOperation
    */
   request(operation: Operation, onAnswer: (answer: Answer) => void): () => void {
@@ -134,7 +137,7 @@ export class KeyValueService {
       client: {
         onAnswer,
         timer: this.clock.setTimeout(() => {
-          this.answer(taken, unknown(`it was not decided within ${this.timeoutMs} ms`))
+          this.answer(taken, unknown(`it was not committed within ${this.timeoutMs} ms`))
         }, this.timeoutMs),
       },
     }
@@ -144,15 +147,15 @@ export class KeyValueService {
     return () => this.forgetClient(taken)
   }
 
-  /** Why this server cannot carry out an operation; null if it can. */
+  /** Why this server cannot accept an operation, or null if it can. */
   refusalOf(): NotDone | null {
     const { isLeader, leaderId } = this.consensus().report()
     return isLeader ? null : notDone('this server is not the leader', leaderId)
   }
 
   /**
-   * Answers a read from the entries that this server has applied. The result can be old,
-   * and on a server that has just started, very old.
+   * Serves a read from local state. The result may be stale, especially on a server that
+   * has just restarted.
    */
   readStale(operation: Read): Result {
     const fault = faultOf(operation)
@@ -160,14 +163,14 @@ export class KeyValueService {
     return this.store.apply(operation, 0)
   }
 
-  /** Applies a committed entry: `apply` of the ConsensusModule. */
+  /** The ConsensusModule's `apply` callback: applies a committed entry. */
   apply({ index, term, command }: AppliedEntry): void {
     const taken = this.taken[0]?.index === index ? this.taken.shift() : undefined
-    // The index alone proves nothing: if another leader's entry has replaced ours, that
-    // one was applied.
+    // Compare terms as well as indexes, because another leader's entry may have replaced
+    // ours.
     const isOurs = taken?.term === term
     const operation = isOurs ? taken.operation : toOperation(command)
-    // A read changes nothing, so a server without a waiting client can skip it.
+    // A read changes nothing, so skip it unless a client is waiting here.
     const result =
       isRead(operation) && !taken?.client ? null : this.store.apply(operation, index)
     if (!taken) return
@@ -177,21 +180,25 @@ export class KeyValueService {
   }
 
   /**
-   * Called at every change of role or term: `onChange` of the ConsensusModule. A deposed
-   * leader cannot tell what becomes of its entries: others may commit them, or may never
-   * have seen them. Nor can a server that stops. So waiting clients are told at once.
+   * The ConsensusModule's `onChange` callback. A leader that is deposed or stopped
+   * cannot know whether its pending entries will commit, so their clients get "unknown"
+   * immediately.
    */
   onChange({ isLeader, role }: Report): void {
     if (isLeader) return
     const reason =
-      role === 'Dead' ? 'this server stops' : 'this server is no longer the leader'
+      role === 'Dead'
+        ? 'this server is shutting down'
+        : 'this server is no longer the leader'
     const all = this.taken
     this.taken = []
     this.takenLength = 0
     for (const taken of all) this.answer(taken, unknown(reason))
   }
 
-  /** Without a limit, a leader without a majority would collect entries for ever. */
+  /**
+   * Backpressure: without a limit, a partitioned leader would pile up entries forever.
+   */
   private hasRoomFor(command: Command): boolean {
     const { entries, length } = this.limits
     return this.taken.length < entries && this.takenLength + command.length <= length

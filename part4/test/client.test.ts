@@ -1,4 +1,4 @@
-/** What a client repeats and what it does not: servers that say what the test wants. */
+/** What the client retries and what it doesn't, tested against scripted servers. */
 import { once } from 'node:events'
 import { createServer, type Server as HttpServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -27,7 +27,7 @@ interface Sent {
 
 type Script = (sent: Sent, count: number) => Reply | 'silence'
 
-/** Servers behind a script, in virtual time. */
+/** Scripted servers that run in virtual time. */
 class Stage implements Transport {
   readonly clock = new VirtualClock()
   readonly sent: Sent[] = []
@@ -73,7 +73,7 @@ class Stage implements Transport {
     return this.sent.map(({ server }) => server)
   }
 
-  /** Lets time pass until the call is over. */
+  /** Advances the clock until the call settles. */
   async until<T>(call: Promise<T>): Promise<T> {
     let isOver = false
     const over = () => {
@@ -98,7 +98,7 @@ const notDone = (leader: string | null = null): Reply => ({
   leader,
 })
 
-test('what was done is what a call returns', async () => {
+test('each call returns the result of its operation', async () => {
   const results: Record<string, Result> = {
     get: { kind: 'found', value: '1', version: 7 },
     put: { kind: 'changed', version: 8, previous: '1' },
@@ -132,12 +132,12 @@ test('what was done is what a call returns', async () => {
   ])
 })
 
-test('a key that is not there is null', async () => {
+test('getting a missing key returns null', async () => {
   const { client } = new Stage(() => done({ kind: 'absent' }))
   expect(await client.get('x')).toBeNull()
 })
 
-test('a client follows to the leader at once, and remembers it', async () => {
+test('a client follows a redirect immediately and remembers the leader', async () => {
   const stage = new Stage(({ server }) => (server === 'b' ? CHANGED : notDone('b')))
   await stage.until(stage.client.put('x', '1'))
   await stage.until(stage.client.put('x', '2'))
@@ -146,14 +146,14 @@ test('a client follows to the leader at once, and remembers it', async () => {
   expect(stage.redirects).toEqual(['a → b'])
 })
 
-test('a client goes on to the next server when one did nothing', async () => {
+test('a client tries the next server after a not-done response', async () => {
   const stage = new Stage(({ server }) => (server === 'c' ? CHANGED : notDone()))
   await stage.until(stage.client.put('x', '1'))
   await stage.until(stage.client.put('x', '2'))
   expect(stage.asked).toEqual(['a', 'b', 'c', 'c'])
 })
 
-test('between two attempts it waits, longer each time, up to half a second', async () => {
+test('a client backs off exponentially between attempts, up to half a second', async () => {
   const pausesWith = async (random: number) => {
     const stage = new Stage(() => notDone(), { random: () => random, timeoutMs: 4_000 })
     await expect(stage.until(stage.client.put('x', '1'))).rejects.toThrow(NotDone)
@@ -176,14 +176,14 @@ test('between two attempts it waits, longer each time, up to half a second', asy
   expect(await pausesWith(0.9), 'pauses need jitter').not.toEqual(pauses)
 })
 
-test('a server that sends on to a leader that is gone does not hide the others', async () => {
+test('a redirect to a dead leader does not keep the client from trying other servers', async () => {
   const replies: Record<string, Reply> = { a: notDone('b'), b: notDone(), c: CHANGED }
   const stage = new Stage(({ server }) => replies[server] as Reply)
   await stage.until(stage.client.put('x', '1'))
   expect(stage.asked).toEqual(['a', 'b', 'c'])
 })
 
-test('two servers that send to each other are not asked in a circle without a pause', async () => {
+test('a client backs off when two servers redirect to each other', async () => {
   const stage = new Stage(({ server }, count) => {
     // Ends the loop of a client that never pauses, and so never reaches its deadline.
     if (count >= 200) return CHANGED
@@ -196,7 +196,7 @@ test('two servers that send to each other are not asked in a circle without a pa
   expect(stage.clock.now(), 'it retries until the deadline').toBeGreaterThan(500)
 })
 
-test('a change whose outcome is unknown is not sent again', async () => {
+test('a write with an unknown outcome is not retried', async () => {
   for (const op of ['put', 'append', 'delete'] as const) {
     const stage = new Stage(() => UNKNOWN)
     const call = op === 'delete' ? stage.client.delete('x') : stage.client[op]('x', '1')
@@ -206,20 +206,20 @@ test('a change whose outcome is unknown is not sent again', async () => {
   }
 })
 
-test('after an unknown outcome another server is asked first', async () => {
+test('after an unknown outcome, the client tries a different server first', async () => {
   const stage = new Stage((_sent, count) => (count === 1 ? UNKNOWN : CHANGED))
   await expect(stage.client.put('x', '1')).rejects.toThrow(UnknownOutcome)
   await stage.client.put('x', '2')
   expect(stage.asked).toEqual(['a', 'b'])
 })
 
-test('a read is sent again, whatever became of it', async () => {
+test('a read is retried whatever its outcome', async () => {
   const stage = new Stage((_sent, count) => (count < 4 ? UNKNOWN : FOUND))
   expect(await stage.until(stage.client.get('x'))).toEqual({ value: '1', version: 7 })
   expect(stage.asked).toEqual(['a', 'b', 'c', 'a'])
 })
 
-test('what is wrong in itself is not sent again', async () => {
+test('an invalid operation is not retried', async () => {
   const refused: Reply = { ...notDone(), reason: 'too long', isFinal: true } as Reply
   const stage = new Stage(() => refused)
   const call = stage.client.put('x', '1')
@@ -228,20 +228,20 @@ test('what is wrong in itself is not sent again', async () => {
   expect(stage.sent).toHaveLength(1)
 })
 
-test('an append that makes a value too long was not done', async () => {
+test('an append that would make a value too long is not done', async () => {
   const stage = new Stage(() => done({ kind: 'too long', bytes: 300_000 }))
   await expect(stage.client.append('x', '1')).rejects.toThrow(NotDone)
   expect(stage.sent).toHaveLength(1)
 })
 
-test('at the deadline the outcome is unknown if a change is on its way', async () => {
+test('at the deadline, a write still in flight is unknown', async () => {
   const stage = new Stage(() => 'silence', { timeoutMs: 100 })
   await expect(stage.until(stage.client.put('x', '1'))).rejects.toThrow(UnknownOutcome)
   expect(stage.clock.now()).toBeGreaterThanOrEqual(100)
   expect(stage.clock.now()).toBeLessThan(120)
 })
 
-test('at the deadline a change is not done if nobody took it', async () => {
+test('at the deadline, a write that no server accepted is not done', async () => {
   const stage = new Stage(() => notDone())
   const call = stage.client.put('x', '1', { timeoutMs: 200 })
   await expect(stage.until(call)).rejects.toThrow(NotDone)
@@ -250,7 +250,7 @@ test('at the deadline a change is not done if nobody took it', async () => {
   for (const { atMs } of stage.sent) expect(atMs).toBeLessThan(200)
 })
 
-test('who aborts a change that is on its way does not know its outcome', async () => {
+test('aborting a write in flight makes its outcome unknown', async () => {
   const stage = new Stage(() => 'silence')
   const user = new AbortController()
   const call = stage.client.put('x', '1', { signal: user.signal })
@@ -260,7 +260,7 @@ test('who aborts a change that is on its way does not know its outcome', async (
   expect(stage.clock.now()).toBeLessThan(10)
 })
 
-test('who aborts a read does not wait for another attempt', async () => {
+test('aborting a read does not wait for another attempt', async () => {
   const stage = new Stage(() => 'silence')
   const user = new AbortController()
   const call = stage.client.get('x', { signal: user.signal })
@@ -270,14 +270,14 @@ test('who aborts a read does not wait for another attempt', async () => {
   expect(stage.clock.now()).toBeLessThan(10)
 })
 
-test('what is aborted beforehand is never sent', async () => {
+test('an operation that is already aborted is never sent', async () => {
   const stage = new Stage(() => CHANGED)
   const call = stage.client.put('x', '1', { signal: AbortSignal.abort() })
   await expect(call).rejects.toThrow(wording('abort'))
   expect(stage.sent).toHaveLength(0)
 })
 
-test('a client that knows one address learns the others', async () => {
+test('a client that knows one address discovers the others', async () => {
   const stage = new Stage(
     ({ server }, count) => (server === 'a' && count > 1 ? notDone() : FOUND),
     { servers: ['a'] },
@@ -289,14 +289,14 @@ test('a client that knows one address learns the others', async () => {
   expect(stage.asked).toEqual(['a', 'a', 'b'])
 })
 
-test('a stale read is asked for as such', async () => {
+test('a stale read is sent with the stale option', async () => {
   const stage = new Stage(() => FOUND)
   await stage.client.get('x', { stale: true })
   await stage.client.get('x')
   expect(stage.sent.map(({ options }) => options.stale)).toEqual([true, false])
 })
 
-test('only where no connection came about was nothing sent', () => {
+test('only a failure to connect proves that nothing was sent', () => {
   const { signal } = new AbortController()
   const outcomeOf = (syscall: string) => {
     const error = Object.assign(new Error('gone'), { code: 'EHOSTUNREACH', syscall })
@@ -310,13 +310,13 @@ test('only where no connection came about was nothing sent', () => {
 test.each<[string, string, object]>([
   ['an append', '{"bytes": 300000}', done({ kind: 'too long', bytes: 300_000 })],
   ['a body', '{}', { outcome: 'not done', isFinal: true }],
-])('of %s that is too long a client knows what became', async (_, body, expected) => {
+])('a client knows the outcome of %s that is too long', async (_, body, expected) => {
   const server = createServer((_, response) => response.writeHead(413).end(body))
   const reply = await sendOverHttp(server, { op: 'append', key: 'x', value: '1' })
   expect(reply).toMatchObject(expected)
 })
 
-/** A client's request, to a server that answers as it likes. */
+/** Sends a client request to a server with a scripted response. */
 async function sendOverHttp(server: HttpServer, operation: Operation): Promise<Reply> {
   const transport = new HttpTransport()
   onTestFinished(async () => {
@@ -335,8 +335,8 @@ test('a client leaves no timer behind', async () => {
   expect(stage.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
-test('a client needs a server to begin with', () => {
+test('a client requires at least one server address', () => {
   expect(() => new Stage(() => CHANGED, { servers: [] })).toThrow(
-    wording('needs a server'),
+    wording('needs at least one server'),
   )
 })

@@ -1,15 +1,15 @@
-/** OrderedMap: what this project counts on of a library. */
+/** The behavior that we rely on from the B-tree library. */
 import { expect, test } from 'vitest'
 import { orderedByText } from '../src/ordered-map.ts'
 
-test('text stands in the order of its code units', () => {
+test('keys are sorted by code unit', () => {
   const texts = ['b', 'B', 'ä', 'a', '', '10', '9', '\uffff', '😀']
   const map = orderedByText<number>()
   for (const [i, text] of texts.entries()) map.set(text, i)
   expect([...map.keys()]).toEqual([...texts].sort())
 })
 
-test('it can be walked from any key on', () => {
+test('iteration can start at any key', () => {
   const map = orderedByText<number>()
   for (let i = 0; i < 1_000; i += 1) map.set(`${1_000 + i}`, i)
   expect([...map.entries('1997')].map(([, i]) => i)).toEqual([997, 998, 999])
@@ -17,7 +17,7 @@ test('it can be walked from any key on', () => {
   expect([...map.entries('2')]).toEqual([])
 })
 
-test('a clone keeps what it had, whatever is changed in the other', () => {
+test('a clone and its original are independent', () => {
   const map = orderedByText<string>()
   for (let i = 0; i < 1_000; i += 1) map.set(`${i}`, 'before')
   const clone = map.clone()
@@ -30,7 +30,7 @@ test('a clone keeps what it had, whatever is changed in the other', () => {
   expect([map.size, clone.size]).toEqual([501, 1_000])
 })
 
-test('what is changed during a walk through a clone is not seen there', () => {
+test('iterating over a clone is unaffected by concurrent writes', () => {
   const map = orderedByText<string>()
   for (let i = 0; i < 1_000; i += 1) map.set(`${i}`, 'before')
   const walked: string[] = []

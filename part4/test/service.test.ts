@@ -1,4 +1,4 @@
-/** Who is told what, and when: one service, in virtual time. */
+/** Which response each client gets, and when. One service runs in virtual time. */
 import { wording } from 'tools/harness'
 import { VirtualClock } from 'tools/lab'
 import { expect, test } from 'vitest'
@@ -10,7 +10,7 @@ import { Single } from './single.ts'
 const PUT: Operation = { op: 'put', key: 'x', value: '1' }
 const GET: Operation = { op: 'get', key: 'x' }
 
-/** A leader of whose log the test alone says what becomes of it. */
+/** A fake leader. The test decides what happens to each entry in its log. */
 class Scripted {
   readonly clock = new VirtualClock()
   readonly submitted: string[] = []
@@ -66,14 +66,14 @@ test('a client is answered when its command is applied, and not before', () => {
   expect(answers).toEqual([{ outcome: 'done', result }])
 })
 
-test('who was answered leaves no timer behind', () => {
+test('an answered request leaves no timer behind', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.apply(1, 3, PUT)
   expect(leader.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
-test('a read takes a place in the log, and sees what was done before it', () => {
+test('a read goes through the log and sees all earlier writes', () => {
   const { service, consensus, clock } = new Single().elect()
   const answers: Answer[] = []
   service.request(PUT, () => {})
@@ -84,7 +84,7 @@ test('a read takes a place in the log, and sees what was done before it', () => 
   expect(answers).toEqual([{ outcome: 'done', result }])
 })
 
-test('a server that does not lead has taken nothing, and says who may', () => {
+test('a follower rejects a request and names the leader', () => {
   const leader = new Scripted()
   leader.becomes('Follower', 4, 2)
   leader.ask(PUT)
@@ -96,7 +96,7 @@ test('a server that does not lead has taken nothing, and says who may', () => {
   expect(leader.submitted).toEqual([])
 })
 
-test('a leader that is deposed does not know what becomes of what it took', () => {
+test('a deposed leader reports its pending writes as unknown', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.ask(GET)
@@ -106,13 +106,13 @@ test('a leader that is deposed does not know what becomes of what it took', () =
     { outcome: 'unknown', reason },
     { outcome: 'unknown', reason },
   ])
-  // It lives on elsewhere (figure 8), and nobody is told twice.
+  // The entry commits anyway (Figure 8), and no client gets a second response.
   leader.apply(1, 3, PUT)
   expect(leader.answers).toHaveLength(2)
   expect(leader.service.readStale({ op: 'get', key: 'x' })).toMatchObject({ value: '1' })
 })
 
-test('a server that stops answers everyone who waits', () => {
+test('a server that stops answers all waiting clients', () => {
   const { service, consensus } = new Single().elect()
   const answers: Answer[] = []
   for (let i = 0; i < 100; i += 1) service.request(PUT, (a) => answers.push(a))
@@ -120,16 +120,16 @@ test('a server that stops answers everyone who waits', () => {
   expect(answers).toHaveLength(100)
   const unknown = {
     outcome: 'unknown',
-    reason: expect.stringMatching(wording('this server stops')),
+    reason: expect.stringMatching(wording('this server is shutting down')),
   }
   for (const answer of answers) expect(answer).toEqual(unknown)
   expect(service.gauge()).toMatchObject({ clients: 0, entries: 0 })
-  // And takes no more.
+  // It also rejects new requests.
   service.request(PUT, (a) => answers.push(a))
   expect(answers[100]).toMatchObject({ outcome: 'not done', leaderId: null })
 })
 
-test('the entry of another term at its index is not the client’s', () => {
+test('a write is not reported done when another term’s entry takes its index', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.apply(1, 4, { op: 'put', key: 'x', value: 'of another' })
@@ -142,7 +142,7 @@ test('the entry of another term at its index is not the client’s', () => {
   })
 })
 
-test('what took the index after the leader was deposed answers nobody’s question', () => {
+test('an entry that takes the index after the leader is deposed answers no client', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.becomes('Follower', 4)
@@ -153,31 +153,31 @@ test('what took the index after the leader was deposed answers nobody’s questi
   expect(leader.answers.map(({ outcome }) => outcome)).toEqual(['unknown', 'done'])
 })
 
-test('at the deadline the outcome is unknown, and what comes later tells nobody', () => {
+test('the outcome is unknown at the deadline, and a late commit sends no second response', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.clock.advance(4_999)
   expect(leader.answers).toEqual([])
   leader.clock.advance(1)
-  const reason = expect.stringMatching(wording('it was not decided within 5000 ms'))
+  const reason = expect.stringMatching(wording('it was not committed within 5000 ms'))
   expect(leader.answers).toEqual([{ outcome: 'unknown', reason }])
   leader.apply(1, 3, PUT)
   expect(leader.answers).toHaveLength(1)
   expect(leader.service.gauge()).toMatchObject({ clients: 0, entries: 0, keys: 1 })
 })
 
-test('a client that hangs up leaves nothing behind', () => {
+test('a client that disconnects leaks nothing', () => {
   const leader = new Scripted()
   const hangUp = leader.ask(PUT)
   expect(leader.service.gauge()).toMatchObject({ clients: 1, entries: 1 })
   hangUp()
   expect(leader.service.gauge().clients).toBe(0)
-  // Its command stays in the log: nothing can be taken back from there.
+  // Its command stays in the log, because a proposal cannot be withdrawn.
   leader.apply(1, 3, PUT)
   leader.clock.advance(10_000)
   expect(leader.answers).toEqual([])
   expect(leader.service.gauge()).toEqual({ clients: 0, entries: 0, keys: 1 })
-  // Nor does it disturb who comes after it.
+  // Later clients are unaffected.
   hangUp()
   leader.ask(GET)
   expect(leader.service.gauge().clients).toBe(1)
@@ -185,7 +185,7 @@ test('a client that hangs up leaves nothing behind', () => {
   expect(leader.answers).toMatchObject([{ outcome: 'done' }])
 })
 
-test('what is not applied is bounded in entries, whether its client waits or not', () => {
+test('the number of unapplied entries is limited, even if their clients have left', () => {
   const leader = new Scripted({ entries: 3, length: 1_000 })
   const hangUps = [leader.ask(PUT), leader.ask(PUT), leader.ask(PUT)]
   for (const hangUp of hangUps) hangUp()
@@ -198,7 +198,7 @@ test('what is not applied is bounded in entries, whether its client waits or not
   expect(leader.submitted).toHaveLength(4)
 })
 
-test('what is not applied is bounded in length', () => {
+test('the total length of unapplied entries is limited', () => {
   const { length } = toCommand(PUT)
   const leader = new Scripted({ entries: 100, length: 2 * length })
   leader.ask(PUT)
@@ -208,7 +208,7 @@ test('what is not applied is bounded in length', () => {
   leader.apply(1, 3, PUT)
   leader.ask(PUT)
   expect(leader.submitted).toHaveLength(3)
-  // A new term begins with nothing.
+  // The count resets in a new term.
   leader.becomes('Follower', 4)
   leader.becomes('Leader', 5)
   leader.submitted.length = 0
@@ -217,14 +217,14 @@ test('what is not applied is bounded in length', () => {
   expect(leader.submitted).toHaveLength(2)
 })
 
-test('a full server that does not lead sends on to who does', () => {
+test('a full server that is not the leader still redirects', () => {
   const leader = new Scripted({ entries: 0, length: 0 })
   leader.becomes('Follower', 4, 1)
   leader.ask(PUT)
   expect(leader.answers).toMatchObject([{ outcome: 'not done', leaderId: 1 }])
 })
 
-test('an operation that no server can carry out is not taken', () => {
+test('an invalid operation is rejected before it reaches the log', () => {
   const leader = new Scripted()
   expect(() => leader.ask({ op: 'get', key: '' })).toThrow(
     wording('a key must not be empty'),
@@ -235,7 +235,7 @@ test('an operation that no server can carry out is not taken', () => {
   expect(leader.submitted).toEqual([])
 })
 
-test('a stale read needs no leader, and shows what this server has applied', () => {
+test('a stale read needs no leader and returns this server’s applied state', () => {
   const follower = new Scripted()
   follower.becomes('Follower', 4)
   expect(follower.service.readStale({ op: 'get', key: 'x' })).toEqual({ kind: 'absent' })
@@ -250,7 +250,7 @@ test('a stale read needs no leader, and shows what this server has applied', () 
   })
 })
 
-test('all commands of one turn share one sync', () => {
+test('commands submitted in one tick share one fsync', () => {
   const { service, storage, clock } = new Single().elect()
   const before = storage.syncs
   const answers: Answer[] = []

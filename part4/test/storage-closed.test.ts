@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { FileStorage } from '../src/storage.ts'
 
-test('a closed storage does not write into the file that is opened next', () => {
+test('a closed storage does not write to a file that reuses its descriptor', () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-closed-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const closed = new FileStorage(join(folder, 'one'))

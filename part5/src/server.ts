@@ -1,11 +1,10 @@
 /**
- * Server: puts a ConsensusModule on the network, as raft.proto defines it: one gRPC
- * stream from each server to each other carries its requests, and the replies back.
+ * The gRPC transport for a ConsensusModule, as defined in raft.proto. Each server opens
+ * one stream to each peer, which carries its requests out and the replies back.
  *
- * It listens for the peers' streams and opens streams to them; only the ConsensusModule
- * knows what the messages mean. A production server would also authenticate its peers
- * (TLS); this one listens on loopback unless told otherwise, and trusts all that can
- * reach it.
+ * The Server only moves messages; the ConsensusModule interprets them. A production
+ * server would authenticate its peers with mutual TLS. This one listens on loopback by
+ * default and trusts anyone who can reach it.
  */
 import { fileURLToPath } from 'node:url'
 import * as grpc from '@grpc/grpc-js'
@@ -23,33 +22,33 @@ import type {
 import { ConsensusModule, type ConsensusModuleOptions } from './raft.ts'
 import { MessageStream, type Parcel, type Piece } from './stream.ts'
 
-// This file reports failures itself, once.
+// We report failures ourselves, so silence gRPC's duplicate logging.
 grpc.setLogVerbosity(grpc.logVerbosity.NONE)
 
-/** How often each end of a connection checks that the other end still answers. */
+/** How often each end of a connection pings the other. */
 const KEEPALIVE_MS = 2_000
 /**
- * The most requests of a stream that wait for their replies; older ones get none. A
- * service lets as many reads wait.
+ * The limit on requests awaiting a reply, per stream. Beyond it, the oldest are
+ * forgotten. It matches the service's limit on pending reads.
  */
 const MAX_PENDING = 10_000
 
 const CHANNEL_OPTIONS: grpc.ChannelOptions = {
-  // A web proxy cannot reach the other servers, but the relays of a laboratory can.
+  // Ignore HTTP proxies, except for the relays that tests use to inject faults.
   'grpc.enable_http_proxy': process.env.RAFT_RELAY ? 1 : 0,
-  // A peer that returns is called again within a heartbeat or two (50 ms each).
+  // Reconnect to a restarted peer within a heartbeat or two (50 ms each).
   'grpc.initial_reconnect_backoff_ms': 50,
   'grpc.max_reconnect_backoff_ms': 100,
-  // A peer may return at another address, so names are looked up again this often.
+  // A peer may come back at a different IP address, so re-resolve names often.
   'grpc.dns_min_time_between_resolutions_ms': 1_000,
-  // Drops a connection whose other end has disappeared without a word.
+  // Drop the connection if the other end silently disappears.
   'grpc.keepalive_time_ms': KEEPALIVE_MS,
   'grpc.keepalive_timeout_ms': KEEPALIVE_MS,
 }
 
 type Method = 'RequestVote' | 'AppendEntries' | 'ReadIndex'
 
-/** A message on its way. A request and its reply have the same `id`, at both ends. */
+/** An RPC request or reply. The two share the same `id` at both ends. */
 export interface Message {
   readonly id: string
   readonly method: Method
@@ -60,19 +59,19 @@ export interface Message {
 }
 
 /**
- * Stands between a server and the network, for messages that leave (`from` is its id)
- * and that arrive (`to` is its id). Calls `arrive` once, several times, or never.
+ * A fault injection hook for outgoing messages (`from` is this server) and incoming ones
+ * (`to` is this server). It may deliver a message once, several times, or never.
  */
 export type Carry = (message: Message, arrive: () => void) => void
 
 export interface ServerOptions extends Omit<ConsensusModuleOptions, 'peers'> {
-  /** For tests that lose, delay and repeat messages. */
+  /** Lets tests drop, delay and duplicate messages. */
   readonly carry?: Carry
-  /** Called for each heartbeat that arrives, and for each answer to one. */
+  /** Called for each heartbeat received, and for each reply to a heartbeat. */
   readonly onHeartbeat?: (message: Message) => void
 }
 
-/** The client that grpc-js makes for the services in raft.proto. */
+/** The client that grpc-js generates from raft.proto. */
 interface TransportClient extends grpc.Client {
   Open(metadata: grpc.Metadata): grpc.ClientDuplexStream<Piece, Piece>
 }
@@ -86,16 +85,16 @@ const { service: RaftService } = Raft as grpc.ServiceClientConstructor
 const TransportService = Transport as grpc.ServiceClientConstructor
 const DEFINITIONS = RaftService as Record<Method, grpc.MethodDefinition<object, object>>
 
-/** Takes a request. The reply is returned, or passed to `onReply` later. */
+/** Handles a request. It either returns the reply or passes it to `onReply` later. */
 type Handler = (args: object, onReply: (reply: object) => void) => object | null
 
-/** Another server: the connection to it, and the requests without a reply. */
+/** The connection to a peer, and the requests in flight on it. */
 interface Line {
   readonly id: number
   readonly client: TransportClient
-  /** Opened in advance, or with the first message; null after it has ended. */
+  /** Opened eagerly or by the first message. Null once the stream has ended. */
   connection: Connection | null
-  /** By id: the requests without a reply, the oldest first. */
+  /** Requests awaiting a reply, by ID, oldest first. */
   readonly pending: Map<string, Pending>
 }
 
@@ -111,7 +110,7 @@ interface Pending {
 
 export class Server {
   readonly consensus: ConsensusModule
-  /** Null unless a test disturbs the messages, or this server is blocked. */
+  /** Null unless a test is injecting faults or this server is blocked. */
   carry: Carry | null
 
   private readonly id: number
@@ -146,11 +145,11 @@ export class Server {
   }
 
   /**
-   * Listens for the peers.
+   * Starts listening for peers.
    *
-   * @param address host:port; port 0 takes a free port.
-   * @returns the address where it listens.
-   * @throws when the address is in use, or belongs to another machine.
+   * @param address host:port. Port 0 picks a free port.
+   * @returns the bound address.
+   * @throws if the address is in use or belongs to another machine.
    */
   async listen(address = '127.0.0.1:0'): Promise<string> {
     const credentials = grpc.ServerCredentials.createInsecure()
@@ -163,7 +162,7 @@ export class Server {
     return address.replace(/\d+$/, String(port))
   }
 
-  /** Makes another server a peer of this one. Call it for all peers before `start()`. */
+  /** Adds a peer. Call this for every peer before `start()`. */
   connect(id: number, address: string): void {
     const credentials = grpc.credentials.createInsecure()
     const client = new TransportService(address, credentials, CHANNEL_OPTIONS)
@@ -191,7 +190,7 @@ export class Server {
     for (const line of this.lines) this.open(line)
   }
 
-  /** Stops the ConsensusModule, and leaves no socket and no timer behind. */
+  /** Stops the ConsensusModule and releases all sockets and timers. */
   async stop(): Promise<void> {
     this.consensus.stop()
     for (const { client, connection } of this.lines) {
@@ -234,7 +233,7 @@ export class Server {
     const metadata = new grpc.Metadata()
     metadata.set('rpc-from', String(this.id))
     const duplex = line.client.Open(metadata)
-    duplex.on('error', () => {}) // The reason is in the status.
+    duplex.on('error', () => {}) // The status event carries the reason.
     duplex.on('status', ({ details }) => this.onEnd(line, details))
     const stream = new MessageStream(duplex, this.clock, (parcel) =>
       this.onReply(line, parcel),
@@ -243,7 +242,7 @@ export class Server {
     return line.connection
   }
 
-  /** Opens a stream as soon as possible: after a failure, gRPC refuses for a while. */
+  /** Opens a stream once the channel is ready. gRPC backs off after a failure. */
   private openSoon(line: Line): void {
     line.client.waitForReady(Date.now() + KEEPALIVE_MS, (error) => {
       const isNeeded = !line.connection && this.consensus.role !== 'Dead'
@@ -251,15 +250,17 @@ export class Server {
     })
   }
 
-  /** A lost message is not reported: Raft's next heartbeat makes up for it (5.1). */
+  /**
+   * Raft isn't told about lost messages: the next heartbeat makes up for them (§5.1).
+   */
   private onEnd(line: Line, reason: string): void {
     line.connection = null
     const lost = [...line.pending.values()]
     line.pending.clear()
     if (this.consensus.role === 'Dead') return
     for (const { rpc } of lost) {
-      // It is unknown whether the request arrived.
-      const text = `${rpc.method} to ${rpc.to} has no answer: ${reason}`
+      // These requests may or may not have arrived.
+      const text = `${rpc.method} to ${rpc.to} got no reply: ${reason}`
       this.consensus.trace('note', text, { rpc, reason })
     }
   }
@@ -283,7 +284,7 @@ export class Server {
 
   private takeReply(request: Pending, rpc: Message): void {
     const { method, from, args } = rpc
-    this.consensus.trace('receive', `receives the answer to ${method} from ${from}`, {
+    this.consensus.trace('receive', `receives the reply to ${method} from ${from}`, {
       rpc,
     })
     if (isHeartbeat(request.rpc)) this.onHeartbeat(rpc)
@@ -292,9 +293,9 @@ export class Server {
 
   private serve(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
     const from = Number(duplex.metadata.get('rpc-from')[0])
-    duplex.on('error', () => {}) // The peer opens another stream.
+    duplex.on('error', () => {}) // The peer will open a new stream.
     duplex.on('end', () => duplex.end())
-    // The peer is back: a stream is opened now, so that it is ready for the next vote.
+    // The peer is back. Open our own stream now, so that it's ready for an election.
     const back = this.lines.find((line) => line.id === from)
     if (back) this.openSoon(back)
     const stream = new MessageStream(duplex, this.clock, (parcel) =>
@@ -309,7 +310,7 @@ export class Server {
       ? read(method, 'request', parcel.bytes)
       : `server ${this.id} has no peer ${from}`
     if (typeof args === 'string') {
-      this.consensus.trace('note', `refuses a message from ${from}: ${args}`)
+      this.consensus.trace('note', `rejects a message from ${from}: ${args}`)
       stream.send({ id, method, bytes: NO_BYTES, refusal: args })
       return
     }
@@ -335,12 +336,12 @@ export class Server {
   private reply(stream: MessageStream, request: Message, args: object): void {
     const { method, from } = request
     const rpc: Message = { ...request, kind: 'reply', from: this.id, to: from, args }
-    this.consensus.trace('send', `answers ${method} of ${from}`, { rpc })
+    this.consensus.trace('send', `replies to ${method} from ${from}`, { rpc })
     if (this.carry) this.carry(rpc, () => stream.send(toParcel(rpc)))
     else stream.send(toParcel(rpc))
   }
 
-  /** An error in a handler ends the process; grpc-js would go on. */
+  /** Crashes the process if a handler throws. grpc-js would swallow the error. */
   private orCrash<T>(handle: () => T): T | null {
     try {
       return handle()
@@ -355,7 +356,7 @@ export class Server {
 
 const NO_BYTES = new Uint8Array()
 
-/** The limit for terms and indexes. Above 2^53, adding 1 would change nothing. */
+/** The limit for terms and indexes. Above 2^53, adding 1 to a number has no effect. */
 const MAX_NUMBER = 2 ** 52
 
 function isHeartbeat({ args }: Message): boolean {
@@ -363,8 +364,8 @@ function isHeartbeat({ args }: Message): boolean {
 }
 
 /**
- * Votes and reads are urgent, and may overtake entries. So may a heartbeat that refers
- * to an entry before those; one that refers to them would fail.
+ * Votes and reads are urgent, so they may overtake queued entries. So may a heartbeat
+ * that points before those entries. One that points at them would be rejected.
  */
 function mayOvertake({ method, args }: Message, waiting: Message): boolean {
   if (method !== 'AppendEntries') return true
@@ -378,23 +379,23 @@ function toParcel({ id, method, kind, args }: Message): Parcel {
   return { id, method, bytes: DEFINITIONS[method][`${type}Serialize`](args) }
 }
 
-/** The message in these bytes, or its fault. */
+/** Decodes and validates a message. @returns it, or a string that says what's wrong. */
 function read(
   method: Method,
   type: 'request' | 'response',
   bytes: Uint8Array,
 ): object | string {
   const definition = DEFINITIONS[method]
-  if (!definition) return `there is no RPC ${method}`
+  if (!definition) return `unknown RPC ${method}`
   try {
     const message = definition[`${type}Deserialize`](Buffer.from(bytes))
     return faultOf(message) ?? ('entries' in message ? withCommands(message) : message)
   } catch (error) {
-    return `its bytes are not a ${type} of ${method}: ${(error as Error).message}`
+    return `cannot decode the ${method} ${type}: ${(error as Error).message}`
   }
 }
 
-/** The wire format has no null, so an entry without a command gets it back here. */
+/** Protobuf has no null, so restore `command: null` in entries without a command. */
 function withCommands(message: object): object {
   const { entries } = message as AppendEntriesArgs
   if (entries.every(({ command }) => command !== undefined)) return message
@@ -402,7 +403,7 @@ function withCommands(message: object): object {
   return { ...message, entries: whole }
 }
 
-/** The fault of a number in a message, or null. */
+/** Returns an error message if any number is too large, and null otherwise. */
 function faultOf(message: object): string | null {
   for (const [name, value] of Object.entries(message)) {
     if (typeof value === 'number' && value > MAX_NUMBER) {

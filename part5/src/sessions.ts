@@ -1,16 +1,16 @@
 /**
- * Sessions: a client's operation is carried out once, however often, wherever and
- * however late it arrives (section 8; thesis, 6.3).
+ * Client sessions, which make writes idempotent: an operation executes at most once, no
+ * matter how often, where or how late it is retried (§8; thesis §6.3).
  *
- * A client registers, and numbers its operations. For each client, the state machine
- * keeps the answers to the operations that it has carried out. When one of them arrives
- * again, it gets the first answer again. All this follows from the log alone, so every
- * server knows the same, even after a crash or a change of leader.
+ * A client registers and then gives each operation a sequence number. The state machine
+ * caches each client's responses, and answers a duplicate from the cache. Sessions are
+ * derived from the log alone, so all servers agree on them, even after a crash or a
+ * failover.
  *
- * The memory for this is limited. A client acknowledges the answers that it has, and
- * they are dropped (as in RIFL; so several operations can be on their way, and arrive in
- * any order). A session that is not used expires, and when there are too many sessions,
- * the one that has been unused for longest goes first.
+ * Memory is bounded. Clients acknowledge the responses they have received, which are
+ * then dropped. As in RIFL, this allows several operations to be in flight and to arrive
+ * in any order. Idle sessions expire, and if there are too many, the least recently used
+ * one is evicted.
  */
 import { Node, Yallist } from 'yallist'
 import {
@@ -21,28 +21,28 @@ import {
   type Result as StoreResult,
 } from './kv.ts'
 
-/** Identifies an operation of a client: the same however often it is sent. */
+/** Identifies an operation by client ID and sequence number, across all its retries. */
 export type OperationNumber = readonly [
   client: number,
-  /** Counted from 1. */
+  /** The sequence number, starting at 1. */
   serial: number,
-  /** The client has the answers to all operations up to this one. */
+  /** The client has received the responses up to this sequence number. */
   acknowledged: number,
 ]
 
 type Change = Exclude<Operation, { op: 'get' | 'list' }>
 
-/** The requests that become entries of the log. */
+/** The requests that go through the log. */
 export type Request =
   | (Change & { readonly session?: OperationNumber | undefined })
-  /** A new client. Its number is the index of this entry, which is unique. */
+  /** Opens a session. The client ID is this entry's index, which is unique. */
   | { readonly op: 'register' }
-  /** Does nothing but keep the client's session from expiring. */
+  /** A keep-alive, which only stops the session from expiring. */
   | { readonly op: 'keep'; readonly client: number }
 
-/** A request as it is in the log. */
+/** A request as stored in the log. */
 export type Entry = Request & {
-  /** Milliseconds since the leader's election, by its clock. Not all entries have it. */
+  /** A timestamp: ms since the leader's election, on its clock. Only in some entries. */
   readonly elapsed?: number
 }
 
@@ -50,21 +50,21 @@ export type Result =
   | StoreResult
   | { readonly kind: 'registered'; readonly client: number }
   | { readonly kind: 'kept' }
-  /** There is no such client, or its session has expired. Nothing was carried out. */
+  /** The client is unknown or its session has expired. Nothing was executed. */
   | { readonly kind: 'no session' }
-  /** The answer is gone: the client has acknowledged it, or it is too long ago. */
+  /** The cached response is gone: it was acknowledged or fell out of the window. */
   | { readonly kind: 'too old' }
-  /** The client has used this number for another operation. */
+  /** The client already used this sequence number for a different operation. */
   | { readonly kind: 'other operation' }
 
-/** The same on all servers, or their data would differ. */
+/** Must be the same on all servers, or their states would diverge. */
 export interface SessionLimits {
   readonly sessions: number
-  /** For all remembered answers together. */
+  /** The total size of all cached responses. */
   readonly bytes: number
-  /** How many operations a client can have on their way after the acknowledged ones. */
+  /** How many unacknowledged operations a client may have in flight. */
   readonly window: number
-  /** How long a session can be unused before it expires. */
+  /** How long a session may be idle before it expires. */
   readonly idleMs: number
 }
 
@@ -77,37 +77,38 @@ const DEFAULT_LIMITS: SessionLimits = {
   idleMs: 600_000,
 }
 
-/** The memory that an answer takes in addition to the value in it. */
+/** The memory overhead of a cached response, on top of its value. */
 const ANSWER_BYTES = 100
 
 interface Session {
   readonly client: number
   usedAt: number
   acknowledged: number
-  /** To the operations after that one, in order; undefined if not carried out yet. */
+  /** Cached responses after `acknowledged`, in order. Undefined if not executed yet. */
   readonly answers: (Kept | undefined)[]
   bytes: number
 }
 
-/** An answer and a hash of its operation. */
+/** A cached response and the fingerprint of its operation. */
 interface Kept {
   readonly result: StoreResult
   readonly print: number
 }
 
-/** The state machine: a KeyValueStore, and the sessions of its clients. */
+/** The state machine: a KeyValueStore plus its clients' sessions. */
 export class Sessions {
   readonly store = new KeyValueStore()
   private readonly limits: SessionLimits
-  /** By client: its node in `byUse`. */
+  /** Each client's node in the LRU list. */
   private readonly places = new Map<number, Node<Session>>()
   /**
-   * The most recently used session is last. A Map in this order would be rebuilt all the
-   * time, and an iterator that waits at its start would keep all the old copies.
+   * The LRU list, with the most recently used session last. A Map kept in this order
+   * would be rehashed constantly, and an iterator parked at its start would retain every
+   * old copy.
    */
   private readonly byUse = new Yallist<Session>()
   private bytes = 0
-  /** In ms since the first election, as the leaders have counted it in their entries. */
+  /** Log time: ms since the first election, according to the leaders' timestamps. */
   private time = 0
   private term = 0
   private termBeganAt = 0
@@ -116,15 +117,15 @@ export class Sessions {
     this.limits = limits
   }
 
-  /** The number of sessions, and the memory that their answers take. */
+  /** Metrics: the number of sessions, and the size of their cached responses. */
   gauge(): { readonly sessions: number; readonly bytes: number } {
     return { sessions: this.places.size, bytes: this.bytes }
   }
 
   /**
-   * Carries out the request in an entry.
+   * Applies a committed entry.
    *
-   * @param index of the entry. @param term of the leader that created it.
+   * @param index the entry's log index. @param term the entry's term.
    */
   apply(entry: Entry, index: number, term: number): Result {
     this.tellTime(term, entry.elapsed)
@@ -134,7 +135,7 @@ export class Sessions {
     return result
   }
 
-  /** The state as text: equal on servers that have applied the same entries. */
+  /** The state as a string, identical on servers that have applied the same entries. */
   digest(): string {
     const sessions = [...this.byUse]
     const pairs = this.store.apply({ op: 'list', prefix: '' }, 0)
@@ -191,7 +192,7 @@ export class Sessions {
       if (known) this.count(session, -bytesFor(known.result))
       session.acknowledged += 1
     }
-    // Counts only as far as there are answers: a client can claim any number.
+    // The loop stops at the last cached response, but a client can claim any number.
     session.acknowledged = Math.max(session.acknowledged, serial)
   }
 
@@ -201,8 +202,8 @@ export class Sessions {
   }
 
   /**
-   * A leader's clock counts from its election on, starting where its predecessors
-   * stopped. So neither a clock that jumps nor a new leader can make the time jump.
+   * Advances log time. Each leader counts from its election, continuing where its
+   * predecessors stopped, so neither clock skew nor a failover can make time jump.
    */
   private tellTime(term: number, elapsed = 0): void {
     if (term !== this.term) {
@@ -237,13 +238,13 @@ export class Sessions {
   }
 }
 
-/** An estimate, at two bytes a character, since exact counting would take long. */
+/** Estimates two bytes per character, because an exact count would be slow. */
 function bytesFor(result: StoreResult): number {
   const value = result.kind === 'changed' ? result.previous : null
   return ANSWER_BYTES + 2 * (value?.length ?? 0)
 }
 
-/** A hash of an operation, which shows whether its number was used for another one. */
+/** Hashes an operation, to detect a sequence number that is reused for another one. */
 function printOf(change: Change): number {
   const { op, key, if: condition } = change
   const hash = hashOf(key, hashOf(op, FIRST))
@@ -251,7 +252,7 @@ function printOf(change: Change): number {
   return condition ? hashOf(JSON.stringify(condition), more) : more
 }
 
-/** FNV-1a: short, fast, and the same everywhere. Ends with a number that no text has. */
+/** FNV-1a: simple, fast and portable. Ends with a separator that no string contains. */
 function hashOf(text: string, before: number): number {
   let hash = before
   for (let at = 0; at < text.length; at += 1) {
@@ -263,7 +264,7 @@ function hashOf(text: string, before: number): number {
 const FIRST = 0x811c9dc5
 const PRIME = 0x01000193
 
-/** Why a request is invalid, whatever the state is; null if it is valid. */
+/** Validates a request without looking at the state. @returns the error, or null. */
 export function faultOf(request: Request | Operation): string | null {
   if (request.op === 'register' || request.op === 'keep') return null
   const fault = faultOfOperation(request)
@@ -271,15 +272,17 @@ export function faultOf(request: Request | Operation): string | null {
     return fault
   const [, serial, acknowledged] = request.session
   if (serial > acknowledged) return null
-  return `operation ${serial} is acknowledged already: the client has its answer`
+  return `operation ${serial} is already acknowledged: the client has its response`
 }
 
-/** The entry as text for the log. */
+/** Encodes an entry as a log command. */
 export function toCommand(entry: Entry): string {
   return JSON.stringify(entry)
 }
 
-/** A log outlives programs: in the entries of early versions, a session is an object. */
+/**
+ * Decodes a log command. Logs written by early versions store `session` as an object.
+ */
 export function toEntry(command: string): Entry {
   const entry = JSON.parse(command)
   if (!entry.session || Array.isArray(entry.session)) return entry

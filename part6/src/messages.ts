@@ -1,25 +1,25 @@
-/** What servers say to each other: the arguments and the results of Figure 2's RPCs. */
+/** The arguments and replies of Raft's RPCs (Figure 2), and other shared types. */
 
 /** A command for the state machine. Opaque to Raft. */
 export type Command = string
 
 export interface LogEntry {
-  /** Null in the entry that opens a leader's term, which does nothing when applied. */
+  /** Null in the no-op entry that a leader appends at the start of its term. */
   readonly command: Command | null
   /** The term of the leader that created the entry. */
   readonly term: number
 }
 
-/** The index and term of an entry. They also identify all entries before it (5.3). */
+/** An entry's index and term. By Log Matching, they identify the log up to it (§5.3). */
 export interface Position {
   readonly index: number
   readonly term: number
 }
 
-/** A committed entry, as the state machine receives it. */
+/** A committed entry, as passed to the state machine. */
 export type AppliedEntry = LogEntry & { readonly index: number }
 
-/** RequestVote RPC, sent by candidates to gather votes (5.2). */
+/** RequestVote RPC, sent by candidates to gather votes (§5.2). */
 export interface RequestVoteArgs {
   readonly term: number
   readonly candidateId: number
@@ -28,12 +28,12 @@ export interface RequestVoteArgs {
 }
 
 export interface RequestVoteReply {
-  /** The voter's term. A candidate that is behind steps down when it sees it. */
+  /** The voter's term, so that a stale candidate can step down. */
   readonly term: number
   readonly voteGranted: boolean
 }
 
-/** AppendEntries RPC, sent by leaders to replicate their log; empty, a heartbeat. */
+/** AppendEntries RPC, sent by leaders to replicate entries. Empty in a heartbeat. */
 export interface AppendEntriesArgs {
   readonly term: number
   readonly leaderId: number
@@ -45,27 +45,27 @@ export interface AppendEntriesArgs {
 }
 
 export interface AppendEntriesReply {
-  /** The follower's term. A leader that is behind steps down when it sees it. */
+  /** The follower's term, so that a stale leader can step down. */
   readonly term: number
-  /** False when the follower's log lacks the entry just before the new ones. */
+  /** False if the follower has no entry matching prevLogIndex and prevLogTerm. */
   readonly success: boolean
-  /** On failure: the term of the follower's entry there, 0 if its log is too short, … */
+  /** On failure: the follower's term at prevLogIndex, or 0 if its log is too short. */
   readonly conflictTerm?: number
-  /** … and the first index of that term in its log, or the index after its last one. */
+  /** On failure: its first index of that term, or the index just past its log. */
   readonly conflictIndex?: number
 }
 
-/** ReadIndex RPC, sent to the leader by a server that wants to answer a read itself. */
+/** ReadIndex RPC, sent to the leader by a follower that wants to serve a read. */
 export interface ReadIndexArgs {
   readonly term: number
 }
 
 export interface ReadIndexReply {
-  /** The entry that must be applied before the read is answered. */
+  /** The entry that must be applied before the read is served. */
   readonly index: number
 }
 
-/** InstallSnapshot RPC, sent to followers that need entries the leader has dropped. */
+/** InstallSnapshot RPC, sent to a follower that needs entries already compacted. */
 export interface InstallSnapshotArgs {
   readonly term: number
   readonly leaderId: number
@@ -75,22 +75,22 @@ export interface InstallSnapshotArgs {
   /** The position of `data` in the snapshot. */
   readonly offset: number
   readonly data: string
-  /** Whether this is the last piece. */
+  /** Whether this is the last chunk. */
   readonly done: boolean
 }
 
 export interface InstallSnapshotReply {
-  /** The follower's term. A leader that is behind steps down when it sees it. */
+  /** The follower's term, so that a stale leader can step down. */
   readonly term: number
-  /** Whether the follower now has everything that the snapshot covers, … */
+  /** Whether the follower now has everything that the snapshot covers. */
   readonly installed: boolean
-  /** … or else how much of the snapshot it has received: the next piece starts there. */
+  /** If not, how much it has received, which is the offset of the next chunk. */
   readonly received: number
 }
 
 /**
- * Another server, as this one sees it. Each method returns at once; `onReply` is called
- * later: once, several times, or never.
+ * The RPC client for another server. Each method returns immediately. The network is
+ * unreliable, so `onReply` may later be called once, several times, or never.
  */
 export interface Peer {
   readonly id: number
@@ -109,7 +109,7 @@ export interface Peer {
 export interface Clock {
   /** Milliseconds since an arbitrary starting point. */
   now(): number
-  /** Calls `callback` once, `ms` from now. `clearTimeout` takes the value returned. */
+  /** Calls `callback` once after `ms`. Returns a handle for `clearTimeout`. */
   setTimeout(callback: () => void, ms: number): unknown
   clearTimeout(timer: unknown): void
 }

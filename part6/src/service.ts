@@ -1,16 +1,16 @@
 /**
- * KeyValueService: connects clients with the ConsensusModule. It submits a client's
- * change to the log, and answers when that entry is applied. A read needs no entry: it
- * is answered once the leader has confirmed that it leads, from a state with everything
- * that was done before the read arrived (section 8).
+ * Connects clients to the ConsensusModule. A write is submitted to the log and answered
+ * when its entry is applied. A read needs no entry: with ReadIndex, it is served once
+ * the leader has confirmed its leadership and the state includes every write that
+ * completed before the read arrived (§8).
  *
- * Every answer is one of three kinds. Done: the operation was carried out, with this
- * result. Not done: it certainly was not and never will be, so it is safe to repeat.
- * Unknown: it may have been carried out, or may still be. To say "not done" where
- * "unknown" is true loses data: the client repeats what was already done.
+ * Every response has one of three outcomes. "Done" means that the operation executed.
+ * "Not done" means that it did not and never will, so it is safe to retry. "Unknown"
+ * means that it may have executed, or may yet. Reporting "not done" instead of "unknown"
+ * corrupts data, because the client retries a write that already took effect.
  *
- * It has no sockets and never waits: a client is a callback. So the same code serves
- * HTTP and the clients of the simulated world.
+ * The service has no sockets and never blocks. A client is just a callback, so the same
+ * code serves HTTP clients and simulated ones.
  */
 
 import { ImpossibleOperation, type Read } from './kv.ts'
@@ -32,7 +32,7 @@ export type Answer =
   | {
       readonly outcome: 'not done'
       readonly reason: string
-      /** The server to ask instead, if this one is not the leader and knows it. */
+      /** The leader to redirect to, if this server is a follower and knows it. */
       readonly leaderId: number | null
     }
   | { readonly outcome: 'unknown'; readonly reason: string }
@@ -47,41 +47,45 @@ export interface Consensus {
 }
 
 export interface Limits {
-  /** The most entries that wait to be applied, … */
+  /** The maximum number of entries waiting to be applied. */
   readonly entries: number
-  /** … and the total length of their commands, in characters. */
+  /** The maximum total length of their commands, in characters. */
   readonly length: number
-  /** The most reads that wait for an answer. */
+  /** The maximum number of pending reads. */
   readonly reads: number
 }
 
 const DEFAULT_LIMITS: Limits = { entries: 10_000, length: 64_000_000, reads: 10_000 }
 const DEFAULT_TIMEOUT_MS = 5_000
-/** How often an entry contains the time: often enough for sessions of minutes. */
+/** How often an entry carries a timestamp. Sessions last minutes, so this is plenty. */
 const TIME_STEP_MS = 100
-/** The length of a snapshot's pieces, in characters: quick to make, write and send. */
+/**
+ * Snapshot chunk length in characters: small enough to build, write and send quickly.
+ */
 const DEFAULT_PIECE_LENGTH = 128_000
 
 export interface KeyValueServiceOptions {
   readonly clock: Clock
-  /** Called late, since the ConsensusModule is created with methods of this service. */
+  /**
+   * A getter, because the ConsensusModule is constructed from this service's methods.
+   */
   readonly consensus: () => Consensus
-  /** How long a client waits before it is told that its operation has timed out. */
+  /** How long a request may wait before it times out. */
   readonly timeoutMs?: number
   readonly limits?: Limits
   /** Must be the same on all servers. */
   readonly sessionLimits?: SessionLimits
-  /** The length of a snapshot's pieces, in characters. */
+  /** The snapshot chunk length, in characters. */
   readonly pieceLength?: number
 }
 
-/** An entry that this server has created as a leader, and not applied yet. */
+/** An entry that this server proposed as leader and has not applied yet. */
 interface Taken {
   readonly index: number
   readonly entry: Entry
   readonly term: number
   readonly length: number
-  /** Null once the client has its answer or has gone. The entry stays in the log. */
+  /** Null once the client has a response or has disconnected. The entry stays. */
   client: Client | null
 }
 
@@ -92,12 +96,12 @@ interface Client {
 
 interface WaitingRead {
   readonly operation: Read
-  /** The entry that must be applied first; null until the leader has confirmed it. */
+  /** The read index, which must be applied first. Null until the leader confirms it. */
   index: number | null
   client: Client | null
 }
 
-/** Where a read is answered: by the leader, or by any server after asking the leader. */
+/** Who serves a read: the leader, or any server after a ReadIndex RPC to the leader. */
 export type Consistency = 'linearizable' | 'follower'
 
 export class KeyValueService {
@@ -110,16 +114,16 @@ export class KeyValueService {
 
   private machine: Sessions
   private lastApplied = 0
-  /** The entries that this server has created as the leader of this term, in order. */
+  /** This leader's pending proposals, in log order. */
   private taken: Taken[] = []
   private takenLength = 0
   private readonly reads = new Set<WaitingRead>()
-  /** By index: the reads that wait for that entry to be applied. */
+  /** Confirmed reads, keyed by the index they are waiting for. */
   private readonly readsAt = new Map<number, Set<WaitingRead>>()
   private clients = 0
-  /** When this server was elected, by its clock. */
+  /** When this server was elected, on its own clock. */
   private leadsSince = 0
-  /** How long after its election the next entry with the time is due. */
+  /** When the next timestamp is due, in ms since the election. */
   private nextTimeAt = 0
 
   constructor(options: KeyValueServiceOptions) {
@@ -132,7 +136,9 @@ export class KeyValueService {
     this.machine = new Sessions(this.sessionLimits)
   }
 
-  /** How many clients, entries and reads are waiting, and the size of the state. */
+  /**
+   * Metrics: the numbers of waiting clients, entries and reads, and the state's size.
+   */
   gauge(): {
     readonly clients: number
     readonly entries: number
@@ -153,10 +159,11 @@ export class KeyValueService {
   }
 
   /**
-   * Carries out a change, or a request that concerns a session.
+   * Submits a write or a session request to the log.
    *
-   * @param onAnswer is called once, possibly before this returns. It must not call back.
-   * @returns the function to call when the client has gone: it then gets no answer.
+   * @param onAnswer called once, possibly before this returns. It must not call back
+   * into the service.
+   * @returns a function that cancels the response, for when the client disconnects.
    * @throws ImpossibleOperation
    */
   request(request: Request, onAnswer: (answer: Answer) => void): () => void {
@@ -183,7 +190,7 @@ export class KeyValueService {
       term,
       length: command.length,
       client: this.clientOf(onAnswer, () => {
-        this.answer(taken, unknown(`it was not decided within ${this.timeoutMs} ms`))
+        this.answer(taken, unknown(`it was not committed within ${this.timeoutMs} ms`))
       }),
     }
     this.taken.push(taken)
@@ -192,9 +199,9 @@ export class KeyValueService {
   }
 
   /**
-   * Answers a read with everything that was done before it arrived, and writes nothing.
+   * Serves a linearizable read with ReadIndex, without writing to the log. `onAnswer`
+   * and the return value work as in `request`.
    *
-   * @param onAnswer as for a request, like the function that is returned.
    * @throws ImpossibleOperation
    */
   read(
@@ -222,8 +229,8 @@ export class KeyValueService {
   }
 
   /**
-   * Answers a read from the entries that this server has applied. The result can be old,
-   * and on a server that has just started, very old.
+   * Serves a read from local state. The result may be stale, especially on a server that
+   * has just restarted.
    */
   readStale(operation: Read): { readonly result: Result; readonly lastApplied: number } {
     const fault = faultOf(operation)
@@ -232,18 +239,18 @@ export class KeyValueService {
     return { result, lastApplied: this.lastApplied }
   }
 
-  /** The state machine's data as text: equal wherever the same entries were applied. */
+  /** The state as a string, identical on servers that have applied the same entries. */
   digest(): string {
     return this.machine.digest()
   }
 
-  /** The state for a snapshot: `snapshot` of a StateMachine. */
+  /** Implements `StateMachine.snapshot`. */
   snapshot(): Iterator<string> {
     const now = () => this.clock.now()
     return this.machine.snapshot(this.pieceLength, now)[Symbol.iterator]()
   }
 
-  /** Builds a new state beside the current one: `restore` of a StateMachine. */
+  /** Implements `StateMachine.restore`: builds a new state alongside the current one. */
   restore(): Restoration {
     const machine = new Sessions(this.sessionLimits)
     return {
@@ -251,18 +258,18 @@ export class KeyValueService {
       end: (index) => {
         this.machine = machine
         this.lastApplied = index
-        // Reads that wait for an entry which the snapshot covers.
+        // Serve the reads that were waiting for an entry that the snapshot covers.
         for (const at of [...this.readsAt.keys()])
           if (at <= index) this.answerReadsAt(at)
       },
     }
   }
 
-  /** Applies a committed entry: `apply` of the ConsensusModule. */
+  /** The ConsensusModule's `apply` callback: applies a committed entry. */
   apply({ index, term, command }: AppliedEntry): void {
     const taken = this.taken[0]?.index === index ? this.taken.shift() : undefined
-    // The index alone proves nothing: if another leader's entry has replaced ours, that
-    // one was applied.
+    // Compare terms as well as indexes, because another leader's entry may have replaced
+    // ours.
     const isOurs = taken?.term === term
     const entry = isOurs ? taken.entry : toEntryOrNull(command)
     const result = entry && this.machine.apply(entry, index, term)
@@ -275,14 +282,14 @@ export class KeyValueService {
   }
 
   /**
-   * Called at every change of role or term: `onChange` of the ConsensusModule. A deposed
-   * leader cannot tell what becomes of its entries: others may have them and commit
-   * them, or may never have seen them. Nor can a server that stops. So waiting clients
-   * are told at once. Reads have changed nothing; unconfirmed ones can be asked again.
+   * The ConsensusModule's `onChange` callback. A leader that is deposed or stopped
+   * cannot know whether its pending entries will commit, so their clients get "unknown"
+   * immediately. Reads have no effect, so unconfirmed ones get "not done" and can be
+   * retried.
    */
   onChange({ isLeader, role }: Report): void {
     for (const read of this.reads) {
-      if (role === 'Dead') this.endRead(read, notDone('this server stops'))
+      if (role === 'Dead') this.endRead(read, notDone('this server is shutting down'))
       else if (read.index === null) this.endRead(read, notDone('leadership has changed'))
     }
     if (isLeader) {
@@ -291,20 +298,24 @@ export class KeyValueService {
       return
     }
     const reason =
-      role === 'Dead' ? 'this server stops' : 'this server is no longer the leader'
+      role === 'Dead'
+        ? 'this server is shutting down'
+        : 'this server is no longer the leader'
     const all = this.taken
     this.taken = []
     this.takenLength = 0
     for (const taken of all) this.answer(taken, unknown(reason))
   }
 
-  /** Without a limit, a leader without a majority would collect entries for ever. */
+  /**
+   * Backpressure: without a limit, a partitioned leader would pile up entries forever.
+   */
   private hasRoomFor(command: Command): boolean {
     const { entries, length } = this.limits
     return this.taken.length < entries && this.takenLength + command.length <= length
   }
 
-  /** Why this server cannot answer a read, or not now; null if it can. */
+  /** Why this server cannot serve a read right now, or null if it can. */
   refusalOf(consistency: Consistency): NotDone | null {
     const { isLeader, leaderId } = this.consensus().report()
     if (!isLeader && consistency === 'linearizable') {
@@ -315,7 +326,7 @@ export class KeyValueService {
     return notDone('too many reads are waiting')
   }
 
-  /** The leader has named the entry that must be applied first. It may do so twice. */
+  /** Records a read's index. A duplicated reply may call this twice. */
   private confirm(read: WaitingRead, index: number): void {
     if (!this.reads.has(read) || read.index !== null) return
     read.index = index
@@ -338,7 +349,7 @@ export class KeyValueService {
     this.endRead(read, { outcome: 'done', result })
   }
 
-  /** @param answer null when the client has gone. */
+  /** @param answer null if the client has disconnected. */
   private endRead(read: WaitingRead, answer: Answer | null): void {
     const { client } = read
     this.reads.delete(read)

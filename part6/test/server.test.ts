@@ -1,4 +1,4 @@
-/** Server: this part on real sockets. Scenarios run there, too: RAFT_NETWORK=grpc. */
+/** The Server on real sockets. RAFT_NETWORK=grpc runs the scenarios on them too. */
 import { syncBuiltinESMExports } from 'node:module'
 import { connect as connectSocket, createServer } from 'node:net'
 import zlib from 'node:zlib'
@@ -33,10 +33,10 @@ afterEach(async () => {
   for (const server of running.splice(0)) await server.stop()
 })
 
-/** In ms; far above what anything here takes, however busy the machine is. */
+/** Generous enough for a very busy machine. */
 const PATIENCE_MS = 60_000
 
-/** Waits in real time for what real sockets do. */
+/** Polls in real time, since the sockets are real. */
 const eventually = (check: () => void) =>
   vi.waitFor(check, { timeout: PATIENCE_MS, interval: 5 })
 
@@ -60,18 +60,18 @@ function connectAll(server: Server, id: number, addresses: string[]): void {
   })
 }
 
-test('servers listen on loopback unless told otherwise', async () => {
+test('servers listen on loopback by default', async () => {
   expect(await newServer(0).listen()).toMatch(/^127\.0\.0\.1:\d+$/)
 })
 
-test('an address that is taken is an error that names it', async () => {
+test('listening on an address in use fails with an error that names it', async () => {
   const address = await newServer(0).listen()
   await expect(newServer(1).listen(address)).rejects.toThrow(
     `cannot listen at ${address}`,
   )
 })
 
-test('over the wire, no command is not the empty command', async () => {
+test('the wire format distinguishes a no-op entry from an empty command', async () => {
   const { servers } = await clusterOf(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const leader = servers.find(isLeader) as Server
@@ -87,14 +87,14 @@ test('over the wire, no command is not the empty command', async () => {
   }
 })
 
-test('a proxy for the web is no way to the others', async () => {
+test('peer connections ignore an HTTP proxy', async () => {
   vi.stubEnv('http_proxy', 'http://127.0.0.1:1')
   onTestFinished(() => void vi.unstubAllEnvs())
   const { servers } = await clusterOf(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
 })
 
-test('a peer that returns is heard again', async () => {
+test('a restarted peer is reconnected', async () => {
   const { servers, addresses } = await clusterOf(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const gone = servers.findIndex((server) => !isLeader(server))
@@ -113,7 +113,7 @@ test('a peer that returns is heard again', async () => {
   })
 })
 
-test('the ways are open before there is anything to say, also to who returns', async () => {
+test('streams are opened eagerly, including to a restarted peer', async () => {
   const streams = vi.spyOn(Server.prototype as unknown as { serve: () => void }, 'serve')
   onTestFinished(() => streams.mockRestore())
   const never = 2 * PATIENCE_MS
@@ -127,7 +127,7 @@ test('the ways are open before there is anything to say, also to who returns', a
     return server
   }
   const other = await start(1)
-  // Nobody is there to be reached.
+  // The peer is unreachable.
   const { lines } = other as unknown as {
     lines: readonly { connection: object | null }[]
   }
@@ -139,7 +139,7 @@ test('the ways are open before there is anything to say, also to who returns', a
   await eventually(() => expect(streams).toHaveBeenCalledTimes(4))
 })
 
-test('garbage sent to a server’s port disturbs nobody', async () => {
+test('garbage sent to a server’s port does not disrupt the cluster', async () => {
   const { servers, addresses } = await clusterOf(3)
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   for (const address of addresses) await sendGarbage(address)
@@ -148,7 +148,7 @@ test('garbage sent to a server’s port disturbs nobody', async () => {
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
 })
 
-test('a term that cannot be counted on from is refused with a sentence', async () => {
+test('a term too large to increment is rejected with a clear message', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
   const { servers } = await clusterOf(2, { logger }, ([hostile]) => {
@@ -160,7 +160,7 @@ test('a term that cannot be counted on from is refused with a sentence', async (
   expect(servers[1]?.consensus.currentTerm).toBeLessThan(1_000)
 })
 
-/** One that starts when the leader's log has no more what it lacks, but a snapshot has. */
+/** Starts a follower after the leader has compacted the entries that it needs. */
 async function latecomerTo(pieces: readonly string[], options: Partial<ServerOptions>) {
   const brought: string[] = []
   const stateMachine = {
@@ -183,14 +183,14 @@ async function latecomerTo(pieces: readonly string[], options: Partial<ServerOpt
   return { latecomer, brought }
 }
 
-test('over the wire, a snapshot stays what it was', async () => {
+test('a snapshot arrives intact over the wire', async () => {
   const pieces = ['not ASCII: ☃ 😀\n', '\u0000\r\n', '\ufeffmark\n']
   const { latecomer, brought } = await latecomerTo(pieces, { minSnapshotLength: 0 })
   await eventually(() => expect(latecomer.consensus.commitIndex).toBeGreaterThan(0))
   expect(brought.join('')).toBe(pieces.join(''))
 })
 
-test('a piece that is not what its checksum says is refused, and comes again', async () => {
+test('a chunk with a bad checksum is rejected and resent', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
   const { crc32 } = zlib
@@ -212,7 +212,7 @@ test('a piece that is not what its checksum says is refused, and comes again', a
   expect(brought).toEqual(['a piece\n'])
 })
 
-test('who carries a server’s messages can cut it off, both ways', async () => {
+test('the carry hook can isolate a server in both directions', async () => {
   let cutOff: number | null = null
   const carry: Carry = ({ from, to }, arrive) => {
     if (from !== cutOff && to !== cutOff) arrive()
@@ -223,13 +223,13 @@ test('who carries a server’s messages can cut it off, both ways', async () => 
   const { term } = servers[old]?.consensus.report() ?? {}
   cutOff = old
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(2))
-  // It hears nothing of the new leader, not even in answers to what it has sent.
+  // It never hears of the new leader, not even through replies to its own requests.
   expect(servers[old]?.consensus.report()).toMatchObject({ isLeader: true, term })
   cutOff = null
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
 })
 
-/** Three servers, of which the second leads. What comes to the first comes over a link. */
+/** Three servers, led by the second. Traffic to the first goes through a test link. */
 async function followerBehindLink(patienceMs: number) {
   const link = new Link()
   onTestFinished(() => link.close())
@@ -238,7 +238,7 @@ async function followerBehindLink(patienceMs: number) {
     timing: { electionTimeout: [patienceMs, patienceMs] },
     onChange: ({ role }) => roles.push(role),
   })
-  // Nobody else ever stands for election, however busy this machine is.
+  // No other server ever campaigns, however busy the machine is.
   const timing = { electionTimeout: [60_000, 60_000] as const }
   const servers = [follower, newServer(1), newServer(2, { timing })]
   const addresses: string[] = []
@@ -252,7 +252,7 @@ async function followerBehindLink(patienceMs: number) {
   return { follower, link, roles, submit }
 }
 
-test('a command that takes two seconds to send deposes nobody', async () => {
+test('a command that takes two seconds to send does not trigger an election', async () => {
   const { follower, link, roles, submit } = await followerBehindLink(1_500)
   link.limit(500_000)
   const command = 'x'.repeat(1_000_000)
@@ -262,15 +262,15 @@ test('a command that takes two seconds to send deposes nobody', async () => {
   expect(link.there.bytes).toBeLessThan(1_300_000)
 })
 
-test('a connection that has fallen silent is given up, and another one made', async () => {
+test('a silent connection is dropped and replaced', async () => {
   const { follower, link, submit } = await followerBehindLink(60_000)
   link.silence()
   submit('x')
   await eventually(() => expect(commandsOf(follower)).toContain('x'))
 })
 
-test('all reads that wait at a follower are answered', async () => {
-  // The first stands for election soon, and nobody deposes it, however busy this machine is.
+test('all reads pending at a follower are answered', async () => {
+  // The first server campaigns early and stays leader, however busy the machine is.
   const drawn = [0]
   const { servers } = await clusterOf(3, {
     timing: { electionTimeout: [200, 60_000] },
@@ -291,7 +291,7 @@ test('all reads that wait at a follower are answered', async () => {
   await eventually(() => expect(answered).toBe(3_000))
 })
 
-test('a stopped server leaves its port to others', async () => {
+test('a stopped server releases its port', async () => {
   const server = newServer(0)
   const address = await server.listen()
   await server.stop()
@@ -319,7 +319,7 @@ function sendGarbage(address: string, prefix = ''): Promise<void> {
       const garbage = Buffer.alloc(4096, 0xa5)
       socket.end(Buffer.concat([Buffer.from(prefix), garbage]))
     })
-    socket.resume() // Nobody needs its answer, but unread it would not close.
+    socket.resume() // The socket won't close until its response is drained.
     socket.on('error', () => resolve())
     socket.on('close', () => resolve())
   })

@@ -1,7 +1,7 @@
 /**
- * What may become of a file, at every byte of it: its end is missing, sectors are lost, a
- * bit has changed. Either all that was acknowledged is there, or a StorageError says where
- * it is not, and leaves the file as it is.
+ * Fault injection at every byte of the log: truncation, lost sectors and bit flips.
+ * Either all acknowledged data is recovered, or a StorageError reports the offset and
+ * the file is left untouched.
  */
 import fs, { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
@@ -16,16 +16,16 @@ import { FileStorage, MemoryStorage, StorageError } from '../src/storage.ts'
 const SLOW = { timeout: 60_000 }
 const SECTOR_BYTES = 512
 
-// In memory, where the system has a folder for that: a disk that others use, too, is slow.
+// Use a RAM disk if there is one, because a shared disk is slow.
 const inMemory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
 let folder: string
-/** One file for all cases, opened once: a load begins anew with what is in it. */
+/** All cases share one open file. Each load rereads it from the start. */
 let file: string
 const { fsyncSync, fdatasyncSync } = fs
 let opened: FileStorage
 let fd: number
 
-// Power is lost by the tests here, so nothing has to reach the disk.
+// These tests simulate power failures themselves, so real fsyncs are unnecessary.
 beforeAll(() => {
   folder = mkdtempSync(join(inMemory, 'raft-damage-'))
   file = join(folder, 'case.log')
@@ -46,24 +46,24 @@ function takeOverSync(syncs: Partial<typeof fs>): void {
   syncBuiltinESMExports()
 }
 
-/** What one sync makes durable: a vote in the next term, or entries. */
+/** The records of one fsync: a vote in the next term, or entries. */
 interface Write {
   readonly votes: boolean
-  /** How many entries of before the first of these takes the place of. */
+  /** How many existing entries these overwrite. */
   readonly back: number
   readonly commands: readonly string[]
 }
 
 /**
- * Any character but half a one. Of fast-check's own, `unit: 'binary'`, a table of all is
- * made first, which takes the better part of a second.
+ * Any code point except a surrogate. fast-check's `unit: 'binary'` would first build a
+ * table of all code points, which takes most of a second.
  */
 const SURROGATES = { first: 0xd800, count: 0x800 }
 const unit = fc
   .nat(0x10ffff - SURROGATES.count)
   .map((n) => String.fromCodePoint(n < SURROGATES.first ? n : n + SURROGATES.count))
 
-/** Any text, and text of several sectors. */
+/** Arbitrary text, sometimes spanning several sectors. */
 const command = fc.oneof(
   { weight: 3, arbitrary: fc.string({ unit, maxLength: 40 }) },
   { weight: 1, arbitrary: fc.nat(3_000).map((length) => 'long ☃ '.repeat(length / 7)) },
@@ -79,9 +79,9 @@ const lives = fc.array(
 
 interface Life {
   readonly bytes: Buffer
-  /** How long the file was after each sync. */
+  /** The file's length after each fsync. */
   readonly syncs: readonly number[]
-  /** By the end of each record: the state that it makes up with those before it. */
+  /** The expected state after each record, keyed by the record's end offset. */
   readonly states: ReadonlyMap<number, object>
 }
 
@@ -116,21 +116,21 @@ function live(writes: readonly Write[]): Life {
   return { bytes, syncs, states: new Map(ends) }
 }
 
-/** A life long enough for every kind of record, and short enough to try every byte. */
+/** A log that has every kind of record, but is short enough to test every byte. */
 const SHORT_LIFE: readonly Write[] = Array.from({ length: 12 }, (_, i) => ({
   votes: i % 4 === 3,
   back: i % 3,
   commands: ['', 'x=1', 'not ASCII ☃, "quoted"\n', `a longer one ${i}`].slice(i % 3),
 }))
 
-/** Some sectors of records that one sync made durable. */
+/** A single write that spans several sectors. */
 const ONE_WRITE: Write = {
   votes: false,
   back: 0,
   commands: Array(30).fill('of one write'),
 }
 
-/** A new life with what is in the file. */
+/** Simulates a restart with these bytes in the file. */
 function load(bytes: Buffer): object {
   fs.writeSync(fd, bytes, 0, bytes.length, 0)
   if (fs.fstatSync(fd).size > bytes.length) fs.ftruncateSync(fd, bytes.length)
@@ -138,8 +138,8 @@ function load(bytes: Buffer): object {
 }
 
 /**
- * It is refused, with the place, and left as it is. Asked so often that calls of `expect`
- * would take longer than all the rest.
+ * Expects the load to fail, report the offset and leave the file untouched. This runs so
+ * often that calls to `expect` would dominate the test's time.
  */
 function expectRefusal(bytes: Buffer, offset?: number): void {
   let error: unknown
@@ -149,20 +149,20 @@ function expectRefusal(bytes: Buffer, offset?: number): void {
     error = thrown
   }
   const place = offset === undefined ? '' : `${offset}: expected`
-  const refusal = `StorageError: ${file} is damaged at byte ${place}`
+  const refusal = `StorageError: ${file} is corrupt at byte ${place}`
   const isRefused = error instanceof StorageError && `${error}`.startsWith(refusal)
   if (isRefused && isInFile(bytes)) return
-  throw new Error(`no "${refusal}" with the file as it was; instead: ${error}`)
+  throw new Error(`expected "${refusal}" and an unchanged file, but got: ${error}`)
 }
 
-/** These bytes, and no more. */
+/** Whether the file contains exactly these bytes. */
 function isInFile(bytes: Buffer): boolean {
   const found = Buffer.alloc(bytes.length + 1)
   const count = fs.readSync(fd, found, 0, found.length, 0)
   return found.subarray(0, count).equals(bytes)
 }
 
-/** As `toEqual`, which takes longer than a load, says it. */
+/** Equivalent to `toEqual`, which is slower than the load itself. */
 function expectState(state: object, expected: object | undefined): void {
   if (!isDeepStrictEqual(state, expected)) expect(state).toEqual(expected)
 }
@@ -171,7 +171,7 @@ function recordStart({ bytes }: Life, offset: number): number {
   return bytes.subarray(0, offset).lastIndexOf(10) + 1
 }
 
-/** The bytes of a file of which some sectors, from `synced` on, were not written. */
+/** The file's bytes if some sectors after `synced` were never written. */
 function withLostSectors(
   bytes: Buffer,
   synced: number,
@@ -187,19 +187,19 @@ function withLostSectors(
   return rest
 }
 
-test('a file that ends at any byte is read up to its last whole record', SLOW, () => {
+test('a file truncated at any byte is read up to its last complete record', SLOW, () => {
   const { bytes, states } = live(SHORT_LIFE)
   let end = 0
   for (let length = 0; length <= bytes.length; length += 1) {
     if (states.has(length)) end = length
     expectState(load(bytes.subarray(0, length)), states.get(end))
-    // What was torn is gone from the file: the next record begins a line.
+    // The torn record was removed, so the next one starts on a new line.
     expect(statSync(file).size).toBe(end)
   }
   expect(end).toBe(bytes.length)
 })
 
-test('whichever bit of a file changes, it is refused', SLOW, () => {
+test('any single bit flip is detected', SLOW, () => {
   const life = live(SHORT_LIFE)
   for (let at = 0; at < life.bytes.length; at += 1) {
     for (let bit = 1; bit < 256; bit *= 2) {
@@ -210,7 +210,7 @@ test('whichever bit of a file changes, it is refused', SLOW, () => {
   }
 })
 
-test('whichever bytes of a file become others, it is refused', SLOW, () => {
+test('any overwritten bytes are detected', SLOW, () => {
   const anywhere = fc.record({
     at: fc.double({ min: 0, max: 0.999, noNaN: true }),
     others: fc.array(fc.integer({ min: 1, max: 255 }), { minLength: 1, maxLength: 600 }),
@@ -232,12 +232,12 @@ test('whichever bytes of a file become others, it is refused', SLOW, () => {
 
 for (const bytesPerSector of [SECTOR_BYTES, 4_096]) {
   test(
-    `power is lost, and any ${bytesPerSector} bytes of a write are not there`,
+    `recovers from a power failure that loses any ${bytesPerSector}-byte sectors of a write`,
     SLOW,
     () => {
       const losses = fc.record({
         seed: fc.array(fc.boolean(), { minLength: 1, maxLength: 60 }),
-        /** The file's length can be that of before, or of any time since then. */
+        /** The file may have its old length, or any length that it reached since. */
         length: fc.option(fc.double({ min: 0, max: 1, noNaN: true })),
       })
       fc.assert(
@@ -251,7 +251,7 @@ for (const bytesPerSector of [SECTOR_BYTES, 4_096]) {
           const kept = statSync(file).size
           expect(kept).toBeGreaterThanOrEqual(synced)
           expectState(state, states.get(kept))
-          // It serves for another life.
+          // The recovered file is still usable.
           opened.saveTermAndVote(99, 3)
           const next = { ...state, currentTerm: 99, votedFor: 3 }
           expectState({ ...opened.load() }, next)
@@ -262,41 +262,37 @@ for (const bytesPerSector of [SECTOR_BYTES, 4_096]) {
   )
 }
 
-test(
-  'sectors that were synced and are lost are missed, whatever else is lost',
-  SLOW,
-  () => {
-    const losses = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 })
-    fc.assert(
-      fc.property(lives, losses, (writes, lost) => {
-        const { bytes, syncs } = live(writes)
-        const synced = syncs.at(-2) as number
-        // The last write begins in a sector that is kept, and so can tell.
-        const firstKept = Math.floor(synced / SECTOR_BYTES)
-        const isLost = (sector: number) =>
-          sector < firstKept && (lost[sector % lost.length] as boolean)
-        const rest = withLostSectors(bytes, 0, SECTOR_BYTES, isLost)
-        fc.pre(!rest.equals(bytes))
-        expectRefusal(rest)
-      }),
-      seeded(300),
-    )
-  },
-)
+test('the loss of fsynced sectors is detected, whatever else is lost', SLOW, () => {
+  const losses = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 })
+  fc.assert(
+    fc.property(lives, losses, (writes, lost) => {
+      const { bytes, syncs } = live(writes)
+      const synced = syncs.at(-2) as number
+      // The last write starts in a surviving sector, so its header reveals the loss.
+      const firstKept = Math.floor(synced / SECTOR_BYTES)
+      const isLost = (sector: number) =>
+        sector < firstKept && (lost[sector % lost.length] as boolean)
+      const rest = withLostSectors(bytes, 0, SECTOR_BYTES, isLost)
+      fc.pre(!rest.equals(bytes))
+      expectRefusal(rest)
+    }),
+    seeded(300),
+  )
+})
 
-test('zeros that are not whole sectors are refused', () => {
+test('zeros that do not fill whole sectors are reported as corruption', () => {
   const life = live([ONE_WRITE])
   const [from, to] = [SECTOR_BYTES, 2 * SECTOR_BYTES]
   for (let at = from + 1; at < to; at += 1) {
     const beginsLate = Buffer.from(life.bytes).fill(0, at, to)
-    // What a write began with may be in the middle of a sector.
+    // A write may start in the middle of a sector.
     if (!life.states.has(at)) expectRefusal(beginsLate, recordStart(life, at))
     const endsEarly = Buffer.from(life.bytes).fill(0, from, at)
     expectRefusal(endsEarly, recordStart(life, from))
   }
 })
 
-test('damage to whatever record stands behind lost sectors is refused', () => {
+test('corruption in any record after lost sectors is detected', () => {
   const life = live([ONE_WRITE])
   const torn = withLostSectors(life.bytes, 0, SECTOR_BYTES, (sector) => sector === 1)
   const whole = torn.indexOf('\n', 2 * SECTOR_BYTES) + 1
@@ -307,7 +303,7 @@ test('damage to whatever record stands behind lost sectors is refused', () => {
   }
 })
 
-test('sectors are lost behind a megabyte that is kept', () => {
+test('recovers when sectors are lost after a megabyte of intact data', () => {
   const long: Write = { votes: false, back: 0, commands: ['x'.repeat(1_200_000)] }
   const life = live([long, ONE_WRITE])
   const first = Math.ceil((life.syncs[1] as number) / SECTOR_BYTES)
@@ -317,7 +313,7 @@ test('sectors are lost behind a megabyte that is kept', () => {
   }
 })
 
-test('a file that is something else is refused', () => {
+test('a file that is not a log is rejected', () => {
   const others = fc.oneof(
     fc.uint8Array({ minLength: 1, maxLength: 2_000 }).map((bytes) => Buffer.from(bytes)),
     fc.string({ unit, minLength: 1 }).map((text) => Buffer.from(text)),
@@ -325,7 +321,7 @@ test('a file that is something else is refused', () => {
   )
   fc.assert(
     fc.property(others, (bytes) => {
-      // A few digits, and a sector of zeros, are what a first write can leave.
+      // A torn first write can leave a few hex digits or a sector of zeros.
       fc.pre(!/^[0-9a-f]{1,8}$|^\0+$/.test(bytes.toString('latin1')))
       expectRefusal(bytes, 0)
     }),
@@ -333,12 +329,12 @@ test('a file that is something else is refused', () => {
   )
 })
 
-test('a large file that is something else, without a newline, is refused', () => {
+test('a large file with no newline that is not a log is rejected', () => {
   expectRefusal(Buffer.alloc(10_000_000, 'something else '), 0)
 })
 
 test.each(['0', '00000000 ', '00000000', '00000000 0 0 ', '\r'])(
-  'a line %j is refused',
+  'the line %j is rejected',
   (line) => {
     expectRefusal(Buffer.from(`${line}\n`), 0)
     const { bytes } = live(SHORT_LIFE)
@@ -346,13 +342,13 @@ test.each(['0', '00000000 ', '00000000', '00000000 0 0 ', '\r'])(
   },
 )
 
-test('a record that is cut off, behind a byte too many, is refused', () => {
+test('a truncated record after a stray byte is rejected', () => {
   const { bytes } = live(SHORT_LIFE)
   const cut = Buffer.from(' 00000000 30 0 {"term":1')
   expectRefusal(Buffer.concat([bytes, cut]), bytes.length)
 })
 
-test('what a later write says was synced is missed, if only its end is kept', () => {
+test('lost fsynced data is detected even if only the end of a later write survives', () => {
   const { bytes, syncs } = live([
     { votes: false, back: 0, commands: Array(20).fill('in the first write'.repeat(5)) },
     { votes: false, back: 0, commands: Array(20).fill('in the second one'.repeat(5)) },
@@ -364,7 +360,7 @@ test('what a later write says was synced is missed, if only its end is kept', ()
   expectRefusal(rest)
 })
 
-test('an end that is cut off after it was synced is not missed: no file can tell', () => {
+test('truncation of fsynced records at the end of the file is undetectable', () => {
   const { bytes, states, syncs } = live(SHORT_LIFE)
   expect(load(bytes.subarray(0, syncs[3]))).toEqual(states.get(syncs[3] as number))
 })

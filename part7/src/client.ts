@@ -1,5 +1,5 @@
 /**
- * KeyValueClient: finds the leader, and repeats an operation until its result is known.
+ * A key-value client that finds the leader and retries until it knows the outcome.
  *
  *     const client = new KeyValueClient({ servers, transport, clock, random })
  *     await client.put('x', '1')          // { held: true, version: 7, previous: null }
@@ -8,15 +8,15 @@
  *     await client.append('x', '!')
  *     await client.list('x')              // [{ key: 'x', value: '2!', version: 9 }]
  *
- * The address of any one server is enough. The client registers before its first change,
- * and numbers its changes. So a change without an answer is sent again, to another
- * server, until the deadline: the servers carry it out once, and repeat their first
- * answer. This has limits. When no answer arrives in time, or the session has expired,
- * the client cannot know the result, and throws UnknownOutcome. And a client that
- * crashes forgets its numbers: whatever it sends after a restart is a new operation.
+ * The address of any one server is enough. The client registers a session before its
+ * first write and gives each write a sequence number, which makes retries idempotent:
+ * the cluster executes the write once and replays its cached response. So the client can
+ * retry on other servers until the deadline. If no response arrives in time or the
+ * session expires, it throws UnknownOutcome. A client that crashes loses its session, so
+ * anything it sends after a restart is a new operation.
  *
- * It gets its transport, clock and random numbers from outside, so that the same code
- * calls servers over HTTP and in the simulated world.
+ * The transport, clock and random number generator are injected, so the same code runs
+ * over HTTP and in the simulator.
  */
 import {
   type Condition,
@@ -29,7 +29,7 @@ import {
 import type { Clock } from './messages.ts'
 import { type OperationNumber, type Request, type Result, WINDOW } from './sessions.ts'
 
-/** A server's answer, or what is known without one. */
+/** A server's response, or what the transport can tell without one. */
 export type Reply<T = Result> =
   | { readonly outcome: 'done'; readonly result: T }
   | {
@@ -37,24 +37,24 @@ export type Reply<T = Result> =
       readonly reason: string
       /** The current leader, if it is known. */
       readonly leader: string | null
-      /** No server will ever do it: the operation itself is invalid. */
+      /** The operation itself is invalid, so retrying cannot help. */
       readonly isFinal?: true
     }
   | {
       readonly outcome: 'unknown'
       readonly reason: string
-      /** The operation must not be sent again. */
+      /** The operation must not be retried. */
       readonly isFinal?: true
     }
 
 export interface Transport {
   /**
-   * Sends an operation to a server. If the server cannot be reached, it has certainly
-   * not done it; if the connection broke before the answer, it may have. The promise
-   * never rejects, and resolves soon after the signal is aborted.
+   * Sends an operation to a server. The outcome is "not done" if the server was
+   * unreachable, and "unknown" if the connection broke before the response. The promise
+   * never rejects, and it resolves soon after the signal is aborted.
    */
   send(server: string, asked: Asked, options: SendOptions): Promise<Reply>
-  /** The addresses of all servers, as far as this one knows them. */
+  /** Asks a server for the addresses of all the servers it knows. */
   servers?(server: string): Promise<readonly string[]>
 }
 
@@ -63,7 +63,7 @@ type Change = Exclude<Operation, Read>
 /** A request to a server. */
 export type Asked = Request | Operation
 
-/** Answered by the leader, by any server that asks the leader, or by any one at once. */
+/** Who serves a read: the leader, any server via ReadIndex, or any server unchecked. */
 export type Consistency = 'linearizable' | 'follower' | 'stale'
 
 export interface SendOptions {
@@ -72,13 +72,13 @@ export interface SendOptions {
 }
 
 export interface ClientOptions {
-  /** Addresses of servers, as the transport understands them. */
+  /** Server addresses, in the transport's format. */
   readonly servers: readonly string[]
   readonly transport: Transport
   readonly clock: Clock
-  /** A number in [0, 1), as Math.random gives. */
+  /** Returns a number in [0, 1), like Math.random. */
   readonly random: () => number
-  /** For one operation, including all attempts. */
+  /** The deadline for one operation, including all retries. */
   readonly timeoutMs?: number
   /** Called when a server redirects the client to the leader. */
   readonly onRedirect?: (from: string, to: string) => void
@@ -95,14 +95,15 @@ export interface ChangeOptions extends CallOptions {
 
 export interface ReadOptions extends CallOptions {
   /**
-   * The default is 'linearizable'. 'follower' guarantees the same, but the server that
-   * is asked first answers. With 'stale' it answers at once, and the result may be old.
+   * The default is 'linearizable'. 'follower' gives the same guarantee, but any server
+   * can respond. With 'stale', the server responds immediately, and the result may be
+   * out of date.
    */
   readonly consistency?: Consistency
 }
 
 export interface Changed {
-  /** Whether the condition held. If not, nothing was changed. */
+  /** Whether the condition was met. If not, nothing was changed. */
   readonly held: boolean
   /** The key's current version; null when the key does not exist. */
   readonly version: number | null
@@ -115,7 +116,7 @@ export interface Found {
   readonly version: number
 }
 
-/** The operation may have been carried out, or may still be: no answer came in time. */
+/** No response arrived in time. The operation may have executed, or may yet execute. */
 export class UnknownOutcome extends Error {
   override readonly name = 'UnknownOutcome'
 
@@ -124,7 +125,7 @@ export class UnknownOutcome extends Error {
   }
 }
 
-/** The operation certainly was not carried out, and will not be. */
+/** The operation definitely did not execute, and never will. */
 export class NotDone extends Error {
   override readonly name = 'NotDone'
 
@@ -135,19 +136,19 @@ export class NotDone extends Error {
 
 const DEFAULT_TIMEOUT_MS = 10_000
 const LINEARIZABLE = { consistency: 'linearizable' } as const
-/** The pause between two attempts doubles, from the first of these to the last. */
+/** Exponential backoff: the delay between retries doubles within these bounds. */
 const FIRST_BACKOFF_MS = 25
 const LAST_BACKOFF_MS = 500
-/** How often to ask for the list of servers again, since it can change. */
+/** How often to refresh the server list, since membership can change. */
 const LEARN_AGAIN_MS = 5_000
 
-/** The operations of one client in one session. */
+/** Assigns a session's sequence numbers, and limits how many are in flight. */
 class Session {
   readonly client: number
   private last = 0
-  /** The operations without an answer, in order. */
+  /** The sequence numbers in flight, in order. */
   private readonly open = new Set<number>()
-  /** Operations that wait for room, in the order of their arrival. */
+  /** Operations waiting for room in the window, in arrival order. */
   private readonly waiting = new Set<() => void>()
 
   constructor(client: number) {
@@ -155,8 +156,8 @@ class Session {
   }
 
   /**
-   * Returns a number for an operation, once the servers have room to remember its
-   * answer, or once the caller has given up.
+   * Returns the next sequence number. Waits until the servers have room to cache another
+   * response, or until the caller aborts.
    */
   async begin(signal: AbortSignal): Promise<number> {
     if (this.room > 0 || signal.aborted) return this.next()
@@ -179,7 +180,7 @@ class Session {
     }
   }
 
-  /** The number as it is sent, each time with the latest acknowledgement. */
+  /** The operation's ID on the wire. Each retry carries the latest acknowledgment. */
   number(serial: number): OperationNumber {
     return [this.client, serial, this.acknowledged]
   }
@@ -190,12 +191,12 @@ class Session {
     return this.last
   }
 
-  /** How many more operations can be on their way. */
+  /** How many more operations may be in flight. */
   private get room(): number {
     return WINDOW - (this.last - this.acknowledged)
   }
 
-  /** All operations up to this one have been answered. */
+  /** All operations up to this sequence number have finished. */
   private get acknowledged(): number {
     const [oldest = this.last + 1] = this.open
     return oldest - 1
@@ -205,12 +206,13 @@ class Session {
 export class KeyValueClient {
   private readonly options: ClientOptions
   private session: Promise<Session> | null = null
-  /** All known servers. The first is asked next: the leader, as far as is known. */
+  /** All known servers, in the order to try them. The presumed leader comes first. */
   private servers: readonly string[]
   private learnedAt = Number.NEGATIVE_INFINITY
 
   constructor(options: ClientOptions) {
-    if (options.servers.length === 0) throw new RangeError('a client needs a server')
+    if (options.servers.length === 0)
+      throw new RangeError('a client needs at least one server address')
     this.options = options
     this.servers = options.servers
   }
@@ -239,7 +241,7 @@ export class KeyValueClient {
     return this.change({ op: 'delete', key, ...conditionIn(options) }, options)
   }
 
-  /** All keys that begin with `prefix`, in order, as they were at one moment. */
+  /** Lists the keys that start with `prefix`, in order, as of a single point in time. */
   async list(
     prefix = '',
     { limit, ...options }: ReadOptions & { readonly limit?: number } = {},
@@ -254,9 +256,10 @@ export class KeyValueClient {
   }
 
   /**
-   * Carries out an operation, at most once.
+   * Executes an operation at most once.
    *
-   * @throws UnknownOutcome if it may have been done. @throws NotDone if it was not.
+   * @throws UnknownOutcome if it may have executed.
+   * @throws NotDone if it definitely did not.
    */
   execute(operation: Operation, options: ReadOptions = {}): Promise<Result> {
     const { consistency = 'linearizable' } = options
@@ -278,7 +281,7 @@ export class KeyValueClient {
     if (result.kind === 'no session') this.forget(asked)
   }
 
-  /** Aborts `work` when its time is over, or when the caller has given up. */
+  /** Runs `work` with a signal that fires on timeout or when the caller aborts. */
   private async within<T>(
     options: CallOptions,
     work: (signal: AbortSignal) => Promise<T>,
@@ -313,7 +316,7 @@ export class KeyValueClient {
     }
   }
 
-  /** Sends a change with a number, so that it can be repeated. */
+  /** Sends a write with a sequence number, so that it is safe to retry. */
   private async carryOutOnce(change: Change, options: SendOptions): Promise<Result> {
     for (;;) {
       const isFirst = this.session === null
@@ -325,7 +328,7 @@ export class KeyValueClient {
             asked.catch(() => null),
             options.signal,
           )
-      // The caller that began to register had less time.
+      // Another caller's registration failed, perhaps on a shorter deadline.
       if (!session) continue
       const serial = await session.begin(options.signal)
       const tally = { unknown: 0 }
@@ -335,25 +338,25 @@ export class KeyValueClient {
       })
       if (result.kind !== 'no session' && result.kind !== 'too old') return result
       this.forget(asked)
-      // An earlier attempt may have done it, and the servers no longer remember that.
+      // An earlier attempt may have executed, and the servers no longer remember it.
       if (tally.unknown > 0) throw new UnknownOutcome('its session has expired')
     }
   }
 
   private register(options: SendOptions): Promise<Session> {
-    // If this is repeated, a session stays unused, and expires.
+    // A retried registration only leaves an unused session behind, which expires.
     const session = this.send(() => ({ op: 'register' }), options).then(
       (result) => new Session(result.kind === 'registered' ? result.client : 0),
       (error: Error) => {
         this.forget(session)
         if (error instanceof NotDone) throw error
-        throw new NotDone(`it could not register (${error.message})`)
+        throw new NotDone(`could not register a session (${error.message})`)
       },
     )
     return session
   }
 
-  /** Makes the next change register again. */
+  /** Drops the session, so that the next write registers a new one. */
   private forget(session: Promise<Session>): void {
     if (this.session === session) this.session = null
   }
@@ -369,9 +372,9 @@ export class KeyValueClient {
   }
 
   /**
-   * Asks one server after the other, until one of them has done it.
+   * Tries one server after another until the request is done.
    *
-   * @param tally counts the attempts whose outcome is unknown.
+   * @param attempts counts the attempts whose outcome is unknown.
    * @throws NotDone @throws UnknownOutcome
    */
   async attempt<T>(
@@ -381,7 +384,7 @@ export class KeyValueClient {
   ): Promise<T> {
     let backoffMs = FIRST_BACKOFF_MS
     let redirects = 0
-    if (signal.aborted) throw new NotDone('its time was up before it was sent')
+    if (signal.aborted) throw new NotDone('it timed out before it was sent')
     for (;;) {
       const server = this.servers[0] as string
       const reply = await ask(server)
@@ -394,7 +397,7 @@ export class KeyValueClient {
       if (leader === null) this.goOn(server)
       else this.follow(server, leader)
       if (signal.aborted || reply.isFinal) throw failureFor(reply, tally.unknown)
-      // Two servers that take each other for the leader must not keep the client busy.
+      // Back off if servers redirect in a loop, each naming another as the leader.
       redirects = leader === null ? 0 : redirects + 1
       if (leader !== null && redirects < this.servers.length) continue
       await this.pause(backoffMs, signal)
@@ -403,22 +406,22 @@ export class KeyValueClient {
     }
   }
 
-  /** If the leader is gone, the others are asked before the server that named it. */
+  /** Follows a redirect. Its sender goes last, in case the leader it named is gone. */
   private follow(from: string, leader: string): void {
     this.options.onRedirect?.(from, leader)
     const others = this.servers.filter((server) => server !== leader && server !== from)
     this.servers = [leader, ...others, from]
   }
 
-  /** This server does not lead or does not answer, so it goes to the end of the list. */
+  /** Moves a server that is unreachable or not the leader to the end of the list. */
   private goOn(server: string): void {
     if (this.servers[0] === server) this.servers = [...this.servers.slice(1), server]
   }
 
   /**
-   * One address is enough to begin with, as long as that server lives. Servers come and
-   * go, so the client asks for their list again and again. It forgets servers that have
-   * left the cluster, except for those that it was created with.
+   * Service discovery: one live address is enough to find the others. Membership
+   * changes, so the list is refreshed periodically. Servers that have left are
+   * forgotten, except for those the client was created with.
    */
   private learnFrom(server: string): void {
     const { transport, clock, servers: first } = this.options
@@ -438,7 +441,7 @@ export class KeyValueClient {
     )
   }
 
-  /** With jitter: clients that were cut off together do not come back together. */
+  /** Sleeps with jitter, so that clients don't all retry at once (a thundering herd). */
   private pause(ms: number, signal: AbortSignal): Promise<void> {
     const { clock, random } = this.options
     return new Promise((resolve) => {
@@ -459,11 +462,11 @@ function conditionIn(options: ChangeOptions): { if?: Condition } {
 
 type Failure = Exclude<Reply, { outcome: 'done' }>
 
-/** @throws NotDone when the caller has given up. */
+/** @throws NotDone if the signal fires first. */
 async function beforeAbort<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   let give = () => {}
   const aborted = new Promise<never>((_, reject) => {
-    give = () => reject(new NotDone('its time was up before it was sent'))
+    give = () => reject(new NotDone('it timed out before it was sent'))
     if (signal.aborted) give()
     signal.addEventListener('abort', give)
   })
@@ -474,7 +477,7 @@ async function beforeAbort<T>(promise: Promise<T>, signal: AbortSignal): Promise
   }
 }
 
-/** @param unknown the number of attempts that may have done it. */
+/** @param unknown the number of attempts that may have executed. */
 function failureFor({ reason }: Failure, unknown: number): Error {
   return unknown > 0 ? new UnknownOutcome(reason) : new NotDone(reason)
 }

@@ -1,27 +1,27 @@
-/** What servers say to each other: the arguments and the results of Figure 2's RPCs. */
+/** The arguments and replies of Raft's RPCs (Figure 2), and other shared types. */
 
 /** A command for the state machine. Opaque to Raft. */
 export type Command = string
 
 export interface LogEntry {
-  /** Null in the entry that opens a leader's term, which does nothing when applied. */
+  /** Null in the no-op entry that a leader appends at the start of its term. */
   readonly command: Command | null
   /** The term of the leader that created the entry. */
   readonly term: number
-  /** If the entry changes the cluster: the configuration in force from here on (4.1). */
+  /** Set in a membership change: the configuration from this entry on (thesis §4.1). */
   readonly configuration?: Configuration
 }
 
-/** The index and term of an entry. They also identify all entries before it (5.3). */
+/** An entry's index and term. By Log Matching, they identify the log up to it (§5.3). */
 export interface Position {
   readonly index: number
   readonly term: number
 }
 
-/** A committed entry, as the state machine receives it. */
+/** A committed entry, as passed to the state machine. */
 export type AppliedEntry = LogEntry & { readonly index: number }
 
-/** A server of the cluster. */
+/** A server in the cluster. */
 export interface Member {
   readonly id: number
   /** How to reach the server. Opaque to Raft. */
@@ -29,15 +29,17 @@ export interface Member {
 }
 
 export interface Configuration {
-  /** The id of the cluster. It is not part of Raft, but keeps clusters from mixing. */
+  /** The cluster ID. Not part of Raft, but it keeps two clusters from mixing. */
   readonly cluster?: string
-  /** The servers that vote and are counted. */
+  /** The voting members. */
   readonly members: readonly Member[]
-  /** The ids of former members. No id is used twice: its first owner may have voted. */
+  /**
+   * The IDs of former members. An ID is never reused: its first owner may have voted.
+   */
   readonly removed: readonly number[]
 }
 
-/** A configuration and the index of its entry; 0 if it is older than every entry. */
+/** A configuration and its log index, which is 0 for the initial configuration. */
 export interface PlacedConfiguration {
   readonly index: number
   readonly configuration: Configuration
@@ -45,27 +47,29 @@ export interface PlacedConfiguration {
 
 /** The last entry that a snapshot covers. */
 export interface SnapshotPosition extends Position {
-  /** The configuration in force there. The log no longer has the entry with it (5.1). */
+  /** The configuration at that entry, which the log no longer holds (thesis §5.1). */
   readonly placed: PlacedConfiguration
 }
 
-/** RequestVote RPC, sent by candidates to gather votes (5.2), and PreVote (9.6). */
+/** RequestVote RPC, sent by candidates (§5.2). PreVote uses it too (thesis §9.6). */
 export interface RequestVoteArgs {
   readonly term: number
   readonly candidateId: number
   readonly lastLogIndex: number
   readonly lastLogTerm: number
-  /** Whether the leader has asked for this election (3.10). */
+  /**
+   * True if the leader asked for this election to transfer leadership (thesis §3.10).
+   */
   readonly isHandover: boolean
 }
 
 export interface RequestVoteReply {
-  /** The voter's term. A candidate that is behind steps down when it sees it. */
+  /** The voter's term, so that a stale candidate can step down. */
   readonly term: number
   readonly voteGranted: boolean
 }
 
-/** AppendEntries RPC, sent by leaders to replicate their log; empty, a heartbeat. */
+/** AppendEntries RPC, sent by leaders to replicate entries. Empty in a heartbeat. */
 export interface AppendEntriesArgs {
   readonly term: number
   readonly leaderId: number
@@ -77,52 +81,52 @@ export interface AppendEntriesArgs {
 }
 
 export interface AppendEntriesReply {
-  /** The follower's term. A leader that is behind steps down when it sees it. */
+  /** The follower's term, so that a stale leader can step down. */
   readonly term: number
-  /** False when the follower's log lacks the entry just before the new ones. */
+  /** False if the follower has no entry matching prevLogIndex and prevLogTerm. */
   readonly success: boolean
-  /** On failure: the term of the follower's entry there, 0 if its log is too short, … */
+  /** On failure: the follower's term at prevLogIndex, or 0 if its log is too short. */
   readonly conflictTerm?: number
-  /** … and the first index of that term in its log, or the index after its last one. */
+  /** On failure: its first index of that term, or the index just past its log. */
   readonly conflictIndex?: number
 }
 
-/** ReadIndex RPC, sent to the leader by a server that wants to answer a read itself. */
+/** ReadIndex RPC, sent to the leader by a follower that wants to serve a read. */
 export interface ReadIndexArgs {
   readonly term: number
 }
 
 export interface ReadIndexReply {
-  /** The entry that must be applied before the read is answered. */
+  /** The entry that must be applied before the read is served. */
   readonly index: number
 }
 
-/** InstallSnapshot RPC, sent to followers that need entries the leader has dropped. */
+/** InstallSnapshot RPC, sent to a follower that needs entries already compacted. */
 export interface InstallSnapshotArgs {
   readonly term: number
   readonly leaderId: number
   /** The snapshot replaces all entries up to and including this one. */
   readonly lastIncludedIndex: number
   readonly lastIncludedTerm: number
-  /** The configuration in force at that entry. */
+  /** The cluster configuration as of that entry. */
   readonly placed: PlacedConfiguration
   /** The position of `data` in the snapshot. */
   readonly offset: number
   readonly data: string
-  /** Whether this is the last piece. */
+  /** Whether this is the last chunk. */
   readonly done: boolean
 }
 
 export interface InstallSnapshotReply {
-  /** The follower's term. A leader that is behind steps down when it sees it. */
+  /** The follower's term, so that a stale leader can step down. */
   readonly term: number
-  /** Whether the follower now has everything that the snapshot covers, … */
+  /** Whether the follower now has everything that the snapshot covers. */
   readonly installed: boolean
-  /** … or else how much of the snapshot it has received: the next piece starts there. */
+  /** If not, how much it has received, which is the offset of the next chunk. */
   readonly received: number
 }
 
-/** TimeoutNow RPC, sent to a server that is to start an election at once. */
+/** TimeoutNow RPC, which tells the target of a leadership transfer to campaign now. */
 export interface TimeoutNowArgs {
   readonly term: number
 }
@@ -133,8 +137,8 @@ export interface TimeoutNowReply {
 }
 
 /**
- * Another server, as this one sees it. Each method returns at once; `onReply` is called
- * later: once, several times, or never.
+ * The RPC client for another server. Each method returns immediately. The network is
+ * unreliable, so `onReply` may later be called once, several times, or never.
  */
 export interface Peer {
   readonly id: number
@@ -155,7 +159,7 @@ export interface Peer {
 export interface Clock {
   /** Milliseconds since an arbitrary starting point. */
   now(): number
-  /** Calls `callback` once, `ms` from now. `clearTimeout` takes the value returned. */
+  /** Calls `callback` once after `ms`. Returns a handle for `clearTimeout`. */
   setTimeout(callback: () => void, ms: number): unknown
   clearTimeout(timer: unknown): void
 }
@@ -177,11 +181,11 @@ export interface Report {
   readonly snapshotIndex: number
 }
 
-/** The result of a request, in the words that clients are told. */
+/** The outcome of a request, as reported to clients. */
 export interface Outcome {
   readonly outcome: 'done' | 'not done' | 'unknown'
   readonly reason: string
-  /** Set when asking again cannot change the result. */
+  /** Set if retrying cannot help. */
   readonly isFinal?: true
 }
 

@@ -1,4 +1,4 @@
-/** What the state machine does with one operation after the other; no cluster. */
+/** Unit tests for the key-value state machine, without a cluster. */
 import fc from 'fast-check'
 import { seeded, wording } from 'tools/harness'
 import { expect, test } from 'vitest'
@@ -13,7 +13,7 @@ import {
   type Result,
 } from '../src/kv.ts'
 
-/** Applies operations at the indexes 1, 2, … */
+/** Applies operations at indexes 1, 2, … */
 function run(...operations: readonly Operation[]): {
   store: KeyValueStore
   last: Result
@@ -31,7 +31,7 @@ const put = (key: string, value: string, condition?: Condition): Operation => ({
   ...(condition && { if: condition }),
 })
 
-test('a key holds what was put last, and its version is the index of that', () => {
+test('a key has the last value put, and that entry’s index as its version', () => {
   const { last } = run(put('x', '1'), put('y', '2'), put('x', '3'), {
     op: 'get',
     key: 'x',
@@ -39,7 +39,7 @@ test('a key holds what was put last, and its version is the index of that', () =
   expect(last).toEqual({ kind: 'found', value: '3', version: 3 })
 })
 
-test('a change tells its version, and what the key held before', () => {
+test('a write returns the new version and the previous value', () => {
   expect(run(put('x', '1')).last).toEqual({
     kind: 'changed',
     version: 1,
@@ -52,11 +52,11 @@ test('a change tells its version, and what the key held before', () => {
   })
 })
 
-test('to hold an empty value is not to hold nothing', () => {
+test('an empty previous value is distinct from none', () => {
   expect(run(put('x', ''), put('x', '1')).last).toMatchObject({ previous: '' })
 })
 
-test('an append goes behind what is there, or begins a value', () => {
+test('an append extends the value or creates the key', () => {
   const append: Operation = { op: 'append', key: 'x', value: 'b' }
   const get: Operation = { op: 'get', key: 'x' }
   expect(run(append).last).toEqual({ kind: 'changed', version: 1, previous: null })
@@ -64,7 +64,7 @@ test('an append goes behind what is there, or begins a value', () => {
   expect(run(put('x', 'a'), append, get).last).toMatchObject({ value: 'ab', version: 2 })
 })
 
-test('a deleted key is absent, and tells what it held', () => {
+test('a delete removes the key and returns its previous value', () => {
   const remove: Operation = { op: 'delete', key: 'x' }
   expect(run(remove).last).toEqual({ kind: 'absent' })
   expect(run(put('x', 'a'), remove).last).toEqual({
@@ -77,7 +77,7 @@ test('a deleted key is absent, and tells what it held', () => {
   })
 })
 
-test('an empty value is a value', () => {
+test('an empty value can be stored and read', () => {
   expect(run(put('x', ''), { op: 'get', key: 'x' }).last).toEqual({
     kind: 'found',
     value: '',
@@ -85,12 +85,12 @@ test('an empty value is a value', () => {
   })
 })
 
-test('a get changes no version', () => {
+test('a get does not change the version', () => {
   const get: Operation = { op: 'get', key: 'x' }
   expect(run(put('x', '1'), get, get, get).last).toMatchObject({ version: 1 })
 })
 
-test('an operation on a condition is carried out when it holds, and only then', () => {
+test('a conditional operation executes if and only if its condition is met', () => {
   expect(run(put('x', '1', { absent: true })).last).toMatchObject({ kind: 'changed' })
   expect(run(put('x', '1'), put('x', '2', { absent: true })).last).toEqual({
     kind: 'mismatch',
@@ -117,7 +117,7 @@ test('every operation on a key can have a condition', () => {
   }
 })
 
-test('conditions can be turned round and joined', () => {
+test('conditions can be negated and combined', () => {
   expect(holds({ not: { absent: true } }, 5)).toBe(true)
   expect(holds({ not: { absent: true } }, null)).toBe(false)
   expect(holds({ anyOf: [{ version: 4 }, { version: 5 }] }, 5)).toBe(true)
@@ -125,7 +125,7 @@ test('conditions can be turned round and joined', () => {
   expect(holds({ anyOf: [] }, 6)).toBe(false)
 })
 
-test('a list has the keys with a prefix, in order, with what they hold', () => {
+test('a list returns the keys with a prefix, in order, with their values', () => {
   const { store } = run(put('ba', '1'), put('ab', '2'), put('a', '3'), put('ac', '4'))
   const list = (prefix: string, limit?: number) =>
     store.apply({ op: 'list', prefix, ...(limit && { limit }) }, 5)
@@ -142,7 +142,7 @@ test('a list has the keys with a prefix, in order, with what they hold', () => {
   expect(list('z')).toEqual({ kind: 'listed', pairs: [] })
 })
 
-test('a list is in the order of code units, however keys came and went', () => {
+test('a list is sorted by code unit after any inserts and deletes', () => {
   const unit = fc.constantFrom('a', 'B', 'ä', '\uffff', '😀')
   const key = fc.string({ unit, minLength: 1, maxLength: 4 })
   const change = fc.record({ op: fc.constantFrom('put', 'delete'), key })
@@ -176,12 +176,12 @@ test('an append that would make a value too long changes nothing', () => {
   const { store, last } = run(put('x', almost), append('ä'))
   expect(last).toEqual({ kind: 'too long', bytes: MAX_VALUE_BYTES + 1 })
   expect(store.apply({ op: 'get', key: 'x' }, 3)).toMatchObject({ value: almost })
-  // Of many short ones, too.
+  // The limit also applies across many short appends.
   const many = run(put('x', almost), append('y'), append('z'))
   expect(many.last).toEqual({ kind: 'too long', bytes: MAX_VALUE_BYTES + 1 })
 })
 
-test('keys and values are bounded by their bytes in UTF-8', () => {
+test('key and value limits are measured in UTF-8 bytes', () => {
   expect(faultOf(put('', '1'))).toMatch(wording('a key must not be empty'))
   expect(faultOf(put('k'.repeat(MAX_KEY_BYTES), '1'))).toBeNull()
   expect(faultOf(put('k'.repeat(MAX_KEY_BYTES + 1), '1'))).toMatch(wording('1025'))
@@ -193,12 +193,12 @@ test('keys and values are bounded by their bytes in UTF-8', () => {
   expect(faultOf({ op: 'list', prefix: '' })).toBeNull()
 })
 
-test('bytes are counted as UTF-8 has them', () => {
+test('UTF-8 lengths are counted exactly', () => {
   const text = fc.string({ unit: 'grapheme', maxLength: 2_000 })
   fc.assert(
     fc.property(text, (value) => {
       const bytes = Buffer.byteLength(value)
-      // The rest fills the value up to its last byte.
+      // Pad the value to exactly the limit.
       const rest = 'x'.repeat(MAX_VALUE_BYTES - bytes)
       expect(faultOf(put('x', value + rest))).toBeNull()
       expect(faultOf(put('x', `${value + rest}x`))).toMatch(wording('value too long'))

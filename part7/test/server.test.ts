@@ -1,4 +1,4 @@
-/** Server: this part on real sockets. Scenarios run there, too: RAFT_NETWORK=grpc. */
+/** The Server on real sockets. RAFT_NETWORK=grpc runs the scenarios on them too. */
 import { syncBuiltinESMExports } from 'node:module'
 import { connect as connectSocket, createServer } from 'node:net'
 import zlib from 'node:zlib'
@@ -13,7 +13,7 @@ import { MemoryStorage } from '../src/storage.ts'
 import { membersOf, stateless } from './single.ts'
 
 const running: Server[] = []
-/** By id, where they listen. */
+/** The listening addresses, by server ID. */
 const addresses: string[] = []
 
 function newServer(id: number, options: Partial<ServerOptions> = {}): Server {
@@ -39,10 +39,10 @@ afterEach(async () => {
   addresses.length = 0
 })
 
-/** In ms; far above what anything here takes, however busy the machine is. */
+/** Generous enough for a very busy machine. */
 const PATIENCE_MS = 60_000
 
-/** Waits in real time for what real sockets do. */
+/** Polls in real time, since the sockets are real. */
 const eventually = (check: () => void) =>
   vi.waitFor(check, { timeout: PATIENCE_MS, interval: 5 })
 
@@ -59,18 +59,18 @@ async function clusterOf(
   return { servers, addresses }
 }
 
-test('servers listen on loopback unless told otherwise', async () => {
+test('servers listen on loopback by default', async () => {
   expect(await newServer(0).listen()).toMatch(/^127\.0\.0\.1:\d+$/)
 })
 
-test('an address that is taken is an error that names it', async () => {
+test('listening on an address in use fails with an error that names it', async () => {
   const address = await newServer(0).listen()
   await expect(newServer(1).listen(address)).rejects.toThrow(
     `cannot listen at ${address}`,
   )
 })
 
-test('over the wire, no command is not the empty command', async () => {
+test('the wire format distinguishes a no-op entry from an empty command', async () => {
   const { servers } = await clusterOf(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const leader = servers.find(isLeader) as Server
@@ -86,15 +86,15 @@ test('over the wire, no command is not the empty command', async () => {
   }
 })
 
-test('a proxy for the web is no way to the others', async () => {
+test('peer connections ignore an HTTP proxy', async () => {
   vi.stubEnv('http_proxy', 'http://127.0.0.1:1')
   onTestFinished(() => void vi.unstubAllEnvs())
   const { servers } = await clusterOf(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
 })
 
-// Not as in part6: a server is told who is in the cluster.
-test('a peer that returns is heard again', async () => {
+// Not as in part6: a server is given the cluster's members.
+test('a restarted peer is reconnected', async () => {
   const { servers, addresses } = await clusterOf(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const gone = servers.findIndex((server) => !isLeader(server))
@@ -112,8 +112,8 @@ test('a peer that returns is heard again', async () => {
   })
 })
 
-// Not as in part6: who is in the cluster is said to a server, not where.
-test('the ways are open before there is anything to say, also to who returns', async () => {
+// Not as in part6: a server is given members instead of addresses.
+test('streams are opened eagerly, including to a restarted peer', async () => {
   const streams = vi.spyOn(Server.prototype as unknown as { serve: () => void }, 'serve')
   onTestFinished(() => streams.mockRestore())
   const never = 2 * PATIENCE_MS
@@ -126,7 +126,7 @@ test('the ways are open before there is anything to say, also to who returns', a
     return server
   }
   const other = await start(1)
-  // Nobody is there to be reached.
+  // The peer is unreachable.
   const { lines } = other as unknown as {
     lines: readonly { connection: object | null }[]
   }
@@ -138,7 +138,7 @@ test('the ways are open before there is anything to say, also to who returns', a
   await eventually(() => expect(streams).toHaveBeenCalledTimes(4))
 })
 
-test('garbage sent to a server’s port disturbs nobody', async () => {
+test('garbage sent to a server’s port does not disrupt the cluster', async () => {
   const { servers, addresses } = await clusterOf(3)
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   for (const address of addresses) await sendGarbage(address)
@@ -147,7 +147,7 @@ test('garbage sent to a server’s port disturbs nobody', async () => {
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
 })
 
-test('a term that cannot be counted on from is refused with a sentence', async () => {
+test('a term too large to increment is rejected with a clear message', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
   const { servers } = await clusterOf(2, { logger }, ([hostile]) => {
@@ -159,7 +159,7 @@ test('a term that cannot be counted on from is refused with a sentence', async (
   expect(servers[1]?.consensus.currentTerm).toBeLessThan(1_000)
 })
 
-test('a server of another cluster is turned away, and told why', async () => {
+test('a server from another cluster is rejected and told why', async () => {
   const refusals: string[] = []
   const options = {
     onRefusal: (text: string) => refusals.push(text),
@@ -172,37 +172,37 @@ test('a server of another cluster is turned away, and told why', async () => {
   ]
   for (const server of servers) addresses.push(await server.listen(await freeAddress()))
   for (const server of servers) server.start()
-  const reason = 'server 0 is of cluster ours, and server 1 of theirs'
+  const reason = 'server 0 belongs to cluster ours, but server 1 to theirs'
   await eventually(() => {
-    expect(refusals).toContain(`refuses a message from 1: ${reason}`)
+    expect(refusals).toContain(`rejects a message from 1: ${reason}`)
     expect(refusals).toContain(`PreVote to 0 failed: ${reason}`)
   })
   expect(servers.filter(isLeader)).toEqual([])
 })
 
-test('a server that is taken for another one is not heard, and told why', async () => {
+test('a message addressed to a different server ID is rejected with the reason', async () => {
   const refusals: string[] = []
   const options = {
     onRefusal: (text: string) => refusals.push(text),
     members: membersOf(2),
   }
-  // Both addresses lead to one server.
+  // Both addresses point to the same server.
   const servers = [newServer(0, options)]
   for (const server of servers) addresses.push(await server.listen(await freeAddress()))
   addresses.push(...addresses)
   for (const server of servers) server.start()
-  const reason = 'it is for server 1, and this is server 0'
+  const reason = 'it is addressed to server 1, but this is server 0'
   await eventually(() => {
     expect(refusals).toContain(`PreVote to 1 failed: ${reason}`)
   })
   expect(servers.filter(isLeader)).toEqual([])
 })
 
-test('who knows of no cluster is of that whose leader speaks to it', async () => {
+test('a server with no cluster ID adopts that of the leader that contacts it', async () => {
   const identity = identityOf(null)
   const options = { members: membersOf(2) }
   const leader = newServer(0, { ...options, identity: identityOf('ours') })
-  // It does not lead itself.
+  // This server never becomes leader.
   const timing = { electionTimeout: [2 * PATIENCE_MS, 2 * PATIENCE_MS] } as const
   const other = newServer(1, { ...options, identity, timing })
   for (const server of [leader, other]) addresses.push(await server.listen())
@@ -219,7 +219,7 @@ function identityOf(cluster: string | null) {
   }
 }
 
-test('a message that speaks for another server is refused with a sentence', async () => {
+test('a message that impersonates another server is rejected with a clear message', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
   const carry: Carry = ({ kind, args }, arrive) => {
@@ -229,13 +229,13 @@ test('a message that speaks for another server is refused with a sentence', asyn
   const { servers } = await clusterOf(2, { logger, carry })
   await eventually(() => {
     expect(messages).toContain(
-      'refuses a message from 0: it claims to come from server 2',
+      'rejects a message from 0: it claims to come from server 2',
     )
   })
   for (const { consensus } of servers) expect(consensus.currentTerm).toBe(0)
 })
 
-/** One that starts when the leader's log has no more what it lacks, but a snapshot has. */
+/** Starts a follower after the leader has compacted the entries that it needs. */
 async function latecomerTo(pieces: readonly string[], options: Partial<ServerOptions>) {
   const brought: string[] = []
   const stateMachine = {
@@ -256,14 +256,14 @@ async function latecomerTo(pieces: readonly string[], options: Partial<ServerOpt
   return { latecomer, brought }
 }
 
-test('over the wire, a snapshot stays what it was', async () => {
+test('a snapshot arrives intact over the wire', async () => {
   const pieces = ['not ASCII: ☃ 😀\n', '\u0000\r\n', '\ufeffmark\n']
   const { latecomer, brought } = await latecomerTo(pieces, { minSnapshotLength: 0 })
   await eventually(() => expect(latecomer.consensus.commitIndex).toBeGreaterThan(0))
   expect(brought.join('')).toBe(pieces.join(''))
 })
 
-test('a piece that is not what its checksum says is refused, and comes again', async () => {
+test('a chunk with a bad checksum is rejected and resent', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
   const { crc32 } = zlib
@@ -285,8 +285,8 @@ test('a piece that is not what its checksum says is refused, and comes again', a
   expect(brought).toEqual(['a piece\n'])
 })
 
-// Not as in part6: a leader that nobody answers steps down.
-test('who carries a server’s messages can cut it off, both ways', async () => {
+// Not as in part6: an isolated leader steps down (CheckQuorum).
+test('the carry hook can isolate a server in both directions', async () => {
   let cutOff: number | null = null
   const carry: Carry = ({ from, to }, arrive) => {
     if (from !== cutOff && to !== cutOff) arrive()
@@ -298,7 +298,7 @@ test('who carries a server’s messages can cut it off, both ways', async () => 
   cutOff = old
   await eventually(() => expect(servers.findIndex(isLeader)).not.toBe(old))
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
-  // It hears nothing of the new leader, not even in answers to what it has sent.
+  // It never hears of the new leader, not even through replies to its own requests.
   expect(servers[old]?.consensus.report()).toMatchObject({ leaderId: null, term })
   const next = servers.findIndex(isLeader)
   cutOff = null
@@ -307,7 +307,7 @@ test('who carries a server’s messages can cut it off, both ways', async () => 
   })
 })
 
-/** Three servers, of which the second leads. What comes to the first comes over a link. */
+/** Three servers, led by the second. Traffic to the first goes through a test link. */
 async function followerBehindLink(patienceMs: number) {
   const link = new Link()
   onTestFinished(() => link.close())
@@ -316,7 +316,7 @@ async function followerBehindLink(patienceMs: number) {
     timing: { electionTimeout: [patienceMs, patienceMs] },
     onChange: ({ role }) => roles.push(role),
   })
-  // Nobody else ever stands for election, however busy this machine is.
+  // No other server ever campaigns, however busy the machine is.
   const timing = { electionTimeout: [60_000, 60_000] as const }
   const servers = [follower, newServer(1), newServer(2, { timing })]
   for (const server of servers) addresses.push(await server.listen(await freeAddress()))
@@ -328,7 +328,7 @@ async function followerBehindLink(patienceMs: number) {
   return { follower, link, roles, submit }
 }
 
-test('a command that takes two seconds to send deposes nobody', async () => {
+test('a command that takes two seconds to send does not trigger an election', async () => {
   const { follower, link, roles, submit } = await followerBehindLink(1_500)
   link.limit(500_000)
   const command = 'x'.repeat(1_000_000)
@@ -338,14 +338,14 @@ test('a command that takes two seconds to send deposes nobody', async () => {
   expect(link.there.bytes).toBeLessThan(1_300_000)
 })
 
-test('a connection that has fallen silent is given up, and another one made', async () => {
+test('a silent connection is dropped and replaced', async () => {
   const { follower, link, submit } = await followerBehindLink(60_000)
   link.silence()
   submit('x')
   await eventually(() => expect(commandsOf(follower)).toContain('x'))
 })
 
-test('nothing is sent to who is no peer any more', async () => {
+test('nothing is sent to a removed peer', async () => {
   const { servers } = await clusterOf(3)
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const { consensus } = servers.find(isLeader) as Server
@@ -357,8 +357,8 @@ test('nothing is sent to who is no peer any more', async () => {
   expect(() => gone.timeoutNow({ term: 0 }, () => {})).not.toThrow()
 })
 
-test('all reads that wait at a follower are answered', async () => {
-  // The first stands for election soon, and nobody deposes it, however busy this machine is.
+test('all reads pending at a follower are answered', async () => {
+  // The first server campaigns early and stays leader, however busy the machine is.
   const drawn = [0]
   const { servers } = await clusterOf(3, {
     timing: { electionTimeout: [200, 60_000] },
@@ -379,7 +379,7 @@ test('all reads that wait at a follower are answered', async () => {
   await eventually(() => expect(answered).toBe(3_000))
 })
 
-test('a stopped server leaves its port to others', async () => {
+test('a stopped server releases its port', async () => {
   const server = newServer(0)
   const address = await server.listen()
   await server.stop()
@@ -407,7 +407,7 @@ function sendGarbage(address: string, prefix = ''): Promise<void> {
       const garbage = Buffer.alloc(4096, 0xa5)
       socket.end(Buffer.concat([Buffer.from(prefix), garbage]))
     })
-    socket.resume() // Nobody needs its answer, but unread it would not close.
+    socket.resume() // The socket won't close until its response is drained.
     socket.on('error', () => resolve())
     socket.on('close', () => resolve())
   })

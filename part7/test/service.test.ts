@@ -1,4 +1,4 @@
-/** Who is told what, and when: one service, in virtual time. */
+/** Which response each client gets, and when. One service runs in virtual time. */
 import { wording } from 'tools/harness'
 import { VirtualClock } from 'tools/lab'
 import { expect, test } from 'vitest'
@@ -16,13 +16,13 @@ import { Single } from './single.ts'
 const PUT: Request = { op: 'put', key: 'x', value: '1' }
 const GET: Read = { op: 'get', key: 'x' }
 
-/** A leader of whose log the test alone says what becomes of it. */
+/** A fake leader. The test decides what happens to each entry in its log. */
 class Scripted {
   readonly clock = new VirtualClock()
   readonly submitted: string[] = []
   readonly service: KeyValueService
   readonly answers: Answer[] = []
-  /** What it was asked for the index of; the test answers for the leader. */
+  /** Pending ReadIndex callbacks, which the test answers on the leader's behalf. */
   readonly confirm: ((index: number) => void)[] = []
   role: Report['role'] = 'Leader'
   term = 3
@@ -77,7 +77,7 @@ class Scripted {
   }
 }
 
-// Not as in part4: the leader’s own entry stands before it.
+// Not as in part4: the leader's no-op entry comes first.
 test('a client is answered when its command is applied, and not before', () => {
   const { service, consensus, clock } = new Single().elect()
   const answers: Answer[] = []
@@ -89,14 +89,14 @@ test('a client is answered when its command is applied, and not before', () => {
   expect(answers).toEqual([{ outcome: 'done', result }])
 })
 
-test('who was answered leaves no timer behind', () => {
+test('an answered request leaves no timer behind', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.apply(1, 3, PUT)
   expect(leader.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
-test('a read takes no place in the log, and sees what was done before it', () => {
+test('a read bypasses the log and sees all earlier writes', () => {
   const { service, consensus, clock, storage } = new Single().elect()
   service.request(PUT, () => {})
   clock.advance(10)
@@ -110,7 +110,7 @@ test('a read takes no place in the log, and sees what was done before it', () =>
   expect(storage.syncs).toBe(syncs)
 })
 
-test('a read waits for the leader’s word, and for what that says to be applied', () => {
+test('a read waits for its read index, and for that index to be applied', () => {
   const leader = new Scripted()
   leader.read()
   leader.apply(1, 3, PUT)
@@ -120,7 +120,7 @@ test('a read waits for the leader’s word, and for what that says to be applied
   leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
   const result = { kind: 'found', value: '2', version: 2 }
   expect(leader.answers).toEqual([{ outcome: 'done', result }])
-  // The leader’s word may come twice.
+  // The ReadIndex reply may be duplicated.
   leader.confirm[0]?.(2)
   leader.confirm[0]?.(3)
   leader.apply(3, 3, null)
@@ -128,7 +128,7 @@ test('a read waits for the leader’s word, and for what that says to be applied
   expect(leader.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
-test('a follower answers by itself when the leader has told it the index', () => {
+test('a follower serves a read once the leader has sent the read index', () => {
   const follower = new Scripted()
   follower.becomes('Follower', 3, 1)
   follower.apply(1, 3, PUT)
@@ -148,7 +148,7 @@ test('a follower answers by itself when the leader has told it the index', () =>
   expect(follower.answers[2]).toMatchObject({ outcome: 'not done', leaderId: null })
 })
 
-test('what the leader of an earlier term would have said is not waited for', () => {
+test('an unconfirmed read is not done when leadership changes', () => {
   const leader = new Scripted()
   leader.read()
   leader.read()
@@ -160,13 +160,13 @@ test('what the leader of an earlier term would have said is not waited for', () 
     leaderId: null,
   }
   expect(leader.answers).toEqual([notDone])
-  // Its word of before counts for nothing now; what it had said does.
+  // A late confirmation is ignored, but one that arrived in time still counts.
   leader.confirm[0]?.(1)
   leader.apply(1, 4, PUT)
   expect(leader.answers.slice(1)).toMatchObject([{ outcome: 'done' }])
 })
 
-test('a read that nobody confirms is not done at the deadline', () => {
+test('an unconfirmed read is not done at the deadline', () => {
   const leader = new Scripted()
   leader.read()
   leader.clock.advance(5_000)
@@ -175,7 +175,7 @@ test('a read that nobody confirms is not done at the deadline', () => {
   expect(leader.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
 })
 
-test('reads that wait are bounded, and a client that hangs up leaves none behind', () => {
+test('pending reads are limited, and a client that disconnects frees its slot', () => {
   const leader = new Scripted({ reads: 1 })
   const hangUp = leader.read()
   leader.read()
@@ -187,7 +187,7 @@ test('reads that wait are bounded, and a client that hangs up leaves none behind
   expect(leader.answers).toHaveLength(1)
 })
 
-test('a session’s time is what its leaders’ clocks counted, each from its election', () => {
+test('session time adds up each leader’s time since its election', () => {
   const leader = new Scripted()
   leader.clock.advance(100)
   leader.becomes('Leader', 4)
@@ -196,7 +196,7 @@ test('a session’s time is what its leaders’ clocks counted, each from its el
   expect(JSON.parse(leader.submitted[0] as string)).toEqual({ ...PUT, elapsed: 2_500 })
 })
 
-test('a leader’s first entry tells the time, and then one in each 100 ms', () => {
+test('a leader timestamps its first entry, and then one every 100 ms', () => {
   const leader = new Scripted()
   for (const term of [4, 5]) {
     leader.becomes('Leader', term)
@@ -210,7 +210,7 @@ test('a leader’s first entry tells the time, and then one in each 100 ms', () 
   expect(times).toEqual([0, undefined, 100, 350, 0, undefined, 100, 350])
 })
 
-test('a server that does not lead has taken nothing, and says who may', () => {
+test('a follower rejects a request and names the leader', () => {
   const leader = new Scripted()
   leader.becomes('Follower', 4, 2)
   leader.ask(PUT)
@@ -222,8 +222,8 @@ test('a server that does not lead has taken nothing, and says who may', () => {
   expect(leader.submitted).toEqual([])
 })
 
-// Not as in part4: a read is not among it.
-test('a leader that is deposed does not know what becomes of what it took', () => {
+// Not as in part4: reads are handled separately.
+test('a deposed leader reports its pending writes as unknown', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.ask(PUT)
@@ -233,13 +233,13 @@ test('a leader that is deposed does not know what becomes of what it took', () =
     { outcome: 'unknown', reason },
     { outcome: 'unknown', reason },
   ])
-  // It lives on elsewhere (figure 8), and nobody is told twice.
+  // The entry commits anyway (Figure 8), and no client gets a second response.
   leader.apply(1, 3, PUT)
   expect(leader.answers).toHaveLength(2)
   expect(leader.service.readStale(GET).result).toMatchObject({ value: '1' })
 })
 
-test('a server that stops answers everyone who waits', () => {
+test('a server that stops answers all waiting clients', () => {
   const { service, consensus } = new Single().elect()
   const answers: Answer[] = []
   for (let i = 0; i < 100; i += 1) service.request(PUT, (a) => answers.push(a))
@@ -247,17 +247,17 @@ test('a server that stops answers everyone who waits', () => {
   expect(answers).toHaveLength(100)
   const unknown = {
     outcome: 'unknown',
-    reason: expect.stringMatching(wording('this server stops')),
+    reason: expect.stringMatching(wording('this server is shutting down')),
   }
   for (const answer of answers) expect(answer).toEqual(unknown)
   expect(service.gauge()).toMatchObject({ clients: 0, entries: 0 })
-  // And takes no more.
+  // It also rejects new requests.
   service.request(PUT, (a) => answers.push(a))
   expect(answers[100]).toMatchObject({ outcome: 'not done', leaderId: null })
 })
 
-// Not as in part4: a stale read says what was applied.
-test('the entry of another term at its index is not the client’s', () => {
+// Not as in part4: a stale read also returns lastApplied.
+test('a write is not reported done when another term’s entry takes its index', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.apply(1, 4, { op: 'put', key: 'x', value: 'of another' })
@@ -268,7 +268,7 @@ test('the entry of another term at its index is not the client’s', () => {
   expect(leader.service.readStale(GET).result).toMatchObject({ value: 'of another' })
 })
 
-test('what took the index after the leader was deposed answers nobody’s question', () => {
+test('an entry that takes the index after the leader is deposed answers no client', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.becomes('Follower', 4)
@@ -279,32 +279,32 @@ test('what took the index after the leader was deposed answers nobody’s questi
   expect(leader.answers.map(({ outcome }) => outcome)).toEqual(['unknown', 'done'])
 })
 
-test('at the deadline the outcome is unknown, and what comes later tells nobody', () => {
+test('the outcome is unknown at the deadline, and a late commit sends no second response', () => {
   const leader = new Scripted()
   leader.ask(PUT)
   leader.clock.advance(4_999)
   expect(leader.answers).toEqual([])
   leader.clock.advance(1)
-  const reason = expect.stringMatching(wording('it was not decided within 5000 ms'))
+  const reason = expect.stringMatching(wording('it was not committed within 5000 ms'))
   expect(leader.answers).toEqual([{ outcome: 'unknown', reason }])
   leader.apply(1, 3, PUT)
   expect(leader.answers).toHaveLength(1)
   expect(leader.service.gauge()).toMatchObject({ clients: 0, entries: 0, keys: 1 })
 })
 
-// Not as in part4: there is more to leave behind.
-test('a client that hangs up leaves nothing behind', () => {
+// Not as in part4: there is more state that could leak.
+test('a client that disconnects leaks nothing', () => {
   const leader = new Scripted()
   const hangUp = leader.ask(PUT)
   expect(leader.service.gauge()).toMatchObject({ clients: 1, entries: 1 })
   hangUp()
   expect(leader.service.gauge().clients).toBe(0)
-  // Its command stays in the log: nothing can be taken back from there.
+  // Its command stays in the log, because a proposal cannot be withdrawn.
   leader.apply(1, 3, PUT)
   leader.clock.advance(10_000)
   expect(leader.answers).toEqual([])
   expect(leader.service.gauge()).toMatchObject({ clients: 0, entries: 0, keys: 1 })
-  // Nor does it disturb who comes after it.
+  // Later clients are unaffected.
   hangUp()
   leader.ask(PUT)
   expect(leader.service.gauge().clients).toBe(1)
@@ -312,7 +312,7 @@ test('a client that hangs up leaves nothing behind', () => {
   expect(leader.answers).toMatchObject([{ outcome: 'done' }])
 })
 
-test('what is not applied is bounded in entries, whether its client waits or not', () => {
+test('the number of unapplied entries is limited, even if their clients have left', () => {
   const leader = new Scripted({ entries: 3, length: 1_000 })
   const hangUps = [leader.ask(PUT), leader.ask(PUT), leader.ask(PUT)]
   for (const hangUp of hangUps) hangUp()
@@ -325,8 +325,8 @@ test('what is not applied is bounded in entries, whether its client waits or not
   expect(leader.submitted).toHaveLength(4)
 })
 
-// Not as in part4: an entry says when it was taken.
-test('what is not applied is bounded in length', () => {
+// Not as in part4: entries carry timestamps.
+test('the total length of unapplied entries is limited', () => {
   const { length } = toCommand({ ...PUT, elapsed: 0 })
   const leader = new Scripted({ entries: 100, length: 2 * length })
   leader.ask(PUT)
@@ -336,7 +336,7 @@ test('what is not applied is bounded in length', () => {
   leader.apply(1, 3, PUT)
   leader.ask(PUT)
   expect(leader.submitted).toHaveLength(3)
-  // A new term begins with nothing.
+  // The count resets in a new term.
   leader.becomes('Follower', 4)
   leader.becomes('Leader', 5)
   leader.submitted.length = 0
@@ -345,15 +345,15 @@ test('what is not applied is bounded in length', () => {
   expect(leader.submitted).toHaveLength(2)
 })
 
-test('a full server that does not lead sends on to who does', () => {
+test('a full server that is not the leader still redirects', () => {
   const leader = new Scripted({ entries: 0, length: 0 })
   leader.becomes('Follower', 4, 1)
   leader.ask(PUT)
   expect(leader.answers).toMatchObject([{ outcome: 'not done', leaderId: 1 }])
 })
 
-// Not as in part4: reads are asked for in another way.
-test('an operation that no server can carry out is not taken', () => {
+// Not as in part4: reads have their own method.
+test('an invalid operation is rejected before it reaches the log', () => {
   const leader = new Scripted()
   const put: Request = { op: 'put', key: '', value: '' }
   expect(() => leader.ask(put)).toThrow(wording('a key must not be empty'))
@@ -367,8 +367,8 @@ test('an operation that no server can carry out is not taken', () => {
   expect(leader.submitted).toEqual([])
 })
 
-// Not as in part4: it says what was applied.
-test('a stale read needs no leader, and shows what this server has applied', () => {
+// Not as in part4: the result includes lastApplied.
+test('a stale read needs no leader and returns this server’s applied state', () => {
   const follower = new Scripted()
   follower.becomes('Follower', 4)
   expect(follower.service.readStale(GET)).toEqual({
@@ -386,7 +386,7 @@ test('a stale read needs no leader, and shows what this server has applied', () 
   })
 })
 
-test('all commands of one turn share one sync', () => {
+test('commands submitted in one tick share one fsync', () => {
   const { service, storage, clock } = new Single().elect()
   const before = storage.syncs
   const answers: Answer[] = []
@@ -396,7 +396,7 @@ test('all commands of one turn share one sync', () => {
   expect(storage.syncs - before).toBe(1)
 })
 
-test('a read that waits for what a snapshot then stands for is answered from that', () => {
+test('a pending read is served when a snapshot covers its read index', () => {
   const leader = new Scripted()
   leader.apply(1, 3, PUT)
   leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
@@ -418,7 +418,7 @@ test('a read that waits for what a snapshot then stands for is answered from tha
   expect(follower.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
 })
 
-test('what is put together of a snapshot is not seen before it is complete', () => {
+test('a partially restored snapshot is not visible', () => {
   const leader = new Scripted()
   leader.apply(1, 3, PUT)
   leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
@@ -434,7 +434,7 @@ test('what is put together of a snapshot is not seen before it is complete', () 
   expect(follower.service.digest()).toBe(leader.service.digest())
 })
 
-test('a server that restarts from a snapshot has what it had', async () => {
+test('a server that restarts from a snapshot recovers its state', async () => {
   const single = new Single().elect()
   single.service.request(PUT, () => {})
   single.clock.advance(10)
@@ -443,7 +443,7 @@ test('a server that restarts from a snapshot has what it had', async () => {
   expect(await taken).toBe(2)
   const { storage } = single
   const restarted = new Single({}, storage)
-  // Before anything is learned from others.
+  // This is before it hears from any other server.
   const found = { result: { value: '1' }, lastApplied: 2 }
   expect(restarted.service.readStale(GET)).toMatchObject(found)
   expect(restarted.consensus.report()).toMatchObject({ commitIndex: 2, lastApplied: 2 })

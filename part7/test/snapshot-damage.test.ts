@@ -1,6 +1,6 @@
 /**
- * What may become of the file of a snapshot. Either an older one serves, and the server
- * says so, or a StorageError says what is wrong; and all files are as they were.
+ * Corrupt snapshot files. Either the server falls back to an older snapshot with a
+ * warning, or a StorageError explains the problem. In both cases no file is modified.
  */
 import fs, {
   copyFileSync,
@@ -23,7 +23,7 @@ import type { LogEntry, Position } from '../src/raft.ts'
 import { SnapshotFileReader } from '../src/snapshot-file.ts'
 import { FileStorage, type PersistentState, StorageError } from '../src/storage.ts'
 
-// In memory, where the system has a folder for that: a disk that others use, too, is slow.
+// Use a RAM disk if there is one, because a shared disk is slow.
 const inMemory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
 const { fsyncSync, fdatasyncSync } = fs
 const EARLIER: Position = { index: 3, term: 1 }
@@ -33,14 +33,14 @@ let folder: string
 let file: string
 let latest: string
 
-// Nothing has to reach the disk.
+// Real fsyncs are unnecessary here.
 beforeAll(() => takeOverSync({ fsyncSync: () => {}, fdatasyncSync: () => {} }))
 afterAll(() => {
   takeOverSync({ fsyncSync, fdatasyncSync })
   rmSync(folder, { recursive: true })
 })
 
-/** Before each test, a server has a snapshot up to entry 6, and a log that begins there. */
+/** Each test starts with a snapshot up to entry 6 and a log that continues from it. */
 beforeEach(() => {
   if (folder) rmSync(folder, { recursive: true })
   folder = mkdtempSync(join(inMemory, 'raft-snapshot-'))
@@ -64,7 +64,7 @@ function takeSnapshot(storage: FileStorage, last: Position): void {
   snapshot.end()
 }
 
-/** @param keeps whether what the earlier snapshot needs is still there. */
+/** @param keeps whether the earlier snapshot and its log segment are kept. */
 function live(keeps: 'the earlier one, too' | 'the latest'): void {
   const storage = new FileStorage(file)
   storage.load()
@@ -81,13 +81,13 @@ function live(keeps: 'the earlier one, too' | 'the latest'): void {
   storage.close()
   for (const name of kept) {
     const copy = join(folder, `kept-${name}`)
-    // As in a crash before what is not needed any more was removed.
+    // As if the server crashed before deleting the obsolete files.
     if (keeps !== 'the latest') copyFileSync(copy, join(folder, name))
     rmSync(copy)
   }
 }
 
-/** What a next life finds. */
+/** Simulates a restart, and returns the recovered state. */
 function load(): PersistentState & { readonly snapshot: string | null } {
   const storage = new FileStorage(file)
   try {
@@ -108,7 +108,7 @@ function contents(): Record<string, string> {
   )
 }
 
-/** The server does not start, says why, and changes nothing. @returns what it says. */
+/** Expects startup to fail without changing any file. @returns the error message. */
 function refusal(): string {
   const before = contents()
   let said: string | null = null
@@ -129,7 +129,7 @@ function flip(bytes: Buffer, at: number, bit: number): Buffer {
   return damaged
 }
 
-/** @throws Error when it is not as it was written. */
+/** @throws Error if the snapshot is corrupt. */
 function read(bytes: Buffer): void {
   writeFileSync(latest, bytes)
   const reader = new SnapshotFileReader(latest)
@@ -140,7 +140,7 @@ function read(bytes: Buffer): void {
   }
 }
 
-test('a server finds the snapshot that it wrote', () => {
+test('a server recovers the snapshot that it wrote', () => {
   live('the latest')
   expect(load()).toMatchObject({
     currentTerm: 2,
@@ -152,7 +152,7 @@ test('a server finds the snapshot that it wrote', () => {
   })
 })
 
-test('whichever bit of a snapshot changes, it is not taken for one', () => {
+test('any single bit flip in a snapshot is detected', () => {
   live('the latest')
   const whole = readFileSync(latest)
   expect(() => read(whole)).not.toThrow()
@@ -164,7 +164,7 @@ test('whichever bit of a snapshot changes, it is not taken for one', () => {
   }
 })
 
-test('a snapshot that ends at any byte, or goes on, is not taken for one', () => {
+test('a snapshot that is truncated at any byte, or has extra bytes, is rejected', () => {
   live('the latest')
   const whole = readFileSync(latest)
   for (let length = 0; length < whole.length; length += 1) {
@@ -176,7 +176,7 @@ test('a snapshot that ends at any byte, or goes on, is not taken for one', () =>
   }
 })
 
-/** What becomes of a file: some bytes are others, or it is cut off. */
+/** A corruption: some bytes are overwritten, or the file is truncated. */
 const damages = fc.oneof(
   fc.record({ at: fc.nat(), bit: fc.nat(7) }).map(
     ({ at, bit }) =>
@@ -192,7 +192,7 @@ const damages = fc.oneof(
     }),
 )
 
-test('with a damaged snapshot and none before it, a server does not start', () => {
+test('a server does not start if its only snapshot is corrupt', () => {
   live('the latest')
   const whole = readFileSync(latest)
   fc.assert(
@@ -204,7 +204,7 @@ test('with a damaged snapshot and none before it, a server does not start', () =
   )
 })
 
-test('a whole one from before a damaged one serves, with the log after it', () => {
+test('a server falls back to an older intact snapshot and the log after it', () => {
   live('the earlier one, too')
   const before = contents()
   const whole = readFileSync(latest)
@@ -224,48 +224,48 @@ test('a whole one from before a damaged one serves, with the log after it', () =
         log: entriesAfter(3, 1, 2, 2, 2),
         snapshot: '{"x":"☃ up to 3"}\n{"y":""}\n',
       })
-      // What is damaged stays for who wants to look at it.
+      // The corrupt file is kept for inspection.
       expect(readFileSync(latest).equals(damaged)).toBe(true)
     }),
     seeded(50),
   )
 })
 
-test('a whole one from before serves no more where the log after it is gone', () => {
+test('a server cannot fall back to an older snapshot if the log after it is gone', () => {
   live('the earlier one, too')
   rmSync(`${file}.1`)
   writeFileSync(latest, flip(readFileSync(latest), 80, 0))
   const said = refusal()
-  expect(said).toContain(`${latest} cannot be used: it is damaged`)
+  expect(said).toContain(`${latest} cannot be used: it is corrupt`)
   expect(said).toContain(
-    `${file}.2 follows on a snapshot that is not there, or is an older`,
+    `${file}.2 depends on a snapshot that is missing, or is out of date`,
   )
 })
 
-test('with both of two snapshots damaged a server does not start', () => {
+test('a server does not start if both snapshots are corrupt', () => {
   live('the earlier one, too')
   for (const index of [EARLIER.index, LATEST.index]) {
     const one = `${file}.snapshot-${index}`
     writeFileSync(one, flip(readFileSync(one), 80, 0))
   }
-  expect(refusal()).toContain(`${latest} cannot be used: it is damaged`)
+  expect(refusal()).toContain(`${latest} cannot be used: it is corrupt`)
 })
 
-test('without a snapshot that its log follows on a server does not start', () => {
+test('a server does not start without the snapshot that its log depends on', () => {
   live('the latest')
   rmSync(latest)
-  expect(refusal()).toContain('follows on a snapshot that is not there')
+  expect(refusal()).toContain('depends on a snapshot that is missing')
 })
 
-test('with a snapshot, and without any log, a server does not start', () => {
+test('a server does not start with a snapshot but no log', () => {
   live('the latest')
   for (const name of readdirSync(folder)) {
     if (/\.log(\.\d+)?$/.test(name)) rmSync(join(folder, name))
   }
-  expect(refusal()).toContain(`${file} is not there, and a snapshot is`)
+  expect(refusal()).toContain(`${file} is missing, but a snapshot exists`)
 })
 
-/** A whole one, with another first line. */
+/** An intact snapshot with a different header. */
 function withHeader(header: object): Buffer {
   const [, ...lines] = readFileSync(latest, 'utf8').split('\n')
   const text = [JSON.stringify(header), ...lines.slice(0, -2), ''].join('\n')
@@ -278,23 +278,19 @@ const HEADER = { format: 4, placed: NOBODY, lastIncludedIndex: 6, lastIncludedTe
 
 test.each([
   [
-    'of a later format',
+    'in a newer format',
     { ...HEADER, format: 5 },
-    'has format 5, and this program reads 4',
+    'has format 5, but this version reads 4',
   ],
   [
-    'of an older one',
+    'in an older format',
     { ...HEADER, format: 2 },
-    'has format 2, and this program reads 4',
+    'has format 2, but this version reads 4',
   ],
-  [
-    'of a format that is no number',
-    { ...HEADER, format: 'x' },
-    'does not name its format',
-  ],
-  ['that says no format', { ...HEADER, format: undefined }, 'does not name its format'],
-  ['of another entry', { ...HEADER, lastIncludedIndex: 7 }, 'belongs to entry 7'],
-])('a snapshot %s is refused in a sentence', (_, header, sentence) => {
+  ['with a non-numeric format', { ...HEADER, format: 'x' }, 'has no format version'],
+  ['with no format', { ...HEADER, format: undefined }, 'has no format version'],
+  ['for another entry', { ...HEADER, lastIncludedIndex: 7 }, 'belongs to entry 7'],
+])('a snapshot %s is rejected with a clear message', (_, header, sentence) => {
   live('the latest')
   expect(() => read(withHeader(HEADER))).not.toThrow()
   writeFileSync(latest, withHeader(header))

@@ -1,14 +1,14 @@
-/** A snapshot that somebody asks for, and a disk that does not take it. */
+/** A requested snapshot fails because the disk rejects the write. */
 import { rmSync } from 'node:fs'
 import { request } from 'undici'
 import { expect, onTestFinished, test } from 'vitest'
 import { ProcessCluster } from './process-cluster.ts'
 
-/** In ms: far above what it takes, also on a machine with other things to do. */
+/** Generous enough for a busy machine. */
 const TIMEOUT_MS = 120_000
 
 test(
-  'a server that cannot write the snapshot it is asked for says so and ends',
+  'a server that cannot write a requested snapshot reports the error and exits',
   async () => {
     const cluster = await ProcessCluster.start(1)
     onTestFinished(() => cluster.remove())

@@ -1,4 +1,4 @@
-/** What a crash leaves of two files: a snapshot, and the log that is to follow on it. */
+/** Crash consistency between a snapshot and the log segment that follows it. */
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -24,10 +24,10 @@ function entriesOf(term: number, count: number): LogEntry[] {
 
 test.each([
   ['ends before the snapshot', entriesOf(1, 2), []],
-  ['has another entry where the snapshot ends', entriesOf(1, 8), []],
-  ['holds the entry where the snapshot ends', entriesOf(2, 8), entriesOf(2, 8).slice(5)],
+  ['conflicts with the last entry of the snapshot', entriesOf(1, 8), []],
+  ['contains the last entry of the snapshot', entriesOf(2, 8), entriesOf(2, 8).slice(5)],
 ])(
-  'a crash between an installed snapshot and its log: the old one %s',
+  'recovers from a crash between installing a snapshot and starting its segment, if the old log %s',
   (name, entries, kept) => {
     const file = join(folder, `${name}.log`)
     const first = new FileStorage(file)
@@ -54,15 +54,15 @@ test.each([
   },
 )
 
-/** The leader's snapshot, up to entry 20, finds a log that … */
+/** The follower's log when a snapshot up to entry 20 arrives. */
 const LOGS = [
   ['ends before it', 0, { ahead: 9, isOther: false }],
-  ['has another entry where it ends', 13, { ahead: -4, isOther: true }],
-  ['holds the entry where it ends', 13, { ahead: -4, isOther: false }],
+  ['conflicts with its last entry', 13, { ahead: -4, isOther: true }],
+  ['contains its last entry', 13, { ahead: -4, isOther: false }],
 ] as const
 
 test.each(LOGS)(
-  'power fails at each step, and an installed snapshot finds a log that %s',
+  'installing a snapshot survives a power failure at every step, if the log %s',
   { timeout: 120_000 },
   (_, more, snapshot) => {
     const steps: FolderStep[] = [
@@ -83,8 +83,8 @@ test.each(LOGS)(
   },
 )
 
-// Not as in part6: a snapshot says who was in the cluster.
-test('a long log that is not needed is freed a piece at a time, in the next life, too', () => {
+// Not as in part6: snapshots include the configuration.
+test('a large obsolete segment is deleted in steps, resuming after a restart', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const lives = mkdtempSync(join(folder, 'long-'))
@@ -113,8 +113,8 @@ test('a long log that is not needed is freed a piece at a time, in the next life
   second.close()
 })
 
-// Not as in part6: a snapshot says who was in the cluster.
-test('who reads a snapshot reads all of it, though there is a later one', () => {
+// Not as in part6: snapshots include the configuration.
+test('a reader can finish a snapshot that a newer one has replaced', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const lives = mkdtempSync(join(folder, 'read-'))
@@ -135,7 +135,7 @@ test('who reads a snapshot reads all of it, though there is a later one', () => 
     expect(reader?.read(9_000_000).data).toHaveLength(1_000_000)
     reader?.close()
   }
-  // It is long, too, and goes as a long log does.
+  // The snapshot is large too, so it is deleted in steps like a segment.
   expect(snapshots()).toEqual(['raft.log.snapshot-1.unneeded', 'raft.log.snapshot-2'])
   vi.runAllTimers()
   expect(snapshots()).toEqual(['raft.log.snapshot-2'])

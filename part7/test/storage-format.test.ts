@@ -1,4 +1,4 @@
-/** How a log is written: the format that it names, and others. */
+/** The log's file format, and how other format versions are handled. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,14 +12,14 @@ test.each([
   [
     'later',
     '650ffcc0 34 0 {"format":3,"term":1,"votedFor":0}',
-    'format 3, and this program',
+    'format 3, but this version',
   ],
   [
     'first',
     '06e72338 {"term":1,"votedFor":0}',
-    'format 1, which scripts/convert-log.ts',
+    'format 1; convert it to format 2 with scripts/convert-log.ts',
   ],
-])('a file of a %s format is refused, and stays as it is', (name, line, message) => {
+])('a file in a %s format is rejected and left untouched', (name, line, message) => {
   const file = join(folder, `${name}.log`)
   writeFileSync(file, `${line}\n`)
   expect(() => new FileStorage(file).load()).toThrow(
@@ -28,7 +28,7 @@ test.each([
   expect(readFileSync(file, 'utf8')).toBe(`${line}\n`)
 })
 
-test('the records that the code’s own text shows are those that it writes', () => {
+test('the example records in the source comment match what is written', () => {
   const source = readFileSync(new URL('../src/storage.ts', import.meta.url), 'utf8')
   const shown = [...source.matchAll(/^ \* {5}([0-9a-f]{8} .*\n)/gm)].map(
     ([, line]) => line,
@@ -47,7 +47,7 @@ test('the records that the code’s own text shows are those that it writes', ()
 test.each([
   ['second', 'e42a99e7 34 0 {"format":2,"term":1,"votedFor":0}\n06e72338 {"term":1}'],
   ['shifted', 'x06e72338 {"term":1}'],
-])('a %s line like those of the first format is damage', (name, text) => {
+])('a %s line that resembles format 1 is reported as corruption', (name, text) => {
   const file = join(folder, `${name}.log`)
   writeFileSync(file, `${text}\n`)
   const storage = new FileStorage(file)

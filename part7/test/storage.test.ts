@@ -1,4 +1,4 @@
-/** Storage: what is durable, and what is left of it after a crash at the worst moment. */
+/** Storage: what is durable, and what survives a crash at the worst possible moment. */
 import { execFileSync } from 'node:child_process'
 import fs, {
   appendFileSync,
@@ -38,7 +38,7 @@ function newFile(): string {
 
 const entry = (term: number, command: string) => ({ term, command })
 
-/** A short life: terms, votes, entries, and entries that replace others. */
+/** A short history of terms, votes, entries and overwritten entries. */
 const LIFE: readonly ((storage: Storage) => void)[] = [
   (storage) => storage.saveTermAndVote(1, 0),
   (storage) => storage.saveEntries(1, [entry(1, 'a'), entry(1, 'b'), entry(1, 'c')]),
@@ -92,17 +92,17 @@ describe.each([
   })
 })
 
-test('a file gives back what was saved', () => {
+test('FileStorage loads what was saved', () => {
   expect(loadFile(writeLife())).toEqual(END_OF_LIFE)
 })
 
-test('a memory gives back what was saved', () => {
+test('MemoryStorage loads what was saved', () => {
   const storage = new MemoryStorage()
   for (const act of LIFE) act(storage)
   expect(storage.load()).toEqual(END_OF_LIFE)
 })
 
-test('a crash of the memory takes all that was not synced, or some from the end', () => {
+test('a MemoryStorage crash loses some or all of the unsynced records, from the end', () => {
   for (const written of [0, 1, 2, 3]) {
     const storage = new MemoryStorage()
     storage.saveEntries(1, [entry(1, 'a'), entry(1, 'b'), entry(1, 'c')])
@@ -111,7 +111,7 @@ test('a crash of the memory takes all that was not synced, or some from the end'
   }
 })
 
-test('what is saved after a torn record was dropped is found again', () => {
+test('records saved after dropping a torn write are recovered', () => {
   const file = writeLife()
   truncateSync(file, statSync(file).size - 3)
   const storage = new FileStorage(file)
@@ -122,7 +122,7 @@ test('what is saved after a torn record was dropped is found again', () => {
   expect(loadFile(file).log.at(-1)).toEqual(entry(3, 'again'))
 })
 
-test('a line that is missing, or stands twice, is refused', () => {
+test('a missing or duplicated line is detected', () => {
   const lines = readFileSync(writeLife(), 'utf8').split(/(?<=\n)/)
   const file = newFile()
   const second = lines[0]?.length
@@ -130,17 +130,17 @@ test('a line that is missing, or stands twice, is refused', () => {
     writeFileSync(file, changed.join(''))
     expectStorageError(
       () => loadFile(file),
-      `is damaged at byte ${second}: expected a record`,
+      `is corrupt at byte ${second}: expected a record`,
     )
   }
 })
 
-/** Records that were written as they are, and cannot follow on those before them. */
+/** Records with valid checksums that are out of sequence. */
 test.each([
   ['entry 0', (storage: Storage) => storage.saveEntries(0, [entry(1, 'x')])],
   ['a gap', (storage: Storage) => storage.saveEntries(3, [entry(1, 'x')])],
   ['an old term', (storage: Storage) => storage.saveTermAndVote(4, null)],
-])('%s is refused', (_name, act) => {
+])('%s is rejected', (_name, act) => {
   const file = newFile()
   const storage = new FileStorage(file)
   storage.saveTermAndVote(5, null)
@@ -152,18 +152,18 @@ test.each([
   storage.close()
   expectStorageError(
     () => loadFile(file),
-    `${file} is damaged at byte ${size}: expected entry 2 or one before ` +
-      'it, or a term from 5 on. Nothing in it was changed. Without it, or with an older ' +
-      'one, this server must not start: it could break promises that it made',
+    `${file} is corrupt at byte ${size}: expected entry 2 or earlier, or a ` +
+      'term of at least 5. No data was changed. Do not start this server without this ' +
+      'data or from an older copy: it could vote twice or lose committed entries',
   )
 })
 
-test('what was written and not synced is synced before it is believed', () => {
+test('recovery fsyncs unsynced data before relying on it', () => {
   const file = newFile()
   const killed = new FileStorage(file)
   killed.load()
   killed.saveEntries(1, [entry(1, 'a')])
-  // The process ends between the write and the sync; the computer goes on.
+  // The process dies between the write and the fsync, but the machine stays up.
   withFsync(fail('killed'), () => {
     expect(() => killed.sync()).toThrow(wording('killed'))
   })
@@ -178,7 +178,7 @@ test('what was written and not synced is synced before it is believed', () => {
   expect(synced).toContain(statSync(file).size)
 })
 
-test('records are found in whichever pieces of the file they stand', () => {
+test('records are read correctly across chunk boundaries', () => {
   const file = newFile()
   const storage = new FileStorage(file)
   storage.load()
@@ -195,7 +195,7 @@ test('records are found in whichever pieces of the file they stand', () => {
   expect(loadFile(file).log).toEqual(entries.slice(0, 4))
 })
 
-test('a file is read once', () => {
+test('recovery reads the file only once', () => {
   const file = writeLife()
   expect(bytesReadFrom(file)).toBe(statSync(file).size)
 
@@ -205,7 +205,7 @@ test('a file is read once', () => {
   storage.saveEntries(1, entries)
   storage.sync()
   storage.close()
-  // A record that goes on in the next piece is read again.
+  // A record that spans two chunks is read twice.
   const { size } = statSync(long)
   expect(bytesReadFrom(long)).toBeLessThan(1.02 * size)
 })
@@ -226,15 +226,15 @@ function bytesReadFrom(file: string): number {
   return read
 }
 
-test('a file is read whole though the system gives few bytes at a time', () => {
+test('recovery handles short reads', () => {
   const file = writeLife()
   const { readSync } = fs
   const few = (fd: number, into: Buffer, at: number, length: number, from: number) => {
-    if (at + length > into.length) throw new Error('there is no room for it')
+    if (at + length > into.length) throw new Error('the read overflows the buffer')
     return readSync(fd, into, at, Math.min(length, 7), from)
   }
   withFs({ readSync: few }, () => expect(loadFile(file)).toEqual(END_OF_LIFE))
-  // Another program makes it shorter while it is read.
+  // Another program truncates the file during the read.
   const { size } = statSync(file)
   const lessAndLess = (...args: Parameters<typeof few>) => {
     truncateSync(file, size - 10)
@@ -248,18 +248,18 @@ test('a file is read whole though the system gives few bytes at a time', () => {
   })
 })
 
-test('a file of more than 2 GiB that is something else is refused', () => {
+test('a file over 2 GiB that is not a log is rejected', () => {
   const file = newFile()
   writeFileSync(file, 'something else\n')
   truncateSync(file, 2 ** 31 + 2 ** 20)
   expectStorageError(
     () => loadFile(file),
-    `${file} is damaged at byte 0: expected a record`,
+    `${file} is corrupt at byte 0: expected a record`,
   )
   rmSync(file)
 })
 
-test('an append writes the new entries only', () => {
+test('an append writes only the new entries', () => {
   const file = newFile()
   const storage = new FileStorage(file)
   storage.load()
@@ -272,11 +272,11 @@ test('an append writes the new entries only', () => {
   }
   storage.close()
   const grown = sizes.slice(1).map((size, i) => size - (sizes[i] as number))
-  // Only the digits of the numbers make a difference.
+  // The sizes differ only by the number of digits.
   expect((grown[2] as number) - (grown[0] as number)).toBeLessThan(10_000)
 })
 
-test('a file can be read by a person', () => {
+test('the log is human-readable', () => {
   const [first = '', second = ''] = readFileSync(writeLife(), 'utf8').split('\n')
   const recordIn = (line: string) => JSON.parse(line.slice(line.indexOf('{')))
   expect(first).toMatch(/^[0-9a-f]{8} \d+ 0 {/)
@@ -285,12 +285,12 @@ test('a file can be read by a person', () => {
   expect(recordIn(second)).toEqual({ index: 1, term: 1, command: 'a' })
 })
 
-test('a file that cannot be opened is a clear error', () => {
+test('a file that cannot be opened produces a clear error', () => {
   const path = join(folder, 'no such folder', 'x.log')
   expectStorageError(() => new FileStorage(path), `cannot open ${path}: `)
 })
 
-test('what is no file is refused at once', () => {
+test('a path that is not a regular file is rejected immediately', () => {
   const pipe = newFile()
   execFileSync('sh', ['-c', 'mkfifo "$0"', pipe])
   const links = ['/dev/null', '/dev/zero'].map((device) => {
@@ -306,8 +306,8 @@ test('what is no file is refused at once', () => {
   expectStorageError(() => new FileStorage(other), `cannot open ${other}: EISDIR`)
 })
 
-// Not as in part5: what tells who has it is open as well, and locked.
-test('the name of a file is synced too, and nothing else stays open', () => {
+// Not as in part5: the PID file is also kept open and locked.
+test('the directory is fsynced too, and no descriptors leak', () => {
   const file = newFile()
   const open = new Map<number, fs.PathLike>()
   const synced: unknown[] = []
@@ -336,13 +336,13 @@ test('the name of a file is synced too, and nothing else stays open', () => {
   expect(readFileSync(`${file}.pid`, 'utf8')).toBe('')
 })
 
-test('who comes second is told who has the file', () => {
+test('a second opener is told which process holds the lock', () => {
   const file = newFile()
   const storage = new FileStorage(file)
   const open = () => new FileStorage(file)
   const refusalBy = (who: string) =>
-    `${file} is in use by ${who}. Two servers with one memory would vote ` +
-    'twice: stop that one first'
+    `${file} is in use by ${who}. Two servers sharing a log could vote ` +
+    'twice: stop the other process first'
   expectStorageError(open, refusalBy(`process ${process.pid}`))
   for (const text of ['', '12', '12\n3', 'a12\n', 'other\n']) {
     writeFileSync(`${file}.pid`, text)
@@ -354,7 +354,7 @@ test('who comes second is told who has the file', () => {
   new FileStorage(file).close()
 })
 
-test('after a failed sync nothing is promised any more', () => {
+test('after a failed fsync, every later sync fails too', () => {
   const storage = new FileStorage(newFile())
   storage.load()
   storage.saveEntries(1, [entry(1, 'a')])
@@ -367,7 +367,7 @@ test('after a failed sync nothing is promised any more', () => {
   storage.close()
 })
 
-test('space that the disk had made ready for more is dropped', () => {
+test('preallocated zeros at the end of the file are dropped', () => {
   const file = writeLife()
   appendFileSync(file, Buffer.alloc(100))
   expect(loadFile(file)).toEqual(END_OF_LIFE)
@@ -394,12 +394,12 @@ function fail(message: string): () => never {
   }
 }
 
-/** Replaces both calls that make a file durable while `act` runs. */
+/** Stubs fsync and fdatasync while `act` runs. */
 function withFsync(sync: (fd: number) => unknown, act: () => void): void {
   withFs({ fsyncSync: sync, fdatasyncSync: sync }, act)
 }
 
-/** Puts other functions in the place of some of node:fs while `act` runs. */
+/** Stubs the given node:fs functions while `act` runs. */
 function withFs(
   functions: Partial<Record<keyof typeof fs, unknown>>,
   act: () => void,
@@ -416,7 +416,7 @@ function withFs(
   }
 }
 
-test('in the file, no command is not the empty command', () => {
+test('the log distinguishes a no-op entry from an empty command', () => {
   const file = newFile()
   const entries = [{ term: 1, command: null }, entry(1, '')]
   const storage = new FileStorage(file)
@@ -427,7 +427,7 @@ test('in the file, no command is not the empty command', () => {
   expect(loadFile(file)).toMatchObject({ log: entries })
 })
 
-test('the file that the log goes on in is this process’s alone, too', () => {
+test('a new segment is locked too', () => {
   const file = newFile()
   const storage = new FileStorage(file)
   storage.load()
