@@ -51,6 +51,6 @@ test.each([
   const file = join(folder, `${name}.log`)
   writeFileSync(file, `${text}\n`)
   const storage = new FileStorage(file)
-  expect(() => storage.load()).toThrow('damaged')
+  expect(() => storage.load()).toThrow('corrupt')
   storage.close()
 })

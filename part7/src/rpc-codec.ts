@@ -1,0 +1,96 @@
+/** Encodes, decodes and validates RPC messages, as defined in raft.proto. */
+import { fileURLToPath } from 'node:url'
+import { crc32 } from 'node:zlib'
+import * as grpc from '@grpc/grpc-js'
+import { loadSync } from '@grpc/proto-loader'
+import type { AppendEntriesArgs, InstallSnapshotArgs, LogEntry } from './messages.ts'
+import type { Parcel } from './stream.ts'
+
+export type Method =
+  | 'PreVote'
+  | 'RequestVote'
+  | 'AppendEntries'
+  | 'InstallSnapshot'
+  | 'ReadIndex'
+  | 'TimeoutNow'
+
+/** An RPC request or reply. The two share the same `id` at both ends. */
+export interface Message {
+  readonly id: string
+  readonly method: Method
+  readonly kind: 'request' | 'reply'
+  readonly from: number
+  readonly to: number
+  readonly args: object
+}
+
+const PROTO_FILE = fileURLToPath(new URL('../raft.proto', import.meta.url))
+const proto = grpc.loadPackageDefinition(
+  loadSync(PROTO_FILE, { longs: Number, defaults: true }),
+)
+const { Raft, Transport } = proto.raft as grpc.GrpcObject
+const { service: RaftService } = Raft as grpc.ServiceClientConstructor
+export const TransportService = Transport as grpc.ServiceClientConstructor
+const DEFINITIONS = RaftService as Record<Method, grpc.MethodDefinition<object, object>>
+
+/** The limit for terms and indexes. Above 2^53, adding 1 to a number has no effect. */
+const MAX_NUMBER = 2 ** 52
+
+export function toParcel({ id, method, kind, args }: Message): Parcel {
+  const type = kind === 'request' ? 'request' : 'response'
+  const message = 'data' in args ? { ...args, checksum: checksumOf(args) } : args
+  return { id, method, bytes: DEFINITIONS[method][`${type}Serialize`](message) }
+}
+
+/** The checksum of a snapshot chunk. */
+function checksumOf(message: object): number {
+  return crc32((message as InstallSnapshotArgs).data)
+}
+
+/** Decodes and validates a message. @returns it, or a string that says what's wrong. */
+export function decodeMessage(
+  method: Method,
+  type: 'request' | 'response',
+  bytes: Uint8Array,
+): object | string {
+  const definition = DEFINITIONS[method]
+  if (!definition) return `unknown RPC ${method}`
+  try {
+    const message = definition[`${type}Deserialize`](Buffer.from(bytes))
+    if ('checksum' in message && message.checksum !== checksumOf(message)) {
+      return 'its data does not match its checksum'
+    }
+    return faultOf(message) ?? ('entries' in message ? withCommands(message) : message)
+  } catch (error) {
+    return `cannot decode the ${method} ${type}: ${(error as Error).message}`
+  }
+}
+
+/** Protobuf has no null, so restore `command: null` in entries without a command. */
+function withCommands(message: object): object {
+  const { entries } = message as AppendEntriesArgs
+  if (entries.every(isWhole)) return message
+  const whole = entries.map(({ term, command = null, configuration }) => {
+    return configuration ? { term, command, configuration } : { term, command }
+  })
+  return { ...message, entries: whole }
+}
+
+function isWhole({ command, configuration }: LogEntry): boolean {
+  return command !== undefined && configuration === undefined
+}
+
+/** Returns an error message if any number is too large, and null otherwise. */
+function faultOf(message: object): string | null {
+  for (const [name, value] of Object.entries(message)) {
+    if (typeof value === 'number' && value > MAX_NUMBER) {
+      return `${name} is too large: ${value} (limit ${MAX_NUMBER})`
+    }
+    const parts: object[] = Array.isArray(value) ? value : []
+    for (const part of parts) {
+      const fault = faultOf(part)
+      if (fault) return fault
+    }
+  }
+  return null
+}

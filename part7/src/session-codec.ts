@@ -1,0 +1,62 @@
+/** Client requests as they appear in the log: their types, encoding and fingerprint. */
+import type { Operation } from './kv.ts'
+
+/** Identifies an operation by client ID and sequence number, across all its retries. */
+export type OperationNumber = readonly [
+  client: number,
+  /** The sequence number, starting at 1. */
+  serial: number,
+  /** The client has received the responses up to this sequence number. */
+  acknowledged: number,
+]
+
+export type Change = Exclude<Operation, { op: 'get' | 'list' }>
+
+/** The requests that go through the log. */
+export type Request =
+  | (Change & { readonly session?: OperationNumber | undefined })
+  /** Opens a session. The client ID is this entry's index, which is unique. */
+  | { readonly op: 'register' }
+  /** A keep-alive, which only stops the session from expiring. */
+  | { readonly op: 'keep'; readonly client: number }
+
+/** A request as stored in the log. */
+export type Entry = Request & {
+  /** A timestamp: ms since the leader's election, on its clock. Only in some entries. */
+  readonly elapsed?: number
+}
+
+/** Encodes an entry as a log command. */
+export function toCommand(entry: Entry): string {
+  return JSON.stringify(entry)
+}
+
+/**
+ * Decodes a log command. Logs written by early versions store `session` as an object.
+ */
+export function toEntry(command: string): Entry {
+  const entry = JSON.parse(command)
+  if (!entry.session || Array.isArray(entry.session)) return entry
+  const { client, serial, acknowledged = 0 } = entry.session
+  return { ...entry, session: [client, serial, acknowledged] }
+}
+
+/** Hashes an operation, to detect a sequence number that is reused for another one. */
+export function printOf(change: Change): number {
+  const { op, key, if: condition } = change
+  const hash = hashOf(key, hashOf(op, FIRST))
+  const more = 'value' in change ? hashOf(change.value, hash) : hash
+  return condition ? hashOf(JSON.stringify(condition), more) : more
+}
+
+/** FNV-1a: simple, fast and portable. Ends with a separator that no string contains. */
+function hashOf(text: string, before: number): number {
+  let hash = before
+  for (let at = 0; at < text.length; at += 1) {
+    hash = Math.imul(hash ^ text.charCodeAt(at), PRIME)
+  }
+  return Math.imul(hash ^ 0x10000, PRIME) >>> 0
+}
+
+const FIRST = 0x811c9dc5
+const PRIME = 0x01000193
