@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { readSettings } from '../src/harness/settings.ts'
 
-test('without variables, or with empty ones, tests run silently in virtual time', () => {
+test('with unset or empty variables, tests run silently in virtual time', () => {
   const defaults = {
     seed: null,
     seeds: 10,
@@ -45,7 +45,7 @@ test.each([
   ['RAFT_SEED', ' 7', 'a whole number'],
   ['RAFT_SEEDS', '0', 'a whole number from 1 to 4294967295'],
   ['RAFT_NETWORK', 'tcp', '"simulated" or "grpc"'],
-])('%s=%s is an error that says what it can be', (name, value, what) => {
+])('%s=%s is rejected with the valid values', (name, value, what) => {
   expect(() => readSettings({ [name]: value })).toThrow(
     `${name} is "${value}"; it must be`,
   )

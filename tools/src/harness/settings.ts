@@ -1,30 +1,30 @@
 import { parseWholeNumber, wholeNumbersFrom } from '../cli/numbers.ts'
 
 /**
- * The settings for a run of the tests, from environment variables; `dotest.sh` sets them
- * from its options.
+ * Test run settings, read from environment variables. `dotest.sh` sets them from its
+ * flags.
  */
 export interface Settings {
   /** RAFT_SEED: every scenario runs once, with this seed. */
   readonly seed: number | null
-  /** RAFT_SEEDS: every scenario runs over this many seeds, from 1 on. */
+  /** RAFT_SEEDS: every scenario runs with this many seeds, starting at 1. */
   readonly seeds: number
-  /** RAFT_NETWORK: in virtual time, or in real time over real sockets. */
+  /** RAFT_NETWORK: simulated in virtual time, or real sockets in real time. */
   readonly network: 'simulated' | 'grpc'
-  /** RAFT_LOG: the file to append the test log to; silent without one. */
+  /** RAFT_LOG: the file to append the test log to. Without it, nothing is logged. */
   readonly logFile: string | null
-  /** RAFT_UNRELIABLE_RPC: one call in ten is lost, one in ten is late by 75 ms. */
+  /** RAFT_UNRELIABLE_RPC: 10% of calls are lost, and 10% are delayed by 75 ms. */
   readonly unreliableRpc: boolean
-  /** RAFT_FORCE_MORE_REELECTION: one election timeout in three is the shortest. */
+  /** RAFT_FORCE_MORE_REELECTION: a third of all election timeouts are the minimum. */
   readonly forceMoreReelections: boolean
 }
 
 const DEFAULT_SEEDS = 10
 
-/** The annotations by which a test over many seeds reports its progress. */
+/** The annotation type that a multi-seed test uses to report progress. */
 export const SEEDS_DONE = 'seeds done'
 
-/** @throws when a variable has an invalid value; the message names the valid ones. */
+/** @throws if a variable has an invalid value. The message lists the valid ones. */
 export function readSettings(
   env: Readonly<Record<string, string | undefined>>,
 ): Settings {

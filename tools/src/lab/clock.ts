@@ -1,6 +1,6 @@
 import TinyQueue from 'tinyqueue'
 
-/** Time on a server's clock, in ms. */
+/** A server's source of time and timers, in ms. */
 export interface Clock {
   now(): number
   setTimeout(callback: () => void, ms: number): unknown
@@ -9,14 +9,14 @@ export interface Clock {
 
 interface Timer {
   readonly time: number
-  /** Orders the timers of one instant: first set, first called. */
+  /** Breaks ties: timers due at the same instant fire in the order they were set. */
   readonly order: number
   callback: (() => void) | null
 }
 
 /**
- * Time that passes only when nothing is left to do at the present instant: an hour costs
- * only the work of its events. It starts at 0.
+ * A discrete-event clock that starts at 0. It jumps straight to the next timer, so a
+ * simulated hour costs only the work of its events.
  */
 export class VirtualClock implements Clock {
   private time = 0
@@ -32,7 +32,7 @@ export class VirtualClock implements Clock {
 
   setTimeout(callback: () => void, ms: number): Timer {
     this.timersSet += 1
-    // Whole microseconds: fine enough for everything here, and readable in a log.
+    // Round to microseconds, which is precise enough and keeps logs readable.
     const time = Math.round((this.time + ms) * 1000) / 1000
     const timer = { time, order: this.timersSet, callback }
     this.timers.push(timer)
@@ -43,12 +43,12 @@ export class VirtualClock implements Clock {
     if (timer) (timer as Timer).callback = null
   }
 
-  /** Lets `ms` pass, with all events that are due in that time. */
+  /** Advances by `ms`, firing every timer that comes due. */
   advance(ms: number): void {
     this.advanceTo(this.time + ms)
   }
 
-  /** The same up to a given time: exactly, however many steps lead there. */
+  /** Advances to an absolute time, which avoids accumulating rounding errors. */
   advanceTo(end: number): void {
     while (this.step(end));
     this.time = end
@@ -73,12 +73,13 @@ interface RealTimer {
   cancel(): void
 }
 
-/** The machine's own time: ms since the epoch, with fractions. */
+/** Wall-clock time, in fractional ms since the epoch. */
 export const realClock: Clock = {
   now: () => performance.timeOrigin + performance.now(),
   setTimeout(callback, ms): RealTimer {
     if (ms === 0) {
-      // "As soon as this turn is over"; Node would turn 0 ms into 1 ms.
+      // Node rounds a 0 ms timeout up to 1 ms, but we want the end of this event loop
+      // turn.
       const immediate = setImmediate(callback)
       return { cancel: () => clearImmediate(immediate) }
     }

@@ -1,30 +1,30 @@
 /**
- * Costs: how much simulated time bytes and work take. They take none, until a link, a
- * machine or a disk is made slow.
+ * Models how much simulated time messages, processing and disk writes take. Everything
+ * is instantaneous until a fault slows down a link, a machine or a disk.
  */
 import type { Rpc } from '../testlog/event.ts'
 import type { Clock } from './clock.ts'
 
 /**
- * How the servers of a part communicate, which decides how a slow link affects them.
+ * How a part's servers communicate, which determines how a slow link affects them.
  *
- * 'calls', parts 1 and 2: each message is a call of its own. All calls in transit share
- * the link, and one that has not arrived by its deadline is given up.
+ * 'calls' (parts 1 and 2): each message is a separate RPC. All calls in flight share the
+ * link's bandwidth, and a call that misses its deadline is dropped.
  *
- * 'stream', part 3 on: entries go one message after the other, and are never given up.
- * Short and urgent messages overtake them between two pieces, as in the part's server.ts
- * and stream.ts: votes, replies, and heartbeats that do not follow on entries which
- * still wait; those would find a hole.
+ * 'stream' (part 3 onward): entries are sent in order and never time out. As in the
+ * part's server.ts and stream.ts, short urgent messages can cut in between two chunks.
+ * These are votes, replies, and heartbeats that don't depend on queued entries (one that
+ * did would find a gap in the follower's log).
  */
 export type Transport = 'calls' | 'stream'
 
-/** The deadline of a call in parts 1 and 2, from their server.ts. */
+/** The RPC deadline in parts 1 and 2; matches their server.ts. */
 const CALL_DEADLINE_MS = 500
 
-/** How long each piece of a long message takes. */
+/** How long each chunk of a large message occupies the link. */
 const PIECE_MS = 10
 
-/** A message that waits for its turn on a slow link. */
+/** A message to send over a slow link. */
 interface Freight {
   readonly rpc: Rpc
   /** The bytes that have not been sent yet. */
@@ -33,12 +33,12 @@ interface Freight {
   readonly giveUp: (reason: string) => void
 }
 
-/** One direction of a link with a limited throughput. */
+/** One direction of a link with limited bandwidth. */
 export class SlowLink {
   bytesPerSecond: number
   private readonly clock: Clock
   private readonly transport: Transport
-  /** In the order of their arrival; `urgent` goes first. */
+  /** Two FIFO queues; `urgent` has priority. */
   private urgent: Waiting[] = []
   private waiting: Waiting[] = []
   private timer: unknown = null
@@ -57,7 +57,7 @@ export class SlowLink {
     return Math.round(this.waiting.reduce((sum, { bytes }) => sum + bytes, 0))
   }
 
-  /** The waiting bytes of messages that were sent in a term. */
+  /** The queued bytes of messages that were sent in `term`. */
   bytesOf(term: number): number {
     const ofTerm = this.waiting.filter(({ rpc }) => rpc.args.term === term)
     return Math.round(ofTerm.reduce((sum, { bytes }) => sum + bytes, 0))
@@ -73,14 +73,14 @@ export class SlowLink {
     if (this.timer === null) this.sendPiece()
   }
 
-  /** Ends the slowness: waiting messages leave at once. */
+  /** Lifts the bandwidth limit, so that all queued messages leave immediately. */
   open(): void {
     const all = [...this.urgent, ...this.waiting]
     this.clear()
     for (const { depart } of all) depart()
   }
 
-  /** The sender has crashed, and its waiting messages are lost. */
+  /** Drops all queued messages, because the sender has crashed. */
   clear(): void {
     this.clock.clearTimeout(this.timer)
     this.timer = null
@@ -123,40 +123,40 @@ export class SlowLink {
     const late = this.waiting.filter(({ since }) => since < latest)
     if (late.length === 0) return
     this.waiting = this.waiting.filter(({ since }) => since >= latest)
-    for (const { giveUp } of late) giveUp('not through in time')
+    for (const { giveUp } of late) giveUp('deadline exceeded')
   }
 }
 
-/** A piece of a snapshot, which comes before all entries. */
+/** Snapshot chunks precede all entries in log order. */
 function isPiece(args: Rpc['args']): boolean {
   return args.offset !== undefined
 }
 
 interface Waiting extends Freight {
-  /** In ms: the beginning of the wait. */
+  /** When the message was queued, in ms. */
   readonly since: number
 }
 
-/** The speed of a machine; a missing value means that this work takes no time. */
+/** A machine's processing speed. Work is instantaneous if its rate is omitted. */
 export interface MachineSpeed {
-  /** Of messages, read or written. */
+  /** Message bytes encoded or decoded. */
   readonly bytesPerSecond?: number
-  /** Taken from a message, or applied. */
+  /** Entries received or applied. */
   readonly entriesPerSecond?: number
 }
 
 export interface DiskSpeed {
   readonly bytesPerSecond?: number
-  /** How long a sync takes. */
+  /** The latency of one fsync. */
   readonly syncMs?: number
 }
 
-/** How long work takes on one server's machine and disk, in ms. It outlives crashes. */
+/** How long work takes on one server's CPU and disk, in ms. Survives crashes. */
 export class Costs {
   machine: MachineSpeed | null = null
   disk: DiskSpeed | null = null
 
-  /** For reading or writing a message. */
+  /** The time to encode or decode a message. */
   ofMessage(rpc: Rpc): number {
     return this.machine ? this.ofHandling(jsonLength(rpc.args), entriesIn(rpc)) : 0
   }
@@ -167,8 +167,8 @@ export class Costs {
   }
 
   /**
-   * For a call of a storage's method, by its arguments, and by whether it waits for the
-   * disk. Positions of entries take no room: only the entries do.
+   * The time for a storage call, given its arguments and whether it waits for an fsync.
+   * If it saves entries, only they count toward the size, not their indexes.
    */
   ofSaving(args: readonly unknown[], isSync: boolean): number {
     if (!this.disk) return 0
@@ -194,11 +194,11 @@ function entriesIn({ args }: Rpc): number {
   return Array.isArray(args.entries) ? args.entries.length : 0
 }
 
-/** The length of JSON.stringify's result, if nothing must be escaped. */
+/** The length of `JSON.stringify(value)`, assuming that nothing needs escaping. */
 export function jsonLength(value: unknown): number {
   if (typeof value === 'string') return value.length + 2
   if (typeof value !== 'object' || value === null) return String(value).length
-  // The characters around and between values: brackets, commas, keys with their quotes.
+  // Count the punctuation too: brackets, commas, and quoted keys.
   let length = 1
   if (Array.isArray(value)) {
     for (const item of value) length += jsonLength(item) + 1

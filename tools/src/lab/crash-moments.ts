@@ -3,18 +3,17 @@ import { mark } from './reached.ts'
 import type { Entry, View } from './view.ts'
 
 /**
- * When a crash strikes, once its time has come: at once; in the server's next event that
- * gives a vote, or changes the log; as soon as its next snapshot is durable; or around
- * its `count`th write to storage from then on.
+ * When an armed crash fires: immediately, after the server's next vote or log change, as
+ * soon as its next snapshot is durable, or around its `count`th storage write from now.
  */
 export type CrashMoment =
   | { readonly on: 'time' | 'vote' | 'append' | 'snapshot' }
   | { readonly on: 'write'; readonly count: number }
 
-/** A crash that waits for its moment. */
+/** A crash that is waiting for its trigger. */
 interface ArmedCrash {
   readonly moment: CrashMoment
-  /** Called when it has struck. */
+  /** Called after the crash. */
   readonly onStrike: () => void
   /** The server's state when the crash was armed. */
   readonly term: number
@@ -29,7 +28,7 @@ const afterSnapshot = mark(
   (part) => 'InstallSnapshot' in part.rpcs,
 )
 
-/** The crashes of a world that wait for their moments. */
+/** Tracks the armed crashes in a simulation. */
 export class CrashMoments {
   private readonly armed = new Map<number, ArmedCrash>()
   private readonly crash: (id: number) => void
@@ -38,7 +37,7 @@ export class CrashMoments {
     this.crash = crash
   }
 
-  /** Only one crash waits for a server at a time: the last one requested. */
+  /** Arms a crash, replacing any that is already armed for this server. */
   arm(id: number, view: View, moment: CrashMoment, onStrike: () => void): void {
     const { term, votedFor: vote } = view
     const lastEntry = view.entryAt(view.lastIndex)
@@ -47,7 +46,7 @@ export class CrashMoments {
     if (moment.on === 'time') this.crash(id)
   }
 
-  /** Cancels all waiting crashes. */
+  /** Cancels all armed crashes. */
   disarm(): void {
     this.armed.clear()
   }
@@ -55,8 +54,8 @@ export class CrashMoments {
   /**
    * Called before and after each write.
    *
-   * @param done a description of the write; null before it.
-   * @throws PowerFailure when a crash waited for this write.
+   * @param completedWrite the storage method that just returned; null before a write.
+   * @throws PowerFailure if this write triggers a crash.
    */
   atWrite(id: number, done: string | null): void {
     const armed = this.armed.get(id)
@@ -72,7 +71,7 @@ export class CrashMoments {
     if (armed && hasCome(armed, view)) this.crash(id)
   }
 
-  /** The machine has lost power, for whatever reason. */
+  /** Records that the machine lost power, whatever the cause. */
   struck(id: number): void {
     const armed = this.armed.get(id)
     this.armed.delete(id)

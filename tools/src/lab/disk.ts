@@ -9,9 +9,9 @@ interface WritesClass {
 const classes = new WeakMap<object, WritesClass>()
 
 /**
- * Wraps a storage for a server of the world. All of its methods are writes, except those
- * that load or open something; `before` and `after` are called around each write. A file
- * that it begins is wrapped in the same way.
+ * Wraps a storage backend so that `before` and `after` run around each write. Every
+ * method counts as a write except `load*` and `open*`. The writer that a `begin*` method
+ * returns is wrapped too.
  */
 export function withWrites<S extends object>(
   storage: S,
@@ -25,8 +25,8 @@ export function withWrites<S extends object>(
 }
 
 /**
- * One class for all storages of a kind. If methods are added to an object one by one, V8
- * keeps it until it collects old garbage, and with it the whole world.
+ * Creates one wrapper class per storage class. If we added methods to each instance, V8
+ * would retain the instance, and with it the whole simulation, until a major GC.
  */
 function makeWritesClass(first: object): WritesClass {
   class Writes {
@@ -42,7 +42,7 @@ function makeWritesClass(first: object): WritesClass {
   }
   const define = (name: string, property: PropertyDescriptor & ThisType<Writes>) =>
     Object.defineProperty(Writes.prototype, name, property)
-  // Its other properties are passed on unchanged.
+  // Forward data properties unchanged.
   for (const name of Object.keys(first)) {
     define(name, {
       get() {

@@ -1,21 +1,21 @@
 import type { HistoryRow } from '../histories/rows.ts'
 import type { AppliedEntry } from './view.ts'
 
-/** A client's request or its answer, as fields of a row. */
+/** The fields of a history row that describe a client's request or its response. */
 export type Asked = Pick<HistoryRow, 'f' | 'key' | 'value' | 'if' | 'stale'>
 export type Answered = Pick<
   HistoryRow,
   'value' | 'held' | 'version' | 'previous' | 'stale' | 'server' | 'life'
 >
 
-/** The clients' operations, one row after the other. */
+/** The Jepsen-style history of all client operations. */
 export class ClientHistory {
   readonly rows: HistoryRow[] = []
   private processes = 0
   private readonly idle = new Map<number, number[]>()
 
   /**
-   * A client sends a request, perhaps while it waits for another answer.
+   * Records a request. The client may have other requests in flight.
    *
    * @returns a function to call once with the outcome.
    */
@@ -54,17 +54,17 @@ export class History {
     this.everApplied.set(entry.index, entry)
   }
 
-  /** A server begins a new life, and its state machine with it. */
+  /** A restarted server begins with an empty state machine. */
   noteRestart(id: number): void {
     this.applied.delete(id)
   }
 
-  /** The entries that a server applied in this life, in order. */
+  /** The entries that a server has applied since it last started, in order. */
   appliedBy(id: number): readonly AppliedEntry[] {
     return this.applied.get(id) ?? []
   }
 
-  /** The entries up to an index that a server has from a snapshot, in order. */
+  /** The entries up to `lastIndex` that a server got through a snapshot, in order. */
   broughtTo(id: number, lastIndex: number): readonly AppliedEntry[] {
     const own = new Set(this.appliedBy(id).map(({ index }) => index))
     const others = [...this.everApplied.values()].filter(({ index }) => {

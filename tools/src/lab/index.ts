@@ -1,4 +1,4 @@
-/** The laboratory: a world in which a cluster can be run, broken, and looked at. */
+/** The deterministic simulator: runs a cluster, injects faults and checks invariants. */
 
 export type { HistoryRow } from '../histories/rows.ts'
 export type { Rpc } from '../testlog/event.ts'

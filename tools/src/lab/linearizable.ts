@@ -3,9 +3,9 @@ import type { CheckedHistory } from '../histories/picture.ts'
 import { checkHistory, type HistoryRow, historyOf } from '../histories/rows.ts'
 import { InvariantViolation } from './rules/rule.ts'
 
-/** The clients' answers cannot come from one server, or no explanation was found. */
+/** The client history is not linearizable, or the checker could not decide. */
 export class HistoryViolation extends InvariantViolation {
-  /** For a picture. */
+  /** The checker's input and result, for drawing a diagram. */
   readonly checked: CheckedHistory
 
   constructor(invariant: string, explanation: string, checked: CheckedHistory) {
@@ -14,7 +14,7 @@ export class HistoryViolation extends InvariantViolation {
   }
 }
 
-/** @throws HistoryViolation when no explanation of the clients' answers was found. */
+/** @throws HistoryViolation unless the checker finds a linearization. */
 export function mustBeLinearizable(rows: readonly HistoryRow[]): void {
   if (rows.length === 0) return
   const history = historyOf(rows)
@@ -25,7 +25,7 @@ export function mustBeLinearizable(rows: readonly HistoryRow[]): void {
   if (found.fault) throw new HistoryViolation(found.fault.rule, reasons, checked)
   const why =
     found.verdict === 'unknown'
-      ? `unknown whether the history is linearizable: not enough ${found.reason}`
-      : `no order of the operations explains every answer\n${reasons}`
+      ? `could not decide whether the history is linearizable: not enough ${found.reason}`
+      : `no order of the operations explains every response\n${reasons}`
   throw new HistoryViolation('Linearizability', why, checked)
 }

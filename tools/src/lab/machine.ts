@@ -1,6 +1,6 @@
 import type { Clock } from './clock.ts'
 
-/** Thrown in the middle of a server's work: its machine loses power at that instruction. */
+/** Thrown from inside a server's code to cut its machine's power at that exact point. */
 export class PowerFailure extends Error {}
 
 interface MachineTimer {
@@ -9,17 +9,17 @@ interface MachineTimer {
 }
 
 /**
- * The machine a server runs on, for one life of that server. All of the server's events
- * go through `run`, so the machine can hold them back (a pause) or end them (a crash).
+ * The machine that one incarnation of a server runs on. All of the server's events go
+ * through `run`, so the machine can defer them (a pause) or discard them (a crash).
  */
 export class Machine {
   crashed = false
   private paused = false
   private held: (() => void)[] = []
-  /** When its present work will be done, in the world's time. */
+  /** When the current work finishes, in global time. */
   private freeAt = 0
   private clockRate = 1
-  /** When the clock took its present rate: in the world's time, and in its own. */
+  /** When the clock rate last changed, in global and in local time. */
   private rateSince = { world: 0, own: 0 }
 
   private readonly worldClock: Clock
@@ -28,7 +28,7 @@ export class Machine {
 
   constructor(options: {
     readonly clock: Clock
-    /** Called after everything that happens on the machine. */
+    /** Called after every event on the machine. */
     readonly afterEvent: () => void
     readonly onPowerFailure: () => void
   }) {
@@ -37,14 +37,14 @@ export class Machine {
     this.onPowerFailure = options.onPowerFailure
   }
 
-  /** The server's clock: for the server, it stands still while the machine is paused. */
+  /** The server's local clock. Its timers don't fire while the machine is paused. */
   readonly clock: Clock = {
     now: () => {
       const { world, own } = this.rateSince
       return own + (this.worldClock.now() - world) * this.clockRate
     },
     setTimeout: (callback, ms) => {
-      // A timer that is due while the machine is paused can still be cleared.
+      // A timer that comes due during a pause can still be cleared.
       const timer: MachineTimer = { callback, worldTimer: null }
       const fire = () => this.run(() => timer.callback?.())
       timer.worldTimer = this.worldClock.setTimeout(fire, ms / this.clockRate)
@@ -58,7 +58,7 @@ export class Machine {
     },
   }
 
-  /** One event in the server's life. */
+  /** Runs an event now, or defers it if the machine is paused or busy. */
   run(event: () => void): void {
     if (this.isReady && this.held.length === 0) this.handle(event)
     else if (!this.crashed) this.held.push(event)
@@ -73,25 +73,25 @@ export class Machine {
       return
     }
     this.afterEvent()
-    // The messages of an event leave before the next event begins.
+    // An event's messages are sent before the next event starts.
     if (this.isBusy) this.whenFree(() => this.handleHeld())
   }
 
-  /** Changes the speed of the machine's clock: 2 is twice as fast as the world's. */
+  /** Sets the local clock's speed: at 2, it runs twice as fast as global time. */
   setClockRate(rate: number): void {
     this.rateSince = { world: this.worldClock.now(), own: this.clock.now() }
     this.clockRate = rate
   }
 
-  /** Called in an event: keeps the machine busy for a time. New events wait. */
+  /** Keeps the machine busy for `ms`, deferring new events. Call it during an event. */
   work(ms: number): void {
     if (ms === 0) return
     const startsAt = Math.max(this.freeAt, this.worldClock.now())
-    // Whole microseconds, like the world's time.
+    // Round to microseconds, as the virtual clock does.
     this.freeAt = Math.ceil((startsAt + ms) * 1000) / 1000
   }
 
-  /** Calls `act` at the end of the present work; never if the machine crashes first. */
+  /** Calls `action` when the current work finishes, unless the machine crashes first. */
   afterWork(act: () => void): void {
     if (this.isBusy) this.whenFree(act)
     else act()
@@ -124,7 +124,7 @@ export class Machine {
     this.paused = true
   }
 
-  /** Events during the pause are handled at once, in order: timers, and messages. */
+  /** Resumes, and runs the timers and messages deferred during the pause, in order. */
   resume(): void {
     this.paused = false
     this.handleHeld()

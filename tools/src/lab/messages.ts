@@ -9,17 +9,17 @@ import { mark } from './reached.ts'
 type Args = Rpc['args']
 type OnReply = (reply: unknown) => void
 
-/** A server or a client, as far as messages reach it, for one life. */
+/** One incarnation of a server or client, as an endpoint for messages. */
 export interface Node {
   readonly machine: Machine
   readonly costs: Costs
   /**
-   * Takes a request. The answer is the returned value, or that of a returned promise; or
-   * it is given to `onReply`, now or later. Undefined is no answer.
+   * Handles a request. The handler can return its reply, return a promise of it, or pass
+   * it to `onReply` now or later. Returning undefined sends no reply.
    */
   take(method: string, args: unknown, onReply: OnReply): unknown
   trace(event: string, message: string, fields: object): void
-  /** The number of promised answers that are still open. */
+  /** The number of promised replies that are still pending. */
   promised: number
 }
 
@@ -28,7 +28,7 @@ const fromAnEarlierLife = mark(
   (part: Part) => part.storage !== undefined,
 )
 
-/** Carries requests from node to node, whatever their method, and the answers back. */
+/** Routes requests of any RPC method between nodes, and routes the replies back. */
 export class Messages {
   private readonly network: Network
   private readonly logger: Logger
@@ -41,13 +41,13 @@ export class Messages {
   constructor(options: {
     readonly network: Network
     readonly logger: Logger
-    /** The present life of a node. */
+    /** Looks up a node's current incarnation. */
     readonly node: (id: number) => Node
     /** Called for each message sent, even if it is lost. */
     readonly onSend: ((rpc: Rpc) => void) | undefined
-    /** Called when a node has promised an answer. */
+    /** Called when a handler returns a promise. */
     readonly onPromise: () => void
-    /** Whether a connection delivers a message once, even if the network repeats it. */
+    /** Whether a message's connection filters out duplicates made by the network. */
     readonly isOnce: (rpc: Rpc) => boolean
   }) {
     this.network = options.network
@@ -58,7 +58,7 @@ export class Messages {
     this.isOnce = options.isOnce
   }
 
-  /** Asks another node; `onReply` is called later: once, more often, or never. */
+  /** Sends a request. `onReply` is called later, possibly more than once or never. */
   call(from: number, to: number, method: string, args: Args, onReply: OnReply): void {
     const { machine } = this.node(from)
     this.sent += 1
@@ -87,7 +87,7 @@ export class Messages {
     this.trace(from, 'send', response)
     this.carry(response, (reply) => {
       if (asker.crashed) {
-        // The node has restarted, and no longer knows about its request.
+        // The caller has crashed since, and no longer knows about this request.
         fromAnEarlierLife()
         return
       }
@@ -96,7 +96,7 @@ export class Messages {
     })
   }
 
-  /** Carries a message, and delivers it when the receiver's machine is free. */
+  /** Sends a message, and delivers it once the receiver's machine is free. */
   carry(rpc: Rpc, arrive: (args: Args) => void): void {
     this.onSend(rpc)
     const { machine, costs } = this.node(rpc.from)
@@ -108,7 +108,7 @@ export class Messages {
     }
   }
 
-  /** A message is lost, and its sender logs that. */
+  /** Logs a dropped message at its sender. */
   noteDrop(rpc: Rpc, reason: string): void {
     this.trace(rpc.from, 'drop', rpc, reason)
   }
@@ -126,7 +126,7 @@ export class Messages {
     })
   }
 
-  /** A promised answer is sent in an event of its own. */
+  /** Sends a promised reply in a separate event. */
   private async keep(node: Node, promise: Promise<unknown>, reply: OnReply) {
     node.promised += 1
     this.onPromise()
@@ -135,7 +135,7 @@ export class Messages {
     node.machine.run(() => reply(answer))
   }
 
-  /** Logs an event of a message, at the node where it happens. */
+  /** Logs a message event at the node where it happens. */
   private trace(id: number, event: MessageEvent, rpc: Rpc, reason?: string): void {
     if (!this.logger.isLevelEnabled('info')) return
     const fields = reason === undefined ? { rpc } : { rpc, reason }
@@ -147,8 +147,10 @@ type MessageEvent = 'send' | 'receive' | 'drop'
 
 function describe(event: MessageEvent, rpc: Rpc, reason = ''): string {
   const { method, kind, from, to } = rpc
-  const what = kind === 'request' ? method : `the answer to ${method}`
+  const what = kind === 'request' ? method : `${method} reply`
   if (event === 'receive') return `receives ${what} from ${from}`
   if (event === 'drop') return `${what} to ${to} is lost: ${reason}`
-  return kind === 'request' ? `sends ${method} to ${to}` : `answers ${method} of ${to}`
+  return kind === 'request'
+    ? `sends ${method} to ${to}`
+    : `replies to ${method} from ${to}`
 }

@@ -3,7 +3,9 @@ import type { Clock } from './clock.ts'
 import { jsonLength, SlowLink, type Transport } from './costs.ts'
 import { between, type Random } from './random.ts'
 
-/** The faults of an unreliable network: chances from 0 to 1, times in ms. */
+/**
+ * The faults of an unreliable network. Probabilities are from 0 to 1; times are in ms.
+ */
 export interface NetworkFaults {
   readonly loss: number
   readonly duplication: number
@@ -18,7 +20,7 @@ export const RELIABLE: NetworkFaults = {
   longDelayMs: [0, 0],
 }
 
-/** Long delays let messages overtake each other by more than an election timeout. */
+/** Long delays can reorder messages by more than an election timeout. */
 export const UNRELIABLE: NetworkFaults = {
   loss: 0.1,
   duplication: 0.1,
@@ -27,8 +29,8 @@ export const UNRELIABLE: NetworkFaults = {
 }
 
 /**
- * The effect of RAFT_UNRELIABLE_RPC, as in the Go original: one call in ten is lost, one
- * in ten late. A call is two messages.
+ * The effect of RAFT_UNRELIABLE_RPC, as in the Go original: 10% of calls are lost and
+ * 10% are delayed. A call is two messages, so each gets half the probability.
  */
 export const UNRELIABLE_RPC: NetworkFaults = {
   loss: 0.05,
@@ -37,14 +39,14 @@ export const UNRELIABLE_RPC: NetworkFaults = {
   longDelayMs: [75, 75],
 }
 
-/** The range of a message's latency in the simulated world. */
+/** The default range of simulated message latency. */
 const LATENCY_MS = [1, 5] as const
 
 type Arrive = (args: Rpc['args']) => void
 
 /**
- * The network between the servers. It carries every message, request or reply, in the
- * simulated world and over real sockets alike, and applies the faults to it.
+ * The network between the servers. Every request and reply passes through it, whether
+ * simulated or sent over real sockets, so this is where network faults are injected.
  */
 export class Network {
   faults = RELIABLE
@@ -70,17 +72,17 @@ export class Network {
     readonly random: Random
     /** False for real sockets, which have a latency of their own. */
     readonly simulated: boolean
-    /** The latency in the simulated world; 1 to 5 ms by default. */
+    /** The simulated latency; 1 to 5 ms by default. */
     readonly latencyMs?: readonly [min: number, max: number] | undefined
     /** The transport over slow links; 'calls' by default. */
     readonly transport?: Transport | undefined
     /**
-     * Leaves less to chance: how long a message takes, in ms, for each time that it arrives.
-     * Null leaves it to chance.
+     * Overrides a message's fate: returns one delay in ms per delivery, or null to
+     * choose at random.
      */
     readonly delaysOf?: ((rpc: Rpc) => readonly number[] | null) | undefined
     readonly onDrop: (rpc: Rpc, reason: string) => void
-    /** Called when a message leaves. It will arrive unless its link is cut before. */
+    /** Called when a message departs. It arrives unless its link is cut first. */
     readonly onTravel?: ((rpc: Rpc, delayMs: number) => void) | undefined
   }) {
     this.clock = options.clock
@@ -92,7 +94,7 @@ export class Network {
     this.onTravel = options.onTravel ?? (() => {})
   }
 
-  /** Cuts a server off from all others, or reconnects it. */
+  /** Isolates a server from all other nodes. */
   disconnect(id: number): void {
     this.disconnected.add(id)
   }
@@ -114,18 +116,18 @@ export class Network {
     this.cuts.delete(`${from}>${to}`)
   }
 
-  /** Separates groups from each other. A client is in none of them, and reaches all. */
+  /** Partitions the servers into groups. Clients are in no group and can reach all. */
   partition(groups: readonly (readonly number[])[]): void {
     this.groups = groups
   }
 
-  /** Undoes partitions and cut links; servers that were disconnected stay so. */
+  /** Removes partitions and restores cut links. Disconnected servers stay isolated. */
   heal(): void {
     this.groups = null
     this.cuts.clear()
   }
 
-  /** Limits the throughput in one direction of one link. */
+  /** Limits the bandwidth in one direction of one link. */
   slow(from: number, to: number, bytesPerSecond: number): void {
     const link = this.slowLink(from, to)
     if (link) link.bytesPerSecond = bytesPerSecond
@@ -135,7 +137,7 @@ export class Network {
     }
   }
 
-  /** Removes that limit. */
+  /** Removes a link's bandwidth limit. */
   fast(from: number, to: number): void {
     const link = this.slowLink(from, to)
     this.slowLinks.delete(`${from}>${to}`)
@@ -146,7 +148,7 @@ export class Network {
     return this.slowLinks.size > 0 ? this.slowLinks.get(`${from}>${to}`) : undefined
   }
 
-  /** Loses the requests of a server after the next `count` of them. */
+  /** Lets a server send `count` more requests, then drops the rest. */
   dropCallsAfter(id: number, count: number): void {
     this.callsLeft.set(id, count)
   }
@@ -155,14 +157,14 @@ export class Network {
     this.callsLeft.delete(id)
   }
 
-  /** A server has crashed, and the messages that had not left it are lost. */
+  /** Drops the messages that a crashed server still had queued. */
   forget(id: number): void {
     for (const [link, slow] of this.slowLinks) {
       if (link.startsWith(`${id}>`)) slow.clear()
     }
   }
 
-  /** Whether links lead from one server to another, even if one is disconnected. */
+  /** Whether the link is free of cuts and partitions. Ignores disconnected servers. */
   hasLink(from: number, to: number): boolean {
     if (this.cuts.size > 0 && this.cuts.has(`${from}>${to}`)) return false
     const { groups } = this
@@ -175,7 +177,7 @@ export class Network {
     return this.isConnected(from) && this.isConnected(to) && this.hasLink(from, to)
   }
 
-  /** Carries a message; `arrive` gets a copy of it once, more often, or never. */
+  /** Sends a message. `arrive` receives a copy zero or more times. */
   carry(rpc: Rpc, arrive: Arrive): void {
     const copy = copyOf(rpc.args)
     if (rpc.kind === 'request') this.requests += 1
@@ -211,7 +213,7 @@ export class Network {
     const [min, max] = late ? this.faults.longDelayMs : this.latencyMs
     const link = this.slowLink(rpc.from, rpc.to)
     const drawnMs = between(this.random, min, max)
-    // Messages that waited in line keep their order on the way.
+    // Messages on a stream stay in order.
     const delayMs = link?.keepsOrder && !late ? min : drawnMs
     const land = () => this.land(rpc, args, arrive)
     if (!link) this.depart(rpc, delayMs, land)
@@ -223,14 +225,14 @@ export class Network {
   }
 
   private land(rpc: Rpc, args: Rpc['args'], arrive: Arrive): void {
-    // Cutting a link also loses the messages that are on it.
+    // Cutting a link also drops the messages in flight on it.
     if (this.canReach(rpc.from, rpc.to)) arrive(args)
-    else this.onDrop(rpc, 'link cut on the way')
+    else this.onDrop(rpc, 'link cut in flight')
   }
 
   private depart(rpc: Rpc, delayMs: number, land: () => void): void {
     this.onTravel(rpc, delayMs)
-    // Without a simulated delay, a message takes only its socket's time.
+    // With no simulated delay, the only latency is the real socket's.
     if (delayMs === 0) land()
     else this.clock.setTimeout(land, delayMs)
   }
@@ -240,7 +242,9 @@ function isIn(groups: readonly (readonly number[])[], id: number): boolean {
   return groups.some((group) => group.includes(id))
 }
 
-/** Copies a message, which is plain data. Copies by spreading share one shape. */
+/**
+ * Deep-copies plain data. Spreading preserves the object's V8 shape, which is faster.
+ */
 export function copyOf<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return value
   if (Array.isArray(value)) return value.map(copyOf) as T

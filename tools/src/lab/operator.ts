@@ -3,7 +3,7 @@ import type { Machine } from './machine.ts'
 import type { ChangeOfMembers, Part, Server } from './part.ts'
 import { InvariantViolation } from './rules/rule.ts'
 
-/** The world around the cluster. */
+/** The parts of the simulation that the operator uses. */
 interface Cluster {
   readonly clock: Clock
   readonly part: Part
@@ -13,14 +13,14 @@ interface Cluster {
   sleep(ms: number): Promise<void>
 }
 
-/** How often to repeat a request for a change that is not settled. */
+/** The delay before retrying a change that is not settled. */
 const AGAIN_MS = 50
-/** A server that has not answered for so long may have crashed. */
+/** A server that doesn't respond within this time may have crashed. */
 const PATIENCE_MS = 100
 
 /**
- * An impatient person who changes the cluster: asks the apparent leader, for one change
- * after the other, and repeats each request until it is done, or refused for good.
+ * Simulates an impatient administrator. It sends membership changes to the apparent
+ * leader one at a time, and retries each until it is done or permanently rejected.
  */
 export class Operator {
   /** Whether any change was ever requested. */
@@ -42,20 +42,20 @@ export class Operator {
     this.goOn()
   }
 
-  /** Asks once: if it fails, the old leader stays, and that is fine. */
+  /** Requests a leadership transfer once. If it fails, the old leader simply stays. */
   handOver(to: number): void {
     this.atLeader((server) => this.world.part.members?.handOver(server, to))
   }
 
-  /** @throws InvariantViolation when a change is neither done nor refused. */
+  /** Waits for all changes. @throws InvariantViolation if one is still pending. */
   async end(limitMs: number): Promise<void> {
     const endsAt = this.world.clock.now() + limitMs
     while (this.isBusy) {
       if (this.world.clock.now() >= endsAt) {
         throw new InvariantViolation(
           'Availability',
-          `all servers and links are in order for ${limitMs / 1000} s, and this change ` +
-            `is neither done nor refused: ${JSON.stringify(this.wishes[0])}`,
+          `all servers and links have been healthy for ${limitMs / 1000} s, but this ` +
+            `membership change is still pending: ${JSON.stringify(this.wishes[0])}`,
         )
       }
       await this.world.sleep(AGAIN_MS)
@@ -75,7 +75,7 @@ export class Operator {
       isOver = true
       clock.clearTimeout(timer)
       this.wishes.shift()
-      // Otherwise another change has its turn, perhaps at another leader.
+      // Retry after the other changes, possibly on a different leader.
       if (!isSettled) this.wishes.push(wish)
       clock.setTimeout(() => this.goOn(), AGAIN_MS)
     }

@@ -8,144 +8,150 @@ import type { Rule } from './rules/rule.ts'
 import type { AppliedEntry, View } from './view.ts'
 
 /**
- * A part's description of itself in its test/lab.ts: all that the tests, the explorer,
- * the gallery, the playground and the benchmarks know about it.
+ * The adapter that each part exports from its test/lab.ts. It is all that the tests, the
+ * explorer, the bug gallery, the playground and the benchmarks know about the part.
  */
 export interface Part<S extends Server = Server> {
   /**
-   * The names of its RPCs, and of their methods: in a Peer, to send one, and in a
-   * server, to take one.
+   * Maps each RPC name to its method name, which is the same on a Peer (to send the RPC)
+   * and on a server (to handle it).
    */
   readonly rpcs: Readonly<Record<string, string>>
   /** How its servers communicate, which matters on slow links. */
   readonly transport: Transport
-  /** Makes a server, which begins to run with `start`. */
+  /** Creates a server. It does nothing until `start` is called. */
   readonly build: (surroundings: Surroundings) => S
   view(server: S): View
-  /** For parts that take commands. @returns the entry's index, or null. */
+  /** For parts that accept commands. @returns the entry's index, or null. */
   submit?(server: S, command: string): number | null
-  /** For parts with snapshots: begins one, if there is anything new. */
+  /** For parts with snapshots: starts one if anything has changed since the last. */
   takeSnapshot?(server: S): void
   /** For parts that serve clients. */
   readonly clients?: ClientsOfPart
-  /** For parts that can answer reads under a lease: how far clocks may be wrong. */
+  /** For parts with lease reads: the maximum clock drift that they tolerate. */
   readonly leases?: { readonly maxDrift: number }
-  /** For parts whose clusters change. */
+  /** For parts with membership changes. */
   readonly members?: MembersOfPart<S>
   /** For parts that survive crashes. */
   readonly storage?: StorageOfPart
-  /** Rules of this part, in addition to those of the laboratory. */
+  /** The part's own invariants, checked along with the simulator's. */
   readonly rules?: readonly Rule[]
 }
 
-/** The methods that servers of all parts have. */
+/** The methods that every part's server has. */
 export interface Server {
   start(): void
   stop(): void
   trace(event: string, message: string, fields?: object): void
 }
 
-/** What a server gets from the world: the options that its constructor needs. */
+/** The dependencies that the simulator injects into a server's constructor. */
 export interface Surroundings {
   readonly id: number
-  /** The original servers, in the part's own type: made from its `rpcs`. */
+  /** The other servers, as the part's own peer type. Generated from `rpcs`. */
   readonly peers: readonly never[]
-  /** The ids of the original members; empty for a server that joins later. */
+  /** The IDs of the initial members; empty for a server that joins later. */
   readonly members: readonly number[]
-  /** Any other server, if the cluster can change. */
+  /** Creates a peer for any server, for parts with membership changes. */
   readonly peerTo: (id: number) => never
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
   readonly timing?: Timing
-  /** Whether reads are answered under a lease. */
+  /** Whether to serve reads under a leader lease. */
   readonly lease?: boolean
-  /** Takes committed entries. */
+  /** Receives committed entries. */
   readonly apply: (entry: AppliedEntry) => void
-  /** A client was told that this entry is not and never will be carried out. */
+  /**
+   * Reports that a client was told this entry has not been and will never be applied.
+   */
   readonly denied: (index: number, term: number) => void
-  /** In the part's own type: the result of `storage`, with the world's faults. */
+  /** The part's own storage type, wrapped for fault injection. */
   readonly storage: never
 }
 
-/** A person's request for a change to the cluster, by the ids of servers. */
+/** An operator's request to add or remove a server, by ID. */
 export type ChangeOfMembers = { readonly add: number } | { readonly remove: number }
 
 interface MembersOfPart<S> {
   /**
-   * Asks a server for a change.
+   * Asks a server for a membership change.
    *
-   * @param onAnswer gets whether the request is settled: it is done, or refused for
-   * good. It is called at once, later, or never.
+   * @param onResult receives whether the request is settled, that is, done or
+   * permanently rejected. It may be called immediately, later or never.
    */
   change(
     server: S,
     change: ChangeOfMembers,
     onAnswer: (isSettled: boolean) => void,
   ): void
-  /** Asks a leader to let another server lead. */
+  /** Asks a leader to transfer leadership. */
   handOver(server: S, to: number): void
 }
 
 interface ClientsOfPart {
-  /** The names of the clients' requests, and the server's methods that take them. */
+  /** Maps each client RPC name to the server method that handles it. */
   readonly rpcs: Readonly<Record<string, string>>
-  /** The requests that may arrive twice; for others, a connection prevents that. */
+  /** The RPCs that may be delivered twice. The connection deduplicates the others. */
   readonly mayRepeat?: readonly string[]
-  /** Draws a random operation of a client, as plain data; if it writes, then `value`. */
+  /** Generates a random client operation as plain data. A write stores `value`. */
   draw(random: Random, key: string, value: string): object
-  /** The same for reads of other kinds: of many keys, or of one server's state. */
+  /**
+   * Generates another kind of read: a multi-key read, or one of a server's local state.
+   */
   drawRead?(random: Random, key: string, servers: number): object
-  /** A person's operations, by name: made from a key and, if there are two, a value. */
+  /** Builds a user's operations by name, from a key and, where needed, a value. */
   readonly asks?: Readonly<Record<string, (key: string, value: string) => object>>
-  /** Makes a client. Its promise settles with the operation, whatever the outcome. */
+  /** Creates a client. Each promise resolves when its operation ends, in any outcome. */
   join(place: Place): (operation: object) => Promise<void>
 }
 
-/** What a client gets from the world: a node that is no server. Its code may await. */
+/**
+ * What the simulator provides to a client. Unlike a server, a client may use `await`.
+ */
 export interface Place {
   readonly id: number
   readonly clock: Clock
   readonly random: Random
   readonly logger: Logger
-  /** The ids of all servers. */
+  /** The IDs of all servers. */
   readonly servers: readonly number[]
-  /** The history of all clients, in the world's time. */
+  /** The history of all clients, in global time. */
   readonly history: ClientHistory
   now(): number
-  /** The number of a server's life: after a crash it begins another. */
+  /** A server's incarnation number, which increases with every restart. */
   lifeOf(server: number): number
-  /** Sends a request; `onReply` is called later: once, more often, or never. */
+  /** Sends a request. `onReply` is called later, possibly more than once or never. */
   send(
     to: number,
     method: string,
     args: Rpc['args'],
     onReply: (reply: unknown) => void,
   ): void
-  /** Over real sockets: applies faults to a message to a server, or from it. */
+  /** With real sockets: applies network faults to a message to or from a server. */
   carry(way: 'there' | 'back', server: number, arrive: () => void): void
-  /** Lets time pass until a promise is settled, where nothing else does. */
+  /** Advances time until the promise settles, if nothing else is advancing it. */
   until<T>(promise: Promise<T>): Promise<T>
 }
 
 interface StorageOfPart {
-  /** A disk of the simulated world. */
+  /** Creates a simulated disk. */
   newDisk(): Disk
-  /** The same as a file, for tests of files. */
+  /** Opens a real write-ahead log, for storage tests. */
   readonly openFile: (path: string) => FileStorage
-  /** For parts with snapshots: a log and its snapshots, in one folder. */
+  /** For parts with snapshots: opens a log and its snapshots in one directory. */
   readonly openFolder?: (path: string) => SnapshotStorage
-  /** The methods that wait until everything is on the disk. */
+  /** The methods that block until all data is durable. */
   readonly syncs: readonly string[]
 }
 
-/** In ms; a part has defaults for missing values. */
+/** Timeouts in ms. Each part has defaults for omitted values. */
 export interface Timing {
   readonly electionTimeout?: readonly [min: number, max: number]
   readonly heartbeatInterval?: number
 }
 
-/** A disk. After a crash it has all that was synced, and perhaps some of the rest. */
+/** A simulated disk. A crash keeps all synced data and possibly some unsynced data. */
 export interface Disk {
   crash(random: Random): void
 }
@@ -156,7 +162,7 @@ interface SavedState {
   readonly log: readonly SavedEntry[]
 }
 
-/** An entry, or the end of a snapshot. */
+/** The position of an entry, or of the last entry in a snapshot. */
 export interface Position {
   readonly index: number
   readonly term: number
@@ -168,7 +174,7 @@ interface SavedEntry {
   readonly command: string | null
 }
 
-/** The operations on a file in tests. */
+/** The write-ahead log operations that storage tests use. */
 export interface FileStorage {
   load(): SavedState
   saveTermAndVote(currentTerm: number, votedFor: number | null): void
@@ -177,7 +183,7 @@ export interface FileStorage {
   close(): void
 }
 
-/** The operations on a log and its snapshots in tests. */
+/** The log and snapshot operations that storage tests use. */
 export interface SnapshotStorage extends FileStorage {
   load(): SavedState & { readonly base: Position }
   /** Continues the log with `entries` after `base`. */

@@ -1,38 +1,40 @@
 import { realClock, type VirtualClock } from './clock.ts'
 
 /**
- * Lets virtual time pass from event to event. Between two of them, code that awaits goes
- * on until it waits for the next one, so such code is as deterministic as the rest.
+ * Advances virtual time one event at a time. Between events, async code runs until it
+ * blocks on a future event, which makes it as deterministic as synchronous code.
  */
 export class Passage {
   private readonly clock: VirtualClock
   private readonly nextTurn: () => Promise<void>
-  /** Code that awaits may be able to go on, which must happen before time passes. */
+  /** Async code may be runnable, and must run before time advances. */
   private mustSettle = false
   private sleepers = 0
-  /** Rejects the promises of `waitFor`; time passes for them while nobody sleeps. */
+  /**
+   * The reject functions of `waitFor` calls. They drive time when nothing is sleeping.
+   */
   private readonly waiting = new Set<(error: unknown) => void>()
   private isDriving = false
   private hasEnded = false
   private isFrozen = false
 
-  /** `nextTurn` resolves when all promises that can be settled are. */
+  /** `nextTurn` must resolve only after the microtask queue has drained. */
   constructor(clock: VirtualClock, nextTurn: () => Promise<void> = afterThisTurn) {
     this.clock = clock
     this.nextTurn = nextTurn
   }
 
-  /** Called after an event that code may have awaited. */
+  /** Call this after an event that async code may be waiting for. */
   settleSoon(): void {
     this.mustSettle = true
   }
 
-  /** Lets `ms` pass. */
+  /** Advances time by `ms`. */
   async sleep(ms: number): Promise<void> {
     await this.passTo(this.clock.now() + ms)
   }
 
-  /** Lets time pass up to `end`: exactly, however many steps lead there. */
+  /** Advances to an absolute time, which avoids accumulating rounding errors. */
   async passTo(end: number): Promise<void> {
     this.sleepers += 1
     try {
@@ -52,9 +54,9 @@ export class Passage {
     return !this.isFrozen && this.clock.step(end)
   }
 
-  /** Lets time pass until a promise is settled, unless somebody sleeps. */
+  /** Advances time until the promise settles, unless a `sleep` is already doing so. */
   waitFor<T>(promise: Promise<T>): Promise<T> {
-    // The awaited code has begun, and may have more to do at this instant.
+    // The async code has started, and may have more to do at this instant.
     this.settleSoon()
     return new Promise((resolve, reject) => {
       this.waiting.add(reject)
@@ -63,7 +65,7 @@ export class Passage {
     })
   }
 
-  /** Time has come to its end: code that awaits stays where it is. */
+  /** Ends the run. Async code that is still waiting never resumes. */
   end(): void {
     this.waiting.clear()
     this.hasEnded = true
@@ -74,7 +76,9 @@ export class Passage {
     this.isFrozen = true
   }
 
-  /** Up to `end`, or to an event after which promises must settle: then true. */
+  /**
+   * Runs events up to `end`. Returns true if it stopped early to let promises settle.
+   */
   private runTo(end: number): boolean {
     while (!this.isFrozen && this.clock.step(end)) {
       if (this.mustSettle) return true
@@ -82,7 +86,7 @@ export class Passage {
     return false
   }
 
-  /** Waits until all code at this instant waits for an event. */
+  /** Waits until all async code is blocked on a future event. */
   private async settle(): Promise<void> {
     this.mustSettle = false
     await this.nextTurn()
@@ -98,7 +102,7 @@ export class Passage {
 
   private async driveOn(): Promise<void> {
     try {
-      // Code that is about to sleep goes first.
+      // Give priority to code that is about to call `sleep`.
       await this.nextTurn()
       while (!this.hasEnded && this.waiting.size > 0 && this.sleepers === 0) {
         if (this.mustSettle) await this.settle()

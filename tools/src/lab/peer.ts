@@ -2,7 +2,7 @@ import type { Rpc } from '../testlog/event.ts'
 import type { Messages } from './messages.ts'
 import type { Part } from './part.ts'
 
-/** Another server, from a server's point of view: a method for each RPC of the part. */
+/** Constructs an RPC stub for another server, with one method per RPC of the part. */
 interface PeerClass {
   new (messages: Caller, from: number, id: number): object
 }
@@ -12,8 +12,8 @@ type Caller = Pick<Messages, 'call'>
 const classes = new WeakMap<Part['rpcs'], PeerClass>()
 
 /**
- * One class for all peers of a part: if methods are added to objects one by one, every
- * call to them is slower.
+ * Returns the class shared by all peers of a part. Adding the methods to each instance
+ * instead would slow down every call.
  */
 export function peerClassOf(rpcs: Part['rpcs']): PeerClass {
   const made = classes.get(rpcs) ?? makePeerClass(rpcs)

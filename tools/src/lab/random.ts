@@ -1,12 +1,12 @@
 import { mersenne } from 'pure-rand/generator/mersenne'
 import { xoroshiro128plusFromState } from 'pure-rand/generator/xoroshiro128plus'
 
-/** A number in [0, 1), like Math.random, but the same ones again for the same seed. */
+/** Returns a number in [0, 1), like Math.random, but is reproducible from a seed. */
 export type Random = () => number
 
 /**
- * Independent streams of random numbers from one seed: each server and the network have
- * their own, so that one more draw by one of them changes nothing for the others.
+ * Derives independent random streams from one seed. Each server and the network get
+ * their own, so an extra draw by one of them doesn't affect the others.
  */
 export function randomStreams(seed: number): () => Random {
   const seeds = mersenne(seed)
@@ -17,7 +17,7 @@ export function randomStreams(seed: number): () => Random {
   }
 }
 
-/** A number between `min` and `max`. */
+/** A uniformly distributed number between `min` and `max`. */
 export function between(random: Random, min: number, max: number): number {
   return min + random() * (max - min)
 }
@@ -27,8 +27,8 @@ export function pick<T>(random: Random, values: readonly T[]): T {
 }
 
 /**
- * A number between `min` and `max`, as likely between 1 and 2 times `min` as between 2
- * and 4 times. By doubling, since fractional powers may differ between versions of Node.
+ * A roughly log-uniform number between `min` and `max`: each doubling is equally likely.
+ * It avoids fractional powers, whose results can differ between Node versions.
  */
 export function logBetween(random: Random, min: number, max: number): number {
   let doublings = 1

@@ -1,18 +1,23 @@
 import type { Part } from './part.ts'
 
-/** A place in the code that a search must reach, or it misses what it should test. */
+/** A situation that the explorer must reach for its search to be meaningful. */
 interface Mark {
   readonly appliesTo: (part: Part) => boolean
   count: number
 }
 
 /**
- * By name. Shared by the whole thread: a part is compiled with its own copy of this
- * module, and its marks belong with those of the laboratory.
+ * All goals by name. The map is global to the thread, because each compiled part bundles
+ * its own copy of this module and must share goals with the simulator.
  */
 const marks: Map<string, Mark> = inThread(Symbol.for('raft marks'), () => new Map())
 
-/** Marks a place that must be visited. @returns a function to call there. */
+/**
+ * Declares a coverage goal. Its name is a key in JSON reports and shard files, so it
+ * must not change.
+ *
+ * @returns a function to call whenever the goal is reached.
+ */
 export function mark(name: string, appliesTo = (_part: Part) => true): () => void {
   const made = marks.get(name) ?? { appliesTo, count: 0 }
   marks.set(name, made)
@@ -21,7 +26,7 @@ export function mark(name: string, appliesTo = (_part: Part) => true): () => voi
   }
 }
 
-/** How often each place was visited since the last call, by the mark's name. */
+/** Returns how often each goal was reached, by name, and resets the counts. */
 export function takeVisits(part: Part): Record<string, number> {
   const visits: Record<string, number> = {}
   for (const [name, made] of marks) {

@@ -1,4 +1,4 @@
-/** Situations that a search over many seeds must encounter, or it is no search. */
+/** Coverage goals: situations that a search over many seeds is expected to reach. */
 
 import type { Part } from './part.ts'
 import { mark } from './reached.ts'
@@ -25,7 +25,9 @@ const appliesMeanwhile = mark(
 const takesMeanwhile = mark('a snapshot is taken while another arrives', hasSnapshots)
 const stopsSending = mark('a leader is deposed that sends a snapshot', hasSnapshots)
 
-/** Two or more were candidates in a term, and one of them must try again in the next. */
+/**
+ * A split vote: a term had several candidates, and one of them starts a new election.
+ */
 const splitVotes: Sight = {
   name: 'split votes',
   watch() {

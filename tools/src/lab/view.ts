@@ -1,20 +1,21 @@
 import type { Role } from '../testlog/event.ts'
 
-/** An entry of a log, compared by reference: a server that keeps it keeps the object. */
+/**
+ * A log entry. Entries are compared by reference, so a server must keep the same object.
+ */
 export interface Entry {
   readonly term: number
   readonly command: unknown
 }
 
-/** An entry in the form that the state machine gets. */
+/** An entry as the state machine receives it. */
 export interface AppliedEntry extends Entry {
   readonly index: number
 }
 
 /**
- * The laboratory's view of a server: the state of Figure 2. A part makes one for each
- * life of a server, and it always shows the present state. A part without a log shows an
- * empty one.
+ * The simulator's live view of a server's Figure 2 state. A part creates one for each
+ * incarnation of a server. A part without a log reports an empty one.
  */
 export interface View {
   readonly term: number
@@ -22,27 +23,29 @@ export interface View {
   readonly role: Role
   readonly commitIndex: number
   readonly lastApplied: number
-  /** The first index of the log, even if it is empty: above 1 after a snapshot. */
+  /** The log's first index, even if it is empty. Above 1 after compaction. */
   readonly firstIndex: number
-  /** The last entry; firstIndex - 1 when the log is empty. */
+  /** The log's last index; `firstIndex - 1` if it is empty. */
   readonly lastIndex: number
   entryAt(index: number): Entry | undefined
-  /** The ids of the members according to this server, if they can change. */
+  /**
+   * The member IDs in this server's configuration; for parts with membership changes.
+   */
   readonly members?: readonly number[]
   /** For parts with snapshots. */
   readonly snapshots?: SnapshotsView
-  /** The contents of the state machine, as text; for parts that have one. */
+  /** The serialized state machine; for parts that have one. */
   readonly state?: string
-  /** The number of clients' requests without an answer; for parts with clients. */
+  /** The number of pending client requests; for parts with clients. */
   readonly waiting?: number
-  /** Whether it answers reads without asking the others; for parts with leases. */
+  /** Whether it may serve reads without contacting a quorum; for parts with leases. */
   readonly hasLease?: boolean
 }
 
 export interface SnapshotsView {
-  /** The last entry in the latest snapshot; 0 when there is none. */
+  /** The last index in the latest snapshot; 0 if there is none. */
   readonly lastIndex: number
-  /** Whether it takes a snapshot; receives one from a leader; sends one. */
+  /** Whether the server is taking, receiving or sending a snapshot. */
   readonly isTaking: boolean
   readonly isArriving: boolean
   readonly isSending: boolean

@@ -34,44 +34,44 @@ export interface WorldOptions<S extends Server> {
   readonly seed: number
   /** 'simulated' by default. */
   readonly network?: 'simulated' | 'grpc'
-  /** The latency of messages in the simulated world; 1 to 5 ms by default. */
+  /** The simulated message latency; 1 to 5 ms by default. */
   readonly latencyMs?: readonly [min: number, max: number]
-  /** The same for single messages, for each time that they arrive; null leaves it to chance. */
+  /** Overrides a message's latency with one delay per delivery; null keeps it random. */
   readonly delaysOf?: ((rpc: Rpc) => readonly number[] | null) | undefined
   readonly logger: (clock: Clock) => Logger
   readonly timing?: Timing | undefined
-  /** Answers reads under a lease, in parts with leases. */
+  /** Serves reads under a leader lease, in parts that support it. */
   readonly lease?: boolean | undefined
-  /** Names of rules that are not checked: the scenario shows the consequences. */
+  /** Invariants to skip, by name, so that a scenario can show the consequences. */
   readonly except?: readonly string[] | undefined
-  /** Builds a server in another way than the part, for example on real sockets. */
+  /** Overrides how a server is built, for example to use real sockets. */
   readonly build?: ((surroundings: Surroundings) => S) | undefined
-  /** Opens a storage instead of the part's simulated disk. */
+  /** Opens a storage backend to use instead of the part's simulated disk. */
   readonly openStorage?: ((id: number) => object) | undefined
-  /** Influences a server's luck: it draws its election timeouts from the result. */
+  /** Wraps the random stream that a server picks its election timeouts from. */
   readonly luck?: ((random: Random) => Random) | undefined
   /** Called before and after every write to a disk; may throw a PowerFailure. */
   readonly onWrite?: ((id: number) => void) | undefined
-  /** Waits until promises are settled, in places without Node's own way. */
+  /** Waits for the microtask queue to drain, in environments other than Node. */
   readonly nextTurn?: () => Promise<void>
-  /** Called after an event on a machine that broke no rule. */
+  /** Called after each event that violated no invariant. */
   readonly onEvent?: (id: number) => void
   /** Called when a server has sent a message, even if it is lost. */
   readonly onSend?: (rpc: Rpc) => void
-  /** Called when a message is on its way, so that it can be drawn. */
+  /** Called when a message departs, so that it can be animated. */
   readonly onTravel?: (rpc: Rpc, delayMs: number) => void
 }
 
-/** A server in one of its lives. */
+/** One incarnation of a server. */
 interface ServerNode<S> extends Node {
   readonly server: S
   readonly view: View
 }
 
-/** The methods that every part's disk can have, though the laboratory needs few. */
+/** The methods that a part's simulated disk may have. The simulator uses only a few. */
 type Saved = Omit<SnapshotStorage, 'close'>
 
-/** The things of a server that outlive its crashes. */
+/** The per-server state that survives crashes. */
 interface Home {
   readonly random: Random
   readonly costs: Costs
@@ -79,19 +79,19 @@ interface Home {
   lives: number
 }
 
-/** The first id of a client: no cluster is so large. */
+/** Client IDs start here, above any realistic server ID. */
 const FIRST_CLIENT = 100
 
-/** The limit for waiting for a client, far beyond the deadlines of any. */
+/** How long to wait for a client; far longer than any client's own deadline. */
 const MOST_MS = 60_000
 
-/** The method for an RPC: it returns the answer or a promise, or calls `onReply`. */
+/** An RPC handler. It returns the reply or a promise of it, or calls `onReply`. */
 type Handler = (args: unknown, onReply: (reply: unknown) => void) => unknown
 
 /**
- * Servers, clients, and the world around them: time, the network, machines and disks,
- * and the rules, checked after every event. In the simulated world the seed decides
- * everything; over real sockets the same faults act on the messages, and time is real.
+ * A cluster and its environment: clients, time, the network, machines and disks.
+ * Invariants are checked after every event. A simulated run is fully determined by its
+ * seed. With real sockets, time is real, but the same network faults apply.
  */
 export class World<S extends Server = Server> {
   readonly part: Part<S>
@@ -100,17 +100,17 @@ export class World<S extends Server = Server> {
   readonly logger: Logger
   readonly random: Random
   readonly ids: number[]
-  /** The ids of the original servers. */
+  /** The IDs of the initial members. */
   readonly founders: readonly number[]
   readonly history = new History()
   readonly crashes = new CrashMoments((id) => this.crash(id))
-  /** Changes the cluster, in parts where that is possible. */
+  /** Requests membership changes, in parts that support them. */
   readonly operator = new Operator(this as unknown as World)
-  /** The servers that crashed, and do not come back by themselves. */
+  /** The crashed servers that have no restart scheduled. */
   readonly lost = new Set<number>()
-  /** The present disturbances of the network, by the fault that causes them. */
+  /** The active network degradations, keyed by the fault that causes each. */
   readonly disturbances = new Map<object, Partial<NetworkFaults>>()
-  /** The first broken rule, after which nothing more is done. */
+  /** The first invariant violation, which ends the run. */
   violation: InvariantViolation | null = null
 
   private readonly options: WorldOptions<S>
@@ -120,14 +120,14 @@ export class World<S extends Server = Server> {
   private readonly passage: Passage | null
   private readonly nextStream: () => Random
   private readonly homes: Home[]
-  /** By id: the present life of each server. Clients' ids begin at FIRST_CLIENT. */
+  /** The current incarnation of each server, indexed by ID. */
   private readonly servers: ServerNode<S>[] = []
   private readonly clients: Node[] = []
 
   constructor(options: WorldOptions<S>) {
     const { part, size, seed, network = 'simulated' } = options
     if (!Number.isInteger(size) || size < 1) {
-      throw new RangeError(`a cluster has 1 server or more, not ${size}`)
+      throw new RangeError(`a cluster needs at least 1 server, not ${size}`)
     }
     this.part = part
     this.options = options
@@ -169,13 +169,13 @@ export class World<S extends Server = Server> {
     this.referee = new Referee(rules.filter(({ name }) => !except.includes(name)))
   }
 
-  /** Puts all servers into the world, and starts them. */
+  /** Boots and starts all servers. */
   startAll(): void {
     for (const id of this.ids) this.boot(id)
     for (const id of this.ids) this.run(id)
   }
 
-  /** Puts a server on a machine of its own, with the data on its disk. */
+  /** Builds a server on a fresh machine, using the data on its disk. */
   boot(id: number): S {
     const { part } = this
     const home = this.home(id)
@@ -222,7 +222,7 @@ export class World<S extends Server = Server> {
     return server
   }
 
-  /** Makes a new server, with an empty disk, for `boot` to begin. @returns its id. */
+  /** Provisions a new server with an empty disk; call `boot` next. @returns its ID. */
   found(): number {
     const id = this.ids.length
     this.ids.push(id)
@@ -235,7 +235,7 @@ export class World<S extends Server = Server> {
     this.machine(id).run(() => this.server(id).start())
   }
 
-  /** Adds a client, whose code may await. */
+  /** Adds a client, which may use `await`. */
   join(): Place {
     const id = FIRST_CLIENT + this.clients.length
     const random = this.nextStream()
@@ -278,7 +278,7 @@ export class World<S extends Server = Server> {
     return this.serverNode(id).server
   }
 
-  /** The laboratory's view of a server in its present life. */
+  /** The view of a server's current incarnation. */
   view(id: number): View {
     return this.serverNode(id).view
   }
@@ -294,15 +294,15 @@ export class World<S extends Server = Server> {
     return latest
   }
 
-  /** The costs of work on a server. */
+  /** A server's cost model. */
   costsOf(id: number): Costs {
     return this.node(id).costs
   }
 
   /**
-   * Gives a command to a server, as an event of its own there.
+   * Submits a command to a server, as a separate event.
    *
-   * @returns the entry's index, or null if the server does not take it now.
+   * @returns the entry's index, or null if the server doesn't accept it right now.
    */
   submit(id: number, command: string): number | null {
     let index: number | null = null
@@ -313,12 +313,16 @@ export class World<S extends Server = Server> {
   }
 
   /**
-   * Lets `ms` pass: at once in virtual time. Code that awaits goes on between two
-   * events. @throws InvariantViolation
+   * Advances time by `ms`, which is instantaneous in virtual time. Async code runs
+   * between events.
+   *
+   * @throws InvariantViolation
    */
   async sleep(ms: number): Promise<void> {
     if (!(ms >= 0 && ms < Number.POSITIVE_INFINITY)) {
-      throw new RangeError(`${ms} ms cannot pass: it must be 0 or more`)
+      throw new RangeError(
+        `cannot sleep for ${ms} ms: the duration must be finite and 0 or more`,
+      )
     }
     if (this.passage) await this.passage.sleep(ms)
     else await new Promise((resolve) => setTimeout(resolve, ms))
@@ -326,15 +330,15 @@ export class World<S extends Server = Server> {
   }
 
   /**
-   * Lets time pass until a promise is settled: the operation of a client, or of several.
+   * Advances time until a promise settles, typically one or more client operations.
    *
-   * @throws when it is still open after `limitMs` of virtual time.
+   * @throws if it is still pending after `limitMs` of virtual time.
    */
   async until<T>(promise: Promise<T>, limitMs = MOST_MS): Promise<T> {
     if (!this.passage) return promise
     let timer: unknown
     const late = new Promise<never>((_, reject) => {
-      const error = `a promise was still open after ${limitMs} ms`
+      const error = `a promise was still pending after ${limitMs} ms`
       timer = this.clock.setTimeout(() => {
         reject(new Error(error))
         this.passage?.settleSoon()
@@ -344,32 +348,32 @@ export class World<S extends Server = Server> {
     return this.passage.waitFor(Promise.race([promise, late]).finally(end))
   }
 
-  /** Lets simulated time pass up to a given time, like `sleep`. */
+  /** Like `sleep`, but advances to an absolute simulated time. */
   async passTo(time: number): Promise<void> {
     await this.passage?.passTo(time)
   }
 
-  /** Runs the next event there that is due by `end`; returns false if there is none. */
+  /** Runs the next simulated event if it is due by `end`; returns false if none is. */
   async step(end: number): Promise<boolean> {
     return (await this.passage?.step(end)) ?? false
   }
 
-  /** Called when code that awaits has begun something: it goes on before time does. */
+  /** Call this after starting async code, so that it runs before time advances. */
   settleSoon(): void {
     this.passage?.settleSoon()
   }
 
-  /** Stops the world, so that its state can be examined. */
+  /** Stops time, so that the state can be inspected. */
   freeze(): void {
     this.passage?.freeze()
   }
 
-  /** The run is over, and clients that are still waiting never finish. */
+  /** Ends the run. Clients that are still waiting never finish. */
   end(): void {
     this.passage?.end()
   }
 
-  /** The same for a simulated world without code that awaits, within this turn. */
+  /** A synchronous `sleep`, for simulations without async code. */
   advance(ms: number): void {
     this.virtualClock?.advance(ms)
   }
@@ -384,10 +388,10 @@ export class World<S extends Server = Server> {
     this.crashes.struck(id)
   }
 
-  /** A server that crashed gets a new life, which `run` begins. */
+  /** Boots a new incarnation of a crashed server. Call `run` to start it. */
   reboot(id: number): void {
     if (!this.machine(id).crashed) {
-      throw new Error(`server ${id} runs: it can restart after a crash`)
+      throw new Error(`server ${id} is running; only a crashed server can restart`)
     }
     this.fault({ kind: 'restart', peer: id }, `server ${id} restarts`)
     this.lost.delete(id)
@@ -397,9 +401,9 @@ export class World<S extends Server = Server> {
   }
 
   /**
-   * Removes the last synced entry from the disk of a server that is down.
+   * Removes the last synced entry from a crashed server's disk.
    *
-   * @returns false if there is none: all entries are in a snapshot, for example.
+   * @returns false if it cannot, because the log is empty or has been compacted.
    */
   loseLastEntry(id: number): boolean {
     const home = this.home(id)
@@ -424,7 +428,7 @@ export class World<S extends Server = Server> {
     else this.fault({ kind: 'unreliable' }, 'the network is unreliable')
   }
 
-  /** Writes one line to the test log in the laboratory's own name. */
+  /** Writes a line to the test log on the simulator's behalf. */
   note(event: string, message: string, fields: object = {}): void {
     this.logger.info({ event, ...fields }, message)
   }
@@ -433,7 +437,7 @@ export class World<S extends Server = Server> {
     this.note('fault', message, { fault })
   }
 
-  /** Checks every server once more, with its whole log. @throws InvariantViolation */
+  /** Rechecks every server against its entire log. @throws InvariantViolation */
   audit(): void {
     for (const id of this.ids) {
       this.guard(() => this.referee.audit(id, this.view(id)))
@@ -441,18 +445,18 @@ export class World<S extends Server = Server> {
     if (this.violation) throw this.violation
   }
 
-  /** @throws when this world cannot make bytes and work take time. */
+  /** @throws if this run uses real sockets, where slowness cannot be simulated. */
   mustBeSimulated(): void {
     if (this.virtualClock) return
     throw new Error(
       'only simulated links, machines and disks can be slow: ' +
-        'leave out --network grpc, or give the scenario { network: "simulated" }',
+        'omit --network grpc, or pass { network: "simulated" } to the scenario',
     )
   }
 
-  /** Carries a message over real sockets: the same faults act on it. */
+  /** Applies the network faults to a message that travels over real sockets. */
   carry(rpc: Rpc, arrive: (args: Rpc['args']) => void): void {
-    // Here nobody else checks the sender after its event; in virtual time, that is done.
+    // With real sockets, nothing else checks the sender after its event.
     this.check(rpc.from)
     this.messages.carry(rpc, arrive)
   }
@@ -483,7 +487,7 @@ export class World<S extends Server = Server> {
     return this.homes[id] as Home
   }
 
-  /** @throws RangeError when one of these servers does not exist. */
+  /** @throws RangeError if one of these servers does not exist. */
   mustHave(...ids: readonly number[]): void {
     for (const id of ids) this.node(id)
   }
@@ -503,7 +507,7 @@ export class World<S extends Server = Server> {
     this.history.noteApplied(id, entry)
   }
 
-  /** In real time nobody catches errors from a timer: the violation is stored. */
+  /** Stores a violation, because in real time nothing catches errors from timers. */
   private guard(check: () => void): void {
     if (this.violation) return
     try {
@@ -533,13 +537,13 @@ export class World<S extends Server = Server> {
     return withWrites(disk, before, instant)
   }
 
-  /** Another server, from a server's point of view: a method for each RPC. */
+  /** Creates an RPC stub for another server. */
   private peer(from: number, to: number): object {
     return new (peerClassOf(this.part.rpcs))(this.messages, from, to)
   }
 }
 
-/** A server's name in the sentences of the test log. */
+/** A server's or client's name in test log messages. */
 export function nameOf(id: number): string {
   return id < FIRST_CLIENT ? `server ${id}` : `client ${id}`
 }

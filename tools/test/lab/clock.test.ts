@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { VirtualClock } from '../../src/lab/clock.ts'
 
-test('timers fire in the order of their times, and at those times', () => {
+test('timers fire in order, at their due times', () => {
   const clock = new VirtualClock()
   const fired: [string, number][] = []
   const set = (name: string, ms: number) =>
@@ -18,7 +18,7 @@ test('timers fire in the order of their times, and at those times', () => {
   expect(clock.now()).toBe(100)
 })
 
-test('timers of one instant fire in the order in which they were set', () => {
+test('timers due at the same time fire in the order they were set', () => {
   const clock = new VirtualClock()
   const fired: number[] = []
   for (let i = 0; i < 100; i += 1) clock.setTimeout(() => fired.push(i), 7)
@@ -26,7 +26,7 @@ test('timers of one instant fire in the order in which they were set', () => {
   expect(fired).toEqual(Array.from({ length: 100 }, (_, i) => i))
 })
 
-test('a timer that is cleared does not fire, whoever clears it and when', () => {
+test('a cleared timer never fires, even if another timer clears it', () => {
   const clock = new VirtualClock()
   const fired: string[] = []
   const before = clock.setTimeout(() => fired.push('before'), 5)
@@ -38,7 +38,7 @@ test('a timer that is cleared does not fire, whoever clears it and when', () => 
   expect(fired).toEqual([])
 })
 
-test('what a timer sets fires in the same stretch of time, if it is due in it', () => {
+test('a timer set by another timer fires in the same advance if it is due', () => {
   const clock = new VirtualClock()
   const fired: number[] = []
   const again = () => {
@@ -52,7 +52,7 @@ test('what a timer sets fires in the same stretch of time, if it is due in it', 
   expect(fired).toEqual([0, 10, 20, 30])
 })
 
-test('a timer beyond the end of the stretch waits for the next', () => {
+test('a timer that is not yet due waits for the next advance', () => {
   const clock = new VirtualClock()
   let fired = 0
   clock.setTimeout(() => {

@@ -4,7 +4,7 @@ import { Costs, jsonLength, SlowLink } from '../../src/lab/costs.ts'
 import { Machine } from '../../src/lab/machine.ts'
 import type { Rpc } from '../../src/testlog/event.ts'
 
-/** A link for 1000 bytes a second, and when each message left it or was given up. */
+/** A 1000 bytes/s link that records when each message departs or is dropped. */
 function newLink(transport: 'calls' | 'stream') {
   const clock = new VirtualClock()
   const link = new SlowLink(1000, clock, transport)
@@ -34,7 +34,7 @@ function newLink(transport: 'calls' | 'stream') {
   return { clock, link, left, send }
 }
 
-test('on a stream entries wait in line, for as long as the bytes before them take', () => {
+test('on a stream, entries queue behind earlier bytes', () => {
   const { clock, left, send } = newLink('stream')
   send('a', 300, ['entry'])
   send('b', 200, ['entry'])
@@ -44,7 +44,7 @@ test('on a stream entries wait in line, for as long as the bytes before them tak
   expect(left).toEqual(['a at 300', 'b at 500', 'c at 600'])
 })
 
-test('on a stream a heartbeat gets ahead of entries, unless it follows on them', () => {
+test('on a stream, a heartbeat overtakes entries unless it depends on them', () => {
   const { clock, link, left, send } = newLink('stream')
   send('entries', 300, ['entry'])
   clock.advance(105)
@@ -56,7 +56,7 @@ test('on a stream a heartbeat gets ahead of entries, unless it follows on them',
   expect(link.bytesWaiting).toBe(0)
 })
 
-test('calls share the link: the short one is done first, the others take longer', () => {
+test('calls share bandwidth, so the shortest finishes first', () => {
   const { clock, left, send } = newLink('calls')
   send('a', 200, ['entry'])
   send('b', 200, ['entry'])
@@ -65,18 +65,18 @@ test('calls share the link: the short one is done first, the others take longer'
   expect(left).toEqual(['heartbeat at 60', 'a at 410', 'b at 420'])
 })
 
-test('a call that is not through in time is given up, and its bytes with it', () => {
+test('a call that misses its deadline is dropped and frees the link', () => {
   const { clock, left, send } = newLink('calls')
   send('long', 600, ['entry'])
   clock.advance(400)
   send('other', 50, ['entry'])
   clock.advance(1000)
   expect(left[0]).toBe('other at 500')
-  expect(left[1]).toMatch(/^long not through in time 5\d\d$/)
+  expect(left[1]).toMatch(/^long deadline exceeded 5\d\d$/)
   expect(left).toHaveLength(2)
 })
 
-test('what waits for a link leaves at once when the link is fast, or never if cleared', () => {
+test('queued messages leave at once when a link is opened, and never if it is cleared', () => {
   const { clock, link, left, send } = newLink('stream')
   send('a', 300, ['entry'])
   send('b', 300, ['entry'])
@@ -102,7 +102,7 @@ function newMachine() {
   return { world, machine, happened, say }
 }
 
-test('while a machine works, what comes waits, and what it sends leaves at the end', () => {
+test('a busy machine defers incoming events and outgoing messages', () => {
   const { world, machine, happened, say } = newMachine()
   machine.clock.setTimeout(say('timer'), 10)
   machine.run(() => {
@@ -124,7 +124,7 @@ test('while a machine works, what comes waits, and what it sends leaves at the e
   ])
 })
 
-test('a machine that crashes at work sends nothing of it', () => {
+test('a machine that crashes while busy sends nothing', () => {
   const { world, machine, happened, say } = newMachine()
   machine.run(() => {
     machine.work(20)
@@ -136,7 +136,7 @@ test('a machine that crashes at work sends nothing of it', () => {
   expect(happened).toEqual([])
 })
 
-test('a machine that pauses at work goes on when both are over', () => {
+test('a machine paused while busy continues once it is both resumed and idle', () => {
   const { world, machine, happened, say } = newMachine()
   machine.run(() => machine.work(20))
   machine.pause()
@@ -154,7 +154,7 @@ test('a machine that pauses at work goes on when both are over', () => {
   expect(happened).toEqual(['message at 20', 'another at 50'])
 })
 
-test('nothing costs anything until a machine or a disk is slow', () => {
+test('work takes no time until a machine or disk is slowed down', () => {
   const costs = new Costs()
   expect([costs.ofHandling(1e6, 1e6), costs.ofWriting(1e6), costs.ofSync()]).toEqual([
     0, 0, 0,
@@ -165,7 +165,7 @@ test('nothing costs anything until a machine or a disk is slow', () => {
   expect(costs.ofHandling(500, 10)).toBe(100)
 })
 
-test('a slow disk takes time for what is written, and for each sync', () => {
+test('a slow disk charges for bytes written and for each sync', () => {
   const costs = new Costs()
   costs.disk = { bytesPerSecond: 1000, syncMs: 7 }
   const entries = ['x'.repeat(98)]
@@ -175,7 +175,7 @@ test('a slow disk takes time for what is written, and for each sync', () => {
   expect(costs.ofSaving([1, null], true)).toBe('[1,null]'.length + 7)
 })
 
-test('a message is as long as its JSON', () => {
+test('jsonLength matches JSON.stringify', () => {
   const args = { a: null, b: [], c: {}, d: [1, -2.5, true], e: [{ text: 'x' }, 'y'] }
   expect(jsonLength(args)).toBe(JSON.stringify(args).length)
 })

@@ -4,7 +4,7 @@ import { begin, end } from '../../src/lab/faults/index.ts'
 import { World } from '../../src/lab/world.ts'
 import { testLogger } from '../../src/testlog/logger.ts'
 
-/** The test log of five servers of part 1 to which everything happens that can happen. */
+/** Returns the test log of a five-server part 1 cluster under many kinds of faults. */
 async function testLogOf(seed: number): Promise<string> {
   let text = ''
   const destination = {
@@ -41,7 +41,7 @@ async function testLogOf(seed: number): Promise<string> {
   return text
 }
 
-test('the same seed writes the same test log, byte for byte, and another another', async () => {
+test('the seed alone determines the test log, byte for byte', async () => {
   const first = await testLogOf(1)
   expect(first.split('\n').length).toBeGreaterThan(1_000)
   expect(await testLogOf(1)).toBe(first)

@@ -22,7 +22,7 @@ class Desk {
     return this.papers.length
   }
 
-  beginPaper(): Paper {
+  beginFile(): Paper {
     const paper = new Paper()
     this.papers.push(paper)
     return paper
@@ -39,28 +39,28 @@ function watched(desk = new Desk()) {
   return { wrapped, seen }
 }
 
-test('something happens before and after every write, also to what a storage begins', () => {
+test('hooks run around every write, including writes to a file that the storage begins', () => {
   const { wrapped, seen } = watched()
-  const paper = wrapped.beginPaper()
+  const paper = wrapped.beginFile()
   paper.write(' dear')
   expect(wrapped.load()).toBe(1)
   expect(seen).toEqual([
-    'before beginPaper()',
-    'after beginPaper',
+    'before beginFile()',
+    'after beginFile',
     'before write( dear)',
     'after write',
   ])
 })
 
-test('what a storage shows beside can be seen, as it is now', () => {
+test('the wrapper exposes the current values of other properties', () => {
   const { wrapped } = watched()
-  const papers = [wrapped.beginPaper(), wrapped.beginPaper()]
+  const papers = [wrapped.beginFile(), wrapped.beginFile()]
   papers[1]?.write('sir')
   expect(papers.map(({ length }) => length)).toEqual([0, 3])
   expect(wrapped.papers).toHaveLength(2)
 })
 
-test('storages of a kind are wrapped by one class: V8 keeps what is put together singly', () => {
+test('storages of the same class share one wrapper class', () => {
   const kinds = [watched().wrapped, watched().wrapped].map(Object.getPrototypeOf)
   expect(kinds[0]).toBe(kinds[1])
 })

@@ -8,7 +8,7 @@ function newMachine() {
   const happened: string[] = []
   const machine: Machine = new Machine({
     clock: world,
-    afterEvent: () => happened.push('looked at'),
+    afterEvent: () => happened.push('checked'),
     onPowerFailure: () => {
       machine.crashed = true
       happened.push('power failure')
@@ -18,15 +18,15 @@ function newMachine() {
   return { world, machine, happened, happen }
 }
 
-test('whatever happens on a machine is looked at afterwards', () => {
+test('afterEvent runs after every event', () => {
   const { world, machine, happened, happen } = newMachine()
   machine.run(happen('message'))
   machine.clock.setTimeout(happen('timer'), 10)
   world.advance(10)
-  expect(happened).toEqual(['message', 'looked at', 'timer', 'looked at'])
+  expect(happened).toEqual(['message', 'checked', 'timer', 'checked'])
 })
 
-test('a machine that goes on handles what came meanwhile, in the order it came', () => {
+test('a resumed machine handles deferred events in order', () => {
   const { world, machine, happened, happen } = newMachine()
   machine.clock.setTimeout(happen('timer at 20'), 20)
   machine.clock.setTimeout(happen('timer at 10'), 10)
@@ -39,14 +39,14 @@ test('a machine that goes on handles what came meanwhile, in the order it came',
 
   machine.resume()
   expect(machine.isUp).toBe(true)
-  expect(happened.filter((name) => name !== 'looked at')).toEqual([
+  expect(happened.filter((name) => name !== 'checked')).toEqual([
     'timer at 10',
     'message at 15',
     'timer at 20',
   ])
 })
 
-test('a timer that came due during a pause can still be cleared, by what came before it', () => {
+test('an earlier deferred event can clear a timer that came due during a pause', () => {
   const { world, machine, happened, happen } = newMachine()
   machine.pause()
   const timer = machine.clock.setTimeout(happen('timer'), 10)
@@ -56,7 +56,7 @@ test('a timer that came due during a pause can still be cleared, by what came be
   expect(happened).not.toContain('timer')
 })
 
-test('a machine that pauses again while it catches up keeps the rest for later', () => {
+test('a machine that pauses again while catching up defers the remaining events', () => {
   const { machine, happened, happen } = newMachine()
   machine.pause()
   machine.run(() => machine.pause())
@@ -65,10 +65,10 @@ test('a machine that pauses again while it catches up keeps the rest for later',
   machine.resume()
   expect(happened).not.toContain('second')
   machine.resume()
-  expect(happened.filter((name) => name !== 'looked at')).toEqual(['second', 'third'])
+  expect(happened.filter((name) => name !== 'checked')).toEqual(['second', 'third'])
 })
 
-test('nothing happens on a machine that crashed, not even what it held back', () => {
+test('a crashed machine runs nothing, not even deferred events', () => {
   const { world, machine, happened, happen } = newMachine()
   machine.clock.setTimeout(happen('timer'), 10)
   machine.pause()
@@ -92,7 +92,7 @@ test('a clock that runs twice as fast fires its timers in half the time', () => 
   expect(machine.clock.now()).toBe(100)
 })
 
-test('a power failure ends the machine at that instruction; other errors are no such thing', () => {
+test('a PowerFailure crashes the machine immediately, and other errors propagate', () => {
   const { machine, happened, happen } = newMachine()
   machine.run(() => {
     happened.push('before')

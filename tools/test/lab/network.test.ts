@@ -63,13 +63,13 @@ test('a reliable network delivers every message once, after 1 to 5 ms', () => {
   expect(Math.max(...delays)).toBeGreaterThan(4.9)
 })
 
-test('messages overtake each other', () => {
+test('messages can be reordered', () => {
   const { arrived, sendMany } = newNetwork()
   sendMany(RELIABLE)
   expect(numbers(arrived)).not.toEqual(numbers(arrived).toSorted((a, b) => a - b))
 })
 
-test('an unreliable network loses, doubles and delays one message in ten', () => {
+test('an unreliable network drops, duplicates and delays 10% of messages each', () => {
   const { arrived, dropped, sendMany } = newNetwork()
   sendMany(UNRELIABLE)
   const lost = dropped.filter((reason) => reason === 'lost').length
@@ -81,7 +81,7 @@ test('an unreliable network loses, doubles and delays one message in ten', () =>
   expect(Math.max(...late.map(({ at }) => at))).toBeGreaterThan(300)
 })
 
-test('RAFT_UNRELIABLE_RPC loses one call in ten and delays one in ten by 75 ms', () => {
+test('RAFT_UNRELIABLE_RPC drops 10% of calls and delays 10% by 75 ms', () => {
   const { arrived, sendMany } = newNetwork()
   sendMany(UNRELIABLE_RPC)
   // A call is a request and a reply.
@@ -91,13 +91,13 @@ test('RAFT_UNRELIABLE_RPC loses one call in ten and delays one in ten by 75 ms',
   expect(new Set(late.map(({ at }) => at))).toEqual(new Set([75]))
 })
 
-test('over real sockets a message is not delayed, unless the faults say so', () => {
+test('with real sockets, no latency is added by default', () => {
   const { arrived, send } = newNetwork({ simulated: false })
   send(0, 1)
   expect(arrived).toHaveLength(1)
 })
 
-test('a message is copied: what the sender changes later does not reach anybody', () => {
+test('messages are copied, so later changes by the sender are not delivered', () => {
   const { network, clock } = newNetwork()
   const args = { term: 1, entries: [{ term: 1 }] }
   const copies: Rpc['args'][] = []
@@ -113,12 +113,12 @@ test('a message is copied: what the sender changes later does not reach anybody'
     { term: 1, entries: [{ term: 1 }] },
     { term: 1, entries: [{ term: 1 }] },
   ])
-  // Two copies, and no part of them is the same object.
+  // The two copies share no objects.
   expect(copies[0]).not.toBe(copies[1])
   expect(copies[0]?.entries).not.toBe(copies[1]?.entries)
 })
 
-test('a link that is cut carries nothing one way, and everything the other', () => {
+test('cutting a link blocks only one direction', () => {
   const { network, dropped, links } = newNetwork()
   network.cut(0, 1)
   expect(links()).toEqual(ALL_LINKS.filter((link) => link !== '0>1'))
@@ -127,7 +127,7 @@ test('a link that is cut carries nothing one way, and everything the other', () 
   expect(links()).toEqual(ALL_LINKS)
 })
 
-test('partitioned servers reach their own group alone, until it heals', () => {
+test('partitioned servers reach only their own group until the partition heals', () => {
   const { network, links } = newNetwork()
   network.partition([[0, 2], [1]])
   network.cut(2, 0)
@@ -136,7 +136,7 @@ test('partitioned servers reach their own group alone, until it heals', () => {
   expect(links()).toEqual(ALL_LINKS)
 })
 
-test('a server that is disconnected neither sends nor receives, even after healing', () => {
+test('a disconnected server neither sends nor receives, even after healing', () => {
   const { network, links } = newNetwork()
   network.disconnect(1)
   network.heal()
@@ -146,7 +146,7 @@ test('a server that is disconnected neither sends nor receives, even after heali
   expect(links()).toEqual(ALL_LINKS)
 })
 
-test('a link that is cut takes along what is on its way', () => {
+test('cutting a link drops the messages in flight on it', () => {
   const { network, clock, arrived, dropped, send } = newNetwork()
   send(0, 1)
   send(1, 0)
@@ -154,10 +154,10 @@ test('a link that is cut takes along what is on its way', () => {
   network.cut(0, 1)
   clock.advance(10)
   expect(arrived.map(({ from }) => from)).toEqual([1])
-  expect(dropped).toEqual(['link cut on the way'])
+  expect(dropped).toEqual(['link cut in flight'])
 })
 
-test('a server’s requests are lost after as many as were asked for; replies are not', () => {
+test('dropCallsAfter drops requests beyond the given count, but not replies', () => {
   const { network, clock, arrived, dropped, send } = newNetwork()
   network.dropCallsAfter(0, 2)
   for (let i = 0; i < 4; i += 1) send(0, 1)
@@ -172,7 +172,7 @@ test('a server’s requests are lost after as many as were asked for; replies ar
   expect(numbers(arrived)).toContain(7)
 })
 
-test('requests are counted, and no replies', () => {
+test('requests are counted, but replies are not', () => {
   const { network, send } = newNetwork()
   send(0, 1)
   send(1, 0, 'reply')

@@ -3,7 +3,7 @@ import { between, type Random, randomStreams } from '../../src/lab/random.ts'
 
 const draw = (random: Random, count: number) => Array.from({ length: count }, random)
 
-test('the same seed gives the same streams, and another seed gives others', () => {
+test('the seed determines the streams', () => {
   const streams = (seed: number) => {
     const next = randomStreams(seed)
     return [draw(next(), 50), draw(next(), 50)]
@@ -13,7 +13,7 @@ test('the same seed gives the same streams, and another seed gives others', () =
   expect(streams(0)).not.toEqual(streams(2 ** 32 - 1))
 })
 
-test('one more draw from one stream changes nothing for the others', () => {
+test('drawing from one stream does not affect the others', () => {
   const next = randomStreams(1)
   const [first, second] = [next(), next()]
   draw(first, 1_000)
@@ -23,7 +23,7 @@ test('one more draw from one stream changes nothing for the others', () => {
   expect(draw(second, 50)).toEqual(draw(other(), 50))
 })
 
-test('the streams of one seed, and the first draws of many seeds, differ', () => {
+test('first draws differ across streams and across seeds', () => {
   const next = randomStreams(1)
   const draws = Array.from({ length: 100 }, () => next()())
   expect(new Set(draws).size).toBe(100)
@@ -31,7 +31,7 @@ test('the streams of one seed, and the first draws of many seeds, differ', () =>
   expect(new Set(ofSeeds).size).toBe(100)
 })
 
-test('draws fill the range from 0 to 1, without 1, evenly', () => {
+test('draws are uniformly distributed in [0, 1)', () => {
   const draws = draw(randomStreams(5)(), 10_000)
   expect(Math.min(...draws)).toBeGreaterThanOrEqual(0)
   expect(Math.max(...draws)).toBeLessThan(1)
@@ -40,7 +40,7 @@ test('draws fill the range from 0 to 1, without 1, evenly', () => {
   for (const count of tenths) expect(Math.abs(count - 1_000)).toBeLessThan(150)
 })
 
-test('a number between two lies between them', () => {
+test('a uniform draw stays within its range', () => {
   expect(between(() => 0, 10, 20)).toBe(10)
   expect(between(() => 0.5, 10, 20)).toBe(15)
   const random = randomStreams(1)()

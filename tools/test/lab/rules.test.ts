@@ -1,4 +1,4 @@
-/** Every rule is broken here in every way that the laboratory claims to notice. */
+/** Violates each invariant in every way that the simulator should detect. */
 import { expect, test } from 'vitest'
 import { RULES } from '../../src/lab/rules/index.ts'
 import { Referee } from '../../src/lab/rules/referee.ts'
@@ -14,7 +14,7 @@ const C: Entry = { term: 2, command: 'c' }
 
 type Shown = Partial<View> & { readonly log?: readonly Entry[] }
 
-/** A server that shows this; its log begins at `firstIndex`. */
+/** Builds a server view whose log starts at `firstIndex`. */
 function view({ log = [], firstIndex = 1, ...fields }: Shown): View {
   return {
     term: 0,
@@ -29,7 +29,7 @@ function view({ log = [], firstIndex = 1, ...fields }: Shown): View {
   }
 }
 
-/** The name of the rule that is broken, or null. */
+/** Returns the name of the violated invariant, or null. */
 function brokenRule(act: () => void): string | null {
   try {
     act()
@@ -40,7 +40,7 @@ function brokenRule(act: () => void): string | null {
   }
 }
 
-/** Shows the states one after the other; the last alone may break a rule. */
+/** Observes the states in order. Only the last one may violate an invariant. */
 function brokenBy(...history: [id: number, state: Shown][]): string | null {
   const referee = new Referee(RULES)
   const last = history.pop() as [number, Shown]
@@ -48,7 +48,7 @@ function brokenBy(...history: [id: number, state: Shown][]): string | null {
   return brokenRule(() => referee.observe(last[0], view(last[1])))
 }
 
-test('a healthy history breaks no rule', () => {
+test('a healthy history violates no invariant', () => {
   const referee = new Referee(RULES)
   const show = (id: number, state: Shown) => referee.observe(id, view(state))
   for (const id of [0, 1, 2]) show(id, {})
@@ -61,12 +61,12 @@ test('a healthy history breaks no rule', () => {
   show(0, { ...committed, role: 'Leader' })
   referee.applied(0, view({ term: 1 }), { ...A, index: 1 })
   show(0, { ...committed, role: 'Leader', lastApplied: 1 })
-  // Server 1 crashes, comes back, and leads term 2: entry 2 was not committed.
+  // Server 1 restarts and wins term 2, which is legal since entry 2 was not committed.
   referee.restarted(1)
   show(1, { term: 1, votedFor: 0, log: [A] })
   show(1, { term: 2, votedFor: 1, role: 'Candidate', log: [A] })
   show(1, { term: 2, votedFor: 1, role: 'Leader', log: [A, C] })
-  // The old leader steps down, and its log gives way to that of the new one.
+  // The old leader steps down, and the new leader overwrites its log.
   show(0, { term: 2, log: [A, B], commitIndex: 1, lastApplied: 1 })
   const followed = { term: 2, log: [A, C], commitIndex: 2 }
   show(0, { ...followed, lastApplied: 1 })
@@ -74,7 +74,7 @@ test('a healthy history breaks no rule', () => {
   referee.audit(0, view({ ...followed, lastApplied: 2 }))
 })
 
-test('Election Safety: two servers led one term, even one after the other', () => {
+test('Election Safety: two leaders in one term, even at different times', () => {
   expect(
     brokenBy(
       [0, { term: 1, role: 'Leader' }],
@@ -84,7 +84,7 @@ test('Election Safety: two servers led one term, even one after the other', () =
   ).toBe('Election Safety')
 })
 
-test('Monotonic Term: a term fell, even over a crash', () => {
+test('Monotonic Term: a term decreases, even across a crash', () => {
   expect(brokenBy([0, { term: 2 }], [0, { term: 1 }])).toBe('Monotonic Term')
   const referee = new Referee(RULES)
   referee.observe(0, view({ term: 2 }))
@@ -92,7 +92,7 @@ test('Monotonic Term: a term fell, even over a crash', () => {
   expect(brokenRule(() => referee.observe(0, view({ term: 1 })))).toBe('Monotonic Term')
 })
 
-test('One Vote per Term: a vote was changed or forgotten, even over a crash', () => {
+test('One Vote per Term: a vote is changed or forgotten, even across a crash', () => {
   const voted = { term: 1, votedFor: 1 }
   expect(brokenBy([0, voted], [0, { ...voted, votedFor: 2 }])).toBe('One Vote per Term')
   expect(brokenBy([0, voted], [0, { ...voted, votedFor: null }])).toBe(
@@ -106,7 +106,7 @@ test('One Vote per Term: a vote was changed or forgotten, even over a crash', ()
   expect(brokenRule(() => referee.observe(0, forgot))).toBe('One Vote per Term')
 })
 
-test('Leader Append-Only: a leader removed or replaced an entry of its log', () => {
+test('Leader Append-Only: a leader removes or replaces one of its entries', () => {
   const leader = { term: 2, role: 'Leader', log: [A, B] } as const
   expect(brokenBy([0, { ...leader, log: [A, B] }], [0, { ...leader, log: [A] }])).toBe(
     'Leader Append-Only',
@@ -120,7 +120,7 @@ test('Leader Append-Only: a leader removed or replaced an entry of its log', () 
   ).toBe(null)
 })
 
-test('Log Matching: entries of one index and term differ, or what precedes them does', () => {
+test('Log Matching: two logs differ at or before an entry that they share', () => {
   const other: Entry = { term: 1, command: 'other' }
   expect(brokenBy([0, { log: [A] }], [1, { log: [other] }])).toBe('Log Matching')
   const second: Entry = { term: 2, command: 'x' }
@@ -130,18 +130,18 @@ test('Log Matching: entries of one index and term differ, or what precedes them 
   )
 })
 
-test('Log Matching: an entry was changed in the middle of a log', () => {
+test('Log Matching: an entry is changed in the middle of a log', () => {
   const referee = new Referee(RULES)
   const log = [A, B]
   const follower = view({ term: 1, log })
   referee.observe(0, follower)
   log[0] = { ...A }
-  // A look at the end of the log does not see it: that is what the audit is for.
+  // `observe` only looks at the end of the log, which is why `audit` exists.
   expect(brokenRule(() => referee.observe(0, follower))).toBe(null)
   expect(brokenRule(() => referee.audit(0, follower))).toBe('Log Matching')
 })
 
-test('Monotonic Commit: the commit index fell, or lies beyond the log', () => {
+test('Monotonic Commit: the commit index decreases or passes the end of the log', () => {
   const state = { term: 1, log: [A, B], commitIndex: 2 }
   expect(brokenBy([0, state], [0, { ...state, commitIndex: 1 }])).toBe(
     'Monotonic Commit',
@@ -152,7 +152,7 @@ test('Monotonic Commit: the commit index fell, or lies beyond the log', () => {
   )
 })
 
-test('Lease Safety: a leader is elected while another reads in its lease', () => {
+test('Lease Safety: a leader is elected while another still holds its lease', () => {
   const leader = { term: 1, role: 'Leader' } as const
   const next = { term: 2, role: 'Leader' } as const
   const inLease = { ...leader, hasLease: true }
@@ -169,13 +169,13 @@ test('Leader Completeness: a later leader lacks a committed entry', () => {
     'Leader Completeness',
   )
   expect(brokenBy([0, { ...leader, log: [A] }], [1, { ...next, log: [A] }])).toBe(null)
-  // The same, noticed when the old leader commits while the new one leads already.
+  // Also detected when the old leader commits after the new one is elected.
   expect(brokenBy([1, { ...next, log: [] }], [0, { ...leader, log: [A] }])).toBe(
     'Leader Completeness',
   )
 })
 
-test('State Machine Safety: two servers committed different entries at one index', () => {
+test('State Machine Safety: two servers commit different entries at one index', () => {
   expect(
     brokenBy(
       [0, { term: 1, log: [A], commitIndex: 1 }],
@@ -184,14 +184,14 @@ test('State Machine Safety: two servers committed different entries at one index
   ).toBe('State Machine Safety')
 })
 
-test('State Machine Safety: a server removed an entry that it had called committed', () => {
+test('State Machine Safety: a server removes a committed entry', () => {
   const state = { term: 1, log: [A], commitIndex: 1 }
   expect(brokenBy([0, state], [0, { ...state, term: 2, log: [] }])).toBe(
     'State Machine Safety',
   )
 })
 
-test('State Machine Safety: entries are applied in order, once each, and the same ones', () => {
+test('State Machine Safety: all servers apply the same entries, once and in order', () => {
   const applying = (...entries: [id: number, index: number, entry: Entry][]) => {
     const referee = new Referee(RULES)
     return brokenRule(() => {
@@ -206,7 +206,7 @@ test('State Machine Safety: entries are applied in order, once each, and the sam
   expect(applying([0, 1, A], [1, 1, B])).toBe('State Machine Safety')
 })
 
-test('a log that begins after a snapshot breaks no rule, and is held to them', () => {
+test('a compacted log is legal, and is still checked', () => {
   const referee = new Referee(RULES)
   const applied = { term: 1, log: [A, B], commitIndex: 2, lastApplied: 2 }
   referee.applied(0, view(applied), { ...A, index: 1 })
@@ -215,7 +215,7 @@ test('a log that begins after a snapshot breaks no rule, and is held to them', (
   const cut = { term: 1, log: [B], commitIndex: 2, lastApplied: 2, firstIndex: 2 }
   referee.observe(0, view(cut))
   referee.audit(0, view(cut))
-  // Server 1 was given the snapshot, with an empty log behind it, and then applies the rest.
+  // Server 1 installs the snapshot with an empty log, then applies the next entry.
   const given = { term: 1, commitIndex: 2, lastApplied: 2, firstIndex: 3 }
   referee.observe(1, view(given))
   referee.observe(1, view({ ...given, log: [C], commitIndex: 3 }))
@@ -225,12 +225,15 @@ test('a log that begins after a snapshot breaks no rule, and is held to them', (
 })
 
 test.each([
-  ['x=1\ny=2', 'x=1\ny=3', 'y=3, where server 0 held y=2'],
-  ['x=1\ny=2', 'x=1', 'nothing more, where server 0 held y=2'],
-])('of two states, %j and %j, the line is told that differs', (first, second, told) => {
-  const referee = new Referee(SERVICE_RULES)
-  const apply = (id: number, state: string) =>
-    referee.applied(id, view({ log: [A], state }), { ...A, index: 1 })
-  apply(0, first)
-  expect(() => apply(1, second)).toThrow(`after entry 1 server 1 holds ${told}`)
-})
+  ['x=1\ny=2', 'x=1\ny=3', 'y=3 where server 0 had y=2'],
+  ['x=1\ny=2', 'x=1', 'nothing more where server 0 had y=2'],
+])(
+  'Equal States: reports the first line that differs between %j and %j',
+  (first, second, told) => {
+    const referee = new Referee(SERVICE_RULES)
+    const apply = (id: number, state: string) =>
+      referee.applied(id, view({ log: [A], state }), { ...A, index: 1 })
+    apply(0, first)
+    expect(() => apply(1, second)).toThrow(`after entry 1, server 1 has ${told}`)
+  },
+)

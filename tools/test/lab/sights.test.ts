@@ -1,4 +1,4 @@
-/** What a search must get to see of snapshots is counted where it happens, and not else. */
+/** Each snapshot coverage goal is counted when it happens, and only then. */
 import { expect, test } from 'vitest'
 import { part as part5 } from '../../../part5/test/lab.ts'
 import { part as part6 } from '../../../part6/test/lab.ts'
@@ -32,7 +32,7 @@ function view(fields: Partial<View> = {}): View {
   }
 }
 
-/** Those places about snapshots that were come to, in the words of the search's end. */
+/** The snapshot goals reached since the last call. */
 function reached(): string[] {
   const visits = Object.entries(takeVisits(part6 as unknown as Part))
   return visits.flatMap(([name, count]) =>
@@ -47,7 +47,7 @@ function afterShowing(...views: View[]): string[] {
   return reached()
 }
 
-test('only of parts that have snapshots is it asked that they are seen', () => {
+test('snapshot goals apply only to parts with snapshots', () => {
   const names = Object.keys(takeVisits(part5 as unknown as Part))
   expect(names).toContain('a split vote')
   expect(names.filter((name) => name.includes('snapshot'))).toEqual([])
@@ -79,7 +79,7 @@ test('a snapshot is taken while another arrives', () => {
   ])
 })
 
-test('a leader is deposed that sends a snapshot', () => {
+test('a leader is deposed while sending a snapshot', () => {
   const sends = view({ role: 'Leader', snapshots: { ...NONE, isSending: true } })
   const follows = view({ term: 2 })
   expect(afterShowing(view({ role: 'Leader' }), follows)).toEqual([])
@@ -89,7 +89,7 @@ test('a leader is deposed that sends a snapshot', () => {
   ])
 })
 
-test('power is lost between a durable snapshot and the log that follows on it', () => {
+test('power is lost after a snapshot is durable, before the log is updated', () => {
   const losePowerAt = (done: string | null) => {
     reached()
     const crashes = new CrashMoments(() => {})

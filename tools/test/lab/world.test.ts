@@ -7,8 +7,8 @@ import { silentLogger } from '../../src/testlog/logger.ts'
 
 const THINK_MS = 100
 
-/** A part whose servers think before they answer, and promise to, or call back. */
-function worldThatThinks(answers: 'by promise' | 'by calling', seed = 1): World {
+/** A cluster whose servers reply after a delay, through a promise or a callback. */
+function worldThatThinks(answers: 'by promise' | 'by callback', seed = 1): World {
   type OnReply = (reply: object) => void
   const build = (surroundings: Surroundings) => {
     const server = part.build(surroundings)
@@ -43,7 +43,7 @@ function operate(world: World, client: Place, server: number): Promise<number> {
   )
 }
 
-/** The times at which one answer after the other has come. */
+/** Returns the arrival times of the replies to two sequential requests. */
 async function talk(seed: number): Promise<number[]> {
   const world = worldThatThinks('by promise', seed)
   const client = world.join()
@@ -56,18 +56,18 @@ async function talk(seed: number): Promise<number[]> {
   return times
 }
 
-test('code that awaits runs in virtual time, the same for the same seed', async () => {
+test('async code runs deterministically in virtual time', async () => {
   const times = await talk(1)
-  // Two questions, of which each takes 100 ms and two messages.
+  // Two requests, each taking 100 ms plus a round trip.
   expect(times[1]).toBeGreaterThan(204)
   expect(times[1]).toBeLessThan(220)
   expect(await talk(1)).toEqual(times)
   expect(await talk(2)).not.toEqual(times)
 })
 
-test('a server that answers later answers at that instant, in either way', async () => {
+test('a delayed reply arrives at the same time by promise or by callback', async () => {
   const [first, second] = await Promise.all(
-    (['by promise', 'by calling'] as const).map(async (way) => {
+    (['by promise', 'by callback'] as const).map(async (way) => {
       const world = worldThatThinks(way)
       const client = world.join()
       return world.until(operate(world, client, 0))
@@ -78,19 +78,19 @@ test('a server that answers later answers at that instant, in either way', async
   expect(second).toBe(first)
 })
 
-test('a server that crashes keeps no promise', async () => {
-  for (const way of ['by promise', 'by calling'] as const) {
+test('a crashed server never sends its pending replies', async () => {
+  for (const way of ['by promise', 'by callback'] as const) {
     const world = worldThatThinks(way)
     const answer = operate(world, world.join(), 0)
     await world.sleep(THINK_MS / 2)
     world.crash(0)
     world.reboot(0)
-    await expect(world.until(answer, 500)).rejects.toThrow('still open after 500 ms')
+    await expect(world.until(answer, 500)).rejects.toThrow('still pending after 500 ms')
   }
 })
 
-test('what is waited for comes to its first wait before anything else happens', async () => {
-  const world = worldThatThinks('by calling')
+test('async code runs until it blocks before time advances', async () => {
+  const world = worldThatThinks('by callback')
   const client = world.join()
   await world.sleep(1_000)
   let answeredAtMs = 0
@@ -105,17 +105,19 @@ test('what is waited for comes to its first wait before anything else happens', 
   expect(answeredAtMs).toBeLessThan(1_000 + 2 * THINK_MS)
 })
 
-test('a client reaches both sides of a partition, until it is cut off', async () => {
-  const world = worldThatThinks('by calling')
+test('a client reaches both sides of a partition until it is disconnected', async () => {
+  const world = worldThatThinks('by callback')
   const client = world.join()
   begin(world, { kind: 'partition', groups: [[0], [1, 2]] })
   await world.until(Promise.all([0, 1].map((id) => operate(world, client, id))))
   begin(world, { kind: 'disconnect', server: client.id })
-  await expect(world.until(operate(world, client, 0), 500)).rejects.toThrow('still open')
+  await expect(world.until(operate(world, client, 0), 500)).rejects.toThrow(
+    'still pending',
+  )
 })
 
-test('when a run is over, no time passes for who still waits', async () => {
-  const world = worldThatThinks('by calling')
+test('time stops when a run ends, even if a client is still waiting', async () => {
+  const world = worldThatThinks('by callback')
   const client = world.join()
   const answer = world.until(operate(world, client, 0))
   await world.sleep(1)

@@ -1,9 +1,9 @@
-/** The faults that a person can cause at a server, in the playground. */
+/** The faults that a playground user can inject at a server. */
 import type { World } from '../world.ts'
 import type { Buttons, FaultKind } from './fault.ts'
 import { cause, end, FAULT_NAMES, type FAULTS, type Fault, kindOf } from './index.ts'
 
-/** The word for pressing a button. */
+/** Identifies a button press in a shared link. */
 export type FaultWord = WordsOf<(typeof FAULTS)[keyof typeof FAULTS]>
 
 type WordsOf<T> = T extends FaultKind<infer _, infer Word> ? Word : never
@@ -18,7 +18,7 @@ export const FAULT_WORDS: readonly FaultWord[] = pressed.flatMap(({ buttons }) =
   buttons.end.word,
 ])
 
-/** The buttons for a server: one for each fault that can strike it in this part. */
+/** A server's buttons: one for each fault that applies to this part. */
 export function buttonsAt(world: World, server: number) {
   const possible = pressed.filter(
     ({ kind }) => kindOf({ kind }).appliesTo?.(world.part) ?? true,
@@ -32,7 +32,7 @@ export function buttonsAt(world: World, server: number) {
   })
 }
 
-/** Begins a fault, or ends it, if that is possible now. */
+/** Starts or ends a fault, if that is currently possible. */
 export function press(world: World, word: FaultWord, server: number): void {
   const found = pressed.find(({ buttons: { begin, end } }) =>
     [begin.word, end.word].includes(word),

@@ -1,10 +1,10 @@
 import { between, type Random } from '../random.ts'
 
-/** The input for drawing a fault: random numbers, and facts about the schedule. */
+/** Picks random parameters for a fault, given some facts about the schedule. */
 export class Dice {
   readonly random: Random
   readonly servers: number
-  /** The size of all commands of the schedule, in bytes; without any, a few messages. */
+  /** The total size of the schedule's commands in bytes, or of one message if none. */
   readonly loadBytes: number
 
   constructor(random: Random, servers: number, loadBytes = 0) {
@@ -13,23 +13,23 @@ export class Dice {
     this.loadBytes = loadBytes
   }
 
-  /** Prefers the first one: if the fault is aimed at the leader, it is the leader. */
+  /** Picks a server, biased toward 0, which is the leader in a leader-relative fault. */
   server(firstShare = 0.6): number {
     return this.random() < firstShare ? 0 : Math.floor(this.random() * this.servers)
   }
 
-  /** A server other than `id`. */
+  /** Picks a server other than `id`. */
   other(id: number): number {
     return (id + 1 + Math.floor(this.random() * (this.servers - 1))) % this.servers
   }
 
-  /** A number with two decimals. */
+  /** Picks a number, rounded to two decimals. */
   between(min: number, max: number): number {
     return Math.round(between(this.random, min, max) * 100) / 100
   }
 }
 
-/** Some of the values, in their order. */
+/** Picks `count` of the values at random, preserving their order. */
 export function someOf<T>(random: Random, values: readonly T[], count: number): T[] {
   const left = [...values.keys()]
   while (left.length > count) left.splice(Math.floor(random() * left.length), 1)

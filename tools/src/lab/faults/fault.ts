@@ -2,7 +2,9 @@ import type { Part } from '../part.ts'
 import type { World } from '../world.ts'
 import type { Dice } from './dice.ts'
 
-/** The kinds of fields. `explore/case-schema.ts` has the limits of each. */
+/**
+ * The types of fault fields. `explore/case-schema.ts` defines the valid range of each.
+ */
 export type FieldKind =
   | 'server'
   | 'groups'
@@ -13,74 +15,77 @@ export type FieldKind =
   | 'count'
   | 'crash moment'
 
-/** The fields of a fault, by name. Those with a question mark are optional. */
+/** A fault's fields, by name. A trailing question mark means optional. */
 export interface Fields {
   readonly [name: string]: FieldKind | `${FieldKind}?` | Fields
 }
 
 /**
- * A kind of fault: its effect on a world, and its names wherever it is drawn, caused,
- * reported or made smaller. The servers that it strikes are in its fields `server`,
- * `from`, `to` or `groups`, by which it can be aimed at others.
+ * Defines a kind of fault: how it is generated, injected, described and shrunk. A fault
+ * names its target servers in the fields `server`, `from`, `to` or `groups`, so that
+ * generic code can retarget it.
  */
 export interface FaultKind<F extends object, Word extends string = never> {
   /**
-   * How the explorer comes by it: 'temper', among those that a seed likes; 'slowness', among
-   * those that make bytes and work take time; 'apart', by a chance of its own, so that what
-   * else a seed does stays the same when a kind is added. Or never, but by a test.
+   * How the explorer generates it. 'temper': as part of a seed's fault profile.
+   * 'slowness': along with the other slowdown faults. 'apart': from a separate random
+   * stream, so that adding a kind leaves the rest of each seed's schedule unchanged.
+   * 'never': only tests inject it.
    */
   readonly drawn: 'temper' | 'slowness' | 'apart' | 'never'
-  /** If it is drawn apart: the share of schedules that have it. */
+  /** For 'apart' faults, the fraction of schedules that include it. */
   readonly chance?: number
-  /** Whether a part must survive it; every part by default. */
+  /** Whether a part must tolerate it. By default, every part must. */
   readonly appliesTo?: (part: Part) => boolean
-  /** Without an end it stays when the others stop: the cluster has to bear that. */
+  /** If it has no duration, it stays active during recovery and must be tolerated. */
   readonly mayStay?: true
-  /** Its servers and its severity: the fields that a saved case can have. */
+  /** Its targets and severity: the fields allowed in a saved case. */
   readonly fields: Fields
-  /** Draws the fields. */
+  /** Generates random values for the fields. */
   draw(dice: Dice): F
-  /** Begins the fault, and logs it. */
+  /** Starts the fault and logs it. */
   begin(world: World, fault: F): void
-  /** Ends the fault at a place, and logs it. */
+  /** Ends the fault at a location and logs it. */
   end(world: World, where: Place<F>): void
-  /** Whether it can begin now: for example, only if the server runs. */
+  /** Whether it can start now. For example, the server may have to be running. */
   canBegin?(world: World, fault: F): boolean
-  /** Whether there is anything to end. */
+  /** Whether it is currently active. */
   canEnd?(world: World, where: Place<F>): boolean
-  /** A crash ends it, since the server comes back in another life. */
+  /** A crash ends it, because the server restarts on a fresh machine. */
   readonly endsWithCrash?: true
-  /** It strikes at a moment of its own, and ends by itself some time after that. */
+  /** It fires on its own trigger, and ends by itself some time later. */
   readonly endsByItself?: true
-  /** Describes its beginning in a sentence. `who` names a server. */
+  /** Describes the start of the fault for a report. */
   sentence(fault: F, who: (id: number) => string): string
-  /** The buttons with which a person can cause it, in the playground. */
+  /** The playground buttons that inject it. */
   readonly buttons?: Buttons<F, Word>
 }
 
-/** The buttons that begin and end a fault at a server, if it has a `canEnd`. */
+/** The buttons that start and end a fault at a server. The fault needs a `canEnd`. */
 export interface Buttons<F, Word extends string> {
   readonly begin: Button<Word>
   readonly end: Button<Word>
-  /** The fault that the button causes, with its severity. */
+  /** The fault that the button injects, including its severity. */
   at(server: number): F
 }
 
 interface Button<Word extends string> {
-  /** The word for pressing it in a link. */
+  /** Identifies the button in a shared link. */
   readonly word: Word
-  /** The text on it. */
+  /** The button's label. */
   readonly text: string
 }
 
-/** The place of a fault, without its severity. */
+/** A fault's targets, without its severity. */
 export type Place<F> = Pick<F, Extract<keyof F, 'server' | 'from' | 'to'>>
 
-/** The time at which a fault begins; a schedule consists of these. */
+/** When a scheduled fault starts, and how long it lasts. */
 export interface Timed {
   readonly atMs: number
-  /** Its duration. A fault without this stays when the others stop. */
+  /** The duration. A fault without one stays active when the others stop. */
   readonly forMs?: number
-  /** Ids count from the leader at the fault's beginning: 0 is the leader itself. */
+  /**
+   * Server IDs are offsets from the leader when the fault starts, so 0 is the leader.
+   */
   readonly fromLeader?: boolean
 }

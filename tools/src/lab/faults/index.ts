@@ -1,4 +1,4 @@
-/** The one table of faults: for tests, the explorer and the playground. */
+/** The registry of faults, shared by the tests, the explorer and the playground. */
 import type { World } from '../world.ts'
 import type { FaultKind, Place } from './fault.ts'
 import * as members from './members.ts'
@@ -6,7 +6,7 @@ import * as network from './network.ts'
 import * as servers from './servers.ts'
 import * as slow from './slow.ts'
 
-/** By their names in schedules; the explorer draws them in this order. */
+/** Keyed by the names used in schedules. The explorer's draws depend on this order. */
 export const FAULTS = {
   crash: servers.crash,
   pause: servers.pause,
@@ -34,7 +34,7 @@ export type Fault = {
   readonly [K in FaultName]: { readonly kind: K } & FieldsOf<(typeof FAULTS)[K]>
 }[FaultName]
 
-/** Identifies a fault that is to end. */
+/** Identifies the fault to end. */
 export type Ending = {
   readonly [K in FaultName]: { readonly kind: K } & Place<FieldsOf<(typeof FAULTS)[K]>>
 }[FaultName]
@@ -47,23 +47,23 @@ export function kindOf(fault: { readonly kind: FaultName }): FaultKind<Fault, st
   return FAULTS[fault.kind] as FaultKind<never, string> as FaultKind<Fault, string>
 }
 
-/** Begins a fault of any kind; this also writes its line in the test log. */
+/** Starts a fault of any kind, and writes it to the test log. */
 export function begin(world: World, fault: Fault): void {
   world.mustHave(...serversOf(fault))
   kindOf(fault).begin(world, fault)
 }
 
-/** Ends a fault of a kind, at a place. */
+/** Ends a fault, given its kind and location. */
 export function end(world: World, ending: Ending): void {
   world.mustHave(...serversOf(ending))
   kindOf(ending).end(world, ending)
 }
 
 /**
- * Begins a fault, if that is possible now.
+ * Starts a fault, if that is currently possible.
  *
- * @returns a function that ends it, if it has not ended by then; null if nothing began
- * that has to be ended.
+ * @returns a function that ends the fault if it is still active, or null if there is
+ * nothing to end.
  */
 export function cause(world: World, fault: Fault): (() => void) | null {
   const kind = kindOf(fault)
@@ -79,7 +79,7 @@ export function cause(world: World, fault: Fault): (() => void) | null {
   }
 }
 
-/** The ids of the servers that a fault names. */
+/** The IDs of the servers that a fault targets. */
 export function serversOf(fault: object): readonly number[] {
   const { server, from, to, groups } = fault as Partial<Names>
   if (server !== undefined) return [server]
@@ -87,7 +87,7 @@ export function serversOf(fault: object): readonly number[] {
   return from === undefined || to === undefined ? [] : [from, to]
 }
 
-/** The same fault, at other servers. */
+/** Returns the same fault with its server IDs mapped to others. */
 export function aimed<F extends object>(fault: F, at: (id: number) => number): F {
   const { server, from, to, groups } = fault as Partial<Names>
   if (server !== undefined) return { ...fault, server: at(server) }
@@ -96,7 +96,7 @@ export function aimed<F extends object>(fault: F, at: (id: number) => number): F
   return { ...fault, from: at(from), to: at(to) }
 }
 
-/** The fault in a cluster of this size, if it fits; null otherwise. */
+/** Restricts a fault to a cluster of this size. Returns [] if it doesn't fit. */
 export function within<F extends object>(fault: F, servers: number): F[] {
   const { groups } = fault as Partial<Names>
   if (groups) {
@@ -106,7 +106,7 @@ export function within<F extends object>(fault: F, servers: number): F[] {
   return serversOf(fault).every((id) => id < servers) ? [fault] : []
 }
 
-/** The fields with which faults name servers. */
+/** The fields in which faults name their targets. */
 interface Names {
   readonly server: number
   readonly from: number

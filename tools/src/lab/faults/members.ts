@@ -1,14 +1,18 @@
-/** Requests to change the cluster. They are no faults, but faults may meet them. */
+/**
+ * Membership changes and leadership transfers, scheduled like faults so they overlap.
+ */
 import type { Part } from '../part.ts'
 import type { FaultKind } from './fault.ts'
 
-/** The largest cluster that is requested. */
+/** No servers are added beyond this cluster size. */
 const MOST_SERVERS = 9
 
 const appliesTo = (part: Part) => part.members !== undefined
 
 interface Joining {
-  /** A server that may have been a member before, with its old disk; or a new one. */
+  /**
+   * An existing server, possibly a former member with its old disk. Omit for a new one.
+   */
   readonly server?: number
 }
 
@@ -21,7 +25,7 @@ export const addServer: FaultKind<Joining> = {
   canBegin: (world) => world.ids.length < MOST_SERVERS,
   begin(world, { server: known }) {
     const server = known ?? world.found()
-    const text = `server ${server} is to join`
+    const text = `the operator asks to add server ${server}`
     world.fault({ kind: 'add-server', peer: server, over: true }, text)
     if (known === undefined) {
       world.boot(server)
@@ -32,7 +36,9 @@ export const addServer: FaultKind<Joining> = {
   endsByItself: true,
   end() {},
   sentence: ({ server }, who) =>
-    server === undefined ? 'a new server is to join' : `${who(server)} is to join`,
+    server === undefined
+      ? 'the operator asks to add a new server'
+      : `the operator asks to add ${who(server)}`,
 }
 
 interface AtServer {
@@ -46,13 +52,13 @@ export const removeServer: FaultKind<AtServer> = {
   fields: { server: 'server' },
   draw: (dice) => ({ server: dice.server(0.4) }),
   begin(world, { server }) {
-    const text = `server ${server} is to leave`
+    const text = `the operator asks to remove server ${server}`
     world.fault({ kind: 'remove-server', peer: server, over: true }, text)
     world.operator.ask({ remove: server })
   },
   endsByItself: true,
   end() {},
-  sentence: ({ server }, who) => `${who(server)} is to leave`,
+  sentence: ({ server }, who) => `the operator asks to remove ${who(server)}`,
 }
 
 export const transfer: FaultKind<AtServer> = {
@@ -62,11 +68,12 @@ export const transfer: FaultKind<AtServer> = {
   fields: { server: 'server' },
   draw: (dice) => ({ server: dice.server(0) }),
   begin(world, { server }) {
-    const text = `server ${server} is to lead`
+    const text = `the operator asks to transfer leadership to server ${server}`
     world.fault({ kind: 'transfer', peer: server, over: true }, text)
     world.operator.handOver(server)
   },
   endsByItself: true,
   end() {},
-  sentence: ({ server }, who) => `${who(server)} is to lead`,
+  sentence: ({ server }, who) =>
+    `the operator asks to transfer leadership to ${who(server)}`,
 }

@@ -1,4 +1,4 @@
-/** Faults of links, and of the messages on them. */
+/** Network faults: cut links, partitions, and lost, duplicated or delayed messages. */
 import { type NetworkFaults, RELIABLE, UNRELIABLE } from '../network.ts'
 import { logBetween } from '../random.ts'
 import type { World } from '../world.ts'
@@ -10,28 +10,28 @@ interface Link {
   readonly to: number
 }
 
-/** One direction of a link. */
+/** Cuts one direction of a link. */
 export const cut: FaultKind<Link> = {
   drawn: 'temper',
   fields: { from: 'server', to: 'server' },
   draw: (dice) => ({ from: dice.server(), to: dice.server() }),
   begin(world, { from, to }) {
     world.network.cut(from, to)
-    world.fault({ kind: 'cut', from, to }, `nothing gets from ${from} to ${to}`)
+    world.fault({ kind: 'cut', from, to }, `the link from ${from} to ${to} is cut`)
   },
   end(world, { from, to }) {
     world.network.mend(from, to)
-    const text = `messages get from ${from} to ${to} again`
+    const text = `the link from ${from} to ${to} is restored`
     world.fault({ kind: 'mend', from, to }, text)
   },
-  sentence: ({ from, to }, who) => `nothing gets from ${who(from)} to ${who(to)}`,
+  sentence: ({ from, to }, who) => `the link from ${who(from)} to ${who(to)} is cut`,
 }
 
 interface Partition {
   readonly groups: readonly (readonly number[])[]
 }
 
-/** Separates groups from each other. Its end also mends cut links. */
+/** Splits the servers into groups. Healing it also restores cut links. */
 export const partition: FaultKind<Partition> = {
   drawn: 'temper',
   fields: { groups: 'groups' },
@@ -39,19 +39,19 @@ export const partition: FaultKind<Partition> = {
   begin(world, { groups }) {
     world.network.partition(groups)
     const text = groups.map((group) => `{${group.join(', ')}}`).join(' | ')
-    world.fault({ kind: 'partition', groups }, `the network falls apart: ${text}`)
+    world.fault({ kind: 'partition', groups }, `the network is partitioned: ${text}`)
   },
   end(world) {
     world.network.heal()
-    world.fault({ kind: 'heal' }, 'the network is whole again')
+    world.fault({ kind: 'heal' }, 'the partition heals')
   },
   sentence({ groups }, who) {
     const names = groups.map((group) => group.map(who).join(', '))
-    return `the network falls apart: ${names.join(' | ')}`
+    return `the network is partitioned: ${names.join(' | ')}`
   },
 }
 
-/** Puts the first server, which may be the leader, into a minority more often. */
+/** Usually puts server 0, which may be the leader, in a minority. */
 function drawGroups({ random, servers }: Dice): number[][] {
   const others = Array.from({ length: servers - 1 }, (_, i) => i + 1)
   const small = Math.floor((servers - 1) / 2)
@@ -67,16 +67,16 @@ interface Chance {
   readonly chance: number
 }
 
-/** A share of all messages, from none to half. */
+/** The fraction of messages affected, up to half. */
 function drawChance(dice: Dice): Chance {
   return { chance: dice.between(0.02, 0.5) }
 }
 
 function percent(chance: number): string {
-  return `${Math.round(chance * 100)} %`
+  return `${Math.round(chance * 100)}%`
 }
 
-/** A fault that makes the network worse in one respect, on top of others. */
+/** Defines a fault that degrades the network in one way, on top of any others. */
 function disturbance<F extends Chance>(
   fields: FaultKind<F>['fields'],
   draw: (dice: Dice) => F,
@@ -109,17 +109,17 @@ export const loss = disturbance(
   { chance: 'chance' },
   drawChance,
   ({ chance }) => ({ loss: chance }),
-  ({ chance }) => `messages are lost, ${percent(chance)} of them`,
+  ({ chance }) => `${percent(chance)} of messages are dropped`,
 )
 
 export const duplication = disturbance(
   { chance: 'chance' },
   drawChance,
   ({ chance }) => ({ duplication: chance }),
-  ({ chance }) => `messages come twice, ${percent(chance)} of them`,
+  ({ chance }) => `${percent(chance)} of messages are duplicated`,
 )
 
-/** The latency of a message that is not delayed, as in the laboratory's network. */
+/** The simulated network's minimum latency. */
 const MIN_DELAY_MS = 1
 
 export const delay = disturbance(
@@ -129,7 +129,8 @@ export const delay = disturbance(
     maxMs: Math.round(logBetween(dice.random, 10, 2000)),
   }),
   ({ chance, maxMs }) => ({ longDelay: chance, longDelayMs: [MIN_DELAY_MS, maxMs] }),
-  ({ chance, maxMs }) => `messages take up to ${maxMs} ms, ${percent(chance)} of them`,
+  ({ chance, maxMs }) =>
+    `${percent(chance)} of messages are delayed by up to ${maxMs} ms`,
 )
 
 /** Loss, duplication and delay together, for tests. */
@@ -148,21 +149,21 @@ interface DroppedCalls {
   readonly after: number
 }
 
-/** A server's requests are lost; its answers are not. */
+/** Drops a server's requests, but not its replies. */
 export const dropCalls: FaultKind<DroppedCalls> = {
   drawn: 'never',
   fields: { server: 'server', after: 'count' },
   draw: (dice) => ({ server: dice.server(), after: 0 }),
   begin(world, { server, after }) {
     world.network.dropCallsAfter(server, after)
-    const text = `the requests of ${server} are lost after ${after} more`
+    const text = `requests from server ${server} are dropped after the next ${after}`
     world.fault({ kind: 'drop-calls', peer: server, after }, text)
   },
   end(world, { server }) {
     world.network.keepCalls(server)
-    const text = `the requests of ${server} are kept again`
+    const text = `requests from server ${server} are delivered again`
     world.fault({ kind: 'keep-calls', peer: server }, text)
   },
   sentence: ({ server, after }, who) =>
-    `the requests of ${who(server)} are lost after ${after} more`,
+    `requests from ${who(server)} are dropped after the next ${after}`,
 }

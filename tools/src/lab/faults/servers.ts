@@ -1,4 +1,4 @@
-/** Faults of a server, or of the machine that it runs on. */
+/** Faults that affect a single server or its machine. */
 import type { CrashMoment } from '../crash-moments.ts'
 import { nameOf, type World } from '../world.ts'
 import type { FaultKind } from './fault.ts'
@@ -8,9 +8,9 @@ interface AtServer {
 }
 
 type Crash = AtServer & {
-  /** At once by default. */
+  /** Immediately by default. */
   readonly moment?: CrashMoment
-  /** How long after the crash it comes back; without this it does not. */
+  /** How long until the server restarts. If omitted, it stays down. */
   readonly forMs?: number
 }
 
@@ -64,7 +64,7 @@ function when(moment: CrashMoment = { on: 'time' }): string {
     case 'snapshot':
       return ' as soon as its next snapshot is durable'
     case 'write':
-      return ` at write ${moment.count} to its storage`
+      return ` at storage write ${moment.count}`
   }
 }
 
@@ -75,15 +75,15 @@ export const pause: FaultKind<AtServer, 'pause' | 'resume'> = {
   canBegin: (world, { server }) => world.machine(server).isUp,
   begin(world, { server }) {
     world.machine(server).pause()
-    world.fault({ kind: 'pause', peer: server }, `server ${server} stands still`)
+    world.fault({ kind: 'pause', peer: server }, `server ${server} is paused`)
   },
   endsWithCrash: true,
   end(world, { server }) {
-    world.fault({ kind: 'resume', peer: server }, `server ${server} goes on`)
+    world.fault({ kind: 'resume', peer: server }, `server ${server} resumes`)
     world.machine(server).resume()
   },
   canEnd: (world, { server }) => world.machine(server).isPaused,
-  sentence: ({ server }, who) => `${who(server)} stands still`,
+  sentence: ({ server }, who) => `${who(server)} is paused`,
   buttons: {
     begin: { word: 'pause', text: 'Pause server' },
     end: { word: 'resume', text: 'Resume server' },
@@ -106,7 +106,7 @@ export const disconnect: FaultKind<AtServer, 'disconnect' | 'reconnect'> = {
   },
   end(world, { server }) {
     world.network.reconnect(server)
-    const text = `${nameOf(server)} is connected again`
+    const text = `${nameOf(server)} is reconnected`
     world.fault({ kind: 'reconnect', peer: server }, text)
   },
   canEnd: (world, { server }) => !world.network.isConnected(server),
@@ -118,11 +118,11 @@ export const disconnect: FaultKind<AtServer, 'disconnect' | 'reconnect'> = {
   },
 }
 
-/** The rates of clocks that still satisfy the paper's timing requirement. */
+/** The range of clock rates that still meets the paper's timing requirement (§5.6). */
 const SLOWEST = 0.6
 export const FASTEST = 1.9
 
-/** Makes a server's clock run at another rate than the world's: 2 is twice as fast. */
+/** Clock drift: at a rate of 2, the server's clock runs twice as fast as global time. */
 export const clock: FaultKind<AtServer & { readonly rate: number }> = {
   drawn: 'temper',
   mayStay: true,
@@ -136,12 +136,13 @@ export const clock: FaultKind<AtServer & { readonly rate: number }> = {
   begin: setRate,
   endsWithCrash: true,
   end: (world, { server }) => setRate(world, { server, rate: 1 }),
-  sentence: ({ server, rate }, who) => `the clock of ${who(server)} runs at ${rate}`,
+  sentence: ({ server, rate }, who) =>
+    `the clock on ${who(server)} runs at ${rate}x speed`,
 }
 
 function setRate(world: World, fault: AtServer & { readonly rate: number }): void {
   const { server, rate } = fault
   world.machine(server).setClockRate(rate)
-  const text = `the clock of ${server} runs at ${rate}`
+  const text = `the clock on server ${server} runs at ${rate}x speed`
   world.fault({ kind: 'clock', peer: server, rate }, text)
 }

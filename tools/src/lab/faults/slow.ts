@@ -1,28 +1,28 @@
-/** Faults that make bytes and work take time. See costs.ts. */
+/** Faults that slow down links, machines and disks. See costs.ts. */
 import type { DiskSpeed, MachineSpeed } from '../costs.ts'
 import { logBetween } from '../random.ts'
 import type { World } from '../world.ts'
 import type { Dice } from './dice.ts'
 import type { FaultKind } from './fault.ts'
 
-/** Even so, heartbeats and votes arrive in time: the paper requires that (5.6). */
+/** At these rates, heartbeats and votes still arrive in time, as §5.6 requires. */
 const LEAST_BYTES_PER_SECOND = { link: 20_000, machine: 100_000, disk: 20_000 } as const
 
-/** How long all commands together take on one link. */
+/** How long it takes to send the whole workload over one link. */
 const LAG_MS = [2_000, 20_000] as const
 /**
- * How long all commands together keep one server's machine busy, even in one message:
- * less than an election timeout, or a leader is rightly deposed again and again (5.6).
+ * How long the whole workload keeps one machine busy, even as a single message. It must
+ * be below an election timeout, or leaders would legitimately keep being deposed (§5.6).
  */
 const MACHINE_MS = [10, 80] as const
-/** How many entries it handles in a second: hundreds within that time. */
+/** Fast enough to process hundreds of entries within MACHINE_MS. */
 const ENTRIES_PER_SECOND = [10_000, 100_000] as const
-/** How long all commands together take on one server's disk. */
+/** How long it takes to write the whole workload to one disk. */
 const DISK_MS = [10, 400] as const
-/** How long a sync takes. A vote waits for three; the fastest clock gives it 80 ms. */
+/** The fsync latency. A vote needs three, and the fastest clock allows it 80 ms. */
 const SYNC_MS = [1, 20] as const
 
-/** How often it strikes the first server, which may be the leader. */
+/** The bias toward server 0, which may be the leader. */
 const FIRST_SHARE = 0.7
 
 interface SlowLink {
@@ -31,7 +31,7 @@ interface SlowLink {
   readonly bytesPerSecond: number
 }
 
-/** Limits the throughput in one direction of a link. */
+/** Limits the bandwidth in one direction of a link. */
 export const slowLink: FaultKind<SlowLink> = {
   drawn: 'slowness',
   mayStay: true,
@@ -45,16 +45,16 @@ export const slowLink: FaultKind<SlowLink> = {
   begin(world, { from, to, bytesPerSecond }) {
     mustBeSlow(world, { bytesPerSecond })
     world.network.slow(from, to, bytesPerSecond)
-    const text = `${bytesPerSecond} bytes a second get from ${from} to ${to}`
+    const text = `the link from ${from} to ${to} slows to ${bytesPerSecond} bytes/s`
     world.fault({ kind: 'slow-link', from, to, bytesPerSecond }, text)
   },
   end(world, { from, to }) {
     world.network.fast(from, to)
-    const text = `the link from ${from} to ${to} is as fast as before`
+    const text = `the link from ${from} to ${to} is back to full speed`
     world.fault({ kind: 'fast-link', from, to }, text)
   },
   sentence: ({ from, to, bytesPerSecond }, who) =>
-    `${number(bytesPerSecond)} bytes a second get from ${who(from)} to ${who(to)}`,
+    `the link from ${who(from)} to ${who(to)} slows to ${number(bytesPerSecond)} bytes/s`,
 }
 
 interface SlowMachine {
@@ -62,7 +62,7 @@ interface SlowMachine {
   readonly speed: MachineSpeed
 }
 
-/** A server's work keeps its machine busy, also in its later lives. */
+/** Makes a server's processing take time. The slowdown survives restarts. */
 export const slowMachine: FaultKind<SlowMachine> = {
   drawn: 'slowness',
   mayStay: true,
@@ -79,17 +79,17 @@ export const slowMachine: FaultKind<SlowMachine> = {
   begin(world, { server, speed }) {
     mustBeSlow(world, speed)
     world.costsOf(server).machine = speed
-    const text = `the machine of ${server} is slow: ${listed(speed)}`
+    const text = `server ${server} slows down: ${listed(speed)}`
     world.fault({ kind: 'slow-machine', peer: server, ...speed }, text)
   },
   end(world, { server }) {
     world.costsOf(server).machine = null
-    const text = `the machine of ${server} is as fast as before`
+    const text = `server ${server} is back to full speed`
     world.fault({ kind: 'fast-machine', peer: server }, text)
   },
   sentence: ({ server, speed }, who) =>
-    `${who(server)} handles ${number(speed.bytesPerSecond)} bytes ` +
-    `and ${number(speed.entriesPerSecond)} entries a second`,
+    `${who(server)} slows to ${number(speed.bytesPerSecond)} bytes/s ` +
+    `and ${number(speed.entriesPerSecond)} entries/s`,
 }
 
 interface SlowDisk {
@@ -97,7 +97,7 @@ interface SlowDisk {
   readonly speed: DiskSpeed
 }
 
-/** A server has to wait for its writes, also in its later lives. */
+/** Makes a server wait for its writes. The slowdown survives restarts. */
 export const slowDisk: FaultKind<SlowDisk> = {
   drawn: 'slowness',
   mayStay: true,
@@ -111,22 +111,22 @@ export const slowDisk: FaultKind<SlowDisk> = {
   begin(world, { server, speed }) {
     mustBeSlow(world, speed)
     world.costsOf(server).disk = speed
-    const text = `the disk of ${server} is slow: ${listed(speed)}`
+    const text = `the disk on server ${server} slows down: ${listed(speed)}`
     world.fault({ kind: 'slow-disk', peer: server, ...speed }, text)
   },
   end(world, { server }) {
     world.costsOf(server).disk = null
-    const text = `the disk of ${server} is as fast as before`
+    const text = `the disk on server ${server} is back to full speed`
     world.fault({ kind: 'fast-disk', peer: server }, text)
   },
   sentence: ({ server, speed }, who) =>
-    `the disk of ${who(server)} writes ${number(speed.bytesPerSecond)} bytes ` +
-    `a second and takes ${number(speed.syncMs)} ms for a sync`,
+    `the disk on ${who(server)} slows to ${number(speed.bytesPerSecond)} bytes/s ` +
+    `and ${number(speed.syncMs)} ms per fsync`,
 }
 
 type Range = readonly [min: number, max: number]
 
-/** In bytes a second: all commands together take a time in this range. */
+/** Picks a rate in bytes/s at which the whole workload takes a time in this range. */
 function drawRate({ random, loadBytes }: Dice, takesMs: Range, least: number): number {
   const rate = (loadBytes * 1000) / logBetween(random, ...takesMs)
   return Math.round(Math.max(rate, least))
@@ -144,9 +144,9 @@ function mustBeSlow(world: World, speed: Speed): void {
 
 function listed({ bytesPerSecond, entriesPerSecond, syncMs }: Speed): string {
   const parts = [
-    bytesPerSecond === undefined ? '' : `${bytesPerSecond} bytes a second`,
-    entriesPerSecond === undefined ? '' : `${entriesPerSecond} entries a second`,
-    syncMs === undefined ? '' : `${syncMs} ms for a sync`,
+    bytesPerSecond === undefined ? '' : `${bytesPerSecond} bytes/s`,
+    entriesPerSecond === undefined ? '' : `${entriesPerSecond} entries/s`,
+    syncMs === undefined ? '' : `${syncMs} ms per fsync`,
   ]
   return parts.filter(Boolean).join(', ')
 }

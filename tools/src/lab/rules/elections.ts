@@ -2,7 +2,7 @@ import type { Rule } from './rule.ts'
 
 export const electionSafety: Rule = {
   name: 'Election Safety',
-  text: 'at most one leader in a term',
+  text: 'at most one leader is elected per term',
   section: 'Figure 3; 5.2',
   ofLogs: false,
   watch() {
@@ -22,7 +22,7 @@ export const electionSafety: Rule = {
 
 export const oneVotePerTerm: Rule = {
   name: 'One Vote per Term',
-  text: 'a vote that is given stays given',
+  text: 'a server never changes its vote within a term',
   section: 'Figure 2; 5.2',
   ofLogs: false,
   watch: () => ({
@@ -31,7 +31,7 @@ export const oneVotePerTerm: Rule = {
       if (votedFor === null || now.term !== term || now.votedFor === votedFor) return
       return (
         `server ${id} voted for ${votedFor} in term ${term}, ` +
-        `and then changed that to ${now.votedFor}`
+        `then changed its vote to ${now.votedFor}`
       )
     },
   }),
@@ -39,20 +39,20 @@ export const oneVotePerTerm: Rule = {
 
 export const monotonicTerm: Rule = {
   name: 'Monotonic Term',
-  text: 'a server’s term never falls',
+  text: 'a server’s term never decreases',
   section: 'Figure 2; 5.1',
   ofLogs: false,
   watch: () => ({
     changed({ id, now, before }) {
       if (now.term >= before.term) return
-      return `the current term of server ${id} fell from ${before.term} to ${now.term}`
+      return `server ${id}’s term decreased from ${before.term} to ${now.term}`
     },
   }),
 }
 
 export const leaseSafety: Rule = {
   name: 'Lease Safety',
-  text: 'while a leader answers reads in a lease, no other is elected',
+  text: 'no new leader is elected while the old leader’s lease is valid',
   section: 'thesis 6.4.1',
   ofLogs: false,
   watch: (servers) => ({
@@ -60,8 +60,8 @@ export const leaseSafety: Rule = {
       for (const { id: other, now } of servers.values()) {
         if (now.term >= term || !now.hasLease) continue
         return (
-          `server ${id} leads term ${term}, and server ${other} reads in the ` +
-          `lease of term ${now.term}`
+          `server ${id} became leader of term ${term} while server ${other} ` +
+          `still held its lease from term ${now.term}`
         )
       }
       return undefined

@@ -1,4 +1,4 @@
-/** The rules to check after every event, in the order of Figure 3, and then our own. */
+/** The invariants checked after every event: those of Figure 3, plus some of our own. */
 import {
   electionSafety,
   leaseSafety,

@@ -3,7 +3,7 @@ import { isSame, type Rule, show } from './rule.ts'
 
 export const leaderAppendOnly: Rule = {
   name: 'Leader Append-Only',
-  text: 'a leader removes nothing from its log',
+  text: 'a leader never overwrites or deletes its own entries',
   section: 'Figure 3; 5.3',
   ofLogs: true,
   watch: () => ({
@@ -11,17 +11,17 @@ export const leaderAppendOnly: Rule = {
       const still = now.role === 'Leader' && now.term === before.term
       if (!still || before.role !== 'Leader') return
       return (
-        `server ${id} removed entry ${index} of its own log while it led ` +
+        `server ${id} removed entry ${index} from its own log while it was leader of ` +
         `term ${before.term}`
       )
     },
   }),
 }
 
-/** By induction: equal entries with equal terms before them mean equal logs so far. */
+/** By induction, logs are identical so far if each entry and its previous term match. */
 export const logMatching: Rule = {
   name: 'Log Matching',
-  text: 'logs with the same entry are the same up to it',
+  text: 'logs that share an entry are identical up to that entry',
   section: 'Figure 3; 5.3',
   ofLogs: true,
   watch() {
@@ -33,7 +33,7 @@ export const logMatching: Rule = {
       added({ id, before }, index, { term, command }) {
         const name = `${index} of ${term}`
         const known = entries.get(name)
-        // Entries that a snapshot has replaced are unknown.
+        // The previous term is unknown if that entry has been compacted.
         const prevTerm = index === 1 ? 0 : before.entryAt(index - 1)?.term
         if (!known) {
           entries.set(name, { term, command, prevTerm })
@@ -42,9 +42,8 @@ export const logMatching: Rule = {
         const fits = prevTerm === undefined || known.prevTerm === undefined
         if (known.command === command && (fits || known.prevTerm === prevTerm)) return
         return (
-          `server ${id} holds an entry ${index} of term ${term} that differs, ` +
-          'itself or in what stands before it, from another log’s entry of that ' +
-          'index and term'
+          `server ${id} and another server both have entry ${index} with ` +
+          `term ${term}, but their logs differ at or before that index`
         )
       },
     }
@@ -53,7 +52,7 @@ export const logMatching: Rule = {
 
 export const leaderCompleteness: Rule = {
   name: 'Leader Completeness',
-  text: 'what is committed is in the log of every later leader',
+  text: 'every later leader has all committed entries',
   section: 'Figure 3; 5.4',
   ofLogs: true,
   watch(servers) {
@@ -69,7 +68,7 @@ export const leaderCompleteness: Rule = {
           if (isSame(before.entryAt(index), entry)) continue
           return (
             `server ${id} committed ${show(entry)} as entry ${index} in term ${term}, ` +
-            `but server ${leader} leads term ${before.term} without it`
+            `but server ${leader} is leader of term ${before.term} without it`
           )
         }
       },
@@ -80,7 +79,7 @@ export const leaderCompleteness: Rule = {
         const last = committed[index - 1]
         if (!last || index < now.firstIndex || isSame(now.entryAt(index), last)) return
         return (
-          `server ${id} leads term ${now.term} without entry ${index}, ` +
+          `server ${id} is leader of term ${now.term} without entry ${index}, ` +
           `which was committed in term ${last.inTerm}`
         )
       },

@@ -11,18 +11,18 @@ import {
 type Hook = Exclude<keyof Watcher, 'memory'>
 type Tell = (server: Seen, index: number, entry: Entry) => Complaint
 
-/** A rule's function for one kind of event. */
+/** An invariant's callback for one kind of event. */
 interface Listener {
   readonly rule: string
   readonly tell: Tell
 }
 
 /**
- * Looks at the servers after every event on one of them, finds the changes, and tells
- * the rules. The work depends on the size of the change, not on the length of the logs.
+ * Inspects a server after each event, works out what changed, and notifies the
+ * invariants. The cost is proportional to the change, not to the length of the logs.
  */
 export class Referee {
-  /** The rules' memories of the run, in lists and maps. */
+  /** The arrays and maps in which the invariants track the run. */
   readonly memories: readonly object[]
   private readonly servers = new Map<number, Seen>()
   private readonly listeners: Record<Hook, Listener[]> = {
@@ -60,7 +60,7 @@ export class Referee {
     server.remember()
   }
 
-  /** A server hands a command to its state machine. @throws InvariantViolation */
+  /** Reports that a server applied an entry. @throws InvariantViolation */
   applied(id: number, view: View, entry: AppliedEntry): void {
     const server = this.seen(id, view)
     // A snapshot includes everything that was applied before it.
@@ -71,17 +71,17 @@ export class Referee {
     tell(this.listeners.committed, server, entry.index, entry)
   }
 
-  /** A client is told that an entry will not be applied. @throws InvariantViolation */
+  /** Reports telling a client that an entry is not done. @throws InvariantViolation */
   denied(id: number, view: View, index: number, term: number): void {
     tell(this.listeners.denied, this.seen(id, view), index, { term, command: null })
   }
 
-  /** A server came back from a crash: its volatile state is lost, the rest is not. */
+  /** Reports that a server restarted, losing only its volatile state. */
   restarted(id: number): void {
     this.servers.get(id)?.forget()
   }
 
-  /** Compares whole logs with the copies here, to be sure that no change was missed. */
+  /** Compares the entire log with our copy, to catch changes that `observe` can miss. */
   audit(id: number, view: View): void {
     this.observe(id, view)
     const server = this.seen(id, view)
@@ -94,17 +94,17 @@ export class Referee {
     }
   }
 
-  /** The state of a server when it was last observed, for `goOnFrom`. */
+  /** Checkpoints a server's last observed state, for `goOnFrom`. */
   lastSeen(id: number): Watched {
     return (this.servers.get(id) as Seen).copy()
   }
 
-  /** Restores the last observed state of a server, after a search was elsewhere. */
+  /** Restores a checkpoint from `lastSeen` when the model checker backtracks. */
   goOnFrom(seen: Watched): void {
     this.servers.set(seen.id, (seen as Seen).copy())
   }
 
-  /** Whether an event on a server left nothing to tell the rules. */
+  /** Whether a server is unchanged, as far as the invariants are concerned. */
   hasNothingNew(id: number, view: View): boolean {
     return this.seen(id, view).isAsBefore
   }
@@ -149,7 +149,7 @@ export class Referee {
 
 const NONE = { term: 0, command: null }
 
-/** @throws InvariantViolation when a rule complains. */
+/** @throws InvariantViolation if a listener reports one. */
 function tell(
   listeners: readonly Listener[],
   server: Seen,
@@ -171,12 +171,12 @@ class Seen implements Watched {
   votedFor: number | null = null
   role: Role = 'Dead'
   commitIndex = 0
-  /** The last entry that it was seen to apply, and the one that it reports. */
+  /** The last index that we saw it apply, and the `lastApplied` that it reports. */
   lastApplied = 0
   private shownApplied = 0
   snapshots: SnapshotsView | undefined
   private firstIndex = 1
-  /** The same entries as in its log, by reference. */
+  /** References to the entries in its log. */
   private entries: Entry[] = []
 
   constructor(id: number, view: View) {
@@ -190,7 +190,7 @@ class Seen implements Watched {
     return Object.assign(copy, fields, { entries: this.entries.slice() })
   }
 
-  /** True after most events, which are heartbeats and their answers. */
+  /** True after most events, since most are heartbeats and their replies. */
   get isAsBefore(): boolean {
     const { now, entries } = this
     const { lastIndex } = now
@@ -238,7 +238,7 @@ class Seen implements Watched {
     this.entries.length = index - this.firstIndex + 1
   }
 
-  /** Drops entries that a snapshot has replaced. */
+  /** Drops entries that have been compacted. */
   dropBefore(firstIndex: number): void {
     if (firstIndex <= this.firstIndex) return
     this.entries = this.entries.slice(firstIndex - this.firstIndex)

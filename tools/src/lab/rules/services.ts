@@ -1,8 +1,8 @@
-/** Rules for parts that serve clients: about their state machines and their answers. */
+/** Invariants on the state machines and responses of parts that serve clients. */
 import type { Entry } from '../view.ts'
 import type { Rule, Watched } from './rule.ts'
 
-/** The first line that differs, in each of two different texts. */
+/** Returns the first pair of lines that differ. The strings must not be equal. */
 function firstDifference(a: string, b: string): [string, string] {
   const [here, there] = [a.split('\n'), b.split('\n')]
   let at = 0
@@ -12,7 +12,7 @@ function firstDifference(a: string, b: string): [string, string] {
 
 const equalStates: Rule = {
   name: 'Equal States',
-  text: 'after the same entry, all state machines hold the same',
+  text: 'state machines are identical after applying the same entry',
   section: '2; 5.4.3',
   ofLogs: true,
   watch() {
@@ -24,13 +24,13 @@ const equalStates: Rule = {
       if (!first) states.set(index, { id, state })
       else if (first.state !== state) {
         const [here, there] = firstDifference(state, first.state)
-        return `after entry ${index} server ${id} holds ${here}, where server ${first.id} held ${there}`
+        return `after entry ${index}, server ${id} has ${here} where server ${first.id} had ${there}`
       }
       return
     }
     return {
       applied: compare,
-      /** A snapshot must lead to the same state as the entries that it replaces. */
+      /** A snapshot must produce the same state as the entries that it replaces. */
       advanced(server) {
         const { now, before } = server
         if (now.lastApplied > before.lastApplied) return compare(server, now.lastApplied)
@@ -42,11 +42,11 @@ const equalStates: Rule = {
 
 const notDoneIsNever: Rule = {
   name: 'Not Done Is Never',
-  text: 'what a client was told is not done is never applied',
+  text: 'an operation reported as not done is never applied',
   section: '8',
   ofLogs: true,
   watch() {
-    const nameOf = (index: number, { term }: Entry) => `${index} of term ${term}`
+    const nameOf = (index: number, { term }: Entry) => `${index} (term ${term})`
     const denied = new Set<string>()
     const committed = new Set<string>()
     return {
@@ -54,13 +54,13 @@ const notDoneIsNever: Rule = {
         const name = nameOf(index, entry)
         denied.add(name)
         if (!committed.has(name)) return
-        return `server ${id} told a client that entry ${name} was not done; it was`
+        return `server ${id} told a client that entry ${name} was not done, but it was committed`
       },
       committed({ id }, index, entry) {
         const name = nameOf(index, entry)
         committed.add(name)
         if (!denied.has(name)) return
-        return `server ${id} committed entry ${name}; a client was told that it was not done`
+        return `server ${id} committed entry ${name} after a client was told that it was not done`
       },
     }
   },

@@ -2,11 +2,11 @@ import type { Rule } from './rule.ts'
 
 export const snapshotsGoOn: Rule = {
   name: 'Snapshots Go On',
-  text: 'a snapshot stands for what is committed, and for all that the log has no more',
+  text: 'a snapshot covers only committed entries, and every compacted one',
   section: '7',
   ofLogs: true,
   watch() {
-    /** The end of each server's latest snapshot, over all its lives. */
+    /** The last index in each server's latest snapshot, across restarts. */
     const latest = new Map<number, number>()
     return {
       memory: latest,
@@ -17,18 +17,18 @@ export const snapshotsGoOn: Rule = {
         const before = latest.get(id) ?? 0
         latest.set(id, lastIndex)
         if (lastIndex < before) {
-          return `the snapshot of server ${id} went back from entry ${before} to ${lastIndex}`
+          return `server ${id}’s snapshot moved backward from entry ${before} to ${lastIndex}`
         }
         if (lastIndex > commitIndex) {
           return (
             `server ${id} has a snapshot up to entry ${lastIndex}, ` +
-            `and has committed up to ${commitIndex}`
+            `but has only committed up to ${commitIndex}`
           )
         }
         if (firstIndex <= lastIndex + 1) return
         return (
-          `the log of server ${id} begins at entry ${firstIndex}, ` +
-          `and its snapshot ends at ${lastIndex}`
+          `server ${id}’s log starts at entry ${firstIndex}, ` +
+          `but its snapshot ends at ${lastIndex}`
         )
       },
     }

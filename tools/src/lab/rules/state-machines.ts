@@ -3,17 +3,17 @@ import { isSame, type Rule, show } from './rule.ts'
 
 export const stateMachineSafety: Rule = {
   name: 'State Machine Safety',
-  text: 'no two servers apply different commands at an index',
+  text: 'no two servers apply different commands at the same index',
   section: 'Figure 3; 5.4.3',
   ofLogs: true,
   watch() {
-    /** At index - 1: every entry that a server has committed. */
+    /** Every entry that any server has committed, stored at index - 1. */
     const committed: Entry[] = []
     return {
       memory: committed,
       removed({ id, before }, index) {
         if (index > before.commitIndex) return
-        return `server ${id} removed entry ${index}, which it had called committed`
+        return `server ${id} removed entry ${index}, which it had already committed`
       },
       committed({ id }, index, entry) {
         const known = committed[index - 1] ?? entry
@@ -21,14 +21,14 @@ export const stateMachineSafety: Rule = {
         if (isSame(known, entry)) return
         return (
           `server ${id} committed ${show(entry)} as entry ${index}, ` +
-          `where ${show(known)} had been committed`
+          `but ${show(known)} was already committed there`
         )
       },
       applied({ id, before: { lastApplied } }, index) {
         if (index === lastApplied + 1) return
         return (
           `server ${id} applied entry ${index} after entry ${lastApplied}; ` +
-          'a server applies every entry once, in the order of the log'
+          'entries must be applied exactly once, in log order'
         )
       },
     }
@@ -37,7 +37,7 @@ export const stateMachineSafety: Rule = {
 
 export const monotonicCommit: Rule = {
   name: 'Monotonic Commit',
-  text: 'what is committed stays so',
+  text: 'a committed entry stays committed',
   section: 'Figure 2; 5.3',
   ofLogs: true,
   watch: () => ({
@@ -45,14 +45,14 @@ export const monotonicCommit: Rule = {
       const { commitIndex, lastApplied, lastIndex } = now
       if (commitIndex < before.commitIndex) {
         return (
-          `the commit index of server ${id} fell from ${before.commitIndex} ` +
+          `server ${id}’s commit index decreased from ${before.commitIndex} ` +
           `to ${commitIndex}`
         )
       }
       if (commitIndex <= lastIndex && lastApplied <= commitIndex) return
       return (
-        `server ${id} applied up to ${lastApplied} and committed up to ${commitIndex} ` +
-        `of a log that ends at ${lastIndex}`
+        `server ${id} has lastApplied ${lastApplied} and commitIndex ${commitIndex}, ` +
+        `and its log ends at ${lastIndex}; each must be at most the next`
       )
     },
   }),
