@@ -1,6 +1,7 @@
 /**
- * A server from its start to its next crash. In place of a world, it has timers that
- * fire when the search decides, and peers that take messages and deliver none.
+ * One incarnation of a server, from startup to its next crash. Instead of running in a
+ * simulation, it gets timers that fire when the model checker says so, and peers that
+ * only record what is sent to them.
  */
 import { withWrites } from '../lab/disk.ts'
 import { PowerFailure } from '../lab/machine.ts'
@@ -13,11 +14,11 @@ import { silentLogger } from '../testlog/logger.ts'
 import type { Names } from './names.ts'
 import { kindOfTimer, TIMING, type TimerKind } from './timing.ts'
 
-/** A timer that was set. Whether it still runs is noted in the life of its server. */
+/** A timer that was set. Its incarnation tracks whether it is still pending. */
 export class Timer {
   readonly kind: TimerKind
   readonly callback: () => void
-  /** Timers with the same name have the same effect. */
+  /** An interned ID. Timers with the same ID have the same effect. */
   readonly name: number
 
   constructor(kind: TimerKind, callback: () => void, name: number) {
@@ -27,17 +28,21 @@ export class Timer {
   }
 }
 
-/** A message on its way. Never changes. */
+/** An immutable message in flight. */
 export interface Message extends Omit<Rpc, 'id'> {
-  /** Takes the answer; null when the server that asked has crashed since. */
+  /** The reply callback; null if the caller has crashed since. */
   readonly onReply: OnReply | null
-  /** The life in which the request was sent. */
+  /** The incarnation that sent the request. */
   readonly life: number
-  /** Objects that the asker held for its peer then: `onReply` may refer to them. */
+  /**
+   * The caller's per-peer objects at the time of sending, which `onReply` may capture.
+   */
   readonly held: readonly object[]
-  /** Messages with equal names act alike, if both or neither `held` is still held. */
+  /**
+   * An interned ID. Equal IDs behave alike if both or neither `held` is still current.
+   */
   readonly name: number
-  /** The same message as it was before the asking server crashed. */
+  /** The original message, if this is a copy made when its sender crashed. */
   readonly before?: Message
   /** In a replay, identifies the sender's reply callback. */
   readonly callbackIndex?: number
@@ -45,24 +50,24 @@ export interface Message extends Omit<Rpc, 'id'> {
 
 type OnReply = (reply: unknown) => void
 
-/** A loss of power: during an event, or between two if the crash is an event itself. */
+/** A power failure during an event, or between two events if the crash is the event. */
 export interface Crash {
-  /** The moment before or after a write, counted from 0. */
+  /** Which write boundary it happens at, from 0. Each write has one before and after. */
   readonly moment: number
-  /** How much of the unsynced data reached the disk anyway: an index of `LUCK`. */
+  /** How much unsynced data reaches the disk, as an index into `FLUSHED_FRACTIONS`. */
   readonly luck: number
 }
 
-/** Chances that make a disk write none, one, two or all of three records. */
+/** Fractions that make a disk keep zero, one, two or all of three unsynced records. */
 export const LUCK = [0, 0.34, 0.67, 0.999] as const
 
-/** Collects the effects of an event while it happens. */
+/** Collects an event's effects while it runs. */
 export class Draft {
   readonly sent: Message[] = []
   readonly applied: AppliedEntry[] = []
-  /** The number of moments at which power could be lost: before and after each write. */
+  /** The number of possible crash points so far: one before and one after each write. */
   moments = 0
-  /** Names the event, so that its effects can be told from those of other events. */
+  /** Identifies the event, to distinguish its effects from those of other events. */
   readonly cause: string
   readonly crash: Crash | null
 
@@ -78,15 +83,15 @@ export class Draft {
   }
 }
 
-/** Everything that stays the same from life to life. */
+/** Everything that is shared by all incarnations of a server. */
 export interface Place {
   readonly part: Part
   readonly id: number
-  /** The ids of all servers. */
+  /** The IDs of all servers. */
   readonly ids: readonly number[]
   readonly disk: Disk | null
   readonly names: Names
-  /** The draft of the current event. */
+  /** Returns the recorder for the current event. */
   readonly draft: () => Draft
   /** The result of every `random()` call; 0 by default. */
   readonly random?: number
@@ -97,9 +102,9 @@ export class Life {
   readonly number: number
   readonly server: Server
   readonly view: View
-  /** The running timers, in the order in which they were set. */
+  /** The pending timers, in the order they were set. */
   readonly timers: Timer[] = []
-  /** Everything that can change. */
+  /** The root of all mutable state. */
   readonly all: object
   private readonly place: Place
   private readonly given: ReadonlySet<unknown>
@@ -115,7 +120,7 @@ export class Life {
     this.all = { server: this.server, timers: this.timers, disk: place.disk }
   }
 
-  /** Whether a value was given to the server or is a timer: these never change. */
+  /** Whether a value is an injected dependency or a timer, which never change. */
   isConstant(value: object): boolean {
     return this.given.has(value) || value instanceof Timer
   }
@@ -127,7 +132,7 @@ export class Life {
     return values.filter((value) => typeof value === 'object' && value !== null)
   }
 
-  /** A message arrives. */
+  /** Delivers a message. */
   take(message: Message): void {
     const { kind, method, args, from, to, onReply, name } = message
     if (kind === 'reply') {
@@ -136,16 +141,16 @@ export class Life {
     }
     const handlers = this.server as unknown as Record<string, Handler>
     const answer = handlers[this.place.part.rpcs[method] ?? '']?.(args)
-    // A server that has crashed no longer knows that it asked.
+    // Don't reply to a caller that has crashed and forgotten its request.
     if (!answer || !onReply) return
     this.send({ ...message, kind: 'reply', from: to, to: from, args: answer }, `${name}`)
   }
 
-  /** @param about distinguishes the message from others with the same contents. */
+  /** @param discriminator distinguishes messages that have the same contents. */
   private send(message: Omit<Message, 'name'>, about: string): void {
     const { names, draft } = this.place
     const { from, to, method, kind } = message
-    // Frozen, since the message can arrive in many states.
+    // Frozen, because the same message is delivered in many states.
     const args = frozen(copyOf(message.args))
     const text = `${from}>${to} ${method} ${kind} ${JSON.stringify(args)} ${about}`
     draft().sent.push({ ...message, args, name: names.of(text) })
@@ -183,7 +188,7 @@ export class Life {
     }
   }
 
-  /** No time passes: any running timer can be the next to fire. */
+  /** Time doesn't advance: any pending timer can fire next. */
   private clock(): Surroundings['clock'] {
     const { timers } = this
     const { names, draft } = this.place
@@ -194,7 +199,7 @@ export class Life {
       },
       setTimeout: (callback, ms) => {
         const kind = kindOfTimer(ms, TIMING.heartbeatInterval)
-        // The callback at the end of a turn may refer to the event that began it.
+        // A zero-delay callback may capture the event that scheduled it.
         const cause = kind === 'turn' ? draft().cause : ''
         const timer = new Timer(kind, callback, names.of(`${kind} ${cause} ${callback}`))
         timers.push(timer)

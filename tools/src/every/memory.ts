@@ -1,19 +1,21 @@
 /**
- * Saves the contents of an object, so that they can be put back. The object itself stays
- * the same: closures that refer to it (timers, callbacks for answers) stay valid.
+ * Checkpoints an object and restores it in place. Its identity is preserved, so closures
+ * that capture it (timers and reply callbacks) stay valid.
  */
 
-/** Also saves objects in fields, but elements of lists and maps only by reference. */
+/**
+ * Objects in fields are saved recursively, but collection elements only by reference.
+ */
 export interface Memory {
   readonly object: object
-  /** The names of the fields; null for lists, maps and sets. */
+  /** The field names; null for arrays, maps and sets. */
   readonly keys: readonly string[] | null
   readonly values: readonly unknown[]
-  /** The memories of lists, maps, sets and objects in fields. */
+  /** The checkpoints of the objects and collections in its fields. */
   readonly inner: readonly Memory[]
 }
 
-/** @param isConstant says which objects never change, or are kept by somebody else. */
+/** @param isConstant identifies objects that are immutable or checkpointed elsewhere. */
 export function remember(
   object: object,
   isConstant: (value: object) => boolean,
@@ -44,7 +46,7 @@ export function putBack({ object, keys, values, inner }: Memory): void {
   for (const memory of inner) putBack(memory)
 }
 
-/** A memory as text. Two texts are equal only if the memories are equivalent. */
+/** Serializes a checkpoint. Equal strings imply equivalent checkpoints. */
 export function textOf(memory: Memory, nameOf: (value: object) => string): string {
   const { object, keys, values, inner } = memory
   const name = (value: unknown) => {
@@ -56,7 +58,7 @@ export function textOf(memory: Memory, nameOf: (value: object) => string): strin
   if (keys) return `{${values.map(name).join(';')}}`
   const names = values.map(name)
   if (Array.isArray(object)) return `[${names.join(';')}]`
-  // The order of a map or a set makes no difference.
+  // Ignore the iteration order of maps and sets.
   const pairs =
     object instanceof Map
       ? names.map((key, i) => (i % 2 === 0 ? `${key}:${names[i + 1]}` : ''))

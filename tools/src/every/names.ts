@@ -1,4 +1,4 @@
-/** Numbers for long texts: two texts have the same number only if they are equal. */
+/** Maps long strings to small integer IDs. Distinct strings get distinct IDs. */
 export class Names {
   private readonly numbers = new Map<string, number>()
 
@@ -9,10 +9,10 @@ export class Names {
   }
 }
 
-/** The numbers below this fit into one character; the top bit says that more follow. */
+/** IDs below this fit in one character. The top bit means that another one follows. */
 const SMALL = 0x8000
 
-/** A row of names as a short text, for a set or a map. No other row has the same text. */
+/** Packs a sequence of IDs into a short, unique string for use as a set or map key. */
 export function keyOf(names: readonly number[]): string {
   if (names.every((name) => name < SMALL)) return String.fromCharCode(...names)
   const codes: number[] = []

@@ -1,4 +1,4 @@
-/** Plays a story in the ordinary laboratory, independently of the search. */
+/** Plays a trace in the regular simulator, independently of the model checker. */
 import type { Logger } from 'pino'
 import type { Clock } from '../lab/clock.ts'
 import { PowerFailure } from '../lab/machine.ts'
@@ -10,7 +10,7 @@ import { linkOf, type Scene, type Story } from './story.ts'
 import { kindOfTimer, TIMING, type TimerKind } from './timing.ts'
 
 export interface Ending {
-  /** The broken rule, in the paper's words; null if none broke. */
+  /** The invariant violation, or null if there was none. */
   readonly violation: {
     readonly invariant: string
     readonly message: string
@@ -40,16 +40,18 @@ export function play(
   }
 }
 
-/** A timer of a server. */
+/** A server's timer during playback. */
 interface Waiting {
   readonly kind: TimerKind
   readonly callback: () => void
   readonly ms: number
-  /** Null until the story is over: then it runs like any other. */
+  /** The underlying timer. Null until the trace ends and the timer starts running. */
   running: unknown
 }
 
-/** Makes the events of a story happen in a world, and nothing else until its end. */
+/**
+ * Drives a simulation through the events of a trace, and allows no others until it ends.
+ */
 export class Director {
   readonly endsAt: number
   readonly options: Required<
@@ -61,13 +63,13 @@ export class Director {
   private readonly scenes: readonly Scene[]
   private world: World | null = null
   private isOver = false
-  /** By server. */
+  /** Keyed by server ID. */
   private readonly clocks = new Map<number, StoryClock>()
-  /** The number of messages sent so far, by `linkOf`. */
+  /** The number of messages sent so far, keyed by `channelKey`. */
   private readonly sent = new Map<string, number>()
-  /** The server to lose power at a write, and how many writes it has left. */
+  /** The server that will lose power at a write, and how many writes it has left. */
   private power: { readonly server: number; writesLeft: number } | null = null
-  /** The share of unsynced data that reaches the disk when power is lost. */
+  /** The fraction of unsynced data that reaches the disk when power is lost. */
   private written = 0
 
   constructor(part: Part, { servers, scenes }: Story) {
@@ -88,7 +90,7 @@ export class Director {
     }
   }
 
-  /** Schedules the scenes. Call it once all servers have started. */
+  /** Schedules the trace's events. Call it once all servers have started. */
   direct(world: World): void {
     this.world = world
     const at = (ms: number, act: () => void) => {
@@ -104,7 +106,7 @@ export class Director {
     at(this.endsAt, () => this.end())
   }
 
-  /** Drops the scenes that are left: from now on, time and chance decide. */
+  /** Skips the remaining events, and returns to normal timers and randomness. */
   end(): void {
     this.isOver = true
     for (const clock of this.clocks.values()) clock.goOn()
@@ -115,14 +117,14 @@ export class Director {
     if (crash) world.clock.setTimeout(() => this.restart(server, world), MOMENT_MS)
     if (scene.do === 'submit') world.submit(server, scene.command)
     if (scene.do === 'crash') world.crash(server)
-    // A message arrives by itself: its delay was set when it was sent.
+    // Messages need no action here, because their delay was set when they were sent.
     if (scene.do !== 'timer') return
     const callback = this.clocks.get(server)?.take(scene.timer, scene.nth)
     if (callback) world.machine(server).run(callback)
   }
 
   private restart(server: number, world: World): void {
-    // Code that has been changed since the search may write less, and so miss its crash.
+    // If the code has changed since the search, it may write less and miss its crash.
     if (!world.machine(server).crashed) world.crash(server)
     this.power = null
     world.reboot(server)
@@ -152,18 +154,18 @@ export class Director {
       return linkOf({ ...scene, to: scene.server }) === link
     })
     const delays = arrivals.map(({ atMs }) => atMs - (this.world?.clock.now() ?? 0))
-    // Changed code may send a message too late for its scene: then it is lost.
+    // Changed code may send a message after its scheduled arrival. If so, drop it.
     return delays.filter((ms) => ms > 0)
   }
 
-  /** Makes disks lose the same data in a crash as in the story. */
+  /** Makes each crash lose exactly the data that it lost in the trace. */
   private withLuck(part: Part): Part {
     const { storage } = part
     if (!storage) return part
     const newDisk = () => {
       const disk: Disk = storage.newDisk()
       const crash = disk.crash.bind(disk)
-      // Not enumerable: the disk's visible fields stay the same.
+      // Non-enumerable, so that the disk's visible fields don't change.
       Object.defineProperty(disk, 'crash', { value: () => crash(() => this.written) })
       return disk
     }
@@ -171,10 +173,10 @@ export class Director {
   }
 }
 
-/** The time before and after a scene for what belongs to it: a crash, a restart. */
+/** How long before an event its crash is armed, and how long after it the restart is. */
 const MOMENT_MS = 0.04
 
-/** A clock whose timers wait for their scenes. */
+/** A clock whose timers fire only when the trace says so. */
 class StoryClock {
   private readonly clock: Surroundings['clock']
   private readonly isOver: () => boolean
@@ -203,14 +205,14 @@ class StoryClock {
     this.clock.clearTimeout((timer as Waiting).running)
   }
 
-  /** Takes the n-th running timer of this kind, counted from 0; undefined if none. */
+  /** Removes the nth pending timer of this kind (from 0) and returns its callback. */
   take(kind: TimerKind, nth: number): (() => void) | undefined {
     const timer = [...this.waiting].filter((one) => one.kind === kind)[nth]
     if (timer) this.waiting.delete(timer)
     return timer?.callback
   }
 
-  /** Starts all waiting timers once the story is over. */
+  /** Starts all suspended timers once the trace has ended. */
   goOn(): void {
     for (const timer of this.waiting) {
       timer.running = this.clock.setTimeout(timer.callback, timer.ms)

@@ -1,7 +1,7 @@
 /**
- * Tries everything that can happen to a small cluster, the shortest stories first. The
- * servers run the part's own code. Any timer can fire next, any message can arrive next,
- * and a message that never arrives is lost.
+ * A bounded model checker that runs the part's own code. It explores every interleaving
+ * in a small cluster, breadth first. Any timer can fire next and any message can arrive
+ * next; a message that never arrives counts as lost.
  */
 import type { Part } from '../lab/part.ts'
 import { RULES } from '../lab/rules/index.ts'
@@ -22,32 +22,32 @@ import {
   type State,
 } from './server.ts'
 
-/** How often each of these can happen in a story. */
+/** The maximum number of times that each kind of event can occur in a trace. */
 export interface Bounds {
-  /** A server hears no leader for long enough, and stands for election. */
+  /** A server's election timeout fires, and it starts an election. */
   readonly timeouts: number
-  /** A leader sends heartbeats, in addition to its first ones. */
+  /** A leader sends a round of heartbeats after its initial one. */
   readonly heartbeats: number
-  /** A server is given a command. */
+  /** A command is submitted to a server. */
   readonly commands: number
-  /** A server loses power, and starts again. */
+  /** A server loses power and restarts. */
   readonly crashes: number
-  /** A message arrives, and will arrive again. */
+  /** A message is duplicated. */
   readonly doubled: number
 }
 
-/** The cluster at some time, with the steps that led there. */
+/** A state of the whole cluster, linked to the steps that led to it. */
 export interface Situation {
   readonly servers: readonly State[]
   readonly messages: readonly Message[]
-  /** The memory of the rules. */
+  /** The invariants' accumulated state. */
   readonly history: History
   readonly spent: Bounds
   readonly before: Situation | null
   readonly step: Step | null
 }
 
-/** Something that happened to a server. */
+/** An event at one server, and its effect. */
 export interface Step {
   readonly server: number
   readonly event: Event
@@ -58,21 +58,21 @@ export interface Step {
 
 export interface Found {
   readonly states: number
-  /** The number of events in the longest stories that were tried. */
+  /** The number of events in the longest traces explored. */
   readonly depth: number
-  /** Whether everything that can happen was tried. */
+  /** Whether the state space was exhausted. */
   readonly isAll: boolean
-  /** The situation in which a rule broke, or the goal was reached. */
+  /** The state that violates an invariant or satisfies the goal. */
   readonly end: Situation | null
-  /** The rule that broke there, if one did. */
+  /** The violation in that state, if any. */
   readonly violation: Error | null
 }
 
 export interface SearchOptions {
   readonly bounds: Bounds
-  /** A situation to look for, in addition to broken rules. */
+  /** A goal state to look for, in addition to violations. */
   readonly isGoal: ((cluster: Situation) => boolean) | null
-  /** Called now and then to ask whether to stop. */
+  /** Polled periodically to decide whether to stop. */
   readonly isOver: (states: number, depth: number) => boolean
 }
 
@@ -84,10 +84,10 @@ const NOTHING_SPENT: Bounds = {
   doubled: 0,
 }
 
-/** The number of situations to try between two checks of the limit. */
+/** The number of states to expand between two calls to `isOver`. */
 const ROUND = 256
 
-/** `checkIsolation` covers the first states, and one per round after that. */
+/** `checkIsolation` covers the first states, and one per CHECK_INTERVAL after that. */
 const ISOLATION_STATES = 2_000
 
 export class Search {
@@ -97,15 +97,15 @@ export class Search {
   private readonly referee: Referee
   private readonly histories = new Map<number, History>()
   private readonly orphans = new Map<Message, Message>()
-  /** The names of messages whose askers no longer hold their objects. */
+  /** The IDs of messages whose callers have since replaced their per-peer objects. */
   private readonly staleNames = new WeakMap<Message, number>()
   private readonly replayed: readonly ReplayedServer[] | undefined
   readonly start: Situation
   hasElectedLeader = false
 
   /**
-   * @param isThrifty whether each event is tried only once in each state of a server,
-   * and the rules are asked only once. The search is the same, and much faster.
+   * @param memoize whether to cache each server's transitions and the invariant checks.
+   * The result is the same, but the search is much faster.
    * @param monitor if given, states are restored by replay instead of by copying.
    */
   constructor(part: Part, size: number, isThrifty = true, monitor?: Monitor) {
@@ -126,7 +126,7 @@ export class Search {
     }
   }
 
-  /** Breadth first: no story is shorter than the one that it finds. */
+  /** Searches breadth first, so the trace that it finds is a shortest one. */
   run(from: Situation, { bounds, isGoal, isOver }: SearchOptions): Found {
     const seen = new Set([this.nameOf(from)])
     let level = [from]
@@ -167,11 +167,11 @@ export class Search {
     for (const { server, effect } of steps) followers[server]?.(effect.state)
   }
 
-  /** All steps that can happen next. */
+  /** Lists all enabled transitions. */
   stepsFrom(situation: Situation, bounds: Bounds): Step[] {
     const { servers, messages, spent } = situation
     const steps: Step[] = []
-    // A turn of the event loop takes no time: other servers do nothing until it ends.
+    // An event loop turn takes no time, so other servers wait until it ends.
     const busy = servers.findIndex(({ timers }) => timers.some(isTurn))
     const add = (server: number, event: Event) => {
       if (busy !== -1 && busy !== server) return
@@ -179,7 +179,7 @@ export class Search {
       const host = this.servers[server] as ServerModel
       const effect = host.effectOf(state, event)
       const step = { server, event, crash: null, effect, arrivesAgain: false }
-      // A server that does not lead takes no command.
+      // Only a leader accepts commands.
       const isIdle = effect.state.name === state.name && effect.sent.length === 0
       if (event.do === 'submit' && isIdle) return
       if (event.do !== 'crash') steps.push(step)
@@ -197,7 +197,7 @@ export class Search {
       if (!isTwin) add(message.to, { do: 'message', what: message })
     }
     for (const [id, { timers }] of servers.entries()) {
-      // The turns of a server end in the order in which they began.
+      // Zero-delay timers fire in the order they were set.
       const turn = timers.find(isTurn)
       for (const timer of timers) {
         if (timer.kind === 'election' && spent.timeouts >= bounds.timeouts) continue
@@ -249,10 +249,10 @@ export class Search {
     return messages
   }
 
-  /** The memory of the rules after an event, or the violation that it caused. */
+  /** Returns the invariants' state after an event, or the violation that it caused. */
   private verdictOn(before: Situation, id: number, effect: Effect) {
     if (!this.isThrifty) return this.askRules(before, id, effect)
-    // The rules depend only on the servers and on their own memory.
+    // The result depends only on the servers' states and the invariants' own state.
     const names = before.servers.map(({ name }) => name)
     names.push(before.history.name)
     const key = keyOf(names)
@@ -296,7 +296,7 @@ export class Search {
     return known
   }
 
-  /** After a crash, a server's requests may still arrive, but it awaits no answers. */
+  /** A crashed server's requests can still arrive, but it no longer awaits replies. */
   private orphan(message: Message, crashed: number): Message | null {
     const { kind, from, to } = message
     if (kind === 'reply') return to === crashed ? null : message
@@ -311,12 +311,12 @@ export class Search {
     return orphan
   }
 
-  /** Two situations with the same name continue in the same way. */
+  /** Returns a key for the state. States with equal keys have the same future. */
   nameOf({ servers, messages, history, spent }: Situation): string {
     const { timeouts, heartbeats, commands, crashes, doubled } = spent
     const names = [history.name, timeouts, heartbeats, commands, crashes, doubled]
     for (const { name } of servers) names.push(name)
-    // Messages have no order, so their names are sorted. For so few, insertion is fastest.
+    // Messages are unordered, so sort their IDs. Insertion sort is fastest for so few.
     const first = names.length
     for (const message of messages) {
       const name = this.nameOfMessage(message, servers)
@@ -329,7 +329,7 @@ export class Search {
     return keyOf(names)
   }
 
-  /** A message has another name once the server that asked has dropped its objects. */
+  /** A message's ID changes once its caller has dropped the objects that it captured. */
   private nameOfMessage(message: Message, servers: readonly State[]): number {
     const { held, kind, from, to, name } = message
     const now = kind === 'request' ? servers[from]?.held[to] : servers[to]?.held[from]

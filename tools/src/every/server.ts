@@ -1,4 +1,4 @@
-/** One server of a search. It can return to any earlier state, and continue there. */
+/** A server under the model checker. It can return to any earlier state and continue. */
 import { PowerFailure } from '../lab/machine.ts'
 import { Referee } from '../lab/rules/referee.ts'
 import type { InvariantViolation, Watched } from '../lab/rules/rule.ts'
@@ -14,16 +14,16 @@ import {
 } from './life.ts'
 import { type Memory, putBack, remember, textOf } from './memory.ts'
 
-/** A server at some time. It never changes. */
+/** An immutable state of one server. */
 export interface State {
   readonly timers: readonly Timer[]
-  /** The referee's latest view of it. */
+  /** The invariant checker's latest record of the server. */
   readonly seen: Watched
-  /** From two states with the same name, a server continues in the same way. */
+  /** An interned ID. States with the same ID have the same future. */
   readonly name: number
-  /** The objects that it holds for each peer, for example entries without an answer. */
+  /** The server's per-peer objects, such as a batch of entries in flight. */
   readonly held: readonly (readonly object[])[]
-  /** The effects of the events that were tried in this state, by `event.what`. */
+  /** The cached effects of the events tried in this state, keyed by `event.what`. */
   readonly effects: Map<unknown, Effect>
 }
 
@@ -45,15 +45,15 @@ export interface Effect {
   readonly state: State
   readonly sent: readonly Message[]
   readonly applied: readonly AppliedEntry[]
-  /** Whether there is anything to tell the rules. */
+  /** Whether anything changed that the invariants need to see. */
   readonly isNews: boolean
   readonly hasRestarted: boolean
   /** The error that the part's code threw; null if none. */
   readonly error: unknown
   readonly moments: number
-  /** The verdicts of the rules, by their memory and the states of all servers. */
+  /** Cached invariant checks, keyed by the invariants' state and all server states. */
   readonly verdicts: Map<string, History | InvariantViolation>
-  /** The same event with a loss of power; null until that is tried. */
+  /** The outcomes if power fails during this event; null until they are computed. */
   crashes: readonly Crashed[] | null
 }
 
@@ -62,13 +62,13 @@ export interface Crashed {
   readonly effect: Effect
 }
 
-/** The memory that the rules have of a run. */
+/** The state that the invariants have accumulated during a run. */
 export interface History {
   readonly name: number
   readonly memory: Memory
 }
 
-/** An event at a server. After a crash it starts again at once. */
+/** An event at a server. A crash is followed by an immediate restart. */
 export type Event =
   | { readonly do: 'message'; readonly what: Message }
   | { readonly do: 'timer'; readonly what: Timer }
@@ -78,13 +78,13 @@ export type Event =
 /** Restores states by copying fields. See copy-safety.ts for when that is exact. */
 export class SearchedServer implements ServerModel {
   private readonly place: Place
-  /** Equal states are stored once, and no event is tried twice in the same state. */
+  /** Whether to deduplicate states and cache the effect of each event. */
   private readonly isThrifty: boolean
   private readonly states = new Map<string, State>()
   private readonly messages = new Map<string, Message>()
-  /** Observes changes, without any rules. */
+  /** A checker with no invariants, used only to detect changes. */
   private readonly eyes = new Referee([])
-  /** The current state of all objects; null during an event. */
+  /** The state that the live objects are in; null during an event. */
   private current: State | null = null
   private draft = new Draft('', null)
   private lives = 0
@@ -95,12 +95,12 @@ export class SearchedServer implements ServerModel {
     this.isThrifty = isThrifty
   }
 
-  /** Begins its first life. */
+  /** Boots the first incarnation. */
   start(): State {
     return this.stateOf(this.begin(), true)
   }
 
-  /** Puts everything back into an earlier state. */
+  /** Restores an earlier state. */
   bring(state: CopiedState): View {
     if (this.current !== state) putBack(state.memory)
     this.current = state
@@ -115,7 +115,7 @@ export class SearchedServer implements ServerModel {
     return effect
   }
 
-  /** The different ways in which a loss of power can cut an event short. */
+  /** Lists the distinct outcomes of a power failure during an event. */
   crashesOf(state: CopiedState, event: Event): readonly Crashed[] {
     const whole = this.effectOf(state, event)
     if (whole.crashes) return whole.crashes
@@ -169,7 +169,7 @@ export class SearchedServer implements ServerModel {
     }
   }
 
-  /** @returns the life that continues after the event: a new one if power was lost. */
+  /** @returns the incarnation after the event, which is a new one if power was lost. */
   private survive(life: Life, event: Event): Life {
     try {
       act(life, event, this.place)
@@ -189,7 +189,7 @@ export class SearchedServer implements ServerModel {
     return life
   }
 
-  /** The current state of all objects. */
+  /** Captures the current state of the live objects. */
   private stateOf(life: Life, isNew: boolean): State {
     const { eyes } = this
     const { id, ids, names } = this.place
@@ -207,7 +207,7 @@ export class SearchedServer implements ServerModel {
     })
     this.current = null
     const name = names.of(`${id} ${seen.before.lastApplied} ${text}`)
-    // Nothing refers to a new life yet, so any other that began like it can replace it.
+    // Nothing refers to a new incarnation yet, so an identical one can stand in for it.
     const isFresh = isNew && this.draft.sent.length === 0
     const key = `${isFresh ? '' : life.number} ${name} ${objects}`
     const known = this.isThrifty ? this.states.get(key) : undefined
@@ -261,7 +261,7 @@ function causeOf({ do: kind, what }: Event): string {
 const numbers = new WeakMap<object, number>()
 let lastNumber = 0
 
-/** A number that identifies an object. */
+/** Returns a unique number for an object's identity. */
 function numberOf(object: object): number {
   const known = numbers.get(object)
   if (known !== undefined) return known
@@ -272,7 +272,7 @@ function numberOf(object: object): number {
 
 const texts = new WeakMap<object, string>()
 
-/** The JSON of an object that never changes, like an entry of a log. */
+/** Returns the JSON of an immutable object, such as a log entry. */
 export function jsonOf(value: object): string {
   const text = texts.get(value) ?? JSON.stringify(value)
   texts.set(value, text)

@@ -1,4 +1,4 @@
-/** Situations that a search can begin with, as sentences. Their numbers can vary. */
+/** The states that `--after` can start a search from. The numbers in them can vary. */
 import type { Situation } from './search.ts'
 import type { State } from './server.ts'
 
@@ -36,7 +36,7 @@ export const SITUATIONS: Readonly<Record<string, Holds>> = {
     servers.some(({ seen }) => seen.before.commitIndex >= index),
 }
 
-/** Stories of the paper up to some moment, as one situation after the other. */
+/** Scenarios from the paper, as sequences of states to reach in order. */
 export const STORIES: Readonly<Record<string, readonly string[]>> = {
   'figure 8 (c)': [
     'a leader of term 1 has an entry that nobody else has',
@@ -45,7 +45,7 @@ export const STORIES: Readonly<Record<string, readonly string[]>> = {
   ],
 }
 
-/** @returns a test for the situation; null when there is no such sentence. */
+/** @returns a predicate for the described state, or null if it is unknown. */
 export function situationNamed(
   sentence: string,
 ): ((cluster: Situation) => boolean) | null {

@@ -1,4 +1,6 @@
-/** A story that a search has found, as plain data with times, to save and to play. */
+/**
+ * A model checker trace as plain, timestamped data that can be saved and played back.
+ */
 
 import { LUCK, type Message } from './life.ts'
 import type { Situation, Step } from './search.ts'
@@ -10,15 +12,15 @@ export interface Story {
   readonly scenes: readonly Scene[]
 }
 
-/** One event at a server. Anything that is in no scene has not happened yet. */
+/** One event at a server. Nothing happens that isn't in the trace. */
 export type Scene = {
   readonly atMs: number
   readonly server: number
-  /** Power is lost during it, … */
+  /** Set if power is lost during the event. */
   readonly crash?: {
-    /** … before or after a write: counted from 0. */
+    /** The write boundary at which power is lost, counted from 0. */
     readonly moment: number
-    /** The share of unsynced data that is on the disk, from 0 to 1. */
+    /** The fraction of unsynced data that reaches the disk, from 0 to 1. */
     readonly written: number
   }
 } & (
@@ -28,26 +30,26 @@ export type Scene = {
       readonly method: string
       readonly kind: 'request' | 'reply'
       readonly from: number
-      /** Its number among all messages of this kind on this link, in the order sent. */
+      /** Its position among the messages of this kind on this link, in send order. */
       readonly nth: number
     }
   | { readonly do: 'submit'; readonly command: string }
   | { readonly do: 'crash' }
 )
 
-/** The shortest time of a message, and the time between two scenes. */
+/** The minimum message latency, and the minimum gap between two events. */
 const TRAVEL_MS = 20
 const APART_MS = 5
-/** A turn of the event loop takes no time, except to keep the order of events. */
+/** An event loop turn takes just enough time to keep events in order. */
 const TURN_MS = 0.1
-/** How long a timer runs after the last event at its server. */
+/** How long after a server's last event each kind of timer fires. */
 const WAIT_MS: Readonly<Record<TimerKind, number>> = {
   election: 150,
   heartbeat: 50,
   turn: 0,
 }
 
-/** The story that leads to a situation. */
+/** Builds the trace that leads to a state. */
 export function storyOf(end: Situation): Story {
   const steps: Step[] = []
   const situations: Situation[] = []
@@ -97,7 +99,7 @@ interface Sent {
   readonly sentAt: number
 }
 
-/** Numbers the messages, in the order in which they leave. */
+/** Numbers messages in the order they are sent. */
 class Post {
   private readonly counts = new Map<string, number>()
   private readonly underWay: Sent[] = []
@@ -120,7 +122,7 @@ class Post {
   }
 }
 
-/** The key by which messages are counted. */
+/** The key under which messages are numbered. */
 export function linkOf(rpc: Pick<Message, 'from' | 'to' | 'method' | 'kind'>): string {
   return `${rpc.from}>${rpc.to} ${rpc.method} ${rpc.kind}`
 }

@@ -1,4 +1,4 @@
-/** A search, from the task to the story that it finds, all as plain data. */
+/** Runs a model-checking task and reports the result. Both are plain data. */
 import type { Part } from '../lab/part.ts'
 import { silentLogger } from '../testlog/logger.ts'
 import { buildServer, isCopySafe, tokenize } from './copy-safety.ts'
@@ -18,7 +18,7 @@ import { type Story, storyOf } from './story.ts'
 export interface Task {
   readonly servers: number
   readonly bounds: Bounds
-  /** Situations to reach first, in this order. The search begins at the last one. */
+  /** States to reach first, in order. The search starts from the last one. */
   readonly after: readonly string[]
   /** The time limit, in real time. */
   readonly limitMs: number
@@ -31,9 +31,9 @@ export interface Progress {
 }
 
 export interface Report extends Progress {
-  /** Whether everything that can happen was tried. */
+  /** Whether the state space was exhausted. */
   readonly isAll: boolean
-  /** The first situation of `after` that was never reached. */
+  /** The first state in `after` that was never reached. */
   readonly missing: string | null
   /** The counterexample, or null if none was found. */
   readonly story: Story | null

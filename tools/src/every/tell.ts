@@ -1,10 +1,10 @@
-/** The result of a search in words. */
+/** Formats the model checker's results. */
 import type { Scene } from './story.ts'
 import type { Report, Task } from './task.ts'
 
-/** A line for each event. */
+/** Returns one line per event. */
 export function tellStory(scenes: readonly Scene[]): string[] {
-  // The end of a turn is worth a line only if something else happened before it.
+  // Show a zero-delay timer only if another server acted just before it.
   const told = scenes.filter((scene, i) => {
     const isTurn = scene.do === 'timer' && scene.timer === 'turn' && !scene.crash
     return !isTurn || scenes[i - 1]?.server !== scene.server
@@ -12,7 +12,7 @@ export function tellStory(scenes: readonly Scene[]): string[] {
   return told.map((scene) => {
     const { atMs, server, crash } = scene
     const isInMidst = crash && scene.do !== 'crash'
-    const power = isInMidst ? '; amid that it loses power, and restarts' : ''
+    const power = isInMidst ? ', but loses power partway through and restarts' : ''
     return `at ${Math.round(atMs)} ms server ${server} ${whatHappens(scene)}${power}`
   })
 }
@@ -22,37 +22,37 @@ function whatHappens(scene: Scene): string {
     case 'timer':
       return TIMERS[scene.timer]
     case 'submit':
-      return `is given the command ${scene.command}`
+      return `receives command ${scene.command}`
     case 'crash':
-      return 'loses power, and restarts'
+      return 'loses power and restarts'
     case 'receive': {
       const { method, kind, from } = scene
-      const what = kind === 'request' ? method : `the answer to its ${method}`
+      const what = kind === 'request' ? method : `${method} reply`
       return `receives ${what} from ${from}`
     }
   }
 }
 
 const TIMERS = {
-  election: 'times out, and stands for election',
-  heartbeat: 'sends its heartbeats',
-  turn: 'goes on with what it has begun',
+  election: 'times out and starts an election',
+  heartbeat: 'sends heartbeats',
+  turn: 'runs its deferred work',
 } as const
 
-/** The result in one sentence, with what was tried. */
+/** Summarizes the bounds and the result in one sentence. */
 export function sentenceOf(task: Task, report: Report): string {
   const { states, isAll, isShortest, inconclusive, violation } = report
   const begins = task.after.map((situation) => `after "${situation}"\n`).join('')
   const world = `${begins}${worldOf(task)}`
-  const shorter = task.after.length > 0 ? 'No run from there' : 'No run that breaks one'
+  const origin = task.after.length > 0 ? ' from there' : ''
   const number = states.toLocaleString('en')
-  if (violation && !isShortest) return `${world}: a rule is broken. Counterexample:`
-  if (violation) return `${world}: a rule is broken. ${shorter} is shorter:`
-  if (isAll) return `${world}: all ${number} states, no rule is broken`
+  if (violation && !isShortest) return `${world}: invariant violated. Counterexample:`
+  if (violation) return `${world}: invariant violated. Shortest counterexample${origin}:`
+  if (isAll) return `${world}: checked all ${number} states, no violations`
   return `${world}: inconclusive after ${number} states: ${inconclusive}`
 }
 
-/** The bounds of the search in a few words, for every answer. */
+/** Lists the nonzero bounds. Every result states them. */
 function worldOf({ servers, bounds }: Task): string {
   const { timeouts, heartbeats, commands, crashes, doubled } = bounds
   const counts = [
@@ -61,7 +61,7 @@ function worldOf({ servers, bounds }: Task): string {
     count(heartbeats, 'heartbeat'),
     count(commands, 'command'),
     count(crashes, 'crash', 'crashes'),
-    count(doubled, 'doubled message'),
+    count(doubled, 'duplicated message'),
   ]
   return counts.filter((text) => !text.startsWith('0 ')).join(', ')
 }

@@ -1,7 +1,7 @@
-/** In ms, as in every part. Timers are told apart by these times. */
+/** The timeouts that every part uses, in ms. Timers are classified by their duration. */
 export const TIMING = { electionTimeout: [150, 300], heartbeatInterval: 50 } as const
 
-/** `turn` ends a turn of the event loop: it fires as soon as possible. */
+/** `turn` is a zero-delay timer, which fires at the end of the event loop turn. */
 export type TimerKind = 'election' | 'heartbeat' | 'turn'
 
 export function kindOfTimer(ms: number, heartbeatInterval: number): TimerKind {

@@ -1,4 +1,4 @@
-/** The small worlds in which to look for a mistake that nobody has named. */
+/** Preset bounds for model checking a part that has an unknown bug. */
 import type { Bounds } from './search.ts'
 import { STORIES } from './situations.ts'
 import type { Task } from './task.ts'
@@ -11,7 +11,7 @@ const SECOND_ALONE = 'a leader of term 2 has an entry that nobody else has'
 const COMMITTED = 'entry 1 is committed'
 const REPLACED = 'a majority has an entry of term 2, and another server one of term 1'
 
-/** The worlds to search in this order. The deep ones begin `after` a situation. */
+/** The presets to try, in order. The deep ones start `after` a given state. */
 const WORLDS: Readonly<Record<string, readonly World[]>> = {
   part1: [
     { timeouts: 2 },
@@ -44,7 +44,7 @@ const WORLDS: Readonly<Record<string, readonly World[]>> = {
   ],
 }
 
-/** The searches for a part such as `part1`; none if it cannot be searched. */
+/** The tasks for a part such as `part1`; empty if it cannot be model checked. */
 export function tasksFor(part: string, limitMs: number): Task[] {
   return (WORLDS[part] ?? []).map(({ servers = 3, after = [], ...bounds }) => ({
     servers,

@@ -10,11 +10,14 @@ const DEFINE_REQUIRE =
   "import { createRequire } from 'node:module'; const require = createRequire(process.execPath);"
 
 /**
- * Compiles a file of this folder for workers. In some versions of Node, loaders of
- * TypeScript do not reach worker threads, and they make the laboratory's code slower.
- * @returns the file's address.
+ * Bundles a worker entry point from this directory. In some Node versions, TypeScript
+ * loaders don't apply to worker threads, and they also slow down the simulator.
+ *
+ * @returns the bundle's URL.
  */
-export async function compileWorker(name: 'worker' | 'every-worker'): Promise<string> {
+export async function compileWorker(
+  name: 'worker' | 'model-check-worker',
+): Promise<string> {
   const { outputFiles } = await esbuild.build({
     entryPoints: [join(ROOT, 'tools/src/explore', `${name}.ts`)],
     bundle: true,
@@ -26,9 +29,9 @@ export async function compileWorker(name: 'worker' | 'every-worker'): Promise<st
     banner: { js: DEFINE_REQUIRE },
   })
   const [output] = outputFiles
-  if (!output) throw new Error('esbuild gave nothing for the worker')
+  if (!output) throw new Error('esbuild produced no output for the worker')
   const cache = cacheFolder('explore')
-  // Named by its hash: explorers of different versions can run side by side.
+  // The hash in the name lets different versions of the explorer run side by side.
   const file = join(cache, `${name}-${output.hash.replaceAll(/\W/g, '')}.mjs`)
   mkdirSync(cache, { recursive: true })
   writeFileSync(`${file}.${process.pid}`, output.contents)

@@ -1,6 +1,6 @@
 /**
- * The schema of a case. It allows everything that the explorer saves, but nothing that
- * would keep a replay busy for ever, or do nothing and pass for "no violation".
+ * The schema of a saved case. It accepts everything that the explorer writes, and
+ * rejects cases that would run forever, or do nothing and pass as "no violation".
  */
 import { z } from 'zod'
 import { MAX_SEED } from '../cli/numbers.ts'
@@ -11,16 +11,16 @@ import { MAX_DURATION_S, MAX_SERVERS } from './options.ts'
 const MOST_FAULTS = 10_000
 const MOST_COMMANDS = 100_000
 const MOST_STEPS = 1_000
-/** Each of these steps can do as much as many others. */
+/** Lower, because each of these steps does much more work. */
 const MOST_FOLDER_STEPS = 100
 const MOST_CLIENTS = 100
 const MOST_OPERATIONS = 10_000
-/** The longest text of all commands together, in characters. */
+/** The maximum total length of all commands, in characters. */
 const MOST_TEXT = 100_000_000
-/** The longest name of an RPC, or command in a story. */
+/** The maximum length of an RPC name or a command in a trace. */
 const MOST_NAME = 100
 const MOST_MS = MAX_DURATION_S * 1000
-/** How many times faster or slower than the world's clock it can run. */
+/** How many times faster or slower than global time a clock can run. */
 const FASTEST_CLOCK = 100
 
 const ms = z.number().min(0).max(MOST_MS)
@@ -29,7 +29,7 @@ const id = z
   .int()
   .min(0)
   .max(MAX_SERVERS - 1)
-/** A number of entries, or of operations on files. */
+/** A number of entries or file operations. */
 const few = z.int().min(0).max(MOST_STEPS)
 const share = z.number().min(0).max(1)
 
@@ -95,7 +95,7 @@ const folder = z.strictObject({
   failsAfter: few,
 })
 
-/** The operations are not checked here: only the part knows them. */
+/** The operations aren't validated here, because only the part knows their format. */
 const client = z.strictObject({
   startsAtMs: ms,
   gapMs: ms,
@@ -150,11 +150,11 @@ const schedule = z
   .superRefine(
     ({ servers, faults, commandsAtMs, commandLength = 0, story }, context) => {
       if (commandLength * commandsAtMs.length > MOST_TEXT) {
-        const message = `the commands have more than ${MOST_TEXT} characters in all`
+        const message = `the commands total more than ${MOST_TEXT} characters`
         context.addIssue({ code: 'custom', message, path: ['commandLength'] })
       }
       const at = faults.findIndex((one) => serversOf(one).some((id) => id >= servers))
-      const message = `there are ${servers} servers, from 0 on`
+      const message = `server IDs must be from 0 to ${servers - 1}`
       if (at !== -1) context.addIssue({ code: 'custom', message, path: ['faults', at] })
       const scene = story?.findIndex((one) => one.server >= servers) ?? -1
       if (scene !== -1)
@@ -165,7 +165,9 @@ const schedule = z
 const text = z.string().max(10_000)
 
 export const caseSchema = z.strictObject({
-  part: z.string().regex(/^((exercises|puzzles)\/.*)?part\d+$/, 'it can be like part3'),
+  part: z
+    .string()
+    .regex(/^((exercises|puzzles)\/.*)?part\d+$/, 'expected a part name such as part3'),
   mistake: text.optional(),
   foundWithSeed: count,
   violation: z.strictObject({ invariant: text, message: text, atMs: z.number() }),

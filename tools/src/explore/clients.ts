@@ -2,22 +2,22 @@ import { InvariantViolation, type Part, type World } from '../lab/index.ts'
 import { logBetween, pick, type Random } from '../lab/random.ts'
 import type { ClientPlan, Schedule } from './schedule.ts'
 
-/** How often a schedule has clients, if the part serves them. */
+/** The probability that a schedule has clients, if the part serves them. */
 const CHANCE = 0.6
 const MOST_CLIENTS = 5
 const MOST_KEYS = 3
 const MOST_OPERATIONS = 60
 const GAP_MS = [1, 500] as const
-/** How often clients have other reads, and before what share of their operations. */
+/** The probability of adding other kinds of reads, and how many per operation. */
 const OTHER_READS_CHANCE = 0.5
 const OTHER_READS = [0.1, 0.8] as const
 
 /**
- * How long a server may leave a client without an answer. Services have deadlines of
- * some seconds, and a slow clock may have noticed them late.
+ * How long a request may stay pending on a server. Services have deadlines of a few
+ * seconds, and a slow clock stretches them.
  */
 const ANSWERED_MS = 10_000
-/** How often to check whether all clients have their answers. */
+/** How often to check for pending requests. */
 const LOOK_MS = 100
 
 /** Adds clients to some of the schedules. */
@@ -42,7 +42,7 @@ export function withClients(
   return { ...schedule, clients }
 }
 
-/** Adds reads of other kinds between the clients' operations, in some schedules. */
+/** In some schedules, mixes other kinds of reads into the clients' operations. */
 export function withOtherReads(
   schedule: Schedule,
   random: Random,
@@ -95,14 +95,15 @@ export class Clients {
     this.work.push(busy())
   }
 
-  /** Stops clients from beginning another operation. */
+  /** Stops clients from starting new operations. */
   stop(): void {
     this.isOver = true
   }
 
   /**
-   * Lets each client finish its operation, once everything is in order again.
-   * @throws InvariantViolation when a server does not answer.
+   * Lets each client finish its operation once the cluster is healthy again.
+   *
+   * @throws InvariantViolation if a server doesn't respond.
    */
   async end(): Promise<void> {
     if (this.work.length === 0) return
@@ -111,7 +112,7 @@ export class Clients {
     await this.mustBeServed()
   }
 
-  /** No request waits at a server for ever, even if its client has stopped waiting. */
+  /** No request may stay pending forever, even if its client has given up. */
   private async mustBeAnswered(): Promise<void> {
     const { world } = this
     const waitingAt = (id: number) => world.view(id).waiting ?? 0
@@ -122,8 +123,8 @@ export class Clients {
       if (world.clock.now() >= endsAt) {
         throw new InvariantViolation(
           'Every Request Is Answered',
-          `all is in order for ${ANSWERED_MS / 1000} s, ` +
-            `and ${waitingAt(id)} of server ${id}’s clients still wait`,
+          `the cluster has been healthy for ${ANSWERED_MS / 1000} s, ` +
+            `but server ${id} still has ${waitingAt(id)} pending client request(s)`,
         )
       }
       await world.sleep(LOOK_MS)
@@ -141,7 +142,7 @@ export class Clients {
     if (world.history.clients.rows.at(-1)?.type === 'ok') return
     throw new InvariantViolation(
       'Availability',
-      'all servers and links are in order, and a client is not served: ' +
+      'all servers and links are healthy, but a client request failed: ' +
         JSON.stringify(operation),
     )
   }

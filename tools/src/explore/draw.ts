@@ -24,13 +24,13 @@ import {
   withSome,
 } from './sprinkle.ts'
 
-/** Sizes of clusters. A size that is listed more often is more likely. */
+/** Cluster sizes, weighted by repetition. */
 const SIZES = [1, 2, 2, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7] as const
 
-/** The number of different election timeouts; 0 means no limit. */
+/** The number of distinct election timeouts; 0 means no limit. */
 const TIMEOUTS = [0, 0, 0, 1, 2, 5] as const
 
-/** The common properties of the faults of one schedule. */
+/** The parameters shared by all faults in one schedule. */
 interface Temper {
   readonly kinds: readonly FaultName[]
   readonly faultGapMs: number
@@ -38,26 +38,27 @@ interface Temper {
   /** How long a fault lasts. */
   readonly minMs: number
   readonly maxMs: number
-  /** How often a fault is aimed at the leader. */
+  /** The probability that a fault targets the leader. */
   readonly aim: number
 }
 
 /** Faults that depose a leader if they last for an election timeout. */
 const DEPOSING: readonly FaultName[] = ['crash', 'pause', 'disconnect', 'partition']
 
-/** Faults that sometimes have no end. */
+/** Faults that occasionally never end. */
 const LASTING: readonly FaultName[] = ['crash', 'clock']
 
-/** How often a schedule chases one leader after the other. */
+/** The probability that a schedule attacks one leader after another. */
 const CHASE_CHANCE = 0.25
 
-/** Real files are slow, so only some seeds have them, which is enough. */
+/** Real files are slow, so only some seeds use them. */
 const FILE_CHANCE = 0.2
 const FOLDER_CHANCE = 0.1
 
 /**
- * Draws a schedule. Evenly spread faults hardly ever coincide, so every seed has a
- * temper of its own: which kinds of faults, how dense, how long, and how many commands.
+ * Generates a schedule from a seed. Uniformly spread faults rarely overlap, so each seed
+ * gets its own profile (swarm testing): which kinds of faults, how frequent, how long,
+ * and how many commands.
  */
 export function drawSchedule(
   seed: number,
@@ -86,7 +87,7 @@ export function drawSchedule(
     commandsAtMs: options.hasCommands ? commandsAtMs : [],
     file: hasFile ? drawFileStory(random) : null,
   }
-  // These use random streams of their own, which do not change the draws above.
+  // These use separate random streams, so they don't affect the draws above.
   const slowed = withSlowness(schedule, nextStream(), options)
   const used = withUse(slowed, nextStream, part?.clients)
   const whole = APART_KINDS.reduce(
@@ -101,7 +102,7 @@ export function drawSchedule(
   return withSlowReads(diverging, nextStream(), options, part)
 }
 
-/** Adds crashes at snapshots, and stories about the files of a log with snapshots. */
+/** Adds crashes at snapshots, and power-loss scenarios for the data directory. */
 function withSnapshots(
   schedule: Schedule,
   nextStream: () => Random,
@@ -113,7 +114,7 @@ function withSnapshots(
   return hasFolder ? { ...crashed, folder: drawFolderStory(story) } : crashed
 }
 
-/** Adds clients if the part has them, and other reads if the clients have those. */
+/** Adds clients, and other kinds of reads, if the part supports them. */
 function withUse(
   schedule: Schedule,
   nextStream: () => Random,
@@ -124,7 +125,7 @@ function withUse(
   return clients.drawRead ? withOtherReads(busy, nextStream(), clients.drawRead) : busy
 }
 
-/** Mixes kinds of faults, more often a few than many. */
+/** Mixes kinds of faults, favoring a few kinds over many. */
 function medley(random: Random, kinds: readonly FaultName[]): Temper {
   const few = Math.min(random(), random()) * kinds.length
   const minMs = pick(random, [2, 20, 100])
@@ -138,7 +139,7 @@ function medley(random: Random, kinds: readonly FaultName[]): Temper {
   }
 }
 
-/** Cuts off one leader after the other for a while, often with followers: figure 8. */
+/** Isolates each new leader for a while, often with some followers, as in Figure 8. */
 function chase(random: Random, kinds: readonly FaultName[]): Temper {
   const deposing = kinds.filter((kind) => DEPOSING.includes(kind))
   const others = kinds.filter((kind) => !DEPOSING.includes(kind))
@@ -169,8 +170,8 @@ class Draw {
   }
 
   /**
-   * The faults that stay when the others stop: sometimes a minority is gone for good,
-   * sometimes a server with a fast clock comes back after it has missed something.
+   * Generates the faults that outlast the others. Sometimes a minority stays isolated,
+   * and sometimes a lagging server rejoins with a fast clock.
    */
   ending(kinds: readonly FaultName[], durationMs: number): Fault[] {
     const chance = this.random()

@@ -1,4 +1,4 @@
-/** Tries every order of events in a small cluster, in a thread of its own. */
+/** Runs the model checker on a small cluster, in a worker thread. */
 import { totalmem } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import { UsageError } from '../cli/exit.ts'
@@ -14,43 +14,43 @@ import {
 import type { Part } from '../lab/index.ts'
 import { compileWorker } from './bundle.ts'
 import type { Case } from './case.ts'
-import type { Said, Work } from './every-worker.ts'
+import type { ModelCheckJob, ModelCheckMessage } from './model-check-worker.ts'
 import type { EveryOptions } from './options.ts'
 
-/** An event that takes longer than this is taken for endless. */
+/** An event that takes longer than this is treated as an infinite loop. */
 const PATIENCE_MS = 60_000
-/** Enough for some five million states. */
+/** Enough for about five million states. */
 const MOST_MEGABYTES = 4096
 
-/** The task for a part: some seconds of work by default. @throws UsageError */
+/** Builds a part's task. The defaults take a few seconds. @throws UsageError */
 export function taskFor(part: Part, name: string, options: EveryOptions): Task {
   const { servers = 3, limit } = options
   const after = (options.after ?? []).flatMap((name) => STORIES[name] ?? [name])
   if (part.clients) {
     throw new UsageError(
-      `${name} serves clients, whose code waits; --every is for part1, part2 and part3`,
+      `${name} serves clients with async code; ` +
+        '--model-check supports only part1, part2 and part3',
     )
   }
-  const { timeouts = 2, heartbeats = 0, doubled = 0 } = options
+  const { timeouts = 2, heartbeats = 0 } = options
+  const doubled = options.duplicates ?? options.doubled ?? 0
   const crashes = options.crashes ?? (part.storage ? 1 : 0)
   const commands = options.commands ?? (part.submit && crashes === 0 ? 1 : 0)
   if (commands > 0 && !part.submit) {
-    throw new UsageError(
-      `${name} takes no commands; leave out --commands, or take part2`,
-    )
+    throw new UsageError(`${name} accepts no commands; omit --commands, or use part2`)
   }
   if (crashes > 0 && !part.storage) {
     throw new UsageError(
-      `${name} has no storage, so it promises nothing about crashes; ` +
-        'leave out --crashes, or take part3',
+      `${name} has no storage, so it cannot survive crashes; ` +
+        'omit --crashes, or use part3',
     )
   }
   const unknown = after.find((sentence) => !situationNamed(sentence))
   if (unknown !== undefined) {
     const known = [...Object.keys(STORIES), ...Object.keys(SITUATIONS)]
     throw new UsageError(
-      `no situation is called "${unknown}"; it can be one of these, and the numbers can ` +
-        `be others: ${known.map((sentence) => `"${sentence}"`).join(', ')}`,
+      `unknown --after state "${unknown}"; use one of these (you can change the ` +
+        `numbers): ${known.map((sentence) => `"${sentence}"`).join(', ')}`,
     )
   }
   const bounds = { timeouts, heartbeats, commands, crashes, doubled }
@@ -58,19 +58,20 @@ export function taskFor(part: Part, name: string, options: EveryOptions): Task {
 }
 
 /**
- * Searches in a thread of its own, which can be ended.
+ * Runs the search in a worker, so that it can be terminated.
+ *
  * @returns the report. If the search runs out of memory, it covers the progress so far.
  */
 export async function tryEvery(name: string, code: string, task: Task): Promise<Report> {
-  const workerData: Work = { code, task }
-  const worker = new Worker(new URL(await compileWorker('every-worker')), {
+  const workerData: ModelCheckJob = { code, task }
+  const worker = new Worker(new URL(await compileWorker('model-check-worker')), {
     workerData,
     execArgv: [],
     resourceLimits: {
       maxOldGenerationSizeMb: Math.min(MOST_MEGABYTES, totalmem() / 2 ** 21),
     },
   })
-  const format = `${name}: {value} states, {rate}/s, stories of {depth} events`
+  const format = `${name}: {value} states, {rate}/s, depth {depth}`
   const progress = await showProgress(format, Number.MAX_SAFE_INTEGER)
   let last: Progress = { states: 0, depth: 0 }
   let timer: NodeJS.Timeout | undefined
@@ -81,7 +82,7 @@ export async function tryEvery(name: string, code: string, task: Task): Promise<
         timer = setTimeout(() => reject(new UsageError(ENDLESS)), PATIENCE_MS)
       }
       wait()
-      worker.on('message', (said: Said) => {
+      worker.on('message', (said: ModelCheckMessage) => {
         wait()
         if ('report' in said) resolve(said.report)
         else if ('problem' in said) reject(new UsageError(said.problem))
@@ -103,10 +104,10 @@ export async function tryEvery(name: string, code: string, task: Task): Promise<
 }
 
 const ENDLESS =
-  `for ${PATIENCE_MS / 1000} s a server has been at work on one event, and is still; ` +
-  'its code may have no end'
+  `a server has spent over ${PATIENCE_MS / 1000} s on a single event; ` +
+  'its code may have an infinite loop'
 
-/** The story as a case that can be saved and replayed; null when no rule broke. */
+/** Converts a counterexample into a replayable case; null if there is no violation. */
 export function caseOf(part: string, { servers }: Task, report: Report): Case | null {
   const { story, violation } = report
   if (!story || !violation) return null
@@ -121,8 +122,9 @@ export function caseOf(part: string, { servers }: Task, report: Report): Case | 
   }
 }
 
-/** The options for this search, including the defaults for the part. */
+/** The flags that reproduce this search, including the part's defaults. */
 export function optionsOfTask({ servers, bounds }: Task): string {
-  const all = Object.entries({ servers, ...bounds })
-  return all.map(([name, value]) => `--${name} ${value}`).join(' ')
+  const { doubled: duplicates, ...others } = bounds
+  const flags = Object.entries({ servers, ...others, duplicates })
+  return flags.map(([name, value]) => `--${name} ${value}`).join(' ')
 }

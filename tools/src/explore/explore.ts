@@ -7,42 +7,43 @@ import type { DrawOptions, Schedule } from './schedule.ts'
 import type { Batch, Problem, Tally } from './worker.ts'
 
 export interface Search {
-  /** The part, compiled. */
+  /** The compiled part. */
   readonly code: string
   readonly from: number
   readonly seeds: number
   readonly draw: DrawOptions
-  /** Go on after a violation. */
+  /** Whether to continue after a violation. */
   readonly keepGoing: boolean
 }
 
-/** Seeds that a worker takes at a time: some tens of ms of work. */
+/** Seeds per batch, which is a few tens of ms of work. */
 const BATCH_SEEDS = 20
 
-/** More threads would only take memory. */
+/** More threads would only use more memory. */
 const MOST_JOBS = 2 * availableParallelism()
 
-/** The limits of a seed. */
+/** The resource limits for one seed. */
 interface Limits {
-  /** In real time, on a machine that may be busy. */
+  /** Wall-clock time, allowing for a busy machine. */
   readonly seconds: number
   readonly megabytes: number
 }
 
-/** Seeds take some ms and some MB; with an hour of simulated time, some seconds. */
+/** A seed normally needs a few ms and MB, or a few seconds for a simulated hour. */
 const LIMITS: Limits = { seconds: 60, megabytes: 1024 }
 /**
- * Almost nothing outlives a run, so garbage is collected rarely, all at once. But if a
- * part keeps everything, a worker that leaps over its limit ends the process (Node 22).
+ * Almost nothing outlives a run, so a large young generation makes GC rare and cheap.
+ * But if a part retains everything, a worker that far overshoots its heap limit kills
+ * the whole process (Node 22).
  */
 const YOUNG_SHARE = 1 / 16
-/** How often to check whether a worker is still at the same seed. */
+/** How often to check whether a worker is still on the same seed. */
 const LOOK_MS = 500
 
-/** The rule that an endless seed breaks. */
+/** The invariant that a hanging seed violates. */
 export const NO_END = 'Comes to an End'
 
-/** The seed of a worker that has not begun yet: beginning is slow on a busy machine. */
+/** The current seed of a worker that is still starting, which can be slow under load. */
 const NOT_BEGUN = -1
 
 interface Range {
@@ -50,7 +51,7 @@ interface Range {
   readonly end: number
 }
 
-/** Searches with several cores. Their number does not change what it finds. */
+/** Runs seeds on several cores. The results don't depend on the number of cores. */
 export class Explorer {
   private readonly jobs: number
   private readonly limits: Limits
@@ -65,7 +66,7 @@ export class Explorer {
     this.limits = limits
     this.pool = new Tinypool({
       filename: worker,
-      // The worker is JavaScript: it needs no loader of TypeScript, which starts slowly.
+      // The worker is plain JavaScript, so skip the slow-starting TypeScript loader.
       execArgv: [],
       minThreads: jobs,
       maxThreads: jobs,
@@ -77,8 +78,8 @@ export class Explorer {
   }
 
   /**
-   * Runs the seeds, up to the first one that breaks something unless it is to keep
-   * going. `found` is in the order of the seeds.
+   * Runs the seeds, stopping at the first failure unless `keepGoing` is set. `found` is
+   * sorted by seed.
    */
   async search(search: Search, onProgress?: (tally: Tally) => void): Promise<Tally> {
     const { keepGoing } = search
@@ -99,13 +100,13 @@ export class Explorer {
         const { result, stuckAt } = await this.run(search, range)
         tally = add(tally, result)
         if (stuckAt !== null && keepGoing) {
-          // The worker's earlier findings are lost with it.
+          // The killed worker's results for this batch are lost, so rerun the rest.
           again.push(
             { from: range.from, end: stuckAt },
             { from: stuckAt + 1, end: range.end },
           )
         }
-        // Seeds below the first one found must still be run: one of them may be first.
+        // Lower seeds must still finish, because one of them may fail too.
         const first = tally.found[0]
         if (first && !keepGoing) stopAt = Math.min(stopAt, first.seed)
         onProgress?.(tally)
@@ -123,7 +124,7 @@ export class Explorer {
     return result.found[0]?.violation ?? null
   }
 
-  /** Runs some seeds in a worker, up to one that does not end. */
+  /** Runs a range of seeds in a worker, stopping if one hangs. */
   private async run(
     search: Omit<Search, 'from' | 'seeds'> & { readonly schedule?: Schedule },
     { from, end }: Range,
@@ -149,8 +150,8 @@ export class Explorer {
       if (!limit.signal.aborted && !isFull) throw error
       const stuckAt = Math.max(at[0] ?? from, from)
       const how = isFull
-        ? `it took ${this.limits.megabytes} MB of memory, and more`
-        : `after ${this.limits.seconds} s of real time it is still running`
+        ? `the run used more than ${this.limits.megabytes} MB of memory`
+        : `the run had not finished after ${this.limits.seconds} s of real time`
       return { result: stuckTally(from, stuckAt, keepGoing, how), stuckAt }
     } finally {
       stop()
@@ -164,7 +165,7 @@ export class Explorer {
 
 const NOTHING: Tally = { seeds: 0, simulatedMs: 0, events: 0, found: [], reached: {} }
 
-/** For a schedule that was already drawn: these options draw nothing. */
+/** Placeholder options for running an existing schedule. */
 const DRAWN_ALREADY: DrawOptions = {
   durationMs: 0,
   servers: null,
@@ -173,10 +174,10 @@ const DRAWN_ALREADY: DrawOptions = {
   bearsSlowness: false,
 }
 
-/** Calls `act` if a value does not change for `limitMs`. @returns a stop function. */
+/** Calls `onStall` if a value is unchanged for `limitMs`. @returns a stop function. */
 function whenStill(value: Float64Array, limitMs: number, act: () => void): () => void {
   let last = value[0]
-  // Counted, not measured by a clock: a laptop that was asleep has not worked.
+  // Count ticks instead of reading a clock, so that a sleeping laptop isn't a stall.
   let stillMs = 0
   const timer = setInterval(() => {
     const isStill = value[0] === last && last !== NOT_BEGUN
@@ -187,7 +188,7 @@ function whenStill(value: Float64Array, limitMs: number, act: () => void): () =>
   return () => clearInterval(timer)
 }
 
-/** With `keepGoing`, earlier seeds of the batch are run again, and counted then. */
+/** With `keepGoing`, the batch's earlier seeds are rerun and counted then. */
 function stuckTally(from: number, seed: number, keepGoing: boolean, how: string): Tally {
   const message = `${NO_END}: ${how}`
   const violation = { invariant: NO_END, message, atMs: 0 }
@@ -195,7 +196,7 @@ function stuckTally(from: number, seed: number, keepGoing: boolean, how: string)
   return { ...NOTHING, seeds, found: [{ seed, violation }] }
 }
 
-/** Adds the findings of several machines. */
+/** Merges the results of several shards. */
 export function addAll(tallies: readonly Tally[], keepGoing: boolean): Tally {
   const tally = tallies.reduce(add, NOTHING)
   return keepGoing ? tally : { ...tally, found: tally.found.slice(0, 1) }

@@ -5,16 +5,16 @@ const NAMES = [
   ...(['fsyncSync', 'fdatasyncSync', 'renameSync', 'rmSync'] as const),
 ]
 
-/** The calls with which a program works on files. */
+/** The `fs` functions that storage tests can intercept. */
 export type FileCalls = Pick<typeof fs, (typeof NAMES)[number]>
 
-/** The machine's own calls. */
+/** The original implementations. */
 export const real: FileCalls = { ...fs }
 
 let inPlace: Partial<FileCalls> = {}
 let isTakenOver = false
 
-/** Replaces the machine's calls in this thread while `work` is running. */
+/** Overrides `fs` functions in this thread while `work` runs. */
 export function withFileCalls<T>(calls: Partial<FileCalls>, work: () => T): T {
   takeOver()
   inPlace = calls
@@ -25,7 +25,7 @@ export function withFileCalls<T>(calls: Partial<FileCalls>, work: () => T): T {
   }
 }
 
-/** Done once per thread, since it is slow in Node. */
+/** Runs only once per thread, because patching built-in modules is slow. */
 function takeOver(): void {
   if (isTakenOver) return
   isTakenOver = true

@@ -4,19 +4,22 @@ import { mark } from '../lab/reached.ts'
 import { withFileCalls } from './file-calls.ts'
 import { fs, join, tmpdir } from './node.ts'
 
-/** One thing that a server saves. An entry's text follows from its index and term. */
+/** One storage operation. An entry's command is derived from its index and term. */
 type FileStep =
   | { readonly kind: 'vote'; readonly term: number; readonly votedFor: number | null }
   | { readonly kind: 'entry'; readonly index: number; readonly term: number }
   | { readonly kind: 'sync' }
 
 /**
- * The trouble at the end. `torn`: power is lost in the middle of the last sync, after
- * that share of it was written. `sectors`: the same, but sectors in the middle are
- * missing. `power`: it is lost after the last sync. `killed`: only the process ends
- * before the last sync, and power is lost in its next life. `damage`: a bit of the
- * synced data has changed. `zeros`: a sector of the synced data is lost. `failure`: the
- * last sync fails. `second`: another process opens the file.
+ * The fault that ends a scenario.
+ * - `torn`: power fails during the last sync, after the fraction `share` is written.
+ * - `sectors`: the same, but sectors in the middle of the write are missing.
+ * - `power`: power fails after the last sync.
+ * - `killed`: the process dies before the last sync, and power fails after a restart.
+ * - `damage`: a bit flips in the synced data.
+ * - `zeros`: a sector of synced data is zeroed.
+ * - `failure`: the last sync returns an error.
+ * - `second`: a second process opens the file.
  */
 type FileTrouble =
   | { readonly kind: 'torn'; readonly share: number }
@@ -25,7 +28,7 @@ type FileTrouble =
   | { readonly kind: 'zeros'; readonly share: number }
   | { readonly kind: 'power' | 'killed' | 'failure' | 'second' }
 
-/** The life of a server's file. */
+/** A sequence of write-ahead log operations, followed by a fault. */
 export interface FileStory {
   readonly steps: readonly FileStep[]
   readonly trouble: FileTrouble
@@ -63,7 +66,7 @@ export function drawFileStory(random: Random): FileStory {
 
 function drawTrouble(random: Random): FileTrouble {
   const chance = random()
-  // Most can go wrong at the end of a file.
+  // The end of the file is where most can go wrong.
   const share = () => (random() < 0.2 ? 0.999 : Math.floor(random() * 1000) / 1000)
   if (chance < 0.25) return { kind: 'torn', share: share() }
   if (chance < 0.35) return { kind: 'sectors', shares: [share(), share(), share()] }
@@ -74,15 +77,15 @@ function drawTrouble(random: Random): FileTrouble {
   return { kind: chance < 0.95 ? 'failure' : 'second' }
 }
 
-/** Plays a story. @throws InvariantViolation when saved data is lost or wrong. */
+/** Runs a scenario. @throws InvariantViolation if saved data is lost or corrupt. */
 export function runFileStory(openFile: OpenFile, story: FileStory): void {
   inFolder((folder) => new FileLife(openFile, join(folder, 'server.log')).run(story))
 }
 
-/** Empty folders to use again; null while each story makes its own. */
+/** Empty directories to reuse; null when each scenario creates its own. */
 let spare: string[] | null = null
 
-/** Stories in `work` share folders: making one takes as long as a story. */
+/** Reuses directories during `work`, since creating one takes as long as a scenario. */
 export async function reusingFolders<T>(work: () => Promise<T>): Promise<T> {
   const folders: string[] = []
   spare = folders
@@ -94,7 +97,7 @@ export async function reusingFolders<T>(work: () => Promise<T>): Promise<T> {
   }
 }
 
-/** Runs `work` in an empty folder, which is removed or emptied afterwards. */
+/** Runs `work` in an empty directory, which is removed or emptied afterward. */
 export function inFolder<T>(work: (folder: string) => T): T {
   const folder = spare?.pop() ?? fs.mkdtempSync(join(tmpdir(), 'raft-explore-'))
   try {
@@ -108,10 +111,10 @@ export function inFolder<T>(work: (folder: string) => T): T {
   }
 }
 
-/** More than any story writes. */
+/** Larger than anything that a scenario writes. */
 const SOMETHING = Buffer.alloc(256 * 1024)
 
-/** @throws the system's error if the machine itself cannot write a file. */
+/** @throws the system error if this machine cannot write files, as on a full disk. */
 export function writeSomething(): void {
   inFolder((folder) => fs.writeFileSync(join(folder, 'something'), SOMETHING))
 }
@@ -122,7 +125,7 @@ class FileLife {
   private storage: FileStorage | null = null
   /** The state at the last sync, and after each record since then. */
   private states: SavedState[] = [{ currentTerm: 0, votedFor: null, log: [] }]
-  /** The part of the file that would survive a loss of power. */
+  /** How much of the file would survive a power failure. */
   private durableBytes = 0
   private isFailing = false
 
@@ -147,7 +150,7 @@ class FileLife {
     if (stat.isFile()) this.durableBytes = stat.size
   }
 
-  /** Begins a new life of the server. @returns the state that it finds. */
+  /** Simulates a restart. @returns the recovered state. */
   private open(): SavedState {
     this.storage?.close()
     this.storage = null
@@ -165,7 +168,7 @@ class FileLife {
         this.states = this.states.slice(-1)
         return
       case 'entry': {
-        // Never beyond the end of the log, even if shrinking has removed earlier steps.
+        // Clamp to the end of the log, since shrinking may have removed earlier steps.
         const index = Math.min(step.index, before.log.length + 1)
         const { term } = step
         const entry = { command: `entry ${index} of term ${term}`, term }
@@ -193,19 +196,19 @@ class FileLife {
     switch (trouble.kind) {
       case 'power':
         fs.truncateSync(this.file, this.durableBytes)
-        this.expect(this.recover('after a loss of power'), this.states.slice(-1))
+        this.expect(this.recover('after a power failure'), this.states.slice(-1))
         return
       case 'torn': {
         const written = Math.floor(trouble.share * (after - before))
         if (written > 0) tornTail()
         fs.truncateSync(this.file, before + written)
-        this.expect(this.recover('after a write that was torn'), this.states)
+        this.expect(this.recover('after a torn write'), this.states)
         this.goOn()
         return
       }
       case 'sectors':
         for (const share of trouble.shares) this.lose(placeOf(share), before)
-        this.expect(this.recover('after a write that lacks sectors'), this.states)
+        this.expect(this.recover('after a write with missing sectors'), this.states)
         this.goOn()
         return
       case 'damage':
@@ -223,13 +226,13 @@ class FileLife {
     this.storage?.saveEntries(1, [{ command: 'the last one', term: 0 }])
     this.isFailing = true
     if (!this.fails(() => this.storage?.sync())) {
-      throw lost('the disk failed to sync, and the server was told that all is well')
+      throw lost('fsync failed, but the storage reported success')
     }
     this.isFailing = false
     if (!this.fails(() => this.storage?.sync())) {
       throw lost(
-        'a sync failed, and a second one was said to have done it; what the first one ' +
-          'lost is not on the disk',
+        'a retried sync reported success after fsync had failed, although the data ' +
+          'from the first attempt may not be on disk',
       )
     }
   }
@@ -242,10 +245,12 @@ class FileLife {
       return
     }
     second.close()
-    throw lost('two processes have the file, and each would vote by it')
+    throw lost('two processes opened the same file, so the server could vote twice')
   }
 
-  /** The written data stays, since only the process ends. The next life relies on it. */
+  /**
+   * Written data survives a process kill, and the restarted server then relies on it.
+   */
   private kill(): void {
     this.isFailing = true
     this.fails(() => this.storage?.sync())
@@ -253,29 +258,27 @@ class FileLife {
     const found = this.recover('after its process was killed')
     this.expect(found, this.states)
     fs.truncateSync(this.file, this.durableBytes)
-    this.expect(this.recover('after a loss of power'), [found])
+    this.expect(this.recover('after a power failure'), [found])
   }
 
   private damage(offset: number): void {
     const byte = fs.readFileSync(this.file)[offset] ?? 0
     this.overwrite(offset, Buffer.from([byte ^ 1]))
     const damaged = fs.readFileSync(this.file)
-    this.expectRefusal(`byte ${offset} of the file is damaged`)
+    this.expectRefusal(`byte ${offset} of the file is corrupt`)
     if (damaged.equals(fs.readFileSync(this.file))) return
-    throw lost(
-      `byte ${offset} of the file is damaged, and then the file was changed, too`,
-    )
+    throw lost(`byte ${offset} of the file is corrupt, and opening the file modified it`)
   }
 
-  /** A synced sector becomes zeros. A later record shows that something is missing. */
+  /** Zeroes a synced sector. A later record proves that data is missing. */
   private loseSynced(offset: number, before: number, after: number): void {
     const sector = Math.floor(offset / SECTOR_BYTES) * SECTOR_BYTES
     if (sector + SECTOR_BYTES > before || before === after) return
     this.lose(offset, 0)
-    this.expectRefusal(`the sector at byte ${sector} of the file is lost`)
+    this.expectRefusal(`the sector at byte ${sector} of the file is zeroed`)
   }
 
-  /** The sector at `offset` becomes zeros, from byte `synced` on. */
+  /** Zeroes the sector that contains `offset`, except for any bytes before `synced`. */
   private lose(offset: number, synced: number): void {
     const sector = Math.floor(offset / SECTOR_BYTES) * SECTOR_BYTES
     const from = Math.max(sector, synced)
@@ -297,17 +300,17 @@ class FileLife {
       return
     }
     throw lost(
-      `${what}, and the server starts without a complaint, ` +
-        `with ${tell(found)} where ${tell(this.states[0])} had been synced`,
+      `${what}, but the server starts without an error ` +
+        `and recovers ${tell(found)} instead of ${tell(this.states[0])}`,
     )
   }
 
-  /** After a torn write, the file must still work for another life. */
+  /** After a torn write, the file must still accept writes and survive a restart. */
   private goOn(): void {
     const { currentTerm, log } = this.states[0] as SavedState
     this.take({ kind: 'entry', index: log.length + 1, term: currentTerm })
     this.take({ kind: 'vote', term: currentTerm + 1, votedFor: 0 })
-    this.expect(this.recover('in its next life but one'), this.states)
+    this.expect(this.recover('after a second restart'), this.states)
   }
 
   private recover(when: string): SavedState {
@@ -325,7 +328,7 @@ class FileLife {
     const text = tell(found)
     const match = allowed.find((state) => tell(state) === text)
     if (!match) {
-      throw lost(`the file gives back ${text}, but ${tell(allowed[0])} had been synced`)
+      throw lost(`recovered ${text}, but ${tell(allowed[0])} had been synced`)
     }
     this.states = [match]
   }

@@ -1,4 +1,4 @@
-/** Stories of a server's folder: a log, its snapshots, and a loss of power. */
+/** Power-failure tests for a data directory that holds a log and its snapshots. */
 import type { Random } from '../lab/index.ts'
 import type { Position, SnapshotStorage } from '../lab/part.ts'
 import { mark } from '../lab/reached.ts'
@@ -8,10 +8,11 @@ import { fs, isDeepStrictEqual, join } from './node.ts'
 import { DiskWithoutPower } from './power.ts'
 
 /**
- * One thing that a server saves. `entries`: adds entries of its term, which can replace
- * the last ones of an earlier term. `take`: takes its own snapshot, of all but the last
- * entries, while new ones arrive. `install`: installs a leader's snapshot, which ends
- * before or after the end of the log. The entry here may differ from the leader's.
+ * One storage operation.
+ * - `entries`: appends entries, possibly replacing some from an earlier term.
+ * - `take`: snapshots all but the last few entries, while new ones arrive.
+ * - `install`: installs a leader's snapshot, which may end before or after the end of
+ * the log, and may conflict with the local entry at that index.
  */
 export type FolderStep =
   | { readonly kind: 'vote'; readonly votedFor: number | null }
@@ -20,9 +21,9 @@ export type FolderStep =
   | { readonly kind: 'install'; readonly ahead: number; readonly isOther: boolean }
 
 /**
- * A life that ends with a loss of power: after `failsAfter` file operations of the last
- * step, or after all of them. Without steps, the operations of the start count. Unsynced
- * data is then there completely, in part, or not at all.
+ * A sequence of steps that ends in a power failure, either after `failsAfter` file
+ * operations of the last step or after all of them. With no steps, startup's operations
+ * count. Unsynced data may survive fully, partly or not at all.
  */
 export interface FolderStory {
   readonly steps: readonly FolderStep[]
@@ -38,9 +39,9 @@ export type OpenFolder = (path: string) => SnapshotStorage
 type Found = ReturnType<SnapshotStorage['load']>
 
 const MOST_STEPS = 8
-/** A snapshot takes some twenty. */
+/** A snapshot takes about twenty operations. */
 const MOST_OPERATIONS = 30
-/** In characters: a disk's sector has room for a few entries, and for no snapshot. */
+/** In characters. A disk sector holds a few entries, but not a whole snapshot. */
 const ENTRY_LENGTH = 90
 const PIECE_LENGTH = 600
 
@@ -51,7 +52,7 @@ export function drawFolderStory(random: Random): FolderStory {
   return { steps, failsAfter: count(MOST_OPERATIONS) }
 }
 
-/** @param least 0 for any step, 5 for one with a snapshot. */
+/** @param minRoll 0 for any step, or 5 for a snapshot step. */
 function drawStep(count: (most: number) => number, least = 0): FolderStep {
   const kind = least + count(9 - least)
   if (kind < 2) return { kind: 'vote', votedFor: count(1) === 0 ? null : count(4) }
@@ -61,29 +62,30 @@ function drawStep(count: (most: number) => number, least = 0): FolderStep {
 }
 
 /**
- * Plays a story, and checks every state that the failure can leave.
- * @returns whether the power lasted until the end of the last step.
- * @throws InvariantViolation when promised data is missing.
+ * Runs a scenario, and checks every disk state that the power failure can leave.
+ *
+ * @returns whether the last step completed before power failed.
+ * @throws InvariantViolation if acknowledged data is missing.
  */
 export function runFolderStory(openFolder: OpenFolder, story: FolderStory): boolean {
   return inFolder((place) => {
     const folder = join(place, 'server')
     fs.mkdirSync(folder)
     const disk = new DiskWithoutPower(folder)
-    const life = new FolderLife()
+    const runner = new FolderLife()
     const { steps, failsAfter } = story
     const hasLasted = disk.run(() => {
       if (steps.length === 0) disk.failAfter(failsAfter)
-      life.begin(openFolder(join(folder, 'log')))
+      runner.begin(openFolder(join(folder, 'log')))
       for (const [i, step] of steps.entries()) {
         if (i === steps.length - 1) disk.failAfter(failsAfter)
-        life.take(step)
+        runner.take(step)
       }
     })
     if (disk.failedBefore === 'rmSync') beforeCut()
     for (const files of disk.survivors()) {
       withFileCalls({ fsyncSync: () => {}, fdatasyncSync: () => {} }, () => {
-        inFolder((left) => life.mustBeIn(left, files, openFolder))
+        inFolder((copy) => runner.mustBeIn(copy, files, openFolder))
       })
     }
     return hasLasted
@@ -91,15 +93,15 @@ export function runFolderStory(openFolder: OpenFolder, story: FolderStory): bool
 }
 
 /**
- * The data that a server has saved, which its next lives must find. The text of an entry
- * follows from its position.
+ * Runs the steps and tracks which data must survive a restart. An entry's command is
+ * derived from its position.
  */
 class FolderLife {
   private storage: SnapshotStorage | null = null
-  /** The log in the server's memory. Snapshots have replaced the first entries. */
+  /** The server's in-memory log, including entries that have been compacted. */
   private log: Position[] = []
   private term = 0
-  /** The promised data: the term and the vote, and entries by index. */
+  /** What must survive: the term and vote, and the entries by index. */
   private promised = { term: 0, votedFor: null as number | null }
   private readonly entries = new Map<number, Position>()
   private snapshot: Position = { index: 0, term: 0 }
@@ -148,7 +150,7 @@ class FolderLife {
     for (const entry of added) this.entries.set(entry.index, entry)
   }
 
-  /** As in raft.ts, new entries arrive while the pieces are being written. */
+  /** As in raft.ts, new entries arrive while the chunks are being written. */
   private snap(last: Position, meanwhile: number): void {
     const storage = this.storage as SnapshotStorage
     storage.startLog(last, this.log.slice(last.index).map(toEntry))
@@ -177,13 +179,13 @@ class FolderLife {
     this.log = [...before, ...kept]
   }
 
-  /** These entries may still be there, but need not be. */
+  /** From here on, these entries may or may not survive. */
   private forgetFrom(first: number): void {
     for (const index of this.entries.keys())
       if (index >= first) this.entries.delete(index)
   }
 
-  /** Begins two lives with these files, one after the other. */
+  /** Restarts twice from these files, and checks what is recovered each time. */
   mustBeIn(
     folder: string,
     files: ReadonlyMap<string, Buffer>,
@@ -191,13 +193,13 @@ class FolderLife {
   ): void {
     const left = [...files].map(([name, bytes]) => `${name} (${bytes.length} bytes)`)
     for (const [name, bytes] of files) fs.writeFileSync(join(folder, name), bytes)
-    const toldLeft = `left were ${left.join(', ')}`
+    const toldLeft = `files on disk: ${left.join(', ')}`
     const orLost = <T>(life: string, work: () => T): T => {
       try {
         return work()
       } catch (error) {
         const reason = (error as Error).message.replaceAll(folder, '…')
-        throw lost(`${life} cannot begin: ${reason}; ${toldLeft}`)
+        throw lost(`${life} failed: ${reason}; ${toldLeft}`)
       }
     }
     const live = <T>(
@@ -212,23 +214,28 @@ class FolderLife {
         storage.close()
       }
     }
-    const before = live('the life after a loss of power', (storage, found) => {
+    const before = live('the restart after a power failure', (storage, found) => {
       const missing = this.missingIn(found, storage)
-      if (missing) throw lost(`after a loss of power ${missing}; ${toldLeft}`)
+      if (missing) throw lost(`after a power failure, ${missing}; ${toldLeft}`)
       const { index, term } = found.base
       const log = [...found.log, { term: this.term, command: 'later' }]
       storage.saveEntries(index + log.length, log.slice(-1))
       storage.sync()
       return { index, term, log }
     })
-    const after = live('the life but one after a loss of power', (_, { base, log }) => {
-      return { index: base.index, term: base.term, log }
-    })
+    const after = live(
+      'the second restart after a power failure',
+      (_, { base, log }) => {
+        return { index: base.index, term: base.term, log }
+      },
+    )
     if (isDeepStrictEqual(after, before)) return
-    throw lost('what the life after a loss of power has saved, the one after it lacks')
+    throw lost(
+      'data saved after recovering from a power failure was lost in the next restart',
+    )
   }
 
-  /** Describes promised data that is missing; null if it is all there. */
+  /** Describes the acknowledged data that is missing, or returns null if none is. */
   private missingIn(
     { currentTerm, votedFor, base, log }: Found,
     storage: SnapshotStorage,
@@ -236,22 +243,22 @@ class FolderLife {
     const { promised, snapshot } = this
     const isTerm = currentTerm === promised.term && votedFor === promised.votedFor
     if (!isTerm && currentTerm <= promised.term) {
-      return `term ${promised.term} and its vote for ${promised.votedFor} are forgotten`
+      return `term ${promised.term} and its vote for ${promised.votedFor} are lost`
     }
     const stored = storage.openSnapshot()
     const index = stored?.last.index ?? 0
     const text = stored ? textOf(stored) : ''
     stored?.close()
     if (index < snapshot.index)
-      return `the snapshot up to ${snapshot.index} is not there`
+      return `the snapshot up to entry ${snapshot.index} is missing`
     if (stored && text !== piecesOf(stored.last).join('')) {
-      return `the snapshot up to ${index} says something else`
+      return `the snapshot up to entry ${index} is corrupt`
     }
-    if (base.index > index) return `nothing is there of the entries up to ${base.index}`
+    if (base.index > index) return `the entries up to ${base.index} are missing`
     for (const entry of this.entries.values()) {
       const found = log[entry.index - 1 - base.index]
       if (entry.index > index && !isDeepStrictEqual(found, toEntry(entry)))
-        return `entry ${entry.index} is forgotten`
+        return `entry ${entry.index} is lost`
     }
     return null
   }

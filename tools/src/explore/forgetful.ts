@@ -1,19 +1,19 @@
 /**
- * The end of some runs: a follower comes back without the last entry of its log, which
- * it had acknowledged. It has broken its promise, so no rule applies to its fate. But
- * the other servers must not send endless requests because of it either.
+ * Ends some runs by restarting a follower without its last log entry, which it had
+ * acknowledged. That breaks Raft's assumptions, so the follower needn't recover. But the
+ * other servers must not respond with an endless stream of requests.
  */
 import { InvariantViolation, type World } from '../lab/index.ts'
 import type { Random } from '../lab/random.ts'
 import type { DrawOptions, Schedule } from './schedule.ts'
 
-/** How often this happens, if servers can crash and have logs. */
+/** The probability of this fault, for parts with logs and storage. */
 const CHANCE = 0.1
-/** How long requests are counted, before and after. */
+/** How long requests are counted, before and after the loss. */
 const COUNTED_MS = 500
-/** The allowed growth in requests: the leader looks for where the logs differ. */
+/** The allowed growth in requests while the leader looks for where the logs diverge. */
 const FACTOR = 3
-/** With fewer servers, the others would be no majority. */
+/** With fewer servers, the others would not form a majority. */
 const FEWEST = 3
 
 export function withForgetting(
@@ -50,13 +50,13 @@ export async function forgetLastEntry(world: World, sent: () => number): Promise
   world.reboot(follower)
   world.run(follower)
   if (!hasLost) return
-  // This command follows the lost entry: without it, the follower would be sent nothing.
+  // Without a command after the lost entry, the follower would be sent nothing.
   world.submit(leader, 'after that')
   const count = await countSent()
   if (count <= FACTOR * usual) return
   throw new InvariantViolation(
     'Bounded Work',
-    `server ${follower} has lost its last entry, and in ${COUNTED_MS} ms ${count} requests ` +
-      `are sent; before, there were ${usual}`,
+    `server ${follower} has lost its last entry, which caused ${count} requests ` +
+      `in ${COUNTED_MS} ms, up from ${usual}`,
   )
 }

@@ -1,18 +1,18 @@
-/** Schedules that test reads in a lease. */
+/** Schedules that stress lease reads. */
 import { between, pick, type Random } from '../lab/random.ts'
 import type { ClientPlan, DrawOptions, Fault, Schedule } from './schedule.ts'
 
 const MOST_TRIALS = 3
-/** How long the leader is not heard. */
+/** How long the leader is isolated. */
 const UNHEARD_MS = [200, 1_000] as const
-/** How soon a server that does not hear the leader stands for election. */
+/** How soon a server that can't hear the leader starts an election. */
 const ELECTION_MS = [100, 350] as const
-/** The time of a restart, in which a server hardly misses a heartbeat. */
+/** A restart so quick that the server barely misses a heartbeat. */
 const RESTART_MS = 20
-/** The longest rest of clients, so that they ask while the leader changes. */
+/** The longest client think time, so that requests overlap the leader change. */
 const LEASE_GAP_MS = 5
 
-/** Makes the part answer reads in a lease, with clocks no worse than it can bear. */
+/** Turns on lease reads, and limits clock drift to what the part tolerates. */
 export function withLeases(
   schedule: Schedule,
   random: Random,
@@ -26,7 +26,7 @@ export function withLeases(
     return { ...fault, rate: Math.min(Math.max(fault.rate, slow), fast) }
   })
   const count = Math.floor(random() * (MOST_TRIALS + 1))
-  // All faults of a trial begin before the faults stop.
+  // Every fault in an attack must start before the fault phase ends.
   const lastMs = Math.max(0, durationMs - ELECTION_MS[1])
   const times = Array.from({ length: count }, () => Math.round(random() * lastMs))
   const trials = times.flatMap((atMs) => trial(random, atMs, servers, [slow, fast]))
@@ -40,8 +40,8 @@ export function withLeases(
 }
 
 /**
- * A server stops hearing the leader. So do the others, which may vote for it. They may
- * have just restarted, with fast clocks, while the leader's clock is slow.
+ * Cuts one follower off from the leader, and then the others, which may vote for it.
+ * They may also have just restarted, or have fast clocks while the leader's is slow.
  */
 function trial(
   random: Random,
@@ -71,7 +71,7 @@ function trial(
   return [...cuts, ...(hasClocks ? clocks : []), ...(hasRestarts ? restarts : [])]
 }
 
-/** Makes a client busy while the leader is not heard. */
+/** Keeps a client busy while the leader is isolated. */
 function during(
   client: ClientPlan,
   random: Random,

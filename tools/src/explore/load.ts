@@ -1,12 +1,12 @@
 import { UsageError } from '../cli/exit.ts'
 import type { Part } from '../lab/index.ts'
 
-/** Loads a part from its compiled text. @throws UsageError when that fails. */
+/** Loads a part from its compiled code. @throws UsageError if that fails. */
 export async function loadPart(code: string): Promise<Part> {
   const url = `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`
   const { part } = await importModule(url)
   if (part) return part
-  throw new UsageError('the test/lab.ts of this part exports no "part"')
+  throw new UsageError('this part’s test/lab.ts does not export "part"')
 }
 
 async function importModule(url: string): Promise<{ readonly part?: Part }> {

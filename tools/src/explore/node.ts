@@ -1,4 +1,4 @@
-/** The functions of Node for stories of files. On the site, files are in memory. */
+/** The Node APIs that storage scenarios use. The site swaps in an in-memory version. */
 export { default as fs } from 'node:fs'
 export { syncBuiltinESMExports } from 'node:module'
 export { tmpdir } from 'node:os'

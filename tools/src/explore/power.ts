@@ -1,31 +1,31 @@
 /**
- * A folder on a disk that loses power. It keeps track of its files: bytes are safe once
- * the file is synced, and names once the folder is. Anything else may or may not survive
- * a failure, and `survivors` returns all outcomes that differ much.
+ * Models a directory on a disk that can lose power. A file's contents are durable once
+ * the file is synced, and its name once the directory is. Anything else may or may not
+ * survive, and `survivors` enumerates the meaningfully different outcomes.
  */
 import { type FileCalls, real, withFileCalls } from './file-calls.ts'
 
-/** The file behind a name. */
+/** A file's contents, independent of its name, like an inode. */
 interface File {
   bytes: Buffer
   synced: Buffer
 }
 
-/** Names that change together: a file made, renamed, or removed. */
+/** An atomic change to directory entries: a create, a rename or a delete. */
 type Renaming = ReadonlyMap<string, File | null>
 type Write = (fd: number, bytes: string | Buffer, at?: number) => number
 
-/** How much of the unsynced data is on the disk: a share of it, or all but a sector. */
+/** How much of the unsynced data survives: a fraction, or all but one sector. */
 const SHARES = [0, 0.5, 1, 'all but a sector'] as const
 const SECTOR_BYTES = 512
-/** If more names have changed since the last sync, the later changes are lost. */
+/** Unsynced directory changes beyond this many are always lost. */
 const MOST_RENAMINGS = 7
 
 export class DiskWithoutPower {
   private readonly folder: string
   /** The number of operations before the power fails. */
   private left = Number.POSITIVE_INFINITY
-  /** The first operation that was not carried out. */
+  /** The first operation that did not complete. */
   failedBefore: keyof FileCalls | null = null
   private readonly open = new Map<number, File | 'folder'>()
   private names = new Map<string, File>()
@@ -41,7 +41,7 @@ export class DiskWithoutPower {
     this.left = count
   }
 
-  /** Runs `work` on this disk. @returns whether the power lasted. */
+  /** Runs `work` on this disk. @returns whether it finished before power failed. */
   run(work: () => void): boolean {
     try {
       withFileCalls(this.calls(), work)
@@ -54,7 +54,7 @@ export class DiskWithoutPower {
     }
   }
 
-  /** The folders that the failure may leave: the contents of their files, by name. */
+  /** Yields each state that the failure may leave, as file contents by name. */
   *survivors(): Iterable<ReadonlyMap<string, Buffer>> {
     const count = 2 ** Math.min(this.renamings.length, MOST_RENAMINGS)
     for (let subset = 0; subset < count; subset += 1) {
@@ -129,7 +129,7 @@ export class DiskWithoutPower {
     return { ...all, fsyncSync: sync, fdatasyncSync: sync } as FileCalls
   }
 
-  /** Once the power has failed, nothing more is done. */
+  /** Once power has failed, every operation throws. */
   private operate(call: keyof FileCalls): void {
     if (this.left === 0) this.failedBefore ??= call
     if (this.failedBefore) throw new Error('the power has failed')

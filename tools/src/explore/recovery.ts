@@ -6,17 +6,17 @@ import type { Fault } from './schedule.ts'
 /** How often to check whether the cluster has recovered. */
 const LOOK_MS = 50
 /**
- * How long a cluster may take to recover: dozens of elections, and for each entry of the
- * longest log the heartbeats in which part 2 finds where a follower's log differs.
+ * How long recovery may take: enough for dozens of elections, plus time per entry of the
+ * longest log, since part 2 backs up one entry per heartbeat.
  */
 const RECOVERY_MS = 10_000
 const RECOVERY_MS_PER_ENTRY = 200
-/** How long all requested changes of the cluster may take. */
+/** How long all requested membership changes may take. */
 const CHANGES_MS = 60_000
-/** Within this time every follower hears from its leader, even by the slowest clock. */
+/** Every follower hears from its leader within this time, even on the slowest clock. */
 const HEARD_MS = 150
 const STABILITY_ATTEMPTS = 10
-/** Longer than any election timeout: a leader that lasts this long will stay. */
+/** Longer than any election timeout, so a leader that lasts this long is stable. */
 const STABLE_MS = 400
 
 interface Leadership {
@@ -24,16 +24,18 @@ interface Leadership {
   readonly term: number
 }
 
-/** The end of a run: the faults stop, and the cluster has to go on. */
+/**
+ * The liveness check that ends a run: once faults stop, the cluster must make progress.
+ */
 export class Recovery {
   hasBegun = false
   private readonly world: World
   private readonly inForce: ReadonlyMap<Fault, () => void>
   private commands = 0
-  /** Set while a leader brings the others up to date, and no message is lost. */
+  /** Set while a leader catches up its followers over a lossless network. */
   private catchUp: CatchUp | null = null
 
-  /** `inForce` ends the active faults, in the order in which they began. */
+  /** `activeFaults` maps each fault to a function that ends it, oldest first. */
   constructor(world: World, inForce: ReadonlyMap<Fault, () => void>) {
     this.world = world
     this.inForce = inForce
@@ -44,9 +46,10 @@ export class Recovery {
   }
 
   /**
-   * Stops the faults that have an end. The others, like a minority that stays crashed or
-   * cut off, or wrong clocks, must not prevent progress. Then stops these as well.
-   * @throws InvariantViolation when the cluster does not recover.
+   * Ends the temporary faults. The rest, such as a crashed or isolated minority or
+   * drifting clocks, must not prevent progress. Then ends those too.
+   *
+   * @throws InvariantViolation if the cluster doesn't recover.
    */
   async run(commandsSoFar: number): Promise<void> {
     this.hasBegun = true
@@ -56,7 +59,7 @@ export class Recovery {
     this.bringBackAMajority()
     const { ids, operator } = this.world
     const isWhole = this.members().length === ids.length
-    // If the cluster changes, the missing servers may be needed for a majority.
+    // After a membership change, a majority may need the servers that are down.
     const mayGoOn = !operator.hasBegun && (!isWhole || this.inForce.size > 0)
     if (mayGoOn) await this.awaitProgress()
     for (const undo of this.inForce.values()) undo()
@@ -66,8 +69,8 @@ export class Recovery {
   }
 
   /**
-   * A leader that everyone has heard from after the faults must stay. Before that, a
-   * timer from the time of the faults may still fire, and depose it rightly.
+   * A leader must stay in power once every follower has heard from it. Until then, a
+   * timer left over from the fault phase may legitimately depose it.
    */
   private async awaitStability(): Promise<void> {
     for (let attempt = 0; attempt < STABILITY_ATTEMPTS; attempt += 1) {
@@ -80,13 +83,13 @@ export class Recovery {
       const now = this.world.view(leader)
       throw new InvariantViolation(
         'Availability',
-        `server ${leader} led term ${term}, with all servers and links in order, ` +
-          `and within ${STABLE_MS} ms it is ${now.role} in term ${now.term}`,
+        `server ${leader} was leader of term ${term} in a healthy cluster, ` +
+          `but within ${STABLE_MS} ms it is ${now.role} in term ${now.term}`,
       )
     }
     throw new InvariantViolation(
       'Availability',
-      `all servers and links are in order, and ${STABILITY_ATTEMPTS} leaders in a row ` +
+      `all servers and links are healthy, but ${STABILITY_ATTEMPTS} leaders in a row ` +
         `did not last for ${HEARD_MS} ms`,
     )
   }
@@ -112,7 +115,7 @@ export class Recovery {
     if (this.world.machine(server).crashed) end(this.world, { kind: 'crash', server })
   }
 
-  /** The servers of the cluster that are up, and not cut off. */
+  /** The cluster members that are running and connected. */
   private members(): number[] {
     const { ids, network } = this.world
     const leader = this.world.leader()
@@ -121,8 +124,10 @@ export class Recovery {
   }
 
   /**
-   * Waits until one server leads all others that take part, and until each of them has
-   * applied a last command. @throws InvariantViolation when that takes too long.
+   * Waits until all reachable members follow one leader and have applied a final
+   * command.
+   *
+   * @throws InvariantViolation if that takes too long.
    */
   private async awaitProgress(): Promise<Leadership> {
     const { world } = this
@@ -195,15 +200,15 @@ export class Recovery {
     })
     const leader = this.soleLeader(members)
     const missing =
-      leader === null ? 'no leader that all follow' : 'not everyone has caught up'
+      leader === null ? 'there is no common leader' : 'some followers still lag'
     return (
-      `a majority is up and connected, and after ${limitMs / 1000} s ${missing}: ` +
+      `a majority is up and connected, but after ${limitMs / 1000} s ${missing}: ` +
       states.join('; ')
     )
   }
 }
 
-/** Whether a fault stays in force when the others stop. */
+/** Whether a fault stays active when the others stop. */
 function stays(fault: Fault): boolean {
   return fault.forMs === undefined && kindOf(fault).mayStay === true
 }

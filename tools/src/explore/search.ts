@@ -7,10 +7,10 @@ import type { DrawOptions, FaultKind, Schedule } from './schedule.ts'
 import { APART_KINDS, FAULT_KINDS } from './schedule.ts'
 import type { Tally } from './worker.ts'
 
-/** The kinds that are drawn separately are changes of the cluster. */
+/** The independently generated kinds are all membership operations. */
 const CHANGES: readonly FaultKind[] = APART_KINDS
 
-/** Options that draw no more for a part than it promises to bear. @throws UsageError */
+/** Builds options that generate only faults the part supports. @throws UsageError */
 export function drawOptionsFor(
   part: Part,
   options: Pick<ExploreOptions, 'duration' | 'servers' | 'faults' | 'lease'>,
@@ -22,14 +22,14 @@ export function drawOptionsFor(
   const changes = refused.filter((kind) => CHANGES.includes(kind))
   if (changes.length > 0) {
     throw new UsageError(
-      `the clusters of this part do not change; leave ${changes.join(',')} out of ` +
-        '--faults, or take part7',
+      `this part has no membership changes; remove ${changes.join(',')} from ` +
+        '--faults, or use part7',
     )
   }
   if (refused.length > 0) {
     throw new UsageError(
-      'this part has no storage, so it promises nothing about crashes, files and disks; ' +
-        'leave them out of --faults, or take part3',
+      'this part has no storage, so it cannot survive crash, file or disk faults; ' +
+        'remove them from --faults, or use part3',
     )
   }
   if (options.lease && !part.leases) throw new UsageError(NO_LEASES)
@@ -43,10 +43,9 @@ export function drawOptionsFor(
   }
 }
 
-const NO_LEASES =
-  'this part answers no reads in a lease; leave out --lease, or take part5 or a later one'
+const NO_LEASES = 'this part has no lease reads; omit --lease, or use part5 or later'
 
-/** Refuses schedules about which the part promises nothing. @throws UsageError */
+/** Rejects a schedule that uses features the part lacks. @throws UsageError */
 export function mustBear(part: Part, name: string, schedule: Schedule): void {
   const { faults, file, folder, lease } = schedule
   if (lease && !part.leases) throw new UsageError(NO_LEASES)
@@ -54,7 +53,7 @@ export function mustBear(part: Part, name: string, schedule: Schedule): void {
   const files = (file && !part.storage) || (folder && !part.storage?.openFolder)
   const [what = files ? 'files' : null] = kinds.map(({ kind }) => kind)
   if (what === null) return
-  throw new UsageError(`${name} promises nothing about what this schedule has: ${what}`)
+  throw new UsageError(`${name} does not support a fault in this schedule: ${what}`)
 }
 
 /** Shows the progress of a search. */
@@ -63,7 +62,7 @@ export function showSearch(what: string, seeds: number): Promise<Progress> {
   return showProgress(`${what} {bar} ${counts}`, seeds)
 }
 
-/** The speed of a search, in wall-clock time and in time of the cores. */
+/** A search's throughput, in wall-clock time and CPU time. */
 export interface Speed extends Omit<Times, 'beganAt'> {
   readonly seedsPerSecond: number
   readonly simulatedSeconds: number
@@ -71,7 +70,7 @@ export interface Speed extends Omit<Times, 'beganAt'> {
   readonly eventsPerCoreSecond: number
 }
 
-/** The duration of a search, in wall-clock time and summed over all cores. */
+/** A search's duration, in wall-clock time and CPU time. */
 export interface Times {
   /** In ms since the epoch. */
   readonly beganAt: number
@@ -79,7 +78,7 @@ export interface Times {
   readonly coreSeconds: number
 }
 
-/** Starts to measure. @returns a function to call at the end. */
+/** Starts timing. @returns a function that stops it. */
 export function stopwatch(): () => Times {
   const beganAt = Date.now()
   const startedAt = performance.now()
@@ -92,7 +91,7 @@ export function stopwatch(): () => Times {
   }
 }
 
-/** The time from the beginning of the first search to the end of the last. */
+/** Combines the times of several shards, from the earliest start to the latest end. */
 export function timesOfAll(all: readonly Times[]): Times {
   const beganAt = Math.min(...all.map((times) => times.beganAt))
   const endedAt = Math.max(...all.map((times) => times.beganAt + 1000 * times.seconds))

@@ -1,4 +1,4 @@
-/** The shortest runs that show the gallery's mistakes, found once and then saved. */
+/** The shortest counterexample for each gallery bug, computed once and checked in. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../cli/root.ts'
@@ -10,15 +10,17 @@ import { caseOf, tryEvery } from './every.ts'
 
 const FILE = join(ROOT, 'tools/gallery/shortest.json')
 
-/** The time limit for each world. Most need a fraction of it on an idle machine. */
+/** The time limit per preset. Most need a fraction of it on an idle machine. */
 const LIMIT_MS = 30_000
 
-/** The runs that were found, by their mistakes' names. Puzzles hide these names. */
+/** The saved counterexamples, by bug name. Puzzles hide these names. */
 export function readShortest(): Readonly<Record<string, Case>> {
   return JSON.parse(readFileSync(FILE, 'utf8'))
 }
 
-/** Looks for a run, and saves it. @returns null when there is none within the limits. */
+/**
+ * Finds and saves a counterexample. @returns null if there is none within the bounds.
+ */
 export async function findShortest(mistake: Mistake): Promise<Case | null> {
   const { name, part: ofPart } = mistake
   const code = await compileMistake(mistake)

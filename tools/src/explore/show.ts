@@ -11,11 +11,11 @@ import type { Schedule } from './schedule.ts'
 import { shrink } from './shrink.ts'
 import { drawSeen, fileNameOf, logCase, writeTimeline } from './timeline.ts'
 
-/** A seed that broke an invariant, with everything to show of it. */
+/** A seed that violated an invariant, with everything needed to report it. */
 export interface Finding extends Case {
-  /** The part, compiled. */
+  /** The compiled part. */
   readonly code: string
-  /** The command that runs the seed again. */
+  /** The command that replays the seed. */
   readonly replay: string
 }
 
@@ -30,11 +30,11 @@ interface Shown {
   readonly tries: number
   readonly file: string
   readonly timeline: string
-  /** Shows what clients saw, if that was wrong. */
+  /** A diagram of the client history, if that caused the violation. */
   readonly picture: string | null
 }
 
-/** Makes a case smaller, saves it, and writes its timeline. */
+/** Shrinks a case, saves it, and writes its timeline. */
 async function keepFinding(finding: Finding, outDir: string): Promise<Shown> {
   const { code, replay, ...found } = finding
   const part = await loadPart(code)
@@ -65,7 +65,7 @@ async function keepCase(
   return { file, timeline, picture }
 }
 
-/** Tells the shortest story that breaks a rule, and opens its timeline. */
+/** Prints a model checker counterexample, and opens its timeline. */
 export async function showShortest(
   part: Part,
   found: Case,
@@ -82,7 +82,7 @@ export async function showShortest(
   if (open) await openPage(timeline)
 }
 
-/** Tells a person what was found, and opens its timeline where it can be seen. */
+/** Prints a finding, shrinks it, and opens its timeline if possible. */
 export async function showFinding(
   finding: Finding,
   options: ShowOptions,
@@ -93,17 +93,17 @@ export async function showFinding(
   say(`\nSeed ${foundWithSeed} breaks ${part}${when}:\n`)
   say(`  ${violation.message}\n`)
   say(`Replay: ${replay}`)
-  // Shrinking it, or writing its log, would not end either.
+  // Shrinking it or writing its log would hang too.
   if (isEndless) return
   const { smaller, tries, file, ...pages } = await keepFinding(finding, options.outDir)
-  say(`\nMade smaller (${tries} tries), from ${sizeOf(schedule)}`)
+  say(`\nShrunk in ${tries} attempts from ${sizeOf(schedule)}`)
   say(`to ${sizeOf(smaller.schedule)}:\n`)
   showSchedule(smaller.schedule)
   const { message, atMs } = smaller.violation
   say(`  at ${inMs(atMs)} ${message}\n`)
   say(`Replay: npm run explore -- --replay ${relative(ROOT, file)}`)
   say(`Timeline: ${pages.timeline}`)
-  if (pages.picture) say(`What clients saw: ${pages.picture}`)
+  if (pages.picture) say(`Client history: ${pages.picture}`)
   if (options.open) await openPage(pages.picture ?? pages.timeline)
 }
 

@@ -10,19 +10,19 @@ export interface Shrunk {
   readonly tries: number
 }
 
-/** The work to spend on a smaller schedule, in events: some ten seconds. */
+/** The budget for shrinking, in events. This is about ten seconds of work. */
 const MAX_EVENTS = 2_500_000
-/** The cost of beginning and ending a run, counted in events. */
+/** The setup and teardown cost of a run, in events. */
 const EVENTS_PER_TRY = 500
 /**
- * A schedule without one of its faults continues differently: one of the next seeds may
- * lead back to the same violation.
+ * Removing a fault changes the rest of the run, so we try a few neighboring seeds in
+ * case one of them reproduces the violation.
  */
 const SEEDS_TO_TRY = 4
 
 /**
- * Makes a schedule smaller as long as it still breaks the same invariant: fewer servers,
- * fewer faults and commands, less time, shorter commands.
+ * Shrinks a schedule as long as it still violates the same invariant: fewer servers,
+ * faults and commands, less time, and shorter commands.
  */
 export async function shrink(
   part: Part,
@@ -71,7 +71,7 @@ class Shrinker {
     } while (this.best !== before)
   }
 
-  /** Accepts a change if the schedule still breaks the same invariant. */
+  /** Keeps a change if the schedule still violates the same invariant. */
   private async accepts(change: Partial<Schedule>): Promise<boolean> {
     const { seed } = this.best
     for (let i = 0; i < SEEDS_TO_TRY && this.events < this.maxEvents; i += 1) {
@@ -108,7 +108,7 @@ class Shrinker {
     }
   }
 
-  /** Nothing after the violation is needed, and perhaps not everything before it. */
+  /** Cuts everything after the violation, then tries to cut even more. */
   private async shorten(): Promise<void> {
     const end = Math.ceil(this.violation.atMs)
     if (end < this.best.durationMs) await this.accepts(until(this.best, end))
@@ -118,7 +118,7 @@ class Shrinker {
     }
   }
 
-  /** Nothing happens before the first fault or command, so this time can be cut. */
+  /** Cuts the idle time before the first fault or command. */
   private async beginEarlier(): Promise<void> {
     const { faults, commandsAtMs, clients = [], durationMs } = this.best
     const first = Math.min(
@@ -132,7 +132,7 @@ class Shrinker {
     }
   }
 
-  /** Leaves out halves, quarters, and so on down to single items. */
+  /** Delta debugging: removes halves, then quarters, down to single items. */
   private async fewer<T>(
     all: readonly T[],
     change: (items: T[]) => Partial<Schedule>,
@@ -149,7 +149,7 @@ class Shrinker {
     }
   }
 
-  /** Tries fewer clients, and fewer requests of each. */
+  /** Tries fewer clients, then fewer requests per client. */
   private async fewerClients(): Promise<void> {
     const { clients } = this.best
     if (!clients) return
@@ -163,7 +163,7 @@ class Shrinker {
     }
   }
 
-  /** Tries shorter faults. */
+  /** Tries halving each fault's duration. */
   private async simplerFaults(): Promise<void> {
     for (let i = 0; i < this.best.faults.length; i += 1) {
       const fault = this.best.faults[i] as Fault
@@ -184,7 +184,7 @@ class Shrinker {
   }
 }
 
-/** The part of a schedule that falls before an end. */
+/** The part of a schedule before `durationMs`. */
 function until(schedule: Schedule, durationMs: number): Partial<Schedule> {
   return {
     durationMs,

@@ -1,33 +1,35 @@
-/** Faults in addition to those of a seed's temper, with chances of their own. */
+/** Faults that are added on top of a seed's profile, each with its own probability. */
 import { Dice } from '../lab/faults/dice.ts'
 import { FAULTS, type FaultName } from '../lab/faults/index.ts'
 import { between, logBetween, pick, type Random } from '../lab/random.ts'
 import type { DrawOptions } from './schedule.ts'
 import { type Fault, type Schedule, SLOW_KINDS } from './schedule.ts'
 
-/** How often they are drawn, if there are other faults to draw. */
+/** The probability of adding them, unless they are the only kinds allowed. */
 const CHANCE = 0.2
 const MOST = 3
-/** How often a fault is aimed at the leader, and how often it outlasts the others. */
+/**
+ * The probabilities that a fault targets the leader, and that it outlasts the others.
+ */
 const AIM = 0.7
 const STAYS = 0.7
 
-/** How often there are no other faults, so that a leader with slow links stays one. */
+/** The probability of dropping all other faults, so that a slow leader stays leader. */
 const CALM_CHANCE = 0.5
-/** How often all commands come together, at one time in the second half. */
+/** The probability that all commands arrive in one burst, in the second half. */
 const BURST_CHANCE = 0.5
 
-/** The length of commands in characters. Short ones are more frequent. */
+/** The length of commands in characters. Short ones are more likely. */
 const COMMAND_LENGTH = [100, 50_000] as const
-/** In part 1, which has no commands: the length of a message. */
+/** The length of a message in part 1, which has no commands. */
 const MESSAGE_LENGTH = 100
-/** Faults that change a cluster, and how long a change takes without disturbance. */
+/** Membership changes, and how long one takes without faults. */
 const CHANGES: readonly FaultName[] = ['add-server', 'remove-server']
 const CHANGE_MS = 50
 /** How long a server is down after a crash at a snapshot. */
 const DOWN_MS = [20, 1_000] as const
 
-/** Adds faults that make bytes and work take time to some of the schedules. */
+/** Adds slow links, machines and disks to some schedules. */
 export function withSlowness(
   schedule: Schedule,
   random: Random,
@@ -40,7 +42,7 @@ export function withSlowness(
   const length = options.hasCommands ? commandLength : MESSAGE_LENGTH
   const bytes = length * Math.max(schedule.commandsAtMs.length, 1)
   const dice = new Dice(random, schedule.servers, bytes)
-  // Most of them stay when the other faults stop, if the part can bear that.
+  // Most of them outlast the other faults, if the part must tolerate that.
   const slow = sprinkled(kinds, dice, options, options.bearsSlowness)
   const others = random() < CALM_CHANCE ? [] : schedule.faults
   const faults = inOrder([...others, ...slow])
@@ -66,7 +68,9 @@ export function withSome(
   return { ...schedule, faults: inOrder([...schedule.faults, ...some]) }
 }
 
-/** Adds crashes just when a snapshot is durable, which is rare by chance. */
+/**
+ * Adds crashes right after a snapshot becomes durable, which rarely happens by chance.
+ */
 export function withCrashesAtSnapshots(
   schedule: Schedule,
   random: Random,
@@ -86,7 +90,9 @@ export function withCrashesAtSnapshots(
   return { ...schedule, faults: inOrder([...schedule.faults, ...crashes]) }
 }
 
-/** Adds a change of leader just when the cluster changes, which is rare by chance. */
+/**
+ * Adds leadership transfers during membership changes, which rarely overlap by chance.
+ */
 export function withHandovers(schedule: Schedule, random: Random): Schedule {
   const changes = schedule.faults.filter(({ kind }) => CHANGES.includes(kind))
   if (random() >= CHANCE || changes.length === 0) return schedule

@@ -8,21 +8,21 @@ import { loadPart } from './load.ts'
 import { runSchedule, type Violation, watchStrays } from './run.ts'
 import type { DrawOptions, Schedule } from './schedule.ts'
 
-/** Seeds for one worker to go through. */
+/** A range of seeds for one worker to run. */
 export interface Batch {
-  /** The part, compiled. */
+  /** The compiled part. */
   readonly code: string
   readonly from: number
   readonly count: number
   readonly draw: DrawOptions
   readonly keepGoing: boolean
-  /** Runs this instead of the schedule that the seed makes. */
+  /** If set, runs this instead of generating a schedule from the seed. */
   readonly schedule?: Schedule
   /** The worker writes its current seed here. */
   readonly at: Float64Array
 }
 
-/** A problem of the machine, which is no fault of the part. */
+/** An error in the host system, which is not the part's fault. */
 export interface Problem {
   readonly problem: string
 }
@@ -37,24 +37,24 @@ export interface Tally {
   readonly simulatedMs: number
   readonly events: number
   readonly found: readonly Found[]
-  /** How often each required place was reached, by its name. */
+  /** How often each coverage goal was reached, by name. */
   readonly reached: Readonly<Record<string, number>>
 }
 
 let loaded: { code: string; part: Part } | null = null
 
-// Watches for the worker's whole life: real timers may fire between two batches.
+// Watch for the worker's whole lifetime, since real timers can fire between batches.
 watchStrays()
 // Standard output is for results only, so a part's own output goes to standard error.
 globalThis.console = new Console(process.stderr)
 
-/** Runs the seeds of a batch, up to the first one that breaks something. */
+/** Runs a batch of seeds, stopping at the first failure unless `keepGoing` is set. */
 export default async function runBatch(batch: Batch): Promise<Tally | Problem> {
   try {
     return await reusingFolders(() => goThrough(batch))
   } catch (error) {
-    // Sent as text, since only the message of an error reaches the other thread.
-    if (isSystemError(error)) return { problem: `this machine fails: ${error.message}` }
+    // Send a string, because only an error's message survives the thread boundary.
+    if (isSystemError(error)) return { problem: `system error: ${error.message}` }
     throw error
   }
 }

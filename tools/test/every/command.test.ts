@@ -18,21 +18,17 @@ function explore(...args: string[]) {
   return execa(process.execPath, ['--import', 'tsx', main, ...args], options)
 }
 
-test(
-  'explore --every says what it tried, and that no rule is broken',
-  SLOW,
-  async () => {
-    const { exitCode, stdout, stderr } = await explore('part1', '--every')
-    expect(stderr).toBe('')
-    expect(exitCode).toBe(0)
-    expect(stdout).toMatch(
-      /^3 servers, 2 timeouts: all [\d,]+ states, no rule is broken\n/,
-    )
-    expect(stdout).toContain('--servers 3 --timeouts 2 --heartbeats 0 ')
-  },
-)
+test('--model-check reports its bounds and finds no violation', SLOW, async () => {
+  const { exitCode, stdout, stderr } = await explore('part1', '--model-check')
+  expect(stderr).toBe('')
+  expect(exitCode).toBe(0)
+  expect(stdout).toMatch(
+    /^3 servers, 2 timeouts: checked all [\d,]+ states, no violations\n/,
+  )
+  expect(stdout).toContain('--model-check --servers 3 --timeouts 2 --heartbeats 0 ')
+})
 
-test('at its limit the search is inconclusive', SLOW, async () => {
+test('the search is inconclusive when it hits its time limit', SLOW, async () => {
   const { exitCode, stdout } = await explore('part1', '--timeouts', '9', '--limit', '1')
   expect(stdout).toMatch(
     /^3 servers, 9 timeouts: inconclusive after [\d,]+ states: the time limit/,
@@ -40,7 +36,7 @@ test('at its limit the search is inconclusive', SLOW, async () => {
   expect(exitCode).toBe(3)
 })
 
-test('with --json it is one object', SLOW, async () => {
+test('--json prints a single object', SLOW, async () => {
   const { stdout } = await explore('part2', '--timeouts', '1', '--json')
   expect(JSON.parse(stdout)).toMatchObject({
     ...{ part: 'part2', servers: 3, timeouts: 1, commands: 1, isAll: true },
@@ -49,14 +45,14 @@ test('with --json it is one object', SLOW, async () => {
 })
 
 test.each([
-  [['part4', '--every'], 'part4 serves clients'],
-  [['part7', '--every'], 'part7 serves clients'],
-  [['part1', '--commands', '1'], 'part1 takes no commands'],
+  [['part4', '--model-check'], 'part4 serves clients'],
+  [['part7', '--model-check'], 'part7 serves clients'],
+  [['part1', '--commands', '1'], 'part1 accepts no commands'],
   [['part2', '--crashes', '1'], 'part2 has no storage'],
   [['part1', '--every', '--seeds', '5'], "cannot be used with option '--seeds <n>'"],
   [['part1', '--timeouts', 'many'], 'It must be a whole number'],
-  [['part2', '--after', 'the end'], 'no situation is called "the end"'],
-])('explore %j is refused in a sentence', SLOW, async (args, sentence) => {
+  [['part2', '--after', 'the end'], 'unknown --after state "the end"'],
+])('explore %j fails with a clear error', SLOW, async (args, sentence) => {
   const { exitCode, stdout, stderr } = await explore(...args)
   expect(exitCode).toBe(2)
   expect(stdout).toBe('')
@@ -64,21 +60,28 @@ test.each([
   expect(stderr).not.toMatch(/\n\s+at /)
 })
 
-test('figure 8 is found from its stages on, saved, and replayed', SLOW, async () => {
-  const part = await partWith('figure-8')
-  const after = ['figure 8 (c)']
-  const options = { timeouts: 1, heartbeats: 2, after, limit: 120 }
-  const task = taskFor(part, 'part2', options)
-  const found = caseOf('part2', task, search(part, task))
-  expect(found?.violation.message).toMatch(
-    /^Leader Completeness: server \d leads term 4 without entry 1, which was committed in term 3$/,
-  )
-  const file = join(folder, 'figure-8.json')
-  await saveCase(file, { ...(found as NonNullable<typeof found>), mistake: 'figure-8' })
-  expect((await readCase(file)).schedule).toEqual(found?.schedule)
-  const { exitCode, stdout } = await explore(
-    ...['--replay', file, '--no-open', '--out-dir', folder],
-  )
-  expect(stdout).toContain(found?.violation.message)
-  expect(exitCode).toBe(1)
-})
+test(
+  'the Figure 8 bug is found with --after, then saved and replayed',
+  SLOW,
+  async () => {
+    const part = await partWith('figure-8')
+    const after = ['figure 8 (c)']
+    const options = { timeouts: 1, heartbeats: 2, after, limit: 120 }
+    const task = taskFor(part, 'part2', options)
+    const found = caseOf('part2', task, search(part, task))
+    expect(found?.violation.message).toMatch(
+      /^Leader Completeness: server \d is leader of term 4 without entry 1, which was committed in term 3$/,
+    )
+    const file = join(folder, 'figure-8.json')
+    await saveCase(file, {
+      ...(found as NonNullable<typeof found>),
+      mistake: 'figure-8',
+    })
+    expect((await readCase(file)).schedule).toEqual(found?.schedule)
+    const { exitCode, stdout } = await explore(
+      ...['--replay', file, '--no-open', '--out-dir', folder],
+    )
+    expect(stdout).toContain(found?.violation.message)
+    expect(exitCode).toBe(1)
+  },
+)

@@ -14,7 +14,7 @@ import type { Part, Surroundings } from '../../src/lab/part.ts'
 import { only, partNamed, partWith, SLOW, searchAll, whatFollows } from './parts.ts'
 
 test(
-  'no order of three servers and two timeouts gives part 1 two leaders in a term',
+  'part 1 never elects two leaders in a term, with three servers and two timeouts',
   SLOW,
   async () => {
     const found = searchAll(await partNamed('part1'), { timeouts: 2 })
@@ -27,10 +27,10 @@ test.each([
   ['part1', { timeouts: 2 }, null],
   ['part2', { timeouts: 1, heartbeats: 1, commands: 1 }, null],
   ['part3', { timeouts: 1, commands: 1, crashes: 1 }, null],
-  // An answer remembers which entries were awaited when its heartbeat was sent.
+  // A reply callback captures the entries in flight when its heartbeat was sent.
   ['part3', { timeouts: 1, heartbeats: 2, commands: 1 }, 'a server leads term 1'],
 ] as const)(
-  'in %s with %j, what has the same name goes on in the same way',
+  'in %s with %j, states with equal keys have equal successors',
   SLOW,
   async (name, bounds, after) => {
     const pairs = comparePaths(await partNamed(name), only(bounds), after)
@@ -42,8 +42,8 @@ test.each([
 const MOST_STATES = 2_000
 
 /**
- * Looks for situations that two paths lead to, and compares everything that can follow. Each
- * event is tried wherever it happens: nothing that was found on one path is used on another.
+ * Finds states that two paths lead to, and compares their successors. Memoization is
+ * off, so nothing computed on one path is reused on another.
  */
 function comparePaths(part: Part, bounds: Bounds, after: string | null) {
   const search = new Search(part, 3, false)
@@ -80,7 +80,7 @@ test.each([
   ['vote-forgotten', { timeouts: 2 }, 6],
   ['term-not-synced', { timeouts: 1, crashes: 1 }, 4],
 ])(
-  '%s breaks the same rules when no two states are taken for one',
+  '%s causes the same violations without state merging',
   SLOW,
   async (name, bounds, depth) => {
     const part = await partWith(name)
@@ -90,7 +90,7 @@ test.each([
   },
 )
 
-/** The rules that break in so many events, and how many it takes at least. */
+/** Maps each violation within `depth` events to the fewest events that cause it. */
 function violationsUpTo(part: Part, bounds: Bounds, depth: number, isMerging: boolean) {
   const search = new Search(part, 3, isMerging)
   const violations = new Map<string, number>()
@@ -112,7 +112,7 @@ function violationsUpTo(part: Part, bounds: Bounds, depth: number, isMerging: bo
   return violations
 }
 
-/** It leads term 1 for one turn and forgets it, or does nothing: afterwards both look alike. */
+/** Either leads term 1 for one turn or does nothing. Both end in the same state. */
 class Forgetful {
   readonly currentTerm = 1
   role: 'Follower' | 'Leader' = 'Follower'
@@ -137,7 +137,7 @@ class Forgetful {
   trace(): void {}
 }
 
-test('two leaders of one term are found, though the first has left no trace', () => {
+test('finds two leaders in a term even if the first has already stepped down', () => {
   const part: Part<Forgetful> = {
     rpcs: {},
     transport: 'calls',
@@ -161,7 +161,7 @@ test.each([
   ['match-from-log', { timeouts: 2, commands: 1 }, 3, 'Leader Completeness'],
   ['vote-not-saved', { timeouts: 2, crashes: 1 }, 3, 'One Vote per Term'],
 ] as const)(
-  'the shortest story of %s is the same in the ordinary laboratory',
+  'the shortest trace for %s reproduces in the simulator',
   SLOW,
   async (name, bounds, servers, invariant) => {
     const part = await partWith(name)
@@ -173,7 +173,7 @@ test.each([
   },
 )
 
-test('rows of names have different keys, however large the names are', () => {
+test('different ID sequences have different keys, even for large IDs', () => {
   const rows = [[0], [1, 0], [0x8000], [0x8001, 0], [0x10000], [2, 0], [0, 0x8000]]
   expect(new Set(rows.map(keyOf)).size).toBe(rows.length)
 })

@@ -29,15 +29,15 @@ function run(program: 'explore' | 'gallery', ...args: string[]) {
   return execa(process.execPath, ['--import', 'tsx', main, ...args], options)
 }
 
-test('explore goes through the seeds, and says how fast', SLOW, async () => {
+test('explore runs the seeds and reports its throughput', SLOW, async () => {
   const { exitCode, stdout, stderr } = await run('explore', 'part1', '--seeds', '50')
   expect(stderr).toBe('')
   expect(exitCode).toBe(0)
-  expect(stdout).toMatch(/^part1: 50 seeds, no violation\n/)
-  expect(stdout).toMatch(/in each second of a core: [\d,]+ s simulated, [\d,]+ events/)
+  expect(stdout).toMatch(/^part1: 50 seeds, no violations\n/)
+  expect(stdout).toMatch(/per CPU second: [\d,]+ s simulated, [\d,]+ events/)
 })
 
-test('explore --json is one object', SLOW, async () => {
+test('explore --json prints a single object', SLOW, async () => {
   const args = ['part2', '--seeds', '30', '--from', '7', '--servers', '3', '--json']
   const { exitCode, stdout } = await run('explore', ...args)
   expect(exitCode).toBe(0)
@@ -47,12 +47,15 @@ test('explore --json is one object', SLOW, async () => {
 test.each([
   [['part9'], 'there is no part9/test/lab.ts'],
   [[], 'name the part to explore'],
-  [['part1', '--faults', 'earthquake'], 'It can be some of crash,pause,'],
+  [
+    ['part1', '--faults', 'earthquake'],
+    'It must be a comma-separated subset of crash,pause,',
+  ],
   [['part1', '--shard', '4/3'], 'It must look like 2/8'],
-  [['part1', '--merge', 'a.json'], 'what was found says of which part it is'],
+  [['part1', '--merge', 'a.json'], 'shard files already name the part'],
   [['--merge', 'package.json'], 'package.json was not written by explore --out'],
   [['--replay', 'no-such-file.json'], 'cannot read no-such-file.json'],
-])('explore %j is refused in a sentence', SLOW, async (args, sentence) => {
+])('explore %j fails with a clear error', SLOW, async (args, sentence) => {
   const { exitCode, stdout, stderr } = await run('explore', ...args)
   expect(exitCode).toBe(2)
   expect(stdout).toBe('')
@@ -60,7 +63,7 @@ test.each([
   expect(stderr).not.toMatch(/\n\s+at /)
 })
 
-test('a case that was saved is replayed, and fails as it did', SLOW, async () => {
+test('a saved case replays with the same violation', SLOW, async () => {
   const { schedule, seed, violation } = await hunt('half-is-enough', 100)
   const file = join(folder, 'case.json')
   const mistake = 'half-is-enough'
@@ -78,33 +81,29 @@ test('a case that was saved is replayed, and fails as it did', SLOW, async () =>
 })
 
 test.each([
-  ['lacks most', { part: 'part1', schedule: { seed: 1 } }],
+  ['is missing most fields', { part: 'part1', schedule: { seed: 1 } }],
   ['would never end', { part: 'part1', schedule: { ...EMPTY, servers: 1e9 } }],
   [
-    'has a fault of no kind',
+    'has an unknown fault kind',
     { part: 'part1', schedule: { ...EMPTY, faults: [{ atMs: 1, kind: 'quake' }] } },
   ],
-])('a case that %s is refused', SLOW, async (_what, found) => {
+])('a case that %s is rejected', SLOW, async (_what, found) => {
   const file = join(folder, 'other.json')
   writeFileSync(file, JSON.stringify(found))
   const { exitCode, stderr } = await run('explore', '--replay', file)
   expect(exitCode).toBe(2)
-  expect(stderr).toContain(`error: ${file} is no case that the explorer saved: `)
+  expect(stderr).toContain(`error: ${file} is not a valid explorer case: `)
 })
 
-test(
-  'gallery run finds a mistake, makes it small, and writes its timeline',
-  SLOW,
-  async () => {
-    const args = ['run', 'second-vote', '--no-open', '--out-dir', folder]
-    const { exitCode, stdout } = await run('gallery', ...args)
-    expect(exitCode).toBe(0)
-    expect(stdout).toContain('One Vote per Term: server ')
-    expect(stdout).toMatch(/Timeline: file:\S+second-vote\S*\.html/)
-  },
-)
+test('gallery run finds a bug, shrinks it and writes its timeline', SLOW, async () => {
+  const args = ['run', 'second-vote', '--no-open', '--out-dir', folder]
+  const { exitCode, stdout } = await run('gallery', ...args)
+  expect(exitCode).toBe(0)
+  expect(stdout).toContain('One Vote per Term: server ')
+  expect(stdout).toMatch(/Timeline: file:\S+second-vote\S*\.html/)
+})
 
-test('gallery run fails when a mistake is not found', SLOW, async () => {
+test('gallery run fails if the bug is not found', SLOW, async () => {
   const args = ['run', 'figure-8', '--seeds', '1', '--json']
   const { exitCode, stdout } = await run('gallery', ...args)
   expect(exitCode).toBe(1)
@@ -116,7 +115,7 @@ test('gallery run fails when a mistake is not found', SLOW, async () => {
   })
 })
 
-test('gallery refuses a name that it does not know', SLOW, async () => {
+test('gallery rejects an unknown bug name', SLOW, async () => {
   const { exitCode, stderr } = await run('gallery', 'show', 'no-such-thing')
   expect(exitCode).toBe(2)
   expect(stderr).toBe(
@@ -124,7 +123,7 @@ test('gallery refuses a name that it does not know', SLOW, async () => {
   )
 })
 
-test('what all shares have found is told as if one machine had', SLOW, async () => {
+test('merged shards report the same results as a single run', SLOW, async () => {
   const asked = ['part2', '--seeds', '31', '--from', '7', '--servers', '3']
   const shares = [1, 2, 3].map((i) => ({ i, file: join(folder, `share-${i}.json`) }))
   await Promise.all(
@@ -144,7 +143,7 @@ test('what all shares have found is told as if one machine had', SLOW, async () 
   expect(merged.exitCode).toBe(0)
 })
 
-test('of what shares have found, the first seed counts', SLOW, async () => {
+test('merging shards reports the lowest failing seed', SLOW, async () => {
   const asked = {
     ...{ part: 'part1', seeds: 40, from: 1, duration: 5 },
     ...{ keepGoing: false, servers: null, faults: null },
@@ -169,13 +168,13 @@ test('of what shares have found, the first seed counts', SLOW, async () => {
   const replay = 'npm run explore -- part1 --seeds 1 --from 9'
   expect(JSON.parse(stdout)).toMatchObject({
     seeds: 40,
-    // From the beginning of the first to the end of the second.
+    // From the start of the first shard to the end of the second.
     seconds: 25,
     violations: [{ seed: 9, replay }],
   })
 })
 
-test('the shares of all machines are all seeds, each once', () => {
+test('shards cover every seed exactly once', () => {
   const numbers = {
     from: fc.nat(1000),
     seeds: fc.nat(500),

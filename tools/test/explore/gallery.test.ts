@@ -13,7 +13,7 @@ import { hunt, SLOW } from './hunt.ts'
 
 const { mistakes: gallery, problems } = readGallery()
 
-test('the gallery has mistakes of every kind', () => {
+test('the gallery has bugs in every group', () => {
   const groups = new Set(gallery.map(({ group }) => group))
   expect(problems).toEqual([])
   expect(gallery.length).toBeGreaterThanOrEqual(25)
@@ -23,14 +23,14 @@ test('the gallery has mistakes of every kind', () => {
   ])
 })
 
-test.each(gallery)('$name applies to its part, and compiles', SLOW, async (mistake) => {
+test.each(gallery)('$name applies to its part and compiles', SLOW, async (mistake) => {
   const code = await compileMistake(mistake)
   expect(code).toContain('ConsensusModule')
   expect(mistake.path.startsWith(`${mistake.part}/src/`)).toBe(true)
   expect(mistake.breaks).toMatch(/\d|Figure/)
 })
 
-test('a file that holds no mistake is named, and the others are read', () => {
+test('invalid gallery files are reported, and the valid ones still load', () => {
   const folder = mkdtempSync(join(tmpdir(), 'gallery '))
   const put = (name: string, text: string) => writeFileSync(join(folder, name), text)
   const { diff } = findMistake('figure-8')
@@ -59,7 +59,7 @@ test('a file that holds no mistake is named, and the others are read', () => {
   }
 })
 
-test('a diff that does not apply any more is refused, with its name', () => {
+test('a diff that no longer applies is rejected by name', () => {
   const mistake = findMistake('figure-8')
   const diff = mistake.diff.replace('this.majority() - 1', 'this.plurality() - 1')
   expect(() => textWith({ ...mistake, diff })).toThrow(
@@ -83,7 +83,7 @@ test.each([
   ['waiting-forgotten', 'Every Request Is Answered'],
   ['lease-without-promise', 'Lease Safety'],
   ['check-quorum-counts-rounds', 'Leader Stability'],
-])('%s breaks %s', SLOW, async (name, invariant) => {
+])('%s violates %s', SLOW, async (name, invariant) => {
   const { violation } = await hunt(name, 500)
   expect(violation.invariant).toBe(invariant)
 })

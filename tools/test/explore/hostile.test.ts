@@ -1,4 +1,4 @@
-/** Parts, files and machines that the explorer must not be taken in by. */
+/** Misbehaving parts, case files and systems that the explorer must handle. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -20,7 +20,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 const PATH = 'part1/src/raft.ts'
 const SOURCE = readFileSync(join(ROOT, PATH), 'utf8')
 
-/** Part 1 with something done whenever an election begins. */
+/** Compiles part 1 with a snippet that runs whenever an election starts. */
 function partThat(deed: string): Promise<string> {
   const head = /private startElection\(\): void \{/
   const text = SOURCE.replace(head, (line) => `${line}\n${deed}`)
@@ -47,7 +47,7 @@ async function searchFor(deed: string, options: SearchOptions) {
 }
 
 describe('a part', SLOW, () => {
-  test('that has no end breaks a rule, by the seed that shows it', async () => {
+  test('that hangs is reported with its seed', async () => {
     const { found } = await searchFor('for (;;) {}', { seeds: 40, seconds: 1.5 })
     expect(found.map(({ seed, violation }) => [seed, violation.invariant])).toEqual([
       [1, NO_END],
@@ -55,7 +55,7 @@ describe('a part', SLOW, () => {
     expect(found[0]?.violation.message).toContain('after 1.5 s of real time')
   })
 
-  test('that has no end with some seeds is searched through all the same', async () => {
+  test('that hangs on some seeds still runs the others', async () => {
     const deed = 'if (this.currentTerm > 4) for (;;) {}'
     const { found, seeds } = await searchFor(deed, {
       seeds: 6,
@@ -67,33 +67,33 @@ describe('a part', SLOW, () => {
     expect(found.length).toBeLessThan(6)
   })
 
-  test('that takes all memory breaks the same rule', async () => {
+  test('that runs out of memory is reported like a hang', async () => {
     // Node 24 cannot stop every loop that does nothing but fill an array.
     const deed =
       'const all = new Map(); for (let i = 0; ; i += 1) all.set(i, new Array(100).fill(0.5))'
     const { found } = await searchFor(deed, { seeds: 1 })
     expect(found[0]?.violation).toMatchObject({
       invariant: NO_END,
-      message: `${NO_END}: it took 100 MB of memory, and more`,
+      message: `${NO_END}: the run used more than 100 MB of memory`,
     })
   })
 
-  test('that rejects a promise which nobody waits for breaks a rule', async () => {
+  test('with an unhandled rejection causes a violation', async () => {
     const { found } = await searchFor("void Promise.reject(new Error('alone'))", {
       seeds: 1,
     })
     const { invariant, message } = found[0]?.violation ?? {}
     expect(invariant).toBe('No Exceptions')
-    expect(message).toContain('Error: alone; in a promise that nobody waits for')
+    expect(message).toContain('Error: alone; in an unhandled promise')
   })
 
-  test('that throws in a timer of the machine breaks a rule', async () => {
+  test('that throws in a real timer causes a violation', async () => {
     const deed = "setTimeout(() => { throw new Error('by itself') }, 0)"
     const { found } = await searchFor(deed, { seeds: 40 })
     expect(found[0]?.violation.message).toContain('Error: by itself')
   })
 
-  test('with a mistake in its syntax is named by file, line and column', async () => {
+  test('with a syntax error is reported by file, line and column', async () => {
     const text = SOURCE.replace('export class', 'export clas')
     const line = text.slice(0, text.indexOf('export clas')).split('\n').length
     await expect(compilePart('part1', { path: PATH, text })).rejects.toThrow(
@@ -101,14 +101,14 @@ describe('a part', SLOW, () => {
     )
   })
 
-  test('without its class is named by what is missing', async () => {
+  test('without its class is reported as a missing export', async () => {
     const text = SOURCE.replace('export class ConsensusModule', 'export class Module')
     await expect(compilePart('part1', { path: PATH, text })).rejects.toThrow(
       /part1\/test\/lab\.ts:\d+:\d+: No matching export in "part1\/src\/raft\.ts"/,
     )
   })
 
-  test('that cannot be loaded is told in a sentence', async () => {
+  test('that throws while loading gets a clear error', async () => {
     const text = `${SOURCE}\nthrow new Error('not yet')\n`
     const code = await compilePart('part1', { path: PATH, text })
     await expect(loadPart(code)).rejects.toThrow(
@@ -117,20 +117,24 @@ describe('a part', SLOW, () => {
   })
 })
 
-test('a machine that keeps no file is told of, and not the part', SLOW, async () => {
-  const part = await loadPart(await compilePart('part3'))
-  const seeds = Array.from({ length: 50 }, (_, seed) => scheduleOf(part, seed, 0.1))
-  const schedule = seeds.find(({ file }) => file !== null)
-  expect(schedule).toBeDefined()
-  vi.stubEnv('TMPDIR', join(folder, 'no such folder'))
-  try {
-    await expect(runSchedule(part, schedule ?? scheduleOf(part, 1))).rejects.toThrow(
-      'ENOENT',
-    )
-  } finally {
-    vi.unstubAllEnvs()
-  }
-})
+test(
+  'an unwritable temp directory is a system error, not a violation',
+  SLOW,
+  async () => {
+    const part = await loadPart(await compilePart('part3'))
+    const seeds = Array.from({ length: 50 }, (_, seed) => scheduleOf(part, seed, 0.1))
+    const schedule = seeds.find(({ file }) => file !== null)
+    expect(schedule).toBeDefined()
+    vi.stubEnv('TMPDIR', join(folder, 'no such folder'))
+    try {
+      await expect(runSchedule(part, schedule ?? scheduleOf(part, 1))).rejects.toThrow(
+        'ENOENT',
+      )
+    } finally {
+      vi.unstubAllEnvs()
+    }
+  },
+)
 
 const SCHEDULE = {
   ...{ seed: 1, servers: 3, durationMs: 1000, timeouts: 0, faults: [] },
@@ -148,7 +152,7 @@ const withFault = (fault: object) => withSchedule({ faults: [{ atMs: 1, ...fault
 describe('a case', () => {
   const file = join(folder, 'case.json')
 
-  test('that is drawn can be saved, and read again', SLOW, async () => {
+  test('that was generated can be saved and read back', SLOW, async () => {
     for (const name of ['part1', 'part2', 'part3']) {
       const part = await loadPart(await compilePart(name))
       for (let seed = 1; seed <= 100; seed += 1) {
@@ -162,57 +166,77 @@ describe('a case', () => {
   })
 
   test.each<[string, object, string]>([
-    ['of no part', { ...CASE, part: '../part3' }, 'part: it can be like part3'],
-    ['of too many servers', withSchedule({ servers: 1e9 }), 'schedule.servers: '],
-    ['without servers', withSchedule({ servers: 0 }), 'schedule.servers: '],
-    ['without an end', withSchedule({ durationMs: 1e12 }), 'schedule.durationMs: '],
-    ['of a seed too large', withSchedule({ seed: 2 ** 32 }), 'schedule.seed: '],
-    ['of endless commands', withSchedule({ commandLength: 1e9, commandsAtMs: [1] }), ''],
-    ['with a word more', withSchedule({ quake: 1 }), 'schedule: Unrecognized key'],
-    ['of no kind', withFault({ kind: 'quake' }), 'schedule.faults.0.kind: '],
-    ['of a server 99', withFault({ kind: 'pause', server: 99 }), 'faults.0.server: '],
     [
-      'of a server that is not there',
+      'with an invalid part',
+      { ...CASE, part: '../part3' },
+      'part: expected a part name such as part3',
+    ],
+    ['with too many servers', withSchedule({ servers: 1e9 }), 'schedule.servers: '],
+    ['without servers', withSchedule({ servers: 0 }), 'schedule.servers: '],
+    [
+      'with a huge duration',
+      withSchedule({ durationMs: 1e12 }),
+      'schedule.durationMs: ',
+    ],
+    ['with an out-of-range seed', withSchedule({ seed: 2 ** 32 }), 'schedule.seed: '],
+    ['with huge commands', withSchedule({ commandLength: 1e9, commandsAtMs: [1] }), ''],
+    ['with an unknown key', withSchedule({ quake: 1 }), 'schedule: Unrecognized key'],
+    [
+      'with an unknown fault kind',
+      withFault({ kind: 'quake' }),
+      'schedule.faults.0.kind: ',
+    ],
+    ['with server ID 99', withFault({ kind: 'pause', server: 99 }), 'faults.0.server: '],
+    [
+      'with a server outside the cluster',
       withFault({ kind: 'pause', server: 3 }),
       'faults.0',
     ],
-    ['of a chance of −5', withFault({ kind: 'loss', chance: -5 }), 'faults.0.chance: '],
-    ['of a chance of 7', withFault({ kind: 'loss', chance: 7 }), 'faults.0.chance: '],
     [
-      'of a rate of 0',
+      'with a probability of −5',
+      withFault({ kind: 'loss', chance: -5 }),
+      'faults.0.chance: ',
+    ],
+    [
+      'with a probability of 7',
+      withFault({ kind: 'loss', chance: 7 }),
+      'faults.0.chance: ',
+    ],
+    [
+      'with a clock rate of 0',
       withFault({ kind: 'clock', server: 0, rate: 0 }),
       'faults.0.rate',
     ],
     [
-      'of a moment that never comes',
+      'with an unknown crash trigger',
       withFault({ kind: 'crash', server: 0, moment: { on: 'sunday' } }),
       'schedule.faults.0.moment: ',
     ],
     [
-      'of a disk that takes no time',
+      'with a sync time of 0',
       withFault({ kind: 'slow-disk', server: 0, speed: { syncMs: 0 } }),
       'schedule.faults.0.speed.syncMs: ',
     ],
     [
-      'of a trouble that is none',
+      'with an unknown file fault',
       withSchedule({ file: { steps: [], trouble: { kind: 'rust' } } }),
       'schedule.file.trouble.kind: ',
     ],
-  ])('%s is refused, with the place', async (_what, found, place) => {
+  ])('%s is rejected, naming the field', async (_what, found, place) => {
     writeFileSync(file, JSON.stringify(found))
     const failure = await readCase(file).catch((error: Error) => error)
     expect(failure).toMatchObject({ name: 'UsageError' })
     const { message } = failure as Error
-    expect(message).toContain(`${file} is no case that the explorer saved: `)
+    expect(message).toContain(`${file} is not a valid explorer case: `)
     expect(message).toContain(place)
   })
 
   test.each<[string, string | Buffer | null]>([
     ['is empty', ''],
-    ['is no JSON', '{"part":'],
-    ['is nested without end', '['.repeat(200_000)],
+    ['is not JSON', '{"part":'],
+    ['is nested too deeply', '['.repeat(200_000)],
     ['is a pipe', null],
-  ])('that %s is refused', async (_what, text) => {
+  ])('that %s is rejected', async (_what, text) => {
     const path = join(folder, 'other')
     rmSync(path, { force: true })
     if (text === null) makePipe(path)
@@ -224,17 +248,14 @@ describe('a case', () => {
 test.each<[string, string | Buffer]>([
   ['with a byte-order mark', `\ufeff${JSON.stringify(CASE, null, 2)}`],
   ['in UTF-16', Buffer.from(JSON.stringify(CASE), 'utf16le')],
-  [
-    'with the line ends of Windows',
-    JSON.stringify(CASE, null, 2).replace(/\n/g, '\r\n'),
-  ],
-])('a case that was saved again %s is the same case', async (_how, text) => {
+  ['with Windows line endings', JSON.stringify(CASE, null, 2).replace(/\n/g, '\r\n')],
+])('a case re-saved %s reads the same', async (_how, text) => {
   const path = join(folder, 'saved again')
   writeFileSync(path, text)
   expect(await readCase(path)).toEqual(CASE)
 })
 
-test('a replay leaves its case as it was', SLOW, async () => {
+test('a replay does not overwrite its case file', SLOW, async () => {
   const main = join(ROOT, 'tools/src/explore/cli.ts')
   const file = join(folder, 'replay.log')
   writeFileSync(file, JSON.stringify(CASE))

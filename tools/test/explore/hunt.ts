@@ -6,7 +6,7 @@ import { drawOptionsFor } from '../../src/explore/search.ts'
 import type { Part } from '../../src/lab/part.ts'
 import { compileMistake, findMistake } from '../../src/parts/mistake.ts'
 
-/** For tests that start programs or search: on a busy machine they take their time. */
+/** For tests that start processes or run searches, which are slow on a busy machine. */
 export const SLOW = { timeout: 60_000 }
 
 export interface Catch {
@@ -16,7 +16,7 @@ export interface Catch {
   readonly violation: Violation
 }
 
-/** The schedule of a seed, as the explorer draws it when it is asked for nothing special. */
+/** Generates a seed's schedule with the explorer's default options. */
 export function scheduleOf(
   part: Part,
   seed: number,
@@ -26,7 +26,7 @@ export function scheduleOf(
   return drawSchedule(seed, drawOptionsFor(part, { duration, lease }), part)
 }
 
-/** The first seed that shows a mistake. @throws when there is none up to `seeds`. */
+/** Finds the first seed that exposes a bug. @throws if there is none up to `seeds`. */
 export async function hunt(name: string, seeds: number): Promise<Catch> {
   const mistake = findMistake(name)
   const part = await loadPart(await compileMistake(mistake))

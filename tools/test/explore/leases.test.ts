@@ -15,7 +15,7 @@ const seeds = Array.from({ length: 100 }, (_, i) => i + 1)
 const options = drawOptionsFor(part5, { duration: 5, lease: true })
 const inLease = (seed: number) => drawSchedule(seed, options, part5)
 
-test('in a lease clocks run as wrong as it bears, and no more', () => {
+test('with leases, clocks drift up to the tolerated limit and no further', () => {
   const rates = seeds.flatMap((seed) =>
     inLease(seed).faults.flatMap((fault) => (fault.kind === 'clock' ? fault.rate : [])),
   )
@@ -25,7 +25,7 @@ test('in a lease clocks run as wrong as it bears, and no more', () => {
   expect(others.some((fault) => fault.kind === 'clock' && fault.rate > 1.1)).toBe(true)
 })
 
-test('no fault begins, and no client comes, after the faults stop', () => {
+test('no fault or client starts after the fault phase', () => {
   for (const seed of seeds) {
     const { faults, clients = [], durationMs } = inLease(seed)
     const times = [...faults, ...clients.map((client) => ({ atMs: client.startsAtMs }))]
@@ -33,7 +33,7 @@ test('no fault begins, and no client comes, after the faults stop', () => {
   }
 })
 
-test('who reads in a lease sends fewer messages than who asks a majority', async () => {
+test('lease reads need fewer messages than ReadIndex reads', async () => {
   let [inLeases, asking] = [0, 0]
   for (const seed of seeds.slice(0, 20)) {
     const schedule = inLease(seed)
@@ -43,16 +43,16 @@ test('who reads in a lease sends fewer messages than who asks a majority', async
   expect(inLeases).toBeLessThan(asking)
 })
 
-test('a schedule with leases can be told, and saved', () => {
+test('a schedule with leases can be described and saved', () => {
   const schedule = inLease(1)
-  expect(describeSchedule(schedule)).toContain('reads are answered in a lease')
-  const violation = { invariant: 'a rule', message: 'it broke', atMs: 1 }
+  expect(describeSchedule(schedule)).toContain('reads are served under a leader lease')
+  const violation = { invariant: 'an invariant', message: 'it broke', atMs: 1 }
   const found = { part: 'part5', foundWithSeed: 1, violation, schedule }
   expect(caseSchema.parse(found)).toEqual(found)
 })
 
-test('a part without leases is not asked for any', () => {
-  const refusal = 'this part answers no reads in a lease'
+test('lease options are rejected for a part without leases', () => {
+  const refusal = 'this part has no lease reads'
   expect(() => drawOptionsFor(part4, { duration: 5, lease: true })).toThrow(refusal)
   expect(() => mustBear(part4, 'part4', inLease(1))).toThrow(refusal)
 })

@@ -8,12 +8,12 @@ import { SLOW } from './hunt.ts'
 
 const runs = Object.entries(readShortest())
 
-test('more than twenty mistakes have a shortest run', () => {
+test('more than twenty bugs have a shortest counterexample', () => {
   expect(runs.length).toBeGreaterThan(20)
 })
 
 test.each(runs)(
-  '%s breaks a rule in its shortest run, and the part as it is breaks none',
+  'the shortest counterexample for %s fails with the bug and passes without it',
   SLOW,
   async (name, { part, schedule, violation }) => {
     const wrong = await loadPart(await compileMistake(findMistake(name)))

@@ -5,10 +5,10 @@ import type { Schedule } from '../../src/explore/schedule.ts'
 import { shrink } from '../../src/explore/shrink.ts'
 import { hunt, SLOW } from './hunt.ts'
 
-/** Little work, so that the tests take little time. */
+/** A small budget keeps the tests fast. */
 const MAX_EVENTS = 300_000
 
-test('a schedule is made smaller, and breaks the same invariant', SLOW, async () => {
+test('a shrunk schedule is smaller and violates the same invariant', SLOW, async () => {
   for (const mistake of ['half-is-enough', 'vote-not-saved', 'damage-skipped']) {
     const { part, schedule, violation } = await hunt(mistake, 100)
     const small = await shrink(part, schedule, violation, MAX_EVENTS)
@@ -21,7 +21,7 @@ test('a schedule is made smaller, and breaks the same invariant', SLOW, async ()
   }
 })
 
-test('two servers of which half is enough need no fault at all', SLOW, async () => {
+test('the half-is-enough bug shrinks to two servers and no faults', SLOW, async () => {
   const { part, schedule, violation } = await hunt('half-is-enough', 100)
   const small = (await shrink(part, schedule, violation, MAX_EVENTS)).schedule
   expect({ servers: small.servers, faults: small.faults }).toEqual({
@@ -30,7 +30,7 @@ test('two servers of which half is enough need no fault at all', SLOW, async () 
   })
 })
 
-test('what cannot be made smaller stays as it is', SLOW, async () => {
+test('shrinking a minimal schedule changes nothing', SLOW, async () => {
   const { part, schedule, violation } = await hunt('half-is-enough', 100)
   const small = await shrink(part, schedule, violation, MAX_EVENTS)
   const again = await shrink(part, small.schedule, small.violation, MAX_EVENTS)
@@ -38,7 +38,7 @@ test('what cannot be made smaller stays as it is', SLOW, async () => {
   expect(again.schedule.servers).toBe(small.schedule.servers)
 })
 
-test('a schedule is told in sentences', () => {
+test('a schedule is described with one line per fault', () => {
   const schedule = {
     seed: 1,
     servers: 3,
@@ -61,12 +61,12 @@ test('a schedule is told in sentences', () => {
   expect(sizeOf(schedule)).toBe('3 servers, 2 faults, 1 command, 900 ms')
   expect(describeSchedule(schedule)).toEqual([
     'at 300 ms the leader crashes after its next vote, and restarts 20 ms later',
-    'at 400 ms messages are lost, 25 % of them, for 100 ms',
+    'at 400 ms 25% of messages are dropped, for 100 ms',
     'at 900 ms the faults stop',
   ])
 })
 
-test('what is slow is told in sentences', () => {
+test('slowdown faults are described with their rates', () => {
   const work = { bytesPerSecond: 90_000, entriesPerSecond: 1_000 }
   const slow = { kind: 'slow-machine', speed: work }
   const disk = { kind: 'slow-disk', speed: { bytesPerSecond: 50_000, syncMs: 9 } }
@@ -93,9 +93,9 @@ test('what is slow is told in sentences', () => {
   } as Schedule
   expect(describeSchedule(schedule)).toEqual([
     'each command has 2000 characters',
-    'at 10 ms 40,000 bytes a second get from the leader to the leader’s neighbour 1, and stays so',
-    'at 20 ms server 1 handles 90,000 bytes and 1,000 entries a second, for 300 ms',
-    'at 30 ms the disk of server 2 writes 50,000 bytes a second and takes 9 ms for a sync, and stays so',
+    'at 10 ms the link from the leader to server (leader + 1) slows to 40,000 bytes/s, indefinitely',
+    'at 20 ms server 1 slows to 90,000 bytes/s and 1,000 entries/s, for 300 ms',
+    'at 30 ms the disk on server 2 slows to 50,000 bytes/s and 9 ms per fsync, indefinitely',
     'at 900 ms the faults stop',
   ])
 })

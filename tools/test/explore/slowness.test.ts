@@ -15,7 +15,7 @@ const part3 = await loadPart(await compilePart('part3'))
 const isSlow = ({ kind }: { kind: string }) => SLOW_KINDS.some((slow) => slow === kind)
 const seeds = Array.from({ length: 300 }, (_, i) => i + 1)
 
-test('where nothing is slow, a seed is what it is without slow links and machines', () => {
+test('enabling slowdown faults does not change the schedules that get none', () => {
   const { kinds } = drawOptionsFor(part3, { duration: 5 })
   const faults = kinds.filter((kind) => !isSlow({ kind }))
   const options = drawOptionsFor(part3, { duration: 5, faults })
@@ -28,7 +28,7 @@ test('where nothing is slow, a seed is what it is without slow links and machine
   expect(same.length).toBeGreaterThan(200)
 })
 
-test('part 3 must bear what stays slow; for part 2 all of it ends', () => {
+test('slowdowns can be permanent in part 3, but always end in part 2', () => {
   const lasting = (part: typeof part2) =>
     seeds
       .flatMap((seed) => scheduleOf(part, seed).faults)
@@ -37,7 +37,7 @@ test('part 3 must bear what stays slow; for part 2 all of it ends', () => {
   expect(lasting(part2)).toEqual([])
 })
 
-test('slow links alone are drawn for every seed, if they alone are asked for', () => {
+test('every seed gets a slow link if that is the only fault allowed', () => {
   const options = drawOptionsFor(part3, {
     duration: 5,
     servers: 3,
@@ -50,7 +50,7 @@ test('slow links alone are drawn for every seed, if they alone are asked for', (
   }
 })
 
-test('a follower catches up behind a link that stays slow, and the run waits for it', async () => {
+test('the run waits for a follower to catch up over a permanently slow link', async () => {
   const schedule: Schedule = {
     seed: 1,
     servers: 3,
@@ -79,7 +79,7 @@ test('a follower catches up behind a link that stays slow, and the run waits for
   expect(simulatedMs).toBeGreaterThan(6500)
 })
 
-/** A leader with 10 entries of 100 bytes, a follower with none, and 1000 bytes a second. */
+/** A leader with ten 100-byte entries, an empty follower, and a 1000 bytes/s link. */
 function newCatchUp() {
   const entry = { term: 1, command: 'x'.repeat(77) }
   const log = Array.from({ length: 10 }, () => entry)
@@ -105,9 +105,9 @@ function newCatchUp() {
   return { catchUp, log, send, time }
 }
 
-test('who lags must have caught up in twice the time that its bytes need, and 2 s', () => {
+test('a lagging follower must catch up within twice the transfer time plus 2 s', () => {
   const { catchUp, time } = newCatchUp()
-  // 500 and 1010 bytes on the link; eleven syncs at each of the two.
+  // 500 + 1010 bytes on the link, and eleven syncs on each of the two servers.
   time.ms = 2000 + 2 * (1500 + 2200)
   expect(catchUp.endsAt).toBeGreaterThanOrEqual(time.ms)
   expect(catchUp.endsAt).toBeLessThan(time.ms + 100)
@@ -116,18 +116,18 @@ test('who lags must have caught up in twice the time that its bytes need, and 2 
   expect(() => catchUp.check()).toThrow('Catching Up: after 9.')
 })
 
-test('who lags must not be sent more than three times what it lacks', () => {
+test('a lagging follower may be sent at most three times what it is missing', () => {
   const { catchUp, log, send } = newCatchUp()
-  // With heartbeats, which are not counted; what stands around the entries; and once
-  // what may have waited on the link before.
+  // The limit also allows for overhead and for one copy that was already queued.
+  // Heartbeats don't count.
   for (let i = 0; i < 5; i += 1) send(log)
   for (let i = 0; i < 100; i += 1) send([])
   catchUp.check()
   send(log)
-  expect(() => catchUp.check()).toThrow('Bounded Bytes: server 1 lacked 10')
+  expect(() => catchUp.check()).toThrow('Bounded Bytes: server 1 was missing 10')
 })
 
-test('what the leader has taken since may be sent as well', () => {
+test('entries that the leader appends later raise the limit', () => {
   const { catchUp, log, send } = newCatchUp()
   for (let i = 0; i < 6; i += 1) send(log)
   expect(() => catchUp.check()).toThrow('Bounded Bytes')
@@ -135,9 +135,9 @@ test('what the leader has taken since may be sent as well', () => {
   catchUp.check()
 })
 
-test('what a leader sent before it was deposed does not count when it leads again', async () => {
+test('bytes that a reelected leader sent in an earlier term do not count', async () => {
   const part5 = await loadPart(await compilePart('part5'))
-  // It is deposed in the midst of a long entry, which then gives way.
+  // The leader is deposed while sending a large entry, which is then overwritten.
   const schedule: Schedule = {
     seed: 1260234773,
     servers: 3,

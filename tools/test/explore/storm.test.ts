@@ -26,7 +26,7 @@ async function violationOf(text: string) {
   return (await runSchedule(await loadPart(code), SCHEDULE)).violation
 }
 
-test('immediate retries that duplicates multiply are no violation', async () => {
+test('immediate retries multiplied by duplicates are not a violation', async () => {
   expect(await violationOf(RETRYING)).toBeNull()
 })
 

@@ -20,10 +20,10 @@ import { hunt, SLOW, scheduleOf } from './hunt.ts'
 
 const part1 = await loadPart(await compilePart('part1'))
 const part3 = await loadPart(await compilePart('part3'))
-/** Its clusters change. */
+/** Supports membership changes. */
 const part7 = await loadPart(await compilePart('part7'))
 
-/** Nothing happens in it but what a test adds. */
+/** An empty schedule for tests to extend. */
 const CALM: Schedule = {
   seed: 1,
   servers: 3,
@@ -50,7 +50,7 @@ function faultsIn(log: string): object[] {
   return lines.map((line) => JSON.parse(line).fault).filter(Boolean)
 }
 
-test('a seed is the same run, byte for byte, also after it was saved as JSON', async () => {
+test('a seed produces the same log byte for byte, even after a JSON round trip', async () => {
   for (let seed = 1; seed <= 2; seed += 1) {
     const schedule = scheduleOf(part3, seed, 1)
     const log = await logOf(part3, schedule)
@@ -60,11 +60,11 @@ test('a seed is the same run, byte for byte, also after it was saved as JSON', a
   }
 })
 
-test('another seed is another run', () => {
+test('different seeds produce different schedules', () => {
   expect(scheduleOf(part3, 1)).not.toEqual(scheduleOf(part3, 2))
 })
 
-test('a run whose log is silent counts the same events', async () => {
+test('logging does not change the outcome of a run', async () => {
   const schedule = scheduleOf(part3, 3, 1)
   const silent = await runSchedule(part3, schedule)
   const logged = await runSchedule(part3, schedule, () =>
@@ -73,7 +73,7 @@ test('a run whose log is silent counts the same events', async () => {
   expect(logged).toEqual(silent)
 })
 
-test('seeds keep to the faults and the servers that were asked for', () => {
+test('schedules use only the requested faults and cluster size', () => {
   for (let seed = 1; seed <= 50; seed += 1) {
     const options = drawOptionsFor(part3, {
       duration: 2,
@@ -90,7 +90,7 @@ test('seeds keep to the faults and the servers that were asked for', () => {
   }
 })
 
-test('over the seeds every kind of fault is drawn, and every size of cluster', () => {
+test('the seeds cover every fault kind and cluster size', () => {
   const kinds = new Set<string>()
   const sizes = new Set<number>()
   for (let seed = 1; seed <= 300; seed += 1) {
@@ -107,11 +107,11 @@ test('over the seeds every kind of fault is drawn, and every size of cluster', (
 test('a part without storage is never crashed', () => {
   expect(drawOptionsFor(part1, { duration: 5 }).kinds).not.toContain('crash')
   expect(() => drawOptionsFor(part1, { duration: 5, faults: ['crash'] })).toThrow(
-    'promises nothing about crashes',
+    'cannot survive crash',
   )
 })
 
-test('a crash strikes at the write that it waits for, and the server restarts', async () => {
+test('a crash fires at its trigger write, and the server restarts', async () => {
   const log = await logOf(part3, {
     ...CALM,
     faults: [
@@ -129,7 +129,7 @@ test('a crash strikes at the write that it waits for, and the server restarts', 
   expect(faultsIn(log)).toEqual([crash, restart])
 })
 
-test('a fault counts its servers from the leader', async () => {
+test('fromLeader makes server IDs relative to the leader', async () => {
   const log = await logOf(part3, {
     ...CALM,
     faults: [
@@ -145,7 +145,7 @@ test('a fault counts its servers from the leader', async () => {
   expect(fault).toEqual({ kind: 'disconnect', peer: leader.server })
 })
 
-test('who is gone for good is not waited for, as long as a majority is left', async () => {
+test('a majority must make progress without the permanently isolated servers', async () => {
   const gone = (server: number) => ({ kind: 'disconnect', server, atMs: 100 }) as const
   const log = await logOf(part3, {
     ...CALM,
@@ -153,7 +153,7 @@ test('who is gone for good is not waited for, as long as a majority is left', as
     faults: [gone(0), gone(3), gone(4)],
   })
   const faults = faultsIn(log)
-  // A majority is brought back at the end, and the others when it has gone on without them.
+  // A majority is reconnected first, and the rest once it has made progress.
   expect(
     faults.filter((fault) => 'kind' in fault && fault.kind === 'reconnect'),
   ).toEqual([
@@ -163,19 +163,23 @@ test('who is gone for good is not waited for, as long as a majority is left', as
   ])
 })
 
-test('what a server throws is a violation, with what it says', SLOW, async () => {
-  const { violation } = await hunt('commit-beyond-log', 100)
-  expect(violation.invariant).toBe('No Exceptions')
-  expect(violation.message).toContain('TypeError')
-})
+test(
+  'an exception in a server is a violation that includes the error',
+  SLOW,
+  async () => {
+    const { violation } = await hunt('commit-beyond-log', 100)
+    expect(violation.invariant).toBe('No Exceptions')
+    expect(violation.message).toContain('TypeError')
+  },
+)
 
-test('servers that talk without end are stopped', SLOW, async () => {
+test('servers that send messages endlessly are stopped', SLOW, async () => {
   const { violation } = await hunt('endless-retransmission', 100)
   expect(violation.invariant).toBe('Bounded Work')
 })
 
 test(
-  'a cluster that does not recover is a violation, with the state of its servers',
+  'failing to recover is a violation that lists each server’s state',
   SLOW,
   async () => {
     const { violation } = await hunt('next-not-moved', 100)
@@ -186,12 +190,12 @@ test(
   },
 )
 
-test('a leader that does not stay is a violation', SLOW, async () => {
+test('an unstable leader is a violation', SLOW, async () => {
   const { violation } = await hunt('heartbeats-once', 100)
   expect(violation.message).toMatch(/within 400 ms it is|did not last for 150 ms/)
 })
 
-test('a file that was whole gives back everything, whatever happens', SLOW, () => {
+test('the write-ahead log handles every file fault', SLOW, () => {
   const { openFile } = part3.storage as NonNullable<Part['storage']>
   const steps: FileStory['steps'] = [
     { kind: 'vote', term: 1, votedFor: 0 },
@@ -211,7 +215,7 @@ test('a file that was whole gives back everything, whatever happens', SLOW, () =
   }
 })
 
-test('stories that share a folder find it empty, and leave none', async () => {
+test('a reused temp directory starts empty and is removed at the end', async () => {
   const use = () =>
     inFolder((folder) => {
       expect(readdirSync(folder)).toEqual([])
@@ -224,17 +228,21 @@ test('stories that share a folder find it empty, and leave none', async () => {
   expect([...folders, use()].some((folder) => existsSync(folder))).toBe(false)
 })
 
-test('a server that forgot keeps nobody busy, or that is said', SLOW, async () => {
-  const schedule = { ...CALM, commandsAtMs: [500], forgets: true }
-  expect((await runSchedule(part3, schedule)).violation).toBeNull()
-  expect(faultsIn(await logOf(part3, schedule))).toContainEqual(
-    expect.objectContaining({ kind: 'forget' }),
-  )
-  const { violation } = await hunt('hurries-who-forgot', 100)
-  expect(violation.message).toMatch(/^Bounded Work: server \d has lost its last entry/)
-})
+test(
+  'a follower that loses its last entry must not cause a request storm',
+  SLOW,
+  async () => {
+    const schedule = { ...CALM, commandsAtMs: [500], forgets: true }
+    expect((await runSchedule(part3, schedule)).violation).toBeNull()
+    expect(faultsIn(await logOf(part3, schedule))).toContainEqual(
+      expect.objectContaining({ kind: 'forget' }),
+    )
+    const { violation } = await hunt('hurries-who-forgot', 100)
+    expect(violation.message).toMatch(/^Bounded Work: server \d has lost its last entry/)
+  },
+)
 
-test('another server is to lead just when the cluster changes', () => {
+test('leadership transfers overlap with membership changes', () => {
   const meet = Array.from({ length: 100 }, (_, seed) => scheduleOf(part7, seed).faults)
     .map((faults) => faults.map(({ kind, atMs }) => ({ kind, atMs })))
     .filter((faults) =>
