@@ -1,0 +1,223 @@
+/** Figures on persistence, batching and snapshots. */
+import { crc32 } from 'node:zlib'
+import type { Figure } from './render.ts'
+import { arrow, arrowhead, box, cells, label, path } from './shapes.ts'
+
+export const PERSISTENCE_FIGURES: readonly Figure[] = [
+  {
+    name: 'promise',
+    height: 206,
+    title: 'A follower persists its state before it replies',
+    draw: persistBeforeReply,
+  },
+  {
+    name: 'turns',
+    height: 396,
+    title: 'A command’s path through the event loops of leader, follower and client',
+    draw: eventLoopTurns,
+  },
+  {
+    name: 'record',
+    height: 230,
+    title: 'Records in the write-ahead log, and a torn write',
+    draw: logRecords,
+  },
+  {
+    name: 'snapshot',
+    height: 236,
+    title: 'A snapshot replaces a prefix of the log',
+    draw: snapshot,
+  },
+]
+
+/** The steps of an RPC handler, and what a crash loses before and after the write. */
+function persistBeforeReply(): string[] {
+  const steps = ['request arrives', 'update memory', 'write to disk', 'reply']
+  const x = (step: number) => 24 + step * 176
+  return [
+    ...steps.flatMap((name, i) => [
+      box(x(i), 28, 144, 48, i === 2 ? 'leader' : 'box'),
+      label(x(i) + 72, 57, name, i === 2 ? 'strong' : ''),
+    ]),
+    ...[1, 2, 3].map((i) =>
+      arrow([
+        [x(i) - 30, 52],
+        [x(i) - 3, 52],
+      ]),
+    ),
+    path('M 24 100 V 108 H 518 V 100', 'mark'),
+    label(271, 134, 'A crash here may lose the change.', 'note'),
+    label(271, 154, 'No reply was sent, so no promise is broken.', 'small'),
+    path('M 534 100 V 108 H 696 V 100', 'wire'),
+    label(615, 134, 'A crash here loses nothing:', 'small'),
+    label(615, 154, 'the disk has the change.', 'small'),
+    label(24, 188, 'One turn of a follower’s event loop.', 'small', 'start'),
+  ]
+}
+
+function eventLoopTurns(): string[] {
+  const out: string[] = []
+  const lanes: [string, number, string][] = [
+    ['leader', 40, 'leader'],
+    ['follower', 170, 'follower'],
+    ['client', 290, 'box'],
+  ]
+  for (const [name, y] of lanes) {
+    out.push(
+      label(24, y + 30, name, 'strong', 'start'),
+      path(`M 100 ${y + 25} H 700`, 'wire'),
+    )
+  }
+  const turn = (x: number, y: number, w: number, kind: string, lines: string[]) => {
+    out.push(box(x, y, w, 52, kind))
+    lines.forEach((line, i) => {
+      out.push(
+        label(x + w / 2, y + 21 + i * 18 + (lines.length === 1 ? 9 : 0), line, 'code'),
+      )
+    })
+  }
+  turn(108, 40, 92, 'leader', ['submit(a)', 'submit(b)'])
+  turn(222, 40, 88, 'leader', ['send', 'a, b'])
+  turn(326, 40, 88, 'leader', ['sync once'])
+  turn(304, 170, 158, 'follower', ['storeEntries, sync', 'reply'])
+  turn(440, 40, 140, 'leader', ['onAppendReply', 'commit, apply'])
+  turn(604, 170, 96, 'follower', ['commit', 'apply'])
+  turn(584, 290, 116, 'box', ['a, b done'])
+  out.push(
+    arrow([
+      [200, 66],
+      [218, 66],
+    ]),
+    label(211, 28, 'setTimeout 0', 'code small'),
+  )
+  out.push(
+    arrow([
+      [290, 92],
+      [326, 166],
+    ]),
+    label(296, 136, 'AppendEntries', 'small', 'end'),
+  )
+  out.push(
+    arrow([
+      [430, 170],
+      [470, 96],
+    ]),
+    label(470, 142, 'success', 'small', 'start'),
+  )
+  out.push(
+    arrow([
+      [568, 92],
+      [618, 166],
+    ]),
+    label(610, 130, 'next heartbeat', 'small', 'start'),
+  )
+  out.push(path('M 520 92 V 305 H 576', 'wire'), arrowhead(582, 305, 0))
+  out.push(
+    arrow([
+      [124, 290],
+      [124, 96],
+    ]),
+    label(134, 270, 'commands', 'small', 'start'),
+  )
+
+  out.push(
+    label(
+      24,
+      378,
+      'Each box is one turn of an event loop and runs without interruption.',
+      'small',
+      'start',
+    ),
+  )
+  return out
+}
+
+function logRecords(): string[] {
+  const out: string[] = []
+  const records = [
+    '{"format":2,"term":1,"votedFor":0}',
+    '{"index":1,"term":1,"command":"x=1"}',
+    '{"index":2,"term":1,"command":"y=2"}',
+  ]
+  let offset = 0
+  let synced = 0
+  records.forEach((json, i) => {
+    const y = 48 + i * 44
+    const isTorn = i === records.length - 1
+    const text = `${json.length} ${synced} ${json}`
+    const checksum = crc32(text, offset).toString(16).padStart(8, '0')
+    offset += checksum.length + text.length + 2
+    // The vote was synced on its own, while both entries belong to one write.
+    if (i === 0) synced = offset
+    const [length, before] = text.split(' ', 2)
+    out.push(box(24, y, 92, 34, 't1'), label(70, y + 22, checksum, 'code'))
+    out.push(box(116, y, 48, 34, 't3'), label(140, y + 22, `${length}`, 'code'))
+    out.push(box(164, y, 48, 34, 't4'), label(188, y + 22, `${before}`, 'code'))
+    out.push(box(212, y, isTorn ? 170 : 330, 34, 'box'))
+    out.push(label(222, y + 22, isTorn ? json.slice(0, 18) : json, 'code', 'start'))
+    if (isTorn) return
+    out.push(box(542, y, 34, 34, 't2'), label(559, y + 22, '\\n', 'code'))
+  })
+  out.push(
+    label(70, 36, 'CRC-32', 'small'),
+    label(140, 36, 'length', 'small'),
+    label(188, 36, 'synced', 'small'),
+    label(377, 36, 'the record, as JSON', 'small'),
+    label(559, 36, 'end', 'small'),
+    label(590, 70, 'term and vote', 'small', 'start'),
+    label(590, 114, 'entry 1', 'small', 'start'),
+    path('M 382 128 L 376 140 L 388 150 L 376 162 L 382 178', 'mark'),
+    label(400, 158, 'torn write: incomplete, so dropped', 'note', 'start'),
+    label(
+      24,
+      208,
+      'If a complete record fails its checksum, the whole file is rejected.',
+      'small',
+      'start',
+    ),
+  )
+  return out
+}
+
+/** Entries up to 5 are replaced by the state that they produced. */
+function snapshot(): string[] {
+  const log: [number, string][] = [
+    [1, 'x=1'],
+    [1, 'y=2'],
+    [1, 'x=3'],
+    [2, 'x=4'],
+    [2, 'y=5'],
+    [2, 'x=6'],
+    [3, 'y=7'],
+  ]
+  const [left, width] = [120, 76]
+  const behind = left + 5 * width
+  const out = [label(24, 36, 'index', 'small', 'start')]
+  log.forEach((_, i) => {
+    out.push(label(left + (i + 0.5) * width, 36, `${i + 1}`, 'small'))
+  })
+  out.push(label(24, 75, 'before', 'strong', 'start'))
+  out.push(...cells(left, 52, log, width))
+  out.push(
+    arrow([
+      [left + 2.5 * width, 94],
+      [left + 2.5 * width, 126],
+    ]),
+    label(left + 2.5 * width + 12, 114, 'the state after entry 5', 'small', 'start'),
+  )
+  out.push(label(24, 158, 'after', 'strong', 'start'))
+  out.push(box(left, 130, 5 * width - 6, 46, 'box'))
+  out.push(label(left + 2.5 * width, 149, 'snapshot up to entry 5 of term 2', 'small'))
+  out.push(label(left + 2.5 * width, 168, 'x=4  y=5', 'code'))
+  out.push(...cells(behind, 135, log.slice(5), width))
+  out.push(
+    label(
+      24,
+      212,
+      'Five entries become two key-value pairs. Entries 6 and 7 keep their indexes.',
+      'small',
+      'start',
+    ),
+  )
+  return out
+}
