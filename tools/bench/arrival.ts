@@ -1,6 +1,6 @@
 /**
- * Measures how a server with an empty folder joins two older ones, behind slow links: by
- * a snapshot, or by the log if the part has none. And how long a server takes to return.
+ * Measures how long an empty server takes to catch up with two others over slow links,
+ * from a snapshot or, in parts without snapshots, from the log. Also measures restarts.
  */
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -25,11 +25,11 @@ export type Arrival = Awaited<ReturnType<typeof measureArrival>>
 
 const IDS = [0, 1, FAR]
 const VALUE_LENGTH = 10_000
-/** How often each key is put: a log has all of the puts. */
+/** The log holds every put, while a snapshot holds only the last one per key. */
 const TIMES = 2
 const LOOKS = { everyMs: 20, forMs: 120_000 }
 
-/** @param size of the existing keys and values, in MB. */
+/** @param size the amount of existing data, in MB. */
 export async function measureArrival(
   part: string,
   size: number,
@@ -45,7 +45,7 @@ export async function measureArrival(
   }
 }
 
-/** Two servers of a part with some data, and the links to a third one. */
+/** Starts two servers, loads them with data, and sets up the links to a third. */
 async function startTrial(part: string, size: number) {
   const { Program } = await clustersOf(part)
   const folder = mkdtempSync(join(tmpdir(), 'arrival-'))
@@ -53,7 +53,7 @@ async function startTrial(part: string, size: number) {
   const addresses = IDS.map((id) => `127.0.0.1:${ports[IDS.length + id]}`)
   const links = new Links()
   const launch = async (own: number) => {
-    // The members, with the addresses that this server uses.
+    // This server may reach its peers through throttled links.
     const members = IDS.map(async (id) => {
       const way = await links.way(own, id, `127.0.0.1:${ports[id]}`)
       return `${id}=${way}/${ports[IDS.length + id]}`
@@ -70,7 +70,7 @@ async function startTrial(part: string, size: number) {
   }
   const programs = [await launch(0), await launch(1)]
   const leader = () =>
-    eventually('there is no leader', LOOKS, async () => {
+    eventually('no leader was elected', LOOKS, async () => {
       for (const address of addresses.slice(0, FAR)) {
         const status = await statusOf(address)
         if (status?.role === 'Leader') return { address, ...status }
@@ -91,12 +91,12 @@ async function startTrial(part: string, size: number) {
         () => true,
         () => false,
       ),
-    /** The third server is new, so it already lacks everything. */
+    /** The third server is new, so it is already missing everything. */
     async miss() {},
     async come() {
       const { commitIndex } = await leader()
       programs.push(await launch(FAR))
-      return eventually('the newcomer has not caught up', LOOKS, async () => {
+      return eventually('the new server did not catch up', LOOKS, async () => {
         const status = await statusOf(addresses[FAR] as string)
         return (status && status.lastApplied >= commitIndex) || null
       })
@@ -110,7 +110,7 @@ async function startTrial(part: string, size: number) {
 
 export type Return = Awaited<ReturnType<typeof measureReturn>>
 
-/** After this many puts of 100 characters, on 1,000 keys, a server is restarted. */
+/** Writes 100-character values to 1,000 keys, then times a follower's restart. */
 export async function measureReturn(cluster: KvCluster, puts: number) {
   const load = { operation: 'put', connections: 64, length: 100, seconds: 2 } as const
   let done = 0
@@ -120,7 +120,7 @@ export async function measureReturn(cluster: KvCluster, puts: number) {
   const leader = await cluster.leader()
   const other = cluster.addresses.find((address) => address !== leader) as string
   await cluster.kill(other)
-  // Until it has applied everything again.
+  // The restart counts as finished once it has reapplied everything.
   const startedAt = performance.now()
   await cluster.restart(other)
   const restartMs = performance.now() - startedAt
@@ -134,11 +134,11 @@ export async function measureReturn(cluster: KvCluster, puts: number) {
 
 export function arrivalText(arrivals: readonly Arrival[], size: number): string {
   return [
-    `A server with an empty folder comes to two that have ${size} MB of values, each ` +
-      `put ${TIMES} times: part 5 sends its log, later parts a snapshot.`,
+    `An empty server joins two that hold ${size} MB of values, each ` +
+      `written ${TIMES} times. Part 5 sends its log; later parts send a snapshot.`,
     '',
     table([
-      ['', 'link', 'sent', 'ideal', 'took', 'depositions'],
+      ['', 'link', 'sent', 'ideal', 'took', 'term changes'],
       ...arrivals.map((arrival) => [
         arrival.part,
         rateText(arrival),
@@ -161,8 +161,8 @@ export function returnText(returns: readonly Return[]): string {
     return [cluster, whole(puts), megabytes(diskBytes), ms(restartMs)]
   })
   return [
-    'A process that was killed returns, after puts of 1,000 keys, and has applied all:',
+    'Time for a killed server to restart and reapply its state (1,000 keys):',
     '',
-    table([['', 'puts', 'on its disk', 'after'], ...rows]),
+    table([['', 'puts', 'disk usage', 'restart'], ...rows]),
   ].join('\n')
 }

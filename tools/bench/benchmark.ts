@@ -1,4 +1,4 @@
-/** Shared by all benchmarks of servers: their options, their output and their end. */
+/** The options, output and cleanup that all server benchmarks share. */
 import type { ChildProcess } from 'node:child_process'
 import { subscribe } from 'node:diagnostics_channel'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -9,17 +9,17 @@ import { atEnd, keepTemporaryFilesIn } from '../src/cli/ending.ts'
 import { complain, say } from '../src/cli/print.ts'
 import { showProgress } from '../src/cli/progress.ts'
 
-/** A benchmark could not measure what it was meant to. */
+/** A benchmark couldn't complete its measurement. */
 export class BenchError extends Error {}
 
 /** Runs a benchmark with its arguments. @returns the exit code. */
 export type Run = (command: Command, args: readonly string[]) => Promise<number>
 
-/** Reports the present measurement, and how many of all steps it takes. */
+/** Reports what is being measured, and how many progress steps it counts for. */
 export type OnStep = (what: string, steps?: number) => void
 
 interface Benchmark<Options, Results> {
-  /** The method, and examples. */
+  /** Describes the method and gives examples. */
   readonly help: string
   readonly options: (command: Command) => Command
   readonly steps: (options: Options) => number
@@ -29,9 +29,9 @@ interface Benchmark<Options, Results> {
 
 const EXIT_CODES = `
 Exit codes:
-  0  all was measured
-  1  something could not be measured, or went wrong
-  2  the option does not exist`
+  0  success
+  1  a measurement failed
+  2  invalid command line`
 
 export function benchmark<Options, Results>({
   help,
@@ -67,8 +67,8 @@ export function benchmark<Options, Results>({
 }
 
 /**
- * Makes every process that is started from now on end with this one, and removes all
- * temporary files, even if it is interrupted while a cluster starts.
+ * Ensures that child processes and temporary files are cleaned up on exit, even if we
+ * are interrupted while a cluster is starting.
  */
 function leaveNothingBehind(): void {
   keepTemporaryFilesIn('raft-bench-')
@@ -85,7 +85,7 @@ function leaveNothingBehind(): void {
 
 export const atLeastOne = wholeNumber(1)
 
-/** Reads an option that takes several numbers; the first one replaces the default. */
+/** Parses an option that takes several numbers. The first replaces the defaults. */
 export function numbers(defaults: readonly number[]) {
   return (text: string, before: readonly number[]): readonly number[] => {
     const number = atLeastOne(text)
@@ -93,7 +93,7 @@ export function numbers(defaults: readonly number[]) {
   }
 }
 
-/** Waits until `look` returns no longer null. @throws BenchError after `forMs`. */
+/** Polls until the result isn't null. @throws BenchError after `forMs`. */
 export async function eventually<T>(
   failure: string,
   { everyMs, forMs }: { readonly everyMs: number; readonly forMs: number },

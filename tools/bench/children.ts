@@ -1,4 +1,4 @@
-/** Starts helpers of benchmarks: programs that take orders, and a busy thread. */
+/** Helpers that benchmarks start: child processes driven over IPC, and a busy thread. */
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
@@ -9,16 +9,15 @@ import type { LoadOrder, LoadReport } from './load.ts'
 
 export type Child = Awaited<ReturnType<typeof startChild>>
 
-/** Starts a program in this folder. @returns when it is ready. */
+/** Starts a program from this directory and waits until it is ready. */
 export async function startChild(name: string) {
   const file = fileURLToPath(new URL(name, import.meta.url))
   const nodeOptions = [...NODE_OPTIONS, '--import', 'tsx']
   const child = execaNode(file, { nodeOptions, ipc: true, reject: false })
   const hello: unknown = await child.getOneMessage()
   return {
-    /** The program's first message. */
     hello,
-    /** Sends it an order. @returns its answer. */
+    /** Sends a message and waits for the reply. */
     async ask<Answer>(order: object): Promise<Answer> {
       const [answer] = await Promise.all([
         child.getOneMessage(),
@@ -47,26 +46,26 @@ export interface KvLoad {
   readonly operation: 'put' | 'get'
   readonly connections: number
   readonly seconds: number
-  /** In characters, of each value. */
+  /** The length of each value, in characters. */
   readonly length: number
-  /** Whether puts belong to sessions, in parts that have them. */
+  /** Whether puts use client sessions, in parts that have them. */
   readonly inSessions: boolean
-  /** As in `LoadOrder`. */
+  /** See `LoadConfig`. */
   readonly rate?: number
 }
 
 const LOAD_WARM_UP_MS = 1_000
 
-/** How many keys are written, over and over again. */
+/** The number of keys that the load cycles through. */
 export const KEYS = 1_000
 
-/** Sends requests to the leader. */
+/** Runs the load against the leader once. */
 export async function measure(cluster: KvCluster, load: KvLoad): Promise<LoadReport> {
   const clients = await startClients(cluster, load)
   return clients.ask().finally(clients.end)
 }
 
-/** Starts a process that puts this load on the leader whenever it is told to. */
+/** Starts a load generator that runs this load against the leader on demand. */
 export async function startClients(cluster: KvCluster, load: KvLoad) {
   const { operation, length, connections, seconds, inSessions, rate = null } = load
   const address = await cluster.leader()
@@ -85,7 +84,7 @@ export async function startClients(cluster: KvCluster, load: KvLoad) {
     rate,
   }
   const child = await startChild('load.ts')
-  // This process also becomes faster at first, and would take time from the servers.
+  // Warm up the generator too, or its JIT would take CPU from the servers.
   if (rate === null) await child.ask({ ...order, durationMs: LOAD_WARM_UP_MS })
   return { ask: () => child.ask<LoadReport>(order), end: child.end }
 }

@@ -1,15 +1,15 @@
-/** A separate process that holds many connections to a server and asks little of it. */
+/** A child process that holds many mostly idle connections to a server. */
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 
 export interface CrowdOrder {
   readonly address: string
   readonly connections: number
-  /** The first bytes that each sends, without a request's last line. */
+  /** What each connection sends first. It may be an incomplete request. */
   readonly request: string
-  /** Whether it reads the answer, and asks again each second; or never reads. */
+  /** Whether to read one response, or to resend every second. By default, never read. */
   readonly reads?: 'once' | 'each second'
-  /** Whether it reconnects after the server has closed the connection. */
+  /** Whether to reconnect when the server closes the connection. */
   readonly comesAgain?: boolean
 }
 
@@ -18,7 +18,6 @@ export interface CrowdReport {
   readonly open: number
 }
 
-/** How many connect at a time. */
 const AT_ONCE = 100
 
 const open = new Set<Socket>()

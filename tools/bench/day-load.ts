@@ -1,7 +1,7 @@
 /**
- * A separate process: clients of the last part that send operations all the time, half
- * of them writes, half of them reads. The time of an operation counts from when it was
- * due, even if all clients were busy then.
+ * A child process that runs the last part's clients with half reads and half writes.
+ * Latency is measured from when an operation was due, even if every client was busy
+ * then, which avoids coordinated omission.
  */
 import { createHistogram } from 'node:perf_hooks'
 import { KeyValueClient } from '../../part7/src/client.ts'
@@ -10,34 +10,33 @@ import { HttpTransport, realClock } from '../../part7/src/operation/transport.ts
 export interface DayOrder {
   readonly servers: readonly string[]
   readonly clients: number
-  /** Operations a second; null for as many as possible. */
+  /** Operations per second, or null for as many as possible. */
   readonly rate: number | null
 }
 
-/** The results since the last report, whatever the order is, … */
+/** The reply to every message. It normally covers the time since the last report. */
 export interface DayReport {
   readonly perSecond: number
   readonly p50Ms: number
   readonly p99Ms: number
   readonly p999Ms: number
   readonly longestMs: number
-  /** Operations that no client knows to be done. */
+  /** Operations whose outcome was not done or unknown. */
   readonly failures: number
 }
 
-/** … except for this one, which reports the whole phase, and begins another. */
+/** Requests a report for the whole phase, and starts the next phase. */
 interface EndPhase {
   readonly endPhase: true
 }
 
 const KEYS = 10_000
 const VALUE = 'x'.repeat(100)
-/** How often the load checks which operations are due. */
+/** How often to check for operations that are due. */
 const TICK_MS = 2
-/** How long a client waits for an answer. */
 const TIMEOUT_MS = 10_000
 
-/** The results of a period. */
+/** Collects latencies and failures over one period. */
 class Span {
   private readonly histogram = createHistogram()
   private readonly beganAt = performance.now()

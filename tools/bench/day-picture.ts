@@ -1,4 +1,4 @@
-/** Draws quantities over time, one chart below the other, as an SVG. */
+/** Plots time series as stacked charts in an SVG. */
 import { whole } from './report.ts'
 
 export type Point = readonly [hours: number, value: number]
@@ -9,7 +9,7 @@ export interface Chart {
   readonly text: (value: number) => string
 }
 
-/** Hours to highlight. */
+/** A time range to highlight, in hours. */
 interface Span {
   readonly name: string
   readonly from: number

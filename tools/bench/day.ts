@@ -1,7 +1,7 @@
 /**
- * A day in short: clients use half of the servers' capacity, snapshots are taken, and in
- * the middle each server is replaced. Measures whether the servers' data grows, and how
- * long operations take before, during and after that.
+ * A soak test that stands in for a day of operation. Clients use half of the cluster's
+ * capacity, servers take snapshots, and a rolling restart happens halfway through.
+ * Measures resource growth, and latency before, during and after the restart.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
@@ -20,7 +20,7 @@ interface Options {
   readonly plot: string
 }
 
-/** The quantities that can grow in a server. */
+/** The resources that a server could leak. */
 const QUANTITIES = ['memory', 'heap', 'disk', 'open files'] as const
 type Quantity = (typeof QUANTITIES)[number]
 
@@ -29,7 +29,7 @@ interface Sample {
   readonly hours: number
   /** Since the previous sample. */
   readonly load: DayReport
-  /** By server; null for one that is down. In bytes, except the open files. */
+  /** One per server, or null if it is down. In bytes, except for open files. */
   readonly servers: readonly (Readonly<Record<Quantity, number>> | null)[]
 }
 
@@ -40,19 +40,17 @@ interface Phase {
 }
 
 const CLIENTS = 64
-/** How long to measure the greatest possible load. */
+/** How long to measure peak throughput for. */
 const FULL_MS = 10_000
-/** How often to look at the servers. */
 const LOOK_MS = 5_000
-/** The first share of a phase, which is ignored because the code is still cold. */
+/** The start of each phase is ignored while the JIT warms up. */
 const WARM_UP_SHARE = 0.2
 
 export const run = benchmark({
   help: `
-Three servers, and ${CLIENTS} clients, half of whose operations are puts. First they do as much as
-they can for ${FULL_MS / 1000} s. Then they do a share of that, and in the middle each server is told to
-end and is started again, one after the other. A sample every ${LOOK_MS / 1000} s shows how much each server
-holds.
+Runs three servers and ${CLIENTS} clients, with half puts and half gets. After measuring peak
+throughput for ${FULL_MS / 1000} s, it holds the load at a fraction of that and does a rolling restart
+halfway through. Each server's resource usage is sampled every ${LOOK_MS / 1000} s.
 
 Examples:
   npm run bench -- day
@@ -60,9 +58,9 @@ Examples:
   npm run bench -- day --share 0.8 --plot day.svg`,
   options: (command) =>
     command
-      .option('--minutes <n>', 'how long it takes', atLeastOne, 30)
-      .option('--share <x>', 'share of the greatest throughput', shareIn, 0.5)
-      .option('--plot <file>', 'where to draw it', 'timelines/bench-day.svg'),
+      .option('--minutes <n>', 'how long to run', atLeastOne, 30)
+      .option('--share <x>', 'load, as a fraction of the peak', shareIn, 0.5)
+      .option('--plot <file>', 'where to write the plot', 'timelines/bench-day.svg'),
   steps: ({ minutes }) => 60 * minutes + FULL_MS / 1000,
   async measure({ minutes, share, plot }: Options, onStep: OnStep) {
     const { part } = programOf(undefined)
@@ -80,14 +78,14 @@ Examples:
     }
   },
   describe({ part, full, rate, minutes, phases }, { plot }) {
-    // During the replacement, servers live too briefly for a slope.
+    // The rolling restart is too short to fit a trend to.
     const long = phases.filter(({ name }) => name !== 'during')
     return [
-      `${part}, three processes, ${minutes} min at ${whole(rate)} operations a second, of ` +
+      `${part}, three processes, ${minutes} min at ${whole(rate)} ops/s out of a peak of ` +
         `${whole(full)}; ${MACHINE}`,
       '',
       table([
-        ['the rolling restart', 'done/s', 'p50', 'p99', 'p99.9', 'longest', 'not done'],
+        ['rolling restart', 'done/s', 'p50', 'p99', 'p99.9', 'max', 'not done'],
         ...phases.map(({ name, load }) => [
           name,
           whole(load.perSecond),
@@ -97,7 +95,7 @@ Examples:
       ]),
       '',
       table([
-        ['slope an hour', ...long.flatMap(({ name }) => [name, 'mean'])],
+        ['growth per hour', ...long.flatMap(({ name }) => [name, 'mean'])],
         ...QUANTITIES.flatMap((quantity) =>
           idsOf(phases).map((id) => [
             `${quantity} of server ${id}`,
@@ -106,8 +104,8 @@ Examples:
         ),
       ]),
       '',
-      'A slope is that of the line through all samples of a phase but its first fifth.',
-      `Drawn in ${plot}`,
+      'Growth is a least-squares fit over each phase, excluding its first 20%.',
+      `Plot: ${plot}`,
     ].join('\n')
   },
 })
@@ -115,7 +113,7 @@ Examples:
 function shareIn(text: string): number {
   const share = Number(text)
   if (/^[\d.]+$/.test(text) && share > 0 && share <= 1) return share
-  throw new InvalidArgumentError('It must be a number above 0, and at most 1.')
+  throw new InvalidArgumentError('It must be greater than 0 and at most 1.')
 }
 
 async function startLoad(cluster: KvCluster, rate: number | null): Promise<Child> {
@@ -126,10 +124,10 @@ async function startLoad(cluster: KvCluster, rate: number | null): Promise<Child
 }
 
 async function findFull(cluster: KvCluster, onStep: OnStep): Promise<number> {
-  onStep('as much as can be done', FULL_MS / 1000)
+  onStep('measuring peak throughput', FULL_MS / 1000)
   const load = await startLoad(cluster, null)
   try {
-    // First the code must become warm.
+    // Let the JIT warm up first.
     await sleep(FULL_MS / 2)
     await load.ask({})
     await sleep(FULL_MS / 2)
@@ -139,7 +137,7 @@ async function findFull(cluster: KvCluster, onStep: OnStep): Promise<number> {
   }
 }
 
-/** Lets the clients work, replaces the servers in the middle, and takes samples. */
+/** Samples the cluster under load, with a rolling restart halfway through. */
 async function watch(
   cluster: KvCluster,
   load: Child,
@@ -158,15 +156,15 @@ async function watch(
   const workUntil = async (end: number) => {
     while (60 * hours() < end) {
       await sleep(LOOK_MS)
-      await look('at work')
+      await look('under load')
     }
   }
-  /** One after the other, as an operator does. */
+  /** One server at a time, as an operator would. */
   const renewAll = async () => {
     for (const [id, address] of cluster.addresses.entries()) {
       await cluster.kill(address, 'SIGTERM')
       await cluster.restart(address)
-      await look(`server ${id} is renewed`)
+      await look(`restarted server ${id}`)
     }
   }
   const phase = async (name: Phase['name'], work: Promise<void>): Promise<Phase> => {
@@ -213,7 +211,7 @@ function slopeOf(quantity: Quantity, id: number, samples: readonly Sample[]): st
   return [`${slope > 0 ? '+' : ''}${amount(quantity, slope)}`, amount(quantity, mean)]
 }
 
-/** By least squares. */
+/** A least-squares fit. */
 function lineThrough(points: readonly Point[]): { slope: number; mean: number } {
   const sum = (of: (point: Point) => number) =>
     points.reduce((before, point) => before + of(point), 0)
@@ -232,14 +230,14 @@ function draw(part: string, phases: readonly Phase[]): string {
   const all = phases.flatMap(({ samples }) => samples)
   const renewed = phases.find(({ name }) => name === 'during')?.samples ?? []
   const span = {
-    name: 'the rolling restart',
+    name: 'rolling restart',
     from: renewed[0]?.hours ?? 0,
     to: renewed.at(-1)?.hours ?? 0,
   }
-  const title = `${part}: what grows, and how long operations take`
+  const title = `${part}: resource usage and latency`
   return picture(title, all.at(-1)?.hours ?? 1, span, [
     {
-      title: 'how long operations take, at most',
+      title: 'tail latency',
       lines: {
         p99: all.map(({ hours, load }) => [hours, load.p99Ms]),
         'p99.9': all.map(({ hours, load }) => [hours, load.p999Ms]),

@@ -1,6 +1,6 @@
 /**
- * Measures how long clients are without service when the leader is killed, in the last
- * part and in a real etcd with the same timeouts, in the same run.
+ * Measures failover time after the leader is killed, for the last part and for a real
+ * etcd with the same timeouts.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { programOf } from '../src/processes/program.ts'
@@ -17,13 +17,13 @@ interface Options {
 }
 
 /**
- * In ms. etcd requires five heartbeats in an election timeout, and draws how many it
- * waits for: from that number to one less than its double.
+ * etcd requires an election timeout of at least five heartbeats. It then waits a random
+ * number of ticks, from that count up to one less than twice as many.
  */
 const HEARTBEAT_MS = 50
 const ELECTION_MS = 250
 const LONGEST_MS = 2 * ELECTION_MS - HEARTBEAT_MS
-/** The first one counts whole, though only a part of it is left: so etcd waits this. */
+/** The first tick is already partly over, so etcd's real minimum is one tick less. */
 const SHORTEST_MS = ELECTION_MS - HEARTBEAT_MS
 const RANGES = [ELECTION_MS, SHORTEST_MS].map((shortest) => `${shortest}-${LONGEST_MS}`)
 const ETCD_ARGS = [
@@ -33,12 +33,13 @@ const ETCD_ARGS = [
 
 export const run = benchmark({
   help: `
-Three servers each, heartbeats every ${HEARTBEAT_MS} ms, an election timeout of ${ELECTION_MS} ms. etcd draws
-five to nine heartbeats then, and of the first only a part is left: it waits ${SHORTEST_MS} to ${LONGEST_MS} ms.
-So the part is measured with what etcd is told, and with what etcd waits. Clients put all
-the time at every server. The leader is killed (kill -9), and the time is taken until a put
-is done that began after that. Then it is started again, and has caught up before the next
-kill. The clusters take turns. etcd is measured where it is installed (apt-get install
+Each cluster has three servers, a ${HEARTBEAT_MS} ms heartbeat and a ${ELECTION_MS} ms election timeout. With
+those settings etcd waits five to nine ticks, the first of them partial, or ${SHORTEST_MS} to ${LONGEST_MS}
+ms. The part is therefore measured with both etcd's nominal range and its effective one.
+
+Clients send puts to every server. Downtime runs from kill -9 of the leader until a put
+that started after the kill succeeds. The server restarts and catches up before the next
+kill, and the clusters take turns. etcd is included if it is installed (apt-get install
 etcd-server).
 
 Examples:
@@ -46,8 +47,8 @@ Examples:
   npm run bench -- downtime --kills 5 --no-etcd`,
   options: (command) =>
     command
-      .option('--kills <n>', 'of each cluster', atLeastOne, 50)
-      .option('--no-etcd', 'measure the part alone'),
+      .option('--kills <n>', 'leader kills per cluster', atLeastOne, 50)
+      .option('--no-etcd', 'skip etcd'),
   steps: ({ kills, etcd }) => kills * (RANGES.length + (etcd && etcdVersion() ? 1 : 0)),
   async measure({ kills, etcd }: Options, onStep: OnStep) {
     const clusters: KvCluster[] = []
@@ -90,20 +91,20 @@ Examples:
       }
     }
     return [
-      `${kills} times the leader was killed, of three processes; ${MACHINE}` +
+      `${kills} leader kills, three processes; ${MACHINE}` +
         `${etcd ? `; ${besideText()}` : ''}`,
       '',
-      table([['not served for', 'median', 'p90', 'worst'], ...rows]),
+      table([['downtime', 'median', 'p90', 'worst'], ...rows]),
     ].join('\n')
   },
 })
 
-/** @returns how long clients were without service, in ms. */
+/** @returns the downtime that clients saw, in ms. */
 async function killUnderLoad(cluster: KvCluster, leader: string): Promise<number> {
   const probes = new Probes(cluster)
   try {
     await probes.firstDone(performance.now())
-    // At any moment between two heartbeats.
+    // Kill at a random point between heartbeats.
     await sleep(Math.random() * 2 * HEARTBEAT_MS)
     const killedAt = performance.now()
     await cluster.kill(leader)

@@ -1,6 +1,6 @@
 /**
- * The other end of a round trip on a loopback socket, in a separate process. A message
- * is its length in bytes (4 of them), and that many bytes; the answer is short.
+ * A child process for measuring loopback round trips. It reads messages with a 4-byte
+ * length prefix and sends a short reply to each.
  */
 import { createServer } from 'node:net'
 
@@ -10,7 +10,7 @@ const server = createServer((socket) => {
   socket.setNoDelay()
   let toCome = 0
   socket.on('data', (bytes) => {
-    // The sender waits for the answer, so no message starts in the middle of a chunk.
+    // The sender waits for each reply, so a message never starts mid-chunk.
     toCome =
       toCome === 0 ? bytes.readUInt32BE() + 4 - bytes.length : toCome - bytes.length
     if (toCome === 0) socket.write(ANSWER)

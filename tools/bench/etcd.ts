@@ -1,4 +1,4 @@
-/** Starts three servers of the installed etcd, and uses their JSON gateway. */
+/** Starts a three-member cluster of the installed etcd and talks to its JSON gateway. */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,23 +10,23 @@ import { bytesIn, http, type KvCluster } from './clusters.ts'
 
 const LOOKS = { everyMs: 50, forMs: 30_000 }
 
-/** Its version; null if it is not installed. */
+/** Null if etcd isn't installed. */
 export function etcdVersion(): string | null {
   const { stdout } = spawnSync('etcd', ['--version'], { encoding: 'utf8' })
   return /etcd Version: (\S+)/.exec(stdout ?? '')?.[1] ?? null
 }
 
-/** The remark on etcd in a table. */
+/** Says which etcd was measured, for a table's heading. */
 export function besideText(): string {
   const version = etcdVersion()
   return version
     ? `etcd ${version}`
-    : 'etcd is not installed here (apt-get install etcd-server): it was left out'
+    : 'etcd was skipped because it is not installed (apt-get install etcd-server)'
 }
 
 /**
- * @param args of each server, in addition to the addresses.
- * @param logFiles where each server's log is appended. By default it is discarded.
+ * @param args extra arguments for every member.
+ * @param logFiles where each member's log is appended. By default it is discarded.
  */
 export async function startEtcd(
   args: readonly string[] = [],
@@ -85,14 +85,14 @@ function leaderOf(addresses: readonly string[]): Promise<string> {
 }
 
 async function converged(addresses: readonly string[]): Promise<void> {
-  await eventually('the servers of etcd did not converge', LOOKS, async () => {
+  await eventually('the etcd members did not converge', LOOKS, async () => {
     const all = await Promise.all(addresses.map(statusOf))
     const states = new Set(all.map(({ leader, applied }) => `${leader} ${applied}`))
     return (all[0]?.leader !== undefined && states.size === 1) || null
   })
 }
 
-/** The fields that are used here. */
+/** The fields that we use. */
 interface Status {
   readonly leader?: string
   readonly raftTerm?: string
@@ -100,7 +100,7 @@ interface Status {
   readonly header?: { readonly member_id: string }
 }
 
-/** If the server does not answer, all fields are undefined. */
+/** Every field is undefined if the member doesn't respond. */
 export async function statusOf(address: string) {
   const url = `http://${address}/v3/maintenance/status`
   const signal = AbortSignal.timeout(LOOKS.forMs)
@@ -111,7 +111,7 @@ export async function statusOf(address: string) {
   return { leader, applied, term, id: header?.member_id }
 }
 
-/** Keys and values are in base64. */
+/** The gateway expects keys and values in base64. */
 function json(value: Readonly<Record<string, string>>): string {
   return JSON.stringify(value, (_, part) =>
     typeof part === 'string' ? Buffer.from(part).toString('base64') : part,

@@ -1,4 +1,4 @@
-/** The speed of the search through every order, beside its simple version. */
+/** Measures the model checker's speed with and without memoization. */
 import { Search } from '../src/every/search.ts'
 import { taskFor } from '../src/explore/every.ts'
 import { loadPart } from '../src/explore/load.ts'
@@ -10,9 +10,9 @@ const PARTS = ['part1', 'part2', 'part3']
 const LIMIT_S = 5
 
 const HELP = `
-Each part is searched with its default bounds, on one core, for at most ${LIMIT_S} s. The
-simple search runs the part's code and asks the rules at every step; the real one remembers
-what an event does to a server in each of its states.`
+Model checks each part with its default bounds, on one core, for at most ${LIMIT_S} s.
+The baseline runs the part's code and checks the invariants at every step. The real
+model checker memoizes the effect of each event on each server state.`
 
 interface Row {
   readonly part: string
@@ -28,7 +28,7 @@ export const run = benchmark({
   measure: (_options, onStep) => measure(onStep),
   describe: (rows) =>
     table([
-      [MACHINE, 'states', 'states/s', 'simple search'],
+      [MACHINE, 'states', 'states/s', 'not memoized'],
       ...rows.map(({ part, states, perSecond, simplePerSecond }) => [
         part,
         ...[states, perSecond, simplePerSecond].map(whole),
@@ -42,7 +42,7 @@ async function measure(onStep: OnStep): Promise<Row[]> {
     const part = await loadPart(await compilePart(name))
     const { servers, bounds, limitMs } = taskFor(part, name, { limit: LIMIT_S })
     const time = (isThrifty: boolean) => {
-      onStep(isThrifty ? name : `${name}, simple`)
+      onStep(isThrifty ? name : `${name}, not memoized`)
       const beganAt = performance.now()
       const tookMs = () => performance.now() - beganAt
       const search = new Search(part, servers, isThrifty)

@@ -1,4 +1,6 @@
-/** Measures the machine's limit: the least time that a round of Raft can take on it. */
+/**
+ * Measures the latency floor: the least time a Raft round could take on this machine.
+ */
 import { once } from 'node:events'
 import { closeSync, fdatasyncSync, openSync, rmSync, writeSync } from 'node:fs'
 import { type AddressInfo, connect, type Socket } from 'node:net'
@@ -7,13 +9,13 @@ import { join } from 'node:path'
 import { startChild } from './children.ts'
 import { median } from './statistics.ts'
 
-/** In bytes: the amount that a round writes on each server, and sends to each. */
+/** The bytes that one round writes on each server and sends to each follower. */
 export interface RoundSize {
   readonly written: number
   readonly sent: number
 }
 
-/** Medians. */
+/** All values are medians. */
 export interface Floor {
   readonly syncMs: number
   readonly roundTripMs: number
@@ -23,7 +25,7 @@ export interface Floor {
 
 export type FloorGauge = Awaited<ReturnType<typeof openGauge>>
 
-/** Measures the disk of the temporary files, and a socket to a separate process. */
+/** Measures fsync in the temp directory, and round trips to a child process. */
 export async function openGauge() {
   const echo = await startChild('echo.ts')
   const { port, address } = echo.hello as AddressInfo

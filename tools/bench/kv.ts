@@ -1,6 +1,6 @@
 /**
- * Compares how fast parts are for clients over HTTP, with three processes each and real
- * files, and with a real etcd that does the same work in the same run.
+ * Compares the parts' throughput and latency over HTTP, with three processes each and
+ * real files. A real etcd runs the same workload as a baseline.
  */
 import { UsageError } from '../src/cli/exit.ts'
 import { programOf } from '../src/processes/program.ts'
@@ -29,7 +29,7 @@ interface Kind {
   readonly connections: number
 }
 
-/** The rounds of all clusters are in the same order. */
+/** Reports are in round order, so they can be compared across clusters. */
 type Measured = Kind & { readonly reports: LoadReport[] }
 
 /** A leader's log length, heap and disk usage around a workload. */
@@ -54,21 +54,20 @@ export interface KvResults extends LogGrowth {
 const CONNECTIONS: readonly number[] = [1, 16, 64, 256]
 const MOST_CONNECTIONS = 256
 /**
- * Before the first round. In its first ten seconds under load a server becomes much
- * faster, because Node compiles functions that are called often.
+ * Runs before the first round. A server speeds up a lot during its first ten seconds
+ * under load, as the JIT compiles hot functions.
  */
 const WARM_UP = { connections: 64, seconds: 15 }
 
 export const run = benchmark({
   help: `
-The clients are a process of their own, and ask the leader. Rounds of the clusters
-alternate, and from part 5 on puts have sessions. All figures are medians over the rounds;
-the ratios, too, each of which is taken within a round.
-etcd is measured where it is installed (apt-get install etcd-server), through its JSON
-gateway.
+Clients run in a separate process and send to the leader. From part 5 on, puts use
+sessions. The clusters take turns, and every result is a median over the rounds,
+including the ratios, which are computed per round. etcd is measured through its JSON
+gateway if it is installed (apt-get install etcd-server).
 
-Three servers of one part can be 5 to 9 % faster than three others of the same, as long as
-they run. To tell smaller differences, start them several times.
+Two clusters of the same part can differ by 5 to 9% for as long as they run. To resolve
+smaller differences, use --starts.
 
 Examples:
   npm run bench -- kv
@@ -78,21 +77,21 @@ Examples:
   npm run bench -- kv --puts 1000000`,
   options: (command) =>
     command
-      .option('--parts <part...>', 'beside each other', ['part4', 'part5'])
-      .option('--starts <n>', 'how often to restart all servers', atLeastOne, 1)
+      .option('--parts <part...>', 'parts to compare', ['part4', 'part5'])
+      .option('--starts <n>', 'how many times to start fresh clusters', atLeastOne, 1)
+      .option('--rounds <n>', 'rounds per workload and start', atLeastOne, 5)
+      .option('--seconds <n>', 'duration of a round', atLeastOne, 2)
       .option(
-        '--rounds <n>',
-        'how often to measure each, from each start',
-        atLeastOne,
-        5,
+        '--connections <n...>',
+        'concurrent connections',
+        numbers(CONNECTIONS),
+        CONNECTIONS,
       )
-      .option('--seconds <n>', 'how long a round takes', atLeastOne, 2)
-      .option('--connections <n...>', 'at a time', numbers(CONNECTIONS), CONNECTIONS)
-      .option('--length <n>', 'characters of a value', atLeastOne, 100)
-      .option('--no-etcd', 'measure the parts alone')
+      .option('--length <n>', 'value length in characters', atLeastOne, 100)
+      .option('--no-etcd', 'skip etcd')
       .option(
         '--puts <n>',
-        'instead: the room that this number of puts takes',
+        'measure log growth over this many puts instead',
         atLeastOne,
       ),
   steps({ puts, parts, starts, rounds, connections }) {
@@ -115,7 +114,7 @@ Examples:
     'rows' in results ? describe(results.rows, options) : growthText(results),
 })
 
-/** Starts all clusters, measures them, adds that to `measured`, and stops them. */
+/** Starts all clusters, appends their results to `measured`, and stops them. */
 async function measureOnce(
   parts: readonly string[],
   options: Options,
@@ -183,7 +182,7 @@ function find<Found extends Kind>(all: readonly Found[], kind: Kind): Found | un
 
 type Row = ReturnType<typeof rowOf>
 
-/** With medians over the rounds, and the throughput of each round. */
+/** Takes medians over the rounds, and keeps each round's throughput. */
 function rowOf({ reports, ...kind }: Measured) {
   const { perSecond, p50Ms, p99Ms } = medians(
     reports.map(({ statuses, ...figures }) => figures),
@@ -198,7 +197,7 @@ function loadOf({ seconds, length }: Pick<Options, 'seconds' | 'length'>): KvLoa
   return { operation: 'put', connections, seconds, length, inSessions: true }
 }
 
-/** Until all keys exist, so that gets find something. */
+/** Runs until every key exists, so that gets don't miss. */
 async function warmUp(cluster: KvCluster, { length }: Options): Promise<void> {
   for (let { seconds } = WARM_UP; ; seconds *= 2) {
     const { statuses } = await measure(cluster, loadOf({ seconds, length }))
@@ -209,10 +208,10 @@ async function warmUp(cluster: KvCluster, { length }: Options): Promise<void> {
 function describe(rows: readonly Row[], { etcd }: Options): string {
   const names = [...new Set(rows.map(({ cluster }) => cluster))]
   const parts = names.filter((name) => name !== 'etcd')
-  // A ratio to the first part, and to etcd, if there is another row.
+  // Show ratios to the first part and to etcd, when there is something to compare.
   const bases = [...(parts.length > 1 ? parts.slice(0, 1) : []), 'etcd']
   const shown = bases.filter((name) => names.includes(name))
-  const columns = ['connections', 'a second', 'p50', 'p99', 'failures']
+  const columns = ['connections', 'ops/s', 'p50', 'p99', 'failures']
   const lines = rows.map((row) => [
     `${row.operation}, ${row.cluster}`,
     `${row.connections}`,
@@ -230,8 +229,8 @@ function describe(rows: readonly Row[], { etcd }: Options): string {
 }
 
 /**
- * The ratio to another row under the same load: the median over the rounds, since the
- * machine changes its speed between them. Empty for the row itself, and for etcd.
+ * The median of the per-round ratios to another row, since the machine's speed drifts
+ * between rounds. Empty for the baseline itself and for etcd.
  */
 function ratio(row: Row, other: Row | undefined): string {
   if (!other || other === row || row.cluster === 'etcd') return ''
@@ -239,10 +238,10 @@ function ratio(row: Row, other: Row | undefined): string {
   return median(ratios).toFixed(other.cluster === 'etcd' ? 2 : 3)
 }
 
-/** How much these puts add to the leader's memory and to its file. */
+/** Measures how much the puts add to the leader's heap and log file. */
 async function grow(part: string, puts: number, options: Options, onStep: OnStep) {
   if (!keepsWholeLog(part)) {
-    throw new UsageError(`${part} drops the entries in its snapshots`)
+    throw new UsageError(`${part} compacts its log; use --puts with an earlier part`)
   }
   const cluster = await startPart(part)
   try {
@@ -286,11 +285,11 @@ async function memoryOf(cluster: KvCluster) {
   }
 }
 
-/** Only the log grows: there are no more keys than before. */
+/** The set of keys is fixed, so all growth comes from the log. */
 function growthText({ cluster, before, after }: Growth): string {
   const entries = after.entries - before.entries
   const grown = (bytes: number) =>
-    `${mebibytes(bytes)} (${whole(bytes / entries)} bytes an entry)`
+    `${mebibytes(bytes)} (${whole(bytes / entries)} bytes per entry)`
   return (
     `With ${whole(entries)} more entries over the same ${whole(KEYS)} keys, the heap of ` +
     `${cluster}’s leader grew by ${grown(after.heapBytes - before.heapBytes)}, its file by ` +

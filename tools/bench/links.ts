@@ -1,7 +1,7 @@
 /**
- * Tests part 3 where bytes and work cost time: a follower behind a slow link, a link
- * that falls silent, a turn with very many commands beside a busy core. Three processes,
- * real sockets and files, the default timing.
+ * Measures part 3 when bandwidth or CPU is scarce: a follower behind a slow link, a
+ * black-holed link, and a burst of commands while another core is busy. Uses three
+ * processes, real sockets and files, and the default timeouts.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
@@ -25,37 +25,36 @@ interface Options {
   readonly flood: number
 }
 
-/** The size of the commands that the follower lacks, in characters. */
+/** The total length of the commands that the follower misses. */
 const LACKED = 6_000_000
-/** The bytes that an entry adds to its command in a message: tags, lengths, the term. */
+/** The bytes that an entry adds to its command on the wire: tags, lengths and term. */
 const ENTRY_OVERHEAD = 6
-/** By then all have reconnected, whatever the back-off. */
+/** Long enough for every peer to reconnect, whatever its backoff. */
 const RECONNECTED_MS = 500
-/** Anything that has not happened by then will not. */
 const GIVE_UP_MS = 60_000
 const LOOK_INTERVAL_MS = 5
 
 export const run = benchmark({
   help: `
-One of three servers is away while 6 MB of commands are committed, and returns behind a
-link that lets through so many bytes a second, each way. Meanwhile 200 commands of 100
-characters a second are submitted, as before. The ideal is what the bytes that it lacks,
-with those of these commands, take at that rate.
+One of three servers is down while 6 MB of commands commit, then rejoins over a link with
+limited bandwidth in each direction. A background load of 200 commands per second, 100
+characters each, runs throughout. The ideal time is how long the link needs to carry the
+backlog plus that load.
 
 Examples:
-  npm run bench -- links                                     all of it, in three minutes
-  npm run bench -- links --rates 0.5 --lengths 1000000       one follower
-  npm run --silent bench -- links --json > links.json        for a program to read`,
+  npm run bench -- links                                     everything (three minutes)
+  npm run bench -- links --rates 0.5 --lengths 1000000       a single case
+  npm run --silent bench -- links --json > links.json        machine-readable output`,
   options: (command) =>
     command
-      .option('--rates <list>', 'MB a second, of the links', positive, [0.5, 2, 8, 40])
+      .option('--rates <list>', 'link bandwidths in MB/s', positive, [0.5, 2, 8, 40])
       .option(
         '--lengths <list>',
-        'of a command that it lacks',
+        'lengths of the missed commands',
         positive,
         [200, 200_000, 1_000_000],
       )
-      .option('--flood <n>', 'commands of one turn', atLeastOne, 200_000),
+      .option('--flood <n>', 'commands to submit in one burst', atLeastOne, 200_000),
   steps: ({ rates, lengths }) => rates.length * lengths.length + 2,
   async measure({ rates, lengths, flood }: Options, onStep: OnStep) {
     const catchUps: Awaited<ReturnType<typeof measureCatchUp>>[] = []
@@ -65,9 +64,9 @@ Examples:
         catchUps.push(await measureCatchUp(rate * 1e6, length))
       }
     }
-    onStep('a link that is silent')
+    onStep('a black-holed link')
     const silenceMs = await measureSilence()
-    onStep(`${whole(flood)} commands in one turn`)
+    onStep(`a burst of ${whole(flood)} commands`)
     return { ...machine, catchUps, silenceMs, flood: await measureFlood(flood) }
   },
   describe({ catchUps, silenceMs, flood }) {
@@ -76,12 +75,12 @@ Examples:
       whole(row.commandLength),
     ]
     return [
-      `Part 3, three processes, ${MACHINE}, the default timing`,
+      `Part 3, three processes, ${MACHINE}, default timeouts`,
       '',
       'A follower catches up:',
       '',
       table([
-        ['link', 'commands of', 'lacked', 'ideal', 'took', 'sent', 'depositions'],
+        ['link', 'command size', 'backlog', 'ideal', 'took', 'sent', 'term changes'],
         ...catchUps.map((row) => [
           ...cells(row),
           megabytes(row.lackedBytes, 2),
@@ -93,15 +92,15 @@ Examples:
       ]),
       '',
       loadTable(
-        ['link', 'commands of'],
+        ['link', 'command size'],
         catchUps.map((row) => [cells(row), row] as const),
       ),
       '',
-      `A follower whose connections fall silent, while new ones do not, has all again after ` +
+      'A follower whose existing connections are black-holed catches up in ' +
         `${msOrNever(silenceMs)}.`,
-      `${whole(flood.commands)} commands of one turn, beside a process that keeps one core ` +
+      `A burst of ${whole(flood.commands)} commands, with one core kept ` +
         `busy: committed after ${msOrNever(flood.tookMs)}, applied by all after ` +
-        `${msOrNever(flood.allMs)}, ${flood.depositions} depositions.`,
+        `${msOrNever(flood.allMs)}, ${flood.depositions} term changes.`,
     ].join('\n')
   },
 })
@@ -110,20 +109,22 @@ function positive(list: string): number[] {
   const values = list.split(',').map(Number)
   if (values.every((value) => value > 0 && value < Number.POSITIVE_INFINITY))
     return values
-  throw new InvalidArgumentError('It must be numbers above 0, with commas between them.')
+  throw new InvalidArgumentError(
+    'It must be a comma-separated list of positive numbers.',
+  )
 }
 
 async function measureCatchUp(bytesPerSecond: number, commandLength: number) {
   const trial = await startTrial(commandLength)
   const passage = await measurePassage(trial, bytesPerSecond).finally(trial.close)
   const lacked = trial.lacked * (commandLength + ENTRY_OVERHEAD)
-  // Includes commands submitted until it had caught up; a lower limit.
+  // A lower bound that includes the commands submitted during the catch-up.
   const lackedBytes = lacked + passage.taken * (COMMAND_LENGTH + ENTRY_OVERHEAD)
   const idealMs = (lackedBytes / bytesPerSecond) * 1000
   return { ...passage, commandLength, lackedBytes, idealMs }
 }
 
-/** How long a follower takes to recover from silent connections; null: for ever. */
+/** Times recovery from black-holed connections. Null if the follower never recovers. */
 async function measureSilence(): Promise<number | null> {
   const trial = await startTrial(0)
   try {
@@ -137,7 +138,7 @@ async function measureSilence(): Promise<number | null> {
   }
 }
 
-/** Many commands in one turn, beside a busy core: the time until they are applied. */
+/** Times a burst of commands in one event loop turn, while another core is busy. */
 async function measureFlood(commands: number) {
   const cluster = await ProcessCluster.start(3)
   const flood = async () => {
@@ -160,7 +161,7 @@ async function termOf(cluster: ProcessCluster): Promise<number> {
   return Math.max(...(await Promise.all(asked)).map((report) => report?.term ?? 0))
 }
 
-/** Three servers with the default timing; the leader is not the far one. */
+/** Starts three servers with default timeouts, with a leader other than the far one. */
 async function startTrial(commandLength: number) {
   const links = new Links()
   const cluster = await ProcessCluster.start(3, { route: links.way })
@@ -169,13 +170,13 @@ async function startTrial(commandLength: number) {
     await cluster.restart(FAR)
   }
   const leader = cluster.server(await cluster.leader())
-  /** The number of commands that the far server lacks. */
+  /** How many commands the far server misses. */
   const lacked = Math.ceil(LACKED / commandLength)
   const submit = async (commands: readonly string[]) => {
     const index = await leader.ask('submit', commands)
     if (index === null) throw new ProcessError('the leader was deposed')
   }
-  /** Whether the follower gets everything that was committed before this call. */
+  /** Waits for the follower to catch up. @returns false if it doesn't in time. */
   const caughtUp = async () => {
     const deadline = performance.now() + GIVE_UP_MS
     while (performance.now() < deadline) {
@@ -195,7 +196,7 @@ async function startTrial(commandLength: number) {
     term: () => termOf(cluster),
     commit: async () =>
       (await leader.ask('submit', ['y'.repeat(COMMAND_LENGTH)])) !== null,
-    /** Kills the follower, and commits commands without it. */
+    /** Kills the follower and commits commands while it is down. */
     async miss() {
       await cluster.kill(FAR)
       const command = 'x'.repeat(commandLength)

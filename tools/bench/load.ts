@@ -1,47 +1,47 @@
-/** A separate process that sends HTTP requests to one address, on open connections. */
+/** A child process that generates HTTP load over persistent connections. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Connection, statusOf } from './connection.ts'
 import { type Latencies, latencies } from './statistics.ts'
 
 export interface LoadOrder {
   readonly address: string
-  /** Whole requests, sent one after the other, and again from the first. */
+  /** Raw requests, sent in rotation. */
   readonly requests: readonly string[]
   /**
-   * A whole request with which each connection begins a session. Its later requests are
-   * numbered then.
+   * A raw request that each connection sends to open a session. Its later requests then
+   * carry sequence numbers.
    */
   readonly session: string | null
   readonly connections: number
   readonly durationMs: number
   /**
-   * The number of requests a second, even if earlier ones were not answered; null for
-   * one at a time on each connection.
+   * Requests per second for an open loop, which doesn't wait for responses. Null for a
+   * closed loop with one request in flight per connection.
    */
   readonly rate: number | null
 }
 
-/** Includes the latencies of the answers with status 200. */
+/** Latencies cover successful (200) responses only. */
 export interface LoadReport extends Latencies {
-  /** Answers with status 200. */
+  /** Successful responses. */
   readonly perSecond: number
-  /** All requests that were sent. */
+  /** All requests sent. */
   readonly askedPerSecond: number
-  /** Answers with another status than 200. */
+  /** Responses with a status other than 200. */
   readonly failures: number
-  /** The number of answers by status. */
+  /** Response counts by status code. */
   readonly statuses: Readonly<Record<number, number>>
 }
 
-/** How often the load checks which requests are due. */
+/** How often to check for requests that are due. */
 const TICK_MS = 2
-/** In all connections: more requests would only wait in the system's buffers. */
+/** Across all connections. Any more would only queue in the kernel's buffers. */
 const MOST_ON_THEIR_WAY = 20_000
 
-/** Sends requests within a session, in parts that have them. */
+/** Opens a connection, and a session if the part has them. */
 async function clientOf({ address, session, requests }: LoadOrder) {
   const connection = await Connection.open(address)
-  // One request before the measurement: a new connection is work for a server, too.
+  // Send one request up front, so that connection setup isn't measured.
   const answer = await connection.ask(session ?? (requests[0] as string))
   const client = session && /"client":(\d+)/.exec(answer ?? '')?.[1]
   let serial = 0

@@ -1,4 +1,4 @@
-/** Measures how long a user waits after a change to a part, compared with a goal. */
+/** Measures how long a user waits for feedback after editing a part, against targets. */
 import { utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -10,12 +10,12 @@ import { median } from './statistics.ts'
 
 const TIMES = 5
 const DOTEST = join(ROOT, 'dotest.sh')
-/** Keeps browsers from opening by themselves. */
+/** Stops the commands from opening a browser. */
 const QUIET = { cwd: ROOT, env: { CI: '1', NO_COLOR: '1' } }
 
 const TESTS = { part1: 'comes back', part7: 'grows from one server' }
 
-/** The rows of a table: the action, its time in seconds, and the goal. */
+/** @returns a table of actions, with the measured and target time for each. */
 export async function measureLoop(): Promise<string> {
   const rows = [
     ['`npm test`', await secondsOf('npm', 'test'), 180],
@@ -24,20 +24,20 @@ export async function measureLoop(): Promise<string> {
       await medianOf(() => secondsOf(DOTEST, 'part1', TESTS.part1)),
       1.2,
     ],
-    ['from saving part 1 to the new picture', await measureSave('part1'), 0.5],
-    ['from saving part 7 to the new picture', await measureSave('part7'), 1],
+    ['from saving part 1 to the new timeline', await measureSave('part1'), 0.5],
+    ['from saving part 7 to the new timeline', await measureSave('part7'), 1],
   ] as const
   const cells = rows.map(([what, seconds, mark]) => {
     return [what, `${seconds.toFixed(2)} s`, `${mark} s`]
   })
-  return table([['', 'takes', 'mark'], ...cells])
+  return table([['', 'time', 'target'], ...cells])
 }
 
 async function secondsOf(program: string, ...args: string[]): Promise<number> {
   return (await execa(program, args, QUIET)).durationMs / 1_000
 }
 
-/** The file is saved unchanged: only its time differs. */
+/** Touches the file without changing its contents. */
 async function measureSave(part: keyof typeof TESTS): Promise<number> {
   const command = execa(DOTEST, [part, TESTS[part], '--watch'], {
     ...QUIET,
@@ -56,7 +56,7 @@ async function measureSave(part: keyof typeof TESTS): Promise<number> {
 }
 
 async function saveAndLook(page: Page, file: string): Promise<number> {
-  // A user looks at the picture before saving; the next run waits for that long.
+  // Pause as a user would, which gives the next run time to get ready.
   await page.waitForTimeout(500)
   const loaded = page.waitForEvent('load')
   const now = new Date()
@@ -72,7 +72,7 @@ async function addressIn(output: AsyncIterable<Buffer>): Promise<string> {
     const address = /^live +(http:.*)$/m.exec(text)?.[1]
     if (address !== undefined) return address
   }
-  throw new Error(`dotest.sh --watch has ended:\n${text}`)
+  throw new Error(`dotest.sh --watch exited early:\n${text}`)
 }
 
 async function medianOf(measure: () => Promise<number>): Promise<number> {

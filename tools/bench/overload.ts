@@ -1,6 +1,6 @@
 /**
- * Measures the last part with more requests than it can handle, and with many
- * connections to its leader that ask for little.
+ * Measures the last part under more load than it can handle, and with many idle or
+ * misbehaving connections to its leader.
  */
 import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -33,37 +33,42 @@ interface Situation {
   readonly crowd?: Omit<CrowdOrder, 'address'>
 }
 
-/** The numbers of connections to try, to find the greatest throughput. */
+/** The connection counts to try when looking for peak throughput. */
 const CONNECTIONS = [16, 32, 64, 128, 256, 512]
-/** The length of a value, in characters. */
+/** In characters. */
 const LENGTH = 100
-/** The number of requests, as a multiple of the greatest throughput. */
+/** The offered load, as a multiple of peak throughput. */
 const OVERLOAD = 3
-/** The number of clients that may read the log at the same time. */
+/** The most clients that may stream the log at once. */
 const SLOW_READERS = 32
 const HALF_REQUESTS = 1_000
 const LISTERS = 4
-/** The number of requests sent at once, without waiting for answers. */
+/** How many requests to pipeline on one connection. */
 const LISTS = 25
 const METRICS = 200
-/** The most connections that are not idle: half requests, and clients that put. */
+/** An upper bound on non-idle connections: partial requests and writers. */
 const OTHER_CONNECTIONS = 2_000
-/** The most files that a server has open in addition to its clients. */
+/** An upper bound on a server's open files other than client connections. */
 const OTHER_FILES = 100
-/** How often to look at the leader. */
+/** How often to sample the leader's metrics. */
 const LOOK_MS = 500
-/** By then the remaining work is done, and closed connections are forgotten. */
+/** Time for leftover work to drain and closed connections to be cleaned up. */
 const SETTLE_MS = 1_000
 
 export const run = benchmark({
   help: `
-Three servers. The benchmark first finds the number of connections with which they do the most
-puts a second: ${CONNECTIONS.join(', ')}. Then, in turns: that load alone; ${OVERLOAD} times as many
-connections; ${OVERLOAD} times as many puts a second, whether or not earlier ones were answered; and
-that load again, while others hold connections to the leader. These are idle; or ${SLOW_READERS} that
-have asked for GET /log and never read; or ${HALF_REQUESTS} that send half of a request, and reconnect
-when they are closed. Finally, with many keys: beside a client that lists them all, that asks
-${METRICS} times at once for GET /metrics, or that asks ${LISTERS * LISTS} times for all keys and reads nothing.
+Starts three servers and finds which of ${CONNECTIONS.join(', ')} connections gives the
+highest put throughput. It then alternates between these scenarios:
+
+  - that peak load alone
+  - ${OVERLOAD} times as many connections
+  - ${OVERLOAD} times as many puts per second, sent without waiting for responses
+  - the peak load plus idle connections to the leader
+  - plus ${SLOW_READERS} clients that request GET /log and never read it
+  - plus ${HALF_REQUESTS} clients that send half a request and reconnect when dropped
+  - plus a client that lists a large number of keys every second
+  - plus a client that pipelines ${METRICS} GET /metrics requests every second
+  - plus ${LISTERS * LISTS} requests to list all keys, whose responses are never read
 
 Examples:
   npm run bench -- overload
@@ -71,13 +76,13 @@ Examples:
   npm run bench -- overload --election-timeout 150-300`,
   options: (command) =>
     command
-      .option('--rounds <n>', 'how often to measure each', atLeastOne, 5)
-      .option('--seconds <n>', 'how long a round takes', atLeastOne, 5)
-      .option('--idle <n>', 'connections that are idle', atLeastOne, 10_000)
-      .option('--keys <n>', 'how many keys to list', atLeastOne, 300_000)
+      .option('--rounds <n>', 'rounds per scenario', atLeastOne, 5)
+      .option('--seconds <n>', 'duration of a round', atLeastOne, 5)
+      .option('--idle <n>', 'number of idle connections', atLeastOne, 10_000)
+      .option('--keys <n>', 'number of keys to list', atLeastOne, 300_000)
       .option(
         '--election-timeout <min-max>',
-        'of the servers, in ms',
+        "the servers' election timeout in ms",
         range,
         ELECTION_TIMEOUT,
       ),
@@ -93,7 +98,7 @@ Examples:
     try {
       const best = await findBest(cluster, seconds, onStep)
       onStep(`${whole(keys)} keys`)
-      // Keys that nobody changes.
+      // These keys are listed but never changed.
       const listed = Array.from({ length: keys }, (_, i) => `listed-${i}`)
       await fill(await cluster.leader(), listed, 'x'.repeat(LENGTH))
       const situations = situationsFor(best, idle)
@@ -111,13 +116,13 @@ Examples:
   describe({ part, connections, electionTimeout, results }) {
     const alone = results[0]?.perSecond ?? 0
     return [
-      `${part}, three processes, election timeouts of ${electionTimeout} ms, ${MACHINE}; the ` +
-        `most was done with ${connections} connections`,
+      `${part}, three processes, election timeout ${electionTimeout} ms, ${MACHINE}; ` +
+        `throughput peaked at ${connections} connections`,
       '',
       table([
         [
-          ...['', 'asked/s', 'done/s', 'ratio', 'refused', 'sent on', 'unknown'],
-          ...['p99', 'heap', 'RSS', 'longest turn', 'still there', 'depositions'],
+          ...['', 'sent/s', 'done/s', 'ratio', 'rejected', 'redirected', 'unknown'],
+          ...['p99', 'heap', 'RSS', 'max lag', 'still open', 'term changes'],
         ],
         ...results.map((result) => [
           result.name,
@@ -134,9 +139,9 @@ Examples:
         ]),
       ]),
       '',
-      'What is refused (503) was certainly not done, nor what is sent on (307) by a leader that',
-      'was deposed; what is unknown (504) may have been. p99 is of what was done; heap, RSS and',
-      'the longest turn are the leader’s, at most.',
+      'Requests that were rejected (503) or redirected by a deposed leader (307) were not done;',
+      'unknown ones (504) may have been. p99 covers successful requests. Heap, RSS and event',
+      'loop lag are the leader’s peak values.',
     ].join('\n')
   },
 })
@@ -144,25 +149,25 @@ Examples:
 function range(text: string): string {
   const [, min, max] = /^(\d{1,6})-(\d{1,6})$/.exec(text) ?? []
   if (Number(min) > 0 && Number(min) <= Number(max)) return text
-  throw new InvalidArgumentError('It must be two numbers of milliseconds, like 150-300.')
+  throw new InvalidArgumentError('It must be a range in milliseconds, like 150-300.')
 }
 
-/** Node itself uses as many as the system allows. */
+/** Checks the hard limit, since Node raises its own soft limit to match. */
 function mustHaveFiles(count: number): void {
   const { stdout } = spawnSync('sh', ['-c', 'ulimit -Hn'], { encoding: 'utf8' })
   if (!(Number(stdout) < count)) return
   throw new BenchError(
-    `a process may have ${stdout.trim()} files open here, and ${count} are needed; raise ` +
-      'that (ulimit -n), or ask for less (--idle)',
+    `the open file limit is ${stdout.trim()}, but ${count} are needed; raise ` +
+      'it with ulimit -n, or lower --idle',
   )
 }
 
-/** @returns the load with the greatest throughput. */
+/** @returns the load with the highest throughput. */
 async function findBest(cluster: KvCluster, seconds: number, onStep: OnStep) {
   const load = { operation: 'put', seconds, length: LENGTH, inSessions: false } as const
   let best = { ...load, connections: 0, perSecond: 0 }
   for (const connections of CONNECTIONS) {
-    onStep(`the best load: ${connections} connections`)
+    onStep(`finding peak throughput: ${connections} connections`)
     const { perSecond } = await measure(cluster, { ...load, connections })
     if (perSecond > best.perSecond) best = { ...load, connections, perSecond }
   }
@@ -181,11 +186,11 @@ function situationsFor(
     connections: number,
     request: string,
     habits: Pick<CrowdOrder, 'reads' | 'comesAgain'> = {},
-  ) => ({ name: `beside ${what}`, load, crowd: { connections, request, ...habits } })
+  ) => ({ name: `with ${what}`, load, crowd: { connections, request, ...habits } })
   const eachSecond = { reads: 'each second' } as const
   const more = { ...load, connections: OVERLOAD * load.connections }
   return [
-    { name: 'that load alone', load },
+    { name: 'peak load alone', load },
     { name: `${OVERLOAD} times as many connections`, load: more },
     {
       name: `${OVERLOAD} times as many puts`,
@@ -195,17 +200,17 @@ function situationsFor(
       reads: 'once',
     }),
     beside(`${SLOW_READERS} slow readers of /log`, SLOW_READERS, get('/log')),
-    beside(`${whole(HALF_REQUESTS)} halves of requests`, HALF_REQUESTS, half, {
+    beside(`${whole(HALF_REQUESTS)} partial requests`, HALF_REQUESTS, half, {
       comesAgain: true,
     }),
-    beside('a list of all keys, each second', 1, all, eachSecond),
+    beside('a full listing every second', 1, all, eachSecond),
     beside(
-      `${METRICS} GET /metrics at once, each second`,
+      `${METRICS} pipelined GET /metrics every second`,
       1,
       get('/metrics').repeat(METRICS),
       eachSecond,
     ),
-    beside(`${LISTERS * LISTS} lists that nobody reads`, LISTERS, all.repeat(LISTS)),
+    beside(`${LISTERS * LISTS} unread listings`, LISTERS, all.repeat(LISTS)),
   ]
 }
 
@@ -219,9 +224,7 @@ async function tryOut(cluster: KvCluster, { load, crowd }: Situation) {
   try {
     const asked = measure(cluster, load)
     const [atMost, report] = await Promise.all([watchLeader(address, asked), asked])
-    // The increase of the term.
     const depositions = (await termOf(cluster)) - termBefore
-    // Connections that are still open.
     const { open = 0 } = (await child?.ask<CrowdReport>({})) ?? {}
     return { ...report, ...atMost, depositions, crowd: open }
   } finally {
@@ -235,7 +238,7 @@ async function termOf({ addresses }: KvCluster): Promise<number> {
   return Math.max(...all.map((figure) => figure('raft_term')))
 }
 
-/** The leader's largest memory, and its longest turn, which delays heartbeats. */
+/** Tracks the leader's peak memory and event loop lag, which delays heartbeats. */
 async function watchLeader(address: string, until: Promise<unknown>) {
   let isOver = false
   const end = () => {
@@ -247,7 +250,7 @@ async function watchLeader(address: string, until: Promise<unknown>) {
     const figure = await metricsOf(address)
     heapBytes = Math.max(heapBytes, figure('nodejs_heap_size_used_bytes'))
     rssBytes = Math.max(rssBytes, figure('process_resident_memory_bytes'))
-    // Since the last request for the metrics.
+    // The maximum since the previous scrape.
     const lagMs = 1000 * figure('nodejs_eventloop_lag_max_seconds')
     longestTurnMs = Math.max(longestTurnMs, lagMs)
     await Promise.race([over, sleep(LOOK_MS)])
@@ -255,7 +258,7 @@ async function watchLeader(address: string, until: Promise<unknown>) {
   return { heapBytes, rssBytes, longestTurnMs }
 }
 
-/** Statuses of answers, in the order of the table. */
+/** Status codes, in the order of the table's columns. */
 const REFUSED = 503
 const SENT_ON = 307
 const UNKNOWN = 504
@@ -277,8 +280,8 @@ function resultOf(name: string, rounds: readonly Round[]) {
   }
 }
 
-/** The share of answers with this status. */
+/** The percentage of responses with this status. */
 function share(status: number, { statuses }: Pick<Round, 'statuses'>): string {
   const all = Object.values(statuses).reduce((sum, count) => sum + count, 0)
-  return `${((100 * (statuses[status] ?? 0)) / all).toFixed(1)} %`
+  return `${((100 * (statuses[status] ?? 0)) / all).toFixed(1)}%`
 }

@@ -1,13 +1,15 @@
-/** Measures how a server behind slow links catches up while others are at work. */
+/**
+ * Measures how a server behind slow links catches up while the cluster is under load.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Link } from './link.ts'
 import { ms, table } from './report.ts'
 import { latencies } from './statistics.ts'
 
-/** The id of the server behind the links, of three. */
+/** The server behind the slow links, out of three. */
 export const FAR = 2
 
-/** The load: the time between commands, their length, and how long it lasts at least. */
+/** The background load: command interval, command length and minimum duration. */
 const INTERVAL_MS = 5
 export const COMMAND_LENGTH = 100
 const LOAD_MS = 3_000
@@ -17,7 +19,7 @@ export class Links {
   private readonly links = [new Link(), new Link()] as const
   private readonly ways = new Map<string, Promise<string>>()
 
-  /** The address through which one server reaches another. */
+  /** The address that `from` should use to reach `to`. */
   readonly way = async (from: number, to: number, address: string): Promise<string> => {
     const link = this.links[Math.min(from, to)]
     if (from === to || Math.max(from, to) !== FAR || !link) return address
@@ -44,15 +46,15 @@ export class Links {
   }
 }
 
-/** Three servers, the last of which is far. */
+/** Three servers, the last of which is behind the slow links. */
 export interface Cluster {
   readonly links: Links
   term(): Promise<number>
-  /** Commits a command of the load. @returns whether that succeeded. */
+  /** Commits one background command. @returns whether it succeeded. */
   commit(): Promise<boolean>
-  /** Makes the far server lack something. */
+  /** Makes the far server fall behind. */
   miss(): Promise<void>
-  /** Lets it catch up. @returns whether it got everything that was committed. */
+  /** Brings it online. @returns whether it caught up with every committed entry. */
   come(): Promise<boolean>
 }
 
@@ -70,16 +72,16 @@ export async function measurePassage(cluster: Cluster, bytesPerSecond: number) {
   const arrival = cluster.come().then((hasAll) => ({
     tookMs: hasAll ? performance.now() - startedAt : null,
     sentBytes: links.sentBytes - bytesBefore,
-    /** The commands of the load until then. */
+    /** How many background commands had been submitted by then. */
     taken: meanwhile.submitted,
   }))
   const load = await meanwhile.until(Promise.all([arrival, sleep(LOAD_MS)]))
-  /** The increase of the term. */
+  /** How far the term advanced. */
   const depositions = (await cluster.term()) - term
   return { bytesPerSecond, ...(await arrival), depositions, loadBefore, load }
 }
 
-/** Sends commands when they are due, however long the earlier ones take. */
+/** An open-loop load: commands go out on schedule, however slow earlier ones are. */
 function startLoad({ commit }: Cluster) {
   const timesMs: number[] = []
   const submitOne = async () => {
@@ -107,13 +109,13 @@ function startLoad({ commit }: Cluster) {
   }
 }
 
-/** @param heading of the first columns, which the callers fill. */
+/** @param heading the titles of the leading columns, which the caller fills. */
 export function loadTable(
   heading: readonly string[],
   rows: readonly (readonly [cells: readonly string[], passage: Passage])[],
 ): string {
   return [
-    `Meanwhile, ${1000 / INTERVAL_MS} commands a second; in brackets, before the link was slow:`,
+    `Background load of ${1000 / INTERVAL_MS} commands/s (in parentheses: before throttling):`,
     '',
     table([
       [...heading, 'committed', 'p50', '', 'p99', ''],
@@ -134,5 +136,5 @@ export function rateText({ bytesPerSecond }: Passage): string {
 }
 
 export function msOrNever(value: number | null): string {
-  return value === null ? 'for ever' : ms(value)
+  return value === null ? 'forever' : ms(value)
 }

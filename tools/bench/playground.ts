@@ -1,7 +1,7 @@
 /**
- * Prints the playground's frames a second for a cluster of five under load, and the
- * share of a frame's time that its script needs, compared with an empty page in the same
- * browser. Nothing is asserted, since a busy machine proves little.
+ * Measures the playground's frame rate under load and the script time per frame, with an
+ * empty page as the baseline. It asserts nothing, since timings on a busy machine are
+ * unreliable.
  */
 import type { Browser, Page } from 'playwright-core'
 import { requireBrowser } from '../src/browser/find.ts'
@@ -13,11 +13,11 @@ import type { Run } from './benchmark.ts'
 import { quantile } from './statistics.ts'
 
 const FRAMES = 600
-/** More promises than ever wait for each other in a frame. */
+/** Longer than any promise chain in a frame. */
 const PROMISES = 50
 const FRAME_MS = 1000 / 60
 
-/** In ms: the time between frames, and the script's share of it. */
+/** For each frame, the ms since the previous one and the ms spent in script. */
 interface Frames {
   readonly apart: readonly number[]
   readonly script: readonly number[]
@@ -77,7 +77,7 @@ async function measure(page: Page): Promise<Frames> {
       last = now
       const start = performance.now()
       callback(now)
-      // The frame is drawn by promises, all of which are settled here.
+      // Drawing is asynchronous, so let its promises settle.
       for (let i = 0; i < ${PROMISES}; i += 1) await null
       script.push(performance.now() - start)
       if (script.length === ${FRAMES}) resolve({ apart, script })
@@ -92,7 +92,7 @@ function describe({ apart, script }: Frames): string {
   const [half, most] = [quantile(script, 0.5), quantile(script, 0.99)]
   const share = (100 * half) / FRAME_MS
   return (
-    `${perSecond.toFixed(0)} frames/s; its script ${half.toFixed(1)} ms a frame ` +
-    `(p99 ${most.toFixed(1)}), ${share.toFixed(0)} % of its time`
+    `${perSecond.toFixed(0)} frames/s; script time ${half.toFixed(1)} ms per frame ` +
+    `(p99 ${most.toFixed(1)}), ${share.toFixed(0)}% of the frame budget`
   )
 }

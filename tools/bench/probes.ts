@@ -1,21 +1,21 @@
-/** Clients that send puts to every server all the time, to notice when one succeeds. */
+/** Sends a steady stream of puts to every server, to detect when service resumes. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { BenchError } from './benchmark.ts'
 import type { KvCluster } from './clusters.ts'
 import { Connection, statusOf } from './connection.ts'
 
 /**
- * How often a put begins, at one server after the other, whatever happened to earlier
- * ones: a server that does not answer must not delay the next one's answer.
+ * Puts go to the servers round-robin at this interval, without waiting for earlier ones,
+ * so that an unresponsive server doesn't delay the others.
  */
 const INTERVAL_MS = 3
-/** A put without an answer is given up; others have begun since. */
+/** A put is abandoned after this long. Newer ones are in flight by then. */
 const PATIENCE_MS = 1_000
 const GIVE_UP_MS = 60_000
 const LOOK_MS = 1
 
 interface Done {
-  /** By `performance.now()`. */
+  /** Times come from `performance.now()`. */
   readonly begunAt: number
   readonly answeredAt: number
 }
@@ -32,8 +32,8 @@ export class Probes {
   }
 
   /**
-   * When the first put was done among those that began at this time or later. Answers to
-   * earlier ones may have been on their way.
+   * The completion time of the first successful put that started at or after `since`.
+   * Earlier puts don't count, since their responses may already have been in flight.
    */
   async firstDone(begunFrom: number): Promise<number> {
     this.done = []
@@ -42,7 +42,9 @@ export class Probes {
       if (first) return first.answeredAt
       await sleep(LOOK_MS)
     }
-    throw new BenchError(`${this.cluster.name} served nobody for ${GIVE_UP_MS / 1000} s`)
+    throw new BenchError(
+      `${this.cluster.name} was unavailable for ${GIVE_UP_MS / 1000} s`,
+    )
   }
 
   stop(): void {
@@ -56,7 +58,7 @@ export class Probes {
     void this.put(address, performance.now())
   }
 
-  /** Follows redirects. A refused put is not repeated: the next one has begun. */
+  /** Follows redirects. A rejected put isn't retried, since the next is in flight. */
   private async put(address: string, begunAt: number): Promise<void> {
     const answer = await this.ask(address).catch(() => null)
     const next = /^location: http:\/\/([^/]+)/im.exec(answer ?? '')?.[1]

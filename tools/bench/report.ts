@@ -1,11 +1,11 @@
-/** Prints the results of benchmarks. */
+/** Formats benchmark results. */
 import { availableParallelism } from 'node:os'
 
-/** The facts that figures depend on, for JSON and for a table. */
+/** The environment that results depend on, for JSON and for table headings. */
 export const machine = { node: process.version, cores: availableParallelism() }
 export const MACHINE = `Node ${machine.node}, ${machine.cores} cores`
 
-/** The first column to the left, the others to the right. */
+/** Left-aligns the first column and right-aligns the rest. */
 export function table(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0)),

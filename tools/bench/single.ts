@@ -1,4 +1,4 @@
-/** A server of part 6 in this process, with a real file: a cluster of one. */
+/** A single part 6 server that runs in this process and writes to a real file. */
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -10,14 +10,13 @@ import { FileStorage, type SnapshotReader } from '../../part6/src/storage.ts'
 import { silentLogger } from '../src/lab/index.ts'
 
 const VALUE_BYTES = 100
-/** How many puts share a turn where only their number matters. */
+/** Puts per event loop turn, for bulk loading. */
 const BATCH = 1_000
-/** The number of entries in one AppendEntries. */
 const ENTRIES = 200
 
 interface Place {
   readonly folder?: string
-  /** Or it follows a leader, whose part the caller plays. */
+  /** If false, the server is a follower and the caller acts as its leader. */
   readonly leads?: boolean
   readonly minSnapshotLength?: number
 }
@@ -55,7 +54,7 @@ export class Single {
     })
   }
 
-  /** Starts it, and waits until it leads and has applied its whole log. */
+  /** Starts the server and waits until it is leader and has applied its whole log. */
   async lead(): Promise<this> {
     this.consensus.start()
     while (this.consensus.commitIndex < this.consensus.report().lastLogIndex)
@@ -82,7 +81,9 @@ export class Single {
     }
   }
 
-  /** Fills the store without the log, which would take long and is not measured. */
+  /**
+   * Loads the store directly, since going through the log is slow and isn't measured.
+   */
   fill(keys: number): void {
     const state = this.service.restore()
     for (let i = 0; i < keys; i += 1) {
@@ -98,7 +99,7 @@ export class Single {
     await new Promise((resolve) => this.consensus.snapshots.whenTaken(resolve))
   }
 
-  /** Installs all pieces of a snapshot, a turn each, as they come from a network. */
+  /** Installs a snapshot one chunk per turn, as if it arrived over the network. */
   async install(snapshot: SnapshotReader): Promise<void> {
     const { index: lastIncludedIndex, term } = snapshot.last
     const last = { term, leaderId: 0, lastIncludedIndex, lastIncludedTerm: term }
@@ -111,7 +112,7 @@ export class Single {
     }
   }
 
-  /** Appends a put for each key, many in one turn. */
+  /** Appends a put for each key, in batches. */
   async append(keys: number): Promise<void> {
     for (let index = 0; index < keys; index += ENTRIES) {
       const entries = Array.from({ length: Math.min(ENTRIES, keys - index) }, (_, i) => {

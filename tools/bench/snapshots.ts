@@ -1,8 +1,8 @@
 /**
- * Measures what snapshots cost part 6, and what they save: how long the event loop
- * stands still while one is taken, sent and installed, beside the same load without one;
- * a restart with and without; the disk and the memory over many puts on the same keys.
- * Then with processes: a server that joins behind a slow link, and one that returns.
+ * Measures the costs and benefits of snapshots in part 6: event loop stalls while one is
+ * taken, sent and installed; restart time with and without one; and disk and memory use
+ * over many puts to the same keys. Then, with real processes, it measures a server
+ * joining over a slow link and a server restarting.
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -33,7 +33,7 @@ interface Options {
   readonly etcd: boolean
 }
 
-/** The turns of the event loop during the work. */
+/** Event loop delay during a piece of work. */
 interface Turns {
   readonly tookMs: number
   readonly putsPerSecond: number
@@ -47,7 +47,7 @@ const BASELINE_MS = 3_000
 /** How often to collect garbage while the heap is measured. */
 const COLLECTION_MS = 2_000
 const LEVELS = 10
-/** The number of keys for puts between two levels. */
+/** The number of keys that the growth and restart measurements overwrite. */
 const SAME_KEYS = 1_000
 
 const KEYS = [10_000, 100_000, 1_000_000]
@@ -68,17 +68,22 @@ Examples:
   npm run bench -- snapshots --keys 10000 --entries 10000 --puts 10000 --megabytes 2`,
   options: (command) =>
     command
+      .option('--keys <n...>', 'store sizes, in keys', numbers(KEYS), KEYS)
       .option(
-        '--keys <n...>',
-        'keys in the store, one size or more',
-        numbers(KEYS),
-        KEYS,
+        '--entries <n>',
+        'log length for the restart measurement',
+        atLeastOne,
+        1_000_000,
       )
-      .option('--entries <n>', 'entries to restart from', atLeastOne, 1_000_000)
-      .option('--puts <n>', 'puts on the same keys', wholeNumber(LEVELS), 1_000_000)
-      .option('--megabytes <n>', 'of values, for a server that comes', atLeastOne, 50)
-      .option('--rates <n...>', 'of the link to it, in MB/s', numbers(RATES), RATES)
-      .option('--no-etcd', 'measure the parts alone'),
+      .option(
+        '--puts <n>',
+        'puts for the growth measurement',
+        wholeNumber(LEVELS),
+        1_000_000,
+      )
+      .option('--megabytes <n>', 'data that a joining server must fetch', atLeastOne, 50)
+      .option('--rates <n...>', 'bandwidths of its link, in MB/s', numbers(RATES), RATES)
+      .option('--no-etcd', 'skip etcd'),
   steps: ({ keys, rates }) => keys.length + 14 + PARTS.length * rates.length,
   async measure(options: Options, onStep: OnStep) {
     const sizes: Awaited<ReturnType<typeof measureSize>>[] = []
@@ -92,7 +97,7 @@ Examples:
     const arrivals: Arrival[] = []
     for (const rate of options.rates) {
       for (const part of PARTS) {
-        onStep(`${part}, a server comes over a link of ${rate} MB/s`)
+        onStep(`${part}, joining over a ${rate} MB/s link`)
         arrivals.push(await measureArrival(part, options.megabytes, rate * 1e6))
       }
     }
@@ -113,25 +118,22 @@ Examples:
       ]
       return [
         row(', no snapshot', size.without, size.memory.without),
-        row(', one is taken', size.taking, size.memory.taking),
-        row(', one arrives', size.arriving),
-        row(' arrive as entries', size.byLog),
+        row(', taking a snapshot', size.taking, size.memory.taking),
+        row(', installing a snapshot', size.arriving),
+        row(', replicated as entries', size.byLog),
       ]
     })
     const { emptyMs, withSnapshotMs, withoutMs } = restarts
     return [
-      table([
-        ['', 'bytes', 'takes', 'puts/s', 'p99.9', 'longest turn', 'memory'],
-        ...rows,
-      ]),
+      table([['', 'bytes', 'time', 'puts/s', 'p99.9', 'max lag', 'memory'], ...rows]),
       '',
       `A restart from ${whole(entries)} entries over 1,000 keys takes ${ms(withoutMs)}, ` +
-        `with a snapshot ${ms(withSnapshotMs)}, from nothing ${ms(emptyMs)}.`,
+        `or ${ms(withSnapshotMs)} with a snapshot; an empty server takes ${ms(emptyMs)}.`,
       '',
       table(
         levels.map(({ puts, diskBytes, heapBytes }) => [
           `${whole(puts)} puts`,
-          `${whole(diskBytes / 1024)} KiB on the disk`,
+          `${whole(diskBytes / 1024)} KiB on disk`,
           `${mebibytes(heapBytes)} of heap`,
         ]),
       ),
@@ -164,7 +166,7 @@ async function measureLeader(keys: number) {
   const take = () => leader.takeSnapshot()
   const without = await underLoad(leader, keys, () => sleep(BASELINE_MS))
   const taking = await underLoad(leader, keys, take)
-  // In a snapshot of its own, since collecting garbage blocks everything.
+  // Measure the heap during a separate snapshot, since forced GC blocks the loop.
   const { consensus } = leader
   const before = consensus.lastApplied
   const heapTaking = await heapDuring(leader, keys, take)
@@ -172,14 +174,14 @@ async function measureLeader(keys: number) {
   const heapWithout = await heapDuring(leader, keys, async () => {
     while (consensus.lastApplied < end) await turn()
   })
-  // Relative to the state alone. Without a snapshot, new puts are in the log.
+  // Relative to the bare state. Without a snapshot, new puts pile up in the log.
   const memory = { taking: heapTaking / heapBefore, without: heapWithout / heapBefore }
   const snapshot = leader.storage.openSnapshot() as SnapshotReader
   await leader.close()
   return { without, taking, memory, snapshot }
 }
 
-/** Puts continue, `inFlight` at a time, until the work is done. */
+/** Keeps `IN_FLIGHT` puts going until the work is done. */
 async function underLoad(
   single: Single,
   keys: number,
@@ -228,10 +230,10 @@ async function heapDuring(
   return atMost
 }
 
-/** In a separate process, whose heap contains nothing of a leader. */
+/** Runs the work on a fresh follower, once the leader's heap has been collected. */
 async function onFollower(work: (follower: Single) => Promise<void>): Promise<Turns> {
   collectGarbage()
-  // Until the machine has freed its memory.
+  // Give the OS time to reclaim the memory.
   await sleep(BASELINE_MS)
   const follower = new Single({ leads: false })
   follower.consensus.start()
@@ -258,7 +260,7 @@ async function measureRestarts(entries: number) {
   return { emptyMs, withSnapshotMs: withSnapshot.tookMs, withoutMs: without.tookMs }
 }
 
-/** The size of the folder and the heap, after more and more puts. */
+/** Samples disk and heap usage as puts accumulate. */
 async function measureLevels(puts: number, onStep: OnStep) {
   const single = await new Single({ minSnapshotLength: 8_000_000 }).lead()
   const levels: { puts: number; diskBytes: number; heapBytes: number }[] = []
@@ -280,7 +282,7 @@ async function measureReturns(withEtcd: boolean, onStep: OnStep): Promise<Return
   const returns: Return[] = []
   for (const start of starts) {
     const cluster = await start()
-    onStep(`a server of ${cluster.name} returns`)
+    onStep(`restarting a server of ${cluster.name}`)
     returns.push(
       await measureReturn(cluster, PUTS_BEFORE_RETURN).finally(() => cluster.stop()),
     )

@@ -1,4 +1,4 @@
-/** The value below which a share of the values lies; the smallest for 0. */
+/** The value that `fraction` of the values lie below. For 0, the minimum. */
 export function quantile(values: readonly number[], share: number): number {
   const sorted = [...values].sort((a, b) => a - b)
   return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0
@@ -8,7 +8,7 @@ export function median(values: readonly number[]): number {
   return quantile(values, 0.5)
 }
 
-/** Each figure's median over several runs. */
+/** The median of each field over several runs. */
 export function medians<Run extends Readonly<Record<keyof Run, number>>>(
   runs: readonly Run[],
 ): Run {
@@ -27,10 +27,10 @@ export function latencies(timesMs: readonly number[]): Latencies {
 }
 
 /**
- * Measures all subjects in turns, every other time in reverse: so disturbances of the
- * machine affect them alike, and none is always the last.
+ * Measures the subjects in alternation, reversing the order every other round. Noise on
+ * the machine then affects them equally, and none is always last.
  *
- * @returns the results of each subject.
+ * @returns the results for each subject.
  */
 export async function inTurns<Subject, Result>(
   subjects: readonly Subject[],

@@ -1,8 +1,8 @@
 /**
- * Measures how long a reader waits for tests: for all of them, for one, and for the
- * picture after a change. Then how long the parts' tests take: in virtual time, start-up
- * included, beside the Go original's, which sleeps; with the tests that need real
- * sockets, disks and processes; and every scenario over many seeds.
+ * Measures how long a reader waits for the full suite, for one test, and for the
+ * timeline after an edit. Then times each part's tests in three ways: in virtual time
+ * including startup (compared with the Go original, which really sleeps), with the tests
+ * that use real sockets, disks and processes, and over many seeds.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -19,7 +19,7 @@ import { MACHINE } from './report.ts'
 const VITEST = join(ROOT, 'node_modules/vitest/vitest.mjs')
 const DEFAULT_SEEDS = 1_000
 
-/** Wall time of the Go original's suites in s, on a machine with two cores. */
+/** Wall time of the Go original's suites on a two-core machine. */
 const GO_SECONDS: Readonly<Record<string, number>> = {
   part1: 8.2,
   part2: 14.5,
@@ -29,7 +29,7 @@ const GO_SECONDS: Readonly<Record<string, number>> = {
 /** Imports that start servers on real sockets, or processes. */
 const IN_REAL_TIME = /from '(\.\/process-cluster|\.\.\/src\/server)\.ts'/
 
-/** Leaves out the tests in real time, which are recognized by their imports. */
+/** Real-time tests are recognized by their imports. */
 function onlyVirtual(part: string): string[] {
   const folder = join(ROOT, part, 'test')
   const names = readdirSync(folder).filter((name) => name.endsWith('.test.ts'))
@@ -44,13 +44,13 @@ Examples:
 
 Exit codes:
   0  all tests passed
-  1  a test failed, or those of a part could not be loaded
-  2  there is no such part or option`
+  1  a test failed, or a part's tests could not be loaded
+  2  unknown part or option`
 
 export const run: Run = async (command, args) => {
   command
-    .argument('[part...]', 'only the tests of these (default: all)')
-    .option('--seeds <n>', 'of the last row', atLeastOne, DEFAULT_SEEDS)
+    .argument('[part...]', 'parts to measure (default: all)')
+    .option('--seeds <n>', 'seeds for the last measurement', atLeastOne, DEFAULT_SEEDS)
     .addHelpText('after', HELP)
     .parse(args, { from: 'user' })
   const parts = chosenParts(command.args)
@@ -74,15 +74,15 @@ function chosenParts(names: readonly string[]): string[] {
 /** @returns whether all tests passed. */
 async function measure(part: string, seeds: number): Promise<boolean> {
   const virtual = onlyVirtual(part)
-  await runTests(part, virtual) // Compiles changed files, which are cached.
+  await runTests(part, virtual) // Warms the compile cache.
   const suite = await runTests(part, virtual)
   const go = GO_SECONDS[part]
   const beside = go === undefined ? '' : `; the Go original: ${go} s`
-  say(`${part}: the suite in virtual time in ${suite.text}${beside}`)
+  say(`${part}: virtual-time tests took ${suite.text}${beside}`)
   const all = await runTests(part, [])
-  say(`${part}: with the tests in real time in ${all.text}`)
+  say(`${part}: all tests took ${all.text}`)
   const many = await runTests(part, virtual, { RAFT_SEEDS: `${seeds}` })
-  say(`${part}: in virtual time with ${seeds} seeds in ${many.text}`)
+  say(`${part}: virtual-time tests with ${seeds} seeds took ${many.text}`)
   return suite.isGood && all.isGood && many.isGood
 }
 
@@ -105,7 +105,7 @@ async function runTests(
   const seconds = (durationMs / 1_000).toFixed(1)
   return {
     text: `${seconds} s (${passed} passed, ${failed} failed)`,
-    // A test file that could not be loaded has no failed tests.
+    // A file that fails to load reports no failed tests.
     isGood: exitCode === 0 && passed > 0,
   }
 }

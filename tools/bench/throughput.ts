@@ -1,6 +1,6 @@
 /**
- * Measures the speed of part 3, with real files, in three processes over gRPC, compared
- * with the limits of this machine's disk and network. Asserts that every entry survives.
+ * Measures part 3 with three processes, gRPC and real files, against the limits of this
+ * machine's disk and network. Also verifies that no entry is lost.
  */
 import { rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -30,40 +30,44 @@ interface Load {
   readonly isBesideBusyCore?: boolean
 }
 
-/** A factor for timeouts: on a busy machine followers must not depose their leader. */
+/** Stretches the timeouts, so that a busy machine doesn't trigger elections. */
 const PATIENCE = 10
-/** The bytes that a message adds to a command: tags, lengths, the term. */
+/** The bytes that a message adds to each command: tags, lengths and term. */
 const MESSAGE_OVERHEAD = 6
-/** The number of rounds to measure the floor, before each run. */
+/** How many rounds to sample the latency floor for, before each run. */
 const FLOOR_ROUNDS = 400
 
 export const run = benchmark({
   help: `
-The floor of a batch is two syncs of its bytes to a raw file, the leader's and a
-follower's, and a round trip of its size on a loopback socket between two processes; the
-ratio is how many times as long a batch takes. All are medians over the runs, after one
-run to warm up.
+The floor is the least time a batch could take: two fsyncs of its bytes to a raw file (the
+leader's and a follower's) plus a loopback round trip between two processes. The ratio is
+the measured latency divided by the floor. Results are medians, after one warm-up run.
 
 Examples:
-  npm run bench                                   the whole of it, in about a minute
+  npm run bench                                   everything (about a minute)
   npm run bench -- --runs 1 --log 100000          a quick look
   npm run bench -- --length 1000 --batch 1000     longer commands in shorter batches
-  npm run --silent bench -- --json > bench.json   for a program to read`,
+  npm run --silent bench -- --json > bench.json   machine-readable output`,
   options: (command) =>
     command
-      .option('--entries <n>', 'entries of the load in batches', atLeastOne, 50_000)
-      .option('--batch <n>', 'entries of a batch', atLeastOne, 8_000)
-      .option('--length <n>', 'characters of a command', wholeNumber(18), 48)
-      .option('--log <n>', 'entries of the log to start from', atLeastOne, 1_000_000)
-      .option('--runs <n>', 'how often to measure each', atLeastOne, 5),
+      .option('--entries <n>', 'total entries in the batched load', atLeastOne, 50_000)
+      .option('--batch <n>', 'entries per batch', atLeastOne, 8_000)
+      .option('--length <n>', 'command length in characters', wholeNumber(18), 48)
+      .option(
+        '--log <n>',
+        'log length for the startup measurement',
+        atLeastOne,
+        1_000_000,
+      )
+      .option('--runs <n>', 'runs per load', atLeastOne, 5),
   // The number of steps that `measure` reports.
   steps: ({ runs }) => 9 + 5 * runs,
   async measure(options: Options, onStep: OnStep) {
     const [batches, ...others] = loadsOf(options)
     const { first, verified } = await withServers(options, onStep, async (servers) => {
       const first = await servers.measure(batches)
-      const restarted = await servers.verify('all servers restart')
-      const rebuilt = await servers.verify('one server lost its file', 0)
+      const restarted = await servers.verify('restarting all servers')
+      const rebuilt = await servers.verify('restarting with one log file deleted', 0)
       return { first, verified: { restarted, rebuilt } }
     })
     const loads = [first]
@@ -90,15 +94,15 @@ Examples:
         ]),
       ]),
       '',
-      'The floors:',
+      'Latency floors:',
       ...loads.map(({ name, floor, floorEntriesPerSecond }) => {
         const parts = `2 × ${ms(floor.syncMs)} to sync + ${ms(floor.roundTripMs)} round trip`
         return `  ${name}: ${parts} = ${whole(floorEntriesPerSecond)} entries/s`
       }),
       '',
-      `All servers restarted: each of ${whole(verified.restarted)} entries is on each.`,
-      `One lost its file: it has all of ${whole(verified.rebuilt)} again.`,
-      `A start from ${whole(start.entries)} entries takes ${ms(start.startMs)} ` +
+      `After a full restart, every server has all ${whole(verified.restarted)} entries.`,
+      `A server whose log file was deleted recovered all ${whole(verified.rebuilt)} entries.`,
+      `Starting with ${whole(start.entries)} entries takes ${ms(start.startMs)} ` +
         `(at most ${ms(start.slowestMs)}); ${ms(start.emptyStartMs)} without a log.`,
     ].join('\n')
   },
@@ -119,7 +123,7 @@ async function withServers<T>(
   onStep: OnStep,
   work: (servers: Servers) => Promise<T>,
 ): Promise<T> {
-  onStep('three servers start')
+  onStep('starting three servers')
   const gauge = await openGauge()
   const cluster = await ProcessCluster.start(3, { patience: PATIENCE })
   try {
@@ -149,7 +153,7 @@ class Servers {
     this.onStep = onStep
   }
 
-  /** Once to warm up, like servers that have run for a while; then `runs` times. */
+  /** Runs once to warm up the JIT, then `runs` more times. */
   async measure(load: Load) {
     const { length, runs } = this.options
     this.onStep(`${load.name}: warming up`)
@@ -180,17 +184,18 @@ class Servers {
       slowest: Math.min(...rates),
       fastest: Math.max(...rates),
       floor,
-      // The throughput at the floor, and how many times as long a batch takes.
+      // The best possible throughput, and batch latency as a multiple of the floor.
       floorEntriesPerSecond: (inFlight / floor.roundMs) * 1000,
       ratio: middle.p50Ms / floor.roundMs,
     }
   }
 
   /**
-   * Kills and restarts all servers, and may delete the file of one while they are down.
-   * (Under a leader that had not restarted it would stay empty: that one knows its log.)
+   * Kills and restarts all servers, optionally deleting one log file in between. The
+   * leader has to restart too, or its `matchIndex` would keep it from refilling that
+   * log.
    *
-   * @throws BenchError when one lacks an entry afterwards.
+   * @throws BenchError if a server is missing an entry afterward.
    */
   async verify(what: string, lost?: number): Promise<number> {
     this.onStep(what)
@@ -205,8 +210,8 @@ class Servers {
       )
       if (wrong === -1) return
       throw new BenchError(
-        `${what}, and then entry ${wrong + 1} of server ${id} should be ` +
-          `"${this.submitted[wrong]}", and is "${applied[wrong]?.command}"`,
+        `after ${what}, entry ${wrong + 1} on server ${id} should be ` +
+          `"${this.submitted[wrong]}" but is "${applied[wrong]?.command}"`,
       )
     })
     return this.submitted.length
@@ -219,21 +224,21 @@ class Servers {
     const measured = await leader.ask('measure', { commands, batch, inFlight })
     if (!measured) {
       throw new BenchError(
-        'the leader was deposed during the measurement: is the machine busy? Try again',
+        'the leader was deposed during the measurement; try again on a quieter machine',
       )
     }
     const entriesPerSecond = (entries / measured.durationMs) * 1000
     return { entriesPerSecond, ...latencies(measured.latenciesMs) }
   }
 
-  /** The most that any server wrote: others may be behind. */
+  /** Takes the largest file, since some servers may lag. */
   private bytesWritten(): number {
     const { cluster } = this
     return Math.max(...cluster.ids.map((id) => statSync(cluster.file(id)).size))
   }
 }
 
-/** From the start of the process until it takes part, with its whole log. */
+/** Times startup, from spawning the process until it is running with its log loaded. */
 async function measureStart({ log, length, runs }: Options, onStep: OnStep) {
   onStep(`writing a log of ${log} entries`)
   const file = join(tmpdir(), 'long.log')
@@ -241,7 +246,7 @@ async function measureStart({ log, length, runs }: Options, onStep: OnStep) {
   const full: number[] = []
   const empty: number[] = []
   for (let run = 1; run <= runs; run += 1) {
-    onStep(`starting from it: run ${run} of ${runs}`)
+    onStep(`startup: run ${run} of ${runs}`)
     full.push(await startOnce(file, log))
     empty.push(await startOnce(join(tmpdir(), `empty-${run}.log`), 0))
   }
@@ -277,7 +282,7 @@ function writeLog(file: string, entries: number, length: number): void {
   storage.close()
 }
 
-/** All commands differ, and have the requested length. */
+/** Generates distinct commands of the given length. */
 function commandsFrom(first: number, count: number, length: number): string[] {
   return Array.from({ length: count }, (_, i) => {
     return `set key-${String(first + i).padStart(9, '0')} `.padEnd(length, 'v')

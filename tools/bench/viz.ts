@@ -1,6 +1,6 @@
 /**
- * Prints how long the timeline takes: to write, to open, to filter. The log is made for
- * this; nothing is asserted, since a busy machine proves little.
+ * Measures how long a timeline takes to write, open and filter, using synthetic logs. It
+ * asserts nothing, since timings on a busy machine are unreliable.
  */
 import { createWriteStream } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
@@ -22,7 +22,7 @@ import { median } from './statistics.ts'
 import type { ReadCost, ReadRequest } from './viz-reader.ts'
 
 const TIMES = 5
-/** Chromium’s address bar consists of pages, which it loads while ours opens. */
+/** Chromium's address bar loads pages of its own, which would compete with ours. */
 const NO_PAGES_BESIDE = '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup'
 const READER = fileURLToPath(new URL('viz-reader.ts', import.meta.url))
 const VIZ = fileURLToPath(new URL('../bin/raft-testlog-viz.js', import.meta.url))
@@ -77,7 +77,7 @@ async function measureWriting(
 ): Promise<string> {
   const outDir = join(folder, 'out')
   const write = () => execa(process.execPath, [VIZ, '--out-dir', outDir, log])
-  // Once before the measurement, to bundle the page's script, which is cached.
+  // Run once first to bundle and cache the page's script.
   await write()
   const times = await repeat(async () => (await write()).durationMs, writes)
   const [name = ''] = (await readdir(outDir)).filter((file) => file.endsWith('.html'))
@@ -95,15 +95,15 @@ async function measureOpening(url: string): Promise<void> {
   tell('settled after', spread(openings.map(({ settledMs }) => settledMs)))
 }
 
-/** Since the beginning of the navigation, by the page's own clock. */
+/** Measured by the page's own clock, from the start of navigation. */
 interface Opening {
   readonly loadMs: number
   readonly settledMs: number
 }
 
 /**
- * Opens an address like a user. Playwright's own pages record network traffic, as if the
- * developer's tools were open: half a second for a page of 18 MB.
+ * Opens a URL the way a user would. Playwright's own pages record network traffic as if
+ * DevTools were open, which adds half a second for an 18 MB page.
  */
 async function open(browser: Browser, url: string): Promise<Opening> {
   const session = await browser.newBrowserCDPSession()
@@ -124,7 +124,7 @@ async function open(browser: Browser, url: string): Promise<Opening> {
   return (await send(2, 'Runtime.evaluate', wanted)).result.value
 }
 
-/** When there is nothing left to do for two frames. */
+/** Resolves once the page is ready and idle for two frames. */
 const OPENED = `(async () => {
   while (!document.body?.dataset.ready) await new Promise((done) => setTimeout(done, 5))
   await new Promise((done) => requestAnimationFrame(() =>
@@ -148,7 +148,7 @@ async function measureUse(url: string): Promise<void> {
   }
   for (const px of [30, 600]) {
     const frames: number = await page.evaluate(`(${SCROLLED})(${px})`)
-    tell(`scrolled by ${px} px`, `${whole(frames)} frames a second, in lanes`)
+    tell(`scrolled by ${px} px`, `${whole(frames)} frames/s in the lane view`)
   }
   await browser.close()
 }
@@ -161,7 +161,7 @@ const TIMED = `async (action) => {
   return performance.now() - start
 }`
 
-/** Scrolls the table at every frame for some time, and returns the frames a second. */
+/** Scrolls the table on every frame for two seconds, and returns the frame rate. */
 const SCROLLED = `async (px) => {
   const table = document.querySelector('.table')
   const start = performance.now()
@@ -186,7 +186,7 @@ const RESET = `${search('')}
   const buttons = [...document.querySelectorAll('.count button')]
   buttons.find((button) => button.textContent === 'Show all')?.click()`
 
-/** A search that finds little, one that finds much, and filters. */
+/** A search with few matches, one with many, and two filters. */
 const ACTIONS: Readonly<Record<string, string>> = {
   'search "value123"': search('value123'),
   'search "becomes"': search('becomes'),
