@@ -1,4 +1,6 @@
-/** Chaos: breaks a cluster of processes, round by round, and keeps failed rounds. */
+/**
+ * Injects faults into a real cluster, round by round, and saves any round that fails.
+ */
 import { createWriteStream, rmSync, type WriteStream } from 'node:fs'
 import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -28,19 +30,19 @@ export interface ChaosOptions extends PortOptions {
   readonly seed: number
   readonly servers: number
   readonly clients: number
-  /** The servers' option of this name; without it, their default. */
+  /** Passed through to the servers; omit it to use their default. */
   readonly electionTimeout?: string
-  /** The mistake in the program, for the command that repeats the run. */
+  /** The injected gallery bug, recorded so that the run can be repeated. */
   readonly mistake?: string
   readonly open: boolean
   readonly json: boolean
 }
 
 const ROUND_MS = 20_000
-/** How long a client rests between two operations, on average. */
+/** A client's average delay between operations. */
 const REST_MS = 10
 
-/** All rounds of a run, and the folder in which they are kept. */
+/** A chaos run: its rounds, and the directory that holds their output. */
 export class Chaos {
   private readonly program: Program
   private readonly folder: string
@@ -48,7 +50,7 @@ export class Chaos {
   private readonly namespaces: Namespaces | null
   private log: WriteStream | null = null
   private readonly deaths: string[] = []
-  /** The results of the rounds. */
+  /** One summary per completed round. */
   readonly rows: Row[] = []
 
   constructor(
@@ -72,7 +74,7 @@ export class Chaos {
       program,
       servers: options.servers,
       folder,
-      usualPorts: false,
+      useDefaultPorts: false,
       ports: options,
       ...(electionTimeout && { serveArgs: ['--election-timeout', electionTimeout] }),
       ...(this.namespaces && { namespaces: this.namespaces }),
@@ -81,9 +83,7 @@ export class Chaos {
         this.log?.write('\n')
       },
       onDeath: (id) => {
-        this.deaths.push(
-          `server ${id} ended by itself; ${cluster.outputOf(id)} says why`,
-        )
+        this.deaths.push(`server ${id} exited unexpectedly; see ${cluster.outputOf(id)}`)
       },
     })
     try {
@@ -113,7 +113,7 @@ export class Chaos {
   private async rounds(cluster: Cluster): Promise<number> {
     const { options, program } = this
     this.beginLog(1)
-    await cluster.elected()
+    await cluster.admin.waitForLeader()
     const clients = await loadClients(program)
     const nextStream = randomStreams(options.seed)
     const endsAt = performance.now() + options.minutes * 60_000
@@ -169,7 +169,7 @@ export class Chaos {
     return 0
   }
 
-  /** Saves all that is needed to examine a failed round, and prints the place. */
+  /** Saves everything needed to debug a failed round, and prints where to find it. */
   private async keep(round: Round, word: string): Promise<void> {
     const { folder, options } = this
     const name = `round-${round.number}`
@@ -178,7 +178,7 @@ export class Chaos {
     await this.write(`${name}-faults.ndjson`, toLines(round.faults))
     await new Promise((resolve) => this.log?.end(resolve))
     const { found } = round
-    // Most runs find nothing, and do not need it.
+    // Loaded lazily, since most runs pass.
     const { HistoryPages } = await import('../viz/history.ts')
     const { writeTimelines } = await import('../viz/index.ts')
     const checked = { history: round.history, model: 'kv', found } as const
@@ -192,14 +192,15 @@ export class Chaos {
     say(`${word}  in round ${round.number}`)
     for (const text of this.deaths) say(`  ${text}`)
     if (round.problem) say(`  ${round.problem}`)
-    if (found.verdict === 'unknown') say(`  no verdict: not enough ${found.reason}`)
+    if (found.verdict === 'unknown')
+      say(`  no verdict: the checker ran out of ${found.reason}`)
     if (found.verdict === 'not linearizable')
       for (const line of explain(found)) say(`  ${line}`)
-    say(`\nwhat clients saw  ${picture}`)
+    say(`\nhistory diagram   ${picture}`)
     for (const { file } of pages) say(`timeline          ${pathToFileURL(file).href}`)
     say(`history           ${relative('', history)}`)
-    say(`all there is      ${folder}`)
-    say(`again             ${this.command}`)
+    say(`all files         ${folder}`)
+    say(`rerun with        ${this.command}`)
     if (options.open) await openPage(picture)
   }
 
@@ -207,7 +208,7 @@ export class Chaos {
     return join(this.folder, `round-${number}.ndjson`)
   }
 
-  /** If all was well in a round, nobody needs its log. */
+  /** Starts this round's log and deletes the previous one, whose round passed. */
   private beginLog(number: number): void {
     this.log?.end()
     if (number > 1) rmSync(this.logOf(number - 1), { force: true })

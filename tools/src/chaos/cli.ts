@@ -1,4 +1,4 @@
-/** Breaks a cluster of real processes at random, and checks its clients' answers. */
+/** Jepsen-style testing: injects faults into real servers and checks linearizability. */
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { InvalidArgumentError, Option } from 'commander'
@@ -20,54 +20,54 @@ interface Options extends ChaosOptions, ShardOptions {
 }
 
 const HELP = `
-Servers are killed (kill -9) and started again, one or all; they stand still (SIGSTOP), are
-cut off, or cannot send to the others; single links are cut one way, or slow; a partition
-divides the cluster; snapshots are taken; where the cluster itself can change, servers join
-and leave, and leaders hand over. For root on Linux, with iproute2 and nftables, each server
-has a network namespace: then cables are pulled, packets get lost one way, links become
-slow, disks are full, and with libfaketime clocks jump. Meanwhile clients are busy. A round
-is some 20 seconds of that; then all is repaired, everything is read once more, all servers
-must have the same data, and there must be an order of the operations that explains every
-answer. A seed decides the faults and the operations, but real processes never do the same
-twice.
+Clients send random operations while faults are injected: kill -9 and restart of one or
+all servers, pauses (SIGSTOP), isolation, one-way cuts, slow links, partitions and forced
+snapshots. Parts with membership changes also get joins, removals and leadership
+transfers. As root on Linux, with iproute2 and nftables, each server runs in a network
+namespace, which adds unplugged cables, packet loss, throttling and full disks, plus
+clock jumps if libfaketime is installed.
 
-What kill -9 cannot show is an answer that was given before the disk had it: what a process
-has written survives it. For that, the laboratory has power failures: npm run explore.
+After each round of about 20 seconds, the cluster is healed and every key is read. All
+servers must then have the same data, and the history must be linearizable. The seed
+fixes the faults and operations, but real processes never run the same way twice.
+
+kill -9 cannot expose a missing fsync, because written data survives in the page cache.
+The simulator's power failures can: see npm run explore.
 
 Examples:
   npm run chaos -- part5
   npm run chaos -- part5 --minutes 5 --seed 7
   npm run chaos -- part5 --mistake sessions-at-the-leader
-  npm run chaos -- part6 --network relays     as without root
-  npm run chaos -- --minutes 60 --shard 2/8 --out 2.json      an eighth, on the second machine
-  npm run chaos -- --merge *.json             the results of all machines
+  npm run chaos -- part6 --network relays     use the network that needs no root
+  npm run chaos -- --minutes 60 --shard 2/8 --out 2.json      run the second of 8 shards
+  npm run chaos -- --merge *.json             combine the results of all shards
 
 Exit codes:
-  0  what the clients saw can be explained
-  1  it cannot, a server ended by itself, or nothing was done, or servers did not agree,
-     though nothing was broken
-  2  the command line is wrong, a port is in use, or the platform is unsupported
-  3  unknown: the check took too long`
+  0  the history is linearizable
+  1  it is not, a server exited unexpectedly, or the healed cluster made no progress or
+     did not converge
+  2  invalid command line, port in use, or unsupported platform
+  3  unknown: the linearizability check hit its limit`
 
 process.exitCode = await exitCodeOf(main)
 
 async function main(): Promise<number> {
   const chaos = program('npm run chaos --')
-    .description('Breaks a cluster of real processes, and checks its clients’ answers.')
-    .argument('[part]', 'a part that has a service (default: the last one)')
-    .option('--minutes <n>', 'how long', minutes, 1)
-    .option('--seed <n>', 'decides the faults and the operations', wholeNumber(0), 1)
-    .option('--servers <n>', 'how many', wholeNumber(1), 3)
-    .option('--clients <n>', 'number of busy clients', wholeNumber(1), 6)
-    .option('--election-timeout <min-max>', 'in ms: raise it on a busy machine', range)
+    .description('Injects faults into a real cluster and checks linearizability.')
+    .argument('[part]', 'a part with a key-value service (default: the last one)')
+    .option('--minutes <n>', 'how long to run', parseMinutes, 1)
+    .option('--seed <n>', 'seed for the faults and the operations', wholeNumber(0), 1)
+    .option('--servers <n>', 'number of servers', wholeNumber(1), 3)
+    .option('--clients <n>', 'number of concurrent clients', wholeNumber(1), 6)
+    .option('--election-timeout <min-max>', 'in ms; raise it on a busy machine', range)
     .addOption(
-      new Option('--network <kind>', 'the network between the servers')
+      new Option('--network <kind>', 'how the servers are connected')
         .choices(['namespaces', 'relays'])
         .default(undefined, 'namespaces if possible'),
     )
     .option('--raft-port <port>', 'Raft port of server 0; server N adds N', parsePort)
     .option('--http-port <port>', 'HTTP port of server 0; server N adds N', parsePort)
-    .option('--mistake <name>', 'run servers with a mistake of the gallery')
+    .option('--mistake <name>', 'run the servers with a bug from the gallery')
     .option('--out-dir <folder>', 'where failures are saved', 'timelines/chaos')
     .option('--no-open', 'do not open the results in a browser')
     .option('--json', 'print a line of JSON for each round', false)
@@ -90,11 +90,13 @@ async function main(): Promise<number> {
   const ids = Array.from({ length: options.servers }, (_, id) => id)
   const namespaces = within === null ? null : new Namespaces(ids)
   if (namespaces?.hasClocks === false) {
-    complain('No clock jumps: libfaketime is not installed (Debian’s package faketime).')
+    complain(
+      'Skipping clock jumps: libfaketime is not installed (Debian package: faketime).',
+    )
   }
-  // A browser started from within the namespaces would end with the command.
+  // A browser launched inside the namespaces would be killed when we exit.
   const how = within === null ? options : { ...options, open: false }
-  // The process that only starts this program again within namespaces needs none of it.
+  // Loaded lazily: the outer process only re-executes itself in namespaces.
   const { Chaos } = await import('./chaos.ts')
   const all = new Chaos(chosen, folder, how, namespaces)
   const exitCode = await all.run()
@@ -103,24 +105,24 @@ async function main(): Promise<number> {
   return exitCode
 }
 
-/** Whether namespaces can be used. @throws UsageError if they must be but cannot. */
+/** @throws UsageError if namespaces were requested but are unavailable. */
 function mayRunWithin({ network }: Options): boolean {
   if (network === 'relays') return false
   const why = whyNone()
   if (why === null) return true
   if (network) throw new UsageError(`namespaces are not available: ${why}`)
-  complain(`The servers use relays, not network namespaces: ${why}.`)
+  complain(`Using relays because network namespaces are unavailable: ${why}.`)
   return false
 }
 
 function range(text: string): string {
   const [, from, to] = /^(\d{1,6})-(\d{1,6})$/.exec(text) ?? []
   if (Number(from) <= Number(to)) return text
-  throw new InvalidArgumentError('It must be two numbers of milliseconds, like 150-300.')
+  throw new InvalidArgumentError('It must be a range in milliseconds, like 150-300.')
 }
 
-function minutes(text: string): number {
+function parseMinutes(text: string): number {
   const value = Number(text)
   if (text !== '' && value > 0 && value <= 24 * 60) return value
-  throw new InvalidArgumentError('It must be a number of minutes, above 0, up to a day.')
+  throw new InvalidArgumentError('It must be greater than 0 and at most 1440 (a day).')
 }

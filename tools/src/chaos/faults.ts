@@ -1,29 +1,29 @@
-/** Faults for a cluster of processes: drawn from a seed, then carried out. */
+/** Generates a fault schedule from a seed and applies it to a real cluster. */
 import { between, logBetween, pick, type Random } from '../lab/random.ts'
 import type { Cluster } from '../processes/cluster.ts'
 import type { Link } from '../processes/network.ts'
 
-/** A fault, its beginning and its duration, in ms. */
+/** A fault with its start time and duration. */
 export interface Planned {
   readonly atMs: number
   readonly forMs: number
   readonly kind: Kind
-  /** The server that it affects. */
+  /** The target server. */
   readonly server: number
   readonly peer: number
-  /** Both count from the leader at its beginning: 0 is the leader itself. */
+  /** If true, `server` and `peer` are offsets from the current leader, which is 0. */
   readonly fromLeader: boolean
-  /** For a slow link: the delay of each message. */
+  /** The per-message delay on a slow link. */
   readonly delayMs: number
-  /** Its severity, from 0 up to 1; each kind of fault interprets it in its own way. */
+  /** Severity from 0 to 1. Each kind of fault scales it to its own range. */
   readonly degree: number
 }
 
 type Place = Pick<Planned, 'server' | 'peer' | 'delayMs' | 'degree'>
 
 /**
- * The requirements of a fault: links between servers; a machine for each server, with
- * more control over it; a cluster whose members can change.
+ * What a fault may require: more than one server, a network namespace per server,
+ * libfaketime, netem, or support for membership changes.
  */
 type Need = 'peers' | 'machines' | 'clocks' | 'netem' | 'members'
 
@@ -51,56 +51,58 @@ const FAULTS = {
   'stand still': {
     weight: 3,
     begin: (cluster, { server }) => cluster.standStill(server),
-    end: (cluster, { server }) => cluster.goOn(server),
+    end: (cluster, { server }) => cluster.resume(server),
   },
   'cut off': {
     weight: 3,
-    begin: (cluster, { server }) => cluster.block(server),
-    end: (cluster, { server }) => cluster.unblock(server),
+    begin: (cluster, { server }) => cluster.faults.block(server),
+    end: (cluster, { server }) => cluster.faults.unblock(server),
   },
   'is not heard': {
     weight: 2,
     needs: 'peers',
     begin: (cluster, { server }) => {
-      for (const link of linksFrom(cluster, server)) cluster.cut(link)
+      for (const link of linksFrom(cluster, server)) cluster.faults.cut(link)
     },
     end: (cluster, { server }) => {
-      for (const link of linksFrom(cluster, server)) cluster.mend(link)
+      for (const link of linksFrom(cluster, server)) cluster.faults.restore(link)
     },
   },
   'one link': {
     weight: 2,
     needs: 'peers',
-    begin: (cluster, { server, peer }) => cluster.cut({ from: server, to: peer }),
-    end: (cluster, { server, peer }) => cluster.mend({ from: server, to: peer }),
+    begin: (cluster, { server, peer }) => cluster.faults.cut({ from: server, to: peer }),
+    end: (cluster, { server, peer }) =>
+      cluster.faults.restore({ from: server, to: peer }),
   },
   'slow link': {
     weight: 2,
     needs: 'peers',
     begin: (cluster, { server, peer, delayMs }) => {
-      cluster.delay({ from: server, to: peer }, delayMs)
+      cluster.faults.delay({ from: server, to: peer }, delayMs)
     },
-    end: (cluster, { server, peer }) => cluster.delay({ from: server, to: peer }, 0),
+    end: (cluster, { server, peer }) =>
+      cluster.faults.delay({ from: server, to: peer }, 0),
   },
   partition: {
     weight: 2,
     needs: 'peers',
     begin: (cluster, place) => {
-      for (const link of linksAcross(cluster, place)) cluster.cut(link)
+      for (const link of linksAcross(cluster, place)) cluster.faults.cut(link)
     },
     end: (cluster, place) => {
-      for (const link of linksAcross(cluster, place)) cluster.mend(link)
+      for (const link of linksAcross(cluster, place)) cluster.faults.restore(link)
     },
   },
   snapshot: {
     weight: 2,
-    begin: (cluster, { server }) => cluster.takeSnapshot(server),
+    begin: (cluster, { server }) => cluster.admin.takeSnapshot(server),
     end: () => {},
   },
   'hand over': {
     weight: 2,
     needs: 'members',
-    begin: (cluster, { server }) => void cluster.handOver(server),
+    begin: (cluster, { server }) => void cluster.admin.transferLeadership(server),
     end: () => {},
   },
   'add server': {
@@ -117,9 +119,9 @@ const FAULTS = {
     weight: 3,
     needs: 'members',
     begin: async (cluster, { server }) => {
-      const { length } = (await cluster.members()) ?? []
-      // The removal can take longer than the next fault may wait.
-      if (length > LEAST_SERVERS) void cluster.remove(server)
+      const { length } = (await cluster.admin.members()) ?? []
+      // Not awaited: a removal can take long enough to delay the next fault.
+      if (length > LEAST_SERVERS) void cluster.admin.remove(server)
     },
     end: () => {},
   },
@@ -127,12 +129,16 @@ const FAULTS = {
     weight: 2,
     needs: 'machines',
     begin: (cluster, { server }) => {
-      const text = `pull the cable of server ${server}`
-      cluster.harm(server, text, 'pull-cable', (all) => all.setCable(server, false))
+      const text = `unplug the cable of server ${server}`
+      cluster.faults.onMachine(server, text, 'pull-cable', (all) =>
+        all.setCable(server, false),
+      )
     },
     end: (cluster, { server }) => {
-      const text = `put the cable of server ${server} back`
-      cluster.harm(server, text, 'put-cable', (all) => all.setCable(server, true))
+      const text = `plug server ${server} back in`
+      cluster.faults.onMachine(server, text, 'put-cable', (all) =>
+        all.setCable(server, true),
+      )
     },
   },
   loss: {
@@ -140,12 +146,14 @@ const FAULTS = {
     needs: 'machines',
     begin: (cluster, { server, degree }) => {
       const percent = Math.round(LEAST_LOSS + degree * (MOST_LOSS - LEAST_LOSS))
-      const text = `${percent} % of what peers send to server ${server} is lost`
-      cluster.harm(server, text, 'loss', (all) => all.setLoss(server, percent))
+      const text = `drop ${percent}% of peer packets to server ${server}`
+      cluster.faults.onMachine(server, text, 'loss', (all) =>
+        all.setLoss(server, percent),
+      )
     },
     end: (cluster, { server }) => {
-      const text = `what peers send to server ${server} arrives again`
-      cluster.harm(server, text, 'no-loss', (all) => all.setLoss(server, 0))
+      const text = `stop dropping packets to server ${server}`
+      cluster.faults.onMachine(server, text, 'no-loss', (all) => all.setLoss(server, 0))
     },
   },
   'narrow cable': {
@@ -153,8 +161,10 @@ const FAULTS = {
     needs: 'machines',
     begin: (cluster, { server, degree }) => {
       const kbits = Math.round(LEAST_RATE * (MOST_RATE / LEAST_RATE) ** degree)
-      const text = `server ${server} can send ${kbits} kbit a second`
-      cluster.harm(server, text, 'narrow-cable', (all) => all.setRate(server, kbits))
+      const text = `throttle server ${server} to ${kbits} kbit/s`
+      cluster.faults.onMachine(server, text, 'narrow-cable', (all) =>
+        all.setRate(server, kbits),
+      )
     },
     end: widen,
   },
@@ -162,44 +172,50 @@ const FAULTS = {
     weight: 2,
     needs: 'netem',
     begin: (cluster, { server, delayMs }) => {
-      const text = `what server ${server} sends is late, twice, or in another order`
-      cluster.harm(server, text, 'unruly-cable', (all) => all.setUnruly(server, delayMs))
+      const text = `delay, duplicate and reorder packets from server ${server}`
+      cluster.faults.onMachine(server, text, 'unruly-cable', (all) =>
+        all.setUnruly(server, delayMs),
+      )
     },
     end: widen,
   },
   'full disk': {
     weight: 2,
     needs: 'machines',
-    begin: (cluster, { server }) => cluster.fillDisk(server),
-    end: (cluster, { server }) => cluster.emptyDisk(server),
+    begin: (cluster, { server }) => cluster.faults.fillDisk(server),
+    end: (cluster, { server }) => cluster.faults.freeDisk(server),
   },
   'wrong clock': {
     weight: 1,
     needs: 'clocks',
     begin: (cluster, { server, degree }) => {
       const seconds = Math.round((2 * degree - 1) * MOST_CLOCK_ERROR)
-      const text = `the clock of server ${server} jumps by ${seconds} s`
-      cluster.harm(server, text, 'clock-jump', (all) => all.setClock(server, seconds))
+      const text = `shift the clock of server ${server} by ${seconds} s`
+      cluster.faults.onMachine(server, text, 'clock-jump', (all) =>
+        all.setClock(server, seconds),
+      )
     },
     end: (cluster, { server }) => {
-      const text = `the clock of server ${server} is right again`
-      cluster.harm(server, text, 'clock-right', (all) => all.setClock(server, 0))
+      const text = `reset the clock of server ${server}`
+      cluster.faults.onMachine(server, text, 'clock-right', (all) =>
+        all.setClock(server, 0),
+      )
     },
   },
 } satisfies Record<string, Fault>
 
 type Kind = keyof typeof FAULTS
 
-/** The parts of a cluster that can be broken. */
+/** Determines which kinds of fault a cluster supports. */
 export interface Breakable {
   readonly servers: number
-  /** The servers' machines, if each has one. */
+  /** Null unless each server has its own network namespace. */
   readonly machines: { readonly hasClocks: boolean; readonly hasNetem: boolean } | null
   /** Whether servers can be added and removed. */
   readonly hasMembers: boolean
 }
 
-/** The kinds of faults, each repeated as its weight says. */
+/** The supported fault kinds, each repeated in proportion to its weight. */
 function kindsFor({ servers, machines, hasMembers }: Breakable): Kind[] {
   const has: Record<Need, boolean> = {
     peers: servers > 1,
@@ -213,30 +229,26 @@ function kindsFor({ servers, machines, hasMembers }: Breakable): Kind[] {
     .flatMap(([kind, { weight }]) => Array.from({ length: weight }, () => kind as Kind))
 }
 
-/** The smallest size of a cluster whose servers are removed. */
+/** Removals never shrink the cluster below this size. */
 const LEAST_SERVERS = 3
 const MOST_SERVERS = 5
-/** No id is used twice, and each machine has addresses of its own, which are limited. */
+/** IDs are never reused, and each one takes IP addresses from a limited range. */
 const MOST_IDS = 250
-/** All in ms. */
 const LEAST_PAUSE = 200
 const MOST_PAUSE = 2_000
 const LEAST_LENGTH = 100
 const MOST_LENGTH = 3_000
 const LEAST_DELAY = 10
 const MOST_DELAY = 400
-/** In percent. */
 const LEAST_LOSS = 2
 const MOST_LOSS = 60
-/** In kbit a second. */
 const LEAST_RATE = 64
 const MOST_RATE = 8_000
-/** In s. */
 const MOST_CLOCK_ERROR = 100_000
-/** How often a fault hits the leader: most errors involve it. */
+/** Most faults target the leader, since most bugs involve it. */
 const LEADER_CHANCE = 0.7
 
-/** The faults of a period, in ms, one after the other or several at once. */
+/** Schedules faults over the next `ms` milliseconds. They may overlap. */
 export function drawFaults(random: Random, there: Breakable, ms: number): Planned[] {
   const planned: Planned[] = []
   const { servers } = there
@@ -260,19 +272,19 @@ export function drawFaults(random: Random, there: Breakable, ms: number): Planne
   return planned
 }
 
-/** Begins a fault. @returns a function that ends it. */
+/** Injects a fault. @returns a function that heals it. */
 export async function beginFault(
   cluster: Cluster,
   planned: Planned,
 ): Promise<() => Promise<void>> {
   const fault: Fault = FAULTS[planned.kind]
-  const leader = planned.fromLeader ? await cluster.leader() : null
+  const leader = planned.fromLeader ? await cluster.admin.leader() : null
   const { ids } = cluster
   const first = Math.max(ids.indexOf(leader ?? 0), 0)
-  const at = (place: number) => ids[(first + place) % ids.length] as number
+  const at = (offset: number) => ids[(first + offset) % ids.length] as number
   const { delayMs, degree } = planned
   const server = at(planned.server)
-  // There may be fewer servers than when it was drawn.
+  // The cluster may have shrunk since the schedule was generated.
   const peer = at(planned.peer) === server ? at(planned.server + 1) : at(planned.peer)
   const place = { server, peer, delayMs, degree }
   await fault.begin(cluster, place)
@@ -285,13 +297,15 @@ function linksFrom({ links }: Cluster, server: number): Link[] {
   return links.filter(({ from }) => from === server)
 }
 
-/** Of five servers, two are on one side; of fewer, one is. */
+/** The links across a partition that splits off one server, or two out of five. */
 function linksAcross({ ids, links }: Cluster, { server, peer }: Place): Link[] {
   const side = ids.length > 4 ? [server, peer] : [server]
   return links.filter(({ from, to }) => side.includes(from) !== side.includes(to))
 }
 
 function widen(cluster: Cluster, { server }: Place): void {
-  const text = `the cable of server ${server} is as good as it was`
-  cluster.harm(server, text, 'good-cable', (all) => all.setRate(server, null))
+  const text = `restore the network of server ${server}`
+  cluster.faults.onMachine(server, text, 'good-cable', (all) =>
+    all.setRate(server, null),
+  )
 }

@@ -1,6 +1,6 @@
 /**
- * A round: clients are busy while faults come and go; then all is repaired, everything
- * is read once more, and the clients' answers are checked for an explanation.
+ * One round of chaos. Clients run while faults come and go. Then we heal the cluster,
+ * read every key once more, and check that the history is linearizable.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
@@ -23,43 +23,42 @@ import { beginFault, drawFaults, type Planned } from './faults.ts'
 export interface RoundOptions {
   readonly cluster: Cluster
   readonly clients: PartClients
-  /** From 1; keys of different rounds are different. */
+  /** Starts at 1. Each round uses its own keys. */
   readonly number: number
-  /** Returns a new stream of random numbers each time. */
+  /** Returns a fresh random stream on each call. */
   readonly nextStream: () => Random
   readonly busyClients: number
-  /** The number of the first client, among servers and clients. */
+  /** Servers and clients share one ID space. */
   readonly firstClient: number
-  /** How long faults come and go. */
+  /** How long to inject faults for. */
   readonly ms: number
-  /** A client's average rest between two operations. */
+  /** A client's average delay between operations. */
   readonly restMs: number
   readonly onTold?: (told: Told) => void
   /** Ends the round early. */
   readonly signal: AbortSignal
 }
 
-/** The results of a round. */
 export interface Round {
   readonly number: number
   readonly faults: readonly Planned[]
-  /** The members of the cluster at the end. */
+  /** The cluster's members at the end of the round. */
   readonly servers: readonly number[]
   readonly counts: Readonly<Record<Outcome, number>>
   readonly rows: ClientHistory['rows']
   readonly history: History
   readonly found: Finding
-  /** Another problem than a client's wrong answer: for example, no more progress. */
+  /** A failure other than a linearizability violation, such as lack of progress. */
   readonly problem: string | null
 }
 
 const KEYS = ['a', 'b', 'c', 'd']
 const CLIENT_TIMEOUT_MS = 3_000
-/** How long a request may take after everything was repaired. */
+/** How long the cluster has to recover once all faults are healed. */
 const MENDED_MS = 60_000
-/** How often to check whether all servers agree. */
+/** How often to check whether the servers have converged. */
 const LOOK_MS = 200
-/** Limits for judging: this time, and 24 bytes of memory for each step. */
+/** Limits for the linearizability checker. Each step takes 24 bytes of memory. */
 const JUDGED_MS = 60_000
 const MOST_STEPS = 16_000_000
 
@@ -94,7 +93,7 @@ export async function runRound(options: RoundOptions): Promise<Round> {
     return keepBusy(client, { keys, random, options, signal: over.signal })
   })
   await breakThings(faults, options)
-  await cluster.heal()
+  await cluster.faults.heal()
   over.abort()
   await Promise.all(busy)
   const reader = newClient(options.firstClient + options.busyClients, nextStream())
@@ -112,7 +111,7 @@ function judge(history: History): Finding {
   return check(history, { model: 'kv', split: true, limits })
 }
 
-/** Begins and ends the faults on time. Some may still last when it returns. */
+/** Injects and heals faults on schedule. Some may still be active on return. */
 async function breakThings(
   faults: readonly Planned[],
   { cluster, ms, signal }: RoundOptions,
@@ -143,7 +142,7 @@ interface Work {
   readonly signal: AbortSignal
 }
 
-/** A client does one thing after the other, and writes values that no other writes. */
+/** Runs one operation at a time. Every written value is unique. */
 async function keepBusy(
   client: RecordedClient,
   { keys, random, options, signal }: Work,
@@ -164,7 +163,7 @@ async function keepBusy(
   await client.close()
 }
 
-/** Version 0 stands for the last one that this client has seen. */
+/** Replaces a condition's placeholder version 0 with the last one this client saw. */
 function onWhatWasSeen(
   operation: Operation,
   seen: ReadonlyMap<string, number>,
@@ -174,7 +173,7 @@ function onWhatWasSeen(
   return { ...operation, if: version === undefined ? { absent: true } : { version } }
 }
 
-/** Acknowledged writes must still be there. @returns the problem, or null. */
+/** Reads every key to expose lost writes. @returns the problem, or null. */
 async function readAll(
   reader: RecordedClient,
   keys: readonly string[],
@@ -183,14 +182,14 @@ async function readAll(
   for (const key of keys) {
     while ((await reader.execute({ op: 'get', key })).outcome !== 'done') {
       if (performance.now() < deadline) continue
-      return `nothing was broken for ${MENDED_MS / 1000} s, and a read was not answered`
+      return `reads still fail ${MENDED_MS / 1000} s after all faults were healed`
     }
   }
   return null
 }
 
 /**
- * All servers that were not removed are members, and hold the same data.
+ * Waits until every server that wasn't removed is a member and has the same data.
  *
  * @returns the problem, or null.
  */
@@ -200,7 +199,7 @@ async function agree(cluster: Cluster): Promise<string | null> {
     const problem = await disagreement(cluster)
     if (problem === null) return null
     if (performance.now() > deadline) {
-      return `nothing was broken for ${MENDED_MS / 1000} s, and ${problem}`
+      return `${MENDED_MS / 1000} s after all faults were healed, ${problem}`
     }
     await sleep(LOOK_MS)
   }
@@ -208,17 +207,16 @@ async function agree(cluster: Cluster): Promise<string | null> {
 
 async function disagreement(cluster: Cluster): Promise<string | null> {
   const { ids } = cluster
-  const members = await cluster.members()
-  if (members === null) return 'no server leads'
+  const members = await cluster.admin.members()
+  if (members === null) return 'there is no leader'
   if (!isDeepStrictEqual(new Set(members), new Set(ids))) {
-    return `the members are ${members.join(', ')}, but servers ${ids.join(', ')} run`
+    return `the members are ${members.join(', ')}, but servers ${ids.join(', ')} are running`
   }
-  const all = await Promise.all(ids.map((id) => cluster.contentOf(id)))
+  const all = await Promise.all(ids.map((id) => cluster.admin.dumpStore(id)))
   const other = all.findIndex((content) => content === null || content !== all[0])
   return other === -1 ? null : `servers ${ids[0]} and ${ids[other]} have different data`
 }
 
-/** Waits until the time is over or the signal comes. */
 async function rest(ms: number, signal: AbortSignal): Promise<void> {
   if (ms > 0) await sleep(ms, undefined, { signal }).catch(() => {})
 }

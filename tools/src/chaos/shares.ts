@@ -1,4 +1,4 @@
-/** Chaos on several machines: the share of each, and the results of all. */
+/** Splits a chaos run into shards for several machines, and merges their results. */
 import { paint, say } from '../cli/print.ts'
 import { keepShare, readShares, type ShardOptions } from '../cli/shard.ts'
 import type { Outcome } from '../testlog/event.ts'
@@ -7,17 +7,17 @@ import type { Round } from './round.ts'
 export const EXIT_FOUND = 1
 export const EXIT_UNKNOWN = 3
 
-/** The reported results of a round. */
+/** What is printed for each round. */
 export type Row = Readonly<Record<Outcome, number>> & {
   readonly round: number
   readonly verdict: string
   readonly faults: number
-  /** The members of the cluster at the end. */
+  /** The cluster's members at the end of the round. */
   readonly servers: readonly number[]
   readonly problem: string | null
 }
 
-/** The task, the same on all machines. */
+/** Must be the same in every shard. */
 interface Asked {
   readonly part: string
   readonly minutes: number
@@ -27,17 +27,16 @@ interface Asked {
   readonly mistake?: string
 }
 
-/** The results of one machine. */
 export interface Seen {
   readonly seed: number
   readonly rows: readonly Row[]
   readonly exitCode: number
 }
 
-/** The command's name in the files of shares. */
+/** Identifies this command in shard files. */
 const COMMAND = 'chaos'
 
-/** A machine's share is some of the minutes, with a seed that no other has. */
+/** Each shard runs for its fraction of the time, with a seed of its own. */
 export function shareOfMinutes<T extends ShardOptions & Pick<Asked, 'minutes' | 'seed'>>(
   options: T,
 ): T {
@@ -56,7 +55,7 @@ export function keepSeen(
   return keepShare<Asked, Seen>(options, { of: COMMAND, asked, found })
 }
 
-/** Reports the results of all. @returns the exit code. */
+/** Prints the results of all shards. @returns the exit code. */
 export function merge(files: readonly string[], isJson: boolean): number {
   const { asked, found } = readShares<Asked, Seen>(COMMAND, files)
   for (const seen of found) {
@@ -65,7 +64,7 @@ export function merge(files: readonly string[], isJson: boolean): number {
     else say(sentenceOf(asked.part, seen))
   }
   const codes = found.map(({ exitCode }) => exitCode)
-  // A failure is more important than an unknown result.
+  // A failure takes precedence over an unknown verdict.
   return codes.includes(EXIT_FOUND) ? EXIT_FOUND : Math.max(...codes)
 }
 
@@ -79,7 +78,7 @@ export function sentenceOf(part: string, { seed, rows, exitCode }: Seen): string
   )
 }
 
-/** Names the result: other things can be wrong even if all answers are explained. */
+/** A run can fail even though its history is linearizable. */
 export function wordFor(exitCode: number, last?: Pick<Row, 'verdict'>): string {
   if (exitCode === 0) return paint('green', 'linearizable')
   if (exitCode === EXIT_UNKNOWN) return paint('yellow', 'unknown')

@@ -1,4 +1,6 @@
-/** Starts a cluster of real processes, and a page to watch it and to break it. */
+/**
+ * Starts a cluster of real processes, with a page for watching it and injecting faults.
+ */
 import { mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { program, wholeNumber } from '../cli/command.ts'
@@ -23,24 +25,24 @@ interface Options extends PortOptions {
 }
 
 const HELP = `
-The servers listen on loopback, at 127.0.0.1:8000 and so on if nobody else does: then
-./raft.sh finds them by itself. The page shows them live; its buttons kill -9, restart, stop
-and continue, cut off and let back, cut or slow single links, one way; where the cluster
-itself can change, they add a server, remove one, and let one lead. The run can be saved
-there. Ctrl-C ends the servers.
+The servers listen on 127.0.0.1:8000 and up if those ports are free, which is where
+./raft.sh looks by default. The page shows them live. From there you can kill, restart,
+pause or isolate a server, cut or delay a link in one direction, and save the run. In
+parts with membership changes, you can also add and remove servers and transfer
+leadership. Ctrl-C stops the servers.
 
 Examples:
   npm run cluster
   npm run cluster -- --part part4 --servers 5
-  npm run cluster -- --data my-cluster        keeps the servers' data, and saved runs
+  npm run cluster -- --data my-cluster        keep the servers' data and saved runs
   npm run cluster -- --raft-port 7100 --http-port 8100
-  npm run cluster -- --chaos                  causes random faults
-  npm run --silent cluster -- --json          a line of JSON for each event
+  npm run cluster -- --chaos                  inject random faults
+  npm run --silent cluster -- --json          print a line of JSON for each event
 
 Exit codes:
-  0  it was stopped
-  1  it could not start; or with --chaos: what clients saw could not be explained
-  2  the command line is wrong, a port is in use, or the platform is unsupported`
+  0  stopped normally
+  1  the cluster could not start, or a --chaos round failed
+  2  invalid command line, port in use, or unsupported platform`
 
 const EXIT_FOUND = 1
 
@@ -48,15 +50,20 @@ process.exitCode = await exitCodeOf(main)
 
 async function main(): Promise<number> {
   const command = program('npm run cluster --')
-    .description('A cluster of real processes, and a page to watch and to break it.')
-    .option('--part <part>', 'a part that has a service (default: the last one)')
-    .option('--servers <n>', `how many, up to ${MOST_SERVERS}`, wholeNumber(1), 3)
-    .option('--data <folder>', 'keep all data in this folder (default: a temporary one)')
+    .description('Runs a real cluster, with a page to watch it and inject faults.')
+    .option('--part <part>', 'a part with a key-value service (default: the last one)')
+    .option(
+      '--servers <n>',
+      `number of servers, up to ${MOST_SERVERS}`,
+      wholeNumber(1),
+      3,
+    )
+    .option('--data <folder>', 'data directory (default: a temporary one)')
     .option('--raft-port <port>', 'Raft port of server 0; server N adds N', parsePort)
     .option('--http-port <port>', 'HTTP port of server 0; server N adds N', parsePort)
     .option('--page-port <port>', 'port of the page (default: any free one)', parsePort)
-    .option('--chaos', 'cause random faults, while clients are busy', false)
-    .option('--seed <n>', 'decides the faults of --chaos', wholeNumber(0), 1)
+    .option('--chaos', 'inject random faults while clients run', false)
+    .option('--seed <n>', 'seed for --chaos', wholeNumber(0), 1)
     .option('--no-open', 'do not open the page in a browser')
     .option('--json', 'print a line of JSON for each event', false)
     .addHelpText('after', HELP)
@@ -98,13 +105,13 @@ function sayWhere({ cluster }: Watch, address: string, { json }: Options): void 
     tellProgram({ event: 'ready', part: cluster.part, page: address, servers })
     return
   }
-  say(`${servers.length} servers of ${cluster.part}, each a process:`)
+  say(`${servers.length} servers of ${cluster.part}, one process each:`)
   for (const { id, address, pid } of servers) {
     say(`  ${id}  http://${address}  (pid ${pid})`)
   }
   say(`try   curl -L -X PUT -d blue http://${servers[0]?.address}/kv/color`)
   say(`page  ${paint('bold', address)}`)
-  say('Ctrl-C ends it.\n')
+  say('Press Ctrl-C to stop.\n')
 }
 
 function tellProgram(news: News): void {
@@ -115,29 +122,29 @@ function tellProgram(news: News): void {
 function tellPerson(news: News): void {
   const { event, server, role, term } = news
   if (event === 'role' && role === 'Leader') {
-    say(paint('green', `server ${server} leads term ${term}`))
+    say(paint('green', `server ${server} is the leader in term ${term}`))
   }
   if (event === 'fault') say(paint('yellow', String(news.text)))
   if (event === 'death') {
-    complain(`server ${server} has ended by itself; see server-${server}.log`)
+    complain(`server ${server} exited unexpectedly; see server-${server}.log`)
   }
   if (event === 'members') {
     const { members, learner } = news as unknown as View
-    const learns = learner === null ? '' : `; ${learner} learns`
+    const learns = learner === null ? '' : `; learner ${learner}`
     say(`members ${members.join(', ')}${learns}`)
   }
   if (event === 'verdict') {
     const { round, verdict, done, unknown, faults } = news
     say(`round ${round}: ${verdict}, ${done} done, ${unknown} unknown, ${faults} faults`)
   }
-  if (event === 'picture') say(`what clients saw: ${news.picture}`)
+  if (event === 'picture') say(`history diagram: ${news.picture}`)
   if (event === 'saved') say(`saved in ${news.folder}`)
 }
 
-/** Waits until a signal ends the command, and all that it started. */
+/** Waits for a signal to stop the command and everything it started. */
 function untilEnded(exitCode: () => number): Promise<number> {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-    // This is the normal end, and no failure.
+    // A signal is the normal way to stop, so don't report it as a failure.
     process.prependOnceListener(signal, () => {
       process.on('exit', () => {
         process.exitCode = exitCode()

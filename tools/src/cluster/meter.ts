@@ -1,18 +1,17 @@
-/** Measures throughput and latency, by the servers' metrics. */
+/** Computes throughput and latency from the servers' Prometheus metrics. */
 
-/** One second. Latencies are in ms, null without any operation. */
+/** One second of traffic. Latencies are in ms, or null if there were no operations. */
 export interface Second {
   readonly done: number
   readonly unknown: number
   readonly median: number | null
-  /** The latency that 99 % of the operations stay below. */
   readonly p99: number | null
 }
 
-/** The counters of one server, from its last answer. */
+/** One server's counters as of its last scrape. */
 interface Counts {
   readonly outcomes: Readonly<Record<string, number>>
-  /** By the upper limit of a bucket, in s: the number of operations within it. */
+  /** Cumulative histogram counts, keyed by each bucket's upper bound in seconds. */
   readonly within: ReadonlyMap<number, number>
 }
 
@@ -20,14 +19,13 @@ const OUTCOMES = /^kv_operations_total\{[^}]*outcome="([^"]+)"[^}]*\} (\d+)$/gm
 const BUCKETS =
   /^kv_operation_duration_seconds_bucket\{[^}]*le="([^"]+)"[^}]*\} (\d+)$/gm
 
-/** How many seconds to keep. */
 const MOST_SECONDS = 60
 
 export class Meter {
   readonly seconds: Second[] = []
   private readonly last = new Map<number, Counts>()
 
-  /** @param texts by server: the answers to GET /metrics. */
+  /** @param texts each server's response to GET /metrics. */
   add(texts: ReadonlyMap<number, string>): void {
     let done = 0
     let unknown = 0
@@ -36,7 +34,7 @@ export class Meter {
       const now = countsIn(text)
       const before = this.last.get(id)
       this.last.set(id, now)
-      // Operations before the first answer belong to no known second.
+      // The first scrape is only a baseline.
       if (!before) continue
       done += risen(now.outcomes.done, before.outcomes.done)
       unknown += risen(now.outcomes.unknown, before.outcomes.unknown)
@@ -68,12 +66,12 @@ function countsIn(text: string): Counts {
   return { outcomes, within }
 }
 
-/** A server that was restarted counts from 0 again. */
+/** Counters reset to 0 when a server restarts. */
 function risen(now = 0, before = 0): number {
   return now < before ? now : now - before
 }
 
-/** In ms. Within a bucket, latencies count as evenly spread. */
+/** In ms, interpolating linearly within a bucket. */
 function quantile(within: ReadonlyMap<number, number>, share: number): number | null {
   const buckets = [...within].sort(([a], [b]) => a - b)
   const total = buckets.at(-1)?.[1] ?? 0

@@ -1,4 +1,4 @@
-/** The cluster's state, which the page receives again and again. */
+/** The data that the cluster command sends to its page. */
 
 import type { Condition, Status } from '../processes/server.ts'
 import type { Outcome } from '../testlog/event.ts'
@@ -10,15 +10,15 @@ export interface SeenServer {
   readonly address: string
   readonly pid: number | null
   readonly condition: Condition
-  /** How its last life ended, if one has. */
+  /** How the process last exited, or null if it never has. */
   readonly ending: string | null
   readonly isBlocked: boolean
-  /** Its role in the cluster; null if that is unknown, or cannot change. */
+  /** Its membership state. Null if unknown, or if the part has fixed membership. */
   readonly standing: Standing | null
-  /** The servers to which its messages are lost, and those to which they are slow. */
+  /** The peers to which its outgoing link is cut or delayed. */
   readonly cutTo: readonly number[]
   readonly slowTo: readonly number[]
-  /** Null if it does not answer. */
+  /** Null if the server doesn't respond. */
   readonly status: Status | null
 }
 
@@ -31,28 +31,28 @@ export interface SeenRound {
 
 export interface Seen {
   readonly part: string
-  /** Whether servers can be added and removed, and told to lead. */
+  /** Whether the part supports membership changes and leadership transfer. */
   readonly hasMembers: boolean
   readonly servers: readonly SeenServer[]
   readonly seconds: readonly Second[]
-  /** Events of the test log so far. */
+  /** The number of test log events so far. */
   readonly events: number
-  /** Whether faults are caused at random, and the verdicts so far, the latest last. */
+  /** Whether chaos is on, and its verdicts so far, oldest first. */
   readonly isChaos: boolean
   readonly rounds: readonly SeenRound[]
 }
 
-/** The result of the page's request. */
+/** The result of an operation sent from the console. */
 export interface Answered {
   readonly outcome: Outcome
   readonly ms: number
   readonly text: string
 }
 
-/** A folder, relative to the page's address, and the pages in it. */
+/** A directory, relative to the page's URL, and the pages in it. */
 export interface Saved {
   readonly folder: string
   readonly timeline: string
-  /** Null without any operation. */
+  /** Null if the console sent no operations. */
   readonly history: string | null
 }

@@ -1,23 +1,22 @@
-/** Determines the members of a cluster that changes, from its servers' reports. */
+/** Works out the cluster's current membership from its servers' status reports. */
 import type { Status } from '../processes/server.ts'
 
-/** A server's place in the cluster. */
 export type Standing = 'member' | 'learns' | 'no member yet' | 'removed'
 
-/** According to the log of one server. */
+/** The configuration according to one server's log. */
 export interface View {
   readonly members: readonly number[]
-  /** The server that the leader brings up to date, before it counts. */
+  /** The non-voting server that the leader is catching up. */
   readonly learner: number | null
   readonly removed: readonly number[]
 }
 
-/** According to the most recent log; null if the cluster's members cannot change. */
+/** Uses the most up-to-date report. Null if the part has fixed membership. */
 export function viewOf(statuses: Iterable<Status | null>): View | null {
-  // A new server has no log yet that could contain the members.
+  // Skip new servers, whose logs don't contain a configuration yet.
   const known = [...statuses].filter((status) => status?.members?.length) as Status[]
   const [best] = known.sort((a, b) => rankOf(b) - rankOf(a))
-  // If the members cannot change, nobody can have been removed.
+  // Parts with fixed membership don't report `removed`.
   if (!best?.removed) return null
   const { members = [], learner, removed } = best
   return { members: members.map(({ id }) => id), learner: learner?.id ?? null, removed }
@@ -29,7 +28,7 @@ export function standingIn(view: View, id: number): Standing {
   return view.removed.includes(id) ? 'removed' : 'no member yet'
 }
 
-/** A later term knows more than an earlier one, and its leader more than the others. */
+/** A later term wins, and within a term the leader does. */
 function rankOf({ term, role }: Status): number {
   return role === 'Leader' ? term + 0.5 : term
 }

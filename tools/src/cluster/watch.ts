@@ -1,6 +1,6 @@
 /**
- * Watch: a cluster under observation. It records events, carries out requests, and
- * reports changes.
+ * The back end of the cluster page. It records a running cluster's events, executes the
+ * user's requests, and reports changes.
  */
 import { existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -32,7 +32,7 @@ import { Meter } from './meter.ts'
 import type { Answered, Saved, Seen, SeenRound, SeenServer } from './seen.ts'
 import { standingIn, type View, viewOf } from './standing.ts'
 
-/** An event to report to a program, or to a person without the page. */
+/** An event for the terminal, printed as text or as JSON. */
 export type News = { readonly event: string } & Readonly<Record<string, unknown>>
 
 export interface WatchOptions {
@@ -45,18 +45,18 @@ export interface WatchOptions {
 }
 
 export const MOST_SERVERS = 9
-/** The timeline shows at least this many events, if there are as many. */
+/** The timeline keeps at least this many of the latest events. */
 const MOST_EVENTS = 4_000
-export const TOO_MANY = `a cluster here has at most ${MOST_SERVERS} servers`
+export const TOO_MANY = `at most ${MOST_SERVERS} servers are supported`
 const STATUS_MS = 250
 const SECOND_MS = 1_000
 const CONSOLE_TIMEOUT_MS = 5_000
 const ROUND_MS = 20_000
-/** How long clients rest: long enough for a person to follow them. */
+/** Clients pause between operations so that a person can follow along. */
 const REST_MS = 150
 const BUSY_CLIENTS = 3
 const MOST_ROUNDS = 20
-/** The limit for checking the console's history, when it is saved. */
+/** Limits for checking the console's history when a run is saved. */
 const JUDGED_MS = 20_000
 const MOST_STEPS = 4_000_000
 
@@ -77,7 +77,7 @@ export class Watch {
   private chaos: AbortController | null = null
   private begunRounds = 0
   private saved = 0
-  /** Whether the clients' answers in some round cannot be explained. */
+  /** Whether any chaos round has failed. */
   hasFound = false
 
   static async start(options: WatchOptions): Promise<Watch> {
@@ -90,9 +90,9 @@ export class Watch {
       program,
       servers,
       folder,
-      usualPorts: true,
+      useDefaultPorts: true,
       ports,
-      comesBack: clients.hasMembers,
+      persistAddresses: clients.hasMembers,
       onLine: ({ event, bytes }) => {
         window.add(event, bytes)
         log.add(bytes)
@@ -149,7 +149,7 @@ export class Watch {
     }
   }
 
-  /** Carries out the console's operation. @param startsAt the first server to ask. */
+  /** Executes a console operation. @param startsAt the server to try first. */
   async ask(operation: Operation, startsAt: number | null): Promise<Answered> {
     const place = startsAt === null ? -1 : this.cluster.ids.indexOf(startsAt)
     const manner = place === -1 ? {} : { startsAt: place }
@@ -160,7 +160,7 @@ export class Watch {
     return answered
   }
 
-  /** Starts a server that is to join. @returns why it did not, or null. */
+  /** Starts a new server that will join. @returns an error message, or null. */
   async add(): Promise<string | null> {
     const { cluster } = this
     if (cluster.ids.length >= MOST_SERVERS) return TOO_MANY
@@ -170,7 +170,7 @@ export class Watch {
     return null
   }
 
-  /** Begins to cause faults at random, or stops it. */
+  /** Turns random fault injection on or off. */
   setChaos(isOn: boolean): void {
     if (isOn === (this.chaos !== null)) return
     if (!isOn) {
@@ -187,10 +187,9 @@ export class Watch {
   }
 
   /**
-   * Saves the run in a folder of its own: a test log, a timeline, a history and its
-   * picture.
+   * Saves the test log, timeline, history and history diagram in a new directory.
    *
-   * @throws UsageError when there is nothing to save.
+   * @throws UsageError if there is nothing to save.
    */
   async save(): Promise<Saved> {
     if (this.window.total === 0) throw new UsageError('there are no events yet')
@@ -222,7 +221,7 @@ export class Watch {
       pid: cluster.pid(id),
       condition: cluster.condition(id),
       ending: cluster.endingOf(id),
-      isBlocked: cluster.isBlocked(id),
+      isBlocked: cluster.faults.isBlocked(id),
       standing: this.view && standingIn(this.view, id),
       cutTo: to.filter((link) => cluster.network.isCut(link)).map(idOf),
       slowTo: to.filter((link) => cluster.network.delayOf(link) > 0).map(idOf),
@@ -264,7 +263,7 @@ export class Watch {
         signal,
         number: this.begunRounds,
         busyClients: BUSY_CLIENTS,
-        // The first is the console.
+        // The first client ID belongs to the console.
         firstClient: options.servers + 1,
         ms: ROUND_MS,
         restMs: REST_MS,
@@ -289,7 +288,7 @@ export class Watch {
     this.options.onNews({ event: 'picture', round: number, picture })
   }
 
-  /** A new folder: an existing one may belong to an earlier run. */
+  /** Skips directories left by earlier runs. */
   private nextSaved(): string {
     do this.saved += 1
     while (existsSync(join(this.options.folder, `saved-${this.saved}`)))
@@ -308,15 +307,14 @@ export class Watch {
   }
 }
 
-/** Describes the result of an operation in a few words. */
 function textOf({ result, reason }: Told): string {
   if (result === null) return reason ?? ''
   const { kind, ...more } = result
-  if (kind === 'absent') return 'there is no such key'
+  if (kind === 'absent') return 'key not found'
   const { value, version, previous } = more as Record<string, unknown>
   if (kind === 'found') return `${JSON.stringify(value)}, version ${version}`
   if (kind !== 'changed') return kind
-  return `version ${version}, before: ${previous === null ? 'nothing' : JSON.stringify(previous)}`
+  return `version ${version}, previous value: ${previous === null ? 'none' : JSON.stringify(previous)}`
 }
 
 function nameOf(file: string): string {

@@ -1,4 +1,4 @@
-/** Serves the page of a cluster, and answers its requests. */
+/** Serves the cluster page and its API. */
 import { readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -23,9 +23,9 @@ const PAGE: PageKind = {
 
 /** How often to send the cluster's state to the page. */
 const TELL_MS = 250
-/** Enough for a value; no page sends more. */
+/** Enough for any value that the page sends. */
 const MOST_BODY_BYTES = 1024 * 1024
-/** The limit for a key and for a value: the part itself has lower ones. */
+/** Applies to keys and values. The service enforces lower limits of its own. */
 const MOST_CHARACTERS = 512 * 1024
 
 const server = z.number().int().min(0)
@@ -47,10 +47,9 @@ const question = z.object({
   server: server.nullable(),
 })
 
-/** The delay of each message on a slow link. */
 const SLOW_MS = 200
 
-/** @param savedIn the folder in which the watch saves runs. */
+/** @param saveDir the directory in which the monitor saves runs. */
 export function startWeb(
   watch: Watch,
   savedIn: string,
@@ -75,13 +74,13 @@ export function startWeb(
   app.get('/:token/timeline', () => timelineOf(watch))
   app.post('/:token/act', async (c) => {
     const asked = act.safeParse(await bodyOf(c))
-    if (!asked.success) return c.json({ error: 'there is no such action' }, 400)
+    if (!asked.success) return c.json({ error: 'unknown action' }, 400)
     const problem = await carryOut(watch, asked.data)
     return problem === null ? c.json({}) : c.json({ error: problem }, 409)
   })
   app.post('/:token/ask', async (c) => {
     const asked = question.safeParse(await bodyOf(c))
-    if (!asked.success) return c.json({ error: 'that is not a valid operation' }, 400)
+    if (!asked.success) return c.json({ error: 'invalid operation' }, 400)
     const { server: startsAt, op, key, value } = asked.data
     const isRead = op === 'get' || op === 'delete'
     const operation = { op, key, ...(!isRead && { value: value ?? '' }) }
@@ -119,13 +118,13 @@ async function pageFor(watch: Watch): Promise<Response> {
   })
 }
 
-/** @returns null if it is cut off, or no JSON. @throws HTTPException if too long. */
+/** @returns null if truncated or not JSON. @throws HTTPException if too long. */
 async function bodyOf(c: Context): Promise<unknown> {
   const { incoming }: HttpBindings = c.env
   const pieces: Buffer[] = []
   let length = 0
   try {
-    // Destroying the request would close the connection before the answer is sent.
+    // Destroying the request would close the connection before we can respond.
     for await (const piece of incoming.iterator({ destroyOnReturn: false })) {
       length += piece.length
       if (length > MOST_BODY_BYTES) break
@@ -139,7 +138,7 @@ async function bodyOf(c: Context): Promise<unknown> {
   throw new HTTPException(413, { message })
 }
 
-/** The length of the data in 4 bytes, the data, and the lines of the log. */
+/** The body is a 4-byte length, the timeline data, and then the raw log lines. */
 function timelineOf({ window }: Watch): Response {
   const { data, lines } = window.data()
   const length = Buffer.alloc(4)
@@ -149,7 +148,7 @@ function timelineOf({ window }: Watch): Response {
   })
 }
 
-/** @returns why it was not done, or null. */
+/** @returns an error message, or null on success. */
 async function carryOut(watch: Watch, asked: Act): Promise<string | null> {
   const { cluster } = watch
   if (asked.act === 'chaos') {
@@ -157,22 +156,22 @@ async function carryOut(watch: Watch, asked: Act): Promise<string | null> {
     return null
   }
   if (asked.act === 'heal') {
-    await cluster.heal()
+    await cluster.faults.heal()
     return null
   }
   const isChange = asked.act === 'add' || asked.act === 'remove' || asked.act === 'lead'
   if (isChange && !watch.hasMembers)
-    return `the members of ${cluster.part} cannot change`
+    return `${cluster.part} does not support membership changes`
   if (asked.act === 'add') return watch.add()
   const places = 'server' in asked ? [asked.server] : [asked.from, asked.to]
-  if (!places.every((id) => cluster.ids.includes(id))) return 'there is no such server'
+  if (!places.every((id) => cluster.ids.includes(id))) return 'unknown server'
   if ('server' in asked) return actOnServer(cluster, asked)
   const { from, to } = asked
   if (from === to) return 'a server has no link to itself'
-  if (asked.act === 'cut') cluster.cut({ from, to })
-  if (asked.act === 'mend') cluster.mend({ from, to })
-  if (asked.act === 'slow') cluster.delay({ from, to }, SLOW_MS)
-  if (asked.act === 'fast') cluster.delay({ from, to }, 0)
+  if (asked.act === 'cut') cluster.faults.cut({ from, to })
+  if (asked.act === 'mend') cluster.faults.restore({ from, to })
+  if (asked.act === 'slow') cluster.faults.delay({ from, to }, SLOW_MS)
+  if (asked.act === 'fast') cluster.faults.delay({ from, to }, 0)
   return null
 }
 
@@ -180,7 +179,7 @@ async function actOnServer(
   cluster: Cluster,
   { act, server }: Extract<Act, { server: number }>,
 ): Promise<string | null> {
-  const silent = `server ${server} does not answer`
+  const silent = `server ${server} is not responding`
   switch (act) {
     case 'kill':
       await cluster.kill(server)
@@ -192,16 +191,16 @@ async function actOnServer(
       cluster.standStill(server)
       return null
     case 'continue':
-      cluster.goOn(server)
+      cluster.resume(server)
       return null
     case 'block':
-      return (await cluster.block(server)) ? null : silent
+      return (await cluster.faults.block(server)) ? null : silent
     case 'unblock':
-      return (await cluster.unblock(server)) ? null : silent
+      return (await cluster.faults.unblock(server)) ? null : silent
     case 'remove':
-      return cluster.remove(server)
+      return cluster.admin.remove(server)
     case 'lead':
-      return cluster.handOver(server)
+      return cluster.admin.transferLeadership(server)
   }
 }
 
@@ -211,6 +210,6 @@ async function savedFile(file: string): Promise<Response> {
     const headers = { 'Content-Type': `${type}; charset=utf-8` }
     return new Response(await readFile(file), { headers })
   } catch {
-    return new Response('There is no such file.', { status: 404 })
+    return new Response('File not found.', { status: 404 })
   }
 }

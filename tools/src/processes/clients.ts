@@ -6,7 +6,7 @@ import type { Outcome } from '../testlog/event.ts'
 import type { Cluster } from './cluster.ts'
 import type { Program } from './program.ts'
 
-/** A client's operation: the fields of the part's own type that are used here. */
+/** The fields of a part's operation type that we use here. */
 export interface Operation {
   readonly op: string
   readonly key: string
@@ -14,20 +14,19 @@ export interface Operation {
   readonly if?: object
 }
 
-/** How a client sends an operation. */
 export interface Manner {
   readonly consistency?: string
-  /** The server to ask first, instead of the leader: the first is 0. */
+  /** The position of the server to try first, instead of the leader. */
   readonly startsAt?: number
 }
 
-/** A client's knowledge of an operation afterwards. */
+/** What the client knows once an operation has finished. */
 export interface Told {
   readonly outcome: Outcome
   readonly ms: number
-  /** The result, if it was done: the part's own type. */
+  /** The part's own result type. Null unless the outcome is done. */
   readonly result: { readonly kind: string; readonly version?: number | null } | null
-  /** Why it was not done, or why that is unknown. */
+  /** Why the outcome is not done or unknown. */
   readonly reason: string | null
 }
 
@@ -39,7 +38,7 @@ interface Transport {
   close(): Promise<void>
 }
 
-/** The exports of a part's files. */
+/** The exports we need from a part's modules. */
 interface ClientModule {
   readonly KeyValueClient: new (options: object) => Client
   readonly NotDone: new () => Error
@@ -55,7 +54,7 @@ interface RecorderModule {
 }
 interface LabModule {
   readonly part: {
-    /** Where the members of the cluster can change. */
+    /** Present if the part supports membership changes. */
     readonly members?: object
     readonly clients: {
       readonly draw: (random: Random, key: string, value: string) => Operation & Manner
@@ -63,15 +62,15 @@ interface LabModule {
   }
 }
 
-/** A part's own clients, which carry out operations as the part does. */
+/** A part's own client code, so that we send requests exactly as it does. */
 export interface PartClients {
   readonly client: ClientModule
   readonly transport: TransportModule
   readonly clock: object
   readonly recorder: RecorderModule
-  /** Draws a busy client's next operation. */
+  /** Generates a random operation for the workload. */
   readonly draw: LabModule['part']['clients']['draw']
-  /** Whether they can add and remove servers, and let another one lead. */
+  /** Whether the part supports membership changes and leadership transfer. */
   readonly hasMembers: boolean
 }
 
@@ -89,16 +88,16 @@ export async function loadClients({ folder }: Program): Promise<PartClients> {
 export interface RecordedClientOptions {
   readonly cluster: Cluster
   readonly clients: PartClients
-  /** Its number among servers and clients. */
+  /** Servers and clients share one ID space. */
   readonly id: number
   readonly history: ClientHistory
-  /** The limit for one operation. */
+  /** The timeout per operation. */
   readonly timeoutMs: number
   readonly random: Random
-  readonly onTold?: (told: Told) => void
+  readonly onTold?: (report: Told) => void
 }
 
-/** A client over HTTP. Records its operations in the history and the test log. */
+/** An HTTP client that records its operations in the history and the test log. */
 export class RecordedClient {
   readonly id: number
   private readonly options: RecordedClientOptions
@@ -120,21 +119,21 @@ export class RecordedClient {
     cluster.tell({
       event: 'invoke',
       client: id,
-      msg: `asks: ${nameOf(asked)}`,
+      msg: `invokes ${nameOf(asked)}`,
       ...asked,
     })
     const startedAt = performance.now()
     const end = history.invoke(id, startedAt, asked)
-    const told = await this.told(client, operation, {
+    const report = await this.told(client, operation, {
       ...(consistency && { consistency }),
     })
-    const { outcome, result } = told
+    const { outcome, result } = report
     const answer = result ? clients.recorder.answeredIn(result) : {}
     end(TYPES[outcome], performance.now(), answer)
     const msg = `${nameOf(asked)}: ${outcome}`
     cluster.tell({ event: 'return', client: id, msg, ...asked, outcome, ...{ answer } })
-    onTold?.(told)
-    return told
+    onTold?.(report)
+    return report
   }
 
   close(): Promise<void> {

@@ -2,16 +2,16 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { Agent } from 'undici'
 import { linesOf } from '../cli/lines.ts'
 
-/** The pause between two attempts to reach a server that is down. */
+/** The delay before reconnecting to a server that is down. */
 const RETRY_MS = 30
 const DATA = Buffer.from('data: ')
 
-/** A paused server is no reason to hang up. */
+/** No timeouts, so that the stream survives while a server is paused. */
 const agent = new Agent({ headersTimeout: 0, bodyTimeout: 0 })
 
 /**
- * Calls back with each line of a server's test log, in this life and the next, until the
- * signal says that nobody needs it any longer, or that there is no next life.
+ * Streams a server's test log line by line, reconnecting after each restart. Stops when
+ * the signal aborts or the server is gone for good.
  */
 export async function follow(
   address: string,

@@ -1,20 +1,21 @@
 import { spawn } from 'node:child_process'
 
 /**
- * Ends a process when this one ends for any reason, even by kill -9, and also if that
- * process is paused. A shell waits at the end of a pipe, which the system closes.
+ * Kills `pid` when this process exits for any reason, including kill -9. This works even
+ * if the target is paused. A watchdog shell blocks on a pipe, which the OS closes when
+ * we die.
  *
- * @returns a function that calls the guard off, when the process has ended by itself.
+ * @returns a function that cancels the watchdog. Call it once the target has exited.
  */
 export function guard(pid: number): () => void {
   const wait = 'read -r _; kill -9 "$0" 2>/dev/null'
   const shell = spawn('sh', ['-c', wait, String(pid)], {
-    // A group of its own: Ctrl-C in a terminal must not end it before its work is done.
+    // Its own process group, so that Ctrl-C doesn't kill it before it can act.
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],
   })
   shell.unref()
-  // Its pipe must not keep this process alive, and fails when the guard was called off.
+  // The pipe must not keep us alive, and it errors once the watchdog is canceled.
   const { stdin } = shell
   if ('unref' in stdin && typeof stdin.unref === 'function') stdin.unref()
   stdin.on('error', () => {})

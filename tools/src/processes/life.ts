@@ -5,23 +5,23 @@ import { atEnd } from '../cli/ending.ts'
 import { ROOT } from '../cli/root.ts'
 import { guard } from './guard.ts'
 
-/** How a process ended: one of the two is null. */
+/** Exactly one of the two fields is null. */
 export interface Ending {
   readonly code: number | null
   readonly signal: NodeJS.Signals | null
 }
 
-/** One life of a server: a process, from its start to its end. */
+/** One run of a server process, from spawn to exit. */
 export class Life {
   readonly pid: number
   readonly ended: Promise<Ending>
-  /** Whether it was told to end. */
+  /** Whether we killed it on purpose. */
   isKilled = false
   private readonly child: ChildProcess
 
   /**
-   * @param output the file for its output, which is appended.
-   * @param environment in addition to that of this process.
+   * @param output the file to append stdout and stderr to.
+   * @param environment variables to add to our own.
    */
   constructor(
     words: readonly string[],
@@ -36,7 +36,7 @@ export class Life {
       stdio: ['ignore', file, file],
     })
     closeSync(file)
-    // Undefined if the process could not be started; `ended` says why.
+    // The pid is undefined if the spawn failed; `exited` then rejects with the cause.
     this.pid = this.child.pid ?? 0
     const forget = atEnd(() => this.kill())
     const callOff = this.pid ? guard(this.pid) : () => {}
@@ -49,8 +49,8 @@ export class Life {
   }
 
   /**
-   * The kernel's information on its threads, on Linux: their names, whether they run,
-   * and what they wait for. So a paused process can be told from one that is cut off.
+   * Each thread's name, state and wait channel, from /proc on Linux. This tells a paused
+   * process apart from a partitioned one.
    */
   get threads(): string[] {
     const folder = `/proc/${this.pid}/task`
@@ -62,11 +62,11 @@ export class Life {
         return `${name} ${state} ${wait}`
       })
     } catch {
-      return [] // It has ended, or this is another system.
+      return [] // The process has exited, or this isn't Linux.
     }
   }
 
-  /** It gets no chance to clean up, and dies even while it is paused. */
+  /** SIGKILL allows no cleanup and works even on a paused process. */
   kill(): void {
     this.isKilled = true
     this.child.kill('SIGKILL')

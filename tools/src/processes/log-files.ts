@@ -2,7 +2,7 @@ import { createWriteStream, rmSync, type WriteStream } from 'node:fs'
 import { join } from 'node:path'
 import { bytesOf } from '../cli/input.ts'
 
-/** A test log on the disk: only its latest lines are kept, however long it becomes. */
+/** A test log on disk that rotates its files and keeps only the most recent ones. */
 export class LogFiles {
   private readonly folder: string
   private readonly linesPerFile: number
@@ -12,7 +12,7 @@ export class LogFiles {
   private lines = 0
   private begun = 0
 
-  /** When there are more files than this, the oldest is deleted. */
+  /** The oldest file is deleted once there are more than `maxFiles`. */
   constructor(folder: string, linesPerFile = 100_000, mostFiles = 10) {
     this.folder = folder
     this.linesPerFile = linesPerFile
@@ -25,7 +25,7 @@ export class LogFiles {
     this.stream?.write(`${line}\n`)
   }
 
-  /** All lines that are left, in order, as one log. */
+  /** The contents of the remaining files, oldest first. */
   async *bytes(): AsyncGenerator<Buffer, void> {
     await new Promise((resolve) => {
       if (this.stream) this.stream.write('', resolve)

@@ -1,7 +1,7 @@
-/** Servers without a machine of their own listen here: nobody else can reach them. */
+/** Servers without a namespace listen here, out of reach of other machines. */
 export const LOOPBACK = '127.0.0.1'
 
-/** A server, and the address of each of its ports. */
+/** A server's ID, host and ports. */
 export interface Member {
   readonly id: number
   readonly host: string
@@ -9,12 +9,11 @@ export interface Member {
   readonly httpPort: number
 }
 
-/** The address of a server's HTTP, as host:port. */
+/** Formatted as host:port. */
 export function addressOf({ host, httpPort }: Member): string {
   return `${host}:${httpPort}`
 }
 
-/** An address to listen on. */
 export interface End {
   readonly host: string
   readonly port: number

@@ -1,7 +1,7 @@
 import { parseTestLogLine } from '../viz/read/ndjson.ts'
 import type { RunEvent } from '../viz/shared/event.ts'
 
-/** An event, and its line in the test log. */
+/** A test log line, parsed and raw. */
 export interface Line {
   readonly event: RunEvent
   readonly bytes: Buffer
@@ -11,16 +11,16 @@ interface Waiting extends Line {
   readonly arrivedAt: number
 }
 
-/** How long a line waits for earlier lines of other processes. */
+/** How long to buffer a line in case another process has an earlier one. */
 const HOLD_MS = 100
 
 /**
- * Merges the logs of several processes. Each is in order; between processes lines are
- * ordered by time, but no message arrives before it was sent, whatever the clocks say.
+ * Merges the ordered logs of several processes by timestamp. Causality wins over the
+ * clocks: a message is never received before it is sent.
  */
 export class Merge {
   private readonly queues = new Map<string, Waiting[]>()
-  /** By message: how many lines about its sending are still waiting. */
+  /** The number of send events still buffered for each message. */
   private readonly unsent = new Map<string, number>()
   private readonly onLine: (line: Line) => void
 
@@ -28,7 +28,7 @@ export class Merge {
     this.onLine = onLine
   }
 
-  /** Takes a line, unless it does not belong to the test log. @param now in ms. */
+  /** Buffers a line, ignoring any that aren't test log events. @param now in ms. */
   add(source: string, bytes: Buffer, now: number): void {
     const event = parseTestLogLine(bytes)
     if (!event) return
@@ -39,7 +39,7 @@ export class Merge {
     if (event.event === 'send') this.count(event, 1)
   }
 
-  /** Passes on the lines that have waited long enough. */
+  /** Emits the lines that have been buffered long enough. */
   flush(now: number): void {
     const heads = new Heads(this.queues)
     for (;;) {
@@ -68,7 +68,7 @@ function messageOf({ rpc }: RunEvent): string {
   return `${rpc?.id} ${rpc?.kind}`
 }
 
-/** The first line of each queue, without moving the others up each time. */
+/** A cursor into each queue, which avoids shifting the array for every line. */
 class Heads {
   private readonly queues: Map<string, Waiting[]>
   private readonly taken = new Map<string, number>()
@@ -77,7 +77,7 @@ class Heads {
     this.queues = queues
   }
 
-  /** The earliest line that may come, or the earliest of all if each waits. */
+  /** The earliest line that is ready, or the earliest of all if none is. */
   first(
     mayCome: (line: Line) => boolean,
   ): { readonly source: string; readonly line: Waiting } | null {
@@ -99,7 +99,6 @@ class Heads {
     this.taken.set(source, (this.taken.get(source) ?? 0) + 1)
   }
 
-  /** Forgets the lines that were taken. */
   settle(): void {
     for (const [source, count] of this.taken) this.queues.get(source)?.splice(0, count)
   }

@@ -1,11 +1,11 @@
 /**
- * Namespaces: a machine of its own for each server, as far as its network, its disk and
- * its clock are concerned. Only Linux has them, and only for root.
+ * Gives each server its own network, disk and clock, as if it ran on a separate machine.
+ * Requires Linux and root.
  *
- * The command itself runs in namespaces of its own (see `OwnNamespaces`): an empty
- * network, and mounts that nobody else sees. Each server gets a network namespace in
- * there, and a cable to a bridge. So nothing here reaches the machine's real network,
- * and all of it disappears with the command, however that ends.
+ * The command itself runs in private namespaces (see `unshare.ts`), with an empty
+ * network and its own mounts. Inside those, each server gets a network namespace and a
+ * veth pair (its "cable") to a bridge. Nothing here touches the host's network, and it
+ * all disappears when the command exits, however that happens.
  */
 import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
@@ -14,24 +14,23 @@ import { UsageError } from '../cli/exit.ts'
 import type { Link } from './network.ts'
 
 /**
- * Servers are at 10.77.0.ID+1, clients at .254. The relay of a server listens at
- * 10.77.ID+1.254, and connects from 10.77.FROM+1.TO+1.
+ * Servers are at 10.77.0.ID+1 and clients at .254. A server's relay listens on
+ * 10.77.ID+1.254 and connects from 10.77.FROM+1.TO+1.
  */
 const NETWORK = '10.77'
 const CLIENTS = `${NETWORK}.0.254`
 const BITS = 16
-/** The bridge's address for devices. */
 const BRIDGE = '02:00:00:00:00:01'
 
-/** The folder of `ip netns` for names; a mount of its own hides the machine's names. */
+/** `ip netns` keeps its names here. Mounting over it hides the host's namespaces. */
 const RUN = '/run'
 const SHARED = '/dev/shm'
-/** The size of a disk until it is full. It takes memory only as it is written. */
+/** A disk's normal size. A tmpfs only uses memory for what is written to it. */
 const DISK_SIZE = '2g'
-/** The bytes that are left on a disk when it is about to be full. */
+/** The free space left on a "full" disk. */
 const LAST_BYTES = 16_384
 
-/** Drops packets where they arrive: they were sent, and nobody is told. */
+/** Drops packets at the receiver, so the sender sees no error. */
 const FILTER = `
 table ip chaos {
   set cut { type ipv4_addr; }
@@ -59,21 +58,21 @@ table ip chaos {
 const FAKETIME_FOLDERS = '/usr/lib'
 
 export class Namespaces {
-  /** Whether the kernel can delay, repeat and reorder packets. */
+  /** Whether the kernel can delay, duplicate and reorder packets. */
   readonly hasNetem: boolean
   private readonly ids: number[] = []
   private readonly clockLibrary: string | null
   private readonly full = new Set<number>()
 
-  /** @throws UsageError when some of it is not available. */
+  /** @throws UsageError if any setup step fails. */
   constructor(ids: readonly number[]) {
     run('mount', '-t', 'tmpfs', 'tmpfs', RUN)
-    // Libfaketime has a semaphore there for each process, by its number. Numbers start
-    // again with each command: it would wait for a semaphore that a killed process held.
+    // libfaketime keeps a semaphore there per pid. Pids start over in each new PID
+    // namespace, so it could block on a semaphore held by a killed process.
     run('mount', '-t', 'tmpfs', 'tmpfs', SHARED)
     run('ip', 'link', 'set', 'lo', 'up')
-    // A fixed address: otherwise it takes that of a cable, and changes it when another
-    // cable is added. Packets to the old address are then lost.
+    // Pin the MAC address. Otherwise the bridge borrows one from a port and may change
+    // it when a port is added, and packets to the old address get lost.
     run('ip', 'link', 'add', 'raft', 'address', BRIDGE, 'type', 'bridge')
     run('ip', 'addr', 'add', `${CLIENTS}/${BITS}`, 'dev', 'raft')
     run('ip', 'link', 'set', 'raft', 'up')
@@ -86,7 +85,7 @@ export class Namespaces {
     this.clockLibrary = findClockLibrary()
   }
 
-  /** Makes another machine. */
+  /** Sets up the namespace, disk and clock for one more server. */
   add(id: number): void {
     const others = this.ids.flatMap((other) => [
       this.relayHost({ from: id, to: other }),
@@ -95,7 +94,7 @@ export class Namespaces {
     this.ids.push(id)
     const name = nameOf(id)
     const far = `peer name eth0 netns ${name}`
-    // In few commands: until they are done, nothing passes through the relays.
+    // Batched, because these calls block the event loop and stall the relays.
     inOneGo(
       [],
       [
@@ -133,41 +132,41 @@ export class Namespaces {
     return `${NETWORK}.${id + 1}.254`
   }
 
-  /** Each link has an address of its own, which identifies its packets. */
+  /** Each link has its own source address, so that filters can match its packets. */
   relayHost({ from, to }: Link): string {
     return `${NETWORK}.${from + 1}.${to + 1}`
   }
 
-  /** The folder on the server's own disk. */
+  /** The mount point of the server's disk. */
   dataOf(id: number): string {
     return join(RUN, `disk-${id}`)
   }
 
-  /** Runs a command on a server's machine, in the same process. */
+  /** Wraps a command so that it execs in the server's namespace, keeping its pid. */
   commandOn(id: number, words: readonly string[]): string[] {
-    // Not in everybody's environment: `ip` must not load the library, too, since its
-    // leftovers would disturb the program that follows it in this process.
+    // Set through `env` so that `ip` doesn't preload the library too. The state it left
+    // behind would confuse the program that it execs.
     const clock = this.clockLibrary
       ? [
           'env',
           `LD_PRELOAD=${this.clockLibrary}`,
           `FAKETIME_TIMESTAMP_FILE=${clockOf(id)}`,
-          // In s: how soon it notices that the clock was set.
+          // Reread the clock file every second.
           'FAKETIME_CACHE_DURATION=1',
-          // Durations come from the monotonic clock, which nobody can set back.
+          // Leave the monotonic clock alone: it can't jump on a real machine either.
           'FAKETIME_DONT_FAKE_MONOTONIC=1',
         ]
       : []
     return ['ip', 'netns', 'exec', nameOf(id), ...clock, ...words]
   }
 
-  /** Drops the packets that `from` sends, where they arrive. */
+  /** Drops packets from `from` when they reach `to`. */
   setCut({ from, to }: Link, isCut: boolean): void {
     const verb = isCut ? 'add' : 'delete'
     const heardFrom = [this.hostOf(from), this.relayHost({ from, to })]
     const cut = `${verb} element ip chaos cut`
     orThrow(runIn(to, 'nft', `${cut} { ${heardFrom.join(', ')} }`), 'nft')
-    // If `to` has connected, these are the answers.
+    // Also drop replies on connections that `to` opened.
     run(
       'nft',
       `${cut} { ${this.hostOf(from)} . ${this.relayHost({ from: to, to: from })} }`,
@@ -178,20 +177,20 @@ export class Namespaces {
     run('ip', 'link', 'set', cableOf(id), isIn ? 'up' : 'down')
   }
 
-  /** @param percent of the packets that peers send to it. */
+  /** @param percent the fraction of incoming peer packets to drop. */
   setLoss(id: number, percent: number): void {
     const rule = `add rule ip chaos loss numgen random mod 100 < ${percent} drop`
     runIn(id, 'nft', 'flush chain ip chaos loss')
     if (percent > 0) runIn(id, 'nft', rule)
   }
 
-  /** @param kbits that it can send in a second; null without a limit. */
+  /** @param kbits the outgoing bandwidth in kbit/s, or null for no limit. */
   setRate(id: number, kbits: number | null): void {
     const shape = ['tbf', 'rate', `${kbits}kbit`, 'burst', '16kbit', 'latency', '400ms']
     this.shape(id, kbits === null ? null : shape)
   }
 
-  /** Its packets arrive late, twice, or in another order. @param ms null to end that. */
+  /** Delays, duplicates and reorders outgoing packets. @param ms null to stop. */
   setUnruly(id: number, ms: number | null): void {
     const delay = ['delay', `${ms}ms`, `${ms}ms`]
     const shape = ['netem', ...delay, 'duplicate', '5%', 'reorder', '25%']
@@ -203,18 +202,18 @@ export class Namespaces {
     const disk = this.dataOf(id)
     const used = Number(run('du', '-s', '-B1', disk).split('\t')[0])
     const size = isFull ? `${used + LAST_BYTES}` : DISK_SIZE
-    // As small as its contents: so it is full at once, and that takes no memory.
+    // Shrink the disk to fit its contents, which is instant and takes no memory.
     run('mount', '-o', `remount,size=${size}`, disk)
     if (isFull) this.full.add(id)
     else this.full.delete(id)
   }
 
-  /** @param seconds that the clock is ahead, or behind when it is below 0. */
+  /** @param seconds the clock's offset; negative sets it back. */
   setClock(id: number, seconds: number): void {
     writeFileSync(clockOf(id), `${seconds < 0 ? '-' : '+'}${Math.abs(seconds)}s`)
   }
 
-  /** Ends all faults, except cut links. */
+  /** Heals every fault except cut links. */
   heal(ids: readonly number[]): void {
     for (const id of ids) {
       this.setCable(id, true)
@@ -225,7 +224,7 @@ export class Namespaces {
     }
   }
 
-  /** The disks disappear with the machines: this copies their data to a folder. */
+  /** Copies each disk to a directory, since the disks vanish with the namespaces. */
   keepDisks(folderOf: (id: number) => string): void {
     for (const id of this.ids) {
       cpSync(this.dataOf(id), folderOf(id), { recursive: true })
@@ -243,7 +242,7 @@ function nameOf(id: number): string {
   return `server-${id}`
 }
 
-/** The cable's end at the bridge. */
+/** The bridge's end of a server's veth pair. */
 function cableOf(id: number): string {
   return `cable-${id}`
 }
@@ -268,7 +267,7 @@ function run(command: string, ...args: readonly string[]): string {
   return orThrow(spawnSync(command, args, { encoding: 'utf8' }), command)
 }
 
-/** Commands of `ip`, one after the other. */
+/** Runs several `ip` commands in one process. */
 function inOneGo(options: readonly string[], commands: readonly string[]): void {
   const words = [...options, '-batch', '-']
   orThrow(spawnSync('ip', words, { encoding: 'utf8', input: commands.join('\n') }), 'ip')
@@ -277,5 +276,5 @@ function inOneGo(options: readonly string[], commands: readonly string[]): void 
 function orThrow(ran: ReturnType<typeof runIn>, command: string): string {
   if (ran.status === 0) return ran.stdout
   const why = ran.error?.message ?? ran.stderr.trim()
-  throw new UsageError(`the servers’ network cannot be made: ${command}: ${why}`)
+  throw new UsageError(`cannot set up the servers’ network: ${command}: ${why}`)
 }

@@ -1,46 +1,45 @@
 /**
- * The network between servers that are processes: each talks to the others through a
- * relay of its own, which can hold messages back. So a link can be cut one way, or be
- * slow, without the servers' help, and without root.
+ * The network between server processes. Each server reaches its peers through its own
+ * relay, which can hold data back. That lets us cut or delay a link in one direction
+ * without root and without the servers' cooperation.
  *
- * It is a proxy: gRPC can take one from its environment, connects to it, and names the
- * server it wants to reach (HTTP's CONNECT). So a relay knows both ends of each
- * connection, and servers know each other by their true addresses.
+ * A relay is an HTTP CONNECT proxy, which gRPC picks up from its environment. The relay
+ * therefore knows both ends of every connection, and the servers still use each other's
+ * real addresses.
  *
- * A cut link loses no byte: it keeps them until it is mended, as TCP does when packets
- * are lost and sent again. Where servers have namespaces, packets are lost instead.
+ * A cut link loses no data. It buffers until it is healed, which is how packet loss
+ * looks through TCP retransmission. With namespaces, packets are really dropped.
  */
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import { type AddressInfo, connect, type Socket } from 'node:net'
 import { type End, LOOPBACK } from './members.ts'
 
-/** From one server to another. */
+/** One direction between two servers. */
 export interface Link {
   readonly from: number
   readonly to: number
 }
 
-/** The part of the network that the operating system provides, if it does. */
+/** The OS-level network under the relays, when namespaces provide one. */
 export interface Underlay {
-  /** The address at which a server's relay listens. */
+  /** The address that a server's relay listens on. */
   proxyHost(id: number): string
-  /** The address from which it connects. */
+  /** The source address of the relay's outgoing connections. */
   relayHost(link: Link): string
   setCut(link: Link, isCut: boolean): void
 }
 
-/** The state of a link: cut, or delayed by some ms. */
 type State = { readonly isCut: boolean; readonly delayMs: number }
 
 const OPEN: State = { isCut: false, delayMs: 0 }
 
-/** The most bytes that a relay holds back; after that, the sender has to wait. */
+/** Past this limit, a relay applies backpressure to the sender. */
 const MOST_KEPT = 4 * 1024 * 1024
 
 export class Network {
   private readonly states = new Map<string, State>()
-  /** By id: the address of a server's Raft, and the relay for its connections. */
+  /** Each server's Raft address and relay, by ID. */
   private readonly ends = new Map<number, End>()
   private readonly relays = new Map<number, Relay>()
   private readonly underlay: Underlay | null
@@ -49,7 +48,7 @@ export class Network {
     this.underlay = underlay
   }
 
-  /** Makes the links of a server, whose Raft listens at this address. */
+  /** Starts a relay for a server whose Raft port is at this endpoint. */
   async add(id: number, end: End): Promise<void> {
     const relay = new Relay(this.underlay?.proxyHost(id) ?? LOOPBACK, (address) =>
       this.way(id, address),
@@ -59,13 +58,13 @@ export class Network {
     this.relays.set(id, relay)
   }
 
-  /** The variables that make gRPC use the relay. @throws Error if there is none. */
+  /** The variables that point gRPC at the relay. @throws Error if there is none. */
   environmentOf(id: number): Readonly<Record<string, string>> {
     const relay = this.relays.get(id)
-    if (!relay) throw new Error(`server ${id} has no links`)
-    // The user's environment may exclude this machine from proxies.
+    if (!relay) throw new Error(`server ${id} has no relay`)
+    // The user's environment may exempt localhost from proxies, so clear that.
     const grpc_proxy = `http://${textOf(relay.end)}`
-    // Without RAFT_RELAY, servers use no proxy.
+    // Servers ignore proxies unless RAFT_RELAY is set.
     return { RAFT_RELAY: '1', grpc_proxy, no_grpc_proxy: '', no_proxy: '' }
   }
 
@@ -97,7 +96,7 @@ export class Network {
     if (!found) return null
     const [to, end] = found
     const link = { from, to }
-    // A connection also carries answers: they go the other way.
+    // Replies on this connection travel over the reverse link.
     const back = { from: to, to: from }
     return {
       end,
@@ -107,7 +106,7 @@ export class Network {
     }
   }
 
-  /** The state of a link in its relay: one that the system cuts is not cut here. */
+  /** When the OS drops a cut link's packets, the relay treats the link as intact. */
   private inRelay(link: Link): State {
     const state = this.stateOf(link)
     return this.underlay ? { ...state, isCut: false } : state
@@ -127,21 +126,21 @@ function nameOf({ from, to }: Link): string {
   return `${from} ${to}`
 }
 
-/** In the form of CONNECT. */
+/** Formatted like the target of a CONNECT request. */
 function textOf({ host, port }: End): string {
   return `${host}:${port}`
 }
 
-/** The way to a server, and the state of the links there and back. */
+/** A connection's target, and the state of the link in each direction. */
 interface Way {
   readonly end: End
-  /** The address from which the relay connects. */
+  /** The relay's source address. */
   readonly host: string
   readonly there: () => State
   readonly back: () => State
 }
 
-/** Listens for one server's connections, and opens another for each, to its target. */
+/** Accepts one server's outgoing connections and forwards each to its target. */
 class Relay {
   private readonly host: string
   private readonly wayTo: (address: string) => Way | null
@@ -191,7 +190,7 @@ class Relay {
     for (const socket of [near, far]) {
       socket.setNoDelay()
       this.sockets.add(socket)
-      // The server was killed, or is down: close the other side, too.
+      // When either server goes down, close the other side too.
       socket.on('error', hangUp)
       socket.on('close', () => {
         this.sockets.delete(socket)
@@ -228,7 +227,7 @@ class Pipe {
     this.flush()
   }
 
-  /** Passes on the pieces whose time has come. */
+  /** Forwards the chunks whose delay has elapsed. */
   flush(): void {
     clearTimeout(this.timer)
     if (this.state().isCut || this.to.destroyed) return

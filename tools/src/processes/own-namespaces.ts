@@ -1,7 +1,6 @@
 /**
- * Runs this command again, in namespaces of its own: processes, mounts and a network
- * that nobody else sees, and that the kernel removes when the command ends, even by kill
- * -9. So nothing can be left behind.
+ * Re-executes this command in private PID, mount and network namespaces. The kernel
+ * tears them down when the command exits, even on kill -9, so nothing can leak.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -10,10 +9,10 @@ import { guard } from './guard.ts'
 
 const UNSHARE = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc']
 
-/** Names the temporary folder of the command within, which may be killed. */
+/** The outer process owns the temp directory, since the inner one may be killed. */
 const FOLDER = 'RAFT_OWN_NAMESPACES'
 
-/** Tries everything that is needed of the kernel and of programs, without doing harm. */
+/** Harmlessly exercises every kernel feature and program that we need. */
 const TRIAL = `
 set -e
 mount -t tmpfs tmpfs /run
@@ -24,29 +23,28 @@ ip netns exec trial nft add table ip trial
 ip netns exec trial tc qdisc add dev far root tbf rate 1mbit burst 16kbit latency 1ms
 `
 
-/** In ms. */
 const TRIAL_TIMEOUT = 10_000
 
-/** The temporary folder, in the command that runs in its own namespaces. */
+/** The temp directory if we are inside the namespaces, or else null. */
 export function folderWithin(): string | null {
   return process.env[FOLDER] ?? null
 }
 
-/** @returns why this process cannot have namespaces, or null when it can. */
+/** @returns why namespaces are unavailable, or null if they work. */
 export function whyNone(): string | null {
-  if (process.platform !== 'linux') return 'only Linux has them'
-  if (process.getuid?.() !== 0) return 'only root may make them'
+  if (process.platform !== 'linux') return 'they require Linux'
+  if (process.getuid?.() !== 0) return 'they require root'
   const trial = spawnSync('unshare', [...UNSHARE, 'sh', '-c', TRIAL], {
     encoding: 'utf8',
     timeout: TRIAL_TIMEOUT,
   })
   if (trial.status === 0) return null
   return (
-    trial.error?.message ?? (trial.stderr.trim().split('\n')[0] || 'they do not work')
+    trial.error?.message ?? (trial.stderr.trim().split('\n')[0] || 'a test setup failed')
   )
 }
 
-/** Runs this command in namespaces. @returns its exit code. */
+/** @returns the inner command's exit code. */
 export async function runWithin(): Promise<number> {
   const command = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
   const child = spawn('unshare', [...UNSHARE, ...command], {

@@ -47,7 +47,7 @@ export async function checkPorts(
   if (requested.pagePort) await claim(requested.pagePort, '--page-port')
 }
 
-/** A saved cluster has its addresses in its log, so it cannot move. @throws UsageError */
+/** A saved cluster's addresses are in its log and can't change. @throws UsageError */
 export async function checkSavedPorts(
   members: readonly Member[],
   requested: PortOptions,
@@ -59,7 +59,7 @@ export async function checkSavedPorts(
     const ports = members.map((member) => member[kind])
     if (requested[kind] !== undefined && requested[kind] !== ports[0]) {
       throw new UsageError(
-        `${cluster} keeps ports ${ports.join(', ')}; omit ${FLAGS[kind]}, ${otherwise}`,
+        `${cluster} uses ports ${ports.join(', ')}; omit ${FLAGS[kind]}, ${otherwise}`,
       )
     }
     for (const port of ports) {

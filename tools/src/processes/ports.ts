@@ -7,8 +7,8 @@ const FIRST_PORT = 10_000
 const LAST_PORT = 32_000
 
 /**
- * Finds free ports. They are below those that systems give to connections: one of those
- * could be taken before a server listens there.
+ * Finds free ports below the ephemeral range. The OS could hand an ephemeral port to an
+ * outgoing connection before the server listens on it.
  */
 export async function freePorts(
   count: number,
@@ -22,7 +22,7 @@ export async function freePorts(
   return [...ports]
 }
 
-/** An address where a server can listen, and listen again after a restart. */
+/** An address that a server can listen on, and reuse after a restart. */
 export async function freeAddress(): Promise<string> {
   const [port] = await freePorts(1)
   return `${LOOPBACK}:${port}`

@@ -1,9 +1,9 @@
-/** The state of a server that is a process. */
+/** The state of a server process, as seen from outside and as it reports itself. */
 
-/** The state of the process. */
+/** Running, paused, down but restartable, or removed from the cluster and exited. */
 export type Condition = 'runs' | 'stands still' | 'is down' | 'is gone'
 
-/** A server's own report of its state: the fields that are shown here. */
+/** The fields of a GET /status response that we use. */
 export interface Status {
   readonly id: number
   readonly term: number
@@ -13,9 +13,9 @@ export interface Status {
   readonly lastApplied: number
   readonly log: { readonly first: number; readonly last: number }
   readonly blocked: boolean
-  /** The members, if they can change: those that are brought up to date, … */
+  /** Present in parts that support membership changes. */
   readonly members?: readonly { readonly id: number }[]
   readonly learner?: { readonly id: number } | null
-  /** … and those that were removed, for good. */
+  /** Servers that were permanently removed. */
   readonly removed?: readonly number[]
 }

@@ -1,18 +1,18 @@
 import { Agent } from 'undici'
 import type { Status } from './server.ts'
 
-/** The limit for an answer: a paused server gives none. */
+/** A paused server never responds, so every request needs a timeout. */
 const TIMEOUT_MS = 1_000
 
 const agent = new Agent({ connect: { timeout: TIMEOUT_MS } })
 
-/** Null if the server does not answer. */
+/** Null if the server doesn't respond. */
 export async function statusOf(address: string): Promise<Status | null> {
   const text = await ask(address, 'GET', '/status')
   return text === null ? null : (JSON.parse(text) as Status)
 }
 
-/** Sends a question to one process. @returns null unless the answer is "done". */
+/** @returns the response body, or null unless the status is 200. */
 export async function ask(
   address: string,
   method: 'GET' | 'POST',
@@ -22,14 +22,13 @@ export async function ask(
   return answer?.statusCode === 200 ? answer.text : null
 }
 
-/** A question to a process. */
 export interface Question {
   readonly method: 'GET' | 'POST' | 'DELETE'
   readonly path: string
   readonly body?: object
 }
 
-/** Null if it does not answer. */
+/** Null if the server doesn't respond. */
 export async function answerOf(
   address: string,
   { method, path, body: asked }: Question,

@@ -1,4 +1,4 @@
-/** `npm run chaos` among real processes: short, for each kind of network. */
+/** Short runs of `npm run chaos` with real processes, on each kind of network. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -9,7 +9,7 @@ import { whyNone } from '../../src/processes/own-namespaces.ts'
 const ROOT = join(import.meta.dirname, '../../..')
 vi.setConfig({ testTimeout: 240_000 })
 
-/** Null where they can be had. */
+/** Null if namespaces are available. */
 const noNamespaces = whyNone()
 
 function start(file: string, ...args: readonly string[]) {
@@ -23,12 +23,12 @@ function start(file: string, ...args: readonly string[]) {
 }
 
 function chaos(...args: readonly string[]) {
-  // A busy machine must not be what breaks.
+  // Long timeouts, so that a busy machine doesn't cause the failure.
   const patient = ['--election-timeout', '500-1000']
   return start('src/chaos/cli.ts', '--no-open', '--json', ...patient, ...args)
 }
 
-/** Numbers of the processes that have this in their command line. */
+/** The pids of processes whose command line contains `word`. */
 function processesWith(word: string): number[] {
   const numbers = readdirSync('/proc').filter((name) => /^\d+$/.test(name))
   return numbers.filter((pid) => commandLineOf(pid).includes(word)).map(Number)
@@ -38,11 +38,11 @@ function commandLineOf(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8')
   } catch {
-    return '' // It has ended meanwhile.
+    return '' // The process has exited since we listed it.
   }
 }
 
-test('a few seconds of it, with relays between the servers, can be explained', async () => {
+test('a short run over relays is linearizable', async () => {
   const short = ['--minutes', '0.1', '--network', 'relays', '--seed', '901']
   const { exitCode, stdout, stderr } = await chaos('part6', ...short)
   expect(stderr).toBe('')
@@ -52,8 +52,8 @@ test('a few seconds of it, with relays between the servers, can be explained', a
   expect(exitCode).toBe(0)
 })
 
-test('so it can when servers come and go', async () => {
-  // Of this seed's faults, some add a server, and some remove one.
+test('a short run with membership changes is linearizable', async () => {
+  // This seed's schedule both adds and removes servers.
   const short = ['--minutes', '0.2', '--network', 'relays', '--seed', '907']
   const { exitCode, stdout } = await chaos('part7', ...short)
   const { servers, ...round } = JSON.parse(stdout)
@@ -62,7 +62,7 @@ test('so it can when servers come and go', async () => {
   expect(exitCode).toBe(0)
 })
 
-test('a mistake of an earlier part is made in a later one, where its lines are', () => {
+test('a bug from an earlier part applies to a later part with the same code', () => {
   const early = findMistake('reply-before-sync')
   expect(early.part).toBe('part3')
   expect(mistakeIn('part6', early)).toMatchObject({
@@ -74,16 +74,16 @@ test('a mistake of an earlier part is made in a later one, where its lines are',
   expect(() => mistakeIn('part4', late)).toThrow(sentence)
 })
 
-test('a mistake that calls what a later part does not have is not made there', async () => {
+test('rejects a bug that calls code the later part lacks', async () => {
   const { exitCode, stderr } = await chaos('part7', '--mistake', 'reads-beside-log')
-  expect(stderr).toMatch(/belongs to part4, and does not fit into part7/)
+  expect(stderr).toMatch(/belongs to part4 and does not apply to part7/)
   expect(exitCode).toBe(2)
 })
 
 describe.skipIf(noNamespaces !== null)(
   'with a network namespace for each server (needs root)',
   () => {
-    test('a few seconds of it can be explained', async () => {
+    test('a short run is linearizable', async () => {
       const short = ['--minutes', '0.1', '--network', 'namespaces', '--seed', '902']
       const { exitCode, stdout } = await chaos('part6', ...short)
       const { done, ...round } = JSON.parse(stdout)
@@ -92,7 +92,7 @@ describe.skipIf(noNamespaces !== null)(
       expect(exitCode).toBe(0)
     })
 
-    test('cables, links one way, disks, clocks and cuts are as they are said to be', async () => {
+    test('unplugging, one-way cuts, full disks, clock jumps and isolation work', async () => {
       const { exitCode, stdout, stderr } = await start('test/chaos/machines.ts')
       expect(stderr).toBe('')
       expect(exitCode).toBe(0)
@@ -103,22 +103,22 @@ describe.skipIf(noNamespaces !== null)(
         hearsOverTheCutLink: false,
         hearsTheOtherWay: true,
         hearsAfterwards: true,
-        endsWithoutRoom: true,
-        comesBackWithRoom: true,
-        bridgeIsAsBefore: true,
-        saysThatItIsCutOff: false,
-        tellsOfThreads: true,
+        exitsOnFullDisk: true,
+        restartsWithFreeSpace: true,
+        bridgeKeepsItsMac: true,
+        blockWasAcknowledged: false,
+        describesThreads: true,
         isCutOff: false,
         deaths: [],
       })
       expect(hoursAhead).toBe(2)
     })
 
-    test('kill -9 of the command leaves no process, no mount and no namespace', async () => {
+    test('kill -9 leaves no processes, mounts or namespaces behind', async () => {
       const folder = join(ROOT, 'timelines/chaos-killed')
       const command = chaos('part6', '--seed', '903', '--out-dir', folder)
       const mounts = () => readFileSync('/proc/mounts', 'utf8').includes('/run/disk-')
-      // A server, and the command that runs within.
+      // The servers, plus the command inside the namespaces.
       const all = () => [...processesWith('/run/disk-'), ...processesWith(folder)]
       await expect.poll(() => all().length, { timeout: 60_000 }).toBeGreaterThan(4)
       expect(mounts()).toBe(false)

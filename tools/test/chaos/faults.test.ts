@@ -1,4 +1,4 @@
-/** What is drawn to be done to a cluster. */
+/** The fault schedules that a chaos run generates. */
 import { expect, test } from 'vitest'
 import { drawFaults } from '../../src/chaos/faults.ts'
 import { randomStreams } from '../../src/lab/random.ts'
@@ -6,7 +6,7 @@ import { randomStreams } from '../../src/lab/random.ts'
 const AN_HOUR = 3_600_000
 const THREE = { servers: 3, machines: null, hasMembers: false }
 
-test('a server alone has no link that could be cut or slow', () => {
+test('a single server gets no link faults', () => {
   const kinds = drawFaults(randomStreams(1)(), { ...THREE, servers: 1 }, AN_HOUR).map(
     ({ kind }) => kind,
   )
@@ -14,13 +14,13 @@ test('a server alone has no link that could be cut or slow', () => {
   expect(kinds.filter((kind) => /link|heard|partition/.test(kind))).toEqual([])
 })
 
-test('a seed decides what is done, when and to whom', () => {
+test('the seed determines the schedule', () => {
   const draw = (seed: number) => drawFaults(randomStreams(seed)(), THREE, AN_HOUR)
   expect(draw(7)).toEqual(draw(7))
   expect(draw(7)).not.toEqual(draw(8))
 })
 
-test('what takes a machine of its own is drawn where there is one', () => {
+test('machine-level faults are generated only when they are supported', () => {
   const kinds = (machines: { hasClocks: boolean; hasNetem: boolean } | null) =>
     new Set(
       drawFaults(randomStreams(1)(), { ...THREE, machines }, AN_HOUR).map(
@@ -35,7 +35,7 @@ test('what takes a machine of its own is drawn where there is one', () => {
   expect(kinds({ ...machines, hasNetem: true })).toContain('unruly cable')
 })
 
-test('servers come and go where the cluster can change', () => {
+test('membership faults are generated only when the part supports them', () => {
   const kinds = (hasMembers: boolean) =>
     drawFaults(randomStreams(1)(), { ...THREE, hasMembers }, AN_HOUR).map(
       ({ kind }) => kind as string,

@@ -1,4 +1,6 @@
-/** Run in namespaces of its own by command.test.ts: what came of it, as JSON. */
+/**
+ * Run by command.test.ts: injects faults in namespaces and prints the effects as JSON.
+ */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync } from 'node:fs'
@@ -23,63 +25,63 @@ async function observe(): Promise<number> {
     servers: 3,
     folder: mkdtempSync(join(folderWithin() ?? '', 'machines-')),
     namespaces,
-    // Far above what a busy machine takes to answer.
+    // Far longer than a busy machine takes to respond.
     serveArgs: ['--election-timeout', '1000-2000'],
-    usualPorts: true,
+    useDefaultPorts: true,
     onLine: ({ event }) => event.event === 'fault' && faults.push(event.msg),
     onDeath: (id) => deaths.push(id),
   })
   const seen: Record<string, unknown> = {}
-  const first = await cluster.elected()
+  const first = await cluster.admin.waitForLeader()
 
-  cluster.harm(first, 'no cable', 'x', (all) => all.setCable(first, false))
+  cluster.faults.onMachine(first, 'no cable', 'x', (all) => all.setCable(first, false))
   const leadsNow = async () => {
-    const leader = await cluster.leader()
+    const leader = await cluster.admin.leader()
     return leader !== null && leader !== first ? leader : null
   }
   await until(leadsNow)
   seen.isSilentWithoutCable = (await cluster.status(first)) === null
-  cluster.harm(first, 'cable', 'x', (all) => all.setCable(first, true))
+  cluster.faults.onMachine(first, 'cable', 'x', (all) => all.setCable(first, true))
   seen.isHeardAgain = (await until(() => cluster.status(first))) !== null
 
-  cluster.cut({ from: 0, to: 1 })
+  cluster.faults.cut({ from: 0, to: 1 })
   seen.hearsOverTheCutLink = await hears(1, { from: 0, namespaces })
   seen.hearsTheOtherWay = await hears(0, { from: 1, namespaces })
-  cluster.mend({ from: 0, to: 1 })
+  cluster.faults.restore({ from: 0, to: 1 })
   seen.hearsAfterwards = await hears(1, { from: 0, namespaces })
 
-  const victim = await cluster.elected()
-  cluster.fillDisk(victim)
+  const victim = await cluster.admin.waitForLeader()
+  cluster.faults.fillDisk(victim)
   const put = async (value: string) => {
-    // Whoever leads by now takes it, and all must store it.
+    // Send to every server: whichever is leader accepts it, and all must persist it.
     const asked = { method: 'PUT', body: value } as const
     const urls = cluster.ids.map((id) => `http://${cluster.address(id)}/kv/key`)
     await Promise.all(urls.map((url) => request(url, asked).catch(() => {})))
     return cluster.condition(victim) === 'is down' || null
   }
-  seen.endsWithoutRoom = await until(() => put('x'.repeat(8_192)))
-  cluster.emptyDisk(victim)
-  seen.comesBackWithRoom = (await until(() => cluster.status(victim))) !== null
+  seen.exitsOnFullDisk = await until(() => put('x'.repeat(8_192)))
+  cluster.faults.freeDisk(victim)
+  seen.restartsWithFreeSpace = (await until(() => cluster.status(victim))) !== null
   if (namespaces.hasClocks) {
     namespaces.setClock(victim, 7_200)
-    // A process looks at the file of its clock once a second.
+    // libfaketime rereads the clock file once a second.
     seen.hoursAhead = await until(async () => {
       const { headers } = await request(`http://${cluster.address(victim)}/status`)
       const aheadMs = Date.parse(String(headers.date)) - Date.now()
       return Math.round(aheadMs / 3_600_000) || null
     })
   }
-  // Whoever has spoken to the bridge goes on to, when machines have joined.
+  // The bridge must keep its MAC address when machines are added.
   const before = bridge()
   for (const id of [3, 4, 5, 6, 7, 8]) namespaces.add(id)
-  seen.bridgeIsAsBefore = bridge() === before
-  // It hears that it is cut off when nobody waits for its answer any more.
+  seen.bridgeKeepsItsMac = bridge() === before
+  // The paused server handles the block request only after it has timed out.
   cluster.standStill(victim)
-  seen.saysThatItIsCutOff = await cluster.block(victim)
-  cluster.goOn(victim)
+  seen.blockWasAcknowledged = await cluster.faults.block(victim)
+  cluster.resume(victim)
   await until(async () => (await cluster.status(victim))?.blocked || null)
-  await cluster.heal()
-  seen.tellsOfThreads = /^server 0, process \d+\n {2}(node|MainThread) \S/.test(
+  await cluster.faults.heal()
+  seen.describesThreads = /^server 0, process \d+\n {2}(node|MainThread) \S/.test(
     cluster.describeProcesses(),
   )
   seen.isCutOff = (await until(() => cluster.status(victim))).blocked
@@ -89,7 +91,7 @@ async function observe(): Promise<number> {
   return 0
 }
 
-/** Whether a packet arrives. TCP would tell less: its packets have to go both ways. */
+/** Whether a UDP packet gets through. TCP can't test one direction alone. */
 async function hears(
   to: number,
   { from, namespaces }: { from: number; namespaces: Namespaces },
@@ -109,7 +111,7 @@ async function hears(
   return code === 0
 }
 
-/** Its address is that of a device, unless it has one of its own. */
+/** A bridge borrows a port's MAC address unless it was given its own. */
 function bridge(): string {
   const { stdout } = spawnSync('ip', ['-o', 'link', 'show', 'raft'], {
     encoding: 'utf8',
@@ -122,7 +124,7 @@ async function until<T>(look: () => Promise<T | null>): Promise<T> {
   for (;;) {
     const found = await look()
     if (found !== null) return found
-    if (performance.now() > deadline) throw new Error(`it has not come about: ${look}`)
+    if (performance.now() > deadline) throw new Error(`timed out waiting for: ${look}`)
     await sleep(50)
   }
 }

@@ -1,4 +1,4 @@
-/** Runs once, before the tests of the tools: what gives each server a machine of its own. */
+/** Global setup: installs the system packages that the namespace tests need. */
 import { readFileSync } from 'node:fs'
 import type { TestProject } from 'vitest/node'
 import { installWithApt, succeeds } from '../../src/cli/apt.ts'
@@ -15,5 +15,5 @@ export default async function setup(project: TestProject) {
 }
 
 function needsNamespaces(testFile: string): boolean {
-  return readFileSync(testFile, 'utf8').includes('whyNone')
+  return readFileSync(testFile, 'utf8').includes('(needs root)')
 }

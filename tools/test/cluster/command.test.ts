@@ -1,4 +1,4 @@
-/** Who may ask the command, and what it leaves behind. */
+/** `npm run cluster`: access control, input validation and cleanup. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -7,11 +7,11 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { runHere } from '../run-here.ts'
 import { runs, startCommand } from './command.ts'
 
-/** In ms: processes start and end, on a machine that is busy. */
+/** Long enough for processes to start and exit on a busy machine. */
 const LONG = { timeout: 60_000 }
 vi.setConfig({ testTimeout: 240_000 })
 
-test('only the page itself may ask, by its whole address', async () => {
+test("accepts requests only from the page's origin and with its token", async () => {
   const { ready } = await startCommand('--servers', '1')
   const { page } = ready
   const { origin, port } = new URL(page)
@@ -25,28 +25,28 @@ test('only the page itself may ask, by its whole address', async () => {
   expect(await status(page, { origin: 'http://localhost:3000' })).toBe(403)
   expect(await status(page, { origin: 'null' })).toBe(403)
   expect(await status(page, { host: `evil.example:${port}` })).toBe(403)
-  // Nothing of that has killed it; this does.
+  // None of those requests killed the server, but this one does.
   expect(ready.servers.every(({ pid }) => runs(pid))).toBe(true)
   expect(await status(page, { origin })).toBe(200)
   await expect.poll(() => ready.servers.some(({ pid }) => runs(pid)), LONG).toBe(false)
 })
 
-test('what makes no sense is refused in a sentence', async () => {
+test('rejects invalid requests with an error message', async () => {
   const { ready } = await startCommand('--servers', '1')
   const send = async (path: string, body: string) => {
     const answer = await request(ready.page + path, { method: 'POST', body })
     return [answer.statusCode, await answer.body.json()]
   }
-  const noAction = [400, { error: 'there is no such action' }]
+  const noAction = [400, { error: 'unknown action' }]
   expect(await send('act', 'no JSON')).toEqual(noAction)
   expect(await send('act', '{"act":"kill","server":-1}')).toEqual(noAction)
   expect(await send('act', '{"act":"kill","server":9}')).toEqual([
     409,
-    { error: 'there is no such server' },
+    { error: 'unknown server' },
   ])
   expect(await send('ask', '{"op":"drop"}')).toEqual([
     400,
-    { error: 'that is not a valid operation' },
+    { error: 'invalid operation' },
   ])
   const noKey = { op: 'put', key: '', value: '', server: null }
   expect(await send('ask', JSON.stringify(noKey))).toMatchObject([
@@ -55,7 +55,7 @@ test('what makes no sense is refused in a sentence', async () => {
   ])
 })
 
-test('no process is left when the command is killed, though one stands still', async () => {
+test('kill -9 leaves no server running, not even a paused one', async () => {
   const { ready, command } = await startCommand()
   const body = JSON.stringify({ act: 'stop', server: 1 })
   await request(`${ready.page}act`, { method: 'POST', body })
@@ -64,9 +64,9 @@ test('no process is left when the command is killed, though one stands still', a
   await expect.poll(() => ready.servers.filter(({ pid }) => runs(pid)), LONG).toEqual([])
 })
 
-test('Ctrl-C is how it ends: with 0, and without its files', async () => {
+test('Ctrl-C exits with 0 and removes the temporary files', async () => {
   const { command, events, ready } = await startCommand('--servers', '1')
-  // Until a line has come, there is nothing to save.
+  // There is nothing to save until the first event arrives.
   const save = async () =>
     (await request(`${ready.page}save`, { method: 'POST' })).statusCode
   await expect.poll(save, LONG).toBe(200)
@@ -79,7 +79,7 @@ test('Ctrl-C is how it ends: with 0, and without its files', async () => {
   await expect.poll(() => ready.servers.filter(({ pid }) => runs(pid)), LONG).toEqual([])
 })
 
-test('what is kept with --data outlives the command’s kill -9, and what was saved, too', async () => {
+test('with --data, the store and saved runs survive kill -9', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-cluster-test-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const args = ['--servers', '5', '--part', 'part4', '--data', folder]
@@ -113,7 +113,7 @@ test('what is kept with --data outlives the command’s kill -9, and what was sa
   expect(await save(again.ready.page)).toMatchObject({ folder: 'saved-2' })
 })
 
-test('who joined is there again with the same --data, and who left is not', async () => {
+test('membership changes survive a restart with the same --data', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-cluster-test-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const { command, ready, events } = await startCommand('--data', folder)
@@ -127,7 +127,7 @@ test('who joined is there again with the same --data, and who left is not', asyn
   expect(events).toContainEqual(expect.objectContaining({ event: 'added', server: 3 }))
   await expect.poll(() => events, LONG).toContainEqual(has([0, 1, 2, 3]))
   await expect.poll(() => act({ act: 'remove', server: 0 }), LONG).toBe(200)
-  const end = 'server 0 was removed, and has ended (exit code 0)'
+  const end = 'server 0 was removed and has exited (exit code 0)'
   const ended = expect.objectContaining({ text: end })
   await expect.poll(() => events, LONG).toContainEqual(ended)
   expect(runs(ready.servers[0]?.pid as number)).toBe(false)
@@ -140,7 +140,7 @@ test('who joined is there again with the same --data, and who left is not', asyn
   await expect.poll(() => again.events, LONG).toContainEqual(ended)
 })
 
-test('with --chaos things break by themselves, until Ctrl-C', async () => {
+test('--chaos injects faults until Ctrl-C', async () => {
   const { command, events, ready } = await startCommand('--chaos')
   const faults = () => events.filter(({ event }) => event === 'fault').length
   await expect.poll(faults, LONG).toBeGreaterThan(2)
@@ -152,8 +152,8 @@ test('with --chaos things break by themselves, until Ctrl-C', async () => {
 
 test.each([
   [['--part', 'part3'], 'part3 has no service to run; these parts have one: part4'],
-  [['--servers', '10'], 'a cluster here has at most 9 servers'],
-])('%j is answered with a sentence', async (args, sentence) => {
+  [['--servers', '10'], 'at most 9 servers are supported'],
+])('%j fails with a one-line error', async (args, sentence) => {
   const { exitCode, stderr } = await runHere('tools/src/cluster/cli.ts', ...args)
   expect(exitCode).toBe(2)
   expect(stderr).toContain(sentence)

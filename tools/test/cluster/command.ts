@@ -1,4 +1,4 @@
-/** `npm run cluster`, as a program starts it: real processes, in real time. */
+/** Starts `npm run cluster -- --json` for a test, with real processes in real time. */
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -7,14 +7,14 @@ import { onTestFinished } from 'vitest'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
-/** As long as somebody has a usual port, no two clusters of tests can both find it free. */
+/** Occupy a default port, so that concurrent test clusters don't race for the range. */
 const holder = createServer().listen(7000, '127.0.0.1').unref()
 await new Promise((resolve) => {
   holder.once('listening', resolve)
   holder.once('error', resolve)
 })
 
-/** What the command tells of itself first. */
+/** The event that the command prints once it has started. */
 export interface Ready {
   readonly part: string
   readonly page: string
@@ -25,7 +25,7 @@ export interface Ready {
   }[]
 }
 
-/** Starts it, and waits until its servers run. */
+/** Starts the command and waits until its servers are running. */
 export async function startCommand(...args: readonly string[]) {
   const cli = join(ROOT, 'tools/src/cluster/cli.ts')
   const options = ['--import', 'tsx', cli, '--json', '--no-open', ...args]
@@ -46,7 +46,6 @@ export async function startCommand(...args: readonly string[]) {
   return { command, ready, events }
 }
 
-/** Whether there is a process of this number. */
 export function runs(pid: number): boolean {
   try {
     process.kill(pid, 0)

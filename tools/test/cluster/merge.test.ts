@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { Merge } from '../../src/processes/merge.ts'
 
-/** Lines come out when they have waited for so long, in ms. */
+/** Late enough that every buffered line is emitted. */
 const LONG = 1_000
 
-/** What comes out of a merge of these lines, each from a source, in the order of arrival. */
+/** Merges lines given in arrival order, and returns their messages in output order. */
 function merged(...lines: readonly (readonly [source: string, fields: object])[]) {
   const out: string[] = []
   const merge = new Merge(({ event }) => out.push(event.msg))
@@ -20,7 +20,7 @@ function message(event: string, msg: string, time: number, kind = 'request') {
   return { event, msg, time, rpc }
 }
 
-test('lines of several processes go by time', () => {
+test('orders lines from several processes by timestamp', () => {
   const out = merged(
     ['0', { time: 1, msg: 'a' }],
     ['0', { time: 4, msg: 'd' }],
@@ -30,7 +30,7 @@ test('lines of several processes go by time', () => {
   expect(out).toEqual(['a', 'b', 'c', 'd'])
 })
 
-test('nothing arrives before it was sent, though the clocks say so', () => {
+test('puts a send before its receive even if the clocks disagree', () => {
   const out = merged(
     ['1', message('receive', 'arrives', 5)],
     ['1', { time: 6, msg: 'then' }],
@@ -40,7 +40,7 @@ test('nothing arrives before it was sent, though the clocks say so', () => {
   expect(out).toEqual(['before', 'is sent', 'arrives', 'then'])
 })
 
-test('a request that was sent does not keep its answer waiting for another', () => {
+test('orders a request and its reply independently', () => {
   const out = merged(
     ['0', message('send', 'asks', 1)],
     ['0', message('receive', 'hears', 2, 'reply')],
@@ -50,11 +50,11 @@ test('a request that was sent does not keep its answer waiting for another', () 
   expect(out).toEqual(['asks', 'is asked', 'answers', 'hears'])
 })
 
-test('what arrives though nobody is known to have sent it is no riddle', () => {
+test('emits a receive that has no matching send', () => {
   expect(merged(['1', message('receive', 'arrives', 1)])).toEqual(['arrives'])
 })
 
-test('a line waits for those of others that are late', () => {
+test('buffers a line in case an earlier one arrives late', () => {
   const out: string[] = []
   const merge = new Merge(({ event }) => out.push(event.msg))
   const add = (source: string, time: number, now: number) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { Meter } from '../../src/cluster/meter.ts'
 
-/** As a server answers GET /metrics, after so many operations of which `fast` took 1 ms. */
+/** A GET /metrics response after `done` operations, of which `fast` took 1 ms. */
 function metrics(done: number, fast: number): string {
   return [
     `kv_operations_total{op="put",outcome="done"} ${done}`,
@@ -20,7 +20,7 @@ function after(...texts: readonly string[]) {
   return meter.seconds.at(-1)
 }
 
-test('what was done before it was first asked is nobody’s second', () => {
+test('the first scrape is only a baseline', () => {
   expect(after(metrics(10, 10))).toEqual({
     done: 0,
     unknown: 0,
@@ -29,13 +29,13 @@ test('what was done before it was first asked is nobody’s second', () => {
   })
 })
 
-test('a second has what was done since the one before', () => {
+test('a sample covers the operations since the previous scrape', () => {
   const second = after(metrics(10, 10), metrics(110, 100))
   expect(second).toMatchObject({ done: 100, unknown: 0 })
   expect(second?.median).toBeLessThan(1)
   expect(second?.p99).toBeGreaterThan(50)
 })
 
-test('a server that was restarted counts from 0 again', () => {
+test('handles counters that reset when a server restarts', () => {
   expect(after(metrics(10, 10), metrics(4, 4))).toMatchObject({ done: 4 })
 })

@@ -1,4 +1,4 @@
-/** Links between servers that are processes: here the servers are sockets. */
+/** The relay network, with plain sockets standing in for servers. */
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
@@ -7,10 +7,10 @@ import { urlToHttpOptions } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { Network } from '../../src/processes/network.ts'
 
-/** In real time, in ms: long enough for loopback. */
+/** Long enough for data to cross loopback. */
 const A_WHILE = 100
 
-/** Server 0 has connected to server 1. */
+/** Connects server 0 to server 1. */
 async function connected() {
   const listener = createServer().listen(0, '127.0.0.1')
   await once(listener, 'listening')
@@ -47,7 +47,7 @@ async function arrives(end: { text: () => string }, text: string): Promise<void>
   await expect.poll(end.text, { timeout: 5_000 }).toBe(text)
 }
 
-test('bytes pass both ways', async () => {
+test('forwards data in both directions', async () => {
   const { near, far } = await connected()
   near.socket.write('ask')
   await arrives(far, 'ask')
@@ -55,7 +55,7 @@ test('bytes pass both ways', async () => {
   await arrives(near, 'answer')
 })
 
-test('a link that is cut one way keeps what is sent, until it is mended', async () => {
+test('a one-way cut buffers data until the link is healed', async () => {
   const { network, near, far } = await connected()
   network.setCut({ from: 0, to: 1 }, true)
   near.socket.write('ask')
@@ -67,7 +67,7 @@ test('a link that is cut one way keeps what is sent, until it is mended', async 
   await arrives(far, 'ask')
 })
 
-test('answers take the link back', async () => {
+test('replies travel over the reverse link', async () => {
   const { network, near, far } = await connected()
   network.setCut({ from: 1, to: 0 }, true)
   near.socket.write('ask')
@@ -77,7 +77,7 @@ test('answers take the link back', async () => {
   expect(near.text()).toBe('')
 })
 
-test('a slow link takes its time, and keeps the order', async () => {
+test('a slow link delays data and preserves its order', async () => {
   const { network, near, far } = await connected()
   network.setDelay({ from: 0, to: 1 }, A_WHILE)
   const startedAt = performance.now()

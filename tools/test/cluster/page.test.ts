@@ -1,4 +1,4 @@
-/** The page of a cluster, in a browser, over real processes. */
+/** The cluster page in a browser, backed by real processes. */
 import type { Page } from 'playwright-core'
 import { expect, vi } from 'vitest'
 import { seriousProblems } from '../accessibility.ts'
@@ -6,7 +6,7 @@ import { pageTest } from '../browser/page-test.ts'
 import { browser, usePages } from '../viz/browser/opened.ts'
 import { runs, startCommand } from './command.ts'
 
-/** In ms: elections, on a machine that is busy. */
+/** Long enough for elections on a busy machine. */
 const LONG = { timeout: 60_000 }
 vi.setConfig({ testTimeout: 240_000 })
 usePages()
@@ -28,7 +28,7 @@ const card = (page: Page, id: number) => page.locator(`[data-server="${id}"]`)
 const press = (page: Page, id: number, name: string) =>
   card(page, id).getByRole('button', { name, exact: true }).click()
 
-/** What a server knows of the others. */
+/** The part of a server's status that describes its peers. */
 interface Heard {
   readonly peers: readonly { readonly id: number; readonly heardMsAgo: number | null }[]
 }
@@ -39,7 +39,7 @@ interface Insisting {
   readonly until: RegExp
 }
 
-/** On a busy machine there may be no leader that could do it. */
+/** Retries the click, since a busy machine may briefly have no leader. */
 async function insist(page: Page, { id, name, until }: Insisting): Promise<void> {
   const there = card(page, id)
   const isDone = async () => {
@@ -54,7 +54,7 @@ async function insist(page: Page, { id, name, until }: Insisting): Promise<void>
 const standing = (page: Page, id: number) =>
   card(page, id).locator('.standing').textContent()
 
-/** Who leads, as the page says it. */
+/** The leader according to the page, ignoring server `other`. */
 async function leader(page: Page, other: number | null = null): Promise<number> {
   const found = () =>
     page
@@ -74,15 +74,15 @@ interface Asked {
   readonly op: 'get' | 'put'
   readonly key: string
   readonly value?: string
-  /** Which server is asked first. */
+  /** The server to try first. */
   readonly of: number
 }
 
 /**
- * Asks until it is done: on a busy machine a leader can be deposed meanwhile, and an answer
- * be lost.
+ * Retries until the outcome is done. On a busy machine, the leader can be deposed
+ * mid-request and the response lost.
  *
- * @returns what came of it, in the words of the page.
+ * @returns the result as the page shows it.
  */
 async function ask(page: Page, asked: Asked): Promise<string> {
   let answer = ''
@@ -96,18 +96,18 @@ async function ask(page: Page, asked: Asked): Promise<string> {
 
 async function answerTo(page: Page, { op, key, value, of }: Asked): Promise<string> {
   const form = page.locator('.console')
-  await form.getByLabel('What to do').selectOption(op)
+  await form.getByLabel('Operation').selectOption(op)
   await form.getByLabel('Key').fill(key)
   if (value) await form.getByLabel('Value').fill(value)
-  await form.getByLabel('Which server is asked first').selectOption(String(of))
-  await form.getByRole('button', { name: 'Ask' }).click()
+  await form.getByLabel('Server to try first').selectOption(String(of))
+  await form.getByRole('button', { name: 'Send' }).click()
   const first = page.locator('.answers li').first()
-  await expect.poll(() => first.textContent(), LONG).not.toContain('waits')
+  await expect.poll(() => first.textContent(), LONG).not.toContain('pending')
   return (await first.textContent()) ?? ''
 }
 
 pageTest(
-  'a leader is cut off, killed and restarted, and the service goes on',
+  'the service stays available as leaders are isolated, killed and restarted',
   async () => {
     const { page, errors, ready, command } = await openCluster()
     const first = await leader(page)
@@ -115,14 +115,14 @@ pageTest(
       await ask(page, { op: 'put', key: 'color', value: 'blue', of: first }),
     ).toMatch(/^doneput color blueversion \d+/)
 
-    await press(page, first, 'Cut off')
+    await press(page, first, 'Isolate')
     const second = await leader(page, first)
-    await expect.poll(() => card(page, first).textContent(), LONG).toContain('cut off')
+    await expect.poll(() => card(page, first).textContent(), LONG).toContain('isolated')
     expect(await ask(page, { op: 'get', key: 'color', of: second })).toMatch(
       /^doneget color"blue"/,
     )
 
-    await press(page, first, 'Let back')
+    await press(page, first, 'Reconnect')
     await press(page, second, 'Kill −9')
     await expect.poll(() => card(page, second).textContent(), LONG).toContain('is down')
     const third = await leader(page, second)
@@ -130,24 +130,24 @@ pageTest(
     await ask(page, { op: 'put', key: 'color', value: 'red', of: third })
 
     await press(page, second, 'Restart')
-    // Its log becomes that of the others.
+    // The restarted server catches up.
     const lasts = async () => {
       const cards = [0, 1, 2].map((id) => card(page, id).locator('dd').first())
       return new Set(await Promise.all(cards.map((one) => one.textContent()))).size
     }
     await expect.poll(lasts, LONG).toBe(1)
 
-    // All of it stands in the timeline, which goes on until somebody looks closer.
+    // The faults appear in the timeline, which stays live until one is selected.
     const faults = page.locator('.jump', { hasText: 'fault' })
     const count = async () => Number(await faults.locator('small').textContent())
     await expect.poll(count, LONG).toBeGreaterThanOrEqual(4)
     await faults.getByRole('button', { name: 'Previous fault' }).click()
-    await expect.poll(() => page.locator('.livebar').textContent()).toContain('Held')
+    await expect.poll(() => page.locator('.livebar').textContent()).toContain('Paused')
     expect(await page.locator('.telling h2').textContent()).toContain(
       `restart server ${second}`,
     )
     // The button keeps the focus while more events arrive.
-    await page.getByRole('button', { name: 'Go on live' }).focus()
+    await page.getByRole('button', { name: 'Resume live view' }).focus()
     const held = await page.locator('.livebar').textContent()
     await expect.poll(() => page.locator('.livebar').textContent(), LONG).not.toBe(held)
     await page.keyboard.press('Enter')
@@ -163,7 +163,7 @@ pageTest(
 )
 
 pageTest(
-  'a server joins, another leaves, one is let lead, and the service goes on',
+  'the service stays available through a join, a transfer and a removal',
   async () => {
     const { page, errors, events, ready } = await openCluster()
     const first = await leader(page)
@@ -174,18 +174,18 @@ pageTest(
 
     await page.getByRole('button', { name: 'Add a server' }).click()
     await expect.poll(() => standing(page, 3), LONG).toBe('member')
-    // Its column begins in the middle.
+    // The new server gets a column partway through the timeline.
     const column = page.getByRole('columnheader', { name: 'Server 3' })
     await expect.poll(() => column.count(), LONG).toBeGreaterThan(0)
     expect(events).toContainEqual(
       expect.objectContaining({ event: 'members', members: [0, 1, 2, 3] }),
     )
 
-    await insist(page, { id: 3, name: 'Let it lead', until: /Leader/ })
+    await insist(page, { id: 3, name: 'Make leader', until: /Leader/ })
     expect(await get(3)).toContain('"blue"')
     await put('red', 3)
 
-    // Whoever told it where the others are: what it says does not arrive.
+    // Link cuts also apply to a server that learned its peers' addresses by joining.
     for (const id of [0, 1, 2]) await page.locator(`[data-link="cut 3 ${id}"]`).click()
     const heard = async () => {
       const agos = ready.servers.map(async ({ address }) => {
@@ -196,77 +196,76 @@ pageTest(
       return Math.min(...(await Promise.all(agos)))
     }
     await expect.poll(heard, LONG).toBeGreaterThan(1_000)
-    await page.getByRole('button', { name: 'Mend all' }).click()
+    await page.getByRole('button', { name: 'Heal all' }).click()
 
-    const gone = /has ended \(exit code 0\)/
+    const gone = /exited \(exit code 0\)/
     await insist(page, { id: first, name: 'Remove', until: gone })
     expect(await standing(page, first)).toBe('removed')
-    const end = `server ${first} was removed, and has ended (exit code 0)`
+    const end = `server ${first} was removed and has exited (exit code 0)`
     expect(events).toContainEqual(expect.objectContaining({ text: end }))
     expect(events.filter(({ event }) => event === 'death')).toEqual([])
     expect(runs(ready.servers[first]?.pid as number)).toBe(false)
     expect(await page.locator('.desk .state').textContent()).toContain(
-      '3 of 3 can speak',
+      '3 of 3 available',
     )
     expect(await get(await leader(page))).toContain('"red"')
 
     expect(await seriousProblems(page)).toEqual([])
-    // What was refused is no mistake of the page.
+    // Rejected actions (409) are expected and aren't page errors.
     expect(errors.filter((text) => !text.includes('409'))).toEqual([])
     await page.close()
   },
 )
 
-pageTest('where a cluster stays as it is, nobody is added or removed', async () => {
+pageTest('a part with fixed membership has no membership controls', async () => {
   const { page, ready } = await openCluster('--part', 'part6', '--servers', '1')
   expect(await leader(page)).toBe(0)
-  for (const name of ['Add a server', 'Let it lead', 'Remove']) {
+  for (const name of ['Add a server', 'Make leader', 'Remove']) {
     expect(await page.getByRole('button', { name }).count()).toBe(0)
   }
   expect(await card(page, 0).locator('.standing').isVisible()).toBe(false)
   const body = JSON.stringify({ act: 'add' })
   const answer = await fetch(`${ready.page}act`, { method: 'POST', body })
-  expect(await answer.json()).toEqual({ error: 'the members of part6 cannot change' })
+  expect(await answer.json()).toEqual({
+    error: 'part6 does not support membership changes',
+  })
   await page.close()
 })
 
-pageTest(
-  'a link is cut one way, and what was seen is saved and opened again',
-  async () => {
-    const { page, errors, events } = await openCluster()
-    const id = await leader(page)
-    const other = (id + 1) % 3
-    await page.locator(`[data-link="cut ${id} ${other}"]`).click()
-    await expect
-      .poll(
-        () => events.some(({ text }) => text === `cut the link ${id} → ${other}`),
-        LONG,
-      )
-      .toBe(true)
-    await page.getByRole('button', { name: 'Mend all' }).click()
-    await expect
-      .poll(
-        () => events.some(({ text }) => text === `mend the link ${id} → ${other}`),
-        LONG,
-      )
-      .toBe(true)
-    await ask(page, { op: 'put', key: 'a', value: '1', of: id })
-    await page.getByRole('button', { name: 'Save' }).click()
-    const [timeline, history] = await Promise.all(
-      ['timeline', 'history'].map((name) =>
-        page.locator('.said').getByRole('link', { name }).getAttribute('href', LONG),
-      ),
+pageTest('cuts a link one way, then saves the run and opens it', async () => {
+  const { page, errors, events } = await openCluster()
+  const id = await leader(page)
+  const other = (id + 1) % 3
+  await page.locator(`[data-link="cut ${id} ${other}"]`).click()
+  await expect
+    .poll(
+      () => events.some(({ text }) => text === `cut the link ${id} → ${other}`),
+      LONG,
     )
-    for (const [href, ready] of [
-      [timeline, 'body[data-ready]'],
-      [history, '#history svg, #history table, #history > *'],
-    ]) {
-      const saved = await browser.newPage()
-      await saved.goto(new URL(href ?? '', page.url()).href)
-      await saved.waitForSelector(ready ?? '', LONG)
-      await saved.close()
-    }
-    expect(errors).toEqual([])
-    await page.close()
-  },
-)
+    .toBe(true)
+  await page.getByRole('button', { name: 'Heal all' }).click()
+  await expect
+    .poll(
+      () => events.some(({ text }) => text === `restore the link ${id} → ${other}`),
+      LONG,
+    )
+    .toBe(true)
+  await ask(page, { op: 'put', key: 'a', value: '1', of: id })
+  await page.getByRole('button', { name: 'Save' }).click()
+  const [timeline, history] = await Promise.all(
+    ['timeline', 'history'].map((name) =>
+      page.locator('.said').getByRole('link', { name }).getAttribute('href', LONG),
+    ),
+  )
+  for (const [href, ready] of [
+    [timeline, 'body[data-ready]'],
+    [history, '#history svg, #history table, #history > *'],
+  ]) {
+    const saved = await browser.newPage()
+    await saved.goto(new URL(href ?? '', page.url()).href)
+    await saved.waitForSelector(ready ?? '', LONG)
+    await saved.close()
+  }
+  expect(errors).toEqual([])
+  await page.close()
+})

@@ -1,4 +1,4 @@
-/** Who is in a cluster, by what its servers know. */
+/** Working out the membership from the servers' status reports. */
 import { expect, test } from 'vitest'
 import { standingIn, viewOf } from '../../src/cluster/standing.ts'
 import type { Status } from '../../src/processes/server.ts'
@@ -21,7 +21,7 @@ function status(fields: Partial<Status>): Status {
   }
 }
 
-test('a leader knows best, if nobody has heard of a later term', () => {
+test("prefers the leader's report unless another server has a later term", () => {
   const followers = [status({}), status({ id: 2 })]
   const leader = status({ id: 1, role: 'Leader', members: of(0, 1), removed: [2] })
   const view = { members: [0, 1], learner: null, removed: [2] }
@@ -30,18 +30,18 @@ test('a leader knows best, if nobody has heard of a later term', () => {
   expect(viewOf([leader, later])?.members).toEqual([0, 1, 2])
 })
 
-test('a server that is new knows nothing yet, whatever its term', () => {
+test('ignores a new server with no configuration, whatever its term', () => {
   const isNew = status({ id: 3, term: 9, members: [] })
   expect(viewOf([isNew, status({})])?.members).toEqual([0, 1, 2])
   expect(viewOf([isNew])).toBeNull()
 })
 
-test('where a cluster stays as it is, nobody is anything', () => {
+test('returns null for a part with fixed membership', () => {
   const { removed: _, learner: __, ...stays } = status({})
   expect(viewOf([stays])).toBeNull()
 })
 
-test('who counts, who learns, who is gone, and who is not there yet', () => {
+test('distinguishes members, learners, removed and joining servers', () => {
   const view = { members: [1, 2], learner: 3, removed: [0] }
   const all = [0, 1, 3, 4].map((id) => standingIn(view, id))
   expect(all).toEqual(['removed', 'member', 'learns', 'no member yet'])

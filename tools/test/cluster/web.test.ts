@@ -1,4 +1,4 @@
-/** What the page of a cluster is answered, without a cluster. */
+/** The cluster page's API, tested without a cluster. */
 import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'
 import { json } from 'node:stream/consumers'
@@ -6,10 +6,9 @@ import { expect, onTestFinished, test } from 'vitest'
 import type { Watch } from '../../src/cluster/watch.ts'
 import { startWeb } from '../../src/cluster/web.ts'
 
-/** In bytes. */
 const LIMIT = 1024 * 1024
 
-/** Sends a body in pieces, without saying how long it is. */
+/** Starts a chunked request, so the server can't know its length in advance. */
 async function begin(body: string) {
   const { address } = await startWeb({} as Watch, '')
   const asking = request(`${address}act`, { method: 'POST' })
@@ -20,7 +19,7 @@ async function begin(body: string) {
   return asking
 }
 
-test('a request that is too long is refused before it ends', async () => {
+test('rejects an oversized request before it ends', async () => {
   const asking = await begin(' '.repeat(LIMIT + 1))
   const [answer] = (await once(asking, 'response')) as [IncomingMessage]
   expect(answer.statusCode).toBe(413)
@@ -29,10 +28,10 @@ test('a request that is too long is refused before it ends', async () => {
   })
 })
 
-test('a request that is as long as it can be is read', async () => {
+test('reads a request that is exactly at the size limit', async () => {
   const asking = await begin('{"act":"none"}'.padEnd(LIMIT))
   asking.end()
   const [answer] = (await once(asking, 'response')) as [IncomingMessage]
   expect(answer.statusCode).toBe(400)
-  expect(await json(answer)).toEqual({ error: 'there is no such action' })
+  expect(await json(answer)).toEqual({ error: 'unknown action' })
 })

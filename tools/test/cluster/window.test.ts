@@ -22,12 +22,12 @@ async function timelineOf(window: LogWindow): Promise<Timeline> {
   return new Timeline(await decode(streamOf(window.data().data)))
 }
 
-/** So much that what came before is no longer held. */
+/** Adds enough events to evict all earlier ones. */
 function overflow(window: LogWindow): void {
   for (let i = 0; i < 2 * MOST; i += 1) add(window, { server: 1, term: 1, msg: 'more' })
 }
 
-test('what it gives is a timeline, and the lines of its rows', async () => {
+test('returns a timeline and the raw line for each row', async () => {
   const window = windowOf({ server: 0, event: 'role', role: 'Leader', term: 2 })
   const timeline = await timelineOf(window)
   expect(timeline.rows).toBe(1)
@@ -35,7 +35,7 @@ test('what it gives is a timeline, and the lines of its rows', async () => {
   expect(JSON.parse(window.data().lines.toString())).toMatchObject({ msg: 'line 0' })
 })
 
-test('of a long log it holds the latest events, and no more than twice as many', async () => {
+test('keeps the latest events, up to twice the window size', async () => {
   const window = windowOf()
   for (let i = 0; i < 50_000; i += 1) add(window, { time: i, msg: `line ${i}` })
   expect(window.total).toBe(50_000)
@@ -46,7 +46,7 @@ test('of a long log it holds the latest events, and no more than twice as many',
   expect(rowText(timeline, 0)[0]).toMatch(/^49,\d00 events came before$/)
 })
 
-test('what a server had come to be is known when its lines are gone', async () => {
+test("remembers a server's state after its events are evicted", async () => {
   const entries = [1, 2, 3].map((index) => ({ index, term: 1, command: `c${index}` }))
   const window = windowOf(
     { server: 0, event: 'role', role: 'Leader', term: 4, state: { commitIndex: 2 } },
@@ -64,7 +64,7 @@ test('what a server had come to be is known when its lines are gone', async () =
   expect(kept).toEqual(['c1', 'c2'])
 })
 
-test('a fault lasts though the line that began it is gone, if nothing has ended it', async () => {
+test('an unhealed fault stays active after its event is evicted', async () => {
   const window = windowOf(
     { event: 'fault', fault: { kind: 'crash', peer: 0 } },
     { event: 'fault', fault: { kind: 'crash', peer: 2 } },

@@ -10,7 +10,14 @@ const LETTERS: Readonly<Record<string, string>> = {
   Follower: 'F',
 }
 
-/** One server: its state, and the buttons for it. */
+const MEMBERSHIP_LABELS: Readonly<Record<Standing, string>> = {
+  member: 'member',
+  learns: 'learner',
+  'no member yet': 'joining',
+  removed: 'removed',
+}
+
+/** Shows one server's state and its controls. */
 export class Card {
   readonly element: HTMLElement
   private readonly badge = h('b', { class: 'badge', 'aria-hidden': 'true' })
@@ -24,7 +31,7 @@ export class Card {
   private readonly lead: HTMLButtonElement
   private readonly remove: HTMLButtonElement
   private readonly cuts = new LinkRow('Cut to', 'cut', 'mend')
-  private readonly delays = new LinkRow('Slow to', 'slow', 'fast')
+  private readonly delays = new LinkRow('Delay to', 'slow', 'fast')
   private readonly act: Act
   private now: SeenServer | null = null
 
@@ -40,11 +47,11 @@ export class Card {
     this.block = button('', () =>
       act({ act: this.now?.isBlocked ? 'unblock' : 'block', server }),
     )
-    this.lead = button('Let it lead', () => act({ act: 'lead', server }), {
-      title: 'The leader hands over to this server',
+    this.lead = button('Make leader', () => act({ act: 'lead', server }), {
+      title: 'Transfer leadership to this server',
     })
     this.remove = button('Remove', () => act({ act: 'remove', server }), {
-      title: 'The leader removes this server from the cluster, for good',
+      title: 'Permanently remove this server from the cluster',
     })
     const changes = hasMembers ? [this.lead, this.remove] : []
     const { badge, role, standing, where, kill, stop, block } = this
@@ -65,7 +72,7 @@ export class Card {
     )
   }
 
-  /** @param others the servers to which it has links. */
+  /** @param others the server's peers. */
   show(server: SeenServer, others: readonly number[]): void {
     this.now = server
     const { condition, status, isBlocked, address, pid, standing } = server
@@ -83,8 +90,8 @@ export class Card {
       ...pair('applied', status?.lastApplied),
     )
     label(this.kill, isDown ? 'Restart' : 'Kill −9')
-    label(this.stop, condition === 'stands still' ? 'Continue' : 'Stop')
-    label(this.block, isBlocked ? 'Let back' : 'Cut off')
+    label(this.stop, condition === 'stands still' ? 'Resume' : 'Pause')
+    label(this.block, isBlocked ? 'Reconnect' : 'Isolate')
     this.stop.disabled = isDown
     this.block.disabled = condition !== 'runs'
     this.lead.disabled = standing !== 'member' || role === 'Leader'
@@ -94,7 +101,7 @@ export class Card {
   }
 
   private showStanding(standing: Standing | null): void {
-    this.standing.textContent = standing
+    this.standing.textContent = standing && MEMBERSHIP_LABELS[standing]
     this.standing.hidden = standing === null
     this.standing.dataset.standing = standing ?? ''
   }
@@ -102,12 +109,12 @@ export class Card {
 
 interface Links {
   readonly others: readonly number[]
-  /** The servers whose links have the row's fault. */
+  /** The peers whose links currently have this row's fault. */
   readonly on: readonly number[]
   readonly act: Act
 }
 
-/** A button for each link of a server, which begins a fault, and ends it. */
+/** One toggle per outgoing link, which injects or heals a fault. */
 class LinkRow {
   readonly element: HTMLElement
   private readonly begin: string
@@ -149,19 +156,19 @@ class LinkRow {
 }
 
 function whatOf({ condition, ending, status, isBlocked }: SeenServer): string {
-  if (condition === 'is gone') return `has ended (${ending})`
+  if (condition === 'is gone') return `exited (${ending})`
   if (condition === 'is down') return 'is down'
-  if (condition === 'stands still') return 'stands still'
-  if (!status) return 'starts'
+  if (condition === 'stands still') return 'is paused'
+  if (!status) return 'is starting'
   const { role, term } = status
-  return `${role}, term ${term}${isBlocked ? ', cut off' : ''}`
+  return `${role}, term ${term}${isBlocked ? ', isolated' : ''}`
 }
 
 function pair(name: string, value: number | undefined): HTMLElement[] {
   return [h('dt', {}, name), h('dd', {}, value === undefined ? '–' : String(value))]
 }
 
-/** An unchanged label keeps the pointer and the focus. */
+/** Rewriting an unchanged label would disturb a click or the focus. */
 function label(element: HTMLButtonElement, text: string): void {
   if (element.textContent !== text) element.textContent = text
 }

@@ -2,16 +2,16 @@ import { h } from '../../viz/page/dom.ts'
 import { durationText } from '../../viz/page/words.ts'
 import type { Second } from '../meter.ts'
 
-/** In units of the drawing: a second is 4 wide. */
+/** In SVG units. Each bar is one second. */
 const WIDTH = 240
 const HEIGHT = 36
 const SECOND = 4
 const SECONDS = WIDTH / SECOND
 
-/** The last minute: throughput and latency. */
+/** Throughput and latency over the last minute. */
 export class Charts {
   readonly element: HTMLElement
-  private readonly throughput = new Chart('Operations a second')
+  private readonly throughput = new Chart('Throughput (ops/s)')
   private readonly latency = new Chart('Latency, median and p99')
 
   constructor() {
@@ -26,7 +26,7 @@ export class Charts {
   show(seconds: readonly Second[]): void {
     const latest = seconds.at(-1)
     const most = Math.max(1, ...seconds.map(({ done, unknown }) => done + unknown))
-    this.throughput.show(latest ? String(latest.done) : '–', `up to ${most}`, [
+    this.throughput.show(latest ? String(latest.done) : '–', `max ${most}`, [
       bars(seconds, (s) => s.done + s.unknown, most, 'unknown'),
       bars(seconds, (s) => s.done, most, 'done'),
     ])
@@ -34,7 +34,7 @@ export class Charts {
     const now = latest?.median ?? null
     this.latency.show(
       now === null ? '–' : durationText(now),
-      `up to ${durationText(slowest)}`,
+      `max ${durationText(slowest)}`,
       [
         bars(seconds, (s) => s.p99 ?? 0, slowest, 'p99'),
         bars(seconds, (s) => s.median ?? 0, slowest, 'median'),
@@ -67,7 +67,7 @@ class Chart {
   }
 }
 
-/** A bar for each second, the latest at the right. */
+/** One bar per second, with the latest on the right. */
 function bars(
   seconds: readonly Second[],
   heightOf: (second: Second) => number,

@@ -4,28 +4,27 @@ import type { Answered } from '../seen.ts'
 import { send } from './send.ts'
 
 const OPERATIONS = ['put', 'get', 'append', 'delete'] as const
-/** How many of the latest answers to show. */
 const MOST_ANSWERS = 5
 
-/** Sends operations to the service, and shows which kind of answer came. */
+/** Sends operations to the service and shows their outcomes. */
 export class Console {
   readonly element: HTMLElement
-  private readonly op = choice('What to do', OPERATIONS)
+  private readonly op = choice('Operation', OPERATIONS)
   private readonly key = field('Key', 'color')
   private readonly value = field('Value', 'blue')
-  private readonly server = choice('Which server is asked first', ['any server'])
+  private readonly server = choice('Server to try first', ['any server'])
   private readonly answers = h('ol', { class: 'answers', 'aria-live': 'polite' })
 
   constructor() {
     listen(this.op, { onchange: () => this.adapt() })
     const form = h(
       'form',
-      { 'aria-label': 'Ask the service' },
+      { 'aria-label': 'Send a request' },
       this.op,
       this.key,
       this.value,
       this.server,
-      h('button', { type: 'submit' }, 'Ask'),
+      h('button', { type: 'submit' }, 'Send'),
     )
     listen(form, {
       onsubmit: (event) => {
@@ -36,13 +35,13 @@ export class Console {
     this.element = h(
       'section',
       { class: 'console' },
-      h('h2', {}, 'Ask'),
+      h('h2', {}, 'Console'),
       form,
       this.answers,
     )
   }
 
-  /** Offers these servers to choose from. */
+  /** Updates the choices in the server menu. */
   offer(ids: readonly number[]): void {
     const [anyone, ...offered] = this.server.options
     const isSame = ids.every((id, i) => offered[i]?.value === String(id))
@@ -65,7 +64,7 @@ export class Console {
     const server = this.server.selectedIndex === 0 ? null : Number(this.server.value)
     const what = `${op} ${key}${this.value.hidden ? '' : ` ${value}`}`
     const kind = h('b', { class: 'outcome' }, '…')
-    const text = h('span', {}, 'waits')
+    const text = h('span', {}, 'pending')
     const row = h('li', {}, kind, h('code', {}, what), text)
     this.answers.prepend(row)
     while (this.answers.childElementCount > MOST_ANSWERS)
@@ -75,14 +74,14 @@ export class Console {
       const { outcome, ms, text: said } = (await send('ask', asked)) as Answered
       kind.textContent = outcome
       kind.classList.add(`outcome-${outcome.replace(' ', '-')}`)
-      // The outcome is already shown before it.
+      // The outcome has its own badge, so don't repeat it.
       const rest = said.startsWith(`${outcome}: `)
         ? said.slice(outcome.length + 2)
         : said
       // Keeps the duration on one line.
       text.textContent = `${rest} ·\u00a0${durationText(ms).replace(' ', '\u00a0')}`
     } catch (error) {
-      kind.textContent = 'not asked'
+      kind.textContent = 'not sent'
       text.textContent = (error as Error).message
     }
   }

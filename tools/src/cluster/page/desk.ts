@@ -6,7 +6,7 @@ import { Charts } from './charts.ts'
 import { Console } from './console.ts'
 import { send } from './send.ts'
 
-/** Everything except the timeline: the servers, their buttons and their activity. */
+/** Everything above the timeline: server cards, controls, charts and the console. */
 export class Desk {
   readonly element: HTMLElement
   private readonly title = h('h1')
@@ -23,21 +23,21 @@ export class Desk {
 
   constructor() {
     this.chaos = button('Chaos', () => this.act({ act: 'chaos', on: !this.isChaos }), {
-      title: 'Lets things break by themselves, while clients are busy',
+      title: 'Inject random faults while clients run',
     })
     this.add = button('Add a server', () => this.act({ act: 'add' }), {
-      title: 'Starts one more, which asks the others to add it',
+      title: 'Start a new server and have it join the cluster',
     })
     const tools = h(
       'div',
-      { class: 'tools', role: 'group', 'aria-label': 'The whole cluster' },
-      button('Mend all', () => this.act({ act: 'heal' }), {
-        title: 'Starts, continues, lets back and mends whatever is not',
+      { class: 'tools', role: 'group', 'aria-label': 'Cluster controls' },
+      button('Heal all', () => this.act({ act: 'heal' }), {
+        title: 'Restart, resume and reconnect every server, and restore every link',
       }),
       this.chaos,
       this.add,
       button('Save', () => void this.save(), {
-        title: 'Writes what was seen as a timeline and a history',
+        title: 'Save the run as a timeline and a client history',
       }),
     )
     this.element = h(
@@ -68,7 +68,7 @@ export class Desk {
   }
 
   showGone(): void {
-    this.say('The command that runs the cluster has ended.')
+    this.say('Lost the connection to npm run cluster.')
   }
 
   private cardOf(id: number, hasMembers: boolean): Card {
@@ -87,19 +87,20 @@ export class Desk {
       return h('span', { class: verdict === 'linearizable' ? 'fine' : 'wrong' }, text)
     })
     if (isChaos && latest.length === 0) {
-      this.verdicts.textContent = 'Chaos: the first verdict comes after some 20 seconds.'
+      this.verdicts.textContent =
+        'Chaos is on. The first verdict takes about 20 seconds.'
     } else this.verdicts.replaceChildren(...latest)
   }
 
   private act(action: object): void {
     this.say('')
     send('act', action).catch((error: Error) =>
-      this.say(`It was not done: ${error.message}.`),
+      this.say(`The action failed: ${error.message}.`),
     )
   }
 
   private async save(): Promise<void> {
-    this.say('Writing …')
+    this.say('Saving…')
     try {
       const saved = (await send('save')) as Saved
       const link = (name: string, text: string) =>
@@ -110,7 +111,7 @@ export class Desk {
       )
       if (saved.history) this.said.append(', ', link(saved.history, 'history'))
     } catch (error) {
-      this.say(`It was not saved: ${(error as Error).message}.`)
+      this.say(`Could not save: ${(error as Error).message}.`)
     }
   }
 
@@ -119,7 +120,7 @@ export class Desk {
   }
 }
 
-/** The leader, and whether the members can decide anything. */
+/** Shows who the leader is and whether a quorum is available. */
 function stateOf(all: readonly SeenServer[]): (HTMLElement | string)[] {
   const servers = all.filter(
     ({ standing }) => standing === null || standing === 'member',
@@ -134,12 +135,12 @@ function stateOf(all: readonly SeenServer[]): (HTMLElement | string)[] {
     return h('i', { class: `lamp ${isUp ? 'up' : ''}`, 'aria-hidden': 'true' })
   })
   const who = leader
-    ? `Server ${leader.id} leads term ${leader.status?.term}.`
-    : 'Nobody leads.'
+    ? `Server ${leader.id} is the leader in term ${leader.status?.term}.`
+    : 'No leader.'
   const can =
     up.length >= majority
-      ? `${up.length} of ${servers.length} can speak; ${majority} are a majority.`
-      : `${up.length} of ${servers.length} can speak, and ${majority} would be a majority: nothing is decided.`
+      ? `${up.length} of ${servers.length} available; a quorum is ${majority}.`
+      : `${up.length} of ${servers.length} available, but a quorum is ${majority}, so nothing can commit.`
   return [h('span', { class: 'lamps' }, ...lamps), h('b', {}, who), ` ${can}`]
 }
 

@@ -6,24 +6,26 @@ import { findIn, toSearchable, utf8 } from '../../viz/page/texts.ts'
 import { Timeline } from '../../viz/page/timeline.ts'
 import { count } from '../../viz/page/words.ts'
 
-/** The shortest time between two drawings, which take at most an eighth of it. */
+/**
+ * Between redraws, wait at least this long, and 8 times as long as the last one took.
+ */
 const LEAST_MS = 350
 const SHARE = 8
 
-/** The timeline of a live run: it follows the run until the person looks closer. */
+/** A live timeline. It follows new events until the user scrolls or selects one. */
 export class LiveTimeline {
-  /** Shows whether it follows. */
+  /** Shows whether the view is live or paused. */
   readonly bar = h('div', { class: 'livebar', role: 'status' })
   private readonly words = h('span')
-  /** Made once: a button that is replaced loses the focus, and a click that has begun. */
-  private readonly goOnButton = button('Go on live', () => this.goOn())
-  private readonly how = h('small', {}, 'Scroll up, or click on an event, to hold them.')
+  /** Created once: replacing a button would drop its focus and any click in progress. */
+  private readonly goOnButton = button('Resume live view', () => this.goOn())
+  private readonly how = h('small', {}, 'Scroll up or click an event to pause.')
   private readonly root: HTMLElement
   private app: App | null = null
   private isFollowing = true
   private isBusy = false
   private nextAt = 0
-  /** The number of events, and of those that are shown. */
+  /** How many events exist, and how many of them have been drawn. */
   private events = 0
   private shown = 0
 
@@ -34,7 +36,7 @@ export class LiveTimeline {
       passive: true,
     })
     root.addEventListener('touchmove', hold, { passive: true })
-    // The bar to scroll with is the table's own.
+    // A press on the scrollbar targets the table itself.
     root.addEventListener('pointerdown', ({ target }) => {
       if ((target as HTMLElement).classList.contains('table')) hold()
     })
@@ -42,7 +44,6 @@ export class LiveTimeline {
     this.renderBar()
   }
 
-  /** Updates the number of events. */
   notice(events: number): void {
     this.events = events
     this.renderBar()
@@ -61,7 +62,7 @@ export class LiveTimeline {
       const took = performance.now() - startedAt
       this.nextAt = performance.now() + Math.max(LEAST_MS, SHARE * took)
     } catch {
-      // The command has ended; the desk shows that.
+      // The command has exited, which the dashboard already reports.
     } finally {
       this.isBusy = false
     }
@@ -98,18 +99,18 @@ export class LiveTimeline {
   private renderBar(): void {
     this.bar.dataset.live = String(this.isFollowing)
     this.words.textContent = this.isFollowing
-      ? `Live · ${count(this.events)} events so far, the latest below. `
-      : `Held, while you look · ${count(this.events - this.shown)} more since `
+      ? `Live · ${count(this.events)} events, newest at the bottom. `
+      : `Paused · ${count(this.events - this.shown)} new events `
     this.how.hidden = !this.isFollowing
     this.goOnButton.hidden = this.isFollowing
   }
 }
 
-/** The lines of a log, which came with the timeline. */
+/** The raw log lines that were sent along with the timeline. */
 class PlainLines implements Lines {
   private readonly timeline: Timeline
   private readonly bytes: Uint8Array
-  /** Where each row's line begins. */
+  /** The byte offset of each row's line. */
   private readonly starts: Float64Array
 
   constructor(timeline: Timeline, bytes: Uint8Array) {

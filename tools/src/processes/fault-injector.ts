@@ -1,0 +1,147 @@
+/** Injects and heals network and disk faults, and records each in the test log. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { ClusterHandle } from './cluster-handle.ts'
+import type { Namespaces } from './namespaces.ts'
+import type { Link } from './network.ts'
+import { ask } from './status.ts'
+
+const RETRY_MS = 50
+/** After a failed write, a server may take this long to notify its clients and exit. */
+const EXIT_GRACE_MS = 3_000
+
+export class FaultInjector {
+  private readonly cluster: ClusterHandle
+  private readonly blocked = new Set<number>()
+  /** Until when each server may exit because of a full disk. Infinite while it's full. */
+  private readonly mayExitUntil = new Map<number, number>()
+
+  constructor(cluster: ClusterHandle) {
+    this.cluster = cluster
+  }
+
+  isBlocked(id: number): boolean {
+    return this.blocked.has(id)
+  }
+
+  /** Tells a server to isolate itself from its peers. @returns whether it responded. */
+  async block(id: number): Promise<boolean> {
+    const { cluster } = this
+    if (this.blocked.has(id)) return true
+    if (cluster.condition(id) === 'is down') return false
+    // Record it first: even if the response is lost, the server may need unblocking.
+    this.blocked.add(id)
+    cluster.logFault(`isolate server ${id}`, { kind: 'disconnect', peer: id })
+    return (await ask(cluster.address(id), 'POST', '/block')) !== null
+  }
+
+  async unblock(id: number): Promise<boolean> {
+    if (!this.blocked.has(id)) return true
+    if ((await ask(this.cluster.address(id), 'POST', '/unblock')) === null) return false
+    this.endBlock(id)
+    return true
+  }
+
+  /** Records that a server is no longer isolated, and logs it if it was. */
+  endBlock(id: number): void {
+    if (!this.blocked.delete(id)) return
+    this.cluster.logFault(`reconnect server ${id}`, { kind: 'reconnect', peer: id })
+  }
+
+  /** A block lives in the server's memory, so it ends when the server exits. */
+  forgetBlock(id: number): void {
+    this.blocked.delete(id)
+  }
+
+  /** Cuts one direction only. */
+  cut(link: Link): void {
+    const { cluster } = this
+    if (cluster.network.isCut(link)) return
+    cluster.network.setCut(link, true)
+    cluster.logFault(`cut the link ${formatLink(link)}`, { kind: 'cut', ...link })
+  }
+
+  restore(link: Link): void {
+    const { cluster } = this
+    if (!cluster.network.isCut(link)) return
+    cluster.network.setCut(link, false)
+    cluster.logFault(`restore the link ${formatLink(link)}`, { kind: 'mend', ...link })
+  }
+
+  /** @param delayMs the delay per message, or 0 to remove it. */
+  delay(link: Link, delayMs: number): void {
+    const { cluster } = this
+    if (cluster.network.delayOf(link) === delayMs) return
+    const wasSlow = cluster.network.delayOf(link) > 0
+    cluster.network.setDelay(link, delayMs)
+    const name = formatLink(link)
+    if (delayMs === 0) {
+      cluster.logFault(`stop delaying the link ${name}`, { kind: 'fast-link', ...link })
+    } else if (!wasSlow) {
+      const text = `delay the link ${name} by ${delayMs} ms`
+      cluster.logFault(text, { kind: 'slow-link', ...link })
+    }
+  }
+
+  /** Injects or heals a machine-level fault. Does nothing without namespaces. */
+  onMachine(
+    id: number,
+    msg: string,
+    kind: string,
+    action: (namespaces: Namespaces) => void,
+  ): void {
+    const { namespaces } = this.cluster
+    if (!namespaces) return
+    action(namespaces)
+    this.cluster.logFault(msg, { kind, peer: id })
+  }
+
+  fillDisk(id: number): void {
+    this.mayExitUntil.set(id, Number.POSITIVE_INFINITY)
+    const text = `fill the disk of server ${id}`
+    this.onMachine(id, text, 'full-disk', (machines) => machines.setDiskFull(id, true))
+  }
+
+  /** Also restarts the server if the full disk made it exit. */
+  freeDisk(id: number): void {
+    if (!this.isDiskFull(id)) return
+    const text = `free up the disk of server ${id}`
+    this.onMachine(id, text, 'empty-disk', (machines) => machines.setDiskFull(id, false))
+    // A write may have failed a moment ago, in which case the server is about to exit.
+    this.mayExitUntil.set(id, performance.now() + EXIT_GRACE_MS)
+    this.cluster.launch(id)
+  }
+
+  isDiskFull(id: number): boolean {
+    return this.mayExitUntil.get(id) === Number.POSITIVE_INFINITY
+  }
+
+  /** Whether the server's disk is full, or was a moment ago. */
+  wasDiskRecentlyFull(id: number): boolean {
+    return performance.now() < (this.mayExitUntil.get(id) ?? 0)
+  }
+
+  /** Heals every fault, and restarts the servers that are down. */
+  async heal(): Promise<void> {
+    const { cluster } = this
+    cluster.namespaces?.heal(cluster.ids)
+    for (const id of this.mayExitUntil.keys()) this.freeDisk(id)
+    for (const link of cluster.links) {
+      this.restore(link)
+      this.delay(link, 0)
+    }
+    for (const id of cluster.ids) {
+      cluster.resume(id)
+      cluster.launch(id)
+    }
+    // A server that has just resumed may need a moment to respond.
+    for (const id of cluster.ids) {
+      for (let tries = 0; tries < 20 && !(await this.unblock(id)); tries += 1) {
+        await sleep(RETRY_MS)
+      }
+    }
+  }
+}
+
+function formatLink({ from, to }: Link): string {
+  return `${from} → ${to}`
+}
