@@ -1,23 +1,23 @@
 /**
- * Turns a log of part 3 in format 1, whose records had no lengths, into one that part 3
- * reads. The old file stays beside it: `node --import tsx scripts/convert-log.ts FILE`
+ * Converts a part 3 log from format 1, whose records had no length field, to format 2.
+ * The original is kept as a backup: `node --import tsx scripts/convert-log.ts FILE`
  */
 import { existsSync, readFileSync, renameSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import type { LogEntry } from '../part3/src/raft.ts'
 import { FileStorage } from '../part3/src/storage.ts'
 
-/** In characters: a checksum, and a space. */
+/** Each line starts with a checksum and a space. */
 const FRONT = 9
 
-/** The contents of a line in format 1. */
 type Line =
   | { readonly term: number; readonly votedFor: number | null }
   | (LogEntry & { readonly index: number })
 
 const [file = ''] = process.argv.slice(2)
 try {
-  if (file === '') throw new Error('name a file: … scripts/convert-log.ts FILE')
+  if (file === '')
+    throw new Error('usage: node --import tsx scripts/convert-log.ts FILE')
   const [before, after] = [`${file}.format-1`, `${file}.format-2`]
   for (const name of [before, after]) {
     if (existsSync(name)) throw new Error(`${name} already exists; move it away`)
@@ -35,7 +35,7 @@ try {
 function convert(text: string, to: string): number {
   let [term, votedFor]: [number, number | null] = [0, null]
   const log: LogEntry[] = []
-  // After the last newline there is only a line that a crash cut off.
+  // Anything after the last newline is a torn write.
   for (const [i, line] of text.split('\n').slice(0, -1).entries()) {
     const json = line.slice(FRONT)
     if (Number(`0x${line.slice(0, FRONT)}`) !== crc32(json)) {

@@ -1,16 +1,16 @@
 /**
- * Keeps the code in the chapters the same as in the parts.
+ * Keeps the code excerpts in the chapters in sync with the parts.
  *
- * A comment before a block of code in a Markdown file names the definition to show:
+ * A comment before a Markdown code block names the definition to show:
  *
  *     <!-- excerpt: part1/src/raft.ts#ConsensusModule.startElection -->
  *
- * and, to show a part of it, the first and the last line (by a text in only one line):
+ * To show only some of it, quote a unique fragment of the first and last lines:
  *
  *     <!-- excerpt: part1/src/raft.ts#ConsensusModule from "votedFor:" to "votesReceived" -->
  *
- * `npm run excerpts` fills the blocks; with `--check` it changes nothing, and fails when one
- * differs from the source. The address of a test has its name in single quotes.
+ * `npm run excerpts` fills the blocks; with `--check` it changes nothing and fails if one
+ * differs from the source. To refer to a test, put its name in single quotes.
  */
 import { isUtf8 } from 'node:buffer'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
@@ -23,22 +23,22 @@ import { markdownFiles } from '../tools/src/markdown/files.ts'
 import { blocksOf, commentsOf, OpenBlockError } from '../tools/src/markdown/read.ts'
 import { definitionsIn } from '../tools/src/source/definitions.ts'
 
-/** The number of lines that a reader takes in without scrolling. */
+/** About as much as a reader can take in without scrolling. */
 const MAX_LINES = 15
 
-/** An error in an excerpt, as a sentence to follow its place. */
+/** A problem with an excerpt. The message is printed after its file and line. */
 export class ExcerptError extends Error {}
 
 export interface Filled {
-  /** The old text, if it has problems. */
+  /** Unchanged if there are problems. */
   readonly text: string
-  /** The blocks that differ from the source, by their line in the old text. */
+  /** The blocks that differ from the source, with line numbers from the original. */
   readonly differences: readonly string[]
-  /** Errors in blocks that cannot be filled; if there are any, no block is filled. */
+  /** Blocks that can't be filled. If there are any, no block is updated. */
   readonly problems: readonly string[]
 }
 
-/** Fills the blocks of a chapter. */
+/** Updates a chapter's code blocks from the source. */
 export function fillExcerpts(
   text: string,
   readSource: (file: string) => string,
@@ -64,11 +64,11 @@ export function fillExcerpts(
   return { text: lines.join('\n'), differences, problems }
 }
 
-/** The valid comments in a chapter. A comment of another form is probably a typing error. */
+/** The comments allowed in a chapter. Anything else is probably a typo. */
 const MARKERS =
   /^(?:excerpt: \S.*|run|run exit \d+|not run: .+|(?:change|file): \S+|@content)$/
 
-/** A marker without a block is worse than a wrong one: nobody would notice. */
+/** Catches problems that would otherwise go unnoticed, like a marker with no block. */
 function problemsOf(text: string): string[] {
   const windows = text.split('\n').findIndex((line) => line.endsWith('\r'))
   if (windows !== -1) return [`${windows + 1}: has a Windows line end; use \\n alone`]
@@ -117,7 +117,7 @@ function excerptFor(marker: string, readSource: (file: string) => string): strin
   return dedent(lines)
 }
 
-/** The one line that contains the text, which would be ambiguous in two lines. */
+/** Finds the line that contains `text`, and rejects an ambiguous match. */
 function only(lines: readonly string[], text: string, address: string): number {
   const at = first(lines, text, address)
   const again = lines.findIndex((line, i) => i > at && line.includes(text))
@@ -131,7 +131,7 @@ function first(lines: readonly string[], text: string, address: string): number 
   return at
 }
 
-/** The lines that define a symbol: `Name`, `Class.member` or a test's sentence. */
+/** The lines that define `Name`, `Class.member` or a named test. */
 function definition(source: string, symbol: string, file: string): string[] {
   const found = definitionsIn(source, file).filter(({ name }) => name === symbol)
   const [place] = found
@@ -185,8 +185,8 @@ function readSource(root: string, file: string): string {
 if (process.argv[1] === import.meta.filename) {
   process.exitCode = await exitCodeOf(async () => {
     const command = program('npm run excerpts --')
-      .description('Fills the code in the chapters from the source.')
-      .option('--check', 'change nothing, and fail when a block differs', false)
+      .description('Updates the code excerpts in the chapters from the source.')
+      .option('--check', 'change nothing, but fail if a block is out of date', false)
       .parse()
     return main(ROOT, command.opts<{ check: boolean }>().check)
   })

@@ -1,9 +1,9 @@
 #!/bin/sh
-# Installs missing packages, if there are any: pnpm saves a copy of the lockfile beside
-# the packages that it installed, and this script saves a list of them.
+# Installs packages if any are missing. To detect that, we compare against pnpm's copy
+# of the lockfile and our own list of what was installed.
 cd "$(dirname "$0")/.." || exit 1
 
-# Checked first: on an older version, other programs would end in a stack trace.
+# Check this first: on an older Node, everything else fails with a stack trace.
 version=$(node --version 2>/dev/null) || version=none
 number=${version#v}
 minor=${number#*.}
@@ -17,10 +17,10 @@ if [ "$number" -ge 21000 ] && [ "$number" -lt 22002 ]; then
   exit 1
 fi
 
-# A copy that only links to another's packages, as in tests, must not change them.
+# Tests symlink node_modules from another checkout. Leave those packages alone.
 [ -L node_modules ] && exit 0
 
-# ls fails if one of the patterns has no match, which is no failure here.
+# ls fails when a pattern has no match, which is fine here.
 packages() {
   LC_ALL=C ls node_modules node_modules/@* node_modules/.pnpm/*/node_modules \
     ./*/node_modules ./*/node_modules/@* 2>/dev/null || :

@@ -2,7 +2,7 @@ import { relative } from 'node:path'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 import { isSlow } from './long-tests.ts'
 
-/** Minutes each; the longest first. */
+/** These take minutes each. Longest first. */
 const LONGEST = [
   'docs/commands',
   'site/site',
@@ -12,9 +12,9 @@ const LONGEST = [
 ]
 
 /**
- * The order of the test files. On a machine that has never run them, vitest begins with
- * the largest files, but a short file can take minutes: one worker would still be busy
- * with it long after the other has finished.
+ * Starts the slowest test files first. Without cached timings, vitest sorts by file
+ * size, but a small file can take minutes and keep one worker busy long after the others
+ * have finished.
  */
 export class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
@@ -25,7 +25,7 @@ export class LongFirst extends BaseSequencer {
   }
 }
 
-/** Files of one project stay together, since they share loaded modules. */
+/** Keeps each project's files together, since they share loaded modules. */
 function rankOf({ project, moduleId }: TestSpecification): number {
   if (project.name !== 'tools') return LONGEST.length + 2
   const at = LONGEST.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`))

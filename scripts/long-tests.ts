@@ -17,7 +17,7 @@ const SLOW = [
 
 /** Quick tests that wait for real sockets, timers or file watchers. */
 const QUICK_REAL_TIME = [
-  'part*/test/{client,gate,hostile,http,joining,server}.test.ts',
+  'part*/test/{client,gate,hostile,http*,joining,server}.test.ts',
   'tools/test/{cluster/{network,web},formats/folders,saves,serving}.test.ts',
 ]
 

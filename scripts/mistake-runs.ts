@@ -1,12 +1,12 @@
 /**
- * Looks for runs of the playground in which the mistakes of the gallery break a rule, and
- * saves them for the playground:
+ * For each gallery bug, searches for a playground run that violates an invariant, and
+ * saves it for the playground to replay:
  *
  *     npm run mistake-runs -- [--seconds N] [name…]
  *
- * The search for each takes at most N seconds (default: 12). A run that still breaks a rule
- * is kept. A person could cause it: servers crash and links are cut, by the playground's
- * clock. If there is no such run, the explorer's own is saved.
+ * Each search takes at most N seconds (default: 12). A saved run that still fails is
+ * kept. Runs use only what a person can do in the playground: crashing servers and
+ * cutting links. If no such run is found, the explorer's counterexample is saved.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -28,7 +28,7 @@ const { values, positionals: asked } = parseArgs({
   options: { seconds: { type: 'string', default: '12' } },
 })
 if (!(Number(values.seconds) > 0)) {
-  process.stderr.write(`--seconds ${values.seconds}: it must be a number above 0\n`)
+  process.stderr.write(`--seconds ${values.seconds}: it must be a positive number\n`)
   process.exit(2)
 }
 
@@ -58,7 +58,8 @@ try {
     else delete runs[name]
     if (found) delete cases[name]
     else cases[name] = await caseOf(name)
-    const told = found?.told ?? `not here; ${cases[name]?.violation.message}`
+    const told =
+      found?.told ?? `no playground run found; ${cases[name]?.violation.message}`
     process.stdout.write(`${name}: ${told}\n`)
     writeFileSync(RUNS, `${JSON.stringify(sorted(runs), null, 2)}\n`)
     writeFileSync(CASES, `${JSON.stringify(sorted(cases), null, 2)}\n`)
@@ -67,13 +68,13 @@ try {
   await server.close()
 }
 
-/** The run of the mistake's puzzle. */
+/** The counterexample that the bug's puzzle uses. */
 async function caseOf(name: string): Promise<Case> {
   const mistake = findMistake(name)
   const part = await loadPart(await compileMistake(mistake))
   const from = readRows()[name]?.seed ?? 1
   const found = await findCase(part, mistake.part, from, mistake.lease)
-  if (!found) throw new Error(`the explorer finds no run for ${name}`)
+  if (!found) throw new Error(`the explorer found no failing run for ${name}`)
   return { ...found, mistake: name }
 }
 

@@ -1,10 +1,10 @@
 /**
- * Looks for runs that make puzzles of the gallery's mistakes, and saves their seeds and
- * their lengths:
+ * Finds a failing run for each gallery bug to use as a puzzle, and saves its seed and
+ * length:
  *
  *     npm run puzzle-seeds -- [name…]
  *
- * A new mistake gets the next number; a removed one leaves the list.
+ * A new bug gets the next puzzle number, and a deleted bug is dropped from the list.
  */
 import { createHash } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
@@ -42,7 +42,7 @@ async function measure(mistake: Mistake): Promise<Row | null> {
   return { number, seed: found.foundWithSeed, events }
 }
 
-/** Always the same order, in which the numbers reveal neither groups nor names. */
+/** A stable shuffle, so that puzzle numbers don't give away a bug's group or name. */
 function shuffled(mistakes: readonly Mistake[]): Mistake[] {
   const key = ({ name }: Mistake) => createHash('sha256').update(name).digest('hex')
   return mistakes.toSorted((a, b) => key(a).localeCompare(key(b), 'en'))

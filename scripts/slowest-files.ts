@@ -2,7 +2,7 @@ import type { Reporter, TestModule } from 'vitest/node'
 
 const SHOWN = 10
 
-/** Names the slowest test files, so that a slow one is noticed when it is written. */
+/** Lists the slowest test files, so that a new slow one gets noticed right away. */
 export default class SlowestFiles implements Reporter {
   onTestRunEnd(modules: readonly TestModule[]): void {
     if (modules.length <= SHOWN) return
@@ -10,7 +10,7 @@ export default class SlowestFiles implements Reporter {
       .map((module) => ({ name: nameOf(module), seconds: secondsOf(module) }))
       .sort((a, b) => b.seconds - a.seconds)
     const total = files.reduce((sum, { seconds }) => sum + seconds, 0)
-    console.log(`\nThe slowest files, of ${total.toFixed(0)} s for all:`)
+    console.log(`\nSlowest files (${total.toFixed(0)} s for all files):`)
     for (const { name, seconds } of files.slice(0, SHOWN)) {
       console.log(`${seconds.toFixed(1).padStart(7)} s  ${name}`)
     }

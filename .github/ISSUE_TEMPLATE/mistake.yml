@@ -1,24 +1,24 @@
-name: A mistake for the gallery
-description: A change of one place that somebody has made in earnest
+name: Suggest a bug for the gallery
+description: A small Raft bug that someone has really written
 labels: [gallery]
 body:
   - type: textarea
     id: diff
     attributes:
-      label: The change, as a diff of one file of a part
+      label: The bug, as a diff against one file of a part
       render: diff
     validations:
       required: true
   - type: input
     id: seen
     attributes:
-      label: Who has made it?
-      description: A system and its issue, if there is one.
+      label: Where has it occurred?
+      description: Name the system, and link to its issue if there is one.
     validations:
       required: true
   - type: textarea
     id: story
     attributes:
-      label: What goes wrong by it?
+      label: What goes wrong as a result?
     validations:
       required: true

@@ -1,12 +1,12 @@
-name: Something is wrong
-description: A test that fails, a rule that breaks, a command or a page that does not do what it says
+name: Bug report
+description: A failing test, an invariant violation, or a command or page that misbehaves
 labels: [bug]
 body:
   - type: textarea
     id: ran
     attributes:
       label: What did you run?
-      description: The command, with its seed. A failing test prints one that replays it; in the playground, Copy link does.
+      description: The command and its seed. A failing test prints a replay command; in the playground, use Copy link.
       placeholder: ./dotest.sh part3 'comes back' --seed 17
     validations:
       required: true
@@ -19,7 +19,7 @@ body:
   - type: input
     id: where
     attributes:
-      label: On which system?
-      description: The output of `node --version`, and the system; for a page, the browser.
+      label: What is your environment?
+      description: Your OS and the output of `node --version`, plus the browser if a page is involved.
     validations:
       required: true

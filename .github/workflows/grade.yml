@@ -1,5 +1,5 @@
-# For a class: in a repository that was made from this one, and has the students' code in
-# exercises/ (take the line out of .gitignore), each push is graded.
+# For teaching: grades every push to a copy of this repository that has student code in
+# exercises/. Remove that directory from .gitignore first.
 name: Grade
 on:
   push:

@@ -1,9 +1,9 @@
 import axe, { type AxeResults } from 'axe-core'
 import type { Page } from 'playwright-core'
 
-/** What axe-core finds in a part of a page that keeps some people from using it. */
+/** The serious and critical accessibility violations that axe-core finds. */
 export async function seriousProblems(page: Page, part = 'html'): Promise<string[]> {
-  // Into the page's own world, past a policy that admits no script.
+  // Inject with evaluate(), since the page's CSP blocks script tags.
   if (!(await page.evaluate<boolean>("'axe' in window"))) await page.evaluate(axe.source)
   const { violations } = await page.evaluate<AxeResults>(
     `axe.run('${part}', { resultTypes: ['violations'] })`,

@@ -36,7 +36,8 @@ export async function serve(part: string, size: number, options: object = {}) {
         }),
       )
       const leader = all.find(({ role }) => role === 'Leader')
-      if (!leader || all.some((each) => each.leader === null)) throw new Error('none')
+      if (!leader || all.some((each) => each.leader === null))
+        throw new Error('no leader yet')
       return { leader: leader.http, follower: all.find((one) => one !== leader)?.http }
     },
     { timeout: 60_000 },

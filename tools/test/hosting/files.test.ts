@@ -1,4 +1,6 @@
-/** What only a code host reads: it is not run here, so it is checked against its shape. */
+/**
+ * Files that only GitHub and similar hosts read. We can't run them, so we validate them.
+ */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -13,7 +15,7 @@ const WORKFLOWS = '.github/workflows'
 const FORMS = '.github/ISSUE_TEMPLATE'
 
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8')
-/** It imports JSON as no Node takes it: so it is bundled. */
+/** The parser imports JSON in a way that Node rejects, so we bundle it first. */
 async function loadParser(): Promise<typeof Parser> {
   const { outputFiles } = await build({
     entryPoints: [fileURLToPath(import.meta.resolve('@actions/workflow-parser'))],
@@ -29,7 +31,7 @@ const { NoOperationTraceWriter, parseWorkflow } = await loadParser()
 const workflows = readdirSync(join(ROOT, WORKFLOWS))
 const forms = readdirSync(join(ROOT, FORMS)).filter((name) => name !== 'config.yml')
 
-test.each(workflows)('%s is a workflow, by the schema of GitHub itself', (name) => {
+test.each(workflows)("%s matches GitHub's workflow schema", (name) => {
   const { context } = parseWorkflow(
     { name, content: read(join(WORKFLOWS, name)) },
     new NoOperationTraceWriter(),
@@ -37,7 +39,7 @@ test.each(workflows)('%s is a workflow, by the schema of GitHub itself', (name) 
   expect(context.errors.getErrors().map(({ message }) => message)).toEqual([])
 })
 
-test.each(workflows)('%s takes actions by their commits, and may only read', (name) => {
+test.each(workflows)('%s pins its actions and has read-only permissions', (name) => {
   const text = read(join(WORKFLOWS, name))
   const uses = [...text.matchAll(/uses: (.*)/g)].map(([, action]) => action)
   expect(uses.length).toBeGreaterThan(0)
@@ -45,12 +47,12 @@ test.each(workflows)('%s takes actions by their commits, and may only read', (na
     expect(action).toMatch(/^[\w-]+\/[\w-]+@[0-9a-f]{40} # v\d+\.\d+\.\d+$/)
   }
   expect(parse(text).permissions).toEqual({ contents: 'read' })
-  // What others have written is no command.
+  // Interpolating an expression into a command would allow script injection.
   const runs = [...text.matchAll(/run: (.*)/g)].map(([, command]) => command)
   for (const command of runs) expect(command).not.toContain('${{')
 })
 
-test('CI runs what runs anywhere, and grades by the command of a reader', () => {
+test('the workflows run the same commands that a user runs locally', () => {
   expect(read(join(WORKFLOWS, 'ci.yml'))).toContain('run: bash .ci/run')
   expect(read(join(WORKFLOWS, 'grade.yml'))).toContain('npm run -s grade -- "$EXERCISE"')
 })
@@ -77,17 +79,17 @@ const form = z.strictObject({
   body: z.array(field).min(1),
 })
 
-test.each(forms)('%s is a form for issues', (name) => {
+test.each(forms)('%s is a valid issue form', (name) => {
   const { body } = form.parse(parse(read(join(FORMS, name))))
   expect(new Set(body.map(({ id }) => id)).size).toBe(body.length)
 })
 
-test('the chooser of forms lets issues be written without one', () => {
+test('the issue template chooser has a valid configuration', () => {
   const config = z.strictObject({ blank_issues_enabled: z.boolean() })
   expect(config.parse(parse(read(join(FORMS, 'config.yml'))))).toBeTruthy()
 })
 
-/** citation-file-format.github.io: version 1.2.0, as far as it is used. */
+/** The subset of version 1.2.0 that we use; see citation-file-format.github.io. */
 const person = z.union([
   z.strictObject({ name: text }),
   z.strictObject({ 'family-names': text, 'given-names': text }),
@@ -112,12 +114,12 @@ const citation = z.strictObject({
   ),
 })
 
-test('CITATION.cff has what the format asks for', () => {
+test('CITATION.cff matches its schema', () => {
   citation.parse(parse(read('CITATION.cff')))
   expect(read('LICENSE')).toMatch(/^MIT License/)
 })
 
-/** containers.dev: "Dev Container metadata reference", as far as it is used. */
+/** The subset that we use; see "Dev Container metadata reference" at containers.dev. */
 const devcontainer = z.strictObject({
   name: text,
   image: z
@@ -146,7 +148,7 @@ const devcontainer = z.strictObject({
   }),
 })
 
-test('the devcontainer has a Node that the repository takes, and installs its packages', () => {
+test('the devcontainer has a supported Node and installs the packages', () => {
   const { image, postCreateCommand, forwardPorts, portsAttributes } = devcontainer.parse(
     JSON.parse(read('.devcontainer/devcontainer.json')),
   )
