@@ -1,4 +1,4 @@
-/** Carries a learner's imports over, along with the code that uses them. */
+/** Carries a student's imports over, along with the code that uses them. */
 import { type ImportDeclaration, parseSync } from 'oxc-parser'
 import { parseDeclarations } from './declarations.ts'
 

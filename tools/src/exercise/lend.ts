@@ -1,6 +1,6 @@
 /**
- * A reader's sources, with some bodies taken from the part. So unfinished code can be
- * tried, and a mistake is found by the body that makes it go away.
+ * Swaps method bodies from the solution into the student's sources. This lets us test
+ * unfinished code, and locate a bug by finding the swap that makes it go away.
  */
 import { join } from 'node:path'
 import { transformSync } from 'esbuild'
@@ -12,7 +12,7 @@ import { type Plan, placeOf } from './plan.ts'
 import { withPrivateNames } from './rename.ts'
 import { translatorFor } from './upgrade.ts'
 
-/** The text that a file is to have, whatever is on disk. */
+/** Contents to use for a file instead of what is on disk. */
 export interface Text {
   readonly path: string
   readonly text: string
@@ -21,20 +21,20 @@ export interface Text {
 interface Source extends Text {
   /** Relative to the part. */
   readonly file: string
-  /** The reader's bodies and the part's, by their names. */
+  /** The student's bodies and the solution's, by name. */
   readonly own: ReadonlyMap<string, string>
   readonly given: ReadonlyMap<string, string>
 }
 
 /** Bodies are named as in a plan: `src/raft.ts#ConsensusModule.requestVote`. */
 export class Lender {
-  /** The bodies that the reader has not written yet, in the order of the plan. */
+  /** The methods that are still stubs, in plan order. */
   readonly missing: readonly string[]
-  /** The bodies that differ from the part's, in the order of the plan. */
+  /** The methods that differ from the solution, in plan order. */
   readonly written: readonly string[]
   private readonly sources: readonly Source[]
 
-  /** @returns null when a file cannot be read: loading it will tell why. */
+  /** @returns null if a file is missing or invalid. Loading it will report why. */
   static of(root: string, part: string, folder: string, plan: Plan): Lender | null {
     const symbols = plan.stages.flatMap(({ write }) => write.map(({ symbol }) => symbol))
     const files = [...new Set(symbols.map((symbol) => placeOf(symbol).file))]
@@ -69,7 +69,7 @@ export class Lender {
       .map(({ symbol }) => symbol)
   }
 
-  /** The reader's files, with these bodies and all missing ones taken from the part. */
+  /** The student's files, using the solution for these methods and for all stubs. */
   with(symbols: readonly string[]): Text[] {
     const lent = new Set([...this.missing, ...symbols])
     return this.sources.map(({ file, path, text, own, given }) => {
@@ -88,7 +88,7 @@ function isSame(one: string, other: string): boolean {
   return line !== null && line === inOneLine(other)
 }
 
-/** As long as the body that it replaces, so that errors name the reader's own lines. */
+/** Pads the replacement to the original's length, so errors keep their line numbers. */
 function inPlaceOf(own: string, given: string): string {
   const line = inOneLine(given)
   if (line === null) return given

@@ -15,7 +15,7 @@ export interface PendingUpdate {
 
 /**
  * Carried-over methods that still throw "not yet" and belong to no stage: they are marked
- * for an update, or the learner has made them `#private`.
+ * for an update, or the student has made them `#private`.
  */
 export function pendingUpdates(folder: string): PendingUpdate[] {
   return sourcesOf(folder).flatMap((file) => {

@@ -1,4 +1,4 @@
-/** Renames declarations, so that a learner's code and ours can share a file. */
+/** Renames declarations, so that a student's code and ours can share a file. */
 import { type Block, leavesOf, memberName, parseDeclarations } from './declarations.ts'
 
 /** New names without their class, by old names like `ConsensusModule.electionTimer`. */
@@ -30,14 +30,14 @@ export function rename(text: string, file: string, renames: Renames): string {
   return result
 }
 
-/** Our version of a file, adapted to the members that a learner has made `#private`. */
+/** Our version of a file, adapted to the members that a student has made `#private`. */
 export function withPrivateNames(ours: string, own: string, file: string): string {
   if (!own.includes('this.#')) return ours
   const parse = (text: string) => parseDeclarations(text, file)
   return rename(ours, file, privateRenames(parse(own), parse(ours)))
 }
 
-/** Our members that a learner has turned into `#private` ones. */
+/** Our members that a student has turned into `#private` ones. */
 function privateRenames(own: Block, ours: Block): Renames {
   const names = new Set(leavesOf(own).map(({ name }) => name))
   return new Map(

@@ -1,4 +1,4 @@
-/** Explains a lower score than the last one, since a correct change can cause it. */
+/** Explains a drop in the score, since even a correct change can cause one. */
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,7 +8,6 @@ import { shortName } from '../exercise/plan.ts'
 import { filesBelow } from '../parts/files.ts'
 import type { Grade } from './grade.ts'
 
-/** The data that is saved of a grade. */
 interface Before {
   readonly percent: number
   /** The hash of each method's text. */
@@ -16,8 +15,8 @@ interface Before {
 }
 
 /**
- * Compares a grade with the one before it, and saves it in a file.
- * @returns an explanation if it is lower; null otherwise.
+ * Compares a grade with the previous one in `file`, and saves the new one there.
+ * @returns an explanation if the score dropped, otherwise null.
  */
 export async function comparedWithLast(
   { steps, percent, failure }: Grade,
@@ -61,7 +60,7 @@ function hashOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 16)
 }
 
-/** @returns null if nothing was graded yet or the file is damaged: it is only a help. */
+/** @returns null if the file is missing or corrupt. Grading works without it. */
 function read(file: string): Before | null {
   try {
     const { percent, methods }: Partial<Before> = JSON.parse(readFileSync(file, 'utf8'))

@@ -14,27 +14,26 @@ import {
 } from './protocol.ts'
 import { readRunaway } from './runaway.ts'
 
-/** In characters: enough for a stack trace. */
+/** Enough for a stack trace. */
 const MOST_COMPLAINT = 4_000
 
-/** Runs a reader's code in a process of its own, which can be ended. */
+/** Runs the student's code in a child process, so that it can be killed. */
 export class Bench {
   private readonly child: ChildProcess
-  /** Contains everything that the tests leave behind, and is removed in the end. */
+  /** Holds the tests' temporary files, and is removed on close. */
   private readonly folder = temporaryFolder('raft-grade-')
-  /** This file names the current test: a stuck thread can report it in no other way. */
+  /** A stuck thread can't send messages, so it records the current test in a file. */
   private readonly at = join(this.folder, 'at')
   private readonly runawayFile = join(this.folder, 'runaway.json')
-  /** The end of its output on stderr. */
   private complaint = ''
 
   private readonly seconds: number
 
-  /** @param seconds the most work of a core from one test's end to the next. */
+  /** @param cpuLimitS the CPU time limit per test. */
   constructor(seconds = SECONDS) {
     this.seconds = seconds
     this.child = fork(join(ROOT, 'tools/bin/grader.js'), {
-      // Without the options of this process: it needs no loader.
+      // Don't inherit our own flags: the child needs no loader.
       execArgv: [`--max-old-space-size=${MEGABYTES}`],
       env: {
         ...process.env,
@@ -43,7 +42,7 @@ export class Bench {
         RAFT_GRADE_RUNAWAY: this.runawayFile,
         RAFT_GRADE_SECONDS: `${seconds}`,
       },
-      // Nobody has asked for its output.
+      // Discard whatever the student's code prints.
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       serialization: 'advanced',
     })
@@ -52,7 +51,9 @@ export class Bench {
     })
   }
 
-  /** @returns the answer, or why the process ended. @throws if the mistake is ours. */
+  /**
+   * @returns the reply, or why the process exited. @throws if the grader is at fault.
+   */
   ask(request: Request): Promise<Reply | Stopped> {
     rmSync(this.at, { force: true })
     return new Promise((resolve, reject) => {
@@ -67,7 +68,7 @@ export class Bench {
         const timedOut = code === EXIT_ENDLESS || code === EXIT_WAITING
         const runaway = timedOut ? null : readRunaway(this.runawayFile)
         if (how) resolve({ kind: 'stopped', how, test: this.testAt(), runaway })
-        else reject(new Error(`the process of the tests ended: ${this.complaint}`))
+        else reject(new Error(`the test process exited: ${this.complaint}`))
       }
       this.child.once('message', onMessage)
       this.child.once('exit', onExit)
@@ -86,12 +87,12 @@ export class Bench {
     try {
       return readFileSync(this.at, 'utf8')
     } catch {
-      return null // No test has begun yet.
+      return null // No test has started yet.
     }
   }
 }
 
-/** @returns null when only a mistake of ours can explain it. */
+/** @returns null if only a bug in the grader can explain the exit. */
 function howItEnded(
   code: number | null,
   signal: string | null,
@@ -99,9 +100,9 @@ function howItEnded(
   seconds: number,
 ): string | null {
   if (code === EXIT_ENDLESS) {
-    return `does not come to an end: after ${seconds} s of work it is still running`
+    return `did not finish within ${seconds} s of CPU time`
   }
-  if (code === EXIT_WAITING) return 'waits for what never comes'
+  if (code === EXIT_WAITING) return 'hangs waiting for something that never happens'
   const isFull = /Worker exited unexpectedly|out of memory/.test(complaint)
-  return isFull || signal !== null ? `takes more than ${MEGABYTES} MB of memory` : null
+  return isFull || signal !== null ? `uses more than ${MEGABYTES} MB of memory` : null
 }

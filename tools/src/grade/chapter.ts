@@ -1,4 +1,4 @@
-/** A chapter without the code that its reader is to write. */
+/** Writes a copy of a chapter that doesn't give away the solution. */
 import { readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { writeWhole } from '../cli/whole.ts'
@@ -7,8 +7,8 @@ import { partsWithExercise, placeOf, readPlan, shortName } from '../exercise/pla
 import { blocksOf, headingsOf, linksOf } from '../markdown/read.ts'
 
 const PREFACE =
-  '> This copy leaves out the code that you are to write; `…` stands for a piece of it. ' +
-  'Its commands run the finished part: name your exercise instead to run your own code.'
+  '> This copy hides the solution; `…` marks an omitted expression. ' +
+  'The commands run the finished part. Pass your exercise instead to run your own code.'
 
 interface Places {
   readonly root: string
@@ -17,7 +17,7 @@ interface Places {
   readonly outDir: string
 }
 
-/** Writes it to a file. @returns the file and the heading's line: `…/part1.md:279`. */
+/** @returns the copy's path and the heading's line, like `…/part1.md:279`. */
 export async function writeWithoutCode(
   { root, folder, outDir }: Places,
   part: string,
@@ -29,7 +29,7 @@ export async function writeWithoutCode(
   const own = relative(root, folder).replaceAll('\\', '/')
   const bare = withoutQuotes(withoutCode(text, methodsIn(root)), solutionOf(root, part))
     .replace('\n', `\n\n${PREFACE}\n`)
-    // The part's sources are the solution, so links lead to the reader's own.
+    // The part's sources are the solution, so link to the student's files instead.
     .replaceAll(`](../${part}/src/`, `](../${own}/src/`)
     .replaceAll(`[\`${part}/src/`, '[`src/')
   await writeWhole(file, [withLinksFrom(bare, relative(dirname(file), docs))])
@@ -37,7 +37,7 @@ export async function writeWithoutCode(
   return `${relative(root, file)}:${line}`
 }
 
-/** Leaves out the code of these methods, and changes to code, which show it as well. */
+/** Hides excerpts of these methods, and all experiments, whose diffs also show code. */
 export function withoutCode(text: string, methods: ReadonlySet<string>): string {
   const lines = text.split('\n')
   // From the end, so that the positions of earlier blocks stay valid.
@@ -50,7 +50,7 @@ export function withoutCode(text: string, methods: ReadonlySet<string>): string 
     const instead =
       kind === 'change'
         ? '*This experiment is left out because it edits the finished code. Try it in the full chapter later.*'
-        : `*The code of \`${shortName(symbol)}\` is left out: it is yours to write.*`
+        : `*The code of \`${shortName(symbol)}\` is hidden because you'll write it yourself.*`
     // Including the comment above it, and both fences.
     const length = block.lines.length + 3
     lines.splice(firstLine - 3, length, `${indentation}${instead}`)
@@ -58,7 +58,7 @@ export function withoutCode(text: string, methods: ReadonlySet<string>): string 
   return lines.join('\n')
 }
 
-/** Leaves out expressions that the text quotes from the solution. Names stay. */
+/** Hides inline expressions that are quoted from the solution, but keeps plain names. */
 function withoutQuotes(text: string, solution: string): string {
   return text.replaceAll(/`([^`\n]+)`/g, (quote, code: string) =>
     /\S \S+ \S/.test(code) && solution.includes(code) ? '`…`' : quote,
@@ -78,7 +78,7 @@ function solutionOf(root: string, part: string): string {
   return bodies.join('\n')
 }
 
-/** As excerpts name them: `part1/src/raft.ts#ConsensusModule.requestVote`. */
+/** In the format of excerpt markers: `part1/src/raft.ts#ConsensusModule.requestVote`. */
 function methodsIn(root: string): Set<string> {
   return new Set(
     partsWithExercise(root).flatMap((part) =>
@@ -92,7 +92,7 @@ function methodsIn(root: string): Set<string> {
   )
 }
 
-/** Adapts links to files for a page in another folder. */
+/** Rewrites relative links so that they work from another folder. */
 function withLinksFrom(text: string, docs: string): string {
   const targets = new Set(linksOf(text).map(({ target }) => target))
   const inFiles = [...targets].filter((target) => !/^(\w+:|#)/.test(target))

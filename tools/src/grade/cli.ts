@@ -1,4 +1,4 @@
-/** Shows how far a reader's own part is, and what fails first. */
+/** `npm run grade`: scores an exercise and explains its first failure. */
 import { join, resolve } from 'node:path'
 import { checkPathFor } from '../cli/checkout-path.ts'
 import { program, wholeNumber } from '../cli/command.ts'
@@ -26,54 +26,53 @@ interface Options {
 }
 
 const DEFAULT_SEEDS = 1_000
-/** Seeds to search for a run that shows a mistake: some seconds of work. */
+/** Seeds to try when searching for a counterexample. This takes a few seconds. */
 const SHOW_SEEDS = 3_000
-/** The same with --watch, when the next save may be waiting. */
+/** Fewer with --watch, since another save may be waiting. */
 const WATCH_SEEDS = 500
 /** The same number as in `npm test`. */
 const SCENARIO_SEEDS = 10
 
 const HELP = `
-Stage by stage, by the tests of the part itself: each scenario over ten seeds, then the
-explorer over many schedules of faults. It stops at what fails first. The same code gets the
-same grade: time is virtual, and the seeds are always these.
+Runs the part's own tests stage by stage, each scenario with ten seeds, and then checks
+many random fault schedules. Grading stops at the first failure. Time is virtual and the
+seeds are fixed, so the same code always gets the same grade.
 
 Examples:
-  npm run grade -- exercises/part1                      what holds, and what fails first
-  npm run grade -- exercises/part1 --watch              the same whenever you save
-  npm run grade -- exercises/part1 --open               and the timeline of the failure
-  npm run grade -- exercises/part1 --seeds 10000        more schedules of faults
+  npm run grade -- exercises/part1                      show progress and the first failure
+  npm run grade -- exercises/part1 --watch              grade again on every save
+  npm run grade -- exercises/part1 --open               open the failure's timeline
+  npm run grade -- exercises/part1 --seeds 10000        try more fault schedules
   npm run grade -- exercises/part1 --json --junit grade.xml
 
 Exit codes:
-  0  all of it holds
-  1  something fails
-  2  there is no such exercise or option`
+  0  every stage passes
+  1  a stage fails
+  2  unknown exercise or option`
 
 process.exitCode = await exitCodeOf(main)
 
 async function main(): Promise<number> {
   const command = program('npm run grade --')
-    .description('Says how far an exercise is, what fails first, and why.')
+    .description('Grades an exercise and explains the first failure.')
     .argument('<exercise>', 'exercises/part1, …')
     .option(
       '--seeds <n>',
-      'schedules of faults to go through',
+      'number of random fault schedules to try',
       wholeNumber(1),
       DEFAULT_SEEDS,
     )
     .option('--json', 'write one JSON object instead of text', false)
-    .option('--junit <file>', 'write a report that CI understands')
+    .option('--junit <file>', 'write a JUnit XML report for CI')
     .option('--watch', 'grade again whenever a file is saved', false)
-    .option('--open', 'open the timeline of the failure in the browser', false)
+    .option('--open', "open the failure's timeline in the browser", false)
     .addHelpText('after', HELP)
     .parse()
   const options = command.opts<Options>()
   checkPathFor('Vite', ROOT)
   const name = exerciseNamed(command.args[0] ?? '')
   if (!options.watch) return (await once(name, options)).percent === 100 ? 0 : 1
-  if (options.json)
-    throw new UsageError('--watch is for people, and --json for programs')
+  if (options.json) throw new UsageError('--watch cannot be combined with --json')
   return watchOver(name, options)
 }
 
@@ -91,7 +90,7 @@ async function once(name: string, options: Options, bench?: Bench): Promise<Grad
       onGrade: (graded) => {
         tell(graded)
         const { mistake, kind } = graded.failure ?? {}
-        if (mistake && !kind) complain('\nlooking for a run that shows it …')
+        if (mistake && !kind) complain('\nsearching for a counterexample …')
       },
     }),
   })
@@ -108,14 +107,14 @@ async function once(name: string, options: Options, bench?: Bench): Promise<Grad
   return graded
 }
 
-/** Grades again after each save, until it is ended. */
+/** Runs until the user interrupts it. */
 async function watchOver(name: string, options: Options): Promise<never> {
   const saves = new Saves(join(ROOT, name))
   let ready = new Bench()
   for (;;) {
     await once(name, options, ready)
     ready = new Bench()
-    complain('\nwaiting for a file to be saved; Ctrl-C ends')
+    complain('\nwatching for changes; press Ctrl-C to stop')
     await saves.next()
     say('')
   }

@@ -1,4 +1,6 @@
-/** After 100 %: shows the lesson, both versions of the code, and the next part. */
+/**
+ * After a full score, prints a recap, a diff against the solution, and the next step.
+ */
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { paint, say } from '../cli/print.ts'
@@ -11,24 +13,24 @@ export async function tellWhatIsNext(
   { part, exercise }: Grade,
   outDir: string,
 ): Promise<void> {
-  say(`\n${paint('bold', 'What you know now')}  ${readPlan(root, part).teaches}`)
+  say(`\n${paint('bold', 'What you learned')}  ${readPlan(root, part).teaches}`)
   const page = await besideThePart(root, part, exercise, outDir)
-  say(`beside the part's own code  ${page}`)
+  say(`compare with the solution  ${page}`)
   const parts = partsWithExercise(root)
   const next = parts[parts.indexOf(part) + 1]
   if (next !== undefined) {
-    say(`next, with your own code    npm run exercise -- ${next} --from ${exercise}`)
-  } else say(`next, with real processes   npm run cluster`)
+    say(`continue with your code    npm run exercise -- ${next} --from ${exercise}`)
+  } else say('try a real cluster         npm run cluster')
 }
 
-/** @returns the address of a page with both versions side by side. */
+/** @returns the URL of a page that shows both versions side by side. */
 async function besideThePart(
   root: string,
   part: string,
   exercise: string,
   outDir: string,
 ): Promise<string> {
-  // Loaded only when everything holds, since it is slow.
+  // These are slow to load, and only a full score needs them.
   const [{ compareParts }, { pageOf }] = await Promise.all([
     import('../diff/compare.ts'),
     import('../diff/page.ts'),

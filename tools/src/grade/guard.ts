@@ -1,5 +1,5 @@
 /**
- * The checks that `instrument.ts` compiles into the learner's code. They limit a single
+ * The checks that `instrument.ts` compiles into the student's code. They limit a single
  * run of a single loop, never a whole test, so a slow test doesn't look like a hang.
  */
 import { getHeapStatistics } from 'node:v8'

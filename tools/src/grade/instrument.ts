@@ -1,4 +1,4 @@
-/** Compiles the checks of `guard.ts` into the learner's code, keeping line numbers. */
+/** Compiles the checks of `guard.ts` into the student's code, keeping line numbers. */
 import { join } from 'node:path'
 import { type Node, parseSync, visitorKeys } from 'oxc-parser'
 import type { Site } from './runaway.ts'
@@ -21,7 +21,7 @@ interface Insertion {
 /** @param file relative to the exercise. */
 export function instrument(text: string, file: string): string {
   const { program, errors } = parseSync(file, text)
-  // The compiler reports syntax errors, and its columns must match the learner's file.
+  // The compiler reports syntax errors, and its columns must match the student's file.
   if (errors.length > 0) return text
   const sites: Site[] = []
   const insertions: Insertion[] = []

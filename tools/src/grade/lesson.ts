@@ -1,4 +1,4 @@
-/** The lesson of a mistake: the method, what it does wrong, and why it matters. */
+/** Picks the hint for a bug: which method, what it does wrong, and why that matters. */
 import { join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import type { SerializedError } from 'vitest/node'
@@ -23,13 +23,13 @@ export interface Lesson {
   readonly related: readonly string[]
   /** Where it is: `exercises/part1/src/raft.ts:184`. */
   readonly place: string
-  /** Describes the mistake; null if only the test shows it. */
+  /** Describes the bug; null if no known bug matches the symptom. */
   readonly says: string | null
   /** The part whose chapter explains it, its heading, and the sections of the paper. */
   readonly part: string
   readonly chapter: string
   readonly sections: string
-  /** Why it must be so, in two sentences. */
+  /** Why Raft requires this behavior, in two sentences. */
   readonly reason: string
 }
 
@@ -40,20 +40,20 @@ interface Home {
   readonly folder: string
 }
 
-/** A timer or random number of the machine, which no test can control. */
+/** Real timers, clocks and randomness, which the simulator can't control. */
 const OF_THE_MACHINE = /(?<![.\w])(setTimeout|setInterval|Math\.random|Date\.now)\b/
 
 const COMMENT = /\/\/.*|\/\*[\s\S]*?\*\//g
 const CRASH = /(^|threw )(Type|Reference|Range)Error\b/
 
-/** A test that fails, or a rule that is broken. */
+/** A failed test or a violated invariant. */
 export interface Symptom {
   readonly name: string
   readonly error: SerializedError | undefined
 }
 
 /**
- * @param suspects the result of `findMistake`. Methods that share a field the learner
+ * @param suspects the result of `bisectMethods`. Methods that share a field the student
  * added can only be replaced together, so some of them may be correct.
  */
 export function lessonOf(
@@ -123,7 +123,7 @@ function helpersOf(body: string, added: ReadonlyMap<string, string>): string[] {
   })
 }
 
-/** The text for patterns: the test's name, its error, and the line that failed. */
+/** The text that hints match against: the test's name, error and failing line. */
 function textOf(root: string, { name, error }: Symptom): string {
   if (!error) return name
   const lines = stripVTControlCharacters(describeError(root, error)).split('\n')

@@ -1,9 +1,9 @@
-/** Finds the methods of a reader that cause a failure. */
+/** Finds which of the student's methods cause a failure, by delta debugging. */
 
 /**
- * Looks for the fewest methods that must be replaced for something to hold.
- * @param holdsWith tries it with the part's own methods in place of these.
- * @returns these methods; none if it fails even with all of them replaced.
+ * Finds a minimal set of methods that must be replaced to make a test pass.
+ * @param passesWith runs the test with the solution in place of the given methods.
+ * @returns an empty list if it fails even with every method replaced.
  */
 export async function findMistake(
   methods: readonly string[],

@@ -1,4 +1,4 @@
-/** Discards the output of a reader's code while it is graded: it may be endless. */
+/** Discards the student's console output during grading, since it may never end. */
 import { Console } from 'node:console'
 import { Writable } from 'node:stream'
 

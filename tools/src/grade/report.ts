@@ -3,7 +3,7 @@ import { paint, say } from '../cli/print.ts'
 import type { Failure } from './failure.ts'
 import type { Grade, Step } from './grade.ts'
 
-/** Prints what holds, and what fails first. */
+/** Prints the result of each stage, the first failure and the score. */
 export function tell({ exercise, steps, percent, failure }: Grade): void {
   const width = Math.max(...steps.map(({ title }) => title.length))
   for (const [i, { title, state, extent }] of steps.entries()) {
@@ -13,11 +13,11 @@ export function tell({ exercise, steps, percent, failure }: Grade): void {
   }
   if (failure) tellFailure(failure)
   say(
-    `\n${paint('bold', `${exercise}: ${percent} %`)}${percent === 100 ? ', all of it holds' : ''}`,
+    `\n${paint('bold', `${exercise}: ${percent}%`)}${percent === 100 ? ', all stages pass' : ''}`,
   )
 }
 
-/** Prints the run that shows the mistake, or that none was found. */
+/** Prints the counterexample, or says that none was found. */
 export function tellRun({ run }: Failure): void {
   if (run === undefined) return
   if (run === null) {
@@ -27,7 +27,7 @@ export function tellRun({ run }: Failure): void {
   const { servers, story, what, atMs, timeline } = run
   const size = servers === 1 ? '1 server' : `${servers} servers`
   say(
-    `\n${paint('bold', 'What it does to a cluster')} (${size}, with no other mistake):\n`,
+    `\n${paint('bold', 'How this bug breaks a cluster')} (${size}, with no other bugs):\n`,
   )
   for (const line of story) say(`  ${line}`)
   say(`  at ${Math.round(atMs)} ms ${paint('red', what)}\n`)
@@ -41,21 +41,21 @@ function tellFailure(failure: Failure): void {
   if (details !== '') say(details.replaceAll(/^(?=.)/gm, '  '))
   say('')
   if (mistake) say(`look at     ${mistake}`)
-  if (command) say(`show it     ${command}`)
-  say(`read again  ${read}`)
+  if (command) say(`reproduce   ${command}`)
+  say(`review      ${read}`)
   if (readWithoutCode) say(`            without the solution: ${readWithoutCode}`)
   if (reason) say(`            ${paint('dim', reason)}`)
   if (timeline) say(`timeline    ${timeline}`)
 }
 
 function signOf(state: Step['state']): string {
-  if (state === 'holds') return paint('green', 'holds')
-  return state === 'fails' ? paint('red', 'FAILS') : paint('dim', '    –')
+  if (state === 'holds') return paint('green', 'PASS')
+  return state === 'fails' ? paint('red', 'FAIL') : paint('dim', '   –')
 }
 
-/** The grade as JUnit's XML: each step is a test case. */
+/** Formats the grade as JUnit XML, with one test case per step. */
 export async function junitOf({ exercise, steps, failure }: Grade): Promise<string> {
-  // Loaded only here, since every grade would wait for it.
+  // Loaded lazily, so that other runs don't pay for it.
   const { default: Handlebars } = await import('handlebars')
   const template = readFileSync(new URL('report.hbs', import.meta.url), 'utf8')
   const number = (state: Step['state']) => steps.filter((s) => s.state === state).length

@@ -4,7 +4,7 @@
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 
-/** A place in the learner's code. */
+/** A location in the student's code. */
 export interface Site {
   readonly method: string
   /** Relative to the exercise: `src/raft.ts`. */
@@ -22,7 +22,7 @@ export interface Runaway extends Site {
 /** Starts the message of the error that ends a loop in the explorer. */
 export const INFINITE_LOOP = 'infinite loop'
 
-/** `Bench` sets this variable for its child process. */
+/** `SubmissionRunner` sets this variable for its child process. */
 function reportFile(): string {
   return process.env.RAFT_GRADE_RUNAWAY ?? ''
 }

@@ -1,4 +1,4 @@
-/** Runs in the thread of the tests, and notes the current test in case it never ends. */
+/** Runs in the test thread, and records the current test in case it never finishes. */
 import { writeFileSync } from 'node:fs'
 import { beforeEach } from 'vitest'
 import { VirtualClock } from '../lab/clock.ts'

@@ -1,9 +1,9 @@
-/** Copies of a part elsewhere in the repository. */
+/** Fixes up imports for copies of a part, such as exercises and puzzles. */
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix, relative } from 'node:path'
 import { filesBelow, findSource } from './files.ts'
 
-/** Adjusts the tests' imports from the repository, since the copy is further away. */
+/** Adjusts the tests' relative imports of the repository for the copy's deeper path. */
 export function leadBack(root: string, folder: string): void {
   for (const test of filesBelow(join(folder, 'test')).map((path) => `test/${path}`)) {
     const file = join(folder, test)
@@ -34,10 +34,10 @@ export function sourceInCopy(
 }
 
 /**
- * Adapts the imports of a source that goes to another copy of the part, where files can
- * be in other folders of `src`.
+ * Rewrites the imports of a source file that is moving to another copy of the part,
+ * whose `src` may have a different layout.
  *
- * @param from the path of the source in its part, and `to` that in the copy.
+ * `from` is the file's path in its own part, and `to` is its path in the copy.
  */
 export function withImportsFor(
   copy: string,

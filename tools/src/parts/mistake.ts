@@ -5,7 +5,7 @@ import { UsageError } from '../cli/exit.ts'
 import { ROOT } from '../cli/root.ts'
 import { compilePart } from './compile.ts'
 
-/** The gallery's folder: a file for each mistake, with a few words and a diff. */
+/** Holds one file per bug, with a short description and a diff. */
 const FOLDER = join(ROOT, 'tools/gallery')
 
 const GROUPS = [
@@ -18,18 +18,18 @@ const GROUPS = [
   'membership',
 ] as const
 
-/** One line of Raft left out or changed. */
+/** A bug made by removing or changing a line of Raft. */
 export interface Mistake {
   readonly name: string
   readonly title: string
   readonly group: (typeof GROUPS)[number]
-  /** The sentence of the paper that it breaks, and its place. */
+  /** The statement in the paper that it violates, with its section. */
   readonly breaks: string
-  /** The systems that had this mistake. */
+  /** Real systems that had this bug. */
   readonly seen: string
   /** The consequences. */
   readonly story: string
-  /** Whether it needs reads that are answered under a lease. */
+  /** Whether the bug only shows with lease reads. */
   readonly lease: boolean
   readonly part: string
   /** The file that it changes, relative to the repository. */
@@ -39,11 +39,11 @@ export interface Mistake {
 
 export interface Gallery {
   readonly mistakes: readonly Mistake[]
-  /** A sentence for each invalid file, so that the other files can still be used. */
+  /** One message per invalid file. The other files are still usable. */
   readonly problems: readonly string[]
 }
 
-/** All mistakes, in the order of a table of contents. */
+/** Reads all bugs, sorted by group and name. */
 export function readGallery(folder = FOLDER): Gallery {
   const mistakes: Mistake[] = []
   const problems: string[] = []
@@ -59,12 +59,10 @@ export function readGallery(folder = FOLDER): Gallery {
   return { mistakes, problems }
 }
 
-/** @throws UsageError when the gallery has no such mistake. */
+/** @throws UsageError if the gallery has no such bug. */
 export function findMistake(name: string): Mistake {
   if (namesIn(FOLDER).includes(name)) return readMistake(FOLDER, name)
-  throw new UsageError(
-    `the gallery has no "${name}"; npm run gallery -- list shows what it has`,
-  )
+  throw new UsageError(`the gallery has no "${name}"; see npm run gallery -- list`)
 }
 
 function namesIn(folder: string): string[] {
@@ -74,23 +72,23 @@ function namesIn(folder: string): string[] {
 }
 
 /**
- * The text of the part's file with the mistake in it.
+ * Returns the contents of the part's file with the bug applied.
  *
- * @throws UsageError when the file has changed too much for the diff to apply.
+ * @throws UsageError if the diff no longer applies.
  */
 export function textWith({ name, path, diff }: Mistake): string {
   const text = applyPatch(readFileSync(join(ROOT, path), 'utf8'), diff)
   if (text !== false) return text
   throw new UsageError(
     `tools/gallery/${name}.diff no longer applies to ${path}; ` +
-      'make the mistake there by hand, and save the output of git diff in that file',
+      'reintroduce the bug by hand, and save the output of git diff in that file',
   )
 }
 
 /**
- * The same mistake in another part that has the same lines: parts share most of them.
+ * Retargets a bug at another part. This often works, since parts share most lines.
  *
- * @throws UsageError when it does not have them.
+ * @throws UsageError if the diff doesn't apply there.
  */
 export function mistakeIn(part: string, mistake: Mistake): Mistake {
   if (part === mistake.part) return mistake
@@ -98,11 +96,10 @@ export function mistakeIn(part: string, mistake: Mistake): Mistake {
   const text = existsSync(join(ROOT, path)) ? readFileSync(join(ROOT, path), 'utf8') : ''
   if (applyPatch(text, mistake.diff) !== false) return { ...mistake, part, path }
   throw new UsageError(
-    `the mistake ${mistake.name} belongs to ${mistake.part}; ${part} does not have its lines`,
+    `the bug ${mistake.name} belongs to ${mistake.part} and does not apply to ${part}`,
   )
 }
 
-/** Compiles a part with a mistake in it. */
 export async function compileMistake(mistake: Mistake): Promise<string> {
   const { part, path } = mistake
   return compilePart(part, { path, text: textWith(mistake) })
@@ -116,16 +113,19 @@ function readMistake(folder: string, name: string): Mistake {
   const [head = '', story = ''] = text.slice(0, start).split('\n\n')
   const diff = text.slice(start)
   const path = pathIn(diff)
-  if (path === null) throw wrong('has no diff of one file like part1/src/raft.ts')
+  if (path === null)
+    throw wrong('must contain a diff of exactly one file, such as part1/src/raft.ts')
   const fields = new Map(head.split('\n').map((line) => splitAt(line, ': ')))
   const field = (key: string) => {
     const value = fields.get(key)
     if (value) return value
-    throw wrong(`does not say "${key}: …" before its diff`)
+    throw wrong(`needs a "${key}: …" line before its diff`)
   }
   const group = GROUPS.find((group) => group === field('group'))
   if (!group)
-    throw wrong(`is of the group "${field('group')}"; one is ${GROUPS.join(', ')}`)
+    throw wrong(
+      `has the unknown group "${field('group')}"; use one of ${GROUPS.join(', ')}`,
+    )
   return {
     name,
     title: field('title'),

@@ -1,4 +1,6 @@
-/** Links to the systems that had a mistake. Pages use it, so it must not need Node. */
+/**
+ * Links to real systems that had a gallery bug. Browsers load this, so avoid Node APIs.
+ */
 
 /** The repositories of the issues that the gallery names, as in `etcd, issue 741`. */
 const REPOSITORIES: Readonly<Record<string, string>> = {
@@ -33,7 +35,7 @@ const PLACES: Readonly<Record<string, string>> = {
   'the Go original': 'https://github.com/eliben/raft',
 }
 
-/** The addresses of the sources that a mistake's `seen` names, if it names any. */
+/** The URLs of the sources that a bug's `seen` field mentions. */
 export function sourcesOf(seen: string): string[] {
   const issues = Object.entries(REPOSITORIES).flatMap(([system, repository]) => {
     const found = [

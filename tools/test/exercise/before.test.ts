@@ -17,7 +17,7 @@ function graded(...states: Grade['steps'][number]['state'][]): Grade {
   return { part: 'part1', exercise: 'exercises/part1', steps, percent, failure: null }
 }
 
-test('a score that falls is explained, by what held and what was changed', async () => {
+test('a score drop names the stage that used to pass and the changed methods', async () => {
   const folder = copyOf('part1')
   const file = join(folder, 'last.json')
   const compare = (grade: Grade) => comparedWithLast(grade, folder, file)

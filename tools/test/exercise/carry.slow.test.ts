@@ -51,7 +51,7 @@ test.each(variations)(
   },
 )
 
-test('a helper in its own file comes along, and its error is marked', SLOW, () => {
+test('a helper in its own file carries over, with its error marked', SLOW, () => {
   const from = copyOf('part1')
   writeFileSync(
     join(from, 'src/ballot.ts'),

@@ -47,7 +47,7 @@ function stubbed(text: string): string {
   return takeOut(text, 'a.ts', [symbol])
 }
 
-test('methods, fields, helpers and constants stay where the learner put them', () => {
+test('methods, fields, helpers and constants stay where the student put them', () => {
   const own = withMember(mine, '/** Mine. */\n  get #one() { return ONE } // why')
     .replace('private total = 0', 'private total: number = 1 - ONE')
     .replace('export class', 'const { ONE } = a\n\nexport class')
@@ -73,7 +73,7 @@ test('a method to write again gets the stub’s text, not the solution', () => {
   expect(carried.text).not.toContain('this.save()')
 })
 
-test('our own code is never labeled as the learner’s', () => {
+test('our own code is never labeled as the student’s', () => {
   const formatted = before.replace('+= n', '+= n; // a note')
   const carried = carry(formatted, changed, { exercise: stubbed(changed) })
   expect(carried).toMatchObject({ own: [], changed: [], begun: [] })
@@ -99,7 +99,7 @@ test('a helper is renamed when the next part uses its name', () => {
   expect(text).toContain('private save(): void {}')
 })
 
-test('the next part’s code uses a field that the learner made #private', () => {
+test('the next part’s code uses a field that the student made #private', () => {
   const toPrivate = (text: string) =>
     text.replace('private total', '#total').replaceAll('this.total', 'this.#total')
   const after = withMember(changed, 'save(): void { a(this.total) }')

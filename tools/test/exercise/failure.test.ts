@@ -1,4 +1,4 @@
-/** What the grader says of a failure, given the error of a test or what the explorer found. */
+/** How the grader explains test errors and invariant violations. */
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { readPlan, type Stage } from '../../src/exercise/plan.ts'
@@ -7,24 +7,22 @@ import type { Found } from '../../src/grade/protocol.ts'
 import { junitOf } from '../../src/grade/report.ts'
 
 const about = {
-  ...{ root: ROOT, part: 'part1', exercise: 'exercises/part1', folder: '/of/a/reader' },
+  ...{ root: ROOT, part: 'part1', exercise: 'exercises/part1', folder: '/student' },
   stage: readPlan(ROOT, 'part1').stages[0] as Stage,
-  outDir: '/of/a/reader/out',
+  outDir: '/student/out',
 }
 
-/** An assertion of the test x, that failed. */
+/** A failed assertion in a test named x. */
 function failed(error: { message: string; diff?: string }) {
   return { name: 'x', seed: null, errors: [{ name: 'AssertionError', ...error }] }
 }
 
-describe('what fails', () => {
-  test('is a cluster of some size, when the explorer found it', async () => {
+describe('a failure report', () => {
+  test('includes the seed and cluster size of an explorer failure', async () => {
     const violation = { invariant: 'Availability', message: 'nobody leads', atMs: 800 }
     const found = { seed: 17, servers: 1, violation, isLogged: false } as Found
     const { why } = await failureOfSearch(found, '', about)
-    expect(why).toBe(
-      'nobody leads (seed 17 of the explorer, in a cluster of 1, at 800 ms)',
-    )
+    expect(why).toBe('nobody leads (explorer seed 17, 1-server cluster, at 800 ms)')
   })
 
   const list = (...lines: string[]) =>
@@ -32,16 +30,16 @@ describe('what fails', () => {
   test.each([
     [
       list('  [', '-   "a",', '    "b",', '+   "b",', '  ]'),
-      'missing: a; not expected: b',
+      'missing: a; unexpected: b',
     ],
     [list('  [', '    "a",', '-   "b",', '  ]'), 'missing: b'],
-    [list('  [', '    "a",', '-   "b",', '+   "c",', '  ]'), 'expected b, but it is c'],
+    [list('  [', '    "a",', '-   "b",', '+   "c",', '  ]'), 'expected b, but got c'],
     [
       list('  {', '-   "role": "L",', '+   "role": "F",', '  }'),
-      'expected role: L, but it is role: F',
+      'expected role: L, but got role: F',
     ],
     [
-      // As it is shown where an object is like the one after it.
+      // Vitest aligns a diff this way when adjacent objects are similar.
       list(
         '    {',
         '+     "n": 1,',
@@ -51,7 +49,7 @@ describe('what fails', () => {
         '+   },',
         '+   {',
       ),
-      'not expected: n: 1; n: 2',
+      'unexpected: n: 1; n: 2',
     ],
     [list('-   {', '-     "n": 1,', '-   },'), 'missing: n: 1'],
     [
@@ -63,32 +61,32 @@ describe('what fails', () => {
         '+     },',
         '+   ],',
       ),
-      'expected a: [], but it is a: [{n: 1}]',
+      'expected a: [], but got a: [{n: 1}]',
     ],
     [
       list('-   "a",', `+   "${'a'.repeat(101)}",`),
-      `expected a, but it is ${'a'.repeat(100)}…`,
+      `expected a, but got ${'a'.repeat(100)}…`,
     ],
     [list('  [', `-   "${'a'.repeat(101)}",`, '  ]'), `missing: ${'a'.repeat(100)}…`],
-    ['- Expected:\nnull\n\n+ Received:\n1', 'as it said'],
-    ['', 'as it said'],
-  ])('is told of the difference %j', async (diff, sentence) => {
+    ['- Expected:\nnull\n\n+ Received:\n1', 'original message'],
+    ['', 'original message'],
+  ])('summarizes the diff %j', async (diff, sentence) => {
     const { why } = await failureOfTest(
-      failed({ message: 'as it said', diff }),
+      failed({ message: 'original message', diff }),
       null,
       about,
     )
-    expect(why).toBe(`“x” does not hold: ${sentence}`)
+    expect(why).toBe(`“x” failed: ${sentence}`)
   })
 
-  test('names no command that runs the part itself', async () => {
-    const message = 'it is not\n  replay: ./dotest.sh part1 x --seed 1'
+  test('omits the replay command that would run the solution', async () => {
+    const message = 'wrong value\n  replay: ./dotest.sh part1 x --seed 1'
     const { why, details } = await failureOfTest(failed({ message }), null, about)
-    expect(why).toBe('“x” does not hold: it is not')
+    expect(why).toBe('“x” failed: wrong value')
     expect(details).toBe('')
   })
 
-  test('stands in JUnit’s XML, with what was not reached', async () => {
+  test('appears in the JUnit XML, along with skipped stages', async () => {
     const xml = await junitOf({
       part: 'part1',
       exercise: 'exercises/part1',

@@ -19,11 +19,11 @@ test('every part that has a chapter has an exercise', () => {
   expect(partsWithExercise(ROOT)).toEqual(told)
 })
 
-describe.each(partsWithExercise(ROOT))('the plan of %s', (part) => {
+describe.each(partsWithExercise(ROOT))('the plan for %s', (part) => {
   const { stages, files } = readPlan(ROOT, part)
   const read = (file: string) => readFileSync(join(ROOT, part, file), 'utf8')
 
-  test('names what there is: bodies, headings, each test once', () => {
+  test('refers to existing methods and headings, and lists each test once', () => {
     for (const { symbol } of stages.flatMap(({ write }) => write)) {
       const { file, name } = placeOf(symbol)
       expect(bodiesIn(read(file), file).map((body) => body.name)).toContain(name)
@@ -39,7 +39,7 @@ describe.each(partsWithExercise(ROOT))('the plan of %s', (part) => {
     expect(files.map(read).join('').length).toBeGreaterThan(0)
   })
 
-  test('says above each body what is to be written', () => {
+  test('documents every method that the student must write', () => {
     for (const { symbol, rule } of stages.flatMap(({ write }) => write)) {
       const { file, name } = placeOf(symbol)
       const text = read(file)
@@ -47,7 +47,7 @@ describe.each(partsWithExercise(ROOT))('the plan of %s', (part) => {
         definitionsIn(text, file).find((definition) => definition.name === name) ?? {}
       const above = text.split('\n')[firstLine - 2] ?? ''
       const hasText = rule !== undefined || above.trimEnd().endsWith('*/')
-      expect(hasText, `${symbol} has no text`).toBe(true)
+      expect(hasText, `${symbol} is undocumented`).toBe(true)
     }
   })
 })
@@ -60,7 +60,7 @@ const text = `export class A {
 }
 `
 
-test('a body that is taken out says what is to be written there', () => {
+test('a stub states its requirement and throws', () => {
   const symbol = { symbol: 'src/a.ts#A.sum', sections: '1.2', rule: 'Add one.' }
   expect(takeOut(text, 'src/a.ts', [symbol])).toBe(
     text.replace(
@@ -74,7 +74,7 @@ test('a body that is taken out says what is to be written there', () => {
   ).toThrow('src/a.ts has no function or method A.no')
 })
 
-test('lines that are not the lesson stay, before what is to be written or after it', () => {
+test('provided lines are kept before or after the stub', () => {
   const long = text.replace(
     'return a + 1',
     'check(a)\n    const b = a\n    return b + 1',
@@ -88,7 +88,7 @@ test('lines that are not the lesson stay, before what is to be written or after 
   expect(take({ from: 'return' })).toMatch(/\{\n +throw new .*\n +return b \+ 1\n {2}\}/)
 })
 
-test('an editor on Windows leaves nothing in what is carried along', () => {
+test('a BOM and CRLF line endings do not affect carried-over code', () => {
   const made = [String, (text: string) => `\ufeff${text.replaceAll('\n', '\r\n')}`].map(
     (saved) => {
       const first = copyOf('part1')
@@ -107,7 +107,7 @@ test('an editor on Windows leaves nothing in what is carried along', () => {
   expect(made[1]).toEqual(made[0])
 })
 
-test('a file that cannot be read is refused before anything is made', () => {
+test('a syntax error is rejected before the folder is created', () => {
   const first = emptyFolder('part1')
   makeExercise({ root: ROOT, part: 'part1', folder: first, stage: 1, force: false })
   const file = join(first, 'src/raft.ts')
@@ -115,25 +115,25 @@ test('a file that cannot be read is refused before anything is made', () => {
   const folder = emptyFolder('part2')
   const options = { root: ROOT, part: 'part2', folder, stage: 1, force: false }
   expect(() => makeExercise({ ...options, from: first })).toThrow(
-    /raft\.ts cannot be carried along, line \d+: Unexpected token/,
+    /cannot carry over .*raft\.ts: line \d+: Unexpected token/,
   )
   expect(existsSync(folder)).toBe(false)
 })
 
 describe('the command', () => {
   test.each([
-    [['part99'], 'there is no exercise of "part99"; there are part1, part2'],
+    [['part99'], 'there is no exercise for "part99"; choose from part1, part2'],
     [['part1', '--stage', '0'], 'It must be a whole number from 1'],
     [
       ['part1', '--stage', '9', '--force'],
-      'nothing of part1 is left to write from stage 9 on',
+      'part1 has nothing left to write from stage 9 on',
     ],
-    [['part2', '--from', 'part1'], 'part1 is no exercise of a part before part2'],
+    [['part2', '--from', 'part1'], 'part1 is not an exercise for a part before part2'],
     [
       ['part1', '--from', 'exercises/nosuch'],
-      'exercises/nosuch is no exercise of a part',
+      'exercises/nosuch is not an exercise for a part',
     ],
-  ])('refuses %j in a sentence', async (args, sentence) => {
+  ])('rejects %j with a clear error', async (args, sentence) => {
     const program = 'tools/src/exercise/cli.ts'
     const { exitCode, stdout, stderr } = await runHere(program, ...args)
     expect(exitCode).toBe(2)
@@ -142,12 +142,12 @@ describe('the command', () => {
     expect(stderr).not.toMatch(/\n\s+at /)
   })
 
-  test('a folder that is there is replaced only by --force, and kept', () => {
+  test('only --force replaces an existing folder, and it makes a backup', () => {
     const folder = emptyFolder('part1')
     const options = { root: ROOT, part: 'part1', folder, stage: 1 }
     makeExercise({ ...options, force: false })
     writeFileSync(join(folder, 'src/raft.ts'), '// mine\n')
-    expect(() => makeExercise({ ...options, force: false })).toThrow('is there already')
+    expect(() => makeExercise({ ...options, force: false })).toThrow('already exists')
     expect(readFileSync(join(folder, 'src/raft.ts'), 'utf8')).toBe('// mine\n')
     const { kept } = makeExercise({ ...options, force: true })
     expect(readFileSync(join(folder, 'src/raft.ts'), 'utf8')).toContain('not yet: ')
@@ -156,7 +156,7 @@ describe('the command', () => {
     expect(makeExercise({ ...options, force: true }).kept).toBe(`${folder}-before-2`)
   })
 
-  test('one method is given, and all that the reader wrote is there', () => {
+  test('--give fills in one method and backs up the student’s version', () => {
     const folder = emptyFolder('part1')
     makeExercise({ root: ROOT, part: 'part1', folder, stage: 1, force: false })
     const file = join(folder, 'src/raft.ts')
@@ -168,12 +168,14 @@ describe('the command', () => {
     const { kept } = give('majority')
     expect(readFileSync(join(`${kept}`, 'src/raft.ts'), 'utf8')).toBe(own)
     expect(readFileSync(file, 'utf8')).toBe(own.replace('/ 2) // mine', '/ 2) + 1'))
-    expect(() => give('nosuch')).toThrow('has no method nosuch; it has resetElection')
+    expect(() => give('nosuch')).toThrow(
+      'has no method nosuch; choose from resetElection',
+    )
     writeFileSync(file, 'class {{{\n')
-    expect(() => give('majority')).toThrow(/raft\.ts cannot be read, line 1: /)
+    expect(() => give('majority')).toThrow(/raft\.ts has a syntax error at line 1: /)
   })
 
-  test('a folder that was kept is an exercise of its part, too', () => {
+  test('code can be carried over from a backup folder', () => {
     const first = emptyFolder('part1')
     const options = { root: ROOT, part: 'part1', folder: first, stage: 2 }
     makeExercise({ ...options, force: false })

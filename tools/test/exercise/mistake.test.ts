@@ -9,7 +9,7 @@ import { withoutCode, writeWithoutCode } from '../../src/grade/chapter.ts'
 import { findMistake } from '../../src/grade/mistake.ts'
 import { change, emptyFolder } from './copy.ts'
 
-describe('the methods that something fails because of', () => {
+describe('bisecting a failure', () => {
   const all = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
   test.each([
     { wrong: [] },
@@ -17,21 +17,21 @@ describe('the methods that something fails because of', () => {
     { wrong: ['d'] },
     { wrong: ['g'] },
     { wrong: ['b', 'f'] },
-  ])('are found: $wrong', async ({ wrong }) => {
+  ])('finds the buggy methods: %j', async ({ wrong }) => {
     const found = await findMistake(all, async (given) =>
       wrong.every((method) => given.includes(method)),
     )
-    // Where it holds whatever is given, one is as good as another.
+    // If the test always passes, the choice of method is arbitrary.
     expect(found).toEqual(wrong.length === 0 ? ['g'] : wrong)
   })
 
-  test('are none when it fails whatever is given', async () => {
+  test('finds nothing if the test fails with every method replaced', async () => {
     expect(await findMistake(all, async () => false)).toEqual([])
     expect(await findMistake([], async () => true)).toEqual([])
   })
 })
 
-test('what is missing is lent, and every other line keeps its number', () => {
+test('stubs are filled in from the solution without shifting line numbers', () => {
   const folder = emptyFolder('part1')
   makeExercise({ root: ROOT, part: 'part1', folder, stage: 2, force: false })
   change(folder, 'src/raft.ts', '/ 2) + 1', '/ 2) + 2 - 1')
@@ -50,7 +50,7 @@ test('what is missing is lent, and every other line keeps its number', () => {
   expect(given?.text).not.toContain('+ 2 - 1')
 })
 
-test('a chapter is read without the code that is to be written', () => {
+test('the spoiler-free chapter hides the solution’s code', () => {
   const chapter = [
     'Before.',
     '',
@@ -61,7 +61,7 @@ test('a chapter is read without the code that is to be written', () => {
     '',
     '<!-- excerpt: part1/src/raft.ts#A.other -->',
     '```ts',
-    'a help',
+    'a helper',
     '```',
     '',
     '<!-- change: part1/src/raft.ts -->',
@@ -72,13 +72,13 @@ test('a chapter is read without the code that is to be written', () => {
     'After.',
   ].join('\n')
   const bare = withoutCode(chapter, new Set(['part1/src/raft.ts#A.vote']))
-  expect(bare).toContain('The code of `vote` is left out: it is yours to write.')
-  expect(bare).toContain('a help')
+  expect(bare).toContain('The code of `vote` is hidden')
+  expect(bare).toContain('a helper')
   expect(bare).not.toContain('the solution')
   expect(bare).toMatch(/^Before\..*After\.$/s)
 })
 
-test('the copy of a chapter neither quotes the solution nor links to it', async () => {
+test('the spoiler-free chapter neither quotes nor links to the solution', async () => {
   const folder = emptyFolder('part1')
   const outDir = join(folder, 'out')
   await writeWithoutCode({ root: ROOT, folder, outDir }, 'part1', 'Heartbeats')

@@ -1,4 +1,4 @@
-/** Mistakes that people make when they write parts 1 and 2, and what is to be read of each. */
+/** Common bugs in parts 1 and 2, and the chapter sections that explain them. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readGallery, textWith } from '../../src/parts/mistake.ts'
@@ -7,28 +7,28 @@ import { change } from './copy.ts'
 export interface NaturalMistake {
   readonly name: string
   readonly part: string
-  /** Headings of the chapters. A lesson must name at least one of them. */
+  /** Chapter headings. The grader must point to at least one of them. */
   readonly explainedIn: readonly string[]
   /** What the hint must say, for bugs whose opposite fails a similar test. */
   readonly hint?: RegExp
-  /** Makes it, in a copy of the part. */
+  /** Introduces the bug into a copy of the part. */
   readonly make: (folder: string) => void
 }
 
 const PATIENCE = "A follower's patience"
 const RAFT = 'src/raft.ts'
 
-/** Those of the gallery, by their names. */
+/** The headings for gallery bugs, by bug name. */
 const OF_GALLERY: Readonly<Record<string, readonly string[]>> = {
-  'vote-forgotten': ['Stepping down'],
+  'vote-forgotten': ['votedFor is not reset in a new term'],
   'stale-vote-replies': ['Counting votes'],
   'half-is-enough': ['Counting votes'],
   'heartbeats-not-heard': [PATIENCE, 'Heartbeats'],
   'heartbeats-once': ['Heartbeats'],
   'leader-times-out': ['Heartbeats'],
   'same-timeout': [PATIENCE],
-  'leader-keeps-leading': ['Stepping down'],
-  'candidate-ignores-leader': ['Heartbeats', 'Stepping down'],
+  'leader-keeps-leading': ['votedFor is not reset in a new term'],
+  'candidate-ignores-leader': ['Heartbeats', 'votedFor is not reset in a new term'],
   'second-vote': ['Giving a vote'],
   'votes-kept': ['Asking for votes', 'Counting votes'],
   'timer-reset-by-anyone': [PATIENCE, 'Giving a vote'],
@@ -99,20 +99,20 @@ const OWN = [
     'this.countVotes()',
   ),
   edit(
-    'a timer of the machine',
+    'a real timer is used',
     ...(['part1', [PATIENCE]] as const),
     'this.electionTimer = this.clock.setTimeout',
     'this.electionTimer = setTimeout',
   ),
   edit(
-    'a random number of the machine',
+    'Math.random is used',
     ...(['part1', [PATIENCE]] as const),
     'this.random() * (max',
     'Math.random() * (max',
   ),
   edit(
     'a late reply wakes a stopped server',
-    ...(['part1', ['Stepping down']] as const),
+    ...(['part1', ['votedFor is not reset in a new term']] as const),
     "term > this.currentTerm && this.role !== 'Dead'",
     'term > this.currentTerm',
   ),
@@ -124,18 +124,18 @@ const OWN = [
   ),
   edit(
     'a vote that never comes back in a new term',
-    ...(['part1', ['Stepping down', 'Giving a vote']] as const),
+    ...(['part1', ['votedFor is not reset in a new term', 'Giving a vote']] as const),
     'this.votedFor = null\n      this.leaderId',
     'this.leaderId',
   ),
   edit(
-    'holds without a look at the length',
+    'the consistency check ignores the log length',
     ...(['part2', ['Accepting entries']] as const),
     'index <= this.lastLogIndex() && this.termAt(index) === term',
     'this.termAt(index) === term',
   ),
   edit(
-    'nextIndex begins one too low',
+    'nextIndex starts one too low',
     ...(['part2', ['What a server knows', 'Sending entries']] as const),
     'const nextIndex = this.lastLogIndex() + 1',
     'const nextIndex = this.lastLogIndex()',

@@ -51,7 +51,7 @@ describe.each(RELEASES)('$commit with $messages messages', ({ commit, messages }
   })
 
   test.each(PARTS.slice(1))(
-    'nothing in it passes for a learner’s code in %s',
+    'none of it is mistaken for the student’s code in %s',
     (part) => {
       const from = extractSolution(commit, PARTS[PARTS.indexOf(part) - 1] ?? '')
       const folder = emptyFolder(part)

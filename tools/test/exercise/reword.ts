@@ -1,4 +1,4 @@
-/** Replaces the messages in source code, as a reader with their own wording would. */
+/** Replaces the messages in source code, like a student who uses their own wording. */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseSync, type Span, Visitor } from 'oxc-parser'

@@ -59,9 +59,7 @@ test.each(['for (;;);', 'for (const a = []; ; ) a.push(Array(1e6).fill(0.5))'])(
       COUNT_VOTES,
       `${COUNT_VOTES}\n${ONLY_IN_EXPLORER} /* here */ ${loop}`,
     )
-    expect(failure?.why).toMatch(
-      /^countVotes is stuck in .*loop.* \(seed 1 of the explorer/,
-    )
+    expect(failure?.why).toMatch(/^countVotes is stuck in .*loop.* \(explorer seed 1,/)
     expect(failure?.mistake).toBe(`${place}, countVotes`)
     expect(steps.at(-1)?.state).toBe('fails')
   },

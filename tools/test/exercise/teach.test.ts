@@ -1,6 +1,6 @@
 /**
- * What the grader says of mistakes that people make. EXERCISE_ALL=1 takes all of them, and
- * prints a line for each.
+ * How the grader explains common bugs. EXERCISE_ALL=1 tries all of them, and prints a
+ * summary of each.
  */
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
@@ -10,7 +10,7 @@ import { copyOf, SLOW } from './copy.ts'
 import { NATURAL_MISTAKES } from './mistakes.ts'
 
 const isWhole = Boolean(process.env.EXERCISE_ALL)
-/** One that one server shows, one that takes a cluster, and one with an opposite bug. */
+/** A single-server bug, a cluster bug, and one whose opposite fails a similar test. */
 const SAMPLE = [
   'a candidate sets no new timer',
   'figure-8',
@@ -22,7 +22,7 @@ let explained = 0
 let shown = 0
 
 describe.each(chosen)('$name', ({ name, part, make, explainedIn, hint }) => {
-  test('is explained, and shown', SLOW, async () => {
+  test('gets an explanation and a counterexample', SLOW, async () => {
     const folder = copyOf(part)
     make(folder)
     const exercise = `exercises/${part}`

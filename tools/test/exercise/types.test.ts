@@ -7,8 +7,8 @@ import { makeExercise } from '../../src/exercise/make.ts'
 import { partsWithExercise } from '../../src/exercise/plan.ts'
 import { emptyFolder, SLOW } from './copy.ts'
 
-describe.each(partsWithExercise(ROOT))('the plan of %s', (part) => {
-  test('leaves what type-checks', SLOW, async () => {
+describe.each(partsWithExercise(ROOT))('the exercise for %s', (part) => {
+  test('type-checks with its stubs', SLOW, async () => {
     const folder = emptyFolder(part)
     makeExercise({ root: ROOT, part, folder, stage: 1, force: false })
     const tsc = join(ROOT, 'node_modules/.bin/tsc')

@@ -34,7 +34,7 @@ describe.each(['exercises/part1', 'puzzles/3/part1'])('node_modules in %s', (nam
     expect(target).toBe(join(moved, 'part1/node_modules'))
   })
 
-  test('is kept if the reader installed packages there', () => {
+  test('is kept if the student installed packages there', () => {
     const own = join(root, name, 'node_modules/own')
     fs.mkdirSync(own, { recursive: true })
     linkPackages(root, join(root, name))
