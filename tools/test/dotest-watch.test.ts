@@ -1,4 +1,4 @@
-/** `dotest.sh --watch` from end to end, in a copy of the repository. */
+/** End-to-end tests of `dotest.sh --watch`, in a copy of the repository. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
@@ -8,7 +8,7 @@ import { pageTest } from './browser/page-test.ts'
 import { Scratch } from './docs/scratch.ts'
 import { browser, selectedRow, textOf, usePages } from './viz/browser/opened.ts'
 
-/** For processes that start, also on a busy machine, in ms. */
+/** Enough to start processes on a busy machine. */
 const LONG = { timeout: 120_000, interval: 100 }
 
 let scratch: Scratch
@@ -22,7 +22,7 @@ beforeAll(() => {
 })
 afterAll(() => scratch.remove())
 
-/** Starts it, and waits for its first run. */
+/** Starts watch mode, and waits for the first run. */
 async function watch(...args: readonly string[]) {
   const command = execa(
     join(scratch.folder, 'dotest.sh'),
@@ -43,34 +43,34 @@ async function watch(...args: readonly string[]) {
     await command
     writeFileSync(raft, source)
   })
-  const runs = () => output.split('Runs again when a file').length - 1
+  const runs = () => output.split('Watching part1 for changes').length - 1
   const untilRuns = (count: number) => vi.waitUntil(() => runs() >= count, LONG)
   await untilRuns(1)
   const address = /^live +(http:.*)$/m.exec(output)?.[1] ?? ''
   return { command, address, untilRuns, runs, output: () => output }
 }
 
-/** As some editors do: another file takes the place of the old one. */
+/** Saves by renaming a new file over the old one, as some editors do. */
 function replaceFile(text: string): void {
   writeFileSync(`${raft}.new`, text)
   renameSync(`${raft}.new`, raft)
 }
 
-/** Groups with a process in them that has not ended; some systems list those that have. */
+/** The process groups that have a live member. Some systems also list zombies. */
 async function runningGroups(): Promise<string[]> {
   const { stdout } = await execa('ps', ['-A', '-o', 'pgid=,stat='])
   const rows = stdout.split('\n').map((line) => line.trim().split(/\s+/))
   return rows.flatMap(([group = '', state]) => (state?.startsWith('Z') ? [] : group))
 }
 
-/** The part with another line before that in which a server becomes a candidate or leader. */
+/** The source with a line inserted just before a server takes on the given role. */
 function withLine(line: string, role = 'Candidate'): string {
   return source.replace(`this.noteChange(\`becomes ${role}`, `${line}\n$&`)
 }
 
 const talkative = (text: string) => withLine(`this.trace('note', '${text}')`)
 
-test('runs once for each save, until Ctrl-C, which leaves nothing', LONG, async () => {
+test('reruns on every save, and Ctrl-C leaves no processes behind', LONG, async () => {
   const { command, output, untilRuns } = await watch('comes back')
   writeFileSync(raft, talkative('written in place'))
   await untilRuns(2)
@@ -81,12 +81,12 @@ test('runs once for each save, until Ctrl-C, which leaves nothing', LONG, async 
   command.kill('SIGINT')
   await command
   expect(output().match(/was saved/g)).toHaveLength(2)
-  // What it has started is of its group, and ends after it.
+  // Its children are in its process group, and exit after it does.
   const isGone = async () => !(await runningGroups()).includes(`${command.pid}`)
   await expect.poll(isGone, LONG).toBe(true)
 })
 
-test('a save ends a run that would not end by itself', LONG, async () => {
+test('a save cancels a run that is stuck in a loop', LONG, async () => {
   const { output, untilRuns } = await watch('comes back')
   writeFileSync(raft, withLine('while (true) {}', 'Leader'))
   const isLooping = () => output().split('becomes Candidate in term 1').length > 2
@@ -97,7 +97,7 @@ test('a save ends a run that would not end by itself', LONG, async () => {
 })
 
 test(
-  'gives the timeline to who knows its address, and to no other page',
+  'serves the timeline only with the token, and never cross-origin',
   LONG,
   async () => {
     const { address, output } = await watch('comes back')
@@ -112,13 +112,13 @@ test(
     expect(await status(`${origin}/${token}/docs/part1.md`)).toBe(200)
     expect(await status(`${origin}/${token}/package.json`)).toBe(404)
     expect(await status(`${origin}/${token}/docs/..%2fREADME.md`)).toBe(404)
-    // The file needs no server, and asks for none.
+    // The saved file works without a server, and doesn't try to connect to one.
     const file = /^timeline +(file:.*)$/m.exec(output())?.[1] ?? ''
     expect(readFileSync(new URL(file), 'utf8')).not.toMatch(/connect-src|data-news/)
   },
 )
 
-test('repeats one test, and says so when several match', LONG, async () => {
+test('rejects a pattern that matches several tests, and --seeds', LONG, async () => {
   const { output, exitCode } = await scratch.run("./dotest.sh part1 'leader' --watch")
   expect(output).toMatch(
     /^error: --watch repeats one test; .*:\n {2}a new cluster elects/,
@@ -132,13 +132,13 @@ test('repeats one test, and says so when several match', LONG, async () => {
 describe('the open timeline', () => {
   usePages()
 
-  pageTest('shows the new run, at the event that was selected', async () => {
+  pageTest('shows the new run and keeps the selected event', async () => {
     const { address, output } = await watch('comes back')
     const page = await browser.newPage()
     onTestFinished(() => page.close())
     await page.goto(address)
     await page.waitForSelector('body[data-ready]')
-    // To the last leader's election.
+    // Jump to the last leader's election.
     for (const key of ['l', 'l']) await page.keyboard.press(key)
     await page.waitForURL(/[#&]e=\d/)
     const selected = await textOf(selectedRow(page))
@@ -151,14 +151,14 @@ describe('the open timeline', () => {
     replaceFile(withLine("throw new Error('too <b>bad')", 'Leader'))
     await page.locator('.failure', { hasText: 'too <b>bad' }).first().waitFor(LONG)
 
-    // What cannot be run changes nothing in the page.
+    // Code that fails to load leaves the page as it was.
     writeFileSync(raft, `${source}\n}`)
     await vi.waitUntil(() => output().includes('cannot be loaded'), LONG)
     expect(await page.locator('.failure').count()).toBeGreaterThan(0)
 
     writeFileSync(raft, source)
     await page.locator('.status.pass').waitFor(LONG)
-    // It was not in the run that failed, and is found again.
+    // The selected event was missing from the failed run, and is now restored.
     expect(await textOf(selectedRow(page))).toBe(selected)
   })
 })

@@ -1,4 +1,4 @@
-/** The list of changes that change nothing, and what it is compared with. */
+/** Classifying mutants against the list of equivalent ones. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -42,7 +42,7 @@ function after(): void {
 }
 `
 
-test('a change is in the member or the function that it stands in', () => {
+test('a mutant is attributed to its enclosing member or function', () => {
   const lines = SOURCE.split('\n')
   const symbolOf = (text: string) =>
     symbolAt(SOURCE, lines.findIndex((line) => line.includes(text)) + 1)
@@ -52,7 +52,7 @@ test('a change is in the member or the function that it stands in', () => {
   expect(symbolOf('call()')).toBe('after')
 })
 
-test('what survives is told, unless it is listed', () => {
+test('survivors are reported unless they are listed as equivalent', () => {
   const listed = mutant({})
   const other = mutant({ to: 'if (true) return' })
   const elsewhere = mutant({ symbol: 'ConsensusModule.start' })
@@ -64,7 +64,7 @@ test('what survives is told, unless it is listed', () => {
   expect(problems).toEqual([])
 })
 
-test('an entry of the list that is not so any more is told', () => {
+test('stale entries in the list are reported', () => {
   const mutants = [mutant({ isNoticed: true })]
   const list = [
     entry({}),
@@ -73,12 +73,12 @@ test('an entry of the list that is not so any more is told', () => {
   ]
   const { problems } = judge('part1/src/raft.ts', mutants, list)
   expect(problems).toEqual([
-    expect.stringContaining('but a test notices it'),
-    expect.stringContaining('but no change matches it any longer'),
+    expect.stringContaining('but a test kills it'),
+    expect.stringContaining('but it no longer matches any mutant'),
   ])
 })
 
-test('what is listed stands in files that are there, with a reason', () => {
+test('every entry names existing files and gives a reason', () => {
   for (const { files, reason } of readEquivalents()) {
     for (const file of files) expect(existsSync(join(ROOT, file))).toBe(true)
     expect(reason).toMatch(/\w \w/)
@@ -97,7 +97,7 @@ test.each([
     ['part1', '--file', 'src/raft.ts', '--lines', 'all'],
     '"all" is not a range of lines',
   ],
-])('%s is refused in a sentence', async (args, sentence) => {
+])('%s is rejected with a clear error', async (args, sentence) => {
   const run = await runHere('tools/src/mutants/cli.ts', ...args)
   expect(run.stderr).toContain(sentence)
   expect(run.exitCode).toBe(2)

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkParts, checkRooms, type Rooms } from '../src/checks/rooms.ts'
 
-/** In ms: a process is started, on a machine that may be busy. */
+/** Enough to start a process on a busy machine. */
 const TIMEOUT_MS = 30_000
 
 type Texts = Readonly<Record<string, string>>
@@ -13,7 +13,7 @@ async function problemsIn(
   files: Texts,
   check: (root: string) => Promise<Rooms>,
 ): Promise<string[]> {
-  const root = mkdtempSync(join(tmpdir(), 'rooms-'))
+  const root = mkdtempSync(join(tmpdir(), 'imports-'))
   try {
     for (const [file, text] of Object.entries(files)) {
       mkdirSync(dirname(join(root, file)), { recursive: true })
@@ -32,7 +32,7 @@ function problemsOf(files: Texts): Promise<string[]> {
   return problemsIn({ 'scripts/a.ts': '', 'playground/a.ts': '', ...files }, checkRooms)
 }
 
-/** Of a part with these files in `src`. */
+/** Checks a part that has these files in `src`. */
 function problemsOfPart(files: Texts, settings = {}): Promise<string[]> {
   const sources = Object.entries(files).map(([file, text]) => [
     `part4/src/${file}`,
@@ -45,7 +45,7 @@ function problemsOfPart(files: Texts, settings = {}): Promise<string[]> {
   return problemsIn(all, (root) => checkParts(root, ['part4']))
 }
 
-test('a room that knows what it may know is fine', {
+test('an allowed import passes', {
   timeout: TIMEOUT_MS,
 }, async () => {
   const files = {
@@ -55,7 +55,7 @@ test('a room that knows what it may know is fine', {
   expect(await problemsOf(files)).toEqual([])
 })
 
-test('an arrow up, a circle, a new room and a page that needs Node are told', {
+test('upward imports, cycles, unlisted modules and Node in pages are reported', {
   timeout: TIMEOUT_MS,
 }, async () => {
   const problems = await problemsOf({
@@ -71,18 +71,18 @@ test('an arrow up, a circle, a new room and a page that needs Node are told', {
     'tools/src/viz/shared/h.ts': "import { open } from 'node:fs/promises'\nopen()\n",
   })
   expect(problems).toEqual([
-    'tools/src/attic/f.ts → tools/src/cli/g.ts: tools/.dependency-cruiser.js must say what this room may know',
-    'tools/src/lab → tools/src/testlog → tools/src/lab: rooms must not know each other in a circle',
-    'tools/src/lab/a.ts → tools/src/testlog/b.ts → tools/src/lab/a.ts: there must be no circle',
-    'tools/src/testlog → tools/src/lab → tools/src/testlog: rooms must not know each other in a circle',
-    'tools/src/testlog/b.ts → tools/src/lab/a.ts: testlog may know no other room',
-    'tools/src/viz/page/c.ts → fs/promises: a page must not reach for Node',
-    'tools/src/viz/read/d.ts → tools/src/viz/write/e.ts: viz/read may know viz/shared',
-    'tools/src/viz/shared/h.ts → fs/promises: a page must not reach for Node',
+    'tools/src/attic/f.ts → tools/src/cli/g.ts: tools/.dependency-cruiser.js must list this module',
+    'tools/src/lab → tools/src/testlog → tools/src/lab: modules must not form a cycle',
+    'tools/src/lab/a.ts → tools/src/testlog/b.ts → tools/src/lab/a.ts: imports must not form a cycle',
+    'tools/src/testlog → tools/src/lab → tools/src/testlog: modules must not form a cycle',
+    'tools/src/testlog/b.ts → tools/src/lab/a.ts: testlog may import no other module',
+    'tools/src/viz/page/c.ts → fs/promises: browser code must not import Node built-ins',
+    'tools/src/viz/read/d.ts → tools/src/viz/write/e.ts: viz/read may import viz/shared',
+    'tools/src/viz/shared/h.ts → fs/promises: browser code must not import Node built-ins',
   ])
 })
 
-test('files of a part that build on each other are fine', {
+test('layered imports within a part pass', {
   timeout: TIMEOUT_MS,
 }, async () => {
   const files = {
@@ -95,7 +95,7 @@ test('files of a part that build on each other are fine', {
   expect(await problemsOfPart(files)).toEqual([])
 })
 
-test('a circle in a part, also of types, and messages that import are told', {
+test('a type-only cycle and an import in messages.ts are reported', {
   timeout: TIMEOUT_MS,
 }, async () => {
   const files = {
@@ -106,11 +106,11 @@ test('a circle in a part, also of types, and messages that import are told', {
   }
   expect(await problemsOfPart(files)).toEqual([
     'part4/src/messages.ts → part4/src/log.ts: messages.ts must import nothing',
-    'part4/src/raft.ts → part4/src/storage.ts → part4/src/raft.ts: files of a part must not import each other in a circle',
+    'part4/src/raft.ts → part4/src/storage.ts → part4/src/raft.ts: imports within a part must not form a cycle',
   ])
 })
 
-test('what a part teaches imports nothing from operation, but for listed files', {
+test('only listed files may import from src/operation', {
   timeout: TIMEOUT_MS,
 }, async () => {
   const files = {
@@ -119,7 +119,7 @@ test('what a part teaches imports nothing from operation, but for listed files',
     'operation/serve.ts': 'export type A = string\n',
   }
   const rule =
-    'only src/operation may import from it, and what the part lists as "mayUseOperation" in its package.json'
+    'src/operation may be imported only from inside it, or by files listed under "mayUseOperation" in package.json'
   const main = `part4/src/main.ts → part4/src/operation/serve.ts: ${rule}`
   const raft = `part4/src/raft.ts → part4/src/operation/serve.ts: ${rule}`
   expect(await problemsOfPart(files)).toEqual([main, raft])

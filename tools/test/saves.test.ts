@@ -24,7 +24,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(part, { recursive: true }))
 
-test('a save is heard, also after one that has replaced the file', async () => {
+test('detects in-place writes and saves by rename', async () => {
   const saves = new Saves(part)
   writeFileSync(at('src/raft.ts'), 'written in place')
   expect(await saves.next()).toEqual([at('src/raft.ts')])
@@ -35,7 +35,7 @@ test('a save is heard, also after one that has replaced the file', async () => {
   expect(await saves.next()).toEqual([at('test/a.test.ts')])
 })
 
-test('a save is heard in a subfolder, also in one that is new', async () => {
+test('detects saves in subfolders, including new ones', async () => {
   const saves = new Saves(part)
   writeFileSync(at('src/deep/gate.ts'), '1')
   expect(await saves.next()).toEqual([at('src/deep/gate.ts')])
@@ -44,20 +44,20 @@ test('a save is heard in a subfolder, also in one that is new', async () => {
   expect(await saves.next()).toEqual([at('test/new/b.test.ts')])
 })
 
-test('files that are saved together are one save', async () => {
+test('reports files that are saved together as one change', async () => {
   const saves = new Saves(part)
   writeFileSync(at('src/raft.ts'), '22')
   writeFileSync(at('raft.proto'), '22')
   expect(await saves.next()).toHaveLength(2)
 })
 
-test('what an editor puts beside a file is no save, nor is a file half saved', async () => {
+test('ignores editors’ temporary files and half-finished saves', async () => {
   const saves = new Saves(part)
   for (const name of ['4913', '.raft.ts.swp', 'raft.ts~', '#raft.ts#', 'raft.ts.tmp']) {
     writeFileSync(at(`src/${name}`), 'not a source')
   }
   symlinkSync('nobody@nowhere:1', at('src/.#raft.ts'))
-  // Emptied, to be written next; and moved away, to be replaced.
+  // One file is truncated before its write, and one is moved before its replacement.
   writeFileSync(at('src/raft.ts'), '')
   renameSync(at('raft.proto'), at('raft.proto~'))
   writeFileSync(at('test/a.test.ts'), 'saved')

@@ -17,16 +17,16 @@ interface Cruise {
 
 export interface Rooms {
   readonly modules: number
-  /** As sentences: the import, and the rule that it breaks. */
+  /** One message per violation, naming the import and the rule. */
   readonly problems: readonly string[]
 }
 
-/** Checks the laboratory's imports, by the rules in tools/.dependency-cruiser.js. */
+/** Checks the imports in the tools against tools/.dependency-cruiser.js. */
 export function checkRooms(root: string): Promise<Rooms> {
   return cruise(root, '.dependency-cruiser.js', ['tools/src', 'scripts', 'playground'])
 }
 
-/** The same within each part, by the rules in tools/.dependency-cruiser.parts.js. */
+/** Checks the imports within each part against tools/.dependency-cruiser.parts.js. */
 export function checkParts(root: string, parts: readonly string[]): Promise<Rooms> {
   const folders = parts.map((part) => `${part}/src`)
   return cruise(root, '.dependency-cruiser.parts.js', folders)
@@ -39,7 +39,7 @@ async function cruise(
 ): Promise<Rooms> {
   const tools = join(ROOT, 'tools')
   const options = ['--config', join(tools, rules), '--output-type', 'json']
-  // A process of its own, since it does not run under tsx.
+  // It doesn't run under tsx, so it needs its own process.
   const { stdout } = await execa('depcruise', [...options, ...folders], {
     cwd: root,
     preferLocal: true,

@@ -1,4 +1,4 @@
-/** Finds the passages of the chapters about a piece of code, by their excerpts. */
+/** Uses excerpt markers to find the chapter passages that explain a piece of code. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { anchorOf } from '../markdown/anchor.ts'
@@ -21,9 +21,9 @@ export interface Passage {
 const ADDRESS = /^excerpt: (part\d+)\/([^#\s]+)#('[^']*'|\S+)/
 
 /**
- * The passages of a part's chapter that are about the part itself.
+ * The passages in a part's chapter that quote that part's own code.
  *
- * @param docs the folder of the chapters, as the page must refer to it.
+ * @param docs the chapters' folder, relative to the page.
  */
 export function passagesOf(root: string, part: string, docs: string): Passage[] {
   const text = readIfThere(join(root, 'docs', `${part}.md`))
@@ -37,7 +37,7 @@ export function passagesOf(root: string, part: string, docs: string): Passage[] 
   })
 }
 
-/** The sources of a part, in the order in which its chapter comes to them. */
+/** A part's source files, in the order that its chapter mentions them. */
 export function sourcesIn(root: string, part: string): string[] {
   const text = readIfThere(join(root, 'docs', `${part}.md`))
   const named = text.matchAll(new RegExp(`\\b${part}/(src/[\\w./-]+\\.ts)\\b`, 'g'))

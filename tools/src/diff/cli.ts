@@ -31,19 +31,19 @@ interface Options {
 }
 
 const HELP = `
-The page shows the later part's own notes on the changes, and the files that differ
-in the order to read them. The operation, which only runs or protects the process, is folded
-below the lesson. The page goes to timelines/diff/ and opens in the browser.
+The page shows the later part's change notes, then the changed files in reading order.
+Operational code, which only runs or protects the process, is collapsed at the bottom.
+The page is written to timelines/diff/ and opens in your browser.
 
 Examples:
   npm run diff -- part1 part2                  everything that part 2 changes
-  npm run diff -- part2 part3 --file raft.ts   one file of it
+  npm run diff -- part2 part3 --file raft.ts   a single file
   npm run diff -- part1 part3 --no-open --out changes.html
-  npm run diff -- part1 exercises/part1        your exercise beside the solution (it asks)
+  npm run diff -- part1 exercises/part1        your code next to the solution (asks first)
 
 Exit codes:
   0  the page was written
-  2  there is no such part, option or file, or the page cannot be written`
+  2  unknown part, option or file, or the page cannot be written`
 
 process.exitCode = await exitCodeOf(main)
 
@@ -74,8 +74,8 @@ function commandLine(): Command {
     .argument('<partA>', 'the earlier part')
     .argument('<partB>', 'the later part')
     .option('--solution', 'show the solution of an exercise without asking', false)
-    .option('--file <name>', 'only this file: its path in the part, or the end of it')
-    .option('--out <file>', 'where the page goes')
+    .option('--file <name>', 'show only this file (a path within the part, or a suffix)')
+    .option('--out <file>', 'where to write the page')
     .option('--no-open', 'do not open the page in the browser')
     .addHelpText('after', HELP)
 }
@@ -105,7 +105,7 @@ function readParts(args: readonly string[]): [from: string, to: string] {
   return [from, to]
 }
 
-/** The one file whose path is, was, or ends with, the requested one. */
+/** Finds a file by its current path, its former path, or a unique suffix. */
 function findFile(comparison: Comparison, name: string): string {
   const { paths } = comparison
   const found = paths.filter((path) => `/${path}`.endsWith(`/${name}`))
@@ -155,7 +155,7 @@ function linesOf({ paths, changed, added, removed, unchanged }: Comparison): str
       ({ path, lines }) => [path, `  new        ${path}  +${lines}`] as const,
     ),
     ...removed.map(
-      ({ path, lines }) => [path, `  gone       ${path}  −${lines}`] as const,
+      ({ path, lines }) => [path, `  removed    ${path}  −${lines}`] as const,
     ),
   ])
   return [

@@ -1,4 +1,4 @@
-/** Colours code with shiki: as classes, so that the page stays small. */
+/** Syntax highlighting with Shiki. It uses CSS classes to keep the page small. */
 import { type BundledLanguage, getSingletonHighlighter } from 'shiki'
 import { rememberLines } from './lines.ts'
 
@@ -16,21 +16,20 @@ const LANGUAGES: Readonly<Record<string, BundledLanguage>> = {
   md: 'markdown',
 }
 
-/** A piece of a line in one colour; `length` in characters. */
+/** A run of characters in one color. */
 interface Stretch {
   readonly length: number
   readonly style: string
 }
 
-/** A line of code, in its pieces. */
 export type ColouredLine = readonly Stretch[]
 
-/** Colours texts, and remembers the styles that the page must define. */
+/** Highlights code, and collects the CSS classes that the page must define. */
 export class Palette {
-  /** By both colours: the name of their class. */
+  /** Maps a pair of light and dark colors to its class name. */
   private readonly names = new Map<string, string>()
 
-  /** The lines of a file; without colours if its language is unknown. */
+  /** Returns an empty list if the file's language is unknown. */
   async colour(path: string, text: string): Promise<ColouredLine[]> {
     const lang = LANGUAGES[path.slice(path.lastIndexOf('.') + 1)]
     if (!lang) return []
@@ -68,8 +67,8 @@ export class Palette {
 }
 
 /**
- * Adds colours to a line of HTML that already contains text, entities and marks (for
- * inserted or deleted words); a coloured piece is split where a mark begins or ends.
+ * Highlights a line of HTML that already contains entities and tags for inserted or
+ * deleted words. A colored span is split wherever such a tag opens or closes.
  */
 export function paint(html: string, line: ColouredLine): string {
   const pieces = html.match(/<[^>]*>|&[^;]*;|[^<&]/gu) ?? []

@@ -1,13 +1,13 @@
 /**
- * The two tables of diff2html, side by side and row by row: unchanged lines are folded
- * away, and each change has an anchor.
+ * Post-processes diff2html's two side-by-side tables: collapses unchanged lines, and
+ * gives each change an anchor.
  */
 import Handlebars from 'handlebars'
 import { type ColouredLine, paint } from './colour.ts'
 
 /** How many unchanged lines to show around a change. */
 const CONTEXT_LINES = 5
-/** Folding fewer lines than this would save no room. */
+/** Folding fewer lines than this would save no space. */
 const LEAST_FOLDED = 3
 
 interface Row {
@@ -24,7 +24,7 @@ interface Stretch {
   readonly isFolded: boolean
 }
 
-/** One side of a file: its rows, and the colours of its lines. */
+/** One side of a diff: its HTML table and syntax highlighting. */
 export interface Side {
   readonly table: string
   readonly colours: readonly ColouredLine[]
@@ -38,7 +38,7 @@ export interface About {
   readonly chaptersOn: (lines: readonly number[]) => string
 }
 
-/** Adds colours, folds and places to both sides. */
+/** Adds highlighting, folds and definition labels to both sides. */
 export function foldSides(
   [before, after]: readonly [Side, Side],
   id: string,
@@ -113,7 +113,7 @@ function stretchesOf(isChange: readonly boolean[]): Stretch[] {
   return stretches
 }
 
-/** If the new side has no such lines, the last one before them tells the place. */
+/** A row's line number. For a gap, this is the nearest line above it. */
 function lineAt(rows: readonly Row[], at: number): number {
   for (let i = at; i >= 0; i -= 1) {
     const line = rows[i]?.line ?? null

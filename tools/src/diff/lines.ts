@@ -1,4 +1,4 @@
-/** Remembers coloured lines of code: neighbouring parts share most of theirs. */
+/** Caches tokenized lines, since adjacent parts share most of their code. */
 
 /** The part of shiki that is used here. The site has its own version of it. */
 interface Highlighter {
@@ -24,19 +24,19 @@ interface Tokens {
   readonly stoppedEarly: boolean
 }
 
-/** The lines known in one theme, by the state that they begin in. */
+/** One theme's tokenized lines, by their starting state. */
 interface Known {
   readonly lines: Map<State | null, Map<string, Tokens>>
-  /** The state outside of everything. */
+  /** The top-level state. */
   root: State | null
 }
 
-/** For a line that took shiki too long; no line of a part needs as much. */
+/** The time limit for retrying a line that timed out. No real line needs this long. */
 const PATIENT_MS = 10_000
 
 const remembering = new WeakSet<Highlighter>()
 
-/** Lets a highlighter work out each line only once for each state that it begins in. */
+/** Makes a highlighter tokenize each line only once per starting state. */
 export function rememberLines(highlighter: Highlighter): void {
   if (remembering.has(highlighter)) return
   remembering.add(highlighter)
@@ -72,7 +72,7 @@ function remember(grammar: Grammar, themeInUse: () => string): void {
     // The first lines wait for the language's rules to be compiled. On a busy machine
     // that can exceed the limit for a line, and the text would go on in a wrong state.
     const tokens = first.stoppedEarly ? tokenize(line, state, PATIENT_MS) : first
-    // Each text begins with a root of its own, and all are equal.
+    // Each file gets its own root state. They are all equal, so share one cache key.
     if (tokens.ruleStack.depth === 1) {
       known.root ??= tokens.ruleStack
       tokens.ruleStack = known.root

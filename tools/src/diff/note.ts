@@ -30,7 +30,7 @@ function readIfThere(file: string): string | null {
   }
 }
 
-/** The text under the heading, up to the next of its level or above. */
+/** The text under the changes heading, up to the next heading at its level or higher. */
 export function sectionOf(markdown: string): string | null {
   const headings = headingsOf(markdown)
   const start = headings.find(({ text }) => HEADINGS.test(text))

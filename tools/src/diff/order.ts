@@ -6,10 +6,8 @@ import { importsIn } from '../source/definitions.ts'
 const GROUPS = [/^src\/raft\.ts$/, /^src\//, /\.proto$/, /^README/, /^[^/]*$/]
 
 /**
- * Sorts the paths of files: first the sources in the chapter, in its order, and then
- * group by group, each file after those that it imports.
- *
- * @param told the sources in the order of the chapter.
+ * Sorts files for reading: first those that the chapter mentions, in its order, and then
+ * the rest by group, each after the files that it imports.
  */
 export function inReadingOrder(
   files: ReadonlyMap<string, string>,

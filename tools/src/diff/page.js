@@ -1,29 +1,29 @@
-// The page's script: goes from change to change, and opens folded lines.
+// Navigates between changes, and expands folded lines.
 const all = [...document.querySelectorAll('.change')]
 const steps = document.querySelector('.steps')
 const count = steps.querySelector('output')
 let current = null
 
-/** The operation counts only when its fold is open. */
-function shown() {
+/** Changes in operational code count only while that section is expanded. */
+function visibleChanges() {
   return all.filter((change) => !change.closest('details:not([open])'))
 }
 
-function say() {
-  const changes = shown()
+function updateCount() {
+  const changes = visibleChanges()
   const at = changes.indexOf(current)
   count.textContent = `${at < 0 ? '' : `${at + 1} of `}${changes.length} changes`
 }
 
 function step(by) {
-  const changes = shown()
+  const changes = visibleChanges()
   const at = changes.indexOf(current)
   const next = changes[at < 0 && by < 0 ? changes.length - 1 : at + by]
   if (!next) return
   current = next
   current.focus({ preventScroll: true })
   current.scrollIntoView({ block: 'center' })
-  say()
+  updateCount()
 }
 
 /** Both sides at once, so that their lines stay side by side. */
@@ -58,7 +58,7 @@ addEventListener('keydown', (event) => {
 })
 
 // This event does not bubble.
-addEventListener('toggle', say, true)
+addEventListener('toggle', updateCount, true)
 
 steps.hidden = all.length === 0
-say()
+updateCount()

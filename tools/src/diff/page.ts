@@ -17,7 +17,7 @@ import {
 import { foldSides } from './fold.ts'
 import type { Note } from './note.ts'
 
-/** Renders a comparison as one page that needs no other file. */
+/** Renders a comparison as a self-contained HTML page. */
 export async function pageOf(
   comparison: Comparison,
   notes: readonly Note[],
@@ -74,7 +74,7 @@ export function summaryOf(comparison: Comparison): string {
   const counts = [
     `${changed.length} ${changed.length === 1 ? 'file' : 'files'} changed`,
     `${added.length} new`,
-    removed.length > 0 ? `${removed.length} gone` : '',
+    removed.length > 0 ? `${removed.length} removed` : '',
     `${unchanged.length} unchanged`,
   ]
   return counts.filter((count) => count !== '').join(', ')
@@ -138,7 +138,7 @@ async function lone(file: LoneFile, kind: LoneKind, label: string, { palette }: 
     ...file,
     id: idOf(file.path),
     kind,
-    word: kind === 'added' ? 'new' : 'gone',
+    word: kind === 'added' ? 'new' : 'removed',
     // A new source is part of the lesson; nobody reads a new test from top to bottom.
     isOpen: kind === 'added' && file.path.startsWith('src/'),
     label: `${label}, ${file.lines} lines`,

@@ -1,4 +1,4 @@
-/** The program of dotest.sh: runs a part's tests, and shows their log and timeline. */
+/** Implements dotest.sh: runs a part's tests, and shows their log and timeline. */
 import { keepTemporaryFilesIn } from '../cli/ending.ts'
 import { exitCodeOf } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
@@ -21,7 +21,7 @@ async function main(): Promise<number> {
       if (request.open) await openPage(address)
     }
     if (!request.watch) return await run(request, tests, open)
-    // Loaded only when needed: a server takes longer to load than most tests.
+    // Loaded lazily: the web server takes longer to load than most tests take to run.
     const { repeat } = await import('./watch.ts')
     return await repeat({
       root: ROOT,

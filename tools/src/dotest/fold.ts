@@ -3,18 +3,17 @@ import { familyOf, isHeartbeat } from '../testlog/rpc.ts'
 
 export interface Output {
   line(line: TestLogLine): void
-  /** Reports how many heartbeats were left out, and how many of them were lost. */
+  /** Reports how many heartbeats were hidden, and how many messages were lost. */
   heartbeats(count: number, lost: number): void
 }
 
 /**
- * Holds back the heartbeats that changed nothing, from the request to the answer: they
- * are most of the log. If one did change something, its arrival is shown, before its
- * effect.
+ * Hides heartbeats that change nothing, along with their replies, since they make up
+ * most of the log. If a heartbeat does have an effect, its arrival is shown first.
  */
 export class HeartbeatFold {
   private readonly output: Output
-  /** The ids of heartbeats: an answer does not contain its request. */
+  /** A reply doesn't include its request, so we match them by ID. */
   private readonly ids = new Set<string>()
   private last: TestLogLine | null = null
   private count = 0
@@ -52,7 +51,9 @@ export class HeartbeatFold {
   }
 }
 
-/** A server's events right after a message has arrived there are its effects. */
+/**
+ * A server's events right after it receives a message count as that message's effects.
+ */
 function isEffect(
   { server, event, rpc }: TestLogLine,
   before: TestLogLine | null,

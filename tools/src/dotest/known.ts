@@ -6,15 +6,15 @@ import { filesBelow } from '../parts/files.ts'
 
 const HOME = join(import.meta.dirname, '../../dist/tests')
 
-/** A test file, and the tests in it: vitest knows them by their ids, people by their names. */
+/** A test file and its tests. Vitest selects tests by ID, and users by name. */
 export interface TestFile {
   readonly path: string
   readonly tests: readonly { readonly id: string; readonly name: string }[]
 }
 
 /**
- * Remembers the names of a part's tests, until a file in its test folder changes.
- * Loading all of its test files takes longer than running one test.
+ * Caches a part's test names until a file in its test folder changes. Loading every test
+ * file takes longer than running one test.
  */
 export class KnownTests {
   private readonly folder: string
@@ -25,7 +25,7 @@ export class KnownTests {
     this.path = join(HOME, `${digest(part)}.json`)
   }
 
-  /** @returns null when they have to be collected. */
+  /** @returns null on a cache miss. */
   read(): readonly TestFile[] | null {
     try {
       const { of, files } = JSON.parse(readFileSync(this.path, 'utf8'))
@@ -35,7 +35,7 @@ export class KnownTests {
     }
   }
 
-  /** If the folder cannot be written, that costs time, and nothing else. */
+  /** Ignores write errors, since a missing cache only costs time. */
   write(files: readonly TestFile[]): void {
     try {
       mkdirSync(dirname(this.path), { recursive: true })
@@ -47,7 +47,7 @@ export class KnownTests {
     const files = filesBelow(this.folder).map(
       (path) => `${path}\n${digest(readFileSync(join(this.folder, path)))}`,
     )
-    // The ids of tests are vitest's.
+    // Test IDs may differ between Vitest versions.
     return digest([version, ...files.sort()].join('\n'))
   }
 }

@@ -2,20 +2,20 @@ import { readdirSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 
-/** How often to look at the files, and how soon again when one has changed. */
+/** The polling interval, and a shorter one for waiting until a write has finished. */
 const LOOK_MS = 80
 const LOOK_AGAIN_MS = 20
 
-/** A part's sources; editors put files with other endings, or a first dot, there. */
+/** A part's sources, excluding editors' swap and backup files. */
 const FOLDERS = ['src', 'test']
 const SOURCE = /^[^.#].*\.(?:ts|proto)$/
 
-/** The time and the size of each file, by its path. */
+/** Each file's modification time and size, by path. */
 type Look = ReadonlyMap<string, string>
 
 /**
- * Notices when files of a part are saved. It looks at them, again and again: that works
- * with all editors, and also in a container's folders, which report no changes.
+ * Watches a part for saved files. Polling works with every editor, and in container
+ * mounts that don't deliver change events.
  */
 export class Saves {
   private readonly part: string
@@ -28,7 +28,7 @@ export class Saves {
     this.seen = this.look()
   }
 
-  /** Resolves with the paths of the files that were saved since the last time, until closed. */
+  /** Waits for files to be saved, and returns their paths; empty once closed. */
   async next(): Promise<string[]> {
     for (let before = this.seen; !this.isClosed; ) {
       const now = this.look()
@@ -44,7 +44,7 @@ export class Saves {
     return []
   }
 
-  /** Stops looking, and lets the process end. */
+  /** Stops polling, so that the process can exit. */
   close(): void {
     this.isClosed = true
   }
@@ -54,13 +54,13 @@ export class Saves {
     for (const path of this.paths()) {
       if (!SOURCE.test(basename(path))) continue
       const found = statSync(path, { throwIfNoEntry: false })
-      // While it is saved, a file can be gone for a moment, or empty.
+      // During a save, a file can briefly be missing or empty.
       if (found?.size) look.set(path, `${found.mtimeMs} ${found.size}`)
     }
     return look
   }
 
-  /** The files in the part's own folder, and at any depth in its folders of code. */
+  /** The part's top-level files, and everything under `src` and `test`. */
   private paths(): string[] {
     const below = FOLDERS.flatMap((folder) => {
       const names = readdirSync(join(this.part, folder), { recursive: true })

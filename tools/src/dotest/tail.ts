@@ -17,7 +17,7 @@ export class Tail {
     this.onLine = onLine
   }
 
-  /** Passes on the lines that were completed since the last time. */
+  /** Emits the lines completed since the last call. */
   read(): void {
     this.file ??= openOrNull(this.path)
     if (this.file === null) return

@@ -1,4 +1,4 @@
-/** Adds to a run what `--watch` needs: further runs, and a page that shows them. */
+/** Implements `--watch`: reruns a test on every save, and keeps its timeline current. */
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { EXIT_USAGE } from '../cli/exit.ts'
@@ -10,15 +10,15 @@ export interface Repeated {
   /** The repository's folder, and the part's name. */
   readonly root: string
   readonly part: string
-  /** Runs the test and shows the address of its timeline. @returns an exit code. */
+  /** Runs the test and passes its timeline's URL to `show`. @returns an exit code. */
   readonly run: (show: (address: string) => Promise<void>) => Promise<number>
   /** Opens a page in the browser. */
   readonly open: (address: string) => Promise<void>
-  /** Called when files were saved, also while a test runs, which may have no end. */
+  /** Called on every save, even during a test, since the test may never end. */
   readonly onSave: (paths: readonly string[]) => Promise<void>
 }
 
-/** Runs a test whenever a file of its part is saved. Ends only when there is no such test. */
+/** Reruns a test on every save. Returns only if the first run is a usage error. */
 export async function repeat(options: Repeated): Promise<number> {
   const { root, part, run, open, onSave } = options
   const saves = new Saves(join(root, part))
@@ -29,7 +29,7 @@ export async function repeat(options: Repeated): Promise<number> {
     web.tellOfRun()
     const address = web.addressOf(fileURLToPath(timeline))
     say(`live      ${address}`)
-    // An open page shows the new run by itself.
+    // A page that is already open reloads itself.
     if (page !== address) await open(address)
     page = address
   }
@@ -43,7 +43,7 @@ export async function repeat(options: Repeated): Promise<number> {
       saves.close()
       return exitCode
     }
-    say(paint('dim', `\nRuns again when a file of ${part} is saved. Ctrl-C ends it.`))
+    say(paint('dim', `\nWatching ${part} for changes. Press Ctrl-C to stop.`))
     const names = (await saving).map((path) => relative(root, path)).join(', ')
     say(`\n${paint('bold', `${names} was saved.`)}\n`)
   }

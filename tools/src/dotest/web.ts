@@ -1,4 +1,4 @@
-/** Serves the timeline that `--watch` keeps up to date, to one browser. */
+/** Serves the live timeline for `--watch`. */
 import { readFile } from 'node:fs/promises'
 import { dirname, extname, join, relative, sep } from 'node:path'
 import { Hono } from 'hono'
@@ -13,7 +13,7 @@ const SERVED = /^(?:timelines|docs)\/(?:[^/]+\/)*[^/]+\.(?:html|md)$/
 export interface TimelineWeb {
   /** Makes open pages show the new run. */
   tellOfRun(): void
-  /** The browser's address for a file; relative links work there as between files. */
+  /** A file's URL. Relative links work the same way as on disk. */
   addressOf(file: string): string
 }
 

@@ -1,6 +1,6 @@
 /**
- * Changes that change nothing: the code does the same with them, or the difference does
- * not matter. No test can notice them, so each is listed with its reason.
+ * Equivalent mutants don't change behavior in any way that matters. No test can kill
+ * them, so each one is listed with a reason.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import type { Mutant } from './mutant.ts'
 export const LIST = 'tools/mutants/equivalents.json'
 
 export interface Equivalent {
-  /** Its paths, relative to the repository: parts share the code that they repeat. */
+  /** Relative to the repository. There can be several, since parts share code. */
   readonly files: readonly string[]
   readonly symbol: string
   /** The changed lines before and after, as one line; `…` stands for any text. */
@@ -20,10 +20,10 @@ export interface Equivalent {
 }
 
 interface Verdict {
-  /** Neither noticed nor listed. */
+  /** Neither killed nor listed as equivalent. */
   readonly survivors: readonly Mutant[]
   readonly equivalents: readonly Mutant[]
-  /** Errors in the list, in sentences. */
+  /** Messages about stale entries in the list. */
   readonly problems: readonly string[]
 }
 
@@ -49,11 +49,11 @@ export function judge(
   }
 }
 
-/** An entry that is no longer true must go, or it hides the next survivor. */
+/** A stale entry must be removed, or it could hide a future survivor. */
 function problemOf(entry: Equivalent, file: string, mutants: readonly Mutant[]): string {
   const { symbol, from, to } = entry
   const isNoticed = mutants.some((mutant) => fits(entry, mutant))
-  const what = isNoticed ? 'a test notices it' : 'no change matches it any longer'
+  const what = isNoticed ? 'a test kills it' : 'it no longer matches any mutant'
   return `${LIST} lists "${from}" → "${to}" in ${symbol} of ${file}, but ${what}; remove it`
 }
 

@@ -1,8 +1,8 @@
-/** Lines of files, as StrykerJS takes them, and how machines share them. */
+/** Divides source files into line ranges, to shard a StrykerJS run. */
 import { type Shard, shareOf } from '../cli/shard.ts'
 import { definitionsIn } from '../source/definitions.ts'
 
-/** A file, its text, and the lines of it: from the first to the last, counted from 1. */
+/** Line numbers are inclusive, and count from 1. */
 interface Piece {
   readonly file: string
   readonly first: number
@@ -10,10 +10,8 @@ interface Piece {
 }
 
 /**
- * A machine's share of files: ranges of lines, each as `src/raft.ts:240-257`. A function
- * is never split: StrykerJS leaves out changes that reach beyond a range.
- *
- * @param textOf the text of a file.
+ * Returns a shard's line ranges, like `src/raft.ts:240-257`. A function is never split,
+ * because StrykerJS skips mutants that extend beyond a range.
  */
 export function linesOfShard(
   files: readonly string[],
@@ -32,7 +30,7 @@ export function linesOfShard(
   return share.map(({ file, first, last }) => `${file}:${first}-${last}`)
 }
 
-/** Cut where a function, a member of a class, or anything else with a name begins. */
+/** Splits a file at the start of each function, class member or other definition. */
 function piecesOf(file: string, text: string): Piece[] {
   const all = definitionsIn(text, file)
   const isWhole = (name: string) =>

@@ -5,7 +5,7 @@ import { createPatch } from 'diff'
 import { ROOT } from '../cli/root.ts'
 import { definitionsIn } from '../source/definitions.ts'
 
-/** One change of one thing, and whether a test failed because of it. */
+/** A single mutation, and whether a test caught it. */
 export interface Mutant {
   /** Relative to the repository. */
   readonly file: string
@@ -21,7 +21,7 @@ export interface Mutant {
 
 const CONTEXT_LINES = 2
 
-/** StrykerJS counts lines and columns from 1, and ends behind the last one. */
+/** StrykerJS counts lines and columns from 1, and its end column is exclusive. */
 export function toMutant({
   fileName,
   location,

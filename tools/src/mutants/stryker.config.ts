@@ -15,13 +15,13 @@ export default {
   testRunnerNodeArgs: ['--import', import.meta.resolve('tsx')],
   ignorers: ['test-log'],
   reporters: ['progress'],
-  // Added to the time that the tests take without a change. On a busy machine, a short
-  // limit would take slow tests for hanging ones, and so count the change as noticed.
+  // Added to the tests' normal running time. On a busy machine, a short limit would
+  // mistake slow tests for hangs, and count the mutant as killed.
   timeoutMS: 30_000,
   cleanTempDir: 'always',
-  // TypeScript 7 has no interface through which StrykerJS could read a configuration.
+  // TypeScript 7 has no API that StrykerJS could use to read a tsconfig.
   tsconfigFile: 'no-such.json',
-  // Shows which tests fail without a change.
+  // Shows which tests fail without any mutation.
   logLevel: 'error' as LogLevel,
   allowConsoleColors: false,
 } satisfies PartialStrykerOptions
@@ -36,8 +36,8 @@ interface Node {
 const TRACES = ['trace', 'traceState', 'traceEntries']
 
 /**
- * The test log is not part of a server's behaviour. Only the tests of the chapters look
- * at it, and they are not run here.
+ * Logging is not part of a server's behavior. Only the documentation tests check the
+ * test log, and they don't run here.
  */
 const testLog: Ignorer = {
   shouldIgnore(path) {

@@ -5,9 +5,9 @@
 module.exports = {
   test: {
     include: ['test/**/*.test.ts'],
-    // Separate processes do not have the change, and take long.
+    // Child processes don't see the mutation, and they are slow.
     exclude: ['test/**/{processes,storage-lock}.test.ts'],
-    // StrykerJS ends tests that take too long, and knows their time without a change.
+    // StrykerJS sets its own timeouts, based on an unmutated run.
     testTimeout: 0,
     cache: false,
     env: { RAFT_SEEDS: '1' },

@@ -1,4 +1,4 @@
-/** parts-diff from its command line to the page in a browser. */
+/** End-to-end tests of parts-diff, from the command line to the page in a browser. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -15,14 +15,14 @@ import { runHere } from '../run-here.ts'
 
 const COMMAND = fileURLToPath(new URL('../../bin/parts-diff.js', import.meta.url))
 
-/** In real time, for processes that start. */
+/** Enough to start processes on a busy machine. */
 const TIMEOUT_MS = 120_000
 
 const folder = mkdtempSync(join(tmpdir(), 'parts-diff '))
 let browser: Browser
 
 beforeAll(async () => {
-  // Then no page opens by itself.
+  // Keeps pages from opening automatically.
   vi.stubEnv('CI', '1')
   if (inject('hasBrowser')) browser = await launchBrowser()
 }, TIMEOUT_MS)
@@ -33,7 +33,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true })
 })
 
-/** In this process. @param out the page's name, in the folder. */
+/** Runs the command in this process. @param out the page's file name. */
 async function partsDiff(out: string, ...args: string[]) {
   const to = ['--out', join(folder, out)]
   const run = await runHere('tools/src/diff/cli.ts', ...to, ...args)
@@ -52,7 +52,7 @@ pageTest('a page shows what part 2 changes', { timeout: TIMEOUT_MS }, async () =
     const page = await browser.newPage({ colorScheme })
     await page.goto(address)
     expect(await page.locator('section.file h3').first().textContent()).toMatch(/raft/)
-    // The two sides stand line by line beside each other.
+    // The two sides must line up row by row.
     const sides = page.locator('#file-src-raft-ts .d2h-file-side-diff')
     const heights = await sides.evaluateAll((all) =>
       all.map((side) => side.scrollHeight),
@@ -65,7 +65,7 @@ pageTest('a page shows what part 2 changes', { timeout: TIMEOUT_MS }, async () =
 })
 
 pageTest(
-  'keys lead from change to change, and open what is folded',
+  'keys step through the changes, and a click expands folded lines',
   {
     timeout: TIMEOUT_MS,
   },
@@ -93,7 +93,7 @@ pageTest(
 )
 
 pageTest(
-  'keys lead to the operation when its fold is open',
+  'keys reach operational code once its section is expanded',
   {
     timeout: TIMEOUT_MS,
   },
@@ -111,7 +111,7 @@ pageTest(
     await page.keyboard.press('n')
     await page.keyboard.press('n')
     expect(await count.textContent()).toBe('1 of 1 changes')
-    await page.getByText('what only runs or protects').click()
+    await page.getByText('code that only runs or protects').click()
     await page.getByText('1 of 2 changes').waitFor()
     await page.keyboard.press('n')
     expect(await page.evaluate<string>('document.activeElement.id')).toContain('gate')
@@ -121,10 +121,10 @@ pageTest(
 )
 
 pageTest.each(['light', 'dark'] as const)(
-  'the page can be read by all, %s, what is folded as well',
+  'the page is accessible in %s mode, with everything expanded',
   { timeout: TIMEOUT_MS },
   async (colorScheme) => {
-    // A file that differs, and one that is new, with all that a click opens.
+    // Check one changed file and one new file.
     for (const [from, file] of [
       ['part1', 'raft.ts'],
       ['part2', 'storage.ts'],
@@ -147,14 +147,14 @@ pageTest.each(['light', 'dark'] as const)(
   },
 )
 
-test('one file can be asked for', { timeout: TIMEOUT_MS }, async () => {
+test('--file limits the page to one file', { timeout: TIMEOUT_MS }, async () => {
   const args = ['part2', 'part3', '--no-open', '--file', 'raft.ts']
   const { exitCode, output } = await partsDiff('one.html', ...args)
   expect(exitCode).toBe(0)
   expect(output).toContain('part2 → part3: 1 file changed, 0 new, 0 unchanged')
 })
 
-test('what cannot be done is said in a line', { timeout: TIMEOUT_MS }, async () => {
+test('bad arguments give a one-line error', { timeout: TIMEOUT_MS }, async () => {
   const cases: [args: string[], message: string][] = [
     [['part1', 'part99'], 'error: there is no part "part99"; there are part1, part2'],
     [['part1', 'part1'], 'error: part1 and part1 are the same part; name another'],

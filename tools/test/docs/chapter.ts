@@ -1,25 +1,27 @@
-/** What a chapter tells its reader to do, and what it says they will see. */
+/** Parses the commands in a chapter, along with their expected output. */
 import { type Block, blocksOf } from '../../src/markdown/read.ts'
 
-/** A change to make in a file, as a diff without line numbers; or a new file to write. */
+/** An edit to a file, as a diff without line numbers, or a new file's contents. */
 interface Change {
   readonly file: string
   readonly lines: readonly string[]
   readonly isNew?: true
 }
 
-/** A command, after some changes, which are undone when it has run. New files stay. */
+/** A command and the edits before it. Edits are undone afterward, but new files stay. */
 export interface Step {
   readonly changes: readonly Change[]
   readonly command: string
-  /** What it prints. A line `…` stands for any lines, a `…` in a line for any text. */
+  /**
+   * Expected output. A `…` line matches any lines, and an inline `…` matches any text.
+   */
   readonly output: readonly string[]
   readonly exitCode: number
-  /** Of the command. */
+  /** The command's line number. */
   readonly line: number
 }
 
-/** Commands stand in `console` blocks, which say whether a test runs them, or why not. */
+/** Commands are in `console` blocks, each marked as run, or as not run with a reason. */
 export function stepsOf(text: string): Step[] {
   const steps: Step[] = []
   let changes: Change[] = []
@@ -39,24 +41,24 @@ export function stepsOf(text: string): Step[] {
     const run = /^run(?: exit (?<code>\d+))?$/.exec(block.marker)
     if (!run) {
       throw new Error(
-        `line ${block.firstLine - 1}: above a console block must stand ` +
+        `line ${block.firstLine - 1}: a console block must be preceded by ` +
           '<!-- run -->, <!-- run exit 1 --> or <!-- not run: why -->',
       )
     }
     steps.push(...commandsIn(block, changes, Number(run.groups?.code ?? 0)))
     changes = []
   }
-  if (changes.length > 0) throw new Error('the last change is followed by no command')
+  if (changes.length > 0) throw new Error('the last change is not followed by a command')
   return steps
 }
 
 function commandsIn(block: Block, changes: readonly Change[], exitCode: number): Step[] {
   const starts = block.lines.flatMap((line, at) => (line.startsWith('$ ') ? [at] : []))
   if (starts[0] !== 0) {
-    throw new Error(`line ${block.firstLine}: a console block begins with "$ "`)
+    throw new Error(`line ${block.firstLine}: a console block must begin with "$ "`)
   }
   return starts.map((start, i) => ({
-    // What a change does is seen in every command of its block; a file is written once.
+    // An edit applies to every command in its block, but a new file is written once.
     changes: i === 0 ? changes : changes.filter(({ isNew }) => !isNew),
     command: (block.lines[start] as string).slice(2),
     output: block.lines.slice(start + 1, starts[i + 1]),
@@ -65,7 +67,7 @@ function commandsIn(block: Block, changes: readonly Change[], exitCode: number):
   }))
 }
 
-/** @returns the first expected line that the output does not have in its place, or null. */
+/** @returns the first expected line that the output doesn't match, or null. */
 export function firstMissing(
   expected: readonly string[],
   output: string,
@@ -88,7 +90,7 @@ export function firstMissing(
     canSkip = false
   }
   if (canSkip || at >= lines.length || expected.length === 0) return null
-  return `nothing more, but it goes on: ${lines[at]}`
+  return `unexpected extra output: ${lines[at]}`
 }
 
 function patternOf(line: string): RegExp {

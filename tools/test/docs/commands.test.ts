@@ -1,4 +1,4 @@
-/** What the chapters and READMEs tell a reader to type prints what they say. */
+/** The commands in the chapters and READMEs must print what the text says they do. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -8,7 +8,7 @@ import { COMMAND_TIMEOUT_MS, Scratch } from './scratch.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
-/** Of an output that is not as it should be, in characters; its end tells most. */
+/** How much of a mismatched output to show. The end is the most useful part. */
 const MAX_SHOWN_LENGTH = 2_000
 
 let scratch: Scratch
@@ -20,7 +20,7 @@ afterAll(() => scratch.remove())
 for (const file of markdownFiles(ROOT)) {
   const steps = stepsOf(readFileSync(join(ROOT, file), 'utf8'))
   if (steps.length === 0) continue
-  test(`${file} shows what its commands print`, {
+  test(`the commands in ${file} print the documented output`, {
     timeout: steps.length * COMMAND_TIMEOUT_MS,
   }, async () => {
     try {
@@ -43,10 +43,10 @@ for (const file of markdownFiles(ROOT)) {
   })
 }
 
-describe('a block of commands', () => {
+describe('a console block', () => {
   const fence = '```'
 
-  test('has lines to type, and what they print', () => {
+  test('is parsed into commands and expected output', () => {
     const text = `<!-- run exit 1 -->\n${fence}console\n$ one\na\n…\n$ two\n${fence}\n`
     expect(stepsOf(text)).toEqual([
       { changes: [], command: 'one', output: ['a', '…'], exitCode: 1, line: 3 },
@@ -54,32 +54,32 @@ describe('a block of commands', () => {
     ])
   })
 
-  test('may stand in a list', () => {
+  test('can be nested in a list', () => {
     const text = `- a\n\n  <!-- run -->\n  ${fence}console\n  $ one\n    b\n  ${fence}\n`
     expect(stepsOf(text)).toEqual([
       { changes: [], command: 'one', output: ['  b'], exitCode: 0, line: 5 },
     ])
   })
 
-  test('comes after the changes it is about', () => {
+  test('picks up the edits that precede it', () => {
     const change = `<!-- change: part1/src/raft.ts -->\n${fence}diff\n-a\n+b\n${fence}\n`
     const text = `${change}\n<!-- run -->\n${fence}console\n$ one\n${fence}\n`
     expect(stepsOf(text)[0]?.changes).toEqual([
       { file: 'part1/src/raft.ts', lines: ['-a', '+b'] },
     ])
-    expect(() => stepsOf(change)).toThrow('the last change is followed by no command')
+    expect(() => stepsOf(change)).toThrow('the last change is not followed by a command')
   })
 
-  test('says whether it is run', () => {
+  test('must say whether it is run', () => {
     const block = `${fence}console\n$ one\n${fence}\n`
-    expect(() => stepsOf(block)).toThrow('line 1: above a console block must stand')
+    expect(() => stepsOf(block)).toThrow('line 1: a console block must be preceded by')
     expect(stepsOf(`<!-- not run: it takes an hour -->\n${block}`)).toEqual([])
   })
 })
 
 test.each([
   [['a', 'b'], 'a\nb\n', null],
-  [['a'], 'a\nb\n', 'nothing more, but it goes on: b'],
+  [['a'], 'a\nb\n', 'unexpected extra output: b'],
   [['a', '…'], 'a\nb\n', null],
   [['…', 'b'], 'a\nb\n', null],
   [['…', 'c', '…'], 'a\nb\n', 'c'],
@@ -87,6 +87,6 @@ test.each([
   [['a (… ms)'], 'a (12 ms)\n', null],
   [['a+ … b'], 'aa x b\n', 'a+ … b'],
   [[], 'whatever\n', null],
-])('%j shows %j: %j', (expected, output, missing) => {
+])('matching %j against %j gives %j', (expected, output, missing) => {
   expect(firstMissing(expected, output)).toBe(missing)
 })

@@ -1,4 +1,4 @@
-/** The excerpts in the chapters are the code, and a wrong address is never filled in. */
+/** Excerpts in the chapters must match the code, and a bad address changes nothing. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -61,7 +61,7 @@ function bodyOf(address: string): string {
   return fill(chapter(address)).text.split(`${fence}ts\n`)[1]?.split(fence)[0] ?? ''
 }
 
-test('a symbol is shown whole, without its comment and its indentation', () => {
+test('a symbol is quoted in full, without its comment or indentation', () => {
   expect(bodyOf('a.ts#LIMIT')).toBe('export const LIMIT = 10\n')
   expect(bodyOf('a.ts#Role')).toBe("type Role =\n  | 'Follower'\n  | 'Leader'\n")
   expect(bodyOf('a.ts#Server.lines')).toBe("private lines: string[] = [\n  'a',\n]\n")
@@ -71,12 +71,12 @@ test('a symbol is shown whole, without its comment and its indentation', () => {
   expect(bodyOf("a.ts#'it comes back'")).toMatch(/^scenario(.|\n)*\n\}\)\n$/)
 })
 
-test('a part of a symbol is shown from one line to another', () => {
+test('an excerpt can be limited to a range of lines', () => {
   const address = 'a.ts#Server.call from "if (id)" to "}"'
   expect(bodyOf(address)).toBe('if (id) {\n  this.id = id\n}\n')
 })
 
-test('a block that differs is named by its line, and filled again', () => {
+test('an outdated block is reported with its line, and refreshed', () => {
   const { text, differences } = fill(chapter('a.ts#LIMIT', 'export const LIMIT = 11\n'))
   expect(differences).toEqual(['5: differs from a.ts#LIMIT'])
   expect(text).toBe(chapter('a.ts#LIMIT', 'export const LIMIT = 10\n'))
@@ -87,7 +87,7 @@ test.each([
   ['a.ts#Gone', '3: a.ts has no Gone'],
   ['a.ts#Server.gone', '3: a.ts has no Server.gone'],
   ['a.ts#Server.call.id', '3: a.ts has no Server.call.id'],
-  // A field that others begin with, and a word in a body, are no definitions.
+  // A prefix of a member's name is not a match.
   ['a.ts#Server.cal', '3: a.ts has no Server.cal'],
   ["a.ts#'it comes'", "3: a.ts has no 'it comes'"],
   ['a.ts', '3: "a.ts" is not an address of an excerpt like part1/src/messages.ts#Role'],
@@ -109,16 +109,16 @@ test('an address without a block below it is an error', () => {
 const MARKS_NOTHING = 'this comment marks nothing; '
 
 test.each([
-  ['a misspelt word', '<!-- excerp: a.ts#LIMIT -->', MARKS_NOTHING],
+  ['a misspelled word', '<!-- excerp: a.ts#LIMIT -->', MARKS_NOTHING],
   ['no colon', '<!-- excerpt a.ts#LIMIT -->', MARKS_NOTHING],
   ['no address', '<!-- excerpt: -->', MARKS_NOTHING],
   ['no spaces', '<!--excerpt: a.ts#LIMIT-->', MARKS_NOTHING],
   ['words before it', 'See <!-- excerpt: a.ts#LIMIT -->', MARKS_NOTHING],
   ['words after it', '<!-- excerpt: a.ts#LIMIT --> see', MARKS_NOTHING],
-  ['so far to the right that it is code', '    <!-- excerpt: a.ts -->', MARKS_NOTHING],
+  ['enough indentation to be code', '    <!-- excerpt: a.ts -->', MARKS_NOTHING],
   ['two lines', '<!-- excerpt:\na.ts#LIMIT -->', MARKS_NOTHING],
-  ['a misspelt run', '<!-- run exit -->', MARKS_NOTHING],
-  ['a line end of Windows', '<!-- excerpt: a.ts#LIMIT -->\r', 'has a Windows line end'],
+  ['a misspelled run', '<!-- run exit -->', MARKS_NOTHING],
+  ['a Windows line ending', '<!-- excerpt: a.ts#LIMIT -->\r', 'has a Windows line end'],
 ])('a marker with %s is an error, and changes nothing', (_what, marker, problem) => {
   const text = `Text.\n\n${marker}\n${fence}ts\nas it was\n${fence}\n`
   const filled = fill(text)
@@ -126,17 +126,17 @@ test.each([
   expect(filled.problems).toEqual([expect.stringContaining(`3: ${problem}`)])
 })
 
-test('a space behind a marker, and one in code, do not matter', () => {
+test('trailing spaces and markers in inline code are accepted', () => {
   expect(fill(chapter('a.ts#LIMIT').replace('-->', '-->  ')).differences).toHaveLength(1)
   expect(fill('Write `<!-- excerp: -->` above it.\n').problems).toEqual([])
 })
 
-test('a block that does not end is an error', () => {
+test('an unterminated block is an error', () => {
   const text = chapter('a.ts#LIMIT').replace(/```\n\nMore/, '')
   expect(fill(text)).toMatchObject({ text, problems: ['4: this block does not end'] })
 })
 
-test('what is no UTF-8, and what is outside, is told with file and line', () => {
+test('invalid UTF-8 and paths outside the root are reported with a location', () => {
   const root = mkdtempSync(join(tmpdir(), 'excerpts '))
   const said = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   try {
@@ -169,7 +169,7 @@ test('an excerpt of more than 15 lines is too long', () => {
   expect(fill(chapter('a.ts#Server')).problems[0]).toMatch(/has 23 lines, more than 15/)
 })
 
-test('every symbol of the parts is found where it begins and ends', {
+test('every symbol in the parts is found with the right boundaries', {
   timeout: 60_000,
 }, () => {
   for (const part of ['part1', 'part2', 'part3']) {
@@ -184,7 +184,7 @@ test('every symbol of the parts is found where it begins and ends', {
       )
       for (const { name, firstLine, lastLine } of found) {
         const text = lines.slice(firstLine - 1, lastLine).join('\n')
-        // What is not whole, or has a piece of what follows, is no TypeScript.
+        // Wrong boundaries would produce a syntax error.
         const code = name.includes('.') ? `class Whole {\n${text}\n}` : text
         expect(() => transformSync(code, { loader: 'ts' }), name).not.toThrow()
       }

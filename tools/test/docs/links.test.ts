@@ -1,4 +1,4 @@
-/** No link in a Markdown file leads nowhere. */
+/** Checks for broken links in Markdown files. */
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { expect, test } from 'vitest'
@@ -15,10 +15,10 @@ function anchorsIn(text: string): string[] {
 /** What is wrong with a link, or null. */
 function problemOf(file: string, target: string): string | null {
   if (/^[a-z]+:/.test(target)) {
-    // Nothing here asks the network.
+    // External links are checked for syntax only.
     const url = URL.canParse(target) ? new URL(target) : null
     const isWeb = url?.protocol === 'https:' && url.hostname.includes('.')
-    return isWeb ? null : 'is no https address'
+    return isWeb ? null : 'is not an https URL'
   }
   const [path = '', anchor] = target.split('#')
   const base = path.startsWith('/')
@@ -30,14 +30,14 @@ function problemOf(file: string, target: string): string | null {
     `${full}.md`,
     join(dirname(full), 'public', relative(dirname(full), full)),
   ].find((candidate) => existsSync(candidate))
-  if (found === undefined) return 'leads to no file'
-  // With a sign of equality it is no heading, but what a page is to show at first.
+  if (found === undefined) return 'points to a missing file'
+  // A fragment with "=" holds a page's initial state, not a heading.
   if (anchor === undefined || anchor.includes('=') || !found.endsWith('.md')) return null
   const isThere = anchorsIn(readFileSync(found, 'utf8')).includes(anchor)
-  return isThere ? null : `leads to no heading "${anchor}"`
+  return isThere ? null : `points to a missing heading "${anchor}"`
 }
 
-test.each(markdownFiles(ROOT))('the links of %s lead somewhere', (name) => {
+test.each(markdownFiles(ROOT))('%s has no broken links', (name) => {
   const file = join(ROOT, name)
   const problems = linksOf(readFileSync(file, 'utf8')).flatMap(({ target, line }) => {
     const problem = problemOf(file, target)
@@ -46,14 +46,14 @@ test.each(markdownFiles(ROOT))('the links of %s lead somewhere', (name) => {
   expect(problems).toEqual([])
 })
 
-test('a link that leads nowhere is told', () => {
+test('broken links are reported', () => {
   const readme = join(ROOT, 'README.md')
-  expect(problemOf(readme, 'docs/nowhere.md')).toBe('leads to no file')
+  expect(problemOf(readme, 'docs/nowhere.md')).toBe('points to a missing file')
   expect(problemOf(readme, 'docs/part1.md#nowhere')).toBe(
-    'leads to no heading "nowhere"',
+    'points to a missing heading "nowhere"',
   )
   expect(problemOf(readme, 'docs/part1.md#one-turn-at-a-time')).toBeNull()
-  expect(problemOf(readme, 'http://example')).toBe('is no https address')
+  expect(problemOf(readme, 'http://example')).toBe('is not an https URL')
   expect(linksOf('<img src="a.png">')).toEqual([{ target: 'a.png', line: 1 }])
   expect(linksOf('`[a](b)` [c](d)\n```\n[e](f)\n```')).toEqual([
     { target: 'd', line: 1 },

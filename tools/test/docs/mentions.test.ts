@@ -1,4 +1,4 @@
-/** What the prose names in passing is there: scripts, tests, mistakes of the gallery. */
+/** Scripts, tests and gallery bugs that the docs mention must exist. */
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -13,7 +13,7 @@ function read(file: string): string {
   return readFileSync(join(ROOT, file), 'utf8')
 }
 
-/** Whether a part has a text in quotes that the pattern finds, as a test's name is. */
+/** Whether the pattern matches a string literal, such as a name, in a part's tests. */
 function hasTest(part: string, pattern: string): boolean {
   const folder = join(ROOT, part, 'test')
   const files = existsSync(folder) ? filesBelow(folder) : []
@@ -22,7 +22,7 @@ function hasTest(part: string, pattern: string): boolean {
   return names.some(([, , name]) => new RegExp(pattern, 'i').test(name as string))
 }
 
-/** Where a text is not true, as `line: what is not there`. */
+/** Returns a message with a line number for each mention that doesn't resolve. */
 function missingIn(text: string): string[] {
   return text.split('\n').flatMap((line, at) => {
     const missing: string[] = []
@@ -32,7 +32,7 @@ function missingIn(text: string): string[] {
     for (const [, part = '', pattern = ''] of line.matchAll(
       /`(?:RAFT_\w+=1 )?\.\/dotest\.sh (part\d)(?: '([^'`]+)')?[^`]*`/g,
     )) {
-      // In capitals it stands for whatever the reader puts there.
+      // An all-caps pattern is a placeholder.
       if (pattern && /[a-z]/.test(pattern) && !hasTest(part, pattern))
         missing.push(`${part} '${pattern}'`)
     }
@@ -47,11 +47,11 @@ function missingIn(text: string): string[] {
   })
 }
 
-test.each(markdownFiles(ROOT))('what %s names is there', (file) => {
+test.each(markdownFiles(ROOT))('everything that %s mentions exists', (file) => {
   expect(missingIn(read(file))).toEqual([])
 })
 
-test('what is not there is told', () => {
+test('stale mentions are reported', () => {
   expect(missingIn('npm run nothing')).toEqual(['1: there is no npm run nothing'])
   expect(missingIn("\n`./dotest.sh part1 'no such'`")).toEqual([
     "2: there is no part1 'no such'",

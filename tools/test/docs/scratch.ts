@@ -1,4 +1,4 @@
-/** A copy of the repository to run a chapter's commands in, with the changes it asks for. */
+/** A disposable copy of the repository, for running a chapter's commands and edits. */
 import {
   cpSync,
   existsSync,
@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { execa, execaNode, execaSync } from 'execa'
 
-/** Far above what a command in a chapter takes, also on a machine that is busy, in ms. */
+/** Far longer than any documented command takes, even on a busy machine. */
 export const COMMAND_TIMEOUT_MS = 120_000
 
 export interface CommandResult {
@@ -22,22 +22,21 @@ export interface CommandResult {
   readonly exitCode: number
 }
 
-/** A program of the tools, by its file, and what it is asked for. */
+/** One of the tools' entry points, and its arguments. */
 export interface ProgramLine {
   readonly program: string
   readonly args: readonly string[]
-  /** What npm prints before the program begins. */
+  /** The banner that npm prints before the program starts. */
   readonly heading: string
 }
 
 export class Scratch {
   readonly folder = mkdtempSync(join(tmpdir(), 'raft docs '))
   private readonly changed = new Map<string, string>()
-  /** What is at the top of the repository. */
   private readonly names: ReadonlySet<string>
-  /** What `npm run` knows. */
+  /** The scripts in package.json. */
   private readonly scripts: Scripts
-  /** The programs that have been started as a reader starts them. */
+  /** Programs that have already been run once through a real shell. */
   private readonly started = new Set<string>()
   private warm: Warm | null = null
 
@@ -54,21 +53,23 @@ export class Scratch {
       if (!existsSync(join(root, packages))) continue
       symlinkSync(join(root, packages), join(this.folder, packages))
     }
-    // Readers have a clone: they see by `git diff` what they changed, and can undo it.
+    // Users have a git clone, and the docs use git to show and undo their edits.
     execaSync('git', ['init', '--quiet'], { cwd: this.folder })
     this.names = new Set(readdirSync(this.folder))
     const text = readFileSync(join(this.folder, 'package.json'), 'utf8')
     this.scripts = JSON.parse(text).scripts
   }
 
-  /** Replaces the lines that a diff takes away by those that it brings. */
+  /** Applies a diff that has no line numbers. It must match in exactly one place. */
   change(file: string, diff: readonly string[]): void {
     const path = join(this.folder, file)
     const source = readFileSync(path, 'utf8')
     const before = side(diff, '-')
     const places = source.split(before).length - 1
     if (places !== 1) {
-      throw new Error(`${file} has ${places} places that the change fits:\n${before}`)
+      throw new Error(
+        `${file} matches the change in ${places} places instead of one:\n${before}`,
+      )
     }
     if (!this.changed.has(file)) this.changed.set(file, source)
     writeFileSync(
@@ -88,7 +89,7 @@ export class Scratch {
     this.changed.clear()
   }
 
-  /** Removes the files and folders that commands have added at the top. */
+  /** Removes the top-level files and folders that commands have created. */
   clean(): void {
     for (const name of readdirSync(this.folder)) {
       if (!this.names.has(name)) rmSync(join(this.folder, name), { recursive: true })
@@ -96,8 +97,8 @@ export class Scratch {
   }
 
   /**
-   * Runs one command line at a time. The first time, a program is started in a shell, as a
-   * reader does it. After that it runs in `warm.ts`, which saves a second or two each time.
+   * Runs one command at a time. A program's first run goes through a shell, as a user's
+   * would. Later runs use `warm.ts`, which saves a second or two each.
    */
   async run(command: string): Promise<CommandResult> {
     const line = programLine(command, this.scripts)
@@ -111,7 +112,7 @@ export class Scratch {
       timeout: COMMAND_TIMEOUT_MS,
       reject: false,
     })
-    // Without an exit code it was not the command's own end.
+    // No exit code means that the command was killed or timed out.
     if (result.exitCode === undefined) throw result
     return { output: result.stdout, exitCode: result.exitCode }
   }
@@ -130,7 +131,7 @@ const DOTEST_LINE = new RegExp(`^\\./dotest\\.sh${WORDS}$`)
 const NODE_LINE = new RegExp(`^node --import tsx (tools/src/\\w+/cli\\.ts)${WORDS}$`)
 const NPM_LINE = new RegExp(`^npm run( -s| --silent)? ([\\w:-]+)(?: --${WORDS})?$`)
 
-/** @returns null for any other command line: only a shell understands it. */
+/** @returns null for any other command, which needs a shell. */
 function programLine(command: string, scripts: Scripts): ProgramLine | null {
   const dotest = DOTEST_LINE.exec(command)
   if (dotest) return lineOf('tools/src/dotest/cli.ts', dotest[1])
@@ -181,7 +182,7 @@ function startWarm(folder: string) {
   })
 }
 
-/** The folder and the environment in which a reader types a command. */
+/** The working directory and environment that a user would have. */
 function asAReader(folder: string) {
   const env = Object.entries(process.env).filter(([name]) => isOfTheReader(name))
   return {
@@ -192,7 +193,7 @@ function asAReader(folder: string) {
   } as const
 }
 
-/** What the test runner sets for itself is not there when a reader types a command. */
+/** Excludes the variables that the test runner sets. */
 function isOfTheReader(name: string): boolean {
   return !/^(RAFT_|VITEST|NODE_ENV$|NODE_OPTIONS$|TEST$|FORCE_COLOR$|npm_)/.test(name)
 }

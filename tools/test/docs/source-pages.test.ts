@@ -1,4 +1,4 @@
-/** Links to files and folders of the repository lead to pages of the site. */
+/** Links to the repository's files and folders map to pages on the site. */
 import { expect, test } from 'vitest'
 import {
   markdownOf,
@@ -7,14 +7,14 @@ import {
 } from '../../../docs/.vitepress/source-pages.ts'
 import { anchorOf } from '../../src/markdown/anchor.ts'
 
-test('a folder is shown by its README, or by a list of its files', () => {
+test('a folder’s page is its README, or a file listing', () => {
   expect(sourcePageFor('../part1')?.file).toBe('part1/README.md')
   expect(sourcePageFor('../tools/src/lab')?.slug).toBe('tools-src-lab')
   expect(sourcePageFor('../nowhere')).toBeNull()
   expect(sourcePageFor('part1.md')).toBeNull()
 })
 
-test('the list of a folder leads to what has a page, and names the rest', () => {
+test('a listing links to files that have a page, and names the rest', () => {
   const list = markdownOf({ file: 'tools/src/lab', slug: 'tools-src-lab' })
   expect(list).toContain('- [`rules/`](/source/tools-src-lab-rules)\n')
   const slugs = sourcePages().map(({ slug }) => slug)
@@ -25,7 +25,7 @@ test('the list of a folder leads to what has a page, and names the rest', () => 
   expect(gallery).toMatch(/^- `[\w.-]+`$/m)
 })
 
-test('the place of a heading has the name that code hosts give it', () => {
+test('heading anchors match the ones that code hosts generate', () => {
   expect(anchorOf("A follower's patience")).toBe('a-followers-patience')
   expect(anchorOf('Over HTTP: 409 and 410')).toBe('over-http-409-and-410')
   expect(anchorOf('`part1`, and a_b')).toBe('part1-and-a_b')

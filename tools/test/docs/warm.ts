@@ -1,6 +1,6 @@
 /**
- * Runs programs of the tools one after another in one process, so that Node, the modules and
- * vitest are loaded only once. `Scratch` starts this file in its copy of the repository.
+ * Runs the tools' programs one after another in a single process, so that Node, the
+ * modules and Vitest load only once. `ScratchRepo` starts this in its copy.
  */
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -49,7 +49,7 @@ async function run({ program, args, heading }: ProgramLine): Promise<CommandResu
   process.exitCode = 0
   runs += 1
   try {
-    // The program runs again only if its address is new.
+    // A module only runs again if its URL is new.
     await import(`../../../${program}?run=${runs}`)
   } catch (error) {
     output += inspect(error)
