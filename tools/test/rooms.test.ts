@@ -49,7 +49,7 @@ test('an allowed import passes', {
   timeout: TIMEOUT_MS,
 }, async () => {
   const files = {
-    'tools/src/lab/a.ts': "import { b } from '../testlog/b.ts'\nb()\n",
+    'tools/src/simulator/a.ts': "import { b } from '../testlog/b.ts'\nb()\n",
     'tools/src/testlog/b.ts': 'export const b = () => {}\n',
   }
   expect(await problemsOf(files)).toEqual([])
@@ -59,10 +59,10 @@ test('upward imports, cycles, unlisted modules and Node in pages are reported', 
   timeout: TIMEOUT_MS,
 }, async () => {
   const problems = await problemsOf({
-    'tools/src/lab/a.ts':
+    'tools/src/simulator/a.ts':
       "import type { B } from '../testlog/b.ts'\nexport type A = B\n",
     'tools/src/testlog/b.ts':
-      "import type { A } from '../lab/a.ts'\nexport type B = A\n",
+      "import type { A } from '../simulator/a.ts'\nexport type B = A\n",
     'tools/src/viz/page/c.ts': "import '../shared/h.ts'\n",
     'tools/src/viz/read/d.ts': "import '../write/e.ts'\n",
     'tools/src/viz/write/e.ts': '',
@@ -72,10 +72,10 @@ test('upward imports, cycles, unlisted modules and Node in pages are reported', 
   })
   expect(problems).toEqual([
     'tools/src/attic/f.ts → tools/src/cli/g.ts: tools/.dependency-cruiser.js must list this module',
-    'tools/src/lab → tools/src/testlog → tools/src/lab: modules must not form a cycle',
-    'tools/src/lab/a.ts → tools/src/testlog/b.ts → tools/src/lab/a.ts: imports must not form a cycle',
-    'tools/src/testlog → tools/src/lab → tools/src/testlog: modules must not form a cycle',
-    'tools/src/testlog/b.ts → tools/src/lab/a.ts: testlog may import no other module',
+    'tools/src/simulator → tools/src/testlog → tools/src/simulator: modules must not form a cycle',
+    'tools/src/simulator/a.ts → tools/src/testlog/b.ts → tools/src/simulator/a.ts: imports must not form a cycle',
+    'tools/src/testlog → tools/src/simulator → tools/src/testlog: modules must not form a cycle',
+    'tools/src/testlog/b.ts → tools/src/simulator/a.ts: testlog may import no other module',
     'tools/src/viz/page/c.ts → fs/promises: browser code must not import Node built-ins',
     'tools/src/viz/read/d.ts → tools/src/viz/write/e.ts: viz/read may import viz/shared',
     'tools/src/viz/shared/h.ts → fs/promises: browser code must not import Node built-ins',
