@@ -25,29 +25,27 @@ interface Options extends InputLimits {
 
 const EXAMPLES = `
 Examples:
-  raft-testlog-viz run.log                    a page for each test of the log
-  raft-testlog-viz n1.log n2.log n3.log       one timeline for a cluster, such as etcd
+  raft-testlog-viz run.log                    write one page per test in the log
+  raft-testlog-viz n1.log n2.log n3.log       merge a cluster's logs, such as etcd's
   raft-testlog-viz --check --field server=node_id *.log
   raft-testlog-viz --test 'comes back' --open run.log
   raft-testlog-viz --compare seed-7.log seed-8.log
-                                              two runs of a test, where they first differ
-  go test -v -run Election | raft-testlog-viz logs of the Go original, as they are
+                                              show where two runs of a test diverge
+  go test -v -run Election | raft-testlog-viz read logs from the original Go version
 
-With more than 100 tests, the pages share a script and a style in files beside them.
+With more than 100 tests, the pages load their script and stylesheet from shared files.
 
-Exit codes: 0 when the pages were written; 1 when a log could not be read, had no event in
-it, or no test whose name matches.
+Exit codes: 0 if the pages were written; 1 if a log is unreadable, contains no events, or
+has no test that matches --test.
 With --check: 0 no violation, 1 violation, 2 unreadable log or bad usage, 3 nothing could
 be checked.
 `
 
-/** How many names a person reads in a list. */
 const MOST_NAMES = 50
 
-/** In bytes. Smaller logs are read before anybody could look at a progress bar. */
+/** Smaller logs load too quickly to need a progress bar. */
 const WORTH_A_BAR = 20_000_000
 
-/** The longest line of text in the terminal. */
 const LINE_CHARACTERS = 120
 
 const EXIT_VIOLATION = 1
@@ -66,11 +64,11 @@ async function main(): Promise<number> {
       'Draws Raft logs as timelines and checks their invariants. Writes one ' +
         'self-contained HTML file per test or cluster.',
     )
-    .argument('[file...]', 'test or server logs; the standard input when there is none')
-    .option('-o, --out-dir <folder>', 'where the pages go', 'timelines')
+    .argument('[file...]', 'test or server logs (default: standard input)')
+    .option('-o, --out-dir <dir>', 'output directory for the pages', 'timelines')
     .option(
       '-t, --test <pattern>',
-      'only tests whose name matches: text, or /expression/',
+      'only include tests whose name matches this text or /regex/',
     )
     .option('--check', 'report invariant violations in the exit code')
     .option('--json', 'print leaders and violations as JSON')
@@ -86,10 +84,10 @@ async function main(): Promise<number> {
     .addOption(
       new Option(
         '--compare',
-        'with two logs: one page with both runs of a test',
+        'compare two logs of the same test side by side',
       ).conflicts(['check', 'json']),
     )
-    .option('--open', 'open the page in the browser when it is written')
+    .option('--open', 'open the result in a browser')
   await withLimitOptions(command, DEFAULT_LIMITS)
     .addHelpText('after', EXAMPLES)
     .action(async (files: readonly string[], options: Options) => {
@@ -103,17 +101,17 @@ async function main(): Promise<number> {
 function addField(text: string, fields: Options['field']): Options['field'] {
   const [, name, key] = /^([^=]+)=(.+)$/.exec(text) ?? []
   if (name && key) return { ...fields, [name]: key }
-  throw new InvalidArgumentError('It must be name=key, such as server=node_id.')
+  throw new InvalidArgumentError('Expected name=key, such as server=node_id.')
 }
 
 async function run(files: readonly string[], options: Options): Promise<number> {
   if (files.length === 0 && process.stdin.isTTY) {
     throw new InputError(
-      'There is no log to read: name a file, or pipe one in. See --help for examples.',
+      'No log to read. Pass a file or pipe one in; see --help for examples.',
     )
   }
   const inputs =
-    files.length > 0 ? files : [{ name: 'The standard input', stream: process.stdin }]
+    files.length > 0 ? files : [{ name: 'Standard input', stream: process.stdin }]
   const bar = await progressBar(files)
   let bytes = 0
   const testPattern = await patternOf(options.test)
@@ -149,7 +147,7 @@ function checkExitCode({ pages }: Timelines): number {
 async function compare(files: readonly string[], options: Options): Promise<void> {
   const [a, b, ...more] = files
   if (a === undefined || b === undefined || more.length > 0) {
-    throw new InputError('--compare takes two logs, of two runs of one test')
+    throw new InputError('--compare needs exactly two logs of the same test')
   }
   const testPattern = await patternOf(options.test)
   const { outDir } = options
@@ -173,7 +171,7 @@ function reportCompared({ file, pages, differences }: Compared): void {
   for (const { what, a, b } of differences) {
     lines.push(what, `  A  ${cut(a.text)}`, `  B  ${cut(b.text)}`)
   }
-  if (differences.length === 0) lines.push('The two runs are the same, event by event.')
+  if (differences.length === 0) lines.push('The two runs have identical events.')
   say([...lines.map(singleLine), addressOf(file)].join('\n'))
 }
 
@@ -181,7 +179,7 @@ function cut(text: string): string {
   return shorten(text, LINE_CHARACTERS)
 }
 
-/** Matches text, or an expression between slashes. */
+/** Parses --test, which is either a substring or a /regex/. */
 async function patternOf(
   text: string | undefined,
 ): Promise<string | ((test: string) => boolean) | undefined> {
@@ -200,14 +198,14 @@ function noMatch(pattern: string, tests: readonly string[]): InputError {
   const shown = names.slice(0, MOST_NAMES)
   if (names.length > shown.length) shown.push(`… ${names.length - shown.length} more`)
   const list = shown.map((name) => `\n  ${singleLine(name)}`).join('')
-  return new InputError(`No test matches "${pattern}". The log has:${list}`)
+  return new InputError(`No test matches "${pattern}". The log contains:${list}`)
 }
 
 function addressOf(file: string): string {
   return pathToFileURL(file).href
 }
 
-/** Shows the progress of reading, if it takes a while. */
+/** Shows a progress bar for large inputs, and does nothing for small ones. */
 async function progressBar(files: readonly string[]): Promise<Progress> {
   const bytes = files.reduce((sum, file) => sum + sizeOf(file), 0)
   if (bytes < WORTH_A_BAR) return { update() {}, stop() {} }

@@ -1,4 +1,4 @@
-/** Compares two runs of one test: a page with both timelines where they first differ. */
+/** Compares two runs of a test, and writes a page that shows where they diverge. */
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { basename, join, resolve } from 'node:path'
@@ -19,7 +19,7 @@ export interface CompareOptions extends Pick<WriteOptions, 'fields' | 'pattern'>
 }
 
 export interface Compared {
-  /** The path of the page with both. */
+  /** Path of the side-by-side page. */
   readonly file: string
   readonly pages: readonly [Page, Page]
   readonly differences: readonly Difference[]
@@ -27,7 +27,10 @@ export interface Compared {
 
 const LONGEST = 160
 
-/** Links to the present address, too: a new fragment moves the page that is open. */
+/**
+ * Points both frames at the chosen difference. Only the hash changes, so neither
+ * reloads.
+ */
 const SCRIPT = `
 const frames = document.querySelectorAll('iframe')
 addEventListener('click', ({ target }) => {
@@ -61,7 +64,7 @@ export async function compareRuns(options: CompareOptions): Promise<Compared> {
   return { file, pages: [a, b], differences }
 }
 
-/** The one test that both logs have, or the one of them that matches the pattern. */
+/** Finds the single test that appears in both logs and matches the pattern. */
 async function testOfBoth(options: CompareOptions): Promise<string> {
   const { logs, testPattern } = options
   const [a, b] = await Promise.all(logs.map((log) => testsIn(log, options)))
@@ -71,13 +74,11 @@ async function testOfBoth(options: CompareOptions): Promise<string> {
   const both = a?.filter((name) => b?.includes(name) && isWanted(name)) ?? []
   const [test, another] = both
   if (test === undefined) {
-    throw new InputError(`${logs[0]} and ${logs[1]} have no such test in common`)
+    throw new InputError(`${logs[0]} and ${logs[1]} have no matching test in common`)
   }
   if (another !== undefined) {
     const names = both.map((name) => `\n  ${singleLine(name)}`).join('')
-    throw new InputError(
-      `Two runs of one test are compared: choose by --test. Both have:${names}`,
-    )
+    throw new InputError(`The logs share several tests. Pick one with --test:${names}`)
   }
   return test
 }
@@ -124,7 +125,7 @@ async function pageOf(
   })
 }
 
-/** Shows heartbeats, which may be the difference. */
+/** Links to a row with heartbeats visible, since a heartbeat may be the difference. */
 function addressOf(page: Page, row: number): string {
   return `${encodeURIComponent(basename(page.file))}#e=${row + 1}&hb=1`
 }

@@ -3,9 +3,9 @@ import type { Timeline } from './page/timeline.ts'
 import { laneName, rowText } from './page/words.ts'
 
 export interface Difference {
-  /** The name of the comparison. */
+  /** The aspect being compared, such as "Leaders". */
   readonly what: string
-  /** The value in either run, and the row to look at. */
+  /** Each run's value, and the row where it appears. */
   readonly a: Side
   readonly b: Side
 }
@@ -15,13 +15,13 @@ export interface Side {
   readonly row: number
 }
 
-/** The first differences of each kind, the finest first; none when the runs are the same. */
+/** Returns the first difference in each aspect, most detailed aspect first. */
 export function differencesOf(a: Timeline, b: Timeline): Difference[] {
   const kinds: [what: string, of: (run: Timeline) => Fact[]][] = [
-    ['The first event that differs', eventsOf],
-    ['Who leads', leadersOf],
-    ['What is applied', appliedOf],
-    ['How it ends', endOf],
+    ['First differing event', eventsOf],
+    ['Leaders', leadersOf],
+    ['Applied entries', appliedOf],
+    ['Result', endOf],
   ]
   return kinds.flatMap(([what, factsOf]) => {
     const pair = firstDifference(factsOf(a), factsOf(b))
@@ -29,12 +29,12 @@ export function differencesOf(a: Timeline, b: Timeline): Difference[] {
     const side = (fact: Fact | undefined, run: Timeline) =>
       fact
         ? { text: fact.text, row: fact.row }
-        : { text: 'nothing more', row: run.rows - 1 }
+        : { text: 'no more events', row: run.rows - 1 }
     return [{ what, a: side(pair[0], a), b: side(pair[1], b) }]
   })
 }
 
-/** A fact about a run; two runs agree on it if their keys are the same. */
+/** A fact about a run. Two runs agree on it if the keys are equal. */
 interface Fact {
   readonly key: string
   readonly text: string
@@ -48,7 +48,7 @@ function firstDifference(a: readonly Fact[], b: readonly Fact[]) {
   return null
 }
 
-/** Two seeds never take the same time, so durations are no difference. */
+/** Durations always vary between seeds, so the comparison ignores them. */
 const DURATION = /\d+(\.\d+)? ms/g
 
 function eventsOf(run: Timeline): Fact[] {
@@ -58,7 +58,9 @@ function eventsOf(run: Timeline): Fact[] {
   }).filter(({ row }) => !isFrame(run, row))
 }
 
-/** The lines that identify the run: its seed is in the first, its length in the last. */
+/**
+ * The first and last lines hold the seed and the duration, which are expected to differ.
+ */
 function isFrame(run: Timeline, row: number): boolean {
   return ['test-start', 'test-end'].includes(run.eventName(row))
 }
@@ -77,7 +79,7 @@ function leadersOf(run: Timeline): Fact[] {
   })
 }
 
-/** Entry by entry, where the first server applied it. */
+/** One fact per log index, located at the first server to apply that entry. */
 function appliedOf(run: Timeline): Fact[] {
   const facts: Fact[] = []
   for (let row = 0; row < run.rows; row += 1) {

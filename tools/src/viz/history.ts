@@ -1,4 +1,4 @@
-/** Draws histories: the clients' operations, and an order that explains them. */
+/** Visualizes histories: client operations and a linearization of them. */
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { CheckedHistory } from '../histories/picture.ts'
@@ -6,7 +6,7 @@ import { pictureOf } from '../histories/picture.ts'
 import { writeHistoryPage } from './write/history-page.ts'
 import { FileNames } from './write/names.ts'
 
-/** Draws histories into a folder, each as a page with a name of its own. */
+/** Writes each history to a uniquely named page in a directory. */
 export class HistoryPages {
   private readonly outDir: string
   private readonly names = new FileNames()
@@ -15,7 +15,7 @@ export class HistoryPages {
     this.outDir = outDir
   }
 
-  /** @returns the page's address. */
+  /** @returns the page's URL. */
   async draw(title: string, checked: CheckedHistory): Promise<string> {
     const file = resolve(join(this.outDir, this.names.take(title, 'history')))
     await writeHistoryPage(file, pictureOf(title, checked))

@@ -10,11 +10,12 @@ import { Run } from './write/run.ts'
 const INDEX_FILE = 'index.html'
 
 /**
- * How many finished runs wait in memory, since more lines of theirs may come. With more,
- * pages are written while the log is read, and share their script and style.
+ * How many finished runs stay in memory in case more of their lines turn up. Past this
+ * limit, pages are written while the log is still being read, and they share one script
+ * and stylesheet.
  */
 const MOST_WAITING = 100
-/** How many runs can be open at the same time; with more, the oldest are cut off. */
+/** How many unfinished runs can be open at once. Past this, the oldest are closed. */
 const MOST_OPEN = 1000
 
 export interface PagesOptions {
@@ -26,19 +27,19 @@ export interface PagesOptions {
 
 interface Waiting {
   readonly run: Run
-  /** Called when no further line can be added. */
+  /** Called once the run can no longer accept lines. */
   readonly onClose: (run: Run) => void
   readonly number: number
   /** Null if the page was not requested. */
   readonly file: string | null
 }
 
-/** The runs of a log, and their pages: each is written when its run is over. */
+/** Tracks the runs in a log, and writes each run's page after it ends. */
 export class Pages {
-  /** The names of the tests of all runs, in the order in which these began. */
+  /** The test name of every run, in starting order. */
   readonly tests: string[] = []
   readonly packer = new Packer()
-  /** Lines that are no events, so far. */
+  /** How many non-event lines have been skipped so far. */
   skipped = 0
   private readonly options: PagesOptions
   private readonly names = new FileNames()
@@ -63,7 +64,7 @@ export class Pages {
     return run
   }
 
-  /** Writes the finished runs, except the last of them. */
+  /** Writes out the oldest runs once too many are buffered. */
   async writeFinished(): Promise<void> {
     if (this.waiting.length <= MOST_WAITING) return
     const isOver = ({ run }: Waiting) => run.status !== 'unfinished'
@@ -77,7 +78,7 @@ export class Pages {
     for (const one of ready) await this.close(one)
   }
 
-  /** Writes the other pages. @returns the pages, and why some could not be written. */
+  /** Writes the remaining pages. @returns all pages, and any write errors. */
   async finish(): Promise<{ pages: Page[]; index: string | null; failures: string[] }> {
     for (let one = this.waiting.shift(); one; one = this.waiting.shift()) {
       await this.close(one)
@@ -86,9 +87,9 @@ export class Pages {
     const pages = inOrder.map(({ number: _, ...page }) => page)
     const { index, unwritten } = this
     if (index && pages.length > 0) await writeIndex(index, pages, this.skipped)
-    // On a full disk all errors are the same.
+    // A full disk fails every page the same way, so report only the first error.
     const [first, ...more] = unwritten
-    const others = more.length > 0 ? `; nor can ${more.length} more` : ''
+    const others = more.length > 0 ? ` (${more.length} more also failed)` : ''
     return { pages, index, failures: first === undefined ? [] : [first + others] }
   }
 
@@ -97,7 +98,7 @@ export class Pages {
     return this.shared
   }
 
-  /** The path of the page that lists the others, if there are several. */
+  /** Path of the index page, or null if there is only one page. */
   private get index(): string | null {
     return this.count > 1 ? join(this.options.outDir, INDEX_FILE) : null
   }
@@ -141,7 +142,7 @@ export class Pages {
   }
 }
 
-/** The address of a part's chapter, relative to the page's folder. */
+/** The URL of a part's chapter, relative to the output directory. */
 function chapterHref(part: string | null, outDir: string): string {
   const chapter = part !== null && /^part\d+$/.test(part) ? part : 'part1'
   const path = relative(resolve(outDir), join(ROOT, 'docs', `${chapter}.md`))

@@ -1,4 +1,4 @@
-/** The results of a run of the visualizer, for the terminal and for programs. */
+/** Formats the visualizer's results as terminal text or JSON. */
 import { pathToFileURL } from 'node:url'
 import { paint } from '../cli/print.ts'
 import type { Timelines } from './index.ts'

@@ -1,7 +1,7 @@
 /**
- * Takes the pictures for the README and the chapters: `npm run screenshots` runs three
- * tests, draws two histories, starts a cluster whose leader is killed, and writes
- * docs/public/shots/*.png, each in a light and in a dark version.
+ * Captures the screenshots for the README and the chapters. `npm run screenshots` runs
+ * three tests, draws two histories, and kills the leader of a live cluster. It writes a
+ * light and a dark version of each image to docs/public/shots.
  */
 import { mkdirSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -19,13 +19,13 @@ import { writeTimelines } from './index.ts'
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '../../..')
 const shots = join(root, 'docs/public/shots')
-/** For the raw line of the selected event to be unpacked and shown. */
+/** Time for the selected event's raw line to be decompressed and shown. */
 const SETTLE_MS = 300
-/** For the page of a cluster to show what has just happened. */
+/** Time for the cluster page to catch up with the latest events. */
 const LIVE_MS = 1_500
 /**
- * In CSS px. A chapter is 690 wide, and the words in a picture must be legible there: at
- * this width, the page puts its panel under the table.
+ * In CSS px. Text must stay legible when scaled to a chapter's 690 px. At this width the
+ * page also moves its side panel below the table.
  */
 const WIDTH = 880
 const SCALE = 2
@@ -33,12 +33,12 @@ const SCALE = 2
 interface Shot {
   readonly name: string
   readonly width?: number
-  /** The visible part of the page, and the height of its window. */
+  /** The height of the captured area, and that of the browser window. */
   readonly height: number
   readonly windowHeight: number
-  /** Makes the run, and ends it with the signal. @returns the address of its page. */
+  /** Produces the run, which stops when the signal aborts. @returns the page's URL. */
   readonly write: (folder: string, signal: AbortSignal) => Promise<string>
-  /** Brings the page to the moment that the picture is to show. */
+  /** Puts the page into the state to capture. */
   readonly pose: (page: Page) => Promise<void>
 }
 
@@ -97,7 +97,7 @@ const SHOTS: readonly Shot[] = [
 
 const NAMES = SHOTS.map(({ name }) => name)
 
-/** Runs the test whose name contains this text with its log, as `dotest.sh` does. */
+/** Runs the test whose name contains this text with logging on, like `dotest.sh`. */
 async function timelineOfTest(
   folder: string,
   part: string,
@@ -120,23 +120,26 @@ async function timelineOfTest(
   return pathToFileURL(page.file).href
 }
 
-/** A server that commits by counting copies of old entries: figure 8 of the paper. */
+/**
+ * The Figure 8 bug: a leader commits entries from earlier terms by counting replicas.
+ */
 async function timelineOfMistake(folder: string): Promise<string> {
   const outDir = join(folder, 'lab')
   const program = join(root, 'tools/src/gallery/cli.ts')
   const args = ['--import', 'tsx', program, 'run', 'figure-8', '--no-open']
   await execa(process.execPath, [...args, '--out-dir', outDir], { cwd: root })
   const page = readdirSync(outDir).find((name) => name.endsWith('.html'))
-  if (page === undefined) throw new Error('the mistake figure-8 was not found')
+  if (page === undefined)
+    throw new Error('the gallery run did not find the figure-8 bug')
   return pathToFileURL(join(outDir, page)).href
 }
 
-/** One of the two histories of part 4's chapter. */
+/** Draws one of the two example histories from part 4. */
 async function pictureOfHistory(folder: string, name: string): Promise<string> {
   const file = join(root, 'part4/histories', `${name}.ndjson`)
   const command = join(root, 'tools/src/linearizable/cli.ts')
   const args = ['--import', 'tsx', command, file, '--open', '--out-dir', folder]
-  // One of them is not linearizable, and that is no failure here.
+  // One history is deliberately not linearizable, so ignore the exit code.
   await execa(process.execPath, args, { reject: false, env: { CI: '1' } })
   return pathToFileURL(join(folder, `${name}-history.html`)).href
 }
@@ -153,10 +156,10 @@ async function pageOfCluster(folder: string, signal: AbortSignal): Promise<strin
     const { event, page } = JSON.parse(line)
     if (event === 'ready') return page
   }
-  throw new Error('the cluster ended before it was ready')
+  throw new Error('the cluster exited before it was ready')
 }
 
-/** Clients continue to work, and another server leads. */
+/** Shows a failover: another server takes over, and clients keep working. */
 async function killLeader(page: Page): Promise<void> {
   const leader = page.locator('.card.role-leader')
   await page.getByRole('button', { name: 'Mend all' }).click()
@@ -193,7 +196,7 @@ async function take(browser: Browser, shot: Shot): Promise<void> {
     await page.goto(address)
     await page.waitForSelector('body[data-ready]')
     await pose(page)
-    // A link back to the index is useless in a picture.
+    // A link back to the index is useless in a screenshot.
     await page.evaluate("document.querySelector('.banner > a')?.remove()")
     await page.waitForTimeout(SETTLE_MS)
     const path = join(shots, `${name}-${colorScheme}.png`)
@@ -207,12 +210,12 @@ async function take(browser: Browser, shot: Shot): Promise<void> {
 
 process.exitCode = await exitCodeOf(async () => {
   const { args } = program('npm run screenshots --')
-    .description(`Takes the pictures again: ${shots}/*.png.`)
-    .argument('[picture...]', `some of ${NAMES.join(', ')}`)
+    .description(`Regenerates the screenshots in ${shots}.`)
+    .argument('[name...]', `any of ${NAMES.join(', ')}`)
     .parse()
   for (const name of args) {
     if (NAMES.includes(name)) continue
-    throw new UsageError(`there is no picture "${name}"; there are ${NAMES.join(', ')}`)
+    throw new UsageError(`unknown screenshot "${name}"; choose from ${NAMES.join(', ')}`)
   }
   await requireBrowser()
   mkdirSync(shots, { recursive: true })

@@ -1,7 +1,6 @@
 /**
- * LogWindow: the latest events of a log that grows, in the form that the timeline's page
- * reads. Its size is limited, however long the log becomes; of older events it keeps
- * only the state of the servers after them.
+ * A sliding window over a growing log, in the format that the timeline page reads.
+ * Memory stays bounded: older events are reduced to the server states they led to.
  */
 import type { TestLogLine } from '../testlog/event.ts'
 import type { Fault, LoggedEntry, RunEvent, State } from './shared/event.ts'
@@ -22,10 +21,10 @@ interface Kept {
   readonly bytes: Buffer
 }
 
-/** If a log began before the window, its last entries are enough to look at. */
+/** How many of a server's log entries to remember from before the window. */
 const MOST_ENTRIES = 50
 
-/** It is read at once, on the same machine, so compressing it is not worth the time. */
+/** The data is read right away on the same machine, so compression wouldn't pay off. */
 const UNPACKED = { pack: async (bytes: Buffer) => bytes }
 
 export class LogWindow {
@@ -35,17 +34,17 @@ export class LogWindow {
   private kept: Kept[] = []
   private dropped = 0
   private readonly before = new Map<number, Before>()
-  /** By place and kind: the line that began a fault which has not ended. */
+  /** The line that started each active fault, keyed by kind and target. */
   private readonly faults = new Map<string, Kept>()
 
-  /** @param most the number of events to hold, if there are; at most twice as many. */
+  /** @param capacity how many events to keep. The window can grow to twice this size. */
   constructor(test: string, servers: number, most: number) {
     this.test = test
     this.servers = servers
     this.most = most
   }
 
-  /** How many events there were in all. */
+  /** The number of events ever added. */
   get total(): number {
     return this.dropped + this.kept.length
   }
@@ -56,7 +55,7 @@ export class LogWindow {
     for (const kept of this.kept.splice(0, this.most)) this.drop(kept)
   }
 
-  /** The data for the page: the timeline's, followed by the lines, one by one. */
+  /** Returns the encoded timeline and the concatenated raw lines. */
   data(): { readonly data: Buffer; readonly lines: Buffer } {
     const run = new Run(this.test, 'raft', UNPACKED)
     const all = [...this.beginning(), ...this.kept]
@@ -97,7 +96,7 @@ export class LogWindow {
     else this.faults.delete(key)
   }
 
-  /** Lines that replace the dropped ones. */
+  /** Synthesizes lines that stand in for the dropped events. */
   private beginning(): Kept[] {
     if (this.dropped === 0) return []
     const time = this.kept[0]?.event.time ?? 0
@@ -109,12 +108,12 @@ export class LogWindow {
     const gone = this.dropped.toLocaleString('en')
     const start = {
       event: 'test-start',
-      msg: `${gone} events came before`,
+      msg: `${gone} earlier events not shown`,
       part,
       servers,
     }
     const states = [...this.before.values()].map(({ id, fields, state, entries }) => {
-      const msg = 'as it was then'
+      const msg = 'state at the start of this window'
       return line({ event: 'note', server: id, msg, ...fields, state, entries })
     })
     const faults = [...this.faults.values()].map(({ event, bytes }) => ({

@@ -23,16 +23,16 @@ import { type MarkKind, NONE, positionNotAfter, type Timeline } from './timeline
 import { Toolbar } from './toolbar.ts'
 import { counted } from './words.ts'
 
-/** How long the view must stay still before the hash is written. */
+/** Debounce delay for writing the view to the URL hash. */
 const HASH_DELAY_MS = 150
 
-/** For a run that continues while it is watched. */
+/** Options for watching a run that is still in progress. */
 export interface Live {
-  /** Called when the person looks at something, which should then stay in place. */
+  /** Called when the user inspects something, so that the view stops updating. */
   readonly onLook: () => void
 }
 
-/** The contents of the page, and the person's actions on it. */
+/** The timeline page: owns the view state and handles user actions. */
 export class App {
   private timeline: Timeline
   private raw: Lines
@@ -43,13 +43,13 @@ export class App {
   private filters: Filters
   private filtered: Filtered = NOTHING_SHOWN
   private spacing: Spacing = 'even'
-  /** The look that the person chose; null for the one that fits. */
+  /** The user's chosen view mode, or null to pick whichever fits. */
   private chosenLook: Look | null = null
   private look: Look = 'columns'
   private layout: Layout
   private selected = NONE
   private pinned = new Set<number>()
-  /** The hash that this page wrote or showed last, to recognize changes from outside. */
+  /** The hash last written or shown, used to detect outside changes. */
   private knownHash: string | null = null
   private hashTimer = 0
   private searches = 0
@@ -94,19 +94,19 @@ export class App {
     listenToKeys(commands)
   }
 
-  /** Fills the page, with the view in the address. */
+  /** Renders the page and restores the view from the URL. */
   mount(root: HTMLElement): void {
     this.main.append(this.table.element, sheetHandle(this.main), this.side.element)
     root.replaceChildren(this.overview.element, this.toolbar.element, this.main)
     root.append(this.toast, this.help)
-    // A live run has no end to jump to, and its view has no address.
+    // A live run has no final result, and its view isn't stored in the URL.
     if (this.live) return
     root.prepend(this.top())
     void this.restore()
     window.addEventListener('hashchange', () => void this.restore())
   }
 
-  /** Shows the present state of a run, and keeps its latest event in sight. */
+  /** Shows the current state of a live run, and scrolls to its latest event. */
   async showLatest(timeline: Timeline, raw: Lines): Promise<void> {
     this.timeline = timeline
     this.raw = raw
@@ -121,7 +121,7 @@ export class App {
     this.table.scrollTo(this.layout.height)
   }
 
-  /** Keeps the shown events in place. */
+  /** Stops following, so that the visible events stay put. */
   hold(): void {
     this.isFollowing = false
     this.renderSide()
@@ -136,7 +136,7 @@ export class App {
     return h('header', {}, title, legend(chapter, this.timeline.header))
   }
 
-  /** Restores the view in the address's hash; without one, opens at the failure. */
+  /** Restores the view from the URL hash. Without one, opens at the failure. */
   private async restore(): Promise<void> {
     if (location.hash === this.knownHash) return
     this.knownHash = location.hash
@@ -168,7 +168,7 @@ export class App {
     const search = this.searches
     const query = fieldQuery(filters.text)
     const found = query === null ? null : await this.raw.find(query)
-    // A newer search has begun in the meantime: show its result instead.
+    // A newer search has superseded this one.
     if (search !== this.searches) return
     this.filtered = applyFilters(timeline, filters, found)
     this.table.fitLanesTo(this.filtered.rows)
@@ -206,7 +206,7 @@ export class App {
     return new Layout(this.filtered.rows, this.timeline.times, this.spacing, rowHeight)
   }
 
-  /** Another width may need another look; the same rows stay in sight. */
+  /** A new width may call for another view mode. Keep the same rows visible. */
   private onResized(): void {
     const [top] = this.table.inSight
     const look = this.chosenLook ?? this.table.lookThatFits
@@ -274,7 +274,7 @@ export class App {
     this.saveHash()
   }
 
-  /** By visible rows from the selected one. */
+  /** Moves the selection by this many visible rows. */
   private move(by: number): void {
     const { layout } = this
     if (layout.count === 0) return
@@ -291,10 +291,10 @@ export class App {
     this.goAmong(this.timeline.marks[kind], direction, kind)
   }
 
-  /** Goes to the next or the previous hit of the search. */
+  /** Goes to the next or previous search match. */
   private step(direction: 1 | -1): void {
-    if (this.filters.text) this.goAmong(this.filtered.found, direction, 'found event')
-    else this.say('There is nothing to step through: / begins a search.')
+    if (this.filters.text) this.goAmong(this.filtered.found, direction, 'match')
+    else this.say('No active search. Press / to start one.')
   }
 
   private goAmong(rows: ArrayLike<number>, direction: 1 | -1, name: string): void {
@@ -307,11 +307,11 @@ export class App {
     this.select(found)
     const position = this.layout.positionOf(found)
     if (this.layout.rows[position] !== found) {
-      this.say('The event is hidden by the filters; its details are shown.')
+      this.say('This event is hidden by a filter, so only its details are shown.')
     }
   }
 
-  /** Goes to the event's consequence: a message is followed to its arrival, and on. */
+  /** Follows an event forward: from a send to its arrival, and then to its effects. */
   private follow(): void {
     const next = nextOf(this.timeline, this.selected)
     if (next === NONE) this.say('The log shows no further effects of this event.')
@@ -339,7 +339,9 @@ export class App {
       await navigator.clipboard.writeText(`${lines.join('\n')}\n`)
       this.say(`${counted(lines.length, 'raw line')} copied.`)
     } catch {
-      this.say('The browser did not let the page copy; the raw line is in the details.')
+      this.say(
+        'The browser blocked clipboard access. Copy the raw line from the details.',
+      )
     }
   }
 
@@ -351,7 +353,7 @@ export class App {
     if (this.live) return
     clearTimeout(this.hashTimer)
     this.hashTimer = window.setTimeout(() => {
-      // The address has just changed, and the page has yet to react: that comes first.
+      // A hashchange event is pending. Don't overwrite the new hash before it's handled.
       if (location.hash !== this.knownHash) return
       const [top] = this.table.inSight
       const hash = writeHash({
@@ -381,8 +383,8 @@ export class App {
     return [
       command(['ArrowDown', 'j'], 'next event', () => this.move(1)),
       command(['ArrowUp', 'k'], 'previous event', () => this.move(-1)),
-      command('PageDown', 'a page on', () => this.move(this.rowsPerPage)),
-      command('PageUp', 'a page back', () => this.move(-this.rowsPerPage)),
+      command('PageDown', 'next page', () => this.move(this.rowsPerPage)),
+      command('PageUp', 'previous page', () => this.move(-this.rowsPerPage)),
       command(['Home', 'g'], 'first event', () => this.move(-this.timeline.rows)),
       command(['End', 'G'], 'last event', () => this.move(this.timeline.rows)),
       command('s', 'summary of terms', () => this.showSummary()),
@@ -394,27 +396,27 @@ export class App {
       command('C', 'previous commit', jump('commit', -1)),
       command('x', 'next failure', jump('failure', 1)),
       command('X', 'previous failure', jump('failure', -1)),
-      command('m', 'follow: to the message’s arrival, then to its effects', () => {
+      command('m', 'follow a message to its arrival, then to its effects', () => {
         this.follow()
       }),
-      command('M', 'back to the cause of this event', () => this.goToCause()),
+      command('M', 'go to the cause of this event', () => this.goToCause()),
       command('/', 'search', () => this.toolbar.search.focus()),
-      command('n', 'next found event', () => this.step(1)),
-      command('N', 'previous found event', () => this.step(-1)),
+      command('n', 'next match', () => this.step(1)),
+      command('N', 'previous match', () => this.step(-1)),
       command('b', 'show or hide heartbeats', () => {
         void this.setFilters({ hideHeartbeats: !this.filters.hideHeartbeats })
       }),
-      command('t', 'time to scale, or idle time compressed', () => {
+      command('t', 'draw time to scale, or compress idle time', () => {
         this.setSpacing(this.spacing === 'even' ? 'time' : 'even')
       }),
-      command('v', 'a column for each server, or lanes and sentences', () => {
+      command('v', 'switch between columns and lanes', () => {
         this.setLook(this.look === 'lanes' ? 'columns' : 'lanes')
       }),
       command('p', 'pin or unpin this event', () => this.togglePin(this.selected)),
-      command('y', 'copy the raw lines of pinned events, or of this one', () => {
+      command('y', 'copy the raw lines of the pinned or selected events', () => {
         void this.copyRaw()
       }),
-      command('?', 'these keys', () => this.help.showModal()),
+      command('?', 'show keyboard shortcuts', () => this.help.showModal()),
       command('Escape', 'back to the table', () => {
         this.toolbar.closeMenus()
         this.table.element.focus()

@@ -6,7 +6,7 @@ export interface Arrow {
   readonly fromLane: number
   readonly toLane: number
   readonly fromRow: number
-  /** The row of the arrival or of the loss; that of the sending if both are unknown. */
+  /** The row where it arrives or is lost. If neither is logged, the row of the send. */
   readonly toRow: number
   readonly method: string
   readonly isReply: boolean
@@ -16,7 +16,7 @@ export interface Arrow {
   readonly rpc: number
 }
 
-/** The messages that begin or end at the rows given. */
+/** Returns arrows for the messages that start or end at the given rows. */
 export function arrowsOf(timeline: Timeline, rows: Iterable<number>): Arrow[] {
   const arrows: Arrow[] = []
   const sendsDone = new Set<number>()

@@ -2,7 +2,7 @@
 import { FLAG } from '../shared/format.ts'
 import { EVENT, NONE, positionNotAfter, type Timeline } from './timeline.ts'
 
-/** These events begin a server's turn: later events are their effects. */
+/** Events that trigger a turn: one run of a handler, whose later events are effects. */
 const BEGINS_TURN: ReadonlySet<number> = new Set([
   EVENT.receive,
   EVENT.timer,
@@ -10,7 +10,7 @@ const BEGINS_TURN: ReadonlySet<number> = new Set([
   EVENT.start,
 ])
 
-/** The lines of one turn are written within this time; in virtual time it takes none. */
+/** A turn's lines are logged within this long. In virtual time a turn is instant. */
 const TURN_MS = 1
 
 /** The row of the event's cause, or NONE. */
@@ -39,13 +39,14 @@ export function effectsOf(timeline: Timeline, row: number): number[] {
     const isAnswer = isReply(timeline, next) && timeline.rpc[next] === timeline.rpc[row]
     const isInTurn = isSameTurn(timeline, row, next)
     if ((isAnswer || isInTurn) && causeOf(timeline, next) === row) effects.push(next)
-    // The answer comes last, and can come after its turn: storage takes time.
+    // The reply comes last, possibly after the turn has ended, because storage takes
+    // time.
     if (isAnswer || (!isRequest && !isInTurn)) break
   }
   return effects
 }
 
-/** The next step when following an event: its effect, or another effect of its cause. */
+/** The next event in a causal chain: the first effect, or else the next sibling. */
 export function nextOf(timeline: Timeline, row: number): number {
   const [first] = effectsOf(timeline, row)
   if (first !== undefined) return first
@@ -59,7 +60,7 @@ function isReply(timeline: Timeline, row: number): boolean {
   return timeline.event[row] === EVENT.send && timeline.has(row, FLAG.reply)
 }
 
-/** The request that a reply answers: its last arrival before the reply. */
+/** Finds the request behind a reply: its most recent arrival at this server. */
 function requestOf(timeline: Timeline, row: number): number {
   let at = timeline.previousInLane[row] ?? NONE
   while (at !== NONE) {
@@ -71,7 +72,7 @@ function requestOf(timeline: Timeline, row: number): number {
   return NONE
 }
 
-/** The row that began the turn of a row. */
+/** Finds the event that triggered this row's turn. */
 function turnOf(timeline: Timeline, row: number): number {
   let at = timeline.previousInLane[row] ?? NONE
   while (at !== NONE && isSameTurn(timeline, at, row)) {

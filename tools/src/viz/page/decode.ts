@@ -7,19 +7,19 @@ import {
 } from '../shared/format.ts'
 import { TextColumn, Texts, utf8 } from './texts.ts'
 
-/** The unpacked data of the page: the header, its columns of numbers, and its texts. */
+/** The page's decoded data: a header, numeric columns and string columns. */
 export interface Data {
   readonly header: Header
   readonly columns: Readonly<Record<string, Numbers>>
   readonly texts: Readonly<Record<string, TextColumn>>
 }
 
-/** Undoes base64 and deflate, piece by piece. */
+/** Decodes base64 and inflates the result as a stream. */
 export function unpack(base64: string): ReadableStream<Uint8Array> {
   return streamOf(fromBase64(base64)).pipeThrough(new DecompressionStream('deflate-raw'))
 }
 
-/** A stream of complete bytes. That of a blob or of a response is slower. */
+/** Wraps bytes in a stream. This is faster than going through a Blob or a Response. */
 export function streamOf<T extends Uint8Array>(bytes: T): ReadableStream<T> {
   return new ReadableStream({
     start(controller) {
@@ -36,7 +36,7 @@ function fromBase64(base64: string): Uint8Array<ArrayBuffer> {
   return bytes
 }
 
-/** Reads the output of the writer's `pack`, while it arrives. */
+/** Decodes the output of `encodeRun` as it streams in. */
 export async function decode(stream: ReadableStream<Uint8Array>): Promise<Data> {
   const bytes = new Bytes(stream)
   const [headerLength = 0] = new Uint32Array((await bytes.take(4)).buffer)
@@ -56,7 +56,7 @@ export async function decode(stream: ReadableStream<Uint8Array>): Promise<Data> 
 
 const NONE = new Int8Array()
 
-/** The lowest bytes of all numbers come first. Memory has the same order. */
+/** Reassembles a column from its byte planes, low byte first as in memory. */
 async function joinPlanes(bytes: Bytes, { type, length }: ColumnSpec): Promise<Numbers> {
   const values = new ARRAYS[type](length)
   const target = new Uint8Array(values.buffer)
@@ -81,7 +81,7 @@ const ARRAYS = {
   i32: Int32Array,
 } as const
 
-/** Takes bytes from the front of a stream. */
+/** Reads exact numbers of bytes from a stream. */
 class Bytes {
   private readonly reader: ReadableStreamDefaultReader<Uint8Array>
   private rest: Uint8Array = new Uint8Array()
@@ -97,7 +97,7 @@ class Bytes {
     return taken
   }
 
-  /** The next `length` bytes, in pieces as they arrive, each with its position. */
+  /** Passes the next `length` bytes to the callback in chunks, each with its offset. */
   async each(
     length: number,
     use: (piece: Uint8Array, at: number) => void,
@@ -113,7 +113,7 @@ class Bytes {
 
   private async next(): Promise<Uint8Array> {
     const { done, value } = await this.reader.read()
-    if (done) throw new Error('its data was cut off')
+    if (done) throw new Error('its data is truncated')
     return value
   }
 }

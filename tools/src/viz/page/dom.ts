@@ -8,7 +8,7 @@ type Listeners = {
 
 export type Attributes = Readonly<Record<string, string | number | boolean>>
 
-/** An element. Texts are never read as markup, since they come from logs. */
+/** Creates an element. Strings come from logs, so they are never parsed as markup. */
 export function h<K extends keyof HTMLElementTagNameMap>(
   tag: K,
   attributes: Attributes = {},

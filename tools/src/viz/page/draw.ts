@@ -1,7 +1,7 @@
 import { familyOf, shadeOf } from '../../testlog/rpc.ts'
 import type { Arrow } from './arrows.ts'
 
-/** The ends of an arrow, in px of the canvas. */
+/** An arrow's endpoints, in canvas pixels. */
 export interface Line {
   readonly arrow: Arrow
   readonly x0: number
@@ -21,7 +21,7 @@ export interface Ink {
 
 const HEAD = 7
 
-/** Draws messages; those of the selected RPC are highlighted, the others are paler. */
+/** Draws message arrows, highlighting the selected RPC and fading the rest. */
 export function drawArrows(
   context: CanvasRenderingContext2D,
   lines: readonly Line[],

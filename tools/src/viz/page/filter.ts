@@ -1,20 +1,22 @@
 import { FLAG, UNRECOGNIZED } from '../shared/format.ts'
 import type { Timeline } from './timeline.ts'
 
-/** The search, and the events that are hidden in the table. */
+/** The search and the filters that hide events from the table. */
 export interface Filters {
-  /** The search finds events that contain this text; empty for no search. */
+  /** The search text, or empty for no search. */
   readonly text: string
-  /** Events that are not found are not shown. */
+  /** Hides events that don't match the search. */
   readonly onlyFound: boolean
   readonly hideHeartbeats: boolean
-  /** Ids of hidden servers, names of hidden methods and of hidden kinds of events. */
+  /** The server IDs, RPC methods and event kinds to hide. */
   readonly servers: readonly number[]
   readonly methods: readonly string[]
   readonly events: readonly string[]
 }
 
-/** Why events are hidden: the first reason that holds, in this order. */
+/**
+ * Why an event can be hidden. Each event counts toward the first reason that applies.
+ */
 export const REASONS = ['heartbeats', 'servers', 'methods', 'events', 'text'] as const
 
 export type Reason = (typeof REASONS)[number]
@@ -22,7 +24,7 @@ export type Reason = (typeof REASONS)[number]
 export interface Filtered {
   /** The rows that are shown, in order. */
   readonly rows: Int32Array
-  /** The visible rows that the search has found, and the number of hidden ones. */
+  /** The visible rows that match the search, and the number of hidden matches. */
   readonly found: Int32Array
   readonly foundHidden: number
   readonly hidden: Readonly<Record<Reason, number>>
@@ -45,18 +47,18 @@ export const NOTHING_SHOWN: Filtered = {
   hidden: { heartbeats: 0, servers: 0, methods: 0, events: 0, text: 0 },
 }
 
-/** The share of heartbeats from which they drown the rest, in a run of some length. */
+/** Heartbeats drown out other events above this ratio, unless the run is short. */
 const DROWNING_SHARE = 0.4
 const DROWNING_ROWS = 60
 
-/** The filters of a new page: it hides unrecognized lines, and heartbeats if many. */
+/** By default, hide unrecognized lines, and heartbeats too if they dominate the run. */
 export function firstFilters(timeline: Timeline): Filters {
   let heartbeats = 0
   for (const flags of timeline.flags) if (flags & FLAG.heartbeat) heartbeats += 1
   const drown =
     timeline.rows > DROWNING_ROWS && heartbeats > DROWNING_SHARE * timeline.rows
   const other = timeline.header.events.indexOf(UNRECOGNIZED)
-  // Hiding every line of the servers would leave an empty table.
+  // If no server line was recognized, hiding them would leave the table empty.
   const hideOther =
     other !== -1 &&
     timeline.event.some(
@@ -70,8 +72,8 @@ export function firstFilters(timeline: Timeline): Filters {
 }
 
 /**
- * @param foundRows a 1 for each row whose raw line has the text in a field, when the text
- *   asks for one; the text of the rows is searched otherwise.
+ * @param foundRows for a field query, a 1 for each row whose raw line matches. If null,
+ * the displayed text is searched instead.
  */
 export function applyFilters(
   timeline: Timeline,
@@ -119,8 +121,8 @@ export function applyFilters(
 }
 
 /**
- * `leaderCommit:4`, or `leaderCommit=4` as in the terminal, searches for a field of a
- * line, in its JSON form; null for other texts.
+ * Turns a field search such as `leaderCommit:4` (or `leaderCommit=4`, as the terminal
+ * prints it) into the JSON fragment to look for. Returns null for ordinary text.
  */
 export function fieldQuery(text: string): string | null {
   const [, name, value] = /^"?(\w+)"?[:=]\s*(\S.*)?$/.exec(text.trim()) ?? []

@@ -2,20 +2,20 @@ import { type Filters, NO_FILTERS } from './filter.ts'
 import type { Spacing } from './layout.ts'
 import type { Look } from './look.ts'
 
-/** The view that the address's hash contains, so that a colleague sees the same. */
+/** The view state stored in the URL hash, so that a shared link shows the same thing. */
 export interface View {
-  /** Rows, counted from 0. */
+  /** Rows are zero-based. */
   readonly selected: number | null
-  /** The first row in sight. */
+  /** The first visible row. */
   readonly top: number | null
   readonly pinned: readonly number[]
   readonly spacing: Spacing
-  /** The look that the person chose; null for the one that fits. */
+  /** The user's chosen view mode, or null to pick whichever fits. */
   readonly look: Look | null
   readonly filters: Filters
 }
 
-/** Writes a view, without its default values, except heartbeats. */
+/** Serializes a view. Defaults are omitted, except for the heartbeat setting. */
 export function writeHash(view: View): string {
   const { selected, top, pinned, spacing, look, filters } = view
   const fields = new URLSearchParams()
@@ -33,7 +33,7 @@ export function writeHash(view: View): string {
   return `#${fields}`
 }
 
-/** Reads a view, for a run with this many rows, and ignores invalid parts. */
+/** Parses a hash for a run with this many rows, ignoring anything invalid. */
 export function readHash(hash: string, rows: number, first: Filters): View {
   const fields = new URLSearchParams(hash.replace(/^#/, ''))
   const row = (text: string | null) => {

@@ -12,22 +12,22 @@ const KEY_NAMES: Readonly<Record<string, string>> = {
   Escape: 'Esc',
 }
 
-/** A dialog with all keys. */
+/** A dialog that lists the keyboard shortcuts. */
 export function helpDialog(commands: readonly Command[]): HTMLDialogElement {
   const rows = commands.flatMap(({ keys, does }) => [
     h('dt', {}, ...keys.flatMap((key) => [h('kbd', {}, KEY_NAMES[key] ?? key), ' '])),
     h('dd', {}, does),
   ])
-  const dialog = h('dialog', { class: 'help', 'aria-label': 'Keys' })
+  const dialog = h('dialog', { class: 'help', 'aria-label': 'Keyboard shortcuts' })
   dialog.append(
-    h('h2', {}, 'Keys'),
+    h('h2', {}, 'Keyboard shortcuts'),
     h('dl', {}, ...rows),
     button('Close', () => dialog.close()),
   )
   return dialog
 }
 
-/** Explains the colours, letters and lines to somebody who is new to them. */
+/** Explains the colors, letters and arrows to a newcomer. */
 export function legend(
   chapter: string | null,
   { methods, lanes, outsiders }: Pick<Header, 'methods' | 'lanes' | 'outsiders'>,
@@ -43,10 +43,10 @@ export function legend(
       h(
         'p',
         {},
-        'Time runs downwards. Every server has a column, or a lane where columns are too ' +
-          'narrow for words, and its colour is the role the server has at that time. The ' +
-          'letter and number in a cell are its role and its term, Raft’s clock: a server that ' +
-          'hears of a higher term follows in it.',
+        'Time runs downward. Each server has a column, or a narrow lane when space is ' +
+          'tight, colored by its role at that moment. The badge in a cell shows the ' +
+          'server’s role and term. Terms are Raft’s logical clock: a server that sees ' +
+          'a higher term adopts it and becomes a follower.',
       ),
       h('dl', {}, ...cells(hasClients, outsiders.length > 0), ...lines(methods)),
       chapter === null
@@ -55,7 +55,7 @@ export function legend(
             'p',
             {},
             h('a', { href: chapter }, 'Read the chapter'),
-            ' that this run is from.',
+            ' that this run comes from.',
           ),
     ),
   )
@@ -73,27 +73,35 @@ function cells(hasClients: boolean, hasOutsiders: boolean): HTMLElement[] {
     ...cell(
       'role-candidate on',
       chip('C2'),
-      'Candidate: heard none, and asks for votes in a new term.',
+      'Candidate: timed out, and is requesting votes in a new term.',
     ),
     ...cell(
       'role-leader on',
       chip('L2'),
-      'Leader: a majority voted for it; it sends AppendEntries.',
+      'Leader: won a majority of the votes, and sends AppendEntries.',
     ),
     ...cell(
       'role-leader on deposed',
       chip('L1'),
-      'Hatched: deposed, but has not noticed. Another server leads a higher term.',
+      'Hatched: deposed, but doesn’t know yet. Another server leads a higher term.',
     ),
     ...cell('role-dead on', chip('†2'), 'Dead: stopped or crashed.'),
     ...cell('role-follower on', chip('F2', 'new-term'), 'The server enters this term.'),
-    ...cell('role-leader on', chip('L2', 'new-role'), 'It has this role from here on.'),
-    ...cell('role-follower broken', cut, 'As long as there is red: cut off, or down.'),
+    ...cell(
+      'role-leader on',
+      chip('L2', 'new-role'),
+      'The server changes to this role.',
+    ),
+    ...cell(
+      'role-follower broken',
+      cut,
+      'Red: a fault, such as a partition or a crash.',
+    ),
     ...(hasOutsiders
       ? cell(
           'role-follower on outsider',
           chip('F1'),
-          'Pale: no member. It is new, or learns, or was removed, and counts in no majority.',
+          'Pale: not a member (new, a learner or removed), so it is part of no quorum.',
         )
       : []),
     ...(hasClients
@@ -101,14 +109,18 @@ function cells(hasClients: boolean, hasOutsiders: boolean): HTMLElement[] {
           ...cell(
             'operation outcome-done on',
             nothing(),
-            'A client waits, and is answered.',
+            'A client operation that was done.',
           ),
           ...cell(
             'operation outcome-not-done on',
             nothing(),
-            'It was certainly not done.',
+            'An operation that was definitely not done.',
           ),
-          ...cell('operation outcome-unknown on', nothing(), 'The outcome is unknown.'),
+          ...cell(
+            'operation outcome-unknown on',
+            nothing(),
+            'An operation with an unknown outcome.',
+          ),
         ]
       : []),
   ]
@@ -117,8 +129,8 @@ function cells(hasClients: boolean, hasOutsiders: boolean): HTMLElement[] {
 const nothing = () => h('span')
 
 const ABOUT: Readonly<Record<Family, string>> = {
-  vote: ', from where it is sent to where it arrives.',
-  append: ': entries of the log, or a heartbeat.',
+  vote: ', drawn from sender to receiver.',
+  append: ': log entries or a heartbeat.',
   other: ', another RPC.',
 }
 
@@ -134,9 +146,13 @@ function lines(methods: readonly string[]): HTMLElement[] {
   })
   return [
     ...rpcs,
-    ...line('', '╌╌▸', 'A reply. Dotted: the log does not say, and this is a guess.'),
-    ...line('lost', '─✕', 'A message that was lost.'),
-    ...line('', '──○', 'A message without an arrival in the log.'),
-    ...line('', '△ ★ ⚡ ✖', 'In the strip: election, new leader, fault, failure.'),
+    ...line(
+      '',
+      '╌╌▸',
+      'A reply. Dotted arrows are inferred, because the log has no message IDs.',
+    ),
+    ...line('lost', '─✕', 'A lost message.'),
+    ...line('', '──○', 'A message whose arrival isn’t in the log.'),
+    ...line('', '△ ★ ⚡ ✖', 'In the overview: election, new leader, fault, failure.'),
   ]
 }

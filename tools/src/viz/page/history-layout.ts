@@ -1,18 +1,17 @@
 import type { Bar, Picture, Step } from '../../histories/picture.ts'
 
 /**
- * The positions in the picture of a history, in px from its left edge. Only the order of
- * invocations and returns matters, not the time between them: so there is as much room
- * as the words need.
+ * Positions in a history diagram, in px from its left edge. Only the order of
+ * invocations and returns matters, so spacing follows the labels rather than time.
  */
 export interface HistoryLayout {
   readonly width: number
   readonly bars: readonly Box[]
-  /** By step: the place where the operation takes effect. */
+  /** The linearization point of each step. */
   readonly points: readonly number[]
-  /** By bar at which the order ends: the place where it would have to take effect. */
+  /** For each operation that can't be linearized, where it would have to take effect. */
   readonly deadEnds: readonly number[]
-  /** Some of the places, with the time there in ms. */
+  /** Axis ticks, each with its time in ms. */
   readonly ticks: readonly { readonly x: number; readonly ms: number }[]
 }
 
@@ -21,14 +20,13 @@ export interface Box {
   readonly width: number
 }
 
-/** In px: between two events, around the steps between two events, of a step. */
+/** In px: the gap between events, the padding around a group of steps, and a step. */
 const GAP = 16
 const STEP_PAD = 12
 const STEP = 26
 const WIDEST_STATE = 110
 const TICK = 90
 
-/** @param least the least width. */
 export function layOut(
   picture: Pick<Picture, 'bars' | 'steps'> & { readonly deadEnds: readonly number[] },
   least: number,
@@ -77,7 +75,7 @@ export function layOut(
   return { width, bars: boxes, points, deadEnds, ticks: ticksOf(bars, ranks, xs) }
 }
 
-/** By step: the event after which it comes, as early as the order allows. */
+/** For each step, the event it follows. Steps go as early as the order allows. */
 function slotsOf(
   bars: readonly Bar[],
   steps: readonly Step[],

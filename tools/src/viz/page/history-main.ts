@@ -1,6 +1,6 @@
 import { HistoryPage } from './history.ts'
 
-/** In px: the space to the left and the right of a history's bars. */
+/** The combined space to the left and right of the operation bars. */
 const AROUND_FIELD = 122
 
 const history = document.getElementById('history') as HTMLElement

@@ -1,4 +1,4 @@
-/** The picture of a history: the operations, and an order that explains the answers. */
+/** Draws a history: the client operations, and a linearization that explains them. */
 import type { Bar, Picture } from '../../histories/picture.ts'
 import { h, listen } from './dom.ts'
 import { type HistoryLayout, layOut } from './history-layout.ts'
@@ -16,14 +16,14 @@ const OUTCOMES = {
   stale: 'stale',
 } as const
 
-const HEADS = ['', 'process', 'operation', 'state after it']
+const HEADS = ['', 'process', 'operation', 'state after']
 
 export class HistoryPage {
   private readonly picture: Picture
   private readonly layout: HistoryLayout
-  /** By bar: its step, if it has one. */
+  /** Maps a bar to its step in the linearization, if it has one. */
   private readonly stepOf: ReadonlyMap<number, number>
-  /** The bars at which the order ends. */
+  /** The operations at which the linearization gets stuck. */
   private readonly deadEnds: readonly number[]
   private readonly buttons: readonly HTMLButtonElement[]
   private readonly rows: readonly HTMLElement[]
@@ -32,7 +32,7 @@ export class HistoryPage {
   private readonly list = h('div', { class: 'steps' })
   private readonly scroller = h('div', { class: 'scroller' })
 
-  /** @param room in px: the width that needs no scrolling. */
+  /** @param availableWidth the width in px that fits without scrolling. */
   constructor(picture: Picture, room: number) {
     this.picture = picture
     this.deadEnds = picture.fault === null ? picture.stuck : []
@@ -139,7 +139,7 @@ export class HistoryPage {
     })
   }
 
-  /** The left and right keys go along the order. */
+  /** The left and right arrow keys step through the linearization. */
   private go(event: KeyboardEvent, number: number): void {
     const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key]
     if (by === undefined) return
@@ -152,7 +152,7 @@ export class HistoryPage {
     button?.scrollIntoView({ block: 'nearest', inline: 'nearest' })
   }
 
-  /** The state of the service, from step to step. */
+  /** The service's state between steps. */
   private stateBoxes(): HTMLElement[] {
     const { steps } = this.picture
     const { points, width, deadEnds } = this.layout
@@ -178,7 +178,7 @@ export class HistoryPage {
     })
   }
 
-  /** The order as a line from point to point, with its dead ends. */
+  /** Connects the linearization points in order, and marks the dead ends. */
   private orderLine(): SVGElement {
     const { steps, bars } = this.picture
     const { points, width } = this.layout
@@ -209,7 +209,7 @@ export class HistoryPage {
 
   private orderList(): HTMLElement {
     const isWhole = this.deadEnds.length === 0
-    const title = isWhole ? 'The order' : 'The longest order'
+    const title = isWhole ? 'Linearization' : 'Longest partial linearization'
     const ends = this.deadEnds.map((bar) => this.stepRow(bar))
     const heads = HEADS.map((text) => h('span', {}, text))
     this.list.append(h('div', { class: 'step head' }, ...heads), ...this.rows, ...ends)
@@ -262,7 +262,7 @@ export class HistoryPage {
     ]
   }
 
-  /** Describes the operation's place in the order. */
+  /** Explains where the operation falls in the linearization. */
   private placeOf(number: number): string {
     const { bars, steps, stuck, fault, before } = this.picture
     const { outcome } = bars[number] as Bar
@@ -270,20 +270,24 @@ export class HistoryPage {
     if (stuck.includes(number)) {
       return (
         fault ??
-        'No order goes on from here: in this state it cannot have been answered so, and nothing that may come before it changes that.'
+        'No linearization continues from here. The response is impossible in this state, ' +
+          'and no operation that could come first changes that.'
       )
     }
-    if (number === before) return 'The operation marked as wrong contradicts this one.'
-    if (step) return `It takes effect as number ${step.number} of the order.`
+    if (number === before) return 'The flagged operation contradicts this one.'
+    if (step) return `Takes effect at step ${step.number} of the linearization.`
     switch (outcome) {
       case 'not done':
-        return 'It has no place in the order.'
+        return 'Never took effect, so it is not part of the linearization.'
       case 'unknown':
-        return 'It may take effect at any time after its invocation, or never; in this order, never.'
+        return (
+          'Could take effect at any time after its invocation, or never. ' +
+          'In this linearization it never does.'
+        )
       case 'stale':
-        return 'A stale read has no place in the order: it shows some past state.'
+        return 'A stale read returns a past state, so it is not part of the linearization.'
       default:
-        return 'It comes after the end of this order.'
+        return 'Comes after the end of this partial linearization.'
     }
   }
 }
@@ -295,7 +299,7 @@ function transition(before: string, bar: Bar, after: string | null): HTMLElement
     h('div', {}, h('small', {}, 'before'), h('code', {}, before)),
     h('span', { class: 'arrow' }, bar.asks),
     after === null
-      ? h('div', {}, h('small', {}, 'its answer'), h('code', {}, `✗ ${bar.told}`))
+      ? h('div', {}, h('small', {}, 'response'), h('code', {}, `✗ ${bar.told}`))
       : h('div', {}, h('small', {}, 'after'), h('code', {}, after)),
   )
 }
@@ -318,15 +322,15 @@ function statusOf(verdict: Picture['verdict']): string {
       : 'fail'
 }
 
-/** Explains only the kinds that occur. */
+/** The legend lists only the kinds of operation that appear. */
 function legend({ bars, stuck, fault, steps }: Picture): HTMLElement {
   const has = (outcome: Bar['outcome']) => bars.some((bar) => bar.outcome === outcome)
   const signs: [boolean, string, string][] = [
     [has('done'), 'done', 'done'],
-    [has('unknown'), 'unknown', 'unknown: at any later time, or never'],
-    [has('not done'), 'not-done', 'certainly not done'],
-    [has('stale'), 'stale', 'a stale read'],
-    [stuck.length > 0, 'stuck', fault ? 'impossible' : 'no place in any order'],
+    [has('unknown'), 'unknown', 'unknown: may take effect later, or never'],
+    [has('not done'), 'not-done', 'definitely not done'],
+    [has('stale'), 'stale', 'stale read'],
+    [stuck.length > 0, 'stuck', fault ? 'impossible' : 'cannot be linearized'],
   ]
   return h(
     'p',
@@ -335,7 +339,7 @@ function legend({ bars, stuck, fault, steps }: Picture): HTMLElement {
       .filter(([isThere]) => isThere)
       .map(([, kind, text]) => h('span', {}, h('i', { class: `bar ${kind}` }), text)),
     ...(steps.length > 0
-      ? [h('span', {}, h('i', { class: 'point' }, '1'), 'takes effect')]
+      ? [h('span', {}, h('i', { class: 'point' }, '1'), 'linearization point')]
       : []),
   )
 }

@@ -1,11 +1,11 @@
-/** An action of the person, with its key and its text in the list that `?` shows. */
+/** A keyboard shortcut, with the description shown in the `?` dialog. */
 export interface Command {
   readonly keys: readonly string[]
   readonly does: string
   readonly run: () => void
 }
 
-/** A field that is being filled in keeps its keys, except the one that leaves it. */
+/** Installs the shortcuts. While a form field has focus, only Escape is handled. */
 export function listenToKeys(commands: readonly Command[]): void {
   const byKey = new Map(commands.flatMap((c) => c.keys.map((key) => [key, c] as const)))
   document.addEventListener('keydown', (event) => {
@@ -15,7 +15,7 @@ export function listenToKeys(commands: readonly Command[]): void {
     if (isField && event.key !== 'Escape') return
     if (document.querySelector('dialog[open]')) return
     if (isActivation(event.key) && target.matches('button, summary, input, a')) return
-    // An element that scrolls by itself keeps the keys for that.
+    // Leave the scrolling keys to elements that scroll on their own.
     const scrolls = target.closest('.logs, pre, aside') !== null
     if (scrolls && SCROLLS.has(event.key)) return
     const command = byKey.get(event.key)

@@ -1,11 +1,11 @@
 import { positionNotAfter } from './timeline.ts'
 
-/** The distance between rows: always the same, or in proportion to time. */
+/** Rows are spaced either evenly or in proportion to time. */
 export type Spacing = 'even' | 'time'
 
 /** All in px. */
 const BREAK_HEIGHT = 22
-/** The greatest height to scroll; a browser ends the page at about 17 million. */
+/** Browsers cap an element's height at about 17 million px. */
 const MOST_SCROLLED = 15_000_000
 
 /** Time without any visible event for this long counts as idle. */
@@ -17,7 +17,7 @@ const MAX_GAP_PX = 8000
 /** The positions of the visible rows, in px from the top of the first row. */
 export class Layout {
   readonly count: number
-  /** The height of all rows, and the height that is scrolled, which is limited. */
+  /** The total height of the rows, and the capped height of the scroll area. */
   readonly height: number
   readonly scrollHeight: number
   readonly rows: Int32Array
@@ -55,7 +55,9 @@ export class Layout {
     this.scrollHeight = Math.min(top, MOST_SCROLLED)
   }
 
-  /** The idle time before the row at a position that is shown as a break, or 0. In ms. */
+  /**
+   * The idle time in ms shown as a break before this position, or 0 if there is none.
+   */
   breakBefore(position: number): number {
     if (this.spacing === 'time') return 0
     const gap = this.gap(position)
@@ -66,13 +68,13 @@ export class Layout {
     return this.tops[position] ?? 0
   }
 
-  /** The space between the row at a position and the next, where time is to scale. */
+  /** The gap below the row at this position when time is drawn to scale. */
   spaceBelow(position: number): number {
     if (this.spacing === 'even') return 0
     return this.top(position + 1) - this.top(position) - this.rowHeight
   }
 
-  /** The position of the row at a height. */
+  /** The position of the row at this y coordinate. */
   positionAt(y: number): number {
     const position = positionNotAfter(this.tops.subarray(0, this.count), y)
     return Math.max(0, position)
@@ -83,7 +85,7 @@ export class Layout {
     return positionNotAfter(this.rows, row)
   }
 
-  /** Converts the browser's scroll position to a height among the rows, and back. */
+  /** Converts the browser's scroll offset to a layout y coordinate. */
   fromScroll(scrollTop: number, viewport: number): number {
     return scrollTop * this.scale(viewport)
   }

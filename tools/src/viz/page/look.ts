@@ -1,21 +1,21 @@
 import type { LaneKind } from '../shared/format.ts'
 
 /**
- * The look of the table: a column of text for each server, or a narrow lane with marks
- * for each, and beside the lanes a sentence for every event.
+ * How the table is laid out: a text column per server, or a narrow lane of icons per
+ * server with each event's full sentence alongside.
  */
 export type Look = 'columns' | 'lanes'
 
 /** All in px. */
 const TIME_WIDTH = 76
-/** In a narrower column, texts are cut off. */
+/** Any narrower, and the text gets truncated. */
 const SERVER_COLUMN = 212
 /** The width of the test's or a client's column, relative to a server's. */
 const OTHER_SHARE = 0.6
-/** In a narrower table, sentences break into more lines. */
+/** Below this width, sentences wrap onto more lines. */
 const NARROW_TABLE = 640
 
-/** The look in which the texts of these lanes can be read, in a table of this width. */
+/** Picks the view mode that keeps these lanes readable at this table width. */
 export function lookThatFits(width: number, lanes: readonly LaneKind[]): Look {
   const servers = lanes.filter((kind) => kind === 'server').length
   const shares = servers + (lanes.length - servers) * OTHER_SHARE
@@ -30,15 +30,17 @@ export function isNarrow(width: number): boolean {
   return width < NARROW_TABLE
 }
 
-/** The most lines of a sentence; a narrow table cuts the fields of the longest. */
+/** How many lines a sentence may take. Narrow tables clip the longest field lists. */
 export function linesOf(width: number): number {
   return isNarrow(width) ? 3 : 2
 }
 
-/** All rows are as high as the tallest, so that no row must be measured. */
+/** All rows have the same height, so that none has to be measured. */
 export function rowHeightOf(look: Look, lines: number): number {
   return look === 'columns' ? COLUMN_ROW_HEIGHT : lines * LINE_HEIGHT + ROW_PADDING
 }
 
-/** In px, from a lane's left edge to the middle of its lifeline, as in the style. */
+/**
+ * Distance in px from a lane's left edge to its lifeline's center. Must match the CSS.
+ */
 export const LIFELINE: Readonly<Record<Look, number>> = { columns: 8, lanes: 4 }

@@ -4,14 +4,13 @@ import { followRuns } from './next-run.ts'
 import { RawLines } from './raw.ts'
 import { Timeline } from './timeline.ts'
 
-/** The run's data, followed by the chunks of its lines: each in a comment. */
+/** One HTML comment holds the run's data, and one more holds each chunk of raw lines. */
 const packed = document.getElementById('packed')?.childNodes
 
 function block(number: number): string {
   return packed?.[number]?.nodeValue ?? ''
 }
 
-/** Resolves when the browser has nothing better to do. */
 function idle(): Promise<void> {
   return new Promise((resolve) => {
     if ('requestIdleCallback' in window)
@@ -29,7 +28,7 @@ async function main(root: HTMLElement): Promise<void> {
   if (news !== undefined) followRuns(timeline, news)
   new App(timeline, raw).mount(root)
   document.body.dataset.ready = 'true'
-  // Unpacked lines take ten times the room, and most readers do not search.
+  // Decompressed lines take ten times the memory, so wait until someone searches.
   const search = root.querySelector('input[type=search]')
   search?.addEventListener('focus', () => void raw.warmUp(idle), { once: true })
 }
@@ -37,7 +36,7 @@ async function main(root: HTMLElement): Promise<void> {
 const root = document.getElementById('app')
 if (root && packed) {
   main(root).catch((error: unknown) => {
-    // The page was cut off, or the browser cannot unpack it: say so, show no blank.
+    // The file is truncated or the browser can't inflate it. Don't leave a blank page.
     const status = document.getElementById('loading')
     if (status) status.textContent = `This timeline cannot be shown: ${error}`
     throw error

@@ -1,27 +1,26 @@
-/** Follows a test that is run again and again, as `dotest.sh --watch` does. */
+/** Reloads the page whenever `dotest.sh --watch` reruns the test. */
 import { nearestTo, placeOf } from './place.ts'
 import type { Timeline } from './timeline.ts'
 
-/** The key under which the tab stores the selected place. */
+/** The sessionStorage key for the selected event's anchor. */
 const PLACE = 'place'
 
-/** The address's parameters with rows: selected, first in sight, pinned. */
+/** URL parameters that refer to rows: selected, first visible and pinned. */
 const SELECTED = 'e'
 const OTHERS = ['top', 'pin']
 
 /**
- * Selects the event that was selected in the run before, and reloads the page when there
- * is a newer run.
+ * Restores the selection from the previous run, and reloads when there is a newer one.
  *
- * @param news the address where a server announces one.
+ * @param eventsUrl where the server announces new runs.
  */
 export function followRuns(timeline: Timeline, news: string): void {
   const given = selectAgain(timeline)
   new EventSource(news).onmessage = () => {
     const hash = readFields()
     const row = Number(hash.get(SELECTED)) - 1
-    // Otherwise the selection is automatic: a run that lacks the event, as a failing one
-    // does, must not make the next runs forget it.
+    // Save only a selection the user made. Otherwise one run that lacks the event, such
+    // as a failing one, would make later runs forget it.
     if (row >= 0 && row !== given) {
       sessionStorage.setItem(PLACE, JSON.stringify(placeOf(timeline, row)))
     }
@@ -31,7 +30,7 @@ export function followRuns(timeline: Timeline, news: string): void {
   }
 }
 
-/** @returns the automatically selected row, or null if the address names one. */
+/** @returns the automatically selected row, or null if the URL names one. */
 function selectAgain(timeline: Timeline): number | null {
   const hash = readFields()
   if (hash.has(SELECTED)) return null

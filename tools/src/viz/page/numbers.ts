@@ -1,6 +1,6 @@
 /** Formats counts, times and durations. */
 
-/** A time of the run, in ms with enough decimals to tell events apart. */
+/** Formats a time in ms, with enough precision to tell events apart. */
 export function timeText(ms: number): string {
   return grouped((Math.round(ms * 10) / 10).toFixed(1))
 }
@@ -25,7 +25,7 @@ export function count(value: number): string {
   return grouped(String(value))
 }
 
-/** Like `toLocaleString`, whose first call takes a page 30 ms. */
+/** Avoids `toLocaleString`, whose first call adds 30 ms to page load. */
 function grouped(number: string): string {
   return number.replace(/\d(?=(\d{3})+(\.|$))/g, '$&,')
 }

@@ -15,7 +15,7 @@ const HATCH = 4
 const MIN_BREAK_SPACING = 40
 
 interface OverviewActions {
-  /** Called when the person points at a time of the run. */
+  /** Called when the user clicks or drags to a point in the run. */
   readonly goTo: (row: number) => void
 }
 
@@ -60,7 +60,7 @@ export class Overview {
     )
   }
 
-  /** Shows another part of the run. */
+  /** Switches to a newer window of a live run. */
   update(timeline: Timeline): void {
     this.timeline = timeline
     this.found = new Int32Array()
@@ -85,14 +85,14 @@ export class Overview {
     this.setInSight(this.inSight)
   }
 
-  /** Marks the hits of a search in the whole run. */
+  /** Marks the search matches across the whole run. */
   setFound(rows: Int32Array): void {
     if (rows.length === 0 && this.found.length === 0) return
     this.found = rows
     this.draw()
   }
 
-  /** Frames the rows that the table shows. */
+  /** Outlines the rows that are visible in the table. */
   setInSight(rows: readonly [number, number]): void {
     this.inSight = rows
     const [first, last] = rows
@@ -117,7 +117,7 @@ export class Overview {
     return TERMS_HEIGHT + GAP + lanes + GAP + MARKS_HEIGHT
   }
 
-  /** The names of the strip's rows, at its left. */
+  /** The row labels to the left of the strip. */
   private names(): HTMLElement {
     const name = (text: string, height: number) => {
       const element = h('div', {}, text)
@@ -180,7 +180,7 @@ export class Overview {
     })
   }
 
-  /** An observer also reports the first size, which has already been drawn. */
+  /** ResizeObserver also fires for the initial size, which is already drawn. */
   private onResize(): void {
     if (this.strip.clientWidth !== this.drawnWidth) this.draw()
   }
@@ -212,7 +212,7 @@ export class Overview {
     return getComputedStyle(this.strip).getPropertyValue(name).trim()
   }
 
-  /** Draws a band from each term's first row on. */
+  /** Draws a colored band for each term. */
   private drawTerms(context: CanvasRenderingContext2D, width: number): void {
     const colors = [0, 1, 2, 3, 4, 5].map((n) => this.color(`--term-${n}`))
     for (const { term, x0, x1 } of this.termBands(width)) {
@@ -221,7 +221,7 @@ export class Overview {
     }
   }
 
-  /** Writes the number of each term where there is room, above the breaks. */
+  /** Labels each term where there is space, on top of the breaks. */
   private drawTermNames(context: CanvasRenderingContext2D, width: number): void {
     context.font = '600 11px Symbols, system-ui, sans-serif'
     context.textBaseline = 'middle'
@@ -242,7 +242,7 @@ export class Overview {
     })
   }
 
-  /** The beginning of each term for the cluster: when the first server enters it. */
+  /** Finds where each term starts: the row at which the first server enters it. */
   private termStarts(): { row: number; term: number }[] {
     const rows = this.timeline.changes.flat().sort((a, b) => a - b)
     const starts = this.timeline.isPartial ? [] : [{ row: 0, term: 0 }]
@@ -268,7 +268,7 @@ export class Overview {
         const next = rows[j + 1]
         const x1 = next === undefined ? width : this.placeOf(next) * width
         context.fillStyle = colors.get(role) ?? ''
-        // The height also shows the role, so that colours are not needed for that.
+        // Height also encodes the role, so the strip is readable without color.
         const inset = role === 'leader' ? 0 : role === 'candidate' ? 1.5 : 3
         const height = LANE_HEIGHT - 1 - 2 * inset
         context.fillRect(x0, y + inset, Math.max(x1 - x0, 1), height)
@@ -313,7 +313,7 @@ export class Overview {
   private drawMarks(context: CanvasRenderingContext2D, width: number): void {
     const y = this.height - MARKS_HEIGHT / 2
     const { election, leader, fault, failure } = this.timeline.marks
-    // The most important signs come first; no sign is drawn over another.
+    // Icons never overlap, so draw the most important ones first.
     const taken = new Uint8Array(Math.ceil(width) + 1)
     const draw = (rows: readonly number[], color: string, sign: string) => {
       context.fillStyle = color
@@ -339,7 +339,7 @@ export class Overview {
     context.textAlign = 'start'
   }
 
-  /** Draws a line through the lanes at each hit; hits on the same pixel are one. */
+  /** Draws a vertical line at each search match, at most one per pixel. */
   private drawFound(context: CanvasRenderingContext2D, width: number): void {
     context.fillStyle = this.color('--found')
     let last = -1

@@ -9,7 +9,7 @@ import {
   serverLabel,
 } from './words.ts'
 
-/** How many entries of each log to show; the last ones matter. */
+/** How many entries of each log to show. The latest ones matter most. */
 const ENTRIES_SHOWN = 7
 const ENTRIES_BEHIND_COMMIT = 5
 const TERM_COLORS = 6
@@ -66,29 +66,29 @@ function deposedNotes(timeline: Timeline, row: number): HTMLElement[] {
       return [h('p', { class: 'deposed-note' }, note)]
     }
     const text =
-      `${laneName(timeline, lane)} still believes that it leads. It was deposed at event ` +
-      `${count(deposed.fromRow + 1)}, when ${by} came to lead term ${deposed.term}: a ` +
-      'majority is in that term, and takes no more entries from it. It steps down when ' +
-      'it hears of a higher term (5.1).'
+      `${laneName(timeline, lane)} still thinks it is the leader. It was deposed ` +
+      `at event ${count(deposed.fromRow + 1)}, when ${by} won term ${deposed.term}. A ` +
+      'majority has moved to that term and will reject its entries. It will step down ' +
+      'as soon as it sees the higher term (§5.1).'
     return [h('p', { class: 'deposed-note' }, text)]
   })
 }
 
-/** The members of the cluster: the last configuration in each log, which may differ. */
+/** Lists the latest configuration in each server's log. They can differ. */
 function configurations(timeline: Timeline, servers: readonly Server[]): HTMLElement[] {
   const at = new Map<string, string[]>()
   for (const { label, now } of servers) {
     const { members } = now.state
     if (!Array.isArray(members)) continue
-    const names = members.map((id) => serverLabel(timeline, id)).join(', ') || 'nobody'
+    const names = members.map((id) => serverLabel(timeline, id)).join(', ') || 'none'
     at.set(names, [...(at.get(names) ?? []), label])
   }
   if (at.size === 0) return []
   const list = [...at].map(([names, ids]) => {
-    const where = at.size === 1 ? '' : ` at ${ids.join(', ')}`
+    const where = at.size === 1 ? '' : ` according to ${ids.join(', ')}`
     return h('li', {}, h('b', {}, names), h('small', {}, where))
   })
-  const title = 'in force as soon as it is in a server’s log'
+  const title = 'A configuration takes effect as soon as it is in a server’s log'
   return [h('div', { class: 'members', title }, 'Members: ', h('ul', {}, ...list))]
 }
 
@@ -141,7 +141,7 @@ function serverTable(
   )
 }
 
-/** Numbers are aligned to the right; only the id and the role are not. */
+/** Right-aligns every column except the ID and the role. */
 function columnHead(text: string, column: number): HTMLElement {
   return h('th', { scope: 'col', class: column > 1 ? 'number' : '' }, text)
 }
@@ -150,7 +150,7 @@ function textOf(value: unknown): string {
   return value === undefined || value === null ? '–' : String(value)
 }
 
-/** The logs as in figure 6 of the paper: boxes under their indexes. */
+/** Draws the logs like Figure 6 of the paper, as boxes under their indexes. */
 function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
   const { first } = timeline
   const last = Math.max(first - 1, ...servers.map((s) => lastIndex(timeline, s.now)))
@@ -158,7 +158,7 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
     first - 1,
     ...servers.map(({ now }) => commitIndex(timeline, now)),
   )
-  // Logs may differ after the commit index: show that part, and a little before it.
+  // Logs can diverge after the commit index, so show that part and a little before it.
   const to = Math.max(first, Math.min(last, commit + ENTRIES_BEHIND_COMMIT))
   const from = Math.max(first, to - ENTRIES_SHOWN + 1)
   const indexes = Array.from({ length: to - from + 1 }, (_, i) => from + i)
@@ -173,13 +173,14 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
       commit: commitIndex(timeline, now),
       applied: now.state.lastApplied ?? timeline.first - 1,
       snapshot: (now.state.firstLogIndex ?? timeline.first) - 1,
-      than: leader ? `the log of server ${leader.label}, the leader` : 'most logs',
+      reference: leader ? `the log of server ${leader.label}, the leader` : 'most logs',
     }
     const cells = indexes.map((index) => {
       const node = nodes.get(index)
       const entry = node === undefined ? null : timeline.entry(node)
       const isMissing = node === undefined
-      // Without a leader no log counts as complete; the log of a dead server is unknown.
+      // A missing entry isn't flagged without a leader, or if a dead server's log is
+      // unknown.
       const isNoMatter = isMissing && (!leader || roleName(now.role) === 'Dead')
       const isSame = measure.get(index) === node || isNoMatter
       return index <= marks.snapshot
@@ -208,11 +209,12 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
 }
 
 function keyOf(leader: Server | null, hasSnapshot: boolean): string {
-  const than = leader
-    ? `than in the log of server ${leader.label} (★)`
-    : 'than in most logs'
+  const reference = leader ? `server ${leader.label}’s log (★)` : 'most logs'
   const folded = hasSnapshot ? ' ⛁: in a snapshot.' : ''
-  return `Thick line: committed. ✓: applied.${folded} Red: another ${than}, or missing.`
+  return (
+    `t2: term 2. Thick line: committed. ✓: applied.${folded} ` +
+    `Red: missing, or differs from ${reference}.`
+  )
 }
 
 /** The server whose log the others will adopt: the leader of the highest term. */
@@ -224,7 +226,7 @@ function leaderOf(servers: readonly Server[]): Server | null {
   )
 }
 
-/** The entries of a server's log by their indexes. */
+/** Maps each index in a server's log to its log tree node. */
 function nodesOf(
   timeline: Timeline,
   { now }: Server,
@@ -248,7 +250,9 @@ function commitIndex({ first }: Timeline, { state }: Snapshot): number {
   return state.commitIndex ?? first - 1
 }
 
-/** The entry that most servers have at an index, to compare the others with. */
+/**
+ * The most common entry at each index, used as the reference when there is no leader.
+ */
 function agreedNodes(
   timeline: Timeline,
   servers: readonly Server[],
@@ -274,21 +278,21 @@ function agreedNodes(
 interface Marks {
   readonly commit: number
   readonly applied: number
-  /** The last entry in the snapshot: the log begins after it. */
+  /** The last index in the snapshot. The log starts after it. */
   readonly snapshot: number
-  /** The log that entries are compared with, in words. */
-  readonly than: string
+  /** Describes the log that entries are compared with. */
+  readonly reference: string
 }
 
-/** An entry that only the snapshot has; it may be known from other logs, or the past. */
+/** A compacted entry. Its contents may be known from earlier rows or other logs. */
 function snapshotCell(index: number, entry: LogEntry | null): HTMLElement {
   const box = h('div', { class: 'entry folded' }, h('b', {}, '⛁'))
-  const what = entry ? `, which was of term ${entry.term}: ${entry.command}` : ''
+  const what = entry ? ` (term ${entry.term}: ${entry.command})` : ''
   box.title = `entry ${index} is in its snapshot${what}`
   return h('td', {}, box)
 }
 
-/** For one word of room: the server that an entry adds to the cluster, or removes. */
+/** Shortens a membership change to fit in an entry's box. */
 function briefly(command: string): string {
   return command
     .replace(/^adds server (\d+)$/, '+ S$1')
@@ -299,19 +303,19 @@ function briefly(command: string): string {
 function entryCell(
   entry: LogEntry | null,
   isSame: boolean,
-  { commit, applied, than }: Marks,
+  { commit, applied, reference }: Marks,
 ): HTMLElement {
   if (!entry) {
     if (isSame) return h('td', {})
     const lacks = h('div', { class: 'entry lacks' }, h('b', {}, '–'))
-    lacks.title = `missing, compared with ${than}`
+    lacks.title = `missing, compared with ${reference}`
     return h('td', {}, lacks)
   }
   const isApplied = entry.index <= applied
   const box = h(
     'div',
     { class: `entry term-${entry.term % TERM_COLORS}` },
-    h('b', {}, `${entry.term}${isApplied ? ' ✓' : ''}`),
+    h('b', {}, `t${entry.term}${isApplied ? ' ✓' : ''}`),
     h('span', {}, briefly(entry.command)),
   )
   const words = [`entry ${entry.index}, term ${entry.term}: ${entry.command}`]
@@ -321,7 +325,7 @@ function entryCell(
   }
   if (!isSame) {
     box.classList.add('differs')
-    words.push(`(differs from ${than})`)
+    words.push(`(differs from ${reference})`)
   }
   box.title = words.join(' ')
   return h('td', {}, box)

@@ -1,10 +1,10 @@
 import { FLAG, type Lane } from '../shared/format.ts'
 import type { Timeline } from './timeline.ts'
 
-/** Identifies an event by what it has in common with the same event in another run. */
+/** Describes an event well enough to find its counterpart in another run. */
 export interface Place {
   readonly lane: string
-  /** The kind of event, and its detail: a message's method, a new role. */
+  /** The event kind, and a detail such as the RPC method or the new role. */
   readonly event: string | undefined
   readonly detail: string
   readonly time: number
@@ -23,8 +23,8 @@ export function placeOf(timeline: Timeline, row: number): Place {
 }
 
 /**
- * The event that is nearest in time among the most similar ones: of the same server, of
- * the same kind, with the same detail, if there are any.
+ * Finds the best match for an anchor, preferring the same server, then the same kind,
+ * then the same detail. Among equal matches, the closest in time wins.
  */
 export function nearestTo(timeline: Timeline, place: Place): number {
   const { header, laneRows, event, times } = timeline
@@ -34,7 +34,7 @@ export function nearestTo(timeline: Timeline, place: Place): number {
   const alike = ofKind.filter((row) => detailOf(timeline, row) === place.detail)
   const rows = [alike, ofKind, ofServer].find(({ length }) => length > 0) ?? []
   const distance = (row: number) => Math.abs((times[row] ?? 0) - place.time)
-  // A server can have several events at one time: then their order decides.
+  // Break ties between simultaneous events by row number.
   const [nearest = 0] = [...rows].sort(
     (a, b) =>
       distance(a) - distance(b) || Math.abs(a - place.row) - Math.abs(b - place.row),

@@ -2,13 +2,13 @@ import { unpack } from './decode.ts'
 import { findIn, toSearchable, utf8 } from './texts.ts'
 import { positionNotAfter, type Timeline } from './timeline.ts'
 
-/** How many unpacked chunks to keep: enough to go back and forth between places. */
+/** Size of the LRU cache of inflated chunks: enough to jump between a few places. */
 const CHUNKS_KEPT = 12
 
-/** In bytes. A log up to this size is kept unpacked for searches. */
+/** A log up to this size stays inflated in memory for searching. */
 const MOST_BYTES_KEPT = 64 * 1024 * 1024
 
-/** Returns a packed chunk by its number, as base64. */
+/** Returns a compressed chunk as base64. */
 type Source = (chunk: number) => string
 
 /** The original lines of a log. */
@@ -18,7 +18,7 @@ export interface Lines {
   find(text: string): Promise<Uint8Array>
 }
 
-/** Lines that are unpacked a chunk at a time, when they are needed. */
+/** Inflates the raw lines on demand, one chunk at a time. */
 export class RawLines implements Lines {
   private readonly timeline: Timeline
   private readonly source: Source
@@ -59,8 +59,8 @@ export class RawLines implements Lines {
   }
 
   /**
-   * Unpacks the lines for a search while the browser is idle and its first letters are
-   * typed. A log that is too large to be kept unpacked is unpacked when it is searched.
+   * Inflates the lines during idle time, while the user starts typing a search. A log
+   * too large to cache is inflated on each search instead.
    */
   async warmUp(pause: () => Promise<void>): Promise<void> {
     let bytes = 0

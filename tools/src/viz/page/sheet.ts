@@ -1,24 +1,24 @@
 import { h, listen } from './dom.ts'
 
-/** How much of the screen the details take on a phone, in percent. */
+/** The share of the screen that the details take on a phone. */
 const LEAST = 8
 const HALF = 45
 const MOST = 88
 const STEP = 10
-/** In px: a pointer that moved no further than this has tapped. */
+/** A pointer that moves no farther than this counts as a tap. */
 const TAP = 4
 
 /**
- * The edge between the table and the details on a phone, which can be pulled: the
- * details are a sheet below the table, and never cover the row that they explain. The
- * style hides the edge where both fit side by side.
+ * The draggable divider between the table and the details on a phone. The details sit in
+ * a sheet below the table, so they never cover the row they explain. CSS hides the
+ * divider when both fit side by side.
  */
 export function sheetHandle(main: HTMLElement): HTMLElement {
   const handle = h('div', {
     class: 'handle',
     role: 'separator',
     tabindex: 0,
-    title: 'Pull up or down; tap to close and to open',
+    title: 'Drag to resize; tap to collapse or expand',
     'aria-label': 'Height of the details',
     'aria-orientation': 'horizontal',
     'aria-valuemin': LEAST,

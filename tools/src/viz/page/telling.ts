@@ -5,7 +5,7 @@ import { EVENT, NONE, type Timeline } from './timeline.ts'
 import { fieldsOf, type Told, tell } from './told.ts'
 import { count, laneName, rowText, timeText } from './words.ts'
 
-/** How many effects of an event to list; a turn of a leader can have hundreds. */
+/** How many effects to list. One turn of a leader can have hundreds. */
 const MOST_EFFECTS = 12
 
 export interface TellingActions {
@@ -46,7 +46,7 @@ async function toldOf(
   { line }: TellingActions,
 ): Promise<Told> {
   const cause = causeOf(timeline, row)
-  // An answer is explained on the line of the request's arrival.
+  // Explaining a reply requires the arguments of its request.
   const isAnswer = timeline.event[row] === EVENT.send && cause !== NONE
   const request = isAnswer ? fieldsOf(await line(cause)).args : null
   return tell(timeline, row, fieldsOf(await line(row)), request)
@@ -63,7 +63,7 @@ function whyItMatters({ rule, knew, counted }: Told): HTMLElement[] {
   return paragraphs
 }
 
-/** Draws a majority: the servers that are counted are filled. */
+/** Draws the members, filling in those that make up the quorum. */
 function majority(counted: Told['counted']): HTMLElement {
   const number = counted.filter(({ isIn }) => isIn).length
   const text = `${number} of ${counted.length}`
@@ -73,7 +73,7 @@ function majority(counted: Told['counted']): HTMLElement {
   return h('p', { class: 'majority', role: 'img', 'aria-label': text }, ...signs)
 }
 
-/** The cause and the effects of the event, each as a link. */
+/** Links to the event's cause and effects. */
 function chain(
   timeline: Timeline,
   row: number,
@@ -97,7 +97,7 @@ function chain(
   const more = effects.length - shown.length
   if (more > 0) shown.push(h('li', {}, `and ${count(more)} more`))
   return [
-    ...(cause === NONE ? [] : [list('Because of (M)', [go(cause)])]),
+    ...(cause === NONE ? [] : [list('Cause (M)', [go(cause)])]),
     ...(shown.length === 0 ? [] : [list('Effects (m)', shown)]),
   ]
 }

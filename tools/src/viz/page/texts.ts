@@ -1,6 +1,6 @@
 import type { Numbers } from '../shared/format.ts'
 
-/** A text for each row, or none. */
+/** One optional string per row. */
 export class TextColumn {
   private readonly numbers: Numbers
   private readonly texts: Texts
@@ -14,7 +14,7 @@ export class TextColumn {
     return this.texts.get(this.numbers[row] ?? 0)
   }
 
-  /** The number of a row's text: the same number means the same text; 0 is none. */
+  /** The index of a row's string. Equal indexes mean equal strings, and 0 means none. */
   numberAt(row: number): number {
     return this.numbers[row] ?? 0
   }
@@ -28,14 +28,14 @@ export class TextColumn {
   }
 }
 
-/** Many strings in one, since a million objects would be too many. */
+/** Many strings in one buffer, to avoid allocating a million objects. */
 export class Texts {
   private readonly bytes: Uint8Array
   private readonly lengths: ArrayLike<number>
   private readonly starts: Uint32Array
   private searchable: string | null = null
 
-  /** @param lengths of each in bytes of UTF-8. */
+  /** @param lengths each string's length in UTF-8 bytes. */
   constructor(bytes: Uint8Array, lengths: ArrayLike<number>) {
     this.bytes = bytes
     this.lengths = lengths
@@ -58,21 +58,21 @@ export class Texts {
   }
 }
 
-/** A text that begins with a byte-order mark keeps it: it is text like any other. */
+/** Preserves a leading byte-order mark, which is part of the logged text. */
 export const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
 
-/** Each byte is a character of its own; which one does not matter here. */
+/** Decodes each byte as one character. The exact mapping doesn't matter here. */
 const latin1 = new TextDecoder('latin1')
 
-/** Every byte as one character, so that positions in text and bytes are the same. */
+/** Lowercases with one character per byte, so string offsets equal byte offsets. */
 export function toSearchable(bytes: Uint8Array): string {
   return latin1.decode(bytes).toLowerCase()
 }
 
 /**
  * Sets a 1 in `found` for each string that contains `text`.
- * @param all the strings one after the other, from `toSearchable`.
- * @param lengths of each in bytes, from the number `first` on.
+ * @param all the concatenated strings, from `toSearchable`.
+ * @param lengths each string's length in bytes, read starting at index `first`.
  */
 export function findIn(
   all: string,
@@ -90,7 +90,7 @@ export function findIn(
       number += 1
       end += lengths[number] ?? 0
     }
-    // A match across two strings is no hit; search again from the next character.
+    // A match that spans two strings doesn't count. Resume from the next character.
     const isHit = at + wanted.length <= end
     if (isHit) found[number] = 1
     at = all.indexOf(wanted, isHit ? end : at + 1)

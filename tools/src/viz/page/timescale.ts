@@ -1,13 +1,13 @@
 import { positionNotAfter } from './timeline.ts'
 
-/** In ms: the length at which an idle period is drawn. */
+/** An idle period is drawn as if it lasted this long. */
 const IDLE_SHOWN_MS = 12
-/** Idle, on the overview: longer than two heartbeats, so a working cluster is not. */
+/** Longer than two heartbeat intervals, so a healthy cluster never looks idle. */
 const IDLE_MS = 100
 /** A log without heartbeats is quiet for seconds even in the middle of a failover. */
 const SPARSE_FACTOR = 100
 
-/** The overview's axis: time, with or without idle periods. */
+/** The overview's time axis, with idle periods optionally compressed. */
 export class TimeScale {
   readonly breaks: readonly { readonly at: number; readonly ms: number }[]
   readonly length: number
@@ -35,12 +35,12 @@ export class TimeScale {
     this.length = Math.max(latest - cut, 1e-3)
   }
 
-  /** Converts ms of the run to a place between 0 and 1. */
+  /** Converts a time in ms to a fraction of the axis. */
   place(time: number): number {
     return convert(this.from, this.to, time) / this.length
   }
 
-  /** Converts a place back to ms. */
+  /** Converts a fraction of the axis back to ms. */
   time(place: number): number {
     return convert(this.to, this.from, place * this.length)
   }

@@ -1,4 +1,6 @@
-/** Explains one event: the rule of the paper, and what the server knew then. */
+/**
+ * Explains an event: the paper's rule behind it, and what the server knew at the time.
+ */
 import type { Role, Rpc, State } from '../../testlog/event.ts'
 import { familyOf } from '../../testlog/rpc.ts'
 import { type Rule, type RuleName, ruleNameFor, ruleOf } from '../../testlog/rules.ts'
@@ -12,7 +14,7 @@ export interface Told {
   readonly rule: Rule | null
   /** Sentences about the server's state before the event. */
   readonly knew: readonly string[]
-  /** The members among which a majority was counted, if one was. */
+  /** The members and their part in the quorum, if the event required one. */
   readonly counted: readonly Counted[]
 }
 
@@ -24,7 +26,7 @@ export interface Counted {
 
 type Args = Readonly<Record<string, unknown>>
 
-/** The fields of a log's line that are in no column. */
+/** The fields of a raw line that aren't stored in any column. */
 export interface Fields {
   /** The message's arguments; null if there is none, or if they are not in the log. */
   readonly args: Args | null
@@ -36,8 +38,8 @@ export interface Fields {
 }
 
 /**
- * Parses a line, which can contain anything: the columns have only an event's valid
- * texts, while the line is as it was.
+ * Parses a raw line defensively. Unlike the columns, it hasn't been validated and can
+ * contain anything.
  */
 export function fieldsOf(line: string): Fields {
   const fields = objectOf(parsed(line)) ?? {}
@@ -57,7 +59,7 @@ function parsed(line: string): unknown {
   try {
     return JSON.parse(line)
   } catch {
-    // A line of the Go original is prose.
+    // The Go original logs plain text.
     return null
   }
 }
@@ -66,7 +68,7 @@ function objectOf(value: unknown): Args | null {
   return typeof value === 'object' && value !== null ? (value as Args) : null
 }
 
-/** @param request the request's arguments, if the event is an answer. */
+/** @param request the request's arguments, if the event is a reply. */
 export function tell(
   timeline: Timeline,
   row: number,
@@ -129,7 +131,7 @@ function partialRule(timeline: Timeline, row: number): RuleName | null {
 function rpcOf(timeline: Timeline, row: number, args: Args): Rpc {
   const method = timeline.header.methods[timeline.method[row] ?? 0] ?? ''
   const kind = timeline.has(row, FLAG.reply) ? 'reply' : 'request'
-  // Sender and receiver are visible, and no rule needs them.
+  // No rule depends on the sender or the receiver.
   return { id: '', method, kind, from: NONE, to: NONE, args }
 }
 
@@ -142,7 +144,7 @@ function snapshotBefore(timeline: Timeline, row: number): Snapshot {
   return timeline.snapshot(timeline.lane[row] ?? 0, row - 1)
 }
 
-/** The server's former state: role, term, vote, and the end of its log. */
+/** Describes the server's role, term, vote and last log entry before the event. */
 function before(timeline: Timeline, row: number): string {
   const { role, term, state, log } = snapshotBefore(timeline, row)
   if (role === 0) return ''
@@ -151,8 +153,8 @@ function before(timeline: Timeline, row: number): string {
     votedFor === undefined
       ? ''
       : votedFor === null
-        ? ', had given no vote in it'
-        : `, had voted for ${serverLabel(timeline, votedFor)} in it`
+        ? ', had not voted in that term'
+        : `, had voted for ${serverLabel(timeline, votedFor)} in that term`
   const name = laneName(timeline, timeline.lane[row] ?? 0)
   const isLogKnown = timeline.hasLogs || state.lastLogIndex === 0
   const logEnd =
@@ -201,13 +203,13 @@ function compareTerms(timeline: Timeline, row: number, { term }: Args, method: s
   if (typeof term !== 'number') return ''
   const { term: own } = snapshotBefore(timeline, row)
   if (term > own)
-    return `The ${method} is of term ${term}, which is higher than its own.`
+    return `The ${method} has term ${term}, which is higher than the server’s.`
   if (term < own)
-    return `The ${method} is of term ${term}, which is over: its own is ${own}.`
-  return `The ${method} is of the same term.`
+    return `The ${method} has stale term ${term}; the server is in term ${own}.`
+  return `The ${method} has the same term.`
 }
 
-/** Compares which log is more up to date (5.4.1): by the last term, then by length. */
+/** Applies the election restriction (§5.4.1): compare last terms, then lengths. */
 function compareLogs(timeline: Timeline, row: number, args: Args): string {
   const { lastLogIndex: index, lastLogTerm: term } = args
   if (typeof index !== 'number' || typeof term !== 'number') return ''
@@ -215,41 +217,42 @@ function compareLogs(timeline: Timeline, row: number, args: Args): string {
   const own = log === 0 ? { index: timeline.first - 1, term: 0 } : timeline.entry(log)
   const candidates = `The candidate’s log ends with entry ${index} of term ${term}`
   const isBehind = term < own.term || (term === own.term && index < own.index)
-  if (isBehind) return `${candidates}: its own is more up to date.`
+  if (isBehind) return `${candidates}, so the voter’s is more up to date.`
   const isEqual = term === own.term && index === own.index
-  return `${candidates}: ${isEqual ? 'as up to date as' : 'more up to date than'} its own.`
+  return `${candidates}, so it is ${isEqual ? 'as up to date as' : 'more up to date than'} the voter’s.`
 }
 
-/** Whether the server has the entry before the new ones (5.3). */
+/** The consistency check (§5.3): does the server have the entry before the new ones? */
 function hasPrevious(timeline: Timeline, row: number, args: Args): string {
   const { prevLogIndex: index, prevLogTerm: term } = args
   if (typeof index !== 'number') return ''
-  if (index < timeline.first) return 'What is sent begins where the log begins.'
+  if (index < timeline.first) return 'The request starts at the beginning of the log.'
   const { log, state } = snapshotBefore(timeline, row)
   const [own] = timeline.entries(log, index, index)
-  const asked = `What is sent goes after entry ${index} of term ${textOfValue(term)}`
-  if (index < (state.firstLogIndex ?? 0)) return `${asked}, which is in its snapshot.`
-  if (!own) return `${asked}: its own log is shorter.`
-  if (own.term === term) return `${asked}, which it has.`
-  return `${asked}: it has one of term ${own.term} there.`
+  const prefix = `The request follows entry ${index} of term ${textOfValue(term)}`
+  if (index < (state.firstLogIndex ?? 0))
+    return `${prefix}, which is in the server’s snapshot.`
+  if (!own) return `${prefix}, but the server’s log is shorter.`
+  if (own.term === term) return `${prefix}, which the server has.`
+  return `${prefix}, but the server’s entry there is from term ${own.term}.`
 }
 
-/** Whether the server lacks entries that the snapshot contains (Figure 13). */
+/** Says whether the snapshot has entries that the server lacks (Figure 13). */
 function isNews(timeline: Timeline, row: number, args: Args): string {
   const { lastIncludedIndex: index, lastIncludedTerm: term } = args
   if (typeof index !== 'number') return ''
   const { commitIndex = timeline.first - 1 } = snapshotBefore(timeline, row).state
-  const what = `The snapshot stands for all up to entry ${index} of term ${textOfValue(term)}`
-  if (index <= commitIndex) return `${what}, which it had committed.`
-  return `${what}: it had committed up to entry ${commitIndex}.`
+  const what = `The snapshot covers the log through entry ${index} of term ${textOfValue(term)}`
+  if (index <= commitIndex) return `${what}, which the server had already committed.`
+  return `${what}; the server had committed up to entry ${commitIndex}.`
 }
 
-/** The votes that had arrived when a server became leader: others may still come. */
+/** Lists the votes received by the time a server won. More may arrive later. */
 function votes(timeline: Timeline, row: number): string {
   const voters = votersAt(timeline, row)
   if (!voters) return ''
   const names = namesOf(timeline, row, voters)
-  return `It had the votes of ${names || 'nobody else'}: ${sumOf(timeline, row, voters, 'its own')}`
+  return `It had votes from ${names || 'nobody else'}: ${sumOf(timeline, row, voters, 'its own vote')}`
 }
 
 /** Null unless a server won an election. */
@@ -268,7 +271,7 @@ function votersAt(timeline: Timeline, row: number): Set<number> | null {
   return new Set([id, ...others])
 }
 
-/** The servers whose answers about a vote have come in the term of a row. */
+/** The servers whose vote replies have arrived during this row's term. */
 function heardInElection(timeline: Timeline, row: number): Set<number> {
   const heard = new Set<number>()
   let at = timeline.previousInLane[row] ?? NONE
@@ -281,14 +284,14 @@ function heardInElection(timeline: Timeline, row: number): Set<number> {
   return heard
 }
 
-/** The servers that a leader knows to have the entries that it commits. */
+/** Lists the servers that a leader knows have replicated the entry it commits. */
 function copies(timeline: Timeline, row: number): string {
   const holders = holdersAt(timeline, row)
   if (!holders) return ''
   const { commitIndex = 0 } = timeline.snapshot(timeline.lane[row] ?? 0, row).state
   const names = namesOf(timeline, row, holders)
   return (
-    `It knew that ${names || 'nobody else'} held entry ${commitIndex} (matchIndex): ` +
+    `It knew that ${names || 'nobody else'} had entry ${commitIndex} (matchIndex): ` +
     sumOf(timeline, row, holders, 'itself')
   )
 }
@@ -306,7 +309,7 @@ function holdersAt(timeline: Timeline, row: number): Set<number> | null {
   return new Set([idOf(timeline, lane), ...holders.map(([id]) => Number(id))])
 }
 
-/** The servers that count: the members according to the counting server; or all. */
+/** The voting members according to this server, or all servers if it logs none. */
 function membersAt(timeline: Timeline, row: number): readonly number[] {
   const { members } = timeline.snapshot(timeline.lane[row] ?? 0, row).state
   if (Array.isArray(members)) return members
@@ -324,7 +327,9 @@ function namesOf(timeline: Timeline, row: number, ids: ReadonlySet<number>): str
     .join(', ')
 }
 
-/** The size of the majority, and of the cluster; only a member counts itself. */
+/**
+ * Formats the tally, such as "3 of 5". A server only counts itself if it is a member.
+ */
 function sumOf(
   timeline: Timeline,
   row: number,
@@ -334,13 +339,15 @@ function sumOf(
   const members = membersAt(timeline, row)
   const number = members.filter((id) => ids.has(id)).length
   const isMember = members.includes(idOf(timeline, timeline.lane[row] ?? 0))
-  const itself = isMember ? `with ${own}` : `without ${own}, for it is no member,`
+  const itself = isMember
+    ? `counting ${own}`
+    : `not counting ${own} (it is not a member)`
   const { state } = timeline.snapshot(timeline.lane[row] ?? 0, row)
   const all = state.members ? 'members' : 'servers'
-  return `${itself} ${number} of ${members.length} ${all}.`
+  return `${number} of ${members.length} ${all}, ${itself}.`
 }
 
-/** The members among which a majority was counted at a row, if one was. */
+/** The members and their part in this row's quorum, or nothing if it needed none. */
 function countedAt(timeline: Timeline, row: number): Counted[] {
   const ids = votersAt(timeline, row) ?? holdersAt(timeline, row)
   if (!ids) return []
@@ -357,7 +364,7 @@ function removed(timeline: Timeline, row: number, from: number | undefined): str
   const [first] = timeline.entries(log, from, from)
   const commit = state.commitIndex ?? timeline.first - 1
   return (
-    `Its entry ${from} was of term ${first?.term ?? '?'}, and it had committed up to ` +
+    `Its entry ${from} was from term ${first?.term ?? '?'}, and it had committed up to ` +
     `entry ${commit}.`
   )
 }

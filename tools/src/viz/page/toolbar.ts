@@ -16,19 +16,19 @@ export interface ToolbarActions {
   readonly setFilters: (filters: Partial<Filters>) => void
   readonly setSpacing: (spacing: Spacing) => void
   readonly setLook: (look: Look) => void
-  /** Goes to the next event that the search has found, or to the previous one. */
+  /** Goes to the next or previous search match. */
   readonly step: (direction: 1 | -1) => void
   readonly go: (kind: MarkKind, direction: 1 | -1) => void
   readonly help: () => void
 }
 
-/** The choices that the toolbar shows, wherever they were made. */
+/** The settings that the toolbar reflects, however they were changed. */
 export interface Shown {
   readonly filters: Filters
   readonly filtered: Filtered
   readonly spacing: Spacing
   readonly look: Look
-  /** A remark on the overview. */
+  /** A note about the overview. */
   readonly note: string
 }
 
@@ -39,7 +39,7 @@ const JUMPS: readonly (readonly [MarkKind, string])[] = [
   ['failure', 'failure'],
 ]
 
-/** Search, filters, jumps, and how much of the run remains visible. */
+/** The search box, filters, jump buttons and count of visible events. */
 export class Toolbar {
   readonly element: HTMLElement
   readonly search: HTMLInputElement
@@ -71,8 +71,8 @@ export class Toolbar {
     this.search = h('input', {
       type: 'search',
       placeholder: 'Search (/)',
-      'aria-label': 'Search the events for a text',
-      title: 'A text, or a field of the line such as leaderCommit:4',
+      'aria-label': 'Search the events',
+      title: 'Search for text, or for a field such as leaderCommit:4',
     })
     listen(this.search, {
       oninput: () => actions.setFilters({ text: this.search.value }),
@@ -85,11 +85,11 @@ export class Toolbar {
     })
     this.hits = h(
       'span',
-      { class: 'hits jump', role: 'group', 'aria-label': 'What the search has found' },
-      button('‹', () => actions.step(-1), { 'aria-label': 'Previous found event' }),
+      { class: 'hits jump', role: 'group', 'aria-label': 'Search results' },
+      button('‹', () => actions.step(-1), { 'aria-label': 'Previous match' }),
       this.found,
-      button('›', () => actions.step(1), { 'aria-label': 'Next found event' }),
-      label(this.onlyFound, 'Only these'),
+      button('›', () => actions.step(1), { 'aria-label': 'Next match' }),
+      label(this.onlyFound, 'Only matches'),
     )
     this.heartbeats = this.checkbox(() => {
       actions.setFilters({ hideHeartbeats: this.heartbeats.checked })
@@ -113,7 +113,10 @@ export class Toolbar {
       label(this.toScale, 'Time to scale'),
       label(this.inLanes, 'Lanes'),
       this.jumps,
-      button('?', actions.help, { 'aria-label': 'Keys', title: 'Keys (?)' }),
+      button('?', actions.help, {
+        'aria-label': 'Keyboard shortcuts',
+        title: 'Keyboard shortcuts (?)',
+      }),
       this.status,
     )
     this.offer()
@@ -122,7 +125,7 @@ export class Toolbar {
     })
   }
 
-  /** Updates the menus for another part of the run, unless somebody is choosing. */
+  /** Refreshes the menus for a newer window of a live run, unless they are in use. */
   update(timeline: Timeline): void {
     this.timeline = timeline
     const { activeElement } = document
@@ -169,7 +172,7 @@ export class Toolbar {
     if (note) this.status.append(` · ${note}`)
   }
 
-  /** Shows the selected event's number among the events that were found. */
+  /** Shows the selected event's position among the search matches. */
   showFound({ found, foundHidden }: Filtered, selected: number): void {
     const at = found.indexOf(selected)
     const which = at === -1 ? '' : `${count(at + 1)} of `
@@ -270,14 +273,14 @@ function hiddenText(
   filters: Filters,
 ): string {
   const names: Record<Reason, string> = {
-    heartbeats: 'of heartbeats',
-    servers: `of server ${filters.servers.map((id) => serverLabel(timeline, id)).join(', ')}`,
-    methods: `of ${filters.methods.join(', ')}`,
+    heartbeats: 'heartbeat events',
+    servers: `on server ${filters.servers.map((id) => serverLabel(timeline, id)).join(', ')}`,
+    methods: `in ${filters.methods.join(', ')}`,
     events:
       filters.events.join() === UNRECOGNIZED
         ? `other line${rows === 1 ? '' : 's'}`
-        : `of ${filters.events.join(', ')} events`,
-    text: `without “${filters.text}”`,
+        : `${filters.events.join(', ')} events`,
+    text: `not matching “${filters.text}”`,
   }
   return `${count(rows)} ${names[reason]}`
 }

@@ -1,11 +1,11 @@
-/** Shows values of any length: a long one is a summary that unfolds. */
+/** Displays values of any size, collapsing long ones behind a summary. */
 import { visible } from '../shared/text.ts'
 import { button, h } from './dom.ts'
 import { count, counted } from './words.ts'
 
-/** Characters that are read at a glance. */
+/** Short enough to read at a glance. */
 const SHORT = 120
-/** A list of more items takes too long to lay out. */
+/** Longer lists take too long to lay out. */
 const MOST_ITEMS = 1000
 const TEXT_SHOWN = 2000
 const BLOCK_CHARACTERS = 8000
@@ -14,7 +14,7 @@ export function isLong(value: unknown): boolean {
   return (JSON.stringify(value)?.length ?? 0) > SHORT
 }
 
-/** The value of a field; a long list or object is summarized, and unfolds. */
+/** Renders a field's value. A long array or object starts out collapsed. */
 export function unfolding(value: unknown): (Node | string)[] {
   if (typeof value === 'string') return textWithMore(value)
   if (!isLong(value)) return [visible(JSON.stringify(value) ?? '')]
@@ -24,7 +24,7 @@ export function unfolding(value: unknown): (Node | string)[] {
   const begin = visible(JSON.stringify(value).slice(0, SHORT))
   const unfolded = h('details', { class: 'unfolding' })
   unfolded.append(h('summary', {}, size, h('small', {}, ` ${begin}…`)))
-  // A list of thousands of items is made only when it is opened.
+  // There may be thousands of items, so build the list only when it is opened.
   const fill = () => unfolded.append(listOf(items, isList))
   unfolded.addEventListener('toggle', fill, { once: true })
   return [unfolded]
@@ -40,7 +40,7 @@ function listOf(items: readonly [string, unknown][], isList: boolean): HTMLEleme
   return h(isList ? 'ol' : 'ul', { class: 'list' }, ...lines)
 }
 
-/** A text, or its beginning and a button for the rest. */
+/** Renders a string, or its start and a button that reveals the rest. */
 export function textWithMore(text: string): (Node | string)[] {
   if (text.length <= TEXT_SHOWN) return [visible(text)]
   const rest = button(`show all ${count(text.length)} characters`, () => {
@@ -49,7 +49,9 @@ export function textWithMore(text: string): (Node | string)[] {
   return [visible(text.slice(0, TEXT_SHOWN)), rest]
 }
 
-/** In pieces, so that the browser lays out only visible ones: a text can have 10 MB. */
+/**
+ * A string can be 10 MB. Splitting it lets the browser lay out only the visible part.
+ */
 function blocks(text: string): HTMLElement[] {
   const elements: HTMLElement[] = []
   for (let start = 0; start < text.length; start += BLOCK_CHARACTERS) {

@@ -6,7 +6,7 @@ import { NONE, type Timeline } from './timeline.ts'
 
 export { count, counted, durationText, timeText } from './numbers.ts'
 
-/** The letter of a role, for people who cannot see its colour. */
+/** Letters identify roles for people who can't tell the colors apart. */
 const ROLE_LETTERS = ['·', 'F', 'C', 'L', '†'] as const
 
 export function roleLetter(role: number): string {
@@ -17,7 +17,7 @@ export function roleName(role: number): string {
   return ROLES[role] ?? 'Unknown'
 }
 
-/** The sign for a kind of event, before its text. */
+/** The icon shown before each kind of event. */
 const SIGNS: Readonly<Record<Exclude<KnownEvent, 'send' | 'receive'>, string>> = {
   'test-start': '▶',
   'test-end': '■',
@@ -41,7 +41,7 @@ const SIGNS: Readonly<Record<Exclude<KnownEvent, 'send' | 'receive'>, string>> =
   note: '·',
 }
 
-/** The word for a kind of event that has no sign. */
+/** The name of an event kind that has no icon, or null if it has one. */
 export function unknownKind(timeline: Timeline, row: number): string | null {
   const event = timeline.eventName(row)
   return isKnown(event) || event === UNRECOGNIZED ? null : event
@@ -57,10 +57,10 @@ export function signOf(timeline: Timeline, row: number): string {
   return isRight ? '↤' : '↦'
 }
 
-/** No row is wider than this many characters; the details show the rest. */
+/** Rows are truncated to this length. The details panel shows the rest. */
 const ROW_CHARACTERS = 300
 
-/** A row's text, a summary of its fields, and the whole message for a closer look. */
+/** Returns a row's short label, field summary and full message. */
 export function rowText(timeline: Timeline, row: number): [string, string, string] {
   const cut = (column: TextColumn) => visible(column.at(row).slice(0, ROW_CHARACTERS))
   const author = timeline.header.lanes[timeline.lane[row] ?? 0]?.label ?? ''
@@ -68,7 +68,7 @@ export function rowText(timeline: Timeline, row: number): [string, string, strin
   return [cut(timeline.short) || message, cut(timeline.gist), message]
 }
 
-/** A field of a server's state: a leader's values for its peers are in one line. */
+/** Formats a state field. A leader's per-peer values go on one line. */
 export function stateText(value: unknown): string {
   if (typeof value !== 'object' || value === null) return `${value}`
   if (Array.isArray(value)) return value.map(textOfValue).join(', ') || '–'

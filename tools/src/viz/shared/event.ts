@@ -30,13 +30,13 @@ export interface SourceLocation {
   readonly line: number
 }
 
-/** A line of a test log, of this project or of others, in the timeline's form. */
+/** A log line, from this project or another, normalized for the timeline. */
 export interface RunEvent extends TestLogLine, RaftFacts<number> {
-  /** The line belongs to a client without a column of its own among the servers. */
+  /** The line comes from a client rather than from a server. */
   readonly fromClient?: boolean
-  /** The log has no id for the message: the reader guessed it. */
+  /** The log has no message ID, so the reader inferred one. */
   readonly isGuess?: boolean
-  /** An assertion that failed here. */
+  /** An assertion failed on this line. */
   readonly isFailure?: boolean
 }
 

@@ -1,11 +1,11 @@
 /**
- * The contents of a timeline's page: the writer fills it, the page's script reads it. It
- * has columns with a number a row, since a million objects would not fit in a browser.
+ * The data format shared by the page writer and the page's script. It is columnar, with
+ * one number per row, because a million objects would overwhelm a browser.
  */
 import type { Outcome } from '../../testlog/event.ts'
 import type { Analysis } from './analysis.ts'
 
-/** Position 0 is an unknown role. */
+/** Index 0 means the role is unknown. */
 export const ROLES = ['Unknown', 'Follower', 'Candidate', 'Leader', 'Dead'] as const
 
 export type RoleName = (typeof ROLES)[number]
@@ -15,44 +15,44 @@ export const UNRECOGNIZED = 'other'
 
 export type LaneKind = 'test' | 'client' | 'server'
 
-/** A column of the table: for the harness, for one or several clients, or a server. */
+/** A table column for the test harness, a server, or one or more clients. */
 export interface Lane {
   readonly kind: LaneKind
-  /** The server's or the client's id; -1 for the test, and for several clients. */
+  /** The server or client ID; -1 for the test lane and the shared client lane. */
   readonly id: number
   readonly label: string
 }
 
-/** Bits of the column `flags`. */
+/** Bit masks for the `flags` column. */
 export const FLAG = {
   /** The message is a reply. */
   reply: 1,
-  /** Part of a heartbeat without news that was not refused. */
+  /** Part of a routine heartbeat: one that carried nothing new and wasn't rejected. */
   heartbeat: 2,
-  /** The log does not identify the message: it was matched by its contents. */
+  /** The log has no message ID, so the message was matched by its contents. */
   guess: 4,
-  /** The event makes the test fail: a violated invariant, a failed assertion. */
+  /** The event fails the test, through an invariant violation or a failed assertion. */
   failure: 8,
 } as const
 
-/** A fault of a server or of its links, for as long as it lasts. */
+/** The range of rows during which a fault affects a server or its links. */
 export interface FaultSpan {
   readonly kind: string
-  /** Position in `lanes`; faults of the whole network are in the test's lane. */
+  /** Index into `lanes`. Network-wide faults go in the test lane. */
   readonly lane: number
-  /** Short texts for the marks at its beginning and at its end. */
+  /** Short labels for the start and end markers. */
   readonly label: string
   readonly endLabel: string
   readonly fromRow: number
-  /** The row that ended it, or the number of rows if it did not end. */
+  /** The row that ended the fault, or the row count if it never ended. */
   readonly toRow: number
 }
 
 /** A period in which a server is not a member, according to its own log. */
 export interface OutsiderSpan {
-  /** Position in `lanes`. */
+  /** Index into `lanes`. */
   readonly lane: number
-  /** It has started, without a log; it receives the log; it was a member. */
+  /** `new`: started with an empty log. `learns`: catching up. `gone`: removed. */
   readonly kind: 'new' | 'learns' | 'gone'
   readonly fromRow: number
   /** The row at which the period ends, or the number of rows. */
@@ -61,9 +61,9 @@ export interface OutsiderSpan {
 
 /** A client's operation, from its invocation to its return. */
 export interface OperationSpan {
-  /** Position in `lanes`. */
+  /** Index into `lanes`. */
   readonly lane: number
-  /** Also unknown if it has not returned. */
+  /** `unknown` also covers operations that never returned. */
   readonly outcome: Outcome
   readonly fromRow: number
   /** The row of the return, or the number of rows if there was none. */
@@ -78,7 +78,7 @@ export interface Failure {
 /** A test's result; `log` for a log that is not from a test. */
 export type Status = 'pass' | 'fail' | 'skip' | 'unfinished' | 'log'
 
-/** The types of numbers in columns, the narrowest first: their size and range. */
+/** The integer types that a column can use, narrowest first. */
 export const NUMBERS = {
   i8: { bytes: 1, least: -(2 ** 7), most: 2 ** 7 - 1 },
   u16: { bytes: 2, least: 0, most: 2 ** 16 - 1 },
@@ -88,7 +88,7 @@ export const NUMBERS = {
 
 export type NumberType = keyof typeof NUMBERS
 
-/** The narrowest possible type: touching new memory takes most of a page's time. */
+/** Columns use the narrowest type, because touching new memory dominates load time. */
 export type Numbers = Int8Array | Uint16Array | Int32Array
 
 export interface ColumnSpec {
@@ -97,14 +97,14 @@ export interface ColumnSpec {
   readonly length: number
 }
 
-/** The texts of a column, each once: the column contains their numbers. */
+/** A column's table of distinct strings. The column stores indexes into it. */
 export interface TableSpec {
   readonly name: string
-  /** In bytes of UTF-8. */
+  /** Size in UTF-8 bytes. */
   readonly bytes: number
 }
 
-/** The column with the lengths of a table's texts, in bytes. */
+/** Names the column that holds the byte length of each string in a table. */
 export function lengthsOf(table: string): string {
   return `${table}Lengths`
 }
@@ -124,20 +124,20 @@ export interface Header {
   /** The first event's time: ms since the epoch, or since the test's start. */
   readonly startTime: number
   readonly lanes: readonly Lane[]
-  /** The names for the numbers in `event` and `method`: known kinds come first. */
+  /** Lookup tables for the `event` and `method` columns. Known kinds come first. */
   readonly events: readonly string[]
   readonly methods: readonly string[]
   readonly rows: number
   readonly faults: readonly FaultSpan[]
-  /** Empty if nobody joins or leaves. */
+  /** Empty if membership never changes. */
   readonly outsiders: readonly OutsiderSpan[]
-  /** In the order of their invocations. */
+  /** Sorted by invocation. */
   readonly operations: readonly OperationSpan[]
-  /** The number of rows in each of the chunks of raw lines that follow the columns. */
+  /** The row count of each chunk of raw lines. The chunks follow the columns. */
   readonly chunkRows: readonly number[]
-  /** Lines of the input that are no events. */
+  /** How many input lines were skipped because they aren't events. */
   readonly skipped: number
-  /** The row to open at, unless the address names another. */
+  /** The row to open at, unless the URL selects another. */
   readonly openAt: number | null
   readonly columns: readonly ColumnSpec[]
   readonly tables: readonly TableSpec[]

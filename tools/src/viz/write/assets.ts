@@ -4,14 +4,14 @@ import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
-/** The script and the style of a page, ready to be written into it. */
+/** A page's script and stylesheet, ready to inline. */
 export interface Assets {
   readonly script: string
   readonly style: string
 }
 
 const here = dirname(fileURLToPath(import.meta.url))
-/** The folders with the sources of every page. */
+/** Source directories that every page depends on. */
 const sourceDirs = ['../page', '../shared', '../../testlog'].map((dir) =>
   join(here, dir),
 )
@@ -19,7 +19,7 @@ const pageDir = join(here, '../page')
 /** Optional: a read-only checkout bundles the assets once per process instead. */
 const cacheDir = join(here, '../../../dist/cache/viz')
 
-/** A kind of page: the files with which its script and its style begin. */
+/** A kind of page, with the entry points of its script and stylesheet. */
 export interface PageKind {
   readonly name: string
   readonly folder: string
@@ -40,8 +40,8 @@ export const HISTORY: PageKind = {
 const assets = new Map<string, Promise<Assets>>()
 
 /**
- * A page's script and style, bundled and minified. Bundling takes longer than all the
- * rest of a small page, so the result is cached until a source changes.
+ * Returns a page's bundled, minified script and stylesheet. For a small page, bundling
+ * takes longer than everything else, so the result is cached until a source changes.
  */
 export function loadAssets(kind: PageKind): Promise<Assets> {
   const loading = assets.get(kind.name) ?? cachedBundle(kind)
@@ -60,7 +60,7 @@ async function cachedBundle(kind: PageKind): Promise<Assets> {
   }
 }
 
-/** If the folder cannot be written, that costs time, and nothing else. */
+/** Best effort: an unwritable cache only costs time. */
 async function keep(file: string, bundled: Assets): Promise<void> {
   try {
     await mkdir(cacheDir, { recursive: true })

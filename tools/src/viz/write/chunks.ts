@@ -3,17 +3,17 @@ import { constants, deflateRaw } from 'node:zlib'
 
 const deflate = promisify(deflateRaw)
 
-/** Larger chunks compress better, smaller ones are unpacked sooner for one row. */
+/** Larger chunks compress better, but smaller ones make it faster to fetch one row. */
 const CHUNK_BYTES = 512 * 1024
 const FIRST_BYTES = 1024
-/** The size of a piece that one thread packs. */
+/** How much one thread compresses at a time. */
 const PIECE_BYTES = 1024 * 1024
-/** How many chunks may wait for a thread before the reading waits, too. */
+/** Backpressure: reading pauses when this many chunks are waiting for a thread. */
 const MOST_PENDING = 8
 
 const NO_BYTES = Buffer.alloc(0)
 
-/** Packs buffers on other threads, a few at a time. */
+/** Compresses buffers on the thread pool, a few at a time. */
 export class Packer {
   private readonly pending = new Set<Promise<Buffer>>()
 
@@ -25,13 +25,13 @@ export class Packer {
     return packed
   }
 
-  /** Resolves when there is room for more. */
+  /** Resolves when the queue has space. */
   async ready(): Promise<void> {
     while (this.pending.size >= MOST_PENDING) await Promise.race(this.pending)
   }
 }
 
-/** Large buffers are cut, so that several threads pack them into one stream. */
+/** Splits a large buffer, so that several threads compress it into one stream. */
 async function deflateAll(bytes: Buffer): Promise<Buffer> {
   const pieces: Promise<Buffer>[] = []
   for (let start = 0; start === 0 || start < bytes.length; start += PIECE_BYTES) {
@@ -42,15 +42,15 @@ async function deflateAll(bytes: Buffer): Promise<Buffer> {
   return Buffer.concat(await Promise.all(pieces))
 }
 
-/** Packs buffers, which are reused when it is done. */
+/** Compresses a buffer, which the caller may reuse once the promise settles. */
 export type Packs = Pick<Packer, 'pack'>
 
-/** The raw lines of a run, in packed chunks. */
+/** A run's raw lines, stored in compressed chunks. */
 export class RawChunks {
   readonly rows: number[] = []
   readonly packed: Promise<Buffer>[] = []
   private bytes: Buffer = NO_BYTES
-  /** Packed buffers that can be reused, since new memory is slow to touch. */
+  /** Buffers free for reuse, since touching new memory is slow. */
   private readonly spare: Buffer[] = []
   private used = 0
   private lines = 0
@@ -60,7 +60,7 @@ export class RawChunks {
     this.packer = packer
   }
 
-  /** Copies the line: it is part of a buffer that will be reused. */
+  /** Copies the line, because the caller reuses its buffer. */
   add(line: Buffer): void {
     if (this.used + line.length > this.bytes.length) this.makeRoom(line.length)
     this.bytes.set(line, this.used)
@@ -81,7 +81,7 @@ export class RawChunks {
     this.lines = 0
   }
 
-  /** Doubles the room, so that a short run takes little; a full chunk is packed. */
+  /** Flushes a full chunk. The buffer grows by doubling, so short runs stay small. */
   private makeRoom(length: number): void {
     if (this.used + length > CHUNK_BYTES) this.flush()
     if (this.used + length <= this.bytes.length) return

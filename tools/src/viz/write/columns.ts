@@ -6,11 +6,11 @@ import {
   type TableSpec,
 } from '../shared/format.ts'
 
-/** Small, since a run has twenty of them, and a log can have ten thousand runs. */
+/** Small, because a run has twenty columns and a log can have ten thousand runs. */
 const FIRST_CAPACITY = 16
 const OTHER = 'other'
 
-/** A growing list of whole numbers with 32 bits, without an object for each. */
+/** A growable array of 32-bit integers. */
 export class Column {
   length = 0
   private values = new Int32Array(FIRST_CAPACITY)
@@ -38,13 +38,13 @@ export class Column {
   }
 }
 
-/** Strings, each stored once and identified by its number. */
+/** Interns strings, identifying each by its index. */
 export class StringTable {
   private readonly numbers = new Map<string, number>()
   readonly strings: string[] = []
   private readonly most: number
 
-  /** Begins with some strings. Beyond `most`, further ones become `other`. */
+  /** Once the table has `maxSize` strings, any new one is mapped to `other`. */
   constructor(first: readonly string[] = [], most = Number.POSITIVE_INFINITY) {
     this.most = most
     for (const text of first) this.add(text)
@@ -61,7 +61,7 @@ export class StringTable {
   }
 }
 
-/** A text for each row, or none. */
+/** One optional string per row. */
 export class TextColumn {
   readonly numbers = new Column()
   readonly texts = new StringTable([''])
@@ -81,7 +81,7 @@ export interface PackedColumns {
   readonly parts: Buffer[]
 }
 
-/** Writes columns, and then their texts, one after the other, in the order given. */
+/** Serializes the columns in the given order, followed by their string tables. */
 export function pack(
   numbers: Readonly<Record<string, Int32Array>>,
   texts: Readonly<Record<string, TextColumn>>,
@@ -90,7 +90,7 @@ export function pack(
   for (const [name, values] of Object.entries(numbers)) addColumn(packed, name, values)
   const tables: Buffer[] = []
   for (const [name, column] of Object.entries(texts)) {
-    // Halves of a character in two neighbouring texts must not become one.
+    // Lone surrogates in adjacent strings must not combine into one character.
     const strings = column.texts.strings.map((text) => text.toWellFormed())
     const lengths = Int32Array.from(strings, (text) => Buffer.byteLength(text))
     addColumn(packed, name, column.numbers.toArray())
@@ -111,7 +111,6 @@ function addColumn(packed: PackedColumns, name: string, values: Int32Array): voi
   packed.parts.push(planes(values, NUMBERS[type].bytes))
 }
 
-/** The narrowest type for all of these values. */
 function typeOf(values: Int32Array): NumberType {
   let [lowest, highest] = [0, 0]
   for (let i = 0; i < values.length; i += 1) {
@@ -125,7 +124,9 @@ function typeOf(values: Int32Array): NumberType {
   return types.find(holdsAll) ?? 'i32'
 }
 
-/** All lowest bytes, then all second ones and so on: similar bytes compress better. */
+/**
+ * Writes every value's low byte, then every second byte, and so on, to compress better.
+ */
 function planes(values: Int32Array, width: number): Buffer {
   const { length } = values
   const bytes = Buffer.allocUnsafe(length * width)

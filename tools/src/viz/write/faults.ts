@@ -1,7 +1,7 @@
 import type { Fault } from '../shared/event.ts'
 import type { FaultSpan } from '../shared/format.ts'
 
-/** The place of a fault: a server's column, or the test's for the whole network. */
+/** What a fault affects: a server ID, or the whole network. */
 type Place = number | 'network'
 
 interface Opening {
@@ -17,13 +17,13 @@ type Matches = (opening: Opening) => boolean
 
 type Span = Omit<FaultSpan, 'lane'> & { readonly place: Place }
 
-/** Turns the laboratory's lines into spans: each fault's first and last row. */
+/** Pairs the simulator's fault events into spans with a first and a last row. */
 export class FaultSpans {
   private readonly open = new Map<string, Opening & { fromRow: number }>()
   private readonly closed: Span[] = []
   private readonly servers: () => readonly number[]
 
-  /** `servers` returns the servers' ids: a partition marks the columns of all. */
+  /** @param servers returns every server ID, since a partition marks all their lanes. */
   constructor(servers: () => readonly number[]) {
     this.servers = servers
   }
@@ -40,14 +40,14 @@ export class FaultSpans {
     } else if (groups) {
       this.partition(row, groups)
     } else {
-      // A crash ends a pause: the paused machine no longer exists.
+      // A crash also ends a pause, because the paused process is gone.
       const before = kind === 'crash' ? 'pause' : kind === 'clock' ? 'clock' : null
       this.endWhere(row, (span) => span.place === place && span.kind === before)
       this.begin(row, place, fault, labelsOf(fault))
     }
   }
 
-  /** All spans; those without an end last until the end of the run. */
+  /** Returns all spans. Faults still active last until the end of the run. */
   finish(rows: number): Span[] {
     const lasting = [...this.open.values()].map((opening) => ({
       ...opening,
@@ -81,7 +81,7 @@ export class FaultSpans {
   }
 }
 
-/** The kind of fault that a line ends, at its place; null if it begins one. */
+/** The kind of fault that this event ends, or null if it starts one. */
 export function kindEndedBy(fault: Fault): string | null {
   return ENDS.get(fault.kind) ?? (isOver(fault) ? fault.kind : null)
 }
@@ -94,7 +94,7 @@ function isOver({ kind, rate, over }: Fault): boolean {
   return over === true || (kind === 'clock' && rate === 1)
 }
 
-/** Kinds that end another kind at the same place. */
+/** Maps each recovery event to the kind of fault it ends on the same target. */
 const ENDS: ReadonlyMap<string, string> = new Map([
   ['reconnect', 'disconnect'],
   ['restart', 'crash'],
@@ -107,7 +107,7 @@ const ENDS: ReadonlyMap<string, string> = new Map([
   ['fast-disk', 'slow-disk'],
 ])
 
-/** Describes a line about a fault: the server, and the text of the mark. */
+/** Describes a fault event with the affected server and the marker's label. */
 export function faultText(fault: Fault): string {
   const { kind, peer, from, to, after: _, ...more } = fault
   const way = from === undefined ? '' : ` ${from}${wayTo(to)}`
@@ -117,31 +117,31 @@ export function faultText(fault: Fault): string {
   return peer === undefined ? what : `S${peer} ${what}`
 }
 
-/** The texts of the marks at a fault's beginning and end. */
+/** The labels for a fault's start and end markers. */
 function labelsOf(fault: Fault, way = wayTo(fault.to)): Labels {
   const { kind, after, rate, label } = fault
   switch (kind) {
     case 'heal':
       return ['healed', 'healed']
     case 'disconnect':
-      return ['cut off', 'reconnected']
+      return ['isolated', 'reconnected']
     case 'crash':
       return [label ?? 'crashes', 'restarts']
     case 'pause':
-      return ['stands still', 'goes on']
+      return ['pauses', 'resumes']
     case 'cut':
       return [`no link${way}`, `link${way}`]
     case 'unreliable':
       return ['unreliable', 'reliable']
     case 'drop-calls':
-      return [`requests lost${after ? ` after ${after}` : ''}`, 'requests kept']
-    // A person's request is over at once, and has no mark.
+      return [`requests lost${after ? ` after ${after}` : ''}`, 'requests resume']
+    // Operator requests are instantaneous, so they have no span.
     case 'add-server':
-      return ['is to join', 'is to join']
+      return ['asked to join', 'asked to join']
     case 'remove-server':
-      return ['is to leave', 'is to leave']
+      return ['asked to leave', 'asked to leave']
     case 'transfer':
-      return ['is to lead', 'is to lead']
+      return ['asked to lead', 'asked to lead']
     case 'clock':
       return [`clock × ${rate}`, 'clock × 1']
     case 'slow-link':
@@ -151,7 +151,7 @@ function labelsOf(fault: Fault, way = wayTo(fault.to)): Labels {
     case 'slow-disk':
       return ['slow disk', 'fast disk']
     default:
-      return [label ?? `${kind}${way}`, `${kind}${way} is over`]
+      return [label ?? `${kind}${way}`, `${kind}${way} ends`]
   }
 }
 

@@ -8,13 +8,15 @@ import { textOfValue } from '../shared/text.ts'
 /** A longer command would push everything else out of the row. */
 const LONGEST_COMMAND = 40
 const MOST_COMMANDS = 4
-/** How many characters of commands leave room for the fields after them. */
+/** Total length of the listed commands, leaving space for the fields that follow. */
 const MOST_CHARACTERS = 60
 
-/** How the entry at an index, of a term, changes the cluster, if that is known. */
+/**
+ * Describes the membership change made by an entry, or returns null if none is known.
+ */
 export type ChangeAt = (index: number, term: number) => string | null
 
-/** A row's text in addition to the event's message: its most important fields. */
+/** Summarizes an event's most important fields, for display next to its message. */
 export function gistOf(event: Omit<RunEvent, 'test'>, changeAt?: ChangeAt): string {
   if (event.event === UNRECOGNIZED) return ''
   if (!isKnown(event.event)) return namedFields(ownFields(event)).join(', ')
@@ -22,11 +24,11 @@ export function gistOf(event: Omit<RunEvent, 'test'>, changeAt?: ChangeAt): stri
   if (event.reason !== undefined) return lossText(event.reason)
   if (event.rpc) return rpcGist(event.rpc, changeAt)
   if (event.entries) return entriesGist(event.entries, changeAt)
-  if (event.invariant !== undefined) return `broken: ${event.invariant}`
+  if (event.invariant !== undefined) return `violated: ${event.invariant}`
   return ''
 }
 
-/** A client's request, except its name and key, and the answer. */
+/** Lists a client operation's arguments and result, except for its name and key. */
 function askedGist(event: object): string {
   const { f: _f, key: _key, outcome: _outcome, answer, ...more } = ownFields(event)
   const answered = typeof answer === 'object' && answer !== null ? answer : {}
@@ -34,8 +36,8 @@ function askedGist(event: object): string {
 }
 
 /**
- * Summarizes a message: in words if Figure 2 has some, the most important first, and
- * otherwise by the names of its fields, whatever the method. The sender is visible.
+ * Summarizes an RPC of any method. Fields from Figure 2 are put into words, most
+ * important first, and the rest are listed by name. The row already shows the sender.
  */
 function rpcGist(rpc: Omit<Rpc, 'id'>, changeAt?: ChangeAt): string {
   const { term, entries, success, voteGranted, leaderCommit, ...others } = rpc.args
@@ -49,8 +51,8 @@ function rpcGist(rpc: Omit<Rpc, 'id'>, changeAt?: ChangeAt): string {
     const placed = entries.map((entry, i) => ({ ...entry, index: first + i }))
     words.push(entriesGist(placed, changeAt))
   }
-  if (success !== undefined) words.push(success ? 'success' : 'refused')
-  if (voteGranted !== undefined) words.push(voteGranted ? 'vote granted' : 'no vote')
+  if (success !== undefined) words.push(success ? 'success' : 'rejected')
+  if (voteGranted !== undefined) words.push(voteGranted ? 'vote granted' : 'vote denied')
   if (leaderCommit !== undefined) words.push(`commit ${textOfValue(leaderCommit)}`)
   if (lastLogIndex !== undefined) {
     words.push(`last entry ${placeText(lastLogIndex, lastLogTerm)}`)
@@ -58,7 +60,7 @@ function rpcGist(rpc: Omit<Rpc, 'id'>, changeAt?: ChangeAt): string {
   if (prevLogIndex !== undefined) {
     words.push(`after entry ${placeText(prevLogIndex, prevLogTerm)}`)
   }
-  if (isHandover === true) words.push('the leader asked for it')
+  if (isHandover === true) words.push('leadership transfer')
   const told = snapshotGist(rest)
   return [...words, ...(told ?? namedFields(rest))].join(', ')
 }
@@ -67,19 +69,19 @@ function placeText(index: unknown, term: unknown): string {
   return `${textOfValue(index)} of term ${textOfValue(term)}`
 }
 
-/** Summarizes a snapshot that is sent in pieces (Figure 13); null for other messages. */
+/** Summarizes an InstallSnapshot chunk or reply (Figure 13); null for other messages. */
 function snapshotGist(args: object): string[] | null {
   const { lastIncludedIndex, lastIncludedTerm, offset, data, done, ...rest } =
     args as Record<string, unknown>
   if (typeof data === 'string' && typeof lastIncludedIndex === 'number') {
     const what = `snapshot up to entry ${placeText(lastIncludedIndex, lastIncludedTerm)}`
     const isQuestion = data === '' && done === false
-    const piece = `${data.length} characters at ${textOfValue(offset)}${done === true ? ', the last' : ''}`
-    return [what, isQuestion ? 'how much has come?' : piece, ...namedFields(rest)]
+    const piece = `${data.length} characters at offset ${textOfValue(offset)}${done === true ? ', last chunk' : ''}`
+    return [what, isQuestion ? 'progress probe' : piece, ...namedFields(rest)]
   }
   const { installed, received, ...more } = args as Record<string, unknown>
   if (typeof installed !== 'boolean' || typeof received !== 'number') return null
-  const state = installed ? 'has all that it stands for' : `has ${received} of it`
+  const state = installed ? 'snapshot installed' : `received ${received} characters`
   return [state, ...namedFields(more)]
 }
 
@@ -107,7 +109,7 @@ function entryText(entry: Partial<LoggedEntry>, changeAt?: ChangeAt): string {
   return configurationText(entry, changeAt) ?? commandText(entry.command)
 }
 
-/** The change to the cluster in an entry, or its members; null for a command. */
+/** Describes a configuration entry by its change or its members; null for a command. */
 export function configurationText(
   entry: Partial<LoggedEntry>,
   changeAt?: ChangeAt,
@@ -123,13 +125,13 @@ function lossText(reason: string): string {
   return reason === 'lost' ? reason : `lost: ${reason}`
 }
 
-/** A command in readable form: a string without its quotes. */
+/** Formats a command for display. Strings lose their quotes. */
 export function commandText(command: unknown): string {
   const text = typeof command === 'string' ? command : (JSON.stringify(command) ?? '')
   return text.length > LONGEST_COMMAND ? `${text.slice(0, LONGEST_COMMAND)}…` : text
 }
 
-/** @deprecated Use `shortTextOf` in short.ts, which covers every kind of event. */
+/** @deprecated Use `shortLabel` in short-labels.ts, which covers every kind of event. */
 export function shortTextOf({ event, rpc }: RunEvent): string | null {
   if (!rpc || !['send', 'receive', 'drop'].includes(event)) return null
   const name = rpc.kind === 'request' ? rpc.method : 'reply'

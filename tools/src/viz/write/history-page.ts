@@ -3,7 +3,7 @@ import type { Picture } from '../../histories/picture.ts'
 import { visible } from '../shared/text.ts'
 import { render } from './page.ts'
 
-/** Writes the picture of a history as a page of its own. */
+/** Writes a history diagram as a standalone page. */
 export async function writeHistoryPage(file: string, picture: Picture): Promise<void> {
   const data = JSON.stringify(picture, (_, value) =>
     typeof value === 'string' ? visible(value) : value,
@@ -11,7 +11,7 @@ export async function writeHistoryPage(file: string, picture: Picture): Promise<
   const html = await render('history', {
     title: visible(picture.title),
     verdict: picture.verdict,
-    // Within a script, `</script>` would end it.
+    // A literal `</script>` in the data would close the script element.
     picture: data.replaceAll('<', '\\u003c'),
   })
   await writeWhole(file, [html])

@@ -7,7 +7,7 @@ import { render } from './page.ts'
 
 const LONGEST_FAILURE = 300
 
-/** A page with the timeline of one run. */
+/** A written page with the timeline of one run. */
 export interface Page {
   readonly test: string
   readonly status: Status
@@ -19,13 +19,13 @@ export interface Page {
   readonly events: number
   readonly terms: number
   readonly leaderChanges: number
-  /** The row of the event that broke the test. */
+  /** The row of the event that failed the test. */
   readonly openAt: number | null
   readonly source: Header['source']
   readonly analysis: Analysis
 }
 
-/** Writes the page that lists the runs, failed ones first, as they matter most. */
+/** Writes the index page, which lists all runs. */
 export async function writeIndex(
   file: string,
   pages: readonly Page[],
@@ -79,7 +79,6 @@ function testCounts(pages: readonly Pick<Page, 'status'>[]): string {
 }
 
 export function skippedText(lines: number): string {
-  const what =
-    lines === 1 ? '1 line is no event and was' : `${lines} lines are no events and were`
+  const what = lines === 1 ? '1 non-event line' : `${lines} non-event lines`
   return `${what} skipped`
 }

@@ -7,10 +7,10 @@ import { commandText } from './gist.ts'
 const EMPTY = 0
 
 /**
- * All servers' logs at all times, as one tree: a node is an entry, its parent the entry
- * before it, and a log is the path from a node to the root. Appending goes to a child,
- * and truncating back to an ancestor, so that every state of every log is one number.
- * Servers with the same entries, by Log Matching, are at the same node.
+ * Stores every server's log at every point in time as one tree. A node is an entry, its
+ * parent is the preceding entry, and a log is the path from a node to the root.
+ * Appending moves to a child and truncating moves to an ancestor, so any log state is a
+ * single node number. By Log Matching, servers with the same entries share a node.
  */
 export class LogTree {
   readonly commands = new TextColumn()
@@ -18,16 +18,18 @@ export class LogTree {
   readonly indexes = new Column()
   readonly terms = new Column()
   private readonly children = new Map<string, number>()
-  /** By the node of an entry with a configuration: the ids in it. */
+  /** The member IDs of each configuration entry, keyed by node. */
   private readonly members = new Map<number, readonly number[]>()
-  /** By index and term, which by Log Matching determine all entries before them. */
+  /**
+   * Nodes keyed by index and term, which by Log Matching determine all earlier entries.
+   */
   private readonly known = new Map<string, number>()
 
   constructor() {
     this.addNode(-1, 0, 0, '')
   }
 
-  /** The log `head`, with these entries after those before the first of them. */
+  /** Appends entries to the log at `head`, replacing any from their first index on. */
   append(head: number, entries: readonly LoggedEntry[]): number {
     const [first] = entries
     if (!first) return head
@@ -53,7 +55,7 @@ export class LogTree {
     return this.commands.at(node)
   }
 
-  /** The members in a log's last configuration, if the tree has it. */
+  /** The members in a log's latest configuration, if known. */
   private membersAt(head: number): readonly number[] | undefined {
     if (this.members.size === 0) return undefined
     let node = head
@@ -61,7 +63,7 @@ export class LogTree {
     return this.members.get(node)
   }
 
-  /** The log that ends with this entry, which came in a snapshot with all before it. */
+  /** The log ending at this entry, for a server that received it through a snapshot. */
   endingWith(index: number, term: number): number {
     const known = this.known.get(`${index} ${term}`)
     return known ?? this.child(EMPTY, index, term, 'in a snapshot')
@@ -72,7 +74,7 @@ export class LogTree {
     return this.indexes.at(head) === index && this.terms.at(head) === term
   }
 
-  /** The log without the entry `index` and those after it. */
+  /** Truncates the log, dropping entry `index` and everything after it. */
   before(head: number, index: number): number {
     let node = head
     while (node !== EMPTY && this.indexes.at(node) >= index) node = this.parents.at(node)

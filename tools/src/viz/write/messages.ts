@@ -2,28 +2,28 @@ import { isHeartbeat } from '../../testlog/rpc.ts'
 import type { Rpc, RunEvent } from '../shared/event.ts'
 import { StringTable } from './columns.ts'
 
-/** No message: for rows that are no send, receive or drop. */
+/** The RPC number for rows that don't involve a message. */
 const NONE = 0
-/** The most methods that fit into a menu. */
+/** Keeps the methods menu to a usable size. */
 const MOST_METHODS = 30
 
-/** The messages of a run: the rows of each RPC, and whether it is routine. */
+/** Numbers the RPCs in a run, and tracks which ones are routine heartbeats. */
 export class Messages {
   readonly methods = new StringTable([''], MOST_METHODS)
-  /** By the number of an RPC: whether it is a heartbeat that changes nothing. */
+  /** Indexed by RPC number: whether it is a heartbeat that changes nothing. */
   readonly isRoutine: boolean[] = [false]
-  /** By the same number: whether the request's sending was seen. */
+  /** Indexed by RPC number: whether the request's send event has been seen. */
   private readonly isSent: boolean[] = [false]
   private readonly numbers = new Map<string, number>()
-  /** The highest leaderCommit that each server has sent to each other. */
+  /** The highest leaderCommit sent so far on each link. */
   private readonly commitsSent = new Map<string, number>()
 
-  /** The number of the RPC that an event is about. */
+  /** Returns the number of the event's RPC. */
   numberOf({ rpc, event }: RunEvent): number {
     if (!rpc) return NONE
     const known = this.numbers.get(rpc.id)
     const isRequestSent = event === 'send' && rpc.kind === 'request'
-    // A restarted server counts its calls from the start again: this is another RPC.
+    // A restarted server reuses RPC IDs, so a second send means a new RPC.
     if (known !== undefined && !(isRequestSent && this.isSent[known])) {
       if (isRequestSent) this.isSent[known] = true
       if (isRefusal(rpc)) this.isRoutine[known] = false

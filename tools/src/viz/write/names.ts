@@ -1,6 +1,6 @@
 const LONGEST_NAME = 100
 
-/** Names of devices on some systems, whatever their ending, and the index page's. */
+/** Windows device names, which are reserved with any extension, and the index page. */
 const RESERVED = /^(?:index|con|prn|aux|nul|com\d|lpt\d)$/
 
 /** Turns a test's name into a file name: letters, digits and hyphens, never a path. */
@@ -16,10 +16,10 @@ export function slugOf(text: string): string {
   return RESERVED.test(slug) ? `test-${slug}` : slug
 }
 
-/** Gives each page of a folder a name of its own. */
+/** Hands out unique page file names within a directory. */
 export class FileNames {
   private readonly taken = new Set<string>()
-  /** How often each name was requested: the next page gets a higher number. */
+  /** The numeric suffix to try next for each base name. */
   private readonly wishes = new Map<string, number>()
 
   take(test: string, suffix: string | undefined): string {

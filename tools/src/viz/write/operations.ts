@@ -10,7 +10,7 @@ interface Open {
 
 type Span = Omit<OperationSpan, 'lane'> & { readonly client: number }
 
-/** Matches the invocations of clients with their returns. */
+/** Pairs each client invocation with its return. */
 export class Operations {
   private readonly spans: Span[] = []
   private open: Open[] = []
@@ -19,7 +19,7 @@ export class Operations {
     if (client === undefined) return
     if (event === 'invoke') this.open.push({ client, f, key, fromRow: row })
     if (event !== 'return') return
-    // A client may wait for several operations at once.
+    // A client can have several operations in flight.
     const asked = this.open.find(
       (one) => one.client === client && one.f === f && one.key === key,
     )

@@ -3,10 +3,10 @@ import type { OutsiderSpan } from '../shared/format.ts'
 
 type Kind = OutsiderSpan['kind']
 
-/** By the server's id, until lanes have their places. */
+/** Uses the server ID, because lanes aren't ordered until the run ends. */
 type Span = Omit<OutsiderSpan, 'lane'> & { readonly id: number }
 
-/** The periods in which servers are no members, by the configurations in their logs. */
+/** Tracks when each server is not a member, according to its own configuration. */
 export class Outsiders {
   private readonly open = new Map<number, { kind: Kind; fromRow: number }>()
   private readonly wereMembers = new Set<number>()

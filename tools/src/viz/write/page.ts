@@ -10,22 +10,22 @@ import { type Assets, HISTORY, loadAssets, TIMELINE } from './assets.ts'
 import type { Packer } from './chunks.ts'
 import type { Run } from './run.ts'
 
-/** A multiple of 3: base64 then ends without padding, and pieces can be joined. */
+/** A multiple of 3, so that base64 chunks have no padding and can be concatenated. */
 const BASE64_PIECE = 3 * 256 * 1024
 
 export interface PageOptions {
   readonly run: Run
   readonly file: string
   readonly packer: Packer
-  /** The script and style that pages share; null for a page that contains its own. */
+  /** The shared script and stylesheet, or null to inline them. */
   readonly shared: SharedAssets | null
-  /** Relative address of the index page, when there is one. */
+  /** Relative URL of the index page, if there is one. */
   readonly indexHref: string | null
-  /** Relative address of the chapter that the test belongs to. */
+  /** Relative URL of the chapter that the test belongs to. */
   readonly chapterHref: string | null
 }
 
-/** Writes one run as one page. @returns the header in the page. */
+/** Writes a run's page. @returns the header embedded in it. */
 export async function writePage(options: PageOptions): Promise<Header> {
   const { run, file, packer } = options
   const { header, data: unpacked } = dataOf(run)
@@ -41,14 +41,14 @@ export async function writePage(options: PageOptions): Promise<Header> {
   return header
 }
 
-/** Makes a page ask a server for news of later runs, at this address. */
+/** Makes a page listen at this URL for notifications of newer runs. */
 export function withNews(page: string, address: string): string {
   return page
     .replace('content="default-src', `content="connect-src 'self'; default-src`)
     .replace('<body', `<body data-news="${address}"`)
 }
 
-/** A run in the form that the page's script reads. Nothing can be added after this. */
+/** Finishes a run and encodes it for the page's script. */
 export function dataOf(run: Run): { readonly header: Header; readonly data: Buffer } {
   const { header, packed } = run.finish()
   return { header, data: withHeader(header, packed.parts) }
@@ -62,8 +62,8 @@ function withHeader(header: Header, parts: readonly Buffer[]): Buffer {
 }
 
 /**
- * All data from the log is packed, so that none of it can be taken for markup. A browser
- * reads comments faster than anything else.
+ * Wraps data in an HTML comment, which browsers parse faster than anything else. The
+ * base64 encoding ensures that nothing from the log can be mistaken for markup.
  */
 function* comment(bytes: Buffer): Generator<string> {
   yield '<!--'
@@ -73,7 +73,7 @@ function* comment(bytes: Buffer): Generator<string> {
   yield '-->'
 }
 
-/** The page before and after its data. */
+/** Renders the HTML that goes before and after the data. */
 async function renderShell(
   header: Header,
   { indexHref, chapterHref, shared }: PageOptions,
@@ -99,7 +99,7 @@ async function renderShell(
 
 const templates = new Map<string, Handlebars.TemplateDelegate>()
 
-/** Fills a template with the page's style, its script, and a policy for these. */
+/** Renders a template with its script and stylesheet inlined, and a CSP for them. */
 export async function render(
   name: 'timeline' | 'index' | 'history',
   fields: object,
@@ -126,22 +126,22 @@ export async function loadTemplate(name: string): Promise<Handlebars.TemplateDel
   return Handlebars.compile(await readFile(file, 'utf8'))
 }
 
-/** A page's references to a script and a style in files beside it. */
+/** Links to a script and a stylesheet stored next to the page. */
 export interface SharedAssets {
   readonly scriptHref: string
   readonly styleHref: string
   readonly policy: string
 }
 
-/** Writes the script and the style into a folder, for many pages. */
+/** Writes the script and stylesheet to a directory, for many pages to share. */
 export async function writeSharedAssets(folder: string): Promise<SharedAssets> {
   const { script, style } = await loadAssets(TIMELINE)
-  // Named by their contents: the folder may have pages of another version.
+  // Use content hashes, since the directory may hold pages from another version.
   const scriptHref = `timeline-${nameOf(script)}.js`
   const styleHref = `timeline-${nameOf(style)}.css`
   await writeWhole(join(folder, scriptHref), [script])
   await writeWhole(join(folder, styleHref), [style])
-  // A page opened as a file has no origin: some browsers accept no file as its own.
+  // A file: page has an opaque origin, so in some browsers 'self' matches no file.
   const beside = "'self' file:"
   return { scriptHref, styleHref, policy: policyFor({ script: beside, style: beside }) }
 }
@@ -150,7 +150,7 @@ function nameOf(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 12)
 }
 
-/** The digests that allow this script and this style, and no others. */
+/** The CSP hashes that allow exactly this script and stylesheet. */
 export function digestsOf({ script, style }: Assets): Assets {
   return { script: digestOf(script), style: digestOf(style) }
 }
@@ -159,7 +159,7 @@ function digestOf(text: string): string {
   return `'sha256-${createHash('sha256').update(text).digest('base64')}'`
 }
 
-/** Nothing from other hosts, and only the page's own scripts and styles. */
+/** Allows only the page's own scripts and styles, and nothing from other hosts. */
 function policyFor({ script, style }: Assets): string {
   return [
     "default-src 'none'",

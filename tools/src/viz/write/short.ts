@@ -4,27 +4,27 @@ import type { RunEvent } from '../shared/event.ts'
 import { faultText } from './faults.ts'
 import { type ChangeAt, commandText, configurationText } from './gist.ts'
 
-/** A column has room for about this many characters on a laptop with three servers. */
+/** Roughly what fits in a column on a laptop, with three servers. */
 const MOST_CHARACTERS = 21
 
-/** The context from the lines before an event. */
+/** What earlier lines reveal about an event. */
 export interface Known {
   readonly changeAt: ChangeAt
   /**
-   * Whether an index is missing on `persist` only where the term and the vote were saved. The
-   * first versions never gave one.
+   * Whether a `persist` event without an index means that the term and vote were saved.
+   * Early versions never logged an index.
    */
   readonly tellsSaved: boolean
 }
 
-/** Makes a text from an event's fields; null if one that it needs is missing. */
+/** Builds a label from an event's fields, or returns null if a needed one is missing. */
 type Words = (event: RunEvent, known: Known) => string | null
 
 /**
- * The text of a row for a narrow column, where the event's sentence would be cut off.
- * The badge before it shows the role and the term, and the sign the kind of event.
+ * A short label for narrow columns, where the full message would be truncated. The badge
+ * next to it already shows the role and term, and the icon shows the event kind.
  *
- * @returns null if the fields are not enough: then the sentence is shown.
+ * @returns null if fields are missing, in which case the full message is shown.
  */
 export function shortTextOf(event: RunEvent, known: Known): string | null {
   return isKnown(event.event) ? WORDS[event.event](event, known) : null
@@ -32,22 +32,22 @@ export function shortTextOf(event: RunEvent, known: Known): string | null {
 
 const WORDS: Readonly<Record<KnownEvent, Words>> = {
   note: () => null,
-  // Without a seed it is not a test that starts, and the sentence names what does.
+  // Without a seed this isn't a test, and the message says what is starting.
   'test-start': ({ servers, seed }) =>
     servers === undefined || seed === undefined ? null : counted(servers, 'server'),
   'test-end': ({ status }) => (status ? RESULTS[status] : null),
   start: () => 'starts as follower',
   role: ({ role, term }) => {
-    // A follower of a higher term was often a follower before: the term is new.
-    if (role === 'Follower' && term !== undefined) return `follows in term ${term}`
+    // The server was often a follower already, so the news is the term.
+    if (role === 'Follower' && term !== undefined) return `follower in term ${term}`
     return role ? `becomes ${role}` : null
   },
-  timer: () => 'heard no leader',
+  timer: () => 'election timeout',
   vote: ({ state }) => (isCount(state?.votedFor) ? `votes for ${state.votedFor}` : null),
   send: messageText,
   receive: messageText,
   drop: messageText,
-  submit: ({ index, command }) => entryText('takes', index, command),
+  submit: ({ index, command }) => entryText('accepts', index, command),
   append: appendText,
   truncate: ({ index }) => (index === undefined ? null : `removes ${index} and later`),
   commit: ({ state }) =>
@@ -62,13 +62,13 @@ const WORDS: Readonly<Record<KnownEvent, Words>> = {
   fault: ({ fault }) => (fault ? faultText(fault) : null),
   check: ({ invariant }) => invariant ?? null,
   invoke: ({ f, key }) => (isText(f) && isText(key) ? `${f} ${key}` : null),
-  // The bar above it began with the request.
+  // The operation's bar already starts at the request, so show only the outcome.
   return: ({ outcome }) => (isText(outcome) ? outcome : null),
 }
 
 const RESULTS = { pass: 'passes', fail: 'fails', skip: 'is skipped' } as const
 
-/** A message: the sign before it means sent, received or lost. */
+/** Labels a message. The icon shows whether it was sent, received or lost. */
 function messageText({ event, rpc }: RunEvent): string | null {
   if (!rpc) return null
   const { kind, method, from, to, args } = rpc
@@ -84,7 +84,7 @@ const ANSWERS: ReadonlyMap<unknown, string> = new Map([
   [false, 'no'],
 ])
 
-/** With the command, unless it is too long for the column. */
+/** Includes the command if it fits in the column. */
 function entryText(
   verb: string,
   index: number | undefined,
@@ -108,7 +108,7 @@ function appendText(event: RunEvent, { changeAt }: Known): string | null {
   return change ?? entryText('appends', first.index, first.command)
 }
 
-/** A leader's knowledge of a follower's log; without any, the next entry to try. */
+/** Shows a follower's matchIndex, or its nextIndex while nothing is known to match. */
 function progressText(event: RunEvent): string | null {
   const { peer, matchIndex, nextIndex } = event
   if (!isCount(peer) || !isCount(matchIndex) || !isCount(nextIndex)) return null
@@ -116,11 +116,11 @@ function progressText(event: RunEvent): string | null {
   return `server ${peer} has up to ${matchIndex}`
 }
 
-/** The beginning of a snapshot; its end; or the log that was cut after it. */
+/** Labels the start of a snapshot, its completion, or the compaction that follows. */
 function snapshotText(event: RunEvent): string | null {
   const { snapshot, index } = event as { snapshot?: { index?: unknown }; index?: number }
-  if (snapshot === undefined) return 'begins a snapshot'
-  if (index !== undefined) return `log begins at ${index}`
+  if (snapshot === undefined) return 'starts a snapshot'
+  if (index !== undefined) return `log starts at ${index}`
   return isCount(snapshot?.index) ? `snapshot up to ${snapshot.index}` : null
 }
 
