@@ -20,27 +20,27 @@ async function eventful(): Promise<Timeline> {
   return page.timeline
 }
 
-/** The first row from another on whose message has this. */
+/** The first row at or after `from` whose message contains this text. */
 function find(message: string, from = 0): number {
   for (let row = from; row < timeline.rows; row += 1) {
     if (said(timeline, row).includes(message)) return row
   }
-  throw new Error(`nothing says "${message}" from row ${from} on`)
+  throw new Error(`no row from ${from} onward contains "${message}"`)
 }
 
 function said(timeline: Timeline, row: number): string {
   return `${timeline.lane[row]}: ${rowText(timeline, row)[2]}`
 }
 
-/** What the panel tells of a row. */
+/** The explanation that the panel shows for a row. */
 async function told(row: number): Promise<Told> {
   const cause = causeOf(timeline, row)
   const request = cause === NONE ? null : fieldsOf(await raw.line(cause)).args
   return tell(timeline, row, fieldsOf(await raw.line(row)), request)
 }
 
-describe('a message is followed', () => {
-  test('from where it is sent to what it caused, and on', () => {
+describe('causal chains', () => {
+  test('lead forward from a send to its effects', () => {
     const path = [find('sends RequestVote to 0')]
     for (let step = 0; step < 8; step += 1) {
       path.push(nextOf(timeline, path.at(-1) ?? NONE))
@@ -59,7 +59,7 @@ describe('a message is followed', () => {
     expect(path.at(-1)).toBe(NONE)
   })
 
-  test('and back to what it is because of', () => {
+  test('lead back to the original cause', () => {
     const path = [find('becomes Leader of term 1')]
     while (path.at(-1) !== NONE) path.push(causeOf(timeline, path.at(-1) ?? NONE))
     path.pop()
@@ -73,7 +73,7 @@ describe('a message is followed', () => {
     ])
   })
 
-  test('effects are those of their cause, in the whole run', () => {
+  test('every effect points back to its cause, across a whole run', () => {
     let effects = 0
     for (let row = 0; row < timeline.rows; row += 1) {
       for (const effect of effectsOf(timeline, row)) {
@@ -85,7 +85,7 @@ describe('a message is followed', () => {
     expect(effects).toBeGreaterThan(timeline.rows / 2)
   })
 
-  test('an answer belongs to its request, when other things came between, too', async () => {
+  test('a reply is linked to its request even when other events intervene', async () => {
     const rpc = (id: string, kind: string) => ({
       rpc: { id, method: 'AppendEntries', kind, from: 0, to: 1, args: {} },
     })
@@ -107,45 +107,47 @@ describe('a message is followed', () => {
   })
 })
 
-describe('what the panel tells', () => {
-  test('why a vote is given, and what it rested on', async () => {
+describe('explanations', () => {
+  test('give the reasons for granting a vote', async () => {
     const { rule, knew } = await told(find('answers RequestVote of 4'))
     expect(rule?.title).toBe('The answer says yes')
     expect(knew.slice(1)).toEqual([
-      'The RequestVote is of the same term.',
-      'The candidate’s log ends with entry 1 of term 1: as up to date as its own.',
+      'The RequestVote has the same term.',
+      'The candidate’s log ends with entry 1 of term 1, so it is as up to date as the voter’s.',
     ])
   })
 
-  test('what a receiver was, and what it is asked', async () => {
+  test('give the receiver’s prior state and the consistency check', async () => {
     const back = find('connected again')
     const first = find('2: receives AppendEntries from 4', back)
     const { knew: agreed } = await told(first)
-    expect(agreed[2]).toBe('What is sent goes after entry 1 of term 1, which it has.')
+    expect(agreed[2]).toBe(
+      'The request follows entry 1 of term 1, which the server has.',
+    )
     const second = find('2: receives AppendEntries from 4', first + 1)
     const { rule, knew } = await told(second)
     expect(rule?.paper).toContain('AppendEntries RPC, receiver')
     expect(knew).toEqual([
-      'Server 1 was a follower in term 2, had given no vote in it, and its log ended with ' +
-        'entry 2 of term 1.',
-      'The AppendEntries is of the same term.',
-      'What is sent goes after entry 2 of term 2: it has one of term 1 there.',
+      'Server 1 was a follower in term 2, had not voted in that term, and its log ' +
+        'ended with entry 2 of term 1.',
+      'The AppendEntries has the same term.',
+      'The request follows entry 2 of term 2, but the server’s entry there is from term 1.',
     ])
   })
 
-  test('who voted for a leader, and who holds what it commits', async () => {
+  test('list the quorum behind an election and behind a commit', async () => {
     const elected = await told(find('becomes Leader of term 2'))
-    // Three are enough; what the others say comes later.
+    // Three votes are enough. The other replies arrive later.
     expect(elected.knew[1]).toMatch(
-      /^It had the votes of \d, \d: with its own 3 of 5 servers\.$/,
+      /^It had votes from \d, \d: 3 of 5 servers, counting its own vote\.$/,
     )
     const committed = await told(find('commits up to entry 2'))
     expect(committed.knew[1]).toMatch(
-      /^It knew that \d, \d held entry 2 \(matchIndex\): with itself 3 of 5 servers\.$/,
+      /^It knew that \d, \d had entry 2 \(matchIndex\): 3 of 5 servers, counting itself\.$/,
     )
   })
 
-  test('a rule of the paper for every event of a server, but what readers note', async () => {
+  test('cite a rule from the paper for every server event', async () => {
     const untold = new Set<string>()
     for (let row = 0; row < timeline.rows; row += 1) {
       if (!timeline.isServer(timeline.lane[row] ?? 0)) continue
@@ -154,7 +156,7 @@ describe('what the panel tells', () => {
     expect([...untold]).toEqual([])
   })
 
-  test('nothing of a line that makes no sense', async () => {
+  test('tolerate malformed lines', async () => {
     const lines = [
       'no JSON',
       '[]',

@@ -17,7 +17,7 @@ const LOG = logOf(
   { test: 'second', event: 'test-end', status: 'fail', error: { message: 'no' } },
 )
 
-/** As a person starts it: a process, in a folder, with something piped in. */
+/** Runs the real executable in a directory, with piped input. */
 function start(args: readonly string[], cwd: string, input = '') {
   return execaSync(process.execPath, [program, ...args], {
     cwd,
@@ -28,7 +28,7 @@ function start(args: readonly string[], cwd: string, input = '') {
   })
 }
 
-/** Runs the command line in this process, and has the pages written to a folder. */
+/** Runs the CLI in this process, writing the pages to `outDir`. */
 function viz(args: readonly string[], outDir: string, input = '') {
   const stdin = vi.spyOn(process, 'stdin', 'get')
   onTestFinished(() => stdin.mockRestore())
@@ -36,17 +36,17 @@ function viz(args: readonly string[], outDir: string, input = '') {
   return runHere('tools/src/viz/cli.ts', '--out-dir', outDir, ...args)
 }
 
-test('a log that is piped in becomes pages, whose addresses are printed', () => {
+test('turns a piped log into pages and prints their URLs', () => {
   const cwd = folder()
   const { exitCode, stdout: out } = start([], cwd, `noise\n${LOG}`)
   expect(exitCode).toBe(0)
   const page = pathToFileURL(join(cwd, 'timelines/first-one.html')).href
   expect(out).toContain(`pass  first one\n      ${page}`)
-  expect(out).toContain('2 tests: 1 pass, 1 fail; 1 line is no event and was skipped')
+  expect(out).toContain('2 tests: 1 pass, 1 fail; 1 non-event line skipped')
   expect(out.trimEnd()).toMatch(/timelines\/index\.html$/)
 })
 
-test('files are read from folders with spaces, into the folder that is asked for', () => {
+test('handles input and output paths that contain spaces', () => {
   const cwd = join(folder(), 'a b')
   mkdirSync(cwd)
   writeFileSync(join(cwd, 'run 1.log'), LOG)
@@ -55,7 +55,7 @@ test('files are read from folders with spaces, into the folder that is asked for
   expect(readdirSync(join(cwd, 'my pages'))).toEqual(['second.html'])
 })
 
-test('the page’s script is smaller than 110 kB, and the page asks for nothing else', async () => {
+test('the page is self-contained, and its script is under 110 kB', async () => {
   const outDir = folder()
   await viz([], outDir, LOG)
   const html = readFileSync(join(outDir, 'second.html'), 'utf8')
@@ -73,28 +73,23 @@ test.each([
     /^raft-testlog-viz: no\.log does not exist\n$/,
   ],
   [
-    'one log to compare',
+    '--compare with one log',
     ['--compare', 'no.log'],
     '',
-    /^raft-testlog-viz: --compare takes two logs, of two runs of one test\n$/,
+    /^raft-testlog-viz: --compare needs exactly two logs of the same test\n$/,
   ],
-  ['a folder', ['.'], '', /^raft-testlog-viz: \. is a folder, not a test log\n$/],
-  ['nothing', [], '', /^raft-testlog-viz: The standard input is empty\n$/],
-  ['no event', [], 'a\n\0\n', /no event of a test log: it has no lines of/],
+  ['a directory', ['.'], '', /^raft-testlog-viz: \. is a folder, not a test log\n$/],
+  ['empty input', [], '', /^raft-testlog-viz: Standard input is empty\n$/],
+  ['input without events', [], 'a\n\0\n', /no test log events: it has no lines of/],
   [
     'a pattern that matches nothing',
     ['--test', 'third'],
     LOG,
     /No test matches "third".*\n {2}first one\n {2}second/,
   ],
-  [
-    'a pattern that is none',
-    ['--test', '/(/'],
-    LOG,
-    /is not a valid regular expression\n$/,
-  ],
+  ['an invalid regex', ['--test', '/(/'], LOG, /is not a valid regular expression\n$/],
   ['an unknown option', ['--colour'], LOG, /unknown option/],
-])('%s ends with 1 and one clear sentence', async (_, args, input, message) => {
+])('%s exits with 1 and a clear message', async (_, args, input, message) => {
   const outDir = join(folder(), 'timelines')
   const { exitCode, stdout, stderr } = await viz(args, outDir, input)
   expect(exitCode).toBe(1)
@@ -104,7 +99,7 @@ test.each([
   expect(existsSync(outDir)).toBe(false)
 })
 
-test('a process that fails ends with 1, and writes nothing', () => {
+test('a failing process exits with 1 and writes nothing', () => {
   const cwd = folder()
   const { exitCode, stdout, stderr } = start(['--test', 'third'], cwd, LOG)
   expect(exitCode).toBe(1)

@@ -1,4 +1,4 @@
-/** Logs in the forms that people save them in: the timeline is always the same. */
+/** However a log was saved or copied, it must produce the same timeline. */
 import { readdirSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
@@ -27,7 +27,7 @@ const OURS = logOf(
   { event: 'test-end', status: 'pass', durationMs: 2 },
 )
 
-/** Everything that the pages show of a log, and what was said while it was read. */
+/** Everything the pages show for a log, plus the problems reported while reading it. */
 async function shown(text: string | Buffer) {
   const { pages, skipped, problems } = await write(text)
   const runs = []
@@ -46,37 +46,34 @@ const eachLine = (change: (line: string, i: number) => string) => (log: string) 
 const at = (i: number) => `2026-03-04T05:06:${10 + i}.${1234567 + i}Z`
 
 const FORMS: readonly (readonly [string, (log: string) => string])[] = [
-  ['colours', eachLine((line) => `\u001b[1;36m${line}\u001b[0m`)],
-  ['spaces at the ends of its lines', eachLine((line) => `${line}   `)],
-  ['Windows line ends', (log) => log.replaceAll('\n', '\r\n')],
-  ['the timestamps of GitHub Actions', eachLine((line, i) => `${at(i)} ${line}`)],
-  ['what gh run view adds', eachLine((line, i) => `test\tRun tests\t${at(i)} ${line}`)],
-  ['the timestamps of Jenkins', eachLine((line, i) => `[${at(i)}] ${line}`)],
+  ['colors', eachLine((line) => `\u001b[1;36m${line}\u001b[0m`)],
+  ['trailing spaces', eachLine((line) => `${line}   `)],
+  ['Windows line endings', (log) => log.replaceAll('\n', '\r\n')],
+  ['GitHub Actions timestamps', eachLine((line, i) => `${at(i)} ${line}`)],
+  ['gh run view prefixes', eachLine((line, i) => `test\tRun tests\t${at(i)} ${line}`)],
+  ['Jenkins timestamps', eachLine((line, i) => `[${at(i)}] ${line}`)],
   [
-    'the timestamps of GitLab',
+    'GitLab timestamps',
     eachLine((line, i) => `${at(i)} 0${i % 2}${i % 3 ? 'O' : 'E'} ${line}`),
   ],
-  ['the name of a container', eachLine((line) => `raft-tests-1  | ${line}`)],
-  ['the line numbers of grep', eachLine((line, i) => `${i + 1}:${line}`)],
-  ['the file names of grep', eachLine((line, i) => `logs/run-1.log:${i + 1}:${line}`)],
-  [
-    'the line numbers of cat',
-    eachLine((line, i) => `${String(i + 1).padStart(6)}\t${line}`),
-  ],
-  ['the signs of a quotation', eachLine((line) => `> ${line}`)],
+  ['a container name', eachLine((line) => `raft-tests-1  | ${line}`)],
+  ['grep line numbers', eachLine((line, i) => `${i + 1}:${line}`)],
+  ['grep file names', eachLine((line, i) => `logs/run-1.log:${i + 1}:${line}`)],
+  ['cat line numbers', eachLine((line, i) => `${String(i + 1).padStart(6)}\t${line}`)],
+  ['quote markers', eachLine((line) => `> ${line}`)],
   ['indentation', eachLine((line) => `    ${line}`)],
 ]
 
 describe.each([
-  ['of this project', OURS],
-  ['of the Go original', GO],
+  ['from this project', OURS],
+  ['from the Go original', GO],
 ])('a log %s', (_of, log) => {
   test.each(FORMS)('reads the same with %s', async (_form, change) => {
     expect(await shown(change(log))).toEqual(await shown(log))
   })
 })
 
-test('what looks like a prefix in a log without one is part of its text', async () => {
+test('text that only looks like a prefix is kept', async () => {
   const said = '    votes_test.go:8: at 10:00:00.5 [0] it was late'
   const log = `=== RUN   TestA\n${said}\n2026/01/02 10:00:00 [INFO] up\n`
   for (const change of [String, eachLine((line, i) => `${at(i)} ${line}`)]) {
@@ -87,9 +84,9 @@ test('what looks like a prefix in a log without one is part of its text', async 
   }
 })
 
-test('a damaged gzip file is shown up to the damage', async () => {
+test('a corrupt gzip file is shown up to the corruption', async () => {
   const outDir = folder()
-  // Letters in no order, so that the packed log is longer than its beginning.
+  // Hard-to-compress text, so that truncating the file leaves some of it readable.
   const noise = Array.from({ length: 5000 }, (_, i) => `10:00:01 [0] ${Math.sin(i)}\n`)
   const bytes = gzipSync(`=== RUN   TestA\n${noise.join('')}`)
   await expect(write(bytes.subarray(0, -20_000), { outDir })).rejects.toThrow(
@@ -110,11 +107,11 @@ test.each([
   ['an array on one line', JSON.stringify(events)],
   ['an array over many lines', JSON.stringify(events, null, 2)],
   ['objects over many lines', events.map((e) => JSON.stringify(e, null, 4)).join('\n')],
-])('%s reads like one event a line', async (_form, text) => {
+])('%s reads like one event per line', async (_form, text) => {
   expect(await shown(text)).toEqual(await shown(OURS))
 })
 
-/** What `go test -json` makes of a package's output, in pieces that end anywhere. */
+/** Simulates `go test -json`, splitting a package's output at arbitrary points. */
 function goJson(log: string, size: number, Package = 'example.org/votes'): string[] {
   const pieces = log.match(new RegExp(`[^]{1,${size}}`, 'g')) ?? []
   const outputs = pieces.map((Output) => ({ Action: 'output', Package, Output }))
@@ -128,12 +125,12 @@ describe('go test -json', () => {
     }
   })
 
-  test('reads like go test -v when the output has colours', async () => {
+  test('reads like go test -v when the output has colors', async () => {
     const coloured = eachLine((line) => `\u001b[32m${line}\u001b[0m`)(GO)
     expect(await shown(goJson(coloured, 50).join('\n'))).toEqual(await shown(GO))
   })
 
-  test('packages that are tested side by side keep their lines apart', async () => {
+  test('keeps the lines of packages tested in parallel apart', async () => {
     const a = goJson(GO, 50, 'example.org/a')
     const b = goJson(GO.replaceAll('Test', 'TestOther'), 80, 'example.org/b')
     const mixed = a.flatMap((line, i) => [line, b[i] ?? ''])
@@ -143,7 +140,7 @@ describe('go test -json', () => {
     ])
   })
 
-  test('a test whose program died without a result has failed', async () => {
+  test('fails a test whose process died without a result', async () => {
     const test = { Package: 'p', Test: 'TestX' }
     const log = [
       { Action: 'output', ...test, Output: '=== RUN   TestX\n' },
@@ -156,7 +153,7 @@ describe('go test -json', () => {
 })
 
 describe('results', () => {
-  test('count behind other text in their line, which is shown, too', async () => {
+  test('are recognized after other text on the line, which is also shown', async () => {
     const log = 'half done...--- FAIL: TestA (0.10s)\n50%...=== RUN   TestB\n'
     const { runs } = await shown(`=== RUN   TestA\n${log}--- PASS: TestB (0.10s)\n`)
     expect(runs).toMatchObject([
@@ -167,12 +164,12 @@ describe('results', () => {
     expect(messages).toEqual(['half done...', '--- FAIL: TestA (0.10s)', '50%...'])
   })
 
-  test('are not taken from a text that only quotes them', async () => {
+  test('are ignored when merely quoted', async () => {
     const log = '=== RUN   TestA\nit said --- FAIL: TestOther (0.10s)\n'
     expect((await write(log)).pages).toMatchObject([{ status: 'unfinished' }])
   })
 
-  test('of a log that ends early are failures if its end says so', async () => {
+  test('are inferred as failures when a truncated log ends in one', async () => {
     const go = GO.replace('--- FAIL: TestVotes (0.25s)\n', '')
     expect((await write(go)).pages[0]).toMatchObject({
       status: 'fail',
@@ -186,7 +183,7 @@ describe('results', () => {
   })
 })
 
-describe('lines that a terminal has cut', () => {
+describe('lines wrapped by a terminal', () => {
   const cut = (width: number) => (log: string) =>
     log.replaceAll(new RegExp(`[^\\n]{${width}}(?!\\n)`, 'g'), '$&\n')
 
@@ -200,7 +197,7 @@ describe('lines that a terminal has cut', () => {
     }
   })
 
-  test('are joined with the space that a terminal does not copy', async () => {
+  test('are joined with the trailing space that the terminal dropped', async () => {
     const { runs } = await shown(GO)
     for (let width = 50; width < 90; width += 1) {
       const copied = cut(width)(GO).replaceAll(/ +$/gm, '')
@@ -216,7 +213,7 @@ describe('lines that a terminal has cut', () => {
     ])
   })
 
-  test('are not seen where a program prints text between the events', async () => {
+  test('are not detected just because text appears between events', async () => {
     const log = eachLine((line) => `${line}\nsome text`)(GO)
     const { runs, problems } = await shown(log)
     expect(runs[0]?.rows.filter(([message]) => message === 'some text')).toHaveLength(8)
@@ -224,7 +221,7 @@ describe('lines that a terminal has cut', () => {
   })
 })
 
-test('what ./dotest.sh prints has the roles and terms of its events', async () => {
+test('the output of ./dotest.sh keeps its roles and terms', async () => {
   const text = `a test
        time  server  role      term  what happens
       0.000  TEST                    3 servers, seed 1
@@ -261,7 +258,7 @@ test.each([
   await expect(write(text)).rejects.toThrow(advice)
 })
 
-test('any prefix with a number in it is removed, in whatever pieces a log arrives', async () => {
+test('any prefix that contains a number is stripped', async () => {
   const word = fc.stringMatching(/^[a-z.[(*+-]{0,8}$/)
   const parts = fc.tuple(word, fc.constantFrom(' ', '\t', ''), fc.nat(), word)
   const end = fc.constantFrom(' ', ': ', '| ', '\t', '> ')

@@ -3,7 +3,7 @@ import { arrowsOf } from '../../src/viz/page/arrows.ts'
 import type { Timeline } from '../../src/viz/page/timeline.ts'
 import { pageOf, readPage, write } from './logs.ts'
 
-/** Lines in the format of the Go original, of our own making. */
+/** Handwritten lines in the Go original's format. */
 const ELECTION = `=== RUN   TestElectionBasic
 10:00:00.100000 [0] listening at [::]:4000
 10:00:00.100100 [1] listening at [::]:4001
@@ -35,8 +35,8 @@ function rowOf(timeline: Timeline, text: string): number {
   throw new Error(`no row says "${text}"`)
 }
 
-describe('a log of the Go original', () => {
-  test('roles and terms are read from its prose', async () => {
+describe('a log from the Go original', () => {
+  test('roles and terms are parsed from its messages', async () => {
     const { timeline } = await pageOf(ELECTION)
     const leader = rowOf(timeline, 'becomes Leader')
     const lane = timeline.laneOfServer(1)
@@ -46,7 +46,7 @@ describe('a log of the Go original', () => {
     expect(timeline.term[asked]).toBe(0)
   })
 
-  test('its messages are matched by who says what to whom, and marked as a guess', async () => {
+  test('RPCs are matched by sender, receiver and contents, and marked as inferred', async () => {
     const { timeline } = await pageOf(ELECTION)
     const rows = Array.from({ length: timeline.rows }, (_, row) => row)
     const arrows = arrowsOf(timeline, rows)
@@ -62,7 +62,7 @@ describe('a log of the Go original', () => {
     expect(arrows.every(({ isGuess, end }) => isGuess && end === 'arrives')).toBe(true)
   })
 
-  test('a follower’s log and the commit index are read, counted from 0 as it does', async () => {
+  test('a follower’s log and commit index keep their zero-based indexes', async () => {
     const { timeline } = await pageOf(ELECTION)
     const lane = timeline.laneOfServer(0)
     const { log } = timeline.snapshot(lane, timeline.rows - 1)
@@ -72,14 +72,14 @@ describe('a log of the Go original', () => {
     expect(leader.state.commitIndex).toBe(0)
   })
 
-  test('faults last from one line of the test to the other', async () => {
+  test('faults span the test lines that start and end them', async () => {
     const { timeline } = await pageOf(ELECTION)
     const [span] = timeline.header.faults
     expect(span).toMatchObject({ kind: 'disconnect', lane: timeline.laneOfServer(1) })
     expect(timeline.message.at(span?.toRow ?? 0)).toBe('Reconnect 1')
   })
 
-  test('clients and key/value servers show, and a line that comes late as well', async () => {
+  test('clients, key/value servers and late lines are all shown', async () => {
     const { timeline, data } = await pageOf(ELECTION)
     expect(data.header).toMatchObject({ status: 'pass', durationMs: 420, source: 'go' })
     const labels = data.header.lanes.map(({ label }) => label)
@@ -89,7 +89,7 @@ describe('a log of the Go original', () => {
     expect(rowOf(timeline, 'commitChanSender done')).toBe(timeline.rows - 1)
   })
 
-  test('raw lines are kept as they are', async () => {
+  test('raw lines are kept verbatim', async () => {
     const { raw } = await pageOf(ELECTION)
     expect(await raw.line(0)).toBe('10:00:00.100000 [0] listening at [::]:4000')
   })
@@ -116,8 +116,8 @@ const RESULTS = `=== RUN   TestParent
 00:00:00.100000 [0] after midnight
 `
 
-describe('results of go test', () => {
-  test('subtests, skips, repeated names and a cut-off run each get their status', async () => {
+describe('go test results', () => {
+  test('subtests, skips, repeated names and a truncated run each get their status', async () => {
     const { pages } = await write(RESULTS)
     expect(pages.map(({ test, status }) => `${test} ${status}`)).toEqual([
       'TestParent fail',
@@ -129,7 +129,7 @@ describe('results of go test', () => {
     ])
   })
 
-  test('an assertion’s text is the failure’s message, and the page opens there', async () => {
+  test('an assertion becomes the failure message, and the page opens there', async () => {
     const { pages } = await write(RESULTS)
     const { timeline, data } = await readPage(pages[1]?.file ?? '')
     expect(data.header.failure?.message).toBe(
@@ -139,7 +139,7 @@ describe('results of go test', () => {
     expect(timeline.header.lanes.map(({ label }) => label)).toEqual(['TEST', '0', '9'])
   })
 
-  test('time goes on over midnight', async () => {
+  test('time keeps advancing past midnight', async () => {
     const { pages } = await write(RESULTS)
     const { timeline } = await readPage(pages[5]?.file ?? '')
     expect([...timeline.times]).toEqual([0, 200])
@@ -160,7 +160,7 @@ FAIL	example.org/raft	0.1s
     ])
   })
 
-  test('a line over 64 KiB does not end the reading', async () => {
+  test('reading continues after a line over 64 KiB', async () => {
     const long = `10:00:00.000001 [0] log=[${'{1 1} '.repeat(20_000)}]`
     const log = `=== RUN   TestX\n${long}\n10:00:00.000002 [0] on it goes\n`
     const { timeline, raw } = await pageOf(log)

@@ -12,7 +12,7 @@ import { type Data, decode, unpack } from '../../src/viz/page/decode.ts'
 import { RawLines } from '../../src/viz/page/raw.ts'
 import { Timeline } from '../../src/viz/page/timeline.ts'
 
-/** Lines of a test log; what they do not say of time and test is the same for all. */
+/** Builds a test log, filling in a default time and test name for each line. */
 export function logOf(...lines: object[]): string {
   const full = lines.map((line, i) => ({ level: 30, time: i, test: 'a test', ...line }))
   return `${full.map((line) => JSON.stringify(line)).join('\n')}\n`
@@ -42,7 +42,7 @@ export interface ReadPage {
   readonly raw: RawLines
 }
 
-/** What a page's script finds in the page. */
+/** Decodes a written page the same way that its script does. */
 export async function readPage(file: string): Promise<ReadPage> {
   const html = readFileSync(file, 'utf8')
   const [first = '', ...chunks] = [...html.matchAll(/<!--(.*?)-->/g)].map(
@@ -54,7 +54,7 @@ export async function readPage(file: string): Promise<ReadPage> {
   return { html, data, timeline, raw }
 }
 
-/** The page of a log of one test. */
+/** Writes and decodes the page for a single-test log. */
 export async function pageOf(
   text: string | Buffer,
   options: Partial<WriteOptions> = {},

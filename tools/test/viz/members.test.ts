@@ -1,4 +1,4 @@
-/** Who is in the cluster, and who is not, as a timeline tells it. */
+/** How the timeline shows membership changes. */
 import { expect, test } from 'vitest'
 import { NONE, type Timeline } from '../../src/viz/page/timeline.ts'
 import { fieldsOf, tell } from '../../src/viz/page/told.ts'
@@ -7,14 +7,14 @@ import { logOf, pageOf } from './logs.ts'
 
 const members = (...ids: number[]) => ids.map((id) => ({ id, address: `server-${id}` }))
 
-/** A line of a server, whose configuration in force has these ids. */
+/** A log line from a server whose current configuration has these IDs. */
 function line(server: number, event: string, ids: number[], more: object = {}) {
   const { state, ...rest } = { state: {}, ...more }
   const full = { commitIndex: 0, lastLogIndex: 0, members: ids, ...state }
   return { event, server, term: 1, role: 'Follower', msg: event, state: full, ...rest }
 }
 
-/** The same where entries are appended, the last of them a configuration. */
+/** A log line that appends a configuration entry with these IDs. */
 function appends(server: number, index: number, ids: number[], more: object = {}) {
   const entry = {
     index,
@@ -42,14 +42,14 @@ const LOG = logOf(
   line(0, 'role', [1, 2], { state: { votedFor: 0, lastLogIndex: 3 } }),
 )
 
-/** Of each lane of a server: what it is, and when it is no member. */
+/** Lists each period in which a server is not a member. */
 function outsiders({ header }: Timeline): string[] {
   return header.outsiders.map(({ lane, kind, fromRow, toRow }) => {
     return `${header.lanes[lane]?.label} ${kind}, ${fromRow} to ${toRow}`
   })
 }
 
-test('a server that joins is new, then learns, then is a member; one that leaves is gone', async () => {
+test('tracks a server from new to learner to member, and a removed one as gone', async () => {
   const { timeline } = await pageOf(LOG)
   expect(outsiders(timeline)).toEqual([
     '2 new, 3 to 4',
@@ -64,10 +64,10 @@ test('a server that joins is new, then learns, then is a member; one that leaves
     false,
   ])
   const said = [3, 4, 5, 6].map((row) => timeline.standingChangedAt(lane, row))
-  expect(said).toEqual(['no member yet', 'learns', null, 'a member'])
+  expect(said).toEqual(['not yet a member', 'learner', null, 'member'])
 })
 
-test('an entry that changes the cluster is told by what it changes', async () => {
+test('a configuration entry is described by the change it makes', async () => {
   const { timeline } = await pageOf(LOG)
   const gists = [2, 5, 6, 7].map((row) => rowText(timeline, row)[1])
   expect(gists).toEqual([
@@ -80,7 +80,7 @@ test('an entry that changes the cluster is told by what it changes', async () =>
   expect(last.command).toBe('removes server 0')
 })
 
-test('where it is sent, too', async () => {
+test('a configuration entry is described the same way inside an RPC', async () => {
   const sent = {
     index: 0,
     term: 1,
@@ -100,7 +100,7 @@ test('where it is sent, too', async () => {
   expect(rowText(timeline, timeline.rows - 1)[1]).toContain('+1 [removes server 0]')
 })
 
-test('a leader that removes itself does not count itself, and gives up the lead', async () => {
+test('a leader that removes itself is left out of the quorum, and steps down', async () => {
   const { timeline, raw } = await pageOf(LOG)
   const told = async (row: number) =>
     tell(timeline, row, fieldsOf(await raw.line(row)), null)
@@ -110,15 +110,15 @@ test('a leader that removes itself does not count itself, and gives up the lead'
     { id: 2, isIn: true },
   ])
   expect(commit.knew.at(-1)).toBe(
-    'It knew that 1, 2 held entry 3 (matchIndex): without itself, for it is no member, ' +
-      '2 of 2 members.',
+    'It knew that 1, 2 had entry 3 (matchIndex): 2 of 2 members, ' +
+      'not counting itself (it is not a member).',
   )
   expect((await told(9)).rule?.title).toBe('Leaders: its removal is committed')
   expect((await told(5)).rule?.title).toBe('Another configuration is in force')
 })
 
 test.each([7, 'all', {}, [null], [{ id: 1 }], ['<b>']])(
-  'members that are none do no harm: %j',
+  'tolerates a malformed member list: %j',
   async (nonsense) => {
     const entries = [{ index: 2, term: 1, configuration: { members: nonsense } }]
     const state = { members: nonsense, lastLogIndex: 2 }
@@ -128,7 +128,7 @@ test.each([7, 'all', {}, [null], [{ id: 1 }], ['<b>']])(
       const told = tell(timeline, row, fieldsOf(await raw.line(row)), null)
       expect(told.counted).toEqual([])
       expect(timeline.standingChangedAt(timeline.lane[row] ?? NONE, row)).not.toBe(
-        'a member',
+        'member',
       )
     }
   },

@@ -32,7 +32,7 @@ function everyRow({ rows }: Timeline): number[] {
 }
 
 describe('messages', () => {
-  test('each goes to where it arrives, out of order, twice, or not at all', async () => {
+  test('are linked to their arrivals when reordered, duplicated or lost', async () => {
     const { timeline } = await pageOf(
       logOf(
         start,
@@ -56,7 +56,7 @@ describe('messages', () => {
     ])
   })
 
-  test('a request that came twice is answered twice, each answer on its own', async () => {
+  test('a duplicated request gets two separate reply arrows', async () => {
     const reply = (event: string, server: number) =>
       message(event, { id: 'a', from: 1, to: 0 }, server, 'reply')
     const { timeline } = await pageOf(
@@ -75,14 +75,14 @@ describe('messages', () => {
     expect(replies.map((a) => `${a.fromRow}>${a.toRow}`)).toEqual(['3>6', '5>7'])
   })
 
-  test('an arrival that is logged before its sending is tied to it', async () => {
+  test('an arrival logged before its send is still linked to it', async () => {
     const { timeline } = await pageOf(
       logOf(start, message('receive', { id: 'a' }, 1), message('send', { id: 'a' }, 0)),
     )
     expect([timeline.otherEnd[1], timeline.otherEnd[2]]).toEqual([2, 1])
   })
 
-  test('a server that restarts and counts its calls anew makes other calls', async () => {
+  test('an RPC ID reused after a restart counts as a new RPC', async () => {
     const { timeline } = await pageOf(
       logOf(
         start,
@@ -108,7 +108,7 @@ describe('a deposed leader', () => {
       .map((row) => (timeline.deposedAt(lane, row) ? 1 : 0))
       .join('')
 
-  test('is one from when another leads a higher term until it steps down', async () => {
+  test('is marked from the election in a higher term until it steps down', async () => {
     const { timeline } = await pageOf(
       logOf(
         start,
@@ -125,7 +125,7 @@ describe('a deposed leader', () => {
     expect(timeline.deposedAt(1, 4)).toMatchObject({ by: 2, term: 2, fromRow: 3 })
   })
 
-  test('is one at once if a higher term was led before it won', async () => {
+  test('is marked immediately if a higher term already had a leader', async () => {
     const { timeline } = await pageOf(
       logOf(start, role(0, 'Leader', 5), role(1, 'Leader', 4), role(1, 'Follower', 5)),
     )
@@ -133,7 +133,7 @@ describe('a deposed leader', () => {
     expect(spanOf(timeline, 2)).toBe('0010')
   })
 
-  test('is none once it crashed', async () => {
+  test('is not marked after it crashes', async () => {
     const crash = { event: 'fault', fault: { kind: 'crash', peer: 0 } }
     const { timeline } = await pageOf(
       logOf(start, role(0, 'Leader', 1), crash, role(1, 'Leader', 2)),
@@ -150,7 +150,7 @@ describe('state', () => {
     entries,
   })
 
-  test('a log is what was appended less what was truncated, at every row', async () => {
+  test('the log at each row reflects the appends and truncations so far', async () => {
     const { timeline } = await pageOf(
       logOf(
         start,
@@ -163,11 +163,11 @@ describe('state', () => {
     const terms = (row: number, lane = 1) =>
       timeline.entries(timeline.logAt(lane, row), 1, 9).map(({ term }) => term)
     expect([0, 1, 2, 3].map((row) => terms(row))).toEqual([[], [1, 1, 1], [1], [1, 2]])
-    // By Log Matching: the same last entry is the same log.
+    // By Log Matching, the same last entry implies the same log.
     expect(timeline.logAt(2, 4)).toBe(timeline.logAt(1, 4))
   })
 
-  test('a crash takes what is volatile, and a restart brings the log back', async () => {
+  test('a crash clears volatile state, and a restart restores the log', async () => {
     const { timeline } = await pageOf(
       logOf(
         start,
@@ -189,7 +189,7 @@ describe('state', () => {
     ])
   })
 
-  test('who is again what it was before a crash has its role and its log back', async () => {
+  test('a server that restarts in the same state gets its role and log back', async () => {
     const state = { lastLogIndex: 1, lastLogTerm: 1 }
     const { timeline } = await pageOf(
       logOf(
@@ -204,7 +204,7 @@ describe('state', () => {
     expect(timeline.logAt(1, 4)).toBe(timeline.logAt(1, 1))
   })
 
-  test('what is slow shows until it is fast, each link by itself', async () => {
+  test('slowness faults last until they are lifted, separately for each link', async () => {
     const fault = (fault: object) => ({ event: 'fault', fault })
     const { timeline } = await pageOf(
       logOf(
@@ -230,7 +230,7 @@ describe('state', () => {
     ])
   })
 
-  test('a real run’s logs and states agree with each other at every row', async () => {
+  test('logs and states agree at every row of a real run', async () => {
     const { timeline } = await pageOf(eventfulLog())
     let compared = 0
     for (let row = 0; row < timeline.rows; row += 1) {
@@ -261,7 +261,7 @@ describe('filters', () => {
   const shown = (timeline: Timeline, filters: Partial<Filters>) =>
     applyFilters(timeline, { ...NO_FILTERS, ...filters })
 
-  test('what is hidden is counted by reason, and nothing is lost', async () => {
+  test('hidden events are counted by reason, and the counts add up', async () => {
     const { timeline } = await pageOf(eventfulLog())
     const filtered = shown(timeline, {
       text: 'set',
@@ -278,14 +278,14 @@ describe('filters', () => {
     expect(filtered.rows.length).toBeGreaterThan(0)
   })
 
-  test('heartbeats are hidden at first where they are most of the run', async () => {
+  test('heartbeats are hidden by default when they dominate the run', async () => {
     const idle = await pageOf(realLog({ test: 'idle' }, (world) => world.advance(3000)))
     expect(firstFilters(idle.timeline).hideHeartbeats).toBe(true)
     const busy = await pageOf(realLog({ test: 'short' }, (world) => world.advance(200)))
     expect(firstFilters(busy.timeline).hideHeartbeats).toBe(false)
   })
 
-  test('a heartbeat that is refused, or that tells of a commit, is not routine', async () => {
+  test('a heartbeat that is rejected or advances the commit index is not routine', async () => {
     const args = (leaderCommit: number) => ({ args: { entries: [], leaderCommit } })
     const refused = { from: 1, to: 0, args: { success: false } }
     const { timeline } = await pageOf(
@@ -302,7 +302,7 @@ describe('filters', () => {
     expect([...rows]).toEqual([0, 2, 4, 5])
   })
 
-  test('search looks at texts in any case, or at a field of the raw line', async () => {
+  test('search matches text case-insensitively, or a field of the raw line', async () => {
     const { timeline, raw } = await pageOf(
       logOf(
         start,
@@ -320,12 +320,12 @@ describe('filters', () => {
     expect([...applyFilters(timeline, NO_FILTERS, found).found]).toEqual([2])
     const hidden = applyFilters(timeline, { ...NO_FILTERS, servers: [0] }, found)
     expect([[...hidden.found], hidden.foundHidden]).toEqual([[], 1])
-    // As the terminal shows it.
+    // The terminal prints fields in this form.
     expect(fieldQuery('leaderCommit=42')).toBe(query)
     expect(fieldQuery('becomes Leader')).toBeNull()
   })
 
-  test('a text is not found across the end of another', () => {
+  test('a match cannot span two strings', () => {
     const texts = new Texts(new TextEncoder().encode('abcabcxab'), [3, 3, 3])
     expect([...texts.find('ab')]).toEqual([1, 1, 1])
     expect([...texts.find('cab')]).toEqual([0, 0, 0])
@@ -333,7 +333,7 @@ describe('filters', () => {
   })
 })
 
-describe('the place of an event', () => {
+describe('an event anchor', () => {
   const role = (server: number, time: number, name: string) => {
     return { event: 'role', server, time, role: name, msg: `becomes ${name}` }
   }
@@ -341,7 +341,7 @@ describe('the place of an event', () => {
     return { ...message('send', { id, from: server }, server), time }
   }
 
-  test('is found again in another run: by server, kind and role, then by time', async () => {
+  test('matches in another run by server, kind and role, then by time', async () => {
     const { timeline: before } = await pageOf(
       logOf(start, role(0, 5, 'Candidate'), role(0, 50, 'Leader'), send(0, 60, 'a')),
     )
@@ -357,13 +357,13 @@ describe('the place of an event', () => {
     )
     const found = (row: number) => nearestTo(after, placeOf(before, row))
     expect(found(2)).toBe(3)
-    // Nothing is quite like these: another change of role, and another event of the server.
+    // No exact match: fall back to another role change, then to any event on the server.
     expect(found(1)).toBe(1)
     expect(found(3)).toBe(5)
     expect(nearestTo(before, placeOf(after, 4))).toBe(0)
   })
 
-  test('is the same in the same run, also where much happens at one time', async () => {
+  test('resolves to the same row in the same run, even among simultaneous events', async () => {
     const { timeline } = await pageOf(
       logOf(start, send(0, 1, 'a'), send(0, 1, 'b'), send(0, 1, 'c'), send(0, 2, 'd')),
     )
@@ -377,7 +377,7 @@ describe('layout', () => {
   const rows = Int32Array.of(0, 1, 2, 3)
   const times = Float64Array.of(0, 1, 301, 302)
 
-  test('idle time is a break, or as long as it was', () => {
+  test('idle time becomes a break, or is drawn to scale', () => {
     const even = new Layout(rows, times, 'even', ROW_HEIGHT)
     expect([0, 1, 2, 3].map((i) => even.breakBefore(i))).toEqual([0, 0, 300, 0])
     const scaled = new Layout(rows, times, 'time', ROW_HEIGHT)
@@ -388,7 +388,7 @@ describe('layout', () => {
     expect(far).toBeGreaterThan(20 * ROW_HEIGHT)
   })
 
-  test('every row is found where it stands', () => {
+  test('every row is found at its own y coordinate', () => {
     const layout = new Layout(rows, times, 'even', ROW_HEIGHT)
     for (const position of rows.keys()) {
       expect(layout.positionAt(layout.top(position))).toBe(position)
@@ -396,7 +396,7 @@ describe('layout', () => {
     expect(layout.positionOf(2)).toBe(2)
   })
 
-  test('ten million rows are scrolled to their end within what a browser can', () => {
+  test('ten million rows scroll to the end within the browser’s height limit', () => {
     const many = new Int32Array(10_000_000).map((_, row) => row)
     const layout = new Layout(many, new Float64Array(many.length), 'even', ROW_HEIGHT)
     const viewport = 800
@@ -406,7 +406,7 @@ describe('layout', () => {
     expect(layout.toScroll(end, viewport)).toBeCloseTo(layout.scrollHeight - viewport)
   })
 
-  test('the strip’s axis leaves idle time out, and finds back to every time', () => {
+  test('the overview axis compresses idle time and is invertible', () => {
     const scale = new TimeScale(Float64Array.of(0, 10, 5000, 5010), true)
     expect(scale.breaks).toMatchObject([{ ms: 4990 }])
     expect(scale.place(10)).toBeGreaterThan(0.25)
@@ -417,11 +417,11 @@ describe('layout', () => {
   })
 })
 
-describe('what clients do', () => {
+describe('client events', () => {
   const asks = { event: 'invoke', f: 'put', key: 'x', value: '1', msg: 'asks: put x' }
   const told = { event: 'return', f: 'put', key: 'x', msg: 'put x: done' }
 
-  test('stands in a lane of each', async () => {
+  test('go in a separate lane for each client', async () => {
     const said = [101, 100].map((client) => ({ ...asks, client }))
     const { timeline } = await pageOf(logOf(start, ...said))
     const lanes = [...timeline.lane].slice(1).map((lane) => timeline.header.lanes[lane])
@@ -433,7 +433,7 @@ describe('what clients do', () => {
     expect(rowText(timeline, 1)).toEqual(['put x', 'value 1', 'asks: put x'])
   })
 
-  test('stands in one lane for all beyond twenty, who each say who they are', async () => {
+  test('share one lane beyond twenty clients, prefixed with the client ID', async () => {
     const said = Array.from({ length: 21 }, (_, i) => ({ ...asks, client: 100 + i }))
     const { timeline } = await pageOf(logOf(start, ...said))
     expect(timeline.header.lanes.filter(({ kind }) => kind === 'client')).toHaveLength(
@@ -443,7 +443,7 @@ describe('what clients do', () => {
     expect(rowText(timeline, 21)[0]).toBe('client 120: put x')
   })
 
-  test('is an operation from its invocation to its return', async () => {
+  test('form an operation from invocation to return', async () => {
     const done = { ...told, outcome: 'done', answer: { version: 3 } }
     const { timeline } = await pageOf(
       logOf(
@@ -460,7 +460,7 @@ describe('what clients do', () => {
     const outcomes = (lane: number) =>
       [1, 2, 3, 4, 5].map((row) => timeline.operationsAt(lane, row)[0]?.outcome ?? null)
     expect(outcomes(first)).toEqual(['done', 'done', 'done', 'done', null])
-    // Who was never answered does not know.
+    // An operation that never returns has an unknown outcome.
     expect(outcomes(second)).toEqual([null, ...Array(4).fill('unknown')])
     expect(rowText(timeline, 4)[1]).toBe('version 3')
   })
@@ -470,7 +470,7 @@ describe('what clients do', () => {
   }
 })
 
-test('an address’s hash brings back the whole view, and nonsense in it is ignored', () => {
+test('the URL hash round-trips the whole view, and invalid values are ignored', () => {
   const view = {
     selected: 4,
     top: 2,
@@ -498,11 +498,11 @@ test('an address’s hash brings back the whole view, and nonsense in it is igno
   )
 })
 
-test('what a page would swallow is shown as a picture of itself', () => {
+test('control characters are replaced by visible symbols', () => {
   expect(visible('a\0b\u2028c\td\u001b[1m')).toBe('a␀b␤c\td␛[1m')
 })
 
-test('a name for a file is short, of plain letters, and never empty', () => {
+test('file names are short, ASCII and never empty', () => {
   expect(slugOf('../../tmp/x')).toBe('tmp-x')
   expect(slugOf('Élection: « même »')).toBe('election-meme')
   expect(slugOf('..')).toBe('test')

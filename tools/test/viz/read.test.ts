@@ -8,7 +8,7 @@ const start = { event: 'test-start', servers: 3, seed: 4, part: 'part1' }
 const end = { event: 'test-end', status: 'pass', durationMs: 3 }
 
 describe('a test log', () => {
-  test('a line belongs to the test it names, wherever it stands', async () => {
+  test('assigns each line to the test it names, wherever it appears', async () => {
     const log = logOf(
       { test: 'one', ...start },
       { test: 'two', ...start },
@@ -31,7 +31,7 @@ describe('a test log', () => {
     expect(new Set(pages.map(({ file }) => file)).size).toBe(2)
   })
 
-  test('lines that are no events are skipped and counted', async () => {
+  test('skips and counts lines that are not events', async () => {
     const noise = [
       '',
       'npm warn something',
@@ -47,14 +47,14 @@ describe('a test log', () => {
     expect(timeline.rows).toBe(2)
   })
 
-  test('a run that is cut off in the middle of a line is shown up to there', async () => {
+  test('shows a run up to the point where it is truncated mid-line', async () => {
     const log = logOf(start, { server: 1, event: 'role', role: 'Leader', term: 1 }, end)
     const { pages, skipped } = await write(log.slice(0, -20))
     expect(pages[0]).toMatchObject({ status: 'unfinished', events: 2, leaderChanges: 1 })
     expect(skipped).toBe(1)
   })
 
-  test('fields that are not what they should be are left out, and the line is shown', async () => {
+  test('drops invalid fields but still shows the line', async () => {
     const bad = {
       server: 1,
       event: 'send',
@@ -74,7 +74,7 @@ describe('a test log', () => {
     expect(timeline.snapshot(2, 1)).toEqual({ role: 0, term: 0, state: {}, log: 0 })
   })
 
-  test('a line of 10 MB, and one of nothing but null bytes, are read like any other', async () => {
+  test('reads a 10 MB line and a line of null bytes like any other', async () => {
     const long = 'x'.repeat(10_000_000)
     const log = `${logOf(start, { msg: long, server: 0 })}\0\0\0\n${logOf(end)}`
     const { pages, skipped } = await write(log)
@@ -95,17 +95,17 @@ describe('a test log', () => {
     ['has no time', `{"test":"a test","time":${'9'.repeat(1_000_000)}}`],
     ['has more than 500 nested brackets', `{"x":${nested(100_000)}}`],
     ['is longer than 16 MiB', `{"x":"${'x'.repeat(17_000_000)}"}`],
-  ])('a line that %s is left out, and told with its number', async (reason, line) => {
+  ])('skips a line that %s, and reports its line number', async (reason, line) => {
     const { skipped, problems } = await write(`${logOf(start)}${line}\n${logOf(end)}`)
     expect(skipped).toBe(1)
-    expect(problems).toEqual([`The log: line 2 ${reason} and is left out`])
+    expect(problems).toEqual([`The log: line 2 ${reason} and was skipped`])
   })
 
-  test('of many such lines the first is told', async () => {
+  test('reports only the first of several similar bad lines', async () => {
     const { problems } = await write(`${logOf(start)}{"a\n{}\n{"b\nnoise\n${logOf(end)}`)
     expect(problems).toEqual([
-      'The log: line 2 is not JSON and is left out, with 1 more like it',
-      'The log: line 3 names no test and is left out',
+      'The log: line 2 is not JSON and was skipped, along with 1 more like it',
+      'The log: line 3 names no test and was skipped',
     ])
   })
 
@@ -143,14 +143,14 @@ describe('a test log', () => {
     },
   )
 
-  test('halves of a character, one behind the other, leave the other texts whole', async () => {
+  test('adjacent lone surrogates don’t corrupt other strings', async () => {
     const halves = [{ msg: 'a\ud83d' }, { msg: '\ude00b' }, { msg: 'whole' }]
     const { timeline } = await pageOf(logOf(start, ...halves, end))
     const texts = [1, 2, 3].map((row) => timeline.message.at(row))
     expect(texts).toEqual(['a\ufffd', '\ufffdb', 'whole'])
   })
 
-  test('a line is whole however the bytes come, with line ends of any kind', async () => {
+  test('reassembles lines across any chunk boundaries and line endings', async () => {
     const log = Buffer.from(
       `\uFEFF${logOf(start, { msg: 'naïve → ü', server: 2 }, end)}`.replaceAll(
         '\n',
@@ -167,7 +167,7 @@ describe('a test log', () => {
     expect(timeline.message.at(1)).toBe('naïve → ü')
   })
 
-  test('a server that the test does not have gets a column; thousands of them do not', async () => {
+  test('gives an undeclared server a column, but not thousands of them', async () => {
     const strange = { server: 7, event: 'note', msg: 'late' }
     const { timeline } = await pageOf(logOf(start, strange, end))
     expect(timeline.header.lanes.map(({ label }) => label)).toEqual([
@@ -188,7 +188,7 @@ describe('a test log', () => {
 })
 
 describe('files', () => {
-  test('a test’s name is never a path, and two never share a file', async () => {
+  test('a test name never becomes a path, and two tests never share a file', async () => {
     const names = ['../../tmp/x', '/etc/passwd', 'tmp x', 'index', 'CON', '選挙', '票']
     const log = logOf(...names.map((test) => ({ test, ...end })))
     const outDir = join(folder(), 'pages')
@@ -219,13 +219,13 @@ describe('files', () => {
 
   test.each([
     ['is empty', ''],
-    ['has no event', 'hello\nthere\n'],
-    ['has no event', Buffer.from([0, 1, 2, 255, 254, 10, 0, 0])],
-  ])('an input that %s is refused in one sentence', async (reason, text) => {
+    ['contains no test log events', 'hello\nthere\n'],
+    ['contains no test log events', Buffer.from([0, 1, 2, 255, 254, 10, 0, 0])],
+  ])('an input that %s is rejected with a one-line error', async (reason, text) => {
     await expect(write(text)).rejects.toThrow(`The log ${reason}`)
   })
 
-  test('an input that fails on the way is shown up to there', async () => {
+  test('an input that fails partway is shown up to that point', async () => {
     const outDir = folder()
     const stream = (async function* () {
       yield Buffer.from(logOf(start, end))
@@ -237,12 +237,12 @@ describe('files', () => {
     expect(readdirSync(outDir)).toEqual(['a-test.html'])
   })
 
-  test('a device is refused: it may have no end', async () => {
+  test('a device is rejected, because it may never end', async () => {
     const failure = writeTimelines({ inputs: ['/dev/zero'], outDir: folder() })
     await expect(failure).rejects.toThrow('/dev/zero is a device, not a test log')
   })
 
-  test('a page that cannot be written keeps no other from it, and leaves nothing', async () => {
+  test('an unwritable page doesn’t block the others or leave a partial file', async () => {
     const outDir = folder()
     mkdirSync(join(outDir, 'two.html/full'), { recursive: true })
     const log = logOf(...['one', 'two', 'three'].map((test) => ({ test, ...end })))
@@ -265,7 +265,7 @@ describe('files', () => {
     expect(timeline.rows).toBe(1)
   })
 
-  test('one bad input among several keeps none of the others from being written', async () => {
+  test('one bad input doesn’t stop the others from being written', async () => {
     const outDir = folder()
     const inputs = [input(''), input(logOf(start, end)), join(outDir, 'no such file')]
     const failure = await writeTimelines({ inputs, outDir }).catch((error) => error)

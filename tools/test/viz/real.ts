@@ -9,11 +9,11 @@ export interface RealRun {
   readonly test: string
   readonly servers?: number
   readonly seed?: number
-  /** What fails the test, if anything. */
+  /** The error that fails the test, if any. */
   readonly error?: Error
 }
 
-/** The test log of a real run, with everything in it that this project's servers say. */
+/** Runs a scenario on real servers in the simulator, and returns its test log. */
 export function realLog(options: RealRun, scenario: (world: World) => void): string {
   const { test, servers = 3, seed = 1, error = null } = options
   const pieces: string[] = []
@@ -48,16 +48,18 @@ export function realLog(options: RealRun, scenario: (world: World) => void): str
   return pieces.join('')
 }
 
-/** The server that leads in the highest term. */
+/** The leader with the highest term. */
 export function leaderOf(world: World): number {
   const leaders = world.ids.filter((id) => world.view(id).role === 'Leader')
   leaders.sort((a, b) => world.view(a).term - world.view(b).term)
   const last = leaders.at(-1)
-  if (last === undefined) throw new Error('nobody leads')
+  if (last === undefined) throw new Error('there is no leader')
   return last
 }
 
-/** One run with all that can happen in it: crash, pause, partition, cut links, loss. */
+/**
+ * A run with many kinds of fault: disconnect, crash, pause, partition and a cut link.
+ */
 export function eventfulLog(test = 'an eventful run', error?: Error): string {
   return realLog({ test, servers: 5, ...(error && { error }) }, (world) => {
     world.advance(400)

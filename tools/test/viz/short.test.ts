@@ -1,10 +1,10 @@
-/** What the narrow columns of the timeline say of an event, in place of its sentence. */
+/** The short labels that narrow columns show instead of an event's full message. */
 import { expect, test } from 'vitest'
 import { KNOWN_EVENTS } from '../../src/testlog/event.ts'
 import { rowText } from '../../src/viz/page/words.ts'
 import { logOf, pageOf } from './logs.ts'
 
-const SENTENCE = 'the sentence, which says all of it at length'
+const SENTENCE = 'the full message, which is too long for a column'
 const begin = { event: 'test-start', servers: 3, seed: 1 }
 const start = { event: 'start', server: 0, term: 0, role: 'Follower' }
 
@@ -14,7 +14,7 @@ async function textsOf(...events: object[]): Promise<string[]> {
   return lines.map((_, row) => rowText(timeline, row)[0])
 }
 
-/** An event of server 0 in term 2, and what its cell says. */
+/** An event on server 0 in term 2, and its expected label. */
 type Fields = { readonly event: string; readonly [field: string]: unknown }
 type Case = readonly [fields: Fields, text: string]
 
@@ -33,11 +33,11 @@ const configuration = (...ids: number[]) => ({
 
 const OF_SERVERS: readonly Case[] = [
   [{ event: 'start' }, 'starts as follower'],
-  [{ event: 'role', role: 'Follower' }, 'follows in term 2'],
+  [{ event: 'role', role: 'Follower' }, 'follower in term 2'],
   [{ event: 'role', role: 'Candidate' }, 'becomes Candidate'],
   [{ event: 'role', role: 'Leader' }, 'becomes Leader'],
   [{ event: 'role', role: 'Dead' }, 'becomes Dead'],
-  [{ event: 'timer' }, 'heard no leader'],
+  [{ event: 'timer' }, 'election timeout'],
   [{ event: 'vote', state: { votedFor: 2 } }, 'votes for 2'],
   [{ event: 'send', ...rpc('request', { entries: [] }) }, 'heartbeat to 1'],
   [{ event: 'send', ...rpc('request', entries(12)) }, 'AppendEntries to 1'],
@@ -45,7 +45,7 @@ const OF_SERVERS: readonly Case[] = [
   [{ event: 'drop', ...rpc('reply', { voteGranted: false }) }, 'reply to 1: no'],
   [{ event: 'send', ...rpc('reply', { outcome: 'done' }) }, 'reply to 1: done'],
   [{ event: 'send', ...rpc('reply', { received: 5 }) }, 'reply to 1'],
-  [{ event: 'submit', index: 12, command: 'x=1' }, 'takes entry 12: x=1'],
+  [{ event: 'submit', index: 12, command: 'x=1' }, 'accepts entry 12: x=1'],
   [{ event: 'append', ...entries(12) }, 'appends entry 12: 12'],
   [{ event: 'append', ...entries(12, 13, 14) }, 'appends 12–14'],
   [{ event: 'append', ...configuration(0, 1) }, 'members 0, 1'],
@@ -63,9 +63,9 @@ const OF_SERVERS: readonly Case[] = [
     { event: 'progress', peer: 1, matchIndex: 12, nextIndex: 13 },
     'server 1 has up to 12',
   ],
-  [{ event: 'snapshot' }, 'begins a snapshot'],
+  [{ event: 'snapshot' }, 'starts a snapshot'],
   [{ event: 'snapshot', snapshot: { index: 12, term: 1 } }, 'snapshot up to 12'],
-  [{ event: 'snapshot', snapshot: {}, index: 9 }, 'log begins at 9'],
+  [{ event: 'snapshot', snapshot: {}, index: 9 }, 'log starts at 9'],
 ]
 
 const OF_OTHERS: readonly Case[] = [
@@ -83,12 +83,12 @@ const OF_OTHERS: readonly Case[] = [
   [{ event: 'fault', fault: { kind: 'heal' } }, 'healed'],
   [
     { event: 'fault', fault: { kind: 'transfer', peer: 1, over: true } },
-    'S1 is to lead',
+    'S1 asked to lead',
   ],
   [{ event: 'test-end', status: 'pass' }, 'passes'],
 ]
 
-test('a cell says in a few words what each kind of event is about', async () => {
+test('every kind of event has a short label', async () => {
   const ofServers = OF_SERVERS.map(([event]) => ({
     ...{ server: 0, term: 2, role: 'Follower' },
     ...event,
@@ -96,19 +96,19 @@ test('a cell says in a few words what each kind of event is about', async () => 
   const events = [start, ...ofServers, ...OF_OTHERS.map(([event]) => event)]
   const [, ...texts] = await textsOf(...events)
   expect(texts).toEqual([...OF_SERVERS, ...OF_OTHERS].map(([, text]) => text))
-  // A note has nothing but its sentence.
+  // A note has only its message.
   const tried = new Set(['note', ...events.map(({ event }) => event)])
   expect(KNOWN_EVENTS.filter((kind) => !tried.has(kind))).toEqual([])
 })
 
-test('where a field is missing the cell has the sentence', async () => {
+test('falls back to the full message when a field is missing', async () => {
   const optional = new Set(['test-end', 'start', 'timer', 'snapshot'])
   const kinds = KNOWN_EVENTS.filter((kind) => !optional.has(kind))
   const texts = await textsOf(...kinds.map((event) => ({ event, server: 0 })))
   expect(texts).toEqual(kinds.map(() => SENTENCE))
 })
 
-test('an early log did not say what was saved: its sentence does', async () => {
+test('falls back for old logs, whose persist events don’t say what was saved', async () => {
   const saved = { event: 'persist', server: 0, term: 1, role: 'Follower' }
   const early = { ...start, event: 'role' }
   expect((await textsOf(begin, early, saved)).at(-1)).toBe(SENTENCE)

@@ -1,4 +1,4 @@
-/** Logs that begin after a snapshot. */
+/** Snapshots in the timeline: compacted logs and InstallSnapshot messages. */
 import { expect, test } from 'vitest'
 import { fieldsOf, tell } from '../../src/viz/page/told.ts'
 import { gistOf } from '../../src/viz/write/gist.ts'
@@ -14,12 +14,12 @@ const brought = {
   state: { firstLogIndex: 4, lastLogIndex: 3, lastLogTerm: 1 },
 }
 
-test('what follows on an installed snapshot is what follows in the leader’s log', async () => {
+test('after installing a snapshot, a follower’s log matches the leader’s', async () => {
   const { timeline } = await pageOf(
     logOf(
       start,
       { event: 'append', server: 0, entries: entries(1, 3) },
-      // It had an entry that was never committed.
+      // This entry was never committed.
       { event: 'append', server: 1, entries: [{ index: 1, term: 0, command: 'x' }] },
       brought,
       { event: 'append', server: 0, entries: entries(4, 4) },
@@ -31,7 +31,7 @@ test('what follows on an installed snapshot is what follows in the leader’s lo
   expect(timeline.snapshot(laneOf(1), 5).log).toBe(timeline.snapshot(laneOf(0), 5).log)
 })
 
-test('what nobody’s log shows is in a snapshot', async () => {
+test('an entry that appears in no log is labeled as being in a snapshot', async () => {
   const { timeline } = await pageOf(
     logOf(start, brought, { event: 'append', server: 1, entries: entries(4, 4) }),
   )
@@ -41,7 +41,7 @@ test('what nobody’s log shows is in a snapshot', async () => {
   expect(last).toMatchObject({ index: 4, command: '4' })
 })
 
-test('a snapshot that says nothing of the log leaves it as it is', async () => {
+test('a snapshot event without state leaves the log unchanged', async () => {
   const { state: _, ...silent } = brought
   const { timeline } = await pageOf(
     logOf(start, { event: 'append', server: 1, entries: entries(1, 2) }, silent),
@@ -61,31 +61,33 @@ function gist(args: object, kind: 'request' | 'reply' = 'request'): string {
   return gistOf({ event: 'receive', server: 1, time: 0, msg: '', rpc } as never)
 }
 
-test('a piece of a snapshot says of what it is, and where it stands', () => {
+test('a chunk’s summary gives its snapshot, size and offset', () => {
   const what = 'term 3, snapshot up to entry 52 of term 2'
-  expect(gist(piece)).toBe(`${what}, 9 characters at 46`)
-  expect(gist({ ...piece, done: true })).toBe(`${what}, 9 characters at 46, the last`)
+  expect(gist(piece)).toBe(`${what}, 9 characters at offset 46`)
+  expect(gist({ ...piece, done: true })).toBe(
+    `${what}, 9 characters at offset 46, last chunk`,
+  )
   expect(gist({ ...piece, data: '', done: true })).toBe(
-    `${what}, 0 characters at 46, the last`,
+    `${what}, 0 characters at offset 46, last chunk`,
   )
-  expect(gist({ ...piece, data: '' })).toBe(`${what}, how much has come?`)
-  expect(gist({ ...piece, more: 1 })).toBe(`${what}, 9 characters at 46, more 1`)
+  expect(gist({ ...piece, data: '' })).toBe(`${what}, progress probe`)
+  expect(gist({ ...piece, more: 1 })).toBe(`${what}, 9 characters at offset 46, more 1`)
 })
 
-test('the answer to a piece says how much is there, or that all is', () => {
-  expect(gist(received, 'reply')).toBe('term 3, has 55 of it')
+test('a reply’s summary gives the progress, or says the snapshot is installed', () => {
+  expect(gist(received, 'reply')).toBe('term 3, received 55 characters')
   expect(gist({ ...received, installed: true }, 'reply')).toBe(
-    'term 3, has all that it stands for',
+    'term 3, snapshot installed',
   )
 })
 
-test('what says less than a piece does is shown by the names of its fields', () => {
+test('an incomplete snapshot message is summarized by its field names', () => {
   expect(gist({ term: 3, lastIncludedIndex: 7 })).toBe('term 3, lastIncludedIndex 7')
   expect(gist({ ...piece, data: 4 })).toContain('lastIncludedIndex 52')
   expect(gist({ installed: 'x', received: 5 })).toBe('installed x, received 5')
 })
 
-test('of a piece that arrives it is told whether it is news', async () => {
+test('a chunk’s explanation says whether the snapshot has anything new', async () => {
   const arrives = {
     ...{ event: 'receive', server: 1, term: 3, role: 'Follower' },
     rpc: {
@@ -107,8 +109,10 @@ test('of a piece that arrives it is told whether it is news', async () => {
     const row = timeline.rows - 1
     return tell(timeline, row, fieldsOf(await raw.line(row)), null).knew
   }
-  const what = 'The snapshot stands for all up to entry 52 of term 2'
-  expect(await knowing(30)).toContain(`${what}: it had committed up to entry 30.`)
-  expect(await knowing(52)).toContain(`${what}, which it had committed.`)
-  expect((await knowing(30))[1]).toBe('The InstallSnapshot is of the same term.')
+  const what = 'The snapshot covers the log through entry 52 of term 2'
+  expect(await knowing(30)).toContain(
+    `${what}; the server had committed up to entry 30.`,
+  )
+  expect(await knowing(52)).toContain(`${what}, which the server had already committed.`)
+  expect((await knowing(30))[1]).toBe('The InstallSnapshot has the same term.')
 })

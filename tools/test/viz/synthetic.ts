@@ -3,7 +3,7 @@ import type { Fault, LoggedEntry, Role, Rpc } from '../../src/testlog/event.ts'
 const SERVERS = 5
 const HEARTBEAT_MS = 50
 const ELECTION_MS = 220
-/** A leader loses the network after so many lines. */
+/** The leader is disconnected after this many lines. */
 const LINES_PER_TERM = 4000
 
 interface Server {
@@ -19,8 +19,9 @@ interface Server {
 type Fields = Record<string, unknown>
 
 /**
- * A log of any length that looks like one of part 3: five servers under load, whose leader is
- * cut off time and again. It follows a script and is no Raft; it is there for its size.
+ * Generates a log of any length that resembles one from part 3: five servers under load,
+ * with the leader repeatedly disconnected. It is scripted, not real Raft, and exists to
+ * test large inputs.
  */
 export class SyntheticLog {
   readonly test: string
@@ -45,7 +46,7 @@ export class SyntheticLog {
     }))
   }
 
-  /** Pieces of the log, some lines each, until it has `count` lines. */
+  /** Yields the log in chunks until it has `count` lines. */
   *pieces(count: number): Generator<string> {
     this.line({ event: 'test-start', ...START, servers: SERVERS, msg: '5 servers' })
     for (const server of this.servers) this.say(server, 'role', 'starts as a follower')
@@ -110,7 +111,7 @@ export class SyntheticLog {
     })
   }
 
-  /** A request and its reply, with what happens between them. */
+  /** Logs a request, its effect on the receiver, and the reply. */
   private call(
     from: Server,
     to: Server,
@@ -127,9 +128,9 @@ export class SyntheticLog {
     const { entries } = args as { entries?: LoggedEntry[] }
     if (entries && entries.length > 0) this.append(to, entries)
     const answer = { ...request, kind: 'reply', from: to.id, to: from.id, args: reply }
-    this.say(to, 'send', `answers ${method} of ${from.id}`, { rpc: answer })
+    this.say(to, 'send', `replies to ${method} from ${from.id}`, { rpc: answer })
     this.pass()
-    const heard = `receives the answer to ${method} from ${to.id}`
+    const heard = `receives ${method} reply from ${to.id}`
     this.say(from, 'receive', heard, { rpc: answer })
   }
 
@@ -137,7 +138,7 @@ export class SyntheticLog {
     const last = entries.at(-1) as LoggedEntry
     server.lastLogIndex = last.index
     server.lastLogTerm = last.term
-    this.say(server, 'append', `appends 1 at ${last.index}`, { entries })
+    this.say(server, 'append', `appends entry ${last.index}`, { entries })
   }
 
   private appendArgs(leader: Server, entries: readonly LoggedEntry[]): Fields {
@@ -155,7 +156,7 @@ export class SyntheticLog {
     const leader = this.servers[this.leader] as Server
     const index = leader.lastLogIndex + 1
     const command = `set key${index % 97} value${index}`
-    this.say(leader, 'submit', `takes entry ${index}: ${command}`, { index, command })
+    this.say(leader, 'submit', `accepts entry ${index}: ${command}`, { index, command })
     const entries = [{ index, term: leader.term, command }]
     this.append(leader, entries)
     for (const peer of this.peersOf(leader)) {
@@ -181,7 +182,7 @@ export class SyntheticLog {
   private elect(id: number): void {
     const candidate = this.servers[id] as Server
     this.time += ELECTION_MS
-    this.say(candidate, 'timer', `heard no leader for ${ELECTION_MS} ms`)
+    this.say(candidate, 'timer', `times out after ${ELECTION_MS} ms with no leader`)
     candidate.role = 'Candidate'
     candidate.term += 1
     candidate.votedFor = id
@@ -204,7 +205,7 @@ export class SyntheticLog {
     const old = this.leader
     this.fault({ kind: 'disconnect', peer: old }, `server ${old} is disconnected`)
     this.elect((old + 1) % SERVERS)
-    this.fault({ kind: 'reconnect', peer: old }, `server ${old} is connected again`)
+    this.fault({ kind: 'reconnect', peer: old }, `server ${old} is reconnected`)
   }
 
   private fault(fault: Fault, msg: string): void {
@@ -215,7 +216,7 @@ export class SyntheticLog {
     return this.servers.filter((peer) => peer.id !== id)
   }
 
-  /** A message takes 1 to 5 ms; the numbers are by chance, and always the same. */
+  /** Advances time by a pseudorandom but reproducible message delay. */
   private pass(): void {
     this.seed = (this.seed * 48271) % 2147483647
     this.time += 0.2 + this.seed / 2147483647

@@ -1,4 +1,7 @@
-/** What no reader has heard of is drawn all the same: by its word, its name, its fields. */
+/**
+ * Unknown event kinds, RPC methods and faults are still drawn, using their names and
+ * fields.
+ */
 import { describe, expect, test } from 'vitest'
 import { familyOf, shadeOf } from '../../src/testlog/rpc.ts'
 import { arrowsOf } from '../../src/viz/page/arrows.ts'
@@ -13,13 +16,13 @@ function gistOf(timeline: Timeline, row: number): string {
   return rowText(timeline, row)[1]
 }
 
-describe('a kind of event', () => {
+describe('an unknown event kind', () => {
   const lease = {
     ...{ event: 'lease', server: 1, term: 3, role: 'Leader', msg: 'takes one' },
     ...{ lastIncludedIndex: 40, members: [0, 1], state: { votedFor: 1 } },
   }
 
-  test('has its word, its message and the fields of its own', async () => {
+  test('is shown with its name, message and custom fields', async () => {
     const { timeline } = await pageOf(logOf(start, lease))
     expect(timeline.eventName(1)).toBe('lease')
     expect(unknownKind(timeline, 1)).toBe('lease')
@@ -41,7 +44,7 @@ describe('a kind of event', () => {
     expect([[...rows], hidden.events]).toEqual([[0, 2], 1])
   })
 
-  test('is no word of a language, nor one of too many', async () => {
+  test('may be a JavaScript property name, but its format and count are limited', async () => {
     const names = ['constructor', '__proto__', 'a b', '', 'x'.repeat(41), 7]
     const { timeline } = await pageOf(logOf(...names.map((event) => ({ event }))))
     const shown = names.map((_, row) => unknownKind(timeline, row))
@@ -52,7 +55,7 @@ describe('a kind of event', () => {
     expect([crowd.eventName(0), crowd.eventName(999)]).toEqual(['kind-0', 'other'])
   })
 
-  test('does not move the message that it speaks of', async () => {
+  test('does not count as delivering an RPC that it mentions', async () => {
     const rpc = { id: 'a', method: 'Ping', kind: 'request', from: 0, to: 1, args: {} }
     const about = (event: string, server: number) => ({ event, server, rpc })
     const log = logOf(start, about('send', 0), about('held', 0), about('receive', 1))
@@ -64,13 +67,13 @@ describe('a kind of event', () => {
   })
 })
 
-describe('a method', () => {
+describe('an unknown RPC method', () => {
   const sent = (method: string, args: object, kind = 'request') => {
     const rpc = { id: `${method} ${kind}`, method, kind, from: 0, to: 1, args }
     return { event: 'send', server: 0, rpc, msg: `sends ${method}` }
   }
 
-  test('is told by its fields, those of Figure 2 in words', async () => {
+  test('is summarized by its fields, with those from Figure 2 in words', async () => {
     const log = logOf(
       start,
       sent('PreVote', { term: 4, candidateId: 0, lastLogIndex: 9, lastLogTerm: 3 }),
@@ -84,7 +87,7 @@ describe('a method', () => {
     const { timeline } = await pageOf(log)
     expect([1, 2, 3, 4, 5, 6, 7].map((row) => gistOf(timeline, row))).toEqual([
       'term 4, last entry 9 of term 3',
-      'term 4, no vote',
+      'term 4, vote denied',
       'term 4, lastIncludedIndex 7',
       'term 4',
       'term 4, heartbeat',
@@ -95,23 +98,27 @@ describe('a method', () => {
     expect(hidden.heartbeats).toBe(1)
   })
 
-  test('has the colour of its family, or one by its name', () => {
+  test('gets its family’s color, or one derived from its name', () => {
     const methods = ['RequestVote', 'PreVote', 'AppendEntries', 'InstallSnapshot']
     expect(methods.map(familyOf)).toEqual(['vote', 'vote', 'append', 'other'])
     expect(shadeOf('InstallSnapshot')).not.toBe(shadeOf('TimeoutNow'))
   })
 })
 
-describe('a fault', () => {
+describe('an unknown fault', () => {
   async function spansOf(...faults: object[]) {
-    const lines = faults.map((fault) => ({ event: 'fault', fault, msg: 'a fault' }))
+    const lines = faults.map((fault) => ({
+      event: 'fault',
+      fault,
+      msg: 'an unknown fault',
+    }))
     const { timeline } = await pageOf(logOf(start, ...lines))
     return timeline.header.faults.map(({ lane, label, endLabel, fromRow, toRow }) => {
       return `${lane}: ${label} ${fromRow}-${toRow} ${endLabel}`
     })
   }
 
-  test('lasts at its place until it is over', async () => {
+  test('lasts on its target until an event ends it', async () => {
     const spans = await spansOf(
       { kind: 'smoke', peer: 1 },
       { kind: 'smoke', peer: 2, label: 'thick smoke' },
@@ -122,15 +129,15 @@ describe('a fault', () => {
       { kind: 'storm' },
     )
     expect(spans).toEqual([
-      '2: smoke 1-3 smoke is over',
-      '3: thick smoke 2-8 smoke is over',
+      '2: smoke 1-3 smoke ends',
+      '3: thick smoke 2-8 smoke ends',
       '1: fog to 1 4-6 clear again',
-      '1: fog to 2 5-8 fog to 2 is over',
-      '0: storm 7-8 storm is over',
+      '1: fog to 2 5-8 fog to 2 ends',
+      '0: storm 7-8 storm ends',
     ])
   })
 
-  test('that makes no sense is none', async () => {
+  test('is ignored if malformed', async () => {
     const spans = await spansOf(
       { kind: 'constructor', peer: 1 },
       { kind: 'two words', peer: 1 },
@@ -138,6 +145,6 @@ describe('a fault', () => {
       { kind: 'odd', label: 7 },
       { kind: 'partition' },
     )
-    expect(spans).toEqual(['2: constructor 1-6 constructor is over'])
+    expect(spans).toEqual(['2: constructor 1-6 constructor ends'])
   })
 })

@@ -10,7 +10,7 @@ import { browser, dir, textOf, usePages } from './opened.ts'
 
 usePages()
 
-/** Two commands of a cluster; with seed 8 the second is another, and the test fails. */
+/** Submits two commands. With seed 8 the second one differs and the test fails. */
 function logOfSeed(seed: number, name = 'two commands'): string {
   const error = seed === 8 ? new Error('server 2 lacks <b>') : undefined
   return realLog({ test: name, seed, ...(error && { error }) }, (world) => {
@@ -28,19 +28,19 @@ function write(name: string, log: string): string {
   return file
 }
 
-describe('two runs of one test', () => {
-  test('stand side by side where they first differ', async () => {
+describe('comparing two runs', () => {
+  test('shows them side by side at the first difference', async () => {
     const logs = [write('a.log', logOfSeed(7)), write('b.log', logOfSeed(8))] as const
     const { file, differences } = await compareRuns({ logs, outDir: join(dir, 'ab') })
     expect(differences.map(({ what, a, b }) => [what, a.text, b.text])).toEqual([
       [
-        'The first event that differs',
+        'First differing event',
         expect.stringMatching(/^Server 1: heard no leader for \d+ ms$/),
         expect.stringMatching(/^Server 0: heard no leader for \d+ ms$/),
       ],
-      ['Who leads', 'Server 1 leads term 1', 'Server 0 leads term 1'],
-      ['What is applied', 'entry 2: b', 'entry 2: <b>'],
-      ['How it ends', 'pass', 'fail: server 2 lacks <b>'],
+      ['Leaders', 'Server 1 leads term 1', 'Server 0 leads term 1'],
+      ['Applied entries', 'entry 2: b', 'entry 2: <b>'],
+      ['Result', 'pass', 'fail: server 2 lacks <b>'],
     ])
     const page = await browser.newPage({ viewport: { width: 1400, height: 900 } })
     const errors: string[] = []
@@ -57,7 +57,7 @@ describe('two runs of one test', () => {
     expect(await selected(a)).toContain('Server 1 heard no leader')
     expect(await selected(b)).toContain('Server 0 heard no leader')
     expect(await textOf(page.locator('thead'))).toContain('b.log')
-    await page.getByRole('button', { name: 'What is applied' }).click()
+    await page.getByRole('button', { name: 'Applied entries' }).click()
     await a?.locator('.row[aria-selected=true]', { hasText: 'entry 2: b' }).waitFor()
     await b?.locator('.row[aria-selected=true]', { hasText: 'entry 2: <b>' }).waitFor()
     expect(await seriousProblems(page)).toEqual([])
@@ -65,7 +65,7 @@ describe('two runs of one test', () => {
     await page.close()
   })
 
-  test('that are the same differ nowhere, and a part of one where it ends', async () => {
+  test('finds no difference in identical runs, and finds where a log is truncated', async () => {
     const whole = write('whole.log', logOfSeed(7))
     const lines = logOfSeed(7).split('\n')
     const cut = write('cut.log', lines.slice(0, 60).join('\n'))
@@ -74,26 +74,26 @@ describe('two runs of one test', () => {
     expect(same.differences).toEqual([])
     const slower = write(
       'slower.log',
-      logOfSeed(7).replace(/leader for \d+ ms/, 'leader for 9 ms'),
+      logOfSeed(7).replace(/after \d+ ms/, 'after 9 ms'),
     )
     const took = await compareRuns({ logs: [whole, slower], outDir })
     expect(took.differences).toEqual([])
     const { differences } = await compareRuns({ logs: [whole, cut], outDir })
     const [first] = differences
     expect(first?.a.row).toBe(60)
-    expect(first?.b).toEqual({ text: 'nothing more', row: 59 })
+    expect(first?.b).toEqual({ text: 'no more events', row: 59 })
     expect(differences.at(-1)?.b.text).toBe('unfinished')
   })
 
-  test('have to be of one test that both logs have', async () => {
+  test('requires exactly one test that both logs share', async () => {
     const [a, b] = [write('x.log', logOfSeed(7, 'x')), write('y.log', logOfSeed(7, 'y'))]
     const outDir = join(dir, 'none')
     await expect(compareRuns({ logs: [a, b], outDir })).rejects.toThrow(
-      /x\.log and .*y\.log have no such test in common/,
+      /x\.log and .*y\.log have no matching test in common/,
     )
     const both = write('both.log', logOfSeed(7, 'x') + logOfSeed(7, 'y'))
     await expect(compareRuns({ logs: [both, both], outDir })).rejects.toThrow(
-      /choose by --test\. Both have:\n {2}x\n {2}y/,
+      /Pick one with --test:\n {2}x\n {2}y/,
     )
     const chosen = await compareRuns({ logs: [both, b], outDir, testPattern: 'y' })
     expect(chosen.pages[0].test).toBe('y')

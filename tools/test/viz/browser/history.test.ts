@@ -1,4 +1,4 @@
-/** The picture of a history: what it says, and that a person can find it out. */
+/** The history page: what it shows, and how a user navigates it. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
@@ -18,7 +18,7 @@ const lost = { process: 3, f: 'append', key: 'x', value: '</script>' }
 const refused = { process: 4, f: 'delete', key: 'x' }
 const get = (process: number) => ({ process, f: 'get', key: 'x' })
 
-/** The second get begins after the first has seen the put, and sees nothing. */
+/** The second get starts after the first has seen the put, yet finds no value. */
 const STALE: readonly HistoryRow[] = [
   { type: 'invoke', time: 0, ...put },
   { type: 'invoke', time: 1, ...lost },
@@ -48,7 +48,7 @@ const bar = (page: Page, name: string) =>
   page.getByRole('region', { name: 'Operations' }).getByRole('button', { name })
 const details = (page: Page) => textOf(page.locator('.details'))
 
-test('each operation is a bar, by its outcome, and what has no place stands out', async () => {
+test('draws each operation as a bar, and highlights the one that cannot be linearized', async () => {
   const page = await openPicture(STALE)
   expect(await textOf(page.locator('h1'))).toContain('a <b>history</b>')
   const kinds = await page
@@ -63,29 +63,29 @@ test('each operation is a bar, by its outcome, and what has no place stands out'
       'bar unknown',
     ],
   ])
-  // Where it opens: before is the state that it cannot have seen.
+  // The page opens at the stuck operation, showing the state that contradicts it.
   const said = await details(page)
   expect(said).toContain('process 2: get x → nothing')
   expect(said).toMatch(/before\s+"1"/)
   expect(said).toContain('✗ nothing')
-  expect(said).toContain('No order goes on from here')
+  expect(said).toContain('No linearization continues from here')
 })
 
-test('the pointer and the keys show the state before and after each', async () => {
+test('hover and arrow keys show the state before and after each operation', async () => {
   const page = await openPicture(STALE)
   await bar(page, 'put').hover()
   expect(await details(page)).toMatch(/before\s+nothing\s+put "1"\s+after\s+"1"/)
-  expect(await details(page)).toContain('number 1 of the order')
+  expect(await details(page)).toContain('step 1 of the linearization')
   await bar(page, 'append').focus()
-  expect(await details(page)).toContain('in this order, never')
+  expect(await details(page)).toContain('In this linearization it never does')
   await bar(page, 'put').focus()
   await page.keyboard.press('ArrowRight')
   expect(await details(page)).toContain('process 1: get x')
   await page.keyboard.press('ArrowRight')
-  expect(await details(page)).toContain('No order goes on from here')
+  expect(await details(page)).toContain('No linearization continues from here')
 })
 
-test('a stale read that goes back is shown with what was newer', async () => {
+test('a stale read that goes back in time is shown with the newer read', async () => {
   const aside = { stale: true, server: 0, life: 1 } as const
   const page = await openPicture([
     { type: 'invoke', ...put },
@@ -102,7 +102,7 @@ test('a stale read that goes back is shown with what was newer', async () => {
   expect(await details(page)).toContain('older state than its server had shown')
 })
 
-test('a change with a lower version is shown with what told a higher one', async () => {
+test('a write with a lower version is shown with the operation it contradicts', async () => {
   const other = { ...put, key: 'y' }
   const page = await openPicture([
     { type: 'invoke', ...put },
@@ -116,7 +116,7 @@ test('a change with a lower version is shown with what told a higher one', async
   expect(await details(page)).toContain('contradicts this one')
 })
 
-test('the timeline of a run that fails by its history leads to the picture', async () => {
+test('the timeline of a linearizability failure links to the history page', async () => {
   const message =
     'Linearizability: no order\n  picture: file:///a/history.html\n  replay: x'
   const log = [
@@ -132,23 +132,23 @@ test('the timeline of a run that fails by its history leads to the picture', asy
   ]
   const lines = log.map((line) => `${JSON.stringify(line)}\n`).join('')
   const page = await open(await writeOne('fails', lines))
-  const link = page.getByRole('link', { name: 'what clients saw' })
+  const link = page.getByRole('link', { name: 'client history' })
   expect(await link.getAttribute('href')).toBe('file:///a/history.html')
 })
 
-test('a history that is linearizable shows its order', async () => {
+test('a linearizable history shows its linearization', async () => {
   const page = await openPicture(STALE.filter(({ process }) => process !== 2))
   expect(await textOf(page.locator('.status'))).toMatch(/^linearizable$/i)
   expect(await page.locator('.step:not(.head)').count()).toBe(2)
 })
 
 for (const colorScheme of ['light', 'dark'] as const) {
-  test(`nothing keeps anyone from using it, in ${colorScheme} and on a phone`, async () => {
+  test(`is accessible in ${colorScheme} mode, on a desktop and on a phone`, async () => {
     for (const width of [1280, 390]) {
       const viewport = { width, height: 800 }
       const page = await openPicture(STALE, { colorScheme, viewport })
       expect(await seriousProblems(page)).toEqual([])
-      // The bars scroll by themselves, and the page does not.
+      // Only the chart scrolls horizontally, not the page.
       const { scrollWidth } = await page.evaluate(() => document.documentElement)
       expect(scrollWidth ?? 0).toBeLessThanOrEqual(width)
     }

@@ -13,7 +13,7 @@ usePages()
 const LAPTOP = { viewport: { width: 1280, height: 800 } }
 const PHONE = { viewport: { width: 390, height: 844 } }
 
-/** The pages of a run of so many servers, and of one with all kinds of faults in it. */
+/** Page URLs by cluster size, and the URL of a run with every kind of fault. */
 const pages = new Map<number, string>()
 let eventful: string
 
@@ -24,7 +24,7 @@ beforeAll(async () => {
   eventful = await writeOne('eventful', eventfulLog())
 })
 
-/** An election, two commands, and a leader that is cut off, with so many servers. */
+/** An election, two commands and then an isolated leader, in a cluster of this size. */
 function logOfServers(servers: number): string {
   return realLog({ test: `${servers} servers`, servers }, (world) => {
     world.advance(400)
@@ -42,18 +42,18 @@ function logOfServers(servers: number): string {
 interface Texts {
   readonly all: number
   readonly cut: readonly string[]
-  /** Of these, what was cut of the words; of others it was the fields behind them. */
+  /** The clipped texts that lost part of the message, not just trailing fields. */
   readonly words: readonly string[]
 }
 
-/** Of all rows that the filters let through, the texts that do not fit in their place. */
+/** Finds the texts that overflow their cells, across all unfiltered rows. */
 async function textsOf(page: Page): Promise<Texts> {
   await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')))
   return page.evaluate(() => {
     const texts = [
       ...document.querySelectorAll<HTMLElement>('.row .lines, .row .words > *'),
     ]
-    // Of the fields a column shows some, or none: then they are below what is seen.
+    // A column may hide the fields entirely by wrapping them below the visible line.
     const said = texts.filter((text) => {
       const { bottom = Infinity } = text.closest('.words')?.getBoundingClientRect() ?? {}
       return text.getBoundingClientRect().top < bottom
@@ -74,28 +74,25 @@ async function textsOf(page: Page): Promise<Texts> {
   })
 }
 
-test.each([5, 7])(
-  'of %i servers every text can be read on a laptop',
-  async (servers) => {
-    const page = await open(`${pages.get(servers)}#hb=1`, LAPTOP)
-    expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
-    const { all, cut } = await textsOf(page)
-    expect(all).toBeGreaterThan(400)
-    expect(cut).toEqual([])
-    const inColumns = await open(`${pages.get(servers)}#hb=1&look=columns`, LAPTOP)
-    const before = await textsOf(inColumns)
-    expect(before.cut.length).toBeGreaterThan(before.all / 2)
-  },
-)
+test.each([5, 7])('no text is clipped on a laptop with %i servers', async (servers) => {
+  const page = await open(`${pages.get(servers)}#hb=1`, LAPTOP)
+  expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
+  const { all, cut } = await textsOf(page)
+  expect(all).toBeGreaterThan(400)
+  expect(cut).toEqual([])
+  const inColumns = await open(`${pages.get(servers)}#hb=1&look=columns`, LAPTOP)
+  const before = await textsOf(inColumns)
+  expect(before.cut.length).toBeGreaterThan(before.all / 2)
+})
 
-test('what all faults of a run have to say can be read on a laptop', async () => {
+test('no fault description is clipped on a laptop', async () => {
   const page = await open(`${eventful}#hb=1`, LAPTOP)
   const { all, cut } = await textsOf(page)
   expect(all).toBeGreaterThan(1000)
   expect(cut).toEqual([])
 })
 
-test('nothing is cut off in the first timeline that a reader sees', async () => {
+test('nothing is clipped in the tutorial’s first timeline', async () => {
   const root = join(import.meta.dirname, '../../../..')
   const args = ['part1', 'comes back', '--seed', '1', '--no-open']
   const { stdout } = await execa(join(root, 'dotest.sh'), args)
@@ -107,19 +104,19 @@ test('nothing is cut off in the first timeline that a reader sees', async () => 
   expect(cut).toEqual([])
 })
 
-test('of three servers on a laptop each has a column', async () => {
+test('three servers each get a column on a laptop', async () => {
   const page = await open(pages.get(3) ?? '', LAPTOP)
   expect(await page.getByLabel('Lanes').isChecked()).toBe(false)
   const heads = await page.locator('.head .cell').allInnerTexts()
   expect(heads).toEqual(['ms', 'TEST', 'Server 0', 'Server 1', 'Server 2'])
 })
 
-test.each([3, 5, 7])('of %i servers all words can be read on a phone', async (n) => {
+test.each([3, 5, 7])('no message is clipped on a phone with %i servers', async (n) => {
   const page = await open(`${pages.get(n)}#hb=1`, PHONE)
   expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
   const { cut, words } = await textsOf(page)
   expect(words).toEqual([])
-  // Of the fields, the last: which entry goes before, or is the log's last. The panel has it.
+  // Only the last field (previous or last log entry) may be clipped. The panel shows it.
   const others = cut.filter(
     (text) => !/, (after|last) entry \d+ of term \d+$/.test(text),
   )
@@ -128,7 +125,7 @@ test.each([3, 5, 7])('of %i servers all words can be read on a phone', async (n)
   expect(wide).toBe(390)
 })
 
-test('the look is chosen by a switch and a key, and stands in the address', async () => {
+test('a checkbox or a key switches the view mode, which is saved in the URL', async () => {
   const page = await open(pages.get(3) ?? '', LAPTOP)
   await page.getByLabel('Lanes').check()
   const heads = await page.locator('.head .cell').allInnerTexts()
@@ -140,7 +137,7 @@ test('the look is chosen by a switch and a key, and stands in the address', asyn
   expect(await colleague.getByLabel('Lanes').isChecked()).toBe(false)
 })
 
-test('another width has another look, unless one was chosen', async () => {
+test('the view mode adapts to the width unless the user chose one', async () => {
   const page = await open(pages.get(3) ?? '', LAPTOP)
   await page.keyboard.press('l')
   const row = await selectedRow(page).getAttribute('id')
@@ -154,7 +151,7 @@ test('another width has another look, unless one was chosen', async () => {
   expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
 })
 
-test('a lane has a mark where its server does something, and the sentence says what', async () => {
+test('lanes mode shows an icon in the server’s lane and a sentence next to it', async () => {
   const page = await open(eventful, LAPTOP)
   await page.keyboard.press('l')
   const row = selectedRow(page)
@@ -167,12 +164,12 @@ test('a lane has a mark where its server does something, and the sentence says w
   expect(await textOf(row.locator('.sentence'))).toBe('server 1 is disconnected')
   const mark = row.locator('.lane.fault-disconnect .mark.begins')
   expect(await textOf(mark)).toBe('⚡')
-  expect(await mark.getAttribute('title')).toBe('cut off')
+  expect(await mark.getAttribute('title')).toBe('isolated')
   const arrows = await page.locator('.sheet canvas').getAttribute('data-arrows')
   expect(Number(arrows)).toBeGreaterThan(5)
 })
 
-test('rows that scroll in join those that stay, in order and without a gap', async () => {
+test('rows rendered while scrolling stay in order and leave no gaps', async () => {
   const page = await open(`${eventful}#hb=1`, LAPTOP)
   const table = page.getByRole('grid')
   for (const by of [400, 700, 5000, -300, -4000, 30_000, -20_000, -99_999]) {
@@ -202,7 +199,7 @@ test('rows that scroll in join those that stay, in order and without a gap', asy
 })
 
 test.each(['light', 'dark'] as const)(
-  'axe finds nothing serious, %s',
+  'axe finds no serious problems in %s mode',
   async (scheme) => {
     for (const size of [LAPTOP, PHONE]) {
       const page = await open(`${eventful}#hb=1&look=lanes`, {

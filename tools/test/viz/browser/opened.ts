@@ -8,15 +8,15 @@ import { launchBrowser } from '../../../src/browser/launch.ts'
 import { writeTimelines } from '../../../src/viz/index.ts'
 import { input } from '../logs.ts'
 
-/** What the tests of a file share: a folder for pages, and a browser to open them. */
+/** Shared by the tests in a file: a browser, and a directory for the pages. */
 export let browser: Browser
 export let dir: string
 
 const TIMEOUT_MS = 120_000
 
-/** To be called by each file: this module is loaded once for several. */
+/** Every test file must call this, because the module is only loaded once. */
 export function usePages(): void {
-  // A busy machine is no reason to fail.
+  // Don't fail just because the machine is busy.
   vi.setConfig({ testTimeout: TIMEOUT_MS, hookTimeout: TIMEOUT_MS })
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'viz page '))
@@ -28,14 +28,14 @@ export function usePages(): void {
   })
 }
 
-/** Writes a log's page. @returns its address. */
+/** Writes a log's page. @returns its URL. */
 export async function writeOne(name: string, log: string): Promise<string> {
   const outDir = join(dir, name)
   const { pages } = await writeTimelines({ inputs: [input(log)], outDir })
   return pathToFileURL(pages[0]?.file ?? '').href
 }
 
-/** Opens a page in a window of its own, and fails the test on any error in it. */
+/** Opens a page in a fresh browser context. Any page error fails the test. */
 export async function open(
   href: string,
   options: BrowserContextOptions = {},
@@ -52,7 +52,8 @@ export async function open(
     if (line.type() === 'error') errors.push(line.text())
   })
   page.on('request', (request) => {
-    if (!request.url().startsWith('file:')) errors.push(`asks for ${request.url()}`)
+    if (!request.url().startsWith('file:'))
+      errors.push(`unexpected request for ${request.url()}`)
   })
   onTestFinished(async () => {
     await context.close()
@@ -63,8 +64,8 @@ export async function open(
   return page
 }
 
-/** What a person reads of an element. */
-// biome-ignore lint/performance/useDomNodeTextContent: what is hidden is not read
+/** An element's visible text. */
+// biome-ignore lint/performance/useDomNodeTextContent: hidden text must be excluded
 export const textOf = (element: Locator) => element.innerText()
 export const rows = (page: Page) => page.locator('.row')
 export const selectedRow = (page: Page) => page.locator('.row[aria-selected=true]')

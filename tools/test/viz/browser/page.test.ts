@@ -21,7 +21,7 @@ import {
 
 usePages()
 
-/** The pages that most tests look at, written once. */
+/** Pages shared by most tests, written once. */
 let eventful: string
 let failed: string
 let election: string
@@ -44,7 +44,7 @@ beforeAll(async () => {
 const shownCount = async (page: Page) =>
   Number((await textOf(page.locator('.count b'))).split(' of ')[0]?.replace(',', ''))
 
-/** The row whose text has this, brought into sight by searching for it. */
+/** Clicks the first row that contains this text. */
 async function select(page: Page, text: string): Promise<void> {
   await page.locator('.row', { hasText: text }).first().click()
 }
@@ -56,7 +56,7 @@ describe('the table', () => {
     expect(heads.slice(0, 5)).toEqual(['ms', 'TEST', 'Server 0', 'Server 1', 'Server 2'])
   })
 
-  test('shows a role by colour, by letter and by line, and a new term stands out', async () => {
+  test('shows roles by color, letter and line style, and highlights a new term', async () => {
     const page = await open(`${election}#hb=1`)
     const look = (role: string) =>
       page
@@ -81,7 +81,7 @@ describe('the table', () => {
     expect(await ground(chips.first())).not.toBe(await ground(plain))
   })
 
-  test('has only the rows in sight as elements, of 20,000 events', async () => {
+  test('keeps only the visible rows of 20,000 events in the DOM', async () => {
     const href = await writeOne('long', [...new SyntheticLog().pieces(20_000)].join(''))
     const page = await open(`${href}#hb=1`)
     expect(await page.locator('*').count()).toBeLessThan(5000)
@@ -94,7 +94,7 @@ describe('the table', () => {
   })
 })
 
-/** How light a colour looks without its hue, from 0 to 255. */
+/** A color's perceived brightness, from 0 to 255. */
 function greyOf(color: string): number {
   const [r = 0, g = 0, b = 0] = (color.match(/\d+/g) ?? []).map(Number)
   return 0.299 * r + 0.587 * g + 0.114 * b
@@ -106,17 +106,17 @@ function differences(values: readonly number[]): number[] {
 }
 
 describe('messages and faults', () => {
-  test('messages are drawn, and lost ones with a cross and the reason', async () => {
+  test('messages are drawn as arrows, and lost ones get a cross and a reason', async () => {
     const page = await open(`${eventful}#hb=1`)
     await page.keyboard.press('f')
     const canvas = page.locator('.sheet canvas')
-    // They are drawn with the next frame.
+    // Arrows are drawn on the next frame.
     const arrows = async () => Number(await canvas.getAttribute('data-arrows'))
     await expect.poll(arrows).toBeGreaterThan(10)
     expect(Number(await canvas.getAttribute('data-lost'))).toBeGreaterThan(0)
     const lost = page.locator('.row[data-event=drop]').first()
     expect(await textOf(lost)).toContain('lost: no link')
-    // The cross is drawn in the ink of what is lost, which nothing else on the canvas has.
+    // Nothing else on the canvas uses the color of lost messages.
     const inks = await canvas.evaluate(inksOf, '--ink-lost')
     expect(inks).toBeGreaterThan(20)
   })
@@ -134,7 +134,7 @@ describe('messages and faults', () => {
       )
       await page.waitForSelector(`#row-${row}[aria-selected=true]`)
       const lasting = await page.evaluate(marksOf, [row, kind] as const)
-      // From its beginning on, and not before.
+      // The marking starts at the fault and not earlier.
       expect(lasting).toMatch(/^0+1{5,}0*$/)
       const mark = page.locator(`#row-${row} .fault-${kind} .mark.begins`)
       expect(await mark.count()).toBeGreaterThan(0)
@@ -142,27 +142,27 @@ describe('messages and faults', () => {
   })
 })
 
-test('a leader that does not know it was deposed is hatched, and it is said why', async () => {
+test('a deposed leader that doesn’t know it yet is hatched and explained', async () => {
   const page = await open(`${eventful}#hb=1`)
   await page.keyboard.press('l')
   expect(await page.locator('.row .deposed').count()).toBe(0)
   await page.keyboard.press('l')
   const hatched = page.locator('.row[aria-selected=true] .lane.deposed')
-  // The row is drawn with the next frame.
+  // The row is drawn on the next frame.
   await expect.poll(() => hatched.count()).toBe(1)
   const ground = (element: Locator) =>
     element.evaluate((cell) => getComputedStyle(cell).backgroundImage)
   expect(await ground(hatched)).toContain('repeating-linear-gradient')
   const panel = page.locator('.states')
   expect(await panel.locator('.role.deposed').count()).toBe(1)
-  expect(await textOf(panel)).toMatch(/Server \d still believes that it leads/)
-  expect(await textOf(panel)).toMatch(/came to lead term 2/)
+  expect(await textOf(panel)).toMatch(/Server \d still thinks it is the leader/)
+  expect(await textOf(panel)).toMatch(/won term 2/)
   await page.locator('.legend summary').click()
   expect(await textOf(page.locator('.legend'))).toContain('Hatched: deposed')
   expect(await seriousProblems(page)).toEqual([])
 })
 
-/** How many pixels of the canvas have the ink of a custom property. */
+/** Counts the canvas pixels that have the color of a CSS custom property. */
 function inksOf(canvas: Element, name: string): number {
   const probe = document.createElement('i')
   probe.style.color = `var(${name})`
@@ -181,7 +181,7 @@ function inksOf(canvas: Element, name: string): number {
   return count
 }
 
-/** Row by row, whether the column that a fault begins in is under it. */
+/** One digit per row: 1 if the fault's column is marked there, 0 if not. */
 function marksOf([row, kind]: readonly [number, string]): string {
   const cells = [...(document.querySelector(`#row-${row}`)?.children ?? [])]
   const column = cells.findIndex((cell) => cell.matches(`.fault-${kind}`))
@@ -229,7 +229,7 @@ describe('a selected event', () => {
     expect(await page.locator('.entry.committed').count()).toBeGreaterThan(4)
   })
 
-  test('an entry that the leader’s log has not is marked, and one that it has alone', async () => {
+  test('marks entries that differ from the leader’s log or are missing', async () => {
     const page = await open(`${eventful}#q=removes`)
     await page.keyboard.press('n')
     await page.keyboard.press('k')
@@ -237,16 +237,16 @@ describe('a selected event', () => {
     expect(await textOf(logs.locator('.entry.differs'))).toContain('lost command')
     expect(await textOf(logs.locator('tbody th', { hasText: '★' }))).toBe('★ 4')
     await page.keyboard.press('j')
-    // What it removed it lacks now, until it has appended the leader's.
+    // After truncating, the server is missing that entry until it appends the leader's.
     expect(await logs.locator('.entry.differs').count()).toBe(0)
     const lacks = await logs.locator('.entry.lacks').getAttribute('title')
     expect(lacks).toBe('missing, compared with the log of server 4, the leader')
     const title = await logs.locator('.entry.committed').first().getAttribute('title')
     expect(title).toContain('(committed and applied)')
-    expect(await textOf(logs.locator('.entry.committed b').first())).toBe('1 ✓')
+    expect(await textOf(logs.locator('.entry.committed b').first())).toBe('t1 ✓')
   })
 
-  test('a part without a log shows none', async () => {
+  test('shows no logs for a part that has none', async () => {
     const log = logOf(
       { event: 'test-start', servers: 2 },
       { event: 'role', server: 0, role: 'Leader', term: 1, state: { votedFor: 0 } },
@@ -257,8 +257,8 @@ describe('a selected event', () => {
   })
 })
 
-describe('what nobody has heard of', () => {
-  test('a kind, a method and a fault are drawn by their words', async () => {
+describe('unknown names', () => {
+  test('an unknown event kind, RPC method and fault are shown by name', async () => {
     const rpc = { id: 'a', method: 'InstallSnapshot', kind: 'request', from: 0, to: 1 }
     const log = logOf(
       { event: 'test-start', servers: 2 },
@@ -280,7 +280,7 @@ describe('what nobody has heard of', () => {
 })
 
 describe('moving through time', () => {
-  test('dragging the strip moves the table, and keys do', async () => {
+  test('dragging the overview or pressing keys scrolls the table', async () => {
     const page = await open(`${eventful}#hb=1`)
     const strip = page.getByRole('slider')
     const { x, y, width } = (await strip.boundingBox()) ?? { x: 0, y: 0, width: 0 }
@@ -299,7 +299,7 @@ describe('moving through time', () => {
     expect(await time()).toBe(0)
   })
 
-  test('idle time is a visible break, or to scale', async () => {
+  test('idle time is shown as a break, or drawn to scale', async () => {
     const page = await open(eventful)
     const breaks = page.locator('.row[data-break]')
     expect(await breaks.first().getAttribute('data-break')).toMatch(/ms idle$/)
@@ -329,21 +329,21 @@ describe('moving through time', () => {
 })
 
 describe('filters', () => {
-  test('always say how many events of how many are shown, and why not all', async () => {
+  test('always report how many events are shown and why others are hidden', async () => {
     const page = await open(eventful)
     const text = await textOf(page.locator('.count'))
-    expect(text).toMatch(/^\d+ of 1,\d+ events · hidden: [\d,]+ of heartbeats/)
+    expect(text).toMatch(/^\d+ of 1,\d+ events · hidden: [\d,]+ heartbeat events/)
     await page.getByRole('button', { name: 'Show all' }).click()
     expect(await textOf(page.locator('.count'))).toMatch(/^(1,\d+) of \1 events/)
     expect(await page.getByLabel('Hide heartbeats').isChecked()).toBe(false)
   })
 
-  test('by text, server, RPC and event', async () => {
+  test('apply by text, server, RPC and event kind', async () => {
     const page = await open(`${eventful}#hb=1`)
     const all = await shownCount(page)
     await page.getByLabel('Search the events').fill('BECOMES LEADER')
     expect(await shownCount(page)).toBe(all)
-    await page.getByLabel('Only these').check()
+    await page.getByLabel('Only matches').check()
     expect(await shownCount(page)).toBeLessThan(10)
     expect(await textOf(rows(page).first())).toContain('becomes Leader')
     await page.getByLabel('Search the events').fill('')
@@ -358,7 +358,7 @@ describe('filters', () => {
     expect(await head.count()).toBe(1)
     await server1.uncheck()
     expect(await head.count()).toBe(0)
-    expect(await textOf(page.locator('.count'))).toContain('of server 1')
+    expect(await textOf(page.locator('.count'))).toContain('on server 1')
     await server1.check()
     await page.locator('.menu summary', { hasText: 'RPCs' }).click()
     await page.getByLabel('AppendEntries').uncheck()
@@ -369,7 +369,7 @@ describe('filters', () => {
     expect(await page.locator('.row[data-event=persist]').count()).toBe(0)
   })
 
-  test('a field of the raw line can be searched for', async () => {
+  test('can search for a field of the raw line', async () => {
     const page = await open(`${eventful}#hb=1&only=1`)
     await page.getByLabel('Search the events').fill('leaderCommit:2')
     await page.waitForFunction(
@@ -405,7 +405,7 @@ describe('a failed test', () => {
     expect(await textOf(told)).toContain('two leaders of term 2')
   })
 
-  test('can be told to open elsewhere', async () => {
+  test('opens at another row if openAt is set', async () => {
     const outDir = join(dir, 'elsewhere')
     const inputs = [input(eventfulLog())]
     const { pages } = await writeTimelines({ inputs, outDir, openAt: 9 })
@@ -414,8 +414,8 @@ describe('a failed test', () => {
   })
 })
 
-describe('for everyone', () => {
-  test('? lists the keys, Escape leaves, and the focus can be seen', async () => {
+describe('accessibility and printing', () => {
+  test('? lists the shortcuts, Escape closes the list, and focus is visible', async () => {
     const page = await open(eventful)
     await page.keyboard.press('?')
     const dialog = page.getByRole('dialog')
@@ -455,7 +455,7 @@ describe('for everyone', () => {
   })
 
   test.each(['light', 'dark'] as const)(
-    'axe finds nothing serious, %s',
+    'axe finds no serious problems in %s mode',
     async (colorScheme) => {
       for (const href of [failed, `${eventful}#e=700&hb=1`]) {
         const page = await open(href, { colorScheme })
@@ -476,7 +476,7 @@ describe('for everyone', () => {
     expect(await ground('dark')).toBeLessThan(60)
   })
 
-  test('nothing moves by itself for those who want less motion', async () => {
+  test('nothing is animated when reduced motion is preferred', async () => {
     const page = await open(eventful, { reducedMotion: 'reduce' })
     const moving = await page.evaluate(
       () =>
@@ -488,7 +488,7 @@ describe('for everyone', () => {
     expect(moving).toBe(0)
   })
 
-  test('on paper all rows stand one after the other, and say which they are', async () => {
+  test('printing lays out all rows in order and states their range', async () => {
     const page = await open(eventful)
     const onScreen = await rows(page).count()
     await page.emulateMedia({ media: 'print' })
@@ -503,7 +503,7 @@ describe('for everyone', () => {
     expect(Math.min(...differences(tops))).toBeGreaterThanOrEqual(26)
   })
 
-  test('a browser that prints says so to the page, and gets all rows', async () => {
+  test('printing to PDF triggers the print layout', async () => {
     const page = await open(election, { viewport: { width: 1400, height: 500 } })
     const pdf = await page.pdf()
     expect(pdf.length).toBeGreaterThan(10_000)
@@ -512,17 +512,17 @@ describe('for everyone', () => {
     )
   })
 
-  test('on a narrow screen nothing is wider than it but the table', async () => {
+  test('the page doesn’t overflow a narrow screen', async () => {
     const page = await open(eventful, { viewport: { width: 390, height: 800 } })
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
   })
 })
 
 describe('a view', () => {
-  test('stands in the address, so that a colleague opens the same', async () => {
+  test('is saved in the URL, so a shared link shows the same thing', async () => {
     const page = await open(eventful)
     await page.getByLabel('Search the events').fill('becomes')
-    await page.getByLabel('Only these').check()
+    await page.getByLabel('Only matches').check()
     await page.getByLabel('Time to scale').check()
     await rows(page).nth(4).click()
     await page.keyboard.press('p')
@@ -538,7 +538,7 @@ describe('a view', () => {
     expect(await colleague.getByLabel('Time to scale').isChecked()).toBe(true)
   })
 
-  test('that is asked for when a busy page is to write its own is shown', async () => {
+  test('follows a hash change that races with the page’s own hash update', async () => {
     const page = await open(`${eventful}#hb=1`)
     await page.evaluate(() => {
       const putOffMs = 150
@@ -547,13 +547,13 @@ describe('a view', () => {
       }, putOffMs)
       const target = document.activeElement ?? document.body
       target.dispatchEvent(new KeyboardEvent('keydown', { key: 'j', bubbles: true }))
-      // Until both are overdue: the page writes before it hears of what is asked for.
+      // Block until both timers are due, so the page's update runs before hashchange.
       for (const end = performance.now() + 2 * putOffMs; performance.now() < end; );
     })
     await page.waitForSelector('#row-39[aria-selected=true]')
   })
 
-  test('a pinned event’s raw lines are copied as they are in the log', async () => {
+  test('copies the raw lines of pinned events verbatim', async () => {
     const page = await open(eventful, {
       permissions: ['clipboard-read', 'clipboard-write'],
     })
@@ -572,27 +572,27 @@ describe('a view', () => {
     expect(await textOf(page.locator('.toast'))).toContain('2 raw lines copied')
   })
 
-  test('has a legend, the chapter, the seed and the command that runs it again', async () => {
+  test('shows the legend, the chapter link, the seed and the replay command', async () => {
     const page = await open(eventful)
     const header = page.locator('header')
     const text = await textOf(header)
     expect(text).toContain('seed 1')
     expect(text).toContain("./dotest.sh part3 'an eventful run' --seed 1")
     await page.locator('.legend summary').click()
-    expect(await textOf(header)).toContain('Leader: a majority voted for it')
+    expect(await textOf(header)).toContain('Leader: won a majority of the votes')
     const href = await page.getByRole('link', { name: 'chapter' }).getAttribute('href')
     expect(href).toMatch(/docs\/part3\.md$/)
   })
 })
 
-/** The clipboard of a window that is not there cannot be read; what is written to it can. */
+/** A headless browser's clipboard can't be read, so record what is written to it. */
 function catchCopies(): void {
   navigator.clipboard.writeText = async (text) => {
     Object.assign(window, { copied: text })
   }
 }
 
-test('several tests get a page that lists them, with what happened in each', async () => {
+test('several tests get an index page with each one’s result', async () => {
   const log = [
     realLog({ test: 'good <b>' }, (w) => w.advance(300)),
     eventfulLog('bad', new Error('no <i>good</i>')),
@@ -617,7 +617,7 @@ test('several tests get a page that lists them, with what happened in each', asy
   expect(await textOf(selectedRow(page))).toContain('fails')
 })
 
-describe('what a log says is shown, and never run', () => {
+describe('log contents are displayed, never executed', () => {
   const evil = [
     '<script>window.hacked = 1</script>',
     '</script><script>window.hacked = 1</script>',
@@ -671,7 +671,7 @@ describe('what a log says is shown, and never run', () => {
     expect(await page.title()).toContain('<b>bold</b>')
   })
 
-  test('a message of 10 MB', async () => {
+  test('in a 10 MB message', async () => {
     const long = `<b>${'x'.repeat(10_000_000)}`
     const log = logOf({ event: 'test-start', servers: 1 }, { server: 0, msg: long })
     const page = await open(`${await writeOne('long message', log)}#e=2`)
@@ -682,7 +682,7 @@ describe('what a log says is shown, and never run', () => {
     expect(length).toBe(long.length)
   })
 
-  test('the page’s policy admits its own script and nothing else', async () => {
+  test('and the CSP allows only the page’s own script', async () => {
     const context = await browser.newContext()
     onTestFinished(() => context.close())
     const page = await context.newPage()

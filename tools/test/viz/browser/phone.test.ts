@@ -24,14 +24,14 @@ beforeAll(async () => {
   many = await writeOne('many', log)
 })
 
-/** Of an element, in px of the window. */
+/** An element's bounding box in viewport pixels. */
 async function boxOf(page: Page, selector: string) {
   const box = await page.locator(selector).boundingBox()
   return box ?? { x: 0, y: 0, width: 0, height: 0 }
 }
 
 describe('on a phone', () => {
-  test('the details are a sheet that covers nothing of the row it explains', async () => {
+  test('the details sheet doesn’t cover the selected row', async () => {
     const page = await open(`${eventful}#e=300`, PHONE)
     await rows(page).nth(12).tap()
     const row = await boxOf(page, '.row[aria-selected=true]')
@@ -43,7 +43,7 @@ describe('on a phone', () => {
     expect(await textOf(page.locator('aside'))).toContain('Servers after event')
   })
 
-  test('it is pulled up and down, tapped away, and moved by keys', async () => {
+  test('the sheet can be dragged, tapped closed and resized with the keyboard', async () => {
     const page = await open(`${eventful}#e=300`, PHONE)
     await rows(page).nth(12).tap()
     const height = async () => (await boxOf(page, 'aside')).height
@@ -68,7 +68,7 @@ describe('on a phone', () => {
   })
 
   test.each(['light', 'dark'] as const)(
-    'axe finds nothing serious, %s',
+    'axe finds no serious problems in %s mode',
     async (theme) => {
       const page = await open(`${eventful}#e=300`, { ...PHONE, colorScheme: theme })
       await rows(page).nth(12).tap()
@@ -78,9 +78,9 @@ describe('on a phone', () => {
   )
 })
 
-describe('much to show', () => {
-  test('many entries are a summary, in the row and in the panel, that unfolds', async () => {
-    const page = await open(`${many}#hb=1&look=lanes&q=appends+40`)
+describe('large values', () => {
+  test('many entries are summarized in the row, and expandable in the panel', async () => {
+    const page = await open(`${many}#hb=1&look=lanes&q=appends+entries+1–40`)
     await page.keyboard.press('n')
     const gist = selectedRow(page).locator('.gist')
     expect(await textOf(gist)).toMatch(/^\+40 \[set key1 value .* …\]$/)
@@ -99,8 +99,8 @@ describe('much to show', () => {
     expect(await seriousProblems(page)).toEqual([])
   })
 
-  test('so are those of a message, beside its other fields', async () => {
-    const page = await open(`${many}#hb=1&look=lanes&q=appends+40`)
+  test('an RPC’s entries are expandable next to its other fields', async () => {
+    const page = await open(`${many}#hb=1&look=lanes&q=appends+entries+1–40`)
     for (const key of 'nnM') await page.keyboard.press(key)
     const step = page.locator('.rpc li').first()
     await step.locator('summary').click()
