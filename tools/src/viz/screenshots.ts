@@ -63,7 +63,7 @@ const SHOTS: readonly Shot[] = [
     height: 820,
     windowHeight: 820,
     write: (folder) =>
-      timelineOfTest(folder, 'part3', 'the side of a partition with the majority'),
+      timelineOfTest(folder, 'part3', 'the majority side of a partition'),
     pose: async (page) => {
       await page.keyboard.press('f')
       await page.keyboard.press('f')
@@ -162,9 +162,9 @@ async function pageOfCluster(folder: string, signal: AbortSignal): Promise<strin
 /** Shows a failover: another server takes over, and clients keep working. */
 async function killLeader(page: Page): Promise<void> {
   const leader = page.locator('.card.role-leader')
-  await page.getByRole('button', { name: 'Mend all' }).click()
+  await page.getByRole('button', { name: 'Heal all' }).click()
   await page
-    .getByRole('button', { name: 'Stop', disabled: true })
+    .getByRole('button', { name: 'Pause', disabled: true })
     .waitFor({ state: 'hidden' })
   await leader.waitFor()
   for (const color of ['blue', 'green']) await put(page, color)
@@ -177,7 +177,7 @@ async function killLeader(page: Page): Promise<void> {
 
 async function put(page: Page, color: string): Promise<void> {
   await page.getByLabel('Value').fill(color)
-  await page.getByRole('button', { name: 'Ask' }).click()
+  await page.getByRole('button', { name: 'Send' }).click()
   await page.locator('.answers .outcome-done', { hasText: 'done' }).first().waitFor()
   await page.waitForTimeout(LIVE_MS)
 }

@@ -48,12 +48,12 @@ describe('causal chains', () => {
     expect(path.map((row) => said(timeline, row))).toEqual([
       '2: sends RequestVote to 0',
       '1: receives RequestVote from 1',
-      '1: keeps term 1 and its vote',
+      '1: persists term 1 and its vote',
       '1: becomes Follower in term 1',
-      '1: keeps term 1 and its vote',
+      '1: persists term 1 and its vote',
       '1: votes for 1',
-      '1: answers RequestVote of 1',
-      '2: receives the answer to RequestVote from 0',
+      '1: replies to RequestVote from 1',
+      '2: receives RequestVote reply from 0',
       expect.anything(),
     ])
     expect(path.at(-1)).toBe(NONE)
@@ -65,11 +65,11 @@ describe('causal chains', () => {
     path.pop()
     expect(path.map((row) => said(timeline, row))).toEqual([
       '2: becomes Leader of term 1',
-      '2: receives the answer to RequestVote from 4',
-      '5: answers RequestVote of 1',
+      '2: receives RequestVote reply from 4',
+      '5: replies to RequestVote from 1',
       '5: receives RequestVote from 1',
       '2: sends RequestVote to 4',
-      '2: heard no leader for 159 ms',
+      '2: times out after 159 ms with no leader',
     ])
   })
 
@@ -109,8 +109,8 @@ describe('causal chains', () => {
 
 describe('explanations', () => {
   test('give the reasons for granting a vote', async () => {
-    const { rule, knew } = await told(find('answers RequestVote of 4'))
-    expect(rule?.title).toBe('The answer says yes')
+    const { rule, knew } = await told(find('replies to RequestVote from 4'))
+    expect(rule?.title).toBe('Reply: vote granted')
     expect(knew.slice(1)).toEqual([
       'The RequestVote has the same term.',
       'The candidate’s log ends with entry 1 of term 1, so it is as up to date as the voter’s.',
@@ -118,7 +118,7 @@ describe('explanations', () => {
   })
 
   test('give the receiver’s prior state and the consistency check', async () => {
-    const back = find('connected again')
+    const back = find('is reconnected')
     const first = find('2: receives AppendEntries from 4', back)
     const { knew: agreed } = await told(first)
     expect(agreed[2]).toBe(

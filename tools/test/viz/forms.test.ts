@@ -90,7 +90,7 @@ test('a corrupt gzip file is shown up to the corruption', async () => {
   const noise = Array.from({ length: 5000 }, (_, i) => `10:00:01 [0] ${Math.sin(i)}\n`)
   const bytes = gzipSync(`=== RUN   TestA\n${noise.join('')}`)
   await expect(write(bytes.subarray(0, -20_000), { outDir })).rejects.toThrow(
-    'cannot be read further: its gzip data is damaged or cut off',
+    'cannot be read further: its gzip data is corrupt or truncated',
   )
   expect(readdirSync(outDir)).toEqual(['testa.html'])
 })
@@ -192,7 +192,7 @@ describe('lines wrapped by a terminal', () => {
       const { problems, ...rest } = await shown(cut(width)(log))
       expect({ ...rest, problems: [] }).toEqual(await shown(log))
       expect(problems).toEqual([
-        expect.stringContaining(`wrapped lines at ${width} characters`),
+        expect.stringContaining(`had wrapped at ${width} characters`),
       ])
     }
   })
@@ -208,7 +208,7 @@ describe('lines wrapped by a terminal', () => {
   test('at several widths cause a warning', async () => {
     const { problems } = await shown(cut(80)(GO) + cut(100)(GO))
     expect(problems).toEqual([
-      expect.stringContaining('wrapped lines at 100 characters'),
+      expect.stringContaining('had wrapped at 100 characters'),
       expect.stringContaining('save the output to a file'),
     ])
   })
@@ -250,7 +250,7 @@ test log  /somewhere/else/a-test.log
 })
 
 test.each([
-  ['<!doctype html>\n<title>a test</title>', 'it is a page; open it in a browser'],
+  ['<!doctype html>\n<title>a test</title>', 'it is an HTML page; open it in a browser'],
   ['{"type":"invoke","process":0,"f":"get"}', 'try npm run linearizable'],
   [JSON.stringify({ part: 'part1', foundWithSeed: 3 }, null, 2), 'explore -- --replay'],
   ['Dear all,\n', 'it begins with "Dear all,"'],

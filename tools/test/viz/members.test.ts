@@ -113,8 +113,8 @@ test('a leader that removes itself is left out of the quorum, and steps down', a
     'It knew that 1, 2 had entry 3 (matchIndex): 2 of 2 members, ' +
       'not counting itself (it is not a member).',
   )
-  expect((await told(9)).rule?.title).toBe('Leaders: its removal is committed')
-  expect((await told(5)).rule?.title).toBe('Another configuration is in force')
+  expect((await told(9)).rule?.title).toBe('Leaders: step down after removal')
+  expect((await told(5)).rule?.title).toBe('A new configuration takes effect')
 })
 
 test.each([7, 'all', {}, [null], [{ id: 1 }], ['<b>']])(

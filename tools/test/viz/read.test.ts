@@ -90,7 +90,7 @@ describe('a test log', () => {
   test.each([
     ['is not JSON', '{"half":'],
     ['is not JSON', '{"time":NaN,"test":"a test","msg":""}'],
-    ['names no test', '{"time":1}'],
+    ['has no test name', '{"time":1}'],
     ['has no time', '{"test":"a test","time":"1"}'],
     ['has no time', `{"test":"a test","time":${'9'.repeat(1_000_000)}}`],
     ['has more than 500 nested brackets', `{"x":${nested(100_000)}}`],
@@ -105,7 +105,7 @@ describe('a test log', () => {
     const { problems } = await write(`${logOf(start)}{"a\n{}\n{"b\nnoise\n${logOf(end)}`)
     expect(problems).toEqual([
       'The log: line 2 is not JSON and was skipped, along with 1 more like it',
-      'The log: line 3 names no test and was skipped',
+      'The log: line 3 has no test name and was skipped',
     ])
   })
 

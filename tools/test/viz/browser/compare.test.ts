@@ -35,8 +35,8 @@ describe('comparing two runs', () => {
     expect(differences.map(({ what, a, b }) => [what, a.text, b.text])).toEqual([
       [
         'First differing event',
-        expect.stringMatching(/^Server 1: heard no leader for \d+ ms$/),
-        expect.stringMatching(/^Server 0: heard no leader for \d+ ms$/),
+        expect.stringMatching(/^Server 1: times out after \d+ ms with no leader$/),
+        expect.stringMatching(/^Server 0: times out after \d+ ms with no leader$/),
       ],
       ['Leaders', 'Server 1 leads term 1', 'Server 0 leads term 1'],
       ['Applied entries', 'entry 2: b', 'entry 2: <b>'],
@@ -54,8 +54,8 @@ describe('comparing two runs', () => {
       await row?.waitFor()
       return row ? textOf(row) : ''
     }
-    expect(await selected(a)).toContain('Server 1 heard no leader')
-    expect(await selected(b)).toContain('Server 0 heard no leader')
+    expect(await selected(a)).toContain('Server 1 times out')
+    expect(await selected(b)).toContain('Server 0 times out')
     expect(await textOf(page.locator('thead'))).toContain('b.log')
     await page.getByRole('button', { name: 'Applied entries' }).click()
     await a?.locator('.row[aria-selected=true]', { hasText: 'entry 2: b' }).waitFor()

@@ -96,10 +96,10 @@ test('a stale read that goes back in time is shown with the newer read', async (
     ]),
   ])
   expect(await textOf(page.locator('.facts'))).toContain(
-    'older state than its server had shown',
+    'older state than an earlier read',
   )
   expect(await page.locator('.bar.newer').count()).toBe(1)
-  expect(await details(page)).toContain('older state than its server had shown')
+  expect(await details(page)).toContain('older state than an earlier read')
 })
 
 test('a write with a lower version is shown with the operation it contradicts', async () => {
@@ -110,8 +110,8 @@ test('a write with a lower version is shown with the operation it contradicts', 
     { type: 'invoke', ...other },
     { type: 'ok', ...other, version: 3, previous: null },
   ])
-  expect(await textOf(page.locator('.facts'))).toContain('no higher than one known')
-  expect(await details(page)).toContain('no higher than one known')
+  expect(await textOf(page.locator('.facts'))).toContain('no higher than one observed')
+  expect(await details(page)).toContain('no higher than one observed')
   await bar(page, 'put x').focus()
   expect(await details(page)).toContain('contradicts this one')
 })

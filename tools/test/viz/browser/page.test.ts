@@ -230,7 +230,7 @@ describe('a selected event', () => {
   })
 
   test('marks entries that differ from the leader’s log or are missing', async () => {
-    const page = await open(`${eventful}#q=removes`)
+    const page = await open(`${eventful}#q=truncates`)
     await page.keyboard.press('n')
     await page.keyboard.press('k')
     const logs = page.locator('.logs')
