@@ -89,7 +89,7 @@ export class Toolbar {
       button('‹', () => actions.step(-1), { 'aria-label': 'Previous match' }),
       this.found,
       button('›', () => actions.step(1), { 'aria-label': 'Next match' }),
-      label(this.onlyFound, 'Only matches'),
+      label(this.onlyFound, 'Only these'),
     )
     this.heartbeats = this.checkbox(() => {
       actions.setFilters({ hideHeartbeats: this.heartbeats.checked })

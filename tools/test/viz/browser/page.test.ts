@@ -343,7 +343,7 @@ describe('filters', () => {
     const all = await shownCount(page)
     await page.getByLabel('Search the events').fill('BECOMES LEADER')
     expect(await shownCount(page)).toBe(all)
-    await page.getByLabel('Only matches').check()
+    await page.getByLabel('Only these').check()
     expect(await shownCount(page)).toBeLessThan(10)
     expect(await textOf(rows(page).first())).toContain('becomes Leader')
     await page.getByLabel('Search the events').fill('')
@@ -522,7 +522,7 @@ describe('a view', () => {
   test('is saved in the URL, so a shared link shows the same thing', async () => {
     const page = await open(eventful)
     await page.getByLabel('Search the events').fill('becomes')
-    await page.getByLabel('Only matches').check()
+    await page.getByLabel('Only these').check()
     await page.getByLabel('Time to scale').check()
     await rows(page).nth(4).click()
     await page.keyboard.press('p')
