@@ -18,7 +18,7 @@ const SLOW = [
 /** Quick tests that wait for real sockets, timers or file watchers. */
 const QUICK_REAL_TIME = [
   'part*/test/{client,gate,hostile,http*,joining,server}.test.ts',
-  'tools/test/{cluster/{network,web},formats/folders,saves,serving}.test.ts',
+  'tools/test/{cluster/{network,web},formats/folders,file-watcher,serving}.test.ts',
 ]
 
 // Resolved globs would include the checkout's path, which may contain glob syntax.

@@ -98,7 +98,7 @@ test('a malformed Idempotency-Key is rejected', async () => {
     for (const method of ['PUT', 'POST', 'DELETE']) {
       const response = await site.ask(method, '/kv/x', numbered(key))
       expect(response.status).toBe(400)
-      expect(await errorOf(response)).toMatch(/Idempotency-Key|acknowledged already/)
+      expect(await errorOf(response)).toMatch(/Idempotency-Key|already acknowledged/)
     }
   }
   expect(site.taken).toBe(0)

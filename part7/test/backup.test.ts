@@ -87,7 +87,7 @@ test(
     await eventually('the old server was not rejected', async () => {
       return old.heard.includes(`of cluster ${after}, and server 2 of ${before}`) || null
     })
-    const refusal = `refuses a message from 2: server 1 is of cluster ${after}`
+    const refusal = `rejects a message from 2: server 1 belongs to cluster ${after}`
     await eventually('the rejection was not logged', async () => {
       return server.heard.includes(refusal) || null
     })
@@ -153,7 +153,7 @@ test('restore explains an invalid backup or an empty data directory', async () =
   const cases = [
     [
       [file],
-      'backup is not a valid backup: it is damaged: a line at its beginning or end',
+      'backup is not a valid backup: it is corrupt: its header or footer',
     ],
     [[join(folder, 'missing')], 'missing is not a valid backup: ENOENT'],
     [[], 'has no log to restore from; specify a backup file'],

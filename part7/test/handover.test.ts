@@ -60,7 +60,7 @@ test('a leader rejects commands and membership changes during a transfer', () =>
   expect(leader.submit('x')).toBeNull()
   const outcomes: Outcome[] = []
   leader.changes.request({ remove: 2 }, (outcome) => outcomes.push(outcome))
-  const reason = 'leadership is being handed over'
+  const reason = 'a leadership transfer is in progress'
   expect(outcomes).toEqual([{ outcome: 'not done', reason }])
   leader.changes.handOver(7, (outcome) => outcomes.push(outcome))
   expect(outcomes).toHaveLength(2)
@@ -70,7 +70,7 @@ test('stopping a leader ends its pending transfer and leaves no timer', () => {
   const { clock, leader, outcomes } = handingOver()
   leader.stop()
   expect(outcomes).toEqual([
-    { outcome: 'unknown', reason: 'server 1 has not taken the lead in time' },
+    { outcome: 'unknown', reason: 'server 1 did not become leader in time' },
   ])
   expect(clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })

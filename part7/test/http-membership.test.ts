@@ -252,7 +252,7 @@ test("a leader that is transferring leadership doesn't redirect to itself", asyn
   expect(put.status).toBe(503)
   expect(put.headers.get('retry-after')).toBe('1')
   expect(await put.json()).toEqual({
-    error: 'leadership is being handed over',
+    error: 'a leadership transfer is in progress',
     outcome: 'not done',
   })
 })
@@ -262,7 +262,7 @@ test("a lone server can't be removed, and gives up on a learner that never start
   for (const [method, path, init, sentence] of [
     ['DELETE', '/members/0', {}, 'the last server cannot be removed'],
     ['DELETE', '/members/7', {}, 'there is no server 7 in the cluster'],
-    ['POST', '/transfer', {}, 'there is no other member with that id'],
+    ['POST', '/transfer', {}, 'there is no other member with that ID'],
   ] as const) {
     const response = await site.ask(method, path, init)
     expect(response.status).toBe(409)
@@ -279,7 +279,7 @@ test("a lone server can't be removed, and gives up on a learner that never start
   expect(view).toMatchObject({ learner: ADDED, members: [{ id: 0 }] })
   const other = await site.ask('DELETE', '/members/0')
   expect(other.status).toBe(503)
-  expect(await errorOf(other)).toBe('another change is under way')
+  expect(await errorOf(other)).toBe('another membership change is in progress')
   for (let i = 0; i < 400; i += 1) site.single.clock.advance(10)
   await asked
   const response = answer as unknown as Response

@@ -48,7 +48,7 @@ test('an unknown outcome is 504', async () => {
   const response = await waiting
   expect(response.status).toBe(504)
   expect(await response.json()).toEqual({
-    error: 'this server stops',
+    error: 'this server is shutting down',
     outcome: 'unknown',
   })
 })

@@ -416,7 +416,7 @@ test(
     const nowhere = await ask('transfer', '--to', '7')
     expect(nowhere).toMatchObject({
       code: 1,
-      errors: 'not done: there is no other member with that id\n',
+      errors: 'not done: there is no other member with that ID\n',
     })
   },
   TIMEOUT_MS,
@@ -474,7 +474,7 @@ test(
     const fresh = ['--data', `${cluster.data(id)}-fresh`, '--address', here, ...join]
     const back = await run('serve', '--id', `${id}`, ...fresh)
     expect(back.code).toBe(1)
-    expect(back.errors).toContain('An id is never used twice')
+    expect(back.errors).toContain('IDs are never reused')
     const used = ['--data', cluster.data(id), '--address', here, ...join]
     const stranger = await run('serve', '--id', '9', ...used)
     expect(stranger.code).toBe(1)
@@ -482,7 +482,7 @@ test(
     expect((await ask('remove-server', `${id}`)).code).toBe(0)
     const never = await ask('add-server', text)
     expect(never.code).toBe(1)
-    expect(never.errors).toContain('An id is never used twice')
+    expect(never.errors).toContain('IDs are never reused')
     const none = await ask('remove-server', '77')
     const sentence = 'not done: there is no server 77 in the cluster\n'
     expect(none).toMatchObject({ code: 1, errors: sentence })

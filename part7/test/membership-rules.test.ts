@@ -201,7 +201,7 @@ test('a change can start only after the previous one commits (4.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { clock, answer, membersNow } = leader
   const first = ask(leader, { add: member(3) })
-  const busy = notDone('another change is under way')
+  const busy = notDone('another membership change is in progress')
   expect(ask(leader, { add: member(4) })).toEqual(busy)
   expect(ask(leader, { remove: 1 })).toEqual(busy)
   leader.pass(HEARTBEAT_MS, 3)
@@ -246,7 +246,7 @@ test('an id is never used twice', () => {
   leader.pass(HEARTBEAT_MS, 1)
   const [{ outcome, reason } = {}] = ask(leader, { add: member(2) })
   expect(outcome).toBe('not done')
-  expect(reason).toContain('server 2 was removed. An id is never used twice')
+  expect(reason).toContain('server 2 was removed. IDs are never reused')
   expect(leader.membersNow()).toEqual([0, 1])
 })
 
@@ -408,7 +408,7 @@ test('a leader gives up on a learner that is too slow in every round (4.2.1)', (
     expect(membersNow()).toEqual([0, 1, 2])
   }
   pass(HEARTBEAT_MS, 1, 2)
-  const reason = 'server 3 does not catch up: none of 10 rounds was over within 300 ms'
+  const reason = 'server 3 is not catching up: none of 10 rounds finished within 300 ms'
   expect(outcomes).toEqual(notDone(reason))
 })
 

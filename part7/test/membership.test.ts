@@ -206,7 +206,7 @@ scenario('an unreachable server is not added and blocks no writes', 3, async (h)
   const busy = await h.tryChange(leader, { remove: others(h, leader)[0] as number })
   expect(busy).toEqual({
     outcome: 'not done',
-    reason: expect.stringMatching(wording('another change is under way')),
+    reason: expect.stringMatching(wording('another membership change is in progress')),
   })
   const { outcome, reason } = await change
   expect(outcome).toBe('not done')
@@ -385,7 +385,7 @@ scenario('a removed server that restarts with its old disk stays out', 3, async 
   const again = await h.tryChange(id, adding(gone))
   expect(again.outcome).toBe('not done')
   expect(again.reason).toMatch(
-    wording(`server ${gone} was removed. An id is never used twice`),
+    wording(`server ${gone} was removed. IDs are never reused`),
   )
   // It can rejoin only with a new ID and an empty disk.
   await h.addServer()

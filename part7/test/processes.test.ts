@@ -129,7 +129,7 @@ test(
     const ending = cluster.program(leader).kill('SIGTERM')
     const { statusCode, body } = await waiting
     expect(statusCode).toBe(504)
-    expect(await body.json()).toEqual({ error: 'this server stops', outcome: 'unknown' })
+    expect(await body.json()).toEqual({ error: 'this server is shutting down', outcome: 'unknown' })
     expect(await ending).toMatchObject({ code: 0, signal: null })
     await cut
     await expect(request(`http://${address}/status`)).rejects.toThrow('ECONNREFUSED')

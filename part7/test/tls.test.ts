@@ -342,7 +342,7 @@ test(
     const names = 'DNS:raft-server-2, IP Address:127.0.0.1'
     const fault = `its certificate is not valid for raft-server-1; its names are ${names}`
     await eventually(() => {
-      expect(said.sentences).toContain(`rejected the alleged server 1: ${fault}`)
+      expect(said.sentences).toContain(`rejected a peer claiming to be server 1: ${fault}`)
       expect(said.sentences).toContain(`rejected server 1: ${fault}`)
     })
     expect(server?.consensus.report()).toMatchObject({ term: 0, leaderId: null })

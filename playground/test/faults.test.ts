@@ -27,5 +27,5 @@ test('adding buttons to the fault table adds them to the UI and to links', async
   for (const action of target.recording.actions) simulation.perform(action)
   await simulation.runTo(20)
   expect(texts()).toContain('Calm down')
-  expect(simulation.events.map(({ msg }) => msg)).toContain('the clock of 2 runs at 1.5')
+  expect(simulation.events.map(({ msg }) => msg)).toContain('the clock on server 2 runs at 1.5x speed')
 })

@@ -32,7 +32,7 @@ test('a server takes a snapshot on request', async () => {
   const { lastApplied } = simulation.view(0)
   await act(simulation, { do: 'snapshot', server: 0 }, 100)
   expect(simulation.view(0).snapshots?.lastIndex).toBe(lastApplied)
-  expect(messages(simulation)).toContain(`begins a snapshot up to entry ${lastApplied}`)
+  expect(messages(simulation)).toContain(`starts a snapshot up to entry ${lastApplied}`)
   // The other servers haven't taken one.
   expect(simulation.view(1).snapshots?.lastIndex).toBe(0)
 })

@@ -4,7 +4,7 @@ import type { Texts } from './protocol.ts'
 const TEXTS = import.meta.glob(
   [
     '../../../part*/src/**/{raft,storage,kv,service,reads,sessions,client}.ts',
-    '../../../part*/src/**/{snapshots,snapshot-file,refusals,ordered-map,changes,configuration,handover}.ts',
+    '../../../part*/src/**/{storage-*,snapshots,snapshot-file,refusals,ordered-map,changes,configuration,handover}.ts',
     '../../../part*/test/{lab,client,recorder}.ts',
   ],
   { query: '?raw', import: 'default' },

@@ -69,7 +69,7 @@ test('a bug from an earlier part applies to a later part with the same code', ()
     part: 'part6',
     path: 'part6/src/raft.ts',
   })
-  const sentence = /belongs to part5; part4 does not have its lines/
+  const sentence = /belongs to part5 and does not apply to part4/
   const late = findMistake('sessions-at-the-leader')
   expect(() => mistakeIn('part4', late)).toThrow(sentence)
 })

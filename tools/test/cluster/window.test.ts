@@ -43,7 +43,7 @@ test('keeps the latest events, up to twice the window size', async () => {
   expect(timeline.rows).toBeGreaterThanOrEqual(MOST)
   expect(timeline.rows).toBeLessThanOrEqual(2 * MOST + 1)
   expect(rowText(timeline, timeline.rows - 1)[0]).toBe('line 49999')
-  expect(rowText(timeline, 0)[0]).toMatch(/^49,\d00 events came before$/)
+  expect(rowText(timeline, 0)[0]).toMatch(/^49,\d00 earlier events not shown$/)
 })
 
 test("remembers a server's state after its events are evicted", async () => {

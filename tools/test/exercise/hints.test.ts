@@ -23,22 +23,22 @@ interface Extra {
 
 test.each([
   // Resetting the timer too often and too rarely both fail the first of these.
-  ['part1', 'appendEntries', 'every wait for a leader is drawn anew', /stale.*restart/],
-  ['part3', 'appendEntries', 'a leader of an older term is told', /timer alone/],
+  ['part1', 'appendEntries', 'each election timeout is random and within its bounds', /stale.*restart/],
+  ['part3', 'appendEntries', 'a stale leader is rejected', /timer alone/],
   [
     'part2',
     'onAppendReply',
-    'a higher term, too, and so does a late answer',
+    'a higher term from a request or a late reply',
     /observeTerm/,
   ],
-  ['part3', 'advanceCommitIndex', 'committed once a majority holds it', /lastSynced/],
+  ['part3', 'advanceCommitIndex', 'commits once a majority stores it', /lastSynced/],
   ['part3', 'requestVote', 'Election Safety', /one vote per term, and persist/],
 ])('%s, %s: the hint for “%s”', (part, method, name, hint) => {
   expect(lesson(part, [method], name)?.says).toMatch(hint)
 })
 
 test('a crash gets no hint about the subject of the test', () => {
-  const name = 'a heartbeat holds back an election (5.2)'
+  const name = 'a heartbeat resets the election timer (5.2)'
   const error = { name: 'TypeError', message: 'x is not a function' }
   expect(lesson('part1', ['appendEntries'], name, { error })?.says).toBeNull()
 })
@@ -47,13 +47,13 @@ test('a comment that mentions Math.random is not taken for a call', () => {
   const folder = copyOf('part1')
   change(folder, 'src/raft.ts', 'const timeoutMs', '// Not Math.random\nconst timeoutMs')
   const { says } =
-    lesson('part1', ['resetElectionTimer'], 'drawn anew', { folder }) ?? {}
+    lesson('part1', ['resetElectionTimer'], 'randomized timeouts', { folder }) ?? {}
   expect(says).toMatch(/^every call must cancel/)
 })
 
 test('of several suspects, the one with a hint leads, and the rest are listed', () => {
   const suspects = ['startElection', 'onVoteReply']
   expect(
-    lesson('part1', suspects, 'a vote that arrives twice counts once'),
+    lesson('part1', suspects, 'a duplicated vote counts once'),
   ).toMatchObject({ method: 'onVoteReply', related: ['startElection'] })
 })

@@ -51,7 +51,7 @@ test.each([
     ['part1', '--faults', 'earthquake'],
     'It must be a comma-separated subset of crash,pause,',
   ],
-  [['part1', '--shard', '4/3'], 'It must look like 2/8'],
+  [['part1', '--shard', '4/3'], 'It must have the form i/n'],
   [['part1', '--merge', 'a.json'], 'shard files already name the part'],
   [['--merge', 'package.json'], 'package.json was not written by explore --out'],
   [['--replay', 'no-such-file.json'], 'cannot read no-such-file.json'],
@@ -119,7 +119,7 @@ test('gallery rejects an unknown bug name', SLOW, async () => {
   const { exitCode, stderr } = await run('gallery', 'show', 'no-such-thing')
   expect(exitCode).toBe(2)
   expect(stderr).toBe(
-    'error: the gallery has no "no-such-thing"; npm run gallery -- list shows what it has\n',
+    'error: the gallery has no "no-such-thing"; see npm run gallery -- list\n',
   )
 })
 

@@ -46,13 +46,13 @@ test('invalid gallery files are reported, and the valid ones still load', () => 
     makePipe(join(folder, 'pipe.diff'))
     const { mistakes, problems } = readGallery(folder)
     expect(mistakes.map(({ name }) => name)).toEqual(['good'])
-    const noDiff = 'has no diff of one file like part1/src/raft.ts'
+    const noDiff = 'must contain a diff of exactly one file, such as part1/src/raft.ts'
     expect(problems.toSorted()).toEqual([
       `tools/gallery/empty.diff ${noDiff}`,
       `tools/gallery/far.diff ${noDiff}`,
-      expect.stringContaining('tools/gallery/group.diff is of the group "'),
+      expect.stringContaining('tools/gallery/group.diff has the unknown group "'),
       `tools/gallery/hunk.diff ${noDiff}`,
-      'tools/gallery/title.diff does not say "title: …" before its diff',
+      'tools/gallery/title.diff needs a "title: …" line before its diff',
     ])
   } finally {
     rmSync(folder, { recursive: true })

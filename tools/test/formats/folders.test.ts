@@ -58,7 +58,7 @@ test.each(cells)(
     if (!GO_ON[writer]?.includes(part)) {
       const number = writer.slice('part'.length)
       await expect(start(part, folder)).rejects.toThrow(
-        `has the log of part ${number}, `,
+        `was written by part ${number}, `,
       )
       expect(contentOf(folder)).toEqual(before)
       return
@@ -105,7 +105,7 @@ test('a backup from part 6 or 7 restores to a new cluster', async () => {
     const { exitCode, stdout } = await runHere('part7/src/operation/main.ts', ...args)
     expect({ exitCode, stdout }).toEqual({
       exitCode: 0,
-      stdout: expect.stringContaining('with all up to entry 18'),
+      stdout: expect.stringContaining('at entry 18'),
     })
   }
 })
@@ -116,7 +116,7 @@ test('earlier parts reject a directory that part 7 has just created', async () =
   await server.stop()
   const before = contentOf(folder)
   for (const part of ['part4', 'part5', 'part6']) {
-    await expect(start(part, folder)).rejects.toThrow('has the log of part 7, ')
+    await expect(start(part, folder)).rejects.toThrow('was written by part 7, ')
   }
   expect(contentOf(folder)).toEqual(before)
 })
