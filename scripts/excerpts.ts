@@ -15,13 +15,17 @@
 import { isUtf8 } from 'node:buffer'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { program } from '../tools/src/cli/command.ts'
-import { exitCodeOf } from '../tools/src/cli/exit.ts'
-import { say } from '../tools/src/cli/print.ts'
+import { createProgram } from '../tools/src/cli/command.ts'
+import { runMain } from '../tools/src/cli/exit.ts'
+import { printLine } from '../tools/src/cli/print.ts'
 import { ROOT } from '../tools/src/cli/root.ts'
 import { markdownFiles } from '../tools/src/markdown/files.ts'
-import { blocksOf, commentsOf, OpenBlockError } from '../tools/src/markdown/read.ts'
-import { definitionsIn } from '../tools/src/source/definitions.ts'
+import {
+  parseCodeBlocks,
+  parseComments,
+  UnclosedBlockError,
+} from '../tools/src/markdown/read.ts'
+import { findDefinitions } from '../tools/src/source/definitions.ts'
 
 /** About as much as a reader can take in without scrolling. */
 const MAX_LINES = 15
@@ -29,7 +33,7 @@ const MAX_LINES = 15
 /** A problem with an excerpt. The message is printed after its file and line. */
 export class ExcerptError extends Error {}
 
-export interface Filled {
+export interface FillResult {
   /** Unchanged if there are problems. */
   readonly text: string
   /** The blocks that differ from the source, with line numbers from the original. */
@@ -42,18 +46,20 @@ export interface Filled {
 export function fillExcerpts(
   text: string,
   readSource: (file: string) => string,
-): Filled {
+): FillResult {
   const lines = text.split('\n')
-  const problems = problemsOf(text)
+  const problems = findMarkerProblems(text)
   const differences: string[] = []
   if (problems.length > 0) return { text, differences, problems }
-  for (const block of blocksOf(text).reverse()) {
+  for (const block of parseCodeBlocks(text).reverse()) {
     if (!block.marker.startsWith('excerpt:')) continue
     try {
-      const wanted = excerptFor(block.marker, readSource)
-      if (wanted.join('\n') === block.lines.join('\n')) continue
-      differences.unshift(`${block.firstLine}: differs from ${addressIn(block.marker)}`)
-      const indented = wanted.map((line) => line && block.indentation + line)
+      const expected = excerptFor(block.marker, readSource)
+      if (expected.join('\n') === block.lines.join('\n')) continue
+      differences.unshift(
+        `${block.firstLine}: differs from ${markerAddress(block.marker)}`,
+      )
+      const indented = expected.map((line) => line && block.indentation + line)
       lines.splice(block.firstLine - 1, block.lines.length, ...indented)
     } catch (error) {
       if (!(error instanceof ExcerptError)) throw error
@@ -69,17 +75,17 @@ const MARKERS =
   /^(?:excerpt: \S.*|run|run exit \d+|not run: .+|(?:change|file): \S+|@content)$/
 
 /** Catches problems that would otherwise go unnoticed, like a marker with no block. */
-function problemsOf(text: string): string[] {
-  const windows = text.split('\n').findIndex((line) => line.endsWith('\r'))
-  if (windows !== -1) return [`${windows + 1}: has a Windows line end; use \\n alone`]
+function findMarkerProblems(text: string): string[] {
+  const crlfLine = text.split('\n').findIndex((line) => line.endsWith('\r'))
+  if (crlfLine !== -1) return [`${crlfLine + 1}: has a Windows line end; use \\n alone`]
   try {
-    blocksOf(text)
+    parseCodeBlocks(text)
   } catch (error) {
-    if (error instanceof OpenBlockError)
+    if (error instanceof UnclosedBlockError)
       return [`${error.line}: this block does not end`]
     throw error
   }
-  return commentsOf(text).flatMap(({ text, line, hasBlock }) => {
+  return parseComments(text).flatMap(({ text, line, hasBlock }) => {
     if (text === null || !MARKERS.test(text)) return `${line}: ${NO_MARKER}`
     const isStray = text.startsWith('excerpt:') && !hasBlock
     return isStray ? `${line}: no block of code follows this` : []
@@ -90,7 +96,7 @@ const NO_MARKER =
   'this comment marks nothing; a marker needs the line above a block to itself, like ' +
   '<!-- excerpt: part1/src/messages.ts#Role -->'
 
-function addressIn(marker: string): string {
+function markerAddress(marker: string): string {
   return marker.replace('excerpt:', '').trim()
 }
 
@@ -98,16 +104,16 @@ const ADDRESS =
   /^(?<file>\S+?)#(?<symbol>'.+'|\S+?)(?: from "(?<from>.+?)")?(?: to "(?<to>.+?)")?$/
 
 function excerptFor(marker: string, readSource: (file: string) => string): string[] {
-  const address = addressIn(marker)
+  const address = markerAddress(marker)
   const { file, symbol, from, to } = ADDRESS.exec(address)?.groups ?? {}
   if (!file || !symbol) {
     throw new ExcerptError(
       `"${address}" is not an address of an excerpt like part1/src/messages.ts#Role`,
     )
   }
-  let lines = definition(readSource(file), symbol, file)
-  if (from) lines = lines.slice(only(lines, from, address))
-  if (to) lines = lines.slice(0, first(lines, to, address) + 1)
+  let lines = definitionLines(readSource(file), symbol, file)
+  if (from) lines = lines.slice(findUniqueLine(lines, from, address))
+  if (to) lines = lines.slice(0, findFirstLine(lines, to, address) + 1)
   if (lines.length > MAX_LINES) {
     throw new ExcerptError(
       `${address} has ${lines.length} lines, more than ${MAX_LINES}; ` +
@@ -118,28 +124,32 @@ function excerptFor(marker: string, readSource: (file: string) => string): strin
 }
 
 /** Finds the line that contains `text`, and rejects an ambiguous match. */
-function only(lines: readonly string[], text: string, address: string): number {
-  const at = first(lines, text, address)
-  const again = lines.findIndex((line, i) => i > at && line.includes(text))
-  if (again === -1) return at
+function findUniqueLine(
+  lines: readonly string[],
+  text: string,
+  address: string,
+): number {
+  const at = findFirstLine(lines, text, address)
+  const duplicate = lines.findIndex((line, i) => i > at && line.includes(text))
+  if (duplicate === -1) return at
   throw new ExcerptError(`${address}: more than one line contains "${text}"`)
 }
 
-function first(lines: readonly string[], text: string, address: string): number {
+function findFirstLine(lines: readonly string[], text: string, address: string): number {
   const at = lines.findIndex((line) => line.includes(text))
   if (at === -1) throw new ExcerptError(`${address}: no line contains "${text}"`)
   return at
 }
 
 /** The lines that define `Name`, `Class.member` or a named test. */
-function definition(source: string, symbol: string, file: string): string[] {
-  const found = definitionsIn(source, file).filter(({ name }) => name === symbol)
-  const [place] = found
-  if (!place || found.length > 1) {
-    const count = place ? `${found.length} definitions of` : 'no'
+function definitionLines(source: string, symbol: string, file: string): string[] {
+  const found = findDefinitions(source, file).filter(({ name }) => name === symbol)
+  const [match] = found
+  if (!match || found.length > 1) {
+    const count = match ? `${found.length} definitions of` : 'no'
     throw new ExcerptError(`${file} has ${count} ${symbol}`)
   }
-  return source.split('\n').slice(place.firstLine - 1, place.lastLine)
+  return source.split('\n').slice(match.firstLine - 1, match.lastLine)
 }
 
 function dedent(lines: readonly string[]): string[] {
@@ -154,17 +164,18 @@ export function main(root: string, isCheck: boolean): number {
   for (const file of markdownFiles(root)) {
     const { text, differences, problems } = fillFile(root, file)
     if (!isCheck && differences.length > 0) writeFileSync(join(root, file), text)
-    for (const problem of problems) say(`${file}:${problem}`)
+    for (const problem of problems) printLine(`${file}:${problem}`)
     for (const difference of differences) {
-      say(`${file}:${difference}${isCheck ? '' : ', and was filled again'}`)
+      printLine(`${file}:${difference}${isCheck ? '' : ', and was filled again'}`)
     }
     failed += problems.length + (isCheck ? differences.length : 0)
   }
-  if (isCheck && failed > 0) say('npm run excerpts updates the blocks that differ.')
+  if (isCheck && failed > 0)
+    printLine('npm run excerpts updates the blocks that differ.')
   return failed === 0 ? 0 : 1
 }
 
-function fillFile(root: string, file: string): Filled {
+function fillFile(root: string, file: string): FillResult {
   const bytes = readFileSync(join(root, file))
   const text = bytes.toString('utf8')
   if (isUtf8(bytes)) return fillExcerpts(text, (source) => readSource(root, source))
@@ -175,16 +186,16 @@ function fillFile(root: string, file: string): Filled {
 
 function readSource(root: string, file: string): string {
   const path = join(root, file)
-  const isOurs = !relative(root, path).startsWith('..')
-  if (isOurs && statSync(path, { throwIfNoEntry: false })?.isFile()) {
+  const isInRepository = !relative(root, path).startsWith('..')
+  if (isInRepository && statSync(path, { throwIfNoEntry: false })?.isFile()) {
     return readFileSync(path, 'utf8')
   }
   throw new ExcerptError(`there is no file ${file}`)
 }
 
 if (process.argv[1] === import.meta.filename) {
-  process.exitCode = await exitCodeOf(async () => {
-    const command = program('npm run excerpts --')
+  process.exitCode = await runMain(async () => {
+    const command = createProgram('npm run excerpts --')
       .description('Updates the code excerpts in the chapters from the source.')
       .option('--check', 'change nothing, but fail if a block is out of date', false)
       .parse()

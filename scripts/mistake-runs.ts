@@ -13,17 +13,17 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { mistakes } from 'playground/mistakes'
 import { createServer } from 'vite'
-import type { Case } from '../tools/src/explore/case.ts'
+import type { FailingCase } from '../tools/src/explore/case.ts'
 import { loadPart } from '../tools/src/explore/load.ts'
-import { compileMistake, findMistake } from '../tools/src/parts/mistake.ts'
-import { findRun as findCase } from '../tools/src/puzzle/find.ts'
-import { readRows } from '../tools/src/puzzle/puzzles.ts'
+import { compileWithBug, findGalleryBug } from '../tools/src/parts/gallery-bugs.ts'
+import { findFailingRun as findCase } from '../tools/src/puzzle/find.ts'
+import { readPuzzleSeeds } from '../tools/src/puzzle/puzzles.ts'
 
 const ROOT = join(import.meta.dirname, '..')
-const RUNS = join(ROOT, 'playground/src/sim/runs.json')
-const CASES = join(ROOT, 'playground/src/explorer/cases.json')
+const RUNS_FILE = join(ROOT, 'playground/src/sim/runs.json')
+const CASES_FILE = join(ROOT, 'playground/src/explorer/cases.json')
 
-const { values, positionals: asked } = parseArgs({
+const { values, positionals: requestedNames } = parseArgs({
   allowPositionals: true,
   options: { seconds: { type: 'string', default: '12' } },
 })
@@ -44,11 +44,14 @@ try {
   const load = (path: string) => server.ssrLoadModule(join(ROOT, 'playground', path))
   const { GALLERY } = await load('src/sim/gallery.ts')
   const { findRun } = await load('test/find-run.ts')
-  const runs = JSON.parse(readFileSync(RUNS, 'utf8')) as Record<string, string>
-  const cases = JSON.parse(readFileSync(CASES, 'utf8')) as Record<string, Case>
+  const runs = JSON.parse(readFileSync(RUNS_FILE, 'utf8')) as Record<string, string>
+  const cases = JSON.parse(readFileSync(CASES_FILE, 'utf8')) as Record<
+    string,
+    FailingCase
+  >
   for (const mistake of GALLERY) {
     const { name } = mistake as { readonly name: string }
-    if (asked.length > 0 && !asked.includes(name)) continue
+    if (requestedNames.length > 0 && !requestedNames.includes(name)) continue
     const found: { readonly run: string; readonly told: string } | null = await findRun(
       mistake,
       runs[name],
@@ -57,27 +60,27 @@ try {
     if (found) runs[name] = found.run
     else delete runs[name]
     if (found) delete cases[name]
-    else cases[name] = await caseOf(name)
+    else cases[name] = await findExplorerCase(name)
     const told =
       found?.told ?? `no playground run found; ${cases[name]?.violation.message}`
     process.stdout.write(`${name}: ${told}\n`)
-    writeFileSync(RUNS, `${JSON.stringify(sorted(runs), null, 2)}\n`)
-    writeFileSync(CASES, `${JSON.stringify(sorted(cases), null, 2)}\n`)
+    writeFileSync(RUNS_FILE, `${JSON.stringify(sortByKey(runs), null, 2)}\n`)
+    writeFileSync(CASES_FILE, `${JSON.stringify(sortByKey(cases), null, 2)}\n`)
   }
 } finally {
   await server.close()
 }
 
 /** The counterexample that the bug's puzzle uses. */
-async function caseOf(name: string): Promise<Case> {
-  const mistake = findMistake(name)
-  const part = await loadPart(await compileMistake(mistake))
-  const from = readRows()[name]?.seed ?? 1
+async function findExplorerCase(name: string): Promise<FailingCase> {
+  const mistake = findGalleryBug(name)
+  const part = await loadPart(await compileWithBug(mistake))
+  const from = readPuzzleSeeds()[name]?.seed ?? 1
   const found = await findCase(part, mistake.part, from, mistake.lease)
   if (!found) throw new Error(`the explorer found no failing run for ${name}`)
   return { ...found, mistake: name }
 }
 
-function sorted<T>(rows: Record<string, T>): Record<string, T> {
+function sortByKey<T>(rows: Record<string, T>): Record<string, T> {
   return Object.fromEntries(Object.entries(rows).sort(([a], [b]) => (a < b ? -1 : 1)))
 }

@@ -1,7 +1,7 @@
 import type { Reporter, TestCase } from 'vitest/node'
 
 /** Lists the tests that passed only on a retry, with their earlier errors. */
-export default class SecondTries implements Reporter {
+export default class FlakyTestReporter implements Reporter {
   readonly #reports: string[] = []
 
   onTestCaseResult(test: TestCase): void {

@@ -2,15 +2,15 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { mistakes } from 'playground/mistakes'
 import { type DefaultTheme, defineConfig } from 'vitepress'
-import { rememberLines } from '../../tools/src/diff/lines.ts'
-import { anchorOf } from '../../tools/src/markdown/anchor.ts'
-import { type Markdown, withLines } from './lines.ts'
+import { cacheTokenizedLines } from '../../tools/src/diff/token-cache.ts'
+import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
+import { addLineLinks, type Markdown } from './lines.ts'
 import { sharedFiles } from './shared-files.ts'
-import { DOCS, sectionsOf, sourcePageFor } from './source-pages.ts'
+import { DOCS, searchSections, sourcePageFor } from './source-pages.ts'
 import { withoutNode } from './without-node.ts'
 
 /** Returning undefined makes VitePress split by headings, though its types forbid it. */
-const OTHERWISE = undefined as unknown as []
+const DEFAULT_SECTIONS = undefined as unknown as []
 
 const TITLE = 'Raft in TypeScript'
 
@@ -25,7 +25,7 @@ const CHAPTERS = [
   { text: 'Part 6: snapshots', link: '/part6' },
   { text: 'Part 7: membership changes', link: '/part7' },
 ]
-const LABORATORY = [
+const GUIDES = [
   { text: 'Exercises: write your own', link: '/exercises' },
   { text: 'Debugging', link: '/debugging' },
   { text: 'Puzzles: find the line', link: '/puzzles' },
@@ -50,35 +50,35 @@ export default defineConfig({
   lang: 'en',
   head: [['link', { rel: 'icon', type: 'image/svg+xml', href: '/ring.svg' }]],
   cleanUrls: false,
-  ignoreDeadLinks: [isToBeWritten],
+  ignoreDeadLinks: [isPlannedPage],
   srcExclude: ['figures/**', 'public/**'],
   markdown: {
     // Generate the same heading anchors as a code host does.
-    anchor: { slugify: anchorOf },
-    shikiSetup: rememberLines,
+    anchor: { slugify: headingAnchor },
+    shikiSetup: cacheTokenizedLines,
     config: (md) => {
       md.core.ruler.push('source-links', linkToSource)
-      md.core.ruler.push('pictures', reachPictures)
-      withLines(md as unknown as Markdown)
-      colourOnce(md as unknown as Coloured)
+      md.core.ruler.push('pictures', makeImagesFocusable)
+      addLineLinks(md as unknown as Markdown)
+      memoizeHighlighting(md as unknown as HighlightingMarkdown)
     },
   },
   themeConfig: {
     nav: [
-      { text: 'Start', link: firstOf(CHAPTERS) },
+      { text: 'Start', link: firstLink(CHAPTERS) },
       { text: 'Puzzles', link: '/puzzles' },
       { text: 'Playground', link: '/playground' },
     ],
     sidebar: [
-      { text: 'Chapters', items: written(CHAPTERS) },
-      { text: 'Laboratory', items: written(LABORATORY) },
+      { text: 'Chapters', items: existingPages(CHAPTERS) },
+      { text: 'Laboratory', items: existingPages(GUIDES) },
     ],
     search: {
       provider: 'local',
       options: {
         miniSearch: {
           // Source pages have no headings, so search indexes them by definition.
-          _splitIntoSections: (file) => sectionsOf(file) ?? OTHERWISE,
+          _splitIntoSections: (file) => searchSections(file) ?? DEFAULT_SECTIONS,
         },
       },
     },
@@ -116,34 +116,34 @@ export default defineConfig({
   },
 })
 
-function written(items: DefaultTheme.SidebarItem[]): DefaultTheme.SidebarItem[] {
+function existingPages(items: DefaultTheme.SidebarItem[]): DefaultTheme.SidebarItem[] {
   return items.filter(({ link }) => existsSync(join(DOCS, `${link}.md`)))
 }
 
 /** Chapters may mention one that does not exist yet. */
-function isToBeWritten(link: string): boolean {
-  return [...CHAPTERS, ...LABORATORY].some((page) => `.${page.link}` === link)
+function isPlannedPage(link: string): boolean {
+  return [...CHAPTERS, ...GUIDES].some((page) => `.${page.link}` === link)
 }
 
-function firstOf(items: DefaultTheme.SidebarItem[]): string {
-  return written(items)[0]?.link ?? '/playground'
+function firstLink(items: DefaultTheme.SidebarItem[]): string {
+  return existingPages(items)[0]?.link ?? '/playground'
 }
 
-interface Coloured {
+interface HighlightingMarkdown {
   readonly options: { highlight?: Highlight | null }
 }
 
 type Highlight = (code: string, language: string, attributes: string) => string
 
 /** Parts share identical files, and the search indexer renders each chapter again. */
-function colourOnce({ options }: Coloured): void {
+function memoizeHighlighting({ options }: HighlightingMarkdown): void {
   const { highlight } = options
   if (!highlight) return
-  const known = new Map<string, string>()
+  const cache = new Map<string, string>()
   options.highlight = (...code) => {
     const key = JSON.stringify(code)
-    const html = known.get(key) ?? highlight(...code)
-    known.set(key, html)
+    const html = cache.get(key) ?? highlight(...code)
+    cache.set(key, html)
     return html
   }
 }
@@ -157,7 +157,7 @@ interface Token {
 }
 
 /** Images scroll horizontally on phones. Focus lets keyboard users scroll them too. */
-function reachPictures({ tokens }: { tokens: Token[] }): void {
+function makeImagesFocusable({ tokens }: { tokens: Token[] }): void {
   for (const [i, token] of tokens.entries()) {
     if (token.type === 'html_block') {
       token.content = token.content.replace('<picture>', '<picture tabindex="0">')

@@ -2,7 +2,7 @@
  * Adds line anchors to source pages, and links each excerpt in a chapter to its source
  * line.
  */
-import { lineOf, sourcePageFor } from './source-pages.ts'
+import { findExcerptLine, sourcePageFor } from './source-pages.ts'
 
 /** The subset of markdown-it that we use, in the version that VitePress bundles. */
 export interface Markdown {
@@ -12,7 +12,7 @@ export interface Markdown {
   readonly renderer: { readonly rules: { fence?: Fence } }
 }
 
-type Fence = (tokens: Token[], at: number, ...rest: unknown[]) => string
+type Fence = (tokens: Token[], index: number, ...rest: unknown[]) => string
 
 interface State {
   tokens: Token[]
@@ -27,23 +27,26 @@ interface Token {
   attrSet(name: string, value: string): void
 }
 
-const ADDRESS = /<!-- excerpt: ([\w./-]+)/
+const EXCERPT_COMMENT = /<!-- excerpt: ([\w./-]+)/
 
-export function withLines(md: Markdown): void {
+export function addLineLinks(md: Markdown): void {
   md.core.ruler.push('excerpt-links', (state) => {
-    state.tokens = state.tokens.flatMap((token, at) => {
-      const comment = state.tokens[at - 1]
-      const file = comment?.type === 'html_block' && ADDRESS.exec(comment.content)?.[1]
+    state.tokens = state.tokens.flatMap((token, index) => {
+      const comment = state.tokens[index - 1]
+      const file =
+        comment?.type === 'html_block' && EXCERPT_COMMENT.exec(comment.content)?.[1]
       const isExcerpt = token.type === 'fence' && typeof file === 'string'
-      return isExcerpt ? [token, ...linkTo(state, file, token.content)] : [token]
+      return isExcerpt
+        ? [token, ...sourceLinkTokens(state, file, token.content)]
+        : [token]
     })
   })
   const { fence } = md.renderer.rules
   if (!fence) return
-  md.renderer.rules.fence = (tokens, at, ...rest) => {
+  md.renderer.rules.fence = (tokens, index, ...rest) => {
     // Check first: VitePress strips this marker while rendering.
-    const isFile = tokens[at]?.info.includes(':line-numbers')
-    const html = fence(tokens, at, ...rest)
+    const isFile = tokens[index]?.info.includes(':line-numbers')
+    const html = fence(tokens, index, ...rest)
     if (!isFile) return html
     let line = 0
     return html.replaceAll('<span class="line">', () => {
@@ -54,9 +57,9 @@ export function withLines(md: Markdown): void {
 }
 
 /** Builds the link paragraph that goes below an excerpt. */
-function linkTo({ Token }: State, file: string, excerpt: string): Token[] {
+function sourceLinkTokens({ Token }: State, file: string, excerpt: string): Token[] {
   const page = sourcePageFor(`../${file}`)
-  const line = lineOf(file, excerpt)
+  const line = findExcerptLine(file, excerpt)
   if (!page || line === null) return []
   const open = new Token('paragraph_open', 'p', 1)
   open.attrSet('class', 'excerpt-source')

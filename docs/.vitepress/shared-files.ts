@@ -2,12 +2,12 @@ import { join } from 'node:path'
 import type { Plugin } from 'vitepress'
 import { ROOT } from '../../tools/src/cli/root.ts'
 import { isPartSource } from '../../tools/src/parts/find.ts'
-import { findMistake } from '../../tools/src/parts/mistake.ts'
+import { findGalleryBug } from '../../tools/src/parts/gallery-bugs.ts'
 
-const MARK = /\?mistake=([a-z0-9-]+)$/
+const BUG_QUERY = /\?mistake=([a-z0-9-]+)$/
 
 /** The subset of Rollup's plugin context that we use. */
-interface Modules {
+interface ModuleLoader {
   load(module: { id: string; resolveDependencies: true }): Promise<{
     readonly importedIds: readonly string[]
   }>
@@ -19,26 +19,30 @@ interface Modules {
  */
 export function sharedFiles(): Plugin {
   /** The file that each bug patches, keyed by bug name. */
-  const changed = new Map<string, string>()
+  const patchedFiles = new Map<string, string>()
   return {
     name: 'shared-files',
     apply: 'build',
     enforce: 'pre',
     async resolveId(id, importer) {
-      const name = MARK.exec(importer ?? '')?.[1]
+      const name = BUG_QUERY.exec(importer ?? '')?.[1]
       if (name === undefined || !id.startsWith('.')) return null
       const options = { skipSelf: true }
-      const found = await this.resolve(id, importer?.replace(MARK, ''), options)
-      if (!found || !isPartSource(found.id)) return null
-      const file = changed.get(name) ?? join(ROOT, findMistake(name).path)
-      changed.set(name, file)
-      return (await reaches(found.id, file, this)) ? null : found
+      const resolved = await this.resolve(id, importer?.replace(BUG_QUERY, ''), options)
+      if (!resolved || !isPartSource(resolved.id)) return null
+      const file = patchedFiles.get(name) ?? join(ROOT, findGalleryBug(name).path)
+      patchedFiles.set(name, file)
+      return (await dependsOn(resolved.id, file, this)) ? null : resolved
     },
   }
 }
 
 /** Whether `from` is `file`, or imports it through other files of the part. */
-async function reaches(from: string, file: string, modules: Modules): Promise<boolean> {
+async function dependsOn(
+  from: string,
+  file: string,
+  modules: ModuleLoader,
+): Promise<boolean> {
   const files = new Set([from])
   for (const id of files) {
     if (id === file) return true

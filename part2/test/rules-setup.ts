@@ -1,5 +1,5 @@
 /** Shared setup for the rules tests, which drive one server and play its peers. */
-import { silentLogger, VirtualClock } from 'tools/lab'
+import { silentLogger, VirtualClock } from 'tools/simulator'
 import { expect } from 'vitest'
 import {
   type AppendEntriesArgs,
@@ -94,7 +94,7 @@ export function serverWith(options: ServerOptions) {
 }
 
 /** A server that hasn't been started. */
-export function notStarted() {
+export function unstartedServer() {
   const clock = new VirtualClock()
   const server = new ConsensusModule({
     id: 0,

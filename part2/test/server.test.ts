@@ -1,8 +1,8 @@
 /** The Server on real sockets. RAFT_NETWORK=grpc runs the scenarios on them too. */
 import { connect as connectSocket, createServer } from 'node:net'
 import { pino } from 'pino'
-import { realClock, silentLogger } from 'tools/lab'
 import { freeAddress } from 'tools/processes/ports'
+import { realClock, silentLogger } from 'tools/simulator'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { type Carry, Server, type ServerOptions } from '../src/server.ts'
 
@@ -27,13 +27,13 @@ afterEach(async () => {
 })
 
 /** Generous enough for a very busy machine. */
-const PATIENCE_MS = 60_000
+const TIMEOUT_MS = 60_000
 
 /** Polls in real time, since the sockets are real. */
 const eventually = (check: () => void) =>
-  vi.waitFor(check, { timeout: PATIENCE_MS, interval: 5 })
+  vi.waitFor(check, { timeout: TIMEOUT_MS, interval: 5 })
 
-async function clusterOf(
+async function startCluster(
   size: number,
   options: Partial<ServerOptions> = {},
   beforeStart: (servers: readonly Server[]) => void = () => {},
@@ -67,12 +67,12 @@ test('listening on an address in use fails with an error that names it', async (
 test('peer connections ignore an HTTP proxy', async () => {
   vi.stubEnv('http_proxy', 'http://127.0.0.1:1')
   onTestFinished(() => void vi.unstubAllEnvs())
-  const { servers } = await clusterOf(2)
+  const { servers } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
 })
 
 test('a restarted peer is reconnected', async () => {
-  const { servers, addresses } = await clusterOf(2)
+  const { servers, addresses } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const gone = servers.findIndex((server) => !isLeader(server))
   await servers[gone]?.stop()
@@ -91,7 +91,7 @@ test('a restarted peer is reconnected', async () => {
 })
 
 test('garbage sent to a server’s port does not disrupt the cluster', async () => {
-  const { servers, addresses } = await clusterOf(3)
+  const { servers, addresses } = await startCluster(3)
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   for (const address of addresses) await sendGarbage(address)
   const http2Preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'
@@ -102,7 +102,7 @@ test('garbage sent to a server’s port does not disrupt the cluster', async () 
 test('a term too large to increment is rejected with a clear message', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
-  const { servers } = await clusterOf(2, { logger }, ([hostile]) => {
+  const { servers } = await startCluster(2, { logger }, ([hostile]) => {
     if (hostile) hostile.consensus.currentTerm = 2 ** 53
   })
   const refusal = 'term is too large: 9007199254740992 (limit 4503599627370496)'
@@ -116,7 +116,7 @@ test('the carry hook can isolate a server in both directions', async () => {
   const carry: Carry = ({ from, to }, arrive) => {
     if (from !== cutOff && to !== cutOff) arrive()
   }
-  const { servers } = await clusterOf(3, { carry })
+  const { servers } = await startCluster(3, { carry })
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const old = servers.findIndex(isLeader)
   const { term } = servers[old]?.consensus.report() ?? {}

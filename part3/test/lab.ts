@@ -1,12 +1,12 @@
 /**
  * The adapter between this part and the simulator, which knows nothing else about it.
  */
-import type { Part, View } from 'tools/lab'
+import type { Part, ServerView } from 'tools/simulator'
 import { ConsensusModule } from '../src/raft.ts'
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
 
 /** Exposes the state from Figure 2 to the invariant checks. */
-class ServerView implements View {
+class ConsensusModuleView implements ServerView {
   readonly firstIndex = 1
   private readonly server: ConsensusModule
 
@@ -49,8 +49,8 @@ export const part: Part<ConsensusModule> = {
     AppendEntries: 'appendEntries',
   },
   transport: 'stream',
-  build: (surroundings) => new ConsensusModule(surroundings),
-  view: (server) => new ServerView(server),
+  build: (dependencies) => new ConsensusModule(dependencies),
+  view: (server) => new ConsensusModuleView(server),
   submit: (server, command) => server.submit(command),
   storage: {
     newDisk: () => new MemoryStorage(),

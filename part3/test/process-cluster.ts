@@ -7,32 +7,32 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import type { AppliedEntry, Report } from '../src/raft.ts'
-import type { Answer, Calls, Hello, Question } from './process.ts'
+import type { IpcRequest, IpcResponse, ProcessMethods, ReadyMessage } from './process.ts'
 
 const PROGRAM = fileURLToPath(new URL('process.ts', import.meta.url))
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 /** Bundles the program into one file, which more than halves its startup time. */
-const START = fileURLToPath(new URL('../../tools/bin/start.js', import.meta.url))
+const NODE_ARGS = fileURLToPath(new URL('../../tools/bin/start.js', import.meta.url))
 
 /** How often and for how long `eventually` polls. */
-const LOOK_INTERVAL_MS = 5
-const LOOK_TIMEOUT_MS = 30_000
+const POLL_INTERVAL_MS = 5
+const POLL_TIMEOUT_MS = 30_000
 
 /** The server processes didn't behave as expected. */
-export class ProcessError extends Error {}
+export class ServerProcessError extends Error {}
 
 /** Polls until the result isn't null. @throws on timeout. */
 export async function eventually<T>(
-  what: string,
-  look: () => Promise<T | null>,
+  failureMessage: string,
+  poll: () => Promise<T | null>,
 ): Promise<T> {
-  const deadline = Date.now() + LOOK_TIMEOUT_MS
+  const deadline = Date.now() + POLL_TIMEOUT_MS
   while (Date.now() < deadline) {
-    const found = await look()
+    const found = await poll()
     if (found !== null) return found
-    await sleep(LOOK_INTERVAL_MS)
+    await sleep(POLL_INTERVAL_MS)
   }
-  throw new ProcessError(`${what} (waited ${LOOK_TIMEOUT_MS / 1000} s)`)
+  throw new ServerProcessError(`${failureMessage} (waited ${POLL_TIMEOUT_MS / 1000} s)`)
 }
 
 export interface ProcessOptions {
@@ -49,14 +49,14 @@ export interface ClusterOptions extends ProcessOptions {
   readonly route?: (from: number, to: number, address: string) => Promise<string>
 }
 
-interface Boot extends ProcessOptions {
+interface LaunchOptions extends ProcessOptions {
   readonly id: number
   readonly file: string
   readonly address: string
 }
 
 /** How a process exited: by a signal, or with an exit code. */
-export interface Ending {
+export interface ExitResult {
   readonly code: number | null
   readonly signal: NodeJS.Signals | null
   /** What it printed to stderr. */
@@ -65,21 +65,21 @@ export interface Ending {
 
 /** One incarnation of a server. */
 export class ServerProcess {
-  readonly ended: Promise<Ending>
+  readonly ended: Promise<ExitResult>
   private readonly child: ChildProcess
   private readonly listening: Promise<string>
   private readonly waiting = new Map<number, (answer: unknown) => void>()
-  private questions = 0
+  private nextRequestId = 0
   private hasEnded = false
 
-  constructor(boot: Boot) {
-    this.child = launch(boot)
+  constructor(launchOptions: LaunchOptions) {
+    this.child = launch(launchOptions)
     let errors = ''
     this.child.stderr?.on('data', (text) => {
       errors += text
     })
     this.listening = new Promise((resolve) => {
-      this.child.on('message', (message: Hello | Answer) => {
+      this.child.on('message', (message: ReadyMessage | IpcResponse) => {
         if ('address' in message) resolve(message.address)
         else this.settle(message.number, message.answer)
       })
@@ -94,28 +94,28 @@ export class ServerProcess {
   /** The address that it listens on. @throws if it exits first. */
   async address(): Promise<string> {
     const ended = this.ended.then(({ errors }) => {
-      throw new ProcessError(`a server process could not start: ${errors}`)
+      throw new ServerProcessError(`a server process could not start: ${errors}`)
     })
     return Promise.race([this.listening, ended])
   }
 
   /** Calls a method in the process. Returns null if it exits before replying. */
-  ask<Method extends keyof Calls>(
+  ask<Method extends keyof ProcessMethods>(
     method: Method,
-    ...args: Parameters<Calls[Method]>
-  ): Promise<Awaited<ReturnType<Calls[Method]>> | null> {
+    ...args: Parameters<ProcessMethods[Method]>
+  ): Promise<Awaited<ReturnType<ProcessMethods[Method]>> | null> {
     if (this.hasEnded || !this.child.connected) return Promise.resolve(null)
-    const number = this.questions
-    this.questions += 1
+    const number = this.nextRequestId
+    this.nextRequestId += 1
     return new Promise((resolve) => {
       this.waiting.set(number, (answer) => resolve(answer as never))
       // Ignore send errors. The exit that follows settles the call.
-      this.child.send({ number, method, args } satisfies Question<Method>, () => {})
+      this.child.send({ number, method, args } satisfies IpcRequest<Method>, () => {})
     })
   }
 
   /** Like `kill -9`, so it can't clean up. */
-  async kill(): Promise<Ending> {
+  async kill(): Promise<ExitResult> {
     this.child.kill('SIGKILL')
     return this.ended
   }
@@ -126,16 +126,23 @@ export class ServerProcess {
   }
 }
 
-function launch(boot: Boot): ChildProcess {
-  const { id, file, address, patience = 1, fileLimitKiB, nodeOptions = [] } = boot
+function launch(launchOptions: LaunchOptions): ChildProcess {
+  const {
+    id,
+    file,
+    address,
+    patience = 1,
+    fileLimitKiB,
+    nodeOptions = [],
+  } = launchOptions
   const args = [PROGRAM, String(id), file, address, String(patience)]
   if (fileLimitKiB === undefined) {
-    return fork(START, args, { cwd: ROOT, execArgv: [...nodeOptions], silent: true })
+    return fork(NODE_ARGS, args, { cwd: ROOT, execArgv: [...nodeOptions], silent: true })
   }
   // The limit would truncate the files in tsx's cache.
   const env = { ...process.env, TSX_DISABLE_CACHE: '1' }
   const command = `ulimit -f ${fileLimitKiB}; exec "$0" "$@"`
-  const node = [process.execPath, ...nodeOptions, START, ...args]
+  const node = [process.execPath, ...nodeOptions, NODE_ARGS, ...args]
   return spawn('bash', ['-c', command, ...node], {
     cwd: ROOT,
     env,
@@ -146,7 +153,7 @@ function launch(boot: Boot): ChildProcess {
 /** Servers whose log files share a directory. Addresses survive restarts. */
 export class ProcessCluster {
   readonly ids: readonly number[]
-  private readonly folder = mkdtempSync(join(tmpdir(), 'raft-processes-'))
+  private readonly directory = mkdtempSync(join(tmpdir(), 'raft-processes-'))
   private readonly servers: ServerProcess[] = []
   private addresses: string[] = []
   private readonly options: ProcessOptions
@@ -185,7 +192,7 @@ export class ProcessCluster {
   }
 
   file(id: number): string {
-    return join(this.folder, `server-${id}.log`)
+    return join(this.directory, `server-${id}.log`)
   }
 
   async kill(id: number): Promise<void> {
@@ -206,8 +213,8 @@ export class ProcessCluster {
 
   /** The second half of a restart: the server starts participating. */
   async begin(id: number): Promise<void> {
-    const ways = this.addresses.map((address, to) => this.route(id, to, address))
-    await this.server(id).ask('start', await Promise.all(ways))
+    const routes = this.addresses.map((address, to) => this.route(id, to, address))
+    await this.server(id).ask('start', await Promise.all(routes))
   }
 
   /** Waits for a leader in the highest term, and returns its ID. */
@@ -228,12 +235,12 @@ export class ProcessCluster {
         this.ids.map((id) => this.server(id).ask('report')),
       )
       const [first] = reports
-      const same = reports.every(
+      const isConverged = reports.every(
         (report) =>
           report?.lastLogIndex === first?.lastLogIndex &&
           report?.lastApplied === first?.lastLogIndex,
       )
-      return same || null
+      return isConverged || null
     })
     const applied = this.ids.map((id) => this.server(id).ask('applied'))
     return (await Promise.all(applied)).map((entries) => entries ?? [])
@@ -242,7 +249,7 @@ export class ProcessCluster {
   /** Kills the remaining processes and deletes all files. */
   async remove(): Promise<void> {
     await Promise.all(this.servers.map((server) => server.kill()))
-    rmSync(this.folder, { recursive: true })
+    rmSync(this.directory, { recursive: true })
   }
 
   /** Reports from the running servers. */

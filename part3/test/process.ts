@@ -9,7 +9,7 @@
  * would mistake a leader that is waiting for the CPU for a dead one.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { realClock, silentLogger } from 'tools/lab'
+import { realClock, silentLogger } from 'tools/simulator'
 import type { AppliedEntry, Command, Report } from '../src/raft.ts'
 import { Server } from '../src/server.ts'
 import { FileStorage } from '../src/storage.ts'
@@ -31,7 +31,7 @@ export interface Measurement {
 }
 
 /** The methods that the parent can call. They return null if the server isn't leader. */
-export interface Calls {
+export interface ProcessMethods {
   /** Connects it to its peers, by id, and starts it. */
   start(addresses: readonly string[]): null
   report(): Report
@@ -44,34 +44,34 @@ export interface Calls {
   applied(): readonly AppliedEntry[]
 }
 
-export interface Question<Method extends keyof Calls = keyof Calls> {
+export interface IpcRequest<Method extends keyof ProcessMethods = keyof ProcessMethods> {
   readonly number: number
   readonly method: Method
-  readonly args: Parameters<Calls[Method]>
+  readonly args: Parameters<ProcessMethods[Method]>
 }
 
-export interface Answer {
+export interface IpcResponse {
   readonly number: number
   readonly answer: unknown
 }
 
 /** Sent once at startup, with the address that the server listens on. */
-export interface Hello {
+export interface ReadyMessage {
   readonly address: string
 }
 
 type OnDecided = (index: number | null) => void
 
 /** How often to check whether this server is still the leader. */
-const LOOK_INTERVAL_MS = 20
+const POLL_INTERVAL_MS = 20
 const HEARTBEAT_MS = 50
 
-const [id, file, address, patience = '1'] = process.argv.slice(2)
+const [id, file, address, timeoutScale = '1'] = process.argv.slice(2)
 if (!id || !file || !address) {
   console.error('usage: process.ts <id> <file> <host:port> [<scale>]')
   process.exit(2)
 }
-const electionTimeout = [150 * Number(patience), 300 * Number(patience)] as const
+const electionTimeout = [150 * Number(timeoutScale), 300 * Number(timeoutScale)] as const
 
 const applied: AppliedEntry[] = []
 /** Entries submitted here, keyed by index, with their terms and callbacks. */
@@ -103,7 +103,7 @@ setInterval(() => {
     waiting.delete(index)
     waiter.onDecided(null)
   }
-}, LOOK_INTERVAL_MS)
+}, POLL_INTERVAL_MS)
 
 /**
  * Submits all commands in one turn, and so in one term. Once the last one commits, so
@@ -124,7 +124,7 @@ function submit(commands: readonly Command[]): Promise<number | null> {
 async function measure(load: Load): Promise<Measurement | null> {
   const latenciesMs: number[] = []
   let next = 0
-  const runOne = async (): Promise<boolean> => {
+  const runBatches = async (): Promise<boolean> => {
     while (next < load.commands.length) {
       const commands = load.commands.slice(next, next + load.batch)
       next += commands.length
@@ -135,7 +135,7 @@ async function measure(load: Load): Promise<Measurement | null> {
     return true
   }
   const startedAt = performance.now()
-  const done = await Promise.all(Array.from({ length: load.inFlight }, runOne))
+  const done = await Promise.all(Array.from({ length: load.inFlight }, runBatches))
   if (done.includes(false)) return null
   return {
     entries: load.commands.length,
@@ -152,7 +152,7 @@ async function flood(count: number): Promise<number | null> {
   return index && performance.now() - startedAt
 }
 
-const calls: Calls = {
+const calls: ProcessMethods = {
   start(addresses) {
     addresses.forEach((peerAddress, peer) => {
       if (peer !== Number(id)) server.connect(peer, peerAddress)
@@ -167,11 +167,11 @@ const calls: Calls = {
   applied: () => applied,
 }
 
-process.on('message', async ({ number, method, args }: Question) => {
+process.on('message', async ({ number, method, args }: IpcRequest) => {
   const call = calls[method] as (...args: unknown[]) => unknown
-  process.send?.({ number, answer: await call(...args) } satisfies Answer)
+  process.send?.({ number, answer: await call(...args) } satisfies IpcResponse)
 })
 // The parent has finished or was killed.
 process.on('disconnect', () => process.exit())
 
-process.send?.({ address: await server.listen(address) } satisfies Hello)
+process.send?.({ address: await server.listen(address) } satisfies ReadyMessage)

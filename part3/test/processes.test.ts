@@ -26,25 +26,25 @@ class Clients {
   private isStopped = false
   private sent = 0
   private readonly cluster: ProcessCluster
-  private readonly all: Promise<void>[]
-  private search: Promise<number> | null = null
+  private readonly loops: Promise<void>[]
+  private leaderSearch: Promise<number> | null = null
 
   constructor(cluster: ProcessCluster, count: number) {
     this.cluster = cluster
-    this.all = Array.from({ length: count }, () => this.run())
+    this.loops = Array.from({ length: count }, () => this.run())
   }
 
   /** Waits until `count` more commands are acknowledged. */
   async acknowledge(count: number): Promise<void> {
-    const enough = this.acknowledged.length + count
+    const target = this.acknowledged.length + count
     await eventually(`${count} more commands were not acknowledged`, async () =>
-      this.acknowledged.length >= enough ? true : null,
+      this.acknowledged.length >= target ? true : null,
     )
   }
 
   async stop(): Promise<void> {
     this.isStopped = true
-    await Promise.all(this.all)
+    await Promise.all(this.loops)
   }
 
   private async run(): Promise<void> {
@@ -56,10 +56,10 @@ class Clients {
 
   /** All clients share one search, since polling by each would starve the election. */
   private leader(): Promise<number> {
-    this.search ??= this.cluster.leader().finally(() => {
-      this.search = null
+    this.leaderSearch ??= this.cluster.leader().finally(() => {
+      this.leaderSearch = null
     })
-    return this.search
+    return this.leaderSearch
   }
 
   /** An unacknowledged command has an unknown outcome, so we don't track it. */
@@ -93,10 +93,10 @@ test(
 
     const [first = [], ...others] = await cluster.converged()
     for (const other of others) expect(other).toEqual(first)
-    const times = new Map<string, number>()
-    for (const { command } of first) times.set(command, (times.get(command) ?? 0) + 1)
+    const counts = new Map<string, number>()
+    for (const { command } of first) counts.set(command, (counts.get(command) ?? 0) + 1)
     expect(clients.acknowledged.length).toBeGreaterThan(KILLS * ACKNOWLEDGED_PER_KILL)
-    expect(clients.acknowledged.filter((command) => times.get(command) !== 1)).toEqual(
+    expect(clients.acknowledged.filter((command) => counts.get(command) !== 1)).toEqual(
       [],
     )
   },
@@ -106,11 +106,11 @@ test(
 test(
   'a server with a full disk reports it and exits, losing nothing it acknowledged',
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'raft-disk-'))
-    onTestFinished(() => rmSync(folder, { recursive: true }))
-    const file = join(folder, 'server-0.log')
-    const boot = { id: 0, file, address: '127.0.0.1:0' }
-    const server = new ServerProcess({ ...boot, fileLimitKiB: 64 })
+    const directory = mkdtempSync(join(tmpdir(), 'raft-disk-'))
+    onTestFinished(() => rmSync(directory, { recursive: true }))
+    const file = join(directory, 'server-0.log')
+    const launchOptions = { id: 0, file, address: '127.0.0.1:0' }
+    const server = new ServerProcess({ ...launchOptions, fileLimitKiB: 64 })
     await server.ask('start', [await server.address()])
 
     const acknowledged: string[] = []
@@ -128,9 +128,9 @@ test(
     expect(errors).toContain(`cannot write ${file}: EFBIG: file too large`)
     expect(readFileSync(file)).toHaveLength(64 * 1024)
     // The file has every acknowledged command, and possibly some later ones.
-    const kept = new FileStorage(file).load().log.map(({ command }) => command)
+    const persisted = new FileStorage(file).load().log.map(({ command }) => command)
     expect(acknowledged.length).toBeGreaterThan(500)
-    expect(kept.slice(0, acknowledged.length)).toEqual(acknowledged)
+    expect(persisted.slice(0, acknowledged.length)).toEqual(acknowledged)
   },
   TIMEOUT_MS,
 )

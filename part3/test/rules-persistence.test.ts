@@ -47,11 +47,11 @@ test('a follower persists entries before it acknowledges them', () => {
 
 test('a leader sends entries before it syncs them (10.2.1)', () => {
   const { server, clock, appends, storage, last } = leaderOf(3)
-  const carrying = () => appends.filter(({ args }) => args.entries.length > 0)
+  const withEntries = () => appends.filter(({ args }) => args.entries.length > 0)
   const sentBeforeSync: number[] = []
   const sync = storage.sync.bind(storage)
   storage.sync = () => {
-    sentBeforeSync.push(carrying().length)
+    sentBeforeSync.push(withEntries().length)
     sync()
   }
   server.submit('x')
@@ -67,9 +67,9 @@ test('a leader counts itself only after it syncs an entry (10.2.1)', () => {
   const committedBefore: number[] = []
   const sync = storage.sync.bind(storage)
   storage.sync = () => {
-    const carrying = appends.filter(({ args }) => args.entries.length > 0)
+    const withEntries = appends.filter(({ args }) => args.entries.length > 0)
     // Two of five have the entry, so the leader's copy would make a majority.
-    for (const { reply } of carrying.slice(0, 2)) reply({ term: 1, success: true })
+    for (const { reply } of withEntries.slice(0, 2)) reply({ term: 1, success: true })
     committedBefore.push(server.commitIndex)
     sync()
   }
@@ -85,8 +85,8 @@ test('a leader deposed before its sync does not commit the unsynced entries', ()
   let durable = last
   clock.setTimeout(() => {
     durable = storage.load().log.length
-    const carrying = appends.filter(({ args }) => args.entries.length > 0)
-    for (const { reply } of carrying.slice(0, 2)) reply({ term: 1, success: true })
+    const withEntries = appends.filter(({ args }) => args.entries.length > 0)
+    for (const { reply } of withEntries.slice(0, 2)) reply({ term: 1, success: true })
     server.appendEntries({ ...heartbeat(2, 4), ...before, entries: entriesOf(2) })
   }, 0)
   clock.advance(0)

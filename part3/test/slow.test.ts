@@ -8,9 +8,9 @@ import { type Harness, type HarnessOptions, scenario } from './harness.ts'
 const SIMULATED: HarnessOptions = { network: 'simulated' }
 
 /** In characters. An entry is a few bytes longer on the wire. */
-const LENGTH = 2_000
+const COMMAND_LENGTH = 2_000
 const COMMANDS = 200
-const BYTES = COMMANDS * LENGTH
+const TOTAL_BYTES = COMMANDS * COMMAND_LENGTH
 
 /** An upper bound on two round trips and the event loop turns between them. */
 const ROUND_TRIPS_MS = 20
@@ -31,19 +31,20 @@ async function elect(h: Harness): Promise<Cluster> {
 
 /** Submits enough commands in one turn to make a slow server fall behind. */
 function submitMany(h: Harness, id: number): void {
-  for (let i = 1; i <= COMMANDS; i += 1) h.submitToServer(id, `${i}`.padEnd(LENGTH, '.'))
+  for (let i = 1; i <= COMMANDS; i += 1)
+    h.submitToServer(id, `${i}`.padEnd(COMMAND_LENGTH, '.'))
 }
 
 /** Submits commands one at a time, and expects each to commit promptly. */
-async function goOnFor(
+async function keepCommittingFor(
   h: Harness,
   { leader, fast }: Cluster,
   ms: number,
 ): Promise<void> {
-  for (let passed = 0; passed < ms; passed += ROUND_TRIPS_MS) {
-    h.submitToServer(leader.id, `at ${passed} ms`)
+  for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += ROUND_TRIPS_MS) {
+    h.submitToServer(leader.id, `at ${elapsedMs} ms`)
     await h.sleepMs(ROUND_TRIPS_MS)
-    expect(h.commandsOf(leader.id).at(-1)).toBe(`at ${passed} ms`)
+    expect(h.commandsOf(leader.id).at(-1)).toBe(`at ${elapsedMs} ms`)
     expect(h.report(fast).lastLogIndex).toBe(h.report(leader.id).lastLogIndex)
   }
 }
@@ -62,18 +63,18 @@ scenario(
     const cluster = await elect(h)
     const { leader, slow } = cluster
     const bytesPerSecond = 100_000
-    const neededMs = (BYTES / bytesPerSecond) * 1000
+    const neededMs = (TOTAL_BYTES / bytesPerSecond) * 1000
     h.slowLink(leader.id, slow, bytesPerSecond)
     const sentBefore = h.rpcBytes()
     submitMany(h, leader.id)
     await h.sleepMs(ROUND_TRIPS_MS)
-    await goOnFor(h, cluster, neededMs / 2)
+    await keepCommittingFor(h, cluster, neededMs / 2)
     expect(h.commandsOf(slow).length).toBeLessThan(COMMANDS)
-    await goOnFor(h, cluster, neededMs)
+    await keepCommittingFor(h, cluster, neededMs)
     await h.sleepMs(1000)
     await expectAllCaughtUp(h, cluster)
     // One copy per follower, or two if a heartbeat overtakes the entries before it.
-    expect(h.rpcBytes() - sentBefore).toBeLessThan(2 * 2 * BYTES)
+    expect(h.rpcBytes() - sentBefore).toBeLessThan(2 * 2 * TOTAL_BYTES)
   },
   SIMULATED,
 )
@@ -99,10 +100,10 @@ scenario(
 const BYTES_PER_SECOND = 500_000
 const ENTRIES_PER_SECOND = 1_000
 /** How long the slow machine needs to process all the commands. */
-const TAKING_MS =
-  (BYTES / BYTES_PER_SECOND) * 1000 + (COMMANDS / ENTRIES_PER_SECOND) * 1000
+const PROCESSING_MS =
+  (TOTAL_BYTES / BYTES_PER_SECOND) * 1000 + (COMMANDS / ENTRIES_PER_SECOND) * 1000
 
-for (const [what, slowDown, againMs] of [
+for (const [resource, slowDown, resendCostMs] of [
   // A resend costs nothing here, because stored entries aren't written again.
   [
     'disk',
@@ -116,11 +117,11 @@ for (const [what, slowDown, againMs] of [
         bytesPerSecond: BYTES_PER_SECOND,
         entriesPerSecond: ENTRIES_PER_SECOND,
       }),
-    TAKING_MS,
+    PROCESSING_MS,
   ],
 ] as readonly [string, (h: Harness, id: number) => void, number][]) {
   scenario(
-    `a follower with a slow ${what} catches up without stalling the cluster`,
+    `a follower with a slow ${resource} catches up without stalling the cluster`,
     3,
     async (h) => {
       const cluster = await elect(h)
@@ -129,13 +130,13 @@ for (const [what, slowDown, againMs] of [
       const sentBefore = h.rpcBytes()
       submitMany(h, leader.id)
       await h.sleepMs(ROUND_TRIPS_MS)
-      await goOnFor(h, cluster, 400)
+      await keepCommittingFor(h, cluster, 400)
       expect(h.commandsOf(slow)).toEqual([])
       // One copy per follower, or two if a heartbeat overtakes the entries before it.
-      const times = Math.round((h.rpcBytes() - sentBefore) / BYTES)
-      expect(times).toBeLessThanOrEqual(2 * 2)
-      await goOnFor(h, cluster, 1000)
-      await h.sleepMs(500 + (times > 2 ? againMs : 0))
+      const copiesSent = Math.round((h.rpcBytes() - sentBefore) / TOTAL_BYTES)
+      expect(copiesSent).toBeLessThanOrEqual(2 * 2)
+      await keepCommittingFor(h, cluster, 1000)
+      await h.sleepMs(500 + (copiesSent > 2 ? resendCostMs : 0))
       await expectAllCaughtUp(h, cluster)
     },
     SIMULATED,

@@ -1,11 +1,11 @@
 /** MessageStream: chunking and flow control over a simulated link. */
-import { VirtualClock } from 'tools/lab'
+import { VirtualClock } from 'tools/simulator'
 import { expect, test } from 'vitest'
-import { MessageStream, type Parcel, type Piece } from '../src/stream.ts'
+import { type EncodedMessage, MessageStream, type Piece } from '../src/stream.ts'
 
 /** The initial and maximum windows, in bytes. */
-const LEAST_WINDOW = 32 * 1024
-const LARGEST_WINDOW = 64 * 1024
+const MIN_WINDOW = 32 * 1024
+const MAX_WINDOW = 64 * 1024
 /** Typical for two processes on one machine. */
 const LATENCY_MS = 0.1
 
@@ -14,10 +14,10 @@ const LATENCY_MS = 0.1
  * holds the chunks that one end wrote, and `arrived` the messages that the other
  * received.
  */
-function linked(bytesPerMs: number) {
+function createLink(bytesPerMs: number) {
   const clock = new VirtualClock()
   const sent: Piece[] = []
-  const arrived: Parcel[] = []
+  const arrived: EncodedMessage[] = []
   const here = end()
   const there = end()
   let longestWaitMs = 0
@@ -48,20 +48,20 @@ function linked(bytesPerMs: number) {
   connect(here, there)
   connect(there, here)
   const stream = new MessageStream(here, clock, () => {})
-  new MessageStream(there, clock, (parcel) => arrived.push(parcel))
+  new MessageStream(there, clock, (makeMessage) => arrived.push(makeMessage))
   return { clock, stream, sent, arrived, longestWaitMs: () => longestWaitMs }
 }
 
-function parcel(id: string, length: number): Parcel {
+function makeMessage(id: string, length: number): EncodedMessage {
   const bytes = new Uint8Array(length)
   for (let i = 0; i < length; i += 1) bytes[i] = i * 31 + length
   return { id, method: 'AppendEntries', bytes }
 }
 
 test('messages of any length arrive complete and in order', () => {
-  const { clock, stream, arrived } = linked(10_000)
+  const { clock, stream, arrived } = createLink(10_000)
   const lengths = [0, 1, 16_383, 16_384, 16_385, 3_000_000, 8_192, 500_000]
-  const parcels = lengths.map((length, i) => parcel(`${i}`, length))
+  const parcels = lengths.map((length, i) => makeMessage(`${i}`, length))
   for (const each of parcels) stream.send(each)
   clock.advance(10_000)
   expect(arrived.map(({ id }) => id)).toEqual(parcels.map(({ id }) => id))
@@ -71,11 +71,11 @@ test('messages of any length arrive complete and in order', () => {
 })
 
 test('an urgent message overtakes the remaining chunks of a long one', () => {
-  const { clock, stream, arrived } = linked(500)
-  stream.send(parcel('long', 1_000_000))
-  stream.send(parcel('behind it', 10))
+  const { clock, stream, arrived } = createLink(500)
+  stream.send(makeMessage('long', 1_000_000))
+  stream.send(makeMessage('behind it', 10))
   clock.advance(500)
-  stream.sendAhead(parcel('ahead', 10))
+  stream.sendAhead(makeMessage('ahead', 10))
   clock.advance(100)
   expect(arrived.map(({ id }) => id)).toEqual(['ahead'])
   clock.advance(10_000)
@@ -84,8 +84,10 @@ test('an urgent message overtakes the remaining chunks of a long one', () => {
 
 for (const megabytesPerSecond of [0.5, 2, 8, 40]) {
   test(`a ${megabytesPerSecond} MB/s link is kept busy without delaying urgent messages`, () => {
-    const { clock, stream, arrived, longestWaitMs } = linked(megabytesPerSecond * 1_000)
-    stream.send(parcel('long', 6_000_000))
+    const { clock, stream, arrived, longestWaitMs } = createLink(
+      megabytesPerSecond * 1_000,
+    )
+    stream.send(makeMessage('long', 6_000_000))
     const idealMs = 6_000 / megabytesPerSecond
     clock.advance(1.2 * idealMs + 20)
     expect(arrived).toHaveLength(1)
@@ -95,11 +97,11 @@ for (const megabytesPerSecond of [0.5, 2, 8, 40]) {
 }
 
 test('the window shrinks when the link slows down', () => {
-  const { clock, stream, sent } = linked(Number.MIN_VALUE)
-  stream.send(parcel('long', 6_000_000))
+  const { clock, stream, sent } = createLink(Number.MIN_VALUE)
+  stream.send(makeMessage('long', 6_000_000))
   const written = () => sent.reduce((sum, { bytes }) => sum + bytes.length, 0)
-  expect(written()).toBe(LEAST_WINDOW)
-  for (let i = 0; i < 10_000; i += 1) stream.sendAhead(parcel(`${i}`, 1_000))
+  expect(written()).toBe(MIN_WINDOW)
+  for (let i = 0; i < 10_000; i += 1) stream.sendAhead(makeMessage(`${i}`, 1_000))
   clock.advance(1_000)
-  expect(written()).toBeLessThan(3 * LARGEST_WINDOW)
+  expect(written()).toBeLessThan(3 * MAX_WINDOW)
 })

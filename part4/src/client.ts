@@ -117,14 +117,14 @@ export class NotDone extends Error {
 
 const DEFAULT_TIMEOUT_MS = 10_000
 /** Exponential backoff: the delay between retries doubles within these bounds. */
-const FIRST_BACKOFF_MS = 25
-const LAST_BACKOFF_MS = 500
+const MIN_BACKOFF_MS = 25
+const MAX_BACKOFF_MS = 500
 
 export class KeyValueClient {
   private readonly options: ClientOptions
   /** All known servers, in the order to try them. The presumed leader comes first. */
   private servers: readonly string[]
-  private hasLearned = false
+  private hasDiscovered = false
 
   constructor(options: ClientOptions) {
     if (options.servers.length === 0)
@@ -141,7 +141,7 @@ export class KeyValueClient {
   }
 
   async put(key: string, value: string, options: ChangeOptions = {}): Promise<Changed> {
-    return this.change({ op: 'put', key, value, ...conditionIn(options) }, options)
+    return this.change({ op: 'put', key, value, ...conditionField(options) }, options)
   }
 
   /** Appends `value` to the key's value. */
@@ -150,11 +150,11 @@ export class KeyValueClient {
     value: string,
     options: ChangeOptions = {},
   ): Promise<Changed> {
-    return this.change({ op: 'append', key, value, ...conditionIn(options) }, options)
+    return this.change({ op: 'append', key, value, ...conditionField(options) }, options)
   }
 
   async delete(key: string, options: ChangeOptions = {}): Promise<Changed> {
-    return this.change({ op: 'delete', key, ...conditionIn(options) }, options)
+    return this.change({ op: 'delete', key, ...conditionField(options) }, options)
   }
 
   /** Lists the keys that start with `prefix`, in order, as of a single point in time. */
@@ -182,12 +182,12 @@ export class KeyValueClient {
     const { timeoutMs = this.options.timeoutMs ?? DEFAULT_TIMEOUT_MS } = options
     const { stale = false } = options
     options.signal?.throwIfAborted()
-    const giveUp = new AbortController()
-    const abort = () => giveUp.abort()
+    const controller = new AbortController()
+    const abort = () => controller.abort()
     options.signal?.addEventListener('abort', abort)
     const timer = clock.setTimeout(abort, timeoutMs)
     try {
-      return await this.attempt(operation, { stale, signal: giveUp.signal })
+      return await this.attempt(operation, { stale, signal: controller.signal })
     } finally {
       clock.clearTimeout(timer)
       options.signal?.removeEventListener('abort', abort)
@@ -212,13 +212,13 @@ export class KeyValueClient {
   /** Tries one server after another until the operation is done. */
   private async attempt(operation: Operation, options: SendOptions): Promise<Result> {
     const { signal } = options
-    let backoffMs = FIRST_BACKOFF_MS
+    let backoffMs = MIN_BACKOFF_MS
     let redirects = 0
     for (;;) {
       const server = this.servers[0] as string
       const reply = await this.options.transport.send(server, operation, options)
       if (reply.outcome === 'done') {
-        this.learnFrom(server)
+        this.discoverServers(server)
         return reply.result
       }
       const leader = reply.outcome === 'not done' ? reply.leader : null
@@ -230,7 +230,7 @@ export class KeyValueClient {
       if (leader !== null && redirects < this.servers.length) continue
       await this.pause(backoffMs, signal)
       if (signal.aborted) throw failureFor(reply)
-      backoffMs = Math.min(2 * backoffMs, LAST_BACKOFF_MS)
+      backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)
     }
   }
 
@@ -247,17 +247,17 @@ export class KeyValueClient {
   }
 
   /** Service discovery: one live address is enough to find the others. */
-  private learnFrom(server: string): void {
+  private discoverServers(server: string): void {
     const { transport } = this.options
-    if (this.hasLearned || !transport.servers) return
-    this.hasLearned = true
+    if (this.hasDiscovered || !transport.servers) return
+    this.hasDiscovered = true
     transport.servers(server).then(
       (all) => {
-        const others = all.filter((one) => !this.servers.includes(one))
+        const others = all.filter((address) => !this.servers.includes(address))
         this.servers = [...this.servers, ...others]
       },
       () => {
-        this.hasLearned = false
+        this.hasDiscovered = false
       },
     )
   }
@@ -277,7 +277,7 @@ export class KeyValueClient {
   }
 }
 
-function conditionIn(options: ChangeOptions): { if?: Condition } {
+function conditionField(options: ChangeOptions): { if?: Condition } {
   return options.if ? { if: options.if } : {}
 }
 

@@ -64,7 +64,7 @@ export interface KeyValueServiceOptions {
 }
 
 /** An entry that this server proposed as leader and has not applied yet. */
-interface Taken {
+interface Proposal {
   readonly index: number
   readonly operation: Operation
   readonly term: number
@@ -86,7 +86,7 @@ export class KeyValueService {
 
   private readonly store = new KeyValueStore()
   /** This leader's pending proposals, in log order. */
-  private taken: Taken[] = []
+  private taken: Proposal[] = []
   private takenLength = 0
   private clients = 0
 
@@ -116,8 +116,8 @@ export class KeyValueService {
    * @throws ImpossibleOperation
    */
   request(operation: Operation, onAnswer: (answer: Answer) => void): () => void {
-    const fault = faultOf(operation)
-    if (fault) throw new ImpossibleOperation(fault)
+    const problem = faultOf(operation)
+    if (problem) throw new ImpossibleOperation(problem)
     const command = toCommand(operation)
     const { isLeader, leaderId, term } = this.consensus().report()
     if (isLeader && !this.hasRoomFor(command)) {
@@ -129,7 +129,7 @@ export class KeyValueService {
       onAnswer(notDone('this server is not the leader', leaderId))
       return () => {}
     }
-    const taken: Taken = {
+    const taken: Proposal = {
       index,
       operation,
       term,
@@ -158,8 +158,8 @@ export class KeyValueService {
    * has just restarted.
    */
   readStale(operation: Read): Result {
-    const fault = faultOf(operation)
-    if (fault) throw new ImpossibleOperation(fault)
+    const problem = faultOf(operation)
+    if (problem) throw new ImpossibleOperation(problem)
     return this.store.apply(operation, 0)
   }
 
@@ -190,10 +190,10 @@ export class KeyValueService {
       role === 'Dead'
         ? 'this server is shutting down'
         : 'this server is no longer the leader'
-    const all = this.taken
+    const proposals = this.taken
     this.taken = []
     this.takenLength = 0
-    for (const taken of all) this.answer(taken, unknown(reason))
+    for (const taken of proposals) this.answer(taken, unknown(reason))
   }
 
   /**
@@ -204,13 +204,13 @@ export class KeyValueService {
     return this.taken.length < entries && this.takenLength + command.length <= length
   }
 
-  private answer(taken: Taken, answer: Answer): void {
+  private answer(taken: Proposal, answer: Answer): void {
     const { client } = taken
     this.forgetClient(taken)
     client?.onAnswer(answer)
   }
 
-  private forgetClient(taken: Taken): void {
+  private forgetClient(taken: Proposal): void {
     if (!taken.client) return
     this.clock.clearTimeout(taken.client.timer)
     taken.client = null

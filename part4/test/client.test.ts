@@ -4,7 +4,7 @@ import { createServer, type Server as HttpServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { setImmediate as turn } from 'node:timers/promises'
 import { wording } from 'tools/harness'
-import { VirtualClock } from 'tools/lab'
+import { VirtualClock } from 'tools/simulator'
 import { expect, onTestFinished, test } from 'vitest'
 import {
   type ClientOptions,
@@ -16,7 +16,7 @@ import {
   UnknownOutcome,
 } from '../src/client.ts'
 import type { Operation, Result } from '../src/kv.ts'
-import { HttpTransport, replyWithout } from '../src/operation/transport.ts'
+import { classifyRequestError, HttpTransport } from '../src/operation/transport.ts'
 
 interface Sent {
   readonly server: string
@@ -28,7 +28,7 @@ interface Sent {
 type Script = (sent: Sent, count: number) => Reply | 'silence'
 
 /** Scripted servers that run in virtual time. */
-class Stage implements Transport {
+class ScriptedTransport implements Transport {
   readonly clock = new VirtualClock()
   readonly sent: Sent[] = []
   readonly redirects: string[] = []
@@ -106,7 +106,9 @@ test('each call returns the result of its operation', async () => {
     delete: { kind: 'absent' },
     list: { kind: 'listed', pairs: [{ key: 'x', value: '1', version: 7 }] },
   }
-  const stage = new Stage(({ operation }) => done(results[operation.op] as Result))
+  const stage = new ScriptedTransport(({ operation }) =>
+    done(results[operation.op] as Result),
+  )
   const { client } = stage
   expect(await client.get('x')).toEqual({ value: '1', version: 7 })
   expect(await client.put('x', '2', { if: { version: 7 } })).toEqual({
@@ -133,12 +135,14 @@ test('each call returns the result of its operation', async () => {
 })
 
 test('getting a missing key returns null', async () => {
-  const { client } = new Stage(() => done({ kind: 'absent' }))
+  const { client } = new ScriptedTransport(() => done({ kind: 'absent' }))
   expect(await client.get('x')).toBeNull()
 })
 
 test('a client follows a redirect immediately and remembers the leader', async () => {
-  const stage = new Stage(({ server }) => (server === 'b' ? CHANGED : notDone('b')))
+  const stage = new ScriptedTransport(({ server }) =>
+    server === 'b' ? CHANGED : notDone('b'),
+  )
   await stage.until(stage.client.put('x', '1'))
   await stage.until(stage.client.put('x', '2'))
   expect(stage.asked).toEqual(['a', 'b', 'b'])
@@ -147,7 +151,9 @@ test('a client follows a redirect immediately and remembers the leader', async (
 })
 
 test('a client tries the next server after a not-done response', async () => {
-  const stage = new Stage(({ server }) => (server === 'c' ? CHANGED : notDone()))
+  const stage = new ScriptedTransport(({ server }) =>
+    server === 'c' ? CHANGED : notDone(),
+  )
   await stage.until(stage.client.put('x', '1'))
   await stage.until(stage.client.put('x', '2'))
   expect(stage.asked).toEqual(['a', 'b', 'c', 'c'])
@@ -155,7 +161,10 @@ test('a client tries the next server after a not-done response', async () => {
 
 test('a client backs off exponentially between attempts, up to half a second', async () => {
   const pausesWith = async (random: number) => {
-    const stage = new Stage(() => notDone(), { random: () => random, timeoutMs: 4_000 })
+    const stage = new ScriptedTransport(() => notDone(), {
+      random: () => random,
+      timeoutMs: 4_000,
+    })
     await expect(stage.until(stage.client.put('x', '1'))).rejects.toThrow(NotDone)
     const times = stage.sent.map(({ atMs }) => atMs)
     const gaps = times.slice(1).map((ms, i) => ms - (times[i] as number))
@@ -178,13 +187,13 @@ test('a client backs off exponentially between attempts, up to half a second', a
 
 test('a redirect to a dead leader does not keep the client from trying other servers', async () => {
   const replies: Record<string, Reply> = { a: notDone('b'), b: notDone(), c: CHANGED }
-  const stage = new Stage(({ server }) => replies[server] as Reply)
+  const stage = new ScriptedTransport(({ server }) => replies[server] as Reply)
   await stage.until(stage.client.put('x', '1'))
   expect(stage.asked).toEqual(['a', 'b', 'c'])
 })
 
 test('a client backs off when two servers redirect to each other', async () => {
-  const stage = new Stage(({ server }, count) => {
+  const stage = new ScriptedTransport(({ server }, count) => {
     // Ends the loop of a client that never pauses, and so never reaches its deadline.
     if (count >= 200) return CHANGED
     return notDone(server === 'a' ? 'b' : 'a')
@@ -198,7 +207,7 @@ test('a client backs off when two servers redirect to each other', async () => {
 
 test('a write with an unknown outcome is not retried', async () => {
   for (const op of ['put', 'append', 'delete'] as const) {
-    const stage = new Stage(() => UNKNOWN)
+    const stage = new ScriptedTransport(() => UNKNOWN)
     const call = op === 'delete' ? stage.client.delete('x') : stage.client[op]('x', '1')
     await expect(stage.until(call)).rejects.toThrow(UnknownOutcome)
     await expect(call).rejects.toThrow(wording('unknown: cut off'))
@@ -207,21 +216,23 @@ test('a write with an unknown outcome is not retried', async () => {
 })
 
 test('after an unknown outcome, the client tries a different server first', async () => {
-  const stage = new Stage((_sent, count) => (count === 1 ? UNKNOWN : CHANGED))
+  const stage = new ScriptedTransport((_sent, count) =>
+    count === 1 ? UNKNOWN : CHANGED,
+  )
   await expect(stage.client.put('x', '1')).rejects.toThrow(UnknownOutcome)
   await stage.client.put('x', '2')
   expect(stage.asked).toEqual(['a', 'b'])
 })
 
 test('a read is retried whatever its outcome', async () => {
-  const stage = new Stage((_sent, count) => (count < 4 ? UNKNOWN : FOUND))
+  const stage = new ScriptedTransport((_sent, count) => (count < 4 ? UNKNOWN : FOUND))
   expect(await stage.until(stage.client.get('x'))).toEqual({ value: '1', version: 7 })
   expect(stage.asked).toEqual(['a', 'b', 'c', 'a'])
 })
 
 test('an invalid operation is not retried', async () => {
   const refused: Reply = { ...notDone(), reason: 'too long', isFinal: true } as Reply
-  const stage = new Stage(() => refused)
+  const stage = new ScriptedTransport(() => refused)
   const call = stage.client.put('x', '1')
   await expect(call).rejects.toThrow(NotDone)
   await expect(call).rejects.toThrow(wording('not done: too long'))
@@ -229,20 +240,20 @@ test('an invalid operation is not retried', async () => {
 })
 
 test('an append that would make a value too long is not done', async () => {
-  const stage = new Stage(() => done({ kind: 'too long', bytes: 300_000 }))
+  const stage = new ScriptedTransport(() => done({ kind: 'too long', bytes: 300_000 }))
   await expect(stage.client.append('x', '1')).rejects.toThrow(NotDone)
   expect(stage.sent).toHaveLength(1)
 })
 
 test('at the deadline, a write still in flight is unknown', async () => {
-  const stage = new Stage(() => 'silence', { timeoutMs: 100 })
+  const stage = new ScriptedTransport(() => 'silence', { timeoutMs: 100 })
   await expect(stage.until(stage.client.put('x', '1'))).rejects.toThrow(UnknownOutcome)
   expect(stage.clock.now()).toBeGreaterThanOrEqual(100)
   expect(stage.clock.now()).toBeLessThan(120)
 })
 
 test('at the deadline, a write that no server accepted is not done', async () => {
-  const stage = new Stage(() => notDone())
+  const stage = new ScriptedTransport(() => notDone())
   const call = stage.client.put('x', '1', { timeoutMs: 200 })
   await expect(stage.until(call)).rejects.toThrow(NotDone)
   await expect(call).rejects.toThrow(wording('not done: not the leader'))
@@ -251,7 +262,7 @@ test('at the deadline, a write that no server accepted is not done', async () =>
 })
 
 test('aborting a write in flight makes its outcome unknown', async () => {
-  const stage = new Stage(() => 'silence')
+  const stage = new ScriptedTransport(() => 'silence')
   const user = new AbortController()
   const call = stage.client.put('x', '1', { signal: user.signal })
   await turn()
@@ -261,7 +272,7 @@ test('aborting a write in flight makes its outcome unknown', async () => {
 })
 
 test('aborting a read does not wait for another attempt', async () => {
-  const stage = new Stage(() => 'silence')
+  const stage = new ScriptedTransport(() => 'silence')
   const user = new AbortController()
   const call = stage.client.get('x', { signal: user.signal })
   await turn()
@@ -271,14 +282,14 @@ test('aborting a read does not wait for another attempt', async () => {
 })
 
 test('an operation that is already aborted is never sent', async () => {
-  const stage = new Stage(() => CHANGED)
+  const stage = new ScriptedTransport(() => CHANGED)
   const call = stage.client.put('x', '1', { signal: AbortSignal.abort() })
   await expect(call).rejects.toThrow(wording('abort'))
   expect(stage.sent).toHaveLength(0)
 })
 
 test('a client that knows one address discovers the others', async () => {
-  const stage = new Stage(
+  const stage = new ScriptedTransport(
     ({ server }, count) => (server === 'a' && count > 1 ? notDone() : FOUND),
     { servers: ['a'] },
     ['a', 'b'],
@@ -290,7 +301,7 @@ test('a client that knows one address discovers the others', async () => {
 })
 
 test('a stale read is sent with the stale option', async () => {
-  const stage = new Stage(() => FOUND)
+  const stage = new ScriptedTransport(() => FOUND)
   await stage.client.get('x', { stale: true })
   await stage.client.get('x')
   expect(stage.sent.map(({ options }) => options.stale)).toEqual([true, false])
@@ -300,7 +311,7 @@ test('only a failure to connect proves that nothing was sent', () => {
   const { signal } = new AbortController()
   const outcomeOf = (syscall: string) => {
     const error = Object.assign(new Error('gone'), { code: 'EHOSTUNREACH', syscall })
-    return replyWithout(error, 'a:1', signal).outcome
+    return classifyRequestError(error, 'a:1', signal).outcome
   }
   expect(outcomeOf('connect')).toBe('not done')
   expect(outcomeOf('read')).toBe('unknown')
@@ -330,13 +341,15 @@ async function sendOverHttp(server: HttpServer, operation: Operation): Promise<R
 }
 
 test('a client leaves no timer behind', async () => {
-  const stage = new Stage((_sent, count) => (count === 1 ? notDone() : CHANGED))
+  const stage = new ScriptedTransport((_sent, count) =>
+    count === 1 ? notDone() : CHANGED,
+  )
   await stage.until(stage.client.put('x', '1'))
   expect(stage.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
 test('a client requires at least one server address', () => {
-  expect(() => new Stage(() => CHANGED, { servers: [] })).toThrow(
+  expect(() => new ScriptedTransport(() => CHANGED, { servers: [] })).toThrow(
     wording('needs at least one server'),
   )
 })

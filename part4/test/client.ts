@@ -1,7 +1,12 @@
 /**
  * A client that uses the simulated network and records its operations in the history.
  */
-import type { Answered, Asked, Place, Random } from 'tools/lab'
+import type {
+  ClientEnvironment,
+  Random,
+  RequestFields,
+  ResponseFields,
+} from 'tools/simulator'
 import {
   type ClientOptions,
   KeyValueClient,
@@ -18,17 +23,17 @@ import type { KeyValueRequest } from './lab.ts'
 import { answeredIn, askedIn } from './recorder.ts'
 
 /** A request with no response for this long is considered lost. */
-export const SILENCE_MS = 1_000
+export const REQUEST_TIMEOUT_MS = 1_000
 /** How long the explorer's clients keep retrying an operation. */
 const CLIENT_TIMEOUT_MS = 3_000
 
 /** Servers are addressed by their ids. */
 class SimulatedTransport implements Transport {
-  private readonly place: Place
+  private readonly context: ClientEnvironment
   private readonly sources = new WeakMap<Result, Source>()
 
-  constructor(place: Place) {
-    this.place = place
+  constructor(context: ClientEnvironment) {
+    this.context = context
   }
 
   send(
@@ -36,7 +41,7 @@ class SimulatedTransport implements Transport {
     operation: Operation,
     { signal, stale }: SendOptions,
   ): Promise<Reply> {
-    const { clock, lifeOf } = this.place
+    const { clock, lifeOf } = this.context
     const id = Number(server)
     const life = lifeOf(id)
     return new Promise((resolve) => {
@@ -46,11 +51,11 @@ class SimulatedTransport implements Transport {
         resolve(reply)
       }
       const giveUp = () => end({ outcome: 'unknown', reason: 'there was no answer' })
-      const timer = clock.setTimeout(giveUp, SILENCE_MS)
+      const timer = clock.setTimeout(giveUp, REQUEST_TIMEOUT_MS)
       signal.addEventListener('abort', giveUp)
       const request: KeyValueRequest = { operation, stale }
-      this.place.send(id, METHODS[operation.op], { ...request }, (answer) => {
-        const reply = replyIn(answer as Told)
+      this.context.send(id, METHODS[operation.op], { ...request }, (answer) => {
+        const reply = toReply(answer as ServerResponse)
         if (reply.outcome === 'done') {
           // We know which incarnation replied only if there was no restart meanwhile.
           const source = lifeOf(id) === life ? { server: id, life } : { server: id }
@@ -73,7 +78,7 @@ interface Source {
 }
 
 /** A server's response to a client. */
-type Told = Answer | { readonly outcome: 'refused'; readonly reason: string }
+type ServerResponse = Answer | { readonly outcome: 'refused'; readonly reason: string }
 
 /** The RPC names shown in the timeline. */
 const METHODS = {
@@ -84,7 +89,7 @@ const METHODS = {
   list: 'List',
 } as const
 
-function replyIn(answer: Told): Reply {
+function toReply(answer: ServerResponse): Reply {
   if (answer.outcome === 'refused') {
     return { ...answer, outcome: 'not done', leader: null, isFinal: true }
   }
@@ -97,34 +102,34 @@ function replyIn(answer: Told): Reply {
 export class RecordedClient extends KeyValueClient {
   /** Its ID on the simulated network, used to inject faults on its links. */
   readonly id: number
-  private readonly place: Place
+  private readonly context: ClientEnvironment
   private readonly transport: SimulatedTransport
 
-  constructor(place: Place, options: Partial<ClientOptions> = {}) {
-    const transport = new SimulatedTransport(place)
+  constructor(context: ClientEnvironment, options: Partial<ClientOptions> = {}) {
+    const transport = new SimulatedTransport(context)
     super({
-      servers: place.servers.map(String),
+      servers: context.servers.map(String),
       transport,
-      clock: place.clock,
-      random: place.random,
+      clock: context.clock,
+      random: context.random,
       ...options,
     })
-    this.place = place
+    this.context = context
     this.transport = transport
-    this.id = place.id
+    this.id = context.id
   }
 
   override async execute(
     operation: Operation,
     options: ReadOptions = {},
   ): Promise<Result> {
-    const { history, now } = this.place
+    const { history, now } = this.context
     const stale = options.stale && { stale: true as const }
     const asked = { ...askedIn(operation), ...stale }
     const end = history.invoke(this.id, now(), asked)
     this.trace('invoke', asked)
     try {
-      const result = await this.place.until(super.execute(operation, options))
+      const result = await this.context.until(super.execute(operation, options))
       const source = stale && this.transport.sourceOf(result)
       const answered = { ...answeredIn(result), ...stale, ...source }
       end('ok', now(), answered)
@@ -140,38 +145,50 @@ export class RecordedClient extends KeyValueClient {
 
   private trace(
     event: 'invoke' | 'return',
-    fields: Asked & { readonly outcome?: string; readonly answer?: Answered },
+    fields: RequestFields & {
+      readonly outcome?: string
+      readonly answer?: ResponseFields
+    },
   ): void {
     const { f, key, outcome = '' } = fields
     const message = event === 'invoke' ? `asks: ${f} ${key}` : `${f} ${key}: ${outcome}`
-    this.place.logger.info({ event, ...fields }, message)
+    this.context.logger.info({ event, ...fields }, message)
   }
 }
 
 /** The explorer's workload. Repeating an operation makes it more likely. */
-const KINDS = ['get', 'get', 'get', 'put', 'put', 'append', 'append', 'delete'] as const
+const OPERATION_MIX = [
+  'get',
+  'get',
+  'get',
+  'put',
+  'put',
+  'append',
+  'append',
+  'delete',
+] as const
 
 /** A random operation, sometimes conditional. Version 0 means "the last one seen". */
-export function drawOperation(random: Random, key: string, value: string): Operation {
-  const op = KINDS[Math.floor(random() * KINDS.length)] ?? 'get'
+export function randomOperation(random: Random, key: string, value: string): Operation {
+  const op = OPERATION_MIX[Math.floor(random() * OPERATION_MIX.length)] ?? 'get'
   const condition: Condition = random() < 0.5 ? { absent: true } : { version: 0 }
-  const isOnCondition = op !== 'get' && random() < 0.2
+  const isConditional = op !== 'get' && random() < 0.2
   return {
     op,
     key,
     ...(op !== 'get' && op !== 'delete' && { value }),
-    ...(isOnCondition && { if: condition }),
+    ...(isConditional && { if: condition }),
   } as Operation
 }
 
 /** A list, or a stale read from one server. */
-interface DrawnRead {
+interface ReadBurst {
   readonly operation: Operation
   readonly staleFrom: number | null
 }
 
 /** Generates a list, or a stale read from a random server. */
-export function drawRead(random: Random, key: string, servers: number): DrawnRead {
+export function randomRead(random: Random, key: string, servers: number): ReadBurst {
   const prefixes = ['', key.slice(0, 1), key]
   const prefix = prefixes[Math.floor(random() * prefixes.length)] ?? ''
   const isList = random() < 0.5
@@ -183,42 +200,44 @@ export function drawRead(random: Random, key: string, servers: number): DrawnRea
 }
 
 /** Returns a function that runs operations and tolerates "not done" and "unknown". */
-export function clientAt(place: Place): (operation: object) => Promise<void> {
-  const client = new RecordedClient(place, { timeoutMs: CLIENT_TIMEOUT_MS })
-  const seen = new Map<string, number>()
+export function createWorkloadClient(
+  context: ClientEnvironment,
+): (operation: object) => Promise<void> {
+  const client = new RecordedClient(context, { timeoutMs: CLIENT_TIMEOUT_MS })
+  const seenVersions = new Map<string, number>()
   const ask = async (operation: Operation) => {
-    const result = await client.execute(onWhatWasSeen(operation, seen))
+    const result = await client.execute(withSeenVersion(operation, seenVersions))
     if (operation.op !== 'list' && 'version' in result && result.version !== null) {
-      seen.set(operation.key, result.version)
+      seenVersions.set(operation.key, result.version)
     }
   }
-  const read = async ({ operation, staleFrom }: DrawnRead) => {
+  const read = async ({ operation, staleFrom }: ReadBurst) => {
     if (staleFrom === null) return ask(operation)
     // Query only this server.
-    const server = place.servers[staleFrom % place.servers.length] ?? 0
-    const reader = new RecordedClient(place, {
+    const server = context.servers[staleFrom % context.servers.length] ?? 0
+    const reader = new RecordedClient(context, {
       servers: [`${server}`],
-      timeoutMs: SILENCE_MS,
+      timeoutMs: REQUEST_TIMEOUT_MS,
     })
     await reader.execute(operation, { stale: true })
   }
-  return async (drawn) => {
+  return async (generated) => {
     try {
-      if ('staleFrom' in drawn) await read(drawn as DrawnRead)
-      else await ask(drawn as Operation)
+      if ('staleFrom' in generated) await read(generated as ReadBurst)
+      else await ask(generated as Operation)
     } catch (error) {
       if (!(error instanceof NotDone || error instanceof UnknownOutcome)) throw error
     }
   }
 }
 
-function onWhatWasSeen(
+function withSeenVersion(
   operation: Operation,
-  seen: ReadonlyMap<string, number>,
+  seenVersions: ReadonlyMap<string, number>,
 ): Operation {
   if (operation.op === 'list' || !operation.if || !('version' in operation.if)) {
     return operation
   }
-  const version = seen.get(operation.key)
+  const version = seenVersions.get(operation.key)
   return { ...operation, if: version === undefined ? { absent: true } : { version } }
 }

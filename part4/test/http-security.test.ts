@@ -1,10 +1,11 @@
 /** Host and Origin checks, CORS and authentication over HTTP. */
 import { expect, test } from 'vitest'
-import { errorOf, headers, Site } from './http-fixture.ts'
+import { HttpFixture, headers, readError } from './http-fixture.ts'
 
 test('an unknown Host is rejected, to prevent DNS rebinding', async () => {
-  const site = new Site()
-  const as = (host: string) => site.ask('GET', '/status', headers(['host', host]))
+  const server = new HttpFixture()
+  const requestWith = (host: string) =>
+    server.request('GET', '/status', headers(['host', host]))
   for (const host of [
     '127.0.0.1:8000',
     'LocalHost',
@@ -12,7 +13,7 @@ test('an unknown Host is rejected, to prevent DNS rebinding', async () => {
     'node-0:8000',
     'NODE-0',
   ]) {
-    expect((await as(host)).status).toBe(200)
+    expect((await requestWith(host)).status).toBe(200)
   }
   for (const [host, status] of [
     ['evil.example', 403],
@@ -22,16 +23,16 @@ test('an unknown Host is rejected, to prevent DNS rebinding', async () => {
     ['no host', 400],
     ['', 400],
   ] as const) {
-    const response = await as(host)
+    const response = await requestWith(host)
     expect(response.status).toBe(status)
-    const error = await errorOf(response)
+    const error = await readError(response)
     expect(error).toContain(`host not allowed: ${host}`)
     expect(error).not.toContain('Node-0')
   }
 })
 
 test('requests from other origins are rejected unless they are allowed', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   for (const origin of ['http://evil.example', 'null', 'http://localhost.evil:1']) {
     for (const [method, path] of [
       ['POST', '/block'],
@@ -40,21 +41,21 @@ test('requests from other origins are rejected unless they are allowed', async (
       ['GET', '/kv/x'],
       ['OPTIONS', '/kv/x'],
     ] as const) {
-      const response = await site.ask(method, path, headers(['origin', origin]))
+      const response = await server.request(method, path, headers(['origin', origin]))
       expect(response.status).toBe(403)
       expect(response.headers.get('access-control-allow-origin')).toBeNull()
-      expect(await errorOf(response)).toContain('--allow-origin')
+      expect(await readError(response)).toContain('--allow-origin')
     }
   }
-  expect(site.isBlocked).toBe(false)
-  expect(site.taken).toBe(0)
+  expect(server.isBlocked).toBe(false)
+  expect(server.entriesAdded).toBe(0)
   for (const origin of [
     'http://localhost:5173',
     'http://127.0.0.1:1',
     'http://10.0.0.1:8001',
     'http://page.example:1',
   ]) {
-    const response = await site.ask('PUT', '/kv/x', headers(['origin', origin]))
+    const response = await server.request('PUT', '/kv/x', headers(['origin', origin]))
     expect(response.status).toBe(200)
     expect(response.headers.get('access-control-allow-origin')).toBe(origin)
     expect(response.headers.get('access-control-expose-headers')).toContain('ETag')
@@ -63,35 +64,38 @@ test('requests from other origins are rejected unless they are allowed', async (
 })
 
 test('other sites may link to the server, but not embed it as an image or frame', async () => {
-  const site = new Site()
-  const as = async (from: string, mode: string, dest: string) => {
+  const server = new HttpFixture()
+  const requestWith = async (from: string, mode: string, dest: string) => {
     const pairs = {
       'sec-fetch-site': from,
       'sec-fetch-mode': mode,
       'sec-fetch-dest': dest,
     }
-    return site.ask('GET', '/status', headers(...Object.entries(pairs)))
+    return server.request('GET', '/status', headers(...Object.entries(pairs)))
   }
   for (const from of ['cross-site', 'same-site']) {
-    const image = await as(from, 'no-cors', 'image')
+    const image = await requestWith(from, 'no-cors', 'image')
     expect(image.status).toBe(403)
-    expect(await errorOf(image)).toContain('need an Origin header')
-    expect((await as(from, 'navigate', 'iframe')).status).toBe(403)
-    expect((await as(from, 'navigate', 'document')).status).toBe(200)
+    expect(await readError(image)).toContain('need an Origin header')
+    expect((await requestWith(from, 'navigate', 'iframe')).status).toBe(403)
+    expect((await requestWith(from, 'navigate', 'document')).status).toBe(200)
   }
-  expect((await as('same-origin', 'no-cors', 'image')).status).toBe(200)
-  expect((await as('none', 'navigate', 'document')).status).toBe(200)
-  const near = headers(['origin', 'http://localhost:1'], ['sec-fetch-site', 'same-site'])
-  expect((await site.ask('GET', '/status', near)).status).toBe(200)
+  expect((await requestWith('same-origin', 'no-cors', 'image')).status).toBe(200)
+  expect((await requestWith('none', 'navigate', 'document')).status).toBe(200)
+  const localPage = headers(
+    ['origin', 'http://localhost:1'],
+    ['sec-fetch-site', 'same-site'],
+  )
+  expect((await server.request('GET', '/status', localPage)).status).toBe(200)
 })
 
 test('a CORS preflight lists the allowed methods and headers', async () => {
-  const site = new Site()
-  const asking = headers(
+  const server = new HttpFixture()
+  const preflightHeaders = headers(
     ['origin', 'http://page.example:1'],
     ['access-control-request-method', 'PUT'],
   )
-  const response = await site.ask('OPTIONS', '/kv/x', asking)
+  const response = await server.request('OPTIONS', '/kv/x', preflightHeaders)
   expect(response.status).toBe(204)
   expect(response.headers.get('access-control-allow-methods')).toContain('PUT')
   expect(response.headers.get('access-control-allow-headers')).toContain('If-Match')

@@ -1,7 +1,7 @@
 /**
  * The adapter between this part and the simulator, which knows nothing else about it.
  */
-import type { AppliedEntry, Part, Surroundings, View } from 'tools/lab'
+import type { AppliedEntry, Part, ServerDependencies, ServerView } from 'tools/simulator'
 import { faultOf, isRead, type Operation } from '../src/kv.ts'
 import {
   type AppendEntriesArgs,
@@ -11,7 +11,7 @@ import {
 } from '../src/raft.ts'
 import { type Answer, KeyValueService } from '../src/service.ts'
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
-import { clientAt, drawOperation, drawRead } from './client.ts'
+import { createWorkloadClient, randomOperation, randomRead } from './client.ts'
 
 /** A client request, as http.ts parses it. */
 export interface KeyValueRequest {
@@ -26,17 +26,17 @@ export class KeyValueNode {
   readonly service: KeyValueService
   /** The number of pending client requests. */
   waiting = 0
-  private readonly denied: Surroundings['denied']
+  private readonly denied: ServerDependencies['denied']
 
   constructor(
-    surroundings: Surroundings,
+    dependencies: ServerDependencies,
     newConsensus: (options: ConsensusModuleOptions) => ConsensusModule,
   ) {
-    const { clock, apply, denied } = surroundings
+    const { clock, apply, denied } = dependencies
     this.denied = denied
     this.service = new KeyValueService({ clock, consensus: () => this.consensus })
     this.consensus = newConsensus({
-      ...surroundings,
+      ...dependencies,
       apply: (entry) => {
         this.apply(entry)
         apply(entry)
@@ -69,8 +69,8 @@ export class KeyValueNode {
     { operation, stale }: KeyValueRequest,
     answer: (reply: Answer | { readonly outcome: 'refused'; reason: string }) => void,
   ): void {
-    const fault = faultOf(operation)
-    if (fault) answer({ outcome: 'refused', reason: fault })
+    const problem = faultOf(operation)
+    if (problem) answer({ outcome: 'refused', reason: problem })
     else if (stale && isRead(operation)) {
       answer({ outcome: 'done', result: this.service.readStale(operation) })
     } else this.request(operation, answer)
@@ -104,7 +104,7 @@ export class KeyValueNode {
 }
 
 /** Exposes the state from Figure 2 and the state machine to the invariant checks. */
-class NodeView implements View {
+class NodeView implements ServerView {
   readonly firstIndex = 1
   private readonly server: ConsensusModule
   private readonly service: KeyValueService
@@ -159,8 +159,8 @@ export const part: Part<KeyValueNode> = {
     AppendEntries: 'appendEntries',
   },
   transport: 'stream',
-  build: (surroundings) =>
-    new KeyValueNode(surroundings, (options) => new ConsensusModule(options)),
+  build: (dependencies) =>
+    new KeyValueNode(dependencies, (options) => new ConsensusModule(options)),
   view: (server) => new NodeView(server),
   submit: (server, command) => server.consensus.submit(command),
   clients: {
@@ -171,8 +171,8 @@ export const part: Part<KeyValueNode> = {
       Delete: 'serve',
       List: 'serve',
     },
-    draw: drawOperation,
-    drawRead,
+    draw: randomOperation,
+    drawRead: randomRead,
     asks: {
       put: (key, value) => ({ op: 'put', key, value }),
       append: (key, value) => ({ op: 'append', key, value }),
@@ -185,7 +185,7 @@ export const part: Part<KeyValueNode> = {
         staleFrom: Number(server) || 0,
       }),
     },
-    join: clientAt,
+    join: createWorkloadClient,
   },
   storage: {
     newDisk: () => new MemoryStorage(),

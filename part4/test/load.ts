@@ -1,5 +1,5 @@
 /** A workload of clients that each run one seeded random operation after another. */
-import { type Random, randomStreams } from 'tools/lab'
+import { type Random, randomStreams } from 'tools/simulator'
 import { expect } from 'vitest'
 import { NotDone, UnknownOutcome } from '../src/client.ts'
 import type { RecordedClient } from './client.ts'
@@ -11,10 +11,14 @@ interface LoadOptions {
   readonly keys?: number
 }
 
-type Act = (client: RecordedClient, key: string, value: string) => Promise<unknown>
+type ClientAction = (
+  client: RecordedClient,
+  key: string,
+  value: string,
+) => Promise<unknown>
 
 /** Actions are picked uniformly, so repeating one makes it more likely. */
-const ACTS: readonly Act[] = [
+const ACTIONS: readonly ClientAction[] = [
   (client, key) => client.get(key),
   (client, key) => client.get(key),
   (client, key) => client.get(key),
@@ -37,39 +41,39 @@ export class Load {
   readonly clients: readonly RecordedClient[]
   private readonly isVirtual: boolean
   private readonly keys: number
-  private readonly work: readonly Promise<void>[]
-  private isOver = false
+  private readonly loops: readonly Promise<void>[]
+  private isStopped = false
 
   constructor(h: Harness, { clients, keys = 3 }: LoadOptions) {
     const nextStream = randomStreams(h.run.seed)
     this.isVirtual = h.run.network === 'simulated'
     this.keys = keys
     this.clients = Array.from({ length: clients }, () => h.client())
-    this.work = this.clients.map((client) => this.keepBusy(client, nextStream()))
+    this.loops = this.clients.map((client) => this.runClient(client, nextStream()))
   }
 
   /** Stops the workload, and waits for the operations in flight. */
   async end(): Promise<void> {
-    this.isOver = true
-    await Promise.all(this.work)
+    this.isStopped = true
+    await Promise.all(this.loops)
   }
 
   /** Only checked in virtual time. In real time, throughput depends on the machine. */
-  mustHaveDone(least: number): void {
-    if (this.isVirtual) expect(this.done).toBeGreaterThan(least)
+  mustHaveDone(minimum: number): void {
+    if (this.isVirtual) expect(this.done).toBeGreaterThan(minimum)
   }
 
-  private async keepBusy(client: RecordedClient, random: Random): Promise<void> {
-    for (let count = 1; !this.isOver; count += 1) {
-      const act = ACTS[Math.floor(random() * ACTS.length)] as Act
+  private async runClient(client: RecordedClient, random: Random): Promise<void> {
+    for (let count = 1; !this.isStopped; count += 1) {
+      const action = ACTIONS[Math.floor(random() * ACTIONS.length)] as ClientAction
       const key = `key ${Math.floor(random() * this.keys)}`
-      await this.attempt(() => act(client, key, `${client.id}.${count} `))
+      await this.attempt(() => action(client, key, `${client.id}.${count} `))
     }
   }
 
-  private async attempt(act: () => Promise<unknown>): Promise<void> {
+  private async attempt(action: () => Promise<unknown>): Promise<void> {
     try {
-      await act()
+      await action()
       this.done += 1
     } catch (error) {
       if (!(error instanceof NotDone || error instanceof UnknownOutcome)) throw error

@@ -2,26 +2,26 @@
 import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { check } from 'tools/histories/check'
+import { checkLinearizability } from 'tools/histories/check'
 import { readHistory } from 'tools/histories/read'
-import { ClientHistory, type Random, randomStreams } from 'tools/lab'
+import { ClientHistory, type Random, randomStreams } from 'tools/simulator'
 import { request } from 'undici'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { KeyValueClient, UnknownOutcome } from '../src/client.ts'
 import type { Operation } from '../src/kv.ts'
 import { HttpTransport, realClock } from '../src/operation/transport.ts'
-import { eventually, ProcessCluster, type Program } from './process-cluster.ts'
+import { type CliProcess, eventually, ProcessCluster } from './process-cluster.ts'
 import { Recorder } from './recorder.ts'
 
 /** How often to kill the leader, and how many operations must complete in between. */
 const KILLS = 20
-const DONE_PER_KILL = 100
+const OPERATIONS_PER_KILL = 100
 const CLIENTS = 8
 const KEYS = ['a', 'b', 'c', 'd']
 
 /** Generous enough for a busy machine. */
 const TIMEOUT_MS = 240_000
-const JUDGED_MS = 60_000
+const CHECK_TIMEOUT_MS = 60_000
 
 async function startCluster(
   size: number,
@@ -48,66 +48,68 @@ class Load {
   readonly recorder = new Recorder(new ClientHistory(), () => realClock.now())
   done = 0
   private isStopped = false
-  private asked = 0
+  private valueCounter = 0
   private period = 0
-  private readonly all: Promise<void>[]
+  private readonly loops: Promise<void>[]
 
   constructor(servers: readonly string[], count: number) {
-    this.all = Array.from({ length: count }, (_, id) => this.run(id, newClient(servers)))
+    this.loops = Array.from({ length: count }, (_, id) =>
+      this.run(id, newClient(servers)),
+    )
   }
 
   /** Waits until `count` more operations have completed. */
-  async more(count: number): Promise<void> {
+  async waitForOperations(count: number): Promise<void> {
     this.period += 1
-    const enough = this.done + count
+    const target = this.done + count
     await eventually(
       `${count} more operations did not complete`,
-      async () => this.done >= enough || null,
+      async () => this.done >= target || null,
     )
   }
 
   async stop(): Promise<void> {
     this.isStopped = true
-    await Promise.all(this.all)
+    await Promise.all(this.loops)
   }
 
   private async run(id: number, client: KeyValueClient): Promise<void> {
     const random = randomStreams(id)()
-    let seen = 0
+    let lastVersion = 0
     while (!this.isStopped) {
-      const operation = this.draw(random, seen)
+      const operation = this.randomOperation(random, lastVersion)
       const result = await this.recorder.execute(id, client, operation)
       if (result === null) continue
       this.done += 1
-      if ('version' in result && result.version !== null) seen = result.version
+      if ('version' in result && result.version !== null) lastVersion = result.version
     }
   }
 
   /** Values are unique, so each read identifies the write that it saw. */
-  private draw(random: Random, seen: number): Operation {
+  private randomOperation(random: Random, lastVersion: number): Operation {
     const name = KEYS[Math.floor(random() * KEYS.length)] as string
     const chance = random()
     const past = Math.ceil(random() * this.period)
     const key = `${name}${chance < 0.35 ? past : this.period}`
-    this.asked += 1
-    const value = `${this.asked}.`
+    this.valueCounter += 1
+    const value = `${this.valueCounter}.`
     if (chance < 0.35) return { op: 'get', key }
     if (chance < 0.6) return { op: 'append', key, value }
     if (chance < 0.75) return { op: 'put', key, value }
-    if (chance < 0.9) return { op: 'put', key, value, if: { version: seen } }
+    if (chance < 0.9) return { op: 'put', key, value, if: { version: lastVersion } }
     return { op: 'delete', key }
   }
 }
 
-async function judge({ recorder }: Load, file: string): Promise<string> {
+async function verifyHistory({ recorder }: Load, file: string): Promise<string> {
   writeFileSync(file, recorder.text)
   const { history } = await readHistory(file, 'kv')
-  const limits = { deadline: performance.now() + JUDGED_MS, maxSteps: 16_000_000 }
-  return check(history, { model: 'kv', split: true, limits }).verdict
+  const limits = { deadline: performance.now() + CHECK_TIMEOUT_MS, maxSteps: 16_000_000 }
+  return checkLinearizability(history, { model: 'kv', split: true, limits }).verdict
 }
 
 /** Retries after an unknown outcome, so the change must be idempotent. */
-async function insist<T>(change: () => Promise<T>): Promise<T> {
+async function retryUntilDone<T>(change: () => Promise<T>): Promise<T> {
   return eventually('the write did not succeed', async () => {
     try {
       return await change()
@@ -119,15 +121,15 @@ async function insist<T>(change: () => Promise<T>): Promise<T> {
 }
 
 /** The keys and values in a server's local state. */
-async function heldBy(address: string): Promise<string> {
+async function dumpStore(address: string): Promise<string> {
   const { body } = await request(`http://${address}/kv?consistency=stale`)
   return body.text()
 }
 
-async function expectAllTheSame(cluster: ProcessCluster): Promise<void> {
+async function expectReplicasEqual(cluster: ProcessCluster): Promise<void> {
   await newClient(cluster.addresses).get('all that was there before')
   await cluster.converged()
-  const [first, ...others] = await Promise.all(cluster.addresses.map(heldBy))
+  const [first, ...others] = await Promise.all(cluster.addresses.map(dumpStore))
   for (const other of others) expect(other).toBe(first)
 }
 
@@ -146,21 +148,21 @@ test(
     const cluster = shared
     const load = new Load(cluster.addresses, CLIENTS)
     for (let kill = 0; kill < KILLS; kill += 1) {
-      await load.more(DONE_PER_KILL)
+      await load.waitForOperations(OPERATIONS_PER_KILL)
       const id = await cluster.leader()
       await cluster.program(id).kill()
       cluster.launch(id)
     }
     // Peers can repair one server's lost data, so also kill them all at once.
-    await load.more(DONE_PER_KILL)
+    await load.waitForOperations(OPERATIONS_PER_KILL)
     await Promise.all(cluster.ids.map((id) => cluster.program(id).kill()))
     for (const id of cluster.ids) cluster.launch(id)
-    await load.more(DONE_PER_KILL)
+    await load.waitForOperations(OPERATIONS_PER_KILL)
     await load.stop()
 
-    await expectAllTheSame(cluster)
-    expect(load.done).toBeGreaterThan(KILLS * DONE_PER_KILL)
-    expect(await judge(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    await expectReplicasEqual(cluster)
+    expect(load.done).toBeGreaterThan(KILLS * OPERATIONS_PER_KILL)
+    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
   },
   TIMEOUT_MS,
 )
@@ -170,7 +172,8 @@ test(
   async () => {
     const cluster = shared
     const client = newClient(cluster.addresses)
-    for (let i = 0; i < 20; i += 1) await insist(() => client.put(`kept ${i}`, `${i}`))
+    for (let i = 0; i < 20; i += 1)
+      await retryUntilDone(() => client.put(`kept ${i}`, `${i}`))
     const before = await client.list('kept ')
     await Promise.all(cluster.ids.map((id) => cluster.program(id).kill('SIGTERM')))
     for (const id of cluster.ids) cluster.launch(id)
@@ -187,18 +190,18 @@ test(
     const cluster = await startCluster(3, ['--timeout', '1'])
     const leader = await cluster.leader()
     await request(`http://${cluster.address(leader)}/block`, { method: 'POST' })
-    const cutOff = newClient([cluster.address(leader)])
-    await expect(cutOff.put('x', 'lost?')).rejects.toThrow(UnknownOutcome)
+    const isolated = newClient([cluster.address(leader)])
+    await expect(isolated.put('x', 'lost?')).rejects.toThrow(UnknownOutcome)
 
     const others = cluster.addresses.filter((_, id) => id !== leader)
-    await insist(() => newClient(others).put('x', 'kept'))
+    await retryUntilDone(() => newClient(others).put('x', 'kept'))
     // Its state is stale and it can't know that, so it must not serve the read.
-    await expect(cutOff.get('x', { timeoutMs: 1_500 })).rejects.toThrow('unknown')
-    expect(await cutOff.get('x', { stale: true })).toBeNull()
+    await expect(isolated.get('x', { timeoutMs: 1_500 })).rejects.toThrow('unknown')
+    expect(await isolated.get('x', { stale: true })).toBeNull()
 
     await request(`http://${cluster.address(leader)}/unblock`, { method: 'POST' })
-    await expectAllTheSame(cluster)
-    expect(await cutOff.get('x')).toMatchObject({ value: 'kept' })
+    await expectReplicasEqual(cluster)
+    expect(await isolated.get('x')).toMatchObject({ value: 'kept' })
   },
   TIMEOUT_MS,
 )
@@ -215,13 +218,16 @@ test(
       (await cluster.status(leader))?.clients === 1 ? true : null,
     )
     const log = await request(`http://${address}/log`)
-    const cut = log.body.text().catch(() => 'cut off')
-    const ending = cluster.program(leader).kill('SIGTERM')
+    const logClosed = log.body.text().catch(() => 'cut off')
+    const exited = cluster.program(leader).kill('SIGTERM')
     const { statusCode, body } = await waiting
     expect(statusCode).toBe(504)
-    expect(await body.json()).toEqual({ error: 'this server is shutting down', outcome: 'unknown' })
-    expect(await ending).toMatchObject({ code: 0, signal: null })
-    await cut
+    expect(await body.json()).toEqual({
+      error: 'this server is shutting down',
+      outcome: 'unknown',
+    })
+    expect(await exited).toMatchObject({ code: 0, signal: null })
+    await logClosed
     await expect(request(`http://${address}/status`)).rejects.toThrow('ECONNREFUSED')
     cluster.launch(leader)
     await eventually('the server did not restart', () => cluster.status(leader))
@@ -232,15 +238,15 @@ test(
 const SMALL_DISK_KIB = 40
 
 /** Starts a server with little room for its log: on a small tmpfs if possible. */
-function launchOnSmallDisk(cluster: ProcessCluster, id: number): Program {
+function launchOnSmallDisk(cluster: ProcessCluster, id: number): CliProcess {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) {
     return cluster.launch(id, SMALL_DISK_KIB)
   }
-  const folder = cluster.data(id)
+  const directory = cluster.data(id)
   const options = ['-t', 'tmpfs', '-o', `size=${SMALL_DISK_KIB}k`]
-  execFileSync('mount', [...options, 'tmpfs', folder])
+  execFileSync('mount', [...options, 'tmpfs', directory])
   onTestFinished(() => {
-    execFileSync('umount', ['--lazy', folder])
+    execFileSync('umount', ['--lazy', directory])
   })
   return cluster.launch(id)
 }
@@ -260,9 +266,9 @@ test(
     expect(errors).toMatch(/cannot write .*raft\.log: (ENOSPC|EFBIG)/)
     expect(errors).not.toContain('    at ')
     // The others continue without it.
-    await load.more(DONE_PER_KILL)
+    await load.waitForOperations(OPERATIONS_PER_KILL)
     await load.stop()
-    expect(await judge(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
   },
   TIMEOUT_MS,
 )
@@ -277,9 +283,9 @@ test(
     await expect(client.put('x', '1')).rejects.toThrow(UnknownOutcome)
     await sleep(100)
     const others = newClient(cluster.addresses.filter((_, id) => id !== leader))
-    await insist(() => others.put('x', '2'))
+    await retryUntilDone(() => others.put('x', '2'))
     process.kill(cluster.program(leader).pid, 'SIGCONT')
-    await expectAllTheSame(cluster)
+    await expectReplicasEqual(cluster)
     // The first write was either dropped or ordered before the second.
     expect(await others.get('x')).toMatchObject({ value: '2' })
   },

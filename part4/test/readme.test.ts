@@ -14,7 +14,7 @@ const RAFT = fileURLToPath(new URL('../../raft.sh', import.meta.url))
 const BLOCK = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
 
 /** Timeouts long enough that the leader survives on a busy machine. */
-const PATIENT = '--election-timeout 1500-3000'
+const STABLE_LEADER = '--election-timeout 1500-3000'
 
 const TIMEOUT_MS = 120_000
 
@@ -28,7 +28,7 @@ function readBlocks(): { typed: string[]; printed: string[] } {
 }
 
 /** Rewrites the commands to use free ports, since the default ones may be taken. */
-async function elsewhere(lines: readonly string[]): Promise<string> {
+async function remapPorts(lines: readonly string[]): Promise<string> {
   const ports = await freePorts(6)
   const members = [0, 1, 2].map((id) => `${id}=127.0.0.1:${ports[id]}/${ports[3 + id]}`)
   const http = ports.slice(3)
@@ -37,7 +37,7 @@ async function elsewhere(lines: readonly string[]): Promise<string> {
     .map((line) =>
       line
         .replaceAll('./raft.sh', `'${RAFT}'`)
-        .replace(' serve ', ` serve ${PATIENT} --cluster ${members.join(',')} `)
+        .replace(' serve ', ` serve ${STABLE_LEADER} --cluster ${members.join(',')} `)
         // Wait longer than a reader would, because this machine may be busy.
         .replace('sleep 1', 'sleep 5')
         .replace(/ put .*$/, `$& --timeout 60 ${servers}`)
@@ -51,21 +51,21 @@ async function elsewhere(lines: readonly string[]): Promise<string> {
 }
 
 /** Returns `expected` if the line matches it. As in the chapters, `…` is a wildcard. */
-function expectedFor(line: string, expected = ''): string {
+function matchWildcard(line: string, expected = ''): string {
   const [before = '', after = ''] = expected.split('…')
-  const isSo = expected.includes('…')
+  const matches = expected.includes('…')
     ? line.startsWith(before) && line.endsWith(after)
     : line === expected
-  return isSo ? expected : line
+  return matches ? expected : line
 }
 
 test(
   "the README's commands start a cluster that loses nothing when its leader is killed",
   async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'raft readme '))
+    const directory = mkdtempSync(join(tmpdir(), 'raft readme '))
     const { typed, printed } = readBlocks()
-    const shell = spawn('bash', ['-c', `${await elsewhere(typed)}\nkill $(jobs -p)`], {
-      cwd: folder,
+    const shell = spawn('bash', ['-c', `${await remapPorts(typed)}\nkill $(jobs -p)`], {
+      cwd: directory,
       detached: true,
       stdio: ['ignore', 'pipe', 'ignore'],
     })
@@ -74,13 +74,13 @@ test(
         // Kill the whole process group, however the test ended.
         process.kill(-(shell.pid as number), 'SIGKILL')
       } catch {}
-      rmSync(folder, { recursive: true })
+      rmSync(directory, { recursive: true })
     })
     const ended = once(shell, 'exit')
     const output = await text(shell.stdout)
     await ended
     const lines = output.trimEnd().split('\n')
-    expect(lines.map((line, i) => expectedFor(line, printed[i]))).toEqual(printed)
+    expect(lines.map((line, i) => matchWildcard(line, printed[i]))).toEqual(printed)
   },
   TIMEOUT_MS,
 )

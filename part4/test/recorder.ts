@@ -1,5 +1,5 @@
 /** Records client invocations and responses as a history for linearizability checks. */
-import type { Answered, Asked, ClientHistory } from 'tools/lab'
+import type { ClientHistory, RequestFields, ResponseFields } from 'tools/simulator'
 import { type KeyValueClient, NotDone, UnknownOutcome } from '../src/client.ts'
 import type { Operation, Result } from '../src/kv.ts'
 
@@ -36,18 +36,18 @@ export class Recorder {
   }
 }
 
-export function askedIn(operation: Operation): Asked {
+export function askedIn(operation: Operation): RequestFields {
   const { op: f } = operation
   if (f === 'list') return { f, key: operation.prefix, value: operation.limit }
   return {
     f,
     key: operation.key,
     ...('value' in operation && { value: operation.value }),
-    ...(operation.if && { if: operation.if as NonNullable<Asked['if']> }),
+    ...(operation.if && { if: operation.if as NonNullable<RequestFields['if']> }),
   }
 }
 
-export function answeredIn(result: Result): Answered {
+export function answeredIn(result: Result): ResponseFields {
   switch (result.kind) {
     case 'found':
       return { value: result.value, version: result.version }

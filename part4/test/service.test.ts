@@ -1,17 +1,17 @@
 /** Which response each client gets, and when. One service runs in virtual time. */
 import { wording } from 'tools/harness'
-import { VirtualClock } from 'tools/lab'
+import { VirtualClock } from 'tools/simulator'
 import { expect, test } from 'vitest'
 import { type Operation, toCommand } from '../src/kv.ts'
 import type { Report } from '../src/raft.ts'
 import { type Answer, KeyValueService, type Limits } from '../src/service.ts'
-import { Single } from './single.ts'
+import { SingleServer } from './single.ts'
 
 const PUT: Operation = { op: 'put', key: 'x', value: '1' }
 const GET: Operation = { op: 'get', key: 'x' }
 
 /** A fake leader. The test decides what happens to each entry in its log. */
-class Scripted {
+class ScriptedLeader {
   readonly clock = new VirtualClock()
   readonly submitted: string[] = []
   readonly service: KeyValueService
@@ -56,7 +56,7 @@ class Scripted {
 }
 
 test('a client is answered when its command is applied, and not before', () => {
-  const { service, consensus, clock } = new Single().elect()
+  const { service, consensus, clock } = new SingleServer().elect()
   const answers: Answer[] = []
   service.request(PUT, (answer) => answers.push(answer))
   expect(consensus.report()).toMatchObject({ lastLogIndex: 1, lastApplied: 0 })
@@ -67,14 +67,14 @@ test('a client is answered when its command is applied, and not before', () => {
 })
 
 test('an answered request leaves no timer behind', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.ask(PUT)
   leader.apply(1, 3, PUT)
   expect(leader.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
 test('a read goes through the log and sees all earlier writes', () => {
-  const { service, consensus, clock } = new Single().elect()
+  const { service, consensus, clock } = new SingleServer().elect()
   const answers: Answer[] = []
   service.request(PUT, () => {})
   service.request(GET, (answer) => answers.push(answer))
@@ -85,7 +85,7 @@ test('a read goes through the log and sees all earlier writes', () => {
 })
 
 test('a follower rejects a request and names the leader', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.becomes('Follower', 4, 2)
   leader.ask(PUT)
   const reason = expect.stringMatching(wording('this server is not the leader'))
@@ -97,7 +97,7 @@ test('a follower rejects a request and names the leader', () => {
 })
 
 test('a deposed leader reports its pending writes as unknown', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.ask(PUT)
   leader.ask(GET)
   leader.becomes('Follower', 4)
@@ -113,7 +113,7 @@ test('a deposed leader reports its pending writes as unknown', () => {
 })
 
 test('a server that stops answers all waiting clients', () => {
-  const { service, consensus } = new Single().elect()
+  const { service, consensus } = new SingleServer().elect()
   const answers: Answer[] = []
   for (let i = 0; i < 100; i += 1) service.request(PUT, (a) => answers.push(a))
   consensus.stop()
@@ -130,7 +130,7 @@ test('a server that stops answers all waiting clients', () => {
 })
 
 test('a write is not reported done when another term’s entry takes its index', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.ask(PUT)
   leader.apply(1, 4, { op: 'put', key: 'x', value: 'of another' })
   const reason = expect.stringMatching(wording('another entry was applied at its index'))
@@ -143,7 +143,7 @@ test('a write is not reported done when another term’s entry takes its index',
 })
 
 test('an entry that takes the index after the leader is deposed answers no client', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.ask(PUT)
   leader.becomes('Follower', 4)
   leader.becomes('Leader', 5)
@@ -154,7 +154,7 @@ test('an entry that takes the index after the leader is deposed answers no clien
 })
 
 test('the outcome is unknown at the deadline, and a late commit sends no second response', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.ask(PUT)
   leader.clock.advance(4_999)
   expect(leader.answers).toEqual([])
@@ -167,7 +167,7 @@ test('the outcome is unknown at the deadline, and a late commit sends no second 
 })
 
 test('a client that disconnects leaks nothing', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   const hangUp = leader.ask(PUT)
   expect(leader.service.gauge()).toMatchObject({ clients: 1, entries: 1 })
   hangUp()
@@ -186,7 +186,7 @@ test('a client that disconnects leaks nothing', () => {
 })
 
 test('the number of unapplied entries is limited, even if their clients have left', () => {
-  const leader = new Scripted({ entries: 3, length: 1_000 })
+  const leader = new ScriptedLeader({ entries: 3, length: 1_000 })
   const hangUps = [leader.ask(PUT), leader.ask(PUT), leader.ask(PUT)]
   for (const hangUp of hangUps) hangUp()
   leader.ask(PUT)
@@ -200,7 +200,7 @@ test('the number of unapplied entries is limited, even if their clients have lef
 
 test('the total length of unapplied entries is limited', () => {
   const { length } = toCommand(PUT)
-  const leader = new Scripted({ entries: 100, length: 2 * length })
+  const leader = new ScriptedLeader({ entries: 100, length: 2 * length })
   leader.ask(PUT)
   leader.ask(PUT)
   leader.ask(PUT)
@@ -218,14 +218,14 @@ test('the total length of unapplied entries is limited', () => {
 })
 
 test('a full server that is not the leader still redirects', () => {
-  const leader = new Scripted({ entries: 0, length: 0 })
+  const leader = new ScriptedLeader({ entries: 0, length: 0 })
   leader.becomes('Follower', 4, 1)
   leader.ask(PUT)
   expect(leader.answers).toMatchObject([{ outcome: 'not done', leaderId: 1 }])
 })
 
 test('an invalid operation is rejected before it reaches the log', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   expect(() => leader.ask({ op: 'get', key: '' })).toThrow(
     wording('a key must not be empty'),
   )
@@ -236,7 +236,7 @@ test('an invalid operation is rejected before it reaches the log', () => {
 })
 
 test('a stale read needs no leader and returns this server’s applied state', () => {
-  const follower = new Scripted()
+  const follower = new ScriptedLeader()
   follower.becomes('Follower', 4)
   expect(follower.service.readStale({ op: 'get', key: 'x' })).toEqual({ kind: 'absent' })
   follower.apply(1, 3, PUT)
@@ -251,7 +251,7 @@ test('a stale read needs no leader and returns this server’s applied state', (
 })
 
 test('commands submitted in one tick share one fsync', () => {
-  const { service, storage, clock } = new Single().elect()
+  const { service, storage, clock } = new SingleServer().elect()
   const before = storage.syncs
   const answers: Answer[] = []
   for (let i = 0; i < 50; i += 1) service.request(PUT, (a) => answers.push(a))

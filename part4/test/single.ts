@@ -1,5 +1,5 @@
 /** A service on a single-server cluster, in virtual time. */
-import { silentLogger, VirtualClock } from 'tools/lab'
+import { silentLogger, VirtualClock } from 'tools/simulator'
 import { ConsensusModule } from '../src/raft.ts'
 import { KeyValueService, type KeyValueServiceOptions } from '../src/service.ts'
 import { MemoryStorage } from '../src/storage.ts'
@@ -13,9 +13,9 @@ class CountingStorage extends MemoryStorage {
   }
 }
 
-const ELECTED_MS = 400
+const MAX_ELECTION_MS = 400
 
-export class Single {
+export class SingleServer {
   readonly clock = new VirtualClock()
   readonly storage = new CountingStorage()
   readonly consensus: ConsensusModule
@@ -42,7 +42,7 @@ export class Single {
   /** Starts the server, and advances the clock until it's the leader. */
   elect(): this {
     this.consensus.start()
-    this.clock.advance(ELECTED_MS)
+    this.clock.advance(MAX_ELECTION_MS)
     return this
   }
 }

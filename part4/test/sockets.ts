@@ -2,21 +2,21 @@
 import { once } from 'node:events'
 import { createServer, type Server as HttpServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { type Place, realClock } from 'tools/lab'
+import { type ClientEnvironment, realClock } from 'tools/simulator'
 import type { Reply, SendOptions, Transport } from '../src/client.ts'
 import type { Operation } from '../src/kv.ts'
 import { createApp } from '../src/operation/http.ts'
-import { listenerOf } from '../src/operation/listen.ts'
+import { toRequestListener } from '../src/operation/listen.ts'
 import { createMetrics } from '../src/operation/metrics.ts'
-import { fail } from '../src/operation/reply.ts'
+import { errorReply } from '../src/operation/reply.ts'
 import { HttpTransport } from '../src/operation/transport.ts'
-import { SILENCE_MS } from './client.ts'
+import { REQUEST_TIMEOUT_MS } from './client.ts'
 import type { KeyValueNode } from './lab.ts'
 
 export { Server } from '../src/server.ts'
 
 /** The HTTP layer that serve.ts puts around a service, but in this process. */
-export class HttpFront {
+export class HttpFrontend {
   private readonly server: HttpServer
 
   /** @param addresses every server's address by ID, filled in as they start. */
@@ -37,7 +37,9 @@ export class HttpFront {
       }),
       allowed: { hosts: ['127.0.0.1'], origins: [] },
     })
-    this.server = createServer(listenerOf(app, ({ message }) => fail(500, message)))
+    this.server = createServer(
+      toRequestListener(app, ({ message }) => errorReply(500, message)),
+    )
   }
 
   /** @returns the bound address. The default is any free port. */
@@ -58,13 +60,13 @@ export class HttpFront {
 }
 
 /** Real HTTP, subject to the faults of the test's network. */
-export class CarriedTransport implements Transport {
+export class FaultyHttpTransport implements Transport {
   private readonly http = new HttpTransport()
-  private readonly place: Place
+  private readonly place: ClientEnvironment
   private readonly idOf: (address: string) => number
   private isClosed = false
 
-  constructor(place: Place, idOf: (address: string) => number) {
+  constructor(place: ClientEnvironment, idOf: (address: string) => number) {
     this.place = place
     this.idOf = idOf
   }
@@ -75,13 +77,14 @@ export class CarriedTransport implements Transport {
     const { carry, clock } = this.place
     const to = this.idOf(server)
     return new Promise((resolve) => {
-      const end = (reply: Reply) => {
+      const finish = (reply: Reply) => {
         clock.clearTimeout(timer)
         options.signal.removeEventListener('abort', giveUp)
         resolve(reply)
       }
-      const giveUp = () => end({ outcome: 'unknown', reason: 'there was no response' })
-      const timer = clock.setTimeout(giveUp, SILENCE_MS)
+      const giveUp = () =>
+        finish({ outcome: 'unknown', reason: 'there was no response' })
+      const timer = clock.setTimeout(giveUp, REQUEST_TIMEOUT_MS)
       options.signal.addEventListener('abort', giveUp)
       let hasArrived = false
       carry('there', to, async () => {
@@ -89,7 +92,7 @@ export class CarriedTransport implements Transport {
         if (hasArrived) return
         hasArrived = true
         const reply = await this.http.send(server, operation, options)
-        carry('back', to, () => end(reply))
+        carry('back', to, () => finish(reply))
       })
     })
   }

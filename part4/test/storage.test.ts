@@ -52,7 +52,7 @@ const LIFE: readonly ((storage: Storage) => void)[] = [
   (storage) => storage.sync(),
 ]
 
-const END_OF_LIFE = {
+const FINAL_STATE = {
   currentTerm: 2,
   votedFor: 1,
   log: [
@@ -73,7 +73,7 @@ function loadFile(file: string) {
   }
 }
 
-function writeLife(): string {
+function writeSampleLog(): string {
   const file = newFile()
   const storage = new FileStorage(file)
   storage.load()
@@ -92,13 +92,13 @@ describe.each([
 })
 
 test('FileStorage loads what was saved', () => {
-  expect(loadFile(writeLife())).toEqual(END_OF_LIFE)
+  expect(loadFile(writeSampleLog())).toEqual(FINAL_STATE)
 })
 
 test('MemoryStorage loads what was saved', () => {
   const storage = new MemoryStorage()
   for (const act of LIFE) act(storage)
-  expect(storage.load()).toEqual(END_OF_LIFE)
+  expect(storage.load()).toEqual(FINAL_STATE)
 })
 
 test('a MemoryStorage crash loses some or all of the unsynced records, from the end', () => {
@@ -111,7 +111,7 @@ test('a MemoryStorage crash loses some or all of the unsynced records, from the 
 })
 
 test('records saved after dropping a torn write are recovered', () => {
-  const file = writeLife()
+  const file = writeSampleLog()
   truncateSync(file, statSync(file).size - 3)
   const storage = new FileStorage(file)
   expect(storage.load().log).toHaveLength(3)
@@ -122,7 +122,7 @@ test('records saved after dropping a torn write are recovered', () => {
 })
 
 test('a missing or duplicated line is detected', () => {
-  const lines = readFileSync(writeLife(), 'utf8').split(/(?<=\n)/)
+  const lines = readFileSync(writeSampleLog(), 'utf8').split(/(?<=\n)/)
   const file = newFile()
   const second = lines[0]?.length
   for (const changed of [lines.toSpliced(1, 1), lines.toSpliced(1, 0, lines[0] ?? '')]) {
@@ -195,7 +195,7 @@ test('records are read correctly across chunk boundaries', () => {
 })
 
 test('recovery reads the file only once', () => {
-  const file = writeLife()
+  const file = writeSampleLog()
   expect(bytesReadFrom(file)).toBe(statSync(file).size)
 
   const long = newFile()
@@ -226,13 +226,13 @@ function bytesReadFrom(file: string): number {
 }
 
 test('recovery handles short reads', () => {
-  const file = writeLife()
+  const file = writeSampleLog()
   const { readSync } = fs
   const few = (fd: number, into: Buffer, at: number, length: number, from: number) => {
     if (at + length > into.length) throw new Error('the read overflows the buffer')
     return readSync(fd, into, at, Math.min(length, 7), from)
   }
-  withFs({ readSync: few }, () => expect(loadFile(file)).toEqual(END_OF_LIFE))
+  withFs({ readSync: few }, () => expect(loadFile(file)).toEqual(FINAL_STATE))
   // Another program truncates the file during the read.
   const { size } = statSync(file)
   const lessAndLess = (...args: Parameters<typeof few>) => {
@@ -276,7 +276,7 @@ test('an append writes only the new entries', () => {
 })
 
 test('the log is human-readable', () => {
-  const [first = '', second = ''] = readFileSync(writeLife(), 'utf8').split('\n')
+  const [first = '', second = ''] = readFileSync(writeSampleLog(), 'utf8').split('\n')
   const recordIn = (line: string) => JSON.parse(line.slice(line.indexOf('{')))
   expect(first).toMatch(/^[0-9a-f]{8} \d+ 0 {/)
   expect(recordIn(first)).toMatchObject({ term: 1, votedFor: 0 })
@@ -356,7 +356,7 @@ test('after a failed fsync, every later sync fails too', () => {
   const storage = new FileStorage(newFile())
   storage.load()
   storage.saveEntries(1, [entry(1, 'a')])
-  const failure = errorOf(() => withFsync(fail('I/O error'), () => storage.sync()))
+  const failure = catchError(() => withFsync(fail('I/O error'), () => storage.sync()))
   expect(failure).toBeInstanceOf(StorageError)
   expect(failure?.message).toMatch(wording('cannot write'))
   // A retry would succeed now, although the data may never have reached the disk.
@@ -366,12 +366,12 @@ test('after a failed fsync, every later sync fails too', () => {
 })
 
 test('preallocated zeros at the end of the file are dropped', () => {
-  const file = writeLife()
+  const file = writeSampleLog()
   appendFileSync(file, Buffer.alloc(100))
-  expect(loadFile(file)).toEqual(END_OF_LIFE)
+  expect(loadFile(file)).toEqual(FINAL_STATE)
 })
 
-function errorOf(act: () => void): Error | null {
+function catchError(act: () => void): Error | null {
   try {
     act()
     return null
@@ -381,7 +381,7 @@ function errorOf(act: () => void): Error | null {
 }
 
 function expectStorageError(act: () => unknown, message: string): void {
-  const error = errorOf(act)
+  const error = catchError(act)
   expect(error).toBeInstanceOf(StorageError)
   expect(error?.message).toMatch(wording(message))
 }

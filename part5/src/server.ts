@@ -20,12 +20,12 @@ import type {
 import { ConsensusModule, type ConsensusModuleOptions } from './raft.ts'
 import {
   decodeMessage,
+  encodeMessage,
   type Message,
-  type Method,
+  type RpcMethod,
   TransportService,
-  toParcel,
 } from './rpc-codec.ts'
-import { MessageStream, type Parcel, type Piece } from './stream.ts'
+import { type EncodedMessage, MessageStream, type Piece } from './stream.ts'
 
 export type { Message } from './rpc-codec.ts'
 
@@ -57,7 +57,7 @@ const CHANNEL_OPTIONS: grpc.ChannelOptions = {
  * A fault injection hook for outgoing messages (`from` is this server) and incoming ones
  * (`to` is this server). It may deliver a message once, several times, or never.
  */
-export type Carry = (message: Message, arrive: () => void) => void
+export type Carry = (message: Message, deliver: () => void) => void
 
 export interface ServerOptions extends Omit<ConsensusModuleOptions, 'peers'> {
   /** Lets tests drop, delay and duplicate messages. */
@@ -72,24 +72,24 @@ interface TransportClient extends grpc.Client {
 }
 
 /** Handles a request. It either returns the reply or passes it to `onReply` later. */
-type Handler = (args: object, onReply: (reply: object) => void) => object | null
+type RpcHandler = (args: object, onReply: (reply: object) => void) => object | null
 
 /** The connection to a peer, and the requests in flight on it. */
-interface Line {
+interface PeerConnection {
   readonly id: number
   readonly client: TransportClient
   /** Opened eagerly or by the first message. Null once the stream has ended. */
-  connection: Connection | null
+  connection: OpenStream | null
   /** Requests awaiting a reply, by ID, oldest first. */
-  readonly pending: Map<string, Pending>
+  readonly pending: Map<string, PendingRpc>
 }
 
-interface Connection {
+interface OpenStream {
   readonly stream: MessageStream
   readonly cancel: () => void
 }
 
-interface Pending {
+interface PendingRpc {
   readonly rpc: Message
   readonly onReply: (reply: object) => void
 }
@@ -103,10 +103,10 @@ export class Server {
   private readonly clock: Clock
   private readonly onHeartbeat: (message: Message) => void
   private readonly peers: Peer[] = []
-  private readonly lines: Line[] = []
+  private readonly links: PeerConnection[] = []
   private readonly grpcServer = new grpc.Server(CHANNEL_OPTIONS)
-  private readonly handlers: Record<Method, Handler>
-  private callsMade = 0
+  private readonly handlers: Record<RpcMethod, RpcHandler>
+  private rpcCount = 0
 
   constructor({ carry, onHeartbeat, ...options }: ServerOptions) {
     this.id = options.id
@@ -152,17 +152,17 @@ export class Server {
   connect(id: number, address: string): void {
     const credentials = grpc.credentials.createInsecure()
     const client = new TransportService(address, credentials, CHANNEL_OPTIONS)
-    const line: Line = {
+    const link: PeerConnection = {
       id,
       client: client as unknown as TransportClient,
       connection: null,
       pending: new Map(),
     }
-    this.lines.push(line)
+    this.links.push(link)
     const call =
-      <Reply>(method: Method) =>
+      <Reply>(method: RpcMethod) =>
       (args: object, onReply: (reply: Reply) => void) =>
-        this.call(line, id, method, args, onReply as Pending['onReply'])
+        this.call(link, id, method, args, onReply as PendingRpc['onReply'])
     this.peers.push({
       id,
       requestVote: call<RequestVoteReply>('RequestVote'),
@@ -173,13 +173,13 @@ export class Server {
 
   start(): void {
     this.consensus.start()
-    for (const line of this.lines) this.open(line)
+    for (const link of this.links) this.open(link)
   }
 
   /** Stops the ConsensusModule and releases all sockets and timers. */
   async stop(): Promise<void> {
     this.consensus.stop()
-    for (const { client, connection } of this.lines) {
+    for (const { client, connection } of this.links) {
       connection?.cancel()
       client.close()
     }
@@ -187,62 +187,62 @@ export class Server {
   }
 
   private call(
-    line: Line,
+    link: PeerConnection,
     to: number,
-    method: Method,
+    method: RpcMethod,
     args: object,
     onReply: (reply: object) => void,
   ): void {
-    this.callsMade += 1
-    const id = `${this.id}-${this.callsMade}`
+    this.rpcCount += 1
+    const id = `${this.id}-${this.rpcCount}`
     const rpc: Message = { id, method, kind: 'request', from: this.id, to, args }
     this.consensus.trace('send', `sends ${method} to ${to}`, { rpc })
-    if (this.carry) this.carry(rpc, () => this.transmit(line, { rpc, onReply }))
-    else this.transmit(line, { rpc, onReply })
+    if (this.carry) this.carry(rpc, () => this.transmit(link, { rpc, onReply }))
+    else this.transmit(link, { rpc, onReply })
   }
 
-  private transmit(line: Line, request: Pending): void {
+  private transmit(link: PeerConnection, request: PendingRpc): void {
     if (this.consensus.role === 'Dead') return
-    const { stream } = line.connection ?? this.open(line)
-    const first = line.pending.get(stream.first?.id ?? '')
-    line.pending.set(request.rpc.id, request)
-    const [oldest = ''] = line.pending.keys()
-    if (line.pending.size > MAX_PENDING) line.pending.delete(oldest)
+    const { stream } = link.connection ?? this.open(link)
+    const first = link.pending.get(stream.first?.id ?? '')
+    link.pending.set(request.rpc.id, request)
+    const [oldest = ''] = link.pending.keys()
+    if (link.pending.size > MAX_PENDING) link.pending.delete(oldest)
     if (first && mayOvertake(request.rpc, first.rpc)) {
-      stream.sendAhead(toParcel(request.rpc))
+      stream.sendAhead(encodeMessage(request.rpc))
     } else {
-      stream.send(toParcel(request.rpc))
+      stream.send(encodeMessage(request.rpc))
     }
   }
 
-  private open(line: Line): Connection {
+  private open(link: PeerConnection): OpenStream {
     const metadata = new grpc.Metadata()
     metadata.set('rpc-from', String(this.id))
-    const duplex = line.client.Open(metadata)
+    const duplex = link.client.Open(metadata)
     duplex.on('error', () => {}) // The status event carries the reason.
-    duplex.on('status', ({ details }) => this.onEnd(line, details))
+    duplex.on('status', ({ details }) => this.onStreamEnd(link, details))
     const stream = new MessageStream(duplex, this.clock, (parcel) =>
-      this.onReply(line, parcel),
+      this.onReply(link, parcel),
     )
-    line.connection = { stream, cancel: () => duplex.cancel() }
-    return line.connection
+    link.connection = { stream, cancel: () => duplex.cancel() }
+    return link.connection
   }
 
   /** Opens a stream once the channel is ready. gRPC backs off after a failure. */
-  private openSoon(line: Line): void {
-    line.client.waitForReady(Date.now() + KEEPALIVE_MS, (error) => {
-      const isNeeded = !line.connection && this.consensus.role !== 'Dead'
-      if (!error && isNeeded) this.open(line)
+  private openSoon(link: PeerConnection): void {
+    link.client.waitForReady(Date.now() + KEEPALIVE_MS, (error) => {
+      const isNeeded = !link.connection && this.consensus.role !== 'Dead'
+      if (!error && isNeeded) this.open(link)
     })
   }
 
   /**
    * Raft isn't told about lost messages: the next heartbeat makes up for them (§5.1).
    */
-  private onEnd(line: Line, reason: string): void {
-    line.connection = null
-    const lost = [...line.pending.values()]
-    line.pending.clear()
+  private onStreamEnd(link: PeerConnection, reason: string): void {
+    link.connection = null
+    const lost = [...link.pending.values()]
+    link.pending.clear()
     if (this.consensus.role === 'Dead') return
     for (const { rpc } of lost) {
       // These requests may or may not have arrived.
@@ -251,10 +251,10 @@ export class Server {
     }
   }
 
-  private onReply(line: Line, { id, bytes, refusal }: Parcel): void {
-    const request = line.pending.get(id)
+  private onReply(link: PeerConnection, { id, bytes, refusal }: EncodedMessage): void {
+    const request = link.pending.get(id)
     if (!request) return
-    line.pending.delete(id)
+    link.pending.delete(id)
     const { method, from, to } = request.rpc
     const reply = refusal || decodeMessage(method, 'response', bytes)
     if (typeof reply === 'string') {
@@ -264,11 +264,11 @@ export class Server {
     }
     const kind = 'reply'
     const rpc: Message = { ...request.rpc, kind, from: to, to: from, args: reply }
-    if (this.carry) this.carry(rpc, () => this.takeReply(request, rpc))
-    else this.takeReply(request, rpc)
+    if (this.carry) this.carry(rpc, () => this.deliverReply(request, rpc))
+    else this.deliverReply(request, rpc)
   }
 
-  private takeReply(request: Pending, rpc: Message): void {
+  private deliverReply(request: PendingRpc, rpc: Message): void {
     const { method, from, args } = rpc
     this.consensus.trace('receive', `receives ${method} reply from ${from}`, {
       rpc,
@@ -282,16 +282,16 @@ export class Server {
     duplex.on('error', () => {}) // The peer will open a new stream.
     duplex.on('end', () => duplex.end())
     // The peer is back. Open our own stream now, so that it's ready for an election.
-    const back = this.lines.find((line) => line.id === from)
-    if (back) this.openSoon(back)
+    const returningPeer = this.links.find((link) => link.id === from)
+    if (returningPeer) this.openSoon(returningPeer)
     const stream = new MessageStream(duplex, this.clock, (parcel) =>
       this.onRequest(stream, from, parcel),
     )
   }
 
-  private onRequest(stream: MessageStream, from: number, parcel: Parcel): void {
+  private onRequest(stream: MessageStream, from: number, parcel: EncodedMessage): void {
     const { id } = parcel
-    const method = parcel.method as Method
+    const method = parcel.method as RpcMethod
     const args = this.peers.some((peer) => peer.id === from)
       ? decodeMessage(method, 'request', parcel.bytes)
       : `server ${this.id} has no peer ${from}`
@@ -301,20 +301,22 @@ export class Server {
       return
     }
     const rpc: Message = { id, method, kind: 'request', from, to: this.id, args }
-    if (this.carry) this.carry(rpc, () => this.takeRequest(stream, rpc))
-    else this.takeRequest(stream, rpc)
+    if (this.carry) this.carry(rpc, () => this.deliverRequest(stream, rpc))
+    else this.deliverRequest(stream, rpc)
   }
 
-  private takeRequest(stream: MessageStream, rpc: Message): void {
+  private deliverRequest(stream: MessageStream, rpc: Message): void {
     if (isHeartbeat(rpc)) this.onHeartbeat(rpc)
-    this.answer(stream, rpc)
+    this.handleRequest(stream, rpc)
   }
 
-  private answer(stream: MessageStream, request: Message): void {
+  private handleRequest(stream: MessageStream, request: Message): void {
     const { method, from, args } = request
     this.consensus.trace('receive', `receives ${method} from ${from}`, { rpc: request })
     const reply = this.orCrash(() =>
-      this.handlers[method](args, (later) => this.reply(stream, request, later)),
+      this.handlers[method](args, (deferredReply) =>
+        this.reply(stream, request, deferredReply),
+      ),
     )
     if (reply) this.reply(stream, request, reply)
   }
@@ -323,8 +325,8 @@ export class Server {
     const { method, from } = request
     const rpc: Message = { ...request, kind: 'reply', from: this.id, to: from, args }
     this.consensus.trace('send', `replies to ${method} from ${from}`, { rpc })
-    if (this.carry) this.carry(rpc, () => stream.send(toParcel(rpc)))
-    else stream.send(toParcel(rpc))
+    if (this.carry) this.carry(rpc, () => stream.send(encodeMessage(rpc)))
+    else stream.send(encodeMessage(rpc))
   }
 
   /** Crashes the process if a handler throws. grpc-js would swallow the error. */

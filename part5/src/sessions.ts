@@ -23,8 +23,8 @@ import {
 import {
   type Change,
   type Entry,
+  fingerprint,
   type OperationNumber,
-  printOf,
   type Request,
 } from './session-codec.ts'
 
@@ -63,19 +63,19 @@ const DEFAULT_LIMITS: SessionLimits = {
 }
 
 /** The memory overhead of a cached response, on top of its value. */
-const ANSWER_BYTES = 100
+const RESPONSE_OVERHEAD_BYTES = 100
 
 interface Session {
   readonly client: number
   usedAt: number
   acknowledged: number
   /** Cached responses after `acknowledged`, in order. Undefined if not executed yet. */
-  readonly answers: (Kept | undefined)[]
+  readonly answers: (CachedResponse | undefined)[]
   bytes: number
 }
 
 /** A cached response and the fingerprint of its operation. */
-interface Kept {
+interface CachedResponse {
   readonly result: StoreResult
   readonly print: number
 }
@@ -91,7 +91,7 @@ export class Sessions {
    * would be rehashed constantly, and an iterator parked at its start would retain every
    * old copy.
    */
-  private readonly byUse = new Yallist<Session>()
+  private readonly lruList = new Yallist<Session>()
   private bytes = 0
   /** Log time: ms since the first election, according to the leaders' timestamps. */
   private time = 0
@@ -113,68 +113,71 @@ export class Sessions {
    * @param index the entry's log index. @param term the entry's term.
    */
   apply(entry: Entry, index: number, term: number): Result {
-    this.tellTime(term, entry.elapsed)
+    this.advanceTime(term, entry.elapsed)
     this.expire()
     const result = this.carryOut(entry, index)
-    this.makeRoom()
+    this.evictOverLimit()
     return result
   }
 
   /** The state as a string, identical on servers that have applied the same entries. */
   digest(): string {
-    const sessions = [...this.byUse]
+    const sessions = [...this.lruList]
     const pairs = this.store.apply({ op: 'list', prefix: '' }, 0)
     return JSON.stringify({ time: this.time, sessions, pairs })
   }
 
   private carryOut(entry: Entry, index: number): Result {
     if (entry.op === 'register') {
-      const place = new Node<Session>({
+      const node = new Node<Session>({
         client: index,
         usedAt: this.time,
         acknowledged: 0,
         answers: [],
         bytes: 0,
       })
-      this.places.set(index, place)
-      this.byUse.pushNode(place)
+      this.places.set(index, node)
+      this.lruList.pushNode(node)
       return { kind: 'registered', client: index }
     }
     if (entry.op === 'keep') {
       return this.use(entry.client) ? { kind: 'kept' } : { kind: 'no session' }
     }
     if (!entry.session) return this.store.apply(entry, index)
-    return this.carryOutOnce(entry, entry.session, index)
+    return this.executeOnce(entry, entry.session, index)
   }
 
-  private carryOutOnce(change: Change, number: OperationNumber, index: number): Result {
+  private executeOnce(change: Change, number: OperationNumber, index: number): Result {
     const [client, serial, acknowledged] = number
     const session = this.use(client)
     if (!session) return { kind: 'no session' }
     this.acknowledge(session, Math.max(acknowledged, serial - this.limits.window))
     const position = serial - session.acknowledged - 1
     if (position < 0) return { kind: 'too old' }
-    const known = session.answers[position]
-    const asked = printOf(change)
-    if (known) return known.print === asked ? known.result : { kind: 'other operation' }
+    const cached = session.answers[position]
+    const requestFingerprint = fingerprint(change)
+    if (cached)
+      return cached.print === requestFingerprint
+        ? cached.result
+        : { kind: 'other operation' }
     const result = this.store.apply(change, index)
-    session.answers[position] = { result, print: asked }
-    this.count(session, bytesFor(result))
+    session.answers[position] = { result, print: requestFingerprint }
+    this.count(session, responseBytes(result))
     return result
   }
 
   private use(client: number): Session | undefined {
-    const place = this.places.get(client)
-    if (!place) return undefined
-    place.value.usedAt = this.time
-    this.byUse.pushNode(place)
-    return place.value
+    const node = this.places.get(client)
+    if (!node) return undefined
+    node.value.usedAt = this.time
+    this.lruList.pushNode(node)
+    return node.value
   }
 
   private acknowledge(session: Session, serial: number): void {
     while (session.answers.length > 0 && session.acknowledged < serial) {
-      const known = session.answers.shift()
-      if (known) this.count(session, -bytesFor(known.result))
+      const cached = session.answers.shift()
+      if (cached) this.count(session, -responseBytes(cached.result))
       session.acknowledged += 1
     }
     // The loop stops at the last cached response, but a client can claim any number.
@@ -190,7 +193,7 @@ export class Sessions {
    * Advances log time. Each leader counts from its election, continuing where its
    * predecessors stopped, so neither clock skew nor a failover can make time jump.
    */
-  private tellTime(term: number, elapsed = 0): void {
+  private advanceTime(term: number, elapsed = 0): void {
     if (term !== this.term) {
       this.term = term
       this.termBeganAt = this.time
@@ -199,7 +202,7 @@ export class Sessions {
   }
 
   private expire(): void {
-    for (let { head } = this.byUse; head; { head } = this.byUse) {
+    for (let { head } = this.lruList; head; { head } = this.lruList) {
       if (this.time - head.value.usedAt < this.limits.idleMs) return
       this.remove(head)
     }
@@ -209,32 +212,32 @@ export class Sessions {
    * Evicts even sessions that hold no bytes. Sparing them would change what existing logs
    * mean: a write that was rejected with 'no session' would execute on replay.
    */
-  private makeRoom(): void {
+  private evictOverLimit(): void {
     const { sessions, bytes } = this.limits
     while (this.places.size > sessions || this.bytes > bytes) {
-      this.remove(this.byUse.head as Node<Session>)
+      this.remove(this.lruList.head as Node<Session>)
     }
   }
 
-  private remove(place: Node<Session>): void {
-    this.byUse.removeNode(place)
-    this.places.delete(place.value.client)
-    this.bytes -= place.value.bytes
+  private remove(node: Node<Session>): void {
+    this.lruList.removeNode(node)
+    this.places.delete(node.value.client)
+    this.bytes -= node.value.bytes
   }
 }
 
 /** Estimates two bytes per character, because an exact count would be slow. */
-function bytesFor(result: StoreResult): number {
+function responseBytes(result: StoreResult): number {
   const value = result.kind === 'changed' ? result.previous : null
-  return ANSWER_BYTES + 2 * (value?.length ?? 0)
+  return RESPONSE_OVERHEAD_BYTES + 2 * (value?.length ?? 0)
 }
 
 /** Validates a request without looking at the state. @returns the error, or null. */
 export function faultOf(request: Request | Operation): string | null {
   if (request.op === 'register' || request.op === 'keep') return null
-  const fault = faultOfOperation(request)
-  if (fault || isRead(request) || !('session' in request) || !request.session)
-    return fault
+  const problem = faultOfOperation(request)
+  if (problem || isRead(request) || !('session' in request) || !request.session)
+    return problem
   const [, serial, acknowledged] = request.session
   if (serial > acknowledged) return null
   return `operation ${serial} is already acknowledged: the client has its response`

@@ -1,7 +1,13 @@
 /**
  * The adapter between this part and the simulator, which knows nothing else about it.
  */
-import type { AppliedEntry, Part, Rule, Surroundings, View } from 'tools/lab'
+import type {
+  AppliedEntry,
+  Invariant,
+  Part,
+  ServerDependencies,
+  ServerView,
+} from 'tools/simulator'
 import type { Asked, Consistency } from '../src/client.ts'
 import type { Read } from '../src/kv.ts'
 import type { ReadIndexArgs, ReadIndexReply } from '../src/messages.ts'
@@ -15,7 +21,7 @@ import { MAX_DRIFT } from '../src/reads.ts'
 import { type Answer, KeyValueService } from '../src/service.ts'
 import { faultOf, type Request, type SessionLimits, toEntry } from '../src/sessions.ts'
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
-import { clientAt, drawOperation, drawRead, readAt } from './client.ts'
+import { createWorkloadClient, randomOperation, randomRead, readAt } from './client.ts'
 
 /** A client request, as http.ts parses it. */
 export interface KeyValueRequest {
@@ -30,7 +36,7 @@ export interface Settings {
 }
 
 /** Small limits for randomized runs, so that sessions expire constantly. */
-const FORGETFUL: Settings = {
+const TIGHT_LIMITS: Settings = {
   sessionLimits: { sessions: 8, bytes: 2_000, window: 8, idleMs: 2_000 },
 }
 
@@ -40,15 +46,15 @@ export class KeyValueNode {
   readonly service: KeyValueService
   /** The number of pending client requests. */
   waiting = 0
-  private readonly clock: Surroundings['clock']
-  private readonly denied: Surroundings['denied']
+  private readonly clock: ServerDependencies['clock']
+  private readonly denied: ServerDependencies['denied']
 
   constructor(
-    surroundings: Surroundings,
+    dependencies: ServerDependencies,
     newConsensus: (options: ConsensusModuleOptions) => ConsensusModule,
     { lease = false, sessionLimits }: Settings = {},
   ) {
-    const { clock, apply, denied } = surroundings
+    const { clock, apply, denied } = dependencies
     this.clock = clock
     this.denied = denied
     this.service = new KeyValueService({
@@ -57,7 +63,7 @@ export class KeyValueNode {
       ...(sessionLimits && { sessionLimits }),
     })
     this.consensus = newConsensus({
-      ...surroundings,
+      ...dependencies,
       lease,
       apply: (entry) => {
         this.apply(entry)
@@ -101,8 +107,8 @@ export class KeyValueNode {
     { asked, consistency }: KeyValueRequest,
     answer: (reply: Answer | { readonly outcome: 'refused'; reason: string }) => void,
   ): void {
-    const fault = faultOf(asked)
-    if (fault) answer({ outcome: 'refused', reason: fault })
+    const problem = faultOf(asked)
+    if (problem) answer({ outcome: 'refused', reason: problem })
     else if (asked.op !== 'get' && asked.op !== 'list') this.request(asked, answer)
     else if (consistency !== 'stale') this.read(asked, consistency, answer)
     else answer({ outcome: 'done', result: this.service.readStale(asked).result })
@@ -142,13 +148,13 @@ export class KeyValueNode {
 
   private apply(entry: AppliedEntry): void {
     const command = entry.command as string | null
-    const isOperation = command !== null && requestIn(command) !== null
+    const isOperation = command !== null && parseRequest(command) !== null
     this.service.apply({ ...entry, command: isOperation ? command : null })
   }
 }
 
 /** Exposes the state from Figure 2 and the state machine to the invariant checks. */
-class NodeView implements View {
+class NodeView implements ServerView {
   readonly firstIndex = 1
   private readonly server: ConsensusModule
   private readonly service: KeyValueService
@@ -208,7 +214,7 @@ class NodeView implements View {
 }
 
 /** An operation is identified by client ID and sequence number, not by log index. */
-const carriedOutOnce: Rule = {
+const carriedOutOnce: Invariant = {
   name: 'Carried Out Once',
   text: 'an operation with a sequence number executes once, however often it is retried',
   section: '8; thesis 6.3',
@@ -218,7 +224,7 @@ const carriedOutOnce: Rule = {
     const known = new Map<string, number>()
     return {
       applied({ id, now }, index, { command }) {
-        const request = typeof command === 'string' ? requestIn(command) : null
+        const request = typeof command === 'string' ? parseRequest(command) : null
         if (!request || !('value' in request) || !request.session) return
         // A key's version is the index of the entry that last changed it.
         if ((now as NodeView).versionOf(request.key) !== index) return
@@ -236,7 +242,7 @@ const carriedOutOnce: Rule = {
 }
 
 /** Returns null for the plain commands that the Raft tests submit. */
-function requestIn(command: string): Request | null {
+function parseRequest(command: string): Request | null {
   return command.startsWith('{"op":') ? toEntry(command) : null
 }
 
@@ -247,10 +253,10 @@ export const part: Part<KeyValueNode> = {
     ReadIndex: 'readIndex',
   },
   transport: 'stream',
-  build: (surroundings) =>
-    new KeyValueNode(surroundings, (options) => new ConsensusModule(options), {
-      ...FORGETFUL,
-      ...(surroundings.lease && { lease: true }),
+  build: (dependencies) =>
+    new KeyValueNode(dependencies, (options) => new ConsensusModule(options), {
+      ...TIGHT_LIMITS,
+      ...(dependencies.lease && { lease: true }),
     }),
   view: (server) => new NodeView(server),
   submit: (server, command) => server.consensus.submit(command),
@@ -265,8 +271,8 @@ export const part: Part<KeyValueNode> = {
       Register: 'serve',
       Keep: 'serve',
     },
-    draw: drawOperation,
-    drawRead,
+    draw: randomOperation,
+    drawRead: randomRead,
     asks: {
       put: (key, value) => ({ op: 'put', key, value }),
       append: (key, value) => ({ op: 'append', key, value }),
@@ -277,7 +283,7 @@ export const part: Part<KeyValueNode> = {
       'get at server': (key, server) => readAt(server, key, 'follower'),
       'stale get at server': (key, server) => readAt(server, key, 'stale'),
     },
-    join: clientAt,
+    join: createWorkloadClient,
   },
   leases: { maxDrift: MAX_DRIFT },
   storage: {

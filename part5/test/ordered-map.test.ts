@@ -1,16 +1,16 @@
 /** The behavior that we rely on from the B-tree library. */
 import { expect, test } from 'vitest'
-import { orderedByText } from '../src/ordered-map.ts'
+import { createOrderedMap } from '../src/ordered-map.ts'
 
 test('keys are sorted by code unit', () => {
   const texts = ['b', 'B', 'ä', 'a', '', '10', '9', '\uffff', '😀']
-  const map = orderedByText<number>()
+  const map = createOrderedMap<number>()
   for (const [i, text] of texts.entries()) map.set(text, i)
   expect([...map.keys()]).toEqual([...texts].sort())
 })
 
 test('iteration can start at any key', () => {
-  const map = orderedByText<number>()
+  const map = createOrderedMap<number>()
   for (let i = 0; i < 1_000; i += 1) map.set(`${1_000 + i}`, i)
   expect([...map.entries('1997')].map(([, i]) => i)).toEqual([997, 998, 999])
   expect([...map.entries('19965')].map(([, i]) => i)).toEqual([997, 998, 999])
@@ -18,7 +18,7 @@ test('iteration can start at any key', () => {
 })
 
 test('a clone and its original are independent', () => {
-  const map = orderedByText<string>()
+  const map = createOrderedMap<string>()
   for (let i = 0; i < 1_000; i += 1) map.set(`${i}`, 'before')
   const clone = map.clone()
   for (let i = 0; i < 1_000; i += 2) map.delete(`${i}`)
@@ -31,7 +31,7 @@ test('a clone and its original are independent', () => {
 })
 
 test('iterating over a clone is unaffected by concurrent writes', () => {
-  const map = orderedByText<string>()
+  const map = createOrderedMap<string>()
   for (let i = 0; i < 1_000; i += 1) map.set(`${i}`, 'before')
   const walked: string[] = []
   for (const value of map.clone().values()) {

@@ -1,8 +1,8 @@
 /** The Server on real sockets. RAFT_NETWORK=grpc runs the scenarios on them too. */
 import { connect as connectSocket, createServer } from 'node:net'
 import { pino } from 'pino'
-import { realClock, silentLogger } from 'tools/lab'
 import { freeAddress } from 'tools/processes/ports'
+import { realClock, silentLogger } from 'tools/simulator'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { Link } from '../../tools/bench/link.ts'
 import { type Carry, Server, type ServerOptions } from '../src/server.ts'
@@ -30,13 +30,13 @@ afterEach(async () => {
 })
 
 /** Generous enough for a very busy machine. */
-const PATIENCE_MS = 60_000
+const TIMEOUT_MS = 60_000
 
 /** Polls in real time, since the sockets are real. */
 const eventually = (check: () => void) =>
-  vi.waitFor(check, { timeout: PATIENCE_MS, interval: 5 })
+  vi.waitFor(check, { timeout: TIMEOUT_MS, interval: 5 })
 
-async function clusterOf(
+async function startCluster(
   size: number,
   options: Partial<ServerOptions> = {},
   beforeStart: (servers: readonly Server[]) => void = () => {},
@@ -68,7 +68,7 @@ test('listening on an address in use fails with an error that names it', async (
 })
 
 test('the wire format distinguishes a no-op entry from an empty command', async () => {
-  const { servers } = await clusterOf(2)
+  const { servers } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const leader = servers.find(isLeader) as Server
   expect(leader.consensus.submit('')).not.toBeNull()
@@ -86,12 +86,12 @@ test('the wire format distinguishes a no-op entry from an empty command', async 
 test('peer connections ignore an HTTP proxy', async () => {
   vi.stubEnv('http_proxy', 'http://127.0.0.1:1')
   onTestFinished(() => void vi.unstubAllEnvs())
-  const { servers } = await clusterOf(2)
+  const { servers } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
 })
 
 test('a restarted peer is reconnected', async () => {
-  const { servers, addresses } = await clusterOf(2)
+  const { servers, addresses } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const gone = servers.findIndex((server) => !isLeader(server))
   await servers[gone]?.stop()
@@ -112,7 +112,7 @@ test('a restarted peer is reconnected', async () => {
 test('streams are opened eagerly, including to a restarted peer', async () => {
   const streams = vi.spyOn(Server.prototype as unknown as { serve: () => void }, 'serve')
   onTestFinished(() => streams.mockRestore())
-  const never = 2 * PATIENCE_MS
+  const never = 2 * TIMEOUT_MS
   const timing = { electionTimeout: [never, never] as const }
   const addresses = [await freeAddress(), await freeAddress()]
   const start = async (id: number) => {
@@ -136,7 +136,7 @@ test('streams are opened eagerly, including to a restarted peer', async () => {
 })
 
 test('garbage sent to a server’s port does not disrupt the cluster', async () => {
-  const { servers, addresses } = await clusterOf(3)
+  const { servers, addresses } = await startCluster(3)
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   for (const address of addresses) await sendGarbage(address)
   const http2Preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'
@@ -147,7 +147,7 @@ test('garbage sent to a server’s port does not disrupt the cluster', async () 
 test('a term too large to increment is rejected with a clear message', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
-  const { servers } = await clusterOf(2, { logger }, ([hostile]) => {
+  const { servers } = await startCluster(2, { logger }, ([hostile]) => {
     if (hostile) hostile.consensus.currentTerm = 2 ** 53
   })
   const refusal = 'term is too large: 9007199254740992 (limit 4503599627370496)'
@@ -161,7 +161,7 @@ test('the carry hook can isolate a server in both directions', async () => {
   const carry: Carry = ({ from, to }, arrive) => {
     if (from !== cutOff && to !== cutOff) arrive()
   }
-  const { servers } = await clusterOf(3, { carry })
+  const { servers } = await startCluster(3, { carry })
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const old = servers.findIndex(isLeader)
   const { term } = servers[old]?.consensus.report() ?? {}
@@ -174,12 +174,12 @@ test('the carry hook can isolate a server in both directions', async () => {
 })
 
 /** Three servers, led by the second. Traffic to the first goes through a test link. */
-async function followerBehindLink(patienceMs: number) {
+async function startFollowerBehindLink(timeoutMs: number) {
   const link = new Link()
   onTestFinished(() => link.close())
   const roles: string[] = []
   const follower = newServer(0, {
-    timing: { electionTimeout: [patienceMs, patienceMs] },
+    timing: { electionTimeout: [timeoutMs, timeoutMs] },
     onChange: ({ role }) => roles.push(role),
   })
   // No other server ever campaigns, however busy the machine is.
@@ -197,26 +197,26 @@ async function followerBehindLink(patienceMs: number) {
 }
 
 test('a command that takes two seconds to send does not trigger an election', async () => {
-  const { follower, link, roles, submit } = await followerBehindLink(1_500)
+  const { follower, link, roles, submit } = await startFollowerBehindLink(1_500)
   link.limit(500_000)
   const command = 'x'.repeat(1_000_000)
   submit(command)
-  await eventually(() => expect(commandsOf(follower)).toContain(command))
+  await eventually(() => expect(loggedCommands(follower)).toContain(command))
   expect(roles).not.toContain('Candidate')
   expect(link.there.bytes).toBeLessThan(1_300_000)
 })
 
 test('a silent connection is dropped and replaced', async () => {
-  const { follower, link, submit } = await followerBehindLink(60_000)
+  const { follower, link, submit } = await startFollowerBehindLink(60_000)
   link.silence()
   submit('x')
-  await eventually(() => expect(commandsOf(follower)).toContain('x'))
+  await eventually(() => expect(loggedCommands(follower)).toContain('x'))
 })
 
 test('all reads pending at a follower are answered', async () => {
   // The first server campaigns early and stays leader, however busy the machine is.
   const drawn = [0]
-  const { servers } = await clusterOf(3, {
+  const { servers } = await startCluster(3, {
     timing: { electionTimeout: [200, 60_000] },
     random: () => drawn.pop() ?? 1,
   })
@@ -248,7 +248,7 @@ test('a stopped server releases its port', async () => {
   await new Promise((resolve) => other.close(resolve))
 })
 
-function commandsOf({ consensus }: Server): unknown[] {
+function loggedCommands({ consensus }: Server): unknown[] {
   return consensus.log.map(({ command }) => command)
 }
 

@@ -23,16 +23,16 @@ import {
 import {
   type Change,
   type Entry,
+  fingerprint,
   type OperationNumber,
-  printOf,
   type Request,
 } from './session-codec.ts'
 import {
+  decodePair,
   type Line,
-  linesOf,
   piecesOf,
-  readPair,
   type Session,
+  snapshotLines,
   type Time,
 } from './session-snapshot.ts'
 
@@ -71,7 +71,7 @@ const DEFAULT_LIMITS: SessionLimits = {
 }
 
 /** The memory overhead of a cached response, on top of its value. */
-const ANSWER_BYTES = 100
+const RESPONSE_OVERHEAD_BYTES = 100
 
 /** The state machine: a KeyValueStore plus its clients' sessions. */
 export class Sessions {
@@ -84,7 +84,7 @@ export class Sessions {
    * would be rehashed constantly, and an iterator parked at its start would retain every
    * old copy.
    */
-  private readonly byUse = new Yallist<Session>()
+  private readonly lruList = new Yallist<Session>()
   private bytes = 0
   private time: Time = { now: 0, term: 0, termBeganAt: 0 }
 
@@ -103,10 +103,10 @@ export class Sessions {
    * @param index the entry's log index. @param term the entry's term.
    */
   apply(entry: Entry, index: number, term: number): Result {
-    this.tellTime(term, entry.elapsed)
+    this.advanceTime(term, entry.elapsed)
     this.expire()
     const result = this.carryOut(entry, index)
-    this.makeRoom()
+    this.evictOverLimit()
     return result
   }
 
@@ -123,20 +123,20 @@ export class Sessions {
    * @param now returns the time in ms. A chunk that is slow to build is cut short.
    */
   snapshot(length: number, now = () => 0): Iterable<string> {
-    const sessions = [...this.byUse]
-    return piecesOf(linesOf(this.time, sessions, this.store.pairs()), length, now)
+    const sessions = [...this.lruList]
+    return piecesOf(snapshotLines(this.time, sessions, this.store.pairs()), length, now)
   }
 
   /** Adds a chunk of a snapshot that will replace `oldSessions`. */
-  restore(piece: string, former: Sessions): void {
-    for (const text of piece.split('\n')) {
-      if (text !== '') this.restoreLine(JSON.parse(text), former)
+  restore(chunk: string, oldSessions: Sessions): void {
+    for (const text of chunk.split('\n')) {
+      if (text !== '') this.restoreLine(JSON.parse(text), oldSessions)
     }
   }
 
-  private restoreLine(line: Line, former: Sessions): void {
+  private restoreLine(line: Line, oldSessions: Sessions): void {
     if ('time' in line) this.time = line.time
-    else if ('pair' in line) this.store.restore(readPair(line.pair), former.store)
+    else if ('pair' in line) this.store.restore(decodePair(line.pair), oldSessions.store)
     else if ('session' in line) {
       this.keep({ ...line.session, answers: [] })
     } else {
@@ -161,29 +161,32 @@ export class Sessions {
       return { kind: 'kept' }
     }
     if (!entry.session) return this.store.apply(entry, index)
-    return this.carryOutOnce(entry, entry.session, index)
+    return this.executeOnce(entry, entry.session, index)
   }
 
-  private carryOutOnce(change: Change, number: OperationNumber, index: number): Result {
-    const [client, serial, until] = number
+  private executeOnce(change: Change, number: OperationNumber, index: number): Result {
+    const [client, serial, clientAck] = number
     const session = this.sessionOf(client)
     if (!session) return { kind: 'no session' }
     const acknowledged = Math.max(
       session.acknowledged,
-      until,
+      clientAck,
       serial - this.limits.window,
     )
     const answers = session.answers.slice(acknowledged - session.acknowledged)
     const position = serial - acknowledged - 1
-    const asked = printOf(change)
+    const requestFingerprint = fingerprint(change)
     if (position >= 0) {
-      answers[position] ??= { result: this.store.apply(change, index), print: asked }
+      answers[position] ??= {
+        result: this.store.apply(change, index),
+        print: requestFingerprint,
+      }
     }
     this.keep({ client, usedAt: this.time.now, acknowledged, answers })
-    const known = answers[position]
-    if (!known) return { kind: 'too old' }
-    const { result, print = asked } = known
-    return print === asked ? result : { kind: 'other operation' }
+    const cached = answers[position]
+    if (!cached) return { kind: 'too old' }
+    const { result, print = requestFingerprint } = cached
+    return print === requestFingerprint ? result : { kind: 'other operation' }
   }
 
   private sessionOf(client: number): Session | undefined {
@@ -192,15 +195,15 @@ export class Sessions {
 
   /** Stores a session and marks it as the most recently used. */
   private keep(session: Session): void {
-    let place = this.places.get(session.client)
-    if (place) {
-      this.bytes -= bytesOf(place.value)
-      place.value = session
+    let node = this.places.get(session.client)
+    if (node) {
+      this.bytes -= bytesOf(node.value)
+      node.value = session
     } else {
-      place = new Node(session)
-      this.places.set(session.client, place)
+      node = new Node(session)
+      this.places.set(session.client, node)
     }
-    this.byUse.pushNode(place)
+    this.lruList.pushNode(node)
     this.bytes += bytesOf(session)
   }
 
@@ -208,14 +211,14 @@ export class Sessions {
    * Advances log time. Each leader counts from its election, continuing where its
    * predecessors stopped, so neither clock skew nor a failover can make time jump.
    */
-  private tellTime(term: number, elapsed = 0): void {
+  private advanceTime(term: number, elapsed = 0): void {
     const { now } = this.time
     const termBeganAt = term === this.time.term ? this.time.termBeganAt : now
     this.time = { now: Math.max(now, termBeganAt + elapsed), term, termBeganAt }
   }
 
   private expire(): void {
-    for (let { head } = this.byUse; head; { head } = this.byUse) {
+    for (let { head } = this.lruList; head; { head } = this.lruList) {
       if (this.time.now - head.value.usedAt < this.limits.idleMs) return
       this.remove(head)
     }
@@ -225,17 +228,17 @@ export class Sessions {
    * Evicts even sessions that hold no bytes. Sparing them would change what existing logs
    * mean: a write that was rejected with 'no session' would execute on replay.
    */
-  private makeRoom(): void {
+  private evictOverLimit(): void {
     const { sessions, bytes } = this.limits
     while (this.places.size > sessions || this.bytes > bytes) {
-      this.remove(this.byUse.head as Node<Session>)
+      this.remove(this.lruList.head as Node<Session>)
     }
   }
 
-  private remove(place: Node<Session>): void {
-    this.byUse.removeNode(place)
-    this.places.delete(place.value.client)
-    this.bytes -= bytesOf(place.value)
+  private remove(node: Node<Session>): void {
+    this.lruList.removeNode(node)
+    this.places.delete(node.value.client)
+    this.bytes -= bytesOf(node.value)
   }
 }
 
@@ -245,7 +248,7 @@ function bytesOf({ answers }: Session): number {
   for (const kept of answers) {
     if (!kept) continue
     const value = kept.result.kind === 'changed' ? kept.result.previous : null
-    bytes += ANSWER_BYTES + 2 * (value?.length ?? 0)
+    bytes += RESPONSE_OVERHEAD_BYTES + 2 * (value?.length ?? 0)
   }
   return bytes
 }
@@ -253,9 +256,9 @@ function bytesOf({ answers }: Session): number {
 /** Validates a request without looking at the state. @returns the error, or null. */
 export function faultOf(request: Request | Operation): string | null {
   if (request.op === 'register' || request.op === 'keep') return null
-  const fault = faultOfOperation(request)
-  if (fault || isRead(request) || !('session' in request) || !request.session)
-    return fault
+  const problem = faultOfOperation(request)
+  if (problem || isRead(request) || !('session' in request) || !request.session)
+    return problem
   const [, serial, acknowledged] = request.session
   if (serial > acknowledged) return null
   return `operation ${serial} is already acknowledged: the client has its response`

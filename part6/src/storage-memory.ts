@@ -89,10 +89,10 @@ class MemorySnapshot implements SnapshotWriter, SnapshotReader {
     this.onEnd = onEnd
   }
 
-  write(piece: string): void {
-    orStorageError('cannot write the snapshot', () => assertEncodable(piece))
-    this.pieces.set(this.length, piece)
-    this.length += piece.length
+  write(chunk: string): void {
+    orStorageError('cannot write the snapshot', () => assertEncodable(chunk))
+    this.pieces.set(this.length, chunk)
+    this.length += chunk.length
   }
 
   end(): void {

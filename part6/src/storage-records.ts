@@ -5,9 +5,10 @@ import type { StorageRecord } from './storage-replay.ts'
 
 const NEWLINE = 10
 const CHECKSUM_LENGTH = 8
-const FRONT = /^[0-9a-f]{8} (\d{1,9}) (\d{1,16}) /
-const CUT_FRONT = /^(?:[0-9a-f]{0,8}|[0-9a-f]{8} (?:\d{0,9}|\d{1,9} \d{0,16}))(?:\0|$)/
-const FRONT_LENGTH = 40
+const HEADER_PATTERN = /^[0-9a-f]{8} (\d{1,9}) (\d{1,16}) /
+const TRUNCATED_HEADER_PATTERN =
+  /^(?:[0-9a-f]{0,8}|[0-9a-f]{8} (?:\d{0,9}|\d{1,9} \d{0,16}))(?:\0|$)/
+const MAX_HEADER_LENGTH = 40
 /** The file format version, stored in the first record. */
 export const FORMAT = 2
 /** Format 1 had no lengths. */
@@ -29,7 +30,7 @@ function checksum(text: string, offset: number): number {
 }
 
 /** A parsed record header. All values are in bytes. */
-interface Front {
+interface RecordHeader {
   readonly length: number
   /** The offset just past the record's newline. */
   readonly end: number
@@ -37,14 +38,18 @@ interface Front {
   readonly synced: number
 }
 
-const CUT_OFF: Front = { length: 0, end: Number.POSITIVE_INFINITY, synced: 0 }
+const TRUNCATED_HEADER: RecordHeader = {
+  length: 0,
+  end: Number.POSITIVE_INFINITY,
+  synced: 0,
+}
 
 /** Reads a file's records, holding only one chunk of the file in memory at a time. */
 export class RecordReader {
   readonly size: number
   private readonly fd: number
   private piece = Buffer.alloc(0)
-  private pieceStart = 0
+  private bufferStart = 0
 
   constructor(fd: number) {
     this.fd = fd
@@ -53,19 +58,19 @@ export class RecordReader {
 
   /** The record at `offset`, or null if there is no intact one. */
   at(offset: number): { readonly record: StorageRecord; readonly end: number } | null {
-    const front = this.frontAt(offset)
-    if (!front || front.end > this.size) return null
-    this.fill(offset, front.end - offset)
-    const start = offset - this.pieceStart
-    const line = this.piece.toString('utf8', start, front.end - this.pieceStart)
-    const isWhole = line.endsWith('\n')
+    const header = this.headerAt(offset)
+    if (!header || header.end > this.size) return null
+    this.fill(offset, header.end - offset)
+    const start = offset - this.bufferStart
+    const line = this.piece.toString('utf8', start, header.end - this.bufferStart)
+    const isComplete = line.endsWith('\n')
     const text = line.slice(CHECKSUM_LENGTH + 1, -1)
-    if (!isWhole || Number.parseInt(line, 16) !== checksum(text, offset)) return null
-    const record = JSON.parse(line.slice(front.length))
+    if (!isComplete || Number.parseInt(line, 16) !== checksum(text, offset)) return null
+    const record = JSON.parse(line.slice(header.length))
     if (record.format > FORMAT) {
       throw new Error(`it has format ${record.format}, but this version reads ${FORMAT}`)
     }
-    return { record, end: front.end }
+    return { record, end: header.end }
   }
 
   /**
@@ -75,50 +80,50 @@ export class RecordReader {
   isTornAt(offset: number): boolean {
     let at = offset
     // Lost sectors may be followed by a new record or by the remainder of one.
-    let lacksFront = false
+    let lacksHeader = false
     while (at < this.size) {
       const found = this.at(at)
-      const front = this.frontAt(at)
+      const header = this.headerAt(at)
       // Garbage, or a later write, which proves that the missing bytes were fsynced.
-      if ((found || !lacksFront) && !(front && front.synced <= offset)) return false
+      if ((found || !lacksHeader) && !(header && header.synced <= offset)) return false
       if (found) {
         at = found.end
-        lacksFront = false
+        lacksHeader = false
         continue
       }
       const end = this.find(/[\0\n]/, at)
       const hasNewline = this.byteAt(end) === NEWLINE
-      if (!lacksFront && (hasNewline || (front && front.end <= end))) return false
-      lacksFront = !hasNewline
+      if (!lacksHeader && (hasNewline || (header && header.end <= end))) return false
+      lacksHeader = !hasNewline
       at = hasNewline ? end + 1 : this.find(/[^\0]/, end)
-      if (!hasNewline && !this.areSectors(end, at, offset)) return false
+      if (!hasNewline && !this.isSectorAligned(end, at, offset)) return false
     }
     return true
   }
 
   /** Parses the header at `offset`, which may be truncated. Null if there is none. */
-  private frontAt(offset: number): Front | null {
-    this.fill(offset, FRONT_LENGTH)
-    const start = offset - this.pieceStart
-    const text = this.piece.toString('latin1', start, start + FRONT_LENGTH)
-    const [front, length, synced] = FRONT.exec(text) ?? []
-    if (front) {
-      const end = offset + front.length + Number(length) + 1
-      return { length: front.length, end, synced: Number(synced) }
+  private headerAt(offset: number): RecordHeader | null {
+    this.fill(offset, MAX_HEADER_LENGTH)
+    const start = offset - this.bufferStart
+    const text = this.piece.toString('latin1', start, start + MAX_HEADER_LENGTH)
+    const [header, length, synced] = HEADER_PATTERN.exec(text) ?? []
+    if (header) {
+      const end = offset + header.length + Number(length) + 1
+      return { length: header.length, end, synced: Number(synced) }
     }
     if (offset === 0 && FORMAT_1.test(text)) {
       throw new Error(
         'it has format 1; convert it to format 2 with scripts/convert-log.ts',
       )
     }
-    return CUT_FRONT.test(text) ? CUT_OFF : null
+    return TRUNCATED_HEADER_PATTERN.test(text) ? TRUNCATED_HEADER : null
   }
 
   /** The offset of the first byte at or after `offset` that matches the pattern. */
   private find(pattern: RegExp, offset: number): number {
-    for (let at = offset; at < this.size; at = this.pieceStart + this.piece.length) {
+    for (let at = offset; at < this.size; at = this.bufferStart + this.piece.length) {
       this.fill(at, 1)
-      const found = this.piece.toString('latin1', at - this.pieceStart).search(pattern)
+      const found = this.piece.toString('latin1', at - this.bufferStart).search(pattern)
       if (found !== -1) return at + found
     }
     return this.size
@@ -127,14 +132,14 @@ export class RecordReader {
   /**
    * Whether this range could be whole sectors lost from a write starting at `synced`.
    */
-  private areSectors(from: number, to: number, synced: number): boolean {
+  private isSectorAligned(from: number, to: number, synced: number): boolean {
     const begins = from % SECTOR_BYTES === 0 || from === synced || from === this.size
     return begins && (to % SECTOR_BYTES === 0 || to === this.size)
   }
 
   private byteAt(offset: number): number | undefined {
     this.fill(offset, 1)
-    return this.piece[offset - this.pieceStart]
+    return this.piece[offset - this.bufferStart]
   }
 
   /**
@@ -143,7 +148,7 @@ export class RecordReader {
    */
   private fill(offset: number, length: number): void {
     const end = Math.min(offset + length, this.size)
-    if (end <= this.pieceStart + this.piece.length) return
+    if (end <= this.bufferStart + this.piece.length) return
     const bytes = Math.min(Math.max(length, PIECE_BYTES), this.size - offset)
     const piece = Buffer.allocUnsafe(bytes)
     for (let at = 0; at < bytes; ) {
@@ -152,6 +157,6 @@ export class RecordReader {
       at += count
     }
     this.piece = piece
-    this.pieceStart = offset
+    this.bufferStart = offset
   }
 }

@@ -56,10 +56,10 @@ export class Recovery {
    */
   cut(last: Position): boolean {
     if (last.index <= this.base.index) return true
-    const isHeld = this.holds(last)
-    this.log = isHeld ? this.log.slice(last.index - this.base.index) : []
+    const hasLastEntry = this.holds(last)
+    this.log = hasLastEntry ? this.log.slice(last.index - this.base.index) : []
     this.base = last
-    return isHeld
+    return hasLastEntry
   }
 
   private holds({ index, term }: Position): boolean {

@@ -4,14 +4,14 @@
  */
 import { expect } from 'vitest'
 import { UnknownOutcome } from '../src/client.ts'
-import { type RecordedClient, SILENCE_MS } from './client.ts'
+import { REQUEST_TIMEOUT_MS, type RecordedClient } from './client.ts'
 import { type Harness, scenario } from './harness.ts'
 import { Load } from './load.ts'
 
 /** Long enough to elect a new leader and for every server to learn of it. */
 const ELECTION_MS = 1_000
 
-function clientsOf(h: Harness, count: number): RecordedClient[] {
+function createClients(h: Harness, count: number): RecordedClient[] {
   return Array.from({ length: count }, () => h.client())
 }
 
@@ -56,7 +56,7 @@ scenario('a write returns the previous value', 3, async (h) => {
 })
 
 scenario('a write by one client is visible to another', 3, async (h) => {
-  const [first, second] = clientsOf(h, 2) as [RecordedClient, RecordedClient]
+  const [first, second] = createClients(h, 2) as [RecordedClient, RecordedClient]
   await first.put('x', 'of the first')
   expect(await second.get('x')).toMatchObject({ value: 'of the first' })
   await second.put('x', 'of the second')
@@ -80,7 +80,7 @@ scenario('a conditional write applies only if its condition is met', 3, async (h
 })
 
 scenario('exactly one of twenty concurrent compare-and-swaps succeeds', 3, async (h) => {
-  const clients = clientsOf(h, 20)
+  const clients = createClients(h, 20)
   const { version } = await (clients[0] as RecordedClient).put('x', 'none')
   const changes = clients.map((client, i) =>
     client.put('x', `${i}`, { if: { version: version as number } }),
@@ -91,7 +91,7 @@ scenario('exactly one of twenty concurrent compare-and-swaps succeeds', 3, async
 
 for (const size of [3, 5]) {
   scenario(`${size} servers serve nine concurrent clients`, size, async (h) => {
-    const clients = clientsOf(h, 9)
+    const clients = createClients(h, 9)
     await Promise.all(
       clients.map(async (client, i) => {
         await client.put(`key ${i}`, `value ${i}`)
@@ -121,9 +121,9 @@ scenario('requests fail while a majority is disconnected', 3, async (h) => {
   const client = h.client({ timeoutMs: 2_000 })
   const { id } = await h.checkSingleLeader()
   await client.put('x', '1')
-  for (const gone of [id, (id + 1) % 3]) h.disconnectPeer(gone)
+  for (const isolated of [id, (id + 1) % 3]) h.disconnectPeer(isolated)
   await expect(client.get('x')).rejects.toThrow()
-  for (const gone of [id, (id + 1) % 3]) h.reconnectPeer(gone)
+  for (const isolated of [id, (id + 1) % 3]) h.reconnectPeer(isolated)
   await h.sleepMs(ELECTION_MS)
   expect(await client.get('x')).toMatchObject({ value: '1' })
 })
@@ -156,8 +156,10 @@ scenario('a crashed leader catches up after it restarts', 3, async (h) => {
   await h.restartPeer(id)
   await h.sleepMs(ELECTION_MS)
   // A stale read comes from this server's own state.
-  const there = h.client({ servers: [`${id}`] })
-  expect(await there.get('x', { consistency: 'stale' })).toMatchObject({ value: '12' })
+  const localClient = h.client({ servers: [`${id}`] })
+  expect(await localClient.get('x', { consistency: 'stale' })).toMatchObject({
+    value: '12',
+  })
 })
 
 // Scenarios from the MIT lab, kvraft part A.
@@ -193,27 +195,27 @@ scenario('histories stay linearizable on an unreliable network', 5, async (h) =>
 
 scenario('appends to one key stay in order on an unreliable network', 3, async (h) => {
   h.setReliable(false)
-  const clients = clientsOf(h, 5)
+  const clients = createClients(h, 5)
   const appended = await Promise.all(
     clients.map(async (client, i) => {
-      const known: string[] = []
+      const acknowledged: string[] = []
       for (let n = 0; n < 10; n += 1) {
         const text = `(${i} ${n})`
         await client.append('x', text).then(
-          () => known.push(text),
+          () => acknowledged.push(text),
           () => {},
         )
       }
-      return known
+      return acknowledged
     }),
   )
   h.setReliable(true)
   const { value } = (await h.client().get('x')) ?? { value: '' }
-  for (const known of appended) {
-    const places = known.map((text) => value.indexOf(text))
-    expect(places).not.toContain(-1)
-    expect(places).toEqual([...places].sort((a, b) => a - b))
-    for (const text of known) expect(value.split(text)).toHaveLength(2)
+  for (const acknowledged of appended) {
+    const positions = acknowledged.map((text) => value.indexOf(text))
+    expect(positions).not.toContain(-1)
+    expect(positions).toEqual([...positions].sort((a, b) => a - b))
+    for (const text of acknowledged) expect(value.split(text)).toHaveLength(2)
   }
 })
 
@@ -224,11 +226,11 @@ scenario('a minority serves no requests while the majority continues', 5, async 
   h.partition([minority, majority])
   const options = { servers: minority.map(String), timeoutMs: 10_000 }
   const waiting = [
-    h.client(options).put('x', 'of the minority').catch(nothing),
+    h.client(options).put('x', 'of the minority').catch(ignore),
     h.client(options).get('x'),
   ]
   let answers = 0
-  for (const answer of waiting) answer.finally(() => (answers += 1)).catch(nothing)
+  for (const answer of waiting) answer.finally(() => (answers += 1)).catch(ignore)
   await h.sleepMs(900)
   expect(answers).toBe(0)
   await h.client({ servers: majority.map(String) }).put('x', 'of the majority')
@@ -240,8 +242,8 @@ scenario('a minority serves no requests while the majority continues', 5, async 
 })
 
 /** Repartitions the servers at random, about once per ELECTION_MS. */
-async function splitAgainAndAgain(h: Harness, ms: number): Promise<void> {
-  for (let passed = 0; passed < ms; passed += ELECTION_MS) {
+async function partitionRepeatedly(h: Harness, ms: number): Promise<void> {
+  for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += ELECTION_MS) {
     const sides: number[][] = [[], []]
     for (const id of h.ids) sides[h.chance() < 0.5 ? 0 : 1]?.push(id)
     h.partition(sides)
@@ -257,7 +259,7 @@ for (const count of [1, 5]) {
     5,
     async (h) => {
       const load = new Load(h, { clients: count })
-      await splitAgainAndAgain(h, 5_000)
+      await partitionRepeatedly(h, 5_000)
       await h.sleepMs(ELECTION_MS)
       await load.end()
       load.mustHaveDone(0)
@@ -281,15 +283,15 @@ for (const [count, reliable, split] of [
 ] as const) {
   const network = reliable ? '' : ', over an unreliable network'
   const partitions = split ? ', between partitions' : ''
-  const whose = count === 1 ? 'one client' : `${count} clients`
+  const who = count === 1 ? 'one client' : `${count} clients`
   scenario(
-    `power failures lose no writes with ${whose}${network}${partitions}`,
+    `power failures lose no writes with ${who}${network}${partitions}`,
     5,
     async (h) => {
       h.setReliable(reliable)
       const load = new Load(h, { clients: count })
       for (let i = 0; i < 3; i += 1) {
-        if (split) await splitAgainAndAgain(h, ELECTION_MS)
+        if (split) await partitionRepeatedly(h, ELECTION_MS)
         else await h.sleepMs(ELECTION_MS)
         await crashAll(h)
       }
@@ -308,7 +310,7 @@ scenario(
     h.setReliable(false)
     const load = new Load(h, { clients: 15 })
     for (let i = 0; i < 2; i += 1) {
-      await splitAgainAndAgain(h, 2 * ELECTION_MS)
+      await partitionRepeatedly(h, 2 * ELECTION_MS)
       await crashAll(h)
       await h.sleepMs(ELECTION_MS)
     }
@@ -354,7 +356,7 @@ scenario(
   'requests pending at a stopped server fail over to the others',
   3,
   async (h) => {
-    const clients = clientsOf(h, 100)
+    const clients = createClients(h, 100)
     await Promise.all(clients.map((client, i) => client.put(`key ${i}`, 'before')))
     const { id } = await h.checkSingleLeader()
     for (const other of others(h, id)) h.disconnectPeer(other)
@@ -367,7 +369,7 @@ scenario(
     for (const change of await Promise.all(changes)) {
       expect(change.previous).toBe('before')
     }
-    expectWithin(h, stoppedAtMs, ELECTION_MS + SILENCE_MS)
+    expectWithin(h, stoppedAtMs, ELECTION_MS + REQUEST_TIMEOUT_MS)
   },
 )
 
@@ -453,4 +455,4 @@ scenario('repeated leader crashes lose no acknowledged writes', 5, async (h) => 
   load.mustHaveDone(100)
 })
 
-function nothing(): void {}
+function ignore(): void {}

@@ -4,26 +4,26 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { type AddressInfo, connect, Socket } from 'node:net'
 import { setImmediate as turn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { gate } from '../src/operation/gate.ts'
+import { withAdmissionControl } from '../src/operation/gate.ts'
 
 const PER_TURN = 128
-const MOST_WAITING = 10_000
+const MAX_WAITING = 10_000
 
 /** Sends requests through the gate, and records which start and which are rejected. */
-class Door {
-  readonly begun: string[] = []
-  readonly refused: string[] = []
-  private readonly listener = gate(
-    (request) => void this.begun.push(String(request.url)),
+class GateFixture {
+  readonly started: string[] = []
+  readonly rejected: string[] = []
+  private readonly listener = withAdmissionControl(
+    (request) => void this.started.push(String(request.url)),
   )
 
-  knock(url: string, socket = new Socket()): void {
+  send(url: string, socket = new Socket()): void {
     const response = {
       writeHead: (status: number) => {
         expect(status).toBe(503)
         return response
       },
-      end: () => this.refused.push(url),
+      end: () => this.rejected.push(url),
     }
     this.listener(
       { url, socket } as IncomingMessage,
@@ -33,57 +33,57 @@ class Door {
 }
 
 test('each turn starts a limited number of requests, in arrival order', async () => {
-  const door = new Door()
+  const fixture = new GateFixture()
   const urls = Array.from({ length: 3 * PER_TURN }, (_, i) => `/kv/${i}`)
-  for (const url of urls) door.knock(url)
-  expect(door.begun.length).toBe(PER_TURN)
+  for (const url of urls) fixture.send(url)
+  expect(fixture.started.length).toBe(PER_TURN)
   await turn()
-  expect(door.begun.length).toBe(2 * PER_TURN)
-  door.knock('/kv/last')
+  expect(fixture.started.length).toBe(2 * PER_TURN)
+  fixture.send('/kv/last')
   await turn()
   await turn()
-  expect(door.begun).toEqual([...urls, '/kv/last'])
-  expect(door.refused).toEqual([])
+  expect(fixture.started).toEqual([...urls, '/kv/last'])
+  expect(fixture.rejected).toEqual([])
 })
 
 test('only requests that overflow the queue are rejected', async () => {
-  const door = new Door()
-  const most = PER_TURN + MOST_WAITING
-  for (let i = 0; i < most + 5; i += 1) door.knock(`/kv/${i}`)
-  expect(door.refused).toEqual([0, 1, 2, 3, 4].map((i) => `/kv/${most + i}`))
-  while (door.begun.length < most) await turn()
-  door.knock('/kv/x')
+  const fixture = new GateFixture()
+  const capacity = PER_TURN + MAX_WAITING
+  for (let i = 0; i < capacity + 5; i += 1) fixture.send(`/kv/${i}`)
+  expect(fixture.rejected).toEqual([0, 1, 2, 3, 4].map((i) => `/kv/${capacity + i}`))
+  while (fixture.started.length < capacity) await turn()
+  fixture.send('/kv/x')
   await turn()
-  expect(door.begun.at(-1)).toBe('/kv/x')
-  expect(door.begun.length).toBe(most + 1)
+  expect(fixture.started.at(-1)).toBe('/kv/x')
+  expect(fixture.started.length).toBe(capacity + 1)
 })
 
 test("admin requests don't wait behind client requests", () => {
-  const door = new Door()
-  for (let i = 0; i < PER_TURN + MOST_WAITING; i += 1) door.knock('/sessions')
-  door.knock('/metrics')
-  expect(door.begun.at(-1)).toBe('/metrics')
-  expect(door.refused).toEqual([])
+  const fixture = new GateFixture()
+  for (let i = 0; i < PER_TURN + MAX_WAITING; i += 1) fixture.send('/sessions')
+  fixture.send('/metrics')
+  expect(fixture.started.at(-1)).toBe('/metrics')
+  expect(fixture.rejected).toEqual([])
 })
 
 test('requests from disconnected clients are skipped and delay nobody', async () => {
-  const door = new Door()
+  const fixture = new GateFixture()
   const socket = new Socket()
-  for (let i = 0; i < PER_TURN; i += 1) door.knock('/kv/x')
-  for (let i = 0; i < 2 * PER_TURN; i += 1) door.knock('/kv/gone', socket)
-  door.knock('/kv/last')
+  for (let i = 0; i < PER_TURN; i += 1) fixture.send('/kv/x')
+  for (let i = 0; i < 2 * PER_TURN; i += 1) fixture.send('/kv/gone', socket)
+  fixture.send('/kv/last')
   socket.destroy()
   for (let i = 0; i < 3; i += 1) await turn()
-  expect(door.begun.length).toBe(PER_TURN + 1)
-  expect(door.begun.at(-1)).toBe('/kv/last')
+  expect(fixture.started.length).toBe(PER_TURN + 1)
+  expect(fixture.started.at(-1)).toBe('/kv/last')
 })
 
 test('a paused connection resumes even if those ahead of it have closed', async () => {
-  const door = new Door()
+  const fixture = new GateFixture()
   const sockets = Array.from({ length: 5 }, () => new Socket())
-  for (let i = 0; i < PER_TURN; i += 1) door.knock('/kv/x')
+  for (let i = 0; i < PER_TURN; i += 1) fixture.send('/kv/x')
   for (const socket of sockets) {
-    for (let i = 0; i < PER_TURN + 2; i += 1) door.knock('/kv/x', socket)
+    for (let i = 0; i < PER_TURN + 2; i += 1) fixture.send('/kv/x', socket)
   }
   const last = sockets.pop() as Socket
   expect(last.isPaused()).toBe(true)
@@ -94,7 +94,7 @@ test('a paused connection resumes even if those ahead of it have closed', async 
 
 test('pipelining clients get backpressure instead of rejections', async () => {
   const server = createServer(
-    gate((request, response) => {
+    withAdmissionControl((request, response) => {
       request.resume()
       request.on('end', () => response.end())
     }),
@@ -102,23 +102,27 @@ test('pipelining clients get backpressure instead of rejections', async () => {
   server.listen(0, '127.0.0.1')
   await once(server, 'listening')
   const { port } = server.address() as AddressInfo
-  const each = MOST_WAITING
+  const requestsPerClient = MAX_WAITING
   const request = 'PUT /kv/x HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\nvalue'
-  const talk = async () => {
+  const pipelineRequests = async () => {
     const socket = connect(port, '127.0.0.1')
-    let answers = ''
+    let responses = ''
     socket.setEncoding('latin1').on('data', (text) => {
-      answers += text
+      responses += text
     })
-    socket.write(request.repeat(each - 1))
+    socket.write(request.repeat(requestsPerClient - 1))
     socket.write(request.replace('Host', 'Connection: close\r\nHost'))
     await once(socket, 'close')
-    return answers.match(/^HTTP.*$/gm)
+    return responses.match(/^HTTP.*$/gm)
   }
-  const all = await Promise.all([talk(), talk(), talk()])
+  const all = await Promise.all([
+    pipelineRequests(),
+    pipelineRequests(),
+    pipelineRequests(),
+  ])
   server.close()
-  for (const answers of all) {
-    expect(answers?.length).toBe(each)
-    expect(new Set(answers)).toEqual(new Set(['HTTP/1.1 200 OK']))
+  for (const responses of all) {
+    expect(responses?.length).toBe(requestsPerClient)
+    expect(new Set(responses)).toEqual(new Set(['HTTP/1.1 200 OK']))
   }
 })

@@ -2,52 +2,52 @@
 import { EventEmitter } from 'node:events'
 import { Readable } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
-import { createApp, type Node } from '../src/operation/http.ts'
+import { createApp, type ServerControls } from '../src/operation/http.ts'
 import { createMetrics } from '../src/operation/metrics.ts'
-import type { App, Reply } from '../src/operation/reply.ts'
+import type { HttpApp, Reply } from '../src/operation/reply.ts'
 import type { Limits } from '../src/service.ts'
 import { toCommand } from '../src/sessions.ts'
-import { Single } from './single.ts'
+import { SingleServer } from './single.ts'
 
-interface Setup {
+interface HttpFixtureOptions {
   /** Makes the server a follower that believes this server is the leader. */
   readonly leaderId?: number | null
   readonly limits?: Limits
 }
 
 /** The HTTP app of one server out of three. It is the leader by default. */
-export class Site {
-  readonly single: Single
-  readonly app: App
-  readonly lines = new Set<(line: string) => void>()
+export class HttpFixture {
+  readonly single: SingleServer
+  readonly app: HttpApp
+  readonly logSubscribers = new Set<(line: string) => void>()
   isBlocked = false
   leaderHeardMsAgo: number | null = 1_700
   whyNotReady: string | null = null
   /** Callbacks for the ReadIndex requests that the server has sent to the leader. */
-  readonly confirmations: ((index: number) => void)[] = []
-  private readonly lastAtFirst: number
+  readonly readIndexCallbacks: ((index: number) => void)[] = []
+  private readonly initialLastIndex: number
 
-  constructor({ leaderId, limits }: Setup = {}) {
-    this.single = new Single({
+  constructor({ leaderId, limits }: HttpFixtureOptions = {}) {
+    this.single = new SingleServer({
       ...(limits && { limits }),
       ...(leaderId !== undefined && {
         consensus: () => ({
           submit: () => null,
-          readIndex: (onIndex) => this.confirmations.push(onIndex),
+          readIndex: (onIndex) => this.readIndexCallbacks.push(onIndex),
           report: () => ({ ...this.single.consensus.report(), leaderId }),
         }),
       }),
     })
     const { service, consensus, clock } = this.single
     if (leaderId === undefined) this.single.elect()
-    this.lastAtFirst = consensus.report().lastLogIndex
-    const node: Node = {
+    this.initialLastIndex = consensus.report().lastLogIndex
+    const node: ServerControls = {
       addresses: new Map([0, 1, 2].map((id) => [id, `127.0.0.1:800${id}`])),
       status: () => ({ id: 0 }),
       applied: () => [{ index: 1 }, { index: 2 }],
       follow: (onLine) => {
-        this.lines.add(onLine)
-        return () => this.lines.delete(onLine)
+        this.logSubscribers.add(onLine)
+        return () => this.logSubscribers.delete(onLine)
       },
       leaderHeardMsAgo: () => this.leaderHeardMsAgo,
       whyNotReady: () => this.whyNotReady,
@@ -69,8 +69,8 @@ export class Site {
   }
 
   /** How many log entries the test's requests have added. */
-  get taken(): number {
-    return this.single.consensus.report().lastLogIndex - this.lastAtFirst
+  get entriesAdded(): number {
+    return this.single.consensus.report().lastLogIndex - this.initialLastIndex
   }
 
   /** Applies a put of key x, as if another leader had committed it. */
@@ -80,7 +80,11 @@ export class Site {
   }
 
   /** Sends a request, and advances the clock until the response arrives. */
-  async ask(method: string, path: string, init: RequestInit = {}): Promise<Response> {
+  async request(
+    method: string,
+    path: string,
+    init: RequestInit = {},
+  ): Promise<Response> {
     let answer: Response | null = null
     const asked = this.send(method, path, init).then((response) => {
       answer = response
@@ -101,13 +105,13 @@ export class Site {
     outgoing = new EventEmitter(),
   ): Promise<Response> {
     const bytes = Buffer.from((body ?? '') as string)
-    const head = requestOf(method, path, init.headers)
-    const incoming = Object.assign(Readable.from(piecesOf(bytes)), head)
-    return responseOf(await this.app(incoming, outgoing))
+    const head = createRequestHead(method, path, init.headers)
+    const incoming = Object.assign(Readable.from(toChunks(bytes)), head)
+    return toResponse(await this.app(incoming, outgoing))
   }
 }
 
-export function requestOf(
+export function createRequestHead(
   method: string,
   url: string,
   headers: RequestInit['headers'] = [],
@@ -117,20 +121,21 @@ export function requestOf(
   return { method, url, headers: Object.fromEntries(all) }
 }
 
-function responseOf({ body, ...head }: Reply): Response {
+function toResponse({ body, ...head }: Reply): Response {
   const stream = body instanceof Readable && (Readable.toWeb(body) as ReadableStream)
   return new Response(stream || (body as string | null), head)
 }
 
 /** Splits a body into chunks, as a socket would. */
-function* piecesOf(bytes: Buffer): Iterable<Buffer> {
-  for (let at = 0; at < bytes.length; at += PIECE) yield bytes.subarray(at, at + PIECE)
+function* toChunks(bytes: Buffer): Iterable<Buffer> {
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+    yield bytes.subarray(at, at + CHUNK_BYTES)
 }
 
-const PIECE = 65_536
+const CHUNK_BYTES = 65_536
 
 export const headers = (...pairs: [string, string][]) => ({ headers: pairs })
 
-export async function errorOf(response: Response): Promise<string> {
+export async function readError(response: Response): Promise<string> {
   return ((await response.json()) as { error: string }).error
 }

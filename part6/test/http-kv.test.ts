@@ -1,49 +1,51 @@
 /** Reading and writing keys over HTTP. */
 import { expect, test } from 'vitest'
 import { MAX_VALUE_BYTES } from '../src/kv.ts'
-import { errorOf, headers, Site } from './http-fixture.ts'
+import { HttpFixture, headers, readError } from './http-fixture.ts'
 
 // Not as in part4: a leader starts with a no-op entry, and reads skip the log.
 test('PUT sets, GET reads, POST appends, DELETE removes', async () => {
-  const site = new Site()
-  const put = await site.ask('PUT', '/kv/x', { body: 'a' })
+  const server = new HttpFixture()
+  const put = await server.request('PUT', '/kv/x', { body: 'a' })
   expect(put.status).toBe(200)
   expect(put.headers.get('etag')).toBe('"2"')
   expect(await put.json()).toEqual({ version: 2, previous: null })
 
-  const post = await site.ask('POST', '/kv/x', { body: 'ä' })
+  const post = await server.request('POST', '/kv/x', { body: 'ä' })
   expect(await post.json()).toEqual({ version: 3, previous: 'a' })
 
-  const get = await site.ask('GET', '/kv/x')
+  const get = await server.request('GET', '/kv/x')
   expect(get.status).toBe(200)
   expect(get.headers.get('content-type')).toBe('text/plain; charset=utf-8')
   expect(get.headers.get('etag')).toBe('"3"')
   expect(await get.text()).toBe('aä')
 
-  const remove = await site.ask('DELETE', '/kv/x')
+  const remove = await server.request('DELETE', '/kv/x')
   expect(await remove.json()).toEqual({ version: 4, previous: 'aä' })
-  expect(await errorOf(await site.ask('GET', '/kv/x'))).toBe('key not found: "x"')
-  expect((await site.ask('GET', '/kv/x')).status).toBe(404)
-  expect((await site.ask('DELETE', '/kv/x')).status).toBe(404)
+  expect(await readError(await server.request('GET', '/kv/x'))).toBe(
+    'key not found: "x"',
+  )
+  expect((await server.request('GET', '/kv/x')).status).toBe(404)
+  expect((await server.request('DELETE', '/kv/x')).status).toBe(404)
 })
 
 test('a value comes back byte for byte', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   for (const body of ['', '\ufeffmark', 'a\u0000b\r\n', '😀'.repeat(1_000)]) {
-    await site.ask('PUT', '/kv/x', { body })
-    const bytes = await (await site.ask('GET', '/kv/x')).arrayBuffer()
+    await server.request('PUT', '/kv/x', { body })
+    const bytes = await (await server.request('GET', '/kv/x')).arrayBuffer()
     expect(Buffer.from(bytes)).toEqual(Buffer.from(body))
   }
 })
 
 test('percent-encoded keys survive, even those that a URL parser would alter', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   const keys = ['a/b', '..', '.', 'a b', '?', '%', '€', '#', 'a%2Fb', '+']
   for (const key of keys) {
     const path = `/kv/${encodeURIComponent(key).replaceAll('.', '%2E')}`
-    expect((await site.ask('PUT', path, { body: key })).status).toBe(200)
+    expect((await server.request('PUT', path, { body: key })).status).toBe(200)
   }
-  const listed = await (await site.ask('GET', '/kv')).text()
+  const listed = await (await server.request('GET', '/kv')).text()
   const pairs = listed
     .trimEnd()
     .split('\n')
@@ -53,8 +55,8 @@ test('percent-encoded keys survive, even those that a URL parser would alter', a
 })
 
 test('an invalid key is rejected with an explanation', async () => {
-  const site = new Site()
-  for (const [path, sentence] of [
+  const server = new HttpFixture()
+  for (const [path, message] of [
     ['/kv/', 'a key must not be empty'],
     ['/kv/%ff', '%ff is not a valid key'],
     ['/kv/%zz', '%zz is not a valid key'],
@@ -62,64 +64,64 @@ test('an invalid key is rejected with an explanation', async () => {
     [`/kv/${'k'.repeat(1_025)}`, 'key too long: 1025 bytes (limit 1024)'],
   ] as const) {
     for (const method of ['GET', 'PUT', 'POST', 'DELETE']) {
-      const response = await site.ask(method, path)
+      const response = await server.request(method, path)
       expect(response.status).toBe(400)
-      expect(await errorOf(response)).toContain(sentence)
+      expect(await readError(response)).toContain(message)
     }
   }
-  expect(site.taken).toBe(0)
+  expect(server.entriesAdded).toBe(0)
 })
 
 test('an invalid value is rejected with an explanation', async () => {
-  const site = new Site()
-  const bad = await site.ask('PUT', '/kv/x', { body: Uint8Array.of(0x61, 0xff) })
+  const server = new HttpFixture()
+  const bad = await server.request('PUT', '/kv/x', { body: Uint8Array.of(0x61, 0xff) })
   expect(bad.status).toBe(400)
-  expect(await errorOf(bad)).toContain('UTF-8')
+  expect(await readError(bad)).toContain('UTF-8')
 
   const long = 'x'.repeat(MAX_VALUE_BYTES + 1)
   for (const init of [
     { body: long },
     { body: long, ...headers(['content-length', String(long.length)]) },
   ]) {
-    const tooLong = await site.ask('PUT', '/kv/x', init)
+    const tooLong = await server.request('PUT', '/kv/x', init)
     expect(tooLong.status).toBe(413)
     const suffix = 'headers' in init ? '' : ' or more'
-    expect(await errorOf(tooLong)).toBe(
+    expect(await readError(tooLong)).toBe(
       `value too long: 262145${suffix} bytes (limit 262144)`,
     )
   }
   const zipped = { body: 'a', ...headers(['content-encoding', 'gzip']) }
-  expect((await site.ask('PUT', '/kv/x', zipped)).status).toBe(415)
+  expect((await server.request('PUT', '/kv/x', zipped)).status).toBe(415)
   const twice = { body: 'a', ...headers(['transfer-encoding', 'gzip, chunked']) }
-  expect((await site.ask('PUT', '/kv/x', twice)).status).toBe(501)
+  expect((await server.request('PUT', '/kv/x', twice)).status).toBe(501)
   const part = { body: 'a', ...headers(['content-range', 'bytes 0-0/2']) }
-  expect((await site.ask('PUT', '/kv/x', part)).status).toBe(400)
-  expect(site.taken).toBe(0)
+  expect((await server.request('PUT', '/kv/x', part)).status).toBe(400)
+  expect(server.entriesAdded).toBe(0)
   const plain = { body: 'a', ...headers(['content-encoding', 'Identity']) }
-  expect((await site.ask('PUT', '/kv/x', plain)).status).toBe(200)
+  expect((await server.request('PUT', '/kv/x', plain)).status).toBe(200)
 })
 
 test('values are limited to 256 KiB, including after an append', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   const body = '\u0000'.repeat(MAX_VALUE_BYTES)
-  expect((await site.ask('PUT', '/kv/x', { body })).status).toBe(200)
-  const post = await site.ask('POST', '/kv/x', { body: 'a' })
+  expect((await server.request('PUT', '/kv/x', { body })).status).toBe(200)
+  const post = await server.request('POST', '/kv/x', { body: 'a' })
   expect(post.status).toBe(413)
   expect(await post.json()).toEqual({
     error: 'value too long: 262145 bytes (limit 262144)',
     bytes: 262_145,
   })
-  expect(await (await site.ask('GET', '/kv/x')).text()).toBe(body)
+  expect(await (await server.request('GET', '/kv/x')).text()).toBe(body)
 })
 
 // Not as in part4: a leader starts with a no-op entry, and reads skip the log.
 test('a conditional write succeeds if its condition holds, and is 412 otherwise', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   const change = (name: string, value: string) =>
-    site.ask('PUT', '/kv/x', { body: 'a', ...headers([name, value]) })
+    server.request('PUT', '/kv/x', { body: 'a', ...headers([name, value]) })
   expect((await change('If-Match', '*')).status).toBe(412)
   expect((await change('If-None-Match', '*')).status).toBe(200)
-  expect(site.single.consensus.log[2]?.command).toContain('"if":{"absent":true}')
+  expect(server.single.consensus.log[2]?.command).toContain('"if":{"absent":true}')
   expect((await change('If-None-Match', '*')).status).toBe(412)
   expect((await change('If-Match', '"3"')).status).toBe(200)
   const old = await change('If-Match', '"3"')
@@ -139,23 +141,23 @@ test('a conditional write succeeds if its condition holds, and is 412 otherwise'
 })
 
 test('POST and DELETE can have conditions', async () => {
-  const site = new Site()
-  const put = await site.ask('PUT', '/kv/x', { body: 'a' })
+  const server = new HttpFixture()
+  const put = await server.request('PUT', '/kv/x', { body: 'a' })
   const tag = put.headers.get('etag') ?? ''
   for (const method of ['POST', 'DELETE']) {
-    const response = await site.ask(method, '/kv/x', headers(['If-Match', '"9"']))
+    const response = await server.request(method, '/kv/x', headers(['If-Match', '"9"']))
     expect(response.status).toBe(412)
   }
-  const remove = await site.ask('DELETE', '/kv/x', headers(['If-Match', tag]))
+  const remove = await server.request('DELETE', '/kv/x', headers(['If-Match', tag]))
   expect(remove.status).toBe(200)
 })
 
 test('a conditional GET is 304 for If-None-Match and 412 for a failed If-Match', async () => {
-  const site = new Site()
-  const put = await site.ask('PUT', '/kv/x', { body: 'a' })
+  const server = new HttpFixture()
+  const put = await server.request('PUT', '/kv/x', { body: 'a' })
   const tag = put.headers.get('etag') ?? ''
   const get = async (name: string, value: string, path = '/kv/x') =>
-    (await site.ask('GET', path, headers([name, value]))).status
+    (await server.request('GET', path, headers([name, value]))).status
   expect(await get('If-None-Match', tag)).toBe(304)
   expect(await get('If-None-Match', `W/${tag}`)).toBe(304)
   expect(await get('If-None-Match', '*')).toBe(304)
@@ -167,7 +169,7 @@ test('a conditional GET is 304 for If-None-Match and 412 for a failed If-Match',
 })
 
 test('a malformed condition is rejected', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   for (const method of ['GET', 'PUT', 'POST', 'DELETE']) {
     for (const pairs of [
       [['If-Match', '1']],
@@ -178,28 +180,29 @@ test('a malformed condition is rejected', async () => {
         ['If-None-Match', '*'],
       ],
     ] as [string, string][][]) {
-      const response = await site.ask(method, '/kv/x', headers(...pairs))
+      const response = await server.request(method, '/kv/x', headers(...pairs))
       expect(response.status).toBe(400)
-      expect(await errorOf(response)).toContain('If-')
+      expect(await readError(response)).toContain('If-')
     }
   }
 })
 
 // Not as in part4: a leader starts with a no-op entry, and reads skip the log.
 test('GET /kv lists a consistent view by prefix, in order, up to a limit', async () => {
-  const site = new Site()
-  for (const key of ['b', 'a1', 'a2']) await site.ask('PUT', `/kv/${key}`, { body: key })
-  const list = await site.ask('GET', '/kv?prefix=a')
+  const server = new HttpFixture()
+  for (const key of ['b', 'a1', 'a2'])
+    await server.request('PUT', `/kv/${key}`, { body: key })
+  const list = await server.request('GET', '/kv?prefix=a')
   expect(list.headers.get('content-type')).toBe('application/x-ndjson')
   expect(await list.text()).toBe(
     '{"key":"a1","value":"a1","version":3}\n{"key":"a2","value":"a2","version":4}\n',
   )
-  const first = await (await site.ask('GET', '/kv?limit=1')).text()
+  const first = await (await server.request('GET', '/kv?limit=1')).text()
   expect(first).toBe('{"key":"a1","value":"a1","version":3}\n')
-  expect(await (await site.ask('GET', '/kv?prefix=%26')).text()).toBe('')
-  const broken = await site.ask('GET', '/kv?prefix=%ff')
+  expect(await (await server.request('GET', '/kv?prefix=%26')).text()).toBe('')
+  const broken = await server.request('GET', '/kv?prefix=%ff')
   expect(broken.status).toBe(400)
-  expect(await errorOf(broken)).toContain('prefix=%ff is not a valid query')
+  expect(await readError(broken)).toContain('prefix=%ff is not a valid query')
   for (const query of [
     'limit=0',
     'limit=-1',
@@ -207,18 +210,18 @@ test('GET /kv lists a consistent view by prefix, in order, up to a limit', async
     'limits=1',
     'consistency=old',
   ]) {
-    const response = await site.ask('GET', `/kv?${query}`)
+    const response = await server.request('GET', `/kv?${query}`)
     expect(response.status).toBe(400)
-    expect(await errorOf(response)).toMatch(/limit|consistency/)
+    expect(await readError(response)).toMatch(/limit|consistency/)
   }
 })
 
 test('a long list is streamed in chunks', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   for (let i = 0; i < 1_000; i += 1) {
-    site.single.service.request({ op: 'put', key: `${i}`, value: 'v' }, () => {})
+    server.single.service.request({ op: 'put', key: `${i}`, value: 'v' }, () => {})
   }
-  site.single.clock.advance(5)
-  const text = await (await site.ask('GET', '/kv')).text()
+  server.single.clock.advance(5)
+  const text = await (await server.request('GET', '/kv')).text()
   expect(text.trimEnd().split('\n')).toHaveLength(1_000)
 })

@@ -3,10 +3,10 @@ import { EventEmitter } from 'node:events'
 import { PassThrough } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
-import { errorOf, requestOf, Site } from './http-fixture.ts'
+import { createRequestHead, HttpFixture, readError } from './http-fixture.ts'
 
 test('a follower redirects to the leader, preserving the path and query', async () => {
-  const site = new Site({ leaderId: 2 })
+  const server = new HttpFixture({ leaderId: 2 })
   for (const [method, path] of [
     ['GET', '/kv/a%2Fb'],
     ['PUT', '/kv/%2E%2E'],
@@ -14,7 +14,7 @@ test('a follower redirects to the leader, preserving the path and query', async 
     ['DELETE', '/kv/x'],
     ['GET', '/kv?prefix=a%26&limit=3'],
   ] as const) {
-    const response = await site.ask(method, path)
+    const response = await server.request(method, path)
     expect(response.status).toBe(307)
     expect(response.headers.get('location')).toBe(`http://127.0.0.1:8002${path}`)
     expect(await response.json()).toEqual({
@@ -25,7 +25,9 @@ test('a follower redirects to the leader, preserving the path and query', async 
 })
 
 test('a server that knows no leader responds 503 with Retry-After', async () => {
-  const response = await new Site({ leaderId: null }).ask('PUT', '/kv/x', { body: 'a' })
+  const response = await new HttpFixture({ leaderId: null }).request('PUT', '/kv/x', {
+    body: 'a',
+  })
   expect(response.status).toBe(503)
   expect(response.headers.get('retry-after')).toBe('1')
   expect(await response.json()).toMatchObject({ outcome: 'not done' })
@@ -33,18 +35,18 @@ test('a server that knows no leader responds 503 with Retry-After', async () => 
 
 // Not as in part4: reads have their own limit.
 test('an overloaded server responds 503 immediately', async () => {
-  const site = new Site({ limits: { entries: 0, length: 0, reads: 0 } })
-  const response = await site.send('PUT', '/kv/x', { body: 'a' })
+  const server = new HttpFixture({ limits: { entries: 0, length: 0, reads: 0 } })
+  const response = await server.send('PUT', '/kv/x', { body: 'a' })
   expect(response.status).toBe(503)
   expect(response.headers.get('retry-after')).toBe('1')
-  expect(await errorOf(response)).toContain('too many')
+  expect(await readError(response)).toContain('too many')
 })
 
 test('an unknown outcome is 504', async () => {
-  const site = new Site()
-  const waiting = site.send('PUT', '/kv/x', { body: 'a' })
+  const server = new HttpFixture()
+  const waiting = server.send('PUT', '/kv/x', { body: 'a' })
   await turn()
-  site.single.consensus.stop()
+  server.single.consensus.stop()
   const response = await waiting
   expect(response.status).toBe(504)
   expect(await response.json()).toEqual({
@@ -54,57 +56,57 @@ test('an unknown outcome is 504', async () => {
 })
 
 test('a truncated body is not stored', async () => {
-  const site = new Site()
-  const incoming = Object.assign(new PassThrough(), requestOf('PUT', '/kv/x'))
+  const server = new HttpFixture()
+  const incoming = Object.assign(new PassThrough(), createRequestHead('PUT', '/kv/x'))
   incoming.write('half of i')
-  const asked = site.app(incoming, new EventEmitter())
+  const asked = server.app(incoming, new EventEmitter())
   await turn()
   incoming.destroy()
   expect((await asked).status).toBe(400)
-  expect(site.taken).toBe(0)
+  expect(server.entriesAdded).toBe(0)
 })
 
 test('a client that disconnects is forgotten', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   const outgoing = new EventEmitter()
-  site.send('PUT', '/kv/x', { body: 'a' }, outgoing)
+  server.send('PUT', '/kv/x', { body: 'a' }, outgoing)
   await turn()
-  expect(site.single.service.gauge()).toMatchObject({ clients: 1, entries: 1 })
+  expect(server.single.service.gauge()).toMatchObject({ clients: 1, entries: 1 })
   outgoing.emit('close')
-  expect(site.single.service.gauge().clients).toBe(0)
+  expect(server.single.service.gauge().clients).toBe(0)
 })
 
 test('HEAD gets the same status and headers as GET', async () => {
-  const site = new Site()
-  const put = await site.ask('PUT', '/kv/x', { body: 'abc' })
-  const head = await site.ask('HEAD', '/kv/x')
+  const server = new HttpFixture()
+  const put = await server.request('PUT', '/kv/x', { body: 'abc' })
+  const head = await server.request('HEAD', '/kv/x')
   expect(head.status).toBe(200)
   expect(head.headers.get('etag')).toBe(put.headers.get('etag'))
-  expect((await site.ask('HEAD', '/kv/y')).status).toBe(404)
+  expect((await server.request('HEAD', '/kv/y')).status).toBe(404)
 })
 
 test('OPTIONS lists the allowed methods, and any other method is 405', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   for (const [path, allow] of [
     ['/kv/x', 'GET, PUT, POST, DELETE, HEAD, OPTIONS'],
     ['/kv', 'GET, HEAD, OPTIONS'],
     ['/status', 'GET, HEAD, OPTIONS'],
     ['/block', 'POST, OPTIONS'],
   ] as const) {
-    const options = await site.ask('OPTIONS', path)
+    const options = await server.request('OPTIONS', path)
     expect(options.status).toBe(204)
     expect(options.headers.get('allow')).toBe(allow)
-    const patch = await site.ask('PATCH', path)
+    const patch = await server.request('PATCH', path)
     expect(patch.status).toBe(405)
     expect(patch.headers.get('allow')).toBe(allow)
-    expect(await errorOf(patch)).toContain(allow)
+    expect(await readError(patch)).toContain(allow)
   }
-  expect((await site.ask('GET', '/block')).status).toBe(405)
-  expect(site.isBlocked).toBe(false)
+  expect((await server.request('GET', '/block')).status).toBe(405)
+  expect(server.isBlocked).toBe(false)
 })
 
 test('an unknown path is 404', async () => {
-  const response = await new Site().ask('GET', '/nowhere')
+  const response = await new HttpFixture().request('GET', '/nowhere')
   expect(response.status).toBe(404)
-  expect(await errorOf(response)).toBe('no such path: /nowhere')
+  expect(await readError(response)).toBe('no such path: /nowhere')
 })

@@ -7,36 +7,36 @@ import { text } from 'node:stream/consumers'
 import { request } from 'undici'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { FileStorage } from '../src/storage.ts'
-import { eventually, ProcessCluster, Program, run } from './process-cluster.ts'
+import { CliProcess, eventually, ProcessCluster, run } from './process-cluster.ts'
 
 /** Generous enough for a busy machine. */
 const TIMEOUT_MS = 120_000
 /** Timeouts long enough that the leader survives on a busy machine. */
-const PATIENT = ['--election-timeout', '1500-3000', '--timeout', '20']
+const STABLE_LEADER = ['--election-timeout', '1500-3000', '--timeout', '20']
 
-const LONG = ['--timeout', '30']
+const LONG_TIMEOUT = ['--timeout', '30']
 
 let cluster: ProcessCluster
 
 beforeAll(async () => {
-  cluster = await ProcessCluster.start(3, [...PATIENT, '--print'])
+  cluster = await ProcessCluster.start(3, [...STABLE_LEADER, '--print'])
 }, TIMEOUT_MS)
 
 afterAll(() => cluster.remove())
 
 /** Runs a command against the current leader. */
-async function ask(...args: readonly string[]) {
+async function runOnLeader(...args: readonly string[]) {
   const leader = cluster.address(await cluster.leader())
   return run(...args, '--server', leader, '--timeout', '30')
 }
 
-async function follower(): Promise<string> {
+async function followerAddress(): Promise<string> {
   const leader = await cluster.leader()
   return cluster.address((leader + 1) % 3)
 }
 
 /** Responds to every request with `status`, or drops the connection if it's null. */
-async function pretender(
+async function startFakeServer(
   status: number | null,
   text = '{"error":"some reason"}',
 ): Promise<string> {
@@ -67,20 +67,23 @@ function setTerminal(isTTY: boolean): void {
 test(
   'put, get, append and delete exit with 0 and print their results',
   async () => {
-    expect(await ask('put', 'x', 'a')).toMatchObject({
+    expect(await runOnLeader('put', 'x', 'a')).toMatchObject({
       code: 0,
       output: expect.stringMatching(/^version \d+, previous: nothing\n$/),
       errors: '',
     })
-    const append = await ask('append', 'x', 'b', '--json')
+    const append = await runOnLeader('append', 'x', 'b', '--json')
     expect(append.code).toBe(0)
     const { version, ...rest } = JSON.parse(append.output)
     expect(rest).toEqual({ key: 'x', held: true, previous: 'a' })
-    expect(await ask('get', 'x')).toMatchObject({ code: 0, output: 'ab\n' })
-    expect(await ask('get', 'x', '--raw')).toMatchObject({ code: 0, output: 'ab' })
-    const get = await ask('get', 'x', '--json')
+    expect(await runOnLeader('get', 'x')).toMatchObject({ code: 0, output: 'ab\n' })
+    expect(await runOnLeader('get', 'x', '--raw')).toMatchObject({
+      code: 0,
+      output: 'ab',
+    })
+    const get = await runOnLeader('get', 'x', '--json')
     expect(JSON.parse(get.output)).toEqual({ key: 'x', value: 'ab', version })
-    expect(await ask('delete', 'x')).toMatchObject({
+    expect(await runOnLeader('delete', 'x')).toMatchObject({
       code: 0,
       output: expect.stringContaining('previous: "ab"'),
     })
@@ -92,16 +95,19 @@ test(
   'a missing key or a failed condition exits with 1 (not done)',
   async () => {
     const absent = 'not done: key not found: none\n'
-    expect(await ask('get', 'none')).toMatchObject({ code: 1, errors: absent })
-    expect(await ask('delete', 'none')).toMatchObject({ code: 1, errors: absent })
-    const put = await ask('put', 'none', 'v', '--if-version', '3')
+    expect(await runOnLeader('get', 'none')).toMatchObject({ code: 1, errors: absent })
+    expect(await runOnLeader('delete', 'none')).toMatchObject({
+      code: 1,
+      errors: absent,
+    })
+    const put = await runOnLeader('put', 'none', 'v', '--if-version', '3')
     expect(put).toMatchObject({
       code: 1,
       output: '',
       errors: 'not done: condition failed: the key does not exist\n',
     })
-    expect((await ask('put', 'cond', 'v', '--if-absent')).code).toBe(0)
-    const again = await ask('put', 'cond', 'v', '--if-absent', '--json')
+    expect((await runOnLeader('put', 'cond', 'v', '--if-absent')).code).toBe(0)
+    const again = await runOnLeader('put', 'cond', 'v', '--if-absent', '--json')
     expect(again.code).toBe(1)
     expect(JSON.parse(again.output)).toMatchObject({ held: false })
   },
@@ -111,7 +117,7 @@ test(
 test(
   'an unreachable server or a rejected request exits with 1 (not done)',
   async () => {
-    const nobody = await run(
+    const unreachable = await run(
       'put',
       'x',
       'v',
@@ -120,18 +126,18 @@ test(
       '--timeout',
       '1',
     )
-    expect(nobody.code).toBe(1)
-    expect(nobody.errors).toBe(
+    expect(unreachable.code).toBe(1)
+    expect(unreachable.errors).toBe(
       'not done: 127.0.0.1:1 cannot be reached (ECONNREFUSED)\n',
     )
     const block = await run('block', '--server', '127.0.0.1:1')
-    expect(block).toMatchObject({ code: 1, errors: nobody.errors })
-    const refused = await run('put', 'x', 'v', '--server', await pretender(413))
+    expect(block).toMatchObject({ code: 1, errors: unreachable.errors })
+    const refused = await run('put', 'x', 'v', '--server', await startFakeServer(413))
     expect(refused).toMatchObject({ code: 1, errors: 'not done: some reason\n' })
-    const other = await pretender(200, '<!doctype html>')
+    const other = await startFakeServer(200, '<!doctype html>')
     const status = await run('status', '--server', other)
-    const sentence = `unexpected response from ${other}; is it a server of this part?`
-    expect(status).toMatchObject({ code: 1, errors: `not done: ${sentence}\n` })
+    const message = `unexpected response from ${other}; is it a server of this part?`
+    expect(status).toMatchObject({ code: 1, errors: `not done: ${message}\n` })
   },
   TIMEOUT_MS,
 )
@@ -140,16 +146,16 @@ test(
 test(
   'a dropped connection or a 504 exits with 3 (unknown)',
   async () => {
-    const address = await pretender(null)
-    const brief = ['--timeout', '1']
-    const cutOff = await run('put', 'x', 'v', '--server', address, ...brief)
-    expect(cutOff.code).toBe(3)
+    const address = await startFakeServer(null)
+    const shortTimeout = ['--timeout', '1']
+    const dropped = await run('put', 'x', 'v', '--server', address, ...shortTimeout)
+    expect(dropped.code).toBe(3)
     // The last attempt may still be in flight at the timeout.
-    expect(cutOff.errors).toMatch(
+    expect(dropped.errors).toMatch(
       /^unknown: .* (dropped the connection .*|did not respond in time)\n$/,
     )
-    const at504 = ['--server', await pretender(504)]
-    const unknown = await run('append', 'x', 'v', ...at504, ...brief)
+    const at504 = ['--server', await startFakeServer(504)]
+    const unknown = await run('append', 'x', 'v', ...at504, ...shortTimeout)
     expect(unknown.code).toBe(3)
     expect(unknown.errors).toMatch(
       /^unknown: (some reason|.* did not respond in time)\n$/,
@@ -177,9 +183,9 @@ test(
       [['serve', '--id', '1', '--cluster', '0=127.0.0.1:1/2'], 'has no server 1'],
       [['serve', '--id', '0', '--election-timeout', '20-40'], 'It must start at 100'],
     ] as const
-    for (const [args, sentence] of all) {
+    for (const [args, message] of all) {
       const { code, output, errors } = await run(...args)
-      expect(errors).toContain(sentence)
+      expect(errors).toContain(message)
       expect(errors.trimEnd().split('\n')).toHaveLength(1)
       expect({ code, output }).toEqual({ code: 2, output: '' })
     }
@@ -190,10 +196,17 @@ test(
 test(
   'a follower redirects the CLI, which reports the leader',
   async () => {
-    const server = await follower()
+    const server = await followerAddress()
     const leader = cluster.address(await cluster.leader())
     // The address may be a URL, and may come before the arguments.
-    const put = await run('put', '--server', `http://${server}/`, 'way', 'v', ...LONG)
+    const put = await run(
+      'put',
+      '--server',
+      `http://${server}/`,
+      'way',
+      'v',
+      ...LONG_TIMEOUT,
+    )
     expect(put).toMatchObject({
       code: 0,
       errors: `${server} is not the leader; redirected to ${leader}\n`,
@@ -206,7 +219,9 @@ test(
   'with several --server addresses, one of them may be down',
   async () => {
     const servers = ['--server', '127.0.0.1:1', '--server', cluster.address(0)]
-    expect(await run('put', 'way', 'w', ...servers, ...LONG)).toMatchObject({ code: 0 })
+    expect(await run('put', 'way', 'w', ...servers, ...LONG_TIMEOUT)).toMatchObject({
+      code: 0,
+    })
   },
   TIMEOUT_MS,
 )
@@ -215,17 +230,26 @@ test(
   'a value that is omitted is read from stdin',
   async () => {
     const server = cluster.address(await cluster.leader())
-    const put = new Program(['put', 'fed', '--server', server, '--timeout', '30'])
-    put.feed('line 1\nline 2\n')
+    const put = new CliProcess(['put', 'fed', '--server', server, '--timeout', '30'])
+    put.writeStdin('line 1\nline 2\n')
     expect((await put.ended).code).toBe(0)
-    expect((await ask('get', 'fed')).output).toBe('line 1\nline 2\n\n')
+    expect((await runOnLeader('get', 'fed')).output).toBe('line 1\nline 2\n\n')
     // A byte order mark is ordinary text.
-    const marked = new Program(['append', 'fed', '--server', server, '--timeout', '30'])
-    marked.feed('\ufeffline 3')
+    const marked = new CliProcess([
+      'append',
+      'fed',
+      '--server',
+      server,
+      '--timeout',
+      '30',
+    ])
+    marked.writeStdin('\ufeffline 3')
     expect((await marked.ended).code).toBe(0)
-    expect((await ask('get', 'fed')).output).toBe('line 1\nline 2\n\ufeffline 3\n')
-    const other = new Program(['put', 'fed', '--server', server])
-    other.feed(Buffer.from([0xff, 0xfe]))
+    expect((await runOnLeader('get', 'fed')).output).toBe(
+      'line 1\nline 2\n\ufeffline 3\n',
+    )
+    const other = new CliProcess(['put', 'fed', '--server', server])
+    other.writeStdin(Buffer.from([0xff, 0xfe]))
     expect(await other.ended).toMatchObject({
       code: 2,
       errors: 'error: the value on stdin is not valid UTF-8\n',
@@ -237,11 +261,13 @@ test(
 test(
   'list prints pairs in key order',
   async () => {
-    await ask('put', 'list/b', '2')
-    await ask('put', 'list/a', '1')
-    expect((await ask('list', 'list/')).output).toBe('list/a\t1\nlist/b\t2\n')
-    expect((await ask('list', 'list/', '--limit', '1')).output).toBe('list/a\t1\n')
-    const json = (await ask('list', 'list/a', '--json')).output
+    await runOnLeader('put', 'list/b', '2')
+    await runOnLeader('put', 'list/a', '1')
+    expect((await runOnLeader('list', 'list/')).output).toBe('list/a\t1\nlist/b\t2\n')
+    expect((await runOnLeader('list', 'list/', '--limit', '1')).output).toBe(
+      'list/a\t1\n',
+    )
+    const json = (await runOnLeader('list', 'list/a', '--json')).output
     expect(JSON.parse(json)).toMatchObject({ key: 'list/a', value: '1' })
   },
   TIMEOUT_MS,
@@ -252,15 +278,15 @@ test(
   async () => {
     const key = 'wild/\u001b[2J\n9'
     const value = '\u009b2J\t\n\u007f'
-    await ask('put', key, value)
+    await runOnLeader('put', key, value)
     const printed = async () => ({
-      put: (await ask('put', key, value)).output,
-      get: (await ask('get', key)).output,
-      raw: (await ask('get', key, '--raw')).output,
-      json: (await ask('get', key, '--json')).output,
-      list: (await ask('list', key)).output,
-      print: (await ask('print', key)).output,
-      absent: (await ask('get', `${key}9`)).errors,
+      put: (await runOnLeader('put', key, value)).output,
+      get: (await runOnLeader('get', key)).output,
+      raw: (await runOnLeader('get', key, '--raw')).output,
+      json: (await runOnLeader('get', key, '--json')).output,
+      list: (await runOnLeader('list', key)).output,
+      print: (await runOnLeader('print', key)).output,
+      absent: (await runOnLeader('get', `${key}9`)).errors,
     })
     setTerminal(false)
     expect(await printed()).toEqual({
@@ -304,8 +330,8 @@ test(
       expect(print.output).toMatch(expected)
       printed.add(print.output)
       // `serve --print` writes the same lines to the server's stdout.
-      const ofServer = cluster.program(id).said
-      const lines = ofServer.split('\n').filter((line) => line.includes(' toy '))
+      const serverOutput = cluster.program(id).stdout
+      const lines = serverOutput.split('\n').filter((line) => line.includes(' toy '))
       expect(`${lines.join('\n')}\n`).toBe(print.output)
     }
     expect(printed.size).toBe(1)
@@ -318,9 +344,9 @@ test(
 test(
   'status shows the state of a server and its peers',
   async () => {
-    await ask('put', 'x', 'v')
+    await runOnLeader('put', 'x', 'v')
     const leader = await cluster.leader()
-    const { output } = await ask('status', '--json')
+    const { output } = await runOnLeader('status', '--json')
     const status = JSON.parse(output)
     expect(status).toMatchObject({ id: leader, role: 'Leader', leader, blocked: false })
     expect(status.log).toEqual({ first: 1, last: status.commitIndex })
@@ -337,7 +363,7 @@ test(
 test(
   'snapshot takes a snapshot, which the server loads when it restarts',
   async () => {
-    const server = await follower()
+    const server = await followerAddress()
     const id = cluster.addresses.indexOf(server)
     const body = 'x'.repeat(250_000)
     const leader = cluster.address(await cluster.leader())
@@ -370,10 +396,10 @@ test(
 test(
   'block isolates a server in both directions, and unblock reconnects it',
   async () => {
-    const server = await follower()
+    const server = await followerAddress()
     const id = cluster.addresses.indexOf(server)
     expect((await run('block', '--server', server)).code).toBe(0)
-    await ask('put', 'x', 'while it is away')
+    await runOnLeader('put', 'x', 'while it is away')
     expect(await cluster.status(id)).toMatchObject({ blocked: true })
     const behind = await run('get', 'x', '--stale', '--server', server)
     expect(behind.output).not.toBe('while it is away\n')
@@ -389,16 +415,16 @@ test(
 test(
   'a data directory from part 4 is rejected with an explanation',
   async () => {
-    const folder = join(cluster.data(0), 'of part 4')
-    mkdirSync(folder)
-    const storage = new FileStorage(join(folder, 'raft.log'))
+    const directory = join(cluster.data(0), 'of part 4')
+    mkdirSync(directory)
+    const storage = new FileStorage(join(directory, 'raft.log'))
     storage.load()
     const command = '{"op":"put","key":"x","value":"1"}'
     storage.saveEntries(1, [{ term: 1, command }])
     storage.sync()
     storage.close()
-    const alone = ['serve', '--id', '0', '--cluster', '0=127.0.0.1:1/2']
-    const { code, errors } = await run(...alone, '--data', folder)
+    const serveArgs = ['serve', '--id', '0', '--cluster', '0=127.0.0.1:1/2']
+    const { code, errors } = await run(...serveArgs, '--data', directory)
     expect(code).toBe(1)
     expect(errors).toMatch(/^error: .* was written by part 4, .* --data\n$/)
   },
@@ -408,9 +434,9 @@ test(
 test(
   "a log that follows a snapshot isn't mistaken for part 4's",
   async () => {
-    const folder = join(cluster.data(0), 'after a snapshot')
-    mkdirSync(folder)
-    const storage = new FileStorage(join(folder, 'raft.log'))
+    const directory = join(cluster.data(0), 'after a snapshot')
+    mkdirSync(directory)
+    const storage = new FileStorage(join(directory, 'raft.log'))
     storage.load()
     storage.saveTermAndVote(1, null)
     const command = '{"op":"put","key":"x","value":"1"}'
@@ -424,8 +450,8 @@ test(
     snapshot.end()
     storage.close()
     // It gets as far as listening, which fails because the port is taken.
-    const alone = ['serve', '--id', '0', '--cluster', `0=${cluster.address(0)}/2`]
-    const { code, errors } = await run(...alone, '--data', folder)
+    const serveArgs = ['serve', '--id', '0', '--cluster', `0=${cluster.address(0)}/2`]
+    const { code, errors } = await run(...serveArgs, '--data', directory)
     expect(code).toBe(1)
     expect(errors).toContain('listen')
   },
@@ -436,10 +462,10 @@ test(
   "two servers can't share a data directory or an address",
   async () => {
     const other = ['serve', '--id', '0', '--cluster', '0=127.0.0.1:1/2']
-    const folder = await run(...other, '--data', cluster.data(0))
-    expect(folder.code).toBe(1)
-    expect(folder.errors).toMatch(/^error: .* is in use by process \d+/)
-    const address = await cluster.launchTwin(0).ended
+    const directory = await run(...other, '--data', cluster.data(0))
+    expect(directory.code).toBe(1)
+    expect(directory.errors).toMatch(/^error: .* is in use by process \d+/)
+    const address = await cluster.launchDuplicate(0).ended
     expect(address.code).toBe(1)
     expect(address.errors).toMatch(/^error: cannot listen at 127\.0\.0\.1:\d+/)
     expect(address.errors).not.toContain('    at ')
@@ -450,7 +476,7 @@ test(
 test(
   'HEAD returns the length of a value without the value',
   async () => {
-    await ask('put', 'x', 'abc')
+    await runOnLeader('put', 'x', 'abc')
     const url = `http://${cluster.address(await cluster.leader())}/kv/x`
     const { statusCode, headers, body } = await request(url, { method: 'HEAD' })
     expect(statusCode).toBe(200)
@@ -485,8 +511,8 @@ test(
   async () => {
     const { body } = await request(`http://${cluster.address(0)}/log`)
     let text = ''
-    for await (const piece of body) {
-      text += piece
+    for await (const chunk of body) {
+      text += chunk
       if (text.includes('"event":"receive"')) break
     }
     const line = text.split('\n').find((part) => part.includes('"receive"')) ?? ''

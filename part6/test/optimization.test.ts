@@ -14,7 +14,7 @@ const HEARTBEATS_MS = 150
 const REAL_TIME_MS = 10_000
 
 /** Over gRPC all three servers share one thread, so a large message delays them all. */
-const PATIENT: HarnessOptions =
+const RELAXED_TIMING: HarnessOptions =
   settings.network === 'grpc'
     ? { timing: { electionTimeout: [400, 800], heartbeatInterval: 50 } }
     : {}
@@ -44,11 +44,11 @@ function watchMessagesTo(h: Harness, id: number): readonly AppendEntriesArgs[] {
 }
 
 /** The number of entries in each message, ignoring heartbeats. */
-function entriesIn(messages: readonly AppendEntriesArgs[]): number[] {
+function batchSizes(messages: readonly AppendEntriesArgs[]): number[] {
   return messages.map(({ entries }) => entries.length).filter((count) => count > 0)
 }
 
-function longestOf(messages: readonly AppendEntriesArgs[]): number {
+function largestMessageBytes(messages: readonly AppendEntriesArgs[]): number {
   return Math.max(...messages.map((args) => Buffer.byteLength(JSON.stringify(args))))
 }
 
@@ -58,7 +58,11 @@ function submitMany(h: Harness, id: number, count: number, name: string): void {
 }
 
 /** Reconnecting can trigger an election, so this also commits a new command. */
-async function letCatchUp(h: Harness, id: number, lastIndex: number): Promise<void> {
+async function reconnectAndCatchUp(
+  h: Harness,
+  id: number,
+  lastIndex: number,
+): Promise<void> {
   h.reconnectPeer(id)
   const leader = await h.checkSingleLeader()
   h.submitToServer(leader.id, 'the last')
@@ -80,11 +84,11 @@ scenario(
       })
     }
   },
-  PATIENT,
+  RELAXED_TIMING,
 )
 
 /** Calls to onWrite per server: one before and one after each write. */
-const instants = new Map<number, number>()
+const writeHookCalls = new Map<number, number>()
 
 scenario(
   'commands submitted in one turn share one sync and one round trip',
@@ -94,7 +98,7 @@ scenario(
     await h.sleepMs(HEARTBEATS_MS)
     const messages = h.ids.filter((to) => to !== id).map((to) => watchMessagesTo(h, to))
     const { lastLogIndex: last } = h.report(id)
-    instants.clear()
+    writeHookCalls.clear()
     submitMany(h, id, 1_000, 'command')
     await within(h, ROUND_TRIP_MS, () => {
       expect(h.report(id).commitIndex).toBe(last + 1_000)
@@ -102,15 +106,18 @@ scenario(
     if (!isVirtual(h)) return
 
     await h.sleepMs(ROUND_TRIP_MS)
-    for (const toOne of messages) expect(entriesIn(toOne)).toEqual([1_000])
+    for (const toPeer of messages) expect(batchSizes(toPeer)).toEqual([1_000])
     for (const each of h.ids) {
-      const writes = (instants.get(each) ?? 0) / 2
+      const writes = (writeHookCalls.get(each) ?? 0) / 2
       expect(writes, 'storage calls for 1,000 commands').toBeLessThanOrEqual(10)
       // The reference solution saves them all in one call and syncs once.
       referenceOnly(() => expect(writes).toBe(1 + 1))
     }
   },
-  { ...PATIENT, onWrite: (id) => instants.set(id, (instants.get(id) ?? 0) + 1) },
+  {
+    ...RELAXED_TIMING,
+    onWrite: (id) => writeHookCalls.set(id, (writeHookCalls.get(id) ?? 0) + 1),
+  },
 )
 
 scenario(
@@ -130,11 +137,11 @@ scenario(
     await h.checkSingleLeader()
 
     const messages = watchMessagesTo(h, old.id)
-    await letCatchUp(h, old.id, 7_000)
+    await reconnectAndCatchUp(h, old.id, 7_000)
     expect(h.commandsOf(old.id).slice(0, 7_000).at(-1)).toBe('kept-7000')
-    if (isVirtual(h)) expect(entriesIn(messages).length).toBeLessThanOrEqual(4)
+    if (isVirtual(h)) expect(batchSizes(messages).length).toBeLessThanOrEqual(4)
   },
-  PATIENT,
+  RELAXED_TIMING,
 )
 
 scenario(
@@ -159,9 +166,9 @@ scenario(
     const next = await h.checkSingleLeader()
     h.submitToServer(next.id, 51)
     await within(h, HEARTBEATS_MS, () => h.checkCommittedN(51, 3))
-    if (isVirtual(h)) expect(entriesIn(messages).length).toBeLessThanOrEqual(4)
+    if (isVirtual(h)) expect(batchSizes(messages).length).toBeLessThanOrEqual(4)
   },
-  PATIENT,
+  RELAXED_TIMING,
 )
 
 // Not as in part4: each election also adds a no-op entry.
@@ -176,12 +183,12 @@ scenario(
     submitMany(h, id, 2_500, 'x'.repeat(2_000))
     await within(h, HEARTBEATS_MS, () => expect(h.report(id).commitIndex).toBe(last))
     const messages = watchMessagesTo(h, behind)
-    await letCatchUp(h, behind, last)
-    expect(longestOf(messages)).toBeLessThan(GRPC_LIMIT)
+    await reconnectAndCatchUp(h, behind, last)
+    expect(largestMessageBytes(messages)).toBeLessThan(GRPC_LIMIT)
     // Five million characters at about a million per message, plus any no-op entries.
-    if (isVirtual(h)) expect(entriesIn(messages).length).toBeLessThanOrEqual(10)
+    if (isVirtual(h)) expect(batchSizes(messages).length).toBeLessThanOrEqual(10)
   },
-  PATIENT,
+  RELAXED_TIMING,
 )
 
 for (const [kind, letter] of Object.entries({
@@ -201,9 +208,9 @@ for (const [kind, letter] of Object.entries({
         h.submitToServer(id, command)
       }
       const messages = watchMessagesTo(h, behind)
-      await letCatchUp(h, behind, 7)
-      expect(longestOf(messages)).toBeLessThan(GRPC_LIMIT)
+      await reconnectAndCatchUp(h, behind, 7)
+      expect(largestMessageBytes(messages)).toBeLessThan(GRPC_LIMIT)
     },
-    PATIENT,
+    RELAXED_TIMING,
   )
 }

@@ -3,19 +3,23 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { request } from 'undici'
 import { expect, onTestFinished, test } from 'vitest'
-import { notReady } from '../src/operation/status.ts'
+import { readinessProblem } from '../src/operation/status.ts'
 import { eventually, ProcessCluster } from './process-cluster.ts'
 
-const LONG_MS = 240_000
+const TIMEOUT_MS = 240_000
 
 test("a server is ready if it leads, or hears from a leader and isn't far behind", () => {
   const follower = { isLeader: false, heardMsAgo: 40, behind: 3 }
-  expect(notReady(follower)).toBeNull()
-  expect(notReady({ isLeader: true, heardMsAgo: null, behind: 0 })).toBeNull()
-  expect(notReady({ ...follower, heardMsAgo: null })).toBe('no contact with a leader')
-  expect(notReady({ ...follower, heardMsAgo: 5_000 })).toBe('no contact with a leader')
-  const late = '7000 entries behind the leader'
-  expect(notReady({ ...follower, behind: 7_000 })).toBe(late)
+  expect(readinessProblem(follower)).toBeNull()
+  expect(readinessProblem({ isLeader: true, heardMsAgo: null, behind: 0 })).toBeNull()
+  expect(readinessProblem({ ...follower, heardMsAgo: null })).toBe(
+    'no contact with a leader',
+  )
+  expect(readinessProblem({ ...follower, heardMsAgo: 5_000 })).toBe(
+    'no contact with a leader',
+  )
+  const lagging = '7000 entries behind the leader'
+  expect(readinessProblem({ ...follower, behind: 7_000 })).toBe(lagging)
 })
 
 test(
@@ -26,22 +30,23 @@ test(
     onTestFinished(() => cluster.remove())
     const leader = await cluster.leader()
     const follower = (leader + 1) % 3
-    const at = (id: number, path: string) => `http://${cluster.address(id)}${path}`
-    const isReady = async (id: number) => (await request(at(id, '/ready'))).statusCode
-    const becomes = (id: number, status: number) =>
+    const url = (id: number, path: string) => `http://${cluster.address(id)}${path}`
+    const readyStatus = async (id: number) =>
+      (await request(url(id, '/ready'))).statusCode
+    const waitForStatus = (id: number, status: number) =>
       eventually(`server ${id} did not respond with ${status}`, async () =>
-        (await isReady(id)) === status ? true : null,
+        (await readyStatus(id)) === status ? true : null,
       )
-    await becomes(leader, 200)
-    await becomes(follower, 200)
-    await request(at(follower, '/block'), { method: 'POST' })
-    await becomes(follower, 503)
-    const { body } = await request(at(follower, '/ready'))
+    await waitForStatus(leader, 200)
+    await waitForStatus(follower, 200)
+    await request(url(follower, '/block'), { method: 'POST' })
+    await waitForStatus(follower, 503)
+    const { body } = await request(url(follower, '/ready'))
     expect(await body.json()).toEqual({ error: 'no contact with a leader' })
-    await request(at(follower, '/unblock'), { method: 'POST' })
-    await becomes(follower, 200)
+    await request(url(follower, '/unblock'), { method: 'POST' })
+    await waitForStatus(follower, 200)
   },
-  LONG_MS,
+  TIMEOUT_MS,
 )
 
 test(
@@ -67,5 +72,5 @@ test(
     const { errors } = await cluster.program(leader).kill('SIGTERM')
     expect(errors).toContain(`server ${follower} lost acknowledged entries from`)
   },
-  LONG_MS,
+  TIMEOUT_MS,
 )

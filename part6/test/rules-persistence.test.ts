@@ -48,11 +48,11 @@ test('a follower persists entries before it acknowledges them', () => {
 
 test('a leader sends entries before it syncs them (10.2.1)', () => {
   const { server, clock, appends, storage, last } = leaderOf(3)
-  const carrying = () => appends.filter(({ args }) => args.entries.length > 0)
+  const withEntries = () => appends.filter(({ args }) => args.entries.length > 0)
   const sentBeforeSync: number[] = []
   const sync = storage.sync.bind(storage)
   storage.sync = () => {
-    sentBeforeSync.push(carrying().length)
+    sentBeforeSync.push(withEntries().length)
     sync()
   }
   server.submit('x')
@@ -68,9 +68,9 @@ test('a leader counts itself only after it syncs an entry (10.2.1)', () => {
   const committedBefore: number[] = []
   const sync = storage.sync.bind(storage)
   storage.sync = () => {
-    const carrying = appends.filter(({ args }) => args.entries.length > 0)
+    const withEntries = appends.filter(({ args }) => args.entries.length > 0)
     // Two of five have the entry, so the leader's copy would make a majority.
-    for (const { reply } of carrying.slice(0, 2)) reply({ term: 1, success: true })
+    for (const { reply } of withEntries.slice(0, 2)) reply({ term: 1, success: true })
     committedBefore.push(server.commitIndex)
     sync()
   }
@@ -86,8 +86,8 @@ test('a leader deposed before its sync does not commit the unsynced entries', ()
   let durable = last
   clock.setTimeout(() => {
     durable = storage.load().log.length
-    const carrying = appends.filter(({ args }) => args.entries.length > 0)
-    for (const { reply } of carrying.slice(0, 2)) reply({ term: 1, success: true })
+    const withEntries = appends.filter(({ args }) => args.entries.length > 0)
+    for (const { reply } of withEntries.slice(0, 2)) reply({ term: 1, success: true })
     server.appendEntries({ ...heartbeat(2, 4), ...before, entries: entriesOf(2) })
   }, 0)
   clock.advance(0)
@@ -143,11 +143,11 @@ test('a majority of followers can commit an entry before the leader syncs it', (
 
 test('a partial snapshot from an old leader does not block a new one (Figure 13)', () => {
   const { server, clock } = oneServerOf(3)
-  const piece = { leaderId: 1, lastIncludedTerm: 1, offset: 0, data: 'x', done: false }
-  server.installSnapshot({ ...piece, term: 1, lastIncludedIndex: 100 })
+  const chunk = { leaderId: 1, lastIncludedTerm: 1, offset: 0, data: 'x', done: false }
+  server.installSnapshot({ ...chunk, term: 1, lastIncludedIndex: 100 })
   timeOut(server, clock)
   // It was a candidate in the term that server 2 won.
-  const next = { ...piece, term: 2, leaderId: 2, lastIncludedIndex: 90 }
+  const next = { ...chunk, term: 2, leaderId: 2, lastIncludedIndex: 90 }
   expect(server.installSnapshot(next)).toEqual({
     term: 2,
     installed: false,
@@ -165,14 +165,14 @@ test('a leader syncs the entries that a snapshot covers before taking it (10.2.1
     for (const { reply } of sent) reply({ term: 1, success: true })
     // The followers have committed the entry, but the leader hasn't synced it yet.
     server.takeSnapshot()
-    kept = afterCrash(storage).log[last]
+    persisted = afterCrash(storage).log[last]
     return null
   }
-  let kept: LogEntry | undefined
+  let persisted: LogEntry | undefined
   answer()
   clock.advance(0)
   expect(server.lastApplied).toBe(last + 1)
-  expect(kept).toEqual({ command: 'x', term: 1 })
+  expect(persisted).toEqual({ command: 'x', term: 1 })
 })
 
 test('a deposed leader syncs its own entries before it acknowledges them', () => {

@@ -1,5 +1,5 @@
 /** Shared setup for the rules tests, which drive one server and play its peers. */
-import { silentLogger, VirtualClock } from 'tools/lab'
+import { silentLogger, VirtualClock } from 'tools/simulator'
 import { expect } from 'vitest'
 import type {
   InstallSnapshotArgs,
@@ -19,7 +19,7 @@ import {
   type RequestVoteReply,
 } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { stateless } from './single.ts'
+import { noOpStateMachine } from './single.ts'
 
 export type ServerOptions = Partial<ConsensusModuleOptions>
 
@@ -75,7 +75,7 @@ export function oneServerOf(
     logger: silentLogger,
     onChange: (report) => changes.push(report),
     storage,
-    stateMachine: stateless,
+    stateMachine: noOpStateMachine,
     ...options,
     apply: (entry) => {
       applied.push(entry)
@@ -141,7 +141,7 @@ export function serverWith(options: ServerOptions) {
 }
 
 /** A server that hasn't been started. */
-export function notStarted() {
+export function unstartedServer() {
   const clock = new VirtualClock()
   const server = new ConsensusModule({
     id: 0,
@@ -151,7 +151,7 @@ export function notStarted() {
     logger: silentLogger,
     storage: new MemoryStorage(),
     apply: () => {},
-    stateMachine: stateless,
+    stateMachine: noOpStateMachine,
   })
   return { server, clock }
 }

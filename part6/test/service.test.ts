@@ -1,6 +1,6 @@
 /** Which response each client gets, and when. One service runs in virtual time. */
 import { wording } from 'tools/harness'
-import { VirtualClock } from 'tools/lab'
+import { VirtualClock } from 'tools/simulator'
 import { expect, test } from 'vitest'
 import type { Read } from '../src/kv.ts'
 import type { Report } from '../src/raft.ts'
@@ -11,13 +11,13 @@ import {
   type Limits,
 } from '../src/service.ts'
 import { type Request, toCommand } from '../src/sessions.ts'
-import { Single } from './single.ts'
+import { SingleServer } from './single.ts'
 
 const PUT: Request = { op: 'put', key: 'x', value: '1' }
 const GET: Read = { op: 'get', key: 'x' }
 
 /** A fake leader. The test decides what happens to each entry in its log. */
-class Scripted {
+class ScriptedLeader {
   readonly clock = new VirtualClock()
   readonly submitted: string[] = []
   readonly service: KeyValueService
@@ -79,7 +79,7 @@ class Scripted {
 
 // Not as in part4: the leader's no-op entry comes first.
 test('a client is answered when its command is applied, and not before', () => {
-  const { service, consensus, clock } = new Single().elect()
+  const { service, consensus, clock } = new SingleServer().elect()
   const answers: Answer[] = []
   service.request(PUT, (answer) => answers.push(answer))
   expect(consensus.report()).toMatchObject({ lastLogIndex: 2, lastApplied: 1 })
@@ -90,14 +90,14 @@ test('a client is answered when its command is applied, and not before', () => {
 })
 
 test('an answered request leaves no timer behind', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.ask(PUT)
   leader.apply(1, 3, PUT)
   expect(leader.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
 test('a read bypasses the log and sees all earlier writes', () => {
-  const { service, consensus, clock, storage } = new Single().elect()
+  const { service, consensus, clock, storage } = new SingleServer().elect()
   service.request(PUT, () => {})
   clock.advance(10)
   const { syncs } = storage
@@ -111,7 +111,7 @@ test('a read bypasses the log and sees all earlier writes', () => {
 })
 
 test('a read waits for its read index, and for that index to be applied', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.read()
   leader.apply(1, 3, PUT)
   expect(leader.answers).toEqual([])
@@ -129,7 +129,7 @@ test('a read waits for its read index, and for that index to be applied', () => 
 })
 
 test('a follower serves a read once the leader has sent the read index', () => {
-  const follower = new Scripted()
+  const follower = new ScriptedLeader()
   follower.becomes('Follower', 3, 1)
   follower.apply(1, 3, PUT)
   follower.read()
@@ -149,7 +149,7 @@ test('a follower serves a read once the leader has sent the read index', () => {
 })
 
 test('an unconfirmed read is not done when leadership changes', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.read()
   leader.read()
   leader.confirm[1]?.(1)
@@ -167,7 +167,7 @@ test('an unconfirmed read is not done when leadership changes', () => {
 })
 
 test('an unconfirmed read is not done at the deadline', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.read()
   leader.clock.advance(5_000)
   const reason = expect.stringMatching(wording('no leader confirmed it within 5000 ms'))
@@ -176,7 +176,7 @@ test('an unconfirmed read is not done at the deadline', () => {
 })
 
 test('pending reads are limited, and a client that disconnects frees its slot', () => {
-  const leader = new Scripted({ reads: 1 })
+  const leader = new ScriptedLeader({ reads: 1 })
   const hangUp = leader.read()
   leader.read()
   const reason = expect.stringMatching(wording('too many reads are waiting'))
@@ -188,7 +188,7 @@ test('pending reads are limited, and a client that disconnects frees its slot', 
 })
 
 test('session time adds up each leader’s time since its election', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.clock.advance(100)
   leader.becomes('Leader', 4)
   leader.clock.advance(2_500)
@@ -197,7 +197,7 @@ test('session time adds up each leader’s time since its election', () => {
 })
 
 test('a leader timestamps its first entry, and then one every 100 ms', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   for (const term of [4, 5]) {
     leader.becomes('Leader', term)
     for (const ms of [99, 1, 250]) {
@@ -211,7 +211,7 @@ test('a leader timestamps its first entry, and then one every 100 ms', () => {
 })
 
 test('a follower rejects a request and names the leader', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.becomes('Follower', 4, 2)
   leader.ask(PUT)
   const reason = expect.stringMatching(wording('this server is not the leader'))
@@ -224,7 +224,7 @@ test('a follower rejects a request and names the leader', () => {
 
 // Not as in part4: reads are handled separately.
 test('a deposed leader reports its pending writes as unknown', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.ask(PUT)
   leader.ask(PUT)
   leader.becomes('Follower', 4)
@@ -240,7 +240,7 @@ test('a deposed leader reports its pending writes as unknown', () => {
 })
 
 test('a server that stops answers all waiting clients', () => {
-  const { service, consensus } = new Single().elect()
+  const { service, consensus } = new SingleServer().elect()
   const answers: Answer[] = []
   for (let i = 0; i < 100; i += 1) service.request(PUT, (a) => answers.push(a))
   consensus.stop()
@@ -258,7 +258,7 @@ test('a server that stops answers all waiting clients', () => {
 
 // Not as in part4: a stale read also returns lastApplied.
 test('a write is not reported done when another term’s entry takes its index', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.ask(PUT)
   leader.apply(1, 4, { op: 'put', key: 'x', value: 'of another' })
   const reason = expect.stringMatching(wording('another entry was applied at its index'))
@@ -269,7 +269,7 @@ test('a write is not reported done when another term’s entry takes its index',
 })
 
 test('an entry that takes the index after the leader is deposed answers no client', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.ask(PUT)
   leader.becomes('Follower', 4)
   leader.becomes('Leader', 5)
@@ -280,7 +280,7 @@ test('an entry that takes the index after the leader is deposed answers no clien
 })
 
 test('the outcome is unknown at the deadline, and a late commit sends no second response', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.ask(PUT)
   leader.clock.advance(4_999)
   expect(leader.answers).toEqual([])
@@ -294,7 +294,7 @@ test('the outcome is unknown at the deadline, and a late commit sends no second 
 
 // Not as in part4: there is more state that could leak.
 test('a client that disconnects leaks nothing', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   const hangUp = leader.ask(PUT)
   expect(leader.service.gauge()).toMatchObject({ clients: 1, entries: 1 })
   hangUp()
@@ -313,7 +313,7 @@ test('a client that disconnects leaks nothing', () => {
 })
 
 test('the number of unapplied entries is limited, even if their clients have left', () => {
-  const leader = new Scripted({ entries: 3, length: 1_000 })
+  const leader = new ScriptedLeader({ entries: 3, length: 1_000 })
   const hangUps = [leader.ask(PUT), leader.ask(PUT), leader.ask(PUT)]
   for (const hangUp of hangUps) hangUp()
   leader.ask(PUT)
@@ -328,7 +328,7 @@ test('the number of unapplied entries is limited, even if their clients have lef
 // Not as in part4: entries carry timestamps.
 test('the total length of unapplied entries is limited', () => {
   const { length } = toCommand({ ...PUT, elapsed: 0 })
-  const leader = new Scripted({ entries: 100, length: 2 * length })
+  const leader = new ScriptedLeader({ entries: 100, length: 2 * length })
   leader.ask(PUT)
   leader.ask(PUT)
   leader.ask(PUT)
@@ -346,7 +346,7 @@ test('the total length of unapplied entries is limited', () => {
 })
 
 test('a full server that is not the leader still redirects', () => {
-  const leader = new Scripted({ entries: 0, length: 0 })
+  const leader = new ScriptedLeader({ entries: 0, length: 0 })
   leader.becomes('Follower', 4, 1)
   leader.ask(PUT)
   expect(leader.answers).toMatchObject([{ outcome: 'not done', leaderId: 1 }])
@@ -354,7 +354,7 @@ test('a full server that is not the leader still redirects', () => {
 
 // Not as in part4: reads have their own method.
 test('an invalid operation is rejected before it reaches the log', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   const put: Request = { op: 'put', key: '', value: '' }
   expect(() => leader.ask(put)).toThrow(wording('a key must not be empty'))
   const get: Read = { op: 'get', key: '' }
@@ -369,7 +369,7 @@ test('an invalid operation is rejected before it reaches the log', () => {
 
 // Not as in part4: the result includes lastApplied.
 test('a stale read needs no leader and returns this server’s applied state', () => {
-  const follower = new Scripted()
+  const follower = new ScriptedLeader()
   follower.becomes('Follower', 4)
   expect(follower.service.readStale(GET)).toEqual({
     result: { kind: 'absent' },
@@ -387,7 +387,7 @@ test('a stale read needs no leader and returns this server’s applied state', (
 })
 
 test('commands submitted in one tick share one fsync', () => {
-  const { service, storage, clock } = new Single().elect()
+  const { service, storage, clock } = new SingleServer().elect()
   const before = storage.syncs
   const answers: Answer[] = []
   for (let i = 0; i < 50; i += 1) service.request(PUT, (a) => answers.push(a))
@@ -397,17 +397,17 @@ test('commands submitted in one tick share one fsync', () => {
 })
 
 test('a pending read is served when a snapshot covers its read index', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.apply(1, 3, PUT)
   leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
-  const follower = new Scripted()
+  const follower = new ScriptedLeader()
   follower.becomes('Follower', 3, 1)
   for (const index of [1, 2, 3]) {
     follower.read('follower')
     follower.confirm[index - 1]?.(index)
   }
   const state = follower.service.restore()
-  for (const piece of piecesOf(leader)) state.add(piece)
+  for (const piece of snapshotChunks(leader)) state.add(piece)
   expect(follower.answers).toEqual([])
   state.end(2)
   const found = { outcome: 'done', result: { kind: 'found', value: '2', version: 2 } }
@@ -419,13 +419,13 @@ test('a pending read is served when a snapshot covers its read index', () => {
 })
 
 test('a partially restored snapshot is not visible', () => {
-  const leader = new Scripted()
+  const leader = new ScriptedLeader()
   leader.apply(1, 3, PUT)
   leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
-  const follower = new Scripted()
+  const follower = new ScriptedLeader()
   follower.apply(1, 3, PUT)
   const state = follower.service.restore()
-  for (const piece of piecesOf(leader)) state.add(piece)
+  for (const piece of snapshotChunks(leader)) state.add(piece)
   const before = { result: { value: '1', version: 1 }, lastApplied: 1 }
   expect(follower.service.readStale(GET)).toMatchObject(before)
   state.end(2)
@@ -435,21 +435,21 @@ test('a partially restored snapshot is not visible', () => {
 })
 
 test('a server that restarts from a snapshot recovers its state', async () => {
-  const single = new Single().elect()
+  const single = new SingleServer().elect()
   single.service.request(PUT, () => {})
   single.clock.advance(10)
   const taken = single.takeSnapshot()
   single.clock.advance(10)
   expect(await taken).toBe(2)
   const { storage } = single
-  const restarted = new Single({}, storage)
+  const restarted = new SingleServer({}, storage)
   // This is before it hears from any other server.
   const found = { result: { value: '1' }, lastApplied: 2 }
   expect(restarted.service.readStale(GET)).toMatchObject(found)
   expect(restarted.consensus.report()).toMatchObject({ commitIndex: 2, lastApplied: 2 })
 })
 
-function piecesOf({ service }: Scripted): string[] {
+function snapshotChunks({ service }: ScriptedLeader): string[] {
   const pieces: string[] = []
   const snapshot = service.snapshot()
   for (let next = snapshot.next(); !next.done; next = snapshot.next()) {

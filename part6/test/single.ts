@@ -1,5 +1,5 @@
 /** A service on a single-server cluster, in virtual time. */
-import { silentLogger, VirtualClock } from 'tools/lab'
+import { silentLogger, VirtualClock } from 'tools/simulator'
 import { ConsensusModule } from '../src/raft.ts'
 import { KeyValueService, type KeyValueServiceOptions } from '../src/service.ts'
 import type { StateMachine } from '../src/snapshots.ts'
@@ -15,14 +15,14 @@ class CountingStorage extends MemoryStorage {
 }
 
 /** For tests that don't care what the entries do. */
-export const stateless: StateMachine = {
+export const noOpStateMachine: StateMachine = {
   snapshot: () => [].values(),
   restore: () => ({ add() {}, end() {} }),
 }
 
-const ELECTED_MS = 400
+const MAX_ELECTION_MS = 400
 
-export class Single {
+export class SingleServer {
   readonly clock = new VirtualClock()
   readonly storage: CountingStorage
   readonly consensus: ConsensusModule
@@ -54,7 +54,7 @@ export class Single {
   /** Starts the server, and advances the clock until it's the leader. */
   elect(): this {
     this.consensus.start()
-    this.clock.advance(ELECTED_MS)
+    this.clock.advance(MAX_ELECTION_MS)
     return this
   }
 

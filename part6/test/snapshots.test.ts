@@ -10,58 +10,59 @@ import { Load } from './load.ts'
 
 const ELECTION_MS = 1_000
 const ROUNDS = 30
-const EVERY = 10
+const COMMANDS_PER_SNAPSHOT = 10
 /** The maximum size of a log, in characters. */
-const MAX_LOG = 2_000
+const MAX_LOG_LENGTH = 2_000
 
 /** Logs keep almost nothing after a snapshot, and snapshots take several chunks. */
-const BY_HAND: HarnessOptions = {
+const MANUAL_SNAPSHOTS: HarnessOptions = {
   settings: { pieceLength: 40, minSnapshotLength: 4_000 },
 }
 
 /** Simulator only: these scenarios have too many rounds or chunks for real files. */
-const IN_PIECES: HarnessOptions = { ...BY_HAND, network: 'simulated' }
+const SIMULATED_CHUNKS: HarnessOptions = { ...MANUAL_SNAPSHOTS, network: 'simulated' }
 
 /** Injects a fault into a follower. @returns a function that repairs it. */
-type Trouble = (h: Harness, id: number) => Promise<() => Promise<void> | void>
+type FollowerFault = (h: Harness, id: number) => Promise<() => Promise<void> | void>
 
-const cutOff: Trouble = async (h, id) => {
+const disconnect: FollowerFault = async (h, id) => {
   h.disconnectPeer(id)
   return () => h.reconnectPeer(id)
 }
 
-const crash: Trouble = async (h, id) => {
+const crash: FollowerFault = async (h, id) => {
   await h.crashPeer(id)
   return () => h.restartPeer(id)
 }
 
-const nothing: Trouble = async () => () => {}
+const noFault: FollowerFault = async () => () => {}
 
 /** In each round, a follower misses some entries and the others compact them away. */
-async function rounds(h: Harness, trouble: Trouble): Promise<void> {
+async function runSnapshotRounds(h: Harness, fault: FollowerFault): Promise<void> {
   const client = h.client({ timeoutMs: 60_000 })
   for (let round = 0; round < ROUNDS; round += 1) {
     const { id: leader } = await h.checkSingleLeader()
     const follower = (leader + 1) % h.ids.length
-    const end = await trouble(h, follower)
-    for (let i = 0; i < EVERY; i += 1) await client.put(`key-${i}`, `${round}`)
+    const end = await fault(h, follower)
+    for (let i = 0; i < COMMANDS_PER_SNAPSHOT; i += 1)
+      await client.put(`key-${i}`, `${round}`)
     for (const id of h.ids) if (h.isAlive(id)) await h.snapshot(id)
     await client.put('last', `${round}`)
     for (const id of h.ids) {
-      if (h.isAlive(id)) expect(lengthOf(h, id)).toBeLessThan(MAX_LOG)
+      if (h.isAlive(id)) expect(logLength(h, id)).toBeLessThan(MAX_LOG_LENGTH)
     }
     await end()
-    await allHave(h, leader)
+    await waitUntilAllApplied(h, leader)
   }
   expect(await client.get('last')).toMatchObject({ value: `${ROUNDS - 1}` })
 }
 
-function lengthOf(h: Harness, id: number): number {
+function logLength(h: Harness, id: number): number {
   return JSON.stringify(h.consensus(id).log).length
 }
 
 /** Waits until a server has received some chunks of a snapshot, but not all. */
-async function untilItArrives(h: Harness, id: number): Promise<void> {
+async function waitForFirstChunk(h: Harness, id: number): Promise<void> {
   for (let i = 0; i < 5_000; i += 1) {
     if (h.consensus(id).snapshots.isArriving) return
     await h.sleepMs(1)
@@ -70,7 +71,7 @@ async function untilItArrives(h: Harness, id: number): Promise<void> {
 }
 
 /** Waits until every server has applied up to this server's current commit index. */
-async function allHave(h: Harness, id: number): Promise<void> {
+async function waitUntilAllApplied(h: Harness, id: number): Promise<void> {
   const { commitIndex } = h.report(id)
   for (let i = 0; i < 100; i += 1) {
     if (h.ids.every((each) => h.report(each).lastApplied >= commitIndex)) return
@@ -82,26 +83,26 @@ async function allHave(h: Harness, id: number): Promise<void> {
 scenario(
   'the log is compacted repeatedly',
   3,
-  async (h) => rounds(h, nothing),
-  IN_PIECES,
+  async (h) => runSnapshotRounds(h, noFault),
+  SIMULATED_CHUNKS,
 )
 
 scenario(
   'a disconnected follower catches up from a snapshot',
   3,
   async (h) => {
-    await rounds(h, cutOff)
+    await runSnapshotRounds(h, disconnect)
     const installed = h.ids.filter((id) => h.report(id).snapshotIndex > 0)
     expect(installed).toEqual(h.ids)
   },
-  BY_HAND,
+  MANUAL_SNAPSHOTS,
 )
 
 scenario(
   'a crashed follower catches up from a snapshot',
   3,
-  async (h) => rounds(h, crash),
-  IN_PIECES,
+  async (h) => runSnapshotRounds(h, crash),
+  SIMULATED_CHUNKS,
 )
 
 scenario(
@@ -109,9 +110,9 @@ scenario(
   3,
   async (h) => {
     h.setReliable(false)
-    await rounds(h, cutOff)
+    await runSnapshotRounds(h, disconnect)
   },
-  IN_PIECES,
+  SIMULATED_CHUNKS,
 )
 
 scenario(
@@ -121,7 +122,8 @@ scenario(
     const client = h.client()
     let last = 0
     for (let round = 0; round < 5; round += 1) {
-      for (let i = 0; i < EVERY; i += 1) await client.put('x', `${round} ${i}`)
+      for (let i = 0; i < COMMANDS_PER_SNAPSHOT; i += 1)
+        await client.put('x', `${round} ${i}`)
       for (const id of h.ids) await h.snapshot(id)
       await client.put('y', `${round}`)
       for (const id of h.ids) await h.crashPeer(id)
@@ -130,9 +132,11 @@ scenario(
       expect(version).toBeGreaterThan(last)
       last = version as number
     }
-    expect(await client.get('x')).toMatchObject({ value: `4 ${EVERY - 1}` })
+    expect(await client.get('x')).toMatchObject({
+      value: `4 ${COMMANDS_PER_SNAPSHOT - 1}`,
+    })
   },
-  BY_HAND,
+  MANUAL_SNAPSHOTS,
 )
 
 scenario(
@@ -151,7 +155,7 @@ scenario(
     expect(h.logBounds(0).first).toBe(Number(index) + 1)
     expect(await client.get('x')).toMatchObject({ value: 'kept' })
   },
-  BY_HAND,
+  MANUAL_SNAPSHOTS,
 )
 
 scenario('a manual snapshot compacts even a short log', 3, async (h) => {
@@ -176,7 +180,7 @@ scenario(
     const client = h.client()
     for (let i = 0; i < 200; i += 1) {
       await client.put('x', `${i}`)
-      for (const id of h.ids) expect(lengthOf(h, id)).toBeLessThan(2 * 8_000)
+      for (const id of h.ids) expect(logLength(h, id)).toBeLessThan(2 * 8_000)
     }
     const { id } = await h.checkSingleLeader()
     expect(h.report(id).snapshotIndex).toBeGreaterThan(100)
@@ -201,11 +205,11 @@ scenario(
     expect(await append).toMatchObject({ previous: '' })
     expect(await client.get('x')).toMatchObject({ value: 'once ' })
   },
-  BY_HAND,
+  MANUAL_SNAPSHOTS,
 )
 
 /** Isolates a follower until it can catch up only from a snapshot. */
-async function oneBehind(
+async function makeLaggingFollower(
   h: Harness,
 ): Promise<{ readonly leader: number; readonly follower: number }> {
   const client = h.client()
@@ -221,47 +225,47 @@ scenario(
   'a snapshot transfer starts over when the follower restarts',
   3,
   async (h) => {
-    const { leader, follower } = await oneBehind(h)
+    const { leader, follower } = await makeLaggingFollower(h)
     h.reconnectPeer(follower)
-    await untilItArrives(h, follower)
+    await waitForFirstChunk(h, follower)
     await h.crashPeer(follower)
     await h.restartPeer(follower)
     expect(h.report(follower).snapshotIndex).toBe(0)
-    await allHave(h, leader)
+    await waitUntilAllApplied(h, leader)
     expect(h.report(follower).snapshotIndex).toBeGreaterThan(50)
   },
-  IN_PIECES,
+  SIMULATED_CHUNKS,
 )
 
 scenario(
   'a new leader takes over when the leader crashes during a snapshot transfer',
   3,
   async (h) => {
-    const { leader, follower } = await oneBehind(h)
+    const { leader, follower } = await makeLaggingFollower(h)
     h.reconnectPeer(follower)
-    await untilItArrives(h, follower)
+    await waitForFirstChunk(h, follower)
     await h.crashPeer(leader)
     await h.sleepMs(2 * ELECTION_MS)
     const next = await h.checkSingleLeader()
     await h.restartPeer(leader)
-    await allHave(h, next.id)
+    await waitUntilAllApplied(h, next.id)
     expect(h.report(follower).snapshotIndex).toBeGreaterThan(0)
   },
-  IN_PIECES,
+  SIMULATED_CHUNKS,
 )
 
 scenario(
   'an incoming snapshot supersedes an older local one',
   3,
   async (h) => {
-    const { leader, follower } = await oneBehind(h)
+    const { leader, follower } = await makeLaggingFollower(h)
     h.reconnectPeer(follower)
-    await untilItArrives(h, follower)
+    await waitForFirstChunk(h, follower)
     await h.snapshot(follower)
-    await allHave(h, leader)
+    await waitUntilAllApplied(h, leader)
     expect(h.report(follower).snapshotIndex).toBeGreaterThan(50)
   },
-  IN_PIECES,
+  SIMULATED_CHUNKS,
 )
 
 scenario(
@@ -283,7 +287,7 @@ scenario(
       await h.sleepMs(100)
     }
     expect(h.report(follower).snapshotIndex).toBe(0)
-    await allHave(h, leader)
+    await waitUntilAllApplied(h, leader)
     // 1 MB at 250 kB/s takes 4 s, which leaves little room for resends.
     expect(h.nowMs() - startedAt).toBeLessThan(7_000)
     expect(await h.checkSingleLeader()).toEqual({ id: leader, term })
@@ -298,19 +302,19 @@ scenario(
   'a follower catches up when the leader takes a second snapshot mid-transfer',
   3,
   async (h) => {
-    const { leader, follower } = await oneBehind(h)
+    const { leader, follower } = await makeLaggingFollower(h)
     h.reconnectPeer(follower)
-    await untilItArrives(h, follower)
+    await waitForFirstChunk(h, follower)
     const client = h.client()
-    for (let i = 0; i < EVERY; i += 1) await client.put('x', `${i}`)
+    for (let i = 0; i < COMMANDS_PER_SNAPSHOT; i += 1) await client.put('x', `${i}`)
     const later = await h.snapshot(leader)
     // The first transfer is still in progress, and will run to completion.
     expect(h.report(follower).snapshotIndex).toBe(0)
-    await allHave(h, leader)
+    await waitUntilAllApplied(h, leader)
     expect(h.report(follower).lastApplied).toBeGreaterThanOrEqual(Number(later))
     expect(h.logBounds(follower).first).toBeGreaterThan(50)
   },
-  IN_PIECES,
+  SIMULATED_CHUNKS,
 )
 
 scenario(
@@ -319,7 +323,7 @@ scenario(
   async (h) => {
     const client = h.client({ timeoutMs: 60_000 })
     await client.put('x', '')
-    const { leader, follower } = await oneBehind(h)
+    const { leader, follower } = await makeLaggingFollower(h)
     const others = h.ids.filter((id) => id !== follower)
     // The append executes, but the client never gets the response.
     for (const id of others) h.cutLink(id, client.id)
@@ -327,10 +331,10 @@ scenario(
     await h.sleepMs(100)
     for (const id of others) await h.snapshot(id)
     h.reconnectPeer(follower)
-    await allHave(h, leader)
+    await waitUntilAllApplied(h, leader)
     expect(h.report(follower).snapshotIndex).toBeGreaterThan(50)
     const { id: last } = await h.checkSingleLeader()
-    await allHave(h, last)
+    await waitUntilAllApplied(h, last)
     await h.sleepMs(100)
     if (last !== follower) await h.crashPeer(last)
     // Drop the others' requests, so that only this follower can win an election.
@@ -340,45 +344,48 @@ scenario(
     expect(await append).toMatchObject({ previous: '' })
     expect(await client.get('x')).toMatchObject({ value: 'once ' })
   },
-  IN_PIECES,
+  SIMULATED_CHUNKS,
 )
 
 scenario(
   'reads at a follower never see a partially installed snapshot',
   3,
   async (h) => {
-    const { leader, follower } = await oneBehind(h)
+    const { leader, follower } = await makeLaggingFollower(h)
     h.reconnectPeer(follower)
-    await untilItArrives(h, follower)
+    await waitForFirstChunk(h, follower)
     const reader = h.client({ servers: [String(follower)] })
-    const asked = reader.list('key-', { consistency: 'follower' })
+    const followerRead = reader.list('key-', { consistency: 'follower' })
     let lists = 0
     while (h.report(follower).snapshotIndex === 0) {
-      const past = await reader.list('key-', { consistency: 'stale' })
-      if (h.report(follower).snapshotIndex === 0) expect(past).toEqual([])
+      const staleResult = await reader.list('key-', { consistency: 'stale' })
+      if (h.report(follower).snapshotIndex === 0) expect(staleResult).toEqual([])
       lists += 1
     }
     expect(lists).toBeGreaterThan(1)
     // The follower read waited for the snapshot to be installed.
-    expect(await asked).toHaveLength(50)
-    await allHave(h, leader)
+    expect(await followerRead).toHaveLength(50)
+    await waitUntilAllApplied(h, leader)
     expect(await reader.list('key-', { consistency: 'stale' })).toHaveLength(50)
   },
-  IN_PIECES,
+  SIMULATED_CHUNKS,
 )
 
 /** The configuration and position of the prebuilt snapshot below. */
-const MANY: Position = { index: 5, term: 1 }
+const SNAPSHOT_POSITION: Position = { index: 5, term: 1 }
 const PAIR_LENGTH = 100_000
 
 /** A disk with a snapshot of `length` characters, in the format `Sessions` writes. */
-function diskWith(length: number): MemoryStorage {
+function diskWithSnapshot(length: number): MemoryStorage {
   const storage = new MemoryStorage()
-  storage.saveTermAndVote(MANY.term, null)
-  const entries = Array.from({ length: MANY.index }, () => ({ term: 1, command: null }))
+  storage.saveTermAndVote(SNAPSHOT_POSITION.term, null)
+  const entries = Array.from({ length: SNAPSHOT_POSITION.index }, () => ({
+    term: 1,
+    command: null,
+  }))
   storage.saveEntries(1, entries)
-  storage.startLog(MANY, [])
-  const snapshot = storage.beginSnapshot(MANY)
+  storage.startLog(SNAPSHOT_POSITION, [])
+  const snapshot = storage.beginSnapshot(SNAPSHOT_POSITION)
   snapshot.write('{"time":{"now":0,"term":1,"termBeganAt":0}}\n')
   const value = 'x'.repeat(PAIR_LENGTH)
   for (let i = 0; i < length / PAIR_LENGTH; i += 1) {
@@ -391,7 +398,7 @@ function diskWith(length: number): MemoryStorage {
 }
 
 /** A larger snapshot would take a minute, because every message is also logged. */
-const LONG = 20_000_000
+const LARGE_SNAPSHOT_LENGTH = 20_000_000
 const BYTES_PER_SECOND = 2_000_000
 
 // Runs with a single seed for the same reason.
@@ -399,13 +406,14 @@ test('a follower on a slow link installs 20 MB without stalling the cluster', as
   const h = await Harness.create(3, {
     network: 'simulated',
     // The last server's log is empty, so it can't be elected.
-    openStorage: (id) => (id === 2 ? new MemoryStorage() : diskWith(LONG)),
+    openStorage: (id) =>
+      id === 2 ? new MemoryStorage() : diskWithSnapshot(LARGE_SNAPSHOT_LENGTH),
   })
   const { id: leader, term } = await h.checkSingleLeader()
   const follower = h.ids.find((id) => h.report(id).snapshotIndex === 0) as number
   h.slowLink(leader, follower, BYTES_PER_SECOND)
   const startedAt = h.nowMs()
-  await untilItArrives(h, follower)
+  await waitForFirstChunk(h, follower)
   const client = h.client()
   for (let i = 0; i < 20; i += 1) {
     const askedAt = h.nowMs()
@@ -417,17 +425,19 @@ test('a follower on a slow link installs 20 MB without stalling the cluster', as
   for (let i = 0; i < 100 && h.report(follower).snapshotIndex === 0; i += 1) {
     await h.sleepMs(100)
   }
-  expect(h.report(follower).snapshotIndex).toBe(MANY.index)
+  expect(h.report(follower).snapshotIndex).toBe(SNAPSHOT_POSITION.index)
   // The raw transfer time, plus 30% for the round trips between chunks.
-  expect(h.nowMs() - startedAt).toBeLessThan(1.3 * (LONG / BYTES_PER_SECOND) * 1_000)
-  await allHave(h, leader)
+  expect(h.nowMs() - startedAt).toBeLessThan(
+    1.3 * (LARGE_SNAPSHOT_LENGTH / BYTES_PER_SECOND) * 1_000,
+  )
+  await waitUntilAllApplied(h, leader)
   expect(await h.checkSingleLeader()).toEqual({ id: leader, term })
 })
 
 // Scenarios from the MIT lab, kvraft part B, with a stricter bound on the log.
 
 /** A threshold so low that servers take snapshots constantly. */
-const ALL_THE_TIME: HarnessOptions = {
+const FREQUENT_SNAPSHOTS: HarnessOptions = {
   settings: { minSnapshotLength: 1_000, pieceLength: 200 },
 }
 
@@ -444,12 +454,12 @@ scenario(
       for (const id of h.ids) {
         const { length, threshold } = h.consensus(id).snapshots
         expect(length).toBeLessThanOrEqual(500)
-        expect(lengthOf(h, id)).toBeLessThanOrEqual(2 * threshold)
+        expect(logLength(h, id)).toBeLessThanOrEqual(2 * threshold)
       }
     }
     for (const id of h.ids) expect(h.report(id).snapshotIndex).toBeGreaterThan(300)
   },
-  { ...ALL_THE_TIME, network: 'simulated' },
+  { ...FREQUENT_SNAPSHOTS, network: 'simulated' },
 )
 
 scenario(
@@ -464,7 +474,7 @@ scenario(
     const { id } = await h.checkSingleLeader()
     expect(h.report(id).snapshotIndex).toBeGreaterThan(900)
   },
-  { ...ALL_THE_TIME, network: 'simulated' },
+  { ...FREQUENT_SNAPSHOTS, network: 'simulated' },
 )
 
 scenario(
@@ -480,7 +490,7 @@ scenario(
     await client.put('b', 'B')
     for (const each of [id, next]) {
       const { threshold } = h.consensus(each).snapshots
-      expect(lengthOf(h, each)).toBeLessThanOrEqual(2 * threshold)
+      expect(logLength(h, each)).toBeLessThanOrEqual(2 * threshold)
     }
     h.partition([[id, missing], [next]])
     await client.put('c', 'C')
@@ -491,11 +501,11 @@ scenario(
     await client.put('d', 'D')
     expect(await client.get('c')).toMatchObject({ value: 'C' })
   },
-  ALL_THE_TIME,
+  FREQUENT_SNAPSHOTS,
 )
 
 /** Partitions the servers at random for a while, then heals the network. */
-async function split(h: Harness): Promise<void> {
+async function partitionBriefly(h: Harness): Promise<void> {
   const sides: number[][] = [[], []]
   for (const id of h.ids) sides[h.chance() < 0.5 ? 0 : 1]?.push(id)
   h.partition(sides)
@@ -503,7 +513,7 @@ async function split(h: Harness): Promise<void> {
   h.heal()
 }
 
-for (const [clients, servers, keys, troubles] of [
+for (const [clients, servers, keys, faults] of [
   [1, 5, 3, ['power failures']],
   [20, 5, 20, ['power failures']],
   [5, 5, 3, ['an unreliable network']],
@@ -511,10 +521,10 @@ for (const [clients, servers, keys, troubles] of [
   [5, 5, 3, ['power failures', 'an unreliable network', 'partitions']],
   [15, 7, 8, ['power failures', 'an unreliable network', 'partitions']],
 ] as const) {
-  const has = (trouble: string) => (troubles as readonly string[]).includes(trouble)
+  const has = (fault: string) => (faults as readonly string[]).includes(fault)
   const who = clients === 1 ? 'one client' : `${clients} clients`
   scenario(
-    `frequent snapshots: ${who}, ${servers} servers, ${troubles.join(', ')}`,
+    `frequent snapshots: ${who}, ${servers} servers, ${faults.join(', ')}`,
     servers,
     async (h) => {
       h.setReliable(!has('an unreliable network'))
@@ -522,7 +532,7 @@ for (const [clients, servers, keys, troubles] of [
       // With many clients, one round generates enough load.
       for (let i = 0; i < (clients > 5 ? 1 : 3); i += 1) {
         await h.sleepMs(ELECTION_MS)
-        if (has('partitions')) await split(h)
+        if (has('partitions')) await partitionBriefly(h)
         if (!has('power failures')) continue
         for (const id of h.ids) await h.crashPeer(id)
         for (const id of h.ids) await h.restartPeer(id)
@@ -532,13 +542,13 @@ for (const [clients, servers, keys, troubles] of [
       await load.end()
       load.mustHaveDone(0)
       const { id } = await h.checkSingleLeader()
-      await allHave(h, id)
+      await waitUntilAllApplied(h, id)
       expect(h.report(id).snapshotIndex).toBeGreaterThan(0)
       for (const each of h.ids) {
         const { threshold } = h.consensus(each).snapshots
-        expect(lengthOf(h, each)).toBeLessThanOrEqual(2 * threshold)
+        expect(logLength(h, each)).toBeLessThanOrEqual(2 * threshold)
       }
     },
-    { ...ALL_THE_TIME, network: 'simulated' },
+    { ...FREQUENT_SNAPSHOTS, network: 'simulated' },
   )
 }

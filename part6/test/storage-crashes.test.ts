@@ -2,7 +2,11 @@
 import { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type FolderStep, type OpenFolder, runFolderStory } from 'tools/explore/folder'
+import {
+  type DirectoryStep,
+  type OpenDirectory,
+  runDirectoryScenario,
+} from 'tools/explore/directory-scenario'
 import { beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import type { LogEntry } from '../src/raft.ts'
 import { FileStorage } from '../src/storage.ts'
@@ -17,14 +21,18 @@ beforeAll(() => {
 
 const LATER: LogEntry = { term: 3, command: 'later' }
 
-function entriesOf(term: number, count: number): LogEntry[] {
+function makeEntries(term: number, count: number): LogEntry[] {
   return Array.from({ length: count }, (_, i) => ({ term, command: `${i + 1}` }))
 }
 
 test.each([
-  ['ends before the snapshot', entriesOf(1, 2), []],
-  ['conflicts with the last entry of the snapshot', entriesOf(1, 8), []],
-  ['contains the last entry of the snapshot', entriesOf(2, 8), entriesOf(2, 8).slice(5)],
+  ['ends before the snapshot', makeEntries(1, 2), []],
+  ['conflicts with the last entry of the snapshot', makeEntries(1, 8), []],
+  [
+    'contains the last entry of the snapshot',
+    makeEntries(2, 8),
+    makeEntries(2, 8).slice(5),
+  ],
 ])(
   'recovers from a crash between installing a snapshot and starting its segment, if the old log %s',
   (name, entries, kept) => {
@@ -64,7 +72,7 @@ test.each(LOGS)(
   'installing a snapshot survives a power failure at every step, if the log %s',
   { timeout: 120_000 },
   (_, more, snapshot) => {
-    const steps: FolderStep[] = [
+    const steps: DirectoryStep[] = [
       { kind: 'vote', votedFor: 0 },
       { kind: 'entries', count: 8, back: 0 },
       { kind: 'take', behind: 3, meanwhile: 3 },
@@ -74,10 +82,10 @@ test.each(LOGS)(
       { kind: 'entries', count: 2, back: 0 },
       { kind: 'vote', votedFor: 1 },
     ]
-    const openFolder = part.storage?.openFolder as OpenFolder
+    const openFolder = part.storage?.openFolder as OpenDirectory
     for (let count = 0; count <= steps.length; count += 1) {
       const story = { steps: steps.slice(0, count), failsAfter: 0 }
-      while (!runFolderStory(openFolder, story)) story.failsAfter += 1
+      while (!runDirectoryScenario(openFolder, story)) story.failsAfter += 1
     }
   },
 )
@@ -118,7 +126,7 @@ test('a reader can finish a snapshot that a newer one has replaced', () => {
   const snapshots = () => readdirSync(lives).filter((name) => name.includes('snapshot'))
   const storage = new FileStorage(join(lives, 'raft.log'))
   storage.load()
-  storage.saveEntries(1, entriesOf(0, 2))
+  storage.saveEntries(1, makeEntries(0, 2))
   const take = (index: number) => {
     const snapshot = storage.beginSnapshot({ index, term: 0 })
     for (let i = 0; i < 10; i += 1) snapshot.write(`${'x'.repeat(999_999)}\n`)

@@ -29,7 +29,7 @@ let fd: number
 beforeAll(() => {
   folder = mkdtempSync(join(inMemory, 'raft-damage-'))
   file = join(folder, 'case.log')
-  takeOverSync({ fsyncSync: () => {}, fdatasyncSync: () => {} })
+  stubFsync({ fsyncSync: () => {}, fdatasyncSync: () => {} })
   opened = new FileStorage(file)
   fd = fs.openSync(file, 'r+')
 })
@@ -37,11 +37,11 @@ beforeAll(() => {
 afterAll(() => {
   fs.closeSync(fd)
   opened.close()
-  takeOverSync({ fsyncSync, fdatasyncSync })
+  stubFsync({ fsyncSync, fdatasyncSync })
   rmSync(folder, { recursive: true })
 })
 
-function takeOverSync(syncs: Partial<typeof fs>): void {
+function stubFsync(syncs: Partial<typeof fs>): void {
   Object.assign(fs, syncs)
   syncBuiltinESMExports()
 }
@@ -77,7 +77,7 @@ const lives = fc.array(
   { minLength: 1, maxLength: 8 },
 )
 
-interface Life {
+interface WrittenLog {
   readonly bytes: Buffer
   /** The file's length after each fsync. */
   readonly syncs: readonly number[]
@@ -85,7 +85,7 @@ interface Life {
   readonly states: ReadonlyMap<number, object>
 }
 
-function live(writes: readonly Write[]): Life {
+function writeLog(writes: readonly Write[]): WrittenLog {
   const memory = new MemoryStorage()
   load(Buffer.alloc(0))
   const states: object[] = [{ ...memory.load() }]
@@ -141,7 +141,7 @@ function load(bytes: Buffer): object {
  * Expects the load to fail, report the offset and leave the file untouched. This runs so
  * often that calls to `expect` would dominate the test's time.
  */
-function expectRefusal(bytes: Buffer, offset?: number): void {
+function expectCorruptionError(bytes: Buffer, offset?: number): void {
   let error: unknown
   try {
     load(bytes)
@@ -149,14 +149,17 @@ function expectRefusal(bytes: Buffer, offset?: number): void {
     error = thrown
   }
   const place = offset === undefined ? '' : `${offset}: expected`
-  const refusal = `StorageError: ${file} is corrupt at byte ${place}`
-  const isRefused = error instanceof StorageError && `${error}`.startsWith(refusal)
-  if (isRefused && isInFile(bytes)) return
-  throw new Error(`expected "${refusal}" and an unchanged file, but got: ${error}`)
+  const expectedMessage = `StorageError: ${file} is corrupt at byte ${place}`
+  const isRefused =
+    error instanceof StorageError && `${error}`.startsWith(expectedMessage)
+  if (isRefused && fileEquals(bytes)) return
+  throw new Error(
+    `expected "${expectedMessage}" and an unchanged file, but got: ${error}`,
+  )
 }
 
 /** Whether the file contains exactly these bytes. */
-function isInFile(bytes: Buffer): boolean {
+function fileEquals(bytes: Buffer): boolean {
   const found = Buffer.alloc(bytes.length + 1)
   const count = fs.readSync(fd, found, 0, found.length, 0)
   return found.subarray(0, count).equals(bytes)
@@ -167,7 +170,7 @@ function expectState(state: object, expected: object | undefined): void {
   if (!isDeepStrictEqual(state, expected)) expect(state).toEqual(expected)
 }
 
-function recordStart({ bytes }: Life, offset: number): number {
+function recordStart({ bytes }: WrittenLog, offset: number): number {
   return bytes.subarray(0, offset).lastIndexOf(10) + 1
 }
 
@@ -188,7 +191,7 @@ function withLostSectors(
 }
 
 test('a file truncated at any byte is read up to its last complete record', SLOW, () => {
-  const { bytes, states } = live(SHORT_LIFE)
+  const { bytes, states } = writeLog(SHORT_LIFE)
   let end = 0
   for (let length = 0; length <= bytes.length; length += 1) {
     if (states.has(length)) end = length
@@ -200,12 +203,12 @@ test('a file truncated at any byte is read up to its last complete record', SLOW
 })
 
 test('any single bit flip is detected', SLOW, () => {
-  const life = live(SHORT_LIFE)
+  const life = writeLog(SHORT_LIFE)
   for (let at = 0; at < life.bytes.length; at += 1) {
     for (let bit = 1; bit < 256; bit *= 2) {
       const damaged = Buffer.from(life.bytes)
       damaged[at] = (damaged[at] as number) ^ bit
-      expectRefusal(damaged, recordStart(life, at))
+      expectCorruptionError(damaged, recordStart(life, at))
     }
   }
 })
@@ -217,14 +220,14 @@ test('any overwritten bytes are detected', SLOW, () => {
   })
   fc.assert(
     fc.property(lives, anywhere, (writes, { at, others }) => {
-      const life = live(writes)
+      const life = writeLog(writes)
       const start = Math.floor(at * life.bytes.length)
       const damaged = Buffer.from(life.bytes)
       others.slice(0, damaged.length - start).forEach((byte, i) => {
         damaged[start + i] = byte
       })
       fc.pre(!damaged.equals(life.bytes))
-      expectRefusal(damaged)
+      expectCorruptionError(damaged)
     }),
     seeded(300),
   )
@@ -242,7 +245,7 @@ for (const bytesPerSector of [SECTOR_BYTES, 4_096]) {
       })
       fc.assert(
         fc.property(lives, losses, (writes, { seed, length }) => {
-          const { bytes, states, syncs } = live(writes)
+          const { bytes, states, syncs } = writeLog(writes)
           const synced = syncs.at(-2) as number
           const end = Math.round(synced + (length ?? 1) * (bytes.length - synced))
           const isLost = (sector: number) => seed[sector % seed.length] as boolean
@@ -266,7 +269,7 @@ test('the loss of fsynced sectors is detected, whatever else is lost', SLOW, () 
   const losses = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 })
   fc.assert(
     fc.property(lives, losses, (writes, lost) => {
-      const { bytes, syncs } = live(writes)
+      const { bytes, syncs } = writeLog(writes)
       const synced = syncs.at(-2) as number
       // The last write starts in a surviving sector, so its header reveals the loss.
       const firstKept = Math.floor(synced / SECTOR_BYTES)
@@ -274,38 +277,38 @@ test('the loss of fsynced sectors is detected, whatever else is lost', SLOW, () 
         sector < firstKept && (lost[sector % lost.length] as boolean)
       const rest = withLostSectors(bytes, 0, SECTOR_BYTES, isLost)
       fc.pre(!rest.equals(bytes))
-      expectRefusal(rest)
+      expectCorruptionError(rest)
     }),
     seeded(300),
   )
 })
 
 test('zeros that do not fill whole sectors are reported as corruption', () => {
-  const life = live([ONE_WRITE])
+  const life = writeLog([ONE_WRITE])
   const [from, to] = [SECTOR_BYTES, 2 * SECTOR_BYTES]
   for (let at = from + 1; at < to; at += 1) {
     const beginsLate = Buffer.from(life.bytes).fill(0, at, to)
     // A write may start in the middle of a sector.
-    if (!life.states.has(at)) expectRefusal(beginsLate, recordStart(life, at))
+    if (!life.states.has(at)) expectCorruptionError(beginsLate, recordStart(life, at))
     const endsEarly = Buffer.from(life.bytes).fill(0, from, at)
-    expectRefusal(endsEarly, recordStart(life, from))
+    expectCorruptionError(endsEarly, recordStart(life, from))
   }
 })
 
 test('corruption in any record after lost sectors is detected', () => {
-  const life = live([ONE_WRITE])
+  const life = writeLog([ONE_WRITE])
   const torn = withLostSectors(life.bytes, 0, SECTOR_BYTES, (sector) => sector === 1)
   const whole = torn.indexOf('\n', 2 * SECTOR_BYTES) + 1
   for (let at = whole; at < torn.length; at += 1) {
     const damaged = Buffer.from(torn)
     damaged[at] = (damaged[at] as number) ^ 1
-    expectRefusal(damaged, recordStart(life, SECTOR_BYTES))
+    expectCorruptionError(damaged, recordStart(life, SECTOR_BYTES))
   }
 })
 
 test('recovers when sectors are lost after a megabyte of intact data', () => {
   const long: Write = { votes: false, back: 0, commands: ['x'.repeat(1_200_000)] }
-  const life = live([long, ONE_WRITE])
+  const life = writeLog([long, ONE_WRITE])
   const first = Math.ceil((life.syncs[1] as number) / SECTOR_BYTES)
   for (const lost of [first, first + 1, first + 2]) {
     load(withLostSectors(life.bytes, 0, SECTOR_BYTES, (sector) => sector === lost))
@@ -323,33 +326,33 @@ test('a file that is not a log is rejected', () => {
     fc.property(others, (bytes) => {
       // A torn first write can leave a few hex digits or a sector of zeros.
       fc.pre(!/^[0-9a-f]{1,8}$|^\0+$/.test(bytes.toString('latin1')))
-      expectRefusal(bytes, 0)
+      expectCorruptionError(bytes, 0)
     }),
     seeded(1_000),
   )
 })
 
 test('a large file with no newline that is not a log is rejected', () => {
-  expectRefusal(Buffer.alloc(10_000_000, 'something else '), 0)
+  expectCorruptionError(Buffer.alloc(10_000_000, 'something else '), 0)
 })
 
 test.each(['0', '00000000 ', '00000000', '00000000 0 0 ', '\r'])(
   'the line %j is rejected',
   (line) => {
-    expectRefusal(Buffer.from(`${line}\n`), 0)
-    const { bytes } = live(SHORT_LIFE)
-    expectRefusal(Buffer.concat([bytes, Buffer.from(`${line}\n`)]), bytes.length)
+    expectCorruptionError(Buffer.from(`${line}\n`), 0)
+    const { bytes } = writeLog(SHORT_LIFE)
+    expectCorruptionError(Buffer.concat([bytes, Buffer.from(`${line}\n`)]), bytes.length)
   },
 )
 
 test('a truncated record after a stray byte is rejected', () => {
-  const { bytes } = live(SHORT_LIFE)
+  const { bytes } = writeLog(SHORT_LIFE)
   const cut = Buffer.from(' 00000000 30 0 {"term":1')
-  expectRefusal(Buffer.concat([bytes, cut]), bytes.length)
+  expectCorruptionError(Buffer.concat([bytes, cut]), bytes.length)
 })
 
 test('lost fsynced data is detected even if only the end of a later write survives', () => {
-  const { bytes, syncs } = live([
+  const { bytes, syncs } = writeLog([
     { votes: false, back: 0, commands: Array(20).fill('in the first write'.repeat(5)) },
     { votes: false, back: 0, commands: Array(20).fill('in the second one'.repeat(5)) },
   ])
@@ -357,10 +360,10 @@ test('lost fsynced data is detected even if only the end of a later write surviv
   const lost = (sector: number) => Math.abs(sector * SECTOR_BYTES - boundary) < 1_000
   const rest = withLostSectors(bytes, 0, SECTOR_BYTES, lost)
   expect(rest.subarray(boundary - 10, boundary + 10)).toEqual(Buffer.alloc(20))
-  expectRefusal(rest)
+  expectCorruptionError(rest)
 })
 
 test('truncation of fsynced records at the end of the file is undetectable', () => {
-  const { bytes, states, syncs } = live(SHORT_LIFE)
+  const { bytes, states, syncs } = writeLog(SHORT_LIFE)
   expect(load(bytes.subarray(0, syncs[3]))).toEqual(states.get(syncs[3] as number))
 })

@@ -137,10 +137,10 @@ export class NotDone extends Error {
 const DEFAULT_TIMEOUT_MS = 10_000
 const LINEARIZABLE = { consistency: 'linearizable' } as const
 /** Exponential backoff: the delay between retries doubles within these bounds. */
-const FIRST_BACKOFF_MS = 25
-const LAST_BACKOFF_MS = 500
+const MIN_BACKOFF_MS = 25
+const MAX_BACKOFF_MS = 500
 /** How often to refresh the server list, since membership can change. */
-const LEARN_AGAIN_MS = 5_000
+const DISCOVERY_INTERVAL_MS = 5_000
 
 /** Assigns a session's sequence numbers, and limits how many are in flight. */
 class Session {
@@ -208,7 +208,7 @@ export class KeyValueClient {
   private session: Promise<Session> | null = null
   /** All known servers, in the order to try them. The presumed leader comes first. */
   private servers: readonly string[]
-  private learnedAt = Number.NEGATIVE_INFINITY
+  private discoveredAt = Number.NEGATIVE_INFINITY
 
   constructor(options: ClientOptions) {
     if (options.servers.length === 0)
@@ -225,7 +225,7 @@ export class KeyValueClient {
   }
 
   async put(key: string, value: string, options: ChangeOptions = {}): Promise<Changed> {
-    return this.change({ op: 'put', key, value, ...conditionIn(options) }, options)
+    return this.change({ op: 'put', key, value, ...conditionField(options) }, options)
   }
 
   /** Appends `value` to the key's value. */
@@ -234,11 +234,11 @@ export class KeyValueClient {
     value: string,
     options: ChangeOptions = {},
   ): Promise<Changed> {
-    return this.change({ op: 'append', key, value, ...conditionIn(options) }, options)
+    return this.change({ op: 'append', key, value, ...conditionField(options) }, options)
   }
 
   async delete(key: string, options: ChangeOptions = {}): Promise<Changed> {
-    return this.change({ op: 'delete', key, ...conditionIn(options) }, options)
+    return this.change({ op: 'delete', key, ...conditionField(options) }, options)
   }
 
   /** Lists the keys that start with `prefix`, in order, as of a single point in time. */
@@ -264,9 +264,9 @@ export class KeyValueClient {
   execute(operation: Operation, options: ReadOptions = {}): Promise<Result> {
     const { consistency = 'linearizable' } = options
     return this.within(options, (signal) => {
-      const how = { consistency, signal }
-      if (isRead(operation)) return this.send(() => operation, how)
-      return this.carryOutOnce(operation, how)
+      const sendOptions = { consistency, signal }
+      if (isRead(operation)) return this.send(() => operation, sendOptions)
+      return this.executeOnce(operation, sendOptions)
     })
   }
 
@@ -289,12 +289,12 @@ export class KeyValueClient {
     const { clock } = this.options
     const { timeoutMs = this.options.timeoutMs ?? DEFAULT_TIMEOUT_MS } = options
     options.signal?.throwIfAborted()
-    const giveUp = new AbortController()
-    const abort = () => giveUp.abort()
+    const controller = new AbortController()
+    const abort = () => controller.abort()
     options.signal?.addEventListener('abort', abort)
     const timer = clock.setTimeout(abort, timeoutMs)
     try {
-      return await work(giveUp.signal)
+      return await work(controller.signal)
     } finally {
       clock.clearTimeout(timer)
       options.signal?.removeEventListener('abort', abort)
@@ -317,29 +317,29 @@ export class KeyValueClient {
   }
 
   /** Sends a write with a sequence number, so that it is safe to retry. */
-  private async carryOutOnce(change: Change, options: SendOptions): Promise<Result> {
+  private async executeOnce(change: Change, options: SendOptions): Promise<Result> {
     for (;;) {
       const isFirst = this.session === null
       this.session ??= this.register(options)
       const asked = this.session
       const session = isFirst
         ? await asked
-        : await beforeAbort(
+        : await raceWithAbort(
             asked.catch(() => null),
             options.signal,
           )
       // Another caller's registration failed, perhaps on a shorter deadline.
       if (!session) continue
       const serial = await session.begin(options.signal)
-      const tally = { unknown: 0 }
-      const numbered = () => ({ ...change, session: session.number(serial) })
-      const result = await this.send(numbered, options, tally).finally(() => {
+      const attempts = { unknown: 0 }
+      const buildRequest = () => ({ ...change, session: session.number(serial) })
+      const result = await this.send(buildRequest, options, attempts).finally(() => {
         session.end(serial)
       })
       if (result.kind !== 'no session' && result.kind !== 'too old') return result
       this.forget(asked)
       // An earlier attempt may have executed, and the servers no longer remember it.
-      if (tally.unknown > 0) throw new UnknownOutcome('its session has expired')
+      if (attempts.unknown > 0) throw new UnknownOutcome('its session has expired')
     }
   }
 
@@ -364,11 +364,11 @@ export class KeyValueClient {
   private send(
     ask: () => Asked,
     options: SendOptions,
-    tally?: { unknown: number },
+    attempts?: { unknown: number },
   ): Promise<Result> {
     const { transport } = this.options
     const send = (server: string) => transport.send(server, ask(), options)
-    return this.attempt(send, options.signal, tally)
+    return this.attempt(send, options.signal, attempts)
   }
 
   /**
@@ -380,29 +380,29 @@ export class KeyValueClient {
   async attempt<T>(
     ask: (server: string) => Promise<Reply<T>>,
     signal: AbortSignal,
-    tally = { unknown: 0 },
+    attempts = { unknown: 0 },
   ): Promise<T> {
-    let backoffMs = FIRST_BACKOFF_MS
+    let backoffMs = MIN_BACKOFF_MS
     let redirects = 0
     if (signal.aborted) throw new NotDone('it timed out before it was sent')
     for (;;) {
       const server = this.servers[0] as string
       const reply = await ask(server)
       if (reply.outcome === 'done') {
-        this.learnFrom(server)
+        this.discoverServers(server)
         return reply.result
       }
-      if (reply.outcome === 'unknown') tally.unknown += 1
+      if (reply.outcome === 'unknown') attempts.unknown += 1
       const leader = reply.outcome === 'not done' ? reply.leader : null
       if (leader === null) this.goOn(server)
       else this.follow(server, leader)
-      if (signal.aborted || reply.isFinal) throw failureFor(reply, tally.unknown)
+      if (signal.aborted || reply.isFinal) throw failureFor(reply, attempts.unknown)
       // Back off if servers redirect in a loop, each naming another as the leader.
       redirects = leader === null ? 0 : redirects + 1
       if (leader !== null && redirects < this.servers.length) continue
       await this.pause(backoffMs, signal)
-      if (signal.aborted) throw failureFor(reply, tally.unknown)
-      backoffMs = Math.min(2 * backoffMs, LAST_BACKOFF_MS)
+      if (signal.aborted) throw failureFor(reply, attempts.unknown)
+      backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)
     }
   }
 
@@ -423,20 +423,20 @@ export class KeyValueClient {
    * changes, so the list is refreshed periodically. Servers that have left are
    * forgotten, except for those the client was created with.
    */
-  private learnFrom(server: string): void {
-    const { transport, clock, servers: first } = this.options
+  private discoverServers(server: string): void {
+    const { transport, clock, servers: seedServers } = this.options
     const now = clock.now()
-    if (!transport.servers || now < this.learnedAt + LEARN_AGAIN_MS) return
-    this.learnedAt = now
+    if (!transport.servers || now < this.discoveredAt + DISCOVERY_INTERVAL_MS) return
+    this.discoveredAt = now
     transport.servers(server).then(
       (all) => {
         const known = this.servers.filter(
-          (one) => all.includes(one) || first.includes(one),
+          (address) => all.includes(address) || seedServers.includes(address),
         )
-        this.servers = [...known, ...all.filter((one) => !known.includes(one))]
+        this.servers = [...known, ...all.filter((address) => !known.includes(address))]
       },
       () => {
-        this.learnedAt = Number.NEGATIVE_INFINITY
+        this.discoveredAt = Number.NEGATIVE_INFINITY
       },
     )
   }
@@ -456,24 +456,24 @@ export class KeyValueClient {
   }
 }
 
-function conditionIn(options: ChangeOptions): { if?: Condition } {
+function conditionField(options: ChangeOptions): { if?: Condition } {
   return options.if ? { if: options.if } : {}
 }
 
 type Failure = Exclude<Reply, { outcome: 'done' }>
 
 /** @throws NotDone if the signal fires first. */
-async function beforeAbort<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  let give = () => {}
+async function raceWithAbort<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+  let onAbort = () => {}
   const aborted = new Promise<never>((_, reject) => {
-    give = () => reject(new NotDone('it timed out before it was sent'))
-    if (signal.aborted) give()
-    signal.addEventListener('abort', give)
+    onAbort = () => reject(new NotDone('it timed out before it was sent'))
+    if (signal.aborted) onAbort()
+    signal.addEventListener('abort', onAbort)
   })
   try {
     return await Promise.race([promise, aborted])
   } finally {
-    signal.removeEventListener('abort', give)
+    signal.removeEventListener('abort', onAbort)
   }
 }
 

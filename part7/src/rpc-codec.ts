@@ -4,9 +4,9 @@ import { crc32 } from 'node:zlib'
 import * as grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
 import type { AppendEntriesArgs, InstallSnapshotArgs, LogEntry } from './messages.ts'
-import type { Parcel } from './stream.ts'
+import type { EncodedMessage } from './stream.ts'
 
-export type Method =
+export type RpcMethod =
   | 'PreVote'
   | 'RequestVote'
   | 'AppendEntries'
@@ -17,7 +17,7 @@ export type Method =
 /** An RPC request or reply. The two share the same `id` at both ends. */
 export interface Message {
   readonly id: string
-  readonly method: Method
+  readonly method: RpcMethod
   readonly kind: 'request' | 'reply'
   readonly from: number
   readonly to: number
@@ -31,25 +31,28 @@ const proto = grpc.loadPackageDefinition(
 const { Raft, Transport } = proto.raft as grpc.GrpcObject
 const { service: RaftService } = Raft as grpc.ServiceClientConstructor
 export const TransportService = Transport as grpc.ServiceClientConstructor
-const DEFINITIONS = RaftService as Record<Method, grpc.MethodDefinition<object, object>>
+const DEFINITIONS = RaftService as Record<
+  RpcMethod,
+  grpc.MethodDefinition<object, object>
+>
 
 /** The limit for terms and indexes. Above 2^53, adding 1 to a number has no effect. */
 const MAX_NUMBER = 2 ** 52
 
-export function toParcel({ id, method, kind, args }: Message): Parcel {
+export function encodeMessage({ id, method, kind, args }: Message): EncodedMessage {
   const type = kind === 'request' ? 'request' : 'response'
-  const message = 'data' in args ? { ...args, checksum: checksumOf(args) } : args
+  const message = 'data' in args ? { ...args, checksum: chunkChecksum(args) } : args
   return { id, method, bytes: DEFINITIONS[method][`${type}Serialize`](message) }
 }
 
 /** The checksum of a snapshot chunk. */
-function checksumOf(message: object): number {
+function chunkChecksum(message: object): number {
   return crc32((message as InstallSnapshotArgs).data)
 }
 
 /** Decodes and validates a message. @returns it, or a string that says what's wrong. */
 export function decodeMessage(
-  method: Method,
+  method: RpcMethod,
   type: 'request' | 'response',
   bytes: Uint8Array,
 ): object | string {
@@ -57,39 +60,42 @@ export function decodeMessage(
   if (!definition) return `unknown RPC ${method}`
   try {
     const message = definition[`${type}Deserialize`](Buffer.from(bytes))
-    if ('checksum' in message && message.checksum !== checksumOf(message)) {
+    if ('checksum' in message && message.checksum !== chunkChecksum(message)) {
       return 'its data does not match its checksum'
     }
-    return faultOf(message) ?? ('entries' in message ? withCommands(message) : message)
+    return (
+      validateNumbers(message) ??
+      ('entries' in message ? restoreNullCommands(message) : message)
+    )
   } catch (error) {
     return `cannot decode the ${method} ${type}: ${(error as Error).message}`
   }
 }
 
 /** Protobuf has no null, so restore `command: null` in entries without a command. */
-function withCommands(message: object): object {
+function restoreNullCommands(message: object): object {
   const { entries } = message as AppendEntriesArgs
-  if (entries.every(isWhole)) return message
-  const whole = entries.map(({ term, command = null, configuration }) => {
+  if (entries.every(needsNoRestoring)) return message
+  const restored = entries.map(({ term, command = null, configuration }) => {
     return configuration ? { term, command, configuration } : { term, command }
   })
-  return { ...message, entries: whole }
+  return { ...message, entries: restored }
 }
 
-function isWhole({ command, configuration }: LogEntry): boolean {
+function needsNoRestoring({ command, configuration }: LogEntry): boolean {
   return command !== undefined && configuration === undefined
 }
 
 /** Returns an error message if any number is too large, and null otherwise. */
-function faultOf(message: object): string | null {
+function validateNumbers(message: object): string | null {
   for (const [name, value] of Object.entries(message)) {
     if (typeof value === 'number' && value > MAX_NUMBER) {
       return `${name} is too large: ${value} (limit ${MAX_NUMBER})`
     }
     const parts: object[] = Array.isArray(value) ? value : []
     for (const part of parts) {
-      const fault = faultOf(part)
-      if (fault) return fault
+      const problem = validateNumbers(part)
+      if (problem) return problem
     }
   }
   return null

@@ -58,11 +58,11 @@ export interface Limits {
 const DEFAULT_LIMITS: Limits = { entries: 10_000, length: 64_000_000, reads: 10_000 }
 const DEFAULT_TIMEOUT_MS = 5_000
 /** How often an entry carries a timestamp. Sessions last minutes, so this is plenty. */
-const TIME_STEP_MS = 100
+const TIMESTAMP_INTERVAL_MS = 100
 /**
  * Snapshot chunk length in characters: small enough to build, write and send quickly.
  */
-const DEFAULT_PIECE_LENGTH = 128_000
+const DEFAULT_CHUNK_LENGTH = 128_000
 
 export interface KeyValueServiceOptions {
   readonly clock: Clock
@@ -80,7 +80,7 @@ export interface KeyValueServiceOptions {
 }
 
 /** An entry that this server proposed as leader and has not applied yet. */
-interface Taken {
+interface Proposal {
   readonly index: number
   readonly entry: Entry
   readonly term: number
@@ -115,16 +115,16 @@ export class KeyValueService {
   private machine: Sessions
   private lastApplied = 0
   /** This leader's pending proposals, in log order. */
-  private taken: Taken[] = []
+  private taken: Proposal[] = []
   private takenLength = 0
   private readonly reads = new Set<WaitingRead>()
   /** Confirmed reads, keyed by the index they are waiting for. */
   private readonly readsAt = new Map<number, Set<WaitingRead>>()
   private clients = 0
   /** When this server was elected, on its own clock. */
-  private leadsSince = 0
+  private electedAt = 0
   /** When the next timestamp is due, in ms since the election. */
-  private nextTimeAt = 0
+  private nextTimestampAt = 0
 
   constructor(options: KeyValueServiceOptions) {
     this.clock = options.clock
@@ -132,7 +132,7 @@ export class KeyValueService {
     this.timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
     this.limits = options.limits ?? DEFAULT_LIMITS
     this.sessionLimits = options.sessionLimits
-    this.pieceLength = options.pieceLength ?? DEFAULT_PIECE_LENGTH
+    this.pieceLength = options.pieceLength ?? DEFAULT_CHUNK_LENGTH
     this.machine = new Sessions(this.sessionLimits)
   }
 
@@ -167,11 +167,11 @@ export class KeyValueService {
    * @throws ImpossibleOperation
    */
   request(request: Request, onAnswer: (answer: Answer) => void): () => void {
-    const fault = faultOf(request)
-    if (fault) throw new ImpossibleOperation(fault)
-    const elapsed = Math.round(this.clock.now() - this.leadsSince)
-    const tellsTime = elapsed >= this.nextTimeAt
-    const entry: Entry = tellsTime ? { ...request, elapsed } : request
+    const problem = faultOf(request)
+    if (problem) throw new ImpossibleOperation(problem)
+    const elapsed = Math.round(this.clock.now() - this.electedAt)
+    const hasTimestamp = elapsed >= this.nextTimestampAt
+    const entry: Entry = hasTimestamp ? { ...request, elapsed } : request
     const command = toCommand(entry)
     const { isLeader, leaderId, term } = this.consensus().report()
     if (isLeader && !this.hasRoomFor(command)) {
@@ -181,14 +181,14 @@ export class KeyValueService {
     const index = this.consensus().submit(command)
     if (index === null) {
       // During a transfer, name no leader, or we'd redirect the client to ourselves.
-      const refusal = isLeader
+      const rejection = isLeader
         ? notDone('a leadership transfer is in progress')
         : notDone('this server is not the leader', leaderId)
-      onAnswer(refusal)
+      onAnswer(rejection)
       return () => {}
     }
-    if (tellsTime) this.nextTimeAt = elapsed + TIME_STEP_MS
-    const taken: Taken = {
+    if (hasTimestamp) this.nextTimestampAt = elapsed + TIMESTAMP_INTERVAL_MS
+    const taken: Proposal = {
       index,
       entry,
       term,
@@ -213,11 +213,11 @@ export class KeyValueService {
     consistency: Consistency,
     onAnswer: (answer: Answer) => void,
   ): () => void {
-    const fault = faultOf(operation)
-    if (fault) throw new ImpossibleOperation(fault)
-    const refusal = this.refusalOf(consistency)
-    if (refusal) {
-      onAnswer(refusal)
+    const problem = faultOf(operation)
+    if (problem) throw new ImpossibleOperation(problem)
+    const rejection = this.refusalOf(consistency)
+    if (rejection) {
+      onAnswer(rejection)
       return () => {}
     }
     const read: WaitingRead = {
@@ -237,8 +237,8 @@ export class KeyValueService {
    * has just restarted.
    */
   readStale(operation: Read): { readonly result: Result; readonly lastApplied: number } {
-    const fault = faultOf(operation)
-    if (fault) throw new ImpossibleOperation(fault)
+    const problem = faultOf(operation)
+    if (problem) throw new ImpossibleOperation(problem)
     const result = this.machine.store.apply(operation, 0)
     return { result, lastApplied: this.lastApplied }
   }
@@ -258,7 +258,7 @@ export class KeyValueService {
   restore(): Restoration {
     const machine = new Sessions(this.sessionLimits)
     return {
-      add: (piece) => machine.restore(piece, this.machine),
+      add: (chunk) => machine.restore(chunk, this.machine),
       end: (index) => {
         this.machine = machine
         this.lastApplied = index
@@ -297,18 +297,18 @@ export class KeyValueService {
       else if (read.index === null) this.endRead(read, notDone('leadership has changed'))
     }
     if (isLeader) {
-      this.leadsSince = this.clock.now()
-      this.nextTimeAt = 0
+      this.electedAt = this.clock.now()
+      this.nextTimestampAt = 0
       return
     }
     const reason =
       role === 'Dead'
         ? 'this server is shutting down'
         : 'this server is no longer the leader'
-    const all = this.taken
+    const proposals = this.taken
     this.taken = []
     this.takenLength = 0
-    for (const taken of all) this.answer(taken, unknown(reason))
+    for (const taken of proposals) this.answer(taken, unknown(reason))
   }
 
   /**
@@ -367,7 +367,7 @@ export class KeyValueService {
     return { onAnswer, timer: this.clock.setTimeout(onTimeout, this.timeoutMs) }
   }
 
-  private answer(taken: Taken, answer: Answer): void {
+  private answer(taken: Proposal, answer: Answer): void {
     const { client } = taken
     this.forgetClient(taken)
     client?.onAnswer(answer)

@@ -12,7 +12,7 @@ import {
   type Storage,
   StorageError,
 } from './storage-interface.ts'
-import { Recovery, recordOf, type StorageRecord } from './storage-replay.ts'
+import { Recovery, type StorageRecord, toEntryRecord } from './storage-replay.ts'
 
 /** A server's disk in the simulator. */
 export class MemoryStorage implements Storage {
@@ -32,7 +32,7 @@ export class MemoryStorage implements Storage {
 
   saveEntries(firstIndex: number, entries: readonly LogEntry[]): void {
     entries.forEach((entry, i) => {
-      this.unsynced.push(recordOf(firstIndex + i, entry))
+      this.unsynced.push(toEntryRecord(firstIndex + i, entry))
     })
   }
 
@@ -89,10 +89,10 @@ class MemorySnapshot implements SnapshotWriter, SnapshotReader {
     this.onEnd = onEnd
   }
 
-  write(piece: string): void {
-    orStorageError('cannot write the snapshot', () => assertEncodable(piece))
-    this.pieces.set(this.length, piece)
-    this.length += piece.length
+  write(chunk: string): void {
+    orStorageError('cannot write the snapshot', () => assertEncodable(chunk))
+    this.pieces.set(this.length, chunk)
+    this.length += chunk.length
   }
 
   end(): void {

@@ -64,10 +64,10 @@ export class Recovery {
    */
   cut(last: Position): boolean {
     if (last.index <= this.base.index) return true
-    const isHeld = this.holds(last)
-    this.log = isHeld ? this.log.slice(last.index - this.base.index) : []
+    const hasLastEntry = this.holds(last)
+    this.log = hasLastEntry ? this.log.slice(last.index - this.base.index) : []
     this.base = last
-    return isHeld
+    return hasLastEntry
   }
 
   private holds({ index, term }: Position): boolean {
@@ -77,7 +77,7 @@ export class Recovery {
   }
 }
 
-export function recordOf(index: number, entry: LogEntry): EntryRecord {
+export function toEntryRecord(index: number, entry: LogEntry): EntryRecord {
   const { term, command, configuration } = entry
   const record = { index, term, command }
   return configuration ? { ...record, configuration } : record

@@ -22,7 +22,7 @@ test(
 
     await expect(download()).rejects.toThrow()
     await eventually('the corruption is not logged', async () => {
-      return cluster.program(0).heard.includes(`cannot read ${file}`) || null
+      return cluster.program(0).stderr.includes(`cannot read ${file}`) || null
     })
     expect(await download()).toBe(healthy)
     expect(readFileSync(file, 'utf8')).toBe(healthy)

@@ -4,22 +4,22 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { Configurations } from '../src/configuration.ts'
-import { type Member, memberText } from '../src/operation/members.ts'
-import { eventually, type ProcessCluster, Program, run } from './process-cluster.ts'
+import { formatMember, type Member } from '../src/operation/members.ts'
+import { CliProcess, eventually, type ProcessCluster, run } from './process-cluster.ts'
 import { startCluster } from './process-load.ts'
 
 /** Generous enough for a busy machine. */
 const TIMEOUT_MS = 240_000
-const QUICK = ['--election-timeout', '500-1000', '--timeout', '20']
+const FAST_FAILOVER = ['--election-timeout', '500-1000', '--timeout', '20']
 
-function newFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-part7-backup-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
-  return folder
+function tempDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'raft-part7-backup-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  return directory
 }
 
-function launch(...args: readonly string[]): Program {
-  const program = new Program([...args, ...QUICK])
+function launch(...args: readonly string[]): CliProcess {
+  const program = new CliProcess([...args, ...FAST_FAILOVER])
   onTestFinished(async () => {
     await program.kill()
   })
@@ -27,12 +27,12 @@ function launch(...args: readonly string[]): Program {
 }
 
 /** Reuses the addresses of an earlier cluster with a new data directory. */
-function argsOf(cluster: ProcessCluster, id: number, folder: string): string[] {
-  return [...placeOf(cluster, id), '--data', join(folder, `${id}`)]
+function serverArgs(cluster: ProcessCluster, id: number, directory: string): string[] {
+  return [...addressArgs(cluster, id), '--data', join(directory, `${id}`)]
 }
 
-function placeOf({ members }: ProcessCluster, id: number): string[] {
-  const address = memberText(members[id] as Member).replace(/^.*=/, '')
+function addressArgs({ members }: ProcessCluster, id: number): string[] {
+  const address = formatMember(members[id] as Member).replace(/^.*=/, '')
   return ['--id', `${id}`, '--address', address]
 }
 
@@ -41,7 +41,7 @@ async function get(key: string, server: string): Promise<string> {
   return output.trim()
 }
 
-async function clusterOf(server: string): Promise<string> {
+async function fetchClusterId(server: string): Promise<string> {
   const { output } = await run('members', '--json', '--server', server)
   return JSON.parse(output).cluster
 }
@@ -49,11 +49,11 @@ async function clusterOf(server: string): Promise<string> {
 test(
   'a cluster restored from a backup has the data and rejects the old servers',
   async () => {
-    const cluster = await startCluster(3, QUICK)
+    const cluster = await startCluster(3, FAST_FAILOVER)
     const [first = ''] = cluster.addresses
     await run('put', 'color', 'blue', '--server', first)
-    const folder = newFolder()
-    const file = join(folder, 'backup')
+    const directory = tempDirectory()
+    const file = join(directory, 'backup')
     const follower = cluster.address(((await cluster.leader()) + 1) % 3)
     const backup = await run('backup', file, '--server', follower)
     expect(backup).toMatchObject({ code: 0, errors: '' })
@@ -64,11 +64,11 @@ test(
     expect(again).toMatchObject({ code: 2 })
     expect(again.errors).toContain('backup already exists')
 
-    const before = await clusterOf(first)
+    const before = await fetchClusterId(first)
     expect(before).toMatch(/^[0-9a-f]{16}$/)
     await run('put', 'color', 'lost', '--server', first)
     for (const id of cluster.ids) await cluster.program(id).kill()
-    const args = [0, 1, 2].map((id) => argsOf(cluster, id, folder))
+    const args = [0, 1, 2].map((id) => serverArgs(cluster, id, directory))
     expect(await run('restore', file, ...(args[0] as string[]))).toMatchObject({
       code: 0,
     })
@@ -78,24 +78,28 @@ test(
     await eventually('the server did not join', async () => {
       return (await get('color', address)) === 'blue' || null
     })
-    const after = await clusterOf(first)
+    const after = await fetchClusterId(first)
     expect(after).toMatch(/^[0-9a-f]{16}$/)
     expect(after).not.toBe(before)
 
     // Start a server of the old cluster with its old data.
     const old = cluster.launch(2)
     await eventually('the old server was not rejected', async () => {
-      return old.heard.includes(`of cluster ${after}, and server 2 of ${before}`) || null
+      return (
+        old.stderr.includes(`of cluster ${after}, and server 2 of ${before}`) || null
+      )
     })
-    const refusal = `rejects a message from 2: server 1 belongs to cluster ${after}`
+    const rejection = `rejects a message from 2: server 1 belongs to cluster ${after}`
     await eventually('the rejection was not logged', async () => {
-      return server.heard.includes(refusal) || null
+      return server.stderr.includes(rejection) || null
     })
     await old.kill()
-    const ownFolder = ['--data', cluster.data(2), '--join', first]
-    const joins = await run('serve', ...placeOf(cluster, 2), ...ownFolder)
-    expect(joins).toMatchObject({ code: 1 })
-    expect(joins.errors).toContain('give this server an empty directory with --data')
+    const oldDataArgs = ['--data', cluster.data(2), '--join', first]
+    const joinAttempt = await run('serve', ...addressArgs(cluster, 2), ...oldDataArgs)
+    expect(joinAttempt).toMatchObject({ code: 1 })
+    expect(joinAttempt.errors).toContain(
+      'give this server an empty directory with --data',
+    )
   },
   TIMEOUT_MS,
 )
@@ -103,9 +107,9 @@ test(
 test(
   "one surviving server's data restores a cluster that has lost its quorum",
   async () => {
-    const cluster = await startCluster(3, QUICK)
+    const cluster = await startCluster(3, FAST_FAILOVER)
     await run('put', 'color', 'blue', '--server', cluster.address(0))
-    const before = await clusterOf(cluster.address(0))
+    const before = await fetchClusterId(cluster.address(0))
     await eventually('the write was not replicated', async () => {
       const { output } = await run(
         'get',
@@ -119,13 +123,13 @@ test(
     for (const id of cluster.ids) await cluster.program(id).kill()
     // Without a restore, it would wait forever for a quorum. Its address comes from its
     // data directory.
-    const kept = ['--id', '2', '--data', cluster.data(2)]
-    const restored = await run('restore', ...kept)
+    const survivorArgs = ['--id', '2', '--data', cluster.data(2)]
+    const restored = await run('restore', ...survivorArgs)
     expect(restored).toMatchObject({ code: 0, errors: '' })
     expect(restored.output).toContain('restored server 2 as new cluster')
-    launch('serve', ...kept)
+    launch('serve', ...survivorArgs)
     expect(await get('color', cluster.address(2))).toBe('blue')
-    expect(await clusterOf(cluster.address(2))).not.toBe(before)
+    expect(await fetchClusterId(cluster.address(2))).not.toBe(before)
   },
   TIMEOUT_MS,
 )
@@ -146,25 +150,22 @@ test("a removed server can start a new cluster from its old cluster's backup", (
 })
 
 test('restore explains an invalid backup or an empty data directory', async () => {
-  const folder = newFolder()
-  const file = join(folder, 'backup')
-  const at = ['--id', '0', '--data', join(folder, 'data')]
+  const directory = tempDirectory()
+  const file = join(directory, 'backup')
+  const target = ['--id', '0', '--data', join(directory, 'data')]
   writeFileSync(file, 'no backup\n')
   const cases = [
-    [
-      [file],
-      'backup is not a valid backup: it is corrupt: its header or footer',
-    ],
-    [[join(folder, 'missing')], 'missing is not a valid backup: ENOENT'],
+    [[file], 'backup is not a valid backup: it is corrupt: its header or footer'],
+    [[join(directory, 'missing')], 'missing is not a valid backup: ENOENT'],
     [[], 'has no log to restore from; specify a backup file'],
   ] as const
   for (const [args, expected] of cases) {
-    const { code, errors } = await run('restore', ...args, ...at)
+    const { code, errors } = await run('restore', ...args, ...target)
     expect({ code, errors }).toEqual({
       code: 1,
       errors: expect.stringContaining(expected),
     })
   }
-  const { errors } = await run('restore', file, '--id', '0', '--data', folder)
+  const { errors } = await run('restore', file, '--id', '0', '--data', directory)
   expect(errors).toContain('is not a valid backup')
 })

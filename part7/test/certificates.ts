@@ -6,7 +6,7 @@ import type { TlsFiles } from '../src/operation/tls.ts'
 
 type KeyType = 'ec' | 'rsa'
 
-interface Made {
+interface AuthorityFields {
   readonly folder: string
   readonly name: string
   readonly text: string
@@ -14,31 +14,37 @@ interface Made {
   readonly keyType: KeyType
 }
 
-export class Authority {
+export class CertificateAuthority {
   /** The path of the CA certificate. `text` is its PEM content. */
   readonly file: string
   readonly text: string
-  private readonly folder: string
+  private readonly directory: string
   private readonly key: string
   private readonly keyType: KeyType
 
   /** @param keyType used for the CA's key and for the keys that it issues. */
   static async create(
-    folder: string,
+    directory: string,
     name: string,
     keyType: KeyType = 'ec',
-  ): Promise<Authority> {
+  ): Promise<CertificateAuthority> {
     const pair = await generate([{ name: 'commonName', value: name }], {
       keyType,
       algorithm: 'sha256',
       extensions: [{ name: 'basicConstraints', cA: true, critical: true }],
     })
-    return new Authority({ folder, name, keyType, text: pair.cert, key: pair.private })
+    return new CertificateAuthority({
+      folder: directory,
+      name,
+      keyType,
+      text: pair.cert,
+      key: pair.private,
+    })
   }
 
-  private constructor({ folder, name, text, key, keyType }: Made) {
-    this.folder = folder
-    this.file = join(folder, `${name}.pem`)
+  private constructor({ folder: directory, name, text, key, keyType }: AuthorityFields) {
+    this.directory = directory
+    this.file = join(directory, `${name}.pem`)
     this.text = text
     this.key = key
     this.keyType = keyType
@@ -46,10 +52,10 @@ export class Authority {
   }
 
   /** Issues a certificate for `name` and 127.0.0.1, as FILE.pem and FILE.key. */
-  async certify(
+  async issue(
     name: string,
     file = name,
-    until = new Date(Date.now() + 86_400_000),
+    expiresAt = new Date(Date.now() + 86_400_000),
     keySize?: number,
   ): Promise<Required<Omit<TlsFiles, 'tokenFile'>>> {
     const altNames = [
@@ -62,12 +68,12 @@ export class Authority {
       ...(keySize && { keySize }),
       ca: { key: this.key, cert: this.text },
       extensions: [{ name: 'subjectAltName', altNames: [...altNames] }],
-      notBeforeDate: new Date(until.getTime() - 172_800_000),
-      notAfterDate: until,
+      notBeforeDate: new Date(expiresAt.getTime() - 172_800_000),
+      notAfterDate: expiresAt,
     })
     const files = {
-      tlsCert: join(this.folder, `${file}.pem`),
-      tlsKey: join(this.folder, `${file}.key`),
+      tlsCert: join(this.directory, `${file}.pem`),
+      tlsKey: join(this.directory, `${file}.key`),
     }
     writeFileSync(files.tlsCert, pair.cert)
     writeFileSync(files.tlsKey, pair.private)

@@ -2,33 +2,33 @@
 import { expect, test } from 'vitest'
 import { eventually, type ProcessCluster, run } from './process-cluster.ts'
 import {
-  expectAllTheSame,
-  judge,
+  expectReplicasEqual,
   Load,
   newClient,
   startCluster,
+  verifyHistory,
 } from './process-load.ts'
 
 const CLIENTS = 4
 /** How many operations must complete between steps. */
-const DONE_PER_STEP = 40
+const OPERATIONS_PER_STEP = 40
 /** An operation with no response by then counts as lost. */
-const PATIENCE_MS = 60_000
+const CLIENT_TIMEOUT_MS = 60_000
 
 /** Generous enough for a busy machine. */
 const TIMEOUT_MS = 360_000
 /** Timeouts long enough that the leader survives on a busy machine. */
-const PATIENT = ['--election-timeout', '1500-3000', '--timeout', '20']
+const STABLE_LEADER = ['--election-timeout', '1500-3000', '--timeout', '20']
 
 /** Detects a killed leader quickly, without spurious elections on a busy machine. */
-const QUICK = ['--election-timeout', '500-1000', '--timeout', '20']
+const FAST_FAILOVER = ['--election-timeout', '500-1000', '--timeout', '20']
 
 /** Runs a raft.sh command against the whole cluster, and expects it to succeed. */
-async function raft(cluster: ProcessCluster, ...args: readonly string[]) {
+async function runCli(cluster: ProcessCluster, ...args: readonly string[]) {
   const servers = cluster.addresses.flatMap((address) => ['--server', address])
-  const ending = await run(...args, ...servers)
-  expect(ending).toMatchObject({ code: 0 })
-  return ending
+  const result = await run(...args, ...servers)
+  expect(result).toMatchObject({ code: 0 })
+  return result
 }
 
 async function restart(cluster: ProcessCluster, id: number): Promise<void> {
@@ -38,7 +38,7 @@ async function restart(cluster: ProcessCluster, id: number): Promise<void> {
 }
 
 /** Waits until a server's own log lists it as a member. */
-async function joined(cluster: ProcessCluster, id: number): Promise<void> {
+async function waitUntilMember(cluster: ProcessCluster, id: number): Promise<void> {
   await eventually(`server ${id} is not added`, async () => {
     const status = await cluster.status(id)
     return status?.members.some((member) => member.id === id) || null
@@ -48,7 +48,7 @@ async function joined(cluster: ProcessCluster, id: number): Promise<void> {
 /** Removes a server with raft.sh, and waits for its process to exit. */
 async function remove(cluster: ProcessCluster, id: number): Promise<void> {
   cluster.forget(id)
-  await raft(cluster, 'remove-server', `${id}`)
+  await runCli(cluster, 'remove-server', `${id}`)
   const { code, errors } = await cluster.program(id).ended
   expect(errors).toContain('removed from the cluster; shutting down')
   expect(code).toBe(0)
@@ -57,22 +57,22 @@ async function remove(cluster: ProcessCluster, id: number): Promise<void> {
 test(
   'a cluster grows from three servers to five and back while each is killed',
   async () => {
-    const cluster = await startCluster(3, QUICK)
-    const load = new Load(cluster.addresses, CLIENTS, PATIENCE_MS)
-    await load.more(DONE_PER_STEP)
-    const { id: third } = await cluster.found()
+    const cluster = await startCluster(3, FAST_FAILOVER)
+    const load = new Load(cluster.addresses, CLIENTS, CLIENT_TIMEOUT_MS)
+    await load.waitForOperations(OPERATIONS_PER_STEP)
+    const { id: third } = await cluster.reserveMember()
     cluster.launch(third)
     await restart(cluster, 0)
-    await joined(cluster, third)
-    await load.more(DONE_PER_STEP)
-    const { id: fourth } = await cluster.found()
+    await waitUntilMember(cluster, third)
+    await load.waitForOperations(OPERATIONS_PER_STEP)
+    const { id: fourth } = await cluster.reserveMember()
     cluster.launch(fourth)
     await restart(cluster, third)
-    await joined(cluster, fourth)
-    await load.more(DONE_PER_STEP)
+    await waitUntilMember(cluster, fourth)
+    await load.waitForOperations(OPERATIONS_PER_STEP)
     await Promise.all([1, fourth].map((id) => restart(cluster, id)))
     await restart(cluster, 2)
-    const { output } = await raft(cluster, 'members', '--json')
+    const { output } = await runCli(cluster, 'members', '--json')
     const { members } = JSON.parse(output)
     expect(members).toEqual(cluster.members)
     expect(members).toHaveLength(5)
@@ -80,13 +80,13 @@ test(
     const leader = await cluster.leader()
     for (const id of [leader, (leader + 1) % 3]) {
       await remove(cluster, id)
-      await load.more(DONE_PER_STEP)
+      await load.waitForOperations(OPERATIONS_PER_STEP)
     }
     await load.stop()
     expect(cluster.ids).toHaveLength(3)
-    await expectAllTheSame(cluster)
+    await expectReplicasEqual(cluster)
     expect(load.lost).toBe(0)
-    expect(await judge(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
   },
   TIMEOUT_MS,
 )
@@ -94,9 +94,9 @@ test(
 test(
   'a rolling restart loses no operations, thanks to leadership transfer',
   async () => {
-    const cluster = await startCluster(3, PATIENT)
-    const load = new Load(cluster.addresses, CLIENTS, PATIENCE_MS)
-    await load.more(DONE_PER_STEP)
+    const cluster = await startCluster(3, STABLE_LEADER)
+    const load = new Load(cluster.addresses, CLIENTS, CLIENT_TIMEOUT_MS)
+    await load.waitForOperations(OPERATIONS_PER_STEP)
     load.measureGaps()
     for (const id of cluster.ids) {
       const { leader, term } = (await cluster.status(id)) ?? {}
@@ -112,15 +112,15 @@ test(
       }
       cluster.launch(id)
       await eventually('the server did not restart', () => cluster.status(id))
-      await load.more(DONE_PER_STEP)
+      await load.waitForOperations(OPERATIONS_PER_STEP)
     }
     // The original leader was among the restarted servers.
     await load.stop()
     const gap = Math.round(load.longestGapMs)
     process.stdout.write(`rolling restart: ${load.done} done, longest gap ${gap} ms\n`)
-    await expectAllTheSame(cluster)
+    await expectReplicasEqual(cluster)
     expect(load.lost).toBe(0)
-    expect(await judge(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
   },
   TIMEOUT_MS,
 )
@@ -128,29 +128,29 @@ test(
 test(
   'all three servers are replaced one at a time under load',
   async () => {
-    const cluster = await startCluster(3, QUICK)
-    const load = new Load(cluster.addresses, CLIENTS, PATIENCE_MS)
-    await load.more(DONE_PER_STEP)
+    const cluster = await startCluster(3, FAST_FAILOVER)
+    const load = new Load(cluster.addresses, CLIENTS, CLIENT_TIMEOUT_MS)
+    await load.waitForOperations(OPERATIONS_PER_STEP)
     for (const old of [0, 1, 2]) {
-      const { id } = await cluster.found()
+      const { id } = await cluster.reserveMember()
       cluster.launch(id)
-      await joined(cluster, id)
+      await waitUntilMember(cluster, id)
       await remove(cluster, old)
-      await load.more(DONE_PER_STEP)
+      await load.waitForOperations(OPERATIONS_PER_STEP)
     }
     // A removed server that restarts doesn't disrupt the cluster, and exits again.
     const old = cluster.launch(0)
     expect(await old.ended).toMatchObject({ code: 0 })
     // None of the remaining servers is in the clients' original list.
     await cluster.program(await cluster.leader()).kill()
-    await load.more(DONE_PER_STEP)
+    await load.waitForOperations(OPERATIONS_PER_STEP)
     await load.stop()
     expect(cluster.ids).toEqual([3, 4, 5])
     expect(load.lost).toBe(0)
-    const { output } = await raft(cluster, 'members', '--json')
+    const { output } = await runCli(cluster, 'members', '--json')
     expect(JSON.parse(output)).toMatchObject({ removed: [0, 1, 2], learner: null })
     expect(await newClient(cluster.addresses).get('none')).toBeNull()
-    expect(await judge(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
   },
   TIMEOUT_MS,
 )

@@ -1,7 +1,12 @@
 /**
  * A client that uses the simulated network and records its operations in the history.
  */
-import type { Answered, Asked, Place, Random } from 'tools/lab'
+import type {
+  ClientEnvironment,
+  Random,
+  RequestFields,
+  ResponseFields,
+} from 'tools/simulator'
 import {
   type Asked as AskedOfServer,
   type CallOptions,
@@ -22,17 +27,17 @@ import type { KeyValueRequest } from './lab.ts'
 import { answeredIn, askedIn } from './recorder.ts'
 
 /** A request with no response for this long is considered lost. */
-export const SILENCE_MS = 1_000
+export const REQUEST_TIMEOUT_MS = 1_000
 /** How long the explorer's clients keep retrying an operation. */
 const CLIENT_TIMEOUT_MS = 3_000
 
 /** Servers are addressed by their ids. */
 class SimulatedTransport implements Transport {
-  private readonly place: Place
+  private readonly context: ClientEnvironment
   private readonly sources = new WeakMap<Result, Source>()
 
-  constructor(place: Place) {
-    this.place = place
+  constructor(context: ClientEnvironment) {
+    this.context = context
   }
 
   send(
@@ -40,7 +45,7 @@ class SimulatedTransport implements Transport {
     asked: AskedOfServer,
     { signal, consistency }: SendOptions,
   ): Promise<Reply> {
-    const { clock, lifeOf } = this.place
+    const { clock, lifeOf } = this.context
     const id = Number(server)
     const life = lifeOf(id)
     return new Promise((resolve) => {
@@ -50,11 +55,11 @@ class SimulatedTransport implements Transport {
         resolve(reply)
       }
       const giveUp = () => end({ outcome: 'unknown', reason: 'there was no answer' })
-      const timer = clock.setTimeout(giveUp, SILENCE_MS)
+      const timer = clock.setTimeout(giveUp, REQUEST_TIMEOUT_MS)
       signal.addEventListener('abort', giveUp)
       const request: KeyValueRequest = { asked, consistency }
-      this.place.send(id, METHODS[asked.op], { ...request }, (answer) => {
-        const reply = replyIn(answer as Told)
+      this.context.send(id, METHODS[asked.op], { ...request }, (answer) => {
+        const reply = toReply(answer as ServerResponse)
         if (reply.outcome === 'done') {
           // We know which incarnation replied only if there was no restart meanwhile.
           const source = lifeOf(id) === life ? { server: id, life } : { server: id }
@@ -77,7 +82,7 @@ interface Source {
 }
 
 /** A server's response to a client. */
-type Told = Answer | { readonly outcome: 'refused'; readonly reason: string }
+type ServerResponse = Answer | { readonly outcome: 'refused'; readonly reason: string }
 
 /** The RPC names shown in the timeline. */
 const METHODS = {
@@ -90,7 +95,7 @@ const METHODS = {
   keep: 'Keep',
 } as const
 
-function replyIn(answer: Told): Reply {
+function toReply(answer: ServerResponse): Reply {
   if (answer.outcome === 'refused') {
     return { ...answer, outcome: 'not done', leader: null, isFinal: true }
   }
@@ -103,34 +108,34 @@ function replyIn(answer: Told): Reply {
 export class RecordedClient extends KeyValueClient {
   /** Its ID on the simulated network, used to inject faults on its links. */
   readonly id: number
-  private readonly place: Place
+  private readonly context: ClientEnvironment
   private readonly transport: SimulatedTransport
 
-  constructor(place: Place, options: Partial<ClientOptions> = {}) {
-    const transport = new SimulatedTransport(place)
+  constructor(context: ClientEnvironment, options: Partial<ClientOptions> = {}) {
+    const transport = new SimulatedTransport(context)
     super({
-      servers: place.servers.map(String),
+      servers: context.servers.map(String),
       transport,
-      clock: place.clock,
-      random: place.random,
+      clock: context.clock,
+      random: context.random,
       ...options,
     })
-    this.place = place
+    this.context = context
     this.transport = transport
-    this.id = place.id
+    this.id = context.id
   }
 
   override async execute(
     operation: Operation,
     options: ReadOptions = {},
   ): Promise<Result> {
-    const { history, now } = this.place
+    const { history, now } = this.context
     const stale = options.consistency === 'stale' && { stale: true as const }
     const asked = { ...askedIn(operation), ...stale }
     const end = history.invoke(this.id, now(), asked)
     this.trace('invoke', asked)
     try {
-      const result = await this.place.until(super.execute(operation, options))
+      const result = await this.context.until(super.execute(operation, options))
       const source = stale && this.transport.sourceOf(result)
       const answered = { ...answeredIn(result), ...stale, ...source }
       end('ok', now(), answered)
@@ -145,47 +150,66 @@ export class RecordedClient extends KeyValueClient {
   }
 
   override keepAlive(options: CallOptions = {}): Promise<void> {
-    return this.place.until(super.keepAlive(options))
+    return this.context.until(super.keepAlive(options))
   }
 
   private trace(
     event: 'invoke' | 'return',
-    fields: Asked & { readonly outcome?: string; readonly answer?: Answered },
+    fields: RequestFields & {
+      readonly outcome?: string
+      readonly answer?: ResponseFields
+    },
   ): void {
     const { f, key, outcome = '' } = fields
     const message = event === 'invoke' ? `asks: ${f} ${key}` : `${f} ${key}: ${outcome}`
-    this.place.logger.info({ event, ...fields }, message)
+    this.context.logger.info({ event, ...fields }, message)
   }
 }
 
 /** The explorer's workload. Repeating an operation makes it more likely. */
-const KINDS = ['get', 'get', 'get', 'put', 'put', 'append', 'append', 'delete'] as const
+const OPERATION_MIX = [
+  'get',
+  'get',
+  'get',
+  'put',
+  'put',
+  'append',
+  'append',
+  'delete',
+] as const
 /** The fraction of reads that any server may answer, not just the leader. */
-const FOLLOWER_CHANCE = 0.3
+const FOLLOWER_READ_CHANCE = 0.3
 /** The fraction of operations sent by a new client, which starts at a random server. */
-const NEWCOMER_CHANCE = 0.2
-const MOST_SERVERS = 7
+const NEW_CLIENT_CHANCE = 0.2
+const MAX_SERVERS = 7
 
 /** An operation in the explorer's workload. */
-type Act = Operation & Pick<ReadOptions, 'consistency'> & { readonly startsAt?: number }
+type WorkloadOperation = Operation &
+  Pick<ReadOptions, 'consistency'> & { readonly startsAt?: number }
 
 /** A random operation, sometimes conditional. Version 0 means "the last one seen". */
-export function drawOperation(random: Random, key: string, value: string): Act {
-  const op = KINDS[Math.floor(random() * KINDS.length)] ?? 'get'
+export function randomOperation(
+  random: Random,
+  key: string,
+  value: string,
+): WorkloadOperation {
+  const op = OPERATION_MIX[Math.floor(random() * OPERATION_MIX.length)] ?? 'get'
   const condition: Condition = random() < 0.5 ? { absent: true } : { version: 0 }
-  const isOnCondition = op !== 'get' && random() < 0.2
+  const isConditional = op !== 'get' && random() < 0.2
   return {
     op,
     key,
     ...(op !== 'get' && op !== 'delete' && { value }),
-    ...(isOnCondition && { if: condition }),
-    ...(op === 'get' && random() < FOLLOWER_CHANCE && { consistency: 'follower' }),
-    ...(random() < NEWCOMER_CHANCE && { startsAt: Math.floor(random() * MOST_SERVERS) }),
-  } as Act
+    ...(isConditional && { if: condition }),
+    ...(op === 'get' && random() < FOLLOWER_READ_CHANCE && { consistency: 'follower' }),
+    ...(random() < NEW_CLIENT_CHANCE && {
+      startsAt: Math.floor(random() * MAX_SERVERS),
+    }),
+  } as WorkloadOperation
 }
 
 /** A get or list that is repeated several times, usually against one server. */
-interface DrawnRead {
+interface ReadBurst {
   readonly operation: Operation
   readonly at: number | null
   readonly consistency: Consistency
@@ -193,20 +217,20 @@ interface DrawnRead {
 }
 
 const CONSISTENCIES = ['linearizable', 'linearizable', 'follower', 'stale'] as const
-const MOST_TIMES = 30
+const MAX_BURST_LENGTH = 30
 
 /** Generates a burst of gets or lists with a random server and consistency level. */
-export function drawRead(random: Random, key: string, servers: number): DrawnRead {
+export function randomRead(random: Random, key: string, servers: number): ReadBurst {
   const prefixes = ['', key.slice(0, 1), key]
   const prefix = prefixes[Math.floor(random() * prefixes.length)] ?? ''
   const isList = random() < 0.3
   const isAnywhere = isList && random() < 0.5
-  const drawn = CONSISTENCIES[Math.floor(random() * CONSISTENCIES.length)]
+  const generated = CONSISTENCIES[Math.floor(random() * CONSISTENCIES.length)]
   return {
     operation: isList ? { op: 'list', prefix } : { op: 'get', key },
     at: isAnywhere ? null : Math.floor(random() * servers),
-    consistency: (!isAnywhere && drawn) || 'linearizable',
-    times: 1 + Math.floor(random() * random() * MOST_TIMES),
+    consistency: (!isAnywhere && generated) || 'linearizable',
+    times: 1 + Math.floor(random() * random() * MAX_BURST_LENGTH),
   }
 }
 
@@ -215,39 +239,47 @@ export function readAt(
   server: string,
   key: string,
   consistency: Consistency,
-): DrawnRead {
+): ReadBurst {
   const operation = { op: 'get', key } as const
   return { operation, at: Number(server) || 0, consistency, times: 1 }
 }
 
 /** Returns a function that runs operations and tolerates "not done" and "unknown". */
-export function clientAt(place: Place): (operation: object) => Promise<void> {
-  const servers = place.servers.map(String)
-  const beginningAt = (first: number) => {
+export function createWorkloadClient(
+  context: ClientEnvironment,
+): (operation: object) => Promise<void> {
+  const servers = context.servers.map(String)
+  const clientStartingAt = (first: number) => {
     const options = { servers: rotated(servers, first), timeoutMs: CLIENT_TIMEOUT_MS }
-    return new RecordedClient(place, options)
+    return new RecordedClient(context, options)
   }
-  const old = beginningAt(0)
-  const seen = new Map<string, number>()
-  const ask = async ({ consistency = 'linearizable', startsAt, ...operation }: Act) => {
-    const client = startsAt === undefined ? old : beginningAt(startsAt)
-    const result = await client.execute(onWhatWasSeen(operation, seen), { consistency })
+  const regularClient = clientStartingAt(0)
+  const seenVersions = new Map<string, number>()
+  const ask = async ({
+    consistency = 'linearizable',
+    startsAt,
+    ...operation
+  }: WorkloadOperation) => {
+    const client = startsAt === undefined ? regularClient : clientStartingAt(startsAt)
+    const result = await client.execute(withSeenVersion(operation, seenVersions), {
+      consistency,
+    })
     if (operation.op !== 'list' && 'version' in result && result.version !== null) {
-      seen.set(operation.key, result.version)
+      seenVersions.set(operation.key, result.version)
     }
   }
-  const read = async ({ operation, at, consistency, times }: DrawnRead) => {
+  const read = async ({ operation, at, consistency, times }: ReadBurst) => {
     if (at === null) return ask(operation)
     // The reader starts with only this server, and learns of others by redirect.
     const [server = ''] = rotated(servers, at)
-    const options = { servers: [server], timeoutMs: SILENCE_MS }
-    const reader = new RecordedClient(place, options)
+    const options = { servers: [server], timeoutMs: REQUEST_TIMEOUT_MS }
+    const reader = new RecordedClient(context, options)
     for (let i = 0; i < times; i += 1) await reader.execute(operation, { consistency })
   }
-  return async (drawn) => {
+  return async (generated) => {
     try {
-      if ('times' in drawn) await read(drawn as DrawnRead)
-      else await ask(drawn as Act)
+      if ('times' in generated) await read(generated as ReadBurst)
+      else await ask(generated as WorkloadOperation)
     } catch (error) {
       if (!(error instanceof NotDone || error instanceof UnknownOutcome)) throw error
     }
@@ -259,13 +291,13 @@ function rotated<T>(items: readonly T[], first: number): readonly T[] {
   return [...items.slice(start), ...items.slice(0, start)]
 }
 
-function onWhatWasSeen(
+function withSeenVersion(
   operation: Operation,
-  seen: ReadonlyMap<string, number>,
+  seenVersions: ReadonlyMap<string, number>,
 ): Operation {
   if (operation.op === 'list' || !operation.if || !('version' in operation.if)) {
     return operation
   }
-  const version = seen.get(operation.key)
+  const version = seenVersions.get(operation.key)
   return { ...operation, if: version === undefined ? { absent: true } : { version } }
 }

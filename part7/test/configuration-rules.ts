@@ -1,11 +1,11 @@
 /** Invariants and coverage goals for membership changes. */
-import type { Entry, Rule, View } from 'tools/lab'
-import { mark } from 'tools/lab/reached'
+import type { Entry, Invariant, ServerView } from 'tools/simulator'
+import { coverageGoal } from 'tools/simulator/coverage'
 import type { Configuration } from '../src/messages.ts'
 import type { LogEntry } from '../src/raft.ts'
 
 /** The server state that the membership invariants need. */
-export interface MembersView extends View {
+export interface MembersView extends ServerView {
   readonly members: readonly number[]
   readonly learner: number | null
   readonly isHandingOver: boolean
@@ -15,22 +15,29 @@ export interface MembersView extends View {
   readonly hasRecentQuorum: boolean
 }
 
-const isChanging = (part: { readonly members?: unknown }) => part.members !== undefined
-const sees = (name: string) => mark(name, isChanging)
+const supportsMembership = (part: { readonly members?: unknown }) =>
+  part.members !== undefined
+const goalReached = (name: string) => coverageGoal(name, supportsMembership)
 
-const added = sees('a server becomes a member')
-const removed = sees('a member is removed')
-const undone = sees('a configuration is undone, since it is overwritten')
-const inherited = sees('a leader goes on with a change of an earlier one')
-const removesItself = sees('a leader that was removed steps down')
-const campaigns = sees('a server stands for election that its own log has removed')
-const brought = sees('a snapshot brings a configuration')
-const learnsBySnapshot = sees('a learner gets a snapshot')
-const learnsToTheEnd = sees('a learner is given up, or its leader deposed')
-export const handsOver = sees('a leader hands over, and another leads')
+const added = goalReached('a server becomes a member')
+const removed = goalReached('a member is removed')
+const configurationRolledBack = goalReached(
+  'a configuration is undone, since it is overwritten',
+)
+const changeInherited = goalReached('a leader goes on with a change of an earlier one')
+const removedLeaderStepsDown = goalReached('a leader that was removed steps down')
+const removedServerCampaigns = goalReached(
+  'a server stands for election that its own log has removed',
+)
+const configurationFromSnapshot = goalReached('a snapshot brings a configuration')
+const learnerGetsSnapshot = goalReached('a learner gets a snapshot')
+const catchUpAborted = goalReached('a learner is given up, or its leader deposed')
+export const markLeadershipTransfer = goalReached(
+  'a leader hands over, and another leads',
+)
 
 /** Consecutive configurations differ by at most one server, or by an address. */
-const majoritiesMeet: Rule = {
+const majoritiesMeet: Invariant = {
   name: 'Majorities Meet',
   text: 'any majority of a configuration overlaps any majority of the next one',
   section: '6; thesis 4.1',
@@ -41,30 +48,30 @@ const majoritiesMeet: Rule = {
       if (!next) return
       const last = latestBefore(now as MembersView, index)
       if (!last) return
-      const come = next.members.filter((each) => !has(last, each.id))
-      const gone = last.members.filter((each) => !has(next, each.id))
-      if (come.length > 0) added()
-      if (gone.length > 0) removed()
-      if (come.length + gone.length > 1) {
+      const joining = next.members.filter((each) => !hasMember(last, each.id))
+      const leaving = last.members.filter((each) => !hasMember(next, each.id))
+      if (joining.length > 0) added()
+      if (leaving.length > 0) removed()
+      if (joining.length + leaving.length > 1) {
         return (
-          `entry ${index} on server ${id} changes the members from ${idsIn(last)} ` +
-          `to ${idsIn(next)}, whose majorities need not overlap`
+          `entry ${index} on server ${id} changes the members from ${formatMembers(last)} ` +
+          `to ${formatMembers(next)}, whose majorities need not overlap`
         )
       }
-      const again = next.members.find((each) => last.removed.includes(each.id))
-      if (!again) return
-      return `entry ${index} on server ${id} reuses the removed ID ${again.id}`
+      const reused = next.members.find((each) => last.removed.includes(each.id))
+      if (!reused) return
+      return `entry ${index} on server ${id} reuses the removed ID ${reused.id}`
     },
     removed({ before }, index) {
       for (let at = index; at <= before.lastIndex; at += 1) {
-        if (configurationOf(before.entryAt(at))) undone()
+        if (configurationOf(before.entryAt(at))) configurationRolledBack()
       }
       return undefined
     },
   }),
 }
 
-const oneChangeAtATime: Rule = {
+const oneChangeAtATime: Invariant = {
   name: 'One Change at a Time',
   text: 'a leader’s log has at most one uncommitted configuration',
   section: '6; thesis 4.1',
@@ -72,14 +79,14 @@ const oneChangeAtATime: Rule = {
   watch: () => ({
     added({ id, now }, index, entry) {
       if (now.role !== 'Leader' || !configurationOf(entry)) return
-      if (!changesBeyond(now, now.commitIndex, index - 1)) return
+      if (!hasConfigurationAfter(now, now.commitIndex, index - 1)) return
       return `leader ${id} started a change at entry ${index} with another uncommitted`
     },
   }),
 }
 
 /** Until then, an earlier leader's change may be in logs that it doesn't know about. */
-const ownTermFirst: Rule = {
+const ownTermFirst: Invariant = {
   name: 'Own Term First',
   text: 'a leader changes the membership only after committing an entry in its own term',
   section: 'thesis 4.1, as corrected in 2015',
@@ -98,26 +105,26 @@ const ownTermFirst: Rule = {
 }
 
 /** If the log has no configuration, the last one committed before its start applies. */
-const theLatestIsInForce: Rule = {
+const theLatestIsInForce: Invariant = {
   name: 'The Latest Is in Force',
   text: 'a server uses the latest configuration in its log',
   section: '6; thesis 4.1',
   ofLogs: true,
   watch() {
     const committed = new Map<number, Configuration>()
-    const expectedOf = (view: View) => {
+    const expectedConfiguration = (view: ServerView) => {
       const own = latestBefore(view, view.lastIndex + 1)
       if (own) return own
       const known = [...committed.keys()].filter((index) => index < view.firstIndex)
       return committed.get(Math.max(...known))
     }
-    const compare = ({ id, now }: { readonly id: number; readonly now: View }) => {
+    const compare = ({ id, now }: { readonly id: number; readonly now: ServerView }) => {
       const { members } = now as MembersView
-      const expected = expectedOf(now)
-      if (!expected || idsIn(expected) === members.join(', ')) return
+      const expected = expectedConfiguration(now)
+      if (!expected || formatMembers(expected) === members.join(', ')) return
       return (
         `server ${id} uses the members ${members.join(', ') || '(none)'}, ` +
-        `but the latest configuration in its log is ${idsIn(expected)}`
+        `but the latest configuration in its log is ${formatMembers(expected)}`
       )
     }
     return {
@@ -134,7 +141,7 @@ const theLatestIsInForce: Rule = {
 }
 
 /** Learners, removed servers and other non-members never count toward a quorum. */
-const onlyMembersCount: Rule = {
+const onlyMembersCount: Invariant = {
   name: 'Only Members Count',
   text: 'elections and commits require a majority of the current configuration',
   section: '6; thesis 4.1, 4.2.1',
@@ -142,7 +149,8 @@ const onlyMembersCount: Rule = {
   watch: (servers) => ({
     elected({ id, now }) {
       const { members, isRemoved } = now as MembersView
-      if (changesBeyond(now, now.commitIndex, lastOfEarlierTerms(now))) inherited()
+      if (hasConfigurationAfter(now, now.commitIndex, lastOfEarlierTerms(now)))
+        changeInherited()
       if (isRemoved) return `server ${id} became leader although it knows it was removed`
       const voters = members.filter((member) => {
         const view = servers.get(member)?.now
@@ -159,22 +167,22 @@ const onlyMembersCount: Rule = {
       if (now.role !== 'Leader' || now.commitIndex === before.commitIndex) return
       const { members } = now as MembersView
       const term = now.entryAt(now.commitIndex)?.term
-      const holders = members.filter((member) => {
+      const replicas = members.filter((member) => {
         const view = servers.get(member)?.now
         if (!view || term === undefined) return view !== undefined
-        return now.commitIndex < view.firstIndex || holds(view, now.commitIndex, term)
+        return now.commitIndex < view.firstIndex || hasEntry(view, now.commitIndex, term)
       })
-      if (holders.length > members.length / 2) return
+      if (replicas.length > members.length / 2) return
       return (
         `leader ${id} committed entry ${now.commitIndex}, but it is stored on ` +
-        `${holders.join(', ') || 'no server'}, not a majority of ${members.join(', ')}`
+        `${replicas.join(', ') || 'no server'}, not a majority of ${members.join(', ')}`
       )
     },
   }),
 }
 
 /** A pre-vote only proposes a term, so nobody may adopt it (thesis §9.6). */
-const termsBeginWithCandidates: Rule = {
+const termsBeginWithCandidates: Invariant = {
   name: 'Terms Begin with Candidates',
   text: 'a term exists only if some server has been a candidate in it',
   section: 'thesis 9.6',
@@ -193,7 +201,7 @@ const termsBeginWithCandidates: Rule = {
 }
 
 /** Limits what a server may do after its removal or during a leadership transfer. */
-const theyLetGo: Rule = {
+const leavingServersStepAside: Invariant = {
   name: 'Who Leaves Lets Go',
   text: 'a removed server stops leading; a leader accepts no commands during a transfer',
   section: 'thesis 3.10, 4.2.2',
@@ -217,7 +225,7 @@ const theyLetGo: Rule = {
 }
 
 /** Within a term, a leader steps down only for CheckQuorum or its own removal. */
-const leaderStability: Rule = {
+const leaderStability: Invariant = {
   name: 'Leader Stability',
   text: 'CheckQuorum never deposes a leader that a quorum has recently answered',
   section: 'thesis 6.2',
@@ -236,63 +244,67 @@ const leaderStability: Rule = {
 }
 
 /** Not a real invariant: it only records coverage goals. */
-const events: Rule = {
+const membershipCoverage: Invariant = {
   name: 'Changes',
   text: 'coverage goals for membership changes',
   section: 'thesis 4',
   ofLogs: true,
   watch() {
-    let learning: number | null = null
+    let currentLearner: number | null = null
     return {
       changed({ id, now, before }) {
         const { isRemoved, members } = now as MembersView
         const isCandidate = now.role === 'Candidate' && before.role !== 'Candidate'
-        if (isCandidate && !members.includes(id)) campaigns()
+        if (isCandidate && !members.includes(id)) removedServerCampaigns()
         const stepsDown = before.role === 'Leader' && now.role === 'Follower'
-        if (stepsDown && isRemoved) removesItself()
-        if (stepsDown && learning !== null) learnsToTheEnd()
+        if (stepsDown && isRemoved) removedLeaderStepsDown()
+        if (stepsDown && currentLearner !== null) catchUpAborted()
         return undefined
       },
       advanced({ id, now, before }) {
         const { learner } = now as MembersView
-        if (now.role === 'Leader') learning = learner
+        if (now.role === 'Leader') currentLearner = learner
         const last = now.snapshots?.lastIndex ?? 0
         const isNew = last > (before.snapshots?.lastIndex ?? 0)
-        if (isNew && now.lastIndex === last) brought()
-        if (now.snapshots?.isArriving && id === learning) learnsBySnapshot()
+        if (isNew && now.lastIndex === last) configurationFromSnapshot()
+        if (now.snapshots?.isArriving && id === currentLearner) learnerGetsSnapshot()
         return undefined
       },
     }
   },
 }
 
-export const configurationRules: readonly Rule[] = [
+export const membershipInvariants: readonly Invariant[] = [
   majoritiesMeet,
   oneChangeAtATime,
   ownTermFirst,
   theLatestIsInForce,
   onlyMembersCount,
   termsBeginWithCandidates,
-  theyLetGo,
+  leavingServersStepAside,
   leaderStability,
-  events,
+  membershipCoverage,
 ]
 
 /** Whether the log has a configuration after `index`, up to `lastIndex`. */
-function changesBeyond(view: View, index: number, lastIndex = view.lastIndex): boolean {
+function hasConfigurationAfter(
+  view: ServerView,
+  index: number,
+  lastIndex = view.lastIndex,
+): boolean {
   for (let at = Math.max(index + 1, view.firstIndex); at <= lastIndex; at += 1) {
     if (configurationOf(view.entryAt(at))) return true
   }
   return false
 }
 
-function lastOfEarlierTerms(view: View): number {
+function lastOfEarlierTerms(view: ServerView): number {
   let index = view.lastIndex
   while (index >= view.firstIndex && view.entryAt(index)?.term === view.term) index -= 1
   return index
 }
 
-function holds(view: View, index: number, term: number): boolean {
+function hasEntry(view: ServerView, index: number, term: number): boolean {
   return view.entryAt(index)?.term === term
 }
 
@@ -300,7 +312,7 @@ function configurationOf(entry: Entry | undefined): Configuration | undefined {
   return (entry as LogEntry | undefined)?.configuration
 }
 
-function latestBefore(view: View, index: number): Configuration | undefined {
+function latestBefore(view: ServerView, index: number): Configuration | undefined {
   for (let at = index - 1; at >= view.firstIndex; at -= 1) {
     const found = configurationOf(view.entryAt(at))
     if (found) return found
@@ -308,10 +320,10 @@ function latestBefore(view: View, index: number): Configuration | undefined {
   return undefined
 }
 
-function has({ members }: Configuration, id: number): boolean {
+function hasMember({ members }: Configuration, id: number): boolean {
   return members.some((member) => member.id === id)
 }
 
-function idsIn({ members }: Configuration): string {
+function formatMembers({ members }: Configuration): string {
   return members.map(({ id }) => id).join(', ') || 'nobody'
 }

@@ -5,17 +5,17 @@ import * as grpc from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
 import fc from 'fast-check'
 import { seeded } from 'tools/harness'
-import { realClock, silentLogger } from 'tools/lab'
+import { realClock, silentLogger } from 'tools/simulator'
 import { expect, test } from 'vitest'
 import type { Configuration, Member } from '../src/messages.ts'
 import type { LogEntry } from '../src/raft.ts'
-import { faultOfRequest } from '../src/refusals.ts'
+import { validateRpcRequest } from '../src/refusals.ts'
 import { Server } from '../src/server.ts'
 import { KeyValueService } from '../src/service.ts'
 import { toCommand } from '../src/sessions.ts'
 import { MemoryStorage } from '../src/storage.ts'
 import { MessageStream } from '../src/stream.ts'
-import { membersOf } from './single.ts'
+import { createMembers } from './single.ts'
 
 const PROTO_FILE = fileURLToPath(new URL('../raft.proto', import.meta.url))
 const { Raft, Transport } = grpc.loadPackageDefinition(loadSync(PROTO_FILE))
@@ -26,19 +26,19 @@ const TransportClient = Transport as grpc.ServiceClientConstructor
 /** Generous enough for a busy machine. */
 const TIMEOUT_MS = 120_000
 const RUNS = 100
-const MESSAGES = 40
+const MESSAGES_PER_RUN = 40
 /** Keys that are committed before the fuzzing starts. */
-const KEPT = ['one', 'two', 'three']
+const COMMITTED_KEYS = ['one', 'two', 'three']
 
 /** A server that never starts an election, and a connection that poses as server 1. */
-class Target {
+class FuzzTarget {
   readonly service = new KeyValueService({
     clock: realClock,
     consensus: () => this.server.consensus,
   })
   readonly server = new Server({
     id: 0,
-    members: membersOf(3),
+    members: createMembers(3),
     raftAddressOf: (member) => member.address,
     clock: realClock,
     random: () => 0,
@@ -68,7 +68,7 @@ class Target {
     )
     await this.ask('AppendEntries', {
       ...HEARTBEAT,
-      entries: KEPT_ENTRIES,
+      entries: COMMITTED_ENTRIES,
       leaderCommit: 3,
     })
   }
@@ -102,7 +102,7 @@ const HEARTBEAT = {
   leaderCommit: 0,
 }
 
-const KEPT_ENTRIES = KEPT.map((key) => ({
+const COMMITTED_ENTRIES = COMMITTED_KEYS.map((key) => ({
   term: 1,
   command: toCommand({ op: 'put', key, value: key, elapsed: 0 }),
 }))
@@ -171,9 +171,9 @@ test(
     let logsCompared = 0
     await fc.assert(
       fc.asyncProperty(
-        fc.array(message, { minLength: MESSAGES, maxLength: MESSAGES }),
+        fc.array(message, { minLength: MESSAGES_PER_RUN, maxLength: MESSAGES_PER_RUN }),
         async (messages) => {
-          const target = new Target()
+          const target = new FuzzTarget()
           try {
             await target.open()
             for (const [method, args] of messages) target.send(method, args)
@@ -185,7 +185,9 @@ test(
             // A valid snapshot has replaced the entries.
             if (consensus.base.index > 0) return
             logsCompared += 1
-            expect(consensus.log.slice(0, KEPT.length)).toEqual(KEPT_ENTRIES)
+            expect(consensus.log.slice(0, COMMITTED_KEYS.length)).toEqual(
+              COMMITTED_ENTRIES,
+            )
           } finally {
             await target.close()
           }
@@ -204,11 +206,12 @@ test('requests that no correct leader could send are rejected with a reason', ()
   const entry = { term: 1, command: 'x' }
   const other = { ...entry, term: 2 }
   const base = { index: 1, term: 1 }
-  const held = { currentTerm: 3, commitIndex: 2, base, log: [entry] }
-  const [first, second] = membersOf(2) as [Member, Member]
-  const of = (...members: Member[]) => ({ members, removed: [] })
+  const localState = { currentTerm: 3, commitIndex: 2, base, log: [entry] }
+  const [first, second] = createMembers(2) as [Member, Member]
+  const configurationWith = (...members: Member[]) => ({ members, removed: [] })
   const append = (...entries: LogEntry[]) => ({ ...HEARTBEAT, term: 3, entries })
-  const changing = (configuration: Configuration) => append({ ...entry, configuration })
+  const appendConfiguration = (configuration: Configuration) =>
+    append({ ...entry, configuration })
   const placed = (configuration: Configuration) => ({
     lastIncludedIndex: 1,
     placed: { index: 1, configuration },
@@ -220,16 +223,16 @@ test('requests that no correct leader could send are rejected with a reason', ()
     append(other),
     // A deposed leader needs a reply, so that it learns the new term.
     { ...append(entry, other), term: 2 },
-    changing(of(first, second)),
-    changing(of()),
-    changing(of(first, first)),
-    changing(of({ ...first, address: '' })),
-    changing(of({ ...first, address: '/8000' })),
-    changing(of(first, { ...second, address: 'server\n1' })),
+    appendConfiguration(configurationWith(first, second)),
+    appendConfiguration(configurationWith()),
+    appendConfiguration(configurationWith(first, first)),
+    appendConfiguration(configurationWith({ ...first, address: '' })),
+    appendConfiguration(configurationWith({ ...first, address: '/8000' })),
+    appendConfiguration(configurationWith(first, { ...second, address: 'server\n1' })),
     { lastIncludedIndex: 1 },
-    placed(of()),
-    placed(of(first)),
-  ].map((args) => faultOfRequest(args, 1, held))
+    placed(configurationWith()),
+    placed(configurationWith(first)),
+  ].map((args) => validateRpcRequest(args, 1, localState))
   expect(faults).toEqual([
     'it claims to come from server 2',
     null,

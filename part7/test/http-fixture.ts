@@ -5,15 +5,15 @@ import { Readable } from 'node:stream'
 import { setImmediate as turn } from 'node:timers/promises'
 import { Configurations } from '../src/configuration.ts'
 import type { Member, OnOutcome } from '../src/messages.ts'
-import { createApp, type Node } from '../src/operation/http.ts'
+import { createApp, type ServerControls } from '../src/operation/http.ts'
 import { Membership } from '../src/operation/membership.ts'
 import { createMetrics } from '../src/operation/metrics.ts'
-import type { App, Reply } from '../src/operation/reply.ts'
+import type { HttpApp, Reply } from '../src/operation/reply.ts'
 import type { Limits } from '../src/service.ts'
 import { toCommand } from '../src/sessions.ts'
-import { Single } from './single.ts'
+import { SingleServer } from './single.ts'
 
-export interface Setup {
+export interface HttpFixtureOptions {
   /** Accepted bearer tokens. Omit to disable authentication. */
   readonly tokens?: readonly string[]
   /** Makes the server a follower that believes this server is the leader. */
@@ -26,9 +26,9 @@ export interface Setup {
 }
 
 /** A fake cluster that lets the test decide the outcome of each membership change. */
-class Cluster {
+class FakeCluster {
   /** The requested changes, each with the callback for its outcome. */
-  readonly asked: { what: unknown; onOutcome: OnOutcome }[] = []
+  readonly requests: { what: unknown; onOutcome: OnOutcome }[] = []
   readonly configurations = new Configurations(
     [0, 1, 2].map((id) => ({ id, address: `127.0.0.1:700${id}/800${id}` })),
   )
@@ -42,7 +42,7 @@ class Cluster {
 
   get changes() {
     const ask = (what: unknown, onOutcome: OnOutcome, force = false) => {
-      this.asked.push({ what, onOutcome })
+      this.requests.push({ what, onOutcome })
       this.wasForced = force
     }
     const { learner } = this
@@ -59,7 +59,7 @@ class Cluster {
   }
 
   /** Switches to a configuration with these members. */
-  has(ids: readonly number[], removed: readonly number[] = []): void {
+  setMembers(ids: readonly number[], removed: readonly number[] = []): void {
     const members = ids.map((id) => ({ id, address: `127.0.0.1:700${id}/800${id}` }))
     const configuration = { cluster: 'one', members, removed }
     this.configurations.replaceFrom(1, [{ term: 1, command: null, configuration }])
@@ -67,19 +67,19 @@ class Cluster {
 }
 
 /** The HTTP app of one server out of three. It is the leader by default. */
-export class Site {
-  readonly single: Single
-  readonly app: App
-  readonly lines = new Set<(line: string) => void>()
-  readonly cluster: Cluster
+export class HttpFixture {
+  readonly single: SingleServer
+  readonly app: HttpApp
+  readonly logSubscribers = new Set<(line: string) => void>()
+  readonly cluster: FakeCluster
   readonly membership: Membership
   isBlocked = false
   isStopped = false
   leaderHeardMsAgo: number | null = 1_700
   whyNotReady: string | null = null
   /** Callbacks for the ReadIndex requests that the server has sent to the leader. */
-  readonly confirmations: ((index: number) => void)[] = []
-  private readonly lastAtFirst: number
+  readonly readIndexCallbacks: ((index: number) => void)[] = []
+  private readonly initialLastIndex: number
 
   constructor({
     leaderId,
@@ -87,13 +87,13 @@ export class Site {
     isHandingOver = false,
     isAlone = false,
     tokens,
-  }: Setup = {}) {
-    this.single = new Single({
+  }: HttpFixtureOptions = {}) {
+    this.single = new SingleServer({
       ...(limits && { limits }),
       ...(leaderId !== undefined && {
         consensus: () => ({
           submit: () => null,
-          readIndex: (onIndex) => this.confirmations.push(onIndex),
+          readIndex: (onIndex) => this.readIndexCallbacks.push(onIndex),
           report: () => {
             const report = this.single.consensus.report()
             return { ...report, leaderId, isLeader: isHandingOver }
@@ -103,14 +103,14 @@ export class Site {
     })
     const { service, consensus, clock } = this.single
     if (leaderId === undefined) this.single.elect()
-    this.lastAtFirst = consensus.report().lastLogIndex
-    const node: Node = {
+    this.initialLastIndex = consensus.report().lastLogIndex
+    const node: ServerControls = {
       httpOf: (id) => ([0, 1, 2].includes(id) ? `127.0.0.1:800${id}` : undefined),
       status: () => ({ id: 0 }),
       applied: () => [{ index: 1 }, { index: 2 }],
       follow: (onLine) => {
-        this.lines.add(onLine)
-        return () => this.lines.delete(onLine)
+        this.logSubscribers.add(onLine)
+        return () => this.logSubscribers.delete(onLine)
       },
       leaderHeardMsAgo: () => this.leaderHeardMsAgo,
       whyNotReady: () => this.whyNotReady,
@@ -124,7 +124,7 @@ export class Site {
           : Readable.from([Buffer.from('one\n'), Buffer.from('two\n')])
       },
     }
-    this.cluster = new Cluster(leaderId)
+    this.cluster = new FakeCluster(leaderId)
     this.membership = new Membership({
       clock,
       consensus: () => (isAlone ? this.single.consensus : this.cluster),
@@ -146,8 +146,8 @@ export class Site {
   }
 
   /** How many log entries the test's requests have added. */
-  get taken(): number {
-    return this.single.consensus.report().lastLogIndex - this.lastAtFirst
+  get entriesAdded(): number {
+    return this.single.consensus.report().lastLogIndex - this.initialLastIndex
   }
 
   /** Applies a put of key x, as if another leader had committed it. */
@@ -157,7 +157,11 @@ export class Site {
   }
 
   /** Sends a request, and advances the clock until the response arrives. */
-  async ask(method: string, path: string, init: RequestInit = {}): Promise<Response> {
+  async request(
+    method: string,
+    path: string,
+    init: RequestInit = {},
+  ): Promise<Response> {
     let answer: Response | null = null
     const asked = this.send(method, path, init).then((response) => {
       answer = response
@@ -178,13 +182,13 @@ export class Site {
     outgoing = new EventEmitter(),
   ): Promise<Response> {
     const bytes = Buffer.from((body ?? '') as string)
-    const head = requestOf(method, path, init.headers)
-    const incoming = Object.assign(Readable.from(piecesOf(bytes)), head)
-    return responseOf(await this.app(incoming, outgoing))
+    const head = createRequestHead(method, path, init.headers)
+    const incoming = Object.assign(Readable.from(toChunks(bytes)), head)
+    return toResponse(await this.app(incoming, outgoing))
   }
 }
 
-export function requestOf(
+export function createRequestHead(
   method: string,
   url: string,
   headers: RequestInit['headers'] = [],
@@ -194,20 +198,21 @@ export function requestOf(
   return { method, url, headers: Object.fromEntries(all), socket: new Socket() }
 }
 
-function responseOf({ body, ...head }: Reply): Response {
+function toResponse({ body, ...head }: Reply): Response {
   const stream = body instanceof Readable && (Readable.toWeb(body) as ReadableStream)
   return new Response(stream || (body as string | null), head)
 }
 
 /** Splits a body into chunks, as a socket would. */
-function* piecesOf(bytes: Buffer): Iterable<Buffer> {
-  for (let at = 0; at < bytes.length; at += PIECE) yield bytes.subarray(at, at + PIECE)
+function* toChunks(bytes: Buffer): Iterable<Buffer> {
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+    yield bytes.subarray(at, at + CHUNK_BYTES)
 }
 
-const PIECE = 65_536
+const CHUNK_BYTES = 65_536
 
 export const headers = (...pairs: [string, string][]) => ({ headers: pairs })
 
-export async function errorOf(response: Response): Promise<string> {
+export async function readError(response: Response): Promise<string> {
   return ((await response.json()) as { error: string }).error
 }

@@ -1,41 +1,43 @@
 /** Client sessions and idempotent retries over HTTP. */
 import { expect, test } from 'vitest'
-import { errorOf, headers, Site } from './http-fixture.ts'
+import { HttpFixture, headers, readError } from './http-fixture.ts'
 
 test('POST /sessions opens a session, which the client can keep alive', async () => {
-  const site = new Site()
-  const registered = await site.ask('POST', '/sessions')
+  const server = new HttpFixture()
+  const registered = await server.request('POST', '/sessions')
   expect(registered.status).toBe(201)
   expect(registered.headers.get('location')).toBe('/sessions/2')
   expect(await registered.json()).toEqual({ client: 2 })
-  expect(await (await site.ask('POST', '/sessions')).json()).toEqual({ client: 3 })
+  expect(await (await server.request('POST', '/sessions')).json()).toEqual({ client: 3 })
 
-  const kept = await site.ask('POST', '/sessions/2')
+  const kept = await server.request('POST', '/sessions/2')
   expect(kept.status).toBe(200)
   expect(await kept.json()).toEqual({ kept: true })
-  const unknown = await site.ask('POST', '/sessions/9')
+  const unknown = await server.request('POST', '/sessions/9')
   expect(unknown.status).toBe(410)
-  expect(await errorOf(unknown)).toContain('unknown or expired session')
+  expect(await readError(unknown)).toContain('unknown or expired session')
 
-  const { taken } = site
+  const { entriesAdded: taken } = server
   for (const client of ['0', '-1', 'x', '1.5', '1e3', '9'.repeat(16)]) {
-    const refused = await site.ask('POST', `/sessions/${client}`)
+    const refused = await server.request('POST', `/sessions/${client}`)
     expect(refused.status).toBe(400)
-    expect(await errorOf(refused)).toContain(`not ${client}`)
+    expect(await readError(refused)).toContain(`not ${client}`)
   }
-  expect(site.taken).toBe(taken)
+  expect(server.entriesAdded).toBe(taken)
   for (const path of ['/sessions', '/sessions/2']) {
-    expect((await site.ask('OPTIONS', path)).headers.get('allow')).toBe('POST, OPTIONS')
-    expect((await site.ask('GET', path)).status).toBe(405)
+    expect((await server.request('OPTIONS', path)).headers.get('allow')).toBe(
+      'POST, OPTIONS',
+    )
+    expect((await server.request('GET', path)).status).toBe(405)
   }
 })
 
 /** The header with a write's client ID, sequence number and acknowledgment. */
-const numbered = (key: string) => headers(['Idempotency-Key', key])
+const idempotencyKey = (key: string) => headers(['Idempotency-Key', key])
 
 test('a retry with the same Idempotency-Key runs once and gets the same response', async () => {
-  const site = new Site()
-  await site.ask('POST', '/sessions')
+  const server = new HttpFixture()
+  await server.request('POST', '/sessions')
   for (const [serial, method, status] of [
     [1, 'PUT', 200],
     [2, 'POST', 200],
@@ -43,44 +45,44 @@ test('a retry with the same Idempotency-Key runs once and gets the same response
     // Failures are cached too, even if the operation would succeed by now.
     [4, 'DELETE', 404],
   ] as const) {
-    const init = { body: 'a', ...numbered(`2:${serial}`) }
-    const first = await site.ask(method, '/kv/x', init)
-    const again = await site.ask(method, '/kv/x', init)
+    const init = { body: 'a', ...idempotencyKey(`2:${serial}`) }
+    const first = await server.request(method, '/kv/x', init)
+    const again = await server.request(method, '/kv/x', init)
     expect(first.status).toBe(status)
     expect(again.status).toBe(status)
     expect(again.headers.get('etag')).toBe(first.headers.get('etag'))
     expect(await again.text()).toBe(await first.text())
   }
-  expect((await site.ask('GET', '/kv/x')).status).toBe(404)
+  expect((await server.request('GET', '/kv/x')).status).toBe(404)
   const onlyIfThere = headers(['Idempotency-Key', '2:5'], ['If-Match', '*'])
-  const put = () => site.ask('PUT', '/kv/x', { body: 'a', ...onlyIfThere })
+  const put = () => server.request('PUT', '/kv/x', { body: 'a', ...onlyIfThere })
   expect((await put()).status).toBe(412)
-  await site.ask('PUT', '/kv/x', { body: 'b' })
+  await server.request('PUT', '/kv/x', { body: 'b' })
   expect((await put()).status).toBe(412)
-  expect(await (await site.ask('GET', '/kv/x')).text()).toBe('b')
+  expect(await (await server.request('GET', '/kv/x')).text()).toBe('b')
 })
 
 test('an acknowledged write is 409, an unknown session is 410, and neither runs', async () => {
-  const site = new Site()
-  await site.ask('POST', '/sessions')
+  const server = new HttpFixture()
+  await server.request('POST', '/sessions')
   const append = (key: string) =>
-    site.ask('POST', '/kv/x', { body: 'a', ...numbered(key) })
+    server.request('POST', '/kv/x', { body: 'a', ...idempotencyKey(key) })
   expect((await append('2:1')).status).toBe(200)
   expect((await append('2:2;acknowledged=1')).status).toBe(200)
   const late = await append('2:1')
   expect(late.status).toBe(409)
-  expect(await errorOf(late)).toContain('acknowledged')
+  expect(await readError(late)).toContain('acknowledged')
   // Responses this far behind are implicitly acknowledged and discarded.
   expect((await append('2:100')).status).toBe(200)
   expect((await append('2:3')).status).toBe(409)
   const unknown = await append('9:1')
   expect(unknown.status).toBe(410)
-  expect(await errorOf(unknown)).toContain('was not executed')
-  expect(await (await site.ask('GET', '/kv/x')).text()).toBe('aaa')
+  expect(await readError(unknown)).toContain('was not executed')
+  expect(await (await server.request('GET', '/kv/x')).text()).toBe('aaa')
 })
 
 test('a malformed Idempotency-Key is rejected', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   for (const key of [
     '2',
     '2:',
@@ -96,33 +98,33 @@ test('a malformed Idempotency-Key is rejected', async () => {
     '2:1;answered=0',
   ]) {
     for (const method of ['PUT', 'POST', 'DELETE']) {
-      const response = await site.ask(method, '/kv/x', numbered(key))
+      const response = await server.request(method, '/kv/x', idempotencyKey(key))
       expect(response.status).toBe(400)
-      expect(await errorOf(response)).toMatch(/Idempotency-Key|already acknowledged/)
+      expect(await readError(response)).toMatch(/Idempotency-Key|already acknowledged/)
     }
   }
-  expect(site.taken).toBe(0)
-  expect((await site.ask('PUT', '/kv/x', numbered('2:1;acknowledged=0'))).status).toBe(
-    410,
-  )
+  expect(server.entriesAdded).toBe(0)
+  expect(
+    (await server.request('PUT', '/kv/x', idempotencyKey('2:1;acknowledged=0'))).status,
+  ).toBe(410)
 })
 
 test('a follower redirects session requests to the leader', async () => {
   for (const path of ['/sessions', '/sessions/2']) {
-    const response = await new Site({ leaderId: 2 }).ask('POST', path)
+    const response = await new HttpFixture({ leaderId: 2 }).request('POST', path)
     expect(response.status).toBe(307)
     expect(response.headers.get('location')).toBe(`http://127.0.0.1:8002${path}`)
   }
 })
 
 test('CORS allows Idempotency-Key and exposes the staleness headers', async () => {
-  const site = new Site()
+  const server = new HttpFixture()
   const origin: [string, string] = ['origin', 'http://page.example:1']
-  const asking = headers(origin, ['access-control-request-method', 'PUT'])
-  const beforehand = await site.ask('OPTIONS', '/kv/x', asking)
-  const allowed = beforehand.headers.get('access-control-allow-headers')
+  const preflightHeaders = headers(origin, ['access-control-request-method', 'PUT'])
+  const preflight = await server.request('OPTIONS', '/kv/x', preflightHeaders)
+  const allowed = preflight.headers.get('access-control-allow-headers')
   expect(allowed).toContain('Idempotency-Key')
-  const stale = await site.ask('GET', '/kv/x?consistency=stale', headers(origin))
+  const stale = await server.request('GET', '/kv/x?consistency=stale', headers(origin))
   const exposed = stale.headers.get('access-control-expose-headers')
   for (const name of ['Age', 'Applied-Index', 'Leader-Heard-Ms-Ago']) {
     expect(exposed).toContain(name)

@@ -17,28 +17,28 @@ import { freePorts } from 'tools/processes/ports'
 import { request } from 'undici'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { type Member, parseMember, toRaftMember } from '../src/operation/members.ts'
-import type { View } from '../src/operation/membership.ts'
+import type { MembershipView } from '../src/operation/membership.ts'
 import { type KeyValueServer, startServer } from '../src/operation/serve.ts'
 import { FileStorage } from '../src/storage.ts'
 
 /** Addresses for two servers. The first one forms the initial cluster. */
 async function twoMembers(): Promise<{ folder: string; one: Member; two: Member }> {
-  const folder = mkdtempSync(join(tmpdir(), 'raft-joining-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const directory = mkdtempSync(join(tmpdir(), 'raft-joining-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
   const ports = await freePorts(4)
   const [one, two] = [0, 1].map((id) =>
     parseMember(`${id}=127.0.0.1:${ports[2 * id]}/${ports[2 * id + 1]}`),
   ) as [Member, Member]
-  return { folder, one, two }
+  return { folder: directory, one, two }
 }
 
 async function start(
-  folder: string,
+  directory: string,
   own: Member,
-  how: { readonly members: readonly Member[]; readonly join: readonly string[] },
+  membership: { readonly members: readonly Member[]; readonly join: readonly string[] },
 ): Promise<KeyValueServer> {
   const server = await startServer({
-    ...{ id: own.id, own, ...how, folder: join(folder, `${own.id}`) },
+    ...{ id: own.id, own, ...membership, folder: join(directory, `${own.id}`) },
     ...{ logger: pino({ level: 'silent' }), insecure: false, lease: false },
     ...{ timeoutMs: 20_000, allowOrigins: [], maxConnections: 100 },
   })
@@ -46,69 +46,80 @@ async function start(
   return server
 }
 
-async function viewOf({ http }: Member): Promise<View> {
-  return (await request(`http://${http}/members`)).body.json() as Promise<View>
+async function fetchMembership({ http }: Member): Promise<MembershipView> {
+  return (await request(`http://${http}/members`)).body.json() as Promise<MembershipView>
 }
 
 /** Writes a log that says the server was added, in an entry the cluster overwrote. */
-function writeUndoneAddition(folder: string, cluster: string, one: Member, two: Member) {
-  mkdirSync(join(folder, `${two.id}`))
-  const own = (name: string) => join(folder, `${two.id}`, name)
+function writeUndoneAddition(
+  directory: string,
+  cluster: string,
+  one: Member,
+  two: Member,
+) {
+  mkdirSync(join(directory, `${two.id}`))
+  const own = (name: string) => join(directory, `${two.id}`, name)
   writeFileSync(own('id'), `${two.id}\n`)
   writeFileSync(own('cluster'), `${cluster}\n`)
-  const configurationOf = (...members: Member[]) => ({
+  const configurationEntry = (...members: Member[]) => ({
     ...{ term: 1, command: null },
     configuration: { cluster, members: members.map(toRaftMember), removed: [] },
   })
   const storage = new FileStorage(own('raft.log'))
   storage.load()
   storage.saveTermAndVote(1, null)
-  storage.saveEntries(1, [configurationOf(one), configurationOf(one, two)])
+  storage.saveEntries(1, [configurationEntry(one), configurationEntry(one, two)])
   storage.sync()
   storage.close()
 }
 
 test('a server that only its own log lists as a member asks to be added', async () => {
-  const { folder, one, two } = await twoMembers()
-  await start(folder, one, { members: [one], join: [] })
+  const { folder: directory, one, two } = await twoMembers()
+  await start(directory, one, { members: [one], join: [] })
   const { cluster } = await vi.waitFor(async () => {
-    const view = await viewOf(one)
+    const view = await fetchMembership(one)
     expect(view).toMatchObject({ cluster: expect.any(String), committed: true })
     return view
   }, 20_000)
-  writeUndoneAddition(folder, cluster as string, one, two)
-  const server = await start(folder, two, { members: [], join: [one.http] })
+  writeUndoneAddition(directory, cluster as string, one, two)
+  const server = await start(directory, two, { members: [], join: [one.http] })
   await server.join()
-  const { members } = await viewOf(one)
+  const { members } = await fetchMembership(one)
   expect(members.map(({ id }) => id)).toEqual([0, 1])
 })
 
 test("a joining server doesn't wait for an unresponsive contact", async () => {
-  const { folder, one, two } = await twoMembers()
-  await start(folder, one, { members: [one], join: [] })
+  const { folder: directory, one, two } = await twoMembers()
+  await start(directory, one, { members: [one], join: [] })
   const silent = createServer().listen(0, '127.0.0.1')
   onTestFinished(() => void silent.close())
   await once(silent, 'listening')
-  const still = `127.0.0.1:${(silent.address() as AddressInfo).port}`
-  const server = await start(folder, two, { members: [], join: [still, one.http] })
+  const silentAddress = `127.0.0.1:${(silent.address() as AddressInfo).port}`
+  const server = await start(directory, two, {
+    members: [],
+    join: [silentAddress, one.http],
+  })
   await server.join()
-  expect((await viewOf(one)).members.map(({ id }) => id)).toEqual([0, 1])
+  expect((await fetchMembership(one)).members.map(({ id }) => id)).toEqual([0, 1])
 })
 
 /** Counts only this directory, because other tests share the process. */
-function openSnapshots(folder: string): number {
+function countOpenSnapshots(directory: string): number {
   const all = readdirSync('/proc/self/fd').map((fd) => `/proc/self/fd/${fd}`)
   const open = all.filter((fd) => existsSync(fd)).map((fd) => readlinkSync(fd))
-  return open.filter((path) => path.startsWith(folder) && path.includes('.snapshot-'))
+  return open.filter((path) => path.startsWith(directory) && path.includes('.snapshot-'))
     .length
 }
 
 const onLinux = test.skipIf(process.platform !== 'linux')
 
 onLinux('HEAD /snapshot leaves no file open', async () => {
-  const { folder, one } = await twoMembers()
-  await start(folder, one, { members: [one], join: [] })
-  await vi.waitFor(async () => expect((await viewOf(one)).leader).toBe(0), 20_000)
+  const { folder: directory, one } = await twoMembers()
+  await start(directory, one, { members: [one], join: [] })
+  await vi.waitFor(
+    async () => expect((await fetchMembership(one)).leader).toBe(0),
+    20_000,
+  )
   // More data than a stream buffers.
   for (let i = 0; i < 8; i += 1) {
     const put = { method: 'PUT', body: 'x'.repeat(200_000) } as const
@@ -120,5 +131,5 @@ onLinux('HEAD /snapshot leaves no file open', async () => {
     expect(head.headers['content-type']).toBe('application/x-ndjson')
     await head.body.dump()
   }
-  expect(openSnapshots(folder)).toBe(0)
+  expect(countOpenSnapshots(directory)).toBe(0)
 })

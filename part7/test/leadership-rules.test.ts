@@ -5,21 +5,21 @@
 import { expect, test } from 'vitest'
 import {
   afterCrash,
-  ask,
   configurationOf,
   DONE,
   entry,
+  finalRejection,
   followerWith,
   HEARTBEAT_MS,
-  handOver,
+  HEARTBEATS_PER_TIMEOUT,
   heartbeat,
-  LONGEST_MS,
   leaderOf,
+  MAX_TIMEOUT_MS,
   member,
-  never,
   notDone,
   oneServerOf,
-  ROUNDS,
+  requestChange,
+  requestTransfer,
   TIMEOUT_MS,
   vote,
 } from './membership-setup.ts'
@@ -159,7 +159,7 @@ test('a candidate that times out runs a new pre-vote first (9.6)', () => {
 
 test('a leader steps down after an election timeout without a quorum (6.2)', () => {
   const { server, clock } = leaderOf([0, 1, 2])
-  clock.advance(LONGEST_MS)
+  clock.advance(MAX_TIMEOUT_MS)
   expect(server.report()).toMatchObject({ role: 'Leader', term: 1 })
   clock.advance(HEARTBEAT_MS)
   expect(server.report()).toMatchObject({ role: 'Follower', term: 1, leaderId: null })
@@ -168,15 +168,15 @@ test('a leader steps down after an election timeout without a quorum (6.2)', () 
 
 test('replies from a minority do not satisfy CheckQuorum (6.2)', () => {
   const { server, pass } = leaderOf([0, 1, 2, 3])
-  pass(LONGEST_MS + HEARTBEAT_MS, 1)
+  pass(MAX_TIMEOUT_MS + HEARTBEAT_MS, 1)
   expect(server.report()).toMatchObject({ role: 'Follower', term: 1 })
 })
 
 test('replies from any majority satisfy CheckQuorum (6.2)', () => {
   const { server, pass } = leaderOf([0, 1, 2, 3, 4])
-  pass(LONGEST_MS, 1, 2)
-  pass(LONGEST_MS, 3, 4)
-  pass(LONGEST_MS, 1, 4)
+  pass(MAX_TIMEOUT_MS, 1, 2)
+  pass(MAX_TIMEOUT_MS, 3, 4)
+  pass(MAX_TIMEOUT_MS, 1, 4)
   expect(server.report()).toMatchObject({ role: 'Leader', term: 1 })
 })
 
@@ -184,7 +184,7 @@ test('replies to old requests do not satisfy CheckQuorum (6.2)', () => {
   const { server, clock, appends } = leaderOf([0, 1, 2])
   clock.advance(HEARTBEAT_MS)
   const old = appends.splice(0)
-  for (let i = 0; i < ROUNDS; i += 1) {
+  for (let i = 0; i < HEARTBEATS_PER_TIMEOUT; i += 1) {
     clock.advance(HEARTBEAT_MS)
     for (const { reply } of old) reply({ term: 1, success: true })
   }
@@ -195,7 +195,7 @@ test('replies to old requests do not satisfy CheckQuorum (6.2)', () => {
 
 test('the leader of a cluster of one never steps down (6.2)', () => {
   const { server, clock } = leaderOf([0])
-  clock.advance(100 * LONGEST_MS)
+  clock.advance(100 * MAX_TIMEOUT_MS)
   expect(server.report()).toMatchObject({ role: 'Leader', term: 1 })
 })
 
@@ -206,7 +206,7 @@ test('a leader sends TimeoutNow once the target has caught up (3.10)', () => {
   const { server, clock, answer, elections } = leader
   server.submit('x')
   clock.advance(0)
-  handOver(leader, 1)
+  requestTransfer(leader, 1)
   clock.advance(HEARTBEAT_MS)
   expect(elections).toEqual([])
   answer(1, 2)
@@ -219,7 +219,7 @@ test('a leader sends TimeoutNow once the target has caught up (3.10)', () => {
 
 test('a leader rejects commands during a transfer (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
-  handOver(leader, 1)
+  requestTransfer(leader, 1)
   expect(leader.server.submit('x')).toBeNull()
   expect(leader.server.log).toHaveLength(1)
 })
@@ -229,14 +229,14 @@ test('a transfer without a target picks the most up-to-date follower (3.10)', ()
   leader.server.submit('x')
   leader.clock.advance(0)
   leader.answer(2)
-  handOver(leader)
+  requestTransfer(leader)
   expect(leader.elections.map(({ to }) => to)).toEqual([2])
 })
 
 test('a transfer is done when the target becomes leader (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server } = leader
-  const outcomes = handOver(leader, 1)
+  const outcomes = requestTransfer(leader, 1)
   const request = { ...vote(2, 1), lastLogIndex: 1, lastLogTerm: 1, isHandover: true }
   expect(server.requestVote(request)).toEqual({ term: 2, voteGranted: true })
   expect(outcomes).toEqual([])
@@ -246,7 +246,7 @@ test('a transfer is done when the target becomes leader (3.10)', () => {
 
 test('a transfer is not done if another server becomes leader (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
-  const outcomes = handOver(leader, 1)
+  const outcomes = requestTransfer(leader, 1)
   leader.server.appendEntries(heartbeat(2, 2))
   expect(outcomes).toMatchObject([
     { outcome: expect.not.stringMatching(/^done$/), reason: /server 1/ },
@@ -256,21 +256,21 @@ test('a transfer is not done if another server becomes leader (3.10)', () => {
 test('a transfer aborts after an election timeout, and commands resume (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, pass, elections } = leader
-  const asked = handOver(leader, 1)
-  pass(LONGEST_MS - HEARTBEAT_MS, 1, 2)
+  const asked = requestTransfer(leader, 1)
+  pass(MAX_TIMEOUT_MS - HEARTBEAT_MS, 1, 2)
   clock.advance(HEARTBEAT_MS - 1)
   expect(server.submit('x')).toBeNull()
   expect(asked).toEqual([])
   clock.advance(1)
-  const reason = 'server 1 has not taken the lead in time'
+  const reason = 'server 1 did not become leader in time'
   // The target was sent TimeoutNow, so it may still start an election.
   expect(asked).toEqual([{ outcome: 'unknown', reason }])
   leader.answer(2)
   expect(server.submit('x')).toBe(2)
   elections.length = 0
 
-  const lagging = handOver(leader, 1)
-  pass(LONGEST_MS, 2)
+  const lagging = requestTransfer(leader, 1)
+  pass(MAX_TIMEOUT_MS, 2)
   expect(elections).toEqual([])
   expect(lagging).toEqual(notDone(reason))
 })
@@ -278,7 +278,7 @@ test('a transfer aborts after an election timeout, and commands resume (3.10)', 
 test('sending TimeoutNow ends the lease for the rest of the term (3.10, 6.4.1)', () => {
   const leader = leaderOf([0, 1, 2], { lease: true })
   const { server, clock, pass } = leader
-  const askToRead = () => {
+  const startRead = () => {
     const reads: number[] = []
     server.readIndex((index) => reads.push(index))
     return reads
@@ -286,17 +286,17 @@ test('sending TimeoutNow ends the lease for the rest of the term (3.10, 6.4.1)',
   server.submit('x')
   clock.advance(0)
   leader.answer(2)
-  expect(askToRead()).toEqual([2])
-  const outcomes = handOver(leader, 1)
+  expect(startRead()).toEqual([2])
+  const outcomes = requestTransfer(leader, 1)
   // The target is one entry behind, so TimeoutNow hasn't been sent yet.
-  expect(askToRead()).toEqual([2])
+  expect(startRead()).toEqual([2])
   pass(HEARTBEAT_MS, 1, 2)
   pass(HEARTBEAT_MS, 1, 2)
-  expect(askToRead()).toEqual([])
-  pass(LONGEST_MS, 1, 2)
+  expect(startRead()).toEqual([])
+  pass(MAX_TIMEOUT_MS, 1, 2)
   expect(outcomes).toHaveLength(1)
   // TimeoutNow could still arrive late.
-  expect(askToRead()).toEqual([])
+  expect(startRead()).toEqual([])
 })
 
 test('TimeoutNow starts an election at once, marked as a transfer (3.10)', () => {
@@ -353,14 +353,18 @@ test('a vote request for a transfer is granted despite a live leader (3.10)', ()
 })
 
 test('only a leader can transfer, to another member, one transfer at a time (3.10)', () => {
-  expect(handOver(followerWith(), 1)).toEqual(notDone('this server is not the leader'))
+  expect(requestTransfer(followerWith(), 1)).toEqual(
+    notDone('this server is not the leader'),
+  )
   const leader = leaderOf([0, 1, 2])
-  ask(leader, { add: member(3) })
-  const nobody = never('there is no other member with that id')
-  expect(handOver(leader, 3)).toEqual(nobody)
-  expect(handOver(leader, 0)).toEqual(nobody)
-  expect(handOver(leaderOf([0]))).toEqual(nobody)
+  requestChange(leader, { add: member(3) })
+  const noSuchMember = finalRejection('there is no other member with that ID')
+  expect(requestTransfer(leader, 3)).toEqual(noSuchMember)
+  expect(requestTransfer(leader, 0)).toEqual(noSuchMember)
+  expect(requestTransfer(leaderOf([0]))).toEqual(noSuchMember)
   expect(leader.server.submit('x')).toBe(2)
-  expect(handOver(leader, 1)).toEqual([])
-  expect(handOver(leader, 2)).toEqual(notDone('leadership is already being handed over'))
+  expect(requestTransfer(leader, 1)).toEqual([])
+  expect(requestTransfer(leader, 2)).toEqual(
+    notDone('a leadership transfer is already in progress'),
+  )
 })

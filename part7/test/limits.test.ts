@@ -9,13 +9,13 @@ import { expect, onTestFinished, test } from 'vitest'
 import { eventually, ProcessCluster, run } from './process-cluster.ts'
 
 /** Generous enough for a busy machine. */
-const LONG_MS = 240_000
-const MOST_WATCHERS = 32
+const TIMEOUT_MS = 240_000
+const MAX_WATCHERS = 32
 
 /** Starts a cluster, and returns the address of server 0. */
 async function start(size: number, ...args: string[]) {
-  const patient = ['--election-timeout', '1000-2000', ...args]
-  const cluster = await ProcessCluster.start(size, patient)
+  const serverArgs = ['--election-timeout', '1000-2000', ...args]
+  const cluster = await ProcessCluster.start(size, serverArgs)
   onTestFinished(() => cluster.remove())
   return { cluster, address: cluster.address(0) }
 }
@@ -35,7 +35,7 @@ async function open(address: string) {
   return { socket, ended, text: () => text }
 }
 
-async function statusOf(address: string, path: string): Promise<number | null> {
+async function fetchStatusCode(address: string, path: string): Promise<number | null> {
   try {
     const { statusCode, body } = await request(`http://${address}${path}`)
     await body.dump()
@@ -53,36 +53,38 @@ test(
     socket.write('GET /status HTTP/1.1\r\nHost: localhost\r\nSlow: ')
     await ended
     expect(text()).toContain('HTTP/1.1 408 Request Timeout')
-    expect(await statusOf(address, '/status')).toBe(200)
+    expect(await fetchStatusCode(address, '/status')).toBe(200)
   },
-  LONG_MS,
+  TIMEOUT_MS,
 )
 
 test(
   'a server enforces --max-connections and serves the connections it accepted',
   async () => {
     const { address } = await start(1, '--max-connections', '6')
-    const ask = 'GET /kv/x?consistency=stale HTTP/1.1\r\nHost: localhost\r\n\r\n'
+    const rawRequest = 'GET /kv/x?consistency=stale HTTP/1.1\r\nHost: localhost\r\n\r\n'
     const all: Awaited<ReturnType<typeof open>>[] = []
     // This test's earlier requests have left one connection open.
     while (all.length < 20) all.push(await open(address))
-    const stay = () => all.filter(({ socket }) => !socket.destroyed)
-    await expect.poll(() => stay().length, { timeout: 20_000 }).toBeLessThanOrEqual(6)
+    const stillOpen = () => all.filter(({ socket }) => !socket.destroyed)
+    await expect
+      .poll(() => stillOpen().length, { timeout: 20_000 })
+      .toBeLessThanOrEqual(6)
     const served = new Set<Socket>()
-    for (const { socket, text } of stay()) {
-      socket.write(ask)
+    for (const { socket, text } of stillOpen()) {
+      socket.write(rawRequest)
       // The server may still close one more of them.
-      const wait = () => socket.destroyed || text().includes('404 Not Found')
-      await expect.poll(wait, { timeout: 20_000 }).toBe(true)
+      const isSettled = () => socket.destroyed || text().includes('404 Not Found')
+      await expect.poll(isSettled, { timeout: 20_000 }).toBe(true)
       if (text() !== '') served.add(socket)
     }
     expect(served.size).toBeGreaterThan(2)
     for (const socket of served) socket.destroy()
     await eventually('no slot became free', async () =>
-      (await statusOf(address, '/status')) === 200 ? true : null,
+      (await fetchStatusCode(address, '/status')) === 200 ? true : null,
     )
   },
-  LONG_MS,
+  TIMEOUT_MS,
 )
 
 test(
@@ -90,13 +92,13 @@ test(
   async () => {
     const { address } = await start(1)
     const watchers: Socket[] = []
-    for (let i = 0; i < MOST_WATCHERS; i += 1) {
+    for (let i = 0; i < MAX_WATCHERS; i += 1) {
       const { socket, text } = await open(address)
       socket.write('GET /log HTTP/1.1\r\nHost: localhost\r\n\r\n')
       await expect.poll(text, { timeout: 20_000 }).toContain('200 OK')
       watchers.push(socket)
     }
-    expect(await statusOf(address, '/log')).toBe(503)
+    expect(await fetchStatusCode(address, '/log')).toBe(503)
     watchers[0]?.destroy()
     const { socket, text } = await open(address)
     await eventually('no slot became free', async () => {
@@ -105,7 +107,7 @@ test(
       return text().includes('200 OK') ? true : null
     })
   },
-  LONG_MS,
+  TIMEOUT_MS,
 )
 
 test('listening on all interfaces requires --insecure', async () => {
@@ -120,15 +122,17 @@ test.runIf(process.platform === 'linux')(
   async () => {
     const { address } = await start(1, '--listen', '0.0.0.0', '--insecure')
     const other = address.replace('127.0.0.1', '127.0.0.2')
-    expect(await statusOf(other, '/status')).toBe(200)
-    const { address: near } = await start(1)
-    expect(await statusOf(near.replace('127.0.0.1', '127.0.0.2'), '/status')).toBe(null)
+    expect(await fetchStatusCode(other, '/status')).toBe(200)
+    const { address: loopbackOnly } = await start(1)
+    expect(
+      await fetchStatusCode(loopbackOnly.replace('127.0.0.1', '127.0.0.2'), '/status'),
+    ).toBe(null)
   },
-  LONG_MS,
+  TIMEOUT_MS,
 )
 
 /** Corrupt or truncated requests, as from an attacker or a broken client. */
-const mutated = fc
+const mutatedRequests = fc
   .record({
     method: fc.constantFrom('GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD', 'OPTIONS'),
     path: fc.oneof(
@@ -190,7 +194,7 @@ test(
       body: 'this',
     })
     const raft = cluster.members[0]?.raft as string
-    const throwAt = async (where: string, bytes: Buffer) => {
+    const sendBytes = async (where: string, bytes: Buffer) => {
       const { socket, ended } = await open(where)
       socket.end(bytes)
       socket.resume()
@@ -199,11 +203,11 @@ test(
     }
     await fc.assert(
       fc.asyncProperty(
-        fc.oneof(noise, mutated),
+        fc.oneof(noise, mutatedRequests),
         fc.oneof(noise, frames),
         async (http, rpc) => {
-          await Promise.all([throwAt(address, http), throwAt(raft, rpc)])
-          expect(await statusOf(address, '/status')).toBe(200)
+          await Promise.all([sendBytes(address, http), sendBytes(raft, rpc)])
+          expect(await fetchStatusCode(address, '/status')).toBe(200)
         },
       ),
       seeded(150),
@@ -217,5 +221,5 @@ test(
       expect(await body.text()).toBe('this')
     }
   },
-  LONG_MS,
+  TIMEOUT_MS,
 )

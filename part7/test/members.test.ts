@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { areNear, parseMembers } from '../src/operation/members.ts'
+import { areAllLoopback, parseMembers } from '../src/operation/members.ts'
 
 test('a member has an ID, a host, a Raft port and an HTTP port', () => {
   expect(
@@ -32,6 +32,8 @@ test('duplicate IDs and addresses are rejected', () => {
 })
 
 test('a cluster counts as local only if every member is on loopback', () => {
-  expect(areNear(parseMembers('0=127.0.0.1:1/2,1=localhost:3/4,2=[::1]:5/6'))).toBe(true)
-  expect(areNear(parseMembers('0=127.0.0.1:1/2,1=10.0.0.1:3/4'))).toBe(false)
+  expect(
+    areAllLoopback(parseMembers('0=127.0.0.1:1/2,1=localhost:3/4,2=[::1]:5/6')),
+  ).toBe(true)
+  expect(areAllLoopback(parseMembers('0=127.0.0.1:1/2,1=10.0.0.1:3/4'))).toBe(false)
 })

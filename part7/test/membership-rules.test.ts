@@ -4,23 +4,23 @@ import type { InstallSnapshotArgs } from '../src/messages.ts'
 import { MemoryStorage } from '../src/storage.ts'
 import {
   afterCrash,
-  ask,
   configurationOf,
   DONE,
   entry,
+  finalRejection,
   followerWith,
   HEARTBEAT_MS,
   heartbeat,
-  LONGEST_MS,
   leaderOf,
+  MAX_TIMEOUT_MS,
   member,
-  never,
   notDone,
   oneServerOf,
+  requestChange,
   TIMEOUT_MS,
-  takeOf,
+  takeRequestsTo,
 } from './membership-setup.ts'
-import { stateless } from './single.ts'
+import { noOpStateMachine } from './single.ts'
 
 // When a configuration takes effect (§4.1).
 
@@ -44,7 +44,7 @@ test('a configuration applies to elections as soon as it is in the log (4.1)', (
 test('a configuration applies to commits as soon as it is in the log (4.1)', () => {
   const leader = leaderOf([0, 1])
   const { server, clock, answer, membersNow } = leader
-  ask(leader, { add: member(2) })
+  requestChange(leader, { add: member(2) })
   leader.pass(HEARTBEAT_MS, 2)
   expect(membersNow()).toEqual([0, 1, 2])
   server.submit('x')
@@ -200,20 +200,20 @@ test('a server that knows its removal committed starts no election (4.2.2)', () 
 test('a change can start only after the previous one commits (4.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { clock, answer, membersNow } = leader
-  const first = ask(leader, { add: member(3) })
+  const first = requestChange(leader, { add: member(3) })
   const busy = notDone('another membership change is in progress')
-  expect(ask(leader, { add: member(4) })).toEqual(busy)
-  expect(ask(leader, { remove: 1 })).toEqual(busy)
+  expect(requestChange(leader, { add: member(4) })).toEqual(busy)
+  expect(requestChange(leader, { remove: 1 })).toEqual(busy)
   leader.pass(HEARTBEAT_MS, 3)
   // The change is in effect but not yet committed.
   expect(membersNow()).toEqual([0, 1, 2, 3])
-  expect(ask(leader, { add: member(4) })).toEqual(busy)
-  expect(ask(leader, { remove: 1 })).toEqual(busy)
+  expect(requestChange(leader, { add: member(4) })).toEqual(busy)
+  expect(requestChange(leader, { remove: 1 })).toEqual(busy)
   expect(first).toEqual([])
   clock.advance(0)
   answer(1, 2, 3)
   expect(first).toEqual(DONE)
-  expect(ask(leader, { remove: 1 })).toEqual([])
+  expect(requestChange(leader, { remove: 1 })).toEqual([])
   expect(membersNow()).toEqual([0, 2, 3])
 })
 
@@ -224,27 +224,29 @@ test('a leader rejects changes until it commits an entry in its term (2015)', ()
   elect(2)
   // It can't know yet whether an earlier leader's change has committed.
   const tooEarly = notDone('the leader has just been elected')
-  expect(ask(next, { remove: 1 })).toEqual(tooEarly)
-  expect(ask(next, { add: member(3) })).toEqual(tooEarly)
+  expect(requestChange(next, { remove: 1 })).toEqual(tooEarly)
+  expect(requestChange(next, { add: member(3) })).toEqual(tooEarly)
   pass(HEARTBEAT_MS, 2)
-  expect(ask(next, { remove: 1 })).toEqual([])
+  expect(requestChange(next, { remove: 1 })).toEqual([])
 })
 
 test('a leader rejects changes while an inherited one is uncommitted (4.1)', () => {
   const next = followerWith(entry(1, configurationOf([0, 1, 2, 3])))
   next.clock.advance(TIMEOUT_MS)
   next.elect(1, 2, 3)
-  expect(ask(next, { remove: 1 })).toEqual(notDone('the leader has just been elected'))
+  expect(requestChange(next, { remove: 1 })).toEqual(
+    notDone('the leader has just been elected'),
+  )
   next.pass(HEARTBEAT_MS, 1, 2, 3)
   expect(next.server.commitIndex).toBe(3)
-  expect(ask(next, { remove: 1 })).toEqual([])
+  expect(requestChange(next, { remove: 1 })).toEqual([])
 })
 
 test('an id is never used twice', () => {
   const leader = leaderOf([0, 1, 2])
-  ask(leader, { remove: 2 })
+  requestChange(leader, { remove: 2 })
   leader.pass(HEARTBEAT_MS, 1)
-  const [{ outcome, reason } = {}] = ask(leader, { add: member(2) })
+  const [{ outcome, reason } = {}] = requestChange(leader, { add: member(2) })
   expect(outcome).toBe('not done')
   expect(reason).toContain('server 2 was removed. IDs are never reused')
   expect(leader.membersNow()).toEqual([0, 1])
@@ -252,29 +254,31 @@ test('an id is never used twice', () => {
 
 test('the last server cannot be removed', () => {
   const leader = leaderOf([0, 1])
-  ask(leader, { remove: 1 })
+  requestChange(leader, { remove: 1 })
   leader.pass(HEARTBEAT_MS, 1)
   expect(leader.membersNow()).toEqual([0])
-  expect(ask(leader, { remove: 0 })).toEqual(never('the last server cannot be removed'))
+  expect(requestChange(leader, { remove: 0 })).toEqual(
+    finalRejection('the last server cannot be removed'),
+  )
   expect(leader.server.report().role).toBe('Leader')
 })
 
 test('requesting a change that is already in effect succeeds as a no-op', () => {
   const leader = leaderOf([0, 1, 2])
-  expect(ask(leader, { add: member(1) })).toEqual(DONE)
-  expect(ask(leader, { add: member(0) })).toEqual(DONE)
-  ask(leader, { remove: 2 })
+  expect(requestChange(leader, { add: member(1) })).toEqual(DONE)
+  expect(requestChange(leader, { add: member(0) })).toEqual(DONE)
+  requestChange(leader, { remove: 2 })
   leader.pass(HEARTBEAT_MS, 1)
   const { lastLogIndex } = leader.server.report()
-  expect(ask(leader, { remove: 2 })).toEqual(DONE)
+  expect(requestChange(leader, { remove: 2 })).toEqual(DONE)
   expect(leader.server.report().lastLogIndex).toBe(lastLogIndex)
 })
 
 test('duplicate requests for a pending change all get its outcome', () => {
   const leader = leaderOf([0, 1, 2])
-  const outcomes = [1, 2, 3].map(() => ask(leader, { add: member(3) }))
+  const outcomes = [1, 2, 3].map(() => requestChange(leader, { add: member(3) }))
   leader.pass(HEARTBEAT_MS, 3)
-  outcomes.push(ask(leader, { add: member(3) }))
+  outcomes.push(requestChange(leader, { add: member(3) }))
   leader.pass(HEARTBEAT_MS, 1, 2)
   expect(outcomes).toEqual(Array(4).fill(DONE))
   expect(leader.server.log.filter(({ configuration }) => configuration)).toHaveLength(2)
@@ -283,7 +287,7 @@ test('duplicate requests for a pending change all get its outcome', () => {
 test('changing the address of a member needs no catch-up phase', () => {
   const leader = leaderOf([0, 1, 2])
   const moved = { id: 1, address: 'elsewhere' }
-  const outcomes = ask(leader, { add: moved })
+  const outcomes = requestChange(leader, { add: moved })
   expect(leader.server.configurations.members).toEqual([member(0), moved, member(2)])
   leader.pass(HEARTBEAT_MS, 2)
   expect(outcomes).toEqual(DONE)
@@ -292,16 +296,16 @@ test('changing the address of a member needs no catch-up phase', () => {
 test('an invalid change is rejected with a reason', () => {
   const follower = followerWith()
   const noLeader = notDone('this server is not the leader')
-  expect(ask(follower, { add: member(3) })).toEqual(noLeader)
-  expect(ask(follower, { remove: 1 })).toEqual(noLeader)
+  expect(requestChange(follower, { add: member(3) })).toEqual(noLeader)
+  expect(requestChange(follower, { remove: 1 })).toEqual(noLeader)
   const leader = leaderOf([0, 1, 2])
-  const stranger = never('there is no server 9 in the cluster')
-  expect(ask(leader, { remove: 9 })).toEqual(stranger)
+  const unknownServer = finalRejection('there is no server 9 in the cluster')
+  expect(requestChange(leader, { remove: 9 })).toEqual(unknownServer)
 })
 
 test('the outcome of a change is unknown if its leader is deposed', () => {
   const leader = leaderOf([0, 1, 2])
-  const outcomes = ask(leader, { remove: 2 })
+  const outcomes = requestChange(leader, { remove: 2 })
   leader.server.appendEntries(heartbeat(2, 1))
   const reason = 'this server is not the leader'
   expect(outcomes).toEqual([{ outcome: 'unknown', reason }])
@@ -312,14 +316,14 @@ test('the outcome of a change is unknown if its leader is deposed', () => {
 test('a learner becomes a member once it has caught up (4.2.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, appends, answer, membersNow, sentTo } = leader
-  const outcomes = ask(leader, { add: member(3) })
+  const outcomes = requestChange(leader, { add: member(3) })
   expect(membersNow()).toEqual([0, 1, 2])
   sentTo()
   clock.advance(HEARTBEAT_MS)
   // Its log is empty.
-  const [first] = takeOf(appends, [3])
-  const refusal = { success: false, conflictTerm: 0, conflictIndex: 1 }
-  first?.reply({ term: 1, ...refusal })
+  const [first] = takeRequestsTo(appends, [3])
+  const rejection = { success: false, conflictTerm: 0, conflictIndex: 1 }
+  first?.reply({ term: 1, ...rejection })
   expect(membersNow()).toEqual([0, 1, 2])
   expect(appends.find(({ to }) => to === 3)?.args.entries).toEqual(server.log)
   answer(3)
@@ -336,18 +340,18 @@ test('a learner becomes a member once it has caught up (4.2.1)', () => {
 test('a learner does not count toward commits, reads or CheckQuorum (4.2.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, appends } = leader
-  ask(leader, { add: member(3) })
+  requestChange(leader, { add: member(3) })
   clock.advance(0)
   server.submit('x')
   // It replies too late to finish a round in time, so it stays a learner.
-  clock.advance(LONGEST_MS - HEARTBEAT_MS)
+  clock.advance(MAX_TIMEOUT_MS - HEARTBEAT_MS)
   expect(server.report().role).toBe('Leader')
   const reads: number[] = []
   server.readIndex((index) => reads.push(index))
-  const refusal = { success: false, conflictTerm: 0, conflictIndex: 1 }
-  for (const { reply } of takeOf(appends, [3])) reply({ term: 1, ...refusal })
+  const rejection = { success: false, conflictTerm: 0, conflictIndex: 1 }
+  for (const { reply } of takeRequestsTo(appends, [3])) reply({ term: 1, ...rejection })
   clock.advance(HEARTBEAT_MS)
-  for (const { reply } of takeOf(appends, [3])) reply({ term: 1, success: true })
+  for (const { reply } of takeRequestsTo(appends, [3])) reply({ term: 1, success: true })
   expect(server.matchIndex.get(3)).toBe(2)
   expect(reads).toEqual([])
   expect(server.report()).toMatchObject({ role: 'Leader', commitIndex: 1 })
@@ -359,27 +363,29 @@ test('a learner does not count toward commits, reads or CheckQuorum (4.2.1)', ()
 function leaderWithLearner() {
   const leader = leaderOf([0, 1, 2])
   const { server, appends, pass } = leader
-  const outcomes = ask(leader, { add: member(3) })
+  const outcomes = requestChange(leader, { add: member(3) })
   pass(HEARTBEAT_MS, 1, 2)
-  const refusal = { success: false, conflictTerm: 0, conflictIndex: 1 }
-  takeOf(appends, [3])[0]?.reply({ term: 1, ...refusal })
+  const rejection = { success: false, conflictTerm: 0, conflictIndex: 1 }
+  takeRequestsTo(appends, [3])[0]?.reply({ term: 1, ...rejection })
   /** The learner takes `ms` to store its batch, while the log keeps growing. */
   const learn = (ms: number) => {
     server.submit('x')
     pass(ms, 1, 2)
-    const carrying = takeOf(appends, [3]).filter(({ args }) => args.entries.length > 0)
-    expect(carrying).toHaveLength(1)
-    carrying[0]?.reply({ term: 1, success: true })
+    const withEntries = takeRequestsTo(appends, [3]).filter(
+      ({ args }) => args.entries.length > 0,
+    )
+    expect(withEntries).toHaveLength(1)
+    withEntries[0]?.reply({ term: 1, success: true })
   }
   return { ...leader, outcomes, learn }
 }
 
 test('a catch-up round that takes an election timeout is followed by another (4.2.1)', () => {
   const { learn, pass, membersNow, outcomes } = leaderWithLearner()
-  learn(LONGEST_MS)
-  learn(LONGEST_MS)
+  learn(MAX_TIMEOUT_MS)
+  learn(MAX_TIMEOUT_MS)
   expect(membersNow()).toEqual([0, 1, 2])
-  learn(LONGEST_MS - HEARTBEAT_MS)
+  learn(MAX_TIMEOUT_MS - HEARTBEAT_MS)
   expect(membersNow()).toEqual([0, 1, 2, 3])
   pass(HEARTBEAT_MS, 1, 2, 3)
   expect(outcomes).toEqual(DONE)
@@ -388,9 +394,9 @@ test('a catch-up round that takes an election timeout is followed by another (4.
 test('a catch-up round covers only the entries that existed at its start (4.2.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, appends } = leader
-  ask(leader, { add: member(3) })
+  requestChange(leader, { add: member(3) })
   clock.advance(HEARTBEAT_MS)
-  const [first] = takeOf(appends, [3])
+  const [first] = takeRequestsTo(appends, [3])
   server.submit('x')
   server.submit('y')
   clock.advance(0)
@@ -404,7 +410,7 @@ test('a leader gives up on a learner that is too slow in every round (4.2.1)', (
   const { learn, pass, membersNow, outcomes } = leaderWithLearner()
   for (let round = 0; round < 10; round += 1) {
     expect(outcomes).toEqual([])
-    learn(LONGEST_MS)
+    learn(MAX_TIMEOUT_MS)
     expect(membersNow()).toEqual([0, 1, 2])
   }
   pass(HEARTBEAT_MS, 1, 2)
@@ -415,8 +421,8 @@ test('a leader gives up on a learner that is too slow in every round (4.2.1)', (
 test('a leader gives up on a stalled learner and stops sending to it (4.2.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { pass, sentTo } = leader
-  const outcomes = ask(leader, { add: member(3) })
-  pass(10 * LONGEST_MS - HEARTBEAT_MS, 1, 2)
+  const outcomes = requestChange(leader, { add: member(3) })
+  pass(10 * MAX_TIMEOUT_MS - HEARTBEAT_MS, 1, 2)
   expect(outcomes).toEqual([])
   expect(sentTo()).toEqual([3])
   pass(HEARTBEAT_MS, 1, 2)
@@ -425,18 +431,18 @@ test('a leader gives up on a stalled learner and stops sending to it (4.2.1)', (
   pass(HEARTBEAT_MS, 1, 2)
   expect(sentTo()).toEqual([])
   // The change can be retried.
-  expect(ask(leader, { add: member(3) })).toEqual([])
+  expect(requestChange(leader, { add: member(3) })).toEqual([])
   pass(HEARTBEAT_MS, 1, 2, 3)
   expect(leader.membersNow()).toEqual([0, 1, 2, 3])
 })
 
 test('replies to heartbeats alone do not count as learner progress (4.2.1)', () => {
   const { server, appends, pass, outcomes, membersNow } = leaderWithLearner()
-  for (let ms = HEARTBEAT_MS; ms < 10 * LONGEST_MS; ms += HEARTBEAT_MS) {
+  for (let ms = HEARTBEAT_MS; ms < 10 * MAX_TIMEOUT_MS; ms += HEARTBEAT_MS) {
     expect(outcomes).toEqual([])
     pass(HEARTBEAT_MS, 1, 2)
     // Heartbeats get through, but every request with entries is lost.
-    for (const { args, reply } of takeOf(appends, [3])) {
+    for (const { args, reply } of takeRequestsTo(appends, [3])) {
       if (args.prevLogIndex === 0 && args.entries.length === 0)
         reply({ term: 1, success: true })
     }
@@ -448,8 +454,11 @@ test('replies to heartbeats alone do not count as learner progress (4.2.1)', () 
 
 test('receiving snapshot chunks counts as learner progress (4.2.1)', () => {
   const storage = new MemoryStorage()
-  const piece = 'x'.repeat(1_000)
-  const stateMachine = { ...stateless, snapshot: () => Array(40).fill(piece).values() }
+  const chunk = 'x'.repeat(1_000)
+  const stateMachine = {
+    ...noOpStateMachine,
+    snapshot: () => Array(40).fill(chunk).values(),
+  }
   const leader = leaderOf([0, 1, 2], { storage, stateMachine })
   const { server, clock, appends, pieces, pass } = leader
   for (let i = 0; i < 10; i += 1) server.submit('x'.repeat(500_000))
@@ -457,23 +466,23 @@ test('receiving snapshot chunks counts as learner progress (4.2.1)', () => {
   server.takeSnapshot()
   pass(4 * HEARTBEAT_MS, 1, 2)
   expect(server.report().firstLogIndex).toBeGreaterThan(1)
-  const outcomes = ask(leader, { add: member(3) })
+  const outcomes = requestChange(leader, { add: member(3) })
   clock.advance(HEARTBEAT_MS)
-  const [first] = takeOf(appends, [3])
+  const [first] = takeRequestsTo(appends, [3])
   first?.reply({ term: 1, success: false, conflictTerm: 0, conflictIndex: 1 })
   // Slow but steady progress: the learner is neither dropped nor promoted.
   const receive = (received: number) => {
-    takeOf(pieces, [3])[0]?.reply({ term: 1, installed: false, received })
+    takeRequestsTo(pieces, [3])[0]?.reply({ term: 1, installed: false, received })
   }
   for (let i = 1; i <= 12; i += 1) {
-    pass(8 * LONGEST_MS, 1, 2)
+    pass(8 * MAX_TIMEOUT_MS, 1, 2)
     receive(i)
   }
   expect(outcomes).toEqual([])
   // From here on the chunks are lost, so the offset stops advancing.
   for (let i = 0; i < 10; i += 1) {
     expect(outcomes).toEqual([])
-    pass(LONGEST_MS, 1, 2)
+    pass(MAX_TIMEOUT_MS, 1, 2)
     receive(12)
   }
   expect(outcomes).toEqual(notDone('server 3 has made no progress for 3000 ms'))
@@ -482,7 +491,7 @@ test('receiving snapshot chunks counts as learner progress (4.2.1)', () => {
 test('a deposed leader abandons its learner', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, sentTo } = leader
-  const outcomes = ask(leader, { add: member(3) })
+  const outcomes = requestChange(leader, { add: member(3) })
   server.appendEntries({ ...heartbeat(2, 1) })
   expect(outcomes).toEqual(notDone('this server is not the leader'))
   expect(leader.membersNow()).toEqual([0, 1, 2])
@@ -493,8 +502,8 @@ test('a deposed leader abandons its learner', () => {
 
 test('a late reply from an abandoned learner does not promote it', () => {
   const leader = leaderOf([0, 1, 2])
-  ask(leader, { add: member(3) })
-  leader.pass(10 * LONGEST_MS, 1, 2)
+  requestChange(leader, { add: member(3) })
+  leader.pass(10 * MAX_TIMEOUT_MS, 1, 2)
   leader.answer(3)
   expect(leader.membersNow()).toEqual([0, 1, 2])
 })
@@ -502,18 +511,18 @@ test('a late reply from an abandoned learner does not promote it', () => {
 test('an abandoned learner can be added again with an empty log (4.2.1)', () => {
   const leader = leaderWithLearner()
   const { server, appends, learn, pass } = leader
-  learn(LONGEST_MS)
+  learn(MAX_TIMEOUT_MS)
   expect(server.matchIndex.get(3)).toBe(1)
-  pass(10 * LONGEST_MS, 1, 2)
+  pass(10 * MAX_TIMEOUT_MS, 1, 2)
   expect(leader.outcomes).toHaveLength(1)
 
-  const outcomes = ask(leader, { add: member(3) })
-  takeOf(appends, [3])
+  const outcomes = requestChange(leader, { add: member(3) })
+  takeRequestsTo(appends, [3])
   pass(HEARTBEAT_MS, 1, 2)
-  const refusal = { success: false, conflictTerm: 0, conflictIndex: 1 }
-  takeOf(appends, [3])[0]?.reply({ term: 1, ...refusal })
-  const carrying = appends.find(({ to }) => to === 3)
-  expect(carrying?.args).toMatchObject({ prevLogIndex: 0, entries: [{}, {}] })
+  const rejection = { success: false, conflictTerm: 0, conflictIndex: 1 }
+  takeRequestsTo(appends, [3])[0]?.reply({ term: 1, ...rejection })
+  const withEntries = appends.find(({ to }) => to === 3)
+  expect(withEntries?.args).toMatchObject({ prevLogIndex: 0, entries: [{}, {}] })
   pass(HEARTBEAT_MS, 1, 2, 3)
   pass(HEARTBEAT_MS, 1, 2, 3)
   expect(outcomes).toEqual(DONE)
@@ -524,7 +533,7 @@ test('an abandoned learner can be added again with an empty log (4.2.1)', () => 
 test('a leader that removes itself does not count itself, then steps down (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, answer, appends, sentTo } = leader
-  const outcomes = ask(leader, { remove: 0 })
+  const outcomes = requestChange(leader, { remove: 0 })
   server.submit('x')
   clock.advance(0)
   expect(server.log).toHaveLength(3)
@@ -549,7 +558,7 @@ test('a leader that removes itself does not count itself, then steps down (4.2.2
 test('a removed server stops counting toward the quorum immediately (4.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, answer } = leader
-  ask(leader, { remove: 2 })
+  requestChange(leader, { remove: 2 })
   clock.advance(0)
   answer(2)
   expect(server.matchIndex.get(2)).toBe(2)
@@ -560,7 +569,7 @@ test('a removed server stops counting toward the quorum immediately (4.1)', () =
 
 test('when two servers shrink to one, the survivor commits the change alone (4.1)', () => {
   const leader = leaderOf([0, 1])
-  const outcomes = ask(leader, { remove: 1 })
+  const outcomes = requestChange(leader, { remove: 1 })
   leader.clock.advance(0)
   expect(leader.server.commitIndex).toBe(2)
   expect(outcomes).toEqual(DONE)
@@ -569,18 +578,18 @@ test('when two servers shrink to one, the survivor commits the change alone (4.1
 test('a leader contacts a removed server until it acknowledges the commit (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
   const { clock, answer, appends, sentTo } = leader
-  ask(leader, { remove: 2 })
+  requestChange(leader, { remove: 2 })
   clock.advance(0)
   // It has the entry, but doesn't know yet that it is committed.
   answer(2)
   answer(1)
   clock.advance(HEARTBEAT_MS)
-  const [told] = takeOf(appends, [2])
-  expect(told?.args.leaderCommit).toBe(2)
+  const [commitNotice] = takeRequestsTo(appends, [2])
+  expect(commitNotice?.args.leaderCommit).toBe(2)
   clock.advance(HEARTBEAT_MS)
   answer(1)
   expect(sentTo()).toEqual([2])
-  told?.reply({ term: 1, success: true })
+  commitNotice?.reply({ term: 1, success: true })
   clock.advance(HEARTBEAT_MS)
   expect(sentTo()).toEqual([1])
 })
@@ -588,14 +597,16 @@ test('a leader contacts a removed server until it acknowledges the commit (4.2.2
 test('a removed server that lacks the entry is not considered informed (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
   const { clock, answer, appends, sentTo } = leader
-  ask(leader, { remove: 2 })
+  requestChange(leader, { remove: 2 })
   clock.advance(0)
   answer(1)
   // The entry is lost, and it acknowledges only a heartbeat from before it.
   clock.advance(HEARTBEAT_MS)
-  const beat = takeOf(appends, [2]).find(({ args }) => args.entries.length === 0)
-  expect(beat?.args).toMatchObject({ prevLogIndex: 1, leaderCommit: 2 })
-  beat?.reply({ term: 1, success: true })
+  const emptyAppend = takeRequestsTo(appends, [2]).find(
+    ({ args }) => args.entries.length === 0,
+  )
+  expect(emptyAppend?.args).toMatchObject({ prevLogIndex: 1, leaderCommit: 2 })
+  emptyAppend?.reply({ term: 1, success: true })
   sentTo()
   clock.advance(HEARTBEAT_MS)
   expect(sentTo()).toEqual([1, 2])
@@ -604,14 +615,14 @@ test('a removed server that lacks the entry is not considered informed (4.2.2)',
 test('a reply to an older heartbeat does not mark a removed server informed (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
   const { clock, answer, appends, sentTo } = leader
-  ask(leader, { remove: 2 })
+  requestChange(leader, { remove: 2 })
   clock.advance(0)
   answer(1)
   clock.advance(HEARTBEAT_MS)
-  const [carrying, beat] = takeOf(appends, [2])
-  expect(carrying?.args).toMatchObject({ entries: [{}], leaderCommit: 1 })
-  expect(beat?.args).toMatchObject({ prevLogIndex: 1, leaderCommit: 2 })
-  for (const each of [carrying, beat]) each?.reply({ term: 1, success: true })
+  const [withEntries, emptyAppend] = takeRequestsTo(appends, [2])
+  expect(withEntries?.args).toMatchObject({ entries: [{}], leaderCommit: 1 })
+  expect(emptyAppend?.args).toMatchObject({ prevLogIndex: 1, leaderCommit: 2 })
+  for (const each of [withEntries, emptyAppend]) each?.reply({ term: 1, success: true })
   sentTo()
   clock.advance(HEARTBEAT_MS)
   expect(sentTo()).toEqual([1, 2])
@@ -620,8 +631,8 @@ test('a reply to an older heartbeat does not mark a removed server informed (4.2
 test('a leader contacts a silent removed server for a bounded time (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
   const { pass, sentTo } = leader
-  ask(leader, { remove: 2 })
-  pass(10 * LONGEST_MS - HEARTBEAT_MS, 1)
+  requestChange(leader, { remove: 2 })
+  pass(10 * MAX_TIMEOUT_MS - HEARTBEAT_MS, 1)
   expect(sentTo()).toEqual([2])
   pass(HEARTBEAT_MS, 1)
   expect(sentTo()).toEqual([])
@@ -630,14 +641,14 @@ test('a leader contacts a silent removed server for a bounded time (4.2.2)', () 
 test('a leader keeps contacting removed servers during later changes', () => {
   const leader = leaderOf([0, 1, 2, 3, 4])
   const { pass, sentTo } = leader
-  ask(leader, { remove: 4 })
+  requestChange(leader, { remove: 4 })
   pass(HEARTBEAT_MS, 1, 2, 3)
-  ask(leader, { remove: 3 })
+  requestChange(leader, { remove: 3 })
   pass(HEARTBEAT_MS, 1, 2)
   sentTo()
   pass(HEARTBEAT_MS, 1, 2)
   expect(sentTo()).toEqual([3, 4])
-  expect(ask(leader, { add: { id: 1, address: 'elsewhere' } })).toEqual([])
+  expect(requestChange(leader, { add: { id: 1, address: 'elsewhere' } })).toEqual([])
   pass(HEARTBEAT_MS, 1, 2)
   sentTo()
   pass(HEARTBEAT_MS, 1, 2)
@@ -649,10 +660,10 @@ test('a change is done only when its own entry commits', () => {
   const { server, clock, appends, answer } = leader
   server.submit('x')
   clock.advance(0)
-  const [carrying] = takeOf(appends, [1])
-  const outcomes = ask(leader, { remove: 2 })
+  const [withEntries] = takeRequestsTo(appends, [1])
+  const outcomes = requestChange(leader, { remove: 2 })
   clock.advance(0)
-  carrying?.reply({ term: 1, success: true })
+  withEntries?.reply({ term: 1, success: true })
   expect(server.commitIndex).toBe(2)
   expect(outcomes).toEqual([])
   answer(1)
@@ -663,7 +674,7 @@ test('a change is done only when its own entry commits', () => {
 test('a deposed leader stops contacting removed servers', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, pass, sentTo } = leader
-  ask(leader, { remove: 2 })
+  requestChange(leader, { remove: 2 })
   pass(HEARTBEAT_MS, 1)
   const { commitIndex: prevLogIndex } = server
   server.appendEntries({ ...heartbeat(2, 1), prevLogIndex, prevLogTerm: 1 })

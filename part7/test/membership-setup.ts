@@ -1,5 +1,5 @@
 /** Shared setup for the single-server tests of membership and leadership. */
-import { silentLogger, VirtualClock } from 'tools/lab'
+import { silentLogger, VirtualClock } from 'tools/simulator'
 import { expect } from 'vitest'
 import type { Change } from '../src/changes.ts'
 import type {
@@ -22,15 +22,15 @@ import {
   type RequestVoteReply,
 } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { stateless } from './single.ts'
+import { noOpStateMachine } from './single.ts'
 
 /** The election timeout when `random` returns 0. */
 export const TIMEOUT_MS = 150
 /** The maximum election timeout. */
-export const LONGEST_MS = 300
+export const MAX_TIMEOUT_MS = 300
 export const HEARTBEAT_MS = 50
 /** The number of heartbeats in the maximum election timeout. */
-export const ROUNDS = LONGEST_MS / HEARTBEAT_MS
+export const HEARTBEATS_PER_TIMEOUT = MAX_TIMEOUT_MS / HEARTBEAT_MS
 
 /** A request sent to a peer, with the callback for its reply. */
 interface Sent<Args, Reply> {
@@ -79,7 +79,7 @@ export function oneServerOf(
     logger: silentLogger,
     storage,
     apply: () => {},
-    stateMachine: stateless,
+    stateMachine: noOpStateMachine,
     ...options,
   })
   server.start()
@@ -87,9 +87,9 @@ export function oneServerOf(
   /** These peers reply to all their requests, granting votes and accepting entries. */
   const answer = (...from: number[]) => {
     elect(...from)
-    for (const { args, reply } of takeOf(appends, from))
+    for (const { args, reply } of takeRequestsTo(appends, from))
       reply({ term: args.term, success: true })
-    for (const { args, reply } of takeOf(pieces, from)) {
+    for (const { args, reply } of takeRequestsTo(pieces, from)) {
       const received = args.offset + args.data.length
       reply({ term: args.term, installed: args.done, received })
     }
@@ -99,15 +99,15 @@ export function oneServerOf(
 
   /** These peers grant their pending pre-votes and votes. */
   const elect = (...from: number[]) => {
-    for (const { args, reply } of takeOf(preVotes, from))
+    for (const { args, reply } of takeRequestsTo(preVotes, from))
       reply({ term: args.term - 1, voteGranted: true })
-    for (const { args, reply } of takeOf(votes, from))
+    for (const { args, reply } of takeRequestsTo(votes, from))
       reply({ term: args.term, voteGranted: true })
   }
 
   /** Advances time one heartbeat at a time, with these peers replying. */
   const pass = (ms: number, ...from: number[]) => {
-    for (let passed = 0; passed < ms; passed += HEARTBEAT_MS) {
+    for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += HEARTBEAT_MS) {
       clock.advance(HEARTBEAT_MS)
       answer(...from)
     }
@@ -126,7 +126,7 @@ export function oneServerOf(
   return { server, clock, storage, ...sent, elect, answer, pass, sentTo, membersNow }
 }
 
-export function takeOf<T extends { readonly to: number }>(
+export function takeRequestsTo<T extends { readonly to: number }>(
   all: T[],
   from: readonly number[],
 ): T[] {
@@ -151,13 +151,16 @@ export function leaderOf(
 }
 
 /** Requests a change. @returns an array that receives the outcome once it's known. */
-export function ask({ server }: { server: ConsensusModule }, change: Change): Outcome[] {
+export function requestChange(
+  { server }: { server: ConsensusModule },
+  change: Change,
+): Outcome[] {
   const outcomes: Outcome[] = []
   server.changes.request(change, (outcome) => outcomes.push(outcome))
   return outcomes
 }
 
-export function handOver(
+export function requestTransfer(
   { server }: { server: ConsensusModule },
   to: number | null = null,
 ) {
@@ -171,7 +174,9 @@ export const DONE = [{ outcome: 'done', reason: '' }]
 export const notDone = (reason: string) => [{ outcome: 'not done', reason }]
 
 /** A final rejection: retrying won't help. */
-export const never = (reason: string) => [{ outcome: 'not done', reason, isFinal: true }]
+export const finalRejection = (reason: string) => [
+  { outcome: 'not done', reason, isFinal: true },
+]
 
 export const vote = (term: number, candidateId: number): RequestVoteArgs => ({
   term,

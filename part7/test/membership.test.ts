@@ -13,7 +13,7 @@ import { Load } from './load.ts'
 /** Long enough for an election to finish. */
 const ELECTION_MS = 1_000
 /** How long a leader keeps sending to a removed server or a stalled learner. */
-const PATIENCE_MS = 3_000
+const GIVE_UP_MS = 3_000
 
 const IN_VIRTUAL_TIME: HarnessOptions = { network: 'simulated' }
 
@@ -31,10 +31,10 @@ function others(h: Harness, id: number): number[] {
 async function underLoad(h: Harness, work: () => Promise<unknown>): Promise<void> {
   const load = new Load(h, { clients: 2 })
   await work()
-  await endWhenItGoesOn(h, load)
+  await expectProgressAndStop(h, load)
 }
 
-async function endWhenItGoesOn(h: Harness, load: Load): Promise<void> {
+async function expectProgressAndStop(h: Harness, load: Load): Promise<void> {
   const { done } = load
   for (let i = 0; i < 50 && load.done < done + 20; i += 1) await h.sleepMs(100)
   expect(load.done).toBeGreaterThanOrEqual(done + 20)
@@ -42,14 +42,14 @@ async function endWhenItGoesOn(h: Harness, load: Load): Promise<void> {
 }
 
 /** Waits for a leader to commit its no-op entry, so that it accepts changes. */
-async function leaderWithEntry(h: Harness): Promise<{ id: number; term: number }> {
+async function establishedLeader(h: Harness): Promise<{ id: number; term: number }> {
   const leader = await h.checkSingleLeader()
   await h.sleepMs(100)
   return leader
 }
 
 /** Waits until each of the servers in `ids` has exactly these members. */
-async function untilMembers(
+async function waitForMembers(
   h: Harness,
   ids: readonly number[],
   members: readonly number[],
@@ -70,7 +70,7 @@ function knowsItWasRemoved(h: Harness, id: number): boolean {
 }
 
 /** Checks that neither the leader nor the term changes for `ms`. */
-async function nobodyDisturbs(h: Harness, ms: number): Promise<void> {
+async function expectStableLeader(h: Harness, ms: number): Promise<void> {
   const leader = await h.checkSingleLeader()
   await h.sleepMs(ms)
   expect(await h.checkSingleLeader()).toEqual(leader)
@@ -169,7 +169,7 @@ scenario(
     const reader = h.client({ servers: [`${id}`] })
     const found = await reader.get('key 7', { consistency: 'follower' })
     expect(found).toMatchObject({ value: 'x'.repeat(50) })
-    await untilMembers(h, h.ids, [0, 1, 2, 3])
+    await waitForMembers(h, h.ids, [0, 1, 2, 3])
   },
   { settings: { pieceLength: 400, minSnapshotLength: 4_000 } },
 )
@@ -197,7 +197,7 @@ scenario('an unreachable server is not added and blocks no writes', 3, async (h)
   const client = h.client()
   const id = await h.newServer()
   await h.crashPeer(id)
-  const { id: leader, term } = await leaderWithEntry(h)
+  const { id: leader, term } = await establishedLeader(h)
   const change = h.tryChange(leader, adding(id))
   for (let i = 0; i < 10; i += 1) {
     await client.put('x', `${i}`)
@@ -227,7 +227,7 @@ scenario(
     const client = h.client()
     for (let i = 0; i < 40; i += 1) await client.put(`key ${i}`, 'x'.repeat(1_000))
     const id = await h.newServer()
-    const { id: leader } = await leaderWithEntry(h)
+    const { id: leader } = await establishedLeader(h)
     h.slowLink(leader, id, 2_000)
     const { outcome, reason } = await h.tryChange(leader, adding(id))
     expect(outcome).toBe('not done')
@@ -243,14 +243,14 @@ scenario(
   async (h) => {
     const client = h.client()
     for (let i = 0; i < 60; i += 1) await client.put(`key ${i}`, 'x'.repeat(50))
-    const { id: leader } = await leaderWithEntry(h)
+    const { id: leader } = await establishedLeader(h)
     for (const each of h.ids) await h.snapshot(each)
     const id = await h.newServer()
     let outcome = ''
     const change = h.tryChange(leader, adding(id)).then((answer) => {
       outcome = answer.outcome
     })
-    const end = h.nowMs() + 20 * PATIENCE_MS
+    const end = h.nowMs() + 20 * GIVE_UP_MS
     while (outcome === '' && h.nowMs() < end) {
       await h.sleepMs(5)
       if (!h.consensus(id).snapshots.isArriving) continue
@@ -267,27 +267,27 @@ scenario(
 
 scenario('the cluster continues after its leader is removed', 3, async (h) => {
   const { id: old } = await h.checkSingleLeader()
-  const left = others(h, old)
+  const remaining = others(h, old)
   await underLoad(h, () => h.removeServer(old))
   const next = await h.checkSingleLeader()
-  expect(left).toContain(next.id)
-  await untilMembers(h, left, left)
+  expect(remaining).toContain(next.id)
+  await waitForMembers(h, remaining, remaining)
   // It knows it was removed, so it starts no elections.
   expect(knowsItWasRemoved(h, old)).toBe(true)
   const { term } = h.report(old)
-  await nobodyDisturbs(h, 2 * ELECTION_MS)
+  await expectStableLeader(h, 2 * ELECTION_MS)
   expect(h.report(old)).toMatchObject({ role: 'Follower', term })
 })
 
 scenario('a removed server learns of its removal and stays quiet', 5, async (h) => {
   const { id } = await h.checkSingleLeader()
-  const [gone] = others(h, id) as [number]
-  await h.removeServer(gone)
+  const [removed] = others(h, id) as [number]
+  await h.removeServer(removed)
   await h.sleepMs(200)
-  expect(knowsItWasRemoved(h, gone)).toBe(true)
-  const { term } = h.report(gone)
-  await nobodyDisturbs(h, 2 * ELECTION_MS)
-  expect(h.report(gone)).toMatchObject({ role: 'Follower', term })
+  expect(knowsItWasRemoved(h, removed)).toBe(true)
+  const { term } = h.report(removed)
+  await expectStableLeader(h, 2 * ELECTION_MS)
+  expect(h.report(removed)).toMatchObject({ role: 'Follower', term })
 })
 
 scenario(
@@ -295,51 +295,51 @@ scenario(
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
-    const [gone] = others(h, id) as [number]
-    h.disconnectPeer(gone)
-    await h.removeServer(gone)
-    await h.sleepMs(PATIENCE_MS / 2)
-    expect(knowsItWasRemoved(h, gone)).toBe(false)
-    h.reconnectPeer(gone)
+    const [removed] = others(h, id) as [number]
+    h.disconnectPeer(removed)
+    await h.removeServer(removed)
+    await h.sleepMs(GIVE_UP_MS / 2)
+    expect(knowsItWasRemoved(h, removed)).toBe(false)
+    h.reconnectPeer(removed)
     await h.sleepMs(200)
-    expect(knowsItWasRemoved(h, gone)).toBe(true)
-    await nobodyDisturbs(h, ELECTION_MS)
+    expect(knowsItWasRemoved(h, removed)).toBe(true)
+    await expectStableLeader(h, ELECTION_MS)
   },
 )
 
 scenario('a server unaware of its removal is not disruptive (4.2.3)', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
-  const [gone, left] = others(h, id) as [number, number]
-  h.disconnectPeer(gone)
-  await h.removeServer(gone)
-  await h.sleepMs(PATIENCE_MS + ELECTION_MS)
-  const { term } = h.report(gone)
-  h.reconnectPeer(gone)
-  await nobodyDisturbs(h, 3 * ELECTION_MS)
+  const [removed, remaining] = others(h, id) as [number, number]
+  h.disconnectPeer(removed)
+  await h.removeServer(removed)
+  await h.sleepMs(GIVE_UP_MS + ELECTION_MS)
+  const { term } = h.report(removed)
+  h.reconnectPeer(removed)
+  await expectStableLeader(h, 3 * ELECTION_MS)
   // It keeps asking for pre-votes, but never raises its term.
-  expect(knowsItWasRemoved(h, gone)).toBe(false)
-  expect(h.report(gone)).toMatchObject({ role: 'Follower', term })
+  expect(knowsItWasRemoved(h, removed)).toBe(false)
+  expect(h.report(removed)).toMatchObject({ role: 'Follower', term })
 
   // It can't win after the leader crashes either: a quorum needs both members.
   await h.crashPeer(id)
   await h.sleepMs(2 * ELECTION_MS)
-  expect([gone, left].map((each) => h.report(each).role)).not.toContain('Leader')
+  expect([removed, remaining].map((each) => h.report(each).role)).not.toContain('Leader')
   await h.restartPeer(id)
-  expect([id, left]).toContain((await h.checkSingleLeader()).id)
+  expect([id, remaining]).toContain((await h.checkSingleLeader()).id)
 })
 
 scenario('a server that can receive but not send is removed', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
-  const [gone] = others(h, id) as [number]
-  for (const other of h.ids) h.cutLink(gone, other)
-  await h.removeServer(gone)
+  const [removed] = others(h, id) as [number]
+  for (const other of h.ids) h.cutLink(removed, other)
+  await h.removeServer(removed)
   // It can't learn that the change committed until its replies get through.
-  await nobodyDisturbs(h, ELECTION_MS)
-  expect(knowsItWasRemoved(h, gone)).toBe(false)
+  await expectStableLeader(h, ELECTION_MS)
+  expect(knowsItWasRemoved(h, removed)).toBe(false)
   h.heal()
   await h.sleepMs(200)
-  expect(knowsItWasRemoved(h, gone)).toBe(true)
-  await nobodyDisturbs(h, ELECTION_MS)
+  expect(knowsItWasRemoved(h, removed)).toBe(true)
+  await expectStableLeader(h, ELECTION_MS)
 })
 
 scenario(
@@ -347,11 +347,11 @@ scenario(
   3,
   async (h) => {
     const { id, term } = await h.checkSingleLeader()
-    const [gone] = others(h, id) as [number]
-    for (const other of h.ids) h.cutLink(other, gone)
+    const [removed] = others(h, id) as [number]
+    for (const other of h.ids) h.cutLink(other, removed)
     await h.sleepMs(ELECTION_MS)
-    await h.removeServer(gone)
-    await h.sleepMs(PATIENCE_MS + ELECTION_MS)
+    await h.removeServer(removed)
+    await h.sleepMs(GIVE_UP_MS + ELECTION_MS)
     expect(await h.checkSingleLeader()).toEqual({ id, term })
   },
 )
@@ -361,36 +361,36 @@ scenario(
   5,
   async (h) => {
     const { id } = await h.checkSingleLeader()
-    const [away] = others(h, id) as [number]
-    h.disconnectPeer(away)
+    const [isolated] = others(h, id) as [number]
+    h.disconnectPeer(isolated)
     await h.sleepMs(5 * ELECTION_MS)
-    h.reconnectPeer(away)
-    await nobodyDisturbs(h, ELECTION_MS)
-    expect(h.report(away).leaderId).toBe(id)
+    h.reconnectPeer(isolated)
+    await expectStableLeader(h, ELECTION_MS)
+    expect(h.report(isolated).leaderId).toBe(id)
   },
 )
 
 scenario('a removed server that restarts with its old disk stays out', 3, async (h) => {
   const client = h.client()
   const { id } = await h.checkSingleLeader()
-  const [gone] = others(h, id) as [number]
-  await h.crashPeer(gone)
-  await h.removeServer(gone)
+  const [removed] = others(h, id) as [number]
+  await h.crashPeer(removed)
+  await h.removeServer(removed)
   for (let i = 0; i < 10; i += 1) await client.put('x', `${i}`)
-  await h.sleepMs(PATIENCE_MS)
-  await h.restartPeer(gone)
-  expect(membersAt(h, gone)).toEqual([0, 1, 2])
-  await nobodyDisturbs(h, 3 * ELECTION_MS)
+  await h.sleepMs(GIVE_UP_MS)
+  await h.restartPeer(removed)
+  expect(membersAt(h, removed)).toEqual([0, 1, 2])
+  await expectStableLeader(h, 3 * ELECTION_MS)
 
-  const again = await h.tryChange(id, adding(gone))
+  const again = await h.tryChange(id, adding(removed))
   expect(again.outcome).toBe('not done')
   expect(again.reason).toMatch(
-    wording(`server ${gone} was removed. IDs are never reused`),
+    wording(`server ${removed} was removed. IDs are never reused`),
   )
   // It can rejoin only with a new ID and an empty disk.
   await h.addServer()
-  await untilMembers(h, others(h, id), membersAt(h, id))
-  expect(membersAt(h, id)).not.toContain(gone)
+  await waitForMembers(h, others(h, id), membersAt(h, id))
+  expect(membersAt(h, id)).not.toContain(removed)
 })
 
 /** The kinds of membership change that the scenarios below interrupt. */
@@ -411,7 +411,7 @@ function membersAfter(members: readonly number[], change: Change): number[] {
 for (const [name, changeFor] of Object.entries(CHANGES)) {
   scenario(`a leader crashes at a random point while it ${name}`, 4, async (h) => {
     await h.client().put('kept', 'all the while')
-    const { id: leader } = await leaderWithEntry(h)
+    const { id: leader } = await establishedLeader(h)
     const before = membersAt(h, leader)
     const change = await changeFor(h, leader)
     const asked = h.tryChange(leader, change)
@@ -424,15 +424,15 @@ for (const [name, changeFor] of Object.entries(CHANGES)) {
     await h.restartPeer(leader)
     const after = membersAfter(before, change)
     const { id: next } = await h.checkSingleLeader()
-    if (outcome === 'done') await untilMembers(h, [next], after)
+    if (outcome === 'done') await waitForMembers(h, [next], after)
     await h.change(change)
-    await untilMembers(h, after, after)
+    await waitForMembers(h, after, after)
     expect(await h.client().get('kept')).toMatchObject({ value: 'all the while' })
   })
 
   scenario(`all servers restart while a leader ${name}`, 4, async (h) => {
     await h.client().put('kept', 'all the while')
-    const { id: leader } = await leaderWithEntry(h)
+    const { id: leader } = await establishedLeader(h)
     const before = membersAt(h, leader)
     const change = await changeFor(h, leader)
     const asked = h.tryChange(leader, change)
@@ -443,15 +443,15 @@ for (const [name, changeFor] of Object.entries(CHANGES)) {
 
     const after = membersAfter(before, change)
     const { id: next } = await h.checkSingleLeader()
-    if (outcome === 'done') await untilMembers(h, [next], after)
+    if (outcome === 'done') await waitForMembers(h, [next], after)
     await h.change(change)
-    await untilMembers(h, after, after)
+    await waitForMembers(h, after, after)
     expect(await h.client().get('kept')).toMatchObject({ value: 'all the while' })
   })
 }
 
 scenario('a new leader rolls back an uncommitted change', 3, async (h) => {
-  const old = await leaderWithEntry(h)
+  const old = await establishedLeader(h)
   const [one] = others(h, old.id) as [number]
   h.disconnectPeer(old.id)
   const asked = h.tryChange(old.id, { remove: one })
@@ -463,12 +463,12 @@ scenario('a new leader rolls back an uncommitted change', 3, async (h) => {
   expect(await asked).toMatchObject({ outcome: 'unknown' })
 
   h.reconnectPeer(old.id)
-  await untilMembers(h, h.ids, [0, 1, 2])
-  await nobodyDisturbs(h, ELECTION_MS)
+  await waitForMembers(h, h.ids, [0, 1, 2])
+  await expectStableLeader(h, ELECTION_MS)
 })
 
 scenario('a server whose addition is rolled back can be added again', 3, async (h) => {
-  const old = await leaderWithEntry(h)
+  const old = await establishedLeader(h)
   const id = await h.newServer()
   h.partition([[old.id, id], others(h, old.id)])
   const asked = h.tryChange(old.id, adding(id))
@@ -481,12 +481,12 @@ scenario('a server whose addition is rolled back can be added again', 3, async (
   await h.sleepMs(ELECTION_MS)
 
   h.heal()
-  await untilMembers(h, [0, 1, 2], [0, 1, 2])
+  await waitForMembers(h, [0, 1, 2], [0, 1, 2])
   // Its log still says that it is a member.
   expect(membersAt(h, id)).toEqual([0, 1, 2, id])
-  await nobodyDisturbs(h, 2 * ELECTION_MS)
+  await expectStableLeader(h, 2 * ELECTION_MS)
   await h.change(adding(id))
-  await untilMembers(h, [0, 1, 2, id], [0, 1, 2, id])
+  await waitForMembers(h, [0, 1, 2, id], [0, 1, 2, id])
 })
 
 scenario(
@@ -513,7 +513,7 @@ scenario(
 // leader must commit an entry from its own term before it starts a change.
 
 /** The old and the next leader of a four-server cluster, each with one ally. */
-interface Two {
+interface Rivals {
   readonly old: number
   readonly next: number
   /** Votes for the next leader, but receives none of its entries. */
@@ -522,8 +522,8 @@ interface Two {
 
 /** The isolated old leader starts `first`; the next leader attempts `second`. */
 interface TwoChanges {
-  readonly first: (h: Harness, all: Two) => Promise<Change>
-  readonly second: (h: Harness, all: Two) => Promise<Change>
+  readonly first: (h: Harness, all: Rivals) => Promise<Change>
+  readonly second: (h: Harness, all: Rivals) => Promise<Change>
 }
 
 const TWO_CHANGES: Record<string, TwoChanges> = {
@@ -542,7 +542,7 @@ const TWO_CHANGES: Record<string, TwoChanges> = {
 }
 
 /** The server that a change adds. */
-function added(change: Change): number[] {
+function addedIds(change: Change): number[] {
   return 'add' in change ? [change.add.id] : []
 }
 
@@ -551,17 +551,17 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
     `${name} by leaders of two terms keep majorities overlapping (2015)`,
     4,
     async (h) => {
-      const { id: old } = await leaderWithEntry(h)
-      const [next, friend, withOld] = others(h, old) as [number, number, number]
+      const { id: old } = await establishedLeader(h)
+      const [next, ally, withOld] = others(h, old) as [number, number, number]
       const all = { old, next, withOld }
       const firstChange = await first(h, all)
       const secondChange = await second(h, all)
 
       // The old leader has its change in its log, and cannot commit it.
-      const ofNext = [next, friend, ...added(secondChange)]
-      const ofOld = [old, ...added(firstChange)]
-      h.partition([[...ofNext, withOld], ofOld])
-      const firstAsked = h.tryChange(old, firstChange)
+      const nextSide = [next, ally, ...addedIds(secondChange)]
+      const oldSide = [old, ...addedIds(firstChange)]
+      h.partition([[...nextSide, withOld], oldSide])
+      const firstPending = h.tryChange(old, firstChange)
       await h.sleepMs(100)
       expect(membersAt(h, old)).toEqual(membersAfter([0, 1, 2, 3], firstChange))
 
@@ -570,27 +570,27 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
       while (h.consensus(withOld).votedFor !== next) await h.sleepMs(0.25)
       h.cutLink(next, withOld)
       while (!h.report(next).isLeader) await h.sleepMs(0.25)
-      h.partition([ofNext, [...ofOld, withOld]])
+      h.partition([nextSide, [...oldSide, withOld]])
       const reason = expect.stringMatching(wording('the leader has just been elected'))
-      const refused = { outcome: 'not done', reason }
-      expect(await h.tryChange(next, secondChange)).toEqual(refused)
+      const rejected = { outcome: 'not done', reason }
+      expect(await h.tryChange(next, secondChange)).toEqual(rejected)
       await h.sleepMs(100)
-      expect(await h.tryChange(next, secondChange)).toEqual(refused)
+      expect(await h.tryChange(next, secondChange)).toEqual(rejected)
 
       // The old leader's side has a majority of its new configuration, and wins.
       await h.sleepMs(4 * ELECTION_MS)
-      const wins = [...ofOld, withOld].filter((id) => h.report(id).isLeader)
-      expect(wins).toHaveLength(1)
+      const winners = [...oldSide, withOld].filter((id) => h.report(id).isLeader)
+      expect(winners).toHaveLength(1)
       expect(h.report(next).isLeader).toBe(false)
-      await firstAsked
+      await firstPending
 
       h.heal()
       const after = membersAfter([0, 1, 2, 3], firstChange)
-      await untilMembers(h, after, after)
+      await waitForMembers(h, after, after)
       // Made one at a time, both changes succeed.
       await h.change(secondChange)
       const last = membersAfter(after, secondChange)
-      await untilMembers(h, last, last)
+      await waitForMembers(h, last, last)
     },
   )
 }

@@ -4,14 +4,14 @@
  */
 import { expect, test } from 'vitest'
 import { NotDone, UnknownOutcome } from '../src/client.ts'
-import { type RecordedClient, SILENCE_MS } from './client.ts'
+import { REQUEST_TIMEOUT_MS, type RecordedClient } from './client.ts'
 import { Harness, scenario } from './harness.ts'
 
 /** Long enough to elect a new leader and for every server to learn of it. */
 const ELECTION_MS = 1_000
 /** Clocks 10% slow and 10% fast: the most drift that leases tolerate. */
-const SLOW = 0.9
-const FAST = 1.1
+const SLOW_CLOCK = 0.9
+const FAST_CLOCK = 1.1
 
 /** The IDs of the other servers, starting with the one after `id`. */
 function others(h: Harness, id: number): number[] {
@@ -19,13 +19,13 @@ function others(h: Harness, id: number): number[] {
 }
 
 /** Drops a server's responses to a client. @returns a function that restores them. */
-function silence(h: Harness, id: number, client: RecordedClient): () => void {
+function dropResponses(h: Harness, id: number, client: RecordedClient): () => void {
   h.cutLink(id, client.id)
   return () => h.mendLink(id, client.id)
 }
 
 /** Isolates a server from its peers but not its clients. @returns the undo function. */
-function cutFromPeers(h: Harness, id: number): () => void {
+function isolateFromPeers(h: Harness, id: number): () => void {
   for (const other of others(h, id)) {
     h.cutLink(id, other)
     h.cutLink(other, id)
@@ -39,10 +39,10 @@ scenario('an append whose response is lost executes once', 3, async (h) => {
   const client = h.client()
   await client.put('x', '')
   const { id } = await h.checkSingleLeader()
-  const hear = silence(h, id, client)
+  const restoreResponses = dropResponses(h, id, client)
   const append = client.append('x', 'once ')
-  await h.sleepMs(SILENCE_MS + 500)
-  hear()
+  await h.sleepMs(REQUEST_TIMEOUT_MS + 500)
+  restoreResponses()
   expect(await append).toMatchObject({ held: true, previous: '' })
   expect(await client.get('x')).toMatchObject({ value: 'once ' })
 })
@@ -63,7 +63,7 @@ scenario('a new leader answers a retry with the original result', 3, async (h) =
   const client = h.client()
   await client.put('x', '')
   const { id } = await h.checkSingleLeader()
-  silence(h, id, client)
+  dropResponses(h, id, client)
   const append = client.append('x', 'once ')
   await h.sleepMs(100)
   await h.crashPeer(id)
@@ -75,12 +75,12 @@ scenario('a retry is deduplicated after the whole cluster restarts', 3, async (h
   const client = h.client()
   await client.put('x', '')
   const { id } = await h.checkSingleLeader()
-  const hear = silence(h, id, client)
+  const restoreResponses = dropResponses(h, id, client)
   const append = client.append('x', 'once ')
   await h.sleepMs(200)
   for (const server of h.ids) await h.crashPeer(server)
   for (const server of h.ids) await h.restartPeer(server)
-  hear()
+  restoreResponses()
   expect(await append).toMatchObject({ previous: '' })
   expect(await client.get('x')).toMatchObject({ value: 'once ' })
 })
@@ -89,10 +89,10 @@ scenario('a retried conditional write returns its original result', 3, async (h)
   const client = h.client()
   const { version } = await client.put('x', '1')
   const { id } = await h.checkSingleLeader()
-  const hear = silence(h, id, client)
+  const restoreResponses = dropResponses(h, id, client)
   const put = client.put('x', '2', { if: { version: version as number } })
-  await h.sleepMs(SILENCE_MS + 500)
-  hear()
+  await h.sleepMs(REQUEST_TIMEOUT_MS + 500)
+  restoreResponses()
   expect(await put).toMatchObject({ held: true, previous: '1' })
 })
 
@@ -110,8 +110,8 @@ scenario('concurrent appends execute once on an unreliable network', 3, async (h
   expect(values).toHaveLength(50)
   expect(new Set(values).size).toBe(50)
   // Each client's appends keep their order.
-  const ofFirst = values.filter((value) => value.startsWith('0.'))
-  expect(ofFirst).toEqual(Array.from({ length: 10 }, (_, n) => `0.${n}`))
+  const fromFirstClient = values.filter((value) => value.startsWith('0.'))
+  expect(fromFirstClient).toEqual(Array.from({ length: 10 }, (_, n) => `0.${n}`))
 })
 
 scenario('appends execute once across repeated leader crashes', 5, async (h) => {
@@ -145,12 +145,12 @@ scenario(
     const client = h.client()
     await client.put('x', '')
     const { id } = await h.checkSingleLeader()
-    const hear = silence(h, id, client)
+    const restoreResponses = dropResponses(h, id, client)
     const append = client.append('x', 'once ').catch((error: Error) => error)
-    await h.sleepMs(SILENCE_MS / 2)
+    await h.sleepMs(REQUEST_TIMEOUT_MS / 2)
     // The limit is two sessions, so two new clients evict this one.
     for (const other of [h.client(), h.client()]) await other.put('y', '1')
-    hear()
+    restoreResponses()
     expect(await append).toBeInstanceOf(UnknownOutcome)
     expect(await client.get('x')).toMatchObject({ value: 'once ' })
     // The client registers a new session.
@@ -222,7 +222,7 @@ scenario('a stale leader serves no linearizable reads', 3, async (h) => {
   const reader = h.client({ servers: [`${id}`], timeoutMs: 3_000 })
   await writer.put('x', 'old')
   expect(await reader.get('x')).toMatchObject({ value: 'old' })
-  const mend = cutFromPeers(h, id)
+  const heal = isolateFromPeers(h, id)
   h.pausePeer(id)
   await h.sleepMs(ELECTION_MS)
   await writer.put('x', 'new')
@@ -230,10 +230,10 @@ scenario('a stale leader serves no linearizable reads', 3, async (h) => {
   expect(h.report(id).isLeader).toBe(true)
   expect(await reader.get('x', { consistency: 'stale' })).toMatchObject({ value: 'old' })
   await expect(reader.get('x')).rejects.toThrow(Error)
-  mend()
+  heal()
   await h.sleepMs(ELECTION_MS)
-  const everywhere = h.client()
-  expect(await everywhere.get('x')).toMatchObject({ value: 'new' })
+  const anyServerClient = h.client()
+  expect(await anyServerClient.get('x')).toMatchObject({ value: 'new' })
 })
 
 // Not as in part6: after 500 ms it would have stepped down.
@@ -282,10 +282,10 @@ scenario('an isolated follower serves no follower reads', 3, async (h) => {
   const client = h.client({ servers: [`${follower}`], timeoutMs: 2_000 })
   await h.client().put('x', '1')
   await h.sleepMs(200)
-  const mend = cutFromPeers(h, follower)
+  const heal = isolateFromPeers(h, follower)
   const read = client.get('x', { consistency: 'follower' })
   await expect(read).rejects.toThrow(Error)
-  mend()
+  heal()
   await h.sleepMs(ELECTION_MS)
 })
 
@@ -338,19 +338,23 @@ scenario(
       const leader = h.ids.find((id) => h.report(id).isLeader) ?? 0
       // The worst case: the leader's lease runs long and the followers' promises short.
       for (const id of h.ids) {
-        h.cause({ kind: 'clock', server: id, rate: id === leader ? SLOW : FAST })
+        h.cause({
+          kind: 'clock',
+          server: id,
+          rate: id === leader ? SLOW_CLOCK : FAST_CLOCK,
+        })
       }
       await h.sleepMs(ELECTION_MS)
-      const mend = cutFromPeers(h, leader)
+      const heal = isolateFromPeers(h, leader)
       const puts = []
       for (let i = 0; i < 40; i += 1) {
         // Each new writer contacts the majority side, without knowing its leader.
         const writer = h.client({ servers: others(h, leader).map(String) })
-        puts.push(writer.put('x', `${round}.${i}`).catch(notKnown))
-        await Promise.all(readers.map((reader) => reader.get('x').catch(notKnown)))
+        puts.push(writer.put('x', `${round}.${i}`).catch(ignoreFailure))
+        await Promise.all(readers.map((reader) => reader.get('x').catch(ignoreFailure)))
       }
       await Promise.all(puts)
-      mend()
+      heal()
       await h.sleepMs(ELECTION_MS)
     }
   },
@@ -368,7 +372,7 @@ test('a lease read can be stale if clocks drift beyond the bound', async () => {
   await h.sleepMs(100)
   await reader.get('x')
   h.cause({ kind: 'clock', server: id, rate: 0.1 })
-  cutFromPeers(h, id)
+  isolateFromPeers(h, id)
   const elected = () => others(h, id).find((other) => h.report(other).isLeader)
   while (elected() === undefined) await h.sleepMs(1)
   await h.client({ servers: [`${elected()}`] }).put('x', 'new')
@@ -382,12 +386,12 @@ scenario(
   3,
   async (h) => {
     const { id, term } = await h.checkSingleLeader()
-    const [deaf] = others(h, id) as [number]
-    const writer = h.client({ servers: [`${deaf}`] })
+    const [cutOffFollower] = others(h, id) as [number]
+    const writer = h.client({ servers: [`${cutOffFollower}`] })
     const reader = h.client({ servers: [`${id}`] })
     await writer.put('x', 'old')
-    h.cutLink(id, deaf)
-    h.cutLink(deaf, id)
+    h.cutLink(id, cutOffFollower)
+    h.cutLink(cutOffFollower, id)
     // It keeps timing out, but the third server still hears the leader.
     for (let i = 0; i < 50; i += 1) {
       const put = writer.put('x', `${i}`)
@@ -417,7 +421,7 @@ scenario(
   LEASE,
 )
 
-function notKnown(error: Error): null {
+function ignoreFailure(error: Error): null {
   if (error instanceof NotDone || error instanceof UnknownOutcome) return null
   throw error
 }

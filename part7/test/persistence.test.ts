@@ -2,7 +2,7 @@
 import { existsSync, mkdtempSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { PowerFailure, randomStreams, withWrites } from 'tools/lab'
+import { PowerFailure, randomStreams, withWriteHooks } from 'tools/simulator'
 import { expect, test } from 'vitest'
 import { FileStorage, type Storage } from '../src/storage.ts'
 import { Harness, scenario } from './harness.ts'
@@ -210,14 +210,14 @@ scenario('committed entries survive random crashes and disconnects', 5, async (h
     const chance = random()
     if (chance < 0.2) h.disconnectPeer(id)
     else if (chance < 0.4 && h.isAlive(id)) await h.crashPeer(id)
-    else await bringBack(h, id)
+    else await recover(h, id)
     submitToLeaders(h, round)
     await h.sleepMs(60 * random())
     const commands = h.ids.flatMap((each) => h.commandsOf(each))
     for (const command of commands) committed.add(command)
   }
 
-  for (const id of h.ids) await bringBack(h, id)
+  for (const id of h.ids) await recover(h, id)
   await expectAgreement(h)
   expect(committed.size).toBeGreaterThan(0)
   expect(h.commandsOf(0)).toEqual(expect.arrayContaining([...committed]))
@@ -248,17 +248,17 @@ scenario('crashes, partitions and message loss together lose nothing', 5, async 
 for (const victim of ['leader', 'follower'] as const) {
   const power = powerSupply()
   const name = `a ${victim} loses nothing when power fails at any point in a write`
-  scenario(name, 3, (h) => tryEveryInstant(h, victim, power), {
+  scenario(name, 3, (h) => tryEveryCrashPoint(h, victim, power), {
     network: 'simulated',
     onWrite: power.instant,
   })
 
   // Real files are slow, so this runs with a single seed.
-  const onDisk = `the log file of a ${victim} keeps acknowledged writes across power failures`
-  test(onDisk, { timeout: REAL_DISK_MS }, async () => {
+  const fileTestName = `the log file of a ${victim} keeps acknowledged writes across power failures`
+  test(fileTestName, { timeout: REAL_DISK_MS }, async () => {
     await withFiles(power.instant, async (openStorage) => {
       const h = await Harness.create(3, { network: 'simulated', openStorage })
-      await tryEveryInstant(h, victim, power)
+      await tryEveryCrashPoint(h, victim, power)
     })
   })
 }
@@ -268,19 +268,19 @@ type PowerSupply = ReturnType<typeof powerSupply>
 /** Cuts one server's power at its nth crash point. */
 function powerSupply() {
   let victim: number | null = null
-  let instantsLeft = 0
+  let crashPointsLeft = 0
   return {
     failAt(instant: number, id: number): void {
       victim = id
-      instantsLeft = instant
+      crashPointsLeft = instant
     },
     hold(): void {
       victim = null
     },
     instant(id: number): void {
       if (id !== victim) return
-      instantsLeft -= 1
-      if (instantsLeft === 0) throw new PowerFailure()
+      crashPointsLeft -= 1
+      if (crashPointsLeft === 0) throw new PowerFailure()
     },
   }
 }
@@ -289,7 +289,7 @@ function powerSupply() {
  * Repeats one schedule that has committed entries, overwritten entries and an election.
  * Each run cuts the power one crash point later, until a run finishes without a crash.
  */
-async function tryEveryInstant(
+async function tryEveryCrashPoint(
   h: Harness,
   victim: 'leader' | 'follower',
   power: PowerSupply,
@@ -299,14 +299,14 @@ async function tryEveryInstant(
     const { id: leader } = await h.checkSingleLeader()
     power.failAt(instant, victim === 'leader' ? leader : (leader + 1) % 3)
     h.submitToServer(leader, `a ${instant}`)
-    failed = await restartWhoFails(h, 20)
+    failed = await runAndRestartCrashed(h, 20)
     h.disconnectPeer(leader)
     h.submitToServer(leader, `lost ${instant}`)
-    failed = (await restartWhoFails(h, ELECTION_MS)) || failed
+    failed = (await runAndRestartCrashed(h, ELECTION_MS)) || failed
     submitToLeaders(h, instant)
-    failed = (await restartWhoFails(h, 20)) || failed
+    failed = (await runAndRestartCrashed(h, 20)) || failed
     h.reconnectPeer(leader)
-    failed = (await restartWhoFails(h, ELECTION_MS)) || failed
+    failed = (await runAndRestartCrashed(h, ELECTION_MS)) || failed
     expect(instant).toBeLessThan(300)
   }
   power.hold()
@@ -314,7 +314,7 @@ async function tryEveryInstant(
 }
 
 /** Advances time, restarting crashed servers at once. @returns whether any crashed. */
-async function restartWhoFails(h: Harness, ms: number): Promise<boolean> {
+async function runAndRestartCrashed(h: Harness, ms: number): Promise<boolean> {
   let failed = false
   for (let waited = 0; waited < ms; waited += 5) {
     await h.sleepMs(5)
@@ -333,13 +333,13 @@ async function withFiles(
 ): Promise<void> {
   // Prefer a RAM disk if there is one, because fsync is slow on a real disk.
   const inMemory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
-  const folder = mkdtempSync(join(inMemory, 'raft-'))
+  const directory = mkdtempSync(join(inMemory, 'raft-'))
   const files = new Map<number, FileStorage>()
   const openStorage = (id: number) => {
     files.get(id)?.close()
-    const file = new TearingFile(join(folder, `${id}.log`), () => instant(id))
+    const file = new TornWriteStorage(join(directory, `${id}.log`), () => instant(id))
     files.set(id, file)
-    return withWrites(
+    return withWriteHooks(
       file,
       () => instant(id),
       () => instant(id),
@@ -349,19 +349,19 @@ async function withFiles(
     await body(openStorage)
   } finally {
     for (const file of files.values()) file.close()
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   }
 }
 
 /** Leaves a torn write behind when the power fails during a sync. */
-class TearingFile extends FileStorage {
+class TornWriteStorage extends FileStorage {
   private readonly path: string
-  private readonly middle: () => void
+  private readonly onMidWrite: () => void
 
-  constructor(path: string, middle: () => void) {
+  constructor(path: string, onMidWrite: () => void) {
     super(path)
     this.path = path
-    this.middle = middle
+    this.onMidWrite = onMidWrite
   }
 
   override sync(): void {
@@ -369,7 +369,7 @@ class TearingFile extends FileStorage {
     super.sync()
     const after = statSync(this.path).size
     try {
-      this.middle()
+      this.onMidWrite()
     } catch (failure) {
       truncateSync(this.path, before + Math.floor((after - before) / 2))
       throw failure
@@ -400,13 +400,13 @@ async function crashAndRestart(h: Harness): Promise<void> {
       await h.crashPeer(leader)
     }
     const down = h.ids.filter((id) => !h.isAlive(id))
-    if (down.length > 2) await bringBack(h, down[Math.floor(random() * 3)] as number)
+    if (down.length > 2) await recover(h, down[Math.floor(random() * 3)] as number)
   }
-  for (const id of h.ids) await bringBack(h, id)
+  for (const id of h.ids) await recover(h, id)
   await expectAgreement(h)
 }
 
-async function bringBack(h: Harness, id: number): Promise<void> {
+async function recover(h: Harness, id: number): Promise<void> {
   h.reconnectPeer(id)
   if (!h.isAlive(id)) await h.restartPeer(id)
 }

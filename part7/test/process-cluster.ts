@@ -9,14 +9,14 @@ import { fileURLToPath } from 'node:url'
 import { freePorts } from 'tools/processes/ports'
 import { runHere } from 'tools/test/run-here'
 import { request } from 'undici'
-import { type Member, memberText } from '../src/operation/members.ts'
+import { formatMember, type Member } from '../src/operation/members.ts'
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url))
 const MAIN = fileURLToPath(new URL('../src/operation/main.ts', import.meta.url))
 
 /** How often and for how long `eventually` polls. */
-const LOOK_INTERVAL_MS = 20
-const LOOK_TIMEOUT_MS = 90_000
+const POLL_INTERVAL_MS = 20
+const POLL_TIMEOUT_MS = 90_000
 
 /** The fields of `GET /status` that tests use. */
 export interface Status {
@@ -38,7 +38,7 @@ export interface Status {
 }
 
 /** How a process exited, and what it printed. */
-export interface Ending {
+export interface ExitResult {
   readonly code: number | null
   readonly signal: NodeJS.Signals | null
   readonly output: string
@@ -46,18 +46,18 @@ export interface Ending {
 }
 
 /** The same arguments that raft.sh uses. */
-const START = ['--max-semi-space-size=64', 'tools/bin/start.js', MAIN]
+const NODE_ARGS = ['--max-semi-space-size=64', 'tools/bin/start.js', MAIN]
 
 /** One run of this part's CLI, as a child process. */
-export class Program {
-  readonly ended: Promise<Ending>
+export class CliProcess {
+  readonly ended: Promise<ExitResult>
   private readonly child: ChildProcess
   private output = ''
   private errors = ''
 
   /** @param fileLimitKiB the maximum size of any file that it writes. */
   constructor(args: readonly string[], fileLimitKiB?: number) {
-    const node = [process.execPath, ...START, ...args]
+    const node = [process.execPath, ...NODE_ARGS, ...args]
     const limit = ['bash', '-c', `ulimit -f ${fileLimitKiB}; exec "$0" "$@"`]
     const [command = '', ...rest] =
       fileLimitKiB === undefined ? node : [...limit, ...node]
@@ -75,11 +75,11 @@ export class Program {
     })
   }
 
-  get said(): string {
+  get stdout(): string {
     return this.output
   }
 
-  get heard(): string {
+  get stderr(): string {
     return this.errors
   }
 
@@ -88,29 +88,29 @@ export class Program {
   }
 
   /** Writes the whole input, and closes stdin. */
-  feed(input: string | Buffer): void {
+  writeStdin(input: string | Buffer): void {
     this.child.stdin?.end(input)
   }
 
-  kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<Ending> {
+  kill(signal: NodeJS.Signals = 'SIGKILL'): Promise<ExitResult> {
     this.child.kill(signal)
     return this.ended
   }
 }
 
 /** Commands that have already run once as a child process. */
-const verbs = new Set<string>()
+const spawnedCommands = new Set<string>()
 
 /**
  * Runs a command to completion. `serve` always gets its own process. Other commands get
  * one only the first time, to check how they exit, and then run in the test's process,
  * which takes milliseconds.
  */
-export async function run(...args: readonly string[]): Promise<Ending> {
-  const [verb = ''] = args
-  if (verb === 'serve' || !verbs.has(verb)) {
-    verbs.add(verb)
-    return new Program(args).ended
+export async function run(...args: readonly string[]): Promise<ExitResult> {
+  const [commandName = ''] = args
+  if (commandName === 'serve' || !spawnedCommands.has(commandName)) {
+    spawnedCommands.add(commandName)
+    return new CliProcess(args).ended
   }
   const { exitCode, stdout, stderr } = await runHere(MAIN, ...args)
   return { code: exitCode, signal: null, output: stdout, errors: stderr }
@@ -118,16 +118,16 @@ export async function run(...args: readonly string[]): Promise<Ending> {
 
 /** Polls until the result isn't null. @throws on timeout. */
 export async function eventually<T>(
-  what: string,
-  look: () => Promise<T | null>,
+  failureMessage: string,
+  poll: () => Promise<T | null>,
 ): Promise<T> {
-  const deadline = Date.now() + LOOK_TIMEOUT_MS
+  const deadline = Date.now() + POLL_TIMEOUT_MS
   while (Date.now() < deadline) {
-    const found = await look()
+    const found = await poll()
     if (found !== null) return found
-    await sleep(LOOK_INTERVAL_MS)
+    await sleep(POLL_INTERVAL_MS)
   }
-  throw new Error(`${what} (waited ${LOOK_TIMEOUT_MS / 1000} s)`)
+  throw new Error(`${failureMessage} (waited ${POLL_TIMEOUT_MS / 1000} s)`)
 }
 
 /** Server processes with their own data directories and fixed addresses. */
@@ -136,8 +136,8 @@ export class ProcessCluster {
   members: readonly Member[]
   /** The value of `--cluster`. */
   readonly list: string
-  private readonly folder = mkdtempSync(join(tmpdir(), 'raft-part7-'))
-  private readonly programs = new Map<number, Program>()
+  private readonly directory = mkdtempSync(join(tmpdir(), 'raft-part7-'))
+  private readonly programs = new Map<number, CliProcess>()
   /** Servers that joined later, keyed by ID. */
   private readonly joined = new Map<number, Member>()
   private readonly args: readonly string[]
@@ -169,7 +169,7 @@ export class ProcessCluster {
   private constructor(members: readonly Member[], args: readonly string[]) {
     this.members = members
     this.args = args
-    this.list = members.map(memberText).join(',')
+    this.list = members.map(formatMember).join(',')
   }
 
   get ids(): readonly number[] {
@@ -185,23 +185,23 @@ export class ProcessCluster {
   }
 
   data(id: number): string {
-    return join(this.folder, `server-${id}`)
+    return join(this.directory, `server-${id}`)
   }
 
-  program(id: number): Program {
-    return this.programs.get(id) as Program
+  program(id: number): CliProcess {
+    return this.programs.get(id) as CliProcess
   }
 
   /** Starts or restarts a server from its data directory. */
-  launch(id: number, fileLimitKiB?: number): Program {
+  launch(id: number, fileLimitKiB?: number): CliProcess {
     const args = [...this.own(id), '--data', this.data(id), ...this.args]
-    const program = new Program(args, fileLimitKiB)
+    const program = new CliProcess(args, fileLimitKiB)
     this.programs.set(id, program)
     return program
   }
 
   /** Picks an ID and ports for a new member, which the caller must then launch. */
-  async found(): Promise<Member> {
+  async reserveMember(): Promise<Member> {
     const [raft, http] = await freePorts(2)
     const id = Math.max(...this.programs.keys(), ...this.joined.keys()) + 1
     const member = { id, raft: `127.0.0.1:${raft}`, http: `127.0.0.1:${http}` }
@@ -219,16 +219,16 @@ export class ProcessCluster {
   private own(id: number): string[] {
     const joined = this.joined.get(id)
     if (!joined) return ['serve', '--id', `${id}`, '--cluster', this.list]
-    const address = memberText(joined).replace(/^.*=/, '')
+    const address = formatMember(joined).replace(/^.*=/, '')
     const others = this.members.filter((member) => member.id !== id)
     const join = others.flatMap(({ http }) => ['--join', http])
     return ['serve', '--id', `${id}`, '--address', address, ...join]
   }
 
   /** Starts a second server at the same addresses, with its own data directory. */
-  launchTwin(id: number): Program {
+  launchDuplicate(id: number): CliProcess {
     const own = ['serve', '--id', `${id}`, '--cluster', this.list]
-    return new Program([...own, '--data', `${this.data(id)}-twin`])
+    return new CliProcess([...own, '--data', `${this.data(id)}-twin`])
   }
 
   /** Null if the server isn't running. */
@@ -247,9 +247,9 @@ export class ProcessCluster {
       const all = await Promise.all(this.ids.map((id) => this.status(id)))
       const running = all.filter((status) => status !== null)
       const lastTerm = Math.max(...running.map(({ term }) => term))
-      const leads = (status: Status) =>
+      const isLeader = (status: Status) =>
         status.role === 'Leader' && status.term === lastTerm
-      return running.find(leads)?.id ?? null
+      return running.find(isLeader)?.id ?? null
     })
   }
 
@@ -265,6 +265,6 @@ export class ProcessCluster {
   /** Kills the remaining processes and deletes all files. */
   async remove(): Promise<void> {
     await Promise.all([...this.programs.values()].map((program) => program.kill()))
-    rmSync(this.folder, { recursive: true })
+    rmSync(this.directory, { recursive: true })
   }
 }

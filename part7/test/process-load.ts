@@ -1,8 +1,8 @@
 /** Runs a workload against server processes, and checks that it's linearizable. */
 import { writeFileSync } from 'node:fs'
-import { check } from 'tools/histories/check'
+import { checkLinearizability } from 'tools/histories/check'
 import { readHistory } from 'tools/histories/read'
-import { ClientHistory, type Random, randomStreams } from 'tools/lab'
+import { ClientHistory, type Random, randomStreams } from 'tools/simulator'
 import { request } from 'undici'
 import { expect, onTestFinished } from 'vitest'
 import { KeyValueClient, UnknownOutcome } from '../src/client.ts'
@@ -12,7 +12,7 @@ import { eventually, ProcessCluster } from './process-cluster.ts'
 import { Recorder } from './recorder.ts'
 
 const KEYS = ['a', 'b', 'c', 'd']
-const JUDGED_MS = 60_000
+const CHECK_TIMEOUT_MS = 60_000
 
 export async function startCluster(
   size: number,
@@ -47,23 +47,23 @@ export class Load {
   longestGapMs = 0
   private doneAt = Number.POSITIVE_INFINITY
   private isStopped = false
-  private asked = 0
+  private valueCounter = 0
   private period = 0
-  private readonly all: Promise<void>[]
+  private readonly loops: Promise<void>[]
 
   constructor(servers: readonly string[], count: number, timeoutMs?: number) {
-    this.all = Array.from({ length: count }, (_, id) =>
+    this.loops = Array.from({ length: count }, (_, id) =>
       this.run(id, newClient(servers, timeoutMs)),
     )
   }
 
   /** Waits until `count` more operations have completed. */
-  async more(count: number): Promise<void> {
+  async waitForOperations(count: number): Promise<void> {
     this.period += 1
-    const enough = this.done + count
+    const target = this.done + count
     await eventually(
       `${count} more operations did not complete`,
-      async () => this.done >= enough || null,
+      async () => this.done >= target || null,
     )
   }
 
@@ -75,14 +75,14 @@ export class Load {
 
   async stop(): Promise<void> {
     this.isStopped = true
-    await Promise.all(this.all)
+    await Promise.all(this.loops)
   }
 
   private async run(id: number, client: KeyValueClient): Promise<void> {
     const random = randomStreams(id)()
-    let seen = 0
+    let lastVersion = 0
     while (!this.isStopped) {
-      const operation = this.draw(random, seen)
+      const operation = this.randomOperation(random, lastVersion)
       const result = await this.recorder.execute(id, client, operation)
       if (result === null) {
         this.lost += 1
@@ -90,7 +90,7 @@ export class Load {
       }
       this.done += 1
       this.noteDone(realClock.now())
-      if ('version' in result && result.version !== null) seen = result.version
+      if ('version' in result && result.version !== null) lastVersion = result.version
     }
   }
 
@@ -100,30 +100,30 @@ export class Load {
   }
 
   /** Values are unique, so each read identifies the write that it saw. */
-  private draw(random: Random, seen: number): Operation {
+  private randomOperation(random: Random, lastVersion: number): Operation {
     const name = KEYS[Math.floor(random() * KEYS.length)] as string
     const chance = random()
     const past = Math.ceil(random() * this.period)
     const key = `${name}${chance < 0.35 ? past : this.period}`
-    this.asked += 1
-    const value = `${this.asked}.`
+    this.valueCounter += 1
+    const value = `${this.valueCounter}.`
     if (chance < 0.35) return { op: 'get', key }
     if (chance < 0.6) return { op: 'append', key, value }
     if (chance < 0.75) return { op: 'put', key, value }
-    if (chance < 0.9) return { op: 'put', key, value, if: { version: seen } }
+    if (chance < 0.9) return { op: 'put', key, value, if: { version: lastVersion } }
     return { op: 'delete', key }
   }
 }
 
-export async function judge({ recorder }: Load, file: string): Promise<string> {
+export async function verifyHistory({ recorder }: Load, file: string): Promise<string> {
   writeFileSync(file, recorder.text)
   const { history } = await readHistory(file, 'kv')
-  const limits = { deadline: performance.now() + JUDGED_MS, maxSteps: 16_000_000 }
-  return check(history, { model: 'kv', split: true, limits }).verdict
+  const limits = { deadline: performance.now() + CHECK_TIMEOUT_MS, maxSteps: 16_000_000 }
+  return checkLinearizability(history, { model: 'kv', split: true, limits }).verdict
 }
 
 /** Retries after an unknown outcome, so the change must be idempotent. */
-export async function insist<T>(change: () => Promise<T>): Promise<T> {
+export async function retryUntilDone<T>(change: () => Promise<T>): Promise<T> {
   return eventually('the write did not succeed', async () => {
     try {
       return await change()
@@ -135,14 +135,14 @@ export async function insist<T>(change: () => Promise<T>): Promise<T> {
 }
 
 /** The keys and values in a server's local state. */
-async function heldBy(address: string): Promise<string> {
+async function dumpStore(address: string): Promise<string> {
   const { body } = await request(`http://${address}/kv?consistency=stale`)
   return body.text()
 }
 
-export async function expectAllTheSame(cluster: ProcessCluster): Promise<void> {
+export async function expectReplicasEqual(cluster: ProcessCluster): Promise<void> {
   await newClient(cluster.addresses).get('all that was there before')
   await cluster.converged()
-  const [first, ...others] = await Promise.all(cluster.addresses.map(heldBy))
+  const [first, ...others] = await Promise.all(cluster.addresses.map(dumpStore))
   for (const other of others) expect(other).toBe(first)
 }

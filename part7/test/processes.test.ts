@@ -4,19 +4,19 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { request } from 'undici'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { UnknownOutcome } from '../src/client.ts'
-import { eventually, ProcessCluster, type Program } from './process-cluster.ts'
+import { type CliProcess, eventually, ProcessCluster } from './process-cluster.ts'
 import {
-  expectAllTheSame,
-  insist,
-  judge,
+  expectReplicasEqual,
   Load,
   newClient,
+  retryUntilDone,
   startCluster,
+  verifyHistory,
 } from './process-load.ts'
 
 /** How often to kill the leader, and how many operations must complete in between. */
 const KILLS = 20
-const DONE_PER_KILL = 100
+const OPERATIONS_PER_KILL = 100
 const CLIENTS = 8
 
 /** Generous enough for a busy machine. */
@@ -37,21 +37,21 @@ test(
     const cluster = shared
     const load = new Load(cluster.addresses, CLIENTS)
     for (let kill = 0; kill < KILLS; kill += 1) {
-      await load.more(DONE_PER_KILL)
+      await load.waitForOperations(OPERATIONS_PER_KILL)
       const id = await cluster.leader()
       await cluster.program(id).kill()
       cluster.launch(id)
     }
     // Peers can repair one server's lost data, so also kill them all at once.
-    await load.more(DONE_PER_KILL)
+    await load.waitForOperations(OPERATIONS_PER_KILL)
     await Promise.all(cluster.ids.map((id) => cluster.program(id).kill()))
     for (const id of cluster.ids) cluster.launch(id)
-    await load.more(DONE_PER_KILL)
+    await load.waitForOperations(OPERATIONS_PER_KILL)
     await load.stop()
 
-    await expectAllTheSame(cluster)
-    expect(load.done).toBeGreaterThan(KILLS * DONE_PER_KILL)
-    expect(await judge(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    await expectReplicasEqual(cluster)
+    expect(load.done).toBeGreaterThan(KILLS * OPERATIONS_PER_KILL)
+    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
   },
   TIMEOUT_MS,
 )
@@ -61,7 +61,8 @@ test(
   async () => {
     const cluster = shared
     const client = newClient(cluster.addresses)
-    for (let i = 0; i < 20; i += 1) await insist(() => client.put(`kept ${i}`, `${i}`))
+    for (let i = 0; i < 20; i += 1)
+      await retryUntilDone(() => client.put(`kept ${i}`, `${i}`))
     const before = await client.list('kept ')
     await Promise.all(cluster.ids.map((id) => cluster.program(id).kill('SIGTERM')))
     for (const id of cluster.ids) cluster.launch(id)
@@ -78,25 +79,25 @@ test(
   async () => {
     const cluster = await startCluster(3, ['--timeout', '1'])
     const leader = await cluster.leader()
-    const there = `http://${cluster.address(leader)}`
-    await request(`${there}/block`, { method: 'POST' })
-    const put = await request(`${there}/kv/x`, { method: 'PUT', body: 'lost?' })
+    const leaderUrl = `http://${cluster.address(leader)}`
+    await request(`${leaderUrl}/block`, { method: 'POST' })
+    const put = await request(`${leaderUrl}/kv/x`, { method: 'PUT', body: 'lost?' })
     expect(put.statusCode).toBe(504)
 
     const others = cluster.addresses.filter((_, id) => id !== leader)
-    await insist(() => newClient(others).put('x', 'kept'))
+    await retryUntilDone(() => newClient(others).put('x', 'kept'))
     await eventually('the leader did not step down', async () => {
       return (await cluster.status(leader))?.role === 'Leader' ? null : true
     })
     // Its state is stale and it can't know that, so it must not serve the read.
-    expect((await request(`${there}/kv/x`)).statusCode).toBe(503)
-    const stale = await request(`${there}/kv/x?consistency=stale`)
+    expect((await request(`${leaderUrl}/kv/x`)).statusCode).toBe(503)
+    const stale = await request(`${leaderUrl}/kv/x?consistency=stale`)
     expect(stale.statusCode).toBe(404)
     // It stepped down after losing its quorum, and knows no other leader.
     expect(stale.headers['leader-heard-ms-ago']).toBeUndefined()
 
-    await request(`${there}/unblock`, { method: 'POST' })
-    await expectAllTheSame(cluster)
+    await request(`${leaderUrl}/unblock`, { method: 'POST' })
+    await expectReplicasEqual(cluster)
     const client = newClient([cluster.address(leader)])
     expect(await client.get('x')).toMatchObject({ value: 'kept' })
   },
@@ -104,7 +105,7 @@ test(
 )
 
 /** A peer that was heard from within this time counts as responsive. */
-const LATELY_MS = 1_000
+const RECENT_CONTACT_MS = 1_000
 
 // Not as in part6: we must avoid both a leadership transfer and CheckQuorum.
 test(
@@ -121,17 +122,22 @@ test(
     // Wait until it has no peer to transfer leadership to.
     await eventually('a peer still counts as responsive', async () => {
       const { peers = [] } = (await cluster.status(leader)) ?? {}
-      const isSilent = peers.every(({ heardMsAgo }) => (heardMsAgo ?? 0) > LATELY_MS)
+      const isSilent = peers.every(
+        ({ heardMsAgo }) => (heardMsAgo ?? 0) > RECENT_CONTACT_MS,
+      )
       return peers.length > 0 && isSilent ? true : null
     })
     const log = await request(`http://${address}/log`)
-    const cut = log.body.text().catch(() => 'cut off')
-    const ending = cluster.program(leader).kill('SIGTERM')
+    const logClosed = log.body.text().catch(() => 'cut off')
+    const exited = cluster.program(leader).kill('SIGTERM')
     const { statusCode, body } = await waiting
     expect(statusCode).toBe(504)
-    expect(await body.json()).toEqual({ error: 'this server is shutting down', outcome: 'unknown' })
-    expect(await ending).toMatchObject({ code: 0, signal: null })
-    await cut
+    expect(await body.json()).toEqual({
+      error: 'this server is shutting down',
+      outcome: 'unknown',
+    })
+    expect(await exited).toMatchObject({ code: 0, signal: null })
+    await logClosed
     await expect(request(`http://${address}/status`)).rejects.toThrow('ECONNREFUSED')
     cluster.launch(leader)
     await eventually('the server did not restart', () => cluster.status(leader))
@@ -142,15 +148,15 @@ test(
 const SMALL_DISK_KIB = 40
 
 /** Starts a server with little room for its log: on a small tmpfs if possible. */
-function launchOnSmallDisk(cluster: ProcessCluster, id: number): Program {
+function launchOnSmallDisk(cluster: ProcessCluster, id: number): CliProcess {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) {
     return cluster.launch(id, SMALL_DISK_KIB)
   }
-  const folder = cluster.data(id)
+  const directory = cluster.data(id)
   const options = ['-t', 'tmpfs', '-o', `size=${SMALL_DISK_KIB}k`]
-  execFileSync('mount', [...options, 'tmpfs', folder])
+  execFileSync('mount', [...options, 'tmpfs', directory])
   onTestFinished(() => {
-    execFileSync('umount', ['--lazy', folder])
+    execFileSync('umount', ['--lazy', directory])
   })
   return cluster.launch(id)
 }
@@ -170,9 +176,9 @@ test(
     expect(errors).toMatch(/cannot write .*raft\.log: (ENOSPC|EFBIG)/)
     expect(errors).not.toContain('    at ')
     // The others continue without it.
-    await load.more(DONE_PER_KILL)
+    await load.waitForOperations(OPERATIONS_PER_KILL)
     await load.stop()
-    expect(await judge(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
   },
   TIMEOUT_MS,
 )
@@ -184,14 +190,14 @@ test(
     const cluster = shared
     const leader = await cluster.leader()
     const client = newClient([cluster.address(leader), ...cluster.addresses], 500)
-    await insist(() => client.put('y', 'a session'))
+    await retryUntilDone(() => client.put('y', 'a session'))
     process.kill(cluster.program(leader).pid, 'SIGSTOP')
     await expect(client.put('x', '1')).rejects.toThrow(UnknownOutcome)
     await sleep(100)
     const others = newClient(cluster.addresses.filter((_, id) => id !== leader))
-    await insist(() => others.put('x', '2'))
+    await retryUntilDone(() => others.put('x', '2'))
     process.kill(cluster.program(leader).pid, 'SIGCONT')
-    await expectAllTheSame(cluster)
+    await expectReplicasEqual(cluster)
     // The first write was either dropped or ordered before the second.
     expect(await others.get('x')).toMatchObject({ value: '2' })
   },

@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { createServer, type RequestListener, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
-import { listenerOf } from '../src/operation/listen.ts'
+import { toRequestListener } from '../src/operation/listen.ts'
 import { proxyForPages } from '../src/operation/proxy.ts'
-import { fail, json } from '../src/operation/reply.ts'
+import { errorReply, jsonReply } from '../src/operation/reply.ts'
 
 async function listen(server: Server): Promise<string> {
   await once(server.listen(0, '127.0.0.1'), 'listening')
@@ -20,8 +20,10 @@ test.each<[string, number, string, RequestListener | undefined]>([
 ])('if the leader %s, a page gets %i (%s)', async (_, status, outcome, listener) => {
   const leader = createServer(listener)
   const Location = await listen(leader)
-  const app = proxyForPages(() => json(307, {}, { Location }))
-  const url = await listen(createServer(listenerOf(app, () => fail(500, 'bug'))))
+  const app = proxyForPages(() => jsonReply(307, {}, { Location }))
+  const url = await listen(
+    createServer(toRequestListener(app, () => errorReply(500, 'bug'))),
+  )
   if (!listener) leader.close()
   const headers = { Origin: 'http://localhost' }
   const response = await fetch(url, { method: 'DELETE', headers })

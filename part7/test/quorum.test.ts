@@ -1,14 +1,14 @@
 /** What a leader decides from which followers respond, and how recently. */
-import { silentLogger, VirtualClock } from 'tools/lab'
+import { silentLogger, VirtualClock } from 'tools/simulator'
 import { expect, test } from 'vitest'
 import type { Change } from '../src/changes.ts'
 import type { Outcome, Peer } from '../src/messages.ts'
 import { ConsensusModule } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { membersOf, stateless } from './single.ts'
+import { createMembers, noOpStateMachine } from './single.ts'
 
 /** Server 0 leads term 1. Followers accept every request until they crash. */
-function clusterOf(size: number, roundTripMs = () => 2) {
+function createCluster(size: number, roundTripMs = () => 2) {
   const clock = new VirtualClock()
   const crashed = new Set<number>()
   const follower = (id: number): Peer => {
@@ -28,14 +28,14 @@ function clusterOf(size: number, roundTripMs = () => 2) {
   }
   const leader = new ConsensusModule({
     id: 0,
-    members: membersOf(size),
+    members: createMembers(size),
     connect: (others) => others.map(({ id }) => follower(id)),
     clock,
     random: () => 0,
     logger: silentLogger,
     storage: new MemoryStorage(),
     apply() {},
-    stateMachine: stateless,
+    stateMachine: noOpStateMachine,
   })
   leader.start()
   clock.advance(1_000)
@@ -60,7 +60,7 @@ function clusterOf(size: number, roundTripMs = () => 2) {
 
 test('under reads on a slow network, a leader stays until it loses its quorum', () => {
   let sent = 0
-  const { leader, crash, read } = clusterOf(3, () => 180 + ((sent++ * 17) % 41))
+  const { leader, crash, read } = createCluster(3, () => 180 + ((sent++ * 17) % 41))
   read(20_000)
   expect(leader.report()).toMatchObject({ role: 'Leader', term: 1 })
   crash([1, 2], 0)
@@ -76,12 +76,12 @@ test.each<[Change, number, number[]]>([
   [{ remove: 1 }, 5, [3, 4]],
   [add(1), 3, [2]],
 ])('%j is rejected among %i servers while %j are down', (change, size, down) => {
-  const { leader, crashed, crash, request } = clusterOf(size)
+  const { leader, crashed, crash, request } = createCluster(size)
   crash(down)
   const result = request(change)
   expect(result?.outcome).toBe('not done')
   expect(result?.reason.match(/\d+/g)?.map(Number)).toEqual(down)
-  expect(leader.configurations.members).toEqual(membersOf(size))
+  expect(leader.configurations.members).toEqual(createMembers(size))
   crashed.clear()
   crash([])
   expect(request(change)?.outcome).toBe('done')
@@ -96,27 +96,27 @@ test.each<[Change, number, number[]]>([
   [add(3), 3, [2]],
   [add(1), 2, []],
 ])('%j is accepted among %i servers while %j are down', (change, size, down) => {
-  const { crash, request } = clusterOf(size)
+  const { crash, request } = createCluster(size)
   crash(down)
   expect(request(change)?.outcome).toBe('done')
 })
 
 test('a forced removal takes effect without a responsive quorum', () => {
-  const { leader, crash, request } = clusterOf(3)
+  const { leader, crash, request } = createCluster(3)
   crash([2])
   expect(request({ remove: 1 }, true)?.outcome).toBe('unknown')
   expect(leader.configurations.isMember(1)).toBe(false)
 })
 
 test.each([100, 5_000])('a transfer skips a follower that crashed %i ms ago', (ms) => {
-  const { leader, crash } = clusterOf(3)
+  const { leader, crash } = createCluster(3)
   crash([1], ms)
   leader.changes.handOver(null, () => {})
   expect(leader.changes.handover?.target.id).toBe(2)
 })
 
 test('a transfer does not begin when no follower responds', () => {
-  const { leader, crash } = clusterOf(3)
+  const { leader, crash } = createCluster(3)
   crash([1, 2], 275)
   expect(leader.role).toBe('Leader')
   const outcomes: string[] = []

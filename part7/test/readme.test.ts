@@ -10,18 +10,18 @@ import { freePorts } from 'tools/processes/ports'
 import { expect, onTestFinished, test } from 'vitest'
 
 /** Has the commands that start three servers, which apply to every part. */
-const OF_PART_4 = fileURLToPath(new URL('../../part4/README.md', import.meta.url))
+const PART4_README = fileURLToPath(new URL('../../part4/README.md', import.meta.url))
 const README = fileURLToPath(new URL('../README.md', import.meta.url))
-const RUNNING = fileURLToPath(new URL('../../docs/running.md', import.meta.url))
+const RUNNING_GUIDE = fileURLToPath(new URL('../../docs/running.md', import.meta.url))
 const RAFT = fileURLToPath(new URL('../../raft.sh', import.meta.url))
 const BLOCK = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
 
 /** Timeouts long enough that the leader survives on a busy machine. */
-const PATIENT = '--election-timeout 1500-3000'
+const STABLE_LEADER = '--election-timeout 1500-3000'
 
 const TIMEOUT_MS = 480_000
 
-function blocksOf(file: string): string[] {
+function extractBlocks(file: string): string[] {
   return [...readFileSync(file, 'utf8').matchAll(BLOCK)].map(([, block = '']) => block)
 }
 
@@ -35,7 +35,7 @@ function readBlocks(blocks: readonly string[]): { typed: string[]; printed: stri
 }
 
 /** Rewrites the commands to use free ports, since the default ones may be taken. */
-function elsewhere(lines: readonly string[], ports: readonly number[]): string[] {
+function remapPorts(lines: readonly string[], ports: readonly number[]): string[] {
   const raft = ports.slice(0, 4)
   const http = ports.slice(4)
   const members = [0, 1, 2].map((id) => `${id}=127.0.0.1:${raft[id]}/${http[id]}`)
@@ -44,7 +44,7 @@ function elsewhere(lines: readonly string[], ports: readonly number[]): string[]
       // Wait longer than a reader would, because this machine may be busy.
       .replace(/part7 (?!serve)[a-z-]+/, '$& --timeout 100')
       .replace(/\.?\.\/raft\.sh/, `'${RAFT}'`)
-      .replace(' serve ', ` serve ${PATIENT} `)
+      .replace(' serve ', ` serve ${STABLE_LEADER} `)
       .replace(/ --id ([0-2]|\$id) /, `$&--cluster ${members.join(',')} `)
       .replaceAll(/:700([0-3])/g, (_, id) => `:${raft[Number(id)]}`)
       .replaceAll(/([:/])800([0-3])/g, (_, before, id) => before + http[Number(id)]),
@@ -52,23 +52,23 @@ function elsewhere(lines: readonly string[], ports: readonly number[]): string[]
 }
 
 /** Returns `expected` if the line matches it. As in the chapters, `…` is a wildcard. */
-function expectedFor(line: string, expected = ''): string {
+function matchWildcard(line: string, expected = ''): string {
   const [before = '', after = ''] = expected.split('…')
-  const isSo = expected.includes('…')
+  const matches = expected.includes('…')
     ? line.startsWith(before) && line.endsWith(after)
     : line === expected
-  return isSo ? expected : line
+  return matches ? expected : line
 }
 
 /** Runs the commands in a temporary directory, and compares the output. */
-async function follow(text: readonly string[]): Promise<void> {
-  const folder = mkdtempSync(join(tmpdir(), 'raft readme '))
+async function runTranscript(text: readonly string[]): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'raft readme '))
   const blocks = readBlocks(text)
   const ports = await freePorts(8)
-  const printed = elsewhere(blocks.printed, ports)
-  const typed = elsewhere(blocks.typed, ports).join('\n')
+  const printed = remapPorts(blocks.printed, ports)
+  const typed = remapPorts(blocks.typed, ports).join('\n')
   const shell = spawn('bash', ['-c', `${typed}\nkill $(jobs -p)`], {
-    cwd: folder,
+    cwd: directory,
     detached: true,
     stdio: ['ignore', 'pipe', 'ignore'],
   })
@@ -77,20 +77,20 @@ async function follow(text: readonly string[]): Promise<void> {
       // Kill the whole process group, however the test ended.
       process.kill(-(shell.pid as number), 'SIGKILL')
     } catch {}
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   })
   const ended = once(shell, 'exit')
   const output = await textOf(shell.stdout)
   await ended
   const lines = output.trimEnd().split('\n')
-  expect(lines.map((line, i) => expectedFor(line, printed[i]))).toEqual(printed)
+  expect(lines.map((line, i) => matchWildcard(line, printed[i]))).toEqual(printed)
 }
 
 test(
   "the README's commands start a cluster, change its members and transfer leadership",
   () => {
-    const [start = ''] = blocksOf(OF_PART_4)
-    return follow([start.replaceAll('part4', 'part7'), ...blocksOf(README)])
+    const [start = ''] = extractBlocks(PART4_README)
+    return runTranscript([start.replaceAll('part4', 'part7'), ...extractBlocks(README)])
   },
   TIMEOUT_MS,
 )
@@ -99,6 +99,6 @@ const hasTools = ['openssl', 'curl'].every((tool) => !spawnSync(tool, ['--help']
 
 test.skipIf(!hasTools)(
   "the guide's commands create certificates, start a TLS cluster and rotate them",
-  () => follow(blocksOf(RUNNING)),
+  () => runTranscript(extractBlocks(RUNNING_GUIDE)),
   TIMEOUT_MS,
 )

@@ -1,5 +1,5 @@
 /** Shared setup for the rules tests, which drive one server and play its peers. */
-import { silentLogger, VirtualClock } from 'tools/lab'
+import { silentLogger, VirtualClock } from 'tools/simulator'
 import { expect } from 'vitest'
 import type {
   InstallSnapshotArgs,
@@ -19,7 +19,7 @@ import {
   type RequestVoteReply,
 } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { membersOf, stateless } from './single.ts'
+import { createMembers, noOpStateMachine } from './single.ts'
 
 export type ServerOptions = Partial<ConsensusModuleOptions>
 
@@ -72,14 +72,14 @@ export function oneServerOf(
   }))
   const server = new ConsensusModule({
     id: 0,
-    members: membersOf(size),
+    members: createMembers(size),
     connect: (others) => peers.filter(({ id }) => others.some((each) => each.id === id)),
     clock,
     random: () => 0,
     logger: silentLogger,
     onChange: (report) => changes.push(report),
     storage,
-    stateMachine: stateless,
+    stateMachine: noOpStateMachine,
     ...options,
     apply: (entry) => {
       applied.push(entry)
@@ -110,7 +110,7 @@ export const vote = (term: number, candidateId: number): RequestVoteArgs => ({
 })
 
 /** A vote request for a leadership transfer, which overrides a live leader (§3.10). */
-export const handover = (term: number, candidateId: number): RequestVoteArgs => ({
+export const transferVote = (term: number, candidateId: number): RequestVoteArgs => ({
   ...vote(term, candidateId),
   isHandover: true,
 })
@@ -152,18 +152,18 @@ export function serverWith(options: ServerOptions) {
 }
 
 /** A server that hasn't been started. */
-export function notStarted() {
+export function unstartedServer() {
   const clock = new VirtualClock()
   const server = new ConsensusModule({
     id: 0,
-    members: membersOf(1),
+    members: createMembers(1),
     connect: () => [],
     clock,
     random: () => 0,
     logger: silentLogger,
     storage: new MemoryStorage(),
     apply: () => {},
-    stateMachine: stateless,
+    stateMachine: noOpStateMachine,
   })
   return { server, clock }
 }

@@ -3,14 +3,14 @@ import { syncBuiltinESMExports } from 'node:module'
 import { connect as connectSocket, createServer } from 'node:net'
 import zlib from 'node:zlib'
 import { pino } from 'pino'
-import { realClock, silentLogger } from 'tools/lab'
 import { freeAddress } from 'tools/processes/ports'
+import { realClock, silentLogger } from 'tools/simulator'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { Link } from '../../tools/bench/link.ts'
 import type { Peer } from '../src/raft.ts'
 import { type Carry, Server, type ServerOptions } from '../src/server.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { membersOf, stateless } from './single.ts'
+import { createMembers, noOpStateMachine } from './single.ts'
 
 const running: Server[] = []
 /** The listening addresses, by server ID. */
@@ -20,14 +20,14 @@ function newServer(id: number, options: Partial<ServerOptions> = {}): Server {
   const clock = realClock
   const server = new Server({
     id,
-    members: membersOf(3),
+    members: createMembers(3),
     raftAddressOf: (member) => addresses[member.id] as string,
     clock,
     random: Math.random,
     logger: silentLogger,
     storage: new MemoryStorage(),
     apply: () => {},
-    stateMachine: stateless,
+    stateMachine: noOpStateMachine,
     ...options,
   })
   running.push(server)
@@ -40,18 +40,18 @@ afterEach(async () => {
 })
 
 /** Generous enough for a very busy machine. */
-const PATIENCE_MS = 60_000
+const TIMEOUT_MS = 60_000
 
 /** Polls in real time, since the sockets are real. */
 const eventually = (check: () => void) =>
-  vi.waitFor(check, { timeout: PATIENCE_MS, interval: 5 })
+  vi.waitFor(check, { timeout: TIMEOUT_MS, interval: 5 })
 
-async function clusterOf(
+async function startCluster(
   size: number,
   options: Partial<ServerOptions> = {},
   beforeStart: (servers: readonly Server[]) => void = () => {},
 ): Promise<{ servers: Server[]; addresses: string[] }> {
-  const members = membersOf(size)
+  const members = createMembers(size)
   const servers = members.map(({ id }) => newServer(id, { members, ...options }))
   for (const server of servers) addresses.push(await server.listen(await freeAddress()))
   beforeStart(servers)
@@ -71,7 +71,7 @@ test('listening on an address in use fails with an error that names it', async (
 })
 
 test('the wire format distinguishes a no-op entry from an empty command', async () => {
-  const { servers } = await clusterOf(2)
+  const { servers } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const leader = servers.find(isLeader) as Server
   expect(leader.consensus.submit('')).not.toBeNull()
@@ -89,18 +89,18 @@ test('the wire format distinguishes a no-op entry from an empty command', async 
 test('peer connections ignore an HTTP proxy', async () => {
   vi.stubEnv('http_proxy', 'http://127.0.0.1:1')
   onTestFinished(() => void vi.unstubAllEnvs())
-  const { servers } = await clusterOf(2)
+  const { servers } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
 })
 
 // Not as in part6: a server is given the cluster's members.
 test('a restarted peer is reconnected', async () => {
-  const { servers, addresses } = await clusterOf(2)
+  const { servers, addresses } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
   const gone = servers.findIndex((server) => !isLeader(server))
   await servers[gone]?.stop()
 
-  const again = newServer(gone, { members: membersOf(2) })
+  const again = newServer(gone, { members: createMembers(2) })
   await again.listen(addresses[gone])
   again.start()
   await eventually(() => {
@@ -116,11 +116,11 @@ test('a restarted peer is reconnected', async () => {
 test('streams are opened eagerly, including to a restarted peer', async () => {
   const streams = vi.spyOn(Server.prototype as unknown as { serve: () => void }, 'serve')
   onTestFinished(() => streams.mockRestore())
-  const never = 2 * PATIENCE_MS
+  const never = 2 * TIMEOUT_MS
   const timing = { electionTimeout: [never, never] as const }
   addresses.push(await freeAddress(), await freeAddress())
   const start = async (id: number) => {
-    const server = newServer(id, { members: membersOf(2), timing })
+    const server = newServer(id, { members: createMembers(2), timing })
     await server.listen(addresses[id])
     server.start()
     return server
@@ -139,7 +139,7 @@ test('streams are opened eagerly, including to a restarted peer', async () => {
 })
 
 test('garbage sent to a server’s port does not disrupt the cluster', async () => {
-  const { servers, addresses } = await clusterOf(3)
+  const { servers, addresses } = await startCluster(3)
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   for (const address of addresses) await sendGarbage(address)
   const http2Preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'
@@ -150,7 +150,7 @@ test('garbage sent to a server’s port does not disrupt the cluster', async () 
 test('a term too large to increment is rejected with a clear message', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
-  const { servers } = await clusterOf(2, { logger }, ([hostile]) => {
+  const { servers } = await startCluster(2, { logger }, ([hostile]) => {
     if (hostile) hostile.consensus.currentTerm = 2 ** 53
   })
   const refusal = 'term is too large: 9007199254740992 (limit 4503599627370496)'
@@ -163,12 +163,12 @@ test('a server from another cluster is rejected and told why', async () => {
   const refusals: string[] = []
   const options = {
     onRefusal: (text: string) => refusals.push(text),
-    members: membersOf(2),
+    members: createMembers(2),
   }
-  const ours = identityOf('ours')
+  const ours = makeIdentity('ours')
   const servers = [
     newServer(0, { ...options, identity: ours }),
-    newServer(1, { ...options, identity: identityOf('theirs') }),
+    newServer(1, { ...options, identity: makeIdentity('theirs') }),
   ]
   for (const server of servers) addresses.push(await server.listen(await freeAddress()))
   for (const server of servers) server.start()
@@ -184,7 +184,7 @@ test('a message addressed to a different server ID is rejected with the reason',
   const refusals: string[] = []
   const options = {
     onRefusal: (text: string) => refusals.push(text),
-    members: membersOf(2),
+    members: createMembers(2),
   }
   // Both addresses point to the same server.
   const servers = [newServer(0, options)]
@@ -199,18 +199,18 @@ test('a message addressed to a different server ID is rejected with the reason',
 })
 
 test('a server with no cluster ID adopts that of the leader that contacts it', async () => {
-  const identity = identityOf(null)
-  const options = { members: membersOf(2) }
-  const leader = newServer(0, { ...options, identity: identityOf('ours') })
+  const identity = makeIdentity(null)
+  const options = { members: createMembers(2) }
+  const leader = newServer(0, { ...options, identity: makeIdentity('ours') })
   // This server never becomes leader.
-  const timing = { electionTimeout: [2 * PATIENCE_MS, 2 * PATIENCE_MS] } as const
+  const timing = { electionTimeout: [2 * TIMEOUT_MS, 2 * TIMEOUT_MS] } as const
   const other = newServer(1, { ...options, identity, timing })
   for (const server of [leader, other]) addresses.push(await server.listen())
   for (const server of [leader, other]) server.start()
   await eventually(() => expect(identity.cluster).toBe('ours'))
 })
 
-function identityOf(cluster: string | null) {
+function makeIdentity(cluster: string | null) {
   return {
     cluster,
     join(other: string) {
@@ -226,7 +226,7 @@ test('a message that impersonates another server is rejected with a clear messag
     if (kind === 'request') Object.assign(args, { candidateId: 2 })
     arrive()
   }
-  const { servers } = await clusterOf(2, { logger, carry })
+  const { servers } = await startCluster(2, { logger, carry })
   await eventually(() => {
     expect(messages).toContain(
       'rejects a message from 0: it claims to come from server 2',
@@ -236,10 +236,13 @@ test('a message that impersonates another server is rejected with a clear messag
 })
 
 /** Starts a follower after the leader has compacted the entries that it needs. */
-async function latecomerTo(pieces: readonly string[], options: Partial<ServerOptions>) {
+async function startLaggingFollower(
+  chunks: readonly string[],
+  options: Partial<ServerOptions>,
+) {
   const brought: string[] = []
   const stateMachine = {
-    snapshot: () => pieces.values(),
+    snapshot: () => chunks.values(),
     restore: () => ({ add: (piece: string) => brought.push(piece), end() {} }),
   }
   const all = [0, 1, 2].map((id) => newServer(id, { ...options, stateMachine }))
@@ -257,10 +260,12 @@ async function latecomerTo(pieces: readonly string[], options: Partial<ServerOpt
 }
 
 test('a snapshot arrives intact over the wire', async () => {
-  const pieces = ['not ASCII: ☃ 😀\n', '\u0000\r\n', '\ufeffmark\n']
-  const { latecomer, brought } = await latecomerTo(pieces, { minSnapshotLength: 0 })
+  const chunks = ['not ASCII: ☃ 😀\n', '\u0000\r\n', '\ufeffmark\n']
+  const { latecomer, brought } = await startLaggingFollower(chunks, {
+    minSnapshotLength: 0,
+  })
   await eventually(() => expect(latecomer.consensus.commitIndex).toBeGreaterThan(0))
-  expect(brought.join('')).toBe(pieces.join(''))
+  expect(brought.join('')).toBe(chunks.join(''))
 })
 
 test('a chunk with a bad checksum is rejected and resent', async () => {
@@ -276,7 +281,7 @@ test('a chunk with a bad checksum is rejected and resent', async () => {
   zlib.crc32 = () => next++
   syncBuiltinESMExports()
   const options = { logger, minSnapshotLength: 0 }
-  const { latecomer, brought } = await latecomerTo(['a piece\n'], options)
+  const { latecomer, brought } = await startLaggingFollower(['a piece\n'], options)
   const refusal = 'its data does not match its checksum'
   await eventually(() => expect(messages.join()).toContain(refusal))
   expect(brought).toEqual([])
@@ -291,7 +296,7 @@ test('the carry hook can isolate a server in both directions', async () => {
   const carry: Carry = ({ from, to }, arrive) => {
     if (from !== cutOff && to !== cutOff) arrive()
   }
-  const { servers } = await clusterOf(3, { carry })
+  const { servers } = await startCluster(3, { carry })
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const old = servers.findIndex(isLeader)
   const { term } = servers[old]?.consensus.report() ?? {}
@@ -308,12 +313,12 @@ test('the carry hook can isolate a server in both directions', async () => {
 })
 
 /** Three servers, led by the second. Traffic to the first goes through a test link. */
-async function followerBehindLink(patienceMs: number) {
+async function startFollowerBehindLink(timeoutMs: number) {
   const link = new Link()
   onTestFinished(() => link.close())
   const roles: string[] = []
   const follower = newServer(0, {
-    timing: { electionTimeout: [patienceMs, patienceMs] },
+    timing: { electionTimeout: [timeoutMs, timeoutMs] },
     onChange: ({ role }) => roles.push(role),
   })
   // No other server ever campaigns, however busy the machine is.
@@ -329,24 +334,24 @@ async function followerBehindLink(patienceMs: number) {
 }
 
 test('a command that takes two seconds to send does not trigger an election', async () => {
-  const { follower, link, roles, submit } = await followerBehindLink(1_500)
+  const { follower, link, roles, submit } = await startFollowerBehindLink(1_500)
   link.limit(500_000)
   const command = 'x'.repeat(1_000_000)
   submit(command)
-  await eventually(() => expect(commandsOf(follower)).toContain(command))
+  await eventually(() => expect(loggedCommands(follower)).toContain(command))
   expect(roles).not.toContain('Candidate')
   expect(link.there.bytes).toBeLessThan(1_300_000)
 })
 
 test('a silent connection is dropped and replaced', async () => {
-  const { follower, link, submit } = await followerBehindLink(60_000)
+  const { follower, link, submit } = await startFollowerBehindLink(60_000)
   link.silence()
   submit('x')
-  await eventually(() => expect(commandsOf(follower)).toContain('x'))
+  await eventually(() => expect(loggedCommands(follower)).toContain('x'))
 })
 
 test('nothing is sent to a removed peer', async () => {
-  const { servers } = await clusterOf(3)
+  const { servers } = await startCluster(3)
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const { consensus } = servers.find(isLeader) as Server
   const [gone] = consensus.peers as [Peer]
@@ -360,7 +365,7 @@ test('nothing is sent to a removed peer', async () => {
 test('all reads pending at a follower are answered', async () => {
   // The first server campaigns early and stays leader, however busy the machine is.
   const drawn = [0]
-  const { servers } = await clusterOf(3, {
+  const { servers } = await startCluster(3, {
     timing: { electionTimeout: [200, 60_000] },
     random: () => drawn.pop() ?? 1,
   })
@@ -392,7 +397,7 @@ test('a stopped server releases its port', async () => {
   await new Promise((resolve) => other.close(resolve))
 })
 
-function commandsOf({ consensus }: Server): unknown[] {
+function loggedCommands({ consensus }: Server): unknown[] {
   return consensus.log.map(({ command }) => command)
 }
 

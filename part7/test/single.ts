@@ -1,5 +1,5 @@
 /** A service on a single-server cluster, in virtual time. */
-import { silentLogger, VirtualClock } from 'tools/lab'
+import { silentLogger, VirtualClock } from 'tools/simulator'
 import type { Member } from '../src/messages.ts'
 import { ConsensusModule } from '../src/raft.ts'
 import { KeyValueService, type KeyValueServiceOptions } from '../src/service.ts'
@@ -16,19 +16,19 @@ class CountingStorage extends MemoryStorage {
 }
 
 /** For tests that don't care what the entries do. */
-export const stateless: StateMachine = {
+export const noOpStateMachine: StateMachine = {
   snapshot: () => [].values(),
   restore: () => ({ add() {}, end() {} }),
 }
 
 /** The members of a cluster of this size. */
-export function membersOf(size: number): Member[] {
+export function createMembers(size: number): Member[] {
   return Array.from({ length: size }, (_, id) => ({ id, address: `server-${id}` }))
 }
 
-const ELECTED_MS = 400
+const MAX_ELECTION_MS = 400
 
-export class Single {
+export class SingleServer {
   readonly clock = new VirtualClock()
   readonly storage: CountingStorage
   readonly consensus: ConsensusModule
@@ -46,7 +46,7 @@ export class Single {
     })
     this.consensus = new ConsensusModule({
       id: 0,
-      members: membersOf(1),
+      members: createMembers(1),
       connect: () => [],
       clock: this.clock,
       random: () => 0.5,
@@ -61,7 +61,7 @@ export class Single {
   /** Starts the server, and advances the clock until it's the leader. */
   elect(): this {
     this.consensus.start()
-    this.clock.advance(ELECTED_MS)
+    this.clock.advance(MAX_ELECTION_MS)
     return this
   }
 

@@ -18,7 +18,7 @@ import { crc32 } from 'node:zlib'
 import * as fc from 'fast-check'
 import { seeded } from 'tools/harness'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { NOBODY } from '../src/configuration.ts'
+import { EMPTY_CONFIGURATION } from '../src/configuration.ts'
 import type { LogEntry, Position } from '../src/raft.ts'
 import { SnapshotFileReader } from '../src/snapshot-file.ts'
 import { FileStorage, type PersistentState, StorageError } from '../src/storage.ts'
@@ -34,9 +34,9 @@ let file: string
 let latest: string
 
 // Real fsyncs are unnecessary here.
-beforeAll(() => takeOverSync({ fsyncSync: () => {}, fdatasyncSync: () => {} }))
+beforeAll(() => stubFsync({ fsyncSync: () => {}, fdatasyncSync: () => {} }))
 afterAll(() => {
-  takeOverSync({ fsyncSync, fdatasyncSync })
+  stubFsync({ fsyncSync, fdatasyncSync })
   rmSync(folder, { recursive: true })
 })
 
@@ -48,7 +48,7 @@ beforeEach(() => {
   latest = `${file}.snapshot-6`
 })
 
-function takeOverSync(syncs: Partial<typeof fs>): void {
+function stubFsync(syncs: Partial<typeof fs>): void {
   Object.assign(fs, syncs)
   syncBuiltinESMExports()
 }
@@ -58,14 +58,14 @@ const entriesAfter = (index: number, ...terms: number[]): LogEntry[] =>
 
 function takeSnapshot(storage: FileStorage, last: Position): void {
   storage.startLog(last, [])
-  const snapshot = storage.beginSnapshot({ ...last, placed: NOBODY })
+  const snapshot = storage.beginSnapshot({ ...last, placed: EMPTY_CONFIGURATION })
   snapshot.write(`{"x":"☃ up to ${last.index}"}\n`)
   snapshot.write('{"y":""}\n')
   snapshot.end()
 }
 
 /** @param keeps whether the earlier snapshot and its log segment are kept. */
-function live(keeps: 'the earlier one, too' | 'the latest'): void {
+function writeSnapshots(keeps: 'the earlier one, too' | 'the latest'): void {
   const storage = new FileStorage(file)
   storage.load()
   storage.saveTermAndVote(2, 1)
@@ -109,18 +109,18 @@ function contents(): Record<string, string> {
 }
 
 /** Expects startup to fail without changing any file. @returns the error message. */
-function refusal(): string {
+function expectStartupError(): string {
   const before = contents()
-  let said: string | null = null
+  let message: string | null = null
   try {
     load()
   } catch (error) {
     if (!(error instanceof StorageError)) throw error
-    said = error.message
+    message = error.message
   }
-  expect(said).not.toBeNull()
+  expect(message).not.toBeNull()
   expect(contents()).toEqual(before)
-  return said as unknown as string
+  return message as unknown as string
 }
 
 function flip(bytes: Buffer, at: number, bit: number): Buffer {
@@ -141,7 +141,7 @@ function read(bytes: Buffer): void {
 }
 
 test('a server recovers the snapshot that it wrote', () => {
-  live('the latest')
+  writeSnapshots('the latest')
   expect(load()).toMatchObject({
     currentTerm: 2,
     votedFor: 1,
@@ -153,7 +153,7 @@ test('a server recovers the snapshot that it wrote', () => {
 })
 
 test('any single bit flip in a snapshot is detected', () => {
-  live('the latest')
+  writeSnapshots('the latest')
   const whole = readFileSync(latest)
   expect(() => read(whole)).not.toThrow()
   for (let at = 0; at < whole.length; at += 1) {
@@ -165,7 +165,7 @@ test('any single bit flip in a snapshot is detected', () => {
 })
 
 test('a snapshot that is truncated at any byte, or has extra bytes, is rejected', () => {
-  live('the latest')
+  writeSnapshots('the latest')
   const whole = readFileSync(latest)
   for (let length = 0; length < whole.length; length += 1) {
     const cut = whole.subarray(0, length)
@@ -193,19 +193,19 @@ const damages = fc.oneof(
 )
 
 test('a server does not start if its only snapshot is corrupt', () => {
-  live('the latest')
+  writeSnapshots('the latest')
   const whole = readFileSync(latest)
   fc.assert(
     fc.property(damages, (damage) => {
       writeFileSync(latest, damage(whole))
-      expect(refusal()).toContain(`${latest} cannot be used: it `)
+      expect(expectStartupError()).toContain(`${latest} cannot be used: it `)
     }),
     seeded(100),
   )
 })
 
 test('a server falls back to an older intact snapshot and the log after it', () => {
-  live('the earlier one, too')
+  writeSnapshots('the earlier one, too')
   const before = contents()
   const whole = readFileSync(latest)
   fc.assert(
@@ -232,37 +232,37 @@ test('a server falls back to an older intact snapshot and the log after it', () 
 })
 
 test('a server cannot fall back to an older snapshot if the log after it is gone', () => {
-  live('the earlier one, too')
+  writeSnapshots('the earlier one, too')
   rmSync(`${file}.1`)
   writeFileSync(latest, flip(readFileSync(latest), 80, 0))
-  const said = refusal()
-  expect(said).toContain(`${latest} cannot be used: it is corrupt`)
-  expect(said).toContain(
+  const message = expectStartupError()
+  expect(message).toContain(`${latest} cannot be used: it is corrupt`)
+  expect(message).toContain(
     `${file}.2 depends on a snapshot that is missing, or is out of date`,
   )
 })
 
 test('a server does not start if both snapshots are corrupt', () => {
-  live('the earlier one, too')
+  writeSnapshots('the earlier one, too')
   for (const index of [EARLIER.index, LATEST.index]) {
     const one = `${file}.snapshot-${index}`
     writeFileSync(one, flip(readFileSync(one), 80, 0))
   }
-  expect(refusal()).toContain(`${latest} cannot be used: it is corrupt`)
+  expect(expectStartupError()).toContain(`${latest} cannot be used: it is corrupt`)
 })
 
 test('a server does not start without the snapshot that its log depends on', () => {
-  live('the latest')
+  writeSnapshots('the latest')
   rmSync(latest)
-  expect(refusal()).toContain('depends on a snapshot that is missing')
+  expect(expectStartupError()).toContain('depends on a snapshot that is missing')
 })
 
 test('a server does not start with a snapshot but no log', () => {
-  live('the latest')
+  writeSnapshots('the latest')
   for (const name of readdirSync(folder)) {
     if (/\.log(\.\d+)?$/.test(name)) rmSync(join(folder, name))
   }
-  expect(refusal()).toContain(`${file} is missing, but a snapshot exists`)
+  expect(expectStartupError()).toContain(`${file} is missing, but a snapshot exists`)
 })
 
 /** An intact snapshot with a different header. */
@@ -274,7 +274,12 @@ function withHeader(header: object): Buffer {
   return Buffer.from(`${text}${JSON.stringify({ bytes, crc32: checksum })}\n`)
 }
 
-const HEADER = { format: 4, placed: NOBODY, lastIncludedIndex: 6, lastIncludedTerm: 2 }
+const HEADER = {
+  format: 4,
+  placed: EMPTY_CONFIGURATION,
+  lastIncludedIndex: 6,
+  lastIncludedTerm: 2,
+}
 
 test.each([
   [
@@ -290,9 +295,9 @@ test.each([
   ['with a non-numeric format', { ...HEADER, format: 'x' }, 'has no format version'],
   ['with no format', { ...HEADER, format: undefined }, 'has no format version'],
   ['for another entry', { ...HEADER, lastIncludedIndex: 7 }, 'belongs to entry 7'],
-])('a snapshot %s is rejected with a clear message', (_, header, sentence) => {
-  live('the latest')
+])('a snapshot %s is rejected with a clear message', (_, header, message) => {
+  writeSnapshots('the latest')
   expect(() => read(withHeader(HEADER))).not.toThrow()
   writeFileSync(latest, withHeader(header))
-  expect(refusal()).toContain(`${latest} cannot be used: it ${sentence}`)
+  expect(expectStartupError()).toContain(`${latest} cannot be used: it ${message}`)
 })

@@ -8,8 +8,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect, type TLSSocket } from 'node:tls'
 import { pino } from 'pino'
-import { realClock, silentLogger } from 'tools/lab'
 import { freePorts } from 'tools/processes/ports'
+import { realClock, silentLogger } from 'tools/simulator'
 import { afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { KeyValueClient } from '../src/client.ts'
 import { Admin } from '../src/operation/admin.ts'
@@ -19,24 +19,24 @@ import {
   type ServeOptions,
   startServer,
 } from '../src/operation/serve.ts'
-import { readSecrets, Tls, type TlsFiles } from '../src/operation/tls.ts'
+import { readSecrets, ServerTls, type TlsFiles } from '../src/operation/tls.ts'
 import { HttpTransport } from '../src/operation/transport.ts'
 import { Server } from '../src/server.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { Authority } from './certificates.ts'
-import { Program, run } from './process-cluster.ts'
-import { membersOf, stateless } from './single.ts'
+import { CertificateAuthority } from './certificates.ts'
+import { CliProcess, run } from './process-cluster.ts'
+import { createMembers, noOpStateMachine } from './single.ts'
 
 const TIMEOUT_MS = 120_000
 /** An RSA key size that OpenSSL rejects on every platform. */
-const SHORT_KEY = 512
+const WEAK_KEY_BITS = 512
 const TOKEN = 'a-token-for-tests-0123456789'
 
 let folder: string
 let tokenFile: string
-let ca: Authority
-let otherCa: Authority
-let rsaCa: Authority
+let ca: CertificateAuthority
+let otherCa: CertificateAuthority
+let rsaCa: CertificateAuthority
 /** Each server's certificate files, by ID. */
 let own: TlsFiles[]
 
@@ -44,10 +44,10 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'raft-tls-'))
   tokenFile = join(folder, 'tokens')
   writeFileSync(tokenFile, `${TOKEN}\n`)
-  ca = await Authority.create(folder, 'ca')
-  otherCa = await Authority.create(folder, 'other-ca')
-  rsaCa = await Authority.create(folder, 'rsa-ca', 'rsa')
-  own = await Promise.all([0, 1, 2].map((id) => ca.certify(`raft-server-${id}`)))
+  ca = await CertificateAuthority.create(folder, 'ca')
+  otherCa = await CertificateAuthority.create(folder, 'other-ca')
+  rsaCa = await CertificateAuthority.create(folder, 'rsa-ca', 'rsa')
+  own = await Promise.all([0, 1, 2].map((id) => ca.issue(`raft-server-${id}`)))
   return () => rmSync(folder, { recursive: true })
 })
 
@@ -55,22 +55,22 @@ const eventually = (check: () => unknown) =>
   vi.waitFor(check, { timeout: TIMEOUT_MS / 2, interval: 20 })
 
 /** Collects a server's log messages. */
-class Said {
-  readonly sentences: string[] = []
+class LogCapture {
+  readonly messages: string[] = []
   readonly logger = pino(
     {},
-    { write: (line) => this.sentences.push(JSON.parse(line).msg) },
+    { write: (line) => this.messages.push(JSON.parse(line).msg) },
   )
 
   get text(): string {
-    return this.sentences.join('\n')
+    return this.messages.join('\n')
   }
 }
 
 /** Complete servers, running in this process. */
 class Cluster {
   readonly servers: KeyValueServer[] = []
-  readonly said: Said[] = []
+  readonly logs: LogCapture[] = []
   readonly members: readonly Member[]
 
   static async start(size: number, tls: readonly TlsFiles[]): Promise<Cluster> {
@@ -107,14 +107,14 @@ class Cluster {
     tls: TlsFiles,
     others: Pick<ServeOptions, 'members'> & Partial<ServeOptions>,
   ): Promise<void> {
-    const said = new Said()
+    const log = new LogCapture()
     const server = await startServer({
       id,
       join: [],
       insecure: false,
       tls: { ...tls, tokenFile },
       folder: mkdtempSync(join(folder, 'server-')),
-      logger: said.logger,
+      logger: log.logger,
       timeoutMs: 20_000,
       timing: { electionTimeout: [1_000, 2_000] },
       allowOrigins: [],
@@ -123,7 +123,7 @@ class Cluster {
       ...others,
     })
     this.servers.push(server)
-    this.said.push(said)
+    this.logs.push(log)
   }
 
   http(id: number): string {
@@ -142,7 +142,7 @@ function transportWith(files: TlsFiles): HttpTransport {
   return transport
 }
 
-function clientOf(cluster: Cluster, files: TlsFiles): KeyValueClient {
+function createClient(cluster: Cluster, files: TlsFiles): KeyValueClient {
   return new KeyValueClient({
     servers: cluster.members.map(({ http }) => http),
     transport: transportWith(files),
@@ -156,12 +156,12 @@ test(
   'three servers with certificates elect a leader and accept a put over HTTPS',
   async () => {
     const cluster = await Cluster.start(3, own)
-    const byToken = clientOf(cluster, { tlsCa: ca.file, tokenFile })
-    expect(await byToken.put('x', 'a')).toMatchObject({ held: true })
-    const byCertificate = clientOf(cluster, await ca.certify('client'))
-    expect(await byCertificate.append('x', 'b')).toMatchObject({ previous: 'a' })
-    expect(await byToken.get('x')).toMatchObject({ value: 'ab' })
-    for (const said of cluster.said) expect(said.text).not.toContain('rejected')
+    const tokenClient = createClient(cluster, { tlsCa: ca.file, tokenFile })
+    expect(await tokenClient.put('x', 'a')).toMatchObject({ held: true })
+    const certificateClient = createClient(cluster, await ca.issue('client'))
+    expect(await certificateClient.append('x', 'b')).toMatchObject({ previous: 'a' })
+    expect(await tokenClient.get('x')).toMatchObject({ value: 'ab' })
+    for (const log of cluster.logs) expect(log.text).not.toContain('rejected')
   },
   TIMEOUT_MS,
 )
@@ -171,7 +171,7 @@ test(
   async () => {
     const cluster = await Cluster.start(1, own)
     await cluster.grow(own[1] as TlsFiles)
-    expect(cluster.said[1]?.text).toContain('joined the cluster; its members are 0, 1')
+    expect(cluster.logs[1]?.text).toContain('joined the cluster; its members are 0, 1')
   },
   TIMEOUT_MS,
 )
@@ -180,13 +180,13 @@ test(
   'a follower redirects to an https address',
   async () => {
     const cluster = await Cluster.start(3, own)
-    const client = clientOf(cluster, { tlsCa: ca.file, tokenFile })
+    const client = createClient(cluster, { tlsCa: ca.file, tokenFile })
     await client.put('x', 'a')
     const transport = transportWith({ tlsCa: ca.file, tokenFile })
     const locations = await Promise.all(
       cluster.members.map(async ({ http }) => {
-        const asked = { method: 'PUT', path: '/kv/x', body: 'b' } as const
-        const { headers, body } = await transport.request(http, asked)
+        const request = { method: 'PUT', path: '/kv/x', body: 'b' } as const
+        const { headers, body } = await transport.request(http, request)
         await body.dump()
         return headers.location
       }),
@@ -204,14 +204,14 @@ test(
     const cluster = await Cluster.start(1, own)
     const wrong = join(folder, 'wrong-token')
     writeFileSync(wrong, 'not-a-token-of-the-servers')
-    const stranger = await otherCa.certify('stranger')
-    const known = clientOf(cluster, { tlsCa: ca.file, tokenFile })
+    const stranger = await otherCa.issue('stranger')
+    const known = createClient(cluster, { tlsCa: ca.file, tokenFile })
     const { version } = await known.put('x', 'a')
     for (const files of [
       { tlsCa: ca.file },
       { tlsCa: ca.file, tokenFile: wrong },
       // This client trusts the server, but its own certificate is from another CA.
-      { ...stranger, tlsCa: bothIn(join(folder, 'trusted-by-client.pem')) },
+      { ...stranger, tlsCa: writeCaBundle(join(folder, 'trusted-by-client.pem')) },
     ]) {
       const transport = transportWith(files)
       for (const [method, path] of [
@@ -242,38 +242,38 @@ test(
 )
 
 /** Writes both CA certificates to one file. */
-function bothIn(file: string): string {
+function writeCaBundle(file: string): string {
   writeFileSync(file, ca.text + otherCa.text)
   return file
 }
 
 /** Sends a request without a certificate, and also returns the TLS session. */
-async function askOnce(address: string, session?: Buffer) {
+async function requestWithoutCertificate(address: string, session?: Buffer) {
   const [host = '', port] = address.split(':')
   const options = { host, port: Number(port), ca: ca.text }
   const socket: TLSSocket = connect({ ...options, ...(session && { session }) })
-  let given = session
+  let latestSession = session
   socket.on('session', (next) => {
-    given = next
+    latestSession = next
   })
   await once(socket, 'secureConnect')
   socket.write(`GET /kv/x HTTP/1.1\r\nHost: ${host}\r\n\r\n`)
   const [answer] = await once(socket, 'data')
   const isReused = socket.isSessionReused()
   socket.destroy()
-  return { answer: String(answer), session: given, isReused }
+  return { answer: String(answer), session: latestSession, isReused }
 }
 
 test(
   "resuming a TLS session that had no certificate doesn't authenticate",
   async () => {
     const cluster = await Cluster.start(1, own)
-    const first = await askOnce(cluster.http(0))
+    const first = await requestWithoutCertificate(cluster.http(0))
     expect(first).toMatchObject({
       isReused: false,
       answer: expect.stringMatching(/ 401 /),
     })
-    const second = await askOnce(cluster.http(0), first.session)
+    const second = await requestWithoutCertificate(cluster.http(0), first.session)
     expect(second).toMatchObject({
       isReused: true,
       answer: expect.stringMatching(/ 401 /),
@@ -289,19 +289,19 @@ afterEach(async () => {
 })
 
 /** Starts two bare Raft servers with these TLS settings. */
-async function pairOf(first: Tls, second: Tls | null): Promise<Server[]> {
+async function startPair(first: ServerTls, second: ServerTls | null): Promise<Server[]> {
   const addresses: string[] = []
   const servers = [first, second].map((tls, id) => {
     return new Server({
       id,
-      members: membersOf(2),
+      members: createMembers(2),
       raftAddressOf: (member) => addresses[member.id] as string,
       clock: realClock,
       random: Math.random,
       logger: silentLogger,
       storage: new MemoryStorage(),
       apply: () => {},
-      stateMachine: stateless,
+      stateMachine: noOpStateMachine,
       ...(tls && { tls }),
     })
   })
@@ -311,22 +311,28 @@ async function pairOf(first: Tls, second: Tls | null): Promise<Server[]> {
   return servers
 }
 
-function tlsOf(id: number, files: TlsFiles, said = new Said()): Tls {
-  return new Tls({ id, files, logger: said.logger })
+function createTls(id: number, files: TlsFiles, log = new LogCapture()): ServerTls {
+  return new ServerTls({ id, files, logger: log.logger })
 }
 
 test(
   'a peer with a certificate from another CA is rejected with a reason',
   async () => {
-    const said = new Said()
-    const certified = await otherCa.certify('raft-server-1', 'stranger-1')
+    const log = new LogCapture()
+    const certified = await otherCa.issue('raft-server-1', 'stranger-1')
     // It trusts our CA, so only our side rejects the connection.
-    const stranger = { ...certified, tlsCa: bothIn(join(folder, 'trusted-by-one.pem')) }
-    const [server] = await pairOf(tlsOf(0, own[0] as TlsFiles, said), tlsOf(1, stranger))
+    const stranger = {
+      ...certified,
+      tlsCa: writeCaBundle(join(folder, 'trusted-by-one.pem')),
+    }
+    const [server] = await startPair(
+      createTls(0, own[0] as TlsFiles, log),
+      createTls(1, stranger),
+    )
     await eventually(() => {
       // Both incoming and outgoing connections are rejected.
-      expect(said.text).toMatch(/^rejected 127.0.0.1: no trusted certificate/m)
-      expect(said.text).toMatch(/^rejected server 1: .*certificate/m)
+      expect(log.text).toMatch(/^rejected 127.0.0.1: no trusted certificate/m)
+      expect(log.text).toMatch(/^rejected server 1: .*certificate/m)
     })
     expect(server?.consensus.report()).toMatchObject({ term: 0, leaderId: null })
   },
@@ -336,14 +342,17 @@ test(
 test(
   "a peer with another server's certificate is rejected with a reason",
   async () => {
-    const said = new Said()
+    const log = new LogCapture()
     const files = own[2] as TlsFiles
-    const [server] = await pairOf(tlsOf(0, own[0] as TlsFiles, said), tlsOf(2, files))
+    const [server] = await startPair(
+      createTls(0, own[0] as TlsFiles, log),
+      createTls(2, files),
+    )
     const names = 'DNS:raft-server-2, IP Address:127.0.0.1'
     const fault = `its certificate is not valid for raft-server-1; its names are ${names}`
     await eventually(() => {
-      expect(said.sentences).toContain(`rejected a peer claiming to be server 1: ${fault}`)
-      expect(said.sentences).toContain(`rejected server 1: ${fault}`)
+      expect(log.messages).toContain(`rejected a peer claiming to be server 1: ${fault}`)
+      expect(log.messages).toContain(`rejected server 1: ${fault}`)
     })
     expect(server?.consensus.report()).toMatchObject({ term: 0, leaderId: null })
   },
@@ -353,9 +362,12 @@ test(
 test(
   'a peer that is no longer trusted is disconnected when certificates are reloaded',
   async () => {
-    const trusted = bothIn(join(folder, 'trusted-for-now.pem'))
-    const first = await otherCa.certify('raft-server-0', 'for-now')
-    const second = { ...own[1], tlsCa: bothIn(join(folder, 'trusted-for-long.pem')) }
+    const trusted = writeCaBundle(join(folder, 'trusted-for-now.pem'))
+    const first = await otherCa.issue('raft-server-0', 'for-now')
+    const second = {
+      ...own[1],
+      tlsCa: writeCaBundle(join(folder, 'trusted-for-long.pem')),
+    }
     const cluster = await Cluster.start(2, [{ ...first, tlsCa: trusted }, second])
     const admin = new Admin({
       servers: cluster.members.map(({ http }) => http),
@@ -364,14 +376,14 @@ test(
     })
     // Let each server lead once, so that each has a connection to the other.
     for (const id of [0, 1]) await admin.transfer(id)
-    const [said] = cluster.said as [Said]
-    expect(said.text).not.toContain('rejected')
+    const [log] = cluster.logs as [LogCapture]
+    expect(log.text).not.toContain('rejected')
 
     writeFileSync(trusted, otherCa.text)
     cluster.servers[0]?.renewSecrets()
     await eventually(() => {
-      expect(said.text).toMatch(/^rejected 127.0.0.1: no trusted certificate/m)
-      expect(said.text).toMatch(/^rejected server 1: .*certificate/m)
+      expect(log.text).toMatch(/^rejected 127.0.0.1: no trusted certificate/m)
+      expect(log.text).toMatch(/^rejected server 1: .*certificate/m)
     })
   },
   TIMEOUT_MS,
@@ -380,10 +392,10 @@ test(
 test(
   'a peer without TLS is rejected with a reason',
   async () => {
-    const said = new Said()
-    const [server] = await pairOf(tlsOf(0, own[0] as TlsFiles, said), null)
+    const log = new LogCapture()
+    const [server] = await startPair(createTls(0, own[0] as TlsFiles, log), null)
     await eventually(() => {
-      expect(said.text).toMatch(/^rejected a connection: the TLS handshake failed/m)
+      expect(log.text).toMatch(/^rejected a connection: the TLS handshake failed/m)
     })
     expect(server?.consensus.report()).toMatchObject({ term: 0, leaderId: null })
   },
@@ -412,10 +424,10 @@ test(
     const [host = '', port] = cluster.http(0).split(':')
     const socket = connectSocket(Number(port), host).on('error', () => {})
     await once(socket, 'connect')
-    const began = performance.now()
+    const startedAt = performance.now()
     await cluster.stop()
     // Half of the handshake timeout.
-    expect(performance.now() - began).toBeLessThan(2_500)
+    expect(performance.now() - startedAt).toBeLessThan(2_500)
   },
   TIMEOUT_MS,
 )
@@ -423,20 +435,20 @@ test(
 test(
   'a rolling CA rotation keeps the cluster available',
   async () => {
-    const old = await Authority.create(folder, 'old-ca')
-    const next = await Authority.create(folder, 'next-ca')
+    const old = await CertificateAuthority.create(folder, 'old-ca')
+    const next = await CertificateAuthority.create(folder, 'next-ca')
     const trusted = join(folder, 'trusted.pem')
-    const certifyAll = (authority: Authority) =>
+    const certifyAll = (authority: CertificateAuthority) =>
       Promise.all(
         [0, 1, 2].map(async (id) => {
-          const files = await authority.certify(`raft-server-${id}`, `changing-${id}`)
+          const files = await authority.issue(`raft-server-${id}`, `changing-${id}`)
           return { ...files, tlsCa: trusted }
         }),
       )
     writeFileSync(trusted, old.text)
     const cluster = await Cluster.start(3, await certifyAll(old))
     const put = async (value: string) => {
-      const client = clientOf(cluster, { tlsCa: trusted, tokenFile })
+      const client = createClient(cluster, { tlsCa: trusted, tokenFile })
       expect(await client.put('x', value)).toMatchObject({ held: true })
     }
     await put('with the old')
@@ -452,10 +464,10 @@ test(
       }
     }
     await put('with the new')
-    for (const said of cluster.said) {
-      const times = said.sentences.filter((one) => one.includes('reloaded certificates'))
-      expect(times).toHaveLength(3)
-      expect(said.text).not.toContain('rejected')
+    for (const log of cluster.logs) {
+      const reloads = log.messages.filter((one) => one.includes('reloaded certificates'))
+      expect(reloads).toHaveLength(3)
+      expect(log.text).not.toContain('rejected')
     }
   },
   TIMEOUT_MS,
@@ -466,19 +478,19 @@ test("repeated rejections don't flood the log", () => {
   onTestFinished(() => {
     vi.useRealTimers()
   })
-  const said = new Said()
-  const tls = tlsOf(0, own[0] as TlsFiles, said)
+  const log = new LogCapture()
+  const tls = createTls(0, own[0] as TlsFiles, log)
   for (let i = 0; i < 10; i += 1) tls.turnAway('10.0.0.9', 'it has no certificate')
-  expect(said.sentences).toEqual(['rejected 10.0.0.9: it has no certificate'])
+  expect(log.messages).toEqual(['rejected 10.0.0.9: it has no certificate'])
   for (let i = 0; i < 1_000; i += 1) tls.turnAway(`host ${i}`, 'it has no certificate')
-  expect(said.sentences).toHaveLength(100)
+  expect(log.messages).toHaveLength(100)
   vi.advanceTimersByTime(60_001)
   tls.turnAway('10.0.0.9', 'it has no certificate')
-  expect(said.sentences).toHaveLength(101)
+  expect(log.messages).toHaveLength(101)
 })
 
 /** The certificate that a server presents. */
-async function shownAt(address: string): Promise<string> {
+async function fetchCertificate(address: string): Promise<string> {
   const [host = '', port] = address.split(':')
   const socket = connect({ host, port: Number(port), rejectUnauthorized: false })
   await once(socket, 'secureConnect')
@@ -494,24 +506,28 @@ test(
     const address = `127.0.0.1:${http}`
     const tokens = join(folder, 'changing-tokens')
     writeFileSync(tokens, `${TOKEN}\n`)
-    const files = await rsaCa.certify('raft-server-0', 'hup')
-    const program = new Program([
+    const files = await rsaCa.issue('raft-server-0', 'hup')
+    const program = new CliProcess([
       ...['serve', '--id', '0', '--cluster', `0=127.0.0.1:${raft}/${http}`],
-      ...['--data', join(folder, 'hup'), ...optionsFor({ ...files, tokenFile: tokens })],
+      ...['--data', join(folder, 'hup'), ...toCliFlags({ ...files, tokenFile: tokens })],
     ])
     onTestFinished(() => void program.kill())
     const text = () => readFileSync(files.tlsCert, 'utf8').trim()
     const first = text()
-    await eventually(async () => expect((await shownAt(address)).trim()).toBe(first))
+    await eventually(async () =>
+      expect((await fetchCertificate(address)).trim()).toBe(first),
+    )
 
     writeFileSync(tokens, 'another-token-0123456789\n')
-    await rsaCa.certify('raft-server-0', 'hup')
+    await rsaCa.issue('raft-server-0', 'hup')
     const second = text()
     process.kill(program.pid, 'SIGHUP')
-    await eventually(async () => expect((await shownAt(address)).trim()).toBe(second))
+    await eventually(async () =>
+      expect((await fetchCertificate(address)).trim()).toBe(second),
+    )
     const statusWith = async (secret: TlsFiles) => {
-      const asked = { method: 'GET', path: '/status' } as const
-      const { statusCode, body } = await transportWith(secret).request(address, asked)
+      const request = { method: 'GET', path: '/status' } as const
+      const { statusCode, body } = await transportWith(secret).request(address, request)
       await body.dump()
       return statusCode
     }
@@ -522,25 +538,25 @@ test(
     process.kill(program.pid, 'SIGHUP')
     const fault = `${files.tlsKey} contains no unencrypted PEM private key`
     await eventually(() => {
-      expect(program.heard).toContain(
+      expect(program.stderr).toContain(
         `keeping the current certificates and tokens: ${fault}`,
       )
     })
-    await rsaCa.certify('raft-server-0', 'hup', undefined, SHORT_KEY)
+    await rsaCa.issue('raft-server-0', 'hup', undefined, WEAK_KEY_BITS)
     process.kill(program.pid, 'SIGHUP')
     await eventually(() => {
-      expect(program.heard).toContain(
+      expect(program.stderr).toContain(
         `${files.tlsCert} with ${files.tlsKey} cannot be used`,
       )
     })
-    expect((await shownAt(address)).trim()).toBe(second)
+    expect((await fetchCertificate(address)).trim()).toBe(second)
     expect(await statusWith({ tlsCa: rsaCa.file, tokenFile: tokens })).toBe(200)
     expect((await program.kill('SIGTERM')).code).toBe(0)
   },
   TIMEOUT_MS,
 )
 
-function optionsFor({ tlsCert, tlsKey, tlsCa, tokenFile }: TlsFiles): string[] {
+function toCliFlags({ tlsCert, tlsKey, tlsCa, tokenFile }: TlsFiles): string[] {
   const named = { tlsCert, tlsKey, tlsCa, tokenFile }
   return Object.entries(named).flatMap(([name, file]) => {
     const option = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
@@ -555,11 +571,11 @@ test('an invalid TLS file is named in the error', async () => {
   const garbage = join(folder, 'garbage')
   const none = join(folder, 'none')
   writeFileSync(garbage, '-----BEGIN CERTIFICATE-----\n?\n-----END CERTIFICATE-----\n')
-  const late = await ca.certify('raft-server-0', 'late', yesterday)
-  const early = await ca.certify('raft-server-0', 'early', nextWeek)
-  const foreign = await otherCa.certify('raft-server-0', 'foreign')
-  const weak = await rsaCa.certify('raft-server-0', 'weak', undefined, SHORT_KEY)
-  for (const [files, sentence] of [
+  const expired = await ca.issue('raft-server-0', 'late', yesterday)
+  const notYetValid = await ca.issue('raft-server-0', 'early', nextWeek)
+  const foreign = await otherCa.issue('raft-server-0', 'foreign')
+  const weak = await rsaCa.issue('raft-server-0', 'weak', undefined, WEAK_KEY_BITS)
+  for (const [files, message] of [
     [{ ...good, tlsCert: none }, `${none} cannot be read: ENOENT`],
     [{ ...good, tlsCa: none }, `${none} cannot be read: ENOENT`],
     [{ ...good, tlsCert: garbage }, `${garbage} contains no PEM certificate`],
@@ -572,8 +588,8 @@ test('an invalid TLS file is named in the error', async () => {
       { ...good, tlsKey: own[1]?.tlsKey },
       `the key in ${own[1]?.tlsKey} does not match ${good.tlsCert}`,
     ],
-    [late, `${late.tlsCert} has expired: it was valid until`],
-    [early, `${early.tlsCert} is not valid until`],
+    [expired, `${expired.tlsCert} has expired: it was valid until`],
+    [notYetValid, `${notYetValid.tlsCert} is not valid until`],
     [
       { ...foreign, tlsCa: ca.file },
       `${foreign.tlsCert} is not signed by a CA in ${ca.file}`,
@@ -588,7 +604,7 @@ test('an invalid TLS file is named in the error', async () => {
     [{ tlsCa: ca.file }, 'a server needs --tls-cert, --tls-key and --tls-ca'],
     [{ ...good, tokenFile: garbage }, `${garbage} must contain one token per line`],
   ] as [TlsFiles, string][]) {
-    expect(() => tlsOf(0, files)).toThrow(sentence)
+    expect(() => createTls(0, files)).toThrow(message)
   }
 })
 
@@ -600,11 +616,11 @@ test(
       run('serve', '--id', '0', '--data', data, ...args)
     const { tlsCert = '', tlsKey = '' } = own[1] ?? {}
     const other = { ...own[0], tlsKey }
-    expect(await serve(...optionsFor(other))).toMatchObject({
+    expect(await serve(...toCliFlags(other))).toMatchObject({
       code: 2,
       errors: `error: the key in ${tlsKey} does not match ${own[0]?.tlsCert}\n`,
     })
-    expect(await serve(...optionsFor(own[1] as TlsFiles))).toMatchObject({
+    expect(await serve(...toCliFlags(own[1] as TlsFiles))).toMatchObject({
       code: 2,
       errors: expect.stringMatching(
         `^error: ${tlsCert} is not valid for raft-server-0.*\n$`,
@@ -620,18 +636,18 @@ test(
   async () => {
     const cluster = await Cluster.start(1, own)
     const http = cluster.http(0)
-    const ask = (verb: readonly string[], files: TlsFiles, patienceS = 20) => {
-      const at = ['--server', `https://${http}`, '--timeout', `${patienceS}`]
-      return run(...verb, ...at, ...optionsFor(files))
+    const ask = (command: readonly string[], files: TlsFiles, timeoutS = 20) => {
+      const at = ['--server', `https://${http}`, '--timeout', `${timeoutS}`]
+      return run(...command, ...at, ...toCliFlags(files))
     }
     const known = { tlsCa: ca.file, tokenFile }
     expect(await ask(['put', 'x', 'a'], known)).toMatchObject({ code: 0 })
-    const client = await ca.certify('client')
+    const client = await ca.issue('client')
     expect(await ask(['get', 'x'], client)).toMatchObject({ code: 0, output: 'a\n' })
     expect(await ask(['members'], known)).toMatchObject({ code: 0 })
     const refused = 'not done: authentication required; present a certificate'
-    for (const verb of [['put', 'x', 'b'], ['members']]) {
-      expect(await ask(verb, { tlsCa: ca.file })).toMatchObject({
+    for (const command of [['put', 'x', 'b'], ['members']]) {
+      expect(await ask(command, { tlsCa: ca.file })).toMatchObject({
         code: 1,
         errors: expect.stringContaining(refused),
       })
@@ -663,7 +679,7 @@ test(
           .on('error', reject)
           .end('a')
       })
-    const client = await ca.certify('page')
+    const client = await ca.issue('page')
     for (const id of [0, 1, 2]) {
       await expect.poll(() => put(id, client), { timeout: 30_000 }).toBe(200)
       expect(await put(id, { tlsCa: ca.file })).toBe(401)

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
-import { differenceOf, withDifference } from '../src/own/change.ts'
+import { createDiff, withDifference } from '../src/own/change.ts'
 
 /** Applies the edit from `old` to `edited` to `current`. A bar separates lines. */
 function rebase(old: string, edited: string, current: string): string {
   const file = (text: string) => `${text.replaceAll('|', '\n')}\n`
-  const diff = differenceOf('raft.ts', file(old), file(edited))
+  const diff = createDiff('raft.ts', file(old), file(edited))
   return withDifference(file(current), diff).trimEnd().replaceAll('\n', '|')
 }
 

@@ -1,11 +1,11 @@
-import type { World } from 'tools/lab/world'
+import type { Simulation as World } from 'tools/simulator/simulation'
 import { expect, onTestFinished, test, vi } from 'vitest'
 
 test('adding buttons to the fault table adds them to the UI and to links', async () => {
   // The table is read only once, at import time.
   vi.resetModules()
   onTestFinished(() => void vi.resetModules())
-  const { FAULTS } = await import('tools/lab/faults/index')
+  const { FAULTS } = await import('tools/simulator/faults/index')
   Object.assign(FAULTS.clock, {
     canEnd: (world: World, { server }: { server: number }) =>
       world.machine(server).clock.now() > world.clock.now(),
@@ -17,7 +17,7 @@ test('adding buttons to the fault table adds them to the UI and to links', async
   })
   const { fromHash } = await import('../src/sim/link.ts')
   const { fetchPart } = await import('../src/sim/part.ts')
-  const { Simulation } = await import('../src/sim/simulation.ts')
+  const { PlaygroundSimulation: Simulation } = await import('../src/sim/simulation.ts')
 
   const target = fromHash('part=1&servers=3&seed=1&do=10,hurry,2')
   if (!target || !('recording' in target)) throw new Error('expected a recording')
@@ -27,5 +27,7 @@ test('adding buttons to the fault table adds them to the UI and to links', async
   for (const action of target.recording.actions) simulation.perform(action)
   await simulation.runTo(20)
   expect(texts()).toContain('Calm down')
-  expect(simulation.events.map(({ msg }) => msg)).toContain('the clock on server 2 runs at 1.5x speed')
+  expect(simulation.events.map(({ msg }) => msg)).toContain(
+    'the clock on server 2 runs at 1.5x speed',
+  )
 })

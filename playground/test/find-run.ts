@@ -1,63 +1,64 @@
 /** Searches for a run that exposes a bug by trying random user actions. */
-import { randomStreams } from 'tools/lab/random'
-import type { Action, Deed, Recording } from '../src/sim/action.ts'
-import type { Mistake } from '../src/sim/gallery.ts'
+import { randomStreams } from 'tools/simulator/random'
+import type { Action, Recording, UntimedAction } from '../src/sim/action.ts'
+import type { GalleryBug } from '../src/sim/gallery.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
 import { type Part, withMistake } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
-import { Simulation } from '../src/sim/simulation.ts'
-import { toOrder } from '../src/view/shortcuts.ts'
+import { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { healingActions } from '../src/view/shortcuts.ts'
 import './parts.ts'
 
 const SIZES = [3, 5, 4]
 const KEYS = ['x', 'y']
 /** These bugs read the wall clock, so their runs aren't reproducible. */
-const BY_REAL_TIME = ['lease-by-time-of-day']
+const NONDETERMINISTIC_BUGS = ['lease-by-time-of-day']
 /** How long the cluster gets to recover after all faults are healed. */
-const PEACE_MS = 6_000
+const SETTLE_MS = 6_000
 
-interface Found {
+interface FailingRun {
   readonly run: string
   readonly told: string
 }
 
 /** @param timeoutMs how long to search, in real time, if no run is known. */
 export async function findRun(
-  mistake: Mistake,
+  bug: GalleryBug,
   known: string | undefined,
-  patienceMs: number,
-): Promise<Found | null> {
-  if (BY_REAL_TIME.includes(mistake.name)) return null
-  const part = await withMistake(mistake)
+  timeoutMs: number,
+): Promise<FailingRun | null> {
+  if (NONDETERMINISTIC_BUGS.includes(bug.name)) return null
+  const part = await withMistake(bug)
   if (known !== undefined) {
     const target = fromHash(known)
     const found = target && 'recording' in target ? target.recording : null
-    const told = found && (await breaks(part, found))
-    if (told) return { run: known, told: told.text }
+    const failure = found && (await findViolation(part, found))
+    if (failure) return { run: known, told: failure.text }
   }
-  const endsAt = Date.now() + patienceMs
-  for (let seed = 1; Date.now() < endsAt; seed += 1) {
-    const drawn = await draw(mistake, part, seed)
-    if (drawn && (await breaks(part, drawn))) return shrink(part, drawn)
+  const deadline = Date.now() + timeoutMs
+  for (let seed = 1; Date.now() < deadline; seed += 1) {
+    const generated = await generateRun(bug, part, seed)
+    if (generated && (await findViolation(part, generated)))
+      return shrink(part, generated)
   }
   return null
 }
 
 /** The buggy part's violation, provided that the original passes the same run. */
-export async function breaks(
+export async function findViolation(
   part: Part,
   recording: Recording,
 ): Promise<{ readonly text: string; readonly at: number } | null> {
   const playback = new Playback(recording, part)
   const last = Math.max(0, ...recording.actions.map(({ at }) => at))
-  await playback.goTo(last + PEACE_MS)
+  await playback.goTo(last + SETTLE_MS)
   const { simulation, twin } = playback
   if (simulation.violation || !twin?.violation) return null
   return { text: twin.violation.message, at: twin.now }
 }
 
-async function draw(
-  { name, part: number, lease }: Mistake,
+async function generateRun(
+  { name, part: number, lease }: GalleryBug,
   part: Part,
   seed: number,
 ): Promise<Recording | null> {
@@ -67,43 +68,43 @@ async function draw(
   const servers = pick(SIZES)
   const reads = lease ? { lease: 'yes' as const } : {}
   const setup = { part: number, servers, seed, mistake: name, ...reads }
-  const simulation = new Simulation(setup, part)
+  const simulation = new PlaygroundSimulation(setup, part)
   const actions: Action[] = []
   const count = 2 + Math.floor(random() * 14)
   let at = 0
   for (let i = 0; i < count && !simulation.violation; i += 1) {
     at += 10 * Math.ceil(random() ** 2 * 40)
     await simulation.runTo(at)
-    const deed = drawDeed(simulation, part, random, pick, i, seed)
-    const action = deed && ({ ...deed, at } as Action)
+    const untimed = randomAction(simulation, part, random, pick, i, seed)
+    const action = untimed && ({ ...untimed, at } as Action)
     if (!action) continue
     simulation.perform(action)
     actions.push(action)
   }
   if (!simulation.violation) {
-    for (const deed of toOrder(simulation)) {
-      simulation.perform({ ...deed, at } as Action)
-      actions.push({ ...deed, at } as Action)
+    for (const untimed of healingActions(simulation)) {
+      simulation.perform({ ...untimed, at } as Action)
+      actions.push({ ...untimed, at } as Action)
     }
-    await simulation.runTo(at + PEACE_MS)
+    await simulation.runTo(at + SETTLE_MS)
   }
   return simulation.violation ? { ...setup, actions } : null
 }
 
-function drawDeed(
-  simulation: Simulation,
+function randomAction(
+  simulation: PlaygroundSimulation,
   part: Part,
   random: () => number,
   pick: <T>(from: readonly T[]) => T,
   i: number,
   seed: number,
-): Deed | null {
+): UntimedAction | null {
   const { ids, leader } = simulation
   const server = random() < 0.5 && leader !== null ? leader : pick(ids)
   const other = pick(ids.filter((id) => id !== server))
   const { isCrashed, isPaused, isConnected } = simulation.condition(server)
   const asks = part.lab.clients?.asks
-  const kinds: (() => Deed | null)[] = [
+  const generators: (() => UntimedAction | null)[] = [
     () => ({ do: 'timeout', server }),
     () => ({ do: isConnected ? 'disconnect' : 'reconnect', server }),
     () => (isPaused ? { do: 'resume', server } : { do: 'pause', server }),
@@ -112,20 +113,20 @@ function drawDeed(
   ]
   // Half of the runs use a reliable network, which makes them easier to follow.
   if (seed % 2 === 1) {
-    const toggle = (): Deed => ({
+    const toggle = (): UntimedAction => ({
       do: simulation.isReliable ? 'unreliable' : 'reliable',
     })
-    kinds.push(toggle, toggle)
+    generators.push(toggle, toggle)
   }
-  const submit = (): Deed => ({
+  const submit = (): UntimedAction => ({
     do: 'submit',
     server: leader ?? server,
     command: String.fromCharCode(97 + (i % 26)),
   })
-  if (part.hasLog) kinds.push(submit, submit, submit)
+  if (part.hasLog) generators.push(submit, submit, submit)
   if (part.lab.storage) {
-    kinds.push(() => ({ do: isCrashed ? 'restart' : 'crash', server }))
-    kinds.push(() => {
+    generators.push(() => ({ do: isCrashed ? 'restart' : 'crash', server }))
+    generators.push(() => {
       const down = ids.find((id) => simulation.condition(id).isCrashed)
       return down === undefined
         ? { do: 'crash', server }
@@ -133,39 +134,42 @@ function drawDeed(
     })
   }
   if (part.lab.takeSnapshot) {
-    const snapshot = (): Deed => ({ do: 'snapshot', server: pick([server, other]) })
-    kinds.push(snapshot, snapshot)
+    const snapshot = (): UntimedAction => ({
+      do: 'snapshot',
+      server: pick([server, other]),
+    })
+    generators.push(snapshot, snapshot)
   }
   if (part.lab.members) {
-    kinds.push(() => ({ do: 'add' }))
-    kinds.push(() => ({ do: 'remove', server }))
-    kinds.push(() => ({ do: 'lead', server }))
+    generators.push(() => ({ do: 'add' }))
+    generators.push(() => ({ do: 'remove', server }))
+    generators.push(() => ({ do: 'lead', server }))
   }
   if (asks) {
-    const ask = (): Deed => ({
+    const ask = (): UntimedAction => ({
       do: 'ask',
       what: pick(Object.keys(asks)),
       key: pick(KEYS),
       value: String(i),
     })
-    kinds.push(ask, ask, ask, ask, ask)
-    kinds.push(() => ({ do: simulation.answersHeld === null ? 'hold' : 'release' }))
+    generators.push(ask, ask, ask, ask, ask)
+    generators.push(() => ({ do: simulation.answersHeld === null ? 'hold' : 'release' }))
   }
-  return pick(kinds)()
+  return pick(generators)()
 }
 
 /** Removes actions for as long as the run still fails. */
-async function shrink(part: Part, drawn: Recording): Promise<Found | null> {
-  let best = drawn
-  for (let again = true; again; ) {
-    again = false
+async function shrink(part: Part, generated: Recording): Promise<FailingRun | null> {
+  let best = generated
+  for (let progressed = true; progressed; ) {
+    progressed = false
     for (let i = best.actions.length - 1; i >= 0; i -= 1) {
       const fewer = { ...best, actions: best.actions.filter((_, at) => at !== i) }
-      if (!(await breaks(part, fewer))) continue
+      if (!(await findViolation(part, fewer))) continue
       best = fewer
-      again = true
+      progressed = true
     }
   }
-  const end = await breaks(part, best)
+  const end = await findViolation(part, best)
   return end && { run: toHash(best, 0), told: `${end.text} (${end.at} ms)` }
 }

@@ -1,22 +1,26 @@
 /** Membership changes and leadership transfer in the playground. */
 import { expect, test } from 'vitest'
-import type { Deed } from '../src/sim/action.ts'
+import type { UntimedAction } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
-import { partOf } from '../src/sim/part.ts'
-import { Simulation } from '../src/sim/simulation.ts'
+import { loadedPart } from '../src/sim/part.ts'
+import { PlaygroundSimulation } from '../src/sim/simulation.ts'
 import './parts.ts'
 
-function simulate(part = 7): Simulation {
-  return new Simulation({ part, servers: 3, seed: 1 }, partOf(part))
+function simulate(part = 7): PlaygroundSimulation {
+  return new PlaygroundSimulation({ part, servers: 3, seed: 1 }, loadedPart(part))
 }
 
 /** Performs an action, then advances time. */
-async function act(simulation: Simulation, deed: Deed, ms: number): Promise<void> {
-  simulation.perform({ ...deed, at: simulation.now })
+async function act(
+  simulation: PlaygroundSimulation,
+  action: UntimedAction,
+  ms: number,
+): Promise<void> {
+  simulation.perform({ ...action, at: simulation.now })
   await simulation.runTo(simulation.now + ms)
 }
 
-async function led(): Promise<Simulation> {
+async function clusterWithLeader(): Promise<PlaygroundSimulation> {
   const simulation = simulate()
   await simulation.runTo(50)
   await act(simulation, { do: 'timeout', server: 0 }, 500)
@@ -25,7 +29,7 @@ async function led(): Promise<Simulation> {
 }
 
 test('an added server catches up and becomes a member', async () => {
-  const simulation = await led()
+  const simulation = await clusterWithLeader()
   await act(simulation, { do: 'add' }, 10)
   expect(simulation.ids).toEqual([0, 1, 2, 3])
   expect(simulation.standing(3)).toBe('new')
@@ -41,7 +45,7 @@ test('an added server catches up and becomes a member', async () => {
 })
 
 test('a removed server leaves, and the cluster stays live without it', async () => {
-  const simulation = await led()
+  const simulation = await clusterWithLeader()
   await act(simulation, { do: 'remove', server: 0 }, 3000)
   expect(simulation.members).toEqual([1, 2])
   expect(simulation.standing(0)).toBe('gone')
@@ -50,7 +54,7 @@ test('a removed server leaves, and the cluster stays live without it', async () 
 })
 
 test('leadership transfers to the chosen server', async () => {
-  const simulation = await led()
+  const simulation = await clusterWithLeader()
   await act(simulation, { do: 'lead', server: 2 }, 500)
   expect(simulation.leader).toBe(2)
 })

@@ -1,32 +1,38 @@
 /** The cluster tolerates dropped, delayed and duplicated messages. */
 import { expect, test } from 'vitest'
-import { partOf } from '../src/sim/part.ts'
-import { Simulation } from '../src/sim/simulation.ts'
-import { toOrder } from '../src/view/shortcuts.ts'
+import { loadedPart } from '../src/sim/part.ts'
+import { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { healingActions } from '../src/view/shortcuts.ts'
 import './parts.ts'
 
 test('messages are lost until the network is reliable again', async () => {
-  const simulation = new Simulation({ part: 3, servers: 3, seed: 1 }, partOf(3))
+  const simulation = new PlaygroundSimulation(
+    { part: 3, servers: 3, seed: 1 },
+    loadedPart(3),
+  )
   const lost = () => simulation.events.filter(({ event }) => event === 'drop').length
   await simulation.runTo(2_000)
   expect(simulation.isReliable).toBe(true)
   expect(lost()).toBe(0)
   simulation.perform({ do: 'unreliable', at: 2_000 })
   await simulation.runTo(6_000)
-  const lostMeanwhile = lost()
-  expect(lostMeanwhile).toBeGreaterThan(0)
-  expect(toOrder(simulation)).toEqual([{ do: 'reliable' }])
+  const lostWhileUnreliable = lost()
+  expect(lostWhileUnreliable).toBeGreaterThan(0)
+  expect(healingActions(simulation)).toEqual([{ do: 'reliable' }])
   simulation.perform({ do: 'reliable', at: 6_000 })
   // By now, all delayed messages have arrived.
   await simulation.runTo(7_000)
-  const lostInAll = lost()
+  const totalLost = lost()
   await simulation.runTo(12_000)
-  expect(lost()).toBe(lostInAll)
+  expect(lost()).toBe(totalLost)
   expect(simulation.violation).toBeNull()
 })
 
 test('the liveness check ignores an isolated server', async () => {
-  const simulation = new Simulation({ part: 2, servers: 3, seed: 1 }, partOf(2))
+  const simulation = new PlaygroundSimulation(
+    { part: 2, servers: 3, seed: 1 },
+    loadedPart(2),
+  )
   simulation.perform({ do: 'disconnect', server: 2, at: 0 })
   await simulation.runTo(1_000)
   const server = simulation.leader ?? 0

@@ -4,9 +4,9 @@ import type { Recording } from '../src/sim/action.ts'
 import { Playback } from '../src/sim/playback.ts'
 import './parts.ts'
 
-const FIVE: Recording = { part: 3, servers: 5, seed: 7, actions: [] }
+const FIVE_SERVERS: Recording = { part: 3, servers: 5, seed: 7, actions: [] }
 
-function pictureOf({ simulation, time }: Playback) {
+function visibleState({ simulation, time }: Playback) {
   const servers = simulation.ids.map((id) => {
     const view = simulation.view(id)
     const { role, term, votedFor, lastIndex, commitIndex } = view
@@ -19,8 +19,8 @@ function pictureOf({ simulation, time }: Playback) {
 }
 
 /** A run with a bit of everything. */
-async function lively(): Promise<Playback> {
-  const playback = new Playback(FIVE)
+async function eventfulRun(): Promise<Playback> {
+  const playback = new Playback(FIVE_SERVERS)
   playback.play()
   const watch = async (frames: number) => {
     for (let frame = 0; frame < frames; frame += 1) await playback.tick(16.7)
@@ -41,48 +41,50 @@ async function lively(): Promise<Playback> {
 }
 
 test('replaying a recording reproduces every message', async () => {
-  const live = await lively()
-  const again = new Playback(live.recording)
-  await again.goTo(live.time)
-  expect(pictureOf(again)).toEqual(pictureOf(live))
+  const live = await eventfulRun()
+  const replay = new Playback(live.recording)
+  await replay.goTo(live.time)
+  expect(visibleState(replay)).toEqual(visibleState(live))
 })
 
 test('a run reports when it reaches the action limit', async () => {
   const playback = new Playback({ part: 1, servers: 3, seed: 1, actions: [] })
   for (let i = 0; i < 250; i += 1) {
     await playback.act({ do: 'pause', server: 0 })
-    expect(playback.whyNoMore).toBeNull()
+    expect(playback.actionsBlockedReason).toBeNull()
     await playback.act({ do: 'resume', server: 0 })
   }
-  expect(playback.whyNoMore).toBe('This run has reached the limit of 500 actions')
+  expect(playback.actionsBlockedReason).toBe(
+    'This run has reached the limit of 500 actions',
+  )
   await playback.act({ do: 'pause', server: 0 })
   expect(playback.recording.actions).toHaveLength(500)
   expect(playback.simulation.condition(0).isPaused).toBe(false)
 })
 
 test('the frame rate does not affect the run', async () => {
-  const whole = new Playback(FIVE)
-  await whole.goTo(2000)
-  const cut = new Playback(FIVE)
-  for (let time = 0; time < 2000; time += 3.7) await cut.goTo(time)
-  await cut.goTo(2000)
-  expect(pictureOf(cut)).toEqual(pictureOf(whole))
+  const oneJump = new Playback(FIVE_SERVERS)
+  await oneJump.goTo(2000)
+  const manyFrames = new Playback(FIVE_SERVERS)
+  for (let time = 0; time < 2000; time += 3.7) await manyFrames.goTo(time)
+  await manyFrames.goTo(2000)
+  expect(visibleState(manyFrames)).toEqual(visibleState(oneJump))
 })
 
 test('step goes to the next event, and back to the previous one', async () => {
-  const playback = new Playback(FIVE)
+  const playback = new Playback(FIVE_SERVERS)
   await playback.step()
-  const first = pictureOf(playback)
+  const first = visibleState(playback)
   expect(first.events.at(-1)?.time).toBe(playback.time)
   expect(playback.time).toBeGreaterThan(300)
   await playback.step()
-  const second = pictureOf(playback)
+  const second = visibleState(playback)
   expect(second.time).toBeGreaterThan(first.time)
   await playback.step()
   await playback.back()
-  expect(pictureOf(playback)).toEqual(second)
+  expect(visibleState(playback)).toEqual(second)
   await playback.back()
-  expect(pictureOf(playback)).toEqual(first)
+  expect(visibleState(playback)).toEqual(first)
   await playback.back()
   expect(playback.time).toBe(0)
   await playback.back()
@@ -91,7 +93,7 @@ test('step goes to the next event, and back to the previous one', async () => {
 
 test('recorded actions count as steps', async () => {
   const actions = [{ do: 'disconnect', at: 50, server: 3 }] as const
-  const playback = new Playback({ ...FIVE, actions })
+  const playback = new Playback({ ...FIVE_SERVERS, actions })
   await playback.step()
   expect(playback.time).toBe(50)
   expect(playback.simulation.condition(3).isConnected).toBe(false)
@@ -101,7 +103,7 @@ test('recorded actions count as steps', async () => {
 })
 
 test('acting after a rewind discards the later actions', async () => {
-  const playback = await lively()
+  const playback = await eventfulRun()
   await playback.goTo(100)
   expect(playback.actionsAhead).toBeGreaterThan(0)
   await playback.act({ do: 'disconnect', server: 0 })
@@ -113,7 +115,7 @@ test('acting after a rewind discards the later actions', async () => {
 })
 
 test('time advances at the chosen speed, and long frames are capped', async () => {
-  const playback = new Playback(FIVE)
+  const playback = new Playback(FIVE_SERVERS)
   await playback.tick(50)
   expect(playback.time).toBe(0)
   playback.play()
@@ -128,8 +130,8 @@ test('time advances at the chosen speed, and long frames are capped', async () =
 })
 
 test('a frame with a negative duration changes nothing', async () => {
-  const playback = new Playback(FIVE)
-  await playback.load(FIVE, [0])
+  const playback = new Playback(FIVE_SERVERS)
+  await playback.load(FIVE_SERVERS, [0])
   playback.play()
   await playback.tick(-5)
   expect(playback.time).toBe(0)
@@ -137,8 +139,8 @@ test('a frame with a negative duration changes nothing', async () => {
 })
 
 test('playback pauses at captions', async () => {
-  const playback = new Playback(FIVE)
-  await playback.load(FIVE, [0, 4, 100])
+  const playback = new Playback(FIVE_SERVERS)
+  await playback.load(FIVE_SERVERS, [0, 4, 100])
   playback.play()
   await playback.tick(50)
   expect(playback.time).toBe(4)
@@ -146,7 +148,7 @@ test('playback pauses at captions', async () => {
 })
 
 test('a forced timeout makes a server a candidate immediately', async () => {
-  const playback = new Playback(FIVE)
+  const playback = new Playback(FIVE_SERVERS)
   await playback.act({ do: 'timeout', server: 4 })
   const server = playback.simulation.view(4)
   expect(server.role).toBe('Candidate')
@@ -159,13 +161,13 @@ test('a forced timeout makes a server a candidate immediately', async () => {
 })
 
 test('a follower rejects a command and says why', async () => {
-  const playback = new Playback(FIVE)
+  const playback = new Playback(FIVE_SERVERS)
   await playback.act({ do: 'submit', server: 1, command: 'x=1' })
   expect(playback.simulation.events.at(-1)?.msg).toContain('server 1 is not the leader')
 })
 
 test('a run ends at the time limit', async () => {
-  const playback = new Playback({ ...FIVE, part: 1, servers: 3 })
+  const playback = new Playback({ ...FIVE_SERVERS, part: 1, servers: 3 })
   await playback.goTo(1e9)
   expect(playback.time).toBe(600_000)
   expect(playback.simulation.isOver).toBe(true)
@@ -193,11 +195,11 @@ test('the frame rate does not affect client requests', async () => {
     return { do: 'ask', at, what: 'append', key: 'x', value: `${at}` } as const
   })
   const run: Recording = { part: 4, servers: 3, seed: 3, actions: asks }
-  const whole = new Playback(run)
-  await whole.goTo(2000)
-  const cut = new Playback(run)
-  for (let time = 0; time < 2000; time += 3.7) await cut.goTo(time)
-  await cut.goTo(2000)
-  expect(cut.simulation.events).toEqual(whole.simulation.events)
-  expect(whole.simulation.requests.map(({ outcome }) => outcome)).toContain('done')
+  const oneJump = new Playback(run)
+  await oneJump.goTo(2000)
+  const manyFrames = new Playback(run)
+  for (let time = 0; time < 2000; time += 3.7) await manyFrames.goTo(time)
+  await manyFrames.goTo(2000)
+  expect(manyFrames.simulation.events).toEqual(oneJump.simulation.events)
+  expect(oneJump.simulation.requests.map(({ outcome }) => outcome)).toContain('done')
 })

@@ -1,22 +1,27 @@
 /** Each puzzle on the page has a failing run, a solution and three hints. */
-import { judge } from 'tools/puzzle/judge'
+import { checkGuess } from 'tools/puzzle/judge'
 import { readPuzzles } from 'tools/puzzle/puzzles'
 import { expect, test } from 'vitest'
-import { textsOf } from '../src/own/texts.ts'
+import { loadSources } from '../src/own/sources.ts'
 import { fromHash } from '../src/sim/link.ts'
-import { partOf } from '../src/sim/part.ts'
+import { loadedPart } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
-import { keepProgress, nextOf, readProgress, UNTRIED } from '../src/sim/progress.ts'
+import {
+  nextPuzzleNumber,
+  readProgress,
+  saveProgress,
+  UNTRIED,
+} from '../src/sim/progress.ts'
 import { PUZZLES } from '../src/sim/puzzles.ts'
 import './parts.ts'
 
 /** A fake localStorage. */
 function storageWith(text: string | null): Storage {
-  let kept = text
+  let stored = text
   return {
-    getItem: () => kept,
+    getItem: () => stored,
     setItem: (_key: string, value: string) => {
-      kept = value
+      stored = value
     },
   } as unknown as Storage
 }
@@ -33,20 +38,20 @@ test.each(PUZZLES)(
   async ({ number, part, load }) => {
     const { part: lab, puzzle } = await load()
     const { file, lines, hints, text, explanation } = puzzle
-    const texts = await textsOf(part)
+    const texts = await loadSources(part)
     expect(texts[`part${part}/${file}`]).not.toBe(text)
     expect(Object.keys(texts)).toContain(`part${part}/${file}`)
     expect(hints).toHaveLength(3)
-    for (const line of lines) expect(judge(puzzle, file, line)).toBe('right')
-    const { mistake } = readPuzzles().find((one) => one.number === number) ?? {}
+    for (const line of lines) expect(checkGuess(puzzle, file, line)).toBe('right')
+    const { mistake } = readPuzzles().find((entry) => entry.number === number) ?? {}
     expect(explanation.title).toBe(mistake?.title)
     for (const shown of [text, ...hints]) expect(shown).not.toContain(explanation.title)
     const target = fromHash(puzzle.run)
     if (!target || !('recording' in target)) throw new Error('no run')
     const { recording } = target
     const playback = new Playback(recording)
-    await playback.loadAlone(recording, { ...partOf(part), lab })
-    await playback.toBreak()
+    await playback.loadAlone(recording, { ...loadedPart(part), lab })
+    await playback.runToViolation()
     expect(playback.twin).toBeNull()
     expect(playback.subject.violation).not.toBeNull()
   },
@@ -55,29 +60,35 @@ test.each(PUZZLES)(
 test('progress is saved, and corrupt progress is ignored', () => {
   const storage = storageWith(null)
   const progress = { current: 7, attempts: { 7: { ...UNTRIED, hints: 2, tries: 1 } } }
-  keepProgress(storage, progress)
+  saveProgress(storage, progress)
   expect(readProgress(storage)).toEqual(progress)
-  const anew = { current: null, attempts: {} }
+  const empty = { current: null, attempts: {} }
   for (const text of ['{', '{"current":"x"}', '{"current":1,"attempts":{"a":{}}}']) {
-    expect(readProgress(storageWith(text))).toEqual(anew)
+    expect(readProgress(storageWith(text))).toEqual(empty)
   }
-  expect(readProgress(null)).toEqual(anew)
-  keepProgress(null, progress)
+  expect(readProgress(null)).toEqual(empty)
+  saveProgress(null, progress)
 })
 
 test('solved puzzles never repeat, and skipped ones come last', () => {
   const open = UNTRIED
   const solved = { ...UNTRIED, state: 'solved' } as const
   const numbers = [3, 1, 2]
-  expect(nextOf(numbers, { current: null, attempts: {} })).toBe(3)
-  expect(nextOf(numbers, { current: 3, attempts: { 3: open } })).toBe(1)
+  expect(nextPuzzleNumber(numbers, { current: null, attempts: {} })).toBe(3)
+  expect(nextPuzzleNumber(numbers, { current: 3, attempts: { 3: open } })).toBe(1)
   expect(
-    nextOf(numbers, { current: 2, attempts: { 3: open, 1: solved, 2: open } }),
+    nextPuzzleNumber(numbers, { current: 2, attempts: { 3: open, 1: solved, 2: open } }),
   ).toBe(3)
   expect(
-    nextOf(numbers, { current: 2, attempts: { 3: solved, 1: solved, 2: open } }),
+    nextPuzzleNumber(numbers, {
+      current: 2,
+      attempts: { 3: solved, 1: solved, 2: open },
+    }),
   ).toBe(2)
   expect(
-    nextOf(numbers, { current: 2, attempts: { 3: solved, 1: solved, 2: solved } }),
+    nextPuzzleNumber(numbers, {
+      current: 2,
+      attempts: { 3: solved, 1: solved, 2: solved },
+    }),
   ).toBeNull()
 })

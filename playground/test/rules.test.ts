@@ -1,17 +1,17 @@
 /** Checks against real runs that each event's explanation shows the code behind it. */
-import { RULE_NAMES, type RuleName, ruleNameFor } from 'tools/testlog/rules'
+import { RULE_NAMES, type RuleName, ruleNameForEvent } from 'tools/testlog/rules'
 import { expect, test, vi } from 'vitest'
 import type { Recording } from '../src/sim/action.ts'
-import { excerptOf, excerptWith } from '../src/sim/excerpt.ts'
+import { excerptContaining, methodExcerpt } from '../src/sim/excerpt.ts'
 import { explain } from '../src/sim/explain.ts'
-import { type Part, partOf } from '../src/sim/part.ts'
+import { loadedPart, type Part } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
-import { isOfClient, placeOf } from '../src/sim/rules.ts'
+import { anchorForRule, isClientRpc } from '../src/sim/rules.ts'
 import { SCENES } from '../src/sim/scenes.ts'
-import type { PlayEvent, Simulation } from '../src/sim/simulation.ts'
+import type { PlayEvent, PlaygroundSimulation } from '../src/sim/simulation.ts'
 import { PARTS } from './parts.ts'
 
-interface Witnessed {
+interface TracedEvent {
   readonly event: PlayEvent
   /** The part's stack frames when the event was logged. */
   readonly lines: readonly Line[]
@@ -24,7 +24,7 @@ interface Line {
 
 const STACK_DEPTH = 12
 /** The frame of `trace` itself, plus its caller. */
-const TOLD_BY_CODE = 2
+const MIN_RAFT_FRAMES = 2
 const END_MS = 8000
 
 /** Two candidates compete in one term, and one wins. */
@@ -81,7 +81,7 @@ const SNAPSHOTS: Recording = {
 }
 
 /** A leader loses contact with its quorum. */
-const ALONE: Recording = {
+const ISOLATED_LEADER: Recording = {
   part: 7,
   servers: 3,
   seed: 1,
@@ -93,7 +93,7 @@ const ALONE: Recording = {
 }
 
 /** Servers join and leave, and leadership is transferred. */
-const CHANGES: Recording = {
+const MEMBERSHIP_CHANGES: Recording = {
   part: 7,
   servers: 3,
   seed: 1,
@@ -106,64 +106,64 @@ const CHANGES: Recording = {
   ],
 }
 
-const witnessed = new Map<Part, Promise<Witnessed[]>>()
+const tracedEvents = new Map<Part, Promise<TracedEvent[]>>()
 
 /** Every event from the recordings and scenes, run with this part's code. */
-function witness(part: Part): Promise<Witnessed[]> {
-  const known = witnessed.get(part) ?? witnessAll(part)
-  witnessed.set(part, known)
+function traceEvents(part: Part): Promise<TracedEvent[]> {
+  const known = tracedEvents.get(part) ?? traceAllRecordings(part)
+  tracedEvents.set(part, known)
   return known
 }
 
-async function witnessAll(part: Part): Promise<Witnessed[]> {
+async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
   const recordings = [
     RIVALS,
     CLIENTS,
     SNAPSHOTS,
-    ALONE,
-    CHANGES,
+    ISOLATED_LEADER,
+    MEMBERSHIP_CHANGES,
     ...SCENES.map(({ recording }) => recording),
   ]
   const played = recordings.filter((recording) => recording.part <= part.number)
-  const all: Witnessed[] = []
+  const all: TracedEvent[] = []
   for (const recording of played) {
     all.push(...(await play({ ...recording, part: part.number })))
   }
   return all
 }
 
-async function play(recording: Recording): Promise<Witnessed[]> {
-  const module = Object.getPrototypeOf(raftOf(new Playback(recording)))
+async function play(recording: Recording): Promise<TracedEvent[]> {
+  const module = Object.getPrototypeOf(consensusModule(new Playback(recording)))
   const stacks: Line[][] = []
-  const usualDepth = Error.stackTraceLimit
+  const originalLimit = Error.stackTraceLimit
   Error.stackTraceLimit = STACK_DEPTH
   const { trace } = module
   const spy = vi.spyOn(module, 'trace').mockImplementation(function (
     this: unknown,
-    ...told
+    ...logged
   ) {
-    stacks.push(linesOf(new Error().stack ?? ''))
-    trace.apply(this, told)
+    stacks.push(parseStack(new Error().stack ?? ''))
+    trace.apply(this, logged)
   })
   const playback = new Playback(recording)
   await playback.goTo(END_MS)
-  if (partOf(recording.part).hasLog) {
+  if (loadedPart(recording.part).hasLog) {
     await playback.act({ do: 'submit', server: 0, command: 'late' })
   }
   spy.mockRestore()
-  Error.stackTraceLimit = usualDepth
+  Error.stackTraceLimit = originalLimit
   return playback.simulation.events.map((event) => {
     return { event, lines: event.server === undefined ? [] : (stacks.shift() ?? []) }
   })
 }
 
 /** From part 4 on, a server is a service that wraps the consensus module. */
-function raftOf({ simulation }: Playback): object {
-  const server = (simulation as Simulation).server(0)
+function consensusModule({ simulation }: Playback): object {
+  const server = (simulation as PlaygroundSimulation).server(0)
   return 'consensus' in server ? (server.consensus as object) : server
 }
 
-function linesOf(stack: string): Line[] {
+function parseStack(stack: string): Line[] {
   const frames = stack.matchAll(/(part\d+\/src\/(?:raft|service)\.ts):(\d+)/g)
   return [...frames].map(([, file = '', line]) => ({ file, line: Number(line) }))
 }
@@ -171,16 +171,16 @@ function linesOf(stack: string): Line[] {
 test.each(PARTS)(
   'part $number: each explanation shows the code that logged the event',
   async (part) => {
-    for (const { event, lines } of await witness(part)) {
+    for (const { event, lines } of await traceEvents(part)) {
       const { title, excerpt } = explain(event, part)
       // Skip events logged by the transport or the simulator.
-      if (lines.length < TOLD_BY_CODE || excerpt === null) continue
+      if (lines.length < MIN_RAFT_FRAMES || excerpt === null) continue
       const end = excerpt.firstLine + excerpt.lines.length
-      const isThere = lines.some(({ file, line }) => {
+      const isOnStack = lines.some(({ file, line }) => {
         return file === excerpt.file && line >= excerpt.firstLine && line < end
       })
       const where = `${event.msg} (${lines.map(({ line }) => line).join(', ')})`
-      expect(isThere, `${where}: “${title}” is in ${excerpt.symbol}`).toBe(true)
+      expect(isOnStack, `${where}: “${title}” is in ${excerpt.symbol}`).toBe(true)
     }
   },
 )
@@ -188,12 +188,12 @@ test.each(PARTS)(
 test.each(PARTS)(
   'part $number: every rule that fires highlights a line of code',
   async (part) => {
-    for (const { event } of await witness(part)) {
-      const name = ruleNameFor(event, part.hasLog)
+    for (const { event } of await traceEvents(part)) {
+      const name = ruleNameForEvent(event, part.hasLog)
       expect(name, `${event.event}: ${event.msg}`).not.toBeNull()
-      const place = placeOf(name ?? 'world')
+      const anchor = anchorForRule(name ?? 'world')
       const marked = explain(event, part).excerpt?.markedLine ?? 0
-      if (place) expect(marked, `${name} in ${place.symbol}`).toBeGreaterThan(0)
+      if (anchor) expect(marked, `${name} in ${anchor.symbol}`).toBeGreaterThan(0)
     }
   },
 )
@@ -202,13 +202,13 @@ test.each(PARTS)(
   'part $number: only real term increases are explained as such',
   async (part) => {
     const terms = new Map<number, number>()
-    for (const { event } of await witness(part)) {
+    for (const { event } of await traceEvents(part)) {
       const { server = -1, term = 0 } = event
       if (event.time === 0) terms.clear()
-      const name = ruleNameFor(event, part.hasLog)
-      const hasRisen = term > (terms.get(server) ?? 0)
-      if (name === 'follower') expect(hasRisen, event.msg).toBe(true)
-      if (name === 'giveUp') expect(hasRisen, event.msg).toBe(false)
+      const name = ruleNameForEvent(event, part.hasLog)
+      const termIncreased = term > (terms.get(server) ?? 0)
+      if (name === 'follower') expect(termIncreased, event.msg).toBe(true)
+      if (name === 'giveUp') expect(termIncreased, event.msg).toBe(false)
       // A persist event in mid-transition already has the new term.
       if (event.event !== 'persist') terms.set(server, term)
     }
@@ -218,9 +218,9 @@ test.each(PARTS)(
 test('every rule fires, and only for the expected kinds of event', async () => {
   const shapes = new Map<RuleName, Set<string>>()
   for (const part of PARTS) {
-    for (const { event } of await witness(part)) {
-      const name = ruleNameFor(event, part.hasLog) ?? 'world'
-      shapes.set(name, (shapes.get(name) ?? new Set()).add(shapeOf(event)))
+    for (const { event } of await traceEvents(part)) {
+      const name = ruleNameForEvent(event, part.hasLog) ?? 'world'
+      shapes.set(name, (shapes.get(name) ?? new Set()).add(eventShape(event)))
     }
   }
   const found = RULE_NAMES.map((name) => [
@@ -293,16 +293,16 @@ test('every rule fires, and only for the expected kinds of event', async () => {
   })
 })
 
-function shapeOf({ event, role, rpc }: PlayEvent): string {
-  const isService = rpc && isOfClient(rpc)
+function eventShape({ event, role, rpc }: PlayEvent): string {
+  const isService = rpc && isClientRpc(rpc)
   if (isService) return `${event} ${rpc.kind}`
   if (rpc && event !== 'drop') return `${event} ${rpc.method} ${rpc.kind}`
   return event === 'role' || event === 'commit' ? `${event} ${role}` : event
 }
 
 /** A made-up part with an event and an RPC that no real part has. */
-const STRANGE: Part = {
-  ...partOf(1),
+const FUTURE_PART: Part = {
+  ...loadedPart(1),
   sources: [
     {
       file: 'part9/src/raft.ts',
@@ -325,48 +325,51 @@ export class ConsensusModule {
     },
   ],
 }
-const [SOURCE = { file: '', text: '' }] = STRANGE.sources
+const [SOURCE = { file: '', text: '' }] = FUTURE_PART.sources
 
 test('an event with no rule is explained by its fields and the code that logs it', () => {
   const event = { time: 0, event: 'handover', server: 1, msg: 'hands over', upTo: 7 }
-  expect(explain(event, STRANGE)).toMatchObject({
+  expect(explain(event, FUTURE_PART)).toMatchObject({
     title: 'handover',
     text: 'upTo 7',
     paper: null,
     excerpt: { symbol: 'handOver', firstLine: 5, markedLine: 6 },
   })
-  expect(explain({ ...event, event: 'constructor' }, STRANGE)).toMatchObject({
+  expect(explain({ ...event, event: 'constructor' }, FUTURE_PART)).toMatchObject({
     title: 'constructor',
     excerpt: null,
   })
 })
 
 test('an unknown RPC is explained by its call site and its handler', () => {
-  const told = (event: string, kind: 'request' | 'reply') => {
+  const logged = (event: string, kind: 'request' | 'reply') => {
     const args = { term: 2, upTo: 7 }
     const rpc = { id: '1', method: 'WakeUp', kind, from: 0, to: 1, args }
-    const { title, text, excerpt } = explain({ time: 0, event, msg: '', rpc }, STRANGE)
+    const { title, text, excerpt } = explain(
+      { time: 0, event, msg: '', rpc },
+      FUTURE_PART,
+    )
     return `${title}: ${text}, ${excerpt?.symbol}`
   }
   const rest = 'term 2, upTo 7'
-  expect([told('send', 'request'), told('receive', 'request')]).toEqual([
+  expect([logged('send', 'request'), logged('receive', 'request')]).toEqual([
     `WakeUp is sent: ${rest}, handOver`,
     `WakeUp arrives: ${rest}, wakeUp`,
   ])
-  expect([told('send', 'reply'), told('receive', 'reply')]).toEqual([
+  expect([logged('send', 'reply'), logged('receive', 'reply')]).toEqual([
     `The WakeUp reply is sent: ${rest}, wakeUp`,
     `The WakeUp reply arrives: ${rest}, handOver`,
   ])
 })
 
 test('an excerpt is a whole method, or null', () => {
-  expect(excerptOf(SOURCE, 'wakeUp', 'this.load')).toEqual({
+  expect(methodExcerpt(SOURCE, 'wakeUp', 'this.load')).toEqual({
     file: 'part9/src/raft.ts',
     symbol: 'wakeUp',
     lines: ['wakeUp(args: Args): void {', '  this.load(args)', '}'],
     firstLine: 12,
     markedLine: 13,
   })
-  expect(excerptOf(SOURCE, 'x')).toBeNull()
-  expect(excerptWith(SOURCE, 'upTo: 7')).toBeNull()
+  expect(methodExcerpt(SOURCE, 'x')).toBeNull()
+  expect(excerptContaining(SOURCE, 'upTo: 7')).toBeNull()
 })

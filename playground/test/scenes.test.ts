@@ -1,12 +1,12 @@
 /** The built-in scenes do what their captions say. */
 import { expect, test } from 'vitest'
 import { Playback } from '../src/sim/playback.ts'
-import { mostTelling } from '../src/sim/rules.ts'
-import { SCENES, sceneOf } from '../src/sim/scenes.ts'
+import { mostSignificantEvent } from '../src/sim/rules.ts'
+import { findScene, SCENES } from '../src/sim/scenes.ts'
 import './parts.ts'
 
 /** A server's role, term and log. A star marks entries it knows are committed. */
-function brief(playback: Playback, id: number): string {
+function summarizeServer(playback: Playback, id: number): string {
   const view = playback.simulation.view(id)
   const { role, term, lastIndex, commitIndex } = view
   const entries = Array.from({ length: lastIndex }, (_, i) => {
@@ -16,21 +16,21 @@ function brief(playback: Playback, id: number): string {
   return [`${role.charAt(0)}${term}`, ...entries].join(' ')
 }
 
-function watch(id: string) {
-  const scene = sceneOf(id)
+function openScene(id: string) {
+  const scene = findScene(id)
   if (!scene) throw new Error(`there is no scene ${id}`)
   const playback = new Playback(scene.recording)
   return {
     playback,
     at: async (time: number) => {
       await playback.goTo(time)
-      return playback.simulation.ids.map((server) => brief(playback, server))
+      return playback.simulation.ids.map((server) => summarizeServer(playback, server))
     },
   }
 }
 
 test('first election: server 1 times out first and wins', async () => {
-  const { at } = watch('first-election')
+  const { at } = openScene('first-election')
   expect(await at(317.4)).toEqual(['F0', 'C1', 'F0', 'F0', 'F0'])
   expect(await at(345)).toEqual(['F1', 'C1', 'F1', 'F1', 'F1'])
   expect(await at(368)).toEqual(['F1', 'L1', 'F1', 'F1', 'F1'])
@@ -38,7 +38,7 @@ test('first election: server 1 times out first and wins', async () => {
 })
 
 test('split vote: two votes each, then a new term', async () => {
-  const { playback, at } = watch('split-vote')
+  const { playback, at } = openScene('split-vote')
   expect(await at(180)).toEqual(['C1', 'C1', 'F1', 'F1'])
   for (const id of [0, 1]) {
     expect(playback.simulation.condition(id).votes).toHaveLength(2)
@@ -47,7 +47,7 @@ test('split vote: two votes each, then a new term', async () => {
 })
 
 test('an old leader returns, and its uncommitted entry is overwritten', async () => {
-  const { at } = watch('old-leader-returns')
+  const { at } = openScene('old-leader-returns')
   expect(await at(590)).toEqual(['L1 x=1/1*', ...Array(4).fill('F1 x=1/1*')])
   expect((await at(690))[0]).toBe('L1 x=1/1* x=2/1')
   expect((await at(1290))[0]).toBe('L1 x=1/1* x=2/1')
@@ -56,7 +56,7 @@ test('an old leader returns, and its uncommitted entry is overwritten', async ()
 })
 
 test('restarting a part 2 server violates an invariant', async () => {
-  const { playback, at } = watch('a-crash-forgets')
+  const { playback, at } = openScene('a-crash-forgets')
   await at(399)
   expect(playback.simulation.violation).toBeNull()
   await at(400)
@@ -65,7 +65,7 @@ test('restarting a part 2 server violates an invariant', async () => {
 })
 
 test('figure 8: an uncommitted entry on a majority is overwritten', async () => {
-  const { playback, at } = watch('figure-8')
+  const { playback, at } = openScene('figure-8')
   expect((await at(849)).slice(0, 2)).toEqual(['L2 a/1 b/2', 'F2 a/1* b/2'])
   expect((await at(1059))[4]).toBe('L3 a/1* c/3')
   expect((await at(1390)).slice(0, 4)).toEqual([
@@ -83,7 +83,7 @@ test('figure 8: an uncommitted entry on a majority is overwritten', async () => 
 })
 
 test('figure 8: an entry of the leader’s own term commits those before it', async () => {
-  const { playback, at } = watch('figure-8-safe')
+  const { playback, at } = openScene('figure-8-safe')
   expect((await at(1499))[0]).toBe('L4 a/1* b/2* d/4*')
   expect((await at(1600))[4]).toBe('C5 a/1 c/3')
   expect((await at(4000)).filter((server) => server.startsWith('L'))).toEqual([
@@ -102,14 +102,16 @@ test('scene IDs are unique, and captions are in order starting at 0', async () =
 })
 
 test('the most significant of several simultaneous events is chosen', async () => {
-  const { playback, at } = watch('first-election')
+  const { playback, at } = openScene('first-election')
   await at(317.4)
-  expect(mostTelling(playback.simulation.events)?.msg).toContain('becomes Candidate')
-  expect(mostTelling([])).toBeNull()
+  expect(mostSignificantEvent(playback.simulation.events)?.msg).toContain(
+    'becomes Candidate',
+  )
+  expect(mostSignificantEvent([])).toBeNull()
 })
 
 test('delayed response: the append is logged twice but applied once', async () => {
-  const { playback, at } = watch('a-late-answer')
+  const { playback, at } = openScene('a-late-answer')
   await at(890)
   expect(playback.simulation.answersHeld).toBe(0)
   await at(1000)

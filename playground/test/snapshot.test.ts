@@ -1,33 +1,40 @@
 /** Taking and installing snapshots in the playground. */
 import { expect, test } from 'vitest'
-import type { Action, Deed } from '../src/sim/action.ts'
+import type { Action, UntimedAction } from '../src/sim/action.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
-import { partOf } from '../src/sim/part.ts'
-import { Simulation } from '../src/sim/simulation.ts'
+import { loadedPart } from '../src/sim/part.ts'
+import { PlaygroundSimulation } from '../src/sim/simulation.ts'
 import './parts.ts'
 
-async function lead(part = 6): Promise<Simulation> {
-  const simulation = new Simulation({ part, servers: 3, seed: 1 }, partOf(part))
+async function clusterWithLeader(part = 6): Promise<PlaygroundSimulation> {
+  const simulation = new PlaygroundSimulation(
+    { part, servers: 3, seed: 1 },
+    loadedPart(part),
+  )
   await act(simulation, { do: 'timeout', server: 0 }, 300)
   expect(simulation.leader).toBe(0)
   return simulation
 }
 
 /** Performs an action, then advances time. */
-async function act(simulation: Simulation, deed: Deed, ms: number): Promise<void> {
-  simulation.perform({ ...deed, at: simulation.now } as Action)
+async function act(
+  simulation: PlaygroundSimulation,
+  action: UntimedAction,
+  ms: number,
+): Promise<void> {
+  simulation.perform({ ...action, at: simulation.now } as Action)
   await simulation.runTo(simulation.now + ms)
 }
 
-const ask = (key: string): Deed => ({ do: 'ask', what: 'put', key, value: '1' })
+const put = (key: string): UntimedAction => ({ do: 'ask', what: 'put', key, value: '1' })
 
-function messages({ events }: Simulation): string[] {
+function messages({ events }: PlaygroundSimulation): string[] {
   return events.map(({ msg }) => msg)
 }
 
 test('a server takes a snapshot on request', async () => {
-  const simulation = await lead()
-  await act(simulation, ask('x'), 1_000)
+  const simulation = await clusterWithLeader()
+  await act(simulation, put('x'), 1_000)
   expect(simulation.canTakeSnapshot(0)).toBe(true)
   const { lastApplied } = simulation.view(0)
   await act(simulation, { do: 'snapshot', server: 0 }, 100)
@@ -38,11 +45,11 @@ test('a server takes a snapshot on request', async () => {
 })
 
 test('a snapshot needs a running server and newly applied entries', async () => {
-  const simulation = await lead()
-  await act(simulation, ask('x'), 1_000)
+  const simulation = await clusterWithLeader()
+  await act(simulation, put('x'), 1_000)
   await act(simulation, { do: 'snapshot', server: 0 }, 100)
   expect(simulation.canTakeSnapshot(0)).toBe(false)
-  await act(simulation, ask('y'), 1_000)
+  await act(simulation, put('y'), 1_000)
   expect(simulation.canTakeSnapshot(0)).toBe(true)
   await act(simulation, { do: 'pause', server: 1 }, 10)
   expect(simulation.canTakeSnapshot(1)).toBe(false)
@@ -54,16 +61,16 @@ test('a snapshot needs a running server and newly applied entries', async () => 
 })
 
 test('the snapshot action does nothing in parts without snapshots', async () => {
-  const simulation = await lead(5)
+  const simulation = await clusterWithLeader(5)
   expect(simulation.canTakeSnapshot(0)).toBeNull()
   await act(simulation, { do: 'snapshot', server: 0 }, 100)
   expect(messages(simulation).join()).not.toContain('snapshot')
 })
 
 test('a reconnected follower installs the leader’s snapshot', async () => {
-  const simulation = await lead()
+  const simulation = await clusterWithLeader()
   await act(simulation, { do: 'disconnect', server: 2 }, 10)
-  for (let i = 0; i < 8; i += 1) await act(simulation, ask(`key-${i}`), 400)
+  for (let i = 0; i < 8; i += 1) await act(simulation, put(`key-${i}`), 400)
   await act(simulation, { do: 'snapshot', server: 0 }, 500)
   expect(simulation.view(0).firstIndex).toBeGreaterThan(1)
   await act(simulation, { do: 'reconnect', server: 2 }, 5_000)

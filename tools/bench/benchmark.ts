@@ -3,20 +3,23 @@ import type { ChildProcess } from 'node:child_process'
 import { subscribe } from 'node:diagnostics_channel'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Command } from 'commander'
-import { ProcessError } from '../../part3/test/process-cluster.ts'
-import { wholeNumber } from '../src/cli/command.ts'
-import { atEnd, keepTemporaryFilesIn } from '../src/cli/ending.ts'
-import { complain, say } from '../src/cli/print.ts'
+import { ServerProcessError } from '../../part3/test/process-cluster.ts'
+import { onExit, redirectTempDir } from '../src/cli/cleanup.ts'
+import { integerOption } from '../src/cli/command.ts'
+import { printError, printLine } from '../src/cli/print.ts'
 import { showProgress } from '../src/cli/progress.ts'
 
 /** A benchmark couldn't complete its measurement. */
 export class BenchError extends Error {}
 
 /** Runs a benchmark with its arguments. @returns the exit code. */
-export type Run = (command: Command, args: readonly string[]) => Promise<number>
+export type BenchmarkMain = (
+  command: Command,
+  args: readonly string[],
+) => Promise<number>
 
 /** Reports what is being measured, and how many progress steps it counts for. */
-export type OnStep = (what: string, steps?: number) => void
+export type OnStep = (label: string, steps?: number) => void
 
 interface Benchmark<Options, Results> {
   /** Describes the method and gives examples. */
@@ -39,16 +42,16 @@ export function benchmark<Options, Results>({
   steps,
   measure,
   describe,
-}: Benchmark<Options, Results>): Run {
-  const run = async (asked: Options & { readonly json: boolean }) => {
-    leaveNothingBehind()
-    const progress = await showProgress('{bar} {what}', steps(asked))
+}: Benchmark<Options, Results>): BenchmarkMain {
+  const run = async (parsed: Options & { readonly json: boolean }) => {
+    cleanUpOnExit()
+    const progress = await showProgress('{bar} {what}', steps(parsed))
     let done = 0
-    const results = await measure(asked, (what, count = 1) => {
-      progress.update(done, { what })
+    const results = await measure(parsed, (label, count = 1) => {
+      progress.update(done, { what: label })
       done += count
     }).finally(progress.stop)
-    say(asked.json ? JSON.stringify(results, null, 2) : describe(results, asked))
+    printLine(parsed.json ? JSON.stringify(results, null, 2) : describe(results, parsed))
   }
   return async (command, args) => {
     options(command)
@@ -59,8 +62,9 @@ export function benchmark<Options, Results>({
       await command.parseAsync(args, { from: 'user' })
       return 0
     } catch (error) {
-      if (!(error instanceof BenchError || error instanceof ProcessError)) throw error
-      complain(`error: ${error.message}`)
+      if (!(error instanceof BenchError || error instanceof ServerProcessError))
+        throw error
+      printError(`error: ${error.message}`)
       return 1
     }
   }
@@ -70,26 +74,26 @@ export function benchmark<Options, Results>({
  * Ensures that child processes and temporary files are cleaned up on exit, even if we
  * are interrupted while a cluster is starting.
  */
-function leaveNothingBehind(): void {
-  keepTemporaryFilesIn('raft-bench-')
+function cleanUpOnExit(): void {
+  redirectTempDir('raft-bench-')
   const children = new Set<ChildProcess>()
   subscribe('child_process', (message) => {
     const { process: child } = message as { readonly process: ChildProcess }
     children.add(child)
     child.once('exit', () => children.delete(child))
   })
-  atEnd(() => {
+  onExit(() => {
     for (const child of children) child.kill('SIGKILL')
   })
 }
 
-export const atLeastOne = wholeNumber(1)
+export const atLeastOne = integerOption(1)
 
 /** Parses an option that takes several numbers. The first replaces the defaults. */
-export function numbers(defaults: readonly number[]) {
-  return (text: string, before: readonly number[]): readonly number[] => {
+export function numberListParser(defaults: readonly number[]) {
+  return (text: string, previous: readonly number[]): readonly number[] => {
     const number = atLeastOne(text)
-    return before === defaults ? [number] : [...before, number]
+    return previous === defaults ? [number] : [...previous, number]
   }
 }
 
@@ -97,11 +101,11 @@ export function numbers(defaults: readonly number[]) {
 export async function eventually<T>(
   failure: string,
   { everyMs, forMs }: { readonly everyMs: number; readonly forMs: number },
-  look: () => Promise<T | null>,
+  poll: () => Promise<T | null>,
 ): Promise<T> {
   const deadline = performance.now() + forMs
   while (performance.now() < deadline) {
-    const found = await look()
+    const found = await poll()
     if (found !== null) return found
     await sleep(everyMs)
   }

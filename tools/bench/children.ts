@@ -5,9 +5,9 @@ import { Worker } from 'node:worker_threads'
 import { execaNode } from 'execa'
 import { NODE_OPTIONS } from '../src/processes/program.ts'
 import type { KvCluster } from './clusters.ts'
-import type { LoadOrder, LoadReport } from './load.ts'
+import type { LoadConfig, LoadReport } from './load.ts'
 
-export type Child = Awaited<ReturnType<typeof startChild>>
+export type BenchChild = Awaited<ReturnType<typeof startChild>>
 
 /** Starts a program from this directory and waits until it is ready. */
 export async function startChild(name: string) {
@@ -18,12 +18,12 @@ export async function startChild(name: string) {
   return {
     hello,
     /** Sends a message and waits for the reply. */
-    async ask<Answer>(order: object): Promise<Answer> {
-      const [answer] = await Promise.all([
+    async ask<Reply>(message: object): Promise<Reply> {
+      const [reply] = await Promise.all([
         child.getOneMessage(),
-        child.sendMessage({ ...order }),
+        child.sendMessage({ ...message }),
       ])
-      return answer as Answer
+      return reply as Reply
     },
     async end(): Promise<void> {
       child.kill()
@@ -32,7 +32,7 @@ export async function startChild(name: string) {
   }
 }
 
-export async function besideBusyCore<T>(work: () => Promise<T>): Promise<T> {
+export async function withBusyCore<T>(work: () => Promise<T>): Promise<T> {
   const busy = new Worker('for (;;);', { eval: true })
   try {
     await once(busy, 'online')
@@ -60,7 +60,10 @@ const LOAD_WARM_UP_MS = 1_000
 export const KEYS = 1_000
 
 /** Runs the load against the leader once. */
-export async function measure(cluster: KvCluster, load: KvLoad): Promise<LoadReport> {
+export async function measureKvLoad(
+  cluster: KvCluster,
+  load: KvLoad,
+): Promise<LoadReport> {
   const clients = await startClients(cluster, load)
   return clients.ask().finally(clients.end)
 }
@@ -74,17 +77,17 @@ export async function startClients(cluster: KvCluster, load: KvLoad) {
       ? cluster.put(address, `key-${i}`, `${i}`.padEnd(length, 'x'))
       : cluster.get(address, `key-${i}`),
   )
-  const isNumbered = operation === 'put' && inSessions
-  const order: LoadOrder = {
+  const useSession = operation === 'put' && inSessions
+  const message: LoadConfig = {
     address,
     requests,
-    session: (isNumbered && cluster.session?.(address)) || null,
+    session: (useSession && cluster.session?.(address)) || null,
     connections,
     durationMs: seconds * 1000,
     rate,
   }
   const child = await startChild('load.ts')
   // Warm up the generator too, or its JIT would take CPU from the servers.
-  if (rate === null) await child.ask({ ...order, durationMs: LOAD_WARM_UP_MS })
-  return { ask: () => child.ask<LoadReport>(order), end: child.end }
+  if (rate === null) await child.ask({ ...message, durationMs: LOAD_WARM_UP_MS })
+  return { ask: () => child.ask<LoadReport>(message), end: child.end }
 }

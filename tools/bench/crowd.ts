@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 
-export interface CrowdOrder {
+export interface CrowdConfig {
   readonly address: string
   readonly connections: number
   /** What each connection sends first. It may be an incomplete request. */
@@ -18,18 +18,18 @@ export interface CrowdReport {
   readonly open: number
 }
 
-const AT_ONCE = 100
+const CONNECT_BATCH = 100
 
 const open = new Set<Socket>()
 
-async function join(order: CrowdOrder): Promise<void> {
-  const { address, request, reads, comesAgain } = order
+async function openConnection(config: CrowdConfig): Promise<void> {
+  const { address, request, reads, comesAgain } = config
   const [host = '', port] = address.split(':')
   const socket = connect(Number(port), host)
   socket.on('error', () => {})
   socket.on('close', () => {
     open.delete(socket)
-    if (comesAgain) void join(order)
+    if (comesAgain) void openConnection(config)
   })
   await once(socket, 'connect')
   open.add(socket)
@@ -38,15 +38,15 @@ async function join(order: CrowdOrder): Promise<void> {
   if (reads === 'each second') setInterval(() => socket.write(request), 1_000)
 }
 
-async function gather(order: CrowdOrder): Promise<void> {
-  for (let left = order.connections; left > 0; left -= AT_ONCE) {
-    const count = Math.min(left, AT_ONCE)
-    await Promise.all(Array.from({ length: count }, () => join(order)))
+async function openAll(config: CrowdConfig): Promise<void> {
+  for (let remaining = config.connections; remaining > 0; remaining -= CONNECT_BATCH) {
+    const count = Math.min(remaining, CONNECT_BATCH)
+    await Promise.all(Array.from({ length: count }, () => openConnection(config)))
   }
 }
 
-process.on('message', async (order: CrowdOrder | object) => {
-  if ('address' in order) await gather(order)
+process.on('message', async (config: CrowdConfig | object) => {
+  if ('address' in config) await openAll(config)
   process.send?.({ open: open.size } satisfies CrowdReport)
 })
 process.on('disconnect', () => process.exit())

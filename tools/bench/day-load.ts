@@ -7,7 +7,7 @@ import { createHistogram } from 'node:perf_hooks'
 import { KeyValueClient } from '../../part7/src/client.ts'
 import { HttpTransport, realClock } from '../../part7/src/operation/transport.ts'
 
-export interface DayOrder {
+export interface SoakConfig {
   readonly servers: readonly string[]
   readonly clients: number
   /** Operations per second, or null for as many as possible. */
@@ -15,7 +15,7 @@ export interface DayOrder {
 }
 
 /** The reply to every message. It normally covers the time since the last report. */
-export interface DayReport {
+export interface SoakReport {
   readonly perSecond: number
   readonly p50Ms: number
   readonly p99Ms: number
@@ -37,9 +37,9 @@ const TICK_MS = 2
 const TIMEOUT_MS = 10_000
 
 /** Collects latencies and failures over one period. */
-class Span {
+class LatencyWindow {
   private readonly histogram = createHistogram()
-  private readonly beganAt = performance.now()
+  private readonly startedAt = performance.now()
   private failures = 0
 
   /** @param ms null if the outcome is unknown or the operation failed. */
@@ -48,12 +48,12 @@ class Span {
     else this.histogram.record(Math.max(1, Math.round(1000 * ms)))
   }
 
-  get report(): DayReport {
+  get report(): SoakReport {
     const { count, max } = this.histogram
     const quantile = (percent: number) =>
       count === 0 ? 0 : this.histogram.percentile(percent) / 1000
     return {
-      perSecond: (1000 * count) / (performance.now() - this.beganAt),
+      perSecond: (1000 * count) / (performance.now() - this.startedAt),
       p50Ms: quantile(50),
       p99Ms: quantile(99),
       p999Ms: quantile(99.9),
@@ -63,20 +63,20 @@ class Span {
   }
 }
 
-let look = new Span()
-let phase = new Span()
+let sample = new LatencyWindow()
+let phase = new LatencyWindow()
 
-async function ask(client: KeyValueClient, dueAt: number): Promise<void> {
+async function runOperation(client: KeyValueClient, dueAt: number): Promise<void> {
   const key = `key-${Math.floor(Math.random() * KEYS)}`
   const ms = await (Math.random() < 0.5 ? client.get(key) : client.put(key, VALUE)).then(
     () => performance.now() - dueAt,
     () => null,
   )
-  look.add(ms)
+  sample.add(ms)
   phase.add(ms)
 }
 
-function begin({ servers, clients, rate }: DayOrder): void {
+function startLoad({ servers, clients, rate }: SoakConfig): void {
   const transport = new HttpTransport()
   const options = { servers, transport, clock: realClock, random: Math.random }
   const idle = Array.from(
@@ -84,29 +84,29 @@ function begin({ servers, clients, rate }: DayOrder): void {
     () => new KeyValueClient({ ...options, timeoutMs: TIMEOUT_MS }),
   )
   const startedAt = performance.now()
-  let begun = 0
+  let started = 0
   const dueAt = () =>
-    rate === null ? performance.now() : startedAt + (1000 * begun) / rate
-  const beginDue = () => {
+    rate === null ? performance.now() : startedAt + (1000 * started) / rate
+  const startDueOperations = () => {
     while (idle.length > 0 && dueAt() <= performance.now()) {
       const client = idle.pop() as KeyValueClient
-      const asked = ask(client, dueAt())
-      begun += 1
-      void asked.then(() => {
+      const operation = runOperation(client, dueAt())
+      started += 1
+      void operation.then(() => {
         idle.push(client)
-        beginDue()
+        startDueOperations()
       })
     }
   }
-  setInterval(beginDue, TICK_MS)
+  setInterval(startDueOperations, TICK_MS)
 }
 
-process.on('message', (order: DayOrder | EndPhase | object) => {
-  if ('servers' in order) begin(order)
-  const ended = 'endPhase' in order ? phase : look
+process.on('message', (message: SoakConfig | EndPhase | object) => {
+  if ('servers' in message) startLoad(message)
+  const ended = 'endPhase' in message ? phase : sample
   process.send?.(ended.report)
-  if ('endPhase' in order) phase = new Span()
-  look = new Span()
+  if ('endPhase' in message) phase = new LatencyWindow()
+  sample = new LatencyWindow()
 })
 process.on('disconnect', () => process.exit())
 process.send?.('ready')

@@ -3,13 +3,13 @@
  * etcd with the same timeouts.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { programOf } from '../src/processes/program.ts'
+import { findServerProgram } from '../src/processes/program.ts'
 import { atLeastOne, benchmark, type OnStep } from './benchmark.ts'
 import { type KvCluster, startPart } from './clusters.ts'
-import { besideText, etcdVersion, startEtcd } from './etcd.ts'
-import { Probes } from './probes.ts'
-import { MACHINE, ms, table } from './report.ts'
-import { inTurns, median, quantile } from './statistics.ts'
+import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'
+import { AvailabilityProbes } from './probes.ts'
+import { formatTable, MACHINE_SUMMARY, ms } from './report.ts'
+import { measureInterleaved, median, quantile } from './statistics.ts'
 
 interface Options {
   readonly kills: number
@@ -25,7 +25,9 @@ const ELECTION_MS = 250
 const LONGEST_MS = 2 * ELECTION_MS - HEARTBEAT_MS
 /** The first tick is already partly over, so etcd's real minimum is one tick less. */
 const SHORTEST_MS = ELECTION_MS - HEARTBEAT_MS
-const RANGES = [ELECTION_MS, SHORTEST_MS].map((shortest) => `${shortest}-${LONGEST_MS}`)
+const TIMEOUT_RANGES = [ELECTION_MS, SHORTEST_MS].map(
+  (shortest) => `${shortest}-${LONGEST_MS}`,
+)
 const ETCD_ARGS = [
   ...['--heartbeat-interval', `${HEARTBEAT_MS}`],
   ...['--election-timeout', `${ELECTION_MS}`],
@@ -49,17 +51,18 @@ Examples:
     command
       .option('--kills <n>', 'leader kills per cluster', atLeastOne, 50)
       .option('--no-etcd', 'skip etcd'),
-  steps: ({ kills, etcd }) => kills * (RANGES.length + (etcd && etcdVersion() ? 1 : 0)),
+  steps: ({ kills, etcd }) =>
+    kills * (TIMEOUT_RANGES.length + (etcd && etcdVersion() ? 1 : 0)),
   async measure({ kills, etcd }: Options, onStep: OnStep) {
     const clusters: KvCluster[] = []
     try {
-      const { part } = programOf(undefined)
-      for (const range of RANGES) {
+      const { part } = findServerProgram(undefined)
+      for (const range of TIMEOUT_RANGES) {
         const cluster = await startPart(part, ['--election-timeout', range])
         clusters.push({ ...cluster, name: `${part}, ${range} ms` })
       }
       if (etcd && etcdVersion()) clusters.push(await startEtcd(ETCD_ARGS))
-      const times = await inTurns(clusters, kills, async (cluster, round) => {
+      const times = await measureInterleaved(clusters, kills, async (cluster, round) => {
         onStep(`kill ${round + 1} of ${kills}, ${cluster.name}`)
         const leader = await cluster.leader()
         const timeMs = await killUnderLoad(cluster, leader)
@@ -81,34 +84,41 @@ Examples:
     }
   },
   describe(all, { kills, etcd }) {
-    const figures = (one: (typeof all)[number]) => [one.medianMs, one.p90Ms, one.worstMs]
-    const rows = all.map((one) => [one.cluster, ...figures(one).map(ms)])
-    const other = all.find(({ cluster }) => cluster === 'etcd')
-    if (other) {
-      for (const one of all.slice(0, -1)) {
-        const ratios = figures(one).map((time, i) => time / (figures(other)[i] ?? 0))
-        rows.push([`${one.cluster} / etcd`, ...ratios.map((ratio) => ratio.toFixed(2))])
+    const stats = (result: (typeof all)[number]) => [
+      result.medianMs,
+      result.p90Ms,
+      result.worstMs,
+    ]
+    const rows = all.map((result) => [result.cluster, ...stats(result).map(ms)])
+    const etcdResult = all.find(({ cluster }) => cluster === 'etcd')
+    if (etcdResult) {
+      for (const result of all.slice(0, -1)) {
+        const ratios = stats(result).map((time, i) => time / (stats(etcdResult)[i] ?? 0))
+        rows.push([
+          `${result.cluster} / etcd`,
+          ...ratios.map((ratio) => ratio.toFixed(2)),
+        ])
       }
     }
     return [
-      `${kills} leader kills, three processes; ${MACHINE}` +
-        `${etcd ? `; ${besideText()}` : ''}`,
+      `${kills} leader kills, three processes; ${MACHINE_SUMMARY}` +
+        `${etcd ? `; ${etcdVersionNote()}` : ''}`,
       '',
-      table([['downtime', 'median', 'p90', 'worst'], ...rows]),
+      formatTable([['downtime', 'median', 'p90', 'worst'], ...rows]),
     ].join('\n')
   },
 })
 
 /** @returns the downtime that clients saw, in ms. */
 async function killUnderLoad(cluster: KvCluster, leader: string): Promise<number> {
-  const probes = new Probes(cluster)
+  const probes = new AvailabilityProbes(cluster)
   try {
-    await probes.firstDone(performance.now())
+    await probes.firstSuccess(performance.now())
     // Kill at a random point between heartbeats.
     await sleep(Math.random() * 2 * HEARTBEAT_MS)
     const killedAt = performance.now()
     await cluster.kill(leader)
-    return (await probes.firstDone(performance.now())) - killedAt
+    return (await probes.firstSuccess(performance.now())) - killedAt
   } finally {
     probes.stop()
   }

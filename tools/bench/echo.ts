@@ -4,16 +4,18 @@
  */
 import { createServer } from 'node:net'
 
-const ANSWER = Buffer.alloc(16)
+const REPLY = Buffer.alloc(16)
 
 const server = createServer((socket) => {
   socket.setNoDelay()
-  let toCome = 0
+  let remainingBytes = 0
   socket.on('data', (bytes) => {
     // The sender waits for each reply, so a message never starts mid-chunk.
-    toCome =
-      toCome === 0 ? bytes.readUInt32BE() + 4 - bytes.length : toCome - bytes.length
-    if (toCome === 0) socket.write(ANSWER)
+    remainingBytes =
+      remainingBytes === 0
+        ? bytes.readUInt32BE() + 4 - bytes.length
+        : remainingBytes - bytes.length
+    if (remainingBytes === 0) socket.write(REPLY)
   })
 })
 server.listen(0, '127.0.0.1', () => process.send?.(server.address()))

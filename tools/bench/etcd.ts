@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import { freePorts } from '../src/processes/ports.ts'
 import { eventually } from './benchmark.ts'
-import { bytesIn, http, type KvCluster } from './clusters.ts'
+import { directorySize, formatHttpRequest, type KvCluster } from './clusters.ts'
 
-const LOOKS = { everyMs: 50, forMs: 30_000 }
+const POLLING = { everyMs: 50, forMs: 30_000 }
 
 /** Null if etcd isn't installed. */
 export function etcdVersion(): string | null {
@@ -17,7 +17,7 @@ export function etcdVersion(): string | null {
 }
 
 /** Says which etcd was measured, for a table's heading. */
-export function besideText(): string {
+export function etcdVersionNote(): string {
   const version = etcdVersion()
   return version
     ? `etcd ${version}`
@@ -40,12 +40,12 @@ export async function startEtcd(
   const launch = (i: number) => {
     const peer = `http://${address(i)}`
     const client = `http://${address(3 + i)}`
-    const own = ['--name', `${i}`, '--data-dir', join(folder, `${i}`)]
-    own.push('--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer)
-    own.push('--listen-client-urls', client, '--advertise-client-urls', client)
-    own.push('--initial-cluster', list, '--initial-cluster-state', 'new')
+    const memberArgs = ['--name', `${i}`, '--data-dir', join(folder, `${i}`)]
+    memberArgs.push('--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer)
+    memberArgs.push('--listen-client-urls', client, '--advertise-client-urls', client)
+    memberArgs.push('--initial-cluster', list, '--initial-cluster-state', 'new')
     const file = logFiles[i]
-    return execa('etcd', [...own, '--log-level', 'error', ...args], {
+    return execa('etcd', [...memberArgs, '--log-level', 'error', ...args], {
       stdio: ['ignore', 'ignore', file ? { file, append: true } : 'ignore'],
       reject: false,
     })
@@ -59,16 +59,18 @@ export async function startEtcd(
   return {
     name: 'etcd',
     addresses,
-    leader: () => leaderOf(addresses),
-    put: (host, key, value) => http('POST', host, '/v3/kv/put', json({ key, value })),
-    get: (host, key) => http('POST', host, '/v3/kv/range', json({ key })),
+    leader: () => waitForLeader(addresses),
+    put: (host, key, value) =>
+      formatHttpRequest('POST', host, '/v3/kv/put', toGatewayJson({ key, value })),
+    get: (host, key) =>
+      formatHttpRequest('POST', host, '/v3/kv/range', toGatewayJson({ key })),
     kill: (client, signal) => kill(addresses.indexOf(client), signal),
     async restart(client) {
       const i = addresses.indexOf(client)
       children[i] = launch(i)
-      await converged(addresses)
+      await waitForConvergence(addresses)
     },
-    diskBytes: (client) => bytesIn(join(folder, `${addresses.indexOf(client)}`)),
+    diskBytes: (client) => directorySize(join(folder, `${addresses.indexOf(client)}`)),
     async stop() {
       await Promise.all(names.map((_, i) => kill(i)))
       rmSync(folder, { recursive: true })
@@ -76,24 +78,26 @@ export async function startEtcd(
   }
 }
 
-function leaderOf(addresses: readonly string[]): Promise<string> {
-  return eventually('etcd elected no leader', LOOKS, async () => {
-    const all = await Promise.all(addresses.map(statusOf))
-    const i = all.findIndex(({ leader, id }) => leader !== undefined && leader === id)
+function waitForLeader(addresses: readonly string[]): Promise<string> {
+  return eventually('etcd elected no leader', POLLING, async () => {
+    const statuses = await Promise.all(addresses.map(fetchEtcdStatus))
+    const i = statuses.findIndex(
+      ({ leader, id }) => leader !== undefined && leader === id,
+    )
     return addresses[i] ?? null
   })
 }
 
-async function converged(addresses: readonly string[]): Promise<void> {
-  await eventually('the etcd members did not converge', LOOKS, async () => {
-    const all = await Promise.all(addresses.map(statusOf))
-    const states = new Set(all.map(({ leader, applied }) => `${leader} ${applied}`))
-    return (all[0]?.leader !== undefined && states.size === 1) || null
+async function waitForConvergence(addresses: readonly string[]): Promise<void> {
+  await eventually('the etcd members did not converge', POLLING, async () => {
+    const statuses = await Promise.all(addresses.map(fetchEtcdStatus))
+    const states = new Set(statuses.map(({ leader, applied }) => `${leader} ${applied}`))
+    return (statuses[0]?.leader !== undefined && states.size === 1) || null
   })
 }
 
 /** The fields that we use. */
-interface Status {
+interface EtcdStatus {
   readonly leader?: string
   readonly raftTerm?: string
   readonly raftAppliedIndex?: string
@@ -101,18 +105,18 @@ interface Status {
 }
 
 /** Every field is undefined if the member doesn't respond. */
-export async function statusOf(address: string) {
+export async function fetchEtcdStatus(address: string) {
   const url = `http://${address}/v3/maintenance/status`
-  const signal = AbortSignal.timeout(LOOKS.forMs)
-  const status: Status = await fetch(url, { method: 'POST', body: '{}', signal })
-    .then((response) => response.json() as Status)
+  const signal = AbortSignal.timeout(POLLING.forMs)
+  const status: EtcdStatus = await fetch(url, { method: 'POST', body: '{}', signal })
+    .then((response) => response.json() as EtcdStatus)
     .catch(() => ({}))
   const { leader, raftAppliedIndex: applied, raftTerm: term, header } = status
   return { leader, applied, term, id: header?.member_id }
 }
 
 /** The gateway expects keys and values in base64. */
-function json(value: Readonly<Record<string, string>>): string {
+function toGatewayJson(value: Readonly<Record<string, string>>): string {
   return JSON.stringify(value, (_, part) =>
     typeof part === 'string' ? Buffer.from(part).toString('base64') : part,
   )

@@ -16,26 +16,26 @@ export interface RoundSize {
 }
 
 /** All values are medians. */
-export interface Floor {
+export interface LatencyFloor {
   readonly syncMs: number
   readonly roundTripMs: number
   /** The leader syncs, then the follower gets the message and syncs. */
   readonly roundMs: number
 }
 
-export type FloorGauge = Awaited<ReturnType<typeof openGauge>>
+export type FloorGauge = Awaited<ReturnType<typeof openFloorGauge>>
 
 /** Measures fsync in the temp directory, and round trips to a child process. */
-export async function openGauge() {
+export async function openFloorGauge() {
   const echo = await startChild('echo.ts')
   const { port, address } = echo.hello as AddressInfo
   const socket = connect(port, address)
   socket.setNoDelay()
   await once(socket, 'connect')
   return {
-    async measure({ written, sent }: RoundSize, rounds: number): Promise<Floor> {
-      const syncMs = median(syncs(written, rounds))
-      const roundTripMs = median(await roundTrips(socket, sent, rounds))
+    async measure({ written, sent }: RoundSize, rounds: number): Promise<LatencyFloor> {
+      const syncMs = median(timeSyncs(written, rounds))
+      const roundTripMs = median(await timeRoundTrips(socket, sent, rounds))
       return { syncMs, roundTripMs, roundMs: 2 * syncMs + roundTripMs }
     },
     async close(): Promise<void> {
@@ -45,7 +45,7 @@ export async function openGauge() {
   }
 }
 
-function syncs(size: number, rounds: number): number[] {
+function timeSyncs(size: number, rounds: number): number[] {
   const file = join(tmpdir(), 'floor')
   const bytes = Buffer.alloc(size, 'x')
   const fd = openSync(file, 'a')
@@ -60,7 +60,7 @@ function syncs(size: number, rounds: number): number[] {
   return times
 }
 
-async function roundTrips(
+async function timeRoundTrips(
   socket: Socket,
   size: number,
   rounds: number,

@@ -3,14 +3,14 @@
  * real files. A real etcd runs the same workload as a baseline.
  */
 import { UsageError } from '../src/cli/exit.ts'
-import { programOf } from '../src/processes/program.ts'
-import { atLeastOne, benchmark, numbers, type OnStep } from './benchmark.ts'
-import { KEYS, type KvLoad, measure, startClients } from './children.ts'
-import { type KvCluster, keepsWholeLog, metricsOf, startPart } from './clusters.ts'
-import { besideText, etcdVersion, startEtcd } from './etcd.ts'
+import { findServerProgram } from '../src/processes/program.ts'
+import { atLeastOne, benchmark, numberListParser, type OnStep } from './benchmark.ts'
+import { KEYS, type KvLoad, measureKvLoad, startClients } from './children.ts'
+import { type KvCluster, keepsWholeLog, scrapeMetrics, startPart } from './clusters.ts'
+import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'
 import type { LoadReport } from './load.ts'
-import { MACHINE, mebibytes, ms, table, whole } from './report.ts'
-import { inTurns, median, medians } from './statistics.ts'
+import { formatInteger, formatTable, MACHINE_SUMMARY, mebibytes, ms } from './report.ts'
+import { measureInterleaved, median, medians } from './statistics.ts'
 
 interface Options {
   readonly parts: readonly string[]
@@ -23,14 +23,14 @@ interface Options {
   readonly puts?: number
 }
 
-interface Kind {
+interface WorkloadKey {
   readonly cluster: string
   readonly operation: 'put' | 'get'
   readonly connections: number
 }
 
 /** Reports are in round order, so they can be compared across clusters. */
-type Measured = Kind & { readonly reports: LoadReport[] }
+type Measured = WorkloadKey & { readonly reports: LoadReport[] }
 
 /** A leader's log length, heap and disk usage around a workload. */
 interface Growth {
@@ -39,7 +39,7 @@ interface Growth {
   readonly after: Memory
 }
 
-type Memory = Awaited<ReturnType<typeof memoryOf>>
+type Memory = Awaited<ReturnType<typeof leaderMemory>>
 
 /** From the last start, for the parts that never compact their log. */
 interface LogGrowth {
@@ -52,7 +52,7 @@ export interface KvResults extends LogGrowth {
 }
 
 const CONNECTIONS: readonly number[] = [1, 16, 64, 256]
-const MOST_CONNECTIONS = 256
+const MAX_CONNECTIONS = 256
 /**
  * Runs before the first round. A server speeds up a lot during its first ten seconds
  * under load, as the JIT compiles hot functions.
@@ -84,7 +84,7 @@ Examples:
       .option(
         '--connections <n...>',
         'concurrent connections',
-        numbers(CONNECTIONS),
+        numberListParser(CONNECTIONS),
         CONNECTIONS,
       )
       .option('--length <n>', 'value length in characters', atLeastOne, 100)
@@ -98,9 +98,9 @@ Examples:
     return puts ?? starts * (parts.length + 2 * connections.length * rounds)
   },
   async measure(options: Options, onStep: OnStep): Promise<KvResults | Growth> {
-    const parts = options.parts.map((name) => programOf(name).part)
+    const parts = options.parts.map((name) => findServerProgram(name).part)
     if (options.puts !== undefined) {
-      return grow(parts[0] as string, options.puts, options, onStep)
+      return measureLogGrowth(parts[0] as string, options.puts, options, onStep)
     }
     const measured: Measured[] = []
     let growth: LogGrowth = { growth: [], growthByGets: [] }
@@ -108,10 +108,10 @@ Examples:
       const order = start % 2 === 0 ? parts : parts.toReversed()
       growth = await measureOnce(order, options, measured, onStep)
     }
-    return { rows: measured.map(rowOf), ...growth }
+    return { rows: measured.map(summarize), ...growth }
   },
   describe: (results, options) =>
-    'rows' in results ? describe(results.rows, options) : growthText(results),
+    'rows' in results ? describe(results.rows, options) : formatGrowth(results),
 })
 
 /** Starts all clusters, appends their results to `measured`, and stops them. */
@@ -129,9 +129,9 @@ async function measureOnce(
       onStep(`${cluster.name}: warming up`)
       await warmUp(cluster, options)
     }
-    const runWorkload = async (operation: Kind['operation']) => {
+    const runWorkload = async (operation: WorkloadKey['operation']) => {
       for (const connections of options.connections) {
-        const load = { ...loadOf(options), operation, connections }
+        const load = { ...putLoad(options), operation, connections }
         await measureLoad(clusters, load, options.rounds, measured, onStep)
       }
     }
@@ -158,41 +158,44 @@ async function measureLoad(
   const { operation, connections } = load
   const clients = await Promise.all(clusters.map((one) => startClients(one, load)))
   try {
-    const rounds = await inTurns(clients, times, ({ ask }) => {
+    const rounds = await measureInterleaved(clients, times, ({ ask }) => {
       onStep(`${operation}, ${connections} connections`, 1 / clients.length)
       return ask()
     })
     for (const [i, { name }] of clusters.entries()) {
       const reports = rounds[i] ?? []
-      const kind = { cluster: name, operation, connections }
-      const before = find(measured, kind)
+      const key = { cluster: name, operation, connections }
+      const before = findByKey(measured, key)
       if (before) before.reports.push(...reports)
-      else measured.push({ ...kind, reports })
+      else measured.push({ ...key, reports })
     }
   } finally {
     await Promise.all(clients.map(({ end }) => end()))
   }
 }
 
-function find<Found extends Kind>(all: readonly Found[], kind: Kind): Found | undefined {
-  const nameOf = ({ cluster, operation, connections }: Kind) =>
+function findByKey<Item extends WorkloadKey>(
+  all: readonly Item[],
+  key: WorkloadKey,
+): Item | undefined {
+  const keyString = ({ cluster, operation, connections }: WorkloadKey) =>
     `${operation} ${connections} ${cluster}`
-  return all.find((one) => nameOf(one) === nameOf(kind))
+  return all.find((one) => keyString(one) === keyString(key))
 }
 
-type Row = ReturnType<typeof rowOf>
+type Row = ReturnType<typeof summarize>
 
 /** Takes medians over the rounds, and keeps each round's throughput. */
-function rowOf({ reports, ...kind }: Measured) {
+function summarize({ reports, ...key }: Measured) {
   const { perSecond, p50Ms, p99Ms } = medians(
-    reports.map(({ statuses, ...figures }) => figures),
+    reports.map(({ statuses, ...numbers }) => numbers),
   )
   const failures = reports.reduce((sum, report) => sum + report.failures, 0)
   const rounds = reports.map((report) => report.perSecond)
-  return { ...kind, perSecond, p50Ms, p99Ms, failures, rounds }
+  return { ...key, perSecond, p50Ms, p99Ms, failures, rounds }
 }
 
-function loadOf({ seconds, length }: Pick<Options, 'seconds' | 'length'>): KvLoad {
+function putLoad({ seconds, length }: Pick<Options, 'seconds' | 'length'>): KvLoad {
   const { connections } = WARM_UP
   return { operation: 'put', connections, seconds, length, inSessions: true }
 }
@@ -200,7 +203,7 @@ function loadOf({ seconds, length }: Pick<Options, 'seconds' | 'length'>): KvLoa
 /** Runs until every key exists, so that gets don't miss. */
 async function warmUp(cluster: KvCluster, { length }: Options): Promise<void> {
   for (let { seconds } = WARM_UP; ; seconds *= 2) {
-    const { statuses } = await measure(cluster, loadOf({ seconds, length }))
+    const { statuses } = await measureKvLoad(cluster, putLoad({ seconds, length }))
     if ((statuses[200] ?? 0) >= KEYS) return
   }
 }
@@ -209,22 +212,22 @@ function describe(rows: readonly Row[], { etcd }: Options): string {
   const names = [...new Set(rows.map(({ cluster }) => cluster))]
   const parts = names.filter((name) => name !== 'etcd')
   // Show ratios to the first part and to etcd, when there is something to compare.
-  const bases = [...(parts.length > 1 ? parts.slice(0, 1) : []), 'etcd']
-  const shown = bases.filter((name) => names.includes(name))
+  const baselineNames = [...(parts.length > 1 ? parts.slice(0, 1) : []), 'etcd']
+  const shown = baselineNames.filter((name) => names.includes(name))
   const columns = ['connections', 'ops/s', 'p50', 'p99', 'failures']
   const lines = rows.map((row) => [
     `${row.operation}, ${row.cluster}`,
     `${row.connections}`,
-    whole(row.perSecond),
+    formatInteger(row.perSecond),
     ms(row.p50Ms),
     ms(row.p99Ms),
     `${row.failures}`,
-    ...shown.map((cluster) => ratio(row, find(rows, { ...row, cluster }))),
+    ...shown.map((cluster) => ratio(row, findByKey(rows, { ...row, cluster }))),
   ])
   return [
-    `${parts.join(', ')}: three processes each, ${MACHINE}${etcd ? `; ${besideText()}` : ''}`,
+    `${parts.join(', ')}: three processes each, ${MACHINE_SUMMARY}${etcd ? `; ${etcdVersionNote()}` : ''}`,
     '',
-    table([['', ...columns, ...shown.map((name) => `× ${name}`)], ...lines]),
+    formatTable([['', ...columns, ...shown.map((name) => `× ${name}`)], ...lines]),
   ].join('\n')
 }
 
@@ -239,19 +242,24 @@ function ratio(row: Row, other: Row | undefined): string {
 }
 
 /** Measures how much the puts add to the leader's heap and log file. */
-async function grow(part: string, puts: number, options: Options, onStep: OnStep) {
+async function measureLogGrowth(
+  part: string,
+  puts: number,
+  options: Options,
+  onStep: OnStep,
+) {
   if (!keepsWholeLog(part)) {
     throw new UsageError(`${part} compacts its log; use --puts with an earlier part`)
   }
   const cluster = await startPart(part)
   try {
-    await measure(cluster, loadOf(options))
-    const before = await memoryOf(cluster)
+    await measureKvLoad(cluster, putLoad(options))
+    const before = await leaderMemory(cluster)
     let after = before
     while (after.entries < before.entries + puts) {
       const { entries } = after
-      await measure(cluster, { ...loadOf(options), connections: MOST_CONNECTIONS })
-      after = await memoryOf(cluster)
+      await measureKvLoad(cluster, { ...putLoad(options), connections: MAX_CONNECTIONS })
+      after = await leaderMemory(cluster)
       onStep('puts', after.entries - entries)
     }
     return { cluster: part, before, after }
@@ -264,34 +272,34 @@ async function grow(part: string, puts: number, options: Options, onStep: OnStep
 async function trackGrowth(
   clusters: readonly KvCluster[],
 ): Promise<() => Promise<Growth[]>> {
-  const baselines = await Promise.all(clusters.map(memoryOf))
+  const baselines = await Promise.all(clusters.map(leaderMemory))
   return () =>
     Promise.all(
       clusters.map(async (cluster, i) => ({
         cluster: cluster.name,
         before: baselines[i] as Memory,
-        after: await memoryOf(cluster),
+        after: await leaderMemory(cluster),
       })),
     )
 }
 
-async function memoryOf(cluster: KvCluster) {
+async function leaderMemory(cluster: KvCluster) {
   const leader = await cluster.leader()
-  const figure = await metricsOf(leader)
+  const metric = await scrapeMetrics(leader)
   return {
-    entries: figure('raft_last_log_index'),
-    heapBytes: figure('nodejs_heap_size_used_bytes'),
+    entries: metric('raft_last_log_index'),
+    heapBytes: metric('nodejs_heap_size_used_bytes'),
     fileBytes: cluster.diskBytes(leader),
   }
 }
 
 /** The set of keys is fixed, so all growth comes from the log. */
-function growthText({ cluster, before, after }: Growth): string {
+function formatGrowth({ cluster, before, after }: Growth): string {
   const entries = after.entries - before.entries
   const grown = (bytes: number) =>
-    `${mebibytes(bytes)} (${whole(bytes / entries)} bytes per entry)`
+    `${mebibytes(bytes)} (${formatInteger(bytes / entries)} bytes per entry)`
   return (
-    `With ${whole(entries)} more entries over the same ${whole(KEYS)} keys, the heap of ` +
+    `With ${formatInteger(entries)} more entries over the same ${formatInteger(KEYS)} keys, the heap of ` +
     `${cluster}’s leader grew by ${grown(after.heapBytes - before.heapBytes)}, its file by ` +
     `${grown(after.fileBytes - before.fileBytes)}: both hold the whole log.`
   )

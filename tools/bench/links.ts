@@ -5,19 +5,26 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
-import { ProcessCluster, ProcessError } from '../../part3/test/process-cluster.ts'
+import { ProcessCluster, ServerProcessError } from '../../part3/test/process-cluster.ts'
 import { atLeastOne, benchmark, type OnStep } from './benchmark.ts'
-import { besideBusyCore } from './children.ts'
 import {
   COMMAND_LENGTH,
-  FAR,
-  Links,
-  loadTable,
-  measurePassage,
+  FAR_SERVER,
+  formatBandwidth,
+  formatLoadTable,
+  measureCatchUpUnderLoad,
   msOrNever,
-  rateText,
-} from './passage.ts'
-import { MACHINE, machine, megabytes, ms, table, whole } from './report.ts'
+  ThrottledLinks,
+} from './catch-up.ts'
+import { withBusyCore } from './children.ts'
+import {
+  formatInteger,
+  formatTable,
+  MACHINE_SUMMARY,
+  machine,
+  megabytes,
+  ms,
+} from './report.ts'
 
 interface Options {
   readonly rates: readonly number[]
@@ -26,13 +33,13 @@ interface Options {
 }
 
 /** The total length of the commands that the follower misses. */
-const LACKED = 6_000_000
+const BACKLOG_CHARACTERS = 6_000_000
 /** The bytes that an entry adds to its command on the wire: tags, lengths and term. */
 const ENTRY_OVERHEAD = 6
 /** Long enough for every peer to reconnect, whatever its backoff. */
-const RECONNECTED_MS = 500
-const GIVE_UP_MS = 60_000
-const LOOK_INTERVAL_MS = 5
+const RECONNECT_WAIT_MS = 500
+const TIMEOUT_MS = 60_000
+const POLL_MS = 5
 
 export const run = benchmark({
   help: `
@@ -47,11 +54,16 @@ Examples:
   npm run --silent bench -- links --json > links.json        machine-readable output`,
   options: (command) =>
     command
-      .option('--rates <list>', 'link bandwidths in MB/s', positive, [0.5, 2, 8, 40])
+      .option(
+        '--rates <list>',
+        'link bandwidths in MB/s',
+        parsePositiveList,
+        [0.5, 2, 8, 40],
+      )
       .option(
         '--lengths <list>',
         'lengths of the missed commands',
-        positive,
+        parsePositiveList,
         [200, 200_000, 1_000_000],
       )
       .option('--flood <n>', 'commands to submit in one burst', atLeastOne, 200_000),
@@ -60,26 +72,26 @@ Examples:
     const catchUps: Awaited<ReturnType<typeof measureCatchUp>>[] = []
     for (const rate of rates) {
       for (const length of lengths) {
-        onStep(`${rate} MB/s, commands of ${whole(length)} characters`)
+        onStep(`${rate} MB/s, commands of ${formatInteger(length)} characters`)
         catchUps.push(await measureCatchUp(rate * 1e6, length))
       }
     }
     onStep('a black-holed link')
     const silenceMs = await measureSilence()
-    onStep(`a burst of ${whole(flood)} commands`)
+    onStep(`a burst of ${formatInteger(flood)} commands`)
     return { ...machine, catchUps, silenceMs, flood: await measureFlood(flood) }
   },
   describe({ catchUps, silenceMs, flood }) {
     const cells = (row: (typeof catchUps)[number]) => [
-      rateText(row),
-      whole(row.commandLength),
+      formatBandwidth(row),
+      formatInteger(row.commandLength),
     ]
     return [
-      `Part 3, three processes, ${MACHINE}, default timeouts`,
+      `Part 3, three processes, ${MACHINE_SUMMARY}, default timeouts`,
       '',
       'A follower catches up:',
       '',
-      table([
+      formatTable([
         ['link', 'command size', 'backlog', 'ideal', 'took', 'sent', 'term changes'],
         ...catchUps.map((row) => [
           ...cells(row),
@@ -91,21 +103,21 @@ Examples:
         ]),
       ]),
       '',
-      loadTable(
+      formatLoadTable(
         ['link', 'command size'],
         catchUps.map((row) => [cells(row), row] as const),
       ),
       '',
       'A follower whose existing connections are black-holed catches up in ' +
         `${msOrNever(silenceMs)}.`,
-      `A burst of ${whole(flood.commands)} commands, with one core kept ` +
+      `A burst of ${formatInteger(flood.commands)} commands, with one core kept ` +
         `busy: committed after ${msOrNever(flood.tookMs)}, applied by all after ` +
         `${msOrNever(flood.allMs)}, ${flood.depositions} term changes.`,
     ].join('\n')
   },
 })
 
-function positive(list: string): number[] {
+function parsePositiveList(list: string): number[] {
   const values = list.split(',').map(Number)
   if (values.every((value) => value > 0 && value < Number.POSITIVE_INFINITY))
     return values
@@ -116,19 +128,21 @@ function positive(list: string): number[] {
 
 async function measureCatchUp(bytesPerSecond: number, commandLength: number) {
   const trial = await startTrial(commandLength)
-  const passage = await measurePassage(trial, bytesPerSecond).finally(trial.close)
+  const catchUp = await measureCatchUpUnderLoad(trial, bytesPerSecond).finally(
+    trial.close,
+  )
   const lacked = trial.lacked * (commandLength + ENTRY_OVERHEAD)
   // A lower bound that includes the commands submitted during the catch-up.
-  const lackedBytes = lacked + passage.taken * (COMMAND_LENGTH + ENTRY_OVERHEAD)
+  const lackedBytes = lacked + catchUp.taken * (COMMAND_LENGTH + ENTRY_OVERHEAD)
   const idealMs = (lackedBytes / bytesPerSecond) * 1000
-  return { ...passage, commandLength, lackedBytes, idealMs }
+  return { ...catchUp, commandLength, lackedBytes, idealMs }
 }
 
 /** Times recovery from black-holed connections. Null if the follower never recovers. */
 async function measureSilence(): Promise<number | null> {
   const trial = await startTrial(0)
   try {
-    await sleep(RECONNECTED_MS)
+    await sleep(RECONNECT_WAIT_MS)
     const startedAt = performance.now()
     trial.links.silence()
     await trial.submit(['what it cannot hear of'])
@@ -143,48 +157,48 @@ async function measureFlood(commands: number) {
   const cluster = await ProcessCluster.start(3)
   const flood = async () => {
     const leader = cluster.server(await cluster.leader())
-    const term = await termOf(cluster)
+    const term = await highestTerm(cluster)
     const startedAt = performance.now()
     const tookMs = await Promise.race([
       leader.ask('flood', commands),
-      sleep(GIVE_UP_MS, null, { ref: false }),
+      sleep(TIMEOUT_MS, null, { ref: false }),
     ])
     if (tookMs !== null) await cluster.converged()
     const allMs = tookMs && performance.now() - startedAt
-    return { commands, tookMs, allMs, depositions: (await termOf(cluster)) - term }
+    return { commands, tookMs, allMs, depositions: (await highestTerm(cluster)) - term }
   }
-  return besideBusyCore(flood).finally(() => cluster.remove())
+  return withBusyCore(flood).finally(() => cluster.remove())
 }
 
-async function termOf(cluster: ProcessCluster): Promise<number> {
-  const asked = cluster.ids.map((id) => cluster.server(id).ask('report'))
-  return Math.max(...(await Promise.all(asked)).map((report) => report?.term ?? 0))
+async function highestTerm(cluster: ProcessCluster): Promise<number> {
+  const reports = cluster.ids.map((id) => cluster.server(id).ask('report'))
+  return Math.max(...(await Promise.all(reports)).map((report) => report?.term ?? 0))
 }
 
 /** Starts three servers with default timeouts, with a leader other than the far one. */
 async function startTrial(commandLength: number) {
-  const links = new Links()
+  const links = new ThrottledLinks()
   const cluster = await ProcessCluster.start(3, { route: links.way })
-  while ((await cluster.leader()) === FAR) {
-    await cluster.kill(FAR)
-    await cluster.restart(FAR)
+  while ((await cluster.leader()) === FAR_SERVER) {
+    await cluster.kill(FAR_SERVER)
+    await cluster.restart(FAR_SERVER)
   }
   const leader = cluster.server(await cluster.leader())
   /** How many commands the far server misses. */
-  const lacked = Math.ceil(LACKED / commandLength)
+  const lacked = Math.ceil(BACKLOG_CHARACTERS / commandLength)
   const submit = async (commands: readonly string[]) => {
     const index = await leader.ask('submit', commands)
-    if (index === null) throw new ProcessError('the leader was deposed')
+    if (index === null) throw new ServerProcessError('the leader was deposed')
   }
   /** Waits for the follower to catch up. @returns false if it doesn't in time. */
   const caughtUp = async () => {
-    const deadline = performance.now() + GIVE_UP_MS
+    const deadline = performance.now() + TIMEOUT_MS
     while (performance.now() < deadline) {
-      const held = await leader.ask('report')
-      const follower = await cluster.server(FAR).ask('report')
-      if (!held || !follower) return false
-      if (follower.lastLogIndex >= held.commitIndex) return true
-      await sleep(LOOK_INTERVAL_MS)
+      const leaderReport = await leader.ask('report')
+      const follower = await cluster.server(FAR_SERVER).ask('report')
+      if (!leaderReport || !follower) return false
+      if (follower.lastLogIndex >= leaderReport.commitIndex) return true
+      await sleep(POLL_MS)
     }
     return false
   }
@@ -193,19 +207,19 @@ async function startTrial(commandLength: number) {
     lacked,
     submit,
     caughtUp,
-    term: () => termOf(cluster),
+    term: () => highestTerm(cluster),
     commit: async () =>
       (await leader.ask('submit', ['y'.repeat(COMMAND_LENGTH)])) !== null,
     /** Kills the follower and commits commands while it is down. */
     async miss() {
-      await cluster.kill(FAR)
+      await cluster.kill(FAR_SERVER)
       const command = 'x'.repeat(commandLength)
       await submit(Array.from({ length: lacked }, () => command))
-      await cluster.listen(FAR)
-      await sleep(RECONNECTED_MS)
+      await cluster.listen(FAR_SERVER)
+      await sleep(RECONNECT_WAIT_MS)
     },
     async come() {
-      await cluster.begin(FAR)
+      await cluster.begin(FAR_SERVER)
       return caughtUp()
     },
     async close() {

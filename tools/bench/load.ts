@@ -1,9 +1,9 @@
 /** A child process that generates HTTP load over persistent connections. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Connection, statusOf } from './connection.ts'
+import { parseStatusCode, RawHttpConnection } from './connection.ts'
 import { type Latencies, latencies } from './statistics.ts'
 
-export interface LoadOrder {
+export interface LoadConfig {
   readonly address: string
   /** Raw requests, sent in rotation. */
   readonly requests: readonly string[]
@@ -36,77 +36,77 @@ export interface LoadReport extends Latencies {
 /** How often to check for requests that are due. */
 const TICK_MS = 2
 /** Across all connections. Any more would only queue in the kernel's buffers. */
-const MOST_ON_THEIR_WAY = 20_000
+const MAX_IN_FLIGHT = 20_000
 
 /** Opens a connection, and a session if the part has them. */
-async function clientOf({ address, session, requests }: LoadOrder) {
-  const connection = await Connection.open(address)
+async function openClient({ address, session, requests }: LoadConfig) {
+  const connection = await RawHttpConnection.open(address)
   // Send one request up front, so that connection setup isn't measured.
-  const answer = await connection.ask(session ?? (requests[0] as string))
-  const client = session && /"client":(\d+)/.exec(answer ?? '')?.[1]
-  let serial = 0
+  const response = await connection.send(session ?? (requests[0] as string))
+  const client = session && /"client":(\d+)/.exec(response ?? '')?.[1]
+  let sequence = 0
   return {
     connection,
     ask(request: string): Promise<string | null> {
-      if (!client) return connection.ask(request)
-      serial += 1
-      const key = `${client}:${serial};acknowledged=${serial - 1}`
-      return connection.ask(request.replace('\r\n', `\r\nIdempotency-Key: ${key}\r\n`))
+      if (!client) return connection.send(request)
+      sequence += 1
+      const key = `${client}:${sequence};acknowledged=${sequence - 1}`
+      return connection.send(request.replace('\r\n', `\r\nIdempotency-Key: ${key}\r\n`))
     },
   }
 }
 
-type Client = Awaited<ReturnType<typeof clientOf>>
+type Client = Awaited<ReturnType<typeof openClient>>
 
-async function run(order: LoadOrder): Promise<LoadReport> {
-  const { requests, durationMs, rate } = order
+async function run(config: LoadConfig): Promise<LoadReport> {
+  const { requests, durationMs, rate } = config
   const clients = await Promise.all(
-    Array.from({ length: order.connections }, () => clientOf(order)),
+    Array.from({ length: config.connections }, () => openClient(config)),
   )
   const startedAt = performance.now()
   const elapsedMs = () => performance.now() - startedAt
   const timesMs: number[] = []
   const statuses: Record<number, number> = {}
-  let asked = 0
+  let sent = 0
   /** @returns whether the connection is still open. */
-  const askNext = async (client: Client): Promise<boolean> => {
-    asked += 1
+  const sendNext = async (client: Client): Promise<boolean> => {
+    sent += 1
     const sentAt = performance.now()
-    const answer = await client.ask(requests[asked % requests.length] as string)
-    if (answer === null) return false
-    const status = statusOf(answer)
+    const response = await client.ask(requests[sent % requests.length] as string)
+    if (response === null) return false
+    const status = parseStatusCode(response)
     statuses[status] = (statuses[status] ?? 0) + 1
     if (status === 200) timesMs.push(performance.now() - sentAt)
     return true
   }
   if (rate === null) {
-    const askOnAndOn = async (client: Client) => {
-      while (elapsedMs() <= durationMs && (await askNext(client)));
+    const runClosedLoop = async (client: Client) => {
+      while (elapsedMs() <= durationMs && (await sendNext(client)));
     }
-    await Promise.all(clients.map(askOnAndOn))
+    await Promise.all(clients.map(runClosedLoop))
   } else {
-    const most = MOST_ON_THEIR_WAY / clients.length
-    const underWay: Promise<boolean>[] = []
+    const maxPerClient = MAX_IN_FLIGHT / clients.length
+    const pending: Promise<boolean>[] = []
     for (let due = 0; elapsedMs() <= durationMs; await sleep(TICK_MS)) {
       for (; due < (rate * elapsedMs()) / 1000; due += 1) {
         const client = clients[due % clients.length] as Client
-        if (client.connection.onTheirWay < most) underWay.push(askNext(client))
+        if (client.connection.inFlight < maxPerClient) pending.push(sendNext(client))
       }
     }
-    await Promise.all(underWay)
+    await Promise.all(pending)
   }
   const tookMs = elapsedMs()
   for (const { connection } of clients) connection.close()
-  const answers = Object.values(statuses).reduce((sum, count) => sum + count, 0)
+  const responses = Object.values(statuses).reduce((sum, count) => sum + count, 0)
   return {
     perSecond: (timesMs.length * 1000) / tookMs,
     ...latencies(timesMs),
-    askedPerSecond: (asked * 1000) / durationMs,
-    failures: answers - timesMs.length,
+    askedPerSecond: (sent * 1000) / durationMs,
+    failures: responses - timesMs.length,
     statuses,
   }
 }
 
-process.on('message', async (order: LoadOrder) => process.send?.(await run(order)))
+process.on('message', async (config: LoadConfig) => process.send?.(await run(config)))
 process.on('disconnect', () => process.exit())
 process.send?.('ready')

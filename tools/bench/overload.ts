@@ -5,19 +5,19 @@
 import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
-import { programOf } from '../src/processes/program.ts'
+import { findServerProgram } from '../src/processes/program.ts'
 import { atLeastOne, BenchError, benchmark, type OnStep } from './benchmark.ts'
-import { type KvLoad, measure, startChild } from './children.ts'
+import { type KvLoad, measureKvLoad, startChild } from './children.ts'
 import {
   ELECTION_TIMEOUT,
-  fill,
   type KvCluster,
-  metricsOf,
+  preloadKeys,
+  scrapeMetrics,
   startPart,
 } from './clusters.ts'
-import type { CrowdOrder, CrowdReport } from './crowd.ts'
-import { MACHINE, mebibytes, ms, table, whole } from './report.ts'
-import { inTurns, medians } from './statistics.ts'
+import type { CrowdConfig, CrowdReport } from './crowd.ts'
+import { formatInteger, formatTable, MACHINE_SUMMARY, mebibytes, ms } from './report.ts'
+import { measureInterleaved, medians } from './statistics.ts'
 
 interface Options {
   readonly rounds: number
@@ -27,31 +27,31 @@ interface Options {
   readonly electionTimeout: string
 }
 
-interface Situation {
+interface Scenario {
   readonly name: string
   readonly load: KvLoad
-  readonly crowd?: Omit<CrowdOrder, 'address'>
+  readonly crowd?: Omit<CrowdConfig, 'address'>
 }
 
 /** The connection counts to try when looking for peak throughput. */
 const CONNECTIONS = [16, 32, 64, 128, 256, 512]
 /** In characters. */
-const LENGTH = 100
+const VALUE_LENGTH = 100
 /** The offered load, as a multiple of peak throughput. */
-const OVERLOAD = 3
+const OVERLOAD_FACTOR = 3
 /** The most clients that may stream the log at once. */
 const SLOW_READERS = 32
-const HALF_REQUESTS = 1_000
+const PARTIAL_REQUESTS = 1_000
 const LISTERS = 4
 /** How many requests to pipeline on one connection. */
-const LISTS = 25
-const METRICS = 200
+const PIPELINED_LISTS = 25
+const PIPELINED_SCRAPES = 200
 /** An upper bound on non-idle connections: partial requests and writers. */
 const OTHER_CONNECTIONS = 2_000
 /** An upper bound on a server's open files other than client connections. */
 const OTHER_FILES = 100
 /** How often to sample the leader's metrics. */
-const LOOK_MS = 500
+const SAMPLE_MS = 500
 /** Time for leftover work to drain and closed connections to be cleaned up. */
 const SETTLE_MS = 1_000
 
@@ -61,14 +61,14 @@ Starts three servers and finds which of ${CONNECTIONS.join(', ')} connections gi
 highest put throughput. It then alternates between these scenarios:
 
   - that peak load alone
-  - ${OVERLOAD} times as many connections
-  - ${OVERLOAD} times as many puts per second, sent without waiting for responses
+  - ${OVERLOAD_FACTOR} times as many connections
+  - ${OVERLOAD_FACTOR} times as many puts per second, sent without waiting for responses
   - the peak load plus idle connections to the leader
   - plus ${SLOW_READERS} clients that request GET /log and never read it
-  - plus ${HALF_REQUESTS} clients that send half a request and reconnect when dropped
+  - plus ${PARTIAL_REQUESTS} clients that send half a request and reconnect when dropped
   - plus a client that lists a large number of keys every second
-  - plus a client that pipelines ${METRICS} GET /metrics requests every second
-  - plus ${LISTERS * LISTS} requests to list all keys, whose responses are never read
+  - plus a client that pipelines ${PIPELINED_SCRAPES} GET /metrics requests every second
+  - plus ${LISTERS * PIPELINED_LISTS} requests to list all keys, whose responses are never read
 
 Examples:
   npm run bench -- overload
@@ -83,30 +83,30 @@ Examples:
       .option(
         '--election-timeout <min-max>',
         "the servers' election timeout in ms",
-        range,
+        parseTimeoutRange,
         ELECTION_TIMEOUT,
       ),
   steps: ({ rounds }) => CONNECTIONS.length + 1 + 9 * rounds,
   async measure(options: Options, onStep: OnStep) {
     const { rounds, seconds, idle, keys, electionTimeout } = options
-    const mostConnections = idle + OTHER_CONNECTIONS
-    mustHaveFiles(mostConnections + OTHER_FILES)
-    const cluster = await startPart(programOf(undefined).part, [
+    const maxConnections = idle + OTHER_CONNECTIONS
+    checkOpenFileLimit(maxConnections + OTHER_FILES)
+    const cluster = await startPart(findServerProgram(undefined).part, [
       ...['--election-timeout', electionTimeout],
-      ...['--max-connections', `${mostConnections}`],
+      ...['--max-connections', `${maxConnections}`],
     ])
     try {
-      const best = await findBest(cluster, seconds, onStep)
-      onStep(`${whole(keys)} keys`)
+      const best = await findPeakLoad(cluster, seconds, onStep)
+      onStep(`${formatInteger(keys)} keys`)
       // These keys are listed but never changed.
       const listed = Array.from({ length: keys }, (_, i) => `listed-${i}`)
-      await fill(await cluster.leader(), listed, 'x'.repeat(LENGTH))
-      const situations = situationsFor(best, idle)
-      const all = await inTurns(situations, rounds, (situation) => {
-        onStep(situation.name)
-        return tryOut(cluster, situation)
+      await preloadKeys(await cluster.leader(), listed, 'x'.repeat(VALUE_LENGTH))
+      const scenarios = buildScenarios(best, idle)
+      const all = await measureInterleaved(scenarios, rounds, (scenario) => {
+        onStep(scenario.name)
+        return runScenario(cluster, scenario)
       })
-      const results = situations.map(({ name }, i) => resultOf(name, all[i] ?? []))
+      const results = scenarios.map(({ name }, i) => summarize(name, all[i] ?? []))
       const { connections } = best
       return { part: cluster.name, connections, electionTimeout, results }
     } finally {
@@ -116,25 +116,27 @@ Examples:
   describe({ part, connections, electionTimeout, results }) {
     const alone = results[0]?.perSecond ?? 0
     return [
-      `${part}, three processes, election timeout ${electionTimeout} ms, ${MACHINE}; ` +
+      `${part}, three processes, election timeout ${electionTimeout} ms, ${MACHINE_SUMMARY}; ` +
         `throughput peaked at ${connections} connections`,
       '',
-      table([
+      formatTable([
         [
           ...['', 'sent/s', 'done/s', 'ratio', 'rejected', 'redirected', 'unknown'],
           ...['p99', 'heap', 'RSS', 'max lag', 'still open', 'term changes'],
         ],
         ...results.map((result) => [
           result.name,
-          whole(result.askedPerSecond),
-          whole(result.perSecond),
+          formatInteger(result.askedPerSecond),
+          formatInteger(result.perSecond),
           (result.perSecond / alone).toFixed(2),
-          ...[REFUSED, SENT_ON, UNKNOWN].map((status) => share(status, result)),
+          ...[REJECTED, REDIRECTED, UNKNOWN].map((status) =>
+            formatStatusShare(status, result),
+          ),
           ms(result.p99Ms),
           mebibytes(result.heapBytes),
           mebibytes(result.rssBytes),
           ms(result.longestTurnMs),
-          result.crowd === 0 ? '' : whole(result.crowd),
+          result.crowd === 0 ? '' : formatInteger(result.crowd),
           `${result.depositions}`,
         ]),
       ]),
@@ -146,14 +148,14 @@ Examples:
   },
 })
 
-function range(text: string): string {
+function parseTimeoutRange(text: string): string {
   const [, min, max] = /^(\d{1,6})-(\d{1,6})$/.exec(text) ?? []
   if (Number(min) > 0 && Number(min) <= Number(max)) return text
   throw new InvalidArgumentError('It must be a range in milliseconds, like 150-300.')
 }
 
 /** Checks the hard limit, since Node raises its own soft limit to match. */
-function mustHaveFiles(count: number): void {
+function checkOpenFileLimit(count: number): void {
   const { stdout } = spawnSync('sh', ['-c', 'ulimit -Hn'], { encoding: 'utf8' })
   if (!(Number(stdout) < count)) return
   throw new BenchError(
@@ -163,79 +165,98 @@ function mustHaveFiles(count: number): void {
 }
 
 /** @returns the load with the highest throughput. */
-async function findBest(cluster: KvCluster, seconds: number, onStep: OnStep) {
-  const load = { operation: 'put', seconds, length: LENGTH, inSessions: false } as const
+async function findPeakLoad(cluster: KvCluster, seconds: number, onStep: OnStep) {
+  const load = {
+    operation: 'put',
+    seconds,
+    length: VALUE_LENGTH,
+    inSessions: false,
+  } as const
   let best = { ...load, connections: 0, perSecond: 0 }
   for (const connections of CONNECTIONS) {
     onStep(`finding peak throughput: ${connections} connections`)
-    const { perSecond } = await measure(cluster, { ...load, connections })
+    const { perSecond } = await measureKvLoad(cluster, { ...load, connections })
     if (perSecond > best.perSecond) best = { ...load, connections, perSecond }
   }
   return best
 }
 
-function situationsFor(
-  { perSecond, ...load }: Awaited<ReturnType<typeof findBest>>,
+function buildScenarios(
+  { perSecond, ...load }: Awaited<ReturnType<typeof findPeakLoad>>,
   idle: number,
-): Situation[] {
+): Scenario[] {
   const get = (path: string) => `GET ${path} HTTP/1.1\r\nHost: x\r\n\r\n`
   const all = get('/kv?consistency=stale')
-  const half = 'PUT /kv/x HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n'
-  const beside = (
+  const partialRequest = 'PUT /kv/x HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n'
+  const withCrowd = (
     what: string,
     connections: number,
     request: string,
-    habits: Pick<CrowdOrder, 'reads' | 'comesAgain'> = {},
-  ) => ({ name: `with ${what}`, load, crowd: { connections, request, ...habits } })
+    behavior: Pick<CrowdConfig, 'reads' | 'comesAgain'> = {},
+  ) => ({ name: `with ${what}`, load, crowd: { connections, request, ...behavior } })
   const eachSecond = { reads: 'each second' } as const
-  const more = { ...load, connections: OVERLOAD * load.connections }
+  const more = { ...load, connections: OVERLOAD_FACTOR * load.connections }
   return [
     { name: 'peak load alone', load },
-    { name: `${OVERLOAD} times as many connections`, load: more },
+    { name: `${OVERLOAD_FACTOR} times as many connections`, load: more },
     {
-      name: `${OVERLOAD} times as many puts`,
-      load: { ...load, rate: OVERLOAD * perSecond },
+      name: `${OVERLOAD_FACTOR} times as many puts`,
+      load: { ...load, rate: OVERLOAD_FACTOR * perSecond },
     },
-    beside(`${whole(idle)} idle connections`, idle, get('/kv/x?consistency=stale'), {
-      reads: 'once',
-    }),
-    beside(`${SLOW_READERS} slow readers of /log`, SLOW_READERS, get('/log')),
-    beside(`${whole(HALF_REQUESTS)} partial requests`, HALF_REQUESTS, half, {
-      comesAgain: true,
-    }),
-    beside('a full listing every second', 1, all, eachSecond),
-    beside(
-      `${METRICS} pipelined GET /metrics every second`,
+    withCrowd(
+      `${formatInteger(idle)} idle connections`,
+      idle,
+      get('/kv/x?consistency=stale'),
+      {
+        reads: 'once',
+      },
+    ),
+    withCrowd(`${SLOW_READERS} slow readers of /log`, SLOW_READERS, get('/log')),
+    withCrowd(
+      `${formatInteger(PARTIAL_REQUESTS)} partial requests`,
+      PARTIAL_REQUESTS,
+      partialRequest,
+      {
+        comesAgain: true,
+      },
+    ),
+    withCrowd('a full listing every second', 1, all, eachSecond),
+    withCrowd(
+      `${PIPELINED_SCRAPES} pipelined GET /metrics every second`,
       1,
-      get('/metrics').repeat(METRICS),
+      get('/metrics').repeat(PIPELINED_SCRAPES),
       eachSecond,
     ),
-    beside(`${LISTERS * LISTS} unread listings`, LISTERS, all.repeat(LISTS)),
+    withCrowd(
+      `${LISTERS * PIPELINED_LISTS} unread listings`,
+      LISTERS,
+      all.repeat(PIPELINED_LISTS),
+    ),
   ]
 }
 
-type Round = Awaited<ReturnType<typeof tryOut>>
+type Round = Awaited<ReturnType<typeof runScenario>>
 
-async function tryOut(cluster: KvCluster, { load, crowd }: Situation) {
+async function runScenario(cluster: KvCluster, { load, crowd }: Scenario) {
   const address = await cluster.leader()
   const child = crowd && (await startChild('crowd.ts'))
   await child?.ask({ ...crowd, address })
-  const termBefore = await termOf(cluster)
+  const termBefore = await highestTerm(cluster)
   try {
-    const asked = measure(cluster, load)
-    const [atMost, report] = await Promise.all([watchLeader(address, asked), asked])
-    const depositions = (await termOf(cluster)) - termBefore
+    const running = measureKvLoad(cluster, load)
+    const [peaks, report] = await Promise.all([watchLeader(address, running), running])
+    const depositions = (await highestTerm(cluster)) - termBefore
     const { open = 0 } = (await child?.ask<CrowdReport>({})) ?? {}
-    return { ...report, ...atMost, depositions, crowd: open }
+    return { ...report, ...peaks, depositions, crowd: open }
   } finally {
     await child?.end()
     await sleep(SETTLE_MS)
   }
 }
 
-async function termOf({ addresses }: KvCluster): Promise<number> {
-  const all = await Promise.all(addresses.map(metricsOf))
-  return Math.max(...all.map((figure) => figure('raft_term')))
+async function highestTerm({ addresses }: KvCluster): Promise<number> {
+  const all = await Promise.all(addresses.map(scrapeMetrics))
+  return Math.max(...all.map((metric) => metric('raft_term')))
 }
 
 /** Tracks the leader's peak memory and event loop lag, which delays heartbeats. */
@@ -247,28 +268,28 @@ async function watchLeader(address: string, until: Promise<unknown>) {
   const over = until.then(end, end)
   let [heapBytes, rssBytes, longestTurnMs] = [0, 0, 0]
   while (!isOver) {
-    const figure = await metricsOf(address)
-    heapBytes = Math.max(heapBytes, figure('nodejs_heap_size_used_bytes'))
-    rssBytes = Math.max(rssBytes, figure('process_resident_memory_bytes'))
+    const metric = await scrapeMetrics(address)
+    heapBytes = Math.max(heapBytes, metric('nodejs_heap_size_used_bytes'))
+    rssBytes = Math.max(rssBytes, metric('process_resident_memory_bytes'))
     // The maximum since the previous scrape.
-    const lagMs = 1000 * figure('nodejs_eventloop_lag_max_seconds')
+    const lagMs = 1000 * metric('nodejs_eventloop_lag_max_seconds')
     longestTurnMs = Math.max(longestTurnMs, lagMs)
-    await Promise.race([over, sleep(LOOK_MS)])
+    await Promise.race([over, sleep(SAMPLE_MS)])
   }
   return { heapBytes, rssBytes, longestTurnMs }
 }
 
 /** Status codes, in the order of the table's columns. */
-const REFUSED = 503
-const SENT_ON = 307
+const REJECTED = 503
+const REDIRECTED = 307
 const UNKNOWN = 504
 
 /** Medians over the rounds, and sums of counters. */
-function resultOf(name: string, rounds: readonly Round[]) {
+function summarize(name: string, rounds: readonly Round[]) {
   const sum = (value: (round: Round) => number) =>
     rounds.reduce((before, round) => before + value(round), 0)
   const figures = medians(rounds.map(({ statuses, ...others }) => others))
-  const statuses = [200, SENT_ON, REFUSED, UNKNOWN].map((status) => {
+  const statuses = [200, REDIRECTED, REJECTED, UNKNOWN].map((status) => {
     return [status, sum((round) => round.statuses[status] ?? 0)]
   })
   return {
@@ -281,7 +302,10 @@ function resultOf(name: string, rounds: readonly Round[]) {
 }
 
 /** The percentage of responses with this status. */
-function share(status: number, { statuses }: Pick<Round, 'statuses'>): string {
+function formatStatusShare(
+  status: number,
+  { statuses }: Pick<Round, 'statuses'>,
+): string {
   const all = Object.values(statuses).reduce((sum, count) => sum + count, 0)
   return `${((100 * (statuses[status] ?? 0)) / all).toFixed(1)}%`
 }

@@ -6,15 +6,15 @@
 import type { Browser, Page } from 'playwright-core'
 import { requireBrowser } from '../src/browser/find.ts'
 import { launchBrowser } from '../src/browser/launch.ts'
-import { temporaryFolder } from '../src/cli/ending.ts'
-import { say } from '../src/cli/print.ts'
+import { createTempDir } from '../src/cli/cleanup.ts'
+import { printLine } from '../src/cli/print.ts'
 import { serveSite } from '../test/site/site.ts'
-import type { Run } from './benchmark.ts'
+import type { BenchmarkMain } from './benchmark.ts'
 import { quantile } from './statistics.ts'
 
 const FRAMES = 600
 /** Longer than any promise chain in a frame. */
-const PROMISES = 50
+const MICROTASK_DEPTH = 50
 const FRAME_MS = 1000 / 60
 
 /** For each frame, the ms since the previous one and the ms spent in script. */
@@ -23,18 +23,18 @@ interface Frames {
   readonly script: readonly number[]
 }
 
-export const run: Run = async (command, args) => {
+export const run: BenchmarkMain = async (command, args) => {
   command.parse(args, { from: 'user' })
   await requireBrowser()
-  const server = await serveSite(temporaryFolder('raft-site-'))
+  const server = await serveSite(createTempDir('raft-site-'))
   const browser = await launchBrowser()
   try {
     const empty = await measureEmpty(browser)
-    say(`an empty page:           ${describe(empty)}`)
+    printLine(`an empty page:           ${describe(empty)}`)
     for (const servers of [3, 5, 7]) {
       const frames = await measurePlayground(browser, server.address, servers)
       const ratio = quantile(frames.apart, 0.5) / quantile(empty.apart, 0.5)
-      say(
+      printLine(
         `part 3 with ${servers} servers:   ${describe(frames)}; ` +
           `${ratio.toFixed(2)} × the empty page`,
       )
@@ -78,7 +78,7 @@ async function measure(page: Page): Promise<Frames> {
       const start = performance.now()
       callback(now)
       // Drawing is asynchronous, so let its promises settle.
-      for (let i = 0; i < ${PROMISES}; i += 1) await null
+      for (let i = 0; i < ${MICROTASK_DEPTH}; i += 1) await null
       script.push(performance.now() - start)
       if (script.length === ${FRAMES}) resolve({ apart, script })
     })
@@ -89,10 +89,10 @@ async function measure(page: Page): Promise<Frames> {
 
 function describe({ apart, script }: Frames): string {
   const perSecond = (1000 * apart.length) / apart.reduce((sum, ms) => sum + ms, 0)
-  const [half, most] = [quantile(script, 0.5), quantile(script, 0.99)]
-  const share = (100 * half) / FRAME_MS
+  const [p50, p99] = [quantile(script, 0.5), quantile(script, 0.99)]
+  const percent = (100 * p50) / FRAME_MS
   return (
-    `${perSecond.toFixed(0)} frames/s; script time ${half.toFixed(1)} ms per frame ` +
-    `(p99 ${most.toFixed(1)}), ${share.toFixed(0)}% of the frame budget`
+    `${perSecond.toFixed(0)} frames/s; script time ${p50.toFixed(1)} ms per frame ` +
+    `(p99 ${p99.toFixed(1)}), ${percent.toFixed(0)}% of the frame budget`
   )
 }

@@ -3,10 +3,10 @@ import { availableParallelism } from 'node:os'
 
 /** The environment that results depend on, for JSON and for table headings. */
 export const machine = { node: process.version, cores: availableParallelism() }
-export const MACHINE = `Node ${machine.node}, ${machine.cores} cores`
+export const MACHINE_SUMMARY = `Node ${machine.node}, ${machine.cores} cores`
 
 /** Left-aligns the first column and right-aligns the rest. */
-export function table(rows: readonly (readonly string[])[]): string {
+export function formatTable(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0)),
   )
@@ -20,16 +20,16 @@ export function table(rows: readonly (readonly string[])[]): string {
   return lines.join('\n')
 }
 
-export function whole(value: number): string {
+export function formatInteger(value: number): string {
   return Math.round(value).toLocaleString('en')
 }
 
 export function ms(value: number): string {
-  return `${value >= 100 ? whole(value) : value.toPrecision(3)} ms`
+  return `${value >= 100 ? formatInteger(value) : value.toPrecision(3)} ms`
 }
 
 export function mebibytes(bytes: number): string {
-  return `${whole(bytes / 2 ** 20)} MiB`
+  return `${formatInteger(bytes / 2 ** 20)} MiB`
 }
 
 export function megabytes(bytes: number, digits = 1): string {

@@ -9,20 +9,20 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import type { SnapshotReader } from '../../part6/src/storage.ts'
-import { wholeNumber } from '../src/cli/command.ts'
+import { integerOption } from '../src/cli/command.ts'
+import { atLeastOne, benchmark, numberListParser, type OnStep } from './benchmark.ts'
+import { directorySize, startPart } from './clusters.ts'
+import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'
+import { InProcessServer, nextTurn } from './in-process-server.ts'
 import {
-  type Arrival,
-  arrivalText,
-  measureArrival,
-  measureReturn,
-  type Return,
-  returnText,
-} from './arrival.ts'
-import { atLeastOne, benchmark, numbers, type OnStep } from './benchmark.ts'
-import { bytesIn, startPart } from './clusters.ts'
-import { besideText, etcdVersion, startEtcd } from './etcd.ts'
-import { mebibytes, ms, table, whole } from './report.ts'
-import { Single, turn } from './single.ts'
+  formatJoins,
+  formatRestarts,
+  type JoinResult,
+  measureJoin,
+  measureRestart,
+  type RestartResult,
+} from './join-and-restart.ts'
+import { formatInteger, formatTable, mebibytes, ms } from './report.ts'
 
 interface Options {
   readonly keys: readonly number[]
@@ -34,7 +34,7 @@ interface Options {
 }
 
 /** Event loop delay during a piece of work. */
-interface Turns {
+interface EventLoopStats {
   readonly tookMs: number
   readonly putsPerSecond: number
   readonly p999Ms: number
@@ -46,16 +46,16 @@ const IN_FLIGHT = 64
 const BASELINE_MS = 3_000
 /** How often to collect garbage while the heap is measured. */
 const COLLECTION_MS = 2_000
-const LEVELS = 10
+const GROWTH_SAMPLES = 10
 /** The number of keys that the growth and restart measurements overwrite. */
-const SAME_KEYS = 1_000
+const GROWTH_KEYS = 1_000
 
 const KEYS = [10_000, 100_000, 1_000_000]
 /** In MB/s. */
 const RATES = [8, 40]
 /** Without snapshots, and with them. */
 const PARTS = ['part5', 'part6']
-const PUTS_BEFORE_RETURN = 100_000
+const PUTS_BEFORE_RESTART = 100_000
 
 /** V8 provides `gc` only with this flag. */
 setFlagsFromString('--expose-gc')
@@ -68,7 +68,7 @@ Examples:
   npm run bench -- snapshots --keys 10000 --entries 10000 --puts 10000 --megabytes 2`,
   options: (command) =>
     command
-      .option('--keys <n...>', 'store sizes, in keys', numbers(KEYS), KEYS)
+      .option('--keys <n...>', 'store sizes, in keys', numberListParser(KEYS), KEYS)
       .option(
         '--entries <n>',
         'log length for the restart measurement',
@@ -78,42 +78,47 @@ Examples:
       .option(
         '--puts <n>',
         'puts for the growth measurement',
-        wholeNumber(LEVELS),
+        integerOption(GROWTH_SAMPLES),
         1_000_000,
       )
       .option('--megabytes <n>', 'data that a joining server must fetch', atLeastOne, 50)
-      .option('--rates <n...>', 'bandwidths of its link, in MB/s', numbers(RATES), RATES)
+      .option(
+        '--rates <n...>',
+        'bandwidths of its link, in MB/s',
+        numberListParser(RATES),
+        RATES,
+      )
       .option('--no-etcd', 'skip etcd'),
   steps: ({ keys, rates }) => keys.length + 14 + PARTS.length * rates.length,
   async measure(options: Options, onStep: OnStep) {
     const sizes: Awaited<ReturnType<typeof measureSize>>[] = []
     for (const keys of options.keys) {
-      onStep(`a snapshot of ${whole(keys)} keys`)
+      onStep(`a snapshot of ${formatInteger(keys)} keys`)
       sizes.push(await measureSize(keys))
     }
     onStep('restarts')
     const restarts = await measureRestarts(options.entries)
-    const levels = await measureLevels(options.puts, onStep)
-    const arrivals: Arrival[] = []
+    const levels = await measureGrowth(options.puts, onStep)
+    const arrivals: JoinResult[] = []
     for (const rate of options.rates) {
       for (const part of PARTS) {
         onStep(`${part}, joining over a ${rate} MB/s link`)
-        arrivals.push(await measureArrival(part, options.megabytes, rate * 1e6))
+        arrivals.push(await measureJoin(part, options.megabytes, rate * 1e6))
       }
     }
-    const returns = await measureReturns(options.etcd, onStep)
+    const returns = await measureProcessRestarts(options.etcd, onStep)
     return { sizes, restarts, levels, arrivals, returns }
   },
   describe(results, { entries, megabytes, etcd }) {
     const { sizes, restarts, levels, arrivals, returns } = results
     const rows = sizes.flatMap((size) => {
-      const row = (what: string, turns: Turns, heap?: number) => [
-        `${whole(size.keys)} keys${what}`,
-        turns === size.taking ? whole(size.bytes) : '',
-        turns === size.without ? '' : ms(turns.tookMs),
-        turns.putsPerSecond === 0 ? '' : whole(turns.putsPerSecond),
-        ms(turns.p999Ms),
-        ms(turns.longestMs),
+      const row = (what: string, stats: EventLoopStats, heap?: number) => [
+        `${formatInteger(size.keys)} keys${what}`,
+        stats === size.taking ? formatInteger(size.bytes) : '',
+        stats === size.without ? '' : ms(stats.tookMs),
+        stats.putsPerSecond === 0 ? '' : formatInteger(stats.putsPerSecond),
+        ms(stats.p999Ms),
+        ms(stats.longestMs),
         heap === undefined ? '' : `${heap.toFixed(2)} ×`,
       ]
       return [
@@ -125,38 +130,41 @@ Examples:
     })
     const { emptyMs, withSnapshotMs, withoutMs } = restarts
     return [
-      table([['', 'bytes', 'time', 'puts/s', 'p99.9', 'max lag', 'memory'], ...rows]),
+      formatTable([
+        ['', 'bytes', 'time', 'puts/s', 'p99.9', 'max lag', 'memory'],
+        ...rows,
+      ]),
       '',
-      `A restart from ${whole(entries)} entries over 1,000 keys takes ${ms(withoutMs)}, ` +
+      `A restart from ${formatInteger(entries)} entries over 1,000 keys takes ${ms(withoutMs)}, ` +
         `or ${ms(withSnapshotMs)} with a snapshot; an empty server takes ${ms(emptyMs)}.`,
       '',
-      table(
+      formatTable(
         levels.map(({ puts, diskBytes, heapBytes }) => [
-          `${whole(puts)} puts`,
-          `${whole(diskBytes / 1024)} KiB on disk`,
+          `${formatInteger(puts)} puts`,
+          `${formatInteger(diskBytes / 1024)} KiB on disk`,
           `${mebibytes(heapBytes)} of heap`,
         ]),
       ),
       '',
-      arrivalText(arrivals, megabytes),
+      formatJoins(arrivals, megabytes),
       '',
-      returnText(returns),
-      ...(etcd && !etcdVersion() ? ['', besideText()] : []),
+      formatRestarts(returns),
+      ...(etcd && !etcdVersion() ? ['', etcdVersionNote()] : []),
     ].join('\n')
   },
 })
 
 async function measureSize(keys: number) {
-  const { snapshot, ...ofLeader } = await measureLeader(keys)
+  const { snapshot, ...leaderResults } = await measureLeader(keys)
   const arriving = await onFollower((follower) => follower.install(snapshot))
   snapshot.close()
   const byLog = await onFollower((follower) => follower.append(keys))
-  return { keys, bytes: snapshot.length, ...ofLeader, arriving, byLog }
+  return { keys, bytes: snapshot.length, ...leaderResults, arriving, byLog }
 }
 
 /** @returns the results, and the leader's last snapshot. */
 async function measureLeader(keys: number) {
-  const leader = new Single()
+  const leader = new InProcessServer()
   leader.fill(keys)
   await leader.lead()
   // The measured snapshot replaces an older one, as most do.
@@ -169,10 +177,10 @@ async function measureLeader(keys: number) {
   // Measure the heap during a separate snapshot, since forced GC blocks the loop.
   const { consensus } = leader
   const before = consensus.lastApplied
-  const heapTaking = await heapDuring(leader, keys, take)
+  const heapTaking = await peakHeapDuring(leader, keys, take)
   const end = 2 * consensus.lastApplied - before
-  const heapWithout = await heapDuring(leader, keys, async () => {
-    while (consensus.lastApplied < end) await turn()
+  const heapWithout = await peakHeapDuring(leader, keys, async () => {
+    while (consensus.lastApplied < end) await nextTurn()
   })
   // Relative to the bare state. Without a snapshot, new puts pile up in the log.
   const memory = { taking: heapTaking / heapBefore, without: heapWithout / heapBefore }
@@ -183,26 +191,26 @@ async function measureLeader(keys: number) {
 
 /** Keeps `IN_FLIGHT` puts going until the work is done. */
 async function underLoad(
-  single: Single,
+  server: InProcessServer,
   keys: number,
   work: () => Promise<unknown>,
-): Promise<Turns> {
+): Promise<EventLoopStats> {
   let isOver = false
   let puts = 0
   const client = async () => {
     while (!isOver) {
-      await single.put(`key-${Math.floor(Math.random() * keys)}`)
+      await server.put(`key-${Math.floor(Math.random() * keys)}`)
       puts += 1
     }
   }
   const clients = Array.from({ length: IN_FLIGHT }, client)
-  const turns = await measured(work)
+  const stats = await measureEventLoop(work)
   isOver = true
   await Promise.all(clients)
-  return { ...turns, putsPerSecond: (puts / turns.tookMs) * 1000 }
+  return { ...stats, putsPerSecond: (puts / stats.tookMs) * 1000 }
 }
 
-async function measured(work: () => Promise<unknown>): Promise<Turns> {
+async function measureEventLoop(work: () => Promise<unknown>): Promise<EventLoopStats> {
   const delays = monitorEventLoopDelay({ resolution: 1 })
   delays.enable()
   const startedAt = performance.now()
@@ -213,78 +221,86 @@ async function measured(work: () => Promise<unknown>): Promise<Turns> {
   return { tookMs, putsPerSecond: 0, p999Ms, longestMs: delays.max / 1e6 }
 }
 
-async function heapDuring(
-  leader: Single,
+async function peakHeapDuring(
+  leader: InProcessServer,
   keys: number,
   work: () => Promise<unknown>,
 ): Promise<number> {
-  let atMost = 0
+  let peak = 0
   const collect = () => {
     collectGarbage()
-    atMost = Math.max(atMost, process.memoryUsage().heapUsed)
+    peak = Math.max(peak, process.memoryUsage().heapUsed)
   }
   const timer = setInterval(collect, COLLECTION_MS)
   await underLoad(leader, keys, work)
   clearInterval(timer)
   collect()
-  return atMost
+  return peak
 }
 
 /** Runs the work on a fresh follower, once the leader's heap has been collected. */
-async function onFollower(work: (follower: Single) => Promise<void>): Promise<Turns> {
+async function onFollower(
+  work: (follower: InProcessServer) => Promise<void>,
+): Promise<EventLoopStats> {
   collectGarbage()
   // Give the OS time to reclaim the memory.
   await sleep(BASELINE_MS)
-  const follower = new Single({ leads: false })
+  const follower = new InProcessServer({ isLeader: false })
   follower.consensus.start()
-  const turns = await measured(() => work(follower))
+  const stats = await measureEventLoop(() => work(follower))
   await follower.close()
-  return turns
+  return stats
 }
 
 /** Measures how long a server takes to start and to apply its whole log. */
 async function measureRestarts(entries: number) {
-  const restart = async (folder?: string, work?: (single: Single) => Promise<void>) => {
+  const restart = async (
+    folder?: string,
+    work?: (server: InProcessServer) => Promise<void>,
+  ) => {
     const startedAt = performance.now()
-    const single = await new Single(folder ? { folder } : {}).lead()
+    const server = await new InProcessServer(folder ? { folder } : {}).lead()
     const tookMs = performance.now() - startedAt
-    await work?.(single)
-    await single.close()
-    return { tookMs, folder: single.folder }
+    await work?.(server)
+    await server.close()
+    return { tookMs, folder: server.folder }
   }
-  const { folder, tookMs: emptyMs } = await restart(undefined, (single) => {
-    return single.putMany(entries, SAME_KEYS)
+  const { folder, tookMs: emptyMs } = await restart(undefined, (server) => {
+    return server.putMany(entries, GROWTH_KEYS)
   })
-  const without = await restart(folder, (single) => single.takeSnapshot())
+  const without = await restart(folder, (server) => server.takeSnapshot())
   const withSnapshot = await restart(folder)
   return { emptyMs, withSnapshotMs: withSnapshot.tookMs, withoutMs: without.tookMs }
 }
 
 /** Samples disk and heap usage as puts accumulate. */
-async function measureLevels(puts: number, onStep: OnStep) {
-  const single = await new Single({ minSnapshotLength: 8_000_000 }).lead()
+async function measureGrowth(puts: number, onStep: OnStep) {
+  const server = await new InProcessServer({ minSnapshotLength: 8_000_000 }).lead()
   const levels: { puts: number; diskBytes: number; heapBytes: number }[] = []
-  for (let i = 1; i <= LEVELS; i += 1) {
-    const done = (puts / LEVELS) * i
-    onStep(`${whole(done)} puts on the same keys`)
-    await single.putMany(puts / LEVELS, SAME_KEYS)
+  for (let i = 1; i <= GROWTH_SAMPLES; i += 1) {
+    const done = (puts / GROWTH_SAMPLES) * i
+    onStep(`${formatInteger(done)} puts on the same keys`)
+    await server.putMany(puts / GROWTH_SAMPLES, GROWTH_KEYS)
     collectGarbage()
-    const diskBytes = bytesIn(single.folder)
+    const diskBytes = directorySize(server.folder)
     levels.push({ puts: done, diskBytes, heapBytes: process.memoryUsage().heapUsed })
   }
-  await single.close()
+  await server.close()
   return levels
 }
 
-async function measureReturns(withEtcd: boolean, onStep: OnStep): Promise<Return[]> {
+async function measureProcessRestarts(
+  withEtcd: boolean,
+  onStep: OnStep,
+): Promise<RestartResult[]> {
   const starts = PARTS.map((part) => () => startPart(part))
   if (withEtcd && etcdVersion()) starts.push(() => startEtcd())
-  const returns: Return[] = []
+  const returns: RestartResult[] = []
   for (const start of starts) {
     const cluster = await start()
     onStep(`restarting a server of ${cluster.name}`)
     returns.push(
-      await measureReturn(cluster, PUTS_BEFORE_RETURN).finally(() => cluster.stop()),
+      await measureRestart(cluster, PUTS_BEFORE_RESTART).finally(() => cluster.stop()),
     )
   }
   return returns

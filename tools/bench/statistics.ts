@@ -1,7 +1,7 @@
 /** The value that `fraction` of the values lie below. For 0, the minimum. */
-export function quantile(values: readonly number[], share: number): number {
+export function quantile(values: readonly number[], fraction: number): number {
   const sorted = [...values].sort((a, b) => a - b)
-  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0
+  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * fraction))] ?? 0
 }
 
 export function median(values: readonly number[]): number {
@@ -32,7 +32,7 @@ export function latencies(timesMs: readonly number[]): Latencies {
  *
  * @returns the results for each subject.
  */
-export async function inTurns<Subject, Result>(
+export async function measureInterleaved<Subject, Result>(
   subjects: readonly Subject[],
   rounds: number,
   measure: (subject: Subject, round: number) => Promise<Result>,

@@ -7,14 +7,14 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
-import { temporaryFolder } from '../src/cli/ending.ts'
+import { createTempDir } from '../src/cli/cleanup.ts'
 import { UsageError } from '../src/cli/exit.ts'
-import { say } from '../src/cli/print.ts'
+import { printLine } from '../src/cli/print.ts'
 import { ROOT } from '../src/cli/root.ts'
 import { listParts } from '../src/parts/find.ts'
-import { atLeastOne, type Run } from './benchmark.ts'
-import { measureLoop } from './loop.ts'
-import { MACHINE } from './report.ts'
+import { atLeastOne, type BenchmarkMain } from './benchmark.ts'
+import { measureEditLoop } from './edit-loop.ts'
+import { MACHINE_SUMMARY } from './report.ts'
 
 const VITEST = join(ROOT, 'node_modules/vitest/vitest.mjs')
 const DEFAULT_SEEDS = 1_000
@@ -27,14 +27,14 @@ const GO_SECONDS: Readonly<Record<string, number>> = {
 }
 
 /** Imports that start servers on real sockets, or processes. */
-const IN_REAL_TIME = /from '(\.\/process-cluster|\.\.\/src\/server)\.ts'/
+const REAL_TIME_IMPORT = /from '(\.\/process-cluster|\.\.\/src\/server)\.ts'/
 
 /** Real-time tests are recognized by their imports. */
-function onlyVirtual(part: string): string[] {
+function excludeRealTimeTests(part: string): string[] {
   const folder = join(ROOT, part, 'test')
   const names = readdirSync(folder).filter((name) => name.endsWith('.test.ts'))
   const isReal = (name: string) =>
-    IN_REAL_TIME.test(readFileSync(join(folder, name), 'utf8'))
+    REAL_TIME_IMPORT.test(readFileSync(join(folder, name), 'utf8'))
   return names.filter(isReal).map((name) => `--exclude=**/${name}`)
 }
 
@@ -47,7 +47,7 @@ Exit codes:
   1  a test failed, or a part's tests could not be loaded
   2  unknown part or option`
 
-export const run: Run = async (command, args) => {
+export const run: BenchmarkMain = async (command, args) => {
   command
     .argument('[part...]', 'parts to measure (default: all)')
     .option('--seeds <n>', 'seeds for the last measurement', atLeastOne, DEFAULT_SEEDS)
@@ -55,11 +55,11 @@ export const run: Run = async (command, args) => {
     .parse(args, { from: 'user' })
   const parts = chosenParts(command.args)
   const { seeds } = command.opts<{ seeds: number }>()
-  say(MACHINE)
-  if (command.args.length === 0) say(`${await measureLoop()}\n`)
-  const good: boolean[] = []
-  for (const part of parts) good.push(await measure(part, seeds))
-  return good.includes(false) ? 1 : 0
+  printLine(MACHINE_SUMMARY)
+  if (command.args.length === 0) printLine(`${await measureEditLoop()}\n`)
+  const outcomes: boolean[] = []
+  for (const part of parts) outcomes.push(await measure(part, seeds))
+  return outcomes.includes(false) ? 1 : 0
 }
 
 function chosenParts(names: readonly string[]): string[] {
@@ -73,30 +73,30 @@ function chosenParts(names: readonly string[]): string[] {
 
 /** @returns whether all tests passed. */
 async function measure(part: string, seeds: number): Promise<boolean> {
-  const virtual = onlyVirtual(part)
+  const virtual = excludeRealTimeTests(part)
   await runTests(part, virtual) // Warms the compile cache.
   const suite = await runTests(part, virtual)
   const go = GO_SECONDS[part]
-  const beside = go === undefined ? '' : `; the Go original: ${go} s`
-  say(`${part}: virtual-time tests took ${suite.text}${beside}`)
+  const goBaseline = go === undefined ? '' : `; the Go original: ${go} s`
+  printLine(`${part}: virtual-time tests took ${suite.text}${goBaseline}`)
   const all = await runTests(part, [])
-  say(`${part}: all tests took ${all.text}`)
-  const many = await runTests(part, virtual, { RAFT_SEEDS: `${seeds}` })
-  say(`${part}: virtual-time tests with ${seeds} seeds took ${many.text}`)
-  return suite.isGood && all.isGood && many.isGood
+  printLine(`${part}: all tests took ${all.text}`)
+  const manySeeds = await runTests(part, virtual, { RAFT_SEEDS: `${seeds}` })
+  printLine(`${part}: virtual-time tests with ${seeds} seeds took ${manySeeds.text}`)
+  return suite.isGood && all.isGood && manySeeds.isGood
 }
 
 async function runTests(
   part: string,
   options: readonly string[],
-  variables: Record<string, string> = {},
+  env: Record<string, string> = {},
 ) {
-  const file = join(temporaryFolder('raft-bench-'), 'results.json')
+  const file = join(createTempDir('raft-bench-'), 'results.json')
   const report = ['--reporter=json', `--outputFile=${file}`]
   const args = ['run', '--project', part, ...options, ...report]
   const { exitCode, durationMs } = await execa(process.execPath, [VITEST, ...args], {
     cwd: ROOT,
-    env: variables,
+    env,
     stdio: ['ignore', 'ignore', 'inherit'],
     reject: false,
   })

@@ -7,11 +7,11 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { FileStorage } from '../../part3/src/storage.ts'
 import { ProcessCluster, ServerProcess } from '../../part3/test/process-cluster.ts'
-import { wholeNumber } from '../src/cli/command.ts'
+import { integerOption } from '../src/cli/command.ts'
 import { atLeastOne, BenchError, benchmark, type OnStep } from './benchmark.ts'
-import { besideBusyCore } from './children.ts'
-import { type Floor, type FloorGauge, openGauge } from './floor.ts'
-import { MACHINE, machine, ms, table, whole } from './report.ts'
+import { withBusyCore } from './children.ts'
+import { type FloorGauge, type LatencyFloor, openFloorGauge } from './floor.ts'
+import { formatInteger, formatTable, MACHINE_SUMMARY, machine, ms } from './report.ts'
 import { latencies, median, medians } from './statistics.ts'
 
 interface Options {
@@ -31,7 +31,7 @@ interface Load {
 }
 
 /** Stretches the timeouts, so that a busy machine doesn't trigger elections. */
-const PATIENCE = 10
+const TIMEOUT_FACTOR = 10
 /** The bytes that a message adds to each command: tags, lengths and term. */
 const MESSAGE_OVERHEAD = 6
 /** How many rounds to sample the latency floor for, before each run. */
@@ -52,7 +52,7 @@ Examples:
     command
       .option('--entries <n>', 'total entries in the batched load', atLeastOne, 50_000)
       .option('--batch <n>', 'entries per batch', atLeastOne, 8_000)
-      .option('--length <n>', 'command length in characters', wholeNumber(18), 48)
+      .option('--length <n>', 'command length in characters', integerOption(18), 48)
       .option(
         '--log <n>',
         'log length for the startup measurement',
@@ -63,7 +63,7 @@ Examples:
   // The number of steps that `measure` reports.
   steps: ({ runs }) => 9 + 5 * runs,
   async measure(options: Options, onStep: OnStep) {
-    const [batches, ...others] = loadsOf(options)
+    const [batches, ...others] = buildLoads(options)
     const { first, verified } = await withServers(options, onStep, async (servers) => {
       const first = await servers.measure(batches)
       const restarted = await servers.verify('restarting all servers')
@@ -79,14 +79,14 @@ Examples:
   },
   describe({ commandLength, loads, verified, start }) {
     return [
-      `Part 3, three processes, ${MACHINE}; commands of ${commandLength} characters`,
+      `Part 3, three processes, ${MACHINE_SUMMARY}; commands of ${commandLength} characters`,
       '',
-      table([
+      formatTable([
         ['', 'entries/s', 'spread', 'p50', 'p99', 'floor', 'ratio'],
         ...loads.map((load) => [
           load.name,
-          whole(load.entriesPerSecond),
-          `${whole(load.slowest)}–${whole(load.fastest)}`,
+          formatInteger(load.entriesPerSecond),
+          `${formatInteger(load.slowest)}–${formatInteger(load.fastest)}`,
           ms(load.p50Ms),
           ms(load.p99Ms),
           ms(load.floor.roundMs),
@@ -97,18 +97,18 @@ Examples:
       'Latency floors:',
       ...loads.map(({ name, floor, floorEntriesPerSecond }) => {
         const parts = `2 × ${ms(floor.syncMs)} to sync + ${ms(floor.roundTripMs)} round trip`
-        return `  ${name}: ${parts} = ${whole(floorEntriesPerSecond)} entries/s`
+        return `  ${name}: ${parts} = ${formatInteger(floorEntriesPerSecond)} entries/s`
       }),
       '',
-      `After a full restart, every server has all ${whole(verified.restarted)} entries.`,
-      `A server whose log file was deleted recovered all ${whole(verified.rebuilt)} entries.`,
-      `Starting with ${whole(start.entries)} entries takes ${ms(start.startMs)} ` +
+      `After a full restart, every server has all ${formatInteger(verified.restarted)} entries.`,
+      `A server whose log file was deleted recovered all ${formatInteger(verified.rebuilt)} entries.`,
+      `Starting with ${formatInteger(start.entries)} entries takes ${ms(start.startMs)} ` +
         `(at most ${ms(start.slowestMs)}); ${ms(start.emptyStartMs)} without a log.`,
     ].join('\n')
   },
 })
 
-function loadsOf({ entries, batch }: Options): [Load, ...Load[]] {
+function buildLoads({ entries, batch }: Options): [Load, ...Load[]] {
   const batches = { name: `batches of ${batch}`, entries, batch, inFlight: 1 }
   return [
     batches,
@@ -121,20 +121,20 @@ function loadsOf({ entries, batch }: Options): [Load, ...Load[]] {
 async function withServers<T>(
   options: Options,
   onStep: OnStep,
-  work: (servers: Servers) => Promise<T>,
+  work: (servers: BenchCluster) => Promise<T>,
 ): Promise<T> {
   onStep('starting three servers')
-  const gauge = await openGauge()
-  const cluster = await ProcessCluster.start(3, { patience: PATIENCE })
+  const gauge = await openFloorGauge()
+  const cluster = await ProcessCluster.start(3, { patience: TIMEOUT_FACTOR })
   try {
-    return await work(new Servers(cluster, gauge, options, onStep))
+    return await work(new BenchCluster(cluster, gauge, options, onStep))
   } finally {
     await cluster.remove()
     await gauge.close()
   }
 }
 
-class Servers {
+class BenchCluster {
   private readonly cluster: ProcessCluster
   private readonly gauge: FloorGauge
   private readonly options: Options
@@ -165,28 +165,28 @@ class Servers {
       written: Math.round(written * inFlight),
       sent: inFlight * (length + MESSAGE_OVERHEAD),
     }
-    const floors: Floor[] = []
-    const figures: Awaited<ReturnType<typeof this.run>>[] = []
+    const floors: LatencyFloor[] = []
+    const results: Awaited<ReturnType<typeof this.run>>[] = []
     const measureRuns = async () => {
       for (let run = 1; run <= runs; run += 1) {
         this.onStep(`${load.name}: run ${run} of ${runs}`)
         floors.push(await this.gauge.measure(size, FLOOR_ROUNDS))
-        figures.push(await this.run(load))
+        results.push(await this.run(load))
       }
     }
-    await (load.isBesideBusyCore ? besideBusyCore(measureRuns) : measureRuns())
-    const rates = figures.map(({ entriesPerSecond }) => entriesPerSecond)
-    const middle = medians(figures)
+    await (load.isBesideBusyCore ? withBusyCore(measureRuns) : measureRuns())
+    const rates = results.map(({ entriesPerSecond }) => entriesPerSecond)
+    const medianRun = medians(results)
     const floor = medians(floors)
     return {
       ...load,
-      ...middle,
+      ...medianRun,
       slowest: Math.min(...rates),
       fastest: Math.max(...rates),
       floor,
       // The best possible throughput, and batch latency as a multiple of the floor.
       floorEntriesPerSecond: (inFlight / floor.roundMs) * 1000,
-      ratio: middle.p50Ms / floor.roundMs,
+      ratio: medianRun.p50Ms / floor.roundMs,
     }
   }
 
@@ -197,28 +197,32 @@ class Servers {
    *
    * @throws BenchError if a server is missing an entry afterward.
    */
-  async verify(what: string, lost?: number): Promise<number> {
-    this.onStep(what)
+  async verify(scenario: string, wipedServer?: number): Promise<number> {
+    this.onStep(scenario)
     const { ids } = this.cluster
     await Promise.all(ids.map((id) => this.cluster.kill(id)))
-    if (lost !== undefined) rmSync(this.cluster.file(lost))
+    if (wipedServer !== undefined) rmSync(this.cluster.file(wipedServer))
     await Promise.all(ids.map((id) => this.cluster.restart(id)))
     const servers = await this.cluster.converged()
     servers.forEach((applied, id) => {
-      const wrong = this.submitted.findIndex(
+      const mismatch = this.submitted.findIndex(
         (command, i) => applied[i]?.command !== command || applied[i]?.index !== i + 1,
       )
-      if (wrong === -1) return
+      if (mismatch === -1) return
       throw new BenchError(
-        `after ${what}, entry ${wrong + 1} on server ${id} should be ` +
-          `"${this.submitted[wrong]}" but is "${applied[wrong]?.command}"`,
+        `after ${scenario}, entry ${mismatch + 1} on server ${id} should be ` +
+          `"${this.submitted[mismatch]}" but is "${applied[mismatch]?.command}"`,
       )
     })
     return this.submitted.length
   }
 
   private async run({ entries, batch, inFlight }: Load) {
-    const commands = commandsFrom(this.submitted.length, entries, this.options.length)
+    const commands = generateCommands(
+      this.submitted.length,
+      entries,
+      this.options.length,
+    )
     for (const command of commands) this.submitted.push(command)
     const leader = this.cluster.server(await this.cluster.leader())
     const measured = await leader.ask('measure', { commands, batch, inFlight })
@@ -260,7 +264,7 @@ async function measureStart({ log, length, runs }: Options, onStep: OnStep) {
 
 async function startOnce(file: string, entries: number): Promise<number> {
   const startedAt = performance.now()
-  const boot = { id: 0, file, address: '127.0.0.1:0', patience: PATIENCE }
+  const boot = { id: 0, file, address: '127.0.0.1:0', patience: TIMEOUT_FACTOR }
   const server = new ServerProcess(boot)
   await server.ask('start', [await server.address()])
   const durationMs = performance.now() - startedAt
@@ -274,7 +278,7 @@ function writeLog(file: string, entries: number, length: number): void {
   const storage = new FileStorage(file)
   const chunk = 10_000
   for (let first = 0; first < entries; first += chunk) {
-    const commands = commandsFrom(first, Math.min(chunk, entries - first), length)
+    const commands = generateCommands(first, Math.min(chunk, entries - first), length)
     const added = commands.map((command) => ({ command, term: 0 }))
     storage.saveEntries(first + 1, added)
     storage.sync()
@@ -283,7 +287,7 @@ function writeLog(file: string, entries: number, length: number): void {
 }
 
 /** Generates distinct commands of the given length. */
-function commandsFrom(first: number, count: number, length: number): string[] {
+function generateCommands(first: number, count: number, length: number): string[] {
   return Array.from({ length: count }, (_, i) => {
     return `set key-${String(first + i).padStart(9, '0')} `.padEnd(length, 'v')
   })

@@ -12,47 +12,47 @@ import { execa, execaNode } from 'execa'
 import type { Browser } from 'playwright-core'
 import { requireBrowser } from '../src/browser/find.ts'
 import { launchBrowser } from '../src/browser/launch.ts'
-import { temporaryFolder } from '../src/cli/ending.ts'
-import { say } from '../src/cli/print.ts'
-import { SyntheticLog } from '../test/viz/synthetic.ts'
+import { createTempDir } from '../src/cli/cleanup.ts'
+import { printLine } from '../src/cli/print.ts'
 import { memberLog } from '../test/viz/synthetic-etcd.ts'
-import type { Run } from './benchmark.ts'
-import { mebibytes, ms, whole } from './report.ts'
+import { SyntheticLog } from '../test/viz/synthetic-log.ts'
+import type { BenchmarkMain } from './benchmark.ts'
+import { formatInteger, mebibytes, ms } from './report.ts'
 import { median } from './statistics.ts'
 import type { ReadCost, ReadRequest } from './viz-reader.ts'
 
-const TIMES = 5
+const REPETITIONS = 5
 /** Chromium's address bar loads pages of its own, which would compete with ours. */
-const NO_PAGES_BESIDE = '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup'
+const DISABLE_OMNIBOX_PAGES = '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup'
 const READER = fileURLToPath(new URL('viz-reader.ts', import.meta.url))
 const VIZ = fileURLToPath(new URL('../bin/raft-testlog-viz.js', import.meta.url))
 
-export const run: Run = async (command, args) => {
+export const run: BenchmarkMain = async (command, args) => {
   command.parse(args, { from: 'user' })
   await requireBrowser()
   for (const lines of [100_000, 1_000_000]) {
-    const folder = temporaryFolder('bench-viz-')
+    const folder = createTempDir('bench-viz-')
     const log = join(folder, 'test.log')
-    const pieces = new SyntheticLog(`${lines} lines`).pieces(lines)
-    await pipeline(Readable.from(pieces), createWriteStream(log))
-    say(`\n${whole(lines)} lines, ${await sizeOf(log)}`)
-    const page = await measureWriting(log, folder, lines > 100_000 ? 1 : TIMES)
+    const chunks = new SyntheticLog(`${lines} lines`).pieces(lines)
+    await pipeline(Readable.from(chunks), createWriteStream(log))
+    printLine(`\n${formatInteger(lines)} lines, ${await formatFileSize(log)}`)
+    const page = await measureWriting(log, folder, lines > 100_000 ? 1 : REPETITIONS)
     await measureCost([log], folder)
     await measureOpening(pathToFileURL(page).href)
-    await measureUse(pathToFileURL(page).href)
+    await measureInteractions(pathToFileURL(page).href)
   }
   await measureEtcd(1_000_000)
   return 0
 }
 
 async function measureEtcd(lines: number): Promise<void> {
-  const folder = temporaryFolder('bench-viz-')
+  const folder = createTempDir('bench-viz-')
   const logs = [1, 2, 3].map((member) => join(folder, `node${member}.log`))
   for (const [member, log] of logs.entries()) {
     await pipeline(Readable.from(memberLog(member, lines)), createWriteStream(log))
   }
-  const sizes = await Promise.all(logs.map(sizeOf))
-  say(`\n${whole(lines)} etcd lines, ${sizes.join(' + ')}`)
+  const sizes = await Promise.all(logs.map(formatFileSize))
+  printLine(`\n${formatInteger(lines)} etcd lines, ${sizes.join(' + ')}`)
   await measureCost(logs, folder)
 }
 
@@ -66,7 +66,7 @@ async function measureCost(inputs: readonly string[], folder: string): Promise<v
       nodeOptions: ['--import', 'tsx'],
     })
     const { cpuMs, peakBytes }: ReadCost = JSON.parse(stdout)
-    tell(name, `${ms(cpuMs)} of CPU time, ${mebibytes(peakBytes)} of memory`)
+    printRow(name, `${ms(cpuMs)} of CPU time, ${mebibytes(peakBytes)} of memory`)
   }
 }
 
@@ -82,21 +82,27 @@ async function measureWriting(
   const times = await repeat(async () => (await write()).durationMs, writes)
   const [name = ''] = (await readdir(outDir)).filter((file) => file.endsWith('.html'))
   const page = join(outDir, name)
-  tell('written in', `${spread(times)}; ${await sizeOf(page)}`)
+  printRow('written in', `${formatMedianAndRange(times)}; ${await formatFileSize(page)}`)
   return page
 }
 
 async function measureOpening(url: string): Promise<void> {
   const openings = await repeat(async () => {
-    const browser = await launchBrowser(NO_PAGES_BESIDE)
+    const browser = await launchBrowser(DISABLE_OMNIBOX_PAGES)
     return open(browser, url).finally(() => browser.close())
   })
-  tell('load event after', spread(openings.map(({ loadMs }) => loadMs)))
-  tell('settled after', spread(openings.map(({ settledMs }) => settledMs)))
+  printRow(
+    'load event after',
+    formatMedianAndRange(openings.map(({ loadMs }) => loadMs)),
+  )
+  printRow(
+    'settled after',
+    formatMedianAndRange(openings.map(({ settledMs }) => settledMs)),
+  )
 }
 
 /** Measured by the page's own clock, from the start of navigation. */
-interface Opening {
+interface OpenTimings {
   readonly loadMs: number
   readonly settledMs: number
 }
@@ -105,27 +111,31 @@ interface Opening {
  * Opens a URL the way a user would. Playwright's own pages record network traffic as if
  * DevTools were open, which adds half a second for an 18 MB page.
  */
-async function open(browser: Browser, url: string): Promise<Opening> {
+async function open(browser: Browser, url: string): Promise<OpenTimings> {
   const session = await browser.newBrowserCDPSession()
   const { targetId } = await session.send('Target.createTarget', { url: 'about:blank' })
   const { sessionId } = await session.send('Target.attachToTarget', { targetId })
   const send = async (id: number, method: string, params: object) => {
-    const answer = new Promise<string>((resolve) => {
+    const reply = new Promise<string>((resolve) => {
       session.on('Target.receivedMessageFromTarget', ({ message }) => {
         if (JSON.parse(message).id === id) resolve(message)
       })
     })
     const message = JSON.stringify({ id, method, params })
     await session.send('Target.sendMessageToTarget', { sessionId, message })
-    return JSON.parse(await answer).result
+    return JSON.parse(await reply).result
   }
   await send(1, 'Page.navigate', { url })
-  const wanted = { expression: OPENED, awaitPromise: true, returnByValue: true }
-  return (await send(2, 'Runtime.evaluate', wanted)).result.value
+  const evaluation = {
+    expression: WAIT_UNTIL_IDLE,
+    awaitPromise: true,
+    returnByValue: true,
+  }
+  return (await send(2, 'Runtime.evaluate', evaluation)).result.value
 }
 
 /** Resolves once the page is ready and idle for two frames. */
-const OPENED = `(async () => {
+const WAIT_UNTIL_IDLE = `(async () => {
   while (!document.body?.dataset.ready) await new Promise((done) => setTimeout(done, 5))
   await new Promise((done) => requestAnimationFrame(() =>
     requestAnimationFrame(() => requestIdleCallback(done, { timeout: 1000 }))))
@@ -133,28 +143,31 @@ const OPENED = `(async () => {
   return { loadMs: loadEventEnd, settledMs: performance.now() }
 })()`
 
-async function measureUse(url: string): Promise<void> {
-  const browser = await launchBrowser(NO_PAGES_BESIDE)
+async function measureInteractions(url: string): Promise<void> {
+  const browser = await launchBrowser(DISABLE_OMNIBOX_PAGES)
   const page = await browser.newPage()
   await page.goto(url, { timeout: 300_000 })
   await page.waitForSelector('body[data-ready]', { timeout: 300_000 })
   for (const [name, script] of Object.entries(ACTIONS)) {
     const times = await repeat(async () => {
-      const time: number = await page.evaluate(`(${TIMED})(() => { ${script} })`)
-      await page.evaluate(`(${TIMED})(() => { ${RESET} })`)
+      const time: number = await page.evaluate(`(${TIME_ACTION})(() => { ${script} })`)
+      await page.evaluate(`(${TIME_ACTION})(() => { ${RESET} })`)
       return time
     })
-    tell(name, spread(times))
+    printRow(name, formatMedianAndRange(times))
   }
   for (const px of [30, 600]) {
-    const frames: number = await page.evaluate(`(${SCROLLED})(${px})`)
-    tell(`scrolled by ${px} px`, `${whole(frames)} frames/s in the lane view`)
+    const frames: number = await page.evaluate(`(${MEASURE_SCROLLING})(${px})`)
+    printRow(
+      `scrolled by ${px} px`,
+      `${formatInteger(frames)} frames/s in the lane view`,
+    )
   }
   await browser.close()
 }
 
 /** Runs an action, and returns the time until the page has drawn its result. */
-const TIMED = `async (action) => {
+const TIME_ACTION = `async (action) => {
   const start = performance.now()
   action()
   await new Promise((done) => requestAnimationFrame(() => setTimeout(done)))
@@ -162,7 +175,7 @@ const TIMED = `async (action) => {
 }`
 
 /** Scrolls the table on every frame for two seconds, and returns the frame rate. */
-const SCROLLED = `async (px) => {
+const MEASURE_SCROLLING = `async (px) => {
   const table = document.querySelector('.table')
   const start = performance.now()
   let frames = 0
@@ -194,20 +207,20 @@ const ACTIONS: Readonly<Record<string, string>> = {
   'filter: server 2': click('Server 2'),
 }
 
-async function repeat<T>(measure: () => Promise<T>, times = TIMES): Promise<T[]> {
+async function repeat<T>(measure: () => Promise<T>, times = REPETITIONS): Promise<T[]> {
   const results: T[] = []
   while (results.length < times) results.push(await measure())
   return results
 }
 
-async function sizeOf(file: string): Promise<string> {
+async function formatFileSize(file: string): Promise<string> {
   return mebibytes((await stat(file)).size)
 }
 
-function spread(times: readonly number[]): string {
+function formatMedianAndRange(times: readonly number[]): string {
   return `${ms(median(times))} (${ms(Math.min(...times))}–${ms(Math.max(...times))})`
 }
 
-function tell(what: string, value: string): void {
-  say(`  ${what.padEnd(22)} ${value}`)
+function printRow(label: string, value: string): void {
+  printLine(`  ${label.padEnd(22)} ${value}`)
 }

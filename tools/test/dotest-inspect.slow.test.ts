@@ -122,7 +122,7 @@ test('a breakpoint in a part is hit, and the test still passes', async () => {
 })
 
 const IMPATIENT_TEST = `import { expect, test } from 'vitest'
-import { silentLogger, VirtualClock } from 'tools/lab'
+import { silentLogger, VirtualClock } from 'tools/simulator'
 import { ConsensusModule } from '../src/raft.ts'
 
 const index = 1

@@ -5,18 +5,23 @@ import { execa } from 'execa'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
 import { pageTest } from './browser/page-test.ts'
-import { Scratch } from './docs/scratch.ts'
-import { browser, selectedRow, textOf, usePages } from './viz/browser/opened.ts'
+import { ScratchRepo } from './docs/scratch.ts'
+import {
+  browser,
+  selectedRow,
+  textOf,
+  usePageFixture,
+} from './viz/browser/page-fixture.ts'
 
 /** Enough to start processes on a busy machine. */
 const LONG = { timeout: 120_000, interval: 100 }
 
-let scratch: Scratch
+let scratch: ScratchRepo
 let raft = ''
 let source = ''
 
 beforeAll(() => {
-  scratch = new Scratch(ROOT)
+  scratch = new ScratchRepo(ROOT)
   raft = join(scratch.folder, 'part1/src/raft.ts')
   source = readFileSync(raft, 'utf8')
 })
@@ -68,14 +73,14 @@ function withLine(line: string, role = 'Candidate'): string {
   return source.replace(`this.noteChange(\`becomes ${role}`, `${line}\n$&`)
 }
 
-const talkative = (text: string) => withLine(`this.trace('note', '${text}')`)
+const withTraceMessage = (text: string) => withLine(`this.trace('note', '${text}')`)
 
 test('reruns on every save, and Ctrl-C leaves no processes behind', LONG, async () => {
   const { command, output, untilRuns } = await watch('comes back')
-  writeFileSync(raft, talkative('written in place'))
+  writeFileSync(raft, withTraceMessage('written in place'))
   await untilRuns(2)
   expect(output()).toContain('written in place')
-  replaceFile(talkative('replaced'))
+  replaceFile(withTraceMessage('replaced'))
   await untilRuns(3)
   expect(output()).toContain('replaced')
   command.kill('SIGINT')
@@ -130,7 +135,7 @@ test('rejects a pattern that matches several tests, and --seeds', LONG, async ()
 })
 
 describe('the open timeline', () => {
-  usePages()
+  usePageFixture()
 
   pageTest('shows the new run and keeps the selected event', async () => {
     const { address, output } = await watch('comes back')
@@ -144,7 +149,7 @@ describe('the open timeline', () => {
     const selected = await textOf(selectedRow(page))
     expect(selected).toMatch(/L4\s.*becomes Leader$/s)
 
-    writeFileSync(raft, talkative('one more event'))
+    writeFileSync(raft, withTraceMessage('one more event'))
     await page.locator('.row', { hasText: 'one more event' }).first().waitFor(LONG)
     expect(await textOf(selectedRow(page))).toBe(selected)
 

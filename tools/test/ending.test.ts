@@ -8,9 +8,9 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
 import { freePorts } from '../src/processes/ports.ts'
 
-const ENDING = join(ROOT, 'tools/src/cli/ending.ts')
+const CLEANUP_MODULE = join(ROOT, 'tools/src/cli/cleanup.ts')
 const PROGRAM = `
-  import { atEnd, keepTemporaryFilesIn } from ${JSON.stringify(ENDING)}
+  import { atEnd, keepTemporaryFilesIn } from ${JSON.stringify(CLEANUP_MODULE)}
   keepTemporaryFilesIn('raft-ending-')
   atEnd(() => console.log('done'))
   const forget = atEnd(() => console.log('forgotten'))
@@ -68,8 +68,8 @@ test.each(['part4', 'part5', 'part6', 'part7'])(
     const folder = mkdtempSync(join(tmpdir(), 'raft-ending-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
     const [raft, http] = await freePorts(2)
-    const place = ['--id', '0', '--cluster', `0=127.0.0.1:${raft}/${http}`]
-    const serve = ['serve', ...place, '--data', folder]
+    const identity = ['--id', '0', '--cluster', `0=127.0.0.1:${raft}/${http}`]
+    const serve = ['serve', ...identity, '--data', folder]
     const start = ['tools/bin/start.js', `${part}/src/operation/main.ts`, ...serve]
     const child = execa(process.execPath, start, { cwd: ROOT, reject: false })
     await vi.waitFor(() => fetch(`http://127.0.0.1:${http}/status`), SLOW)

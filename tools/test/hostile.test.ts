@@ -41,7 +41,7 @@ const COMMANDS: readonly [words: string, exitCode?: number][] = [
 ]
 
 /** The modules behind the `bin` wrappers, which can run only once per process. */
-const BEHIND: Readonly<Record<string, string>> = {
+const ENTRY_MODULES: Readonly<Record<string, string>> = {
   'tools/bin/dotest.js': 'tools/src/dotest/cli.ts',
   'tools/bin/parts-diff.js': 'tools/src/diff/cli.ts',
   'tools/bin/raft-testlog-viz.js': 'tools/src/viz/cli.ts',
@@ -55,7 +55,7 @@ const HOSTILE: Readonly<Record<string, string>> = {
   'an unknown name': `../__proto__/${ESCAPES}\n${'x'.repeat(10_000)}`,
 }
 
-interface Ended {
+interface ProcessResult {
   readonly exitCode: number | null
   readonly stdout: string
   readonly stderr: string
@@ -63,51 +63,59 @@ interface Ended {
 
 type Stdout = 'closed' | { readonly path: string }
 
-function run(words: string, args: readonly string[], stdout: Stdout): Promise<Ended> {
-  const [program = '', ...first] = words.split(' ')
+function run(
+  command: string,
+  args: readonly string[],
+  stdout: Stdout,
+): Promise<ProcessResult> {
+  const [program = '', ...subcommand] = command.split(' ')
   const file = typeof stdout === 'object' ? openSync(stdout.path, 'w') : null
   const options: SpawnOptions = {
     cwd: ROOT,
     env: { ...process.env, CI: '1', NO_COLOR: '1', FORCE_COLOR: undefined },
     stdio: ['ignore', file ?? 'pipe', 'pipe'],
   }
-  const all = ['--import', 'tsx', join(ROOT, program), ...first, ...args]
+  const all = ['--import', 'tsx', join(ROOT, program), ...subcommand, ...args]
   const child = spawn(process.execPath, all, options)
   if (file !== null) closeSync(file)
-  const said = { stdout: '', stderr: '' }
+  const output = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) {
     child[name]?.setEncoding('utf8').on('data', (text) => {
-      said[name] += text
+      output[name] += text
     })
   }
   if (stdout === 'closed') child.stdout?.destroy()
   return new Promise((resolve) => {
-    child.on('close', (exitCode) => resolve({ exitCode, ...said }))
+    child.on('close', (exitCode) => resolve({ exitCode, ...output }))
   })
 }
 
 const STACK = /\n\s+at /
 const CONTROLS = /(?!\n)[\p{Cc}\u202a-\u202e]/u
 
-describe.each(COMMANDS)('%s', SLOW, (words, exitCode = 2) => {
+describe.each(COMMANDS)('%s', SLOW, (command, exitCode = 2) => {
   test.each(Object.entries(HOSTILE))(
     'rejects %s with a clean error',
     async (_what, text) => {
-      const [program = '', ...first] = words.split(' ')
-      const ended = await runHere(BEHIND[program] ?? program, ...first, text)
-      expect(ended).toMatchObject({ exitCode, stdout: '' })
-      expect(ended.stderr).toMatch(/^\S.* .*/)
-      expect(ended.stderr).not.toMatch(STACK)
-      expect(ended.stderr).not.toMatch(CONTROLS)
+      const [program = '', ...subcommand] = command.split(' ')
+      const result = await runHere(
+        ENTRY_MODULES[program] ?? program,
+        ...subcommand,
+        text,
+      )
+      expect(result).toMatchObject({ exitCode, stdout: '' })
+      expect(result.stderr).toMatch(/^\S.* .*/)
+      expect(result.stderr).not.toMatch(STACK)
+      expect(result.stderr).not.toMatch(CONTROLS)
     },
   )
 })
 
-describe.concurrent.each(COMMANDS)('%s', SLOW, (words, exitCode = 2) => {
+describe.concurrent.each(COMMANDS)('%s', SLOW, (command, exitCode = 2) => {
   test('fails if it cannot write its output', async () => {
-    const ended = await run(words, ['--help'], { path: '/dev/full' })
-    expect(ended.exitCode).toBe(exitCode)
-    expect(ended.stderr).toMatch(/^\S+: cannot write the results: ENOSPC.*\n$/)
+    const result = await run(command, ['--help'], { path: '/dev/full' })
+    expect(result.exitCode).toBe(exitCode)
+    expect(result.stderr).toMatch(/^\S+: cannot write the results: ENOSPC.*\n$/)
   })
 })
 
@@ -116,17 +124,20 @@ describe.concurrent('the result of a search', SLOW, () => {
   const FOUND = ['second-vote', '--seeds', '100', '--json']
 
   test('sets the exit code even if stdout is closed early', async () => {
-    const words = 'tools/src/gallery/cli.ts run'
-    expect(await run(words, NOT_FOUND, 'closed')).toMatchObject({
+    const command = 'tools/src/gallery/cli.ts run'
+    expect(await run(command, NOT_FOUND, 'closed')).toMatchObject({
       exitCode: 1,
       stderr: '',
     })
-    expect(await run(words, FOUND, 'closed')).toMatchObject({ exitCode: 0, stderr: '' })
+    expect(await run(command, FOUND, 'closed')).toMatchObject({
+      exitCode: 0,
+      stderr: '',
+    })
   })
 
   test('becomes a failure if the disk is full', async () => {
     const full = { path: '/dev/full' }
-    const ended = await run('tools/src/gallery/cli.ts run', FOUND, full)
-    expect(ended).toMatchObject({ exitCode: 2 })
+    const result = await run('tools/src/gallery/cli.ts run', FOUND, full)
+    expect(result).toMatchObject({ exitCode: 2 })
   })
 })

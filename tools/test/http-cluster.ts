@@ -7,7 +7,11 @@ import { ROOT } from '../src/cli/root.ts'
 import { freePorts } from '../src/processes/ports.ts'
 
 /** Runs a cluster for one test. @returns the leader's address and a follower's. */
-export async function serve(part: string, size: number, options: object = {}) {
+export async function startHttpCluster(
+  part: string,
+  size: number,
+  options: object = {},
+) {
   const { startServer } = await import(join(ROOT, part, 'src/operation/serve.ts'))
   const folder = mkdtempSync(join(tmpdir(), 'raft-serving-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
@@ -28,17 +32,20 @@ export async function serve(part: string, size: number, options: object = {}) {
   }
   return vi.waitFor(
     async () => {
-      const all = await Promise.all(
+      const statuses = await Promise.all(
         members.map(async ({ http }) => {
-          const answer = await fetch(`http://${http}/status`)
-          const { role, leader } = (await answer.json()) as Record<string, unknown>
+          const response = await fetch(`http://${http}/status`)
+          const { role, leader } = (await response.json()) as Record<string, unknown>
           return { http, role, leader }
         }),
       )
-      const leader = all.find(({ role }) => role === 'Leader')
-      if (!leader || all.some((each) => each.leader === null))
+      const leader = statuses.find(({ role }) => role === 'Leader')
+      if (!leader || statuses.some((each) => each.leader === null))
         throw new Error('no leader yet')
-      return { leader: leader.http, follower: all.find((one) => one !== leader)?.http }
+      return {
+        leader: leader.http,
+        follower: statuses.find((one) => one !== leader)?.http,
+      }
     },
     { timeout: 60_000 },
   )

@@ -24,8 +24,8 @@ let folder: string
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'raft install '))
   mkdirSync(join(folder, 'bin'))
-  command('node', 'echo v20.19.0')
-  command('npx', 'echo "npx $*" >&2')
+  fakeCommand('node', 'echo v20.19.0')
+  fakeCommand('npx', 'echo "npx $*" >&2')
   for (const name of ['install.sh', 'run.sh']) {
     cpSync(join(ROOT, 'scripts', name), join(folder, 'scripts', name))
   }
@@ -39,7 +39,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(folder, { recursive: true }))
 
-function command(name: string, script: string): void {
+function fakeCommand(name: string, script: string): void {
   const options = { mode: 0o755 }
   writeFileSync(join(folder, 'bin', name), `#!/bin/sh\n${script}\n`, options)
 }
@@ -60,11 +60,11 @@ function install() {
   return { exitCode, stderr }
 }
 
-const NOTHING = { exitCode: 0, stderr: '' }
+const NO_OP = { exitCode: 0, stderr: '' }
 
 test('packages are installed only once', () => {
   expect(install().stderr).toMatch(/^Installing .*\nnpx --yes --package=pnpm.*\n$/)
-  expect(install()).toEqual(NOTHING)
+  expect(install()).toEqual(NO_OP)
 })
 
 test('a missing package is reinstalled', () => {
@@ -76,7 +76,7 @@ test('a missing package is reinstalled', () => {
 test('a missing workspace link is recreated', () => {
   mkdirSync(join(folder, 'tools/node_modules/@types/node'), { recursive: true })
   install()
-  expect(install()).toEqual(NOTHING)
+  expect(install()).toEqual(NO_OP)
   rmSync(join(folder, 'tools/node_modules/@types/node'), { recursive: true })
   expect(install().stderr).toMatch(/^Installing/)
 })
@@ -88,13 +88,13 @@ test('a changed lockfile triggers an install', () => {
 })
 
 test('a failed install is retried', () => {
-  command('npx', 'exit 3')
+  fakeCommand('npx', 'exit 3')
   expect(install().exitCode).toBe(3)
   expect(install().exitCode).toBe(3)
 })
 
 test.each(['v18.20.8', 'v20.18.3'])('Node %s is rejected as too old', (version) => {
-  command('node', `echo ${version}`)
+  fakeCommand('node', `echo ${version}`)
   expect(install()).toEqual({
     exitCode: 1,
     stderr:
@@ -106,7 +106,7 @@ test.each(['v18.20.8', 'v20.18.3'])('Node %s is rejected as too old', (version) 
 test.each(['v21.7.3', 'v22.1.0'])(
   'Node %s is rejected for lacking CRC-32',
   (version) => {
-    command('node', `echo ${version}`)
+    fakeCommand('node', `echo ${version}`)
     const stderr = `Node ${version} has no CRC-32. Install 22.2 or later from nodejs.org.\n`
     expect(install()).toEqual({ exitCode: 1, stderr })
   },
@@ -116,21 +116,21 @@ test.each([
   ['v22.2.0', 1],
   ['v22.12.0', 0],
 ])('Node %s gets %i warning(s), on the first run only', (version, warnings) => {
-  command('node', `echo ${version}`)
+  fakeCommand('node', `echo ${version}`)
   expect(install().stderr.split('some of the tools ask for')).toHaveLength(1 + warnings)
-  expect(install()).toEqual(NOTHING)
+  expect(install()).toEqual(NO_OP)
 })
 
 test.each(['v20.19.0', 'v22.2.0', 'v100.0.0'])('Node %s is accepted', (version) => {
   install()
-  command('node', `echo ${version}`)
-  expect(install()).toEqual(NOTHING)
+  fakeCommand('node', `echo ${version}`)
+  expect(install()).toEqual(NO_OP)
 })
 
 const ARGS = ['two words', `it's "$HOME"`, '', '*', '--x=\\n']
 
 test('run.sh installs what is missing, and passes on arguments and exit code', () => {
-  command('program', `printf '<%s>' "$@"; exit 7`)
+  fakeCommand('program', `printf '<%s>' "$@"; exit 7`)
   const stdout = ARGS.map((arg) => `<${arg}>`).join('')
   expect(sh('run.sh', 'program', ...ARGS)).toMatchObject({
     exitCode: 7,
@@ -141,14 +141,14 @@ test('run.sh installs what is missing, and passes on arguments and exit code', (
 })
 
 test('run.sh runs TypeScript files with Node and tsx', () => {
-  command('node', `[ "$*" = --version ] && echo v20.19.0 || printf '<%s>' "$@"`)
+  fakeCommand('node', `[ "$*" = --version ] && echo v20.19.0 || printf '<%s>' "$@"`)
   const { stdout } = sh('run.sh', 'a.ts', 'two words')
   expect(stdout).toBe('<--import><tsx><a.ts><two words>')
 })
 
 test('run.sh runs nothing if the install fails', () => {
-  command('npx', 'exit 3')
-  command('program', 'echo runs')
+  fakeCommand('npx', 'exit 3')
+  fakeCommand('program', 'echo runs')
   expect(sh('run.sh', 'program')).toMatchObject({ exitCode: 3, stdout: '' })
 })
 

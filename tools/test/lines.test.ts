@@ -1,32 +1,33 @@
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { linesOf } from '../src/cli/lines.ts'
+import { readLines } from '../src/cli/lines.ts'
 import { seeded } from '../src/harness/seeded.ts'
 
 /** Reads lines from bytes that arrive in chunks of the given size. */
 async function read(bytes: Buffer, size = 64 * 1024): Promise<string[]> {
-  const pieces = (async function* () {
-    for (let at = 0; at < bytes.length; at += size) yield bytes.subarray(at, at + size)
+  const chunks = (async function* () {
+    for (let offset = 0; offset < bytes.length; offset += size)
+      yield bytes.subarray(offset, offset + size)
   })()
   const found: string[] = []
-  for await (const lines of linesOf(pieces)) found.push(...lines.map(String))
+  for await (const lines of readLines(chunks)) found.push(...lines.map(String))
   return found
 }
 
 const TEXT = 'first line\nnaïve → ü\n\nlast'
 const LINES = TEXT.split('\n')
-const MARK = '\ufeff'
-const swapped = (text: string) => Buffer.from(text, 'utf16le').swap16()
+const BOM = '\ufeff'
+const utf16be = (text: string) => Buffer.from(text, 'utf16le').swap16()
 
-const FORMS: readonly (readonly [string, Buffer])[] = [
+const ENCODINGS: readonly (readonly [string, Buffer])[] = [
   ['UTF-8', Buffer.from(TEXT)],
-  ['UTF-8 with a byte-order mark', Buffer.from(MARK + TEXT)],
+  ['UTF-8 with a byte-order mark', Buffer.from(BOM + TEXT)],
   ['CRLF line endings', Buffer.from(TEXT.replaceAll('\n', '\r\n'))],
-  ['UTF-16', Buffer.from(MARK + TEXT, 'utf16le')],
-  ['big-endian UTF-16', swapped(MARK + TEXT)],
+  ['UTF-16', Buffer.from(BOM + TEXT, 'utf16le')],
+  ['big-endian UTF-16', utf16be(BOM + TEXT)],
   ['gzip', gzipSync(TEXT)],
-  ['gzip of UTF-16', gzipSync(Buffer.from(MARK + TEXT, 'utf16le'))],
+  ['gzip of UTF-16', gzipSync(Buffer.from(BOM + TEXT, 'utf16le'))],
   [
     'gzip in several members',
     Buffer.concat(['first li', 'ne', TEXT.slice(10)].map(zip)),
@@ -38,14 +39,14 @@ function zip(text: string): Buffer {
 }
 
 describe('the line reader', () => {
-  test.each(FORMS)('decodes %s with any chunk size', async (_, bytes) => {
+  test.each(ENCODINGS)('decodes %s with any chunk size', async (_, bytes) => {
     for (const size of [1, 2, 7, 64 * 1024]) {
       expect(await read(bytes, size)).toEqual(LINES)
     }
   })
 
   test('strips byte-order marks from concatenated files', async () => {
-    expect(await read(Buffer.from(`${MARK}a\n${MARK}b\n`))).toEqual(['a', 'b'])
+    expect(await read(Buffer.from(`${BOM}a\n${BOM}b\n`))).toEqual(['a', 'b'])
   })
 
   test('reports corrupt gzip data', async () => {
@@ -66,12 +67,16 @@ describe('the line reader', () => {
   test('returns the same lines after gzip and arbitrary chunking', async () => {
     const line = fc.string({ unit: 'grapheme-ascii' })
     const lines = fc.array(line, { minLength: 1, maxLength: 20 })
-    const property = fc.asyncProperty(lines, fc.integer({ min: 1, max: 9 }), same)
+    const property = fc.asyncProperty(
+      lines,
+      fc.integer({ min: 1, max: 9 }),
+      expectSameLines,
+    )
     await fc.assert(property, seeded(200))
   })
 })
 
-async function same(lines: string[], size: number): Promise<void> {
+async function expectSameLines(lines: string[], size: number): Promise<void> {
   const text = Buffer.from(`a\n${lines.join('\n')}\nz`)
   expect(await read(gzipSync(text), size)).toEqual(await read(text))
 }

@@ -3,7 +3,11 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
-import { type Equivalent, judge, readEquivalents } from '../src/mutants/equivalents.ts'
+import {
+  classifyMutants,
+  type EquivalentMutant,
+  readEquivalents,
+} from '../src/mutants/equivalents.ts'
 import { type Mutant, symbolAt } from '../src/mutants/mutant.ts'
 import { runHere } from './run-here.ts'
 
@@ -18,7 +22,7 @@ const mutant = (changes: Partial<Mutant>): Mutant => ({
   ...changes,
 })
 
-const entry = (changes: Partial<Equivalent>): Equivalent => ({
+const entry = (changes: Partial<EquivalentMutant>): EquivalentMutant => ({
   files: ['part1/src/raft.ts'],
   symbol: 'ConsensusModule.stop',
   from: 'if (…) return',
@@ -56,9 +60,11 @@ test('survivors are reported unless they are listed as equivalent', () => {
   const listed = mutant({})
   const other = mutant({ to: 'if (true) return' })
   const elsewhere = mutant({ symbol: 'ConsensusModule.start' })
-  const noticed = mutant({ symbol: 'ConsensusModule.submit', isNoticed: true })
-  const mutants = [listed, other, elsewhere, noticed]
-  const { survivors, equivalents, problems } = judge(listed.file, mutants, [entry({})])
+  const killed = mutant({ symbol: 'ConsensusModule.submit', isNoticed: true })
+  const mutants = [listed, other, elsewhere, killed]
+  const { survivors, equivalents, problems } = classifyMutants(listed.file, mutants, [
+    entry({}),
+  ])
   expect(survivors).toEqual([other, elsewhere])
   expect(equivalents).toEqual([listed])
   expect(problems).toEqual([])
@@ -71,7 +77,7 @@ test('stale entries in the list are reported', () => {
     entry({ from: 'if (gone) return' }),
     entry({ files: ['part2/src/raft.ts'], from: 'of another part' }),
   ]
-  const { problems } = judge('part1/src/raft.ts', mutants, list)
+  const { problems } = classifyMutants('part1/src/raft.ts', mutants, list)
   expect(problems).toEqual([
     expect.stringContaining('but a test kills it'),
     expect.stringContaining('but it no longer matches any mutant'),
@@ -97,8 +103,8 @@ test.each([
     ['part1', '--file', 'src/raft.ts', '--lines', 'all'],
     '"all" is not a range of lines',
   ],
-])('%s is rejected with a clear error', async (args, sentence) => {
+])('%s is rejected with a clear error', async (args, message) => {
   const run = await runHere('tools/src/mutants/cli.ts', ...args)
-  expect(run.stderr).toContain(sentence)
+  expect(run.stderr).toContain(message)
   expect(run.exitCode).toBe(2)
 })

@@ -1,7 +1,7 @@
 import childProcess from 'node:child_process'
 import { pathToFileURL } from 'node:url'
 import { afterEach, expect, test, vi } from 'vitest'
-import { hasDisplay, show } from '../src/cli/open.ts'
+import { hasDisplay, openInBrowser } from '../src/cli/open.ts'
 
 const PAGE = '/raft (1)/é #2 100%/timeline.html'
 const { spawn } = childProcess
@@ -14,7 +14,7 @@ async function showWith(launcher: string, address: string) {
     .spyOn(childProcess, 'spawn')
     .mockImplementation(() => spawn(launcher, ['--version'], { stdio: 'ignore' }))
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
-  await show(address)
+  await openInBrowser(address)
   return { args: spawned.mock.lastCall?.[1], stderr: write.mock.calls.join('') }
 }
 

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test, vi } from 'vitest'
-import { showsColor } from '../src/cli/print.ts'
+import { supportsColor } from '../src/cli/print.ts'
 import { linePrinter } from '../src/dotest/print.ts'
 import type { TestLogLine } from '../src/testlog/event.ts'
 import { prettyLine } from '../src/testlog/pretty.ts'
@@ -46,7 +46,10 @@ test.each([
   const written = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   try {
     for (const isVerbose of [true, false]) linePrinter(isVerbose)(text)
-    expect(written.mock.calls.map(([said]) => said)).toEqual([`${text}\n`, `${text}\n`])
+    expect(written.mock.calls.map(([chunk]) => chunk)).toEqual([
+      `${text}\n`,
+      `${text}\n`,
+    ])
   } finally {
     written.mockRestore()
   }
@@ -92,8 +95,8 @@ test('newlines and control characters are escaped', () => {
 
 test('each role has its own color, and color does not change the text', () => {
   const roles = ['Follower', 'Candidate', 'Leader', 'Dead'] as const
-  const painted = roles.map((role) => prettyLine({ ...LINE, role }, { color: true }))
-  const codes = painted.map((text) => text.match(/\p{Cc}\[\d+m(?=(Fo|Ca|Le|De))/u)?.[0])
+  const colored = roles.map((role) => prettyLine({ ...LINE, role }, { color: true }))
+  const codes = colored.map((text) => text.match(/\p{Cc}\[\d+m(?=(Fo|Ca|Le|De))/u)?.[0])
   expect(new Set(codes).size).toBe(4)
   expect(codes).not.toContain(undefined)
   expect(stripVTControlCharacters(prettyLine(LINE, { color: true }))).toBe(
@@ -103,13 +106,13 @@ test('each role has its own color, and color does not change the text', () => {
 
 test('color depends on the terminal, NO_COLOR and FORCE_COLOR', () => {
   const terminal = { isTTY: true }
-  expect(showsColor(terminal, {})).toBe(true)
-  expect(showsColor(terminal, { NO_COLOR: '1' })).toBe(false)
-  expect(showsColor(terminal, { NO_COLOR: '' })).toBe(true)
-  expect(showsColor(terminal, { TERM: 'dumb' })).toBe(false)
-  expect(showsColor({}, {})).toBe(false)
-  expect(showsColor({}, { FORCE_COLOR: '1' })).toBe(true)
-  expect(showsColor({}, { FORCE_COLOR: '1', NO_COLOR: '1' })).toBe(false)
+  expect(supportsColor(terminal, {})).toBe(true)
+  expect(supportsColor(terminal, { NO_COLOR: '1' })).toBe(false)
+  expect(supportsColor(terminal, { NO_COLOR: '' })).toBe(true)
+  expect(supportsColor(terminal, { TERM: 'dumb' })).toBe(false)
+  expect(supportsColor({}, {})).toBe(false)
+  expect(supportsColor({}, { FORCE_COLOR: '1' })).toBe(true)
+  expect(supportsColor({}, { FORCE_COLOR: '1', NO_COLOR: '1' })).toBe(false)
 })
 
 test('a configuration entry shows the new members', () => {

@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { ROOT } from '../src/cli/root.ts'
 
-interface Outcome {
+interface CommandResult {
   readonly exitCode: number
   readonly stdout: string
   readonly stderr: string
@@ -20,7 +20,10 @@ let runs = 0
  *
  * @param program the entry point, relative to the repository root.
  */
-export async function runHere(program: string, ...args: string[]): Promise<Outcome> {
+export async function runHere(
+  program: string,
+  ...args: string[]
+): Promise<CommandResult> {
   const { argv, exit, exitCode } = process
   // Some commands point TMPDIR at a private folder.
   const temp = tmpdir()

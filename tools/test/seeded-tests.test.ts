@@ -24,7 +24,7 @@ function seedProblems(source: string): string[] {
     CallExpression(node) {
       const callee = text(node.callee)
       if (callee === 'Math.random')
-        report(node, 'use randomStreams(seed) from tools/lab')
+        report(node, 'use randomStreams(seed) from tools/simulator')
       if (!/^fc\.(assert|check|sample)$/.test(callee)) return
       const parameters = text(node.arguments[1])
       if (/\bseeded\(/.test(parameters) && !/\bseed\b|TimeLimit/.test(parameters)) return

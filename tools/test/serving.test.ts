@@ -3,22 +3,22 @@ import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
-import { serve } from './http-cluster.ts'
+import { startHttpCluster } from './http-cluster.ts'
 
 /** Sends raw bytes. Returns the socket and a promise of everything that comes back. */
-function say(address: string, said: string) {
+function sendRaw(address: string, request: string) {
   const [host, port] = address.split(':')
   const socket = connect(Number(port), host)
-  socket.write(said)
+  socket.write(request)
   return { socket, heard: text(socket) }
 }
 
 describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
   test('bytes beyond Content-Length are rejected as a separate request', async () => {
-    const { leader } = await serve(part, 1)
+    const { leader } = await startHttpCluster(part, 1)
     const head = `PUT /kv/x HTTP/1.1\r\nHost: ${leader}\r\nContent-Length: 3\r\n\r\n`
-    const { heard } = say(leader, `${head}abcdef\r\n\r\n`)
-    expect((await heard).match(/HTTP\/1\.1 \d+/g)).toEqual([
+    const { heard: response } = sendRaw(leader, `${head}abcdef\r\n\r\n`)
+    expect((await response).match(/HTTP\/1\.1 \d+/g)).toEqual([
       'HTTP/1.1 200',
       'HTTP/1.1 400',
     ])
@@ -26,33 +26,33 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
   })
 
   test('Expect: 100-continue gets a redirect or a 100 Continue', async () => {
-    const { leader, follower = '' } = await serve(part, 3)
+    const { leader, follower = '' } = await startHttpCluster(part, 3)
     const head = (host: string) =>
       `PUT /kv/x HTTP/1.1\r\nHost: ${host}\r\nExpect: 100-continue\r\n` +
       'Connection: close\r\nContent-Length: 3\r\n\r\n'
-    const elsewhere = await say(follower, head(follower)).heard
-    expect(elsewhere).toMatch(/^HTTP\/1\.1 307 /)
-    expect(elsewhere).toContain(`Location: http://${leader}/kv/x`)
-    const { socket, heard } = say(leader, head(leader))
+    const redirect = await sendRaw(follower, head(follower)).heard
+    expect(redirect).toMatch(/^HTTP\/1\.1 307 /)
+    expect(redirect).toContain(`Location: http://${leader}/kv/x`)
+    const { socket, heard: response } = sendRaw(leader, head(leader))
     socket.once('data', () => socket.write('abc'))
-    expect(await heard).toMatch(/^HTTP\/1\.1 100 Continue\r\n\r\nHTTP\/1\.1 200 /)
+    expect(await response).toMatch(/^HTTP\/1\.1 100 Continue\r\n\r\nHTTP\/1\.1 200 /)
   })
 
   test('a client that keeps sending after a 413 can read it, and is disconnected', async () => {
-    const { leader } = await serve(part, 1)
+    const { leader } = await startHttpCluster(part, 1)
     const [host, port] = leader.split(':')
     const socket = connect({ host, port: Number(port), allowHalfOpen: true })
     const closed = new Promise((resolve) => socket.once('close', resolve))
     socket.on('error', () => {}) // The server resets the connection mid-write.
-    let heard = ''
+    let response = ''
     socket.on('data', (bytes) => {
-      heard += bytes
+      response += bytes
     })
     const put = (path: string, length: number) =>
       `PUT ${path} HTTP/1.1\r\nHost: ${leader}\r\nContent-Length: ${length}\r\n\r\n`
     socket.write(`${put('/none', 3)}abc${put('/kv/x', 1e6)}`)
-    await vi.waitFor(() => expect(heard).toContain('1000000 bytes'))
-    expect(heard.match(/HTTP\/1\.1 \d+|Connection: .*/g)).toEqual([
+    await vi.waitFor(() => expect(response).toContain('1000000 bytes'))
+    expect(response.match(/HTTP\/1\.1 \d+|Connection: .*/g)).toEqual([
       ...['HTTP/1.1 404', 'Connection: keep-alive'],
       ...['HTTP/1.1 413', 'Connection: close'],
     ])
@@ -65,26 +65,28 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
   })
 
   test('a host name that the operator allows is accepted', async () => {
-    const { leader } = await serve(part, 1, { allowHosts: ['Raft.example'] })
-    const as = (host: string) =>
-      say(leader, `GET /status HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`)
-        .heard
-    expect(await as('raft.EXAMPLE:8000')).toMatch(/^HTTP\/1\.1 200 /)
-    expect(await as('other.example')).toMatch(/^HTTP\/1\.1 403 /)
+    const { leader } = await startHttpCluster(part, 1, { allowHosts: ['Raft.example'] })
+    const requestAs = (host: string) =>
+      sendRaw(
+        leader,
+        `GET /status HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`,
+      ).heard
+    expect(await requestAs('raft.EXAMPLE:8000')).toMatch(/^HTTP\/1\.1 200 /)
+    expect(await requestAs('other.example')).toMatch(/^HTTP\/1\.1 403 /)
   })
 })
 
 test.each(['part5', 'part6', 'part7'])(
   '%s accepts a quoted Idempotency-Key, and rejects its reuse',
   async (part) => {
-    const { leader } = await serve(part, 1)
-    const made = await fetch(`http://${leader}/sessions`, { method: 'POST' })
-    const { client } = (await made.json()) as { client: number }
-    const put = async (body: string, number: string) => {
-      const headers = { 'Idempotency-Key': number }
+    const { leader } = await startHttpCluster(part, 1)
+    const created = await fetch(`http://${leader}/sessions`, { method: 'POST' })
+    const { client } = (await created.json()) as { client: number }
+    const put = async (body: string, idempotencyKey: string) => {
+      const headers = { 'Idempotency-Key': idempotencyKey }
       const init = { method: 'PUT', headers, body }
-      const answer = await fetch(`http://${leader}/kv/x`, init)
-      return [answer.status, await answer.text()]
+      const reply = await fetch(`http://${leader}/kv/x`, init)
+      return [reply.status, await reply.text()]
     }
     const first = await put('a', `"${client}:1"`)
     expect(first[0]).toBe(200)

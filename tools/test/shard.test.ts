@@ -3,16 +3,16 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { merge, shareOfMinutes } from '../src/chaos/shares.ts'
+import { mergeShardResults, optionsForShard } from '../src/chaos/shards.ts'
 import { ROOT } from '../src/cli/root.ts'
-import { keepShare, readShares } from '../src/cli/shard.ts'
-import { linesOfShard } from '../src/mutants/lines.ts'
-import { definitionsIn } from '../src/source/definitions.ts'
+import { mergeShards, saveShard } from '../src/cli/shard.ts'
+import { linesOfShard } from '../src/mutants/shard-ranges.ts'
+import { findDefinitions } from '../src/source/definitions.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'raft-shards-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
-interface Written {
+interface ShardSpec {
   readonly index: number
   readonly count?: number
   readonly asked?: object
@@ -21,11 +21,11 @@ interface Written {
 
 let files = 0
 
-async function write(...shares: readonly Written[]): Promise<string[]> {
-  const written = shares.map(async ({ index, count = 2, asked = {}, found = index }) => {
+async function write(...shards: readonly ShardSpec[]): Promise<string[]> {
+  const written = shards.map(async ({ index, count = 2, asked = {}, found = index }) => {
     files += 1
     const out = join(folder, `${files}.json`)
-    await keepShare({ out, shard: { index, count } }, { of: 'chaos', asked, found })
+    await saveShard({ out, shard: { index, count } }, { of: 'chaos', asked, found })
     return out
   })
   return Promise.all(written)
@@ -33,15 +33,15 @@ async function write(...shares: readonly Written[]): Promise<string[]> {
 
 test('shards are merged in index order, regardless of file order', async () => {
   const asked = { part: 'part1' }
-  const shares = await write({ index: 2, asked }, { index: 1, asked })
-  expect(readShares('chaos', shares)).toEqual({ asked, found: [1, 2] })
+  const shards = await write({ index: 2, asked }, { index: 1, asked })
+  expect(mergeShards('chaos', shards)).toEqual({ asked, found: [1, 2] })
 })
 
 test('a shard saved as UTF-16 by a Windows shell is readable', async () => {
-  const shares = await write({ index: 1 }, { index: 2 })
-  const [file = ''] = shares
+  const shards = await write({ index: 1 }, { index: 2 })
+  const [file = ''] = shards
   writeFileSync(file, Buffer.from(`\ufeff${readFileSync(file, 'utf8')}`, 'utf16le'))
-  expect(readShares('chaos', shares).found).toEqual([1, 2])
+  expect(mergeShards('chaos', shards).found).toEqual([1, 2])
 })
 
 test.each([
@@ -58,75 +58,79 @@ test.each([
     /are shards of different jobs/,
   ],
   ['the shard counts differ', [{ index: 1 }, { index: 2, count: 3 }], /different jobs/],
-])('merging fails when %s', async (_what, shares, sentence) => {
-  const there = await write(...shares)
-  expect(() => readShares('chaos', there)).toThrow(sentence)
+])('merging fails when %s', async (_what, shards, message) => {
+  const paths = await write(...shards)
+  expect(() => mergeShards('chaos', paths)).toThrow(message)
 })
 
 test('a file that this command did not write is rejected', async () => {
   const [file = ''] = await write({ index: 1, count: 1 })
-  expect(() => readShares('mutants', [file])).toThrow('was not written by mutants --out')
+  expect(() => mergeShards('mutants', [file])).toThrow(
+    'was not written by mutants --out',
+  )
   writeFileSync(file, 'null')
-  expect(() => readShares('chaos', [file])).toThrow('was not written by chaos --out')
+  expect(() => mergeShards('chaos', [file])).toThrow('was not written by chaos --out')
 })
 
 test('an incomplete or unreadable file is rejected', () => {
   const file = join(folder, 'empty.json')
   writeFileSync(file, '{"of":"chaos"}')
-  expect(() => readShares('chaos', [file])).toThrow(
+  expect(() => mergeShards('chaos', [file])).toThrow(
     `${file} was not written by chaos --out`,
   )
-  expect(() => readShares('chaos', [folder])).toThrow(`${folder} cannot be read`)
+  expect(() => mergeShards('chaos', [folder])).toThrow(`${folder} cannot be read`)
 })
 
 test('each chaos shard gets its part of the duration and its own seed', () => {
   const all = { minutes: 60, seed: 7, servers: 3 }
-  expect(shareOfMinutes(all)).toBe(all)
-  const third = shareOfMinutes({ ...all, shard: { index: 3, count: 4 } })
+  expect(optionsForShard(all)).toBe(all)
+  const third = optionsForShard({ ...all, shard: { index: 3, count: 4 } })
   expect(third).toMatchObject({ minutes: 15, seed: 9, servers: 3 })
 })
 
 test('a failure in any shard fails the merged result', async () => {
-  const seen = (exitCode: number) => ({ seed: 1, rows: [], exitCode })
-  const codeOf = async (...codes: readonly number[]) => {
-    const shares = codes.map((code, i) => ({
+  const resultWith = (exitCode: number) => ({ seed: 1, rows: [], exitCode })
+  const mergedExitCode = async (...codes: readonly number[]) => {
+    const shards = codes.map((code, i) => ({
       ...{ index: i + 1, count: codes.length, asked: { part: 'part7' } },
-      found: seen(code),
+      found: resultWith(code),
     }))
-    return merge(await write(...shares), true)
+    return mergeShardResults(await write(...shards), true)
   }
-  expect(await codeOf(0, 0)).toBe(0)
-  expect(await codeOf(0, 3)).toBe(3)
-  expect(await codeOf(3, 1, 0)).toBe(1)
+  expect(await mergedExitCode(0, 0)).toBe(0)
+  expect(await mergedExitCode(0, 3)).toBe(3)
+  expect(await mergedExitCode(3, 1, 0)).toBe(1)
 })
 
 test('mutation shards cover every line without splitting a function', () => {
   const names = ['part1/src/raft.ts', 'part1/src/server.ts']
-  const textOf = (name: string) => readFileSync(join(ROOT, name), 'utf8')
-  const shares = [1, 2, 3].map((index) =>
-    linesOfShard(names, textOf, { index, count: 3 }),
+  const readSource = (name: string) => readFileSync(join(ROOT, name), 'utf8')
+  const shards = [1, 2, 3].map((index) =>
+    linesOfShard(names, readSource, { index, count: 3 }),
   )
-  const ranges = shares.map((share) =>
-    share.map((range) => {
+  const ranges = shards.map((shard) =>
+    shard.map((range) => {
       const [, file = '', first, last] = /^(.+):(\d+)-(\d+)$/.exec(range) ?? []
       return { file, first: Number(first), last: Number(last) }
     }),
   )
   for (const name of names) {
-    const text = textOf(name)
-    const mine = ranges.flat().filter(({ file }) => file === name)
-    const lines = mine.flatMap(({ first, last }) =>
+    const text = readSource(name)
+    const fileRanges = ranges.flat().filter(({ file }) => file === name)
+    const lines = fileRanges.flatMap(({ first, last }) =>
       Array.from({ length: last - first + 1 }, (_, i) => first + i),
     )
     expect(lines).toEqual(text.split('\n').map((_, i) => i + 1))
-    const members = definitionsIn(text, name).filter(({ name }) => name.includes('.'))
+    const members = findDefinitions(text, name).filter(({ name }) => name.includes('.'))
     for (const { firstLine, lastLine } of members) {
-      const around = mine.filter((r) => r.first <= firstLine && lastLine <= r.last)
-      expect(around).toHaveLength(1)
+      const enclosing = fileRanges.filter(
+        (r) => r.first <= firstLine && lastLine <= r.last,
+      )
+      expect(enclosing).toHaveLength(1)
     }
   }
-  const sizes = ranges.map((share) =>
-    share.reduce((sum, { first, last }) => sum + last - first + 1, 0),
+  const sizes = ranges.map((shard) =>
+    shard.reduce((sum, { first, last }) => sum + last - first + 1, 0),
   )
   expect(Math.max(...sizes) - Math.min(...sizes)).toBeLessThan(100)
 })

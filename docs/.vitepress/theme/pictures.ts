@@ -5,7 +5,7 @@ import { nextTick, onMounted, watch } from 'vue'
  * Images follow the system's color scheme by default. This makes them follow the site's
  * own dark mode toggle instead.
  */
-export function followTheSwitch(): void {
+export function syncImagesWithTheme(): void {
   const { isDark } = useData()
   const route = useRoute()
   const update = () => {
@@ -24,17 +24,17 @@ export function followTheSwitch(): void {
   onMounted(() => {
     update()
     watch([isDark, () => route.data], () => nextTick(update))
-    showLine()
+    highlightLinkedLine()
     watch(
       () => route.data,
-      () => nextTick(showLine),
+      () => nextTick(highlightLinkedLine),
     )
-    window.addEventListener('hashchange', showLine)
+    window.addEventListener('hashchange', highlightLinkedLine)
   })
 }
 
 /** Highlights the line named in the URL fragment. */
-function showLine(): void {
+function highlightLinkedLine(): void {
   for (const line of document.querySelectorAll('.linked-line')) {
     line.classList.remove('linked-line')
   }

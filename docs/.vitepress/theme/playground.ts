@@ -1,5 +1,5 @@
 import { withBase } from 'vitepress'
-import { mounted } from './mounted.ts'
+import { lazyComponent } from './lazy-component.ts'
 
 /** The site's URL for a line in a repository file. */
 function sourceHref(file: string, line: number): string {
@@ -7,12 +7,12 @@ function sourceHref(file: string, line: number): string {
   return withBase(`/source/${slug}.html#L${line}`)
 }
 
-export const Playground = mounted('playground-place', 'Loading …', async () => {
+export const Playground = lazyComponent('playground-place', 'Loading …', async () => {
   const { mountPlayground } = await import('playground')
   return (root) => mountPlayground(root, { sourceHref })
 })
 
-export const Puzzles = mounted('playground-place', 'Loading …', async () => {
+export const Puzzles = lazyComponent('playground-place', 'Loading …', async () => {
   const { mountPuzzles } = await import('playground/puzzles')
   return (root) => mountPuzzles(root, { sourceHref })
 })

@@ -4,26 +4,26 @@ import { onMounted } from 'vue'
  * VitePress marks its search box as a button, and its results as options that contain
  * links. For screen readers, we make the box a dialog and each link an option.
  */
-export function mendSearch(): void {
+export function fixSearchAccessibility(): void {
   onMounted(() => {
-    const waits = new MutationObserver(() => {
+    const observer = new MutationObserver(() => {
       const box = document.querySelector<HTMLElement>(
         '.VPLocalSearchBox:not([data-mended])',
       )
       if (!box) return
       box.dataset.mended = ''
-      mend(box)
-      new MutationObserver(() => mend(box)).observe(box, {
+      fixAriaRoles(box)
+      new MutationObserver(() => fixAriaRoles(box)).observe(box, {
         attributeFilter: ['aria-owns', 'aria-selected'],
         childList: true,
         subtree: true,
       })
     })
-    waits.observe(document.body, { childList: true })
+    observer.observe(document.body, { childList: true })
   })
 }
 
-function mend(box: HTMLElement): void {
+function fixAriaRoles(box: HTMLElement): void {
   box.setAttribute('role', 'dialog')
   for (const name of ['aria-owns', 'aria-expanded', 'aria-haspopup']) {
     box.removeAttribute(name)

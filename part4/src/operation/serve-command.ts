@@ -2,15 +2,21 @@
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { Command } from 'commander'
-import { lineOf } from './ask.ts'
+import { formatChange } from './ask.ts'
 import { PART } from './command-options.ts'
 import { UsageError } from './errors.ts'
-import { areNear, parseMembers } from './members.ts'
-import { all, LOCAL_CLUSTER, range, seconds, wholeNumber } from './options.ts'
-import { say } from './print.ts'
-import type { Change } from './status.ts'
+import { areAllLoopback, parseMembers } from './members.ts'
+import {
+  collectValues,
+  LOCAL_CLUSTER,
+  parseSeconds,
+  parseTimeoutRange,
+  parseWholeNumber,
+} from './options.ts'
+import { printLine } from './print.ts'
+import type { AppliedChange } from './status.ts'
 
-interface Serving {
+interface ServeCommandOptions {
   readonly id: number
   readonly cluster: string
   readonly data?: string
@@ -27,7 +33,7 @@ export function addServeCommand(program: Command): void {
   program
     .command('serve')
     .description('run a server until SIGTERM or Ctrl-C')
-    .requiredOption('--id <n>', 'the server ID', wholeNumber)
+    .requiredOption('--id <n>', 'the server ID', parseWholeNumber)
     .option(
       '--cluster <list>',
       'all servers: ID=HOST:RAFTPORT/HTTPPORT,…',
@@ -37,21 +43,30 @@ export function addServeCommand(program: Command): void {
       '--data <folder>',
       `data directory (default: ~/.raft-tutorial/${PART}/HOST_PORT)`,
     )
-    .option('--timeout <s>', 'seconds before a request times out', seconds, 5)
-    .option('--election-timeout <min-max>', 'in ms (default: 150-300)', range)
-    .option('--allow-origin <origin>', 'allow requests from this web origin', all, [])
-    .option('--allow-host <host>', 'accept this additional Host name', all, [])
+    .option('--timeout <s>', 'seconds before a request times out', parseSeconds, 5)
+    .option(
+      '--election-timeout <min-max>',
+      'in ms (default: 150-300)',
+      parseTimeoutRange,
+    )
+    .option(
+      '--allow-origin <origin>',
+      'allow requests from this web origin',
+      collectValues,
+      [],
+    )
+    .option('--allow-host <host>', 'accept this additional Host name', collectValues, [])
     .option('--insecure', 'allow unencrypted traffic outside loopback', false)
     .option('--print', 'print each change as it is applied', false)
     .option('--json', 'log as JSON, even in a terminal', false)
     .action(serve)
 }
 
-async function serve(options: Serving): Promise<void> {
+async function serve(options: ServeCommandOptions): Promise<void> {
   const members = parseMembers(options.cluster)
   const own = members.find(({ id }) => id === options.id)
   if (!own) throw new UsageError(`the cluster has no server ${options.id}`)
-  if (!areNear(members) && !options.insecure) {
+  if (!areAllLoopback(members) && !options.insecure) {
     throw new UsageError(
       'some addresses are not on loopback, so traffic could be read or modified in ' +
         'transit; pass --insecure to accept the risk',
@@ -71,7 +86,9 @@ async function serve(options: Serving): Promise<void> {
     allowOrigins: options.allowOrigin,
     allowHosts: options.allowHost,
     ...(electionTimeout && { timing: { electionTimeout } }),
-    ...(options.print && { onApply: (change: Change) => say(lineOf(change)) }),
+    ...(options.print && {
+      onApply: (change: AppliedChange) => printLine(formatChange(change)),
+    }),
   }
   await runServer(server, options.json)
 }

@@ -11,16 +11,16 @@ import type { Timing } from '../raft.ts'
 import { type Carry, Server } from '../server.ts'
 import { KeyValueService } from '../service.ts'
 import { FileStorage } from '../storage.ts'
-import { bound } from './bind.ts'
+import { waitUntilListening } from './bind.ts'
 import { StartError } from './errors.ts'
 import { TestLog } from './feed.ts'
-import { LOG_FILE, makeFolder, mustUnderstand } from './folder.ts'
+import { assertCompatibleDirectory, createDataDirectory, LOG_FILE } from './folder.ts'
 import { createApp } from './http.ts'
-import { createHttp, listenerOf } from './listen.ts'
+import { createHttpServer, toRequestListener } from './listen.ts'
 import { hostOf, type Member } from './members.ts'
 import { createMetrics } from './metrics.ts'
-import { fail } from './reply.ts'
-import { type Change, changeIn, Status } from './status.ts'
+import { errorReply } from './reply.ts'
+import { type AppliedChange, StatusTracker, toAppliedChange } from './status.ts'
 import { realClock } from './transport.ts'
 
 export interface ServeOptions {
@@ -36,18 +36,18 @@ export interface ServeOptions {
   readonly allowHosts?: readonly string[]
   readonly timing?: Partial<Timing>
   /** Called with each change that is applied. */
-  readonly onApply?: (change: Change) => void
+  readonly onApply?: (change: AppliedChange) => void
 }
 
 /** How long the last responses get to drain during shutdown. */
-const LAST_ANSWERS_MS = 200
+const DRAIN_TIMEOUT_MS = 200
 
 /** Starts a server. @throws StartError */
 export async function startServer(options: ServeOptions): Promise<KeyValueServer> {
   const { folder } = options
   const server = await orStartError(() => {
-    mustUnderstand(folder, 4)
-    makeFolder(folder)
+    assertCompatibleDirectory(folder, 4)
+    createDataDirectory(folder)
     return new KeyValueServer(options, new FileStorage(join(folder, LOG_FILE)))
   })
   await server.start()
@@ -70,7 +70,7 @@ export class KeyValueServer {
   private readonly testLog: TestLog
   private readonly server: Server
   private readonly service: KeyValueService
-  private readonly status: Status
+  private readonly status: StatusTracker
   private readonly http: HttpServer
   private role = 'Dead'
 
@@ -86,7 +86,13 @@ export class KeyValueServer {
       consensus,
       timeoutMs: options.timeoutMs,
     })
-    this.status = new Status({ id, members, consensus, service: this.service, logger })
+    this.status = new StatusTracker({
+      id,
+      members,
+      consensus,
+      service: this.service,
+      logger,
+    })
     this.server = new Server({
       id,
       clock: realClock,
@@ -95,7 +101,7 @@ export class KeyValueServer {
       storage: this.storage,
       apply: (entry) => {
         this.service.apply(entry)
-        const change = options.onApply && changeIn(entry)
+        const change = options.onApply && toAppliedChange(entry)
         if (change) options.onApply?.(change)
       },
       onChange: (report) => this.onChange(report),
@@ -109,11 +115,11 @@ export class KeyValueServer {
   async start(): Promise<void> {
     const { id, members, logger } = this.options
     const { raft, http } = this.own
-    await bound('Raft', raft, this.server.listen(raft))
+    await waitUntilListening('Raft', raft, this.server.listen(raft))
     const port = Number(http.slice(http.lastIndexOf(':') + 1))
     const host = hostOf(http).replace(/^\[|\]$/g, '')
     this.http.listen(port, host)
-    await bound('HTTP', http, once(this.http, 'listening'))
+    await waitUntilListening('HTTP', http, once(this.http, 'listening'))
     for (const member of members) {
       if (member.id !== id) this.server.connect(member.id, member.raft)
     }
@@ -129,7 +135,7 @@ export class KeyValueServer {
     this.http.close()
     await this.server.stop()
     this.http.closeIdleConnections()
-    const timer = setTimeout(() => this.http.closeAllConnections(), LAST_ANSWERS_MS)
+    const timer = setTimeout(() => this.http.closeAllConnections(), DRAIN_TIMEOUT_MS)
     await closed
     clearTimeout(timer)
     this.storage.close()
@@ -157,17 +163,18 @@ export class KeyValueServer {
         origins: allowOrigins,
       },
     })
-    const listener = listenerOf(app, (error) => {
+    const listener = toRequestListener(app, (error) => {
       logger.error(error, 'internal error (this is a bug)')
-      return fail(500, error.message)
+      return errorReply(500, error.message)
     })
-    return createHttp(listener, timeoutMs)
+    return createHttpServer(listener, timeoutMs)
   }
 
   private onChange(report: Report): void {
     this.service.onChange(report)
     const { role, term } = report
-    if (role !== this.role) this.options.logger.info({ role, term }, saying(role, term))
+    if (role !== this.role)
+      this.options.logger.info({ role, term }, describeRole(role, term))
     this.role = role
   }
 
@@ -178,11 +185,11 @@ export class KeyValueServer {
   /** A blocked server sends nothing, and ignores what arrives. */
   private setBlocked(isBlocked: boolean): void {
     const { consensus } = this.server
-    const lose: Carry = (rpc) => {
+    const drop: Carry = (rpc) => {
       const text = `drops ${rpc.method} from ${rpc.from} to ${rpc.to}`
       consensus.trace('drop', text, { rpc, reason: 'this server is blocked' })
     }
-    this.server.carry = isBlocked ? lose : null
+    this.server.carry = isBlocked ? drop : null
     const message = isBlocked
       ? 'is isolated from its peers'
       : 'is reconnected to its peers'
@@ -191,7 +198,7 @@ export class KeyValueServer {
   }
 }
 
-function saying(role: Report['role'], term: number): string {
+function describeRole(role: Report['role'], term: number): string {
   if (role === 'Leader') return `leads term ${term}`
   return role === 'Dead' ? 'no longer takes part' : `is a ${role} in term ${term}`
 }

@@ -1,59 +1,78 @@
 /** The CLI commands that inspect and control one server. */
 import type { Command } from 'commander'
-import { type Asking, askOne, changesAt, lineOf, parsed } from './ask.ts'
-import { ask } from './command-options.ts'
-import { say } from './print.ts'
+import {
+  type ClientCommandOptions,
+  fetchAppliedChanges,
+  formatChange,
+  parseResponse,
+  requestFromServer,
+} from './ask.ts'
+import { defineClientCommand } from './command-options.ts'
+import { printLine } from './print.ts'
 
 export function addAdminCommands(program: Command): void {
-  ask(
+  defineClientCommand(
     program,
     'count [key]',
     'count the changes that a server has applied, optionally for one key',
-  ).action(async (key: string | undefined, options: Asking) => {
-    const changes = await changesAt(options, key)
-    say(options.json ? JSON.stringify({ count: changes.length }) : `${changes.length}`)
+  ).action(async (key: string | undefined, options: ClientCommandOptions) => {
+    const changes = await fetchAppliedChanges(options, key)
+    printLine(
+      options.json ? JSON.stringify({ count: changes.length }) : `${changes.length}`,
+    )
   })
 
-  ask(
+  defineClientCommand(
     program,
     'print [key]',
     'print the changes that this server has applied, in order',
-  ).action(async (key: string | undefined, options: Asking) => {
-    for (const change of await changesAt(options, key)) {
-      say(options.json ? JSON.stringify(change) : lineOf(change))
+  ).action(async (key: string | undefined, options: ClientCommandOptions) => {
+    for (const change of await fetchAppliedChanges(options, key)) {
+      printLine(options.json ? JSON.stringify(change) : formatChange(change))
     }
   })
 
-  ask(program, 'status', 'print the state of a server and its peers').action(
-    async (options: Asking) => {
-      const status = parsed(await askOne(options, 'GET', '/status'), options)
-      say(JSON.stringify(status, null, options.json ? undefined : 2))
-    },
-  )
+  defineClientCommand(
+    program,
+    'status',
+    'print the state of a server and its peers',
+  ).action(async (options: ClientCommandOptions) => {
+    const status = parseResponse(
+      await requestFromServer(options, 'GET', '/status'),
+      options,
+    )
+    printLine(JSON.stringify(status, null, options.json ? undefined : 2))
+  })
 
-  ask(program, 'snapshot', 'make a server take a snapshot and compact its log').action(
-    async (options: Asking) => {
-      const answer = await askOne(options, 'POST', '/snapshot')
-      const { lastIncludedIndex } = parsed<{ lastIncludedIndex: number }>(
-        answer,
-        options,
+  defineClientCommand(
+    program,
+    'snapshot',
+    'make a server take a snapshot and compact its log',
+  ).action(async (options: ClientCommandOptions) => {
+    const response = await requestFromServer(options, 'POST', '/snapshot')
+    const { lastIncludedIndex } = parseResponse<{ lastIncludedIndex: number }>(
+      response,
+      options,
+    )
+    const text = `${options.server[0]} has a snapshot up to entry ${lastIncludedIndex}`
+    printLine(options.json ? response : text)
+  })
+
+  defineClientCommand(program, 'block', 'isolate a server from its peers').action(
+    async (options: ClientCommandOptions) => {
+      const response = await requestFromServer(options, 'POST', '/block')
+      printLine(
+        options.json ? response : `${options.server[0]} is isolated from its peers`,
       )
-      const text = `${options.server[0]} has a snapshot up to entry ${lastIncludedIndex}`
-      say(options.json ? answer : text)
     },
   )
 
-  ask(program, 'block', 'isolate a server from its peers').action(
-    async (options: Asking) => {
-      const answer = await askOne(options, 'POST', '/block')
-      say(options.json ? answer : `${options.server[0]} is isolated from its peers`)
-    },
-  )
-
-  ask(program, 'unblock', 'reconnect a server to its peers').action(
-    async (options: Asking) => {
-      const answer = await askOne(options, 'POST', '/unblock')
-      say(options.json ? answer : `${options.server[0]} is reconnected to its peers`)
+  defineClientCommand(program, 'unblock', 'reconnect a server to its peers').action(
+    async (options: ClientCommandOptions) => {
+      const response = await requestFromServer(options, 'POST', '/unblock')
+      printLine(
+        options.json ? response : `${options.server[0]} is reconnected to its peers`,
+      )
     },
   )
 }

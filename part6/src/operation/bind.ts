@@ -5,7 +5,7 @@ const ADVICE =
   'with --cluster ID=HOST:RAFT_PORT/HTTP_PORT,… (the same list on every server)'
 
 /** Waits until a port is open. @throws StartError */
-export async function bound(
+export async function waitUntilListening(
   kind: 'Raft' | 'HTTP',
   address: string,
   listening: Promise<unknown>,

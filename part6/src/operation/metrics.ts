@@ -2,7 +2,7 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
 import type { Report } from '../messages.ts'
 import type { Answer, KeyValueService } from '../service.ts'
-import { type Reply, text } from './reply.ts'
+import { type Reply, textReply } from './reply.ts'
 
 export interface Metrics {
   /** Starts timing an operation. Call the returned function with its outcome. */
@@ -87,7 +87,7 @@ export function createMetrics({ service, report, now }: MetricsOptions): Metrics
       }
     },
     async reply() {
-      return text(200, registry.contentType, await registry.metrics())
+      return textReply(200, registry.contentType, await registry.metrics())
     },
   }
 }

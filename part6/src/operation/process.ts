@@ -5,12 +5,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type Logger, pino } from 'pino'
 import pretty from 'pino-pretty'
 import { StorageError } from '../storage.ts'
-import { visible } from './print.ts'
+import { escapeControls } from './print.ts'
 import { type KeyValueServer, type ServeOptions, startServer } from './serve.ts'
 
 const EXIT_FAILED = 1
 /** How long to wait for the log to flush before exiting. */
-const LAST_LINES_MS = 200
+const LOG_FLUSH_TIMEOUT_MS = 200
 
 /** Runs a server until a signal or a failure ends the process. @throws StartError */
 export async function runServer(
@@ -20,23 +20,23 @@ export async function runServer(
   const log = createWriteStream('', { fd: 2 }).on('error', () => {})
   const logger = createLogger(isJson, log)
   let server: KeyValueServer | null = null
-  const end = async (exitCode: number) => {
+  const shutDown = async (exitCode: number) => {
     await server?.stop()
     // Flush the last log lines, if anyone is still reading them.
-    const written = new Promise((resolve) => log.end(resolve))
-    await Promise.race([written, sleep(LAST_LINES_MS)])
+    const flushed = new Promise((resolve) => log.end(resolve))
+    await Promise.race([flushed, sleep(LOG_FLUSH_TIMEOUT_MS)])
     process.exit(exitCode)
   }
   process.once('uncaughtException', (error) => {
     // Shut down cleanly on a disk failure, so waiting clients still get "unknown".
     if (error instanceof StorageError) logger.fatal(`${error.message}; shutting down`)
     else logger.fatal(error)
-    end(EXIT_FAILED)
+    shutDown(EXIT_FAILED)
   })
   for (const signal of ['SIGTERM', 'SIGINT'] as const) {
     process.once(signal, () => {
       logger.info({ signal }, `received ${signal}; shutting down`)
-      end(0)
+      shutDown(0)
     })
   }
   server = await startServer({ ...options, logger })
@@ -50,7 +50,7 @@ function createLogger(isJson: boolean, log: Writable): Logger {
     ignore: 'pid,hostname,id,raft,http,role,term,signal,isBlocked',
     translateTime: 'SYS:HH:MM:ss.l',
     // The text can come from another server.
-    messageFormat: (line, message) => visible(String(line[message])),
+    messageFormat: (line, message) => escapeControls(String(line[message])),
     sync: true,
   })
   return pino(stream)

@@ -7,8 +7,14 @@ import { request as httpRequest, type IncomingMessage } from 'node:http'
 import { request as httpsRequest } from 'node:https'
 import type { SecureContextOptions } from 'node:tls'
 import { MAX_VALUE_BYTES } from '../kv.ts'
-import { type App, type Headers, json, RETRY_AFTER, type Reply } from './reply.ts'
-import { type Incoming, type Outgoing, targetOf } from './request.ts'
+import {
+  type Headers,
+  type HttpApp,
+  jsonReply,
+  RETRY_AFTER,
+  type Reply,
+} from './reply.ts'
+import { type Incoming, type Outgoing, parseTarget } from './request.ts'
 
 /** What this server needs to call another one over mutual TLS. */
 export type Credentials = Pick<SecureContextOptions, 'ca' | 'cert' | 'key'>
@@ -20,8 +26,8 @@ const REQUEST_HEADERS = /^(content-type|if-match|if-none-match|idempotency-key)$
 const HOP_BY_HOP_HEADERS = /^(connection|keep-alive|transfer-encoding)$/
 
 /** Follows the app's redirects for pages. Check origin and identity before this runs. */
-export function proxyForPages(app: App, credentials?: () => Credentials): App {
-  const proxy: App = async (incoming, outgoing) => {
+export function proxyForPages(app: HttpApp, credentials?: () => Credentials): HttpApp {
+  const proxy: HttpApp = async (incoming, outgoing) => {
     const chunks = recordBody(incoming)
     const reply = await app(incoming, outgoing)
     const { Location } = reply.headers
@@ -56,7 +62,7 @@ function forward(
   { ca, cert, key }: Credentials = {},
 ): Promise<Reply> {
   const isTls = leader.protocol === 'https:'
-  const { path, query } = targetOf(incoming)
+  const { path, query } = parseTarget(incoming)
   const headers = pickHeaders(incoming, (name) => REQUEST_HEADERS.test(name))
   const request = (isTls ? httpsRequest : httpRequest)(leader, {
     method: incoming.method,
@@ -81,7 +87,9 @@ function forward(
     request.once('response', (response) => resolve(relay(response)))
     request.on('error', ({ message }) => {
       const error = `no response from the leader: ${message}`
-      resolve(hasConnected ? json(504, { error, outcome: 'unknown' }) : notDone(error))
+      resolve(
+        hasConnected ? jsonReply(504, { error, outcome: 'unknown' }) : notDone(error),
+      )
     })
     request.end(body)
   })
@@ -98,7 +106,7 @@ function relay(response: IncomingMessage): Reply {
 }
 
 function notDone(error: string): Reply {
-  return json(503, { error, outcome: 'not done' }, RETRY_AFTER)
+  return jsonReply(503, { error, outcome: 'not done' }, RETRY_AFTER)
 }
 
 function pickHeaders({ headers }: Incoming, wanted: (name: string) => boolean): Headers {

@@ -2,15 +2,21 @@
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { Command } from 'commander'
-import { lineOf } from './ask.ts'
+import { formatChange } from './ask.ts'
 import { PART } from './command-options.ts'
 import { UsageError } from './errors.ts'
-import { areNear, isLoopback, parseMembers } from './members.ts'
-import { all, LOCAL_CLUSTER, range, seconds, wholeNumber } from './options.ts'
-import { say } from './print.ts'
-import type { Change } from './status.ts'
+import { areAllLoopback, isLoopback, parseMembers } from './members.ts'
+import {
+  collectValues,
+  LOCAL_CLUSTER,
+  parseSeconds,
+  parseTimeoutRange,
+  parseWholeNumber,
+} from './options.ts'
+import { printLine } from './print.ts'
+import type { AppliedChange } from './status.ts'
 
-interface Serving {
+interface ServeCommandOptions {
   readonly id: number
   readonly cluster: string
   readonly data?: string
@@ -30,7 +36,7 @@ export function addServeCommand(program: Command): void {
   program
     .command('serve')
     .description('run a server until SIGTERM or Ctrl-C')
-    .requiredOption('--id <n>', 'the server ID', wholeNumber)
+    .requiredOption('--id <n>', 'the server ID', parseWholeNumber)
     .option(
       '--cluster <list>',
       'all servers: ID=HOST:RAFTPORT/HTTPPORT,…',
@@ -40,12 +46,26 @@ export function addServeCommand(program: Command): void {
       '--data <folder>',
       `data directory (default: ~/.raft-tutorial/${PART}/HOST_PORT)`,
     )
-    .option('--timeout <s>', 'seconds before a request times out', seconds, 5)
-    .option('--election-timeout <min-max>', 'in ms (default: 150-300)', range)
-    .option('--allow-origin <origin>', 'allow requests from this web origin', all, [])
-    .option('--allow-host <host>', 'accept this additional Host name', all, [])
+    .option('--timeout <s>', 'seconds before a request times out', parseSeconds, 5)
+    .option(
+      '--election-timeout <min-max>',
+      'in ms (default: 150-300)',
+      parseTimeoutRange,
+    )
+    .option(
+      '--allow-origin <origin>',
+      'allow requests from this web origin',
+      collectValues,
+      [],
+    )
+    .option('--allow-host <host>', 'accept this additional Host name', collectValues, [])
     .option('--listen <host>', 'bind to this host instead, such as 0.0.0.0')
-    .option('--max-connections <n>', 'limit on client connections', wholeNumber, 10_000)
+    .option(
+      '--max-connections <n>',
+      'limit on client connections',
+      parseWholeNumber,
+      10_000,
+    )
     .option('--insecure', 'allow unencrypted traffic outside loopback', false)
     .option(
       '--lease',
@@ -57,13 +77,14 @@ export function addServeCommand(program: Command): void {
     .action(serve)
 }
 
-async function serve(options: Serving): Promise<void> {
+async function serve(options: ServeCommandOptions): Promise<void> {
   const members = parseMembers(options.cluster)
   const own = members.find(({ id }) => id === options.id)
   if (!own) throw new UsageError(`the cluster has no server ${options.id}`)
   const { listen } = options
-  const isNear = areNear(members) && (listen === undefined || isLoopback(listen))
-  if (!isNear && !options.insecure) {
+  const isLoopbackOnly =
+    areAllLoopback(members) && (listen === undefined || isLoopback(listen))
+  if (!isLoopbackOnly && !options.insecure) {
     throw new UsageError(
       'some addresses are not on loopback, so traffic could be read or modified in ' +
         'transit; pass --insecure to accept the risk',
@@ -86,7 +107,9 @@ async function serve(options: Serving): Promise<void> {
     ...(listen !== undefined && { listen }),
     lease: options.lease,
     ...(electionTimeout && { timing: { electionTimeout } }),
-    ...(options.print && { onApply: (change: Change) => say(lineOf(change)) }),
+    ...(options.print && {
+      onApply: (change: AppliedChange) => printLine(formatChange(change)),
+    }),
   }
   await runServer(server, options.json)
 }

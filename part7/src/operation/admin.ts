@@ -4,12 +4,12 @@
  */
 import { KeyValueClient, type Reply } from '../client.ts'
 import { hostOf, type Member } from './members.ts'
-import type { View } from './membership.ts'
+import type { MembershipView } from './membership.ts'
 import {
+  classifyRequestError,
   type HttpRequest,
   type HttpTransport,
   realClock,
-  replyWithout,
 } from './transport.ts'
 
 export interface AdminOptions {
@@ -28,13 +28,13 @@ export interface AdminOptions {
  * Timeouts per attempt. A server that misses one may be stuck, so we try another.
  * Membership changes get more time.
  */
-const PATIENCE_MS = 1_000
-const CHANGE_PATIENCE_MS = 30_000
+const READ_TIMEOUT_MS = 1_000
+const CHANGE_TIMEOUT_MS = 30_000
 
 export class Admin {
   private readonly options: AdminOptions
   private readonly client: KeyValueClient
-  private said = ''
+  private lastReason = ''
 
   constructor(options: AdminOptions) {
     this.options = options
@@ -46,40 +46,50 @@ export class Admin {
   }
 
   /** The cluster's members, according to the log of the first server that responds. */
-  members(): Promise<View> {
-    return this.ask({ method: 'GET', path: '/members' })
+  members(): Promise<MembershipView> {
+    return this.sendWithRetries({ method: 'GET', path: '/members' })
   }
 
-  add({ id, raft, http }: Member, force = false): Promise<View> {
+  add({ id, raft, http }: Member, force = false): Promise<MembershipView> {
     const addresses = `${raft}/${http.slice(hostOf(http).length + 1)}`
     const body = JSON.stringify({ id, addresses })
-    return this.ask({ method: 'POST', path: `/members${forceQuery(force)}`, body })
+    return this.sendWithRetries({
+      method: 'POST',
+      path: `/members${forceQuery(force)}`,
+      body,
+    })
   }
 
-  remove(id: number, force = false): Promise<View> {
-    return this.ask({ method: 'DELETE', path: `/members/${id}${forceQuery(force)}` })
+  remove(id: number, force = false): Promise<MembershipView> {
+    return this.sendWithRetries({
+      method: 'DELETE',
+      path: `/members/${id}${forceQuery(force)}`,
+    })
   }
 
   /** @param to null for any server, in which case an unknown outcome isn't retried. */
-  transfer(to: number | null): Promise<View> {
+  transfer(to: number | null): Promise<MembershipView> {
     const body = JSON.stringify(to === null ? {} : { to })
-    return this.ask({ method: 'POST', path: '/transfer', body }, to !== null)
+    return this.sendWithRetries({ method: 'POST', path: '/transfer', body }, to !== null)
   }
 
   /** @throws NotDone @throws UnknownOutcome */
-  private ask(request: HttpRequest, mayRepeat = true): Promise<View> {
+  private sendWithRetries(
+    request: HttpRequest,
+    canRetry = true,
+  ): Promise<MembershipView> {
     const { signal, onRetry } = this.options
-    const ms = request.method === 'GET' ? PATIENCE_MS : CHANGE_PATIENCE_MS
+    const ms = request.method === 'GET' ? READ_TIMEOUT_MS : CHANGE_TIMEOUT_MS
     return this.client.attempt(async (server) => {
-      const patience = mayRepeat
+      const attemptSignal = canRetry
         ? AbortSignal.any([signal, AbortSignal.timeout(ms)])
         : signal
-      const reply = await this.send(server, request, patience)
-      if (reply.outcome === 'unknown' && !mayRepeat) return { ...reply, isFinal: true }
+      const reply = await this.send(server, request, attemptSignal)
+      if (reply.outcome === 'unknown' && !canRetry) return { ...reply, isFinal: true }
       if (reply.outcome === 'done' || reply.isFinal || signal.aborted) return reply
       const isRedirect = reply.outcome === 'not done' && reply.leader !== null
-      if (!isRedirect && reply.reason !== this.said) onRetry?.(reply.reason)
-      this.said = reply.reason
+      if (!isRedirect && reply.reason !== this.lastReason) onRetry?.(reply.reason)
+      this.lastReason = reply.reason
       return reply
     }, signal)
   }
@@ -88,13 +98,13 @@ export class Admin {
     server: string,
     request: HttpRequest,
     signal: AbortSignal,
-  ): Promise<Reply<View>> {
+  ): Promise<Reply<MembershipView>> {
     try {
       const response = await this.options.transport.request(server, request, signal)
       const { statusCode, headers } = response
       const text = await response.body.text()
       if (statusCode === 200) {
-        const view = viewIn(text)
+        const view = parseView(text)
         if (view) return { outcome: 'done', result: view }
         const reason = `unexpected response from ${server}; is it a server of this part?`
         return { outcome: 'not done', reason, leader: null, isFinal: true }
@@ -103,12 +113,12 @@ export class Admin {
         const { host } = new URL(String(headers.location))
         return { outcome: 'not done', reason: 'it is not the leader', leader: host }
       }
-      const reason = reasonIn(text) ?? `${server} responded with ${statusCode}`
+      const reason = parseErrorReason(text) ?? `${server} responded with ${statusCode}`
       if (statusCode === 503) return { outcome: 'not done', reason, leader: null }
       if (statusCode >= 500) return { outcome: 'unknown', reason }
       return { outcome: 'not done', reason, leader: null, isFinal: true }
     } catch (error) {
-      return replyWithout(error as Error, server, signal)
+      return classifyRequestError(error as Error, server, signal)
     }
   }
 }
@@ -117,7 +127,7 @@ function forceQuery(force: boolean): string {
   return force ? '?force=true' : ''
 }
 
-function viewIn(text: string): View | null {
+function parseView(text: string): MembershipView | null {
   try {
     const view = JSON.parse(text)
     return Array.isArray(view?.members) ? view : null
@@ -126,7 +136,7 @@ function viewIn(text: string): View | null {
   }
 }
 
-function reasonIn(text: string): string | null {
+function parseErrorReason(text: string): string | null {
   try {
     return JSON.parse(text).error ?? null
   } catch {

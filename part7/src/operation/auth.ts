@@ -1,38 +1,39 @@
 /** With TLS, clients authenticate with a certificate or a bearer token. */
 import { createHash, timingSafeEqual } from 'node:crypto'
-import { type Allowed, share } from './origin.ts'
-import { type App, fail } from './reply.ts'
-import { isCertified } from './tls.ts'
+import { applyCors, type OriginAllowlist } from './origin.ts'
+import { errorReply, type HttpApp } from './reply.ts'
+import { hasTrustedCertificate } from './tls.ts'
 
-const HOW = 'present a certificate signed by the CA, or send Authorization: Bearer TOKEN'
+const AUTH_HINT =
+  'present a certificate signed by the CA, or send Authorization: Bearer TOKEN'
 
 /** Requires authentication for every request except the readiness check. */
 export function authenticate(
   tokens: () => readonly string[],
-  allowed: Allowed,
-  app: App,
-): App {
+  allowed: OriginAllowlist,
+  app: HttpApp,
+): HttpApp {
   return (incoming, outgoing) => {
     const { authorization = '' } = incoming.headers
     const [, token = ''] = /^Bearer (.+)$/i.exec(authorization) ?? []
-    const isKnown =
+    const isAuthenticated =
       incoming.url === '/ready' ||
-      isCertified(incoming.socket) ||
-      tokens().some((one) => isSame(one, token))
-    if (isKnown) return app(incoming, outgoing)
+      hasTrustedCertificate(incoming.socket) ||
+      tokens().some((candidate) => constantTimeEquals(candidate, token))
+    if (isAuthenticated) return app(incoming, outgoing)
     // A CORS preflight carries no token, and allowed origins may read the 401.
-    return share(allowed, incoming, () => {
-      const error = `authentication required; ${HOW}`
-      return fail(401, error, { 'WWW-Authenticate': 'Bearer' })
+    return applyCors(allowed, incoming, () => {
+      const error = `authentication required; ${AUTH_HINT}`
+      return errorReply(401, error, { 'WWW-Authenticate': 'Bearer' })
     })
   }
 }
 
 /** Takes the same time no matter how much of the token matches. */
-function isSame(a: string, b: string): boolean {
-  return timingSafeEqual(hashOf(a), hashOf(b))
+function constantTimeEquals(a: string, b: string): boolean {
+  return timingSafeEqual(sha256(a), sha256(b))
 }
 
-function hashOf(text: string): Buffer {
+function sha256(text: string): Buffer {
   return createHash('sha256').update(text).digest()
 }

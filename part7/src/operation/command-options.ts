@@ -4,38 +4,38 @@ import { join } from 'node:path'
 import type { Command } from 'commander'
 import { type Member, parseMember, parseMembers } from './members.ts'
 import {
-  addresses,
+  collectAddresses,
   LOCAL_CLUSTER,
   LOCAL_SERVERS,
-  seconds,
-  wholeNumber,
+  parseSeconds,
+  parseWholeNumber,
 } from './options.ts'
 
 /** Taken from this file's path, which includes the part even when compiled. */
 export const PART = /part\d+(?!.*part\d)/.exec(import.meta.dirname)?.[0] ?? ''
 
 /** Defines a command that sends a request to a server. */
-export function ask(
+export function defineClientCommand(
   program: Command,
   usage: string,
   description: string,
-  patienceS = 5,
+  defaultTimeoutS = 5,
 ): Command {
-  return knowing(program.command(usage))
+  return withTlsOptions(program.command(usage))
     .description(description)
     .option(
       '--server <address>',
       'any server of the cluster, as HOST:PORT; can be repeated',
-      addresses,
+      collectAddresses,
       LOCAL_SERVERS,
     )
-    .option('--timeout <s>', 'seconds to keep trying', seconds, patienceS)
+    .option('--timeout <s>', 'seconds to keep trying', parseSeconds, defaultTimeoutS)
     .option('--json', 'print JSON', false)
 }
 
 /** Adds the options for TLS and tokens. */
-export function knowing(verb: Command): Command {
-  return verb
+export function withTlsOptions(command: Command): Command {
+  return command
     .option('--tls-ca <file>', 'use TLS, and trust certificates signed by this CA')
     .option('--tls-cert <file>', 'the certificate to present')
     .option('--tls-key <file>', 'the private key for --tls-cert')
@@ -46,7 +46,7 @@ export function knowing(verb: Command): Command {
 }
 
 /** Options that identify a server and its data directory. */
-export interface Placed {
+export interface ServerLocationOptions {
   readonly id: number
   readonly cluster: string
   readonly address?: string
@@ -54,11 +54,15 @@ export interface Placed {
 }
 
 /** Defines a command that runs a server or works on its data directory. */
-export function placed(program: Command, usage: string, description: string): Command {
+export function defineServerCommand(
+  program: Command,
+  usage: string,
+  description: string,
+): Command {
   return program
     .command(usage)
     .description(description)
-    .requiredOption('--id <n>', 'the server ID', wholeNumber)
+    .requiredOption('--id <n>', 'the server ID', parseWholeNumber)
     .option(
       '--cluster <list>',
       'the initial members: ID=HOST:RAFTPORT/HTTPPORT,…',
@@ -71,11 +75,15 @@ export function placed(program: Command, usage: string, description: string): Co
     )
 }
 
-export function ownIn({ id, cluster, address }: Placed): Member | undefined {
+export function findOwnMember({
+  id,
+  cluster,
+  address,
+}: ServerLocationOptions): Member | undefined {
   if (address) return parseMember(`${id}=${address}`)
   return parseMembers(cluster).find((member) => member.id === id)
 }
 
-export function defaultFolder({ raft }: Member): string {
+export function defaultDataDirectory({ raft }: Member): string {
   return join(homedir(), '.raft-tutorial', PART, raft.replace(/[:[\]]+/g, '_'))
 }

@@ -13,13 +13,13 @@ import { type Carry, Server } from '../server.ts'
 import { KeyValueService } from '../service.ts'
 import type { Restoration } from '../snapshots.ts'
 import { FileStorage, StorageError } from '../storage.ts'
-import { bound } from './bind.ts'
+import { waitUntilListening } from './bind.ts'
 import { StartError, UsageError } from './errors.ts'
 import { TestLog } from './feed.ts'
-import { LOG_FILE, makeFolder, mustUnderstand } from './folder.ts'
+import { assertCompatibleDirectory, createDataDirectory, LOG_FILE } from './folder.ts'
 import { createApp } from './http.ts'
-import { Identity } from './identity.ts'
-import { createHttp, listenerOf } from './listen.ts'
+import { StoredIdentity } from './identity.ts'
+import { createHttpServer, toRequestListener } from './listen.ts'
 import {
   fromRaftMember,
   hostOf,
@@ -29,14 +29,14 @@ import {
 } from './members.ts'
 import { Membership } from './membership.ts'
 import { createMetrics } from './metrics.ts'
-import { fail } from './reply.ts'
-import { Self, type SelfOptions } from './self.ts'
-import { type Change, changeIn, Status } from './status.ts'
-import { Tls, type TlsFiles } from './tls.ts'
+import { errorReply } from './reply.ts'
+import { LocalMember, type LocalMemberOptions } from './self.ts'
+import { type AppliedChange, StatusTracker, toAppliedChange } from './status.ts'
+import { ServerTls, type TlsFiles } from './tls.ts'
 import { realClock } from './transport.ts'
-import { Warnings } from './warnings.ts'
+import { RateLimitedWarnings } from './warnings.ts'
 
-export interface ServeOptions extends SelfOptions {
+export interface ServeOptions extends LocalMemberOptions {
   /** The initial members, used until the log has its own. Empty for a joining server. */
   readonly members: readonly Member[]
   /** Allows unencrypted traffic outside loopback. */
@@ -55,19 +55,19 @@ export interface ServeOptions extends SelfOptions {
   /** Serves reads under a leader lease. */
   readonly lease: boolean
   /** Called with each change that is applied. */
-  readonly onApply?: (change: Change) => void
+  readonly onApply?: (change: AppliedChange) => void
 }
 
 /** How long the last responses get to drain during shutdown. */
-const LAST_ANSWERS_MS = 200
+const DRAIN_TIMEOUT_MS = 200
 
 /** Starts a server. @throws StartError */
 export async function startServer(options: ServeOptions): Promise<KeyValueServer> {
   const { folder, id, logger } = options
   const server = await orStartError(() => {
-    const tls = options.tls ? new Tls({ id, files: options.tls, logger }) : null
-    mustUnderstand(folder, 7)
-    makeFolder(folder)
+    const tls = options.tls ? new ServerTls({ id, files: options.tls, logger }) : null
+    assertCompatibleDirectory(folder, 7)
+    createDataDirectory(folder)
     return new KeyValueServer(options, new FileStorage(join(folder, LOG_FILE)), tls)
   })
   await server.start()
@@ -86,37 +86,38 @@ async function orStartError<T>(work: () => T): Promise<Awaited<T>> {
 
 export class KeyValueServer {
   private readonly options: ServeOptions
-  private readonly tls: Tls | null
+  private readonly tls: ServerTls | null
   private readonly storage: FileStorage
   private readonly testLog: TestLog
   private readonly server: Server
   private readonly service: KeyValueService
   private readonly membership: Membership
-  private readonly self: Self
-  private readonly status: Status
+  private readonly self: LocalMember
+  private readonly status: StatusTracker
   private readonly http: HttpServer
   private role = 'Dead'
 
-  constructor(options: ServeOptions, storage: FileStorage, tls: Tls | null) {
+  constructor(options: ServeOptions, storage: FileStorage, tls: ServerTls | null) {
     this.options = options
     this.tls = tls
     const { id, members, timing, lease, logger, folder, timeoutMs } = options
     this.storage = storage
-    const identity = new Identity(folder, (cluster) => {
+    const identity = new StoredIdentity(folder, (cluster) => {
       logger.info({ cluster }, `is of cluster ${cluster}`)
     })
     this.testLog = new TestLog('part7', id)
-    const warnings = new Warnings(logger)
+    const warnings = new RateLimitedWarnings(logger)
     const consensus = () => this.server.consensus
     this.service = new KeyValueService({ clock: realClock, consensus, timeoutMs })
     this.membership = new Membership({
       clock: realClock,
       consensus,
       timeoutMs,
-      objection: (member) => objectionTo(member, options.insecure || tls !== null),
+      objection: (member) =>
+        checkTransportSecurity(member, options.insecure || tls !== null),
     })
     const { service, membership } = this
-    this.status = new Status({ consensus, service, membership, identity, logger })
+    this.status = new StatusTracker({ consensus, service, membership, identity, logger })
     this.server = new Server({
       id,
       members: members.map(toRaftMember),
@@ -139,7 +140,7 @@ export class KeyValueServer {
       ...(timing && { timing }),
     })
     this.server.consensus.configurations.suggestId(randomBytes(8).toString('hex'))
-    this.self = new Self(options, this.server.consensus, identity, tls)
+    this.self = new LocalMember(options, this.server.consensus, identity, tls)
     const { lastLogIndex } = this.server.consensus.report()
     identity.mustBeOf(id, options.join.length > 0 && lastLogIndex > 0)
     this.http = this.createHttp()
@@ -150,15 +151,20 @@ export class KeyValueServer {
     const { id, logger } = this.options
     const { raft, http } = this.self.own
     const { listen = hostOf(http) } = this.options
-    const orMove = ', or in an existing cluster with --address and --join'
+    const advice = ', or in an existing cluster with --address and --join'
     const raftAddress = `${listen}:${portOf(raft)}`
-    await bound('Raft', raftAddress, this.server.listen(raftAddress), orMove)
+    await waitUntilListening(
+      'Raft',
+      raftAddress,
+      this.server.listen(raftAddress),
+      advice,
+    )
     this.http.listen(portOf(http), listen.replace(/^\[|\]$/g, ''))
-    await bound(
+    await waitUntilListening(
       'HTTP',
       `${listen}:${portOf(http)}`,
       once(this.http, 'listening'),
-      orMove,
+      advice,
     )
     this.server.start()
     const scheme = this.tls ? 'https' : 'http'
@@ -176,13 +182,18 @@ export class KeyValueServer {
    */
   async handOver(): Promise<void> {
     const { logger } = this.options
-    const heir = this.status.heir()
-    if (!this.server.consensus.report().isLeader || heir === null) return
+    const successor = this.status.heir()
+    if (!this.server.consensus.report().isLeader || successor === null) return
     await new Promise<void>((resolve) => {
-      this.membership.transfer(heir, (answer) => {
+      this.membership.transfer(successor, (answer) => {
         const isDone = answer.outcome === 'done'
-        if (isDone) logger.info({ heir }, `has handed leadership over to ${heir}`)
-        else logger.warn({ heir }, `leadership transfer failed: ${answer.reason}`)
+        if (isDone)
+          logger.info({ heir: successor }, `has handed leadership over to ${successor}`)
+        else
+          logger.warn(
+            { heir: successor },
+            `leadership transfer failed: ${answer.reason}`,
+          )
         resolve()
       })
     })
@@ -220,7 +231,7 @@ export class KeyValueServer {
     const timer = setTimeout(() => {
       this.http.closeAllConnections()
       this.tls?.hangUp()
-    }, LAST_ANSWERS_MS)
+    }, DRAIN_TIMEOUT_MS)
     await closed
     clearTimeout(timer)
     this.storage.close()
@@ -257,22 +268,22 @@ export class KeyValueServer {
       },
       ...(tls && { tokens: () => tls.secrets.tokens, credentials: () => tls.secrets }),
     })
-    const listener = listenerOf(app, (error) => {
+    const listener = toRequestListener(app, (error) => {
       if (error instanceof StorageError) {
         // A disk failure is fatal, here as everywhere else.
         setImmediate(() => {
           throw error
         })
       } else logger.error(error, 'internal error (this is a bug)')
-      return fail(500, error.message)
+      return errorReply(500, error.message)
     })
-    return createHttp(listener, timeoutMs, maxConnections, tls)
+    return createHttpServer(listener, timeoutMs, maxConnections, tls)
   }
 
   private apply(entry: AppliedEntry): void {
     this.service.apply(entry)
     const { onApply } = this.options
-    const change = onApply && changeIn(entry)
+    const change = onApply && toAppliedChange(entry)
     if (change) onApply(change)
     if (entry.command === null) this.self.noteConfiguration()
   }
@@ -280,7 +291,7 @@ export class KeyValueServer {
   private restore(): Restoration {
     const restoration = this.service.restore()
     return {
-      add: (piece) => restoration.add(piece),
+      add: (chunk) => restoration.add(chunk),
       end: (index) => {
         restoration.end(index)
         // The first snapshot is restored in the constructor, before `self` exists.
@@ -292,7 +303,8 @@ export class KeyValueServer {
   private onChange(report: Report): void {
     this.service.onChange(report)
     const { role, term } = report
-    if (role !== this.role) this.options.logger.info({ role, term }, saying(role, term))
+    if (role !== this.role)
+      this.options.logger.info({ role, term }, describeRole(role, term))
     this.role = role
   }
 
@@ -342,11 +354,11 @@ export class KeyValueServer {
   /** A blocked server sends nothing, and ignores what arrives. */
   private setBlocked(isBlocked: boolean): void {
     const { consensus } = this.server
-    const lose: Carry = (rpc) => {
+    const drop: Carry = (rpc) => {
       const text = `drops ${rpc.method} from ${rpc.from} to ${rpc.to}`
       consensus.trace('drop', text, { rpc, reason: 'this server is blocked' })
     }
-    this.server.carry = isBlocked ? lose : null
+    this.server.carry = isBlocked ? drop : null
     const message = isBlocked
       ? 'is isolated from its peers'
       : 'is reconnected to its peers'
@@ -356,7 +368,7 @@ export class KeyValueServer {
 }
 
 /** Rejects a member whose traffic others could read or modify. */
-function objectionTo({ raft }: Member, insecure: boolean): string | null {
+function checkTransportSecurity({ raft }: Member, insecure: boolean): string | null {
   const host = hostOf(raft)
   if (insecure || isLoopback(host)) return null
   return `${host} is not on loopback, and this server runs without TLS or --insecure`
@@ -366,7 +378,7 @@ function portOf(address: string): number {
   return Number(address.slice(address.lastIndexOf(':') + 1))
 }
 
-function saying(role: Report['role'], term: number): string {
+function describeRole(role: Report['role'], term: number): string {
   if (role === 'Leader') return `leads term ${term}`
   return role === 'Dead' ? 'no longer takes part' : `is a ${role} in term ${term}`
 }

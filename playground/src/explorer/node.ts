@@ -9,33 +9,34 @@ interface File {
 }
 
 /** An open descriptor. `file` is null for a directory, which is just a path prefix. */
-interface Opened {
+interface OpenFile {
   readonly file: File | null
   readonly appends: boolean
   /** The offset of the next write. */
   at: number
 }
 
-const names = new Map<string, File>()
-const opened = new Map<number, Opened>()
+const filesByPath = new Map<string, File>()
+const openFiles = new Map<number, OpenFile>()
 /** The descriptor that holds the lock of each file. */
 const locks = new Map<File, number>()
-let count = 0
+let lastId = 0
 
 const files = {
   openSync(path: string, flags: string): number {
-    const isFolder = flags === 'r' && !names.has(path) && inFolder(path).length > 0
-    if (!isFolder && (flags === 'w' || (flags === 'a+' && !names.has(path)))) {
-      names.set(path, { bytes: Buffer.alloc(0) })
+    const isDirectory =
+      flags === 'r' && !filesByPath.has(path) && pathsUnder(path).length > 0
+    if (!isDirectory && (flags === 'w' || (flags === 'a+' && !filesByPath.has(path)))) {
+      filesByPath.set(path, { bytes: Buffer.alloc(0) })
     }
-    count += 1
-    const file = isFolder ? null : named(path)
-    opened.set(count, { file, appends: flags === 'a+', at: 0 })
-    return count
+    lastId += 1
+    const file = isDirectory ? null : fileAtPath(path)
+    openFiles.set(lastId, { file, appends: flags === 'a+', at: 0 })
+    return lastId
   },
   closeSync(fd: number): void {
     unlock(fd)
-    opened.delete(fd)
+    openFiles.delete(fd)
   },
   writeSync(
     fd: number,
@@ -44,8 +45,8 @@ const files = {
     length = data.length - offset,
     position?: number,
   ): number {
-    const to = opened.get(fd) as Opened
-    const file = fileOf(fd)
+    const to = openFiles.get(fd) as OpenFile
+    const file = fileForDescriptor(fd)
     const bytes =
       typeof data === 'string'
         ? Buffer.from(data)
@@ -58,105 +59,105 @@ const files = {
     to.at = at + bytes.length
     return bytes.length
   },
-  readSync(fd: number, into: Buffer, offset: number, length: number, at: number) {
-    const piece = fileOf(fd).bytes.subarray(at, at + length)
-    into.set(piece, offset)
-    return piece.length
+  readSync(fd: number, buffer: Buffer, offset: number, length: number, at: number) {
+    const chunk = fileForDescriptor(fd).bytes.subarray(at, at + length)
+    buffer.set(chunk, offset)
+    return chunk.length
   },
   fstatSync(fd: number) {
-    const { file } = opened.get(fd) as Opened
+    const { file } = openFiles.get(fd) as OpenFile
     return { size: file?.bytes.length ?? 0, isFile: () => file !== null }
   },
-  ftruncateSync: (fd: number, length = 0) => cut(fileOf(fd), length),
+  ftruncateSync: (fd: number, length = 0) => truncate(fileForDescriptor(fd), length),
   fsyncSync() {},
   fdatasyncSync() {},
-  existsSync: (path: string) => names.has(path),
-  statSync: (path: string) => ({ size: named(path).bytes.length }),
-  truncateSync: (path: string, length: number) => cut(named(path), length),
+  existsSync: (path: string) => filesByPath.has(path),
+  statSync: (path: string) => ({ size: fileAtPath(path).bytes.length }),
+  truncateSync: (path: string, length: number) => truncate(fileAtPath(path), length),
   readFileSync(path: string, encoding?: BufferEncoding) {
-    const { bytes } = named(path)
+    const { bytes } = fileAtPath(path)
     return encoding ? bytes.toString(encoding) : Buffer.from(bytes)
   },
   writeFileSync(path: string, data: string | Buffer): void {
-    names.set(path, { bytes: Buffer.from(data as string) })
+    filesByPath.set(path, { bytes: Buffer.from(data as string) })
   },
   renameSync(from: string, to: string): void {
-    names.set(to, named(from))
-    names.delete(from)
+    filesByPath.set(to, fileAtPath(from))
+    filesByPath.delete(from)
   },
   rmSync(path: string): void {
-    names.delete(path)
-    for (const name of inFolder(path)) names.delete(name)
+    filesByPath.delete(path)
+    for (const name of pathsUnder(path)) filesByPath.delete(name)
   },
   readdirSync(path: string): string[] {
-    const rest = inFolder(path).map((name) => name.slice(path.length + 1))
+    const rest = pathsUnder(path).map((name) => name.slice(path.length + 1))
     return [...new Set(rest.map((name) => name.split('/')[0] ?? ''))]
   },
   // Directories are implicit: one exists as soon as it contains a file.
   mkdirSync() {},
   rmdirSync() {},
   mkdtempSync(prefix: string): string {
-    count += 1
-    return `${prefix}${count}`
+    lastId += 1
+    return `${prefix}${lastId}`
   },
 }
 export default files
 
-function named(path: string): File {
-  const file = names.get(path)
+function fileAtPath(path: string): File {
+  const file = filesByPath.get(path)
   if (file) return file
   throw new Error(`ENOENT: no such file or directory, open '${path}'`)
 }
 
-function fileOf(fd: number): File {
-  return opened.get(fd)?.file as File
+function fileForDescriptor(fd: number): File {
+  return openFiles.get(fd)?.file as File
 }
 
-function inFolder(path: string): string[] {
-  return [...names.keys()].filter((name) => name.startsWith(`${path}/`))
+function pathsUnder(path: string): string[] {
+  return [...filesByPath.keys()].filter((name) => name.startsWith(`${path}/`))
 }
 
-function cut(file: File, length: number): void {
+function truncate(file: File, length: number): void {
   file.bytes = file.bytes.subarray(0, length)
 }
 
 /** Looks up the function on each call, because fault injection may replace it. */
-function live<N extends keyof typeof files>(name: N): (typeof files)[N] {
+function lateBound<N extends keyof typeof files>(name: N): (typeof files)[N] {
   const call = (...args: never[]) =>
     (files[name] as (...args: never[]) => unknown)(...args)
   return call as (typeof files)[N]
 }
 
-export const openSync = live('openSync')
-export const closeSync = live('closeSync')
-export const writeSync = live('writeSync')
-export const readSync = live('readSync')
-export const fstatSync = live('fstatSync')
-export const ftruncateSync = live('ftruncateSync')
-export const statSync = live('statSync')
-export const truncateSync = live('truncateSync')
-export const fsyncSync = live('fsyncSync')
-export const fdatasyncSync = live('fdatasyncSync')
-export const existsSync = live('existsSync')
-export const readFileSync = live('readFileSync')
-export const writeFileSync = live('writeFileSync')
-export const renameSync = live('renameSync')
-export const rmSync = live('rmSync')
-export const readdirSync = live('readdirSync')
+export const openSync = lateBound('openSync')
+export const closeSync = lateBound('closeSync')
+export const writeSync = lateBound('writeSync')
+export const readSync = lateBound('readSync')
+export const fstatSync = lateBound('fstatSync')
+export const ftruncateSync = lateBound('ftruncateSync')
+export const statSync = lateBound('statSync')
+export const truncateSync = lateBound('truncateSync')
+export const fsyncSync = lateBound('fsyncSync')
+export const fdatasyncSync = lateBound('fdatasyncSync')
+export const existsSync = lateBound('existsSync')
+export const readFileSync = lateBound('readFileSync')
+export const writeFileSync = lateBound('writeFileSync')
+export const renameSync = lateBound('renameSync')
+export const rmSync = lateBound('rmSync')
+export const readdirSync = lateBound('readdirSync')
 export function syncBuiltinESMExports(): void {}
 
 /** The only package that the storage code requires is the file-locking one. */
 export const createRequire = () => () => ({ tryLock, unlock })
 
 function tryLock(fd: number): boolean {
-  const file = fileOf(fd)
+  const file = fileForDescriptor(fd)
   if (locks.has(file)) return false
   locks.set(file, fd)
   return true
 }
 
 function unlock(fd: number): void {
-  const file = fileOf(fd)
+  const file = fileForDescriptor(fd)
   if (locks.get(file) === fd) locks.delete(file)
 }
 
@@ -174,8 +175,8 @@ export function crc32(data: string | Uint8Array, value = 0): number {
 /** For plain data only. */
 export function isDeepStrictEqual(a: unknown, b: unknown): boolean {
   if (typeof a !== 'object' || typeof b !== 'object' || !a || !b) return a === b
-  const [some, others] = [a, b] as Record<string, unknown>[]
+  const [left, right] = [a, b] as Record<string, unknown>[]
   const keys = Object.keys(a)
   if (keys.length !== Object.keys(b).length) return false
-  return keys.every((key) => isDeepStrictEqual(some?.[key], others?.[key]))
+  return keys.every((key) => isDeepStrictEqual(left?.[key], right?.[key]))
 }

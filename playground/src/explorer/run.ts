@@ -4,12 +4,12 @@
  */
 import './globals.ts'
 import { runSchedule } from 'tools/explore/run'
-import type { Mistake } from '../sim/gallery.ts'
-import { type Part, partOf, withMistake } from '../sim/part.ts'
+import type { GalleryBug } from '../sim/gallery.ts'
+import { loadedPart, type Part, withMistake } from '../sim/part.ts'
 import cases from './cases.json'
 
 /** The violation message with and without the bug; null if the run passes. */
-export interface Ends {
+export interface CaseOutcomes {
   readonly changed: string | null
   readonly original: string | null
 }
@@ -18,12 +18,12 @@ interface Case {
   readonly schedule: Parameters<typeof runSchedule>[1]
 }
 
-export async function runCase(mistake: Mistake): Promise<Ends> {
-  const { schedule } = (cases as unknown as Record<string, Case>)[mistake.name] as Case
-  const endOf = async ({ lab }: Part) => {
+export async function runCase(bug: GalleryBug): Promise<CaseOutcomes> {
+  const { schedule } = (cases as unknown as Record<string, Case>)[bug.name] as Case
+  const violationIn = async ({ lab }: Part) => {
     const { violation } = await runSchedule(lab, schedule)
     return violation?.message ?? null
   }
-  const changed = await endOf(await withMistake(mistake))
-  return { changed, original: await endOf(partOf(mistake.part)) }
+  const changed = await violationIn(await withMistake(bug))
+  return { changed, original: await violationIn(loadedPart(bug.part)) }
 }

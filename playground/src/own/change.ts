@@ -5,15 +5,15 @@ import { LinkError } from '../sim/link.ts'
 import { applyIgnoringComments } from './code-patch.ts'
 
 /** In characters. Every source file in the parts is less than half this long. */
-const MOST_CHARACTERS = 200_000
+const MAX_FILE_LENGTH = 200_000
 /** Enough context to locate a hunk. */
-const CONTEXT = 2
+const CONTEXT_LINES = 2
 
 /** A unified diff in the gallery's format. Empty if nothing changed. */
-export function differenceOf(file: string, before: string, after: string): string {
+export function createDiff(file: string, before: string, after: string): string {
   if (before === after) return ''
   const patch = createTwoFilesPatch(file, file, before, after, '', '', {
-    context: CONTEXT,
+    context: CONTEXT_LINES,
   })
   return patch.slice(patch.indexOf('---'))
 }
@@ -32,11 +32,11 @@ export async function pack(difference: string): Promise<string> {
 export async function unpack(packed: string): Promise<string> {
   try {
     const binary = atob(packed.replaceAll('-', '+').replaceAll('_', '/'))
-    const bytes = Uint8Array.from(binary, (letter) => letter.charCodeAt(0))
+    const bytes = Uint8Array.from(binary, (char) => char.charCodeAt(0))
     const stream = new Blob([bytes])
       .stream()
       .pipeThrough(new DecompressionStream('deflate-raw'))
-    return await textOf(stream)
+    return await readLimitedText(stream)
   } catch (error) {
     if (error instanceof LinkError) throw error
     throw new LinkError('its code change cannot be read')
@@ -55,12 +55,12 @@ export class ChangeConflict extends LinkError {
 
 /** @throws ChangeConflict if the diff doesn't apply. */
 export function withDifference(before: string, difference: string): string {
-  const after = difference === '' ? before : applied(before, difference)
-  if (after !== false && after.length <= MOST_CHARACTERS) return after
+  const after = difference === '' ? before : tryApplyDiff(before, difference)
+  if (after !== false && after.length <= MAX_FILE_LENGTH) return after
   throw new ChangeConflict(difference)
 }
 
-function applied(before: string, difference: string): string | false {
+function tryApplyDiff(before: string, difference: string): string | false {
   try {
     const upgraded = replaceIdentifiers(difference, pendingRenames(difference))
     return applyPatch(before, upgraded) || applyIgnoringComments(before, upgraded)
@@ -70,7 +70,7 @@ function applied(before: string, difference: string): string | false {
 }
 
 /** Enforces the size limit while streaming, to guard against decompression bombs. */
-async function textOf(stream: ReadableStream<Uint8Array>): Promise<string> {
+async function readLimitedText(stream: ReadableStream<Uint8Array>): Promise<string> {
   const decoder = new TextDecoder()
   const reader = stream.getReader()
   let text = ''
@@ -78,7 +78,7 @@ async function textOf(stream: ReadableStream<Uint8Array>): Promise<string> {
     const { done, value } = await reader.read()
     if (done) return text + decoder.decode()
     text += decoder.decode(value, { stream: true })
-    if (text.length <= MOST_CHARACTERS) continue
+    if (text.length <= MAX_FILE_LENGTH) continue
     await reader.cancel()
     throw new LinkError('its code change is too long')
   }

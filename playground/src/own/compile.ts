@@ -1,14 +1,14 @@
 /** Compiles the user's TypeScript into a runnable part. */
 import { transform } from 'sucrase'
-import type { Part as PartInLab } from 'tools/lab/part'
-import type { Problem, Texts } from './protocol.ts'
+import type { Part as SimulatorPart } from 'tools/simulator/part'
+import type { LoadProblem, SourceFiles } from './protocol.ts'
 
 /** The user's code failed to compile or load. */
 export class LoadError extends Error {
   override readonly name = 'LoadError'
-  readonly problem: Problem
+  readonly problem: LoadProblem
 
-  constructor(problem: Problem) {
+  constructor(problem: LoadProblem) {
     super(problem.text)
     this.problem = problem
   }
@@ -18,7 +18,7 @@ type Module = { exports: Record<string, unknown> }
 type Evaluate = (code: string) => unknown
 
 /** These files import packages, so they are bundled with the page. */
-const BUILT: Record<string, Record<string, unknown>> = import.meta.glob(
+const PREBUILT: Record<string, Record<string, unknown>> = import.meta.glob(
   [
     '../../../part*/src/**/ordered-map.ts',
     '../../../part*/src/**/sessions.ts',
@@ -27,42 +27,46 @@ const BUILT: Record<string, Record<string, unknown>> = import.meta.glob(
   { eager: true },
 )
 /** Imports that the storage code needs for file access, which never happens here. */
-const OF_NODE = /^(node:|\.\/platform\.ts$)/
+const NODE_IMPORT = /^(node:|\.\/platform\.ts$)/
 
 /**
  * @param evaluate runs JavaScript source.
  * @throws LoadError
  */
-export function loadPart(part: number, texts: Texts, evaluate: Evaluate): PartInLab {
+export function loadPart(
+  part: number,
+  texts: SourceFiles,
+  evaluate: Evaluate,
+): SimulatorPart {
   const modules = new Map<string, Module>()
   const load = (file: string): Module['exports'] => {
-    const known = modules.get(file)
-    if (known) return known.exports
-    const built = BUILT[`../../../${file}`]
+    const cached = modules.get(file)
+    if (cached) return cached.exports
+    const built = PREBUILT[`../../../${file}`]
     if (built) return built
     const text = texts[file]
     if (text === undefined)
       throw new LoadError({ text: `there is no ${file}`, line: null })
     const module: Module = { exports: {} }
     modules.set(file, module)
-    const take = (from: string) => {
-      if (OF_NODE.test(from)) return { __esModule: true }
-      if (from.startsWith('.')) return load(placeOf(from, file))
+    const requireModule = (specifier: string) => {
+      if (NODE_IMPORT.test(specifier)) return { __esModule: true }
+      if (specifier.startsWith('.')) return load(resolveImport(specifier, file))
       throw new LoadError({
-        text: `cannot import “${from}”: only files of the part are available`,
-        line: lineWith(text, from),
+        text: `cannot import “${specifier}”: only files of the part are available`,
+        line: findImportLine(text, specifier),
       })
     }
     // Line numbers are preserved, so that errors point at the original source.
     const wrapped = `(function (require, exports, module) {${compile(text, file)}\n})`
     const run = evaluate(`${wrapped}\n//# sourceURL=${file}`) as (
-      ...of: [typeof take, Module['exports'], Module]
+      ...of: [typeof requireModule, Module['exports'], Module]
     ) => void
-    run(take, module.exports, module)
+    run(requireModule, module.exports, module)
     return module.exports
   }
   try {
-    return load(`part${part}/test/lab.ts`).part as PartInLab
+    return load(`part${part}/test/lab.ts`).part as SimulatorPart
   } catch (error) {
     if (error instanceof LoadError) throw error
     const text = error instanceof Error ? error.message : String(error)
@@ -83,21 +87,21 @@ function compile(text: string, file: string): string {
     // For example, `Unexpected token (12:5)`.
     const { message } = error as Error
     const [, line] = /\((\d+):\d+\)$/.exec(message) ?? []
-    const said = message.replace(/^Error transforming [^:]*: /, '')
+    const reason = message.replace(/^Error transforming [^:]*: /, '')
     const where = file.endsWith('/raft.ts') ? '' : `${file}: `
     throw new LoadError({
-      text: where + said.replace(/ \(\d+:\d+\)$/, ''),
+      text: where + reason.replace(/ \(\d+:\d+\)$/, ''),
       line: line === undefined ? null : Number(line),
     })
   }
 }
 
 /** Resolves a specifier such as `../src/raft.ts` relative to `file`. */
-function placeOf(from: string, file: string): string {
-  return new URL(from, `file:///${file}`).pathname.slice(1)
+function resolveImport(specifier: string, file: string): string {
+  return new URL(specifier, `file:///${file}`).pathname.slice(1)
 }
 
-function lineWith(text: string, word: string): number | null {
+function findImportLine(text: string, word: string): number | null {
   const at = text.split('\n').findIndex((line) => line.includes(`'${word}'`))
   return at === -1 ? null : at + 1
 }

@@ -1,14 +1,15 @@
 /** Parts whose raft.ts the user has edited. They run in a lazily loaded worker. */
-import type { PartElsewhere } from '../sim/elsewhere.ts'
+
 import { LinkError } from '../sim/link.ts'
-import { fetchPart, partOf } from '../sim/part.ts'
-import { differenceOf, pack, unpack, withDifference } from './change.ts'
-import type { Problem } from './protocol.ts'
-import { type Port, RemoteRun, Workshop } from './remote.ts'
-import { textsOf } from './texts.ts'
+import { fetchPart, loadedPart } from '../sim/part.ts'
+import type { RemotePart } from '../sim/remote-part.ts'
+import { createDiff, pack, unpack, withDifference } from './change.ts'
+import type { LoadProblem } from './protocol.ts'
+import { RemoteRun, WorkerClient, type WorkerPort } from './remote.ts'
+import { loadSources } from './sources.ts'
 
 /** A change to a part's raft.ts. */
-export interface Change {
+export interface CodeChange {
   readonly part: number
   readonly file: string
   /** The full text of the edited file. */
@@ -18,60 +19,71 @@ export interface Change {
   readonly packed: string
 }
 
-export function fileOf(part: number): string {
+export function raftFilePath(part: number): string {
   return `part${part}/src/raft.ts`
 }
 
-export function originalOf(part: number): string {
-  const file = fileOf(part)
-  return partOf(part).sources.find((source) => source.file === file)?.text ?? ''
+export function originalSource(part: number): string {
+  const file = raftFilePath(part)
+  return loadedPart(part).sources.find((source) => source.file === file)?.text ?? ''
 }
 
 /** @returns null if the text is unchanged. */
-export async function changeTo(part: number, text: string): Promise<Change | null> {
-  const file = fileOf(part)
-  const difference = differenceOf(file, originalOf(part), text)
+export async function createChange(
+  part: number,
+  text: string,
+): Promise<CodeChange | null> {
+  const file = raftFilePath(part)
+  const difference = createDiff(file, originalSource(part), text)
   if (difference === '') return null
   return { part, file, text, difference, packed: await pack(difference) }
 }
 
 /** Decodes a link's code change without running it. @throws LinkError */
-export async function changeIn(packed: string, part: number): Promise<Change> {
+export async function decodeChange(packed: string, part: number): Promise<CodeChange> {
   const difference = await unpack(packed)
   await fetchPart(part)
-  const text = withDifference(originalOf(part), difference)
-  const change = await changeTo(part, text)
+  const text = withDifference(originalSource(part), difference)
+  const change = await createChange(part, text)
   if (change) return { ...change, packed }
   throw new LinkError('its code change is empty')
 }
 
 /** The part with a change, run in a worker. */
-export interface OwnPart extends PartElsewhere {
+export interface EditedPart extends RemotePart {
   /** @returns the load error, or null if the code loads. */
-  check(): Promise<Problem | null>
+  check(): Promise<LoadProblem | null>
 }
 
-export async function partWith(change: Change): Promise<OwnPart> {
+export async function createEditedPart(change: CodeChange): Promise<EditedPart> {
   const { file } = change
-  const right = partOf(change.part)
-  const workshop = await workshopFor(change)
-  const own: OwnPart = {
-    ...right,
-    sources: right.sources.map((source) => (source.file === file ? change : source)),
+  const original = loadedPart(change.part)
+  const worker = await createWorkerClient(change)
+  const edited: EditedPart = {
+    ...original,
+    sources: original.sources.map((source) => (source.file === file ? change : source)),
     difference: 'with your change',
-    begin: (setup) => new RemoteRun(setup, own, workshop),
-    check: () => workshop.check(),
-    close: () => workshop.close(),
+    begin: (setup) => new RemoteRun(setup, edited, worker),
+    check: () => worker.check(),
+    close: () => worker.close(),
   }
-  return own
+  return edited
 }
 
-export async function workshopFor({ part, file, text }: Change): Promise<Workshop> {
-  return new Workshop(part, { ...(await textsOf(part)), [file]: text }, openWorker)
+export async function createWorkerClient({
+  part,
+  file,
+  text,
+}: CodeChange): Promise<WorkerClient> {
+  return new WorkerClient(
+    part,
+    { ...(await loadSources(part)), [file]: text },
+    openWorker,
+  )
 }
 
-function openWorker(): Port {
+function openWorker(): WorkerPort {
   return new Worker(new URL('./worker.ts', import.meta.url), {
     type: 'module',
-  }) as unknown as Port
+  }) as unknown as WorkerPort
 }

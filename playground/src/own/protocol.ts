@@ -1,44 +1,49 @@
 /** Messages between the page and the worker that runs the user's code. */
-import type { Report, Task } from 'tools/every/task'
-import type { Action, Setup } from '../sim/action.ts'
-import type { Request as Asked, Flight, PlayEvent, Run } from '../sim/simulation.ts'
+import type { ModelCheckReport, ModelCheckTask } from 'tools/model-check/task'
+import type { Action, ClusterSetup } from '../sim/action.ts'
+import type {
+  ClientRequest as Asked,
+  MessageInFlight,
+  PlayEvent,
+  Run,
+} from '../sim/simulation.ts'
 
 /** A part's source files, keyed by repository path. */
-export type Texts = Readonly<Record<string, string>>
+export type SourceFiles = Readonly<Record<string, string>>
 
-export type Request =
+export type WorkerRequest =
   /** Loads a part, and reports whether that worked. */
-  | { readonly do: 'load'; readonly part: number; readonly texts: Texts }
+  | { readonly do: 'load'; readonly part: number; readonly texts: SourceFiles }
   /** Starts a run of the most recently loaded part. */
-  | { readonly do: 'begin'; readonly setup: Setup }
+  | { readonly do: 'begin'; readonly setup: ClusterSetup }
   | { readonly do: 'perform'; readonly action: Action }
   | { readonly do: 'runTo'; readonly time: number }
   | { readonly do: 'step'; readonly end: number }
   /** Model checks the most recently loaded part. */
-  | { readonly do: 'search'; readonly task: Task }
+  | { readonly do: 'search'; readonly task: ModelCheckTask }
 
-export type Reply =
+export type WorkerReply =
   /** A keepalive: the run is still making progress. */
   | { readonly kind: 'works' }
-  | { readonly kind: 'loaded'; readonly problem: Problem | null }
-  | { readonly kind: 'searched'; readonly report: Report }
+  | { readonly kind: 'loaded'; readonly problem: LoadProblem | null }
+  | { readonly kind: 'searched'; readonly report: ModelCheckReport }
   /** An error after which the simulation cannot continue. */
   | { readonly kind: 'failed'; readonly text: string }
-  | { readonly kind: 'state'; readonly state: State; readonly hasHappened: boolean }
+  | { readonly kind: 'state'; readonly state: RunState; readonly hasHappened: boolean }
 
 /** Why code cannot be loaded. */
-export interface Problem {
+export interface LoadProblem {
   readonly text: string
   /** 1-based; null if the error has no location. */
   readonly line: number | null
 }
 
 /** Everything that the page shows of a run, as plain data. */
-export interface State {
+export interface RunState {
   readonly now: number
   /** The events since the last reply. */
   readonly events: readonly PlayEvent[]
-  readonly flights: Flight[]
+  readonly flights: MessageInFlight[]
   readonly requests: Asked[]
   readonly servers: readonly ServerState[]
   readonly members: readonly number[]

@@ -1,60 +1,73 @@
 /** The page's side of the worker protocol. A worker that hangs is terminated. */
-import type { Report, Task } from 'tools/every/task'
-import { InvariantViolation } from 'tools/lab/rules/rule'
-import { type Action, MAX_TIME_MS, type Setup } from '../sim/action.ts'
+import type { ModelCheckReport, ModelCheckTask } from 'tools/model-check/task'
+import { InvariantViolation } from 'tools/simulator/invariants/invariant'
+import { type Action, type ClusterSetup, MAX_TIME_MS } from '../sim/action.ts'
 import type { Part } from '../sim/part.ts'
-import type { Request as Asked, Flight, PlayEvent, Run } from '../sim/simulation.ts'
-import type { Problem, Reply, Request, ServerState, Texts } from './protocol.ts'
+import type {
+  ClientRequest as Asked,
+  MessageInFlight,
+  PlayEvent,
+  Run,
+} from '../sim/simulation.ts'
+import type {
+  LoadProblem,
+  ServerState,
+  SourceFiles,
+  WorkerReply,
+  WorkerRequest,
+} from './protocol.ts'
 
 /** How long to wait for a keepalive, in real time: 100 times the usual interval. */
-const PATIENCE_MS = 5_000
+const WORKER_TIMEOUT_MS = 5_000
 
-const ENDLESS = `the code is still running after ${PATIENCE_MS / 1000} s, and was stopped`
+const TIMEOUT_MESSAGE = `the code is still running after ${WORKER_TIMEOUT_MS / 1000} s, and was stopped`
 
 /** The subset of Worker that we use. */
-export interface Port {
-  postMessage(request: Request): void
-  onmessage: ((event: { readonly data: Reply }) => void) | null
+export interface WorkerPort {
+  postMessage(request: WorkerRequest): void
+  onmessage: ((event: { readonly data: WorkerReply }) => void) | null
   onerror: ((event: { readonly message?: string }) => void) | null
   terminate(): void
 }
 
-type Answer = Exclude<Reply, { kind: 'works' }> | { readonly kind: 'stopped' }
+type WorkerResult =
+  | Exclude<WorkerReply, { kind: 'works' }>
+  | { readonly kind: 'stopped' }
 
 /** Talks to one worker at a time, and terminates it if it stops responding. */
-export class Workshop {
-  private readonly open: () => Port
+export class WorkerClient {
+  private readonly open: () => WorkerPort
   private readonly part: number
-  private readonly texts: Texts
-  private port: Port | null = null
-  private last: Promise<unknown> = Promise.resolve()
+  private readonly texts: SourceFiles
+  private port: WorkerPort | null = null
+  private queueTail: Promise<unknown> = Promise.resolve()
 
-  constructor(part: number, texts: Texts, open: () => Port) {
+  constructor(part: number, texts: SourceFiles, open: () => WorkerPort) {
     this.part = part
     this.texts = texts
     this.open = open
   }
 
   /** @returns the load error, or null if the code loads. */
-  async check(): Promise<Problem | null> {
+  async check(): Promise<LoadProblem | null> {
     const { part, texts } = this
-    const answer = await this.ask({ do: 'load', part, texts })
-    if (answer.kind === 'loaded') return answer.problem
-    return { text: answer.kind === 'failed' ? answer.text : ENDLESS, line: null }
+    const result = await this.ask({ do: 'load', part, texts })
+    if (result.kind === 'loaded') return result.problem
+    return { text: result.kind === 'failed' ? result.text : TIMEOUT_MESSAGE, line: null }
   }
 
   /** Runs the model checker; call `check` first. @returns the report or an error. */
-  async search(task: Task): Promise<Report | string> {
-    const answer = await this.ask({ do: 'search', task })
-    if (answer.kind === 'searched') return answer.report
-    return answer.kind === 'failed' ? answer.text : ENDLESS
+  async search(task: ModelCheckTask): Promise<ModelCheckReport | string> {
+    const result = await this.ask({ do: 'search', task })
+    if (result.kind === 'searched') return result.report
+    return result.kind === 'failed' ? result.text : TIMEOUT_MESSAGE
   }
 
   /** Sends one request at a time. The promise never rejects. */
-  ask(request: Request): Promise<Answer> {
-    const answer = this.last.then(() => this.askNow(request))
-    this.last = answer
-    return answer
+  ask(request: WorkerRequest): Promise<WorkerResult> {
+    const result = this.queueTail.then(() => this.sendWithReload(request))
+    this.queueTail = result
+    return result
   }
 
   close(): void {
@@ -62,7 +75,7 @@ export class Workshop {
     this.port = null
   }
 
-  private async askNow(request: Request): Promise<Answer> {
+  private async sendWithReload(request: WorkerRequest): Promise<WorkerResult> {
     if (this.port === null && request.do === 'begin') {
       const { part, texts } = this
       await this.send({ do: 'load', part, texts })
@@ -70,22 +83,22 @@ export class Workshop {
     return this.send(request)
   }
 
-  private send(request: Request): Promise<Answer> {
+  private send(request: WorkerRequest): Promise<WorkerResult> {
     this.port ??= this.open()
     const { port } = this
     return new Promise((resolve) => {
-      const end = (answer: Answer) => {
+      const end = (result: WorkerResult) => {
         clearTimeout(timer)
-        if (answer.kind === 'stopped' && this.port === port) this.close()
-        resolve(answer)
+        if (result.kind === 'stopped' && this.port === port) this.close()
+        resolve(result)
       }
       const stop = () => end({ kind: 'stopped' })
-      let timer = setTimeout(stop, PATIENCE_MS)
+      let timer = setTimeout(stop, WORKER_TIMEOUT_MS)
       port.onerror = stop
       port.onmessage = ({ data }) => {
         if (data.kind !== 'works') return end(data)
         clearTimeout(timer)
-        timer = setTimeout(stop, PATIENCE_MS)
+        timer = setTimeout(stop, WORKER_TIMEOUT_MS)
       }
       port.postMessage(request)
     })
@@ -93,7 +106,7 @@ export class Workshop {
 }
 
 /** A placeholder until the worker's first report arrives. */
-const NOTHING: ServerState = {
+const INITIAL_SERVER_STATE: ServerState = {
   view: {
     ...{ term: 0, votedFor: null, role: 'Follower' },
     ...{ commitIndex: 0, lastApplied: 0, firstIndex: 1, lastIndex: 0 },
@@ -112,10 +125,10 @@ const NOTHING: ServerState = {
 
 /** A local mirror of a run in the worker, as of its last report. */
 export class RemoteRun implements Run {
-  readonly setup: Setup
+  readonly setup: ClusterSetup
   readonly part: Part
   readonly events: PlayEvent[] = []
-  flights: Flight[] = []
+  flights: MessageInFlight[] = []
   requests: Asked[] = []
   violation: InvariantViolation | null = null
   clientId: number | null = null
@@ -124,15 +137,15 @@ export class RemoteRun implements Run {
   now = 0
   members: readonly number[]
   private servers: readonly ServerState[] = []
-  private readonly workshop: Workshop
-  private begun: Promise<unknown>
+  private readonly worker: WorkerClient
+  private pending: Promise<unknown>
 
-  constructor(setup: Setup, part: Part, workshop: Workshop) {
+  constructor(setup: ClusterSetup, part: Part, worker: WorkerClient) {
     this.setup = setup
     this.part = part
-    this.workshop = workshop
+    this.worker = worker
     this.members = this.ids
-    this.begun = this.ask({ do: 'begin', setup })
+    this.pending = this.ask({ do: 'begin', setup })
   }
 
   get ids(): number[] {
@@ -181,40 +194,40 @@ export class RemoteRun implements Run {
   }
 
   async runTo(time: number): Promise<void> {
-    await this.begun
+    await this.pending
     await this.ask({ do: 'runTo', time })
   }
 
   async step(end: number): Promise<boolean> {
-    await this.begun
+    await this.pending
     return this.ask({ do: 'step', end })
   }
 
   perform(action: Action): void {
     // The next request waits for this one, and its reply reflects both.
-    this.begun = this.ask({ do: 'perform', action })
+    this.pending = this.ask({ do: 'perform', action })
   }
 
   private server(id: number): ServerState {
-    return this.servers[id] ?? NOTHING
+    return this.servers[id] ?? INITIAL_SERVER_STATE
   }
 
   /** @returns whether anything visible has happened. */
-  private async ask(request: Request): Promise<boolean> {
+  private async ask(request: WorkerRequest): Promise<boolean> {
     if (this.violation) return false
-    const answer = await this.workshop.ask(request)
-    if (answer.kind === 'stopped') this.end('Comes to an End', ENDLESS)
-    else if (answer.kind === 'failed') {
-      this.end('No Exceptions', `a server threw ${answer.text}`)
-    } else if (answer.kind === 'state') {
-      const { events, servers, violation, ...more } = answer.state
+    const result = await this.worker.ask(request)
+    if (result.kind === 'stopped') this.end('Comes to an End', TIMEOUT_MESSAGE)
+    else if (result.kind === 'failed') {
+      this.end('No Exceptions', `a server threw ${result.text}`)
+    } else if (result.kind === 'state') {
+      const { events, servers, violation, ...rest } = result.state
       this.events.push(...events)
       this.servers = servers
-      Object.assign(this, more)
+      Object.assign(this, rest)
       if (violation) {
         this.violation = new InvariantViolation(violation.invariant, violation.text)
       }
-      return answer.hasHappened
+      return result.hasHappened
     }
     return false
   }

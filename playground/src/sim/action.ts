@@ -1,8 +1,8 @@
 /** User actions on the cluster. Together with the seed, they fully determine a run. */
-import { FAULT_WORDS, type FaultWord } from 'tools/lab/faults/buttons'
+import { FAULT_ACTIONS, type FaultAction } from 'tools/simulator/faults/buttons'
 import { z } from 'zod/mini'
 
-export const SIZES = [3, 4, 5, 7] as const
+export const CLUSTER_SIZES = [3, 4, 5, 7] as const
 export const MAX_SEED = 2 ** 31 - 1
 /** Ten minutes of simulated time, longer than anyone will watch. */
 export const MAX_TIME_MS = 600_000
@@ -10,40 +10,43 @@ export const MAX_ACTIONS = 500
 export const MAX_COMMAND_LENGTH = 40
 
 /** The cluster size limit, including servers added by membership changes. */
-export const MOST_SERVERS = 9
+export const MAX_SERVERS = 9
 
 /** An integer from 0 to `max`. */
-function whole(name: string, max: number) {
+function intSchema(name: string, max: number) {
   const error = ({ input }: { input?: unknown }) =>
     `${name} must be from 0 to ${max}, got "${input ?? ''}"`
   return z.int({ error }).check(z.gte(0, { error }), z.lte(max, { error }))
 }
 
-function text(name: string, min: number) {
+function textSchema(name: string, min: number) {
   const error = `a ${name} must have ${min} to ${MAX_COMMAND_LENGTH} characters`
   return z
     .string({ error })
     .check(z.minLength(min, { error }), z.maxLength(MAX_COMMAND_LENGTH, { error }))
 }
 
-const badTime = ({ input }: { input?: unknown }) =>
+const invalidTimeMessage = ({ input }: { input?: unknown }) =>
   `expected a time in ms, got "${input ?? ''}"`
 
 const time = z
-  .number({ error: badTime })
-  .check(z.gte(0, { error: badTime }), z.lte(MAX_TIME_MS, { error: badTime }))
+  .number({ error: invalidTimeMessage })
+  .check(
+    z.gte(0, { error: invalidTimeMessage }),
+    z.lte(MAX_TIME_MS, { error: invalidTimeMessage }),
+  )
 
-const server = whole('server', MOST_SERVERS - 1)
+const server = intSchema('server', MAX_SERVERS - 1)
 
 /** Each action's fields, in the order they appear in a link. */
 const FIELDS = {
   timeout: { server },
   // The simulator faults that the user can inject.
-  ...(Object.fromEntries(FAULT_WORDS.map((word) => [word, { server }])) as Record<
-    FaultWord,
+  ...(Object.fromEntries(FAULT_ACTIONS.map((word) => [word, { server }])) as Record<
+    FaultAction,
     { server: typeof server }
   >),
-  submit: { server, command: text('command', 1) },
+  submit: { server, command: textSchema('command', 1) },
   snapshot: { server },
   /** Membership changes and leadership transfer, in parts that support them. */
   add: {},
@@ -52,7 +55,11 @@ const FIELDS = {
   cut: { server, other: server },
   mend: { server, other: server },
   /** A client request, in parts with a service. `what` names one of its operations. */
-  ask: { what: text('request', 1), key: text('key', 1), value: text('value', 0) },
+  ask: {
+    what: textSchema('request', 1),
+    key: textSchema('key', 1),
+    value: textSchema('value', 0),
+  },
   /** Holds back the leader's responses to the client until they are released. */
   hold: {},
   release: {},
@@ -64,10 +71,10 @@ const FIELDS = {
   reliable: {},
 }
 
-export type Verb = keyof typeof FIELDS
+export type ActionKind = keyof typeof FIELDS
 
 type Fields = {
-  readonly [V in Verb]: { readonly do: V } & {
+  readonly [V in ActionKind]: { readonly do: V } & {
     readonly [F in keyof (typeof FIELDS)[V]]: (typeof FIELDS)[V][F] extends z.ZodMiniType
       ? z.infer<(typeof FIELDS)[V][F]>
       : never
@@ -75,31 +82,33 @@ type Fields = {
 }
 
 /** An action without a timestamp. */
-export type Deed = Fields[Verb]
+export type UntimedAction = Fields[ActionKind]
 
-export type Action = { readonly [V in Verb]: Fields[V] & { readonly at: number } }[Verb]
+export type Action = {
+  readonly [V in ActionKind]: Fields[V] & { readonly at: number }
+}[ActionKind]
 
-export function isVerb(word: string): word is Verb {
+export function isActionKind(word: string): word is ActionKind {
   return Object.hasOwn(FIELDS, word)
 }
 
-export function fieldsOf(verb: Verb): readonly string[] {
+export function actionFields(verb: ActionKind): readonly string[] {
   return Object.keys(FIELDS[verb])
 }
 
 const actions = Object.entries(FIELDS).map(([verb, fields]) =>
   z.strictObject({ do: z.literal(verb), at: time, ...fields }),
 )
-type OneOrMore = [(typeof actions)[number], ...typeof actions]
+type NonEmptySchemas = [(typeof actions)[number], ...typeof actions]
 
 /** Validates a link. Only input that passes this schema is ever run. */
 export const recordingSchema = z.object({
   part: z.int(),
-  servers: z.literal(SIZES, {
+  servers: z.literal(CLUSTER_SIZES, {
     error: ({ input }: { input?: unknown }) =>
-      `servers must be one of ${SIZES.join(', ')}, got "${input}"`,
+      `servers must be one of ${CLUSTER_SIZES.join(', ')}, got "${input}"`,
   }),
-  seed: whole('seed', MAX_SEED),
+  seed: intSchema('seed', MAX_SEED),
   mistake: z.optional(
     z.string().check(z.regex(/^[a-z0-9-]{1,60}$/, { error: 'invalid bug name' })),
   ),
@@ -113,7 +122,7 @@ export const recordingSchema = z.object({
   lease: z.optional(z.literal('yes', { error: 'lease must be "yes" or omitted' })),
   story: z.optional(z.string()),
   time,
-  actions: z.array(z.discriminatedUnion('do', actions as OneOrMore)).check(
+  actions: z.array(z.discriminatedUnion('do', actions as NonEmptySchemas)).check(
     z.maxLength(MAX_ACTIONS, {
       error: `the link has more than ${MAX_ACTIONS} actions`,
     }),
@@ -121,7 +130,7 @@ export const recordingSchema = z.object({
 })
 
 /** The cluster's initial configuration. */
-export interface Setup {
+export interface ClusterSetup {
   readonly part: number
   readonly servers: number
   readonly seed: number
@@ -136,16 +145,16 @@ export interface Setup {
 }
 
 /** The setup plus every user action, which is enough to replay the run. */
-export interface Recording extends Setup {
+export interface Recording extends ClusterSetup {
   readonly actions: readonly Action[]
 }
 
 /** Times in links are rounded to 0.1 ms, to keep them readable. */
-const TENTHS = 10
+const TENTHS_PER_MS = 10
 /** Absorbs floating-point error in times that are already rounded. */
-const ROUNDING = 1e-6
+const EPSILON = 1e-6
 
 /** Rounds up to 0.1 ms, so that everything that happened by `time` is included. */
-export function inTenths(time: number): number {
-  return Math.ceil(time * TENTHS - ROUNDING) / TENTHS
+export function ceilToTenth(time: number): number {
+  return Math.ceil(time * TENTHS_PER_MS - EPSILON) / TENTHS_PER_MS
 }

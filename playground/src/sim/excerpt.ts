@@ -1,5 +1,5 @@
 /** One of a part's source files. `file` is relative to the repository. */
-export interface Source {
+export interface PartSourceFile {
   readonly file: string
   readonly text: string
 }
@@ -20,33 +20,35 @@ const CLASS = /^(export )?class /
 const MEMBER = /^ {2}(?:(?:private|async) )*(\w+)(?:<.*>)?\(/
 
 /** Extracts a method from the file's only class. @returns null if there is none. */
-export function excerptOf(
-  { file, text }: Source,
+export function methodExcerpt(
+  { file, text }: PartSourceFile,
   symbol: string,
   marked?: string,
 ): Excerpt | null {
   const lines = text.split('\n')
-  const start = startsOf(lines).find((start) => nameAt(lines, start) === symbol)
+  const start = methodStartLines(lines).find(
+    (start) => methodNameAt(lines, start) === symbol,
+  )
   return start === undefined ? null : { file, ...excerptFrom(lines, start, marked) }
 }
 
 /** Extracts the method containing `text`. @returns null unless the match is unique. */
-export function excerptWith(source: Source, text: string): Excerpt | null {
+export function excerptContaining(source: PartSourceFile, text: string): Excerpt | null {
   const lines = source.text.split('\n')
   const [at, second] = lines.flatMap((line, i) => (line.includes(text) ? [i] : []))
   if (at === undefined || second !== undefined) return null
-  const start = startsOf(lines).findLast((start) => start <= at)
+  const start = methodStartLines(lines).findLast((start) => start <= at)
   if (start === undefined) return null
   return { file: source.file, ...excerptFrom(lines, start, text) }
 }
 
 /** The indexes of the lines where the class's methods start. */
-function startsOf(lines: readonly string[]): number[] {
-  const classAt = lines.findIndex((line) => CLASS.test(line))
-  return lines.flatMap((line, i) => (i > classAt && MEMBER.test(line) ? [i] : []))
+function methodStartLines(lines: readonly string[]): number[] {
+  const classLine = lines.findIndex((line) => CLASS.test(line))
+  return lines.flatMap((line, i) => (i > classLine && MEMBER.test(line) ? [i] : []))
 }
 
-function nameAt(lines: readonly string[], start: number): string {
+function methodNameAt(lines: readonly string[], start: number): string {
   return MEMBER.exec(lines[start] ?? '')?.[1] ?? ''
 }
 
@@ -59,7 +61,7 @@ function excerptFrom(
   const body = lines.slice(start, start + length)
   const at = marked === undefined ? -1 : body.findIndex((line) => line.includes(marked))
   return {
-    symbol: nameAt(lines, start),
+    symbol: methodNameAt(lines, start),
     lines: body.map((line) => line.slice(INDENT.length)),
     firstLine: start + 1,
     markedLine: at === -1 ? null : start + 1 + at,

@@ -3,10 +3,10 @@
  * ../../mistakes.ts replaces this module and compiles a patched copy of the part for
  * each bug.
  */
-import type { Part as PartInLab } from 'tools/lab/part'
-import type { Source } from './excerpt.ts'
+import type { Part as SimulatorPart } from 'tools/simulator/part'
+import type { PartSourceFile } from './excerpt.ts'
 
-export interface Mistake {
+export interface GalleryBug {
   readonly name: string
   readonly title: string
   readonly group: string
@@ -21,7 +21,10 @@ export interface Mistake {
   readonly run: string | null
   /** If there is no such run, the steps of the explorer's counterexample. */
   readonly told: readonly string[]
-  readonly load: () => Promise<{ readonly part: PartInLab; readonly changed: Source }>
+  readonly load: () => Promise<{
+    readonly part: SimulatorPart
+    readonly changed: PartSourceFile
+  }>
 }
 
-export const GALLERY: readonly Mistake[] = []
+export const GALLERY: readonly GalleryBug[] = []

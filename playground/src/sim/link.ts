@@ -1,19 +1,19 @@
-import { canBeSearched } from 'tools/every/worlds'
+import { canModelCheck } from 'tools/model-check/presets'
 import {
   type Action,
-  fieldsOf,
-  inTenths,
-  isVerb,
-  MOST_SERVERS,
+  actionFields,
+  type ClusterSetup,
+  ceilToTenth,
+  isActionKind,
+  MAX_SERVERS,
   type Recording,
   recordingSchema,
-  type Setup,
 } from './action.ts'
 import { PART_NUMBERS } from './part.ts'
-import { scenesIn } from './story.ts'
+import { decodeTrace } from './trace-codec.ts'
 
 /** What a link opens: a built-in scene or a recorded run. */
-export type Target =
+export type LinkTarget =
   | { readonly scene: string }
   | { readonly recording: Recording; readonly time: number }
 
@@ -26,7 +26,7 @@ export class LinkError extends Error {
 const MAX_LENGTH = 100_000
 
 /** Action fields that hold strings. All others are numbers. */
-const TEXTS: readonly string[] = ['command', 'what', 'key', 'value']
+const STRING_FIELDS: readonly string[] = ['command', 'what', 'key', 'value']
 
 /**
  * Encodes a run as a URL fragment. Examples:
@@ -41,18 +41,18 @@ export function toHash(
   { part, servers, seed, mistake, change, lease, story, actions }: Recording,
   time: number,
 ): string {
-  const wrong = mistake === undefined ? '' : `&mistake=${mistake}`
-  const reads = lease === undefined ? '' : `&lease=${lease}`
-  const cluster = `part=${part}&servers=${servers}&seed=${seed}${wrong}${reads}`
-  const order = story === undefined ? '' : `&story=${story}`
-  const base = `${cluster}${order}&t=${inTenths(time)}`
-  const deeds = actions.map(toText).join(';')
-  const done = deeds === '' ? base : `${base}&do=${deeds}`
-  return change === undefined ? done : `${done}&change=${change}`
+  const bugParam = mistake === undefined ? '' : `&mistake=${mistake}`
+  const leaseParam = lease === undefined ? '' : `&lease=${lease}`
+  const cluster = `part=${part}&servers=${servers}&seed=${seed}${bugParam}${leaseParam}`
+  const traceParam = story === undefined ? '' : `&story=${story}`
+  const base = `${cluster}${traceParam}&t=${ceilToTenth(time)}`
+  const encodedActions = actions.map(encodeAction).join(';')
+  const withActions = encodedActions === '' ? base : `${base}&do=${encodedActions}`
+  return change === undefined ? withActions : `${withActions}&change=${change}`
 }
 
 /** @returns null if the fragment names no scene or run. @throws LinkError */
-export function fromHash(hash: string): Target | null {
+export function fromHash(hash: string): LinkTarget | null {
   if (hash.length > MAX_LENGTH) throw new LinkError('the link is too long')
   const fields = new Map(
     hash
@@ -64,22 +64,24 @@ export function fromHash(hash: string): Target | null {
   const scene = fields.get('scene')
   if (scene !== undefined) return { scene }
   if (!fields.has('part')) return null
-  const deeds = (fields.get('do') ?? '').split(';').filter((deed) => deed !== '')
+  const encodedActions = (fields.get('do') ?? '')
+    .split(';')
+    .filter((encoded) => encoded !== '')
   const { data, error } = recordingSchema.safeParse({
-    part: partOf(fields.get('part')),
-    servers: numberIn(fields.get('servers') ?? '5'),
-    seed: numberIn(fields.get('seed') ?? '1'),
+    part: parsePart(fields.get('part')),
+    servers: parseNumber(fields.get('servers') ?? '5'),
+    seed: parseNumber(fields.get('seed') ?? '1'),
     mistake: fields.get('mistake'),
     change: fields.get('change'),
     lease: fields.get('lease'),
     story: fields.get('story'),
-    time: numberIn(fields.get('t') ?? '0'),
-    actions: deeds.map(toAction),
+    time: parseNumber(fields.get('t') ?? '0'),
+    actions: encodedActions.map(parseAction),
   })
   if (!data) throw new LinkError(error.issues[0]?.message ?? 'it is malformed')
   const { time, ...recording } = data
-  mustHaveServers(recording as Recording)
-  mustBePlayable(recording)
+  validateServerIds(recording as Recording)
+  validateTrace(recording)
   return { recording: recording as Recording, time }
 }
 
@@ -88,26 +90,28 @@ function afterEquals(field: string): string {
 }
 
 /** `encodeURIComponent` also escapes the separators: commas and semicolons. */
-function toText(action: Action): string {
-  const told = action as unknown as Record<string, string | number>
-  const rest = fieldsOf(action.do).map((name) => encodeURIComponent(told[name] ?? ''))
+function encodeAction(action: Action): string {
+  const values = action as unknown as Record<string, string | number>
+  const rest = actionFields(action.do).map((name) =>
+    encodeURIComponent(values[name] ?? ''),
+  )
   return [action.at, action.do, ...rest].join(',')
 }
 
-function toAction(text: string): object {
+function parseAction(text: string): object {
   const [at = '', verb = '', ...rest] = text.split(',')
-  if (!isVerb(verb)) {
+  if (!isActionKind(verb)) {
     throw new LinkError(`unknown action "${verb}"`)
   }
-  const told = fieldsOf(verb).map((name, i) => {
+  const values = actionFields(verb).map((name, i) => {
     const text = rest[i] ?? ''
-    return [name, TEXTS.includes(name) ? decode(text) : numberIn(text)]
+    return [name, STRING_FIELDS.includes(name) ? decode(text) : parseNumber(text)]
   })
-  return { do: verb, at: numberIn(at), ...Object.fromEntries(told) }
+  return { do: verb, at: parseNumber(at), ...Object.fromEntries(values) }
 }
 
 /** Parses a number in link format. Anything else is left for the schema to reject. */
-function numberIn(text: string): number | string {
+function parseNumber(text: string): number | string {
   return /^\d{1,10}(\.\d)?$/.test(text) ? Number(text) : text
 }
 
@@ -119,26 +123,27 @@ function decode(text: string): string {
   }
 }
 
-function partOf(text = ''): number {
+function parsePart(text = ''): number {
   const part = PART_NUMBERS.find((number) => `${number}` === text)
   if (part !== undefined) return part
   throw new LinkError(`part must be one of ${PART_NUMBERS.join(', ')}, got "${text}"`)
 }
 
-function mustHaveServers({ servers, actions }: Recording): void {
+function validateServerIds({ servers, actions }: Recording): void {
   const added = actions.filter((action) => action.do === 'add').length
-  const all = Math.min(servers + added, MOST_SERVERS)
+  const serverCount = Math.min(servers + added, MAX_SERVERS)
   for (const action of actions) {
     const { server = 0, other = 0 } = action as { server?: number; other?: number }
-    const missing = [server, other].find((id) => id >= all)
+    const missing = [server, other].find((id) => id >= serverCount)
     if (missing === undefined) continue
-    throw new LinkError(`server must be from 0 to ${all - 1}, got "${missing}"`)
+    throw new LinkError(`server must be from 0 to ${serverCount - 1}, got "${missing}"`)
   }
 }
 
-function mustBePlayable({ part, servers, story }: Setup): void {
+function validateTrace({ part, servers, story }: ClusterSetup): void {
   if (story === undefined) return
-  if (!canBeSearched(`part${part}`))
+  if (!canModelCheck(`part${part}`))
     throw new LinkError(`part ${part} cannot replay traces`)
-  if (!scenesIn(story, servers)) throw new LinkError('its trace is truncated or corrupt')
+  if (!decodeTrace(story, servers))
+    throw new LinkError('its trace is truncated or corrupt')
 }

@@ -2,25 +2,25 @@
  * Loads the tutorial's parts, unmodified, to run in the simulator. This is the
  * playground's only way to reach a part.
  */
-import type { Part as PartInLab } from 'tools/lab/part'
-import type { Source } from './excerpt.ts'
-import type { Mistake } from './gallery.ts'
+import type { Part as SimulatorPart } from 'tools/simulator/part'
+import type { PartSourceFile } from './excerpt.ts'
+import type { GalleryBug } from './gallery.ts'
 
 export interface Part {
   readonly number: number
   /** The source files that explanations quote. */
-  readonly sources: readonly Source[]
-  readonly lab: PartInLab
+  readonly sources: readonly PartSourceFile[]
+  readonly lab: SimulatorPart
   readonly hasLog: boolean
   /** How it differs from the original, as a label such as `with the bug`. */
   readonly difference: string | null
 }
 
 // No type arguments here: they stop Vitest from seeing the dependency on these files.
-const modules: Record<string, () => Promise<unknown>> = import.meta.glob(
+const adapterLoaders: Record<string, () => Promise<unknown>> = import.meta.glob(
   '../../../part*/test/lab.ts',
 )
-const texts: Record<string, () => Promise<unknown>> = import.meta.glob(
+const sourceLoaders: Record<string, () => Promise<unknown>> = import.meta.glob(
   [
     '../../../part*/src/raft.ts',
     '../../../part*/src/service.ts',
@@ -29,7 +29,7 @@ const texts: Record<string, () => Promise<unknown>> = import.meta.glob(
   { query: '?raw', import: 'default' },
 )
 
-export const PART_NUMBERS: readonly number[] = Object.keys(modules)
+export const PART_NUMBERS: readonly number[] = Object.keys(adapterLoaders)
   .map((path) => Number(/part(\d+)/.exec(path)?.[1]))
   .sort((a, b) => a - b)
 
@@ -43,37 +43,41 @@ export async function fetchPart(number: number): Promise<Part> {
 }
 
 /** @throws if `fetchPart` hasn't loaded the part yet. */
-export function partOf(number: number): Part {
+export function loadedPart(number: number): Part {
   const part = parts.get(number)
   if (part) return part
   throw new Error(`part ${number} was not fetched`)
 }
 
 /** Loads a part with a gallery bug applied. */
-export async function withMistake(mistake: Mistake): Promise<Part> {
-  const { part: lab, changed } = await mistake.load()
-  const right = await fetchPart(mistake.part)
-  const sources = right.sources.map((source) =>
+export async function withMistake(bug: GalleryBug): Promise<Part> {
+  const { part: lab, changed } = await bug.load()
+  const original = await fetchPart(bug.part)
+  const sources = original.sources.map((source) =>
     source.file === changed.file ? changed : source,
   )
   const isNew = !sources.includes(changed)
   return {
-    ...right,
+    ...original,
     lab,
     sources: isNew ? [...sources, changed] : sources,
     difference: 'with the bug',
   }
 }
 
-interface InLab {
-  readonly part: PartInLab
+interface AdapterModule {
+  readonly part: SimulatorPart
 }
 
 async function load(number: number): Promise<Part> {
-  const inLab = modules[`../../../part${number}/test/lab.ts`] as () => Promise<InLab>
-  const { part: lab } = await inLab()
-  const own = Object.entries(texts).filter(([path]) => path.includes(`/part${number}/`))
-  const sources = own.map(async ([path, text]) => {
+  const importAdapter = adapterLoaders[
+    `../../../part${number}/test/lab.ts`
+  ] as () => Promise<AdapterModule>
+  const { part: lab } = await importAdapter()
+  const partFiles = Object.entries(sourceLoaders).filter(([path]) =>
+    path.includes(`/part${number}/`),
+  )
+  const sources = partFiles.map(async ([path, text]) => {
     return { file: path.replaceAll('../', ''), text: (await text()) as string }
   })
   return {

@@ -1,25 +1,25 @@
 import {
   type Action,
-  type Deed,
-  inTenths,
+  type ClusterSetup,
+  ceilToTenth,
   MAX_ACTIONS,
   MAX_TIME_MS,
   type Recording,
-  type Setup,
+  type UntimedAction,
 } from './action.ts'
-import { begin, type PartElsewhere } from './elsewhere.ts'
-import { fetchPart, type Part, partOf } from './part.ts'
-import { type Run, Simulation } from './simulation.ts'
+import { fetchPart, loadedPart, type Part } from './part.ts'
+import { type RemotePart, startRun } from './remote-part.ts'
+import { PlaygroundSimulation, type Run } from './simulation.ts'
 
 /** Simulated ms per real second, from slow motion to real time. */
 const SPEEDS = [10, 20, 50, 100, 200, 500, 1000] as const
-const USUAL_SPEED = SPEEDS.indexOf(100)
+const DEFAULT_SPEED_INDEX = SPEEDS.indexOf(100)
 
 /** How long to wait for a violation, in simulated time. */
-const LONG_MS = 30_000
+const VIOLATION_WAIT_MS = 30_000
 
 /** Caps a frame's length, so that a hidden tab doesn't catch up all at once. */
-const LONGEST_FRAME_MS = 100
+const MAX_FRAME_MS = 100
 
 /**
  * Time controls for a run: play, change speed, step and rewind. Rewinding replays the
@@ -33,27 +33,30 @@ export class Playback {
   isPlaying = false
   /** The latest time reached so far. */
   furthest = 0
-  private mistaken: Part | PartElsewhere | null = null
+  private modifiedPart: Part | RemotePart | null = null
   /** A modified part that runs in place of the original. */
-  private alone: Part | null = null
-  private speedIndex = USUAL_SPEED
+  private soloPart: Part | null = null
+  private speedIndex = DEFAULT_SPEED_INDEX
   private recorded: Action[]
   /** How many recorded actions have been performed. */
-  private done = 0
+  private performedCount = 0
   /** Playback pauses at these times, so that captions can be read. */
   private stops: readonly number[] = []
 
   /** The recording's part must already be loaded with `fetchPart`. */
-  constructor(recording: Recording, mistaken: Part | PartElsewhere | null = null) {
-    this.recorded = inOrder(recording.actions)
-    this.mistaken = mistaken
-    this.simulation = new Simulation(setupOf(recording), partOf(recording.part))
-    this.twin = mistaken && begin(setupOf(recording), mistaken)
+  constructor(recording: Recording, modifiedPart: Part | RemotePart | null = null) {
+    this.recorded = sortByTime(recording.actions)
+    this.modifiedPart = modifiedPart
+    this.simulation = new PlaygroundSimulation(
+      extractSetup(recording),
+      loadedPart(recording.part),
+    )
+    this.twin = modifiedPart && startRun(extractSetup(recording), modifiedPart)
   }
 
   /** Runs a modified part by itself, without the original beside it. */
   async loadAlone(recording: Recording, part: Part): Promise<void> {
-    this.alone = part
+    this.soloPart = part
     await this.load(recording)
   }
 
@@ -61,14 +64,14 @@ export class Playback {
   async load(
     recording: Recording,
     stops: readonly number[] = [],
-    mistaken: Part | PartElsewhere | null = null,
+    modifiedPart: Part | RemotePart | null = null,
   ): Promise<void> {
     await fetchPart(recording.part)
     this.isPlaying = false
-    this.recorded = inOrder(recording.actions)
+    this.recorded = sortByTime(recording.actions)
     this.stops = stops
     this.furthest = 0
-    this.mistaken = mistaken
+    this.modifiedPart = modifiedPart
     this.restart(recording)
     await this.goTo(0)
   }
@@ -87,7 +90,7 @@ export class Playback {
   }
 
   get actionsAhead(): number {
-    return this.recorded.length - this.done
+    return this.recorded.length - this.performedCount
   }
 
   /** Simulated ms per real second. */
@@ -115,25 +118,25 @@ export class Playback {
   async tick(realMs: number): Promise<void> {
     if (!this.isPlaying) return
     // The first frame's timestamp can predate the call that requested it.
-    const watchedMs = Math.min(Math.max(realMs, 0), LONGEST_FRAME_MS)
-    const end = this.time + (watchedMs * this.speed) / 1000
+    const frameMs = Math.min(Math.max(realMs, 0), MAX_FRAME_MS)
+    const end = this.time + (frameMs * this.speed) / 1000
     const stop = this.stops.find((at) => at > this.time && at <= end)
-    const wasWhole = this.subject.violation === null
+    const wasPassing = this.subject.violation === null
     await this.advanceTo(stop ?? end, true)
-    const hasBroken = wasWhole && this.subject.violation !== null
-    if (stop !== undefined || hasBroken || this.simulation.isOver) this.pause()
+    const justFailed = wasPassing && this.subject.violation !== null
+    if (stop !== undefined || justFailed || this.simulation.isOver) this.pause()
   }
 
   /** Runs until an invariant is violated or the time limit is reached. */
-  async toBreak(): Promise<void> {
+  async runToViolation(): Promise<void> {
     this.pause()
-    await this.advanceTo(Math.min(this.time + LONG_MS, MAX_TIME_MS), true)
+    await this.advanceTo(Math.min(this.time + VIOLATION_WAIT_MS, MAX_TIME_MS), true)
   }
 
   /** Advances to the next event. */
   async step(): Promise<void> {
     this.pause()
-    const next = this.recorded[this.done]
+    const next = this.recorded[this.performedCount]
     const ahead = this.twin?.violation ? this.simulation : this.subject
     const happened = await ahead.step(next?.at ?? MAX_TIME_MS)
     await this.advanceTo(happened || !next ? ahead.now : next.at)
@@ -154,61 +157,69 @@ export class Playback {
   }
 
   /** Why the run accepts no more actions, or null if it still does. */
-  get whyNoMore(): string | null {
+  get actionsBlockedReason(): string | null {
     if (this.simulation.isOver) return 'The run is over'
-    if (this.done < MAX_ACTIONS) return null
+    if (this.performedCount < MAX_ACTIONS) return null
     return `This run has reached the limit of ${MAX_ACTIONS} actions`
   }
 
   /** Performs and records an action now, discarding any recorded for later. */
-  async act(deed: Deed): Promise<void> {
-    if (this.whyNoMore !== null) return
-    const at = inTenths(this.time)
-    this.forgetFuture()
-    this.recorded.push({ ...deed, at })
+  async act(action: UntimedAction): Promise<void> {
+    if (this.actionsBlockedReason !== null) return
+    const at = ceilToTenth(this.time)
+    this.discardFutureActions()
+    this.recorded.push({ ...action, at })
     this.furthest = at
     await this.advanceTo(at)
   }
 
-  forgetFuture(): void {
-    this.recorded.length = this.done
+  discardFutureActions(): void {
+    this.recorded.length = this.performedCount
     this.stops = []
     this.furthest = this.time
   }
 
-  private restart(recording: Setup): void {
-    const setup = setupOf(recording)
-    this.simulation = begin(setup, this.alone ?? partOf(setup.part))
-    this.twin = this.mistaken && begin(setup, this.mistaken)
-    this.done = 0
+  private restart(recording: ClusterSetup): void {
+    const setup = extractSetup(recording)
+    this.simulation = startRun(setup, this.soloPart ?? loadedPart(setup.part))
+    this.twin = this.modifiedPart && startRun(setup, this.modifiedPart)
+    this.performedCount = 0
   }
 
   /** Runs to `time`, performing the recorded actions along the way. */
-  private async advanceTo(time: number, isWatched = false): Promise<void> {
+  private async advanceTo(time: number, stopOnViolation = false): Promise<void> {
     for (;;) {
-      const next = this.recorded[this.done]
+      const next = this.recorded[this.performedCount]
       if (!next || next.at > time) break
-      if (await this.runTo(next.at, isWatched)) return
+      if (await this.runTo(next.at, stopOnViolation)) return
       this.simulation.perform(next)
       this.twin?.perform(next)
-      this.done += 1
+      this.performedCount += 1
     }
-    await this.runTo(time, isWatched)
+    await this.runTo(time, stopOnViolation)
   }
 
   /** Runs both clusters to `time`. @returns whether a violation stopped them early. */
-  private async runTo(time: number, isWatched: boolean): Promise<boolean> {
+  private async runTo(time: number, stopOnViolation: boolean): Promise<boolean> {
     const { simulation, twin } = this
-    const wasWhole = twin?.violation === null
+    const wasPassing = twin?.violation === null
     await twin?.runTo(time)
-    const endsSooner = isWatched && wasWhole && twin?.violation !== null
-    await simulation.runTo(endsSooner ? Math.max(twin.now, simulation.now) : time)
+    const stoppedEarly = stopOnViolation && wasPassing && twin?.violation !== null
+    await simulation.runTo(stoppedEarly ? Math.max(twin.now, simulation.now) : time)
     this.furthest = Math.max(this.furthest, this.time)
-    return endsSooner
+    return stoppedEarly
   }
 }
 
-function setupOf({ part, servers, seed, mistake, change, lease, story }: Setup): Setup {
+function extractSetup({
+  part,
+  servers,
+  seed,
+  mistake,
+  change,
+  lease,
+  story,
+}: ClusterSetup): ClusterSetup {
   return {
     ...{ part, servers, seed },
     ...(mistake !== undefined && { mistake }),
@@ -218,6 +229,6 @@ function setupOf({ part, servers, seed, mistake, change, lease, story }: Setup):
   }
 }
 
-function inOrder(actions: readonly Action[]): Action[] {
+function sortByTime(actions: readonly Action[]): Action[] {
   return [...actions].sort((a, b) => a.at - b.at)
 }

@@ -2,24 +2,25 @@
  * A placeholder for the puzzles: the gallery bugs that have a playground run. At build
  * time, ../../mistakes.ts replaces this module. Each puzzle loads when it is opened.
  */
-import type { Part as PartInLab } from 'tools/lab/part'
-import type { Explanation, Riddle } from 'tools/puzzle/judge'
 
-export interface Puzzle {
+import type { PuzzleExplanation, PuzzleSolution } from 'tools/puzzle/judge'
+import type { Part as SimulatorPart } from 'tools/simulator/part'
+
+export interface PuzzleEntry {
   readonly number: number
   readonly part: number
   readonly difficulty: 'easy' | 'medium' | 'hard'
   readonly load: () => Promise<{
-    readonly part: PartInLab
+    readonly part: SimulatorPart
     readonly puzzle: LoadedPuzzle
   }>
 }
 
-export interface LoadedPuzzle extends Riddle {
+export interface LoadedPuzzle extends PuzzleSolution {
   readonly hints: readonly string[]
-  readonly explanation: Explanation
+  readonly explanation: PuzzleExplanation
   /** A playground link to a run that violates an invariant. */
   readonly run: string
 }
 
-export const PUZZLES: readonly Puzzle[] = []
+export const PUZZLES: readonly PuzzleEntry[] = []

@@ -1,21 +1,21 @@
 /** Maps the rules of Figure 2 to source lines, and ranks events by significance. */
-import { familyOf, isHeartbeat } from 'tools/testlog/rpc'
+import { isHeartbeat, rpcFamily } from 'tools/testlog/rpc'
 import type { RuleName } from 'tools/testlog/rules'
 import type { PlayEvent } from './simulation.ts'
 
 /** Identifies a line in a part's source. `file` defaults to raft.ts. */
-interface Place {
+interface CodeAnchor {
   readonly file?: string
   /** A method of the file's only class. */
   readonly symbol: string
   /** A substring of the line. */
   readonly line: string
   /** The fallback for earlier parts that lack this method. */
-  readonly before?: Place
+  readonly before?: CodeAnchor
 }
 
 /** Null for events outside the servers' code. */
-const PLACES: Readonly<Record<RuleName, Place | null>> = {
+const ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   start: { symbol: 'start', line: "this.role = 'Follower'" },
   timeout: { symbol: 'resetElectionTimer', line: 'this.startElection' },
   timeoutAgain: { symbol: 'resetElectionTimer', line: 'this.startElection' },
@@ -99,23 +99,23 @@ const PLACES: Readonly<Record<RuleName, Place | null>> = {
   broken: null,
 }
 
-export function placeOf(name: RuleName): Place | null {
-  return PLACES[name]
+export function anchorForRule(name: RuleName): CodeAnchor | null {
+  return ANCHORS[name]
 }
 
 /** The simulator assigns client IDs starting here. */
-const FIRST_CLIENT = 100
+const FIRST_CLIENT_ID = 100
 
 /** Whether an RPC is a client's request or the reply to one. */
-export function isOfClient({ from, to }: { from: number; to: number }): boolean {
-  return from >= FIRST_CLIENT || to >= FIRST_CLIENT
+export function isClientRpc({ from, to }: { from: number; to: number }): boolean {
+  return from >= FIRST_CLIENT_ID || to >= FIRST_CLIENT_ID
 }
 
 /** Whether an event is background noise, such as a heartbeat. */
 export function isRoutine({ event, rpc }: PlayEvent): boolean {
   if (event === 'persist') return true
-  if (rpc && isOfClient(rpc)) return false
-  if (!rpc || familyOf(rpc.method) !== 'append') return false
+  if (rpc && isClientRpc(rpc)) return false
+  if (!rpc || rpcFamily(rpc.method) !== 'append') return false
   if (event === 'drop') return rpc.kind === 'reply' || isHeartbeat(rpc)
   if (event !== 'send' && event !== 'receive') return false
   return rpc.kind === 'reply' ? rpc.args.success === true : isHeartbeat(rpc)
@@ -144,21 +144,21 @@ const WEIGHTS: ReadonlyMap<string, number> = new Map(
   }),
 )
 /** Unlisted kinds are specific to a part, and usually worth a look. */
-const OTHER_WEIGHT = 5
+const DEFAULT_WEIGHT = 5
 
 /** The most significant event among those with the latest timestamp. */
-export function mostTelling(events: readonly PlayEvent[]): PlayEvent | null {
+export function mostSignificantEvent(events: readonly PlayEvent[]): PlayEvent | null {
   const last = events.at(-1)
   if (!last) return null
-  let telling = last
+  let best = last
   for (let at = events.length - 1; at >= 0; at -= 1) {
     const event = events[at]
     if (!event || event.time !== last.time) break
-    if (weightOf(event) > weightOf(telling)) telling = event
+    if (weightOf(event) > weightOf(best)) best = event
   }
-  return telling
+  return best
 }
 
 function weightOf(event: PlayEvent): number {
-  return isRoutine(event) ? 0 : (WEIGHTS.get(event.event) ?? OTHER_WEIGHT)
+  return isRoutine(event) ? 0 : (WEIGHTS.get(event.event) ?? DEFAULT_WEIGHT)
 }

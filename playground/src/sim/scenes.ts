@@ -21,7 +21,7 @@ function cut(at: number, server: number, others: readonly number[]): Action[] {
   return others.map((other) => ({ do: 'cut', at, server, other }))
 }
 
-function mend(at: number, server: number, others: readonly number[]): Action[] {
+function heal(at: number, server: number, others: readonly number[]): Action[] {
   return others.map((other) => ({ do: 'mend', at, server, other }))
 }
 
@@ -152,7 +152,7 @@ const FIGURE_8_START: readonly Action[] = [
   submit(1001, 4, 'c'),
   crash(1060, 4),
   restart(1100, 0),
-  ...mend(1100, 0, [2, 3]),
+  ...heal(1100, 0, [2, 3]),
   timeout(1110, 0),
   timeout(1111, 0),
   ...cut(1150, 0, [3]),
@@ -197,7 +197,7 @@ const FIGURE_8: Scene = {
       ...FIGURE_8_START,
       crash(1400, 0),
       restart(1420, 4),
-      ...mend(1420, 4, [0, 1, 2, 3]),
+      ...heal(1420, 4, [0, 1, 2, 3]),
       timeout(1430, 4),
       timeout(1431, 4),
       submit(1700, 4, 'e'),
@@ -233,7 +233,7 @@ const FIGURE_8_SAFE: Scene = {
       submit(1400, 0, 'd'),
       crash(1500, 0),
       restart(1520, 4),
-      ...mend(1520, 4, [0, 1, 2, 3]),
+      ...heal(1520, 4, [0, 1, 2, 3]),
       timeout(1530, 4),
       timeout(1531, 4),
     ],
@@ -255,7 +255,7 @@ const FIGURE_8_SAFE: Scene = {
   ],
 }
 
-const FORGETS: Scene = {
+const CRASH_LOSES_STATE: Scene = {
   id: 'a-crash-forgets',
   title: 'What a crash forgets',
   recording: {
@@ -283,7 +283,7 @@ const FORGETS: Scene = {
   ],
 }
 
-const LATE_ANSWER: Scene = {
+const DELAYED_RESPONSE: Scene = {
   id: 'a-late-answer',
   title: 'A delayed response',
   recording: {
@@ -335,12 +335,12 @@ export const SCENES: readonly Scene[] = [
   FIRST_ELECTION,
   SPLIT_VOTE,
   OLD_LEADER,
-  FORGETS,
+  CRASH_LOSES_STATE,
   FIGURE_8,
   FIGURE_8_SAFE,
-  LATE_ANSWER,
+  DELAYED_RESPONSE,
 ]
 
-export function sceneOf(id: string): Scene | null {
+export function findScene(id: string): Scene | null {
   return SCENES.find((scene) => scene.id === id) ?? null
 }

@@ -6,4 +6,4 @@
 export const TIMING = { electionTimeout: [300, 600], heartbeatInterval: 100 } as const
 export const LATENCY_MS = [15, 35] as const
 /** Traces use the tests' timeouts, so the latency after a trace is halved to match. */
-export const AFTER_STORY_LATENCY_MS = [8, 18] as const
+export const POST_TRACE_LATENCY_MS = [8, 18] as const

@@ -1,4 +1,4 @@
-import type { Clock } from 'tools/lab/clock'
+import type { Clock } from 'tools/simulator/clock'
 
 /** A running election timer. Times are in simulated ms. */
 export interface ElectionTimer {
@@ -6,7 +6,7 @@ export interface ElectionTimer {
   readonly dueAt: number
 }
 
-interface Running extends ElectionTimer {
+interface ActiveTimer extends ElectionTimer {
   readonly timer: unknown
   readonly callback: () => void
 }
@@ -17,15 +17,15 @@ interface Running extends ElectionTimer {
  */
 export class WatchedClock implements Clock {
   private readonly clock: Clock
-  private readonly leastMs: number
-  private readonly mostMs: number
+  private readonly minMs: number
+  private readonly maxMs: number
   /** Keyed by the handle given to the server, oldest first. */
-  private readonly running = new Map<unknown, Running>()
+  private readonly running = new Map<unknown, ActiveTimer>()
 
-  constructor(clock: Clock, [leastMs, mostMs]: readonly [number, number]) {
+  constructor(clock: Clock, [minMs, maxMs]: readonly [number, number]) {
     this.clock = clock
-    this.leastMs = leastMs
-    this.mostMs = mostMs
+    this.minMs = minMs
+    this.maxMs = maxMs
   }
 
   get electionTimer(): ElectionTimer | null {
@@ -39,7 +39,7 @@ export class WatchedClock implements Clock {
 
   setTimeout(callback: () => void, ms: number): unknown {
     // The service layer sets its own timers, which are longer.
-    if (ms < this.leastMs || ms > this.mostMs) return this.clock.setTimeout(callback, ms)
+    if (ms < this.minMs || ms > this.maxMs) return this.clock.setTimeout(callback, ms)
     const handle = {}
     this.watch(handle, callback, ms)
     return handle
@@ -68,7 +68,7 @@ export class WatchedClock implements Clock {
     this.watch(handle, running.callback, ms)
   }
 
-  private get latest(): readonly [unknown, Running] | undefined {
+  private get latest(): readonly [unknown, ActiveTimer] | undefined {
     return [...this.running].at(-1)
   }
 

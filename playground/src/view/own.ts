@@ -1,45 +1,45 @@
 /** The user's own code change, either written in the editor or loaded from a link. */
 
-import { canBeSearched } from 'tools/every/worlds'
+import { canModelCheck } from 'tools/model-check/presets'
 import { button, h } from 'tools/viz/page/dom'
 import { ChangeConflict } from '../own/change.ts'
 import {
-  type Change,
-  changeIn,
-  changeTo,
-  fileOf,
-  originalOf,
-  partWith,
+  type CodeChange,
+  createChange,
+  createEditedPart,
+  decodeChange,
+  originalSource,
+  raftFilePath,
 } from '../own/index.ts'
-import type { Problem } from '../own/protocol.ts'
+import type { LoadProblem } from '../own/protocol.ts'
 import type { Recording } from '../sim/action.ts'
 import { fromHash } from '../sim/link.ts'
 import runs from '../sim/runs.json' with { type: 'json' }
 import { Editor } from './editor.ts'
-import { EveryOrder } from './every.ts'
-import { differenceLines } from './mistakes.ts'
+import { ModelCheckPanel } from './model-check-panel.ts'
 import type { Variant } from './variant.ts'
+import { renderDiff } from './variant-card.ts'
 
 /** How long a run continues after its last action, so that the liveness check fires. */
-const PEACE_MS = 6_000
+const SETTLE_MS = 6_000
 
-export interface OwnActions {
+export interface CodeEditingActions {
   /** Shows the part with a change. */
   readonly show: (variant: Variant) => void
   /** Returns to the original code. */
   readonly leave: () => void
 }
 
-export class Own {
+export class CodeEditing {
   readonly element = h('div')
-  private readonly actions: OwnActions
+  private readonly actions: CodeEditingActions
   private readonly editor: Editor
   private readonly consent = h('dialog', {
     class: 'consent',
     'aria-label': 'Code change in this link',
   })
 
-  constructor(actions: OwnActions) {
+  constructor(actions: CodeEditingActions) {
     this.actions = actions
     this.editor = new Editor({ run: (part, text) => this.run(part, text) })
     this.element.append(this.editor.element, this.consent)
@@ -47,22 +47,22 @@ export class Own {
 
   /** @param text the changed raft.ts to continue from; null for the original. */
   edit(part: number, text: string | null): void {
-    const original = originalOf(part)
-    this.editor.open(part, fileOf(part), original, text ?? original)
+    const original = originalSource(part)
+    this.editor.open(part, raftFilePath(part), original, text ?? original)
   }
 
   /**
    * Asks for consent before running anything. @returns null if declined.
    * @throws LinkError
    */
-  async ask(packed: string, part: number): Promise<Variant | null> {
-    const change = await changeIn(packed, part).catch((error: unknown) => {
+  async confirmChange(packed: string, part: number): Promise<Variant | null> {
+    const change = await decodeChange(packed, part).catch((error: unknown) => {
       if (error instanceof ChangeConflict) this.showConflict(error.difference, part)
       throw error
     })
     const isAllowed = await new Promise<boolean>((resolve) => {
-      const answer = (is: boolean) => {
-        resolve(is)
+      const decide = (allowed: boolean) => {
+        resolve(allowed)
         this.consent.close()
       }
       this.consent.onclose = () => resolve(false)
@@ -74,17 +74,17 @@ export class Own {
           `Someone has modified ${change.file}. None of it has run yet. If you allow it, it will run ` +
             'in a sandbox in your browser, with no access to this page or the network.',
         ),
-        differenceLines(change.difference, 'Your change'),
+        renderDiff(change.difference, 'Your change'),
         h(
           'div',
           { class: 'row' },
-          button('Run', () => answer(true), { class: 'primary' }),
-          button('Cancel', () => answer(false)),
+          button('Run', () => decide(true), { class: 'primary' }),
+          button('Cancel', () => decide(false)),
         ),
       )
       this.consent.showModal()
     })
-    return isAllowed ? this.variantOf(change) : null
+    return isAllowed ? this.toVariant(change) : null
   }
 
   private showConflict(difference: string, part: number): void {
@@ -93,10 +93,10 @@ export class Own {
       h(
         'p',
         {},
-        `It was made for a different version of ${fileOf(part)}, and none of it has run. ` +
+        `It was made for a different version of ${raftFilePath(part)}, and none of it has run. ` +
           'To try it, copy the lines you need into the editor.',
       ),
-      differenceLines(difference, 'Your change'),
+      renderDiff(difference, 'Your change'),
       h(
         'div',
         { class: 'row' },
@@ -106,34 +106,34 @@ export class Own {
     this.consent.showModal()
   }
 
-  private async run(part: number, text: string): Promise<Problem | null> {
-    const change = await changeTo(part, text)
+  private async run(part: number, text: string): Promise<LoadProblem | null> {
+    const change = await createChange(part, text)
     if (!change) {
       this.actions.leave()
       return null
     }
-    const own = await partWith(change)
-    const problem = await own.check()
-    own.close()
-    if (!problem) this.actions.show(this.variantOf(change))
+    const edited = await createEditedPart(change)
+    const problem = await edited.check()
+    edited.close()
+    if (!problem) this.actions.show(this.toVariant(change))
     return problem
   }
 
-  private variantOf(change: Change): Variant {
+  private toVariant(change: CodeChange): Variant {
     const { part, difference, packed, text } = change
     return {
       part,
-      inLink: { change: packed },
+      linkParams: { change: packed },
       title: 'Your change',
       story: '',
       note: 'It runs in a separate worker, beside the original code.',
       difference,
       run: null,
       text,
-      load: () => partWith(change),
+      load: () => createEditedPart(change),
       search: () => search(change),
-      ...(canBeSearched(`part${part}`) && {
-        tryEvery: (play) => new EveryOrder(change, play),
+      ...(canModelCheck(`part${part}`) && {
+        startModelCheck: (play) => new ModelCheckPanel(change, play),
       }),
     }
   }
@@ -141,9 +141,9 @@ export class Own {
 
 /** Replays the runs that expose gallery bugs until one fails with this change. */
 async function search(
-  change: Change,
+  change: CodeChange,
 ): Promise<{ readonly found: Recording | null; readonly tried: number }> {
-  const own = await partWith(change)
+  const edited = await createEditedPart(change)
   const targets = Object.values(runs).map((run) => fromHash(run))
   const recordings = targets.flatMap((target) => {
     return target && 'recording' in target && target.recording.part === change.part
@@ -152,16 +152,16 @@ async function search(
   })
   try {
     for (const [i, { mistake: _, ...recording }] of recordings.entries()) {
-      const run = own.begin(recording)
+      const run = edited.begin(recording)
       for (const action of recording.actions) {
         await run.runTo(action.at)
         run.perform(action)
       }
-      await run.runTo((recording.actions.at(-1)?.at ?? 0) + PEACE_MS)
+      await run.runTo((recording.actions.at(-1)?.at ?? 0) + SETTLE_MS)
       if (run.violation) return { found: recording, tried: i + 1 }
     }
     return { found: null, tried: recordings.length }
   } finally {
-    own.close()
+    edited.close()
   }
 }

@@ -2,34 +2,34 @@
  * Runs tasks one at a time. Rewinding replays the whole run, so other input has to wait.
  * Slider seeks are coalesced, and only the latest one runs.
  */
-export class Queue {
-  private last: Promise<void> = Promise.resolve()
-  private waiting = 0
-  private wanted: number | null = null
+export class TaskQueue {
+  private tail: Promise<void> = Promise.resolve()
+  private pendingCount = 0
+  private seekTarget: number | null = null
 
   get isBusy(): boolean {
-    return this.waiting > 0
+    return this.pendingCount > 0
   }
 
   add(work: () => void | Promise<void>): Promise<void> {
-    this.waiting += 1
-    this.last = this.last
+    this.pendingCount += 1
+    this.tail = this.tail
       .catch(() => {})
       .then(work)
       .finally(() => {
-        this.waiting -= 1
+        this.pendingCount -= 1
       })
-    return this.last
+    return this.tail
   }
 
-  slide(time: number, go: (time: number) => Promise<void>): void {
-    const isAsked = this.wanted !== null
-    this.wanted = time
-    if (isAsked) return
+  slide(time: number, seek: (time: number) => Promise<void>): void {
+    const isSeekQueued = this.seekTarget !== null
+    this.seekTarget = time
+    if (isSeekQueued) return
     void this.add(async () => {
-      const wanted = this.wanted ?? time
-      this.wanted = null
-      await go(wanted)
+      const seekTarget = this.seekTarget ?? time
+      this.seekTarget = null
+      await seek(seekTarget)
     })
   }
 }

@@ -1,18 +1,18 @@
-import type { Deed } from '../sim/action.ts'
+import type { UntimedAction } from '../sim/action.ts'
 import type { Playback } from '../sim/playback.ts'
 import type { Run } from '../sim/simulation.ts'
 import { type ControlActions, togglePlay } from './controls.ts'
-import type { Key } from './keys.ts'
+import type { ShortcutKey } from './keys.ts'
 
 export interface ShortcutActions extends ControlActions {
   /** Performs several actions in order, at the same instant. */
-  readonly act: (...deeds: readonly Deed[]) => void
+  readonly act: (...repairs: readonly UntimedAction[]) => void
   readonly command: () => void
-  readonly complain: (text: string) => void
+  readonly showError: (text: string) => void
 }
 
 /** Our equivalent of RaftScope's shortcut for setting up diverging logs. */
-const SCENE_OF_LOGS = 'old-leader-returns'
+const DIVERGING_LOGS_SCENE = 'old-leader-returns'
 
 /** Handles the keyboard shortcuts. */
 export class Shortcuts {
@@ -22,53 +22,53 @@ export class Shortcuts {
     this.actions = actions
   }
 
-  press(key: Key, { simulation }: Playback): void {
+  press(key: ShortcutKey, { simulation }: Playback): void {
     const { change, act, command } = this.actions
-    const does: Readonly<Record<Key, () => void>> = {
+    const handlers: Readonly<Record<ShortcutKey, () => void>> = {
       space: () => change(togglePlay),
       '→': () => change((playback) => playback.step()),
       '←': () => change((playback) => playback.back()),
       '+': () => change((playback) => playback.faster()),
       '−': () => change((playback) => playback.slower()),
-      C: () => (simulation.part.hasLog ? command() : this.lacks('log')),
+      C: () => (simulation.part.hasLog ? command() : this.reportUnsupported('log')),
       R: () => this.restartLeader(simulation),
       T: () => act({ do: 'spread' }),
       A: () => act({ do: 'align' }),
       U: () => act({ do: simulation.isReliable ? 'unreliable' : 'reliable' }),
-      B: () => this.bringBack(simulation),
-      L: () => this.actions.loadScene(SCENE_OF_LOGS),
-      F: () => change((playback) => playback.forgetFuture()),
+      B: () => this.healAll(simulation),
+      L: () => this.actions.loadScene(DIVERGING_LOGS_SCENE),
+      F: () => change((playback) => playback.discardFutureActions()),
       '?': () => {
         change((playback) => playback.pause())
         this.actions.showKeys()
       },
     }
-    does[key]()
+    handlers[key]()
   }
 
   private restartLeader({ leader, part }: Run): void {
-    if (!part.lab.storage) this.lacks('disk')
-    else if (leader === null) this.actions.complain('There is no leader to restart.')
+    if (!part.lab.storage) this.reportUnsupported('disk')
+    else if (leader === null) this.actions.showError('There is no leader to restart.')
     else {
       const server = leader
       this.actions.act({ do: 'crash', server }, { do: 'restart', server })
     }
   }
 
-  private bringBack(simulation: Run): void {
-    const deeds = toOrder(simulation)
-    if (deeds.length > 0) this.actions.act(...deeds)
+  private healAll(simulation: Run): void {
+    const repairs = healingActions(simulation)
+    if (repairs.length > 0) this.actions.act(...repairs)
   }
 
-  private lacks(what: string): void {
-    this.actions.complain(`The servers in this part have no ${what} yet.`)
+  private reportUnsupported(feature: string): void {
+    this.actions.showError(`The servers in this part have no ${feature} yet.`)
   }
 }
 
 /** The actions that recover every server and heal the network. */
-export function toOrder(simulation: Run): Deed[] {
+export function healingActions(simulation: Run): UntimedAction[] {
   const { ids, isReliable } = simulation
-  const ofServers = ids.flatMap((server): Deed[] => {
+  const serverRepairs = ids.flatMap((server): UntimedAction[] => {
     const { isCrashed, isPaused, isConnected } = simulation.condition(server)
     const others = ids.filter((id) => id > server)
     const cut = others.filter((other) => {
@@ -81,5 +81,5 @@ export function toOrder(simulation: Run): Deed[] {
       ...cut.map((other) => ({ do: 'mend', server, other }) as const),
     ]
   })
-  return isReliable ? ofServers : [{ do: 'reliable' }, ...ofServers]
+  return isReliable ? serverRepairs : [{ do: 'reliable' }, ...serverRepairs]
 }

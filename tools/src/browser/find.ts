@@ -8,23 +8,26 @@ import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { chromium } from 'playwright-core'
-import { installWithApt, succeeds } from '../cli/apt.ts'
+import { commandSucceeds, installWithApt } from '../cli/apt.ts'
 import { UsageError } from '../cli/exit.ts'
 
 /** Headless Chromium, which needs a quarter of the CPU time to open a page. */
-const SHELL = 'chromium-headless-shell'
+const HEADLESS_SHELL = 'chromium-headless-shell'
 /** Executables to look for in $PATH, in order of preference. */
 const COMMANDS = [
-  SHELL,
+  HEADLESS_SHELL,
   'chromium',
   'google-chrome',
   'google-chrome-stable',
   'microsoft-edge',
 ]
 /** Application bundles to look for on macOS. */
-const APPLICATIONS = ['Chromium', 'Google Chrome', 'Microsoft Edge']
+const MAC_APPLICATIONS = ['Chromium', 'Google Chrome', 'Microsoft Edge']
 
-const PLAYWRIGHT = join(import.meta.dirname, '../../node_modules/playwright-core/cli.js')
+const PLAYWRIGHT_CLI = join(
+  import.meta.dirname,
+  '../../node_modules/playwright-core/cli.js',
+)
 
 /**
  * Returns the path of a working browser, or throws an error that says what to install.
@@ -32,15 +35,15 @@ const PLAYWRIGHT = join(import.meta.dirname, '../../node_modules/playwright-core
  * @param mayInstall whether to install a browser if none is found.
  */
 export async function findBrowser(mayInstall = true): Promise<string> {
-  const named = process.env.CHROMIUM
-  if (named) {
-    if (await starts(named)) return named
+  const configured = process.env.CHROMIUM
+  if (configured) {
+    if (await canLaunch(configured)) return configured
     throw new Error(
-      `CHROMIUM is set to ${named}, which does not start. ` +
+      `CHROMIUM is set to ${configured}, which does not start. ` +
         'Point it at Chromium, Chrome or Edge, or unset it to search for a browser.',
     )
   }
-  const installed = await firstThatStarts()
+  const installed = await findInstalled()
   if (installed !== undefined) return installed
   if (!mayInstall) throw new Error('Could not find Chromium, Chrome or Edge.')
   const found = (await install()) ?? (await download())
@@ -61,21 +64,21 @@ export async function requireBrowser(): Promise<void> {
   }
 }
 
-async function firstThatStarts(): Promise<string | undefined> {
-  for (const path of places()) {
-    if (existsSync(path) && (await starts(path))) return path
+async function findInstalled(): Promise<string | undefined> {
+  for (const path of candidatePaths()) {
+    if (existsSync(path) && (await canLaunch(path))) return path
   }
   return undefined
 }
 
-function places(): string[] {
+function candidatePaths(): string[] {
   // A snap has a private /tmp, so its browser cannot open the pages we write there.
   const folders = (process.env.PATH ?? '').split(delimiter)
   const usable = folders.filter((folder) => folder && !folder.startsWith('/snap/'))
   const macFolders = ['/Applications', join(homedir(), 'Applications')]
   return [
     ...COMMANDS.flatMap((name) => usable.map((folder) => join(folder, name))),
-    ...APPLICATIONS.flatMap((name) =>
+    ...MAC_APPLICATIONS.flatMap((name) =>
       macFolders.map((folder) => join(folder, `${name}.app/Contents/MacOS/${name}`)),
     ),
     chromium.executablePath(),
@@ -83,21 +86,27 @@ function places(): string[] {
 }
 
 /** An existing file is not enough: a downloaded browser may lack system libraries. */
-async function starts(path: string): Promise<boolean> {
-  return succeeds(path, '--version')
+async function canLaunch(path: string): Promise<boolean> {
+  return commandSucceeds(path, '--version')
 }
 
 async function install(): Promise<string | undefined> {
   const notice =
     'No browser found: installing Debian’s with apt-get (once; takes a minute or two) …'
-  await installWithApt(notice, [SHELL, 'chromium'])
-  return firstThatStarts()
+  await installWithApt(notice, [HEADLESS_SHELL, 'chromium'])
+  return findInstalled()
 }
 
 async function download(): Promise<string | undefined> {
   process.stderr.write(
     'No browser found: downloading Chromium with playwright-core (once; takes minutes) …\n',
   )
-  await succeeds(process.execPath, PLAYWRIGHT, 'install', '--no-shell', 'chromium')
-  return firstThatStarts()
+  await commandSucceeds(
+    process.execPath,
+    PLAYWRIGHT_CLI,
+    'install',
+    '--no-shell',
+    'chromium',
+  )
+  return findInstalled()
 }

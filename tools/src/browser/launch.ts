@@ -2,7 +2,7 @@ import { type Browser, chromium } from 'playwright-core'
 import { findBrowser } from './find.ts'
 
 /** Launches a browser with background networking and the sandbox disabled. */
-export async function launchBrowser(...more: readonly string[]): Promise<Browser> {
+export async function launchBrowser(...extraArgs: readonly string[]): Promise<Browser> {
   return chromium.launch({
     executablePath: await findBrowser(),
     args: [
@@ -13,7 +13,7 @@ export async function launchBrowser(...more: readonly string[]): Promise<Browser
       '--disable-background-networking',
       '--disable-component-update',
       '--disable-sync',
-      ...more,
+      ...extraArgs,
     ],
   })
 }

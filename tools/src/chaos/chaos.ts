@@ -4,26 +4,26 @@
 import { createWriteStream, rmSync, type WriteStream } from 'node:fs'
 import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { openPage } from '../cli/open.ts'
-import { say } from '../cli/print.ts'
+import { printLine } from '../cli/print.ts'
 import { showProgress } from '../cli/progress.ts'
-import { writeWhole } from '../cli/whole.ts'
-import { explain } from '../histories/explain.ts'
-import { randomStreams } from '../lab/random.ts'
-import { loadClients } from '../processes/clients.ts'
+import { explainCheckResult } from '../histories/explain.ts'
 import { Cluster } from '../processes/cluster.ts'
 import type { Namespaces } from '../processes/namespaces.ts'
 import type { PortOptions } from '../processes/port-options.ts'
-import type { Program } from '../processes/program.ts'
-import { type Round, runRound } from './round.ts'
+import type { ServerProgram } from '../processes/program.ts'
+import { loadClients } from '../processes/recorded-client.ts'
+import { randomStreams } from '../simulator/random.ts'
+import { type RoundResult, runRound } from './round.ts'
 import {
-  EXIT_FOUND,
   EXIT_UNKNOWN,
-  type Row,
-  rowOf,
-  sentenceOf,
-  wordFor,
-} from './shares.ts'
+  EXIT_VIOLATION,
+  formatRunSummary,
+  formatVerdict,
+  type RoundSummary,
+  summarizeRound,
+} from './shards.ts'
 
 export interface ChaosOptions extends PortOptions {
   readonly minutes: number
@@ -40,21 +40,21 @@ export interface ChaosOptions extends PortOptions {
 
 const ROUND_MS = 20_000
 /** A client's average delay between operations. */
-const REST_MS = 10
+const THINK_TIME_MS = 10
 
 /** A chaos run: its rounds, and the directory that holds their output. */
-export class Chaos {
-  private readonly program: Program
+export class ChaosRun {
+  private readonly program: ServerProgram
   private readonly folder: string
   private readonly options: ChaosOptions
   private readonly namespaces: Namespaces | null
   private log: WriteStream | null = null
-  private readonly deaths: string[] = []
+  private readonly unexpectedExits: string[] = []
   /** One summary per completed round. */
-  readonly rows: Row[] = []
+  readonly rows: RoundSummary[] = []
 
   constructor(
-    part: Program,
+    part: ServerProgram,
     folder: string,
     options: ChaosOptions,
     namespaces: Namespaces | null,
@@ -82,12 +82,14 @@ export class Chaos {
         this.log?.write(bytes)
         this.log?.write('\n')
       },
-      onDeath: (id) => {
-        this.deaths.push(`server ${id} exited unexpectedly; see ${cluster.outputOf(id)}`)
+      onUnexpectedExit: (id) => {
+        this.unexpectedExits.push(
+          `server ${id} exited unexpectedly; see ${cluster.outputFile(id)}`,
+        )
       },
     })
     try {
-      return await this.rounds(cluster)
+      return await this.runRounds(cluster)
     } finally {
       await cluster.close()
       this.log?.end()
@@ -110,9 +112,9 @@ export class Chaos {
     return `npm run chaos -- ${this.program.part} ${options.join(' ')}`
   }
 
-  private async rounds(cluster: Cluster): Promise<number> {
+  private async runRounds(cluster: Cluster): Promise<number> {
     const { options, program } = this
-    this.beginLog(1)
+    this.rotateLog(1)
     await cluster.admin.waitForLeader()
     const clients = await loadClients(program)
     const nextStream = randomStreams(options.seed)
@@ -121,105 +123,107 @@ export class Chaos {
     const progress = await showProgress('{bar} {value}/{total} s, {done} done', total)
     try {
       for (let number = 1; performance.now() < endsAt; number += 1) {
-        if (number > 1) this.beginLog(number)
+        if (number > 1) this.rotateLog(number)
         const round = await runRound({
           cluster,
           clients,
           number,
           nextStream,
-          busyClients: options.clients,
-          firstClient: options.servers,
+          clientCount: options.clients,
+          firstClientId: options.servers,
           ms: Math.min(ROUND_MS, endsAt - performance.now()),
-          restMs: REST_MS,
+          thinkTimeMs: THINK_TIME_MS,
           signal: new AbortController().signal,
         })
-        const row = rowOf(round)
+        const row = summarizeRound(round)
         this.rows.push(row)
         const done = this.rows.reduce((sum, { done }) => sum + done, 0)
         progress.update(total - Math.max(0, (endsAt - performance.now()) / 1000), {
           done,
         })
         const exitCode = this.exitCodeFor(round)
-        if (options.json) say(JSON.stringify(row))
+        if (options.json) printLine(JSON.stringify(row))
         if (exitCode === 0) continue
         progress.stop()
         await this.write('processes.txt', cluster.describeProcesses())
         await cluster.close()
-        cluster.keepDisks()
-        await this.keep(round, wordFor(exitCode, row))
+        cluster.copyDisks()
+        await this.saveFailedRound(round, formatVerdict(exitCode, row))
         return exitCode
       }
     } finally {
       progress.stop()
     }
-    return this.sayAllWell()
+    return this.reportSuccess()
   }
 
-  private exitCodeFor({ found, problem }: Round): number {
-    if (found.verdict === 'not linearizable' || problem !== null) return EXIT_FOUND
-    if (this.deaths.length > 0) return EXIT_FOUND
+  private exitCodeFor({ found, problem }: RoundResult): number {
+    if (found.verdict === 'not linearizable' || problem !== null) return EXIT_VIOLATION
+    if (this.unexpectedExits.length > 0) return EXIT_VIOLATION
     return found.verdict === 'unknown' ? EXIT_UNKNOWN : 0
   }
 
-  private sayAllWell(): number {
+  private reportSuccess(): number {
     const { program, options, rows } = this
     const { seed } = options
-    if (!options.json) say(sentenceOf(program.part, { seed, rows, exitCode: 0 }))
+    if (!options.json)
+      printLine(formatRunSummary(program.part, { seed, rows, exitCode: 0 }))
     rmSync(this.folder, { recursive: true, force: true })
     return 0
   }
 
   /** Saves everything needed to debug a failed round, and prints where to find it. */
-  private async keep(round: Round, word: string): Promise<void> {
+  private async saveFailedRound(round: RoundResult, verdict: string): Promise<void> {
     const { folder, options } = this
     const name = `round-${round.number}`
     const history = join(folder, `${name}-history.ndjson`)
-    await this.write(`${name}-history.ndjson`, toLines(round.rows))
-    await this.write(`${name}-faults.ndjson`, toLines(round.faults))
+    await this.write(`${name}-history.ndjson`, toNdjson(round.rows))
+    await this.write(`${name}-faults.ndjson`, toNdjson(round.faults))
     await new Promise((resolve) => this.log?.end(resolve))
     const { found } = round
     // Loaded lazily, since most runs pass.
-    const { HistoryPages } = await import('../viz/history.ts')
+    const { HistoryPages } = await import('../viz/history-pages.ts')
     const { writeTimelines } = await import('../viz/index.ts')
     const checked = { history: round.history, model: 'kv', found } as const
     const picture = await new HistoryPages(folder).draw(name, checked)
     const { pages } = await writeTimelines({
-      inputs: [this.logOf(round.number)],
+      inputs: [this.logPath(round.number)],
       outDir: folder,
       suffix: name,
     })
     if (options.json) return
-    say(`${word}  in round ${round.number}`)
-    for (const text of this.deaths) say(`  ${text}`)
-    if (round.problem) say(`  ${round.problem}`)
+    printLine(`${verdict}  in round ${round.number}`)
+    for (const text of this.unexpectedExits) printLine(`  ${text}`)
+    if (round.problem) printLine(`  ${round.problem}`)
     if (found.verdict === 'unknown')
-      say(`  no verdict: the checker ran out of ${found.reason}`)
+      printLine(`  no verdict: the checker ran out of ${found.reason}`)
     if (found.verdict === 'not linearizable')
-      for (const line of explain(found)) say(`  ${line}`)
-    say(`\nhistory diagram   ${picture}`)
-    for (const { file } of pages) say(`timeline          ${pathToFileURL(file).href}`)
-    say(`history           ${relative('', history)}`)
-    say(`all files         ${folder}`)
-    say(`rerun with        ${this.command}`)
+      for (const line of explainCheckResult(found)) printLine(`  ${line}`)
+    printLine(`\nhistory diagram   ${picture}`)
+    for (const { file } of pages)
+      printLine(`timeline          ${pathToFileURL(file).href}`)
+    printLine(`history           ${relative('', history)}`)
+    printLine(`all files         ${folder}`)
+    printLine(`rerun with        ${this.command}`)
     if (options.open) await openPage(picture)
   }
 
-  private logOf(number: number): string {
+  private logPath(number: number): string {
     return join(this.folder, `round-${number}.ndjson`)
   }
 
   /** Starts this round's log and deletes the previous one, whose round passed. */
-  private beginLog(number: number): void {
+  private rotateLog(number: number): void {
     this.log?.end()
-    if (number > 1) rmSync(this.logOf(number - 1), { force: true })
-    this.log = createWriteStream(this.logOf(number))
+    if (number > 1) rmSync(this.logPath(number - 1), { force: true })
+    this.log = createWriteStream(this.logPath(number))
   }
 
   private async write(name: string, text: string): Promise<void> {
-    await writeWhole(join(this.folder, name), [text])
+    await writeFileAtomic(join(this.folder, name), [text])
   }
 }
 
-function toLines(rows: readonly object[]): string {
+function toNdjson(rows: readonly object[]): string {
   return rows.map((row) => `${JSON.stringify(row)}\n`).join('')
 }

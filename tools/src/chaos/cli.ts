@@ -2,17 +2,21 @@
 import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { InvalidArgumentError, Option } from 'commander'
-import { program, wholeNumber } from '../cli/command.ts'
-import { temporaryFolder } from '../cli/ending.ts'
-import { exitCodeOf, UsageError } from '../cli/exit.ts'
-import { complain } from '../cli/print.ts'
-import { type ShardOptions, withShards } from '../cli/shard.ts'
+import { createTempDir } from '../cli/cleanup.ts'
+import { createProgram, integerOption } from '../cli/command.ts'
+import { runMain, UsageError } from '../cli/exit.ts'
+import { printError } from '../cli/print.ts'
+import { type ShardOptions, withShardOptions } from '../cli/shard.ts'
 import { Namespaces } from '../processes/namespaces.ts'
-import { folderWithin, runWithin, whyNone } from '../processes/own-namespaces.ts'
 import { checkPorts, parsePort } from '../processes/port-options.ts'
-import { programOf, programWith } from '../processes/program.ts'
+import { findServerProgram, programWithBug } from '../processes/program.ts'
+import {
+  namespaceTempDir,
+  rerunInNamespaces,
+  whyNoNamespaces,
+} from '../processes/unshare.ts'
 import type { ChaosOptions } from './chaos.ts'
-import { keepSeen, merge, shareOfMinutes } from './shares.ts'
+import { mergeShardResults, optionsForShard, saveShardResult } from './shards.ts'
 
 interface Options extends ChaosOptions, ShardOptions {
   readonly outDir: string
@@ -49,17 +53,21 @@ Exit codes:
   2  invalid command line, port in use, or unsupported platform
   3  unknown: the linearizability check hit its limit`
 
-process.exitCode = await exitCodeOf(main)
+process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
-  const chaos = program('npm run chaos --')
+  const chaos = createProgram('npm run chaos --')
     .description('Injects faults into a real cluster and checks linearizability.')
     .argument('[part]', 'a part with a key-value service (default: the last one)')
     .option('--minutes <n>', 'how long to run', parseMinutes, 1)
-    .option('--seed <n>', 'seed for the faults and the operations', wholeNumber(0), 1)
-    .option('--servers <n>', 'number of servers', wholeNumber(1), 3)
-    .option('--clients <n>', 'number of concurrent clients', wholeNumber(1), 6)
-    .option('--election-timeout <min-max>', 'in ms; raise it on a busy machine', range)
+    .option('--seed <n>', 'seed for the faults and the operations', integerOption(0), 1)
+    .option('--servers <n>', 'number of servers', integerOption(1), 3)
+    .option('--clients <n>', 'number of concurrent clients', integerOption(1), 6)
+    .option(
+      '--election-timeout <min-max>',
+      'in ms; raise it on a busy machine',
+      parseTimeoutRange,
+    )
     .addOption(
       new Option('--network <kind>', 'how the servers are connected')
         .choices(['namespaces', 'relays'])
@@ -72,50 +80,50 @@ async function main(): Promise<number> {
     .option('--no-open', 'do not open the results in a browser')
     .option('--json', 'print a line of JSON for each round', false)
     .addHelpText('after', HELP)
-  const others = ['minutes', 'seed', 'servers', 'clients', 'network', 'mistake']
-  const command = withShards(chaos, others).parse()
-  const asked = command.opts<Options>()
-  if (asked.merge) return merge(asked.merge, asked.json)
-  const part = programOf(command.args[0])
-  const options = shareOfMinutes(asked)
-  const within = folderWithin()
-  if (within === null) await checkPorts(options, options.servers)
-  if (within === null && mayRunWithin(options)) return runWithin()
+  const runFlags = ['minutes', 'seed', 'servers', 'clients', 'network', 'mistake']
+  const command = withShardOptions(chaos, runFlags).parse()
+  const requested = command.opts<Options>()
+  if (requested.merge) return mergeShardResults(requested.merge, requested.json)
+  const part = findServerProgram(command.args[0])
+  const options = optionsForShard(requested)
+  const sandboxDir = namespaceTempDir()
+  if (sandboxDir === null) await checkPorts(options, options.servers)
+  if (sandboxDir === null && shouldUseNamespaces(options)) return rerunInNamespaces()
   const folder = join(options.outDir, `${part.part}-seed-${options.seed}`)
-  const chosen = options.mistake
-    ? programWith(options.mistake, part, within ?? temporaryFolder('raft-chaos-'))
+  const serverProgram = options.mistake
+    ? programWithBug(options.mistake, part, sandboxDir ?? createTempDir('raft-chaos-'))
     : part
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
   const ids = Array.from({ length: options.servers }, (_, id) => id)
-  const namespaces = within === null ? null : new Namespaces(ids)
+  const namespaces = sandboxDir === null ? null : new Namespaces(ids)
   if (namespaces?.hasClocks === false) {
-    complain(
+    printError(
       'Skipping clock jumps: libfaketime is not installed (Debian package: faketime).',
     )
   }
   // A browser launched inside the namespaces would be killed when we exit.
-  const how = within === null ? options : { ...options, open: false }
+  const runOptions = sandboxDir === null ? options : { ...options, open: false }
   // Loaded lazily: the outer process only re-executes itself in namespaces.
-  const { Chaos } = await import('./chaos.ts')
-  const all = new Chaos(chosen, folder, how, namespaces)
-  const exitCode = await all.run()
+  const { ChaosRun: Chaos } = await import('./chaos.ts')
+  const chaosRun = new Chaos(serverProgram, folder, runOptions, namespaces)
+  const exitCode = await chaosRun.run()
   const { seed } = options
-  await keepSeen(part.part, asked, { seed, rows: all.rows, exitCode })
+  await saveShardResult(part.part, requested, { seed, rows: chaosRun.rows, exitCode })
   return exitCode
 }
 
 /** @throws UsageError if namespaces were requested but are unavailable. */
-function mayRunWithin({ network }: Options): boolean {
+function shouldUseNamespaces({ network }: Options): boolean {
   if (network === 'relays') return false
-  const why = whyNone()
-  if (why === null) return true
-  if (network) throw new UsageError(`namespaces are not available: ${why}`)
-  complain(`Using relays because network namespaces are unavailable: ${why}.`)
+  const reason = whyNoNamespaces()
+  if (reason === null) return true
+  if (network) throw new UsageError(`namespaces are not available: ${reason}`)
+  printError(`Using relays because network namespaces are unavailable: ${reason}.`)
   return false
 }
 
-function range(text: string): string {
+function parseTimeoutRange(text: string): string {
   const [, from, to] = /^(\d{1,6})-(\d{1,6})$/.exec(text) ?? []
   if (Number(from) <= Number(to)) return text
   throw new InvalidArgumentError('It must be a range in milliseconds, like 150-300.')

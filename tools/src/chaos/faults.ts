@@ -1,13 +1,14 @@
 /** Generates a fault schedule from a seed and applies it to a real cluster. */
-import { between, logBetween, pick, type Random } from '../lab/random.ts'
+
 import type { Cluster } from '../processes/cluster.ts'
-import type { Link } from '../processes/network.ts'
+import type { DirectedLink } from '../processes/network.ts'
+import { logUniform, pick, type Random, uniform } from '../simulator/random.ts'
 
 /** A fault with its start time and duration. */
-export interface Planned {
+export interface ScheduledFault {
   readonly atMs: number
   readonly forMs: number
-  readonly kind: Kind
+  readonly kind: ChaosFaultKind
   /** The target server. */
   readonly server: number
   readonly peer: number
@@ -19,20 +20,20 @@ export interface Planned {
   readonly degree: number
 }
 
-type Place = Pick<Planned, 'server' | 'peer' | 'delayMs' | 'degree'>
+type FaultTarget = Pick<ScheduledFault, 'server' | 'peer' | 'delayMs' | 'degree'>
 
 /**
  * What a fault may require: more than one server, a network namespace per server,
  * libfaketime, netem, or support for membership changes.
  */
-type Need = 'peers' | 'machines' | 'clocks' | 'netem' | 'members'
+type Capability = 'peers' | 'machines' | 'clocks' | 'netem' | 'members'
 
-interface Fault {
+interface FaultType {
   /** Relative probability. */
   readonly weight: number
-  readonly needs?: Need
-  readonly begin: (cluster: Cluster, place: Place) => unknown
-  readonly end: (cluster: Cluster, place: Place) => unknown
+  readonly needs?: Capability
+  readonly begin: (cluster: Cluster, target: FaultTarget) => unknown
+  readonly end: (cluster: Cluster, target: FaultTarget) => unknown
 }
 
 const FAULTS = {
@@ -50,7 +51,7 @@ const FAULTS = {
   },
   'stand still': {
     weight: 3,
-    begin: (cluster, { server }) => cluster.standStill(server),
+    begin: (cluster, { server }) => cluster.pause(server),
     end: (cluster, { server }) => cluster.resume(server),
   },
   'cut off': {
@@ -87,11 +88,11 @@ const FAULTS = {
   partition: {
     weight: 2,
     needs: 'peers',
-    begin: (cluster, place) => {
-      for (const link of linksAcross(cluster, place)) cluster.faults.cut(link)
+    begin: (cluster, target) => {
+      for (const link of linksAcross(cluster, target)) cluster.faults.cut(link)
     },
-    end: (cluster, place) => {
-      for (const link of linksAcross(cluster, place)) cluster.faults.restore(link)
+    end: (cluster, target) => {
+      for (const link of linksAcross(cluster, target)) cluster.faults.restore(link)
     },
   },
   snapshot: {
@@ -109,9 +110,9 @@ const FAULTS = {
     weight: 3,
     needs: 'members',
     begin: async (cluster) => {
-      const isRoom =
-        cluster.ids.length < MOST_SERVERS && cluster.allIds.length < MOST_IDS
-      if (isRoom) await cluster.add()
+      const hasCapacity =
+        cluster.ids.length < MAX_SERVERS && cluster.allIds.length < MAX_IDS
+      if (hasCapacity) await cluster.add()
     },
     end: () => {},
   },
@@ -121,7 +122,7 @@ const FAULTS = {
     begin: async (cluster, { server }) => {
       const { length } = (await cluster.admin.members()) ?? []
       // Not awaited: a removal can take long enough to delay the next fault.
-      if (length > LEAST_SERVERS) void cluster.admin.remove(server)
+      if (length > MIN_SERVERS) void cluster.admin.remove(server)
     },
     end: () => {},
   },
@@ -130,14 +131,14 @@ const FAULTS = {
     needs: 'machines',
     begin: (cluster, { server }) => {
       const text = `unplug the cable of server ${server}`
-      cluster.faults.onMachine(server, text, 'pull-cable', (all) =>
-        all.setCable(server, false),
+      cluster.faults.onMachine(server, text, 'pull-cable', (namespaces) =>
+        namespaces.setCable(server, false),
       )
     },
     end: (cluster, { server }) => {
       const text = `plug server ${server} back in`
-      cluster.faults.onMachine(server, text, 'put-cable', (all) =>
-        all.setCable(server, true),
+      cluster.faults.onMachine(server, text, 'put-cable', (namespaces) =>
+        namespaces.setCable(server, true),
       )
     },
   },
@@ -145,39 +146,43 @@ const FAULTS = {
     weight: 2,
     needs: 'machines',
     begin: (cluster, { server, degree }) => {
-      const percent = Math.round(LEAST_LOSS + degree * (MOST_LOSS - LEAST_LOSS))
+      const percent = Math.round(
+        MIN_LOSS_PERCENT + degree * (MAX_LOSS_PERCENT - MIN_LOSS_PERCENT),
+      )
       const text = `drop ${percent}% of peer packets to server ${server}`
-      cluster.faults.onMachine(server, text, 'loss', (all) =>
-        all.setLoss(server, percent),
+      cluster.faults.onMachine(server, text, 'loss', (namespaces) =>
+        namespaces.setLoss(server, percent),
       )
     },
     end: (cluster, { server }) => {
       const text = `stop dropping packets to server ${server}`
-      cluster.faults.onMachine(server, text, 'no-loss', (all) => all.setLoss(server, 0))
+      cluster.faults.onMachine(server, text, 'no-loss', (namespaces) =>
+        namespaces.setLoss(server, 0),
+      )
     },
   },
   'narrow cable': {
     weight: 1,
     needs: 'machines',
     begin: (cluster, { server, degree }) => {
-      const kbits = Math.round(LEAST_RATE * (MOST_RATE / LEAST_RATE) ** degree)
+      const kbits = Math.round(MIN_KBITS * (MAX_KBITS / MIN_KBITS) ** degree)
       const text = `throttle server ${server} to ${kbits} kbit/s`
-      cluster.faults.onMachine(server, text, 'narrow-cable', (all) =>
-        all.setRate(server, kbits),
+      cluster.faults.onMachine(server, text, 'narrow-cable', (namespaces) =>
+        namespaces.setRate(server, kbits),
       )
     },
-    end: widen,
+    end: clearTrafficShaping,
   },
   'unruly cable': {
     weight: 2,
     needs: 'netem',
     begin: (cluster, { server, delayMs }) => {
       const text = `delay, duplicate and reorder packets from server ${server}`
-      cluster.faults.onMachine(server, text, 'unruly-cable', (all) =>
-        all.setUnruly(server, delayMs),
+      cluster.faults.onMachine(server, text, 'unruly-cable', (namespaces) =>
+        namespaces.setNetem(server, delayMs),
       )
     },
-    end: widen,
+    end: clearTrafficShaping,
   },
   'full disk': {
     weight: 2,
@@ -189,25 +194,25 @@ const FAULTS = {
     weight: 1,
     needs: 'clocks',
     begin: (cluster, { server, degree }) => {
-      const seconds = Math.round((2 * degree - 1) * MOST_CLOCK_ERROR)
+      const seconds = Math.round((2 * degree - 1) * MAX_CLOCK_SKEW_S)
       const text = `shift the clock of server ${server} by ${seconds} s`
-      cluster.faults.onMachine(server, text, 'clock-jump', (all) =>
-        all.setClock(server, seconds),
+      cluster.faults.onMachine(server, text, 'clock-jump', (namespaces) =>
+        namespaces.setClock(server, seconds),
       )
     },
     end: (cluster, { server }) => {
       const text = `reset the clock of server ${server}`
-      cluster.faults.onMachine(server, text, 'clock-right', (all) =>
-        all.setClock(server, 0),
+      cluster.faults.onMachine(server, text, 'clock-right', (namespaces) =>
+        namespaces.setClock(server, 0),
       )
     },
   },
-} satisfies Record<string, Fault>
+} satisfies Record<string, FaultType>
 
-type Kind = keyof typeof FAULTS
+type ChaosFaultKind = keyof typeof FAULTS
 
 /** Determines which kinds of fault a cluster supports. */
-export interface Breakable {
+export interface ClusterCapabilities {
   readonly servers: number
   /** Null unless each server has its own network namespace. */
   readonly machines: { readonly hasClocks: boolean; readonly hasNetem: boolean } | null
@@ -216,96 +221,112 @@ export interface Breakable {
 }
 
 /** The supported fault kinds, each repeated in proportion to its weight. */
-function kindsFor({ servers, machines, hasMembers }: Breakable): Kind[] {
-  const has: Record<Need, boolean> = {
+function weightedKinds({
+  servers,
+  machines,
+  hasMembers,
+}: ClusterCapabilities): ChaosFaultKind[] {
+  const has: Record<Capability, boolean> = {
     peers: servers > 1,
     machines: machines !== null,
     clocks: machines?.hasClocks === true,
     netem: machines?.hasNetem === true,
     members: hasMembers,
   }
-  return Object.entries(FAULTS as Record<Kind, Fault>)
+  return Object.entries(FAULTS as Record<ChaosFaultKind, FaultType>)
     .filter(([, { needs }]) => !needs || has[needs])
-    .flatMap(([kind, { weight }]) => Array.from({ length: weight }, () => kind as Kind))
+    .flatMap(([kind, { weight }]) =>
+      Array.from({ length: weight }, () => kind as ChaosFaultKind),
+    )
 }
 
 /** Removals never shrink the cluster below this size. */
-const LEAST_SERVERS = 3
-const MOST_SERVERS = 5
+const MIN_SERVERS = 3
+const MAX_SERVERS = 5
 /** IDs are never reused, and each one takes IP addresses from a limited range. */
-const MOST_IDS = 250
-const LEAST_PAUSE = 200
-const MOST_PAUSE = 2_000
-const LEAST_LENGTH = 100
-const MOST_LENGTH = 3_000
-const LEAST_DELAY = 10
-const MOST_DELAY = 400
-const LEAST_LOSS = 2
-const MOST_LOSS = 60
-const LEAST_RATE = 64
-const MOST_RATE = 8_000
-const MOST_CLOCK_ERROR = 100_000
+const MAX_IDS = 250
+const MIN_GAP_MS = 200
+const MAX_GAP_MS = 2_000
+const MIN_DURATION_MS = 100
+const MAX_DURATION_MS = 3_000
+const MIN_DELAY_MS = 10
+const MAX_DELAY_MS = 400
+const MIN_LOSS_PERCENT = 2
+const MAX_LOSS_PERCENT = 60
+const MIN_KBITS = 64
+const MAX_KBITS = 8_000
+const MAX_CLOCK_SKEW_S = 100_000
 /** Most faults target the leader, since most bugs involve it. */
 const LEADER_CHANCE = 0.7
 
 /** Schedules faults over the next `ms` milliseconds. They may overlap. */
-export function drawFaults(random: Random, there: Breakable, ms: number): Planned[] {
-  const planned: Planned[] = []
-  const { servers } = there
-  const kinds = kindsFor(there)
-  let atMs = between(random, LEAST_PAUSE, MOST_PAUSE)
+export function generateFaultSchedule(
+  random: Random,
+  capabilities: ClusterCapabilities,
+  ms: number,
+): ScheduledFault[] {
+  const planned: ScheduledFault[] = []
+  const { servers } = capabilities
+  const kinds = weightedKinds(capabilities)
+  let atMs = uniform(random, MIN_GAP_MS, MAX_GAP_MS)
   while (atMs < ms) {
     const server = Math.floor(random() * servers)
     const others = Math.max(servers - 1, 1)
     planned.push({
       atMs: Math.round(atMs),
-      forMs: Math.round(logBetween(random, LEAST_LENGTH, MOST_LENGTH)),
+      forMs: Math.round(logUniform(random, MIN_DURATION_MS, MAX_DURATION_MS)),
       kind: pick(random, kinds),
       server,
       peer: (server + 1 + Math.floor(random() * others)) % servers,
       fromLeader: random() < LEADER_CHANCE,
-      delayMs: Math.round(logBetween(random, LEAST_DELAY, MOST_DELAY)),
+      delayMs: Math.round(logUniform(random, MIN_DELAY_MS, MAX_DELAY_MS)),
       degree: random(),
     })
-    atMs += between(random, LEAST_PAUSE, MOST_PAUSE)
+    atMs += uniform(random, MIN_GAP_MS, MAX_GAP_MS)
   }
   return planned
 }
 
 /** Injects a fault. @returns a function that heals it. */
-export async function beginFault(
+export async function injectFault(
   cluster: Cluster,
-  planned: Planned,
+  planned: ScheduledFault,
 ): Promise<() => Promise<void>> {
-  const fault: Fault = FAULTS[planned.kind]
+  const fault: FaultType = FAULTS[planned.kind]
   const leader = planned.fromLeader ? await cluster.admin.leader() : null
   const { ids } = cluster
   const first = Math.max(ids.indexOf(leader ?? 0), 0)
-  const at = (offset: number) => ids[(first + offset) % ids.length] as number
+  const serverAt = (offset: number) => ids[(first + offset) % ids.length] as number
   const { delayMs, degree } = planned
-  const server = at(planned.server)
+  const server = serverAt(planned.server)
   // The cluster may have shrunk since the schedule was generated.
-  const peer = at(planned.peer) === server ? at(planned.server + 1) : at(planned.peer)
-  const place = { server, peer, delayMs, degree }
-  await fault.begin(cluster, place)
+  const peer =
+    serverAt(planned.peer) === server
+      ? serverAt(planned.server + 1)
+      : serverAt(planned.peer)
+  const target = { server, peer, delayMs, degree }
+  await fault.begin(cluster, target)
   return async () => {
-    await fault.end(cluster, place)
+    await fault.end(cluster, target)
   }
 }
 
-function linksFrom({ links }: Cluster, server: number): Link[] {
+function linksFrom({ links }: Cluster, server: number): DirectedLink[] {
   return links.filter(({ from }) => from === server)
 }
 
 /** The links across a partition that splits off one server, or two out of five. */
-function linksAcross({ ids, links }: Cluster, { server, peer }: Place): Link[] {
+function linksAcross(
+  { ids, links }: Cluster,
+  { server, peer }: FaultTarget,
+): DirectedLink[] {
   const side = ids.length > 4 ? [server, peer] : [server]
   return links.filter(({ from, to }) => side.includes(from) !== side.includes(to))
 }
 
-function widen(cluster: Cluster, { server }: Place): void {
+function clearTrafficShaping(cluster: Cluster, { server }: FaultTarget): void {
   const text = `restore the network of server ${server}`
-  cluster.faults.onMachine(server, text, 'good-cable', (all) =>
-    all.setRate(server, null),
+  cluster.faults.onMachine(server, text, 'good-cable', (namespaces) =>
+    namespaces.setRate(server, null),
   )
 }

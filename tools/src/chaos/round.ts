@@ -4,21 +4,21 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import type { Finding } from '../histories/check.ts'
-import { check } from '../histories/check.ts'
+import type { HistoryCheckResult } from '../histories/check.ts'
+import { checkLinearizability } from '../histories/check.ts'
 import type { History } from '../histories/history.ts'
-import { historyOf } from '../histories/rows.ts'
-import { ClientHistory } from '../lab/history.ts'
-import type { Random } from '../lab/random.ts'
+import { historyFromRows } from '../histories/rows.ts'
+import type { Cluster } from '../processes/cluster.ts'
 import {
-  type Operation,
+  type KvOperation,
+  type OperationReport,
   type PartClients,
   RecordedClient,
-  type Told,
-} from '../processes/clients.ts'
-import type { Cluster } from '../processes/cluster.ts'
+} from '../processes/recorded-client.ts'
+import { ClientHistory } from '../simulator/history.ts'
+import type { Random } from '../simulator/random.ts'
 import type { Outcome } from '../testlog/event.ts'
-import { beginFault, drawFaults, type Planned } from './faults.ts'
+import { generateFaultSchedule, injectFault, type ScheduledFault } from './faults.ts'
 
 export interface RoundOptions {
   readonly cluster: Cluster
@@ -27,27 +27,27 @@ export interface RoundOptions {
   readonly number: number
   /** Returns a fresh random stream on each call. */
   readonly nextStream: () => Random
-  readonly busyClients: number
+  readonly clientCount: number
   /** Servers and clients share one ID space. */
-  readonly firstClient: number
+  readonly firstClientId: number
   /** How long to inject faults for. */
   readonly ms: number
   /** A client's average delay between operations. */
-  readonly restMs: number
-  readonly onTold?: (told: Told) => void
+  readonly thinkTimeMs: number
+  readonly onComplete?: (report: OperationReport) => void
   /** Ends the round early. */
   readonly signal: AbortSignal
 }
 
-export interface Round {
+export interface RoundResult {
   readonly number: number
-  readonly faults: readonly Planned[]
+  readonly faults: readonly ScheduledFault[]
   /** The cluster's members at the end of the round. */
   readonly servers: readonly number[]
   readonly counts: Readonly<Record<Outcome, number>>
   readonly rows: ClientHistory['rows']
   readonly history: History
-  readonly found: Finding
+  readonly found: HistoryCheckResult
   /** A failure other than a linearizability violation, such as lack of progress. */
   readonly problem: string | null
 }
@@ -55,24 +55,24 @@ export interface Round {
 const KEYS = ['a', 'b', 'c', 'd']
 const CLIENT_TIMEOUT_MS = 3_000
 /** How long the cluster has to recover once all faults are healed. */
-const MENDED_MS = 60_000
+const RECOVERY_TIMEOUT_MS = 60_000
 /** How often to check whether the servers have converged. */
-const LOOK_MS = 200
+const POLL_MS = 200
 /** Limits for the linearizability checker. Each step takes 24 bytes of memory. */
-const JUDGED_MS = 60_000
-const MOST_STEPS = 16_000_000
+const CHECK_TIMEOUT_MS = 60_000
+const MAX_STEPS = 16_000_000
 
-export async function runRound(options: RoundOptions): Promise<Round> {
+export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const { cluster, number, nextStream, ms } = options
   const history = new ClientHistory()
   const counts = { done: 0, 'not done': 0, unknown: 0 }
-  const there = {
+  const capabilities = {
     servers: cluster.ids.length,
     machines: cluster.namespaces,
     hasMembers: options.clients.hasMembers,
   }
-  const faults = drawFaults(nextStream(), there, ms)
-  const over = new AbortController()
+  const faults = generateFaultSchedule(nextStream(), capabilities, ms)
+  const stopClients = new AbortController()
   const keys = KEYS.map((key) => `${key}${number}`)
   const newClient = (id: number, random: Random) =>
     new RecordedClient({
@@ -82,60 +82,60 @@ export async function runRound(options: RoundOptions): Promise<Round> {
       history,
       random,
       timeoutMs: CLIENT_TIMEOUT_MS,
-      onTold: (told) => {
-        counts[told.outcome] += 1
-        options.onTold?.(told)
+      onComplete: (report) => {
+        counts[report.outcome] += 1
+        options.onComplete?.(report)
       },
     })
-  const busy = Array.from({ length: options.busyClients }, (_, i) => {
+  const workloads = Array.from({ length: options.clientCount }, (_, i) => {
     const random = nextStream()
-    const client = newClient(options.firstClient + i, random)
-    return keepBusy(client, { keys, random, options, signal: over.signal })
+    const client = newClient(options.firstClientId + i, random)
+    return runWorkload(client, { keys, random, options, signal: stopClients.signal })
   })
-  await breakThings(faults, options)
+  await runFaultSchedule(faults, options)
   await cluster.faults.heal()
-  over.abort()
-  await Promise.all(busy)
-  const reader = newClient(options.firstClient + options.busyClients, nextStream())
-  const problem = (await readAll(reader, keys)) ?? (await agree(cluster))
+  stopClients.abort()
+  await Promise.all(workloads)
+  const reader = newClient(options.firstClientId + options.clientCount, nextStream())
+  const problem = (await readAllKeys(reader, keys)) ?? (await awaitConvergence(cluster))
   await reader.close()
   const { rows } = history
-  const read = historyOf(rows)
+  const parsed = historyFromRows(rows)
   const { ids: servers } = cluster
-  const found = judge(read)
-  return { number, faults, servers, counts, rows, history: read, found, problem }
+  const found = verifyHistory(parsed)
+  return { number, faults, servers, counts, rows, history: parsed, found, problem }
 }
 
-function judge(history: History): Finding {
-  const limits = { deadline: performance.now() + JUDGED_MS, maxSteps: MOST_STEPS }
-  return check(history, { model: 'kv', split: true, limits })
+function verifyHistory(history: History): HistoryCheckResult {
+  const limits = { deadline: performance.now() + CHECK_TIMEOUT_MS, maxSteps: MAX_STEPS }
+  return checkLinearizability(history, { model: 'kv', split: true, limits })
 }
 
 /** Injects and heals faults on schedule. Some may still be active on return. */
-async function breakThings(
-  faults: readonly Planned[],
+async function runFaultSchedule(
+  faults: readonly ScheduledFault[],
   { cluster, ms, signal }: RoundOptions,
 ): Promise<void> {
   const startedAt = performance.now()
-  const ends = new Map<Planned, () => Promise<void>>()
-  const moments = faults.flatMap((fault) => [
+  const healers = new Map<ScheduledFault, () => Promise<void>>()
+  const steps = faults.flatMap((fault) => [
     {
       atMs: fault.atMs,
-      act: async () => ends.set(fault, await beginFault(cluster, fault)),
+      act: async () => healers.set(fault, await injectFault(cluster, fault)),
     },
-    { atMs: fault.atMs + fault.forMs, act: async () => ends.get(fault)?.() },
+    { atMs: fault.atMs + fault.forMs, act: async () => healers.get(fault)?.() },
   ])
-  moments.sort((a, b) => a.atMs - b.atMs)
-  for (const { atMs, act } of moments) {
+  steps.sort((a, b) => a.atMs - b.atMs)
+  for (const { atMs, act } of steps) {
     if (atMs >= ms) break
-    await rest(startedAt + atMs - performance.now(), signal)
+    await sleepUnlessAborted(startedAt + atMs - performance.now(), signal)
     if (signal.aborted) return
     await act()
   }
-  await rest(startedAt + ms - performance.now(), signal)
+  await sleepUnlessAborted(startedAt + ms - performance.now(), signal)
 }
 
-interface Work {
+interface Workload {
   readonly keys: readonly string[]
   readonly random: Random
   readonly options: RoundOptions
@@ -143,46 +143,50 @@ interface Work {
 }
 
 /** Runs one operation at a time. Every written value is unique. */
-async function keepBusy(
+async function runWorkload(
   client: RecordedClient,
-  { keys, random, options, signal }: Work,
+  { keys, random, options, signal }: Workload,
 ): Promise<void> {
-  const seen = new Map<string, number>()
+  const lastVersions = new Map<string, number>()
   for (let count = 1; !signal.aborted; count += 1) {
     const key = keys[Math.floor(random() * keys.length)] as string
-    const drawn = options.clients.draw(random, key, `${client.id}.${count} `)
-    const { consistency, startsAt, ...operation } = drawn
-    const manner = {
+    const generated = options.clients.draw(random, key, `${client.id}.${count} `)
+    const { consistency, startsAt, ...operation } = generated
+    const sendOptions = {
       ...(consistency !== undefined && { consistency }),
       ...(startsAt !== undefined && { startsAt }),
     }
-    const { result } = await client.execute(onWhatWasSeen(operation, seen), manner)
-    if (result && typeof result.version === 'number') seen.set(key, result.version)
-    await rest(2 * random() * options.restMs, signal)
+    const { result } = await client.execute(
+      withLastSeenVersion(operation, lastVersions),
+      sendOptions,
+    )
+    if (result && typeof result.version === 'number')
+      lastVersions.set(key, result.version)
+    await sleepUnlessAborted(2 * random() * options.thinkTimeMs, signal)
   }
   await client.close()
 }
 
 /** Replaces a condition's placeholder version 0 with the last one this client saw. */
-function onWhatWasSeen(
-  operation: Operation,
-  seen: ReadonlyMap<string, number>,
-): Operation {
+function withLastSeenVersion(
+  operation: KvOperation,
+  lastVersions: ReadonlyMap<string, number>,
+): KvOperation {
   if (!operation.if || !('version' in operation.if)) return operation
-  const version = seen.get(operation.key)
+  const version = lastVersions.get(operation.key)
   return { ...operation, if: version === undefined ? { absent: true } : { version } }
 }
 
 /** Reads every key to expose lost writes. @returns the problem, or null. */
-async function readAll(
+async function readAllKeys(
   reader: RecordedClient,
   keys: readonly string[],
 ): Promise<string | null> {
-  const deadline = performance.now() + MENDED_MS
+  const deadline = performance.now() + RECOVERY_TIMEOUT_MS
   for (const key of keys) {
     while ((await reader.execute({ op: 'get', key })).outcome !== 'done') {
       if (performance.now() < deadline) continue
-      return `reads still fail ${MENDED_MS / 1000} s after all faults were healed`
+      return `reads still fail ${RECOVERY_TIMEOUT_MS / 1000} s after all faults were healed`
     }
   }
   return null
@@ -193,30 +197,32 @@ async function readAll(
  *
  * @returns the problem, or null.
  */
-async function agree(cluster: Cluster): Promise<string | null> {
-  const deadline = performance.now() + MENDED_MS
+async function awaitConvergence(cluster: Cluster): Promise<string | null> {
+  const deadline = performance.now() + RECOVERY_TIMEOUT_MS
   for (;;) {
-    const problem = await disagreement(cluster)
+    const problem = await findDivergence(cluster)
     if (problem === null) return null
     if (performance.now() > deadline) {
-      return `${MENDED_MS / 1000} s after all faults were healed, ${problem}`
+      return `${RECOVERY_TIMEOUT_MS / 1000} s after all faults were healed, ${problem}`
     }
-    await sleep(LOOK_MS)
+    await sleep(POLL_MS)
   }
 }
 
-async function disagreement(cluster: Cluster): Promise<string | null> {
+async function findDivergence(cluster: Cluster): Promise<string | null> {
   const { ids } = cluster
   const members = await cluster.admin.members()
   if (members === null) return 'there is no leader'
   if (!isDeepStrictEqual(new Set(members), new Set(ids))) {
     return `the members are ${members.join(', ')}, but servers ${ids.join(', ')} are running`
   }
-  const all = await Promise.all(ids.map((id) => cluster.admin.dumpStore(id)))
-  const other = all.findIndex((content) => content === null || content !== all[0])
+  const contents = await Promise.all(ids.map((id) => cluster.admin.dumpStore(id)))
+  const other = contents.findIndex(
+    (content) => content === null || content !== contents[0],
+  )
   return other === -1 ? null : `servers ${ids[0]} and ${ids[other]} have different data`
 }
 
-async function rest(ms: number, signal: AbortSignal): Promise<void> {
+async function sleepUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {
   if (ms > 0) await sleep(ms, undefined, { signal }).catch(() => {})
 }

@@ -1,7 +1,7 @@
 /** Installs Debian packages on machines where apt needs no password. */
 import { execa } from 'execa'
 
-const INSTALL = `
+const INSTALL_SCRIPT = `
   apt-get update -qq
   for names; do
     DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \\
@@ -16,19 +16,21 @@ const INSTALL = `
  */
 export async function installWithApt(
   notice: string,
-  choices: readonly string[],
+  alternatives: readonly string[],
 ): Promise<void> {
   if (process.env.CI !== 'true' && process.env.RAFT_APT !== '1') return
-  if (!(await succeeds('apt-get', '--version'))) return
+  if (!(await commandSucceeds('apt-get', '--version'))) return
   const isRoot = process.getuid?.() === 0
-  if (!isRoot && !(await succeeds('sudo', '-n', 'true'))) return
+  if (!isRoot && !(await commandSucceeds('sudo', '-n', 'true'))) return
   process.stderr.write(`${notice}\n`)
   const shell = isRoot ? ['sh'] : ['sudo', '-n', 'sh']
-  await succeeds(...shell, '-c', INSTALL, 'apt', ...choices)
+  await commandSucceeds(...shell, '-c', INSTALL_SCRIPT, 'apt', ...alternatives)
 }
 
 /** Whether a command exists and succeeds. */
-export async function succeeds(...[command = '', ...args]: string[]): Promise<boolean> {
+export async function commandSucceeds(
+  ...[command = '', ...args]: string[]
+): Promise<boolean> {
   const { failed } = await execa(command, args, { reject: false })
   return !failed
 }

@@ -9,7 +9,7 @@ const UNSUPPORTED_CHARACTERS = {
 }
 
 /** @throws UsageError naming the folder to rename if the tool cannot work in this path. */
-export function checkPathFor(
+export function assertPathSupported(
   tool: keyof typeof UNSUPPORTED_CHARACTERS,
   path: string,
 ): void {

@@ -1,35 +1,35 @@
 import { basename } from 'node:path'
 import { Command, InvalidArgumentError } from 'commander'
 import type { InputLimits } from './input-limits.ts'
-import { parseWholeNumber, wholeNumbersFrom } from './numbers.ts'
-import { complain } from './print.ts'
+import { describeIntegerRange, parseInteger } from './numbers.ts'
+import { printError } from './print.ts'
 
 /**
  * How the user invokes this program: its own name if it is installed as a command, and
  * otherwise `repoCommand`.
  */
-export function wordsThatStart(inRepository: string): string {
+export function invocationName(repoCommand: string): string {
   const name = basename(process.argv[1] ?? '', '.js')
-  return name.startsWith('raft-') ? name : inRepository
+  return name.startsWith('raft-') ? name : repoCommand
 }
 
 /**
  * Creates a Commander program that throws instead of exiting. Parse it inside `runMain`.
  */
-export function program(name: string): Command {
+export function createProgram(name: string): Command {
   return new Command(name).exitOverride().configureOutput({
     outputError: (text) => {
-      complain(`${text.trim().replaceAll('\n', ' ')} (see ${name} --help)`)
+      printError(`${text.trim().replaceAll('\n', ' ')} (see ${name} --help)`)
     },
   })
 }
 
 /** Returns a parser for an integer option of at least `min`. */
-export function wholeNumber(least: number): (text: string) => number {
+export function integerOption(min: number): (text: string) => number {
   return (text) => {
-    const value = parseWholeNumber(text, least)
+    const value = parseInteger(text, min)
     if (value !== null) return value
-    throw new InvalidArgumentError(`It must be ${wholeNumbersFrom(least)}.`)
+    throw new InvalidArgumentError(`It must be ${describeIntegerRange(min)}.`)
   }
 }
 

@@ -6,52 +6,53 @@ const [NEWLINE, SPACE] = [10, 32]
 /**
  * Matches the start of an array, as `jq -s` prints it, or of a pretty-printed object.
  */
-const SPREAD = /^\ufeff?\s*(?:\[\s*\{|\{\s*\n)\s*"/
+const MULTILINE_JSON = /^\ufeff?\s*(?:\[\s*\{|\{\s*\n)\s*"/
 
 /**
  * Puts each object on a line of its own, if the file is a JSON array or has objects that
  * span several lines. Any other text is left alone.
  */
-export async function* objectPerLine(
+export async function* toJsonLines(
   source: AsyncIterable<Buffer>,
 ): AsyncGenerator<Buffer, void> {
-  let spread: Spread | null = null
+  let compactor: JsonCompactor | null = null
   let isFirst = true
   for await (const bytes of source) {
-    if (isFirst && SPREAD.test(bytes.toString('utf8', 0, 100))) spread = new Spread()
+    if (isFirst && MULTILINE_JSON.test(bytes.toString('utf8', 0, 100)))
+      compactor = new JsonCompactor()
     isFirst = false
-    yield spread ? spread.gather(bytes) : bytes
+    yield compactor ? compactor.compact(bytes) : bytes
   }
 }
 
-class Spread {
+class JsonCompactor {
   private depth = 0
-  private isText = false
+  private isInString = false
   private isEscaped = false
 
   /** Strips whitespace between tokens and ends each top-level object with a newline. */
-  gather(bytes: Buffer): Buffer {
-    const gathered = Buffer.allocUnsafe(2 * bytes.length)
+  compact(bytes: Buffer): Buffer {
+    const output = Buffer.allocUnsafe(2 * bytes.length)
     let length = 0
     for (const byte of bytes) {
-      if (!this.isKept(byte)) continue
-      gathered[length++] = byte
-      if (byte === CLOSING_BRACE && this.depth === 0) gathered[length++] = NEWLINE
+      if (!this.shouldKeep(byte)) continue
+      output[length++] = byte
+      if (byte === CLOSING_BRACE && this.depth === 0) output[length++] = NEWLINE
     }
-    return gathered.subarray(0, length)
+    return output.subarray(0, length)
   }
 
-  private isKept(byte: number): boolean {
-    if (this.isText) {
-      if (byte === QUOTE && !this.isEscaped) this.isText = false
+  private shouldKeep(byte: number): boolean {
+    if (this.isInString) {
+      if (byte === QUOTE && !this.isEscaped) this.isInString = false
       this.isEscaped = byte === BACKSLASH && !this.isEscaped
       return true
     }
     if (byte <= SPACE) return false
-    if (byte === QUOTE) this.isText = true
-    const isOfArray =
+    if (byte === QUOTE) this.isInString = true
+    const isArraySyntax =
       byte === COMMA || byte === OPENING_BRACKET || byte === CLOSING_BRACKET
-    if (this.depth === 0 && isOfArray) return false
+    if (this.depth === 0 && isArraySyntax) return false
     if (byte === OPENING_BRACE || byte === OPENING_BRACKET) this.depth += 1
     if (byte === CLOSING_BRACE || byte === CLOSING_BRACKET) this.depth -= 1
     return true

@@ -2,11 +2,11 @@
 export const MAX_SEED = 2 ** 32 - 1
 
 /** @returns null unless the text is an integer between `min` and MAX_SEED. */
-export function parseWholeNumber(text: string, least: number): number | null {
+export function parseInteger(text: string, min: number): number | null {
   const value = /^\d+$/.test(text) ? Number(text) : Number.NaN
-  return value >= least && value <= MAX_SEED ? value : null
+  return value >= min && value <= MAX_SEED ? value : null
 }
 
-export function wholeNumbersFrom(least: number): string {
-  return `a whole number from ${least} to ${MAX_SEED}`
+export function describeIntegerRange(min: number): string {
+  return `a whole number from ${min} to ${MAX_SEED}`
 }

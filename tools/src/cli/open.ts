@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url'
-import { complain } from './print.ts'
+import { printError } from './print.ts'
 
 /** Opens a page in the browser, unless the machine is headless. */
-export async function openPage(address: string): Promise<void> {
-  if (hasDisplay(process.env, process.platform)) await show(address)
+export async function openPage(url: string): Promise<void> {
+  if (hasDisplay(process.env, process.platform)) await openInBrowser(url)
 }
 
 /** Whether a browser window would be visible. */
@@ -19,13 +19,13 @@ export function hasDisplay(
 }
 
 /** Opens a path or URL even without a display. A missing browser is not an error. */
-export async function show(address: string): Promise<void> {
+export async function openInBrowser(url: string): Promise<void> {
   // Under WSL, `open` translates paths for Windows but leaves file URLs unchanged.
-  const target = address.startsWith('file://') ? fileURLToPath(address) : address
+  const target = url.startsWith('file://') ? fileURLToPath(url) : url
   const { default: open } = await import('open')
   try {
     await open(target)
   } catch {
-    complain(`Could not start a browser. Open this page yourself: ${target}`)
+    printError(`Could not start a browser. Open this page yourself: ${target}`)
   }
 }

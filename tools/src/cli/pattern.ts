@@ -4,7 +4,7 @@ import { RE2JS } from 're2js'
  * Compiles a user-supplied regular expression into an unanchored predicate. RE2 matches
  * in linear time, whereas JavaScript's engine can backtrack forever.
  */
-export function matcher(
+export function compileSafeRegex(
   expression: string,
   options: { readonly ignoreCase?: boolean } = {},
 ): (text: string) => boolean {

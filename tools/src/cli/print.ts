@@ -3,49 +3,49 @@ import { styleText } from 'node:util'
 type Style = Parameters<typeof styleText>[0]
 
 /** Whether to color stdout. */
-export const color = showsColor(process.stdout, process.env)
+export const useColor = supportsColor(process.stdout, process.env)
 
-export function say(text: string): void {
-  process.stdout.write(`${printable(text)}\n`)
+export function printLine(text: string): void {
+  process.stdout.write(`${escapeControls(text)}\n`)
 }
 
 /** Reports an error on stderr. */
-export function complain(text: string): void {
-  process.stderr.write(`${printable(text)}\n`)
+export function printError(text: string): void {
+  process.stderr.write(`${escapeControls(text)}\n`)
 }
 
 /**
  * Keeps untrusted text from controlling the terminal. Control characters are replaced
  * with visible symbols, except for newlines, tabs and our own color codes.
  */
-function printable(text: string): string {
-  return text.replace(CONTROLS, (found) => {
-    if (found.length > 1)
-      return color ? found : printable(found.slice(0, 1)) + found.slice(1)
-    const code = found.charCodeAt(0)
-    return code < 0x20 ? String.fromCharCode(PICTURES + code) : '\ufffd'
+function escapeControls(text: string): string {
+  return text.replace(CONTROL_SEQUENCES, (match) => {
+    if (match.length > 1)
+      return useColor ? match : escapeControls(match.slice(0, 1)) + match.slice(1)
+    const code = match.charCodeAt(0)
+    return code < 0x20 ? String.fromCharCode(CONTROL_PICTURES_START + code) : '\ufffd'
   })
 }
 
 /** The codes that `colorize` emits, control characters, and bidirectional overrides. */
-const CONTROLS =
+const CONTROL_SEQUENCES =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: matching them is the point
   /\u001b\[(?:1|2|22|3\d|90)m|(?![\n\t])[\p{Cc}\u202a-\u202e\u2066-\u2069]/gu
 /** The start of Unicode's Control Pictures block. */
-const PICTURES = 0x2400
+const CONTROL_PICTURES_START = 0x2400
 
 /** Styles the text if stdout supports color. */
-export function paint(style: Style, text: string): string {
-  return color ? styleText(style, text, { validateStream: false }) : text
+export function colorize(style: Style, text: string): string {
+  return useColor ? styleText(style, text, { validateStream: false }) : text
 }
 
 /** Colors the added and removed lines of a diff. */
-export function paintDiff(diff: string): string {
+export function colorizeDiff(diff: string): string {
   const lines = diff.trimEnd().split('\n')
-  return lines.map((line) => paint(styleOfDiff(line), line)).join('\n')
+  return lines.map((line) => colorize(diffLineStyle(line), line)).join('\n')
 }
 
-function styleOfDiff(line: string): Style {
+function diffLineStyle(line: string): Style {
   if (line.startsWith('---') || line.startsWith('+++')) return 'bold'
   if (line.startsWith('@@')) return 'cyan'
   if (line.startsWith('-')) return 'red'
@@ -53,7 +53,7 @@ function styleOfDiff(line: string): Style {
 }
 
 /** Whether to color a stream. NO_COLOR and FORCE_COLOR override TTY detection. */
-export function showsColor(
+export function supportsColor(
   stream: { readonly isTTY?: boolean },
   env: Readonly<Record<string, string | undefined>>,
 ): boolean {

@@ -1,4 +1,4 @@
-import { atEnd } from './ending.ts'
+import { onExit } from './cleanup.ts'
 
 export interface Progress {
   /** @param values fills the format's other placeholders. */
@@ -21,7 +21,7 @@ export async function showProgress(format: string, total: number): Promise<Progr
   const startedAt = performance.now()
   const stop = () => bar.stop()
   // The bar hides the cursor, so restore it on Ctrl-C too.
-  const forget = atEnd(stop)
+  const unregister = onExit(stop)
   return {
     update(done, values) {
       if (!bar.isActive) bar.start(total, 0, { rate: 0 })
@@ -29,7 +29,7 @@ export async function showProgress(format: string, total: number): Promise<Progr
       bar.update(done, { rate, ...values })
     },
     stop() {
-      forget()
+      unregister()
       stop()
     },
   }

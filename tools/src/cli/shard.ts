@@ -4,10 +4,10 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type Command, InvalidArgumentError, Option } from 'commander'
+import { writeFileAtomic } from './atomic-write.ts'
 import { UsageError } from './exit.ts'
-import { fromStored, toStored } from './stored.ts'
-import { readText } from './text.ts'
-import { writeWhole } from './whole.ts'
+import { readText } from './read-text.ts'
+import { parseVersionedJson, toVersionedJson } from './versioned-json.ts'
 
 /** Shard `index` of `count`, numbered from 1. */
 export interface Shard {
@@ -23,17 +23,20 @@ export interface ShardOptions {
 }
 
 /** The stored results of one shard. */
-interface Share<Asked, Found> {
+interface ShardFile<Task, Result> {
   /** The command that wrote the file. */
   readonly of: string
   /** The job's parameters, which must match across shards. */
-  readonly asked: Asked
+  readonly asked: Task
   readonly shard: Shard
-  readonly found: Found
+  readonly found: Result
 }
 
 /** @param conflictingOptions further options that cannot be combined with --merge. */
-export function withShards(command: Command, others: readonly string[]): Command {
+export function withShardOptions(
+  command: Command,
+  conflictingOptions: readonly string[],
+): Command {
   return command
     .option('--shard <i/n>', 'run only shard i of n', shard)
     .option('--out <file>', 'also save the results to a file, for --merge')
@@ -41,12 +44,12 @@ export function withShards(command: Command, others: readonly string[]): Command
       new Option(
         '--merge <file...>',
         'merge the saved results of all shards instead of running',
-      ).conflicts(['shard', 'out', ...others]),
+      ).conflicts(['shard', 'out', ...conflictingOptions]),
     )
 }
 
 /** The half-open range of items, [first, end), that belongs to a shard. */
-export function shareOf(
+export function shardRange(
   total: number,
   { index, count }: Shard = { index: 1, count: 1 },
 ): { readonly first: number; readonly end: number } {
@@ -57,12 +60,12 @@ export function shareOf(
 }
 
 /** Saves the shard's results if --out was given. */
-export async function keepShare<Asked, Found>(
+export async function saveShard<Task, Result>(
   { out, shard = { index: 1, count: 1 } }: ShardOptions,
-  share: Omit<Share<Asked, Found>, 'shard'>,
+  share: Omit<ShardFile<Task, Result>, 'shard'>,
 ): Promise<void> {
   if (out === undefined) return
-  await writeWhole(out, [toStored({ ...share, shard })])
+  await writeFileAtomic(out, [toVersionedJson({ ...share, shard })])
 }
 
 /**
@@ -70,27 +73,28 @@ export async function keepShare<Asked, Found>(
  *
  * @throws UsageError if a shard is missing, duplicated, or from a different job.
  */
-export function readShares<Asked, Found>(
+export function mergeShards<Task, Result>(
   of: string,
   files: readonly string[],
-): { readonly asked: Asked; readonly found: readonly Found[] } {
-  const byIndex = new Map<number, { file: string; share: Share<Asked, Found> }>()
+): { readonly asked: Task; readonly found: readonly Result[] } {
+  const byIndex = new Map<number, { file: string; share: ShardFile<Task, Result> }>()
   const [firstFile = ''] = files
-  const first = readShare<Asked, Found>(of, firstFile)
+  const first = readShardFile<Task, Result>(of, firstFile)
   for (const file of files) {
-    const share = readShare<Asked, Found>(of, file)
-    const isOfFirst =
+    const share = readShardFile<Task, Result>(of, file)
+    const isSameJob =
       isDeepStrictEqual(share.asked, first.asked) &&
       share.shard.count === first.shard.count
-    if (!isOfFirst)
+    if (!isSameJob)
       throw new UsageError(`${file} and ${firstFile} are shards of different jobs`)
-    const twin = byIndex.get(share.shard.index)
-    if (twin) throw new UsageError(`${twin.file} and ${file} are the same shard`)
+    const duplicate = byIndex.get(share.shard.index)
+    if (duplicate)
+      throw new UsageError(`${duplicate.file} and ${file} are the same shard`)
     byIndex.set(share.shard.index, { file, share })
   }
   const { count } = first.shard
   const indexes = Array.from({ length: count }, (_, i) => i + 1)
-  const missing = runsIn(indexes.filter((index) => !byIndex.has(index)))
+  const missing = consecutiveRanges(indexes.filter((index) => !byIndex.has(index)))
   if (missing.length > 0) {
     const names = missing.map(([first, last]) =>
       first === last ? `${first}/${count}` : `${first}/${count} to ${last}/${count}`,
@@ -102,7 +106,7 @@ export function readShares<Asked, Found>(
 }
 
 /** Groups sorted numbers into inclusive ranges. */
-function runsIn(numbers: readonly number[]): [first: number, last: number][] {
+function consecutiveRanges(numbers: readonly number[]): [first: number, last: number][] {
   const runs: [number, number][] = []
   for (const number of numbers) {
     const run = runs.at(-1)
@@ -112,14 +116,14 @@ function runsIn(numbers: readonly number[]): [first: number, last: number][] {
   return runs
 }
 
-function readShare<Asked, Found>(of: string, file: string): Share<Asked, Found> {
-  const share = parse(textOf(file), file) as Share<Asked, Found> | null
+function readShardFile<Task, Result>(of: string, file: string): ShardFile<Task, Result> {
+  const share = parse(readOrThrow(file), file) as ShardFile<Task, Result> | null
   const isWhole = share?.shard && share.asked && share.found !== undefined
   if (isWhole && share.of === of) return share
   throw new UsageError(`${file} was not written by ${of} --out`)
 }
 
-function textOf(file: string): string {
+function readOrThrow(file: string): string {
   try {
     return readText(file)
   } catch (error) {
@@ -129,7 +133,7 @@ function textOf(file: string): string {
 
 function parse(text: string, file: string): unknown {
   try {
-    return fromStored(text, file)
+    return parseVersionedJson(text, file)
   } catch (error) {
     if (error instanceof UsageError) throw error
     return null

@@ -3,16 +3,21 @@
  */
 import { mkdirSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { program, wholeNumber } from '../cli/command.ts'
-import { temporaryFolder } from '../cli/ending.ts'
-import { exitCodeOf, UsageError } from '../cli/exit.ts'
+import { createTempDir } from '../cli/cleanup.ts'
+import { createProgram, integerOption } from '../cli/command.ts'
+import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
-import { complain, paint, say } from '../cli/print.ts'
+import { colorize, printError, printLine } from '../cli/print.ts'
 import { checkPorts, type PortOptions, parsePort } from '../processes/port-options.ts'
-import { programOf } from '../processes/program.ts'
-import type { View } from './standing.ts'
-import { MOST_SERVERS, type News, TOO_MANY, Watch } from './watch.ts'
-import { startWeb } from './web.ts'
+import { findServerProgram } from '../processes/program.ts'
+import type { MembershipView } from './membership.ts'
+import {
+  ClusterMonitor,
+  type ClusterNotice,
+  MAX_SERVERS,
+  TOO_MANY_SERVERS,
+} from './monitor.ts'
+import { startClusterWeb } from './web.ts'
 
 interface Options extends PortOptions {
   readonly part?: string
@@ -44,18 +49,18 @@ Exit codes:
   1  the cluster could not start, or a --chaos round failed
   2  invalid command line, port in use, or unsupported platform`
 
-const EXIT_FOUND = 1
+const EXIT_VIOLATION = 1
 
-process.exitCode = await exitCodeOf(main)
+process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
-  const command = program('npm run cluster --')
+  const command = createProgram('npm run cluster --')
     .description('Runs a real cluster, with a page to watch it and inject faults.')
     .option('--part <part>', 'a part with a key-value service (default: the last one)')
     .option(
       '--servers <n>',
-      `number of servers, up to ${MOST_SERVERS}`,
-      wholeNumber(1),
+      `number of servers, up to ${MAX_SERVERS}`,
+      integerOption(1),
       3,
     )
     .option('--data <folder>', 'data directory (default: a temporary one)')
@@ -63,86 +68,94 @@ async function main(): Promise<number> {
     .option('--http-port <port>', 'HTTP port of server 0; server N adds N', parsePort)
     .option('--page-port <port>', 'port of the page (default: any free one)', parsePort)
     .option('--chaos', 'inject random faults while clients run', false)
-    .option('--seed <n>', 'seed for --chaos', wholeNumber(0), 1)
+    .option('--seed <n>', 'seed for --chaos', integerOption(0), 1)
     .option('--no-open', 'do not open the page in a browser')
     .option('--json', 'print a line of JSON for each event', false)
     .addHelpText('after', HELP)
     .parse()
   const options = command.opts<Options>()
-  if (options.servers > MOST_SERVERS) throw new UsageError(TOO_MANY)
-  const chosen = programOf(options.part)
+  if (options.servers > MAX_SERVERS) throw new UsageError(TOO_MANY_SERVERS)
+  const serverProgram = findServerProgram(options.part)
   await checkPorts(options, options.servers)
   const folder = options.data
     ? resolve(options.data)
-    : temporaryFolder(`raft-cluster-${chosen.part}-`)
+    : createTempDir(`raft-cluster-${serverProgram.part}-`)
   mkdirSync(folder, { recursive: true })
-  const tell = options.json ? tellProgram : tellPerson
-  const watch = await Watch.start({
-    program: chosen,
+  const printEvent = options.json ? printJson : printText
+  const monitor = await ClusterMonitor.start({
+    program: serverProgram,
     servers: options.servers,
     folder,
     seed: options.seed,
     ports: options,
-    onNews: tell,
+    onNotice: printEvent,
   })
-  const web = await startWeb(watch, folder, options.pagePort).catch(async (error) => {
-    await watch.close()
-    throw error
-  })
-  sayWhere(watch, web.address, options)
+  const web = await startClusterWeb(monitor, folder, options.pagePort).catch(
+    async (error) => {
+      await monitor.close()
+      throw error
+    },
+  )
+  printAddresses(monitor, web.address, options)
   if (options.open && !options.json) await openPage(web.address)
-  if (options.chaos) watch.setChaos(true)
-  return untilEnded(() => (watch.hasFound ? EXIT_FOUND : 0))
+  if (options.chaos) monitor.setChaos(true)
+  return waitForSignal(() => (monitor.foundViolation ? EXIT_VIOLATION : 0))
 }
 
-function sayWhere({ cluster }: Watch, address: string, { json }: Options): void {
+function printAddresses(
+  { cluster }: ClusterMonitor,
+  address: string,
+  { json }: Options,
+): void {
   const servers = cluster.ids.map((id) => ({
     id,
     address: cluster.address(id),
     pid: cluster.pid(id),
   }))
   if (json) {
-    tellProgram({ event: 'ready', part: cluster.part, page: address, servers })
+    printJson({ event: 'ready', part: cluster.part, page: address, servers })
     return
   }
-  say(`${servers.length} servers of ${cluster.part}, one process each:`)
+  printLine(`${servers.length} servers of ${cluster.part}, one process each:`)
   for (const { id, address, pid } of servers) {
-    say(`  ${id}  http://${address}  (pid ${pid})`)
+    printLine(`  ${id}  http://${address}  (pid ${pid})`)
   }
-  say(`try   curl -L -X PUT -d blue http://${servers[0]?.address}/kv/color`)
-  say(`page  ${paint('bold', address)}`)
-  say('Press Ctrl-C to stop.\n')
+  printLine(`try   curl -L -X PUT -d blue http://${servers[0]?.address}/kv/color`)
+  printLine(`page  ${colorize('bold', address)}`)
+  printLine('Press Ctrl-C to stop.\n')
 }
 
-function tellProgram(news: News): void {
-  process.stdout.write(`${JSON.stringify({ time: Date.now(), ...news })}\n`)
+function printJson(notice: ClusterNotice): void {
+  process.stdout.write(`${JSON.stringify({ time: Date.now(), ...notice })}\n`)
 }
 
 /** Prints elections and faults; the page shows more. */
-function tellPerson(news: News): void {
-  const { event, server, role, term } = news
+function printText(notice: ClusterNotice): void {
+  const { event, server, role, term } = notice
   if (event === 'role' && role === 'Leader') {
-    say(paint('green', `server ${server} is the leader in term ${term}`))
+    printLine(colorize('green', `server ${server} is the leader in term ${term}`))
   }
-  if (event === 'fault') say(paint('yellow', String(news.text)))
+  if (event === 'fault') printLine(colorize('yellow', String(notice.text)))
   if (event === 'death') {
-    complain(`server ${server} exited unexpectedly; see server-${server}.log`)
+    printError(`server ${server} exited unexpectedly; see server-${server}.log`)
   }
   if (event === 'members') {
-    const { members, learner } = news as unknown as View
-    const learns = learner === null ? '' : `; learner ${learner}`
-    say(`members ${members.join(', ')}${learns}`)
+    const { members, learner } = notice as unknown as MembershipView
+    const learnerNote = learner === null ? '' : `; learner ${learner}`
+    printLine(`members ${members.join(', ')}${learnerNote}`)
   }
   if (event === 'verdict') {
-    const { round, verdict, done, unknown, faults } = news
-    say(`round ${round}: ${verdict}, ${done} done, ${unknown} unknown, ${faults} faults`)
+    const { round, verdict, done, unknown, faults } = notice
+    printLine(
+      `round ${round}: ${verdict}, ${done} done, ${unknown} unknown, ${faults} faults`,
+    )
   }
-  if (event === 'picture') say(`history diagram: ${news.picture}`)
-  if (event === 'saved') say(`saved in ${news.folder}`)
+  if (event === 'picture') printLine(`history diagram: ${notice.picture}`)
+  if (event === 'saved') printLine(`saved in ${notice.folder}`)
 }
 
 /** Waits for a signal to stop the command and everything it started. */
-function untilEnded(exitCode: () => number): Promise<number> {
+function waitForSignal(exitCode: () => number): Promise<number> {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
     // A signal is the normal way to stop, so don't report it as a failure.
     process.prependOnceListener(signal, () => {

@@ -1,7 +1,7 @@
 /** Computes throughput and latency from the servers' Prometheus metrics. */
 
 /** One second of traffic. Latencies are in ms, or null if there were no operations. */
-export interface Second {
+export interface MeterSample {
   readonly done: number
   readonly unknown: number
   readonly median: number | null
@@ -9,7 +9,7 @@ export interface Second {
 }
 
 /** One server's counters as of its last scrape. */
-interface Counts {
+interface Counters {
   readonly outcomes: Readonly<Record<string, number>>
   /** Cumulative histogram counts, keyed by each bucket's upper bound in seconds. */
   readonly within: ReadonlyMap<number, number>
@@ -19,69 +19,72 @@ const OUTCOMES = /^kv_operations_total\{[^}]*outcome="([^"]+)"[^}]*\} (\d+)$/gm
 const BUCKETS =
   /^kv_operation_duration_seconds_bucket\{[^}]*le="([^"]+)"[^}]*\} (\d+)$/gm
 
-const MOST_SECONDS = 60
+const MAX_SAMPLES = 60
 
 export class Meter {
-  readonly seconds: Second[] = []
-  private readonly last = new Map<number, Counts>()
+  readonly seconds: MeterSample[] = []
+  private readonly last = new Map<number, Counters>()
 
   /** @param texts each server's response to GET /metrics. */
   add(texts: ReadonlyMap<number, string>): void {
     let done = 0
     let unknown = 0
-    const within = new Map<number, number>()
+    const cumulative = new Map<number, number>()
     for (const [id, text] of texts) {
-      const now = countsIn(text)
+      const now = parseCounters(text)
       const before = this.last.get(id)
       this.last.set(id, now)
       // The first scrape is only a baseline.
       if (!before) continue
-      done += risen(now.outcomes.done, before.outcomes.done)
-      unknown += risen(now.outcomes.unknown, before.outcomes.unknown)
+      done += counterIncrease(now.outcomes.done, before.outcomes.done)
+      unknown += counterIncrease(now.outcomes.unknown, before.outcomes.unknown)
       for (const [limit, count] of now.within) {
-        const more = risen(count, before.within.get(limit))
-        within.set(limit, (within.get(limit) ?? 0) + more)
+        const added = counterIncrease(count, before.within.get(limit))
+        cumulative.set(limit, (cumulative.get(limit) ?? 0) + added)
       }
     }
     this.seconds.push({
       done,
       unknown,
-      median: quantile(within, 0.5),
-      p99: quantile(within, 0.99),
+      median: quantile(cumulative, 0.5),
+      p99: quantile(cumulative, 0.99),
     })
-    if (this.seconds.length > MOST_SECONDS) this.seconds.shift()
+    if (this.seconds.length > MAX_SAMPLES) this.seconds.shift()
   }
 }
 
-function countsIn(text: string): Counts {
+function parseCounters(text: string): Counters {
   const outcomes: Record<string, number> = {}
   for (const [, outcome = '', count] of text.matchAll(OUTCOMES)) {
     outcomes[outcome] = (outcomes[outcome] ?? 0) + Number(count)
   }
-  const within = new Map<number, number>()
+  const cumulative = new Map<number, number>()
   for (const [, limit, count] of text.matchAll(BUCKETS)) {
     const seconds = limit === '+Inf' ? Number.POSITIVE_INFINITY : Number(limit)
-    within.set(seconds, (within.get(seconds) ?? 0) + Number(count))
+    cumulative.set(seconds, (cumulative.get(seconds) ?? 0) + Number(count))
   }
-  return { outcomes, within }
+  return { outcomes, within: cumulative }
 }
 
 /** Counters reset to 0 when a server restarts. */
-function risen(now = 0, before = 0): number {
+function counterIncrease(now = 0, before = 0): number {
   return now < before ? now : now - before
 }
 
 /** In ms, interpolating linearly within a bucket. */
-function quantile(within: ReadonlyMap<number, number>, share: number): number | null {
-  const buckets = [...within].sort(([a], [b]) => a - b)
+function quantile(
+  cumulative: ReadonlyMap<number, number>,
+  fraction: number,
+): number | null {
+  const buckets = [...cumulative].sort(([a], [b]) => a - b)
   const total = buckets.at(-1)?.[1] ?? 0
   if (total === 0) return null
-  const wanted = share * total
+  const rank = fraction * total
   let [low, below] = [0, 0]
   for (const [limit, count] of buckets) {
-    if (count >= wanted) {
+    if (count >= rank) {
       if (limit === Number.POSITIVE_INFINITY) return 1000 * low
-      const part = (wanted - below) / Math.max(count - below, 1)
+      const part = (rank - below) / Math.max(count - below, 1)
       return 1000 * (low + part * (limit - low))
     }
     ;[low, below] = [limit, count]

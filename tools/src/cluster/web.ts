@@ -9,11 +9,11 @@ import { HTTPException } from 'hono/http-exception'
 import { streamSSE } from 'hono/streaming'
 import { z } from 'zod'
 import { isSystemError, UsageError } from '../cli/exit.ts'
-import { PrivateWeb } from '../cli/web.ts'
+import { PrivateWebServer } from '../cli/private-web-server.ts'
 import type { Cluster } from '../processes/cluster.ts'
 import { loadAssets, type PageKind } from '../viz/write/assets.ts'
-import { digestsOf } from '../viz/write/page.ts'
-import type { Watch } from './watch.ts'
+import { cspHashes } from '../viz/write/page.ts'
+import type { ClusterMonitor } from './monitor.ts'
 
 const PAGE: PageKind = {
   name: 'cluster',
@@ -22,11 +22,11 @@ const PAGE: PageKind = {
 }
 
 /** How often to send the cluster's state to the page. */
-const TELL_MS = 250
+const PUSH_INTERVAL_MS = 250
 /** Enough for any value that the page sends. */
-const MOST_BODY_BYTES = 1024 * 1024
+const MAX_BODY_BYTES = 1024 * 1024
 /** Applies to keys and values. The service enforces lower limits of its own. */
-const MOST_CHARACTERS = 512 * 1024
+const MAX_STRING_LENGTH = 512 * 1024
 
 const server = z.number().int().min(0)
 const act = z.discriminatedUnion('act', [
@@ -38,23 +38,23 @@ const act = z.discriminatedUnion('act', [
   z.object({ act: z.literal('heal') }),
   z.object({ act: z.literal('chaos'), on: z.boolean() }),
 ])
-type Act = z.infer<typeof act>
+type Action = z.infer<typeof act>
 
-const question = z.object({
+const operationSchema = z.object({
   op: z.enum(['get', 'put', 'append', 'delete']),
-  key: z.string().max(MOST_CHARACTERS),
-  value: z.string().max(MOST_CHARACTERS).optional(),
+  key: z.string().max(MAX_STRING_LENGTH),
+  value: z.string().max(MAX_STRING_LENGTH).optional(),
   server: server.nullable(),
 })
 
-const SLOW_MS = 200
+const SLOW_LINK_DELAY_MS = 200
 
 /** @param saveDir the directory in which the monitor saves runs. */
-export function startWeb(
-  watch: Watch,
-  savedIn: string,
+export function startClusterWeb(
+  monitor: ClusterMonitor,
+  saveDir: string,
   port?: number,
-): Promise<PrivateWeb> {
+): Promise<PrivateWebServer> {
   const app = new Hono()
   app.onError((error, c) => {
     if (error instanceof HTTPException)
@@ -62,41 +62,41 @@ export function startWeb(
     if (!(error instanceof UsageError) && !isSystemError(error)) throw error
     return c.json({ error: error.message }, 409)
   })
-  app.get('/:token/', () => pageFor(watch))
+  app.get('/:token/', () => renderPage(monitor))
   app.get('/:token/seen', (c) =>
     streamSSE(c, async (stream) => {
       while (!stream.aborted) {
-        await stream.writeSSE({ data: JSON.stringify(watch.seen) })
-        await stream.sleep(TELL_MS)
+        await stream.writeSSE({ data: JSON.stringify(monitor.pageData) })
+        await stream.sleep(PUSH_INTERVAL_MS)
       }
     }),
   )
-  app.get('/:token/timeline', () => timelineOf(watch))
+  app.get('/:token/timeline', () => timelineResponse(monitor))
   app.post('/:token/act', async (c) => {
-    const asked = act.safeParse(await bodyOf(c))
-    if (!asked.success) return c.json({ error: 'unknown action' }, 400)
-    const problem = await carryOut(watch, asked.data)
+    const request = act.safeParse(await readJsonBody(c))
+    if (!request.success) return c.json({ error: 'unknown action' }, 400)
+    const problem = await performAction(monitor, request.data)
     return problem === null ? c.json({}) : c.json({ error: problem }, 409)
   })
   app.post('/:token/ask', async (c) => {
-    const asked = question.safeParse(await bodyOf(c))
-    if (!asked.success) return c.json({ error: 'invalid operation' }, 400)
-    const { server: startsAt, op, key, value } = asked.data
-    const isRead = op === 'get' || op === 'delete'
-    const operation = { op, key, ...(!isRead && { value: value ?? '' }) }
-    return c.json(await watch.ask(operation, startsAt))
+    const request = operationSchema.safeParse(await readJsonBody(c))
+    if (!request.success) return c.json({ error: 'invalid operation' }, 400)
+    const { server: startsAt, op, key, value } = request.data
+    const takesNoValue = op === 'get' || op === 'delete'
+    const operation = { op, key, ...(!takesNoValue && { value: value ?? '' }) }
+    return c.json(await monitor.execute(operation, startsAt))
   })
-  app.post('/:token/save', async (c) => c.json(await watch.save()))
+  app.post('/:token/save', async (c) => c.json(await monitor.save()))
   app.get('/:token/:folder{saved-[0-9]+}/:file{[A-Za-z0-9._-]+}', async (c) => {
     const { folder, file } = c.req.param()
-    return savedFile(join(savedIn, folder, file))
+    return serveSavedFile(join(saveDir, folder, file))
   })
-  return PrivateWeb.start(app, port)
+  return PrivateWebServer.start(app, port)
 }
 
-async function pageFor(watch: Watch): Promise<Response> {
+async function renderPage(monitor: ClusterMonitor): Promise<Response> {
   const assets = await loadAssets(PAGE)
-  const { script, style } = digestsOf(assets)
+  const { script, style } = cspHashes(assets)
   const policy = [
     "default-src 'none'",
     `script-src ${script}`,
@@ -110,7 +110,7 @@ async function pageFor(watch: Watch): Promise<Response> {
   ].join('; ')
   const file = join(import.meta.dirname, 'page.hbs')
   const template = Handlebars.compile(readFileSync(file, 'utf8'))
-  return new Response(template({ ...assets, part: watch.seen.part }), {
+  return new Response(template({ ...assets, part: monitor.pageData.part }), {
     headers: {
       'Content-Type': 'text/html; charset=utf-8',
       'Content-Security-Policy': policy,
@@ -119,27 +119,27 @@ async function pageFor(watch: Watch): Promise<Response> {
 }
 
 /** @returns null if truncated or not JSON. @throws HTTPException if too long. */
-async function bodyOf(c: Context): Promise<unknown> {
+async function readJsonBody(c: Context): Promise<unknown> {
   const { incoming }: HttpBindings = c.env
-  const pieces: Buffer[] = []
+  const chunks: Buffer[] = []
   let length = 0
   try {
     // Destroying the request would close the connection before we can respond.
-    for await (const piece of incoming.iterator({ destroyOnReturn: false })) {
-      length += piece.length
-      if (length > MOST_BODY_BYTES) break
-      pieces.push(piece)
+    for await (const chunk of incoming.iterator({ destroyOnReturn: false })) {
+      length += chunk.length
+      if (length > MAX_BODY_BYTES) break
+      chunks.push(chunk)
     }
-    if (length <= MOST_BODY_BYTES) return JSON.parse(Buffer.concat(pieces).toString())
+    if (length <= MAX_BODY_BYTES) return JSON.parse(Buffer.concat(chunks).toString())
   } catch {
     return null
   }
-  const message = `request too long (limit ${MOST_BODY_BYTES} bytes)`
+  const message = `request too long (limit ${MAX_BODY_BYTES} bytes)`
   throw new HTTPException(413, { message })
 }
 
 /** The body is a 4-byte length, the timeline data, and then the raw log lines. */
-function timelineOf({ window }: Watch): Response {
+function timelineResponse({ window }: ClusterMonitor): Response {
   const { data, lines } = window.data()
   const length = Buffer.alloc(4)
   length.writeUInt32LE(data.length)
@@ -149,37 +149,41 @@ function timelineOf({ window }: Watch): Response {
 }
 
 /** @returns an error message, or null on success. */
-async function carryOut(watch: Watch, asked: Act): Promise<string | null> {
-  const { cluster } = watch
-  if (asked.act === 'chaos') {
-    watch.setChaos(asked.on)
+async function performAction(
+  monitor: ClusterMonitor,
+  request: Action,
+): Promise<string | null> {
+  const { cluster } = monitor
+  if (request.act === 'chaos') {
+    monitor.setChaos(request.on)
     return null
   }
-  if (asked.act === 'heal') {
+  if (request.act === 'heal') {
     await cluster.faults.heal()
     return null
   }
-  const isChange = asked.act === 'add' || asked.act === 'remove' || asked.act === 'lead'
-  if (isChange && !watch.hasMembers)
+  const needsMembership =
+    request.act === 'add' || request.act === 'remove' || request.act === 'lead'
+  if (needsMembership && !monitor.hasMembers)
     return `${cluster.part} does not support membership changes`
-  if (asked.act === 'add') return watch.add()
-  const places = 'server' in asked ? [asked.server] : [asked.from, asked.to]
-  if (!places.every((id) => cluster.ids.includes(id))) return 'unknown server'
-  if ('server' in asked) return actOnServer(cluster, asked)
-  const { from, to } = asked
+  if (request.act === 'add') return monitor.add()
+  const targets = 'server' in request ? [request.server] : [request.from, request.to]
+  if (!targets.every((id) => cluster.ids.includes(id))) return 'unknown server'
+  if ('server' in request) return actOnServer(cluster, request)
+  const { from, to } = request
   if (from === to) return 'a server has no link to itself'
-  if (asked.act === 'cut') cluster.faults.cut({ from, to })
-  if (asked.act === 'mend') cluster.faults.restore({ from, to })
-  if (asked.act === 'slow') cluster.faults.delay({ from, to }, SLOW_MS)
-  if (asked.act === 'fast') cluster.faults.delay({ from, to }, 0)
+  if (request.act === 'cut') cluster.faults.cut({ from, to })
+  if (request.act === 'mend') cluster.faults.restore({ from, to })
+  if (request.act === 'slow') cluster.faults.delay({ from, to }, SLOW_LINK_DELAY_MS)
+  if (request.act === 'fast') cluster.faults.delay({ from, to }, 0)
   return null
 }
 
 async function actOnServer(
   cluster: Cluster,
-  { act, server }: Extract<Act, { server: number }>,
+  { act, server }: Extract<Action, { server: number }>,
 ): Promise<string | null> {
-  const silent = `server ${server} is not responding`
+  const noResponse = `server ${server} is not responding`
   switch (act) {
     case 'kill':
       await cluster.kill(server)
@@ -188,15 +192,15 @@ async function actOnServer(
       cluster.launch(server)
       return null
     case 'stop':
-      cluster.standStill(server)
+      cluster.pause(server)
       return null
     case 'continue':
       cluster.resume(server)
       return null
     case 'block':
-      return (await cluster.faults.block(server)) ? null : silent
+      return (await cluster.faults.block(server)) ? null : noResponse
     case 'unblock':
-      return (await cluster.faults.unblock(server)) ? null : silent
+      return (await cluster.faults.unblock(server)) ? null : noResponse
     case 'remove':
       return cluster.admin.remove(server)
     case 'lead':
@@ -204,7 +208,7 @@ async function actOnServer(
   }
 }
 
-async function savedFile(file: string): Promise<Response> {
+async function serveSavedFile(file: string): Promise<Response> {
   try {
     const type = file.endsWith('.html') ? 'text/html' : 'text/plain'
     const headers = { 'Content-Type': `${type}; charset=utf-8` }

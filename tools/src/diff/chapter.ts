@@ -1,12 +1,12 @@
 /** Uses excerpt markers to find the chapter passages that explain a piece of code. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { anchorOf } from '../markdown/anchor.ts'
-import { blocksOf, headingsOf } from '../markdown/read.ts'
-import { definitionsIn } from '../source/definitions.ts'
+import { headingAnchor } from '../markdown/anchor.ts'
+import { parseCodeBlocks, parseHeadings } from '../markdown/read.ts'
+import { findDefinitions } from '../source/definitions.ts'
 
 /** A paragraph of a chapter that has an excerpt under it. */
-export interface Passage {
+export interface ChapterPassage {
   /** The heading above it. */
   readonly heading: string
   readonly href: string
@@ -18,35 +18,39 @@ export interface Passage {
 }
 
 /** `excerpt: part2/src/raft.ts#ConsensusModule.submit`; a test by its name in quotes. */
-const ADDRESS = /^excerpt: (part\d+)\/([^#\s]+)#('[^']*'|\S+)/
+const EXCERPT_MARKER = /^excerpt: (part\d+)\/([^#\s]+)#('[^']*'|\S+)/
 
 /**
  * The passages in a part's chapter that quote that part's own code.
  *
  * @param docs the chapters' folder, relative to the page.
  */
-export function passagesOf(root: string, part: string, docs: string): Passage[] {
-  const text = readIfThere(join(root, 'docs', `${part}.md`))
-  const headings = headingsOf(text)
-  return blocksOf(text).flatMap(({ marker, firstLine, lines }) => {
-    const [, of, path, symbol] = ADDRESS.exec(marker) ?? []
-    if (of !== part || path === undefined || symbol === undefined) return []
+export function readChapterPassages(
+  root: string,
+  part: string,
+  docs: string,
+): ChapterPassage[] {
+  const text = readIfExists(join(root, 'docs', `${part}.md`))
+  const headings = parseHeadings(text)
+  return parseCodeBlocks(text).flatMap(({ marker, firstLine, lines }) => {
+    const [, excerptPart, path, symbol] = EXCERPT_MARKER.exec(marker) ?? []
+    if (excerptPart !== part || path === undefined || symbol === undefined) return []
     const heading = headings.findLast(({ line }) => line < firstLine)?.text ?? part
-    const href = `${docs}/${part}.md#${encodeURIComponent(anchorOf(heading))}`
+    const href = `${docs}/${part}.md#${encodeURIComponent(headingAnchor(heading))}`
     return { heading, href, path, symbol, lines }
   })
 }
 
 /** A part's source files, in the order that its chapter mentions them. */
-export function sourcesIn(root: string, part: string): string[] {
-  const text = readIfThere(join(root, 'docs', `${part}.md`))
+export function sourcesInChapterOrder(root: string, part: string): string[] {
+  const text = readIfExists(join(root, 'docs', `${part}.md`))
   const named = text.matchAll(new RegExp(`\\b${part}/(src/[\\w./-]+\\.ts)\\b`, 'g'))
   return [...new Set([...named].map(([, path = '']) => path))]
 }
 
 /** A range of lines, from 1, that a passage explains. */
-export interface Told {
-  readonly passage: Passage
+export interface ExplainedRange {
+  readonly passage: ChapterPassage
   readonly firstLine: number
   readonly lastLine: number
 }
@@ -55,26 +59,26 @@ export interface Told {
  * The lines of a file that passages explain: a method as a whole, but for a class, which
  * is most of the file, only the lines of the excerpt.
  */
-export function toldIn(
+export function explainedRanges(
   text: string,
   path: string,
-  passages: readonly Passage[],
-): Told[] {
+  passages: readonly ChapterPassage[],
+): ExplainedRange[] {
   const onFile = passages.filter((passage) => passage.path === path)
   if (onFile.length === 0) return []
-  const definitions = definitionsIn(text, path)
+  const definitions = findDefinitions(text, path)
   const lines = text.split('\n').map((line) => line.trim())
   return onFile.flatMap((passage) => {
     const { symbol } = passage
     const isMember = symbol.includes('.')
     const definition = definitions.find(({ name }) => name === symbol)
-    const place = isMember ? definition : placeOfLines(passage.lines, lines)
-    return place ? [{ passage, ...place }] : []
+    const range = isMember ? definition : findLineRange(passage.lines, lines)
+    return range ? [{ passage, ...range }] : []
   })
 }
 
 /** Finds consecutive lines in others, ignoring the indentation of both. */
-function placeOfLines(wanted: readonly string[], lines: readonly string[]) {
+function findLineRange(wanted: readonly string[], lines: readonly string[]) {
   const start = lines.findIndex((_, at) =>
     wanted.every((line, i) => lines[at + i] === line.trim()),
   )
@@ -82,7 +86,7 @@ function placeOfLines(wanted: readonly string[], lines: readonly string[]) {
   return { firstLine: start + 1, lastLine: start + wanted.length }
 }
 
-function readIfThere(file: string): string {
+function readIfExists(file: string): string {
   try {
     return readFileSync(file, 'utf8')
   } catch {

@@ -3,25 +3,25 @@ import { dirname, join, relative, resolve, sep } from 'node:path'
 import { createInterface } from 'node:readline/promises'
 import { pathToFileURL } from 'node:url'
 import type { Command } from 'commander'
-import { program } from '../cli/command.ts'
-import { exitCodeOf, UsageError } from '../cli/exit.ts'
+import { writeFileAtomic } from '../cli/atomic-write.ts'
+import { createProgram } from '../cli/command.ts'
+import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
-import { say } from '../cli/print.ts'
+import { printLine } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
-import { writeWhole } from '../cli/whole.ts'
 import { writableFolder } from '../cli/writable.ts'
-import { listParts, partNamed, partOf } from '../parts/find.ts'
+import { basePartName, listParts, resolvePart } from '../parts/find.ts'
 import { currentPath } from '../parts/moved.ts'
-import { passagesOf } from './chapter.ts'
+import { readChapterPassages } from './chapter.ts'
 import {
-  type Comparison,
   compareParts,
-  only,
+  filterComparison,
+  type PartComparison,
+  SKIP_REASON,
   splitOperation,
-  WHY_LEFT_OUT,
 } from './compare.ts'
-import { readNote } from './note.ts'
-import { pageOf, summaryOf } from './page.ts'
+import { readChangeNote } from './note.ts'
+import { renderDiffPage, summarizeComparison } from './page.ts'
 
 interface Options {
   readonly file?: string
@@ -45,31 +45,35 @@ Exit codes:
   0  the page was written
   2  unknown part, option or file, or the page cannot be written`
 
-process.exitCode = await exitCodeOf(main)
+process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
   const command = commandLine().parse()
   const [from, to] = readParts(command.args)
   const { file, out, open, solution } = command.opts<Options>()
-  if (partOf(from) === partOf(to) && !solution) await mayShowSolution(partOf(from))
+  if (basePartName(from) === basePartName(to) && !solution)
+    await confirmShowSolution(basePartName(from))
   const all = compareParts(ROOT, from, to)
-  const comparison = file === undefined ? all : only(all, [findFile(all, file)])
+  const comparison =
+    file === undefined ? all : filterComparison(all, [findFile(all, file)])
   const name = `${from}-${to}`.replaceAll('/', '-')
   const page = resolve(out ?? join(writableFolder('timelines'), 'diff', `${name}.html`))
   const docs = relative(dirname(page), join(ROOT, 'docs')).split(sep).join('/')
   const later = partsBetween(from, to)
-  const notes = later.map((part) => readNote(ROOT, part)).filter((note) => note !== null)
-  const passages = later.flatMap((part) => passagesOf(ROOT, part, docs))
-  await write(page, await pageOf(comparison, notes, passages))
+  const notes = later
+    .map((part) => readChangeNote(ROOT, part))
+    .filter((note) => note !== null)
+  const passages = later.flatMap((part) => readChapterPassages(ROOT, part, docs))
+  await write(page, await renderDiffPage(comparison, notes, passages))
   report(comparison)
-  const address = pathToFileURL(page).href
-  say(`page  ${address}`)
-  if (open) await openPage(address)
+  const url = pathToFileURL(page).href
+  printLine(`page  ${url}`)
+  if (open) await openPage(url)
   return 0
 }
 
 function commandLine(): Command {
-  return program('npm run diff --')
+  return createProgram('npm run diff --')
     .description('Shows the differences between two parts, side by side, as a page.')
     .argument('<partA>', 'the earlier part')
     .argument('<partB>', 'the later part')
@@ -81,7 +85,7 @@ function commandLine(): Command {
 }
 
 /** @throws UsageError when the user declines, or cannot be asked. */
-async function mayShowSolution(part: string): Promise<void> {
+async function confirmShowSolution(part: string): Promise<void> {
   if (!process.stdin.isTTY) {
     throw new UsageError(`this shows the solution of ${part}; add --solution to see it`)
   }
@@ -96,7 +100,7 @@ async function mayShowSolution(part: string): Promise<void> {
 function readParts(args: readonly string[]): [from: string, to: string] {
   const parts = listParts(ROOT)
   const [from = '', to = ''] = args.map((argument) => {
-    const part = partNamed(argument, parts)
+    const part = resolvePart(argument, parts)
     if (part !== null) return part
     throw new UsageError(`there is no part "${argument}"; there are ${parts.join(', ')}`)
   })
@@ -106,7 +110,7 @@ function readParts(args: readonly string[]): [from: string, to: string] {
 }
 
 /** Finds a file by its current path, its former path, or a unique suffix. */
-function findFile(comparison: Comparison, name: string): string {
+function findFile(comparison: PartComparison, name: string): string {
   const { paths } = comparison
   const found = paths.filter((path) => `/${path}`.endsWith(`/${name}`))
   const path = currentPath(name, paths) ?? (found.length === 1 ? found[0] : undefined)
@@ -119,34 +123,42 @@ function findFile(comparison: Comparison, name: string): string {
 /** The parts in between, each of which describes its own changes. */
 function partsBetween(from: string, to: string): string[] {
   const parts = listParts(ROOT)
-  const places = [from, to].map((part) => parts.indexOf(partOf(part)))
-  const [start, end] = places.sort((a, b) => a - b)
+  const indexes = [from, to].map((part) => parts.indexOf(basePartName(part)))
+  const [start, end] = indexes.sort((a, b) => a - b)
   return parts.slice((start ?? 0) + 1, (end ?? 0) + 1)
 }
 
 async function write(file: string, page: string): Promise<void> {
   try {
-    await writeWhole(file, [page])
+    await writeFileAtomic(file, [page])
   } catch (error) {
     throw new UsageError(`the page cannot be written: ${(error as Error).message}`)
   }
 }
 
-function report(comparison: Comparison): void {
+function report(comparison: PartComparison): void {
   const { from, to, leftOut } = comparison
   const [lesson, operation] = splitOperation(comparison)
   const isFolded = lesson.paths.length > 0 && operation.paths.length > 0
   const lines = [
-    `${from} → ${to}: ${summaryOf(comparison)}`,
-    ...linesOf(isFolded ? lesson : comparison),
-    ...leftOut.map((path) => `  left out   ${path}  ${WHY_LEFT_OUT}`),
-    ...(isFolded ? [`  operation  ${summaryOf(operation)}; see the page`] : []),
+    `${from} → ${to}: ${summarizeComparison(comparison)}`,
+    ...fileSummaryLines(isFolded ? lesson : comparison),
+    ...leftOut.map((path) => `  left out   ${path}  ${SKIP_REASON}`),
+    ...(isFolded
+      ? [`  operation  ${summarizeComparison(operation)}; see the page`]
+      : []),
   ]
-  say(lines.join('\n'))
+  printLine(lines.join('\n'))
 }
 
 /** A line for each file: those that differ in reading order, then the others. */
-function linesOf({ paths, changed, added, removed, unchanged }: Comparison): string[] {
+function fileSummaryLines({
+  paths,
+  changed,
+  added,
+  removed,
+  unchanged,
+}: PartComparison): string[] {
   const lines = new Map([
     ...changed.map(({ path, diff: { addedLines, deletedLines } }) => {
       return [path, `  changed    ${path}  +${addedLines} −${deletedLines}`] as const

@@ -3,12 +3,12 @@
  * gives each change an anchor.
  */
 import Handlebars from 'handlebars'
-import { type ColouredLine, paint } from './colour.ts'
+import { type HighlightedLine, highlightHtml } from './highlight.ts'
 
 /** How many unchanged lines to show around a change. */
 const CONTEXT_LINES = 5
 /** Folding fewer lines than this would save no space. */
-const LEAST_FOLDED = 3
+const MIN_FOLDED_LINES = 3
 
 interface Row {
   readonly html: string
@@ -18,37 +18,37 @@ interface Row {
 }
 
 /** Consecutive rows: changes with the lines around them, or folded lines. */
-interface Stretch {
+interface RowRange {
   readonly from: number
   readonly to: number
   readonly isFolded: boolean
 }
 
 /** One side of a diff: its HTML table and syntax highlighting. */
-export interface Side {
+export interface DiffSide {
   readonly table: string
-  readonly colours: readonly ColouredLine[]
+  readonly colors: readonly HighlightedLine[]
 }
 
 /** Information about lines of the new side. */
-export interface About {
+export interface LineAnnotations {
   /** The definition that contains a line, to show above it. */
-  readonly placeOf: (line: number) => string
+  readonly definitionAt: (line: number) => string
   /** Links to the passages about changed lines, as HTML; empty if there are none. */
-  readonly chaptersOn: (lines: readonly number[]) => string
+  readonly chapterLinks: (lines: readonly number[]) => string
 }
 
 /** Adds highlighting, folds and definition labels to both sides. */
 export function foldSides(
-  [before, after]: readonly [Side, Side],
+  [before, after]: readonly [DiffSide, DiffSide],
   id: string,
-  { placeOf, chaptersOn }: About,
+  { definitionAt: placeOf, chapterLinks: chaptersOn }: LineAnnotations,
 ): [string, string] {
-  const rows = [rowsOf(before), rowsOf(after)] as const
+  const rows = [parseRows(before), parseRows(after)] as const
   const isChange = rows[1].map((row, i) => row.isChange || rows[0][i]?.isChange === true)
-  const stretches = stretchesOf(isChange)
+  const ranges = splitIntoRanges(isChange)
   const write = (side: 0 | 1) =>
-    stretches
+    ranges
       .map(({ from, to, isFolded }, i) => {
         const part = rows[side].slice(from, to)
         const target = side === 1 ? `${id}-change-${i}` : null
@@ -58,11 +58,11 @@ export function foldSides(
           )
           const chapters = chaptersOn(changed)
           const above = chapters && infoRow(side === 1 ? chapters : '&nbsp;')
-          return shown(above, part, isChange.indexOf(true, from) - from, target)
+          return renderVisible(above, part, isChange.indexOf(true, from) - from, target)
         }
         const next = isChange.indexOf(true, to)
         const place = side === 0 || next === -1 ? '' : placeOf(lineAt(rows[1], next))
-        return folded(part, `${id}-fold-${i}`, place)
+        return renderFolded(part, `${id}-fold-${i}`, place)
       })
       .join('')
   return [
@@ -73,17 +73,20 @@ export function foldSides(
 
 const BODY = /<tbody[\s\S]*<\/tbody>/
 
-function rowsOf({ table, colours }: Side): Row[] {
+function parseRows({ table, colors: colours }: DiffSide): Row[] {
   const rows = table.match(/<tr>[\s\S]*?<\/tr>/g) ?? []
   return rows
     .filter((html) => !html.includes('d2h-info'))
     .map((html) => {
       const number = /^\s+(\d+)$/m.exec(html)?.[1]
       const line = number === undefined ? null : Number(number)
-      const colour = line === null ? undefined : colours[line - 1]
+      const highlighting = line === null ? undefined : colours[line - 1]
       return {
-        html: colour
-          ? html.replace(CODE, (_, code) => CODE_OPEN + paint(code, colour))
+        html: highlighting
+          ? html.replace(
+              CODE,
+              (_, code) => CODE_OPEN + highlightHtml(code, highlighting),
+            )
           : html,
         line,
         isChange: !html.includes('d2h-cntx'),
@@ -95,22 +98,21 @@ const CODE_OPEN = '<span class="d2h-code-line-ctn">'
 const CODE = new RegExp(`${CODE_OPEN}(.*)(?=</span>\\n)`)
 
 /** Splits the rows into changes with their surroundings, and the lines between them. */
-function stretchesOf(isChange: readonly boolean[]): Stretch[] {
+function splitIntoRanges(isChange: readonly boolean[]): RowRange[] {
   const isNear = isChange.map((_, i) =>
     isChange.slice(Math.max(0, i - CONTEXT_LINES), i + CONTEXT_LINES + 1).includes(true),
   )
-  const stretches: Stretch[] = []
+  const ranges: RowRange[] = []
   for (let from = 0; from < isNear.length; ) {
     const end = isNear.indexOf(!isNear[from], from)
     const to = end === -1 ? isNear.length : end
-    const isFolded = !isNear[from] && to - from >= LEAST_FOLDED
-    const last = stretches.at(-1)
-    if (last && !isFolded && !last.isFolded)
-      stretches[stretches.length - 1] = { ...last, to }
-    else stretches.push({ from, to, isFolded })
+    const isFolded = !isNear[from] && to - from >= MIN_FOLDED_LINES
+    const last = ranges.at(-1)
+    if (last && !isFolded && !last.isFolded) ranges[ranges.length - 1] = { ...last, to }
+    else ranges.push({ from, to, isFolded })
     from = to
   }
-  return stretches
+  return ranges
 }
 
 /** A row's line number. For a gap, this is the nearest line above it. */
@@ -122,12 +124,12 @@ function lineAt(rows: readonly Row[], at: number): number {
   return 1
 }
 
-function folded(rows: readonly Row[], id: string, place: string): string {
+function renderFolded(rows: readonly Row[], id: string, place: string): string {
   const button = `<button type="button" data-fold="${id}">${rows.length} lines unchanged</button>`
   const text = `${button} ${Handlebars.escapeExpression(place)}`
   return (
     `<tbody class="d2h-diff-tbody fold">${infoRow(text)}</tbody>` +
-    `<tbody class="d2h-diff-tbody" data-folded="${id}" hidden>${htmlOf(rows)}</tbody>`
+    `<tbody class="d2h-diff-tbody" data-folded="${id}" hidden>${joinRows(rows)}</tbody>`
   )
 }
 
@@ -138,7 +140,7 @@ function infoRow(html: string): string {
   )
 }
 
-function shown(
+function renderVisible(
   above: string,
   rows: readonly Row[],
   firstChange: number,
@@ -151,6 +153,6 @@ function shown(
   return `<tbody class="d2h-diff-tbody">${above}${marked.join('')}</tbody>`
 }
 
-function htmlOf(rows: readonly Row[]): string {
+function joinRows(rows: readonly Row[]): string {
   return rows.map(({ html }) => html).join('')
 }

@@ -1,28 +1,28 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import MarkdownIt from 'markdown-it'
-import { headingsOf } from '../markdown/read.ts'
+import { parseHeadings } from '../markdown/read.ts'
 
 /** The headings under which a part's README describes its changes. */
 const HEADINGS =
   /^(?:what changes and why|what this part adds|what is new|what changes)\b/i
 
 /** A part's own description of its changes. */
-export interface Note {
+export interface ChangeNote {
   readonly part: string
   /** Safe to put into a page: markup in the README is shown as text. */
   readonly html: string
 }
 
 /** The note in a part's README; null when there is none. */
-export function readNote(root: string, part: string): Note | null {
-  const markdown = readIfThere(join(root, part, 'README.md'))
-  const section = markdown === null ? null : sectionOf(markdown)
+export function readChangeNote(root: string, part: string): ChangeNote | null {
+  const markdown = readIfExists(join(root, part, 'README.md'))
+  const section = markdown === null ? null : extractChangesSection(markdown)
   if (section === null) return null
   return { part, html: markdownToHtml(section, `${part}/`) }
 }
 
-function readIfThere(file: string): string | null {
+function readIfExists(file: string): string | null {
   try {
     return readFileSync(file, 'utf8')
   } catch {
@@ -31,8 +31,8 @@ function readIfThere(file: string): string | null {
 }
 
 /** The text under the changes heading, up to the next heading at its level or higher. */
-export function sectionOf(markdown: string): string | null {
-  const headings = headingsOf(markdown)
+export function extractChangesSection(markdown: string): string | null {
+  const headings = parseHeadings(markdown)
   const start = headings.find(({ text }) => HEADINGS.test(text))
   if (!start) return null
   const end = headings.find(({ line, level }) => {

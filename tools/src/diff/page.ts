@@ -5,71 +5,73 @@ import { fileURLToPath } from 'node:url'
 import { html } from 'diff2html'
 import { ColorSchemeType } from 'diff2html/lib/types.js'
 import Handlebars from 'handlebars'
-import { type Passage, type Told, toldIn } from './chapter.ts'
-import { Palette, paint } from './colour.ts'
+import { type ChapterPassage, type ExplainedRange, explainedRanges } from './chapter.ts'
 import {
   type ChangedFile,
-  type Comparison,
-  type LoneFile,
-  placesIn,
+  enclosingDefinitionFinder,
+  type PartComparison,
   splitOperation,
+  type UnpairedFile,
 } from './compare.ts'
 import { foldSides } from './fold.ts'
-import type { Note } from './note.ts'
+import { highlightHtml, Palette } from './highlight.ts'
+import type { ChangeNote } from './note.ts'
 
 /** Renders a comparison as a self-contained HTML page. */
-export async function pageOf(
-  comparison: Comparison,
-  notes: readonly Note[],
-  passages: readonly Passage[] = [],
+export async function renderDiffPage(
+  comparison: PartComparison,
+  notes: readonly ChangeNote[],
+  passages: readonly ChapterPassage[] = [],
 ): Promise<string> {
   const { from, to } = comparison
   const palette = new Palette()
   const [lesson, operation] = splitOperation(comparison)
-  const how = { palette, passages }
+  const context = { palette, passages }
   return template()({
     from,
     to,
     notes,
-    lesson: { ...lesson, files: await filesOf(lesson, how) },
+    lesson: { ...lesson, files: await renderFiles(lesson, context) },
     operation: operation.paths.length > 0 && {
       ...operation,
-      files: await filesOf(operation, how),
-      summary: summaryOf(operation),
+      files: await renderFiles(operation, context),
+      summary: summarizeComparison(operation),
       isOpen: lesson.paths.length === 0,
     },
-    summary: summaryOf(comparison),
+    summary: summarizeComparison(comparison),
     style: style() + palette.css(),
     script: SCRIPT,
     scriptHash: createHash('sha256').update(SCRIPT).digest('base64'),
   })
 }
 
-interface How {
+interface RenderContext {
   readonly palette: Palette
-  readonly passages: readonly Passage[]
+  readonly passages: readonly ChapterPassage[]
 }
 
 /** The data for each file that differs, in reading order. */
-async function filesOf(comparison: Comparison, how: How) {
+async function renderFiles(comparison: PartComparison, context: RenderContext) {
   const { to, paths, changed, added, removed } = comparison
   const files = await Promise.all([
     ...changed.map(async (file) => ({
       path: file.path,
-      id: idOf(file.path),
+      id: anchorId(file.path),
       added: file.diff.addedLines,
       deleted: file.diff.deletedLines,
       isChanged: true,
-      html: await sideBySide(file, comparison, how),
+      html: await sideBySide(file, comparison, context),
     })),
-    ...added.map((file) => lone(file, 'added', `new in ${to}`, how)),
-    ...removed.map((file) => lone(file, 'deleted', `no longer in ${to}`, how)),
+    ...added.map((file) => renderUnpaired(file, 'added', `new in ${to}`, context)),
+    ...removed.map((file) =>
+      renderUnpaired(file, 'deleted', `no longer in ${to}`, context),
+    ),
   ])
   return files.sort((a, b) => paths.indexOf(a.path) - paths.indexOf(b.path))
 }
 
 /** "6 files changed, 2 new, 1 unchanged" */
-export function summaryOf(comparison: Comparison): string {
+export function summarizeComparison(comparison: PartComparison): string {
   const { changed, added, removed, unchanged } = comparison
   const counts = [
     `${changed.length} ${changed.length === 1 ? 'file' : 'files'} changed`,
@@ -82,8 +84,8 @@ export function summaryOf(comparison: Comparison): string {
 
 async function sideBySide(
   { path, before, after, diff }: ChangedFile,
-  { from, to }: Comparison,
-  { palette, passages }: How,
+  { from, to }: PartComparison,
+  { palette, passages }: RenderContext,
 ): Promise<string> {
   const page = html([diff], {
     outputFormat: 'side-by-side',
@@ -94,16 +96,16 @@ async function sideBySide(
   })
   const [head = '', ...tables] = page.split('<div class="d2h-file-side-diff">')
   const [left = '', right = ''] = tables
-  const told = toldIn(after, path, passages)
+  const explained = explainedRanges(after, path, passages)
   const sides = foldSides(
     [
-      { table: left, colours: await palette.colour(path, before) },
-      { table: right, colours: await palette.colour(path, after) },
+      { table: left, colors: await palette.highlight(path, before) },
+      { table: right, colors: await palette.highlight(path, after) },
     ],
-    idOf(path),
+    anchorId(path),
     {
-      placeOf: placesIn(after, path),
-      chaptersOn: (lines) => chaptersOn(told, lines),
+      definitionAt: enclosingDefinitionFinder(after, path),
+      chapterLinks: (lines) => chaptersOn(explained, lines),
     },
   )
   // Long lines can be scrolled, also with the keyboard.
@@ -115,8 +117,11 @@ async function sideBySide(
 }
 
 /** Links to the passages that explain lines. */
-function chaptersOn(told: readonly Told[], lines: readonly number[]): string {
-  const links = told
+function chaptersOn(
+  explained: readonly ExplainedRange[],
+  lines: readonly number[],
+): string {
+  const links = explained
     .filter(({ firstLine, lastLine }) =>
       lines.some((line) => firstLine <= line && line <= lastLine),
     )
@@ -127,16 +132,21 @@ function chaptersOn(told: readonly Told[], lines: readonly number[]): string {
   return links.length > 0 ? `Chapter: ${[...new Set(links)].join(', ')}` : ''
 }
 
-type LoneKind = 'added' | 'deleted'
+type UnpairedKind = 'added' | 'deleted'
 
-async function lone(file: LoneFile, kind: LoneKind, label: string, { palette }: How) {
-  const colours = await palette.colour(file.path, file.text)
+async function renderUnpaired(
+  file: UnpairedFile,
+  kind: UnpairedKind,
+  label: string,
+  { palette }: RenderContext,
+) {
+  const colors = await palette.highlight(file.path, file.text)
   const lines = file.text.split('\n').map((line, i) => {
-    return paint(Handlebars.escapeExpression(line), colours[i] ?? [])
+    return highlightHtml(Handlebars.escapeExpression(line), colors[i] ?? [])
   })
   return {
     ...file,
-    id: idOf(file.path),
+    id: anchorId(file.path),
     kind,
     word: kind === 'added' ? 'new' : 'removed',
     // A new source is part of the lesson; nobody reads a new test from top to bottom.
@@ -147,12 +157,12 @@ async function lone(file: LoneFile, kind: LoneKind, label: string, { palette }: 
   }
 }
 
-function idOf(path: string): string {
+function anchorId(path: string): string {
   return `file-${path.replace(/[^A-Za-z0-9]+/g, '-')}`
 }
 
 function template(): Handlebars.TemplateDelegate {
-  return Handlebars.compile(textOf(new URL('page.hbs', import.meta.url)))
+  return Handlebars.compile(readAsset(new URL('page.hbs', import.meta.url)))
 }
 
 /** The library's style, and ours after it. */
@@ -160,11 +170,11 @@ function style(): string {
   const library = createRequire(import.meta.url).resolve(
     'diff2html/bundles/css/diff2html.min.css',
   )
-  return readFileSync(library, 'utf8') + textOf(new URL('style.css', import.meta.url))
+  return readFileSync(library, 'utf8') + readAsset(new URL('style.css', import.meta.url))
 }
 
-function textOf(url: URL): string {
+function readAsset(url: URL): string {
   return readFileSync(fileURLToPath(url), 'utf8')
 }
 
-const SCRIPT = textOf(new URL('page.js', import.meta.url))
+const SCRIPT = readAsset(new URL('page.js', import.meta.url))

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { ROOT } from '../cli/root.ts'
 
 /** Maps each former name to the current one. */
-export const RENAMED_TESTS_FILE = join(ROOT, 'tools/compat/test-names.json')
+const RENAMED_TESTS_FILE = join(ROOT, 'tools/compat/test-names.json')
 
 let aliases: Map<string, string[]> | undefined
 

@@ -10,7 +10,7 @@ export class Tail {
   private readonly decoder = new StringDecoder('utf8')
   private readonly chunk = Buffer.alloc(CHUNK_BYTES)
   private file: number | null = null
-  private rest = ''
+  private partialLine = ''
 
   constructor(path: string, onLine: (line: string) => void) {
     this.path = path
@@ -25,8 +25,8 @@ export class Tail {
       const bytes = readSync(this.file, this.chunk)
       if (bytes === 0) return
       const lines = this.decoder.write(this.chunk.subarray(0, bytes)).split('\n')
-      lines[0] = this.rest + lines[0]
-      this.rest = lines.pop() ?? ''
+      lines[0] = this.partialLine + lines[0]
+      this.partialLine = lines.pop() ?? ''
       for (const line of lines) this.onLine(line)
     }
   }

@@ -2,11 +2,11 @@
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { EXIT_USAGE } from '../cli/exit.ts'
-import { paint, say } from '../cli/print.ts'
-import { Saves } from './saves.ts'
-import { startWeb } from './web.ts'
+import { colorize, printLine } from '../cli/print.ts'
+import { FileWatcher } from './file-watcher.ts'
+import { startTimelineServer } from './timeline-server.ts'
 
-export interface Repeated {
+export interface WatchOptions {
   /** The repository's folder, and the part's name. */
   readonly root: string
   readonly part: string
@@ -19,32 +19,32 @@ export interface Repeated {
 }
 
 /** Reruns a test on every save. Returns only if the first run is a usage error. */
-export async function repeat(options: Repeated): Promise<number> {
+export async function rerunOnSave(options: WatchOptions): Promise<number> {
   const { root, part, run, open, onSave } = options
-  const saves = new Saves(join(root, part))
+  const watcher = new FileWatcher(join(root, part))
   let page: string | null = null
-  let web: Awaited<ReturnType<typeof startWeb>> | null = null
+  let web: Awaited<ReturnType<typeof startTimelineServer>> | null = null
   const show = async (timeline: string) => {
-    web ??= await startWeb(root)
-    web.tellOfRun()
-    const address = web.addressOf(fileURLToPath(timeline))
-    say(`live      ${address}`)
+    web ??= await startTimelineServer(root)
+    web.notifyNewRun()
+    const address = web.urlFor(fileURLToPath(timeline))
+    printLine(`live      ${address}`)
     // A page that is already open reloads itself.
     if (page !== address) await open(address)
     page = address
   }
   for (let isFirst = true; ; isFirst = false) {
-    const saving = saves.next().then(async (paths) => {
+    const nextSave = watcher.next().then(async (paths) => {
       await onSave(paths)
       return paths
     })
     const exitCode = await run(show)
     if (isFirst && exitCode === EXIT_USAGE) {
-      saves.close()
+      watcher.close()
       return exitCode
     }
-    say(paint('dim', `\nWatching ${part} for changes. Press Ctrl-C to stop.`))
-    const names = (await saving).map((path) => relative(root, path)).join(', ')
-    say(`\n${paint('bold', `${names} was saved.`)}\n`)
+    printLine(colorize('dim', `\nWatching ${part} for changes. Press Ctrl-C to stop.`))
+    const names = (await nextSave).map((path) => relative(root, path)).join(', ')
+    printLine(`\n${colorize('bold', `${names} was saved.`)}\n`)
   }
 }

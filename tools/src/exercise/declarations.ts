@@ -54,8 +54,10 @@ export function printBlock({ head, members, tail }: Block): string {
 }
 
 /** Every declaration that is not itself a class or an interface. */
-export function leavesOf({ members }: Block): Declaration[] {
-  return members.flatMap((member) => (member.block ? leavesOf(member.block) : [member]))
+export function leafDeclarations({ members }: Block): Declaration[] {
+  return members.flatMap((member) =>
+    member.block ? leafDeclarations(member.block) : [member],
+  )
 }
 
 /** The name without its class. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
-import { readText } from '../cli/text.ts'
-import { bodiesIn } from '../source/definitions.ts'
+import { readText } from '../cli/read-text.ts'
+import { findFunctionBodies } from '../source/definitions.ts'
 import { isWritten } from './bodies.ts'
-import { sourcesOf } from './carry-folder.ts'
+import { listSourceFiles } from './carry-folder.ts'
 import { needsUpdate } from './marks.ts'
 
 export interface PendingUpdate {
@@ -18,10 +18,10 @@ export interface PendingUpdate {
  * for an update, or the student has made them `#private`.
  */
 export function pendingUpdates(folder: string): PendingUpdate[] {
-  return sourcesOf(folder).flatMap((file) => {
+  return listSourceFiles(folder).flatMap((file) => {
     const text = readText(join(folder, file))
     if (isWritten(text)) return []
-    return bodiesIn(text, file).flatMap(({ name, start, end }) => {
+    return findFunctionBodies(text, file).flatMap(({ name, start, end }) => {
       const body = text.slice(start, end)
       const isPending = needsUpdate(body) || (name.includes('#') && !isWritten(body))
       const line = text.slice(0, start).split('\n').length

@@ -1,5 +1,10 @@
 /** Renames declarations, so that a student's code and ours can share a file. */
-import { type Block, leavesOf, memberName, parseDeclarations } from './declarations.ts'
+import {
+  type Block,
+  leafDeclarations,
+  memberName,
+  parseDeclarations,
+} from './declarations.ts'
 
 /** New names without their class, by old names like `ConsensusModule.electionTimer`. */
 export type Renames = ReadonlyMap<string, string>
@@ -39,9 +44,9 @@ export function withPrivateNames(ours: string, own: string, file: string): strin
 
 /** Our members that a student has turned into `#private` ones. */
 function privateRenames(own: Block, ours: Block): Renames {
-  const names = new Set(leavesOf(own).map(({ name }) => name))
+  const names = new Set(leafDeclarations(own).map(({ name }) => name))
   return new Map(
-    leavesOf(ours)
+    leafDeclarations(ours)
       .filter(({ name }) => !names.has(name) && names.has(name.replace('.', '.#')))
       .map(({ name }) => [name, `#${memberName(name)}`]),
   )

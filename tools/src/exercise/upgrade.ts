@@ -1,7 +1,7 @@
 /** Translates between an old exercise's identifiers and today's, without changing files. */
 import { join } from 'node:path'
-import { readText } from '../cli/text.ts'
-import { filesBelow } from '../parts/files.ts'
+import { readText } from '../cli/read-text.ts'
+import { listFilesRecursively } from '../parts/files.ts'
 import { pendingRenames, replaceIdentifiers } from '../parts/renamed-identifiers.ts'
 
 export interface Translator {
@@ -12,7 +12,7 @@ export interface Translator {
 }
 
 export function translatorFor(folder: string): Translator {
-  const code = filesBelow(join(folder, 'src'))
+  const code = listFilesRecursively(join(folder, 'src'))
     .filter((path) => path.endsWith('.ts'))
     .map((path) => readText(join(folder, 'src', path)))
   const renames = pendingRenames(code.join('\n'))

@@ -4,33 +4,33 @@
  */
 import { z } from 'zod'
 import { MAX_SEED } from '../cli/numbers.ts'
-import type { FieldKind, Fields } from '../lab/faults/fault.ts'
-import { FAULTS, serversOf } from '../lab/faults/index.ts'
+import type { FaultFields, FieldKind } from '../simulator/faults/fault.ts'
+import { FAULTS, faultTargets } from '../simulator/faults/index.ts'
 import { MAX_DURATION_S, MAX_SERVERS } from './options.ts'
 
-const MOST_FAULTS = 10_000
-const MOST_COMMANDS = 100_000
-const MOST_STEPS = 1_000
+const MAX_FAULTS = 10_000
+const MAX_COMMANDS = 100_000
+const MAX_STEPS = 1_000
 /** Lower, because each of these steps does much more work. */
-const MOST_FOLDER_STEPS = 100
-const MOST_CLIENTS = 100
-const MOST_OPERATIONS = 10_000
+const MAX_DIRECTORY_STEPS = 100
+const MAX_CLIENTS = 100
+const MAX_OPERATIONS = 10_000
 /** The maximum total length of all commands, in characters. */
-const MOST_TEXT = 100_000_000
+const MAX_TOTAL_COMMAND_LENGTH = 100_000_000
 /** The maximum length of an RPC name or a command in a trace. */
-const MOST_NAME = 100
-const MOST_MS = MAX_DURATION_S * 1000
+const MAX_NAME_LENGTH = 100
+const MAX_MS = MAX_DURATION_S * 1000
 /** How many times faster or slower than global time a clock can run. */
-const FASTEST_CLOCK = 100
+const MAX_CLOCK_FACTOR = 100
 
-const ms = z.number().min(0).max(MOST_MS)
+const ms = z.number().min(0).max(MAX_MS)
 const count = z.int().min(0).max(MAX_SEED)
 const id = z
   .int()
   .min(0)
   .max(MAX_SERVERS - 1)
 /** A number of entries or file operations. */
-const few = z.int().min(0).max(MOST_STEPS)
+const smallCount = z.int().min(0).max(MAX_STEPS)
 const share = z.number().min(0).max(1)
 
 const FIELDS: Readonly<Record<FieldKind, z.ZodType>> = {
@@ -40,8 +40,8 @@ const FIELDS: Readonly<Record<FieldKind, z.ZodType>> = {
   ms: ms.min(1),
   'clock rate': z
     .number()
-    .min(1 / FASTEST_CLOCK)
-    .max(FASTEST_CLOCK),
+    .min(1 / MAX_CLOCK_FACTOR)
+    .max(MAX_CLOCK_FACTOR),
   speed: z.number().positive().max(Number.MAX_SAFE_INTEGER),
   count,
   'crash moment': z.union([
@@ -50,9 +50,9 @@ const FIELDS: Readonly<Record<FieldKind, z.ZodType>> = {
   ]),
 }
 
-function shapeOf(fields: Fields): z.ZodRawShape {
+function toZodShape(fields: FaultFields): z.ZodRawShape {
   const shapes = Object.entries(fields).map(([name, field]) => {
-    if (typeof field === 'object') return [name, z.strictObject(shapeOf(field))]
+    if (typeof field === 'object') return [name, z.strictObject(toZodShape(field))]
     const schema = FIELDS[field.replace('?', '') as FieldKind]
     return [name, field.endsWith('?') ? schema.optional() : schema]
   })
@@ -62,7 +62,7 @@ function shapeOf(fields: Fields): z.ZodRawShape {
 const timed = { atMs: ms, forMs: ms.optional(), fromLeader: z.boolean().optional() }
 
 const faults = Object.entries(FAULTS).map(([kind, { fields }]) =>
-  z.strictObject({ kind: z.literal(kind), ...timed, ...shapeOf(fields) }),
+  z.strictObject({ kind: z.literal(kind), ...timed, ...toZodShape(fields) }),
 )
 type OneOrMore = [(typeof faults)[number], ...typeof faults]
 const fault = z.discriminatedUnion('kind', faults as OneOrMore)
@@ -75,61 +75,66 @@ const step = z.discriminatedUnion('kind', [
 
 const trouble = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.enum(['torn', 'damage', 'zeros']), share }),
-  z.strictObject({ kind: z.literal('sectors'), shares: z.array(share).max(MOST_STEPS) }),
+  z.strictObject({ kind: z.literal('sectors'), shares: z.array(share).max(MAX_STEPS) }),
   z.strictObject({ kind: z.enum(['power', 'killed', 'failure', 'second']) }),
 ])
 
-const folderStep = z.discriminatedUnion('kind', [
+const directoryStep = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('vote'), votedFor: id.nullable() }),
-  z.strictObject({ kind: z.literal('entries'), count: few, back: few }),
-  z.strictObject({ kind: z.literal('take'), behind: few, meanwhile: few }),
+  z.strictObject({ kind: z.literal('entries'), count: smallCount, back: smallCount }),
+  z.strictObject({ kind: z.literal('take'), behind: smallCount, meanwhile: smallCount }),
   z.strictObject({
     kind: z.literal('install'),
-    ahead: z.int().min(-MOST_STEPS).max(MOST_STEPS),
+    ahead: z.int().min(-MAX_STEPS).max(MAX_STEPS),
     isOther: z.boolean(),
   }),
 ])
 
 const folder = z.strictObject({
-  steps: z.array(folderStep).max(MOST_FOLDER_STEPS),
-  failsAfter: few,
+  steps: z.array(directoryStep).max(MAX_DIRECTORY_STEPS),
+  failsAfter: smallCount,
 })
 
 /** The operations aren't validated here, because only the part knows their format. */
 const client = z.strictObject({
   startsAtMs: ms,
   gapMs: ms,
-  operations: z.array(z.looseObject({})).max(MOST_OPERATIONS),
+  operations: z.array(z.looseObject({})).max(MAX_OPERATIONS),
 })
 
-const scene = { atMs: ms, server: id }
-const crash = z.strictObject({ moment: few, written: share })
+const traceEvent = { atMs: ms, server: id }
+const crash = z.strictObject({ moment: smallCount, written: share })
 const story = z
   .array(
     z.discriminatedUnion('do', [
       z.strictObject({
-        ...{ ...scene, do: z.literal('timer'), nth: few, crash: crash.optional() },
+        ...{
+          ...traceEvent,
+          do: z.literal('timer'),
+          nth: smallCount,
+          crash: crash.optional(),
+        },
         timer: z.enum(['election', 'heartbeat', 'turn']),
       }),
       z.strictObject({
         ...{
-          ...scene,
+          ...traceEvent,
           do: z.literal('receive'),
           from: id,
-          nth: few,
+          nth: smallCount,
           crash: crash.optional(),
         },
-        method: z.string().max(MOST_NAME),
+        method: z.string().max(MAX_NAME_LENGTH),
         kind: z.enum(['request', 'reply']),
       }),
       z.strictObject({
-        ...{ ...scene, do: z.literal('submit'), crash: crash.optional() },
-        command: z.string().max(MOST_NAME),
+        ...{ ...traceEvent, do: z.literal('submit'), crash: crash.optional() },
+        command: z.string().max(MAX_NAME_LENGTH),
       }),
-      z.strictObject({ ...scene, do: z.literal('crash'), crash }),
+      z.strictObject({ ...traceEvent, do: z.literal('crash'), crash }),
     ]),
   )
-  .max(MOST_STEPS)
+  .max(MAX_STEPS)
 
 const schedule = z
   .strictObject({
@@ -137,28 +142,31 @@ const schedule = z
     servers: z.int().min(1).max(MAX_SERVERS),
     durationMs: ms,
     timeouts: count,
-    faults: z.array(fault).max(MOST_FAULTS),
-    commandsAtMs: z.array(ms).max(MOST_COMMANDS),
+    faults: z.array(fault).max(MAX_FAULTS),
+    commandsAtMs: z.array(ms).max(MAX_COMMANDS),
     commandLength: count.optional(),
-    clients: z.array(client).max(MOST_CLIENTS).optional(),
+    clients: z.array(client).max(MAX_CLIENTS).optional(),
     lease: z.boolean().optional(),
     forgets: z.boolean().optional(),
     story: story.optional(),
-    file: z.strictObject({ steps: z.array(step).max(MOST_STEPS), trouble }).nullable(),
+    file: z.strictObject({ steps: z.array(step).max(MAX_STEPS), trouble }).nullable(),
     folder: folder.nullish(),
   })
   .superRefine(
     ({ servers, faults, commandsAtMs, commandLength = 0, story }, context) => {
-      if (commandLength * commandsAtMs.length > MOST_TEXT) {
-        const message = `the commands total more than ${MOST_TEXT} characters`
+      if (commandLength * commandsAtMs.length > MAX_TOTAL_COMMAND_LENGTH) {
+        const message = `the commands total more than ${MAX_TOTAL_COMMAND_LENGTH} characters`
         context.addIssue({ code: 'custom', message, path: ['commandLength'] })
       }
-      const at = faults.findIndex((one) => serversOf(one).some((id) => id >= servers))
+      const faultIndex = faults.findIndex((item) =>
+        faultTargets(item).some((id) => id >= servers),
+      )
       const message = `server IDs must be from 0 to ${servers - 1}`
-      if (at !== -1) context.addIssue({ code: 'custom', message, path: ['faults', at] })
-      const scene = story?.findIndex((one) => one.server >= servers) ?? -1
-      if (scene !== -1)
-        context.addIssue({ code: 'custom', message, path: ['story', scene] })
+      if (faultIndex !== -1)
+        context.addIssue({ code: 'custom', message, path: ['faults', faultIndex] })
+      const traceEvent = story?.findIndex((item) => item.server >= servers) ?? -1
+      if (traceEvent !== -1)
+        context.addIssue({ code: 'custom', message, path: ['story', traceEvent] })
     },
   )
 

@@ -2,9 +2,9 @@
  * Leaves a server with uncommitted entries from two terms, which a later leader must
  * overwrite (§5.3). With PreVote and CheckQuorum, random faults almost never do that.
  */
-import { someOf } from '../lab/faults/dice.ts'
-import { pick, type Random } from '../lab/random.ts'
-import type { DrawOptions, Fault, Schedule } from './schedule.ts'
+import { randomSubset } from '../simulator/faults/sampler.ts'
+import { pick, type Random } from '../simulator/random.ts'
+import type { GeneratorOptions, Schedule, ScheduledFault } from './schedule.ts'
 
 const CHANCE = 0.02
 const REQUIRED_KINDS = ['transfer', 'partition', 'crash'] as const
@@ -25,7 +25,7 @@ const HEAL_AT_MS = 2_100
 export function withDivergence(
   schedule: Schedule,
   random: Random,
-  { kinds }: DrawOptions,
+  { kinds }: GeneratorOptions,
 ): Schedule {
   const { servers, durationMs, faults, commandsAtMs } = schedule
   const isPossible =
@@ -45,15 +45,15 @@ export function withDivergence(
   }
 }
 
-function divergenceFaults(random: Random, servers: number): Fault[] {
+function divergenceFaults(random: Random, servers: number): ScheduledFault[] {
   const ids = Array.from({ length: servers }, (_, id) => id)
   const target = pick(random, ids)
   const others = ids.filter((id) => id !== target)
   // In a bare majority, only the server with the most up-to-date log can win.
-  const voters = someOf(random, others, Math.floor(servers / 2))
+  const voters = randomSubset(random, others, Math.floor(servers / 2))
   const rest = others.filter((id) => !voters.includes(id))
   const isolated = ids.map((id) => [id])
-  const crashes = voters.map((server): Fault => {
+  const crashes = voters.map((server): ScheduledFault => {
     const forMs = REPLACE_AT_MS - REELECT_AT_MS
     return { kind: 'crash', atMs: REELECT_AT_MS, forMs, server, moment: { on: 'vote' } }
   })
@@ -66,6 +66,6 @@ function divergenceFaults(random: Random, servers: number): Fault[] {
   ]
 }
 
-function partition(groups: number[][], atMs: number, untilMs: number): Fault {
+function partition(groups: number[][], atMs: number, untilMs: number): ScheduledFault {
   return { kind: 'partition', atMs, forMs: untilMs - atMs, groups }
 }

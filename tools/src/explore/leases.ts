@@ -1,10 +1,15 @@
 /** Schedules that stress lease reads. */
-import { between, pick, type Random } from '../lab/random.ts'
-import type { ClientPlan, DrawOptions, Fault, Schedule } from './schedule.ts'
+import { pick, type Random, uniform } from '../simulator/random.ts'
+import type {
+  ClientPlan,
+  GeneratorOptions,
+  Schedule,
+  ScheduledFault,
+} from './schedule.ts'
 
-const MOST_TRIALS = 3
+const MAX_ATTACKS = 3
 /** How long the leader is isolated. */
-const UNHEARD_MS = [200, 1_000] as const
+const ISOLATION_MS = [200, 1_000] as const
 /** How soon a server that can't hear the leader starts an election. */
 const ELECTION_MS = [100, 350] as const
 /** A restart so quick that the server barely misses a heartbeat. */
@@ -16,26 +21,30 @@ const LEASE_GAP_MS = 5
 export function withLeases(
   schedule: Schedule,
   random: Random,
-  { leases, kinds }: DrawOptions,
+  { leases, kinds }: GeneratorOptions,
 ): Schedule {
   if (!leases) return schedule
   const { servers, durationMs, clients, faults } = schedule
   const [slow, fast] = [1 - leases.maxDrift, 1 + leases.maxDrift]
-  const borne = faults.map((fault): Fault => {
+  const clamped = faults.map((fault): ScheduledFault => {
     if (fault.kind !== 'clock') return fault
     return { ...fault, rate: Math.min(Math.max(fault.rate, slow), fast) }
   })
-  const count = Math.floor(random() * (MOST_TRIALS + 1))
+  const count = Math.floor(random() * (MAX_ATTACKS + 1))
   // Every fault in an attack must start before the fault phase ends.
   const lastMs = Math.max(0, durationMs - ELECTION_MS[1])
   const times = Array.from({ length: count }, () => Math.round(random() * lastMs))
-  const trials = times.flatMap((atMs) => trial(random, atMs, servers, [slow, fast]))
-  const all = [...borne, ...trials.filter(({ kind }) => kinds.includes(kind))]
+  const attacks = times.flatMap((atMs) =>
+    leaseAttack(random, atMs, servers, [slow, fast]),
+  )
+  const all = [...clamped, ...attacks.filter(({ kind }) => kinds.includes(kind))]
   return {
     ...schedule,
     lease: true,
     faults: all.sort((a, b) => a.atMs - b.atMs),
-    ...(clients && { clients: clients.map((client) => during(client, random, times)) }),
+    ...(clients && {
+      clients: clients.map((client) => overlapWithAttack(client, random, times)),
+    }),
   }
 }
 
@@ -43,28 +52,28 @@ export function withLeases(
  * Cuts one follower off from the leader, and then the others, which may vote for it.
  * They may also have just restarted, or have fast clocks while the leader's is slow.
  */
-function trial(
+function leaseAttack(
   random: Random,
   atMs: number,
   servers: number,
   [slow, fast]: readonly [number, number],
-): Fault[] {
+): ScheduledFault[] {
   const others = Array.from({ length: servers - 1 }, (_, i) => i + 1)
-  const forMs = Math.round(between(random, ...UNHEARD_MS))
-  const laterMs = Math.round(atMs + between(random, ...ELECTION_MS))
-  const isAtOnce = random() < 0.5
+  const forMs = Math.round(uniform(random, ...ISOLATION_MS))
+  const laterMs = Math.round(atMs + uniform(random, ...ELECTION_MS))
+  const isSimultaneous = random() < 0.5
   const timed = { atMs, forMs, fromLeader: true }
-  const cuts = others.flatMap((other): Fault[] => {
-    const at = { ...timed, atMs: isAtOnce || other === 1 ? atMs : laterMs }
+  const cuts = others.flatMap((other): ScheduledFault[] => {
+    const at = { ...timed, atMs: isSimultaneous || other === 1 ? atMs : laterMs }
     return [
       { kind: 'cut', ...at, from: 0, to: other },
       { kind: 'cut', ...at, from: other, to: 0 },
     ]
   })
-  const clocks = [0, ...others].map((server): Fault => {
+  const clocks = [0, ...others].map((server): ScheduledFault => {
     return { kind: 'clock', ...timed, server, rate: server === 0 ? slow : fast }
   })
-  const restarts = others.slice(1).map((server): Fault => {
+  const restarts = others.slice(1).map((server): ScheduledFault => {
     return { kind: 'crash', ...timed, atMs: laterMs, forMs: RESTART_MS, server }
   })
   const [hasClocks, hasRestarts] = [random() < 0.5, random() < 0.5]
@@ -72,13 +81,13 @@ function trial(
 }
 
 /** Keeps a client busy while the leader is isolated. */
-function during(
+function overlapWithAttack(
   client: ClientPlan,
   random: Random,
   times: readonly number[],
 ): ClientPlan {
   const gapMs = Math.min(client.gapMs, LEASE_GAP_MS)
   if (times.length === 0) return { ...client, gapMs }
-  const startsAtMs = Math.round(pick(random, times) + between(random, 0, ELECTION_MS[1]))
+  const startsAtMs = Math.round(pick(random, times) + uniform(random, 0, ELECTION_MS[1]))
   return { ...client, gapMs, startsAtMs }
 }

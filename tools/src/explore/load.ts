@@ -1,5 +1,5 @@
 import { UsageError } from '../cli/exit.ts'
-import type { Part } from '../lab/index.ts'
+import type { Part } from '../simulator/index.ts'
 
 /** Loads a part from its compiled code. @throws UsageError if that fails. */
 export async function loadPart(code: string): Promise<Part> {

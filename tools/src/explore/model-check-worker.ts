@@ -1,19 +1,25 @@
 /** The model checker's worker thread. It can be terminated at any time. */
 import { Console } from 'node:console'
 import { parentPort, workerData } from 'node:worker_threads'
-import { type Progress, type Report, recheck, search, type Task } from '../every/task.ts'
+import {
+  type ModelCheckProgress,
+  type ModelCheckReport,
+  type ModelCheckTask,
+  recheck,
+  search,
+} from '../model-check/task.ts'
 import { loadPart } from './load.ts'
 
 export interface ModelCheckJob {
   /** The compiled part. */
   readonly code: string
-  readonly task: Task
+  readonly task: ModelCheckTask
 }
 
 /** The messages that the worker posts. */
 export type ModelCheckMessage =
-  | { readonly progress: Progress }
-  | { readonly report: Report }
+  | { readonly progress: ModelCheckProgress }
+  | { readonly report: ModelCheckReport }
   | { readonly problem: string }
 
 const post = (message: ModelCheckMessage) => parentPort?.postMessage(message)

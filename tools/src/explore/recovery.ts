@@ -1,10 +1,10 @@
-import { end, kindOf } from '../lab/faults/index.ts'
-import { InvariantViolation, type Rpc, type World } from '../lab/index.ts'
-import { CatchUp } from './catch-up.ts'
-import type { Fault } from './schedule.ts'
+import { endFault, getFaultKind } from '../simulator/faults/index.ts'
+import { InvariantViolation, type Rpc, type Simulation } from '../simulator/index.ts'
+import { CatchUpChecker } from './catch-up.ts'
+import type { ScheduledFault } from './schedule.ts'
 
 /** How often to check whether the cluster has recovered. */
-const LOOK_MS = 50
+const POLL_MS = 50
 /**
  * How long recovery may take: enough for dozens of elections, plus time per entry of the
  * longest log, since part 2 backs up one entry per heartbeat.
@@ -14,7 +14,7 @@ const RECOVERY_MS_PER_ENTRY = 200
 /** How long all requested membership changes may take. */
 const CHANGES_MS = 60_000
 /** Every follower hears from its leader within this time, even on the slowest clock. */
-const HEARD_MS = 150
+const HEARTBEAT_WAIT_MS = 150
 const STABILITY_ATTEMPTS = 10
 /** Longer than any election timeout, so a leader that lasts this long is stable. */
 const STABLE_MS = 400
@@ -29,16 +29,16 @@ interface Leadership {
  */
 export class Recovery {
   hasBegun = false
-  private readonly world: World
-  private readonly inForce: ReadonlyMap<Fault, () => void>
+  private readonly world: Simulation
+  private readonly activeFaults: ReadonlyMap<ScheduledFault, () => void>
   private commands = 0
   /** Set while a leader catches up its followers over a lossless network. */
-  private catchUp: CatchUp | null = null
+  private catchUp: CatchUpChecker | null = null
 
   /** `activeFaults` maps each fault to a function that ends it, oldest first. */
-  constructor(world: World, inForce: ReadonlyMap<Fault, () => void>) {
+  constructor(world: Simulation, activeFaults: ReadonlyMap<ScheduledFault, () => void>) {
     this.world = world
-    this.inForce = inForce
+    this.activeFaults = activeFaults
   }
 
   noteSent(rpc: Rpc): void {
@@ -55,15 +55,16 @@ export class Recovery {
     this.hasBegun = true
     this.commands = commandsSoFar
     this.world.crashes.disarm()
-    for (const [fault, undo] of this.inForce) if (!stays(fault)) undo()
-    this.bringBackAMajority()
+    for (const [fault, undo] of this.activeFaults) if (!outlastsFaultPhase(fault)) undo()
+    this.restoreMajority()
     const { ids, operator } = this.world
-    const isWhole = this.members().length === ids.length
+    const areAllUp = this.members().length === ids.length
     // After a membership change, a majority may need the servers that are down.
-    const mayGoOn = !operator.hasBegun && (!isWhole || this.inForce.size > 0)
-    if (mayGoOn) await this.awaitProgress()
-    for (const undo of this.inForce.values()) undo()
-    for (const id of ids) this.bringBack(id)
+    const mustProgressDegraded =
+      !operator.hasBegun && (!areAllUp || this.activeFaults.size > 0)
+    if (mustProgressDegraded) await this.awaitProgress()
+    for (const undo of this.activeFaults.values()) undo()
+    for (const id of ids) this.restoreServer(id)
     await operator.end(CHANGES_MS)
     await this.awaitStability()
   }
@@ -75,10 +76,10 @@ export class Recovery {
   private async awaitStability(): Promise<void> {
     for (let attempt = 0; attempt < STABILITY_ATTEMPTS; attempt += 1) {
       const leadership = await this.awaitProgress()
-      await this.world.sleep(HEARD_MS)
-      if (!this.lasts(leadership)) continue
+      await this.world.sleep(HEARTBEAT_WAIT_MS)
+      if (!this.stillLeads(leadership)) continue
       await this.world.sleep(STABLE_MS)
-      if (this.lasts(leadership)) return
+      if (this.stillLeads(leadership)) return
       const { leader, term } = leadership
       const now = this.world.view(leader)
       throw new InvariantViolation(
@@ -90,29 +91,31 @@ export class Recovery {
     throw new InvariantViolation(
       'Availability',
       `all servers and links are healthy, but ${STABILITY_ATTEMPTS} leaders in a row ` +
-        `did not last for ${HEARD_MS} ms`,
+        `did not last for ${HEARTBEAT_WAIT_MS} ms`,
     )
   }
 
-  private lasts({ leader, term }: Leadership): boolean {
+  private stillLeads({ leader, term }: Leadership): boolean {
     const now = this.world.view(leader)
     return now.role === 'Leader' && now.term === term
   }
 
-  private bringBackAMajority(): void {
+  private restoreMajority(): void {
     const { ids, lost, network } = this.world
-    let mayStayOut = Math.floor((ids.length - 1) / 2)
+    let allowedDown = Math.floor((ids.length - 1) / 2)
     for (const id of ids) {
-      const isOut = lost.has(id) || !network.isConnected(id)
-      if (isOut && mayStayOut > 0) mayStayOut -= 1
-      else this.bringBack(id)
+      const isDown = lost.has(id) || !network.isConnected(id)
+      if (isDown && allowedDown > 0) allowedDown -= 1
+      else this.restoreServer(id)
     }
   }
 
-  private bringBack(server: number): void {
+  private restoreServer(server: number): void {
     const { network } = this.world
-    if (!network.isConnected(server)) end(this.world, { kind: 'disconnect', server })
-    if (this.world.machine(server).crashed) end(this.world, { kind: 'crash', server })
+    if (!network.isConnected(server))
+      endFault(this.world, { kind: 'disconnect', server })
+    if (this.world.machine(server).crashed)
+      endFault(this.world, { kind: 'crash', server })
   }
 
   /** The cluster members that are running and connected. */
@@ -133,32 +136,32 @@ export class Recovery {
     const { world } = this
     const logLengths = world.ids.map((id) => world.view(id).lastIndex)
     const limitMs = RECOVERY_MS + RECOVERY_MS_PER_ENTRY * Math.max(...logLengths)
-    let endsAt = world.clock.now() + limitMs
-    let asked = { leader: -1, term: -1, command: '' }
-    while (world.clock.now() < endsAt) {
-      await world.sleep(LOOK_MS)
+    let deadline = world.clock.now() + limitMs
+    let probe = { leader: -1, term: -1, command: '' }
+    while (world.clock.now() < deadline) {
+      await world.sleep(POLL_MS)
       const members = this.members()
       const leader = this.soleLeader(members)
       if (leader === null) continue
       const { term } = world.view(leader)
-      if (asked.leader !== leader || asked.term !== term) {
+      if (probe.leader !== leader || probe.term !== term) {
         this.commands += 1
-        asked = { leader, term, command: `last ${this.commands}` }
+        probe = { leader, term, command: `last ${this.commands}` }
         if (world.part.transport === 'stream') {
-          this.catchUp = new CatchUp(world, leader, members)
-          endsAt = Math.max(endsAt, this.catchUp.endsAt + LOOK_MS)
+          this.catchUp = new CatchUpChecker(world, leader, members)
+          deadline = Math.max(deadline, this.catchUp.endsAt + POLL_MS)
         }
-        world.submit(leader, asked.command)
+        world.submit(leader, probe.command)
       }
       this.catchUp?.check()
-      if (members.every((id) => this.hasApplied(id, asked))) {
+      if (members.every((id) => this.hasApplied(id, probe))) {
         this.catchUp = null
-        return asked
+        return probe
       }
     }
     throw new InvariantViolation(
       'Availability',
-      this.whatIsMissing(this.members(), limitMs),
+      this.describeStall(this.members(), limitMs),
     )
   }
 
@@ -179,19 +182,19 @@ export class Recovery {
   /** A server may also have received the entry in a snapshot. */
   private hasApplied(
     id: number,
-    asked: { readonly leader: number; readonly command: string; readonly term: number },
+    probe: { readonly leader: number; readonly command: string; readonly term: number },
   ): boolean {
     const { part, history } = this.world
     if (!part.submit) return true
     // Clients may still finish requests that they began before the faults stopped.
-    const found = history
-      .appliedBy(asked.leader)
-      .findLast(({ command, term }) => command === asked.command || term < asked.term)
-    const isCommitted = found?.command === asked.command
-    return isCommitted && this.world.view(id).lastApplied >= found.index
+    const entry = history
+      .appliedBy(probe.leader)
+      .findLast(({ command, term }) => command === probe.command || term < probe.term)
+    const isCommitted = entry?.command === probe.command
+    return isCommitted && this.world.view(id).lastApplied >= entry.index
   }
 
-  private whatIsMissing(members: readonly number[], limitMs: number): string {
+  private describeStall(members: readonly number[], limitMs: number): string {
     const hasLog = this.world.part.submit !== undefined
     const states = members.map((id) => {
       const { role, term, commitIndex, lastIndex } = this.world.view(id)
@@ -199,16 +202,16 @@ export class Recovery {
       return `server ${id} is ${role} in term ${term}${hasLog ? progress : ''}`
     })
     const leader = this.soleLeader(members)
-    const missing =
+    const problem =
       leader === null ? 'there is no common leader' : 'some followers still lag'
     return (
-      `a majority is up and connected, but after ${limitMs / 1000} s ${missing}: ` +
+      `a majority is up and connected, but after ${limitMs / 1000} s ${problem}: ` +
       states.join('; ')
     )
   }
 }
 
 /** Whether a fault stays active when the others stop. */
-function stays(fault: Fault): boolean {
-  return fault.forMs === undefined && kindOf(fault).mayStay === true
+function outlastsFaultPhase(fault: ScheduledFault): boolean {
+  return fault.forMs === undefined && getFaultKind(fault).mayStay === true
 }

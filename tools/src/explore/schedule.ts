@@ -3,41 +3,41 @@
  * can be generated from a seed, run, shrunk, saved and replayed.
  */
 
-import type { Scene } from '../every/story.ts'
-import type { Timed } from '../lab/faults/fault.ts'
+import type { TraceEvent } from '../model-check/trace.ts'
+import type { FaultTiming } from '../simulator/faults/fault.ts'
 import {
   FAULT_NAMES,
   FAULTS,
   type FaultName,
   type Fault as Kind,
-} from '../lab/faults/index.ts'
-import type { FileStory } from './file.ts'
-import type { FolderStory } from './folder.ts'
+} from '../simulator/faults/index.ts'
+import type { DirectoryScenario } from './directory-scenario.ts'
+import type { WalScenario } from './wal-scenario.ts'
 
 /** The simulator's fault kinds, grouped by how they are generated. */
-export const TEMPER_KINDS = drawnBy('temper')
-export const SLOW_KINDS = drawnBy('slowness')
-export const APART_KINDS = drawnBy('apart')
+export const PROFILE_KINDS = kindsGeneratedBy('temper')
+export const SLOW_KINDS = kindsGeneratedBy('slowness')
+export const INDEPENDENT_KINDS = kindsGeneratedBy('apart')
 
 /** The faults that a search may generate. `file` tests storage without a cluster. */
 export const FAULT_KINDS = [
-  ...TEMPER_KINDS,
+  ...PROFILE_KINDS,
   'file',
   ...SLOW_KINDS,
-  ...APART_KINDS,
+  ...INDEPENDENT_KINDS,
 ] as const
 
-export type FaultKind = (typeof FAULT_KINDS)[number]
+export type ExplorerFaultName = (typeof FAULT_KINDS)[number]
 
-export type Fault = Timed & Kind
+export type ScheduledFault = FaultTiming & Kind
 
 /** Constraints on generated schedules. */
-export interface DrawOptions {
+export interface GeneratorOptions {
   readonly durationMs: number
   /** The number of servers, or null for 1 to 7. */
   readonly servers: number | null
   /** The kinds of faults that may occur. */
-  readonly kinds: readonly FaultKind[]
+  readonly kinds: readonly ExplorerFaultName[]
   readonly hasCommands: boolean
   /** Whether the part must make progress despite a permanent slowdown. */
   readonly bearsSlowness: boolean
@@ -67,7 +67,7 @@ export interface Schedule {
    * With only a few, servers become candidates simultaneously.
    */
   readonly timeouts: number
-  readonly faults: readonly Fault[]
+  readonly faults: readonly ScheduledFault[]
   /** When to submit a command to every server. Any that thinks it leads accepts it. */
   readonly commandsAtMs: readonly number[]
   /** The length of each command in characters, for schedules with slowdowns. */
@@ -82,13 +82,13 @@ export interface Schedule {
    * A trace from the model checker. It fixes every event, including faults and commands,
    * so nothing is random.
    */
-  readonly story?: readonly Scene[]
+  readonly story?: readonly TraceEvent[]
   /** A write-ahead log scenario, or null. */
-  readonly file: FileStory | null
+  readonly file: WalScenario | null
   /** A scenario for a data directory with a log and snapshots. */
-  readonly folder?: FolderStory | null
+  readonly folder?: DirectoryScenario | null
 }
 
-function drawnBy(how: string): FaultName[] {
-  return FAULT_NAMES.filter((name) => FAULTS[name].drawn === how)
+function kindsGeneratedBy(strategy: string): FaultName[] {
+  return FAULT_NAMES.filter((name) => FAULTS[name].drawn === strategy)
 }

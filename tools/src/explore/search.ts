@@ -1,32 +1,32 @@
 import { UsageError } from '../cli/exit.ts'
 import { type Progress, showProgress } from '../cli/progress.ts'
-import { FAULTS } from '../lab/faults/index.ts'
-import type { Part } from '../lab/index.ts'
+import { FAULTS } from '../simulator/faults/index.ts'
+import type { Part } from '../simulator/index.ts'
 import type { ExploreOptions } from './options.ts'
-import type { DrawOptions, FaultKind, Schedule } from './schedule.ts'
-import { APART_KINDS, FAULT_KINDS } from './schedule.ts'
+import type { ExplorerFaultName, GeneratorOptions, Schedule } from './schedule.ts'
+import { FAULT_KINDS, INDEPENDENT_KINDS } from './schedule.ts'
 import type { Tally } from './worker.ts'
 
 /** The independently generated kinds are all membership operations. */
-const CHANGES: readonly FaultKind[] = APART_KINDS
+const MEMBERSHIP_KINDS: readonly ExplorerFaultName[] = INDEPENDENT_KINDS
 
 /** Builds options that generate only faults the part supports. @throws UsageError */
-export function drawOptionsFor(
+export function generatorOptionsFor(
   part: Part,
   options: Pick<ExploreOptions, 'duration' | 'servers' | 'faults' | 'lease'>,
-): DrawOptions {
-  const possible = FAULT_KINDS.filter((kind) =>
+): GeneratorOptions {
+  const supported = FAULT_KINDS.filter((kind) =>
     kind === 'file' ? part.storage : (FAULTS[kind].appliesTo?.(part) ?? true),
   )
-  const refused = options.faults?.filter((kind) => !possible.includes(kind)) ?? []
-  const changes = refused.filter((kind) => CHANGES.includes(kind))
+  const unsupported = options.faults?.filter((kind) => !supported.includes(kind)) ?? []
+  const changes = unsupported.filter((kind) => MEMBERSHIP_KINDS.includes(kind))
   if (changes.length > 0) {
     throw new UsageError(
       `this part has no membership changes; remove ${changes.join(',')} from ` +
         '--faults, or use part7',
     )
   }
-  if (refused.length > 0) {
+  if (unsupported.length > 0) {
     throw new UsageError(
       'this part has no storage, so it cannot survive crash, file or disk faults; ' +
         'remove them from --faults, or use part3',
@@ -36,7 +36,7 @@ export function drawOptionsFor(
   return {
     durationMs: Math.round(options.duration * 1000),
     servers: options.servers ?? null,
-    kinds: options.faults ?? possible,
+    kinds: options.faults ?? supported,
     hasCommands: part.submit !== undefined,
     bearsSlowness: part.transport === 'stream',
     ...(options.lease && part.leases && { leases: part.leases }),
@@ -46,7 +46,11 @@ export function drawOptionsFor(
 const NO_LEASES = 'this part has no lease reads; omit --lease, or use part5 or later'
 
 /** Rejects a schedule that uses features the part lacks. @throws UsageError */
-export function mustBear(part: Part, name: string, schedule: Schedule): void {
+export function assertScheduleSupported(
+  part: Part,
+  name: string,
+  schedule: Schedule,
+): void {
   const { faults, file, folder, lease } = schedule
   if (lease && !part.leases) throw new UsageError(NO_LEASES)
   const kinds = faults.filter(({ kind }) => FAULTS[kind].appliesTo?.(part) === false)
@@ -57,13 +61,13 @@ export function mustBear(part: Part, name: string, schedule: Schedule): void {
 }
 
 /** Shows the progress of a search. */
-export function showSearch(what: string, seeds: number): Promise<Progress> {
+export function showSearchProgress(what: string, seeds: number): Promise<Progress> {
   const counts = '{value} of {total} seeds, {rate}/s, {eta_formatted} left'
   return showProgress(`${what} {bar} ${counts}`, seeds)
 }
 
 /** A search's throughput, in wall-clock time and CPU time. */
-export interface Speed extends Omit<Times, 'beganAt'> {
+export interface SearchSpeed extends Omit<SearchTimes, 'beganAt'> {
   readonly seedsPerSecond: number
   readonly simulatedSeconds: number
   readonly simulatedSecondsPerCoreSecond: number
@@ -71,7 +75,7 @@ export interface Speed extends Omit<Times, 'beganAt'> {
 }
 
 /** A search's duration, in wall-clock time and CPU time. */
-export interface Times {
+export interface SearchTimes {
   /** In ms since the epoch. */
   readonly beganAt: number
   readonly seconds: number
@@ -79,7 +83,7 @@ export interface Times {
 }
 
 /** Starts timing. @returns a function that stops it. */
-export function stopwatch(): () => Times {
+export function stopwatch(): () => SearchTimes {
   const beganAt = Date.now()
   const startedAt = performance.now()
   const cpuBefore = process.cpuUsage()
@@ -92,17 +96,17 @@ export function stopwatch(): () => Times {
 }
 
 /** Combines the times of several shards, from the earliest start to the latest end. */
-export function timesOfAll(all: readonly Times[]): Times {
+export function mergeTimes(all: readonly SearchTimes[]): SearchTimes {
   const beganAt = Math.min(...all.map((times) => times.beganAt))
   const endedAt = Math.max(...all.map((times) => times.beganAt + 1000 * times.seconds))
   const coreSeconds = all.reduce((sum, times) => sum + times.coreSeconds, 0)
   return { beganAt, seconds: (endedAt - beganAt) / 1000, coreSeconds }
 }
 
-export function speedOf(
+export function computeSpeed(
   { seeds, events, simulatedMs }: Tally,
-  { seconds, coreSeconds }: Times,
-): Speed {
+  { seconds, coreSeconds }: SearchTimes,
+): SearchSpeed {
   const simulatedSeconds = simulatedMs / 1000
   return {
     seconds,

@@ -1,12 +1,12 @@
 /** The shortest counterexample for each gallery bug, computed once and checked in. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { ROOT } from '../cli/root.ts'
-import { writeWhole } from '../cli/whole.ts'
-import { tasksFor } from '../every/worlds.ts'
-import { compileMistake, type Mistake } from '../parts/mistake.ts'
-import type { Case } from './case.ts'
-import { caseOf, tryEvery } from './every.ts'
+import { presetTasks } from '../model-check/presets.ts'
+import { compileWithBug, type GalleryBug } from '../parts/gallery-bugs.ts'
+import type { FailingCase } from './case.ts'
+import { caseFromReport, runModelCheck } from './model-check.ts'
 
 const FILE = join(ROOT, 'tools/gallery/shortest.json')
 
@@ -14,29 +14,29 @@ const FILE = join(ROOT, 'tools/gallery/shortest.json')
 const LIMIT_MS = 30_000
 
 /** The saved counterexamples, by bug name. Puzzles hide these names. */
-export function readShortest(): Readonly<Record<string, Case>> {
+export function readShortestCases(): Readonly<Record<string, FailingCase>> {
   return JSON.parse(readFileSync(FILE, 'utf8'))
 }
 
 /**
  * Finds and saves a counterexample. @returns null if there is none within the bounds.
  */
-export async function findShortest(mistake: Mistake): Promise<Case | null> {
-  const { name, part: ofPart } = mistake
-  const code = await compileMistake(mistake)
-  let found: Case | null = null
-  for (const task of tasksFor(ofPart, LIMIT_MS)) {
-    const run = caseOf(ofPart, task, await tryEvery(name, code, task))
+export async function findShortestCase(bug: GalleryBug): Promise<FailingCase | null> {
+  const { name, part: partName } = bug
+  const code = await compileWithBug(bug)
+  let found: FailingCase | null = null
+  for (const task of presetTasks(partName, LIMIT_MS)) {
+    const run = caseFromReport(partName, task, await runModelCheck(name, code, task))
     if (!run) continue
     found = run
     break
   }
-  const others = Object.entries(readShortest()).filter(([other]) => other !== name)
+  const others = Object.entries(readShortestCases()).filter(([other]) => other !== name)
   const all = found ? [...others, [name, found] as const] : others
   const rows = all.sort(([a], [b]) => (a < b ? -1 : 1))
   const lines = rows.map(
     ([key, run]) => `  ${JSON.stringify(key)}: ${JSON.stringify(run)}`,
   )
-  await writeWhole(FILE, [`{\n${lines.join(',\n')}\n}\n`])
+  await writeFileAtomic(FILE, [`{\n${lines.join(',\n')}\n}\n`])
   return found
 }

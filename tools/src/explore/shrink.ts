@@ -1,9 +1,9 @@
-import { within } from '../lab/faults/index.ts'
-import type { Part } from '../lab/index.ts'
+import { fitFaultToCluster } from '../simulator/faults/index.ts'
+import type { Part } from '../simulator/index.ts'
 import { runSchedule, type Violation } from './run.ts'
-import type { ClientPlan, Fault, Schedule } from './schedule.ts'
+import type { ClientPlan, Schedule, ScheduledFault } from './schedule.ts'
 
-export interface Shrunk {
+export interface ShrinkResult {
   readonly schedule: Schedule
   readonly violation: Violation
   /** How many schedules were tried. */
@@ -29,7 +29,7 @@ export async function shrink(
   schedule: Schedule,
   violation: Violation,
   maxEvents = MAX_EVENTS,
-): Promise<Shrunk> {
+): Promise<ShrinkResult> {
   const shrinker = new Shrinker(part, schedule, violation, maxEvents)
   await shrinker.run()
   const { best, tries } = shrinker
@@ -55,24 +55,26 @@ class Shrinker {
     let before: Schedule
     do {
       before = this.best
-      await this.onlyTheFile()
-      await this.onlyTheFolder()
-      await this.fewerServers()
+      await this.shrinkWalScenario()
+      await this.shrinkDirectoryScenario()
+      await this.removeServers()
       await this.shorten()
-      await this.beginEarlier()
-      await this.fewer(this.best.faults, (faults) => ({ faults }))
-      await this.fewer(this.best.commandsAtMs, (commandsAtMs) => ({ commandsAtMs }))
-      await this.fewerClients()
-      await this.accepts({ timeouts: 0 })
-      await this.simplerFaults()
-      await this.shorterCommands()
-      if (this.best.lease) await this.accepts({ lease: false })
-      if (this.best.forgets) await this.accepts({ forgets: false })
+      await this.startEarlier()
+      await this.removeItems(this.best.faults, (faults) => ({ faults }))
+      await this.removeItems(this.best.commandsAtMs, (commandsAtMs) => ({
+        commandsAtMs,
+      }))
+      await this.removeClients()
+      await this.tryChange({ timeouts: 0 })
+      await this.shortenFaults()
+      await this.shortenCommands()
+      if (this.best.lease) await this.tryChange({ lease: false })
+      if (this.best.forgets) await this.tryChange({ forgets: false })
     } while (this.best !== before)
   }
 
   /** Keeps a change if the schedule still violates the same invariant. */
-  private async accepts(change: Partial<Schedule>): Promise<boolean> {
+  private async tryChange(change: Partial<Schedule>): Promise<boolean> {
     const { seed } = this.best
     for (let i = 0; i < SEEDS_TO_TRY && this.events < this.maxEvents; i += 1) {
       const candidate = { ...this.best, ...change, seed: (seed + i) % 2 ** 32 }
@@ -87,39 +89,41 @@ class Shrinker {
     return false
   }
 
-  private async onlyTheFile(): Promise<void> {
+  private async shrinkWalScenario(): Promise<void> {
     const { file } = this.best
-    if (!file || (await this.accepts({ file: null }))) return
-    await this.accepts({ servers: 1, faults: [], commandsAtMs: [] })
-    await this.fewer(file.steps, (steps) => ({ file: { ...file, steps } }))
+    if (!file || (await this.tryChange({ file: null }))) return
+    await this.tryChange({ servers: 1, faults: [], commandsAtMs: [] })
+    await this.removeItems(file.steps, (steps) => ({ file: { ...file, steps } }))
   }
 
-  private async onlyTheFolder(): Promise<void> {
+  private async shrinkDirectoryScenario(): Promise<void> {
     const { folder } = this.best
-    if (!folder || (await this.accepts({ folder: null }))) return
-    await this.accepts({ servers: 1, faults: [], commandsAtMs: [] })
-    await this.fewer(folder.steps, (steps) => ({ folder: { ...folder, steps } }))
+    if (!folder || (await this.tryChange({ folder: null }))) return
+    await this.tryChange({ servers: 1, faults: [], commandsAtMs: [] })
+    await this.removeItems(folder.steps, (steps) => ({ folder: { ...folder, steps } }))
   }
 
-  private async fewerServers(): Promise<void> {
+  private async removeServers(): Promise<void> {
     for (let servers = 1; servers < this.best.servers; servers += 1) {
-      const faults = this.best.faults.flatMap((fault) => within(fault, servers))
-      if (await this.accepts({ servers, faults })) return
+      const faults = this.best.faults.flatMap((fault) =>
+        fitFaultToCluster(fault, servers),
+      )
+      if (await this.tryChange({ servers, faults })) return
     }
   }
 
   /** Cuts everything after the violation, then tries to cut even more. */
   private async shorten(): Promise<void> {
     const end = Math.ceil(this.violation.atMs)
-    if (end < this.best.durationMs) await this.accepts(until(this.best, end))
+    if (end < this.best.durationMs) await this.tryChange(truncate(this.best, end))
     for (let step = this.best.durationMs / 2; step >= 10; step /= 2) {
       const durationMs = Math.round(this.best.durationMs - step)
-      if (durationMs > 0) await this.accepts(until(this.best, durationMs))
+      if (durationMs > 0) await this.tryChange(truncate(this.best, durationMs))
     }
   }
 
   /** Cuts the idle time before the first fault or command. */
-  private async beginEarlier(): Promise<void> {
+  private async startEarlier(): Promise<void> {
     const { faults, commandsAtMs, clients = [], durationMs } = this.best
     const first = Math.min(
       ...faults.map(({ atMs }) => atMs),
@@ -128,12 +132,12 @@ class Shrinker {
       durationMs,
     )
     for (let step = first; step >= 10; step = Math.floor(step / 2)) {
-      if (await this.accepts(earlier(this.best, step))) return
+      if (await this.tryChange(shiftEarlier(this.best, step))) return
     }
   }
 
   /** Delta debugging: removes halves, then quarters, down to single items. */
-  private async fewer<T>(
+  private async removeItems<T>(
     all: readonly T[],
     change: (items: T[]) => Partial<Schedule>,
   ): Promise<void> {
@@ -142,7 +146,7 @@ class Shrinker {
     while (size >= 1) {
       for (let at = 0; at < items.length; ) {
         const rest = items.toSpliced(at, size)
-        if (await this.accepts(change(rest))) items = rest
+        if (await this.tryChange(change(rest))) items = rest
         else at += size
       }
       size = Math.floor(size / 2)
@@ -150,42 +154,42 @@ class Shrinker {
   }
 
   /** Tries fewer clients, then fewer requests per client. */
-  private async fewerClients(): Promise<void> {
+  private async removeClients(): Promise<void> {
     const { clients } = this.best
     if (!clients) return
-    await this.fewer(clients, (clients) => ({ clients }))
+    await this.removeItems(clients, (clients) => ({ clients }))
     for (const [i] of (this.best.clients ?? []).entries()) {
       const all = this.best.clients ?? []
       const client = all[i] as ClientPlan
-      await this.fewer(client.operations, (operations) => ({
+      await this.removeItems(client.operations, (operations) => ({
         clients: all.with(i, { ...client, operations }),
       }))
     }
   }
 
   /** Tries halving each fault's duration. */
-  private async simplerFaults(): Promise<void> {
+  private async shortenFaults(): Promise<void> {
     for (let i = 0; i < this.best.faults.length; i += 1) {
-      const fault = this.best.faults[i] as Fault
+      const fault = this.best.faults[i] as ScheduledFault
       const forMs = fault.forMs && Math.ceil(fault.forMs / 2)
       if (forMs && forMs < fault.forMs) await this.replaceFault(i, { ...fault, forMs })
     }
   }
 
-  private async shorterCommands(): Promise<void> {
+  private async shortenCommands(): Promise<void> {
     const { commandLength } = this.best
-    if (!commandLength || (await this.accepts({ commandLength: 0 }))) return
+    if (!commandLength || (await this.tryChange({ commandLength: 0 }))) return
     const half = Math.floor(commandLength / 2)
-    if (half > 0) await this.accepts({ commandLength: half })
+    if (half > 0) await this.tryChange({ commandLength: half })
   }
 
-  private replaceFault(i: number, fault: Fault): Promise<boolean> {
-    return this.accepts({ faults: this.best.faults.with(i, fault) })
+  private replaceFault(i: number, fault: ScheduledFault): Promise<boolean> {
+    return this.tryChange({ faults: this.best.faults.with(i, fault) })
   }
 }
 
 /** The part of a schedule before `durationMs`. */
-function until(schedule: Schedule, durationMs: number): Partial<Schedule> {
+function truncate(schedule: Schedule, durationMs: number): Partial<Schedule> {
   return {
     durationMs,
     faults: schedule.faults.filter(({ atMs }) => atMs < durationMs),
@@ -196,7 +200,7 @@ function until(schedule: Schedule, durationMs: number): Partial<Schedule> {
   }
 }
 
-function earlier(schedule: Schedule, ms: number): Partial<Schedule> {
+function shiftEarlier(schedule: Schedule, ms: number): Partial<Schedule> {
   return {
     durationMs: schedule.durationMs - ms,
     faults: schedule.faults.map((fault) => ({ ...fault, atMs: fault.atMs - ms })),

@@ -2,9 +2,9 @@
  * Schedules with steady reads on a slow network. Many heartbeat rounds are then in flight
  * at once, which tests CheckQuorum. Random faults and clients rarely coincide like that.
  */
-import type { Part } from '../lab/index.ts'
-import { between, type Random } from '../lab/random.ts'
-import type { DrawOptions, Fault, Schedule } from './schedule.ts'
+import type { Part } from '../simulator/index.ts'
+import { type Random, uniform } from '../simulator/random.ts'
+import type { GeneratorOptions, Schedule, ScheduledFault } from './schedule.ts'
 
 const CHANCE = 0.02
 const READERS = 5
@@ -15,16 +15,16 @@ const MAX_DELAY_MS = [150, 250] as const
 export function withSlowReads(
   schedule: Schedule,
   random: Random,
-  { kinds }: DrawOptions,
+  { kinds }: GeneratorOptions,
   part?: Pick<Part, 'clients' | 'members'>,
 ): Schedule {
   // CheckQuorum is introduced together with membership changes.
   const read = part?.members && part.clients?.asks?.get
   if (!read || !kinds.includes('delay') || random() >= CHANCE) return schedule
   const { durationMs, faults, clients = [] } = schedule
-  const atMs = Math.round(durationMs * between(random, 0.1, 0.3))
-  const maxMs = Math.round(between(random, ...MAX_DELAY_MS))
-  const delay: Fault = {
+  const atMs = Math.round(durationMs * uniform(random, 0.1, 0.3))
+  const maxMs = Math.round(uniform(random, ...MAX_DELAY_MS))
+  const delay: ScheduledFault = {
     kind: 'delay',
     atMs,
     forMs: durationMs - atMs,

@@ -1,4 +1,4 @@
-import type { Rpc, World } from '../lab/index.ts'
+import type { Rpc, Simulation } from '../simulator/index.ts'
 
 const WINDOW_MS = 100
 /** Per link and window. Heartbeats and vote requests alone are a handful. */
@@ -14,11 +14,11 @@ const MAX_REQUESTS = 30
  * peer, so duplicates must not multiply its requests.
  */
 export class StormGuard {
-  private readonly world: World
+  private readonly world: Simulation
   private readonly requests = new Map<string, number>()
   private windowEndsAt = 0
 
-  constructor(world: World) {
+  constructor(world: Simulation) {
     this.world = world
   }
 

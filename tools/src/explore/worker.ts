@@ -1,12 +1,12 @@
 import { Console } from 'node:console'
 import { isSystemError } from '../cli/exit.ts'
-import type { Part } from '../lab/index.ts'
-import { takeVisits } from '../lab/reached.ts'
-import { drawSchedule } from './draw.ts'
-import { reusingFolders } from './file.ts'
+import { takeCoverage } from '../simulator/coverage.ts'
+import type { Part } from '../simulator/index.ts'
+import { generateSchedule } from './generate.ts'
 import { loadPart } from './load.ts'
-import { runSchedule, type Violation, watchStrays } from './run.ts'
-import type { DrawOptions, Schedule } from './schedule.ts'
+import { runSchedule, type Violation, watchUncaughtErrors } from './run.ts'
+import type { GeneratorOptions, Schedule } from './schedule.ts'
+import { reusingTempDirectories } from './wal-scenario.ts'
 
 /** A range of seeds for one worker to run. */
 export interface Batch {
@@ -14,7 +14,7 @@ export interface Batch {
   readonly code: string
   readonly from: number
   readonly count: number
-  readonly draw: DrawOptions
+  readonly draw: GeneratorOptions
   readonly keepGoing: boolean
   /** If set, runs this instead of generating a schedule from the seed. */
   readonly schedule?: Schedule
@@ -23,11 +23,11 @@ export interface Batch {
 }
 
 /** An error in the host system, which is not the part's fault. */
-export interface Problem {
+export interface SystemFailure {
   readonly problem: string
 }
 
-export interface Found {
+export interface FailingSeed {
   readonly seed: number
   readonly violation: Violation
 }
@@ -36,7 +36,7 @@ export interface Tally {
   readonly seeds: number
   readonly simulatedMs: number
   readonly events: number
-  readonly found: readonly Found[]
+  readonly found: readonly FailingSeed[]
   /** How often each coverage goal was reached, by name. */
   readonly reached: Readonly<Record<string, number>>
 }
@@ -44,14 +44,14 @@ export interface Tally {
 let loaded: { code: string; part: Part } | null = null
 
 // Watch for the worker's whole lifetime, since real timers can fire between batches.
-watchStrays()
+watchUncaughtErrors()
 // Standard output is for results only, so a part's own output goes to standard error.
 globalThis.console = new Console(process.stderr)
 
 /** Runs a batch of seeds, stopping at the first failure unless `keepGoing` is set. */
-export default async function runBatch(batch: Batch): Promise<Tally | Problem> {
+export default async function runBatch(batch: Batch): Promise<Tally | SystemFailure> {
   try {
-    return await reusingFolders(() => goThrough(batch))
+    return await reusingTempDirectories(() => runSeeds(batch))
   } catch (error) {
     // Send a string, because only an error's message survives the thread boundary.
     if (isSystemError(error)) return { problem: `system error: ${error.message}` }
@@ -59,24 +59,24 @@ export default async function runBatch(batch: Batch): Promise<Tally | Problem> {
   }
 }
 
-async function goThrough(batch: Batch): Promise<Tally> {
+async function runSeeds(batch: Batch): Promise<Tally> {
   if (loaded?.code !== batch.code) {
     loaded = { code: batch.code, part: await loadPart(batch.code) }
   }
   const { part } = loaded
-  const found: Found[] = []
+  const found: FailingSeed[] = []
   let seeds = 0
   let simulatedMs = 0
   let events = 0
   while (seeds < batch.count && (batch.keepGoing || found.length === 0)) {
     const seed = batch.from + seeds
     batch.at[0] = seed
-    const schedule = batch.schedule ?? drawSchedule(seed, batch.draw, part)
+    const schedule = batch.schedule ?? generateSchedule(seed, batch.draw, part)
     const outcome = await runSchedule(part, schedule)
     seeds += 1
     simulatedMs += outcome.simulatedMs
     events += outcome.events
     if (outcome.violation) found.push({ seed, violation: outcome.violation })
   }
-  return { seeds, simulatedMs, events, found, reached: takeVisits(part) }
+  return { seeds, simulatedMs, events, found, reached: takeCoverage(part) }
 }

@@ -1,29 +1,29 @@
 /** The bug gallery CLI: lists known Raft bugs and runs the explorer to find them. */
 import { Console } from 'node:console'
 import { resolve } from 'node:path'
-import { program } from '../cli/command.ts'
-import { keepTemporaryFilesIn } from '../cli/ending.ts'
-import { EXIT_USAGE, exitCodeOf, UsageError } from '../cli/exit.ts'
-import { complain, paint, paintDiff, say } from '../cli/print.ts'
-import { sizeOf } from '../explore/describe.ts'
-import { drawSchedule } from '../explore/draw.ts'
-import { Explorer } from '../explore/explore.ts'
+import { redirectTempDir } from '../cli/cleanup.ts'
+import { createProgram } from '../cli/command.ts'
+import { EXIT_USAGE, runMain, UsageError } from '../cli/exit.ts'
+import { colorize, colorizeDiff, printError, printLine } from '../cli/print.ts'
+import { describeScheduleSize } from '../explore/describe.ts'
+import { Explorer } from '../explore/explorer.ts'
+import { generateSchedule } from '../explore/generate.ts'
 import { loadPart } from '../explore/load.ts'
 import {
-  EXIT_FOUND,
+  EXIT_VIOLATION,
   type ExploreOptions,
-  optionsOfSeed,
+  formatSeedFlags,
   withSearchOptions,
 } from '../explore/options.ts'
-import { drawOptionsFor, showSearch } from '../explore/search.ts'
-import { findShortest, readShortest } from '../explore/shortest.ts'
-import { type Finding, showFinding, showShortest } from '../explore/show.ts'
+import { type Finding, showCounterexample, showFinding } from '../explore/report.ts'
+import { generatorOptionsFor, showSearchProgress } from '../explore/search.ts'
+import { findShortestCase, readShortestCases } from '../explore/shortest.ts'
 import {
-  compileMistake,
-  findMistake,
-  type Mistake,
+  compileWithBug,
+  findGalleryBug,
+  type GalleryBug,
   readGallery,
-} from '../parts/mistake.ts'
+} from '../parts/gallery-bugs.ts'
 
 /** If a bug needs more seeds than this, the schedule generator needs improving. */
 const DEFAULT_SEEDS = 10_000
@@ -33,7 +33,7 @@ interface RunOptions extends ExploreOptions {
 }
 
 /** A row of the results table. The field names are part of the JSON output. */
-interface Row {
+interface ResultRow {
   readonly name: string
   readonly found: boolean
   /** How many seeds it took, including the one that found it. */
@@ -57,11 +57,11 @@ Exit codes:
   1  a bug was not found
   2  unknown bug or option, or the bug's diff no longer applies`
 
-process.exitCode = await exitCodeOf(main)
+process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
   let exitCode = 0
-  const command = program('npm run gallery --')
+  const command = createProgram('npm run gallery --')
     .description('Browse known Raft bugs and watch the explorer find them.')
     .addHelpText('after', HELP)
   command
@@ -74,73 +74,77 @@ async function main(): Promise<number> {
     .command('show')
     .description('show what a bug violates, where it was seen, and its diff')
     .argument('<name>')
-    .action((name: string) => showMistake(findMistake(name)))
+    .action((name: string) => printBug(findGalleryBug(name)))
   withSearchOptions(command.command('run'), DEFAULT_SEEDS)
     .description('search for a schedule that exposes a bug')
     .argument('[name]')
     .option('--all', 'search for every bug in the gallery', false)
     .action(async (name: string | undefined, options: RunOptions) => {
-      exitCode = await runAsked(name, options)
+      exitCode = await runCommand(name, options)
     })
   command
     .command('shortest')
     .description('find and save the shortest counterexample for each bug')
     .argument('<names...>')
     .action(async (names: readonly string[]) => {
-      exitCode = await lookForShortest(names.map(findMistake))
+      exitCode = await findShortestRuns(names.map(findGalleryBug))
     })
   await command.parseAsync()
   return exitCode
 }
 
 /** Takes about a minute per bug. @returns the exit code. */
-async function lookForShortest(mistakes: readonly Mistake[]): Promise<number> {
+async function findShortestRuns(bugs: readonly GalleryBug[]): Promise<number> {
   let missed = 0
-  for (const mistake of mistakes) {
-    const found = await findShortest(mistake)
-    const told = found && `${sizeOf(found.schedule)}: ${found.violation.message}`
-    say(`${mistake.name}  ${told ?? 'not found'}`)
+  for (const bug of bugs) {
+    const found = await findShortestCase(bug)
+    const summary =
+      found && `${describeScheduleSize(found.schedule)}: ${found.violation.message}`
+    printLine(`${bug.name}  ${summary ?? 'not found'}`)
     if (!found) missed += 1
   }
-  return missed > 0 ? EXIT_FOUND : 0
+  return missed > 0 ? EXIT_VIOLATION : 0
 }
 
 function list(): number {
-  const { mistakes, problems } = readGallery()
-  const width = Math.max(...mistakes.map(({ name }) => name.length))
+  const { mistakes: bugs, problems } = readGallery()
+  const width = Math.max(...bugs.map(({ name }) => name.length))
   let group = ''
-  for (const mistake of mistakes) {
-    if (mistake.group !== group)
-      say(`${group ? '\n' : ''}${paint('bold', mistake.group)}`)
-    group = mistake.group
-    say(`  ${mistake.name.padEnd(width)}  ${mistake.title}`)
+  for (const bug of bugs) {
+    if (bug.group !== group)
+      printLine(`${group ? '\n' : ''}${colorize('bold', bug.group)}`)
+    group = bug.group
+    printLine(`  ${bug.name.padEnd(width)}  ${bug.title}`)
   }
-  return tellProblems(problems)
+  return reportProblems(problems)
 }
 
 /** @returns the exit code for these problems. */
-function tellProblems(problems: readonly string[]): number {
-  for (const problem of problems) complain(`error: ${problem}`)
+function reportProblems(problems: readonly string[]): number {
+  for (const problem of problems) printError(`error: ${problem}`)
   return problems.length > 0 ? EXIT_USAGE : 0
 }
 
-function showMistake({ title, breaks, seen, story, diff }: Mistake): void {
-  say(`${paint('bold', title)}\n\n${story}\n`)
-  say(`Violates  ${breaks}`)
-  say(`Seen      ${seen}\n`)
-  say(paintDiff(diff))
+function printBug({ title, breaks, seen, story, diff }: GalleryBug): void {
+  printLine(`${colorize('bold', title)}\n\n${story}\n`)
+  printLine(`Violates  ${breaks}`)
+  printLine(`Seen      ${seen}\n`)
+  printLine(colorizeDiff(diff))
 }
 
-async function runAsked(name: string | undefined, options: RunOptions): Promise<number> {
+async function runCommand(
+  name: string | undefined,
+  options: RunOptions,
+): Promise<number> {
   if (options.all === (name !== undefined)) {
     throw new UsageError('specify either one bug name or --all')
   }
-  keepTemporaryFilesIn('raft-explore-')
+  redirectTempDir('raft-explore-')
   globalThis.console = new Console(process.stderr)
   const explorer = await Explorer.create(options.jobs)
   try {
     if (name === undefined) return await runAll(explorer, options)
-    return await runOne(explorer, findMistake(name), options)
+    return await runOne(explorer, findGalleryBug(name), options)
   } finally {
     await explorer.close()
   }
@@ -148,68 +152,71 @@ async function runAsked(name: string | undefined, options: RunOptions): Promise<
 
 async function runOne(
   explorer: Explorer,
-  mistake: Mistake,
+  bug: GalleryBug,
   options: RunOptions,
 ): Promise<number> {
-  const { row, finding } = await lookFor(explorer, mistake, options)
+  const { row, finding } = await searchForBug(explorer, bug, options)
   if (options.json) {
-    say(JSON.stringify(row))
+    printLine(JSON.stringify(row))
   } else {
-    showMistake(mistake)
+    printBug(bug)
     if (finding) {
       await showFinding(finding, { outDir: resolve(options.outDir), open: options.open })
-      await tellShortest(mistake, resolve(options.outDir))
+      await printShortestRun(bug, resolve(options.outDir))
     } else {
-      say(`\nNot found in ${row.seeds} seeds.`)
+      printLine(`\nNot found in ${row.seeds} seeds.`)
     }
   }
-  return row.found ? 0 : EXIT_FOUND
+  return row.found ? 0 : EXIT_VIOLATION
 }
 
 /** The explorer's run is one of many, so also show the shortest known one, if any. */
-async function tellShortest({ name }: Mistake, outDir: string): Promise<void> {
-  const known = readShortest()[name]
+async function printShortestRun({ name }: GalleryBug, outDir: string): Promise<void> {
+  const known = readShortestCases()[name]
   if (!known) return
-  say(`\nThe shortest known run, with ${sizeOf(known.schedule)}:\n`)
-  await showShortest(
-    await loadPart(await compileMistake(findMistake(name))),
+  printLine(`\nThe shortest known run, with ${describeScheduleSize(known.schedule)}:\n`)
+  await showCounterexample(
+    await loadPart(await compileWithBug(findGalleryBug(name))),
     { ...known, mistake: name },
     { outDir, open: false },
   )
 }
 
 async function runAll(explorer: Explorer, options: RunOptions): Promise<number> {
-  const { mistakes, problems } = readGallery()
-  const width = Math.max(...mistakes.map(({ name }) => name.length))
-  const rows: Row[] = []
-  if (!options.json) say(paint('bold', `${'bug'.padEnd(width)}  seeds  invariant`))
-  for (const mistake of mistakes) {
-    const { row } = await lookFor(explorer, mistake, options)
+  const { mistakes: bugs, problems } = readGallery()
+  const width = Math.max(...bugs.map(({ name }) => name.length))
+  const rows: ResultRow[] = []
+  if (!options.json)
+    printLine(colorize('bold', `${'bug'.padEnd(width)}  seeds  invariant`))
+  for (const bug of bugs) {
+    const { row } = await searchForBug(explorer, bug, options)
     rows.push(row)
     const seeds = String(row.seeds).padStart(5)
     const text = `${row.name.padEnd(width)}  ${seeds}  ${row.invariant ?? 'NOT FOUND'}`
-    if (!options.json) say(row.found ? text : paint('red', text))
+    if (!options.json) printLine(row.found ? text : colorize('red', text))
   }
   const missed = rows.filter(({ found }) => !found)
-  if (options.json) say(JSON.stringify(rows))
+  if (options.json) printLine(JSON.stringify(rows))
   else
-    say(`\n${rows.length - missed.length} of ${rows.length} bugs found; ${spread(rows)}`)
-  return tellProblems(problems) || (missed.length > 0 ? EXIT_FOUND : 0)
+    printLine(
+      `\n${rows.length - missed.length} of ${rows.length} bugs found; ${summarizeSeeds(rows)}`,
+    )
+  return reportProblems(problems) || (missed.length > 0 ? EXIT_VIOLATION : 0)
 }
 
-async function lookFor(
+async function searchForBug(
   explorer: Explorer,
-  mistake: Mistake,
-  asked: RunOptions,
-): Promise<{ row: Row; finding: Finding | null }> {
-  const { name, lease } = mistake
-  const options = { ...asked, ...(lease && { lease }) }
-  const code = await compileMistake(mistake)
+  bug: GalleryBug,
+  requested: RunOptions,
+): Promise<{ row: ResultRow; finding: Finding | null }> {
+  const { name, lease } = bug
+  const options = { ...requested, ...(lease && { lease }) }
+  const code = await compileWithBug(bug)
   const part = await loadPart(code)
-  const draw = drawOptionsFor(part, options)
+  const scheduleOptions = generatorOptionsFor(part, options)
   const { from, seeds } = options
-  const search = { code, from, seeds, draw, keepGoing: false }
-  const progress = await showSearch(name, seeds)
+  const search = { code, from, seeds, draw: scheduleOptions, keepGoing: false }
+  const progress = await showSearchProgress(name, seeds)
   const tally = await explorer.search(search, (soFar) => progress.update(soFar.seeds))
   progress.stop()
   const [first] = tally.found
@@ -220,18 +227,18 @@ async function lookFor(
   return {
     row: { name, found: true, seeds: seed - from + 1, invariant },
     finding: {
-      part: mistake.part,
+      part: bug.part,
       mistake: name,
       code,
       foundWithSeed: seed,
       violation,
-      schedule: drawSchedule(seed, draw, part),
-      replay: `npm run gallery -- run ${name} --from ${seed}${optionsOfSeed(options)}`,
+      schedule: generateSchedule(seed, scheduleOptions, part),
+      replay: `npm run gallery -- run ${name} --from ${seed}${formatSeedFlags(options)}`,
     },
   }
 }
 
-function spread(rows: readonly Row[]): string {
+function summarizeSeeds(rows: readonly ResultRow[]): string {
   const seeds = rows.map((row) => row.seeds).sort((a, b) => a - b)
   return `half of them within ${seeds[seeds.length >> 1]} seeds, all within ${seeds.at(-1)}`
 }

@@ -1,21 +1,21 @@
 /** `npm run grade`: scores an exercise and explains its first failure. */
 import { join, resolve } from 'node:path'
-import { checkPathFor } from '../cli/checkout-path.ts'
-import { program, wholeNumber } from '../cli/command.ts'
-import { exitCodeOf, UsageError } from '../cli/exit.ts'
+import { writeFileAtomic } from '../cli/atomic-write.ts'
+import { assertPathSupported } from '../cli/checkout-path.ts'
+import { createProgram, integerOption } from '../cli/command.ts'
+import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
-import { complain, say } from '../cli/print.ts'
+import { printError, printLine } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
-import { writeWhole } from '../cli/whole.ts'
 import { writableFolder } from '../cli/writable.ts'
-import { Saves } from '../dotest/saves.ts'
+import { FileWatcher } from '../dotest/file-watcher.ts'
 import { linkPackages } from '../parts/packages.ts'
-import { comparedWithLast } from './before.ts'
-import { Bench } from './bench.ts'
-import { tellWhatIsNext } from './done.ts'
-import { exerciseNamed } from './exercise.ts'
+import { resolveExercise } from './exercise.ts'
 import { type Grade, grade } from './grade.ts'
-import { junitOf, tell, tellRun } from './report.ts'
+import { printNextSteps } from './next-steps.ts'
+import { formatJUnit, printCounterexample, printGrade } from './report.ts'
+import { explainScoreDrop } from './score-drop.ts'
+import { SubmissionRunner } from './submission-runner.ts'
 
 interface Options {
   readonly seeds: number
@@ -27,7 +27,7 @@ interface Options {
 
 const DEFAULT_SEEDS = 1_000
 /** Seeds to try when searching for a counterexample. This takes a few seconds. */
-const SHOW_SEEDS = 3_000
+const COUNTEREXAMPLE_SEEDS = 3_000
 /** Fewer with --watch, since another save may be waiting. */
 const WATCH_SEEDS = 500
 /** The same number as in `npm test`. */
@@ -50,16 +50,16 @@ Exit codes:
   1  a stage fails
   2  unknown exercise or option`
 
-process.exitCode = await exitCodeOf(main)
+process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
-  const command = program('npm run grade --')
+  const command = createProgram('npm run grade --')
     .description('Grades an exercise and explains the first failure.')
     .argument('<exercise>', 'exercises/part1, …')
     .option(
       '--seeds <n>',
       'number of random fault schedules to try',
-      wholeNumber(1),
+      integerOption(1),
       DEFAULT_SEEDS,
     )
     .option('--json', 'write one JSON object instead of text', false)
@@ -69,53 +69,58 @@ async function main(): Promise<number> {
     .addHelpText('after', HELP)
     .parse()
   const options = command.opts<Options>()
-  checkPathFor('Vite', ROOT)
-  const name = exerciseNamed(command.args[0] ?? '')
-  if (!options.watch) return (await once(name, options)).percent === 100 ? 0 : 1
+  assertPathSupported('Vite', ROOT)
+  const name = resolveExercise(command.args[0] ?? '')
+  if (!options.watch) return (await gradeOnce(name, options)).percent === 100 ? 0 : 1
   if (options.json) throw new UsageError('--watch cannot be combined with --json')
-  return watchOver(name, options)
+  return gradeOnEverySave(name, options)
 }
 
-async function once(name: string, options: Options, bench?: Bench): Promise<Grade> {
+async function gradeOnce(
+  name: string,
+  options: Options,
+  bench?: SubmissionRunner,
+): Promise<Grade> {
   const folder = join(ROOT, name)
   linkPackages(ROOT, folder)
   const outDir = join(writableFolder('timelines'), name, 'grade')
-  const asked = { seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }
-  const showSeeds = options.watch ? WATCH_SEEDS : SHOW_SEEDS
+  const seedCounts = { seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }
+  const showSeeds = options.watch ? WATCH_SEEDS : COUNTEREXAMPLE_SEEDS
   const graded = await grade({
-    ...{ root: ROOT, name, folder, ...asked, outDir, showSeeds },
+    ...{ root: ROOT, name, folder, ...seedCounts, outDir, showSeeds },
     ...(bench && { bench }),
     ...(!options.json && {
-      onMissing: (sentence) => complain(`${sentence}; testing what you have so far …`),
+      onMissing: (message) => printError(`${message}; testing what you have so far …`),
       onGrade: (graded) => {
-        tell(graded)
+        printGrade(graded)
         const { mistake, kind } = graded.failure ?? {}
-        if (mistake && !kind) complain('\nsearching for a counterexample …')
+        if (mistake && !kind) printError('\nsearching for a counterexample …')
       },
     }),
   })
-  if (options.json) say(JSON.stringify(graded))
-  else if (graded.failure) tellRun(graded.failure)
+  if (options.json) printLine(JSON.stringify(graded))
+  else if (graded.failure) printCounterexample(graded.failure)
   if (graded.percent === 100 && !options.json) {
-    await tellWhatIsNext(ROOT, graded, outDir)
+    await printNextSteps(ROOT, graded, outDir)
   }
-  const lower = await comparedWithLast(graded, folder, join(outDir, 'last.json'))
-  if (lower && !options.json) say(`\n${lower}`)
-  if (options.junit) await writeWhole(resolve(options.junit), [await junitOf(graded)])
+  const scoreDropNote = await explainScoreDrop(graded, folder, join(outDir, 'last.json'))
+  if (scoreDropNote && !options.json) printLine(`\n${scoreDropNote}`)
+  if (options.junit)
+    await writeFileAtomic(resolve(options.junit), [await formatJUnit(graded)])
   const { failure } = graded
   if (options.open && failure?.timeline) await openPage(failure.timeline)
   return graded
 }
 
 /** Runs until the user interrupts it. */
-async function watchOver(name: string, options: Options): Promise<never> {
-  const saves = new Saves(join(ROOT, name))
-  let ready = new Bench()
+async function gradeOnEverySave(name: string, options: Options): Promise<never> {
+  const watcher = new FileWatcher(join(ROOT, name))
+  let warmRunner = new SubmissionRunner()
   for (;;) {
-    await once(name, options, ready)
-    ready = new Bench()
-    complain('\nwatching for changes; press Ctrl-C to stop')
-    await saves.next()
-    say('')
+    await gradeOnce(name, options, warmRunner)
+    warmRunner = new SubmissionRunner()
+    printError('\nwatching for changes; press Ctrl-C to stop')
+    await watcher.next()
+    printLine('')
   }
 }

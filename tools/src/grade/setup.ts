@@ -1,10 +1,10 @@
 /** Runs in the test thread, and records the current test in case it never finishes. */
 import { writeFileSync } from 'node:fs'
 import { beforeEach } from 'vitest'
-import { VirtualClock } from '../lab/clock.ts'
+import { VirtualClock } from '../simulator/clock.ts'
 import { noteVirtualTime, resetBurst } from './guard.ts'
-import { console } from './quiet.ts'
 import { clearRunaway } from './runaway.ts'
+import { console } from './silent-console.ts'
 
 globalThis.console = console
 

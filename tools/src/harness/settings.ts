@@ -1,4 +1,4 @@
-import { parseWholeNumber, wholeNumbersFrom } from '../cli/numbers.ts'
+import { describeIntegerRange, parseInteger } from '../cli/numbers.ts'
 
 /**
  * Test run settings, read from environment variables. `dotest.sh` sets them from its
@@ -33,8 +33,8 @@ export function readSettings(
     throw new Error(`RAFT_NETWORK is "${network}"; it must be "simulated" or "grpc"`)
   }
   return {
-    seed: wholeNumber('RAFT_SEED', env.RAFT_SEED, 0),
-    seeds: wholeNumber('RAFT_SEEDS', env.RAFT_SEEDS, 1) ?? DEFAULT_SEEDS,
+    seed: parseEnvInteger('RAFT_SEED', env.RAFT_SEED, 0),
+    seeds: parseEnvInteger('RAFT_SEEDS', env.RAFT_SEEDS, 1) ?? DEFAULT_SEEDS,
     network,
     logFile: env.RAFT_LOG || null,
     unreliableRpc: Boolean(env.RAFT_UNRELIABLE_RPC),
@@ -42,13 +42,13 @@ export function readSettings(
   }
 }
 
-export function wholeNumber(
+export function parseEnvInteger(
   name: string,
   text: string | undefined,
-  least: number,
+  min: number,
 ): number | null {
   if (!text) return null
-  const value = parseWholeNumber(text, least)
+  const value = parseInteger(text, min)
   if (value !== null) return value
-  throw new Error(`${name} is "${text}"; it must be ${wholeNumbersFrom(least)}`)
+  throw new Error(`${name} is "${text}"; it must be ${describeIntegerRange(min)}`)
 }

@@ -4,9 +4,9 @@ import { JepsenLogSource, LOG_EVENT, LOG_FRAGMENT } from './jepsen-log.ts'
 import { NdjsonSource } from './ndjson.ts'
 import {
   type HistorySource,
-  type LeftOut,
-  nothingLeftOut,
+  noSkippedLines,
   type RawEvent,
+  type SkippedLines,
   skipLine,
 } from './source.ts'
 
@@ -18,7 +18,7 @@ const EDN_FRAGMENT = /:type\s+:(?:invoke|ok|fail)\b/
 const MAX_OPENING_LENGTH = 100
 
 export class AutoDetectSource implements HistorySource {
-  readonly left: LeftOut = nothingLeftOut()
+  readonly left: SkippedLines = noSkippedLines()
   private reader: HistorySource | null = null
   /** Opening brackets from the preceding lines. */
   private opening = ''

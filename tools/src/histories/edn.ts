@@ -4,9 +4,9 @@ import { createEdnParser, ednToJson, keywordName } from './edn-values.ts'
 import { HistoryError } from './events.ts'
 import {
   type HistorySource,
-  type LeftOut,
-  nothingLeftOut,
+  noSkippedLines,
   type RawEvent,
+  type SkippedLines,
 } from './source.ts'
 import { isRecord } from './values.ts'
 
@@ -16,12 +16,12 @@ const SEQUENCES: readonly unknown[] = [0, 1]
 const NANOSECONDS_PER_MS = 1_000_000
 
 export class EdnSource implements HistorySource {
-  readonly left: LeftOut
+  readonly left: SkippedLines
   private readonly parser = createEdnParser()
   private readonly events: RawEvent[] = []
   private lastLine = 0
 
-  constructor(left: LeftOut = nothingLeftOut()) {
+  constructor(left: SkippedLines = noSkippedLines()) {
     this.left = left
   }
 

@@ -7,11 +7,11 @@ export function atLine<T>(file: string, line: number, read: () => T): T {
 }
 
 /** Like `atLine`, with any text after the file name. */
-export function inFile<T>(file: string, place: string, read: () => T): T {
+export function inFile<T>(file: string, location: string, read: () => T): T {
   try {
     return read()
   } catch (error) {
-    throw new HistoryError(`${file}${place}: ${describe(error as Error)}`)
+    throw new HistoryError(`${file}${location}: ${describe(error as Error)}`)
   }
 }
 

@@ -1,5 +1,11 @@
 /** Turns recorded events into operations. */
-import type { Answer, Condition, History, Operation, StaleRead } from './history.ts'
+import type {
+  Condition,
+  History,
+  Operation,
+  OperationResponse,
+  StaleRead,
+} from './history.ts'
 
 /** One event in a history, independent of the file format. */
 export interface HistoryEvent {
@@ -9,7 +15,7 @@ export interface HistoryEvent {
   readonly key: string
   readonly value: unknown
   readonly condition: Condition | null
-  readonly answer: Answer
+  readonly answer: OperationResponse
   /**
    * Set when a stale read returns. `life` identifies the server incarnation, if known.
    */
@@ -27,55 +33,55 @@ export class HistoryBuilder {
   private readonly others: Operation[] = []
   private readonly times: (number | undefined)[] = [undefined]
   /** The in-flight operation of each process. */
-  private readonly open = new Map<string, Operation>()
-  private events = 0
+  private readonly pending = new Map<string, Operation>()
+  private eventCount = 0
 
   /** @throws HistoryError if the event is inconsistent with the earlier ones. */
   add(event: HistoryEvent): void {
     const { type, process, f, key, answer, stale } = event
-    this.events += 1
+    this.eventCount += 1
     this.times.push(event.time)
-    const asked = this.open.get(process)
+    const invocation = this.pending.get(process)
     if (type === 'invoke') {
-      if (asked) {
+      if (invocation) {
         throw new HistoryError(
-          `process ${process} invokes ${f} before ${asked.f} returned`,
+          `process ${process} invokes ${f} before ${invocation.f} returned`,
         )
       }
-      this.open.set(process, invokedBy(event, this.events))
+      this.pending.set(process, pendingOperation(event, this.eventCount))
       return
     }
-    if (!asked)
+    if (!invocation)
       throw new HistoryError(`process ${process} returns without an invocation`)
-    if (asked.f !== f || asked.key !== key) {
+    if (invocation.f !== f || invocation.key !== key) {
       throw new HistoryError(
-        `process ${process} returns from ${f} ${key}, but had invoked ${asked.f} ${asked.key}`,
+        `process ${process} returns from ${f} ${key}, but had invoked ${invocation.f} ${invocation.key}`,
       )
     }
-    this.open.delete(process)
-    const returnedAt = this.events
-    if (type === 'info') this.addUnknown(asked)
-    else if (type === 'fail') this.others.push({ ...asked, returnedAt })
-    else if (!stale) this.operations.push({ ...asked, returnedAt, answer })
-    else this.staleReads.push({ ...asked, returnedAt, answer, life: stale.life })
+    this.pending.delete(process)
+    const returnedAt = this.eventCount
+    if (type === 'info') this.addUnknown(invocation)
+    else if (type === 'fail') this.others.push({ ...invocation, returnedAt })
+    else if (!stale) this.operations.push({ ...invocation, returnedAt, answer })
+    else this.staleReads.push({ ...invocation, returnedAt, answer, life: stale.life })
   }
 
   finish(initial: unknown): History {
-    for (const asked of this.open.values()) this.addUnknown(asked)
+    for (const invocation of this.pending.values()) this.addUnknown(invocation)
     this.operations.sort((a, b) => a.invokedAt - b.invokedAt)
     const { operations, staleReads, others, times } = this
     return { operations, staleReads, others, times, initial }
   }
 
   /** A read with no response constrains nothing, so the search can skip it. */
-  private addUnknown(asked: Operation): void {
-    if (READS.has(asked.f)) this.others.push(asked)
-    else this.operations.push(asked)
+  private addUnknown(invocation: Operation): void {
+    if (READS.has(invocation.f)) this.others.push(invocation)
+    else this.operations.push(invocation)
   }
 }
 
 /** Creates an operation whose outcome is unknown until it returns. */
-function invokedBy(event: HistoryEvent, invokedAt: number): Operation {
+function pendingOperation(event: HistoryEvent, invokedAt: number): Operation {
   const { process, f, key, value, condition } = event
   const returnedAt = Number.POSITIVE_INFINITY
   return { process, f, key, value, condition, invokedAt, returnedAt, answer: null }

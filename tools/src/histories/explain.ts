@@ -1,33 +1,35 @@
-import type { Finding } from './check.ts'
-import type { Fault } from './fault.ts'
+import type { Anomaly } from './anomaly.ts'
+import type { HistoryCheckResult } from './check.ts'
 import type { Operation } from './history.ts'
 
 const SHOWN_OPERATIONS = 8
 
 /** Explains why a history is not linearizable, using its longest valid prefix. */
-export function explain(found: Finding): string[] {
-  if (found.fault) return explainFault(found.fault)
-  const ofKey = found.key === null ? '' : ` for key ${JSON.stringify(found.key)}`
-  const last = found.longest.slice(-SHOWN_OPERATIONS)
+export function explainCheckResult(result: HistoryCheckResult): string[] {
+  if (result.fault) return explainAnomaly(result.fault)
+  const keySuffix = result.key === null ? '' : ` for key ${JSON.stringify(result.key)}`
+  const last = result.longest.slice(-SHOWN_OPERATIONS)
   return [
-    `the longest valid order${ofKey} has ${found.longest.length} operations, ending with`,
-    ...last.map((at) => `  ${tellAt(found, at)}`),
+    `the longest valid order${keySuffix} has ${result.longest.length} operations, ending with`,
+    ...last.map((index) => `  ${formatOperationAt(result, index)}`),
     'and cannot be extended with',
-    ...found.stuckAt.slice(0, SHOWN_OPERATIONS).map((at) => `  ${tellAt(found, at)}`),
+    ...result.stuckAt
+      .slice(0, SHOWN_OPERATIONS)
+      .map((index) => `  ${formatOperationAt(result, index)}`),
   ]
 }
 
-function explainFault({ reason, operation, before }: Fault): string[] {
+function explainAnomaly({ reason, operation, before }: Anomaly): string[] {
   const all = before ? [before, operation] : [operation]
-  return [reason, ...all.map((told) => `  ${tell(told)}`)]
+  return [reason, ...all.map((involved) => `  ${formatOperation(involved)}`)]
 }
 
-function tellAt({ operations }: Finding, at: number): string {
-  const operation = operations[at]
-  return operation ? tell(operation) : ''
+function formatOperationAt({ operations }: HistoryCheckResult, index: number): string {
+  const operation = operations[index]
+  return operation ? formatOperation(operation) : ''
 }
 
-function tell(operation: Operation): string {
+function formatOperation(operation: Operation): string {
   const { process, f, key, value, condition, answer } = operation
   const parts = [`process ${process}: ${f} ${key}`]
   if (value != null && f !== 'get' && f !== 'read') parts.push(JSON.stringify(value))

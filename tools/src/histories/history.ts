@@ -7,7 +7,7 @@
 export type Condition = { readonly version: number } | { readonly absent: true }
 
 /** What the client learned from a response. Missing fields are unknown. */
-export interface Answer {
+export interface OperationResponse {
   /** The result of a get (null if the key is absent), or the `ListItem`s of a list. */
   readonly value?: unknown
   /** The version read or written; null if a condition failed on a missing key. */
@@ -19,7 +19,11 @@ export interface Answer {
 }
 
 /** One result of a list operation. */
-export type Pair = readonly [key: string, value: unknown, version?: number | undefined]
+export type ListItem = readonly [
+  key: string,
+  value: unknown,
+  version?: number | undefined,
+]
 
 export interface Operation {
   readonly process: string
@@ -39,7 +43,7 @@ export interface Operation {
    */
   readonly returnedAt: number
   /** Null when the outcome is unknown. */
-  readonly answer: Answer | null
+  readonly answer: OperationResponse | null
 }
 
 /** A read of one server's applied state, which may lag behind the leader's. */

@@ -1,5 +1,9 @@
 /** Parses and suggests the value that keys have before their first write. */
-import { type CheckOptions, check, type Finding } from './check.ts'
+import {
+  type CheckOptions,
+  checkLinearizability,
+  type HistoryCheckResult,
+} from './check.ts'
 import { parseEdn } from './edn-values.ts'
 import type { History, Operation } from './history.ts'
 import { isPair } from './values.ts'
@@ -22,7 +26,7 @@ export function parseInitial(text: string): unknown {
 /** An initial value, as JSON, that makes a failed history linearizable; or null. */
 export function suggestInitial(
   history: History,
-  { verdict, operations, stuckAt }: Finding,
+  { verdict, operations, stuckAt }: HistoryCheckResult,
   options: CheckOptions,
 ): string | null {
   const uses = (name: string) => history.operations.some(({ f }) => f === name)
@@ -41,7 +45,8 @@ export function suggestInitial(
   const deadline = Math.min(options.limits.deadline, performance.now() + MAX_HINT_MS)
   const retry = { ...options, limits: { ...options.limits, deadline } }
   const passes = (json: string) =>
-    check({ ...history, initial: JSON.parse(json) }, retry).verdict === 'linearizable'
+    checkLinearizability({ ...history, initial: JSON.parse(json) }, retry).verdict ===
+    'linearizable'
   return [...candidates].slice(0, MAX_CANDIDATES).find(passes) ?? null
 }
 

@@ -2,9 +2,9 @@
 import { parseEdn } from './edn-values.ts'
 import {
   type HistorySource,
-  type LeftOut,
-  nothingLeftOut,
+  noSkippedLines,
   type RawEvent,
+  type SkippedLines,
   skipLine,
 } from './source.ts'
 
@@ -20,10 +20,10 @@ export const LOG_FRAGMENT =
   /jepsen\.util(?: -|:)? *\d+\s|\s:(?:invoke|ok|fail|info)\s+:|^\d+\s+:\w/
 
 export class JepsenLogSource implements HistorySource {
-  readonly left: LeftOut
+  readonly left: SkippedLines
   private readonly events: RawEvent[] = []
 
-  constructor(left: LeftOut = nothingLeftOut()) {
+  constructor(left: SkippedLines = noSkippedLines()) {
     this.left = left
   }
 

@@ -28,10 +28,10 @@ export function eventsOf(operations: readonly JepsenOperation[]): Found[] {
     const { process, line } = operation
     const isSplit = areTuples && hasTuple(operation)
     const [tupleKey, value] = isSplit ? (operation.value as [unknown, unknown]) : []
-    const key = isSplit ? textOf(tupleKey) : keyOf(operation, keys.get(process))
+    const key = isSplit ? keyText(tupleKey) : resolveKey(operation, keys.get(process))
     keys.set(process, key)
-    const own = isSplit ? { ...operation, value } : operation
-    return { event: eventOf(own, key), place: `:${line}` }
+    const unwrapped = isSplit ? { ...operation, value } : operation
+    return { event: toHistoryEvent(unwrapped, key), place: `:${line}` }
   })
 }
 
@@ -42,16 +42,19 @@ function hasTuple({ f, key, value }: JepsenOperation): boolean {
   return f !== 'cas' || Array.isArray(value[1])
 }
 
-function keyOf({ type, key }: JepsenOperation, invoked: string | undefined): string {
-  if (key !== undefined && key !== null) return textOf(key)
+function resolveKey(
+  { type, key }: JepsenOperation,
+  invoked: string | undefined,
+): string {
+  if (key !== undefined && key !== null) return keyText(key)
   return type === 'invoke' ? '' : (invoked ?? '')
 }
 
-function textOf(key: unknown): string {
+function keyText(key: unknown): string {
   return typeof key === 'string' ? key : JSON.stringify(key)
 }
 
-function eventOf(operation: JepsenOperation, key: string): HistoryEvent {
+function toHistoryEvent(operation: JepsenOperation, key: string): HistoryEvent {
   const { type, f, value, time, isRefused = false } = operation
   const event = { f, key, value, time, process: `${operation.process}`, condition: null }
   if (isRefused) return { ...event, type: 'ok', answer: { held: false } }

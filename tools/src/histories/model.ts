@@ -1,4 +1,4 @@
-import type { Answer, Condition, Operation, Pair } from './history.ts'
+import type { Condition, ListItem, Operation, OperationResponse } from './history.ts'
 import { isSame } from './values.ts'
 
 /**
@@ -21,24 +21,24 @@ export interface Model<State> {
    * then be unobservable.
    */
   mayLead(
-    change: Operation,
+    write: Operation,
     after: State,
-    answered: Operation,
+    completed: Operation,
     others: readonly Operation[],
   ): boolean
 }
 
 /** A register with read, write and compare-and-swap. */
-export const register: Model<unknown> = {
+export const registerModel: Model<unknown> = {
   name: 'register',
   operations: ['read', 'write', 'cas'],
   initial: (value) => value ?? null,
   step(state, { f, value, answer }) {
-    if (!agrees(answer?.previous, state)) return undefined
+    if (!matchesIfReported(answer?.previous, state)) return undefined
     if (f === 'write') return answer?.held === false ? state : value
     if (f === 'read')
       return answer === null || isSame(answer.value, state) ? state : undefined
-    if (!casAgrees(value, answer, state)) return undefined
+    if (!isCasConsistent(value, answer, state)) return undefined
     return answer?.held === false ? state : (value as unknown[])[1]
   },
   textOf: (state) => JSON.stringify(state),
@@ -48,13 +48,19 @@ export const register: Model<unknown> = {
 }
 
 /** A cas with an unknown outcome matters only if it matched, so assume that it did. */
-function casAgrees(pair: unknown, answer: Answer | null, current: unknown): boolean {
+function isCasConsistent(
+  pair: unknown,
+  answer: OperationResponse | null,
+  current: unknown,
+): boolean {
   const matches = isSame((pair as unknown[])[0], current)
-  return matches === (answer?.held ?? true) && agrees(answer?.previous, current)
+  return (
+    matches === (answer?.held ?? true) && matchesIfReported(answer?.previous, current)
+  )
 }
 
 /** The state of one key. */
-interface Cell {
+interface KeyState {
   /** Null when the key is absent. */
   readonly value: unknown
   /**
@@ -73,7 +79,7 @@ interface Cell {
  * @param knownVersions the versions of acknowledged writes, which no other write can
  * have.
  */
-export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
+export const keyValueModel = (knownVersions: ReadonlySet<unknown>): Model<KeyState> => ({
   name: 'kv',
   operations: ['get', 'put', 'append', 'delete', 'cas'],
   initial: (value) => ({
@@ -83,15 +89,17 @@ export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
   }),
   step(before, operation) {
     const { f, value, condition, answer } = operation
-    if (f === 'cas' && !casAgrees(value, answer, before.value)) return undefined
-    const cell = condition ? underCondition(before, condition, answer, told) : before
-    if (cell === undefined) return undefined
-    if (answer?.held === false) return cell
-    if (f === 'get') return answer ? afterGet(cell, answer, told) : cell
-    if (answer && !agrees(answer.previous, cell.value)) return undefined
+    if (f === 'cas' && !isCasConsistent(value, answer, before.value)) return undefined
+    const keyState = condition
+      ? applyCondition(before, condition, answer, knownVersions)
+      : before
+    if (keyState === undefined) return undefined
+    if (answer?.held === false) return keyState
+    if (f === 'get') return answer ? afterGet(keyState, answer, knownVersions) : keyState
+    if (answer && !matchesIfReported(answer.previous, keyState.value)) return undefined
     const version = answer?.version ?? Number.POSITIVE_INFINITY
-    if (version <= (cell.version ?? cell.above)) return undefined
-    return afterChange(cell, operation)
+    if (version <= (keyState.version ?? keyState.above)) return undefined
+    return afterWrite(keyState, operation)
   },
   textOf: ({ value, version, above }) =>
     `${version ?? `>${above}`}:${JSON.stringify(value)}`,
@@ -101,18 +109,19 @@ export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
     const { value: found, previous, version, held } = answer ?? {}
     const isAbsent = after.value === null
     // This delete may be what lets another pending write meet its condition.
-    const isOnAbsence = ({ condition }: Operation) => condition && 'absent' in condition
-    if (isAbsent && others.some(isOnAbsence)) return true
+    const requiresAbsence = ({ condition }: Operation) =>
+      condition && 'absent' in condition
+    if (isAbsent && others.some(requiresAbsence)) return true
     const appends = others.filter((other) => other.f === 'append')
     if (held === false) {
       if (condition === null) return false
       if (version === null) return isAbsent
       if (version !== undefined)
-        return !told.has(version) && (!isAbsent || appends.length > 0)
+        return !knownVersions.has(version) && (!isAbsent || appends.length > 0)
       return 'version' in condition || !isAbsent || appends.length > 0
     }
     if (condition && 'absent' in condition && !isAbsent) return false
-    if (f === 'get' && found !== null && told.has(version)) return false
+    if (f === 'get' && found !== null && knownVersions.has(version)) return false
     const seen = f === 'get' ? found : previous
     if (seen === undefined) {
       // The previous value was not reported, but a later read may still reveal it.
@@ -130,91 +139,95 @@ export const keyValue = (told: ReadonlySet<unknown>): Model<Cell> => ({
 })
 
 /** The versions of all acknowledged writes. */
-export function versionsTold(operations: readonly Operation[]): ReadonlySet<unknown> {
-  return new Set(operations.map(changedTo).filter((version) => version !== null))
+export function acknowledgedVersions(
+  operations: readonly Operation[],
+): ReadonlySet<unknown> {
+  return new Set(operations.map(writtenVersion).filter((version) => version !== null))
 }
 
 /** The version that a successful write reported, or null. */
-export function changedTo({ f, answer }: Operation): number | null {
+export function writtenVersion({ f, answer }: Operation): number | null {
   const isRead = f === 'get' || f === 'list'
   return isRead || answer?.held === false ? null : (answer?.version ?? null)
 }
 
 /** Refines the state using the condition's result; undefined if they contradict. */
-function underCondition(
-  before: Cell,
+function applyCondition(
+  before: KeyState,
   condition: Condition,
-  answer: Answer | null,
-  told: ReadonlySet<unknown>,
-): Cell | undefined {
+  answer: OperationResponse | null,
+  knownVersions: ReadonlySet<unknown>,
+): KeyState | undefined {
   // A pending write whose condition failed is a no-op, so assume that it was met.
   const held = answer?.held ?? true
-  const cell = held ? before : withVersion(before, answer?.version, told)
-  if (cell === undefined) return undefined
-  const isAbsent = cell.value === null
-  if ('absent' in condition) return isAbsent === held ? cell : undefined
-  if (isAbsent) return held ? undefined : cell
-  if (cell.version === null && !told.has(condition.version)) {
-    return held ? knownAs(condition.version, cell) : cell
+  const keyState = held ? before : withVersion(before, answer?.version, knownVersions)
+  if (keyState === undefined) return undefined
+  const isAbsent = keyState.value === null
+  if ('absent' in condition) return isAbsent === held ? keyState : undefined
+  if (isAbsent) return held ? undefined : keyState
+  if (keyState.version === null && !knownVersions.has(condition.version)) {
+    return held ? pinVersion(condition.version, keyState) : keyState
   }
-  return (cell.version === condition.version) === held ? cell : undefined
+  return (keyState.version === condition.version) === held ? keyState : undefined
 }
 
 function afterGet(
-  cell: Cell,
-  { value, version }: Answer,
-  told: ReadonlySet<unknown>,
-): Cell | undefined {
-  if (!agrees(value, cell.value)) return undefined
-  return cell.value === null ? cell : withVersion(cell, version, told)
+  keyState: KeyState,
+  { value, version }: OperationResponse,
+  knownVersions: ReadonlySet<unknown>,
+): KeyState | undefined {
+  if (!matchesIfReported(value, keyState.value)) return undefined
+  return keyState.value === null
+    ? keyState
+    : withVersion(keyState, version, knownVersions)
 }
 
 /** Refines the state with an observed version (null: absent); undefined on conflict. */
 function withVersion(
-  cell: Cell,
-  version: Answer['version'],
-  told: ReadonlySet<unknown>,
-): Cell | undefined {
-  if (version === undefined) return cell
-  const isAbsent = cell.value === null
+  keyState: KeyState,
+  version: OperationResponse['version'],
+  knownVersions: ReadonlySet<unknown>,
+): KeyState | undefined {
+  if (version === undefined) return keyState
+  const isAbsent = keyState.value === null
   if (version === null || isAbsent)
-    return isAbsent === (version === null) ? cell : undefined
-  if (cell.version === null)
-    return told.has(version) ? undefined : knownAs(version, cell)
-  return cell.version === version ? cell : undefined
+    return isAbsent === (version === null) ? keyState : undefined
+  if (keyState.version === null)
+    return knownVersions.has(version) ? undefined : pinVersion(version, keyState)
+  return keyState.version === version ? keyState : undefined
 }
 
 /** Fills in an unknown version; undefined if it violates the lower bound. */
-function knownAs(version: number, { value, above }: Cell): Cell | undefined {
+function pinVersion(version: number, { value, above }: KeyState): KeyState | undefined {
   return version > above ? { value, version, above: 0 } : undefined
 }
 
-function afterChange(cell: Cell, { f, value, answer }: Operation): Cell {
+function afterWrite(keyState: KeyState, { f, value, answer }: Operation): KeyState {
   const version = answer?.version ?? null
-  const above = version === null ? (cell.version ?? cell.above) : 0
+  const above = version === null ? (keyState.version ?? keyState.above) : 0
   if (f === 'delete') return { value: null, version, above }
   if (f === 'cas') return { value: (value as unknown[])[1], version, above }
-  const next = f === 'append' ? `${cell.value ?? ''}${value}` : value
+  const next = f === 'append' ? `${keyState.value ?? ''}${value}` : value
   return { value: next, version, above }
 }
 
 /** True if the response omitted the field or reported it correctly. */
-function agrees(said: unknown, is: unknown): boolean {
-  return said === undefined || isSame(said, is)
+function matchesIfReported(reported: unknown, actual: unknown): boolean {
+  return reported === undefined || isSame(reported, actual)
 }
 
 /** The state of every key, for list operations and for --no-split. */
-export type Whole<State> = ReadonlyMap<string, State>
+export type StoreState<State> = ReadonlyMap<string, State>
 
 /** Lifts a single-key model to a whole store, and adds list operations. */
-export function whole<State>(
+export function multiKeyModel<State>(
   model: Model<State>,
   initial: unknown,
-): Model<Whole<State>> {
-  const none = model.initial(initial)
+): Model<StoreState<State>> {
+  const initialKeyState = model.initial(initial)
   // A register can hold null, so `??` would wrongly restore its initial value.
-  const stateOf = (all: Whole<State>, key: string): State =>
-    all.has(key) ? (all.get(key) as State) : none
+  const lookup = (all: StoreState<State>, key: string): State =>
+    all.has(key) ? (all.get(key) as State) : initialKeyState
   return {
     name: model.name,
     operations: [...model.operations, 'list'],
@@ -222,27 +235,29 @@ export function whole<State>(
     step(state, operation) {
       if (operation.f === 'list') return afterList(model, state, operation)
       const { key } = operation
-      const before = stateOf(state, key)
+      const before = lookup(state, key)
       const after = model.step(before, operation)
       if (after === undefined) return undefined
       if (after === before) return state
       return new Map(state).set(key, after)
     },
-    mayLead(change, after, answered, others) {
-      if (answered.f === 'list') return change.key.startsWith(answered.key)
-      if (answered.key !== change.key) return false
-      const cell = stateOf(after, change.key)
-      const ofKey = others.filter(({ key }) => key === change.key)
-      return model.mayLead(change, cell, answered, ofKey)
+    mayLead(write, after, completed, others) {
+      if (completed.f === 'list') return write.key.startsWith(completed.key)
+      if (completed.key !== write.key) return false
+      const keyState = lookup(after, write.key)
+      const sameKey = others.filter(({ key }) => key === write.key)
+      return model.mayLead(write, keyState, completed, sameKey)
     },
     textOf(state) {
       const keys = [...state.keys()].sort()
-      return keys.map((key) => `${key}=${model.textOf(stateOf(state, key))}`).join(' ')
+      return keys.map((key) => `${key}=${model.textOf(lookup(state, key))}`).join(' ')
     },
     tell(state) {
-      const cells = [...state].map(([key, cell]) => [key, model.tell(cell)] as const)
-      const there = cells.filter(([, text]) => text !== 'nothing').sort()
-      return there.map(([key, text]) => `${key} = ${text}`).join(', ') || 'nothing'
+      const cells = [...state].map(
+        ([key, keyState]) => [key, model.tell(keyState)] as const,
+      )
+      const present = cells.filter(([, text]) => text !== 'nothing').sort()
+      return present.map(([key, text]) => `${key} = ${text}`).join(', ') || 'nothing'
     },
   }
 }
@@ -250,24 +265,27 @@ export function whole<State>(
 /** A list must return every existing key with the prefix, in order, as gets would. */
 function afterList<State>(
   model: Model<State>,
-  state: Whole<State>,
+  state: StoreState<State>,
   list: Operation,
-): Whole<State> | undefined {
-  const { key: prefix, value: asked, answer } = list
+): StoreState<State> | undefined {
+  const { key: prefix, value: requestedLimit, answer } = list
   if (answer?.value === undefined) return state
-  const there = [...state]
-    .filter(([key, cell]) => key.startsWith(prefix) && (cell as Cell).value !== null)
+  const present = [...state]
+    .filter(
+      ([key, keyState]) =>
+        key.startsWith(prefix) && (keyState as KeyState).value !== null,
+    )
     .sort(([a], [b]) => (a < b ? -1 : 1))
-  const limit = typeof asked === 'number' ? asked : there.length
-  const pairs = answer.value as readonly Pair[]
-  if (pairs.length !== Math.min(there.length, limit)) return undefined
+  const limit = typeof requestedLimit === 'number' ? requestedLimit : present.length
+  const pairs = answer.value as readonly ListItem[]
+  if (pairs.length !== Math.min(present.length, limit)) return undefined
   const after = new Map(state)
   for (const [i, [key, value, version]] of pairs.entries()) {
-    const [name, before] = there[i] as [string, State]
+    const [name, before] = present[i] as [string, State]
     const get = { ...list, f: 'get', key, value: null, answer: { value, version } }
-    const cell = name === key ? model.step(before, get) : undefined
-    if (cell === undefined) return undefined
-    after.set(key, cell)
+    const keyState = name === key ? model.step(before, get) : undefined
+    if (keyState === undefined) return undefined
+    after.set(key, keyState)
   }
   return after
 }

@@ -4,7 +4,7 @@ import { type Conventions, inferConventions, isTuple } from './conventions.ts'
 import { atLine } from './error-location.ts'
 import { HistoryBuilder, HistoryError } from './events.ts'
 import type { History } from './history.ts'
-import { eventOfRow, type HistoryRow } from './rows.ts'
+import { type HistoryRow, rowToEvent } from './rows.ts'
 import type { RawEvent } from './source.ts'
 import {
   ALL_OPERATIONS,
@@ -61,7 +61,7 @@ export function normalize(
     if (index % EVENTS_PER_POLL === 0) poll?.()
     atLine(file, event.line, () => {
       const row = toRow(event, calls, conventions)
-      builder.add(eventOfRow(row))
+      builder.add(rowToEvent(row))
       if (row.type === 'invoke') calls.set(`${row.process}`, row)
       else calls.delete(`${row.process}`)
     })

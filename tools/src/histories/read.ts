@@ -2,18 +2,18 @@
 import { stripVTControlCharacters } from 'node:util'
 import { getHeapStatistics } from 'node:v8'
 import { UsageError } from '../cli/exit.ts'
-import { bytesOf, precheckLimits, whyUnreadable } from '../cli/input.ts'
+import { precheckLimits, readChunks, unreadableReason } from '../cli/input.ts'
 import type { InputLimits } from '../cli/input-limits.ts'
-import { linesOf, TOO_LONG } from '../cli/lines.ts'
+import { OVERSIZED_LINE, readLines } from '../cli/lines.ts'
 import type { ModelName } from './check.ts'
 import { AutoDetectSource } from './detect-format.ts'
 import { atLine } from './error-location.ts'
 import { HistoryError } from './events.ts'
 import { type NormalizedHistory, normalize } from './normalize.ts'
-import type { HistorySource, LeftOut } from './source.ts'
+import type { HistorySource, SkippedLines } from './source.ts'
 
-export interface Read extends NormalizedHistory {
-  readonly left: LeftOut
+export interface LoadedHistory extends NormalizedHistory {
+  readonly left: SkippedLines
 }
 
 export interface ReadOptions {
@@ -45,19 +45,19 @@ export async function readHistory(
   file: string,
   model: ModelName | null = null,
   { initial, limits = HISTORY_LIMITS, deadline = Infinity }: ReadOptions = {},
-): Promise<Read> {
-  const reason = await whyUnreadable(file, 'history')
+): Promise<LoadedHistory> {
+  const reason = await unreadableReason(file, 'history')
   if (reason !== null) throw new HistoryError(reason)
   const poll = () => checkResources(deadline)
   const source = new AutoDetectSource()
-  let number = 0
+  let lineNumber = 0
   try {
     await precheckLimits(file, limits, deadline)
-    for await (const lines of linesOf(bytesOf(file), limits)) {
+    for await (const lines of readLines(readChunks(file), limits)) {
       poll()
       for (const bytes of lines) {
-        number += 1
-        atLine(file, number, () => source.take(decode(bytes), number))
+        lineNumber += 1
+        atLine(file, lineNumber, () => source.take(decode(bytes), lineNumber))
       }
     }
   } catch (error) {
@@ -80,18 +80,21 @@ function checkResources(deadline: number): void {
 
 function decode(line: Buffer): string {
   // Text copied from a terminal contains color codes.
-  if (line !== TOO_LONG) return stripVTControlCharacters(line.toString('utf8'))
+  if (line !== OVERSIZED_LINE) return stripVTControlCharacters(line.toString('utf8'))
   throw new HistoryError('this line is too long for a history')
 }
 
 /** @deprecated Use `normalize` in normalize.ts. */
 export function historyFrom(
   file: string,
-  source: HistorySource & { readonly left: LeftOut },
+  source: HistorySource & { readonly left: SkippedLines },
   model: ModelName | null,
-): Read {
+): LoadedHistory {
   return { ...normalize(file, source.finish(), { model }), left: source.left }
 }
 
 /** @deprecated Import it from error-location.ts. */
 export { inFile } from './error-location.ts'
+
+/** @deprecated Names from earlier releases. */
+export type { LoadedHistory as Read }

@@ -1,7 +1,7 @@
 /** This project's history format, with one row per event. */
-import { check, type Finding } from './check.ts'
+import { checkLinearizability, type HistoryCheckResult } from './check.ts'
 import { HistoryBuilder, type HistoryEvent } from './events.ts'
-import type { Answer, Condition, History } from './history.ts'
+import type { Condition, History, OperationResponse } from './history.ts'
 
 /** An operation's invocation or completion, using Jepsen's field names. */
 export interface HistoryRow {
@@ -29,7 +29,7 @@ export interface HistoryRow {
   readonly life?: number | undefined
 }
 
-export function eventOfRow(row: HistoryRow): HistoryEvent {
+export function rowToEvent(row: HistoryRow): HistoryEvent {
   const { type, process, f, key, value, time, stale, server, life } = row
   return {
     type,
@@ -40,13 +40,19 @@ export function eventOfRow(row: HistoryRow): HistoryEvent {
     time,
     condition: row.if ?? null,
     stale: stale ? { life: life === undefined ? null : `${server}.${life}` } : null,
-    answer: type === 'invoke' ? NO_ANSWER : answerOf(row),
+    answer: type === 'invoke' ? NO_RESPONSE : rowToResponse(row),
   }
 }
 
-const NO_ANSWER: Answer = {}
+const NO_RESPONSE: OperationResponse = {}
 
-function answerOf({ f, value, previous, version, held }: HistoryRow): Answer {
+function rowToResponse({
+  f,
+  value,
+  previous,
+  version,
+  held,
+}: HistoryRow): OperationResponse {
   const isRead = f === 'get' || f === 'read' || f === 'list'
   return {
     value: isRead ? value : undefined,
@@ -58,9 +64,9 @@ function answerOf({ f, value, previous, version, held }: HistoryRow): Answer {
 }
 
 /** @throws HistoryError if a row is inconsistent with the earlier ones. */
-export function historyOf(rows: readonly HistoryRow[]): History {
+export function historyFromRows(rows: readonly HistoryRow[]): History {
   const builder = new HistoryBuilder()
-  for (const row of rows) builder.add(eventOfRow(row))
+  for (const row of rows) builder.add(rowToEvent(row))
   return builder.finish(null)
 }
 
@@ -68,9 +74,9 @@ export function historyOf(rows: readonly HistoryRow[]): History {
  * Checks a key/value history for linearizability, key by key. The limit is in steps
  * rather than time, so that the verdict is deterministic.
  */
-export function checkHistory(history: History): Finding {
+export function checkHistory(history: History): HistoryCheckResult {
   const limits = { deadline: Number.POSITIVE_INFINITY, maxSteps: MAX_STEPS }
-  return check(history, { model: 'kv', split: true, limits })
+  return checkLinearizability(history, { model: 'kv', split: true, limits })
 }
 
 /** 100 times what the simulator's histories need; about 200 MB. */

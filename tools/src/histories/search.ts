@@ -13,11 +13,11 @@
  */
 import type { Operation } from './history.ts'
 import type { Model } from './model.ts'
-import { Seen } from './seen.ts'
+import { VisitedSet } from './visited-set.ts'
 
 export type Verdict = 'linearizable' | 'not linearizable' | 'unknown'
 
-export interface Result {
+export interface LinearizationResult {
   readonly verdict: Verdict
   /** The limit that was reached, if the verdict is unknown. */
   readonly reason: 'time' | 'memory' | null
@@ -27,22 +27,22 @@ export interface Result {
   readonly stuckAt: readonly number[]
 }
 
-export interface Limits {
+export interface LinearizationLimits {
   /** On the performance.now() clock, in ms. */
   readonly deadline: number
   /** The maximum number of search states to memoize, at about 24 bytes each. */
   readonly maxSteps: number
 }
 
-const STEPS_A_LOOK = 4096
+const STEPS_PER_CLOCK_CHECK = 4096
 
 /** Searches for a linearization of `operations`, which must be sorted by invocation. */
-export function search<State>(
+export function searchLinearization<State>(
   model: Model<State>,
   initial: unknown,
   operations: readonly Operation[],
-  limits: Limits,
-): Result {
+  limits: LinearizationLimits,
+): LinearizationResult {
   return new Search(model, initial, operations, limits).run()
 }
 
@@ -50,16 +50,16 @@ class Search<State> {
   private readonly count: number
   private readonly operations: readonly Operation[]
   private readonly model: Model<State>
-  private readonly limits: Limits
-  private readonly states: States<State>
-  private readonly events: Events
+  private readonly limits: LinearizationLimits
+  private readonly states: TransitionCache<State>
+  private readonly events: EventList
   private readonly hashes: Uint32Array
-  private readonly seen: Seen
-  private readonly areGuesses: boolean
+  private readonly visited: VisitedSet
+  private readonly hasUnobservedVersions: boolean
 
   /** The operations linearized so far, and the state before each. */
   private readonly order: number[] = []
-  private readonly before: number[] = []
+  private readonly previousStates: number[] = []
   private longest: number[] = []
   private readonly stuckAt = new Set<number>()
 
@@ -67,66 +67,71 @@ class Search<State> {
     model: Model<State>,
     initial: unknown,
     operations: readonly Operation[],
-    limits: Limits,
+    limits: LinearizationLimits,
   ) {
     this.count = operations.length
     this.operations = operations
     this.model = model
     this.limits = limits
-    this.states = new States(model, model.initial(initial), operations)
-    this.events = new Events(operations)
+    this.states = new TransitionCache(model, model.initial(initial), operations)
+    this.events = new EventList(operations)
     this.hashes = Uint32Array.from({ length: 2 * this.count }, () =>
       Math.floor(Math.random() * 2 ** 32),
     )
-    this.seen = new Seen(limits.maxSteps)
-    this.areGuesses = areGuesses(operations)
+    this.visited = new VisitedSet(limits.maxSteps)
+    this.hasUnobservedVersions = hasUnobservedVersions(operations)
   }
 
-  run(): Result {
-    const { events, states, hashes, seen } = this
+  run(): LinearizationResult {
+    const { events, states, hashes, visited } = this
     let [low, high] = [0, 0]
     let state = 0
     let steps = 0
-    let at = events.first
+    let cursor = events.first
     /** The index of the first pending operation not yet tried at this depth. */
     let untried = 0
     // The list is empty once every completed operation has been linearized.
-    while (at !== END) {
+    while (cursor !== END) {
       steps += 1
-      if (steps % STEPS_A_LOOK === 0 && performance.now() > this.limits.deadline) {
+      if (
+        steps % STEPS_PER_CLOCK_CHECK === 0 &&
+        performance.now() > this.limits.deadline
+      ) {
         return this.result('unknown', 'time')
       }
-      if (seen.isFull) return this.result('unknown', 'memory')
-      const isInvocation = events.isInvocation(at)
+      if (visited.isFull) return this.result('unknown', 'memory')
+      const isInvocation = events.isInvocation(cursor)
       const operation = isInvocation
-        ? events.operationOf(at)
-        : this.unanswered(untried, at, state)
+        ? events.operationOf(cursor)
+        : this.unanswered(untried, cursor, state)
       if (operation !== NONE) {
         const next = states.after(state, operation)
         const nextLow = low ^ (hashes[2 * operation] as number)
         const nextHigh = high ^ (hashes[2 * operation + 1] as number)
-        if (next === IMPOSSIBLE || !seen.add(nextLow, nextHigh, next)) {
-          if (isInvocation) at = events.after(at)
-          else untried = events.placeOf(operation) + 1
+        if (next === IMPOSSIBLE || !visited.add(nextLow, nextHigh, next)) {
+          if (isInvocation) cursor = events.after(cursor)
+          else untried = events.pendingIndex(operation) + 1
           continue
         }
         this.order.push(operation)
-        this.before.push(state)
+        this.previousStates.push(state)
         ;[state, low, high] = [next, nextLow, nextHigh]
         events.remove(operation)
-        at = events.first
+        cursor = events.first
         untried = 0
       } else {
-        this.noteStuck(events.operationOf(at))
+        this.recordDeadEnd(events.operationOf(cursor))
         const last = this.order.pop()
         if (last === undefined) return this.result('not linearizable', null)
-        state = this.before.pop() as number
+        state = this.previousStates.pop() as number
         low ^= hashes[2 * last] as number
         high ^= hashes[2 * last + 1] as number
         events.restore(last)
         const isAnswered = events.isAnswered(last)
-        at = isAnswered ? events.after(events.invocationOf(last)) : events.firstReturn
-        untried = isAnswered ? 0 : events.placeOf(last) + 1
+        cursor = isAnswered
+          ? events.after(events.invocationOf(last))
+          : events.firstReturn
+        untried = isAnswered ? 0 : events.pendingIndex(last) + 1
       }
     }
     this.longest = [...this.order]
@@ -138,43 +143,43 @@ class Search<State> {
     const { states, operations } = this
     const candidates = this.events.unansweredBefore(firstReturn)
     for (const operation of candidates) {
-      if (this.events.placeOf(operation) < from) continue
+      if (this.events.pendingIndex(operation) < from) continue
       const next = states.after(state, operation)
       if (next === IMPOSSIBLE || next === state) continue
-      if (this.areGuesses) return operation
+      if (this.hasUnobservedVersions) return operation
       const others = candidates
         .filter((other) => other !== operation)
         .map((other) => operations[other] as Operation)
-      const after = states.stateOf(next)
-      const change = operations[operation] as Operation
-      const leads = this.answeredUpTo(firstReturn).some((answered) => {
+      const after = states.stateById(next)
+      const write = operations[operation] as Operation
+      const isUseful = this.nextCompleted(firstReturn).some((answered) => {
         // A no-op whose response is already correct can be linearized first instead. An
         // empty append is the exception: after a delete, it recreates the key.
         const isAppend = operations[answered]?.f === 'append'
         if (!isAppend && states.after(state, answered) === state) return false
         return this.model.mayLead(
-          change,
+          write,
           after,
           operations[answered] as Operation,
           others,
         )
       })
-      if (leads) return operation
+      if (isUseful) return operation
     }
     return NONE
   }
 
   /** The completed operations that are candidates to be linearized next. */
-  private answeredUpTo(firstReturn: number): number[] {
+  private nextCompleted(firstReturn: number): number[] {
     const found: number[] = []
-    for (let at = this.events.first; ; at = this.events.after(at)) {
-      found.push(this.events.operationOf(at))
-      if (at === firstReturn) return found
+    for (let cursor = this.events.first; ; cursor = this.events.after(cursor)) {
+      found.push(this.events.operationOf(cursor))
+      if (cursor === firstReturn) return found
     }
   }
 
   /** Records that this completed operation cannot extend the current order. */
-  private noteStuck(operation: number): void {
+  private recordDeadEnd(operation: number): void {
     if (this.order.length < this.longest.length) return
     if (this.order.length > this.longest.length) {
       this.longest = [...this.order]
@@ -183,7 +188,10 @@ class Search<State> {
     this.stuckAt.add(operation)
   }
 
-  private result(verdict: Verdict, reason: Result['reason']): Result {
+  private result(
+    verdict: Verdict,
+    reason: LinearizationResult['reason'],
+  ): LinearizationResult {
     return { verdict, reason, longest: this.longest, stuckAt: [...this.stuckAt] }
   }
 }
@@ -193,9 +201,9 @@ class Search<State> {
  * version may belong to another pending write, which then matters even though it
  * explains no response, so pruning would be unsound.
  */
-function areGuesses(operations: readonly Operation[]): boolean {
+function hasUnobservedVersions(operations: readonly Operation[]): boolean {
   const name = (key: string, version: unknown) => `${version} of ${key}`
-  const told = new Set(
+  const observed = new Set(
     operations
       .filter(({ answer }) => answer?.held !== false)
       .map(({ key, answer }) => name(key, answer?.version)),
@@ -205,7 +213,7 @@ function areGuesses(operations: readonly Operation[]): boolean {
       answer === null &&
       condition !== null &&
       'version' in condition &&
-      !told.has(name(key, condition.version)),
+      !observed.has(name(key, condition.version)),
   )
 }
 
@@ -213,46 +221,46 @@ const IMPOSSIBLE = -1
 const NONE = -1
 
 /** About a quarter of the most entries that a Map can hold. */
-const MOST_KNOWN = 4_000_000
+const MAX_CACHED_TRANSITIONS = 4_000_000
 
 /** Interns model states as integers, and memoizes the transitions between them. */
-class States<State> {
+class TransitionCache<State> {
   private readonly model: Model<State>
   private readonly operations: readonly Operation[]
   private readonly states: State[]
-  private readonly numbers = new Map<string, number>()
+  private readonly ids = new Map<string, number>()
   private readonly known = new Map<number, number>()
 
   constructor(model: Model<State>, initial: State, operations: readonly Operation[]) {
     this.model = model
     this.operations = operations
     this.states = [initial]
-    this.numbers.set(model.textOf(initial), 0)
+    this.ids.set(model.textOf(initial), 0)
   }
 
   after(state: number, operation: number): number {
-    const question = state * this.operations.length + operation
-    const known = this.known.get(question)
+    const cacheKey = state * this.operations.length + operation
+    const known = this.known.get(cacheKey)
     if (known !== undefined) return known
     const next = this.model.step(
       this.states[state] as State,
       this.operations[operation] as Operation,
     )
-    const number = next === undefined ? IMPOSSIBLE : this.numberOf(next)
-    if (this.known.size === MOST_KNOWN) this.known.clear()
-    this.known.set(question, number)
+    const number = next === undefined ? IMPOSSIBLE : this.intern(next)
+    if (this.known.size === MAX_CACHED_TRANSITIONS) this.known.clear()
+    this.known.set(cacheKey, number)
     return number
   }
 
-  stateOf(number: number): State {
+  stateById(number: number): State {
     return this.states[number] as State
   }
 
-  private numberOf(state: State): number {
+  private intern(state: State): number {
     const text = this.model.textOf(state)
-    const known = this.numbers.get(text)
+    const known = this.ids.get(text)
     if (known !== undefined) return known
-    this.numbers.set(text, this.states.length)
+    this.ids.set(text, this.states.length)
     return this.states.push(state) - 1
   }
 }
@@ -266,7 +274,7 @@ const END = 0
  * supports removing an operation and restoring it. Event 0 is the sentinel. Pending
  * operations, which never returned, are kept in a separate list sorted by invocation.
  */
-class Events {
+class EventList {
   private readonly next: Int32Array
   private readonly previous: Int32Array
   private readonly operations: Int32Array
@@ -275,7 +283,7 @@ class Events {
   private readonly returns: Int32Array
   private readonly unanswered: readonly number[]
   /** Each pending operation's index in `unanswered`. */
-  private readonly places: Int32Array
+  private readonly positions: Int32Array
   private readonly removed: Uint8Array
 
   constructor(operations: readonly Operation[]) {
@@ -292,12 +300,12 @@ class Events {
     this.operations = new Int32Array(count)
     this.invocations = new Int32Array(operations.length)
     this.returns = new Int32Array(operations.length)
-    this.places = new Int32Array(operations.length)
+    this.positions = new Int32Array(operations.length)
     this.removed = new Uint8Array(operations.length)
     events.forEach(({ operation, isReturn }, i) => {
       this.operations[i + 1] = operation
-      const places = isReturn ? this.returns : this.invocations
-      places[operation] = i + 1
+      const positions = isReturn ? this.returns : this.invocations
+      positions[operation] = i + 1
     })
     const unanswered: number[] = []
     let last = START
@@ -307,7 +315,7 @@ class Events {
         this.next[last] = event
         this.previous[event] = last
         last = event
-      } else this.places[operation] = unanswered.push(operation) - 1
+      } else this.positions[operation] = unanswered.push(operation) - 1
     }
     this.next[last] = END
     this.previous[END] = last
@@ -319,9 +327,9 @@ class Events {
   }
 
   get firstReturn(): number {
-    let at = this.first
-    while (this.isInvocation(at)) at = this.after(at)
-    return at
+    let cursor = this.first
+    while (this.isInvocation(cursor)) cursor = this.after(cursor)
+    return cursor
   }
 
   after(event: number): number {
@@ -354,8 +362,8 @@ class Events {
     return found
   }
 
-  placeOf(operation: number): number {
-    return this.places[operation] as number
+  pendingIndex(operation: number): number {
+    return this.positions[operation] as number
   }
 
   remove(operation: number): void {
@@ -374,18 +382,18 @@ class Events {
   }
 
   private unlink(event: number): void {
-    const [previous, next] = this.around(event)
+    const [previous, next] = this.neighbors(event)
     this.next[previous] = next
     this.previous[next] = previous
   }
 
   private link(event: number): void {
-    const [previous, next] = this.around(event)
+    const [previous, next] = this.neighbors(event)
     this.next[previous] = event
     this.previous[next] = event
   }
 
-  private around(event: number): [previous: number, next: number] {
+  private neighbors(event: number): [previous: number, next: number] {
     return [this.previous[event] as number, this.next[event] as number]
   }
 }

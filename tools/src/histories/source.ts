@@ -10,13 +10,13 @@ export interface RawEvent {
 
 /** Consumes a file line by line, and throws on a syntax error. */
 export interface HistorySource {
-  take(line: string, number: number): void
+  take(line: string, lineNumber: number): void
   /** Returns the events, after the last line. */
   finish(): readonly RawEvent[]
 }
 
 /** The lines that were skipped because they contain no operation. */
-export interface LeftOut {
+export interface SkippedLines {
   count: number
   /** The line number of the first one. */
   first: number
@@ -24,14 +24,18 @@ export interface LeftOut {
   missing: string | null
 }
 
-export function nothingLeftOut(): LeftOut {
+export function noSkippedLines(): SkippedLines {
   return { count: 0, first: 0, missing: null }
 }
 
-export function skipLine(left: LeftOut, number: number, isFragment: boolean): void {
+export function skipLine(
+  left: SkippedLines,
+  lineNumber: number,
+  isFragment: boolean,
+): void {
   left.count += 1
-  left.first ||= number
-  if (isFragment) left.missing ??= `line ${number} has only part of an operation`
+  left.first ||= lineNumber
+  if (isFragment) left.missing ??= `line ${lineNumber} has only part of an operation`
 }
 
 /** @deprecated Use `RawEvent`. */

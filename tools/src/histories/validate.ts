@@ -3,7 +3,7 @@ import { z } from 'zod'
 import { type Conventions, isRead, OPERATIONS } from './conventions.ts'
 import { keywordName } from './edn-values.ts'
 import { HistoryError } from './events.ts'
-import type { Pair } from './history.ts'
+import type { ListItem } from './history.ts'
 import type { HistoryRow } from './rows.ts'
 import { isPair, isSame } from './values.ts'
 
@@ -35,7 +35,7 @@ export const listSchema = z.object({
       z.tuple([z.string(), z.unknown(), z.int()]),
       z
         .object({ key: z.string(), value: z.unknown(), version: z.int().optional() })
-        .transform(({ key, value, version }): Pair => [key, value, version]),
+        .transform(({ key, value, version }): ListItem => [key, value, version]),
     ]),
   ),
 })

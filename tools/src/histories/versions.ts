@@ -3,35 +3,35 @@
  * has a unique version, higher than any observed before the write was invoked, and a
  * key's version never decreases.
  */
-import { type Fault, momentsOf } from './fault.ts'
-import type { History, Operation, Pair } from './history.ts'
-import { changedTo } from './model.ts'
+import { type Anomaly, invocationsAndReturns } from './anomaly.ts'
+import type { History, ListItem, Operation } from './history.ts'
+import { writtenVersion } from './model.ts'
 
 /** A key's version, as reported in a response. */
-interface Sight {
+interface Observation {
   readonly operation: Operation
   readonly key: string
   readonly version: number
 }
 
 /** The highest versions observed before an operation began, overall and per key. */
-interface Floor {
-  readonly all: Sight | undefined
-  readonly ofKey: (key: string) => Sight | undefined
+interface VersionFloor {
+  readonly all: Observation | undefined
+  readonly ofKey: (key: string) => Observation | undefined
 }
 
 /** @returns the violation by the earliest operation to return, if any. */
-export function versionFault({ operations }: History): Fault | null {
-  const answered = operations.filter(({ answer }) => answer !== null)
-  const floors = new Map<Operation, Floor>()
-  const told = new Told()
-  for (const { operation, isReturn } of momentsOf(answered)) {
+export function findVersionAnomaly({ operations }: History): Anomaly | null {
+  const completed = operations.filter(({ answer }) => answer !== null)
+  const floors = new Map<Operation, VersionFloor>()
+  const tracker = new VersionTracker()
+  for (const { operation, isReturn } of invocationsAndReturns(completed)) {
     if (!isReturn) {
-      floors.set(operation, told.floorOf(operation))
+      floors.set(operation, tracker.floorAtInvocation(operation))
       continue
     }
-    for (const sight of sightsIn(operation)) {
-      const fault = told.faultOf(sight, floors.get(operation) as Floor)
+    for (const observation of observationsIn(operation)) {
+      const fault = tracker.observe(observation, floors.get(operation) as VersionFloor)
       if (fault) return fault
     }
     floors.delete(operation)
@@ -39,57 +39,70 @@ export function versionFault({ operations }: History): Fault | null {
   return null
 }
 
-class Told {
-  private readonly first = new Map<number, Sight>()
-  private readonly changes = new Map<number, Sight>()
-  private readonly highestOf = new Map<string, Sight>()
-  private highest: Sight | undefined
+class VersionTracker {
+  private readonly first = new Map<number, Observation>()
+  private readonly writes = new Map<number, Observation>()
+  private readonly highestByKey = new Map<string, Observation>()
+  private highest: Observation | undefined
 
-  floorOf({ f, key }: Operation): Floor {
+  floorAtInvocation({ f, key }: Operation): VersionFloor {
     const all = this.highest
     if (f === 'list') {
-      const highestOf = new Map(this.highestOf)
-      return { all, ofKey: (name) => highestOf.get(name) }
+      const highestByKey = new Map(this.highestByKey)
+      return { all, ofKey: (name) => highestByKey.get(name) }
     }
-    const highest = this.highestOf.get(key)
+    const highest = this.highestByKey.get(key)
     return { all, ofKey: () => highest }
   }
 
   /** Returns the violation that an observation reveals, or else records it. */
-  faultOf(sight: Sight, floor: Floor): Fault | null {
-    const { operation, key, version } = sight
-    const first = this.first.get(version) ?? sight
-    if (first.key !== key) return fault('Two keys have the same version.', sight, first)
-    const isChange = changedTo(operation) !== null
-    const twin = this.changes.get(version)
-    if (isChange && twin) return fault('Two writes have the same version.', sight, twin)
+  observe(observation: Observation, floor: VersionFloor): Anomaly | null {
+    const { operation, key, version } = observation
+    const first = this.first.get(version) ?? observation
+    if (first.key !== key)
+      return fault('Two keys have the same version.', observation, first)
+    const isWrite = writtenVersion(operation) !== null
+    const duplicate = this.writes.get(version)
+    if (isWrite && duplicate)
+      return fault('Two writes have the same version.', observation, duplicate)
     const { all, ofKey } = floor
-    if (isChange && all && all.version >= version) return fault(NOT_HIGHER, sight, all)
+    if (isWrite && all && all.version >= version)
+      return fault(VERSION_NOT_INCREASED, observation, all)
     const last = ofKey(key)
-    if (last && last.version > version) return fault(FALLS, sight, last)
+    if (last && last.version > version)
+      return fault(VERSION_DECREASED, observation, last)
     this.first.set(version, first)
-    if (isChange) this.changes.set(version, sight)
-    if (version > (this.highestOf.get(key)?.version ?? -1))
-      this.highestOf.set(key, sight)
-    if (version > (this.highest?.version ?? -1)) this.highest = sight
+    if (isWrite) this.writes.set(version, observation)
+    if (version > (this.highestByKey.get(key)?.version ?? -1))
+      this.highestByKey.set(key, observation)
+    if (version > (this.highest?.version ?? -1)) this.highest = observation
     return null
   }
 }
 
-const NOT_HIGHER = 'A write has a version no higher than one observed before it began.'
-const FALLS = 'A key has a lower version than it had before.'
+const VERSION_NOT_INCREASED =
+  'A write has a version no higher than one observed before it began.'
+const VERSION_DECREASED = 'A key has a lower version than it had before.'
 
-function fault(reason: string, { operation }: Sight, before: Sight): Fault {
+function fault(
+  reason: string,
+  { operation }: Observation,
+  before: Observation,
+): Anomaly {
   return { rule: 'Versions', reason, operation, before: before.operation }
 }
 
-function sightsIn(operation: Operation): Sight[] {
+function observationsIn(operation: Operation): Observation[] {
   const { f, key, answer } = operation
-  if (f !== 'list') return sightOf(operation, key, answer?.version)
-  const pairs = (answer?.value ?? []) as readonly Pair[]
-  return pairs.flatMap(([name, , version]) => sightOf(operation, name, version))
+  if (f !== 'list') return toObservations(operation, key, answer?.version)
+  const pairs = (answer?.value ?? []) as readonly ListItem[]
+  return pairs.flatMap(([name, , version]) => toObservations(operation, name, version))
 }
 
-function sightOf(operation: Operation, key: string, version: unknown): Sight[] {
+function toObservations(
+  operation: Operation,
+  key: string,
+  version: unknown,
+): Observation[] {
   return typeof version === 'number' ? [{ operation, key, version }] : []
 }

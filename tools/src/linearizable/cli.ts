@@ -5,30 +5,30 @@
 import { parse } from 'node:path'
 import { InvalidArgumentError, Option } from 'commander'
 import {
-  program,
-  wholeNumber,
+  createProgram,
+  integerOption,
+  invocationName,
   withLimitOptions,
-  wordsThatStart,
 } from '../cli/command.ts'
-import { EXIT_USAGE, exitCodeOf } from '../cli/exit.ts'
+import { EXIT_USAGE, runMain } from '../cli/exit.ts'
 import type { InputLimits } from '../cli/input-limits.ts'
 import { openPage } from '../cli/open.ts'
-import { complain, paint, say } from '../cli/print.ts'
+import { colorize, printError, printLine } from '../cli/print.ts'
 import {
-  check,
-  type Finding,
+  checkLinearizability,
+  EMPTY_CHECK_RESULT,
+  type HistoryCheckResult,
   MODELS,
   type ModelName,
-  NOTHING,
 } from '../histories/check.ts'
 import { HistoryError } from '../histories/events.ts'
-import { explain } from '../histories/explain.ts'
+import { explainCheckResult } from '../histories/explain.ts'
 import { parseInitial, suggestInitial } from '../histories/initial-value.ts'
 import type { CheckedHistory } from '../histories/picture.ts'
 import { HISTORY_LIMITS, ReadAbortedError, readHistory } from '../histories/read.ts'
 import type { Verdict } from '../histories/search.ts'
-import type { LeftOut } from '../histories/source.ts'
-import type { HistoryPages } from '../viz/history.ts'
+import type { SkippedLines } from '../histories/source.ts'
+import type { HistoryPages } from '../viz/history-pages.ts'
 
 interface Options extends InputLimits {
   /** Wrapped, because Commander replaces a null option value. */
@@ -41,7 +41,7 @@ interface Options extends InputLimits {
   readonly outDir: string
 }
 
-interface Row {
+interface ResultRow {
   readonly file: string
   readonly verdict: Verdict
   readonly operations: number
@@ -52,7 +52,7 @@ interface Row {
   readonly notes?: readonly string[]
 }
 
-const COMMAND = wordsThatStart('npm run linearizable --')
+const COMMAND = invocationName('npm run linearizable --')
 
 const HELP = `
 Each file contains events as NDJSON or a JSON array, or is a Jepsen history.edn, history.txt
@@ -79,17 +79,17 @@ const EXIT_CODES: Readonly<Record<Verdict, number>> = {
 /**
  * Used when lines may be missing, since a lost write could flip the verdict either way.
  */
-const UNCHECKED: Finding = { ...NOTHING, verdict: 'unknown' }
+const UNCHECKED: HistoryCheckResult = { ...EMPTY_CHECK_RESULT, verdict: 'unknown' }
 
 /** About 800 MB: each step takes 24 bytes, and the hash table stays half empty. */
 const MAX_STEPS = 16_000_000
 
 let pages: HistoryPages | null = null
 
-process.exitCode = await exitCodeOf(main)
+process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
-  const command = program(COMMAND)
+  const command = createProgram(COMMAND)
     .description('Checks whether histories of client operations are linearizable.')
     .argument('<file...>', 'history files')
     .addOption(
@@ -101,9 +101,9 @@ async function main(): Promise<number> {
     .option(
       '--initial <value>',
       'the initial value of every key, in JSON or EDN (default: null)',
-      initialOption,
+      parseInitialOption,
     )
-    .option('--timeout <s>', 'seconds to read and check each file', wholeNumber(1), 60)
+    .option('--timeout <s>', 'seconds to read and check each file', integerOption(1), 60)
     .option('--no-split', 'check all keys together')
     .option('--json', 'print the results as a JSON array', false)
     .option('--open', 'visualize each history and open it in the browser', false)
@@ -111,20 +111,20 @@ async function main(): Promise<number> {
     .addHelpText('after', HELP)
   withLimitOptions(command, HISTORY_LIMITS).parse()
   const options = command.opts<Options>()
-  const rows: Row[] = []
+  const rows: ResultRow[] = []
   let exitCode = 0
   for (const file of command.args) {
     const row = await checkFile(file, options)
     if (row === null) exitCode = EXIT_USAGE
     else rows.push(row)
   }
-  if (options.json) say(JSON.stringify(rows))
+  if (options.json) printLine(JSON.stringify(rows))
   if (exitCode === EXIT_USAGE) return exitCode
   const codes = rows.map(({ verdict }) => EXIT_CODES[verdict])
   return codes.includes(1) ? 1 : Math.max(0, ...codes)
 }
 
-function initialOption(text: string): Options['initial'] {
+function parseInitialOption(text: string): Options['initial'] {
   const value = parseInitial(text)
   if (value !== undefined) return { value }
   throw new InvalidArgumentError('It must be one JSON or EDN value, such as 0 or null.')
@@ -135,7 +135,7 @@ function initialHint(json: string): string {
   return `if keys start as ${json}, the history is linearizable: use --initial ${quoted}`
 }
 
-async function checkFile(file: string, options: Options): Promise<Row | null> {
+async function checkFile(file: string, options: Options): Promise<ResultRow | null> {
   const startedAt = performance.now()
   try {
     const deadline = startedAt + options.timeout * 1000
@@ -145,78 +145,80 @@ async function checkFile(file: string, options: Options): Promise<Row | null> {
       deadline,
     })
     const { history, model, left } = read
-    if (left.count > 0) complain(`${file}: ${leftOutText(left)}`)
+    if (left.count > 0) printError(`${file}: ${describeSkippedLines(left)}`)
     const limits = { deadline, maxSteps: MAX_STEPS }
     const checkOptions = { model, split: options.split, limits }
-    const found = left.missing === null ? check(history, checkOptions) : UNCHECKED
-    const suggestion = !options.initial && suggestInitial(history, found, checkOptions)
+    const result =
+      left.missing === null ? checkLinearizability(history, checkOptions) : UNCHECKED
+    const suggestion = !options.initial && suggestInitial(history, result, checkOptions)
     const notes = suggestion ? [...read.notes, initialHint(suggestion)] : read.notes
     const ms = Math.round(performance.now() - startedAt)
-    const reason = left.missing ?? (found.reason && `not enough ${found.reason}`)
-    const row: Row = {
+    const reason = left.missing ?? (result.reason && `not enough ${result.reason}`)
+    const row: ResultRow = {
       file,
-      verdict: found.verdict,
+      verdict: result.verdict,
       operations: history.operations.length,
       ms,
       ...(reason && { reason }),
       ...(notes.length > 0 && { notes }),
     }
-    if (!options.json) sayRow(row, found)
-    if (options.open) await draw(file, { history, model, found }, options)
+    if (!options.json) printRow(row, result)
+    if (options.open)
+      await writePicture(file, { history, model, found: result }, options)
     return row
   } catch (error) {
     if (error instanceof ReadAbortedError) {
       const ms = Math.round(performance.now() - startedAt)
-      const row: Row = {
+      const row: ResultRow = {
         file,
         verdict: 'unknown',
         operations: 0,
         ms,
         reason: error.message,
       }
-      if (!options.json) sayRow(row, UNCHECKED)
+      if (!options.json) printRow(row, UNCHECKED)
       return row
     }
     const isTooDeep = error instanceof RangeError
-    const isOurs = error instanceof HistoryError || isTooDeep
-    if (!isOurs && !(error instanceof Error && 'syscall' in error)) throw error
+    const isInputError = error instanceof HistoryError || isTooDeep
+    if (!isInputError && !(error instanceof Error && 'syscall' in error)) throw error
     const { message } = error as Error
     const reason = isTooDeep ? `${file} has values that are nested too deeply` : message
-    complain(`error: ${reason}`)
+    printError(`error: ${reason}`)
     return null
   }
 }
 
 /** Imports the renderer lazily, because loading it takes longer than most checks. */
-async function draw(
+async function writePicture(
   file: string,
   checked: CheckedHistory,
   { json, outDir }: Options,
 ): Promise<void> {
   if (!pages) {
-    const { HistoryPages } = await import('../viz/history.ts')
+    const { HistoryPages } = await import('../viz/history-pages.ts')
     pages = new HistoryPages(outDir)
   }
   const picture = await pages.draw(parse(file).name, checked)
-  if (!json) say(`  picture: ${picture}`)
+  if (!json) printLine(`  picture: ${picture}`)
   await openPage(picture)
 }
 
-function leftOutText({ count, first }: LeftOut): string {
+function describeSkippedLines({ count, first }: SkippedLines): string {
   if (count === 1) return `skipped line ${first}, which has no operation`
   return `skipped ${count} lines that have no operation, starting at line ${first}`
 }
 
-function sayRow(row: Row, found: Finding): void {
+function printRow(row: ResultRow, result: HistoryCheckResult): void {
   const { file, verdict, operations, ms, reason, notes = [] } = row
   const style =
     verdict === 'linearizable' ? 'green' : verdict === 'unknown' ? 'yellow' : 'red'
-  say(`${paint(style, verdict)}  ${file}  ${operations} operations, ${ms} ms`)
-  for (const note of notes) say(`  note: ${note}`)
+  printLine(`${colorize(style, verdict)}  ${file}  ${operations} operations, ${ms} ms`)
+  for (const note of notes) printLine(`  note: ${note}`)
   if (verdict === 'unknown') {
-    say(`  ${reason}`)
+    printLine(`  ${reason}`)
     return
   }
   if (verdict === 'linearizable') return
-  for (const line of explain(found)) say(`  ${line}`)
+  for (const line of explainCheckResult(result)) printLine(`  ${line}`)
 }

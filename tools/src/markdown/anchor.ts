@@ -1,5 +1,5 @@
 /** The URL fragment that GitHub and the site generate for a heading. */
-export function anchorOf(heading: string): string {
+export function headingAnchor(heading: string): string {
   return heading
     .toLowerCase()
     .replace(/[^\p{L}\p{N}\s_-]/gu, '')

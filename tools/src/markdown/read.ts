@@ -4,7 +4,7 @@ import MarkdownIt, { type Token } from 'markdown-it'
 const parser = new MarkdownIt({ html: true })
 
 /** A fenced code block, with the marker comment on the preceding line, if any. */
-export interface Block {
+export interface CodeBlock {
   /** The text of the comment: `run`, `excerpt: …`. */
   readonly marker: string
   /** The info string after the opening fence. */
@@ -17,7 +17,7 @@ export interface Block {
 }
 
 /** A code block has no closing fence, perhaps because of a typo. */
-export class OpenBlockError extends Error {
+export class UnclosedBlockError extends Error {
   readonly line: number
 
   constructor(line: number) {
@@ -26,17 +26,17 @@ export class OpenBlockError extends Error {
   }
 }
 
-/** @throws OpenBlockError */
-export function blocksOf(text: string): Block[] {
+/** @throws UnclosedBlockError */
+export function parseCodeBlocks(text: string): CodeBlock[] {
   const lines = text.split('\n')
   return parser.parse(text, {}).flatMap((token) => {
     if (token.type !== 'fence') return []
-    const [start, end] = linesOf(token)
+    const [start, end] = lineRange(token)
     if (end - start < 2 || lines[end - 1]?.trim() !== token.markup) {
-      throw new OpenBlockError(start + 1)
+      throw new UnclosedBlockError(start + 1)
     }
     return {
-      marker: commentIn(lines[start - 1]?.trim() ?? '') ?? '',
+      marker: commentText(lines[start - 1]?.trim() ?? '') ?? '',
       language: token.info,
       lines: token.content.split('\n').slice(0, -1),
       indentation: /^ */.exec(lines[start] ?? '')?.[0] ?? '',
@@ -46,7 +46,7 @@ export function blocksOf(text: string): Block[] {
 }
 
 /** An HTML comment, either inline or on its own lines. */
-export interface Comment {
+export interface MarkdownComment {
   /** Null unless the comment is alone on one line, as `<!-- … -->`. */
   readonly text: string | null
   readonly line: number
@@ -54,14 +54,14 @@ export interface Comment {
   readonly hasBlock: boolean
 }
 
-export function commentsOf(text: string): Comment[] {
+export function parseComments(text: string): MarkdownComment[] {
   const tokens = parser.parse(text, {})
-  return tokens.flatMap((token, at) => {
+  return tokens.flatMap((token, index) => {
     if (!hasComment(token)) return []
-    const [start, end] = linesOf(token)
-    const next = tokens[at + 1]
-    const hasBlock = next?.type === 'fence' && linesOf(next)[0] === end
-    const text = token.type === 'html_block' ? commentIn(token.content.trim()) : null
+    const [start, end] = lineRange(token)
+    const next = tokens[index + 1]
+    const hasBlock = next?.type === 'fence' && lineRange(next)[0] === end
+    const text = token.type === 'html_block' ? commentText(token.content.trim()) : null
     return { text, line: start + 1, hasBlock }
   })
 }
@@ -73,7 +73,7 @@ function hasComment(token: Token): boolean {
   return isHtml && token.content.includes('<!--')
 }
 
-function commentIn(line: string): string | null {
+function commentText(line: string): string | null {
   return /^<!-- (.*) -->$/.exec(line)?.[1] ?? null
 }
 
@@ -84,12 +84,16 @@ export interface Heading {
   readonly line: number
 }
 
-export function headingsOf(text: string): Heading[] {
+export function parseHeadings(text: string): Heading[] {
   const tokens = parser.parse(text, {})
-  return tokens.flatMap((token, at) => {
+  return tokens.flatMap((token, index) => {
     if (token.type !== 'heading_open') return []
     const level = Number(token.tag.slice(1))
-    return { level, text: tokens[at + 1]?.content ?? '', line: linesOf(token)[0] + 1 }
+    return {
+      level,
+      text: tokens[index + 1]?.content ?? '',
+      line: lineRange(token)[0] + 1,
+    }
   })
 }
 
@@ -99,7 +103,7 @@ export interface Link {
 }
 
 /** Finds links and images, including those in raw HTML. */
-export function linksOf(text: string): Link[] {
+export function parseLinks(text: string): Link[] {
   let line = 1
   return parser.parse(text, {}).flatMap((token) => {
     if (token.map) line = token.map[0] + 1
@@ -119,16 +123,16 @@ function linksInline(tokens: readonly Token[], firstLine: number): Link[] {
 }
 
 function linksInHtml(html: string, firstLine: number): Link[] {
-  return html.split('\n').flatMap((text, at) =>
+  return html.split('\n').flatMap((text, index) =>
     [...text.matchAll(/ (?:src|srcset|href)="([^"]+)"/g)].map(([, target = '']) => ({
       target,
-      line: firstLine + at,
+      line: firstLine + index,
     })),
   )
 }
 
 /** A token's zero-based, half-open range of lines. */
-function linesOf(token: Token): [start: number, end: number] {
+function lineRange(token: Token): [start: number, end: number] {
   if (token.map) return token.map
   throw new Error(`Markdown token of type ${token.type} has no line number`)
 }

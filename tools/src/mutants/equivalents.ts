@@ -7,9 +7,9 @@ import { join } from 'node:path'
 import { ROOT } from '../cli/root.ts'
 import type { Mutant } from './mutant.ts'
 
-export const LIST = 'tools/mutants/equivalents.json'
+export const EQUIVALENTS_FILE = 'tools/mutants/equivalents.json'
 
-export interface Equivalent {
+export interface EquivalentMutant {
   /** Relative to the repository. There can be several, since parts share code. */
   readonly files: readonly string[]
   readonly symbol: string
@@ -19,7 +19,7 @@ export interface Equivalent {
   readonly reason: string
 }
 
-interface Verdict {
+interface Classification {
   /** Neither killed nor listed as equivalent. */
   readonly survivors: readonly Mutant[]
   readonly equivalents: readonly Mutant[]
@@ -27,41 +27,50 @@ interface Verdict {
   readonly problems: readonly string[]
 }
 
-export function readEquivalents(): Equivalent[] {
-  return JSON.parse(readFileSync(join(ROOT, LIST), 'utf8'))
+export function readEquivalents(): EquivalentMutant[] {
+  return JSON.parse(readFileSync(join(ROOT, EQUIVALENTS_FILE), 'utf8'))
 }
 
 /** Compares the mutants of one file with the list. */
-export function judge(
+export function classifyMutants(
   file: string,
   mutants: readonly Mutant[],
-  listed: readonly Equivalent[],
-): Verdict {
+  listed: readonly EquivalentMutant[],
+): Classification {
   const entries = listed.filter(({ files }) => files.includes(file))
-  const unnoticed = mutants.filter(({ isNoticed }) => !isNoticed)
-  const isListed = (mutant: Mutant) => entries.some((entry) => fits(entry, mutant))
+  const surviving = mutants.filter(({ isNoticed }) => !isNoticed)
+  const isListed = (mutant: Mutant) =>
+    entries.some((entry) => matchesEntry(entry, mutant))
   return {
-    survivors: unnoticed.filter((mutant) => !isListed(mutant)),
-    equivalents: unnoticed.filter(isListed),
+    survivors: surviving.filter((mutant) => !isListed(mutant)),
+    equivalents: surviving.filter(isListed),
     problems: entries
-      .filter((entry) => !unnoticed.some((mutant) => fits(entry, mutant)))
-      .map((entry) => problemOf(entry, file, mutants)),
+      .filter((entry) => !surviving.some((mutant) => matchesEntry(entry, mutant)))
+      .map((entry) => describeStaleEntry(entry, file, mutants)),
   }
 }
 
 /** A stale entry must be removed, or it could hide a future survivor. */
-function problemOf(entry: Equivalent, file: string, mutants: readonly Mutant[]): string {
+function describeStaleEntry(
+  entry: EquivalentMutant,
+  file: string,
+  mutants: readonly Mutant[],
+): string {
   const { symbol, from, to } = entry
-  const isNoticed = mutants.some((mutant) => fits(entry, mutant))
+  const isNoticed = mutants.some((mutant) => matchesEntry(entry, mutant))
   const what = isNoticed ? 'a test kills it' : 'it no longer matches any mutant'
-  return `${LIST} lists "${from}" → "${to}" in ${symbol} of ${file}, but ${what}; remove it`
+  return `${EQUIVALENTS_FILE} lists "${from}" → "${to}" in ${symbol} of ${file}, but ${what}; remove it`
 }
 
-function fits({ symbol, from, to }: Equivalent, mutant: Mutant): boolean {
-  return mutant.symbol === symbol && isLike(from, mutant.from) && isLike(to, mutant.to)
+function matchesEntry({ symbol, from, to }: EquivalentMutant, mutant: Mutant): boolean {
+  return (
+    mutant.symbol === symbol &&
+    matchesPattern(from, mutant.from) &&
+    matchesPattern(to, mutant.to)
+  )
 }
 
-function isLike(pattern: string, text: string): boolean {
+function matchesPattern(pattern: string, text: string): boolean {
   const literals = pattern
     .split('…')
     .map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'))

@@ -3,7 +3,7 @@ import { relative } from 'node:path'
 import type { MutantResult } from '@stryker-mutator/api/core'
 import { createPatch } from 'diff'
 import { ROOT } from '../cli/root.ts'
-import { definitionsIn } from '../source/definitions.ts'
+import { findDefinitions } from '../source/definitions.ts'
 
 /** A single mutation, and whether a test caught it. */
 export interface Mutant {
@@ -58,7 +58,7 @@ function diffOf(before: string, after: string): string {
 
 /** The innermost definition that contains a line, counted from 1. */
 export function symbolAt(text: string, line: number): string {
-  const around = definitionsIn(text, 'a.ts').filter(
+  const around = findDefinitions(text, 'a.ts').filter(
     ({ firstLine, lastLine }) => firstLine <= line && line <= lastLine,
   )
   return around.at(-1)?.name ?? ''

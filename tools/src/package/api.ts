@@ -1,7 +1,7 @@
 /** The public API: timelines and linearizability checks for any Raft implementation. */
-import { check } from '../histories/check.ts'
+import { checkLinearizability } from '../histories/check.ts'
 import { atLine } from '../histories/error-location.ts'
-import { explain } from '../histories/explain.ts'
+import { explainCheckResult } from '../histories/explain.ts'
 import { suggestInitial } from '../histories/initial-value.ts'
 import { NdjsonSource } from '../histories/ndjson.ts'
 import { normalize } from '../histories/normalize.ts'
@@ -59,8 +59,9 @@ export function checkHistory(
   })
   const limits = { deadline: performance.now() + timeoutMs, maxSteps: MAX_STEPS }
   const checkOptions = { model, split: true, limits }
-  const found = check(history, checkOptions)
-  const explanation = found.verdict === 'not linearizable' ? explain(found) : []
+  const found = checkLinearizability(history, checkOptions)
+  const explanation =
+    found.verdict === 'not linearizable' ? explainCheckResult(found) : []
   const hint = initial === undefined && suggestInitial(history, found, checkOptions)
   if (hint) explanation.push(`it is linearizable with the option { initial: ${hint} }`)
   return { verdict: found.verdict, explanation }

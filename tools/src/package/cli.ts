@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { build, type Metafile, type Plugin } from 'esbuild'
 import { ROOT } from '../cli/root.ts'
-import { HISTORY, loadAssets, TIMELINE } from '../viz/write/assets.ts'
+import { HISTORY_PAGE, loadAssets, TIMELINE_PAGE } from '../viz/write/assets.ts'
 
 const OUT_DIR = join(ROOT, 'package')
 const PART = 'part7'
@@ -65,7 +65,10 @@ function prebuiltAssets(): Plugin {
     setup({ onLoad }) {
       onLoad({ filter: /viz[\\/]write[\\/]assets\.ts$/ }, async () => {
         const kinds = await Promise.all(
-          [TIMELINE, HISTORY].map(async (kind) => [kind.name, await loadAssets(kind)]),
+          [TIMELINE_PAGE, HISTORY_PAGE].map(async (kind) => [
+            kind.name,
+            await loadAssets(kind),
+          ]),
         )
         const contents = `
           const assets = ${JSON.stringify(Object.fromEntries(kinds))}

@@ -1,17 +1,22 @@
 /** Fixes up imports for copies of a part, such as exercises and puzzles. */
 import { readFileSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join, posix, relative } from 'node:path'
-import { filesBelow, findSource } from './files.ts'
+import { findSource, listFilesRecursively } from './files.ts'
 
 /** Adjusts the tests' relative imports of the repository for the copy's deeper path. */
-export function leadBack(root: string, folder: string): void {
-  for (const test of filesBelow(join(folder, 'test')).map((path) => `test/${path}`)) {
+export function fixTestImports(root: string, folder: string): void {
+  for (const test of listFilesRecursively(join(folder, 'test')).map(
+    (path) => `test/${path}`,
+  )) {
     const file = join(folder, test)
     const text = readFileSync(file, 'utf8')
     const before = '../'.repeat(test.split('/').length)
-    const way = relative(realpathSync(dirname(file)), root).replaceAll('\\', '/')
-    const led = text.replaceAll(`'${before}`, `'${way}/`)
-    if (led !== text) writeFileSync(file, led)
+    const relativePath = relative(realpathSync(dirname(file)), root).replaceAll(
+      '\\',
+      '/',
+    )
+    const updated = text.replaceAll(`'${before}`, `'${relativePath}/`)
+    if (updated !== text) writeFileSync(file, updated)
   }
 }
 
@@ -28,8 +33,8 @@ export function sourceInCopy(
 ): string | null {
   const inPart = (file: string) => relative(part, file).replaceAll('\\', '/')
   const file = inPart(join(from, path))
-  const isOfTest = path.startsWith('.') && /^test(\/|$)/.test(inPart(from))
-  if (!isOfTest || !file.startsWith('src/')) return null
+  const isFromTest = path.startsWith('.') && /^test(\/|$)/.test(inPart(from))
+  if (!isFromTest || !file.startsWith('src/')) return null
   return join(copy, findSource(copy, file) ?? file)
 }
 
@@ -39,7 +44,7 @@ export function sourceInCopy(
  *
  * `from` is the file's path in its own part, and `to` is its path in the copy.
  */
-export function withImportsFor(
+export function rewriteImportsForCopy(
   copy: string,
   text: string,
   { from, to }: { readonly from: string; readonly to: string },
@@ -47,7 +52,7 @@ export function withImportsFor(
   return text.replaceAll(/'(\.{1,2}\/[^'\n]+\.ts)'/g, (quoted, path: string) => {
     const source = findSource(copy, posix.join(posix.dirname(from), path))
     if (source === null) return quoted
-    const way = posix.relative(posix.dirname(to), source)
-    return way.startsWith('.') ? `'${way}'` : `'./${way}'`
+    const relativePath = posix.relative(posix.dirname(to), source)
+    return relativePath.startsWith('.') ? `'${relativePath}'` : `'./${relativePath}'`
   })
 }

@@ -1,8 +1,14 @@
 /** Assigns IDs and ports to a cluster's servers, and can save them for a restart. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fromStored, toStored } from '../cli/stored.ts'
-import { addressOf, LOOPBACK, listOf, type Member, placeOf } from './members.ts'
+import { parseVersionedJson, toVersionedJson } from '../cli/versioned-json.ts'
+import {
+  formatAddressFlag,
+  formatClusterFlag,
+  httpAddress,
+  LOOPBACK,
+  type Member,
+} from './members.ts'
 import type { Namespaces } from './namespaces.ts'
 import {
   checkSavedPorts,
@@ -93,18 +99,21 @@ export class AddressBook {
   /** The `serve` flags that give a server its initial cluster, or servers to join. */
   clusterFlags(id: number, currentIds: readonly number[]): string[] {
     if (this.first.some((member) => member.id === id)) {
-      return ['--cluster', listOf(this.first)]
+      return ['--cluster', formatClusterFlag(this.first)]
     }
     const peers = currentIds.filter((other) => other !== id)
-    const joinFlags = peers.flatMap((peer) => ['--join', addressOf(this.member(peer))])
-    return ['--address', placeOf(this.member(id)), ...joinFlags]
+    const joinFlags = peers.flatMap((peer) => ['--join', httpAddress(this.member(peer))])
+    return ['--address', formatAddressFlag(this.member(id)), ...joinFlags]
   }
 
   save(): void {
     const { first, options } = this
     if (!options.persistAddresses) return
     const joined = [...this.members.values()].filter((member) => !first.includes(member))
-    writeFileSync(join(options.folder, SAVED_MEMBERS_FILE), toStored({ first, joined }))
+    writeFileSync(
+      join(options.folder, SAVED_MEMBERS_FILE),
+      toVersionedJson({ first, joined }),
+    )
   }
 }
 
@@ -114,7 +123,7 @@ async function loadSavedMembers({
 }: AddressOptions): Promise<SavedMembers | null> {
   const file = join(folder, SAVED_MEMBERS_FILE)
   if (!existsSync(file)) return null
-  const saved = fromStored(readFileSync(file, 'utf8'), file) as SavedMembers
+  const saved = parseVersionedJson(readFileSync(file, 'utf8'), file) as SavedMembers
   await checkSavedPorts([...saved.first, ...saved.joined], ports, folder)
   return saved
 }
@@ -150,7 +159,7 @@ async function allocatePorts(
   http ??= await freePorts(ids.length, [...reserved, ...raft])
   return ids.map((id, i) => ({
     id,
-    host: namespaces?.hostOf(id) ?? LOOPBACK,
+    host: namespaces?.serverHost(id) ?? LOOPBACK,
     raftPort: raft[i] as number,
     httpPort: http[i] as number,
   }))

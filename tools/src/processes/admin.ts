@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { UsageError } from '../cli/exit.ts'
 import type { ClusterHandle } from './cluster-handle.ts'
-import type { Status } from './server.ts'
-import { answerOf, ask, type Question } from './status.ts'
+import { type AdminRequest, fetchText, sendRequest } from './requests.ts'
+import type { ServerStatus } from './server-state.ts'
 
 const POLL_MS = 50
 /** A leader responds to a membership change or a transfer within 5 s. */
@@ -23,7 +23,8 @@ export class ClusterAdmin {
     const statuses = await Promise.all(cluster.ids.map((id) => cluster.status(id)))
     const running = statuses.filter((status) => status !== null)
     const lastTerm = Math.max(...running.map(({ term }) => term))
-    const isLeader = ({ role, term }: Status) => role === 'Leader' && term === lastTerm
+    const isLeader = ({ role, term }: ServerStatus) =>
+      role === 'Leader' && term === lastTerm
     return running.find(isLeader)?.id ?? null
   }
 
@@ -50,12 +51,12 @@ export class ClusterAdmin {
 
   /** A stale read of a server's whole store. Null if the server doesn't respond. */
   dumpStore(id: number): Promise<string | null> {
-    return ask(this.cluster.address(id), 'GET', '/kv?consistency=stale')
+    return fetchText(this.cluster.address(id), 'GET', '/kv?consistency=stale')
   }
 
   /** Has no effect in a part without snapshots. */
   async takeSnapshot(id: number): Promise<void> {
-    if ((await ask(this.cluster.address(id), 'POST', '/snapshot')) === null) return
+    if ((await fetchText(this.cluster.address(id), 'POST', '/snapshot')) === null) return
     this.cluster.logFault(`snapshot server ${id}`, { kind: 'snapshot', peer: id })
   }
 
@@ -87,11 +88,11 @@ export class ClusterAdmin {
     return this.sendToLeader({ method: 'POST', path: '/transfer', body })
   }
 
-  private async sendToLeader(request: Question): Promise<string | null> {
+  private async sendToLeader(request: AdminRequest): Promise<string | null> {
     const leader = await this.leader()
     if (leader === null) return 'there is no leader'
     const address = this.cluster.address(leader)
-    const response = await answerOf(address, request, CHANGE_TIMEOUT_MS)
+    const response = await sendRequest(address, request, CHANGE_TIMEOUT_MS)
     if (!response) return `server ${leader} is not responding`
     if (response.statusCode === 200) return null
     return (JSON.parse(response.text) as { error: string }).error

@@ -1,18 +1,18 @@
 import type { Fault } from '../testlog/event.ts'
 import type { Namespaces } from './namespaces.ts'
-import type { Link, Network } from './network.ts'
-import type { Condition, Status } from './server.ts'
+import type { DirectedLink, RelayNetwork } from './network.ts'
+import type { ProcessState, ServerStatus } from './server-state.ts'
 
 /** What `ClusterAdmin` and `FaultInjector` need from the cluster that owns them. */
 export interface ClusterHandle {
   readonly folder: string
   readonly ids: readonly number[]
-  readonly links: readonly Link[]
-  readonly network: Network
+  readonly links: readonly DirectedLink[]
+  readonly network: RelayNetwork
   readonly namespaces: Namespaces | null
   address(id: number): string
-  condition(id: number): Condition
-  status(id: number): Promise<Status | null>
+  condition(id: number): ProcessState
+  status(id: number): Promise<ServerStatus | null>
   launch(id: number): void
   resume(id: number): void
   markRemoved(ids: readonly number[]): void

@@ -9,44 +9,44 @@ import { AddressBook, type AddressOptions } from './address-book.ts'
 import { ClusterAdmin } from './admin.ts'
 import type { ClusterHandle } from './cluster-handle.ts'
 import { FaultInjector } from './fault-injector.ts'
-import { follow } from './follow.ts'
-import { type Ending, Life } from './life.ts'
-import { addressOf } from './members.ts'
-import { type Line, Merge } from './merge.ts'
+import { followServerLog } from './follow-log.ts'
+import { type ExitStatus, Incarnation } from './incarnation.ts'
+import { LogMerger, type MergedLine } from './log-merger.ts'
+import { httpAddress } from './members.ts'
 import type { Namespaces } from './namespaces.ts'
-import { type Link, Network } from './network.ts'
-import { checkPlatformFor, commandLine, type Program } from './program.ts'
-import type { Condition, Status } from './server.ts'
-import { statusOf } from './status.ts'
+import { type DirectedLink, RelayNetwork } from './network.ts'
+import { checkPlatformFor, type ServerProgram, serverCommandLine } from './program.ts'
+import { fetchStatus } from './requests.ts'
+import type { ProcessState, ServerStatus } from './server-state.ts'
 
 export interface ClusterOptions extends AddressOptions {
-  readonly program: Program
+  readonly program: ServerProgram
   /** Extra arguments for every server. */
   readonly serveArgs?: readonly string[]
   /** Called with each line of the merged test log, including fault events. */
-  readonly onLine: (line: Line) => void
+  readonly onLine: (line: MergedLine) => void
   /** Called when a server exits on its own. */
-  readonly onDeath: (id: number, ending: Ending) => void
+  readonly onUnexpectedExit: (id: number, exitStatus: ExitStatus) => void
 }
 
 /** How often to emit buffered log lines. */
 const FLUSH_MS = 50
 /** A server exits with this code when it can't write to its disk. */
-const EXIT_FAILED = 1
+const EXIT_WRITE_FAILED = 1
 
 export class Cluster implements ClusterHandle {
-  readonly network: Network
+  readonly network: RelayNetwork
   readonly admin = new ClusterAdmin(this)
   readonly faults = new FaultInjector(this)
   private readonly addressBook: AddressBook
   private readonly removed = new Set<number>()
   private readonly options: ClusterOptions
-  private readonly lives = new Map<number, Life>()
-  private readonly conditions = new Map<number, Condition>()
-  private readonly endings = new Map<number, string>()
-  private readonly merge: Merge
+  private readonly incarnations = new Map<number, Incarnation>()
+  private readonly conditions = new Map<number, ProcessState>()
+  private readonly lastExits = new Map<number, string>()
+  private readonly merge: LogMerger
   private readonly timer: NodeJS.Timeout
-  private readonly over = new AbortController()
+  private readonly closing = new AbortController()
 
   static async start(options: ClusterOptions): Promise<Cluster> {
     await checkPlatformFor(options.program, options.folder)
@@ -58,8 +58,8 @@ export class Cluster implements ClusterHandle {
   private constructor(options: ClusterOptions, addressBook: AddressBook) {
     this.options = options
     this.addressBook = addressBook
-    this.network = new Network(options.namespaces)
-    this.merge = new Merge(options.onLine)
+    this.network = new RelayNetwork(options.namespaces)
+    this.merge = new LogMerger(options.onLine)
     this.timer = setInterval(() => this.merge.flush(now()), FLUSH_MS)
   }
 
@@ -85,28 +85,28 @@ export class Cluster implements ClusterHandle {
   }
 
   /** Every ordered pair of servers. */
-  get links(): readonly Link[] {
+  get links(): readonly DirectedLink[] {
     return this.ids.flatMap((from) =>
       this.ids.filter((to) => to !== from).map((to) => ({ from, to })),
     )
   }
 
   address(id: number): string {
-    return addressOf(this.addressBook.member(id))
+    return httpAddress(this.addressBook.member(id))
   }
 
-  condition(id: number): Condition {
+  condition(id: number): ProcessState {
     return this.conditions.get(id) ?? 'is down'
   }
 
   /** How the server last exited, or null if it never has. */
-  endingOf(id: number): string | null {
-    return this.endings.get(id) ?? null
+  lastExit(id: number): string | null {
+    return this.lastExits.get(id) ?? null
   }
 
   /** Null if it is not running. */
   pid(id: number): number | null {
-    return this.hasEnded(id) ? null : (this.lives.get(id)?.pid ?? null)
+    return this.hasExited(id) ? null : (this.incarnations.get(id)?.pid ?? null)
   }
 
   /** Null unless the servers run in network namespaces. */
@@ -114,65 +114,71 @@ export class Cluster implements ClusterHandle {
     return this.options.namespaces ?? null
   }
 
-  dataOf(id: number): string {
-    return this.namespaces?.dataOf(id) ?? this.folderOf(id)
+  dataDir(id: number): string {
+    return this.namespaces?.dataDir(id) ?? this.serverDir(id)
   }
 
   /** The file that receives a server's stdout and stderr. */
-  outputOf(id: number): string {
+  outputFile(id: number): string {
     return join(this.options.folder, `server-${id}.log`)
   }
 
   /** Starts a server from its data directory, unless it is already running. */
   launch(id: number): void {
     if (this.condition(id) !== 'is down') return
-    const isFirst = !this.lives.has(id)
+    const isFirst = !this.incarnations.has(id)
     // Namespace addresses aren't loopback, but they never leave this machine.
     const { serveArgs = [] } = this.options
-    const where = [
+    const settings = [
       ...serveArgs,
       '--data',
-      this.dataOf(id),
+      this.dataDir(id),
       ...(this.namespaces ? ['--insecure'] : []),
     ]
-    const own = [
+    const identity = [
       'serve',
       '--id',
       `${id}`,
       ...this.addressBook.clusterFlags(id, this.ids),
     ]
-    const words = commandLine(this.options.program, [...own, ...where])
+    const argv = serverCommandLine(this.options.program, [...identity, ...settings])
     this.namespaces?.setClock(id, 0)
-    const command = this.namespaces?.commandOn(id, words) ?? words
-    const life = new Life(command, this.outputOf(id), this.network.environmentOf(id))
-    this.lives.set(id, life)
+    const command = this.namespaces?.wrapCommand(id, argv) ?? argv
+    const incarnation = new Incarnation(
+      command,
+      this.outputFile(id),
+      this.network.proxyEnvironment(id),
+    )
+    this.incarnations.set(id, incarnation)
     this.conditions.set(id, 'runs')
-    void life.ended.then((ending) => this.onEnd(id, life, ending))
+    void incarnation.exited.then((exitStatus) =>
+      this.onExit(id, incarnation, exitStatus),
+    )
     if (isFirst) void this.streamLog(id)
     else this.logFault(`restart server ${id}`, { kind: 'restart', peer: id })
   }
 
   /** kill -9. Resolves when the process is gone. */
   async kill(id: number): Promise<void> {
-    const life = this.lives.get(id)
-    if (!life || this.hasEnded(id)) return
+    const incarnation = this.incarnations.get(id)
+    if (!incarnation || this.hasExited(id)) return
     this.faults.endBlock(id)
     this.logFault(`kill -9 server ${id}`, { kind: 'crash', peer: id })
-    life.kill()
-    await life.ended
+    incarnation.kill()
+    await incarnation.exited
   }
 
-  standStill(id: number): void {
+  pause(id: number): void {
     if (this.condition(id) !== 'runs') return
     this.conditions.set(id, 'stands still')
-    this.lives.get(id)?.standStill()
+    this.incarnations.get(id)?.pause()
     this.logFault(`pause server ${id} (SIGSTOP)`, { kind: 'pause', peer: id })
   }
 
   resume(id: number): void {
     if (this.condition(id) !== 'stands still') return
     this.conditions.set(id, 'runs')
-    this.lives.get(id)?.goOn()
+    this.incarnations.get(id)?.resume()
     this.logFault(`resume server ${id} (SIGCONT)`, { kind: 'resume', peer: id })
   }
 
@@ -188,9 +194,9 @@ export class Cluster implements ClusterHandle {
   }
 
   /** Null if the server doesn't respond. */
-  async status(id: number): Promise<Status | null> {
+  async status(id: number): Promise<ServerStatus | null> {
     if (this.condition(id) !== 'runs') return null
-    const status = await statusOf(this.address(id))
+    const status = await fetchStatus(this.address(id))
     const { members = [], removed = [] } = status ?? {}
     this.markRemoved(removed)
     this.addressBook.reserveIds([...members.map((member) => member.id), ...removed])
@@ -198,13 +204,13 @@ export class Cluster implements ClusterHandle {
   }
 
   /** Adds a line to the test log. */
-  tell(fields: Omit<TestLogLine, 'time' | 'test'>): void {
+  log(fields: Omit<TestLogLine, 'time' | 'test'>): void {
     const line = { time: now(), test: this.part, ...fields }
     this.merge.add('cluster', Buffer.from(JSON.stringify(line)), now())
   }
 
   logFault(msg: string, fault: Fault): void {
-    this.tell({ event: 'fault', msg, fault })
+    this.log({ event: 'fault', msg, fault })
   }
 
   /** A removed server counts as gone once its process has exited. */
@@ -216,14 +222,14 @@ export class Cluster implements ClusterHandle {
   }
 
   /** Copies the servers' data out of their namespaces, into the cluster's directory. */
-  keepDisks(): void {
-    this.namespaces?.keepDisks((id) => this.folderOf(id))
+  copyDisks(): void {
+    this.namespaces?.copyDisks((id) => this.serverDir(id))
   }
 
   /** Describes each server's threads, to help explain why one isn't responding. */
   describeProcesses(): string {
     const texts = this.ids.map((id) => {
-      const { pid, threads } = this.lives.get(id) as Life
+      const { pid, threads } = this.incarnations.get(id) as Incarnation
       return [`server ${id}, process ${pid}`, ...threads].join('\n  ')
     })
     return `${texts.join('\n')}\n`
@@ -231,11 +237,11 @@ export class Cluster implements ClusterHandle {
 
   /** Kills all servers and releases everything. */
   async close(): Promise<void> {
-    this.over.abort()
+    this.closing.abort()
     clearInterval(this.timer)
-    const lives = [...this.lives.values()]
-    for (const life of lives) life.kill()
-    await Promise.all(lives.map(({ ended }) => ended))
+    const incarnations = [...this.incarnations.values()]
+    for (const incarnation of incarnations) incarnation.kill()
+    await Promise.all(incarnations.map(({ exited: ended }) => ended))
     this.network.close()
     this.merge.flush(Number.POSITIVE_INFINITY)
   }
@@ -243,7 +249,7 @@ export class Cluster implements ClusterHandle {
   private async begin(): Promise<void> {
     const { part, ids } = this
     const message = `${ids.length} servers of ${part}, one process each`
-    this.tell({ event: 'test-start', msg: message, part, servers: ids.length })
+    this.log({ event: 'test-start', msg: message, part, servers: ids.length })
     for (const id of ids) await this.prepare(id)
     for (const id of ids) this.launch(id)
   }
@@ -251,30 +257,34 @@ export class Cluster implements ClusterHandle {
   private async prepare(id: number): Promise<void> {
     const { host, raftPort } = this.addressBook.member(id)
     await this.network.add(id, { host, port: raftPort })
-    mkdirSync(this.dataOf(id), { recursive: true })
+    mkdirSync(this.dataDir(id), { recursive: true })
     this.addressBook.save()
   }
 
-  private folderOf(id: number): string {
+  private serverDir(id: number): string {
     return join(this.options.folder, `server-${id}`)
   }
 
   private streamLog(id: number): Promise<void> {
-    const { signal } = this.over
+    const { signal } = this.closing
     const hasNext = () => this.condition(id) !== 'is gone'
     const onLine = (bytes: Buffer) => this.merge.add(`server ${id}`, bytes, now())
-    return follow(this.address(id), onLine, { signal, hasNext })
+    return followServerLog(this.address(id), onLine, { signal, mayRestart: hasNext })
   }
 
-  private async onEnd(id: number, life: Life, ending: Ending): Promise<void> {
-    const { code, signal } = ending
-    const how = signal ?? `exit code ${code}`
-    this.endings.set(id, how)
-    if (this.lives.get(id) === life) this.conditions.set(id, 'is down')
+  private async onExit(
+    id: number,
+    incarnation: Incarnation,
+    exitStatus: ExitStatus,
+  ): Promise<void> {
+    const { code, signal } = exitStatus
+    const exitReason = signal ?? `exit code ${code}`
+    this.lastExits.set(id, exitReason)
+    if (this.incarnations.get(id) === incarnation) this.conditions.set(id, 'is down')
     this.markRemoved([])
-    if (life.isKilled || this.over.signal.aborted) return
+    if (incarnation.isKilled || this.closing.signal.aborted) return
     this.faults.forgetBlock(id)
-    if (code === EXIT_FAILED && this.faults.wasDiskRecentlyFull(id)) {
+    if (code === EXIT_WRITE_FAILED && this.faults.wasDiskRecentlyFull(id)) {
       const text = `server ${id} exited because its disk is full`
       this.logFault(text, { kind: 'crash', peer: id })
       if (!this.faults.isDiskFull(id)) this.launch(id)
@@ -283,16 +293,16 @@ export class Cluster implements ClusterHandle {
     // Refresh the statuses, since another client may have removed this server.
     await this.admin.leader()
     if (this.removed.has(id)) {
-      const text = `server ${id} was removed and has exited (${how})`
+      const text = `server ${id} was removed and has exited (${exitReason})`
       this.logFault(text, { kind: 'crash', peer: id, label: 'exits' })
       return
     }
-    const text = `server ${id} exited unexpectedly (${how})`
+    const text = `server ${id} exited unexpectedly (${exitReason})`
     this.logFault(text, { kind: 'crash', peer: id })
-    this.options.onDeath(id, ending)
+    this.options.onUnexpectedExit(id, exitStatus)
   }
 
-  private hasEnded(id: number): boolean {
+  private hasExited(id: number): boolean {
     return this.condition(id) === 'is down' || this.condition(id) === 'is gone'
   }
 }

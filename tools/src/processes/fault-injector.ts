@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterHandle } from './cluster-handle.ts'
 import type { Namespaces } from './namespaces.ts'
-import type { Link } from './network.ts'
-import { ask } from './status.ts'
+import type { DirectedLink } from './network.ts'
+import { fetchText } from './requests.ts'
 
 const RETRY_MS = 50
 /** After a failed write, a server may take this long to notify its clients and exit. */
@@ -31,12 +31,13 @@ export class FaultInjector {
     // Record it first: even if the response is lost, the server may need unblocking.
     this.blocked.add(id)
     cluster.logFault(`isolate server ${id}`, { kind: 'disconnect', peer: id })
-    return (await ask(cluster.address(id), 'POST', '/block')) !== null
+    return (await fetchText(cluster.address(id), 'POST', '/block')) !== null
   }
 
   async unblock(id: number): Promise<boolean> {
     if (!this.blocked.has(id)) return true
-    if ((await ask(this.cluster.address(id), 'POST', '/unblock')) === null) return false
+    if ((await fetchText(this.cluster.address(id), 'POST', '/unblock')) === null)
+      return false
     this.endBlock(id)
     return true
   }
@@ -53,14 +54,14 @@ export class FaultInjector {
   }
 
   /** Cuts one direction only. */
-  cut(link: Link): void {
+  cut(link: DirectedLink): void {
     const { cluster } = this
     if (cluster.network.isCut(link)) return
     cluster.network.setCut(link, true)
     cluster.logFault(`cut the link ${formatLink(link)}`, { kind: 'cut', ...link })
   }
 
-  restore(link: Link): void {
+  restore(link: DirectedLink): void {
     const { cluster } = this
     if (!cluster.network.isCut(link)) return
     cluster.network.setCut(link, false)
@@ -68,10 +69,10 @@ export class FaultInjector {
   }
 
   /** @param delayMs the delay per message, or 0 to remove it. */
-  delay(link: Link, delayMs: number): void {
+  delay(link: DirectedLink, delayMs: number): void {
     const { cluster } = this
-    if (cluster.network.delayOf(link) === delayMs) return
-    const wasSlow = cluster.network.delayOf(link) > 0
+    if (cluster.network.delayMs(link) === delayMs) return
+    const wasSlow = cluster.network.delayMs(link) > 0
     cluster.network.setDelay(link, delayMs)
     const name = formatLink(link)
     if (delayMs === 0) {
@@ -142,6 +143,6 @@ export class FaultInjector {
   }
 }
 
-function formatLink({ from, to }: Link): string {
+function formatLink({ from, to }: DirectedLink): string {
   return `${from} → ${to}`
 }

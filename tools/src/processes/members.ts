@@ -10,21 +10,21 @@ export interface Member {
 }
 
 /** Formatted as host:port. */
-export function addressOf({ host, httpPort }: Member): string {
+export function httpAddress({ host, httpPort }: Member): string {
   return `${host}:${httpPort}`
 }
 
-export interface End {
+export interface Endpoint {
   readonly host: string
   readonly port: number
 }
 
 /** The value for `--cluster`. */
-export function listOf(members: readonly Member[]): string {
-  return members.map((member) => `${member.id}=${placeOf(member)}`).join(',')
+export function formatClusterFlag(members: readonly Member[]): string {
+  return members.map((member) => `${member.id}=${formatAddressFlag(member)}`).join(',')
 }
 
 /** The value for `--address`. */
-export function placeOf({ host, raftPort, httpPort }: Member): string {
+export function formatAddressFlag({ host, raftPort, httpPort }: Member): string {
   return `${host}:${raftPort}/${httpPort}`
 }

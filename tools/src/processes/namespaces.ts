@@ -11,24 +11,24 @@ import { spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../cli/exit.ts'
-import type { Link } from './network.ts'
+import type { DirectedLink } from './network.ts'
 
 /**
  * Servers are at 10.77.0.ID+1 and clients at .254. A server's relay listens on
  * 10.77.ID+1.254 and connects from 10.77.FROM+1.TO+1.
  */
-const NETWORK = '10.77'
-const CLIENTS = `${NETWORK}.0.254`
-const BITS = 16
-const BRIDGE = '02:00:00:00:00:01'
+const SUBNET = '10.77'
+const CLIENT_HOST = `${SUBNET}.0.254`
+const PREFIX_LENGTH = 16
+const BRIDGE_MAC = '02:00:00:00:00:01'
 
 /** `ip netns` keeps its names here. Mounting over it hides the host's namespaces. */
-const RUN = '/run'
-const SHARED = '/dev/shm'
+const RUN_DIR = '/run'
+const SHM_DIR = '/dev/shm'
 /** A disk's normal size. A tmpfs only uses memory for what is written to it. */
 const DISK_SIZE = '2g'
 /** The free space left on a "full" disk. */
-const LAST_BYTES = 16_384
+const FULL_DISK_SLACK_BYTES = 16_384
 
 /** Drops packets at the receiver, so the sender sees no error. */
 const FILTER = `
@@ -38,7 +38,7 @@ table ip chaos {
   chain input {
     type filter hook input priority 0;
     ip saddr @cut drop
-    ip saddr ${CLIENTS} accept
+    ip saddr ${CLIENT_HOST} accept
     jump loss
   }
 }
@@ -62,26 +62,26 @@ export class Namespaces {
   readonly hasNetem: boolean
   private readonly ids: number[] = []
   private readonly clockLibrary: string | null
-  private readonly full = new Set<number>()
+  private readonly fullDisks = new Set<number>()
 
   /** @throws UsageError if any setup step fails. */
   constructor(ids: readonly number[]) {
-    run('mount', '-t', 'tmpfs', 'tmpfs', RUN)
+    run('mount', '-t', 'tmpfs', 'tmpfs', RUN_DIR)
     // libfaketime keeps a semaphore there per pid. Pids start over in each new PID
     // namespace, so it could block on a semaphore held by a killed process.
-    run('mount', '-t', 'tmpfs', 'tmpfs', SHARED)
+    run('mount', '-t', 'tmpfs', 'tmpfs', SHM_DIR)
     run('ip', 'link', 'set', 'lo', 'up')
     // Pin the MAC address. Otherwise the bridge borrows one from a port and may change
     // it when a port is added, and packets to the old address get lost.
-    run('ip', 'link', 'add', 'raft', 'address', BRIDGE, 'type', 'bridge')
-    run('ip', 'addr', 'add', `${CLIENTS}/${BITS}`, 'dev', 'raft')
+    run('ip', 'link', 'add', 'raft', 'address', BRIDGE_MAC, 'type', 'bridge')
+    run('ip', 'addr', 'add', `${CLIENT_HOST}/${PREFIX_LENGTH}`, 'dev', 'raft')
     run('ip', 'link', 'set', 'raft', 'up')
     run('nft', RELAYS_FILTER)
     for (const id of ids) this.add(id)
     const [first = 0] = ids
     const netem = ['qdisc', 'add', 'dev', 'eth0', 'root', 'netem', 'delay', '1ms']
-    this.hasNetem = runIn(first, 'tc', ...netem).status === 0
-    if (this.hasNetem) runIn(first, 'tc', 'qdisc', 'del', 'dev', 'eth0', 'root')
+    this.hasNetem = runInNamespace(first, 'tc', ...netem).status === 0
+    if (this.hasNetem) runInNamespace(first, 'tc', 'qdisc', 'del', 'dev', 'eth0', 'root')
     this.clockLibrary = findClockLibrary()
   }
 
@@ -92,31 +92,31 @@ export class Namespaces {
       this.relayHost({ from: other, to: id }),
     ])
     this.ids.push(id)
-    const name = nameOf(id)
-    const far = `peer name eth0 netns ${name}`
+    const name = namespaceName(id)
+    const peerEnd = `peer name eth0 netns ${name}`
     // Batched, because these calls block the event loop and stall the relays.
-    inOneGo(
+    runIpBatch(
       [],
       [
         ...[this.proxyHost(id), ...others].map(
-          (host) => `addr add ${host}/${BITS} dev raft`,
+          (host) => `addr add ${host}/${PREFIX_LENGTH} dev raft`,
         ),
         `netns add ${name}`,
-        `link add ${cableOf(id)} type veth ${far}`,
-        `link set ${cableOf(id)} master raft up`,
+        `link add ${vethName(id)} type veth ${peerEnd}`,
+        `link set ${vethName(id)} master raft up`,
       ],
     )
-    inOneGo(
+    runIpBatch(
       ['-n', name],
       [
         'link set lo up',
-        `addr add ${this.hostOf(id)}/${BITS} dev eth0`,
+        `addr add ${this.serverHost(id)}/${PREFIX_LENGTH} dev eth0`,
         'link set eth0 up',
       ],
     )
-    orThrow(runIn(id, 'nft', FILTER), 'nft')
-    mkdirSync(this.dataOf(id))
-    run('mount', '-t', 'tmpfs', '-o', `size=${DISK_SIZE}`, 'tmpfs', this.dataOf(id))
+    stdoutOrThrow(runInNamespace(id, 'nft', FILTER), 'nft')
+    mkdirSync(this.dataDir(id))
+    run('mount', '-t', 'tmpfs', '-o', `size=${DISK_SIZE}`, 'tmpfs', this.dataDir(id))
     this.setClock(id, 0)
   }
 
@@ -124,64 +124,64 @@ export class Namespaces {
     return this.clockLibrary !== null
   }
 
-  hostOf(id: number): string {
-    return `${NETWORK}.0.${id + 1}`
+  serverHost(id: number): string {
+    return `${SUBNET}.0.${id + 1}`
   }
 
   proxyHost(id: number): string {
-    return `${NETWORK}.${id + 1}.254`
+    return `${SUBNET}.${id + 1}.254`
   }
 
   /** Each link has its own source address, so that filters can match its packets. */
-  relayHost({ from, to }: Link): string {
-    return `${NETWORK}.${from + 1}.${to + 1}`
+  relayHost({ from, to }: DirectedLink): string {
+    return `${SUBNET}.${from + 1}.${to + 1}`
   }
 
   /** The mount point of the server's disk. */
-  dataOf(id: number): string {
-    return join(RUN, `disk-${id}`)
+  dataDir(id: number): string {
+    return join(RUN_DIR, `disk-${id}`)
   }
 
   /** Wraps a command so that it execs in the server's namespace, keeping its pid. */
-  commandOn(id: number, words: readonly string[]): string[] {
+  wrapCommand(id: number, argv: readonly string[]): string[] {
     // Set through `env` so that `ip` doesn't preload the library too. The state it left
     // behind would confuse the program that it execs.
     const clock = this.clockLibrary
       ? [
           'env',
           `LD_PRELOAD=${this.clockLibrary}`,
-          `FAKETIME_TIMESTAMP_FILE=${clockOf(id)}`,
+          `FAKETIME_TIMESTAMP_FILE=${clockFile(id)}`,
           // Reread the clock file every second.
           'FAKETIME_CACHE_DURATION=1',
           // Leave the monotonic clock alone: it can't jump on a real machine either.
           'FAKETIME_DONT_FAKE_MONOTONIC=1',
         ]
       : []
-    return ['ip', 'netns', 'exec', nameOf(id), ...clock, ...words]
+    return ['ip', 'netns', 'exec', namespaceName(id), ...clock, ...argv]
   }
 
   /** Drops packets from `from` when they reach `to`. */
-  setCut({ from, to }: Link, isCut: boolean): void {
+  setCut({ from, to }: DirectedLink, isCut: boolean): void {
     const verb = isCut ? 'add' : 'delete'
-    const heardFrom = [this.hostOf(from), this.relayHost({ from, to })]
+    const sources = [this.serverHost(from), this.relayHost({ from, to })]
     const cut = `${verb} element ip chaos cut`
-    orThrow(runIn(to, 'nft', `${cut} { ${heardFrom.join(', ')} }`), 'nft')
+    stdoutOrThrow(runInNamespace(to, 'nft', `${cut} { ${sources.join(', ')} }`), 'nft')
     // Also drop replies on connections that `to` opened.
     run(
       'nft',
-      `${cut} { ${this.hostOf(from)} . ${this.relayHost({ from: to, to: from })} }`,
+      `${cut} { ${this.serverHost(from)} . ${this.relayHost({ from: to, to: from })} }`,
     )
   }
 
-  setCable(id: number, isIn: boolean): void {
-    run('ip', 'link', 'set', cableOf(id), isIn ? 'up' : 'down')
+  setCable(id: number, isPluggedIn: boolean): void {
+    run('ip', 'link', 'set', vethName(id), isPluggedIn ? 'up' : 'down')
   }
 
   /** @param percent the fraction of incoming peer packets to drop. */
   setLoss(id: number, percent: number): void {
     const rule = `add rule ip chaos loss numgen random mod 100 < ${percent} drop`
-    runIn(id, 'nft', 'flush chain ip chaos loss')
-    if (percent > 0) runIn(id, 'nft', rule)
+    runInNamespace(id, 'nft', 'flush chain ip chaos loss')
+    if (percent > 0) runInNamespace(id, 'nft', rule)
   }
 
   /** @param kbits the outgoing bandwidth in kbit/s, or null for no limit. */
@@ -191,26 +191,26 @@ export class Namespaces {
   }
 
   /** Delays, duplicates and reorders outgoing packets. @param ms null to stop. */
-  setUnruly(id: number, ms: number | null): void {
+  setNetem(id: number, ms: number | null): void {
     const delay = ['delay', `${ms}ms`, `${ms}ms`]
     const shape = ['netem', ...delay, 'duplicate', '5%', 'reorder', '25%']
     this.shape(id, ms === null ? null : shape)
   }
 
   setDiskFull(id: number, isFull: boolean): void {
-    if (isFull === this.full.has(id)) return
-    const disk = this.dataOf(id)
+    if (isFull === this.fullDisks.has(id)) return
+    const disk = this.dataDir(id)
     const used = Number(run('du', '-s', '-B1', disk).split('\t')[0])
-    const size = isFull ? `${used + LAST_BYTES}` : DISK_SIZE
+    const size = isFull ? `${used + FULL_DISK_SLACK_BYTES}` : DISK_SIZE
     // Shrink the disk to fit its contents, which is instant and takes no memory.
     run('mount', '-o', `remount,size=${size}`, disk)
-    if (isFull) this.full.add(id)
-    else this.full.delete(id)
+    if (isFull) this.fullDisks.add(id)
+    else this.fullDisks.delete(id)
   }
 
   /** @param seconds the clock's offset; negative sets it back. */
   setClock(id: number, seconds: number): void {
-    writeFileSync(clockOf(id), `${seconds < 0 ? '-' : '+'}${Math.abs(seconds)}s`)
+    writeFileSync(clockFile(id), `${seconds < 0 ? '-' : '+'}${Math.abs(seconds)}s`)
   }
 
   /** Heals every fault except cut links. */
@@ -225,30 +225,34 @@ export class Namespaces {
   }
 
   /** Copies each disk to a directory, since the disks vanish with the namespaces. */
-  keepDisks(folderOf: (id: number) => string): void {
+  copyDisks(folderOf: (id: number) => string): void {
     for (const id of this.ids) {
-      cpSync(this.dataOf(id), folderOf(id), { recursive: true })
+      cpSync(this.dataDir(id), folderOf(id), { recursive: true })
     }
   }
 
   private shape(id: number, shape: readonly string[] | null): void {
     const root = ['dev', 'eth0', 'root']
-    if (shape) orThrow(runIn(id, 'tc', 'qdisc', 'replace', ...root, ...shape), 'tc')
-    else runIn(id, 'tc', 'qdisc', 'del', ...root)
+    if (shape)
+      stdoutOrThrow(
+        runInNamespace(id, 'tc', 'qdisc', 'replace', ...root, ...shape),
+        'tc',
+      )
+    else runInNamespace(id, 'tc', 'qdisc', 'del', ...root)
   }
 }
 
-function nameOf(id: number): string {
+function namespaceName(id: number): string {
   return `server-${id}`
 }
 
 /** The bridge's end of a server's veth pair. */
-function cableOf(id: number): string {
+function vethName(id: number): string {
   return `cable-${id}`
 }
 
-function clockOf(id: number): string {
-  return join(RUN, `clock-${id}`)
+function clockFile(id: number): string {
+  return join(RUN_DIR, `clock-${id}`)
 }
 
 function findClockLibrary(): string | null {
@@ -259,22 +263,30 @@ function findClockLibrary(): string | null {
   return found ?? null
 }
 
-function runIn(id: number, ...words: readonly string[]) {
-  return spawnSync('ip', ['netns', 'exec', nameOf(id), ...words], { encoding: 'utf8' })
+function runInNamespace(id: number, ...argv: readonly string[]) {
+  return spawnSync('ip', ['netns', 'exec', namespaceName(id), ...argv], {
+    encoding: 'utf8',
+  })
 }
 
 function run(command: string, ...args: readonly string[]): string {
-  return orThrow(spawnSync(command, args, { encoding: 'utf8' }), command)
+  return stdoutOrThrow(spawnSync(command, args, { encoding: 'utf8' }), command)
 }
 
 /** Runs several `ip` commands in one process. */
-function inOneGo(options: readonly string[], commands: readonly string[]): void {
-  const words = [...options, '-batch', '-']
-  orThrow(spawnSync('ip', words, { encoding: 'utf8', input: commands.join('\n') }), 'ip')
+function runIpBatch(options: readonly string[], commands: readonly string[]): void {
+  const argv = [...options, '-batch', '-']
+  stdoutOrThrow(
+    spawnSync('ip', argv, { encoding: 'utf8', input: commands.join('\n') }),
+    'ip',
+  )
 }
 
-function orThrow(ran: ReturnType<typeof runIn>, command: string): string {
-  if (ran.status === 0) return ran.stdout
-  const why = ran.error?.message ?? ran.stderr.trim()
-  throw new UsageError(`cannot set up the servers’ network: ${command}: ${why}`)
+function stdoutOrThrow(
+  result: ReturnType<typeof runInNamespace>,
+  command: string,
+): string {
+  if (result.status === 0) return result.stdout
+  const reason = result.error?.message ?? result.stderr.trim()
+  throw new UsageError(`cannot set up the servers’ network: ${command}: ${reason}`)
 }

@@ -13,10 +13,10 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import { type AddressInfo, connect, type Socket } from 'node:net'
-import { type End, LOOPBACK } from './members.ts'
+import { type Endpoint, LOOPBACK } from './members.ts'
 
 /** One direction between two servers. */
-export interface Link {
+export interface DirectedLink {
   readonly from: number
   readonly to: number
 }
@@ -26,21 +26,21 @@ export interface Underlay {
   /** The address that a server's relay listens on. */
   proxyHost(id: number): string
   /** The source address of the relay's outgoing connections. */
-  relayHost(link: Link): string
-  setCut(link: Link, isCut: boolean): void
+  relayHost(link: DirectedLink): string
+  setCut(link: DirectedLink, isCut: boolean): void
 }
 
-type State = { readonly isCut: boolean; readonly delayMs: number }
+type LinkState = { readonly isCut: boolean; readonly delayMs: number }
 
-const OPEN: State = { isCut: false, delayMs: 0 }
+const HEALTHY: LinkState = { isCut: false, delayMs: 0 }
 
 /** Past this limit, a relay applies backpressure to the sender. */
-const MOST_KEPT = 4 * 1024 * 1024
+const MAX_BUFFERED_BYTES = 4 * 1024 * 1024
 
-export class Network {
-  private readonly states = new Map<string, State>()
+export class RelayNetwork {
+  private readonly states = new Map<string, LinkState>()
   /** Each server's Raft address and relay, by ID. */
-  private readonly ends = new Map<number, End>()
+  private readonly endpoints = new Map<number, Endpoint>()
   private readonly relays = new Map<number, Relay>()
   private readonly underlay: Underlay | null
 
@@ -49,41 +49,41 @@ export class Network {
   }
 
   /** Starts a relay for a server whose Raft port is at this endpoint. */
-  async add(id: number, end: End): Promise<void> {
+  async add(id: number, end: Endpoint): Promise<void> {
     const relay = new Relay(this.underlay?.proxyHost(id) ?? LOOPBACK, (address) =>
-      this.way(id, address),
+      this.route(id, address),
     )
     await relay.listen()
-    this.ends.set(id, end)
+    this.endpoints.set(id, end)
     this.relays.set(id, relay)
   }
 
   /** The variables that point gRPC at the relay. @throws Error if there is none. */
-  environmentOf(id: number): Readonly<Record<string, string>> {
+  proxyEnvironment(id: number): Readonly<Record<string, string>> {
     const relay = this.relays.get(id)
     if (!relay) throw new Error(`server ${id} has no relay`)
     // The user's environment may exempt localhost from proxies, so clear that.
-    const grpc_proxy = `http://${textOf(relay.end)}`
+    const grpc_proxy = `http://${formatEndpoint(relay.end)}`
     // Servers ignore proxies unless RAFT_RELAY is set.
     return { RAFT_RELAY: '1', grpc_proxy, no_grpc_proxy: '', no_proxy: '' }
   }
 
-  isCut(link: Link): boolean {
-    return this.stateOf(link).isCut
+  isCut(link: DirectedLink): boolean {
+    return this.linkState(link).isCut
   }
 
-  delayOf(link: Link): number {
-    return this.stateOf(link).delayMs
+  delayMs(link: DirectedLink): number {
+    return this.linkState(link).delayMs
   }
 
-  setCut(link: Link, isCut: boolean): void {
+  setCut(link: DirectedLink, isCut: boolean): void {
     if (isCut !== this.isCut(link)) this.underlay?.setCut(link, isCut)
-    this.change(link, { ...this.stateOf(link), isCut })
+    this.setLinkState(link, { ...this.linkState(link), isCut })
   }
 
   /** @param delayMs 0 for none. */
-  setDelay(link: Link, delayMs: number): void {
-    this.change(link, { ...this.stateOf(link), delayMs })
+  setDelay(link: DirectedLink, delayMs: number): void {
+    this.setLinkState(link, { ...this.linkState(link), delayMs })
   }
 
   close(): void {
@@ -91,8 +91,8 @@ export class Network {
   }
 
   /** Null if no server is at this address. */
-  private way(from: number, address: string): Way | null {
-    const found = [...this.ends].find(([, end]) => textOf(end) === address)
+  private route(from: number, address: string): Route | null {
+    const found = [...this.endpoints].find(([, end]) => formatEndpoint(end) === address)
     if (!found) return null
     const [to, end] = found
     const link = { from, to }
@@ -101,65 +101,65 @@ export class Network {
     return {
       end,
       host: this.underlay?.relayHost(link) ?? LOOPBACK,
-      there: () => this.inRelay(link),
-      back: () => this.inRelay(back),
+      forward: () => this.relayState(link),
+      back: () => this.relayState(back),
     }
   }
 
   /** When the OS drops a cut link's packets, the relay treats the link as intact. */
-  private inRelay(link: Link): State {
-    const state = this.stateOf(link)
+  private relayState(link: DirectedLink): LinkState {
+    const state = this.linkState(link)
     return this.underlay ? { ...state, isCut: false } : state
   }
 
-  private stateOf(link: Link): State {
-    return this.states.get(nameOf(link)) ?? OPEN
+  private linkState(link: DirectedLink): LinkState {
+    return this.states.get(linkKey(link)) ?? HEALTHY
   }
 
-  private change(link: Link, state: State): void {
-    this.states.set(nameOf(link), state)
+  private setLinkState(link: DirectedLink, state: LinkState): void {
+    this.states.set(linkKey(link), state)
     for (const relay of this.relays.values()) relay.onChange()
   }
 }
 
-function nameOf({ from, to }: Link): string {
+function linkKey({ from, to }: DirectedLink): string {
   return `${from} ${to}`
 }
 
 /** Formatted like the target of a CONNECT request. */
-function textOf({ host, port }: End): string {
+function formatEndpoint({ host, port }: Endpoint): string {
   return `${host}:${port}`
 }
 
 /** A connection's target, and the state of the link in each direction. */
-interface Way {
-  readonly end: End
+interface Route {
+  readonly end: Endpoint
   /** The relay's source address. */
   readonly host: string
-  readonly there: () => State
-  readonly back: () => State
+  readonly forward: () => LinkState
+  readonly back: () => LinkState
 }
 
 /** Accepts one server's outgoing connections and forwards each to its target. */
 class Relay {
   private readonly host: string
-  private readonly wayTo: (address: string) => Way | null
+  private readonly findRoute: (address: string) => Route | null
   private readonly server: Server
   private readonly sockets = new Set<Socket>()
   private readonly pipes = new Set<Pipe>()
 
-  constructor(host: string, wayTo: (address: string) => Way | null) {
+  constructor(host: string, findRoute: (address: string) => Route | null) {
     this.host = host
-    this.wayTo = wayTo
+    this.findRoute = findRoute
     this.server = createServer()
-    this.server.on('connect', ({ url = '' }: IncomingMessage, near: Socket) => {
-      const way = this.wayTo(url)
-      if (way) this.accept(near, way)
-      else near.destroy()
+    this.server.on('connect', ({ url = '' }: IncomingMessage, client: Socket) => {
+      const route = this.findRoute(url)
+      if (route) this.accept(client, route)
+      else client.destroy()
     })
   }
 
-  get end(): End {
+  get end(): Endpoint {
     return { host: this.host, port: (this.server.address() as AddressInfo).port }
   }
 
@@ -177,24 +177,24 @@ class Relay {
     for (const socket of this.sockets) socket.destroy()
   }
 
-  private accept(near: Socket, { end, host, there, back }: Way): void {
-    const far = connect({ ...end, localAddress: host })
-    far.once('connect', () => near.write(CONNECTED))
-    const pipes = [new Pipe(near, far, there), new Pipe(far, near, back)]
+  private accept(client: Socket, { end, host, forward: there, back }: Route): void {
+    const upstream = connect({ ...end, localAddress: host })
+    upstream.once('connect', () => client.write(CONNECTED))
+    const pipes = [new Pipe(client, upstream, there), new Pipe(upstream, client, back)]
     for (const pipe of pipes) this.pipes.add(pipe)
-    const hangUp = () => {
-      near.destroy()
-      far.destroy()
+    const closeBoth = () => {
+      client.destroy()
+      upstream.destroy()
       for (const pipe of pipes) this.pipes.delete(pipe)
     }
-    for (const socket of [near, far]) {
+    for (const socket of [client, upstream]) {
       socket.setNoDelay()
       this.sockets.add(socket)
       // When either server goes down, close the other side too.
-      socket.on('error', hangUp)
+      socket.on('error', closeBoth)
       socket.on('close', () => {
         this.sockets.delete(socket)
-        hangUp()
+        closeBoth()
       })
     }
   }
@@ -206,24 +206,24 @@ const CONNECTED = 'HTTP/1.1 200 Connection established\r\n\r\n'
 class Pipe {
   private readonly from: Socket
   private readonly to: Socket
-  private readonly state: () => State
-  private kept: { readonly bytes: Buffer; readonly dueAt: number }[] = []
-  private keptBytes = 0
+  private readonly state: () => LinkState
+  private buffered: { readonly bytes: Buffer; readonly dueAt: number }[] = []
+  private bufferedBytes = 0
   private timer: NodeJS.Timeout | undefined
 
-  constructor(from: Socket, to: Socket, state: () => State) {
+  constructor(from: Socket, to: Socket, state: () => LinkState) {
     this.from = from
     this.to = to
     this.state = state
-    from.on('data', (bytes) => this.take(bytes))
+    from.on('data', (bytes) => this.enqueue(bytes))
     to.on('drain', () => this.flush())
   }
 
-  private take(bytes: Buffer): void {
+  private enqueue(bytes: Buffer): void {
     const dueAt = performance.now() + this.state().delayMs
-    this.kept.push({ bytes, dueAt })
-    this.keptBytes += bytes.length
-    if (this.keptBytes > MOST_KEPT) this.from.pause()
+    this.buffered.push({ bytes, dueAt })
+    this.bufferedBytes += bytes.length
+    if (this.bufferedBytes > MAX_BUFFERED_BYTES) this.from.pause()
     this.flush()
   }
 
@@ -232,15 +232,15 @@ class Pipe {
     clearTimeout(this.timer)
     if (this.state().isCut || this.to.destroyed) return
     const now = performance.now()
-    for (let next = this.kept[0]; next; next = this.kept[0]) {
+    for (let next = this.buffered[0]; next; next = this.buffered[0]) {
       if (next.dueAt > now) {
         this.timer = setTimeout(() => this.flush(), next.dueAt - now)
         break
       }
-      this.kept.shift()
-      this.keptBytes -= next.bytes.length
+      this.buffered.shift()
+      this.bufferedBytes -= next.bytes.length
       if (!this.to.write(next.bytes)) break
     }
-    if (this.keptBytes <= MOST_KEPT) this.from.resume()
+    if (this.bufferedBytes <= MAX_BUFFERED_BYTES) this.from.resume()
   }
 }

@@ -1,7 +1,7 @@
 /** The options that choose a cluster's ports: server N listens on the base port plus N. */
 import { InvalidArgumentError } from 'commander'
 import { UsageError } from '../cli/exit.ts'
-import { parseWholeNumber } from '../cli/numbers.ts'
+import { parseInteger } from '../cli/numbers.ts'
 import type { Member } from './members.ts'
 import { areFree } from './ports.ts'
 
@@ -16,7 +16,7 @@ const FLAGS = { raftPort: '--raft-port', httpPort: '--http-port' } as const
 const PORT_KINDS = ['raftPort', 'httpPort'] as const
 
 export function parsePort(text: string): number {
-  const port = parseWholeNumber(text, 1)
+  const port = parseInteger(text, 1)
   if (port !== null && port <= MAX_PORT) return port
   throw new InvalidArgumentError(`It must be a port from 1 to ${MAX_PORT}.`)
 }
@@ -54,18 +54,18 @@ export async function checkSavedPorts(
   folder: string,
 ): Promise<void> {
   const cluster = `the cluster in ${folder}`
-  const otherwise = 'or start a new cluster with another --data'
+  const alternative = 'or start a new cluster with another --data'
   for (const kind of PORT_KINDS) {
     const ports = members.map((member) => member[kind])
     if (requested[kind] !== undefined && requested[kind] !== ports[0]) {
       throw new UsageError(
-        `${cluster} uses ports ${ports.join(', ')}; omit ${FLAGS[kind]}, ${otherwise}`,
+        `${cluster} uses ports ${ports.join(', ')}; omit ${FLAGS[kind]}, ${alternative}`,
       )
     }
     for (const port of ports) {
       if (await isAvailable(port)) continue
       throw new UsageError(
-        `${cluster} needs port ${port}, which is already in use; stop that program, ${otherwise}`,
+        `${cluster} needs port ${port}, which is already in use; stop that program, ${alternative}`,
       )
     }
   }

@@ -34,11 +34,11 @@ export async function areFree(ports: readonly number[]): Promise<boolean> {
 }
 
 async function isFree(port: number): Promise<boolean> {
-  const holder = createServer().listen(port, LOOPBACK)
-  const listens = await once(holder, 'listening').then(
+  const listener = createServer().listen(port, LOOPBACK)
+  const didListen = await once(listener, 'listening').then(
     () => true,
     () => false,
   )
-  await new Promise((resolve) => holder.close(resolve))
-  return listens
+  await new Promise((resolve) => listener.close(resolve))
+  return didListen
 }

@@ -1,11 +1,11 @@
 /** Makes a change across parts with one command. */
 import { spawnSync } from 'node:child_process'
 import { FINGERPRINT_FILE, recordDiffs } from '../checks/part-diffs.ts'
-import { program } from '../cli/command.ts'
-import { exitCodeOf, UsageError } from '../cli/exit.ts'
-import { complain, say } from '../cli/print.ts'
+import { createProgram } from '../cli/command.ts'
+import { runMain, UsageError } from '../cli/exit.ts'
+import { printError, printLine } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
-import { listParts, partNamed } from '../parts/find.ts'
+import { listParts, resolvePart } from '../parts/find.ts'
 import { editsIn, type Propagation, propagate } from './propagate.ts'
 import { rebasePatches } from './rebase-patches.ts'
 
@@ -31,10 +31,10 @@ Exit codes:
   1  a conflict, patch or excerpt needs your attention
   2  bad usage`
 
-process.exitCode = await exitCodeOf(async () => main())
+process.exitCode = await runMain(async () => main())
 
 function main(): number {
-  const command = program('npm run propagate --')
+  const command = createProgram('npm run propagate --')
     .description('Carries an edit through the later parts by three-way merge.')
     .argument('[part]', 'the part to start from (default: the earliest edited one)')
     .option('--base <commit>', 'the commit before your edit', 'HEAD')
@@ -45,7 +45,7 @@ function main(): number {
   const parts = listParts(ROOT)
   if (record) {
     recordDiffs(ROOT, parts)
-    say(`Recorded the diffs between parts in ${FINGERPRINT_FILE}.`)
+    printLine(`Recorded the diffs between parts in ${FINGERPRINT_FILE}.`)
     return 0
   }
   const first = firstPart(parts, base, command.args[0])
@@ -71,7 +71,7 @@ function firstPart(parts: readonly string[], base: string, argument?: string): s
   const part =
     argument === undefined
       ? parts.find((each) => editsIn(ROOT, base, each).length > 0)
-      : partNamed(argument, parts)
+      : resolvePart(argument, parts)
   if (part && parts.includes(part)) return part
   throw new UsageError(
     argument === undefined
@@ -82,7 +82,7 @@ function firstPart(parts: readonly string[], base: string, argument?: string): s
 
 /** @returns whether there were no conflicts. */
 function report(result: Propagation, advice: (path: string) => string): boolean {
-  for (const path of result.merged) say(`updated ${path}`)
-  for (const path of result.conflicts) complain(`${path}: ${advice(path)}`)
+  for (const path of result.merged) printLine(`updated ${path}`)
+  for (const path of result.conflicts) printError(`${path}: ${advice(path)}`)
   return result.conflicts.length === 0
 }

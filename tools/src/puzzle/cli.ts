@@ -1,35 +1,35 @@
 /** The puzzle CLI: given an unnamed gallery bug and a failing run, find the line. */
 import { Console } from 'node:console'
-import { keepTemporaryFilesIn } from '../cli/ending.ts'
-import { exitCodeOf, UsageError } from '../cli/exit.ts'
+import { redirectTempDir } from '../cli/cleanup.ts'
+import { runMain, UsageError } from '../cli/exit.ts'
 import { openPage } from '../cli/open.ts'
-import { say } from '../cli/print.ts'
+import { printLine } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
-import { inMs } from '../explore/show.ts'
+import { formatMs } from '../explore/report.ts'
 import { listParts } from '../parts/find.ts'
-import { explanationOf } from './explanation.ts'
-import { codeOf, placeIn, shortPath } from './folder.ts'
-import { judge, type Riddle } from './judge.ts'
-import { EXIT_NOT_YET, type PuzzleOptions, puzzleCommand } from './options.ts'
-import { type Attempt, keep, readProgress, resetProgress } from './progress.ts'
-import { type Puzzle, readPuzzles } from './puzzles.ts'
-import { hintsFor, riddleOf } from './riddle.ts'
-import { again, prepare, type Shown } from './run.ts'
+import { explainPuzzle } from './explanation.ts'
+import { puzzleCodeDir, repoRelativePath, resolveGuess } from './folder.ts'
+import { checkGuess, type PuzzleSolution } from './judge.ts'
+import { EXIT_UNSOLVED, type PuzzleOptions, puzzleCommand } from './options.ts'
 import {
-  doneOf,
-  type ListRow,
-  tellExplanation,
-  tellHints,
-  tellList,
-  tellPuzzle,
-  tellVerdict,
-} from './tell.ts'
+  formatSolvedCount,
+  type PuzzleListRow,
+  printExplanation,
+  printGuessVerdict,
+  printHints,
+  printPuzzle,
+  printPuzzleList,
+} from './print.ts'
+import { type Attempt, readProgress, resetProgress, saveAttempt } from './progress.ts'
+import { type Puzzle, readPuzzles } from './puzzles.ts'
+import { type PuzzleArtifacts, preparePuzzle, rerunPuzzle } from './run.ts'
+import { hintsFor, solutionForBug } from './solution.ts'
 
-process.exitCode = await exitCodeOf(main)
+process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
   const options = puzzleCommand().parse().opts<PuzzleOptions>()
-  keepTemporaryFilesIn('raft-puzzle-')
+  redirectTempDir('raft-puzzle-')
   // Standard output is for results only, so a part's own output goes to standard error.
   globalThis.console = new Console(process.stderr)
   if (options.reset) return reset(options)
@@ -42,20 +42,20 @@ async function main(): Promise<number> {
 }
 
 /** A puzzle, its solution, and the reader's progress. */
-interface AtHand {
+interface CurrentPuzzle {
   readonly puzzle: Puzzle
-  readonly riddle: Riddle
+  readonly solution: PuzzleSolution
   readonly attempt: Attempt
 }
 
-function atHand(): AtHand {
+function currentPuzzle(): CurrentPuzzle {
   const { current, attempts } = readProgress()
   const attempt = attempts[String(current)]
   const puzzle = readPuzzles().find(({ number }) => number === current)
   if (!puzzle || !attempt) {
     throw new UsageError('no puzzle is open; npm run puzzle opens the next one')
   }
-  return { puzzle, riddle: riddleOf(puzzle.mistake), attempt }
+  return { puzzle, solution: solutionForBug(puzzle.mistake), attempt }
 }
 
 async function open(options: PuzzleOptions): Promise<number> {
@@ -63,9 +63,9 @@ async function open(options: PuzzleOptions): Promise<number> {
   const puzzles = readPuzzles()
   const puzzle = choose(puzzles, options)
   if (puzzle === null) {
-    if (options.json) say(JSON.stringify({ puzzle: null }))
+    if (options.json) printLine(JSON.stringify({ puzzle: null }))
     else
-      say(
+      printLine(
         'No matching puzzles are left. Use --list to see them all, or --reset to start over.',
       )
     return 0
@@ -74,20 +74,20 @@ async function open(options: PuzzleOptions): Promise<number> {
   const before = progress.attempts[number]
   const isOpen = before?.state === 'open'
   const seed = options.seed ?? (isOpen ? before.seed : puzzle.seed)
-  const riddle = riddleOf(puzzle.mistake)
-  const shown = await prepare(puzzle, riddle, seed)
+  const solution = solutionForBug(puzzle.mistake)
+  const artifacts = await preparePuzzle(puzzle, solution, seed)
   // A solved puzzle stays solved, even if it is opened again.
   const attempt: Attempt =
     isOpen || before?.state === 'solved'
       ? { ...before, seed }
       : { state: 'open', seed, hints: 0, tries: 0 }
-  await keep(number, attempt)
+  await saveAttempt(number, attempt)
   if (options.json) {
-    say(JSON.stringify(toJson({ puzzle, riddle, attempt }, shown)))
+    printLine(JSON.stringify(toJson({ puzzle, solution, attempt }, artifacts)))
     return 0
   }
-  tellPuzzle(puzzle, shown, doneOf(puzzles, progress))
-  if (options.open) await openPage(shown.picture ?? shown.timeline)
+  printPuzzle(puzzle, artifacts, formatSolvedCount(puzzles, progress))
+  if (options.open) await openPage(artifacts.picture ?? artifacts.timeline)
   return 0
 }
 
@@ -105,24 +105,27 @@ function choose(puzzles: readonly Puzzle[], options: PuzzleOptions): Puzzle | nu
       `there is no ${part}; choose from ${listParts(ROOT).join(', ')}`,
     )
   }
-  const fitting = puzzles.filter(
+  const matching = puzzles.filter(
     (puzzle) =>
       (difficulty === undefined || puzzle.difficulty === difficulty) &&
       (part === undefined || puzzle.mistake.part === part),
   )
-  const open = fitting.find((puzzle) => puzzle.number === current)
+  const open = matching.find((puzzle) => puzzle.number === current)
   if (open && !next) return open
-  const untouched = fitting.find(({ number }) => attempts[number] === undefined)
-  const setAside = fitting.find(
+  const untried = matching.find(({ number }) => attempts[number] === undefined)
+  const skipped = matching.find(
     (puzzle) => puzzle !== open && attempts[puzzle.number]?.state === 'open',
   )
-  return untouched ?? setAside ?? open ?? null
+  return untried ?? skipped ?? open ?? null
 }
 
-function toJson({ puzzle, riddle, attempt }: AtHand, shown: Shown): object {
+function toJson(
+  { puzzle, solution, attempt }: CurrentPuzzle,
+  artifacts: PuzzleArtifacts,
+): object {
   const { number, difficulty, mistake } = puzzle
-  const { log, timeline, picture } = shown
-  const { schedule, violation } = shown.case
+  const { log, timeline, picture } = artifacts
+  const { schedule, violation } = artifacts.case
   const { state, seed, tries, hints } = attempt
   return {
     puzzle: number,
@@ -131,8 +134,8 @@ function toJson({ puzzle, riddle, attempt }: AtHand, shown: Shown): object {
     state,
     seed,
     tries,
-    hints: hintsFor(riddle, mistake).slice(0, hints),
-    folder: shortPath(codeOf(puzzle)),
+    hints: hintsFor(solution, mistake).slice(0, hints),
+    folder: repoRelativePath(puzzleCodeDir(puzzle)),
     log,
     timeline,
     picture,
@@ -142,88 +145,92 @@ function toJson({ puzzle, riddle, attempt }: AtHand, shown: Shown): object {
 }
 
 async function hint({ json }: PuzzleOptions): Promise<number> {
-  const { puzzle, riddle, attempt } = atHand()
-  const all = hintsFor(riddle, puzzle.mistake)
+  const { puzzle, solution, attempt } = currentPuzzle()
+  const all = hintsFor(solution, puzzle.mistake)
   const hints = Math.min(attempt.hints + 1, all.length)
-  await keep(puzzle.number, { ...attempt, hints })
-  const told = all.slice(0, hints)
-  if (json) say(JSON.stringify({ puzzle: puzzle.number, hints: told, of: all.length }))
-  else tellHints(told, all.length)
+  await saveAttempt(puzzle.number, { ...attempt, hints })
+  const revealed = all.slice(0, hints)
+  if (json)
+    printLine(JSON.stringify({ puzzle: puzzle.number, hints: revealed, of: all.length }))
+  else printHints(revealed, all.length)
   return 0
 }
 
 async function solve(text: string, { json }: PuzzleOptions): Promise<number> {
-  const { puzzle, riddle, attempt } = atHand()
-  const place = placeIn(puzzle, riddle, text)
-  const verdict = place ? judge(riddle, place.file, place.line) : 'wrong'
+  const { puzzle, solution, attempt } = currentPuzzle()
+  const location = resolveGuess(puzzle, solution, text)
+  const verdict = location ? checkGuess(solution, location.file, location.line) : 'wrong'
   const isRight = verdict === 'right'
-  const now: Attempt = {
+  const updated: Attempt = {
     ...attempt,
     tries: attempt.tries + 1,
     state: isRight ? 'solved' : attempt.state,
   }
-  await keep(puzzle.number, now, isRight)
-  const explanation = isRight ? explanationOf(puzzle.mistake, riddle) : null
+  await saveAttempt(puzzle.number, updated, isRight)
+  const explanation = isRight ? explainPuzzle(puzzle.mistake, solution) : null
   if (json) {
-    const { tries, hints } = now
-    say(JSON.stringify({ puzzle: puzzle.number, verdict, tries, hints, explanation }))
+    const { tries, hints } = updated
+    printLine(
+      JSON.stringify({ puzzle: puzzle.number, verdict, tries, hints, explanation }),
+    )
   } else {
-    tellVerdict(verdict, text, now)
-    if (explanation) tellExplanation(explanation)
+    printGuessVerdict(verdict, text, updated)
+    if (explanation) printExplanation(explanation)
   }
-  return isRight ? 0 : EXIT_NOT_YET
+  return isRight ? 0 : EXIT_UNSOLVED
 }
 
 async function giveUp({ json }: PuzzleOptions): Promise<number> {
-  const { puzzle, riddle, attempt } = atHand()
+  const { puzzle, solution, attempt } = currentPuzzle()
   const state = attempt.state === 'solved' ? 'solved' : 'given up'
-  await keep(puzzle.number, { ...attempt, state }, true)
-  const explanation = explanationOf(puzzle.mistake, riddle)
-  if (json) say(JSON.stringify({ puzzle: puzzle.number, explanation }))
-  else tellExplanation(explanation)
+  await saveAttempt(puzzle.number, { ...attempt, state }, true)
+  const explanation = explainPuzzle(puzzle.mistake, solution)
+  if (json) printLine(JSON.stringify({ puzzle: puzzle.number, explanation }))
+  else printExplanation(explanation)
   return 0
 }
 
 async function runAgain(options: PuzzleOptions): Promise<number> {
-  const { puzzle, attempt } = atHand()
-  const { violation, shown } = await again(puzzle, attempt.seed)
-  const pages = shown && { log: shown.log, timeline: shown.timeline }
+  const { puzzle, attempt } = currentPuzzle()
+  const { violation, shown: artifacts } = await rerunPuzzle(puzzle, attempt.seed)
+  const pages = artifacts && { log: artifacts.log, timeline: artifacts.timeline }
   if (options.json) {
-    say(JSON.stringify({ puzzle: puzzle.number, violation, ...pages }))
+    printLine(JSON.stringify({ puzzle: puzzle.number, violation, ...pages }))
   } else {
-    say(
+    printLine(
       violation
-        ? `At ${inMs(violation.atMs)} ${violation.message}`
+        ? `At ${formatMs(violation.atMs)} ${violation.message}`
         : 'This run passes now. Use --solve to check that you found the bug.',
     )
-    if (shown) say(`\ntest log  ${shown.log}\ntimeline  ${shown.timeline}`)
-    if (shown && options.open) await openPage(shown.timeline)
+    if (artifacts)
+      printLine(`\ntest log  ${artifacts.log}\ntimeline  ${artifacts.timeline}`)
+    if (artifacts && options.open) await openPage(artifacts.timeline)
   }
-  return violation ? EXIT_NOT_YET : 0
+  return violation ? EXIT_UNSOLVED : 0
 }
 
 function list({ json, part, difficulty }: PuzzleOptions): number {
   const progress = readProgress()
   const puzzles = readPuzzles()
   const rows = puzzles
-    .map(({ number, mistake, difficulty }): ListRow => {
+    .map(({ number, mistake, difficulty }): PuzzleListRow => {
       const state = progress.attempts[number]?.state ?? null
       return { puzzle: number, part: mistake.part, difficulty, state }
     })
     .filter((row) => part === undefined || row.part === part)
     .filter((row) => difficulty === undefined || row.difficulty === difficulty)
   if (json) {
-    say(JSON.stringify(rows))
+    printLine(JSON.stringify(rows))
     return 0
   }
-  tellList(rows)
-  say(`\n${doneOf(puzzles, progress)}`)
+  printPuzzleList(rows)
+  printLine(`\n${formatSolvedCount(puzzles, progress)}`)
   return 0
 }
 
 function reset({ json }: PuzzleOptions): number {
   resetProgress()
-  if (json) say('{}')
-  else say('Progress reset. Your files in puzzles/ were kept.')
+  if (json) printLine('{}')
+  else printLine('Progress reset. Your files in puzzles/ were kept.')
   return 0
 }

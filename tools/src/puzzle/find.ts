@@ -1,14 +1,14 @@
-import type { Case } from '../explore/case.ts'
-import { drawSchedule } from '../explore/draw.ts'
+import type { FailingCase } from '../explore/case.ts'
+import { generateSchedule } from '../explore/generate.ts'
 import { runSchedule } from '../explore/run.ts'
-import { drawOptionsFor } from '../explore/search.ts'
+import { generatorOptionsFor } from '../explore/search.ts'
 import { shrink } from '../explore/shrink.ts'
-import type { Part } from '../lab/index.ts'
+import type { Part } from '../simulator/index.ts'
 
 /** In simulated seconds, like the explorer's default. */
 const DURATION_S = 5
 /** Every gallery bug is found well within this many seeds. */
-const MOST_SEEDS = 10_000
+const MAX_SEEDS = 10_000
 /** The shrinking budget, in events. It amounts to a few seconds. */
 const SHRINK_EVENTS = 1_000_000
 
@@ -18,23 +18,23 @@ const SHRINK_EVENTS = 1_000_000
  * @param lease whether lease reads are enabled.
  * @returns null if every seed tried passes.
  */
-export async function findRun(
+export async function findFailingRun(
   part: Part,
   name: string,
-  from: number,
+  firstSeed: number,
   lease: boolean,
-): Promise<Case | null> {
-  const options = drawOptionsFor(part, { duration: DURATION_S, lease })
-  for (let seed = from; seed < from + MOST_SEEDS; seed += 1) {
-    const drawn = drawSchedule(seed, options, part)
-    const { violation } = await runSchedule(part, drawn)
+): Promise<FailingCase | null> {
+  const options = generatorOptionsFor(part, { duration: DURATION_S, lease })
+  for (let seed = firstSeed; seed < firstSeed + MAX_SEEDS; seed += 1) {
+    const schedule = generateSchedule(seed, options, part)
+    const { violation } = await runSchedule(part, schedule)
     if (!violation) continue
-    const smaller = await shrink(part, drawn, violation, SHRINK_EVENTS)
+    const shrunk = await shrink(part, schedule, violation, SHRINK_EVENTS)
     return {
       part: name,
       foundWithSeed: seed,
-      violation: smaller.violation,
-      schedule: smaller.schedule,
+      violation: shrunk.violation,
+      schedule: shrunk.schedule,
     }
   }
   return null

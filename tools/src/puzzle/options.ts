@@ -1,5 +1,5 @@
 import { type Command, InvalidArgumentError, Option } from 'commander'
-import { program, wholeNumber } from '../cli/command.ts'
+import { createProgram, integerOption } from '../cli/command.ts'
 import { DIFFICULTIES, type Difficulty } from './puzzles.ts'
 
 export interface PuzzleOptions {
@@ -19,12 +19,12 @@ export interface PuzzleOptions {
 }
 
 /** Mutually exclusive actions. */
-const VERBS = ['hint', 'solve', 'again', 'giveUp', 'next', 'list', 'reset'] as const
+const ACTIONS = ['hint', 'solve', 'again', 'giveUp', 'next', 'list', 'reset'] as const
 /** Options that select a puzzle. They conflict with actions on the current one. */
-const WHICH = ['puzzle', 'difficulty', 'part', 'seed'] as const
+const SELECTORS = ['puzzle', 'difficulty', 'part', 'seed'] as const
 
 /** The exit code for a wrong guess, or for a run that still fails. */
-export const EXIT_NOT_YET = 1
+export const EXIT_UNSOLVED = 1
 
 const HELP = `
 Each puzzle is a part with one real-world bug in it, plus a run in which that bug violates an
@@ -46,20 +46,26 @@ Exit codes:
   2  unknown puzzle, location or option`
 
 export function puzzleCommand(): Command {
-  const command = program('npm run puzzle --')
+  const command = createProgram('npm run puzzle --')
     .description('Find the line that makes a run fail.')
-    .addOption(verb('--hint', 'reveal the next hint'))
+    .addOption(actionOption('--hint', 'reveal the next hint'))
     .addOption(
       new Option('--solve <file:line>', 'guess the line with the bug').conflicts(
-        others('solve'),
+        conflictingOptions('solve'),
       ),
     )
-    .addOption(verb('--again', 'rerun the failing schedule on your edited copy'))
-    .addOption(verb('--give-up', 'reveal the bug'))
-    .addOption(verb('--next', 'skip this puzzle; it returns when no others are left'))
-    .addOption(verb('--list', 'list all puzzles and your progress'))
-    .addOption(verb('--reset', 'reset your progress, but keep the puzzle directories'))
-    .addOption(new Option('--puzzle <n>', 'open this puzzle').argParser(wholeNumber(1)))
+    .addOption(actionOption('--again', 'rerun the failing schedule on your edited copy'))
+    .addOption(actionOption('--give-up', 'reveal the bug'))
+    .addOption(
+      actionOption('--next', 'skip this puzzle; it returns when no others are left'),
+    )
+    .addOption(actionOption('--list', 'list all puzzles and your progress'))
+    .addOption(
+      actionOption('--reset', 'reset your progress, but keep the puzzle directories'),
+    )
+    .addOption(
+      new Option('--puzzle <n>', 'open this puzzle').argParser(integerOption(1)),
+    )
     .addOption(
       new Option('--difficulty <how>', 'only puzzles of this difficulty').choices(
         DIFFICULTIES,
@@ -70,7 +76,7 @@ export function puzzleCommand(): Command {
       new Option(
         '--seed <n>',
         'search for a failing run starting at this seed',
-      ).argParser(wholeNumber(0)),
+      ).argParser(integerOption(0)),
     )
     .option('--json', 'print one JSON object instead of text', false)
     .option('--no-open', 'do not open the timeline in the browser')
@@ -78,15 +84,15 @@ export function puzzleCommand(): Command {
   return command
 }
 
-function verb(flag: string, does: string): Option {
-  const name = flag.slice(2).replace('-u', 'U') as (typeof VERBS)[number]
-  return new Option(flag, does).default(false).conflicts(others(name))
+function actionOption(flag: string, description: string): Option {
+  const name = flag.slice(2).replace('-u', 'U') as (typeof ACTIONS)[number]
+  return new Option(flag, description).default(false).conflicts(conflictingOptions(name))
 }
 
-function others(name: (typeof VERBS)[number]): string[] {
-  const goesWithWhich = name === 'next' || name === 'list'
-  const which = goesWithWhich ? [] : WHICH
-  return [...VERBS.filter((verb) => verb !== name), ...which]
+function conflictingOptions(name: (typeof ACTIONS)[number]): string[] {
+  const allowsSelectors = name === 'next' || name === 'list'
+  const selectors = allowsSelectors ? [] : SELECTORS
+  return [...ACTIONS.filter((actionOption) => actionOption !== name), ...selectors]
 }
 
 function part(text: string): string {

@@ -2,15 +2,15 @@
 import { existsSync, rmSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { z } from 'zod'
+import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { UsageError } from '../cli/exit.ts'
+import { readText } from '../cli/read-text.ts'
 import { ROOT } from '../cli/root.ts'
-import { fromStored, toStored } from '../cli/stored.ts'
-import { readText } from '../cli/text.ts'
-import { writeWhole } from '../cli/whole.ts'
+import { parseVersionedJson, toVersionedJson } from '../cli/versioned-json.ts'
 
 /** Holds the reader's puzzles. Git ignores it. */
 export const PUZZLES_FOLDER = join(ROOT, 'puzzles')
-const FILE = join(PUZZLES_FOLDER, 'progress.json')
+const PROGRESS_FILE = join(PUZZLES_FOLDER, 'progress.json')
 
 const count = z.int().min(0)
 
@@ -38,19 +38,21 @@ export interface Progress {
 
 /** @throws UsageError if the file is corrupt. */
 export function readProgress(): Progress {
-  if (!existsSync(FILE)) return { current: null, attempts: {} }
+  if (!existsSync(PROGRESS_FILE)) return { current: null, attempts: {} }
   try {
-    return progressSchema.parse(fromStored(readText(FILE), relative(ROOT, FILE)))
+    return progressSchema.parse(
+      parseVersionedJson(readText(PROGRESS_FILE), relative(ROOT, PROGRESS_FILE)),
+    )
   } catch (error) {
     if (error instanceof UsageError) throw error
     throw new UsageError(
-      `${relative(ROOT, FILE)} is corrupt; fix it, or start over with --reset`,
+      `${relative(ROOT, PROGRESS_FILE)} is corrupt; fix it, or start over with --reset`,
     )
   }
 }
 
 /** Saves an attempt. The puzzle remains the current one until it is over. */
-export async function keep(
+export async function saveAttempt(
   number: number,
   attempt: Attempt,
   isOver = false,
@@ -58,10 +60,10 @@ export async function keep(
   const { attempts } = readProgress()
   const current = isOver ? null : number
   const progress = { current, attempts: { ...attempts, [number]: attempt } }
-  await writeWhole(FILE, [toStored(progress, 2)])
+  await writeFileAtomic(PROGRESS_FILE, [toVersionedJson(progress, 2)])
 }
 
 /** Resets progress, but keeps the directories, which may contain the reader's work. */
 export function resetProgress(): void {
-  rmSync(FILE, { force: true })
+  rmSync(PROGRESS_FILE, { force: true })
 }

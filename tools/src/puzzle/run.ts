@@ -2,21 +2,31 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { UsageError } from '../cli/exit.ts'
-import { type Case, readCase, saveCase } from '../explore/case.ts'
-import { Explorer, NO_END } from '../explore/explore.ts'
+import { type FailingCase, readCase, saveCase } from '../explore/case.ts'
+import { Explorer, TERMINATION_INVARIANT } from '../explore/explorer.ts'
 import { loadPart } from '../explore/load.ts'
 import type { Violation } from '../explore/run.ts'
-import { readShortest } from '../explore/shortest.ts'
-import { drawSeen, fileNameOf, logCase, writeTimeline } from '../explore/timeline.ts'
-import type { Part } from '../lab/index.ts'
+import { readShortestCases } from '../explore/shortest.ts'
+import {
+  caseFileName,
+  logCase,
+  writeHistoryDiagram,
+  writeTimeline,
+} from '../explore/timeline.ts'
 import { compileFolder, compilePart } from '../parts/compile.ts'
-import { findRun } from './find.ts'
-import { codeOf, layOut, runsOf, shortPath } from './folder.ts'
-import type { Riddle } from './judge.ts'
+import type { Part } from '../simulator/index.ts'
+import { findFailingRun } from './find.ts'
+import {
+  createPuzzleDir,
+  puzzleCodeDir,
+  puzzleRunsDir,
+  repoRelativePath,
+} from './folder.ts'
+import type { PuzzleSolution } from './judge.ts'
 import type { Puzzle } from './puzzles.ts'
 
-export interface Shown {
-  readonly case: Case
+export interface PuzzleArtifacts {
+  readonly case: FailingCase
   /** Relative to the repository. */
   readonly log: string
   /** Page URLs. `picture` shows the client history, if that is what failed. */
@@ -24,60 +34,70 @@ export interface Shown {
   readonly picture: string | null
 }
 
-const AGAIN = 'npm run puzzle -- --again'
+const RERUN_COMMAND = 'npm run puzzle -- --again'
 
 /** Beyond these limits, we assume that the reader's edit never terminates. */
 const LIMITS = { seconds: 20, megabytes: 1024 }
 
 /** Creates the puzzle's directory and failing run, unless they already exist. */
-export async function prepare(
+export async function preparePuzzle(
   puzzle: Puzzle,
-  riddle: Riddle,
+  solution: PuzzleSolution,
   seed: number,
-): Promise<Shown> {
-  layOut(puzzle, riddle)
+): Promise<PuzzleArtifacts> {
+  createPuzzleDir(puzzle, solution)
   const file = caseFile(puzzle, seed)
   const { name: mistake, part: name, path, lease } = puzzle.mistake
   // A short run teaches best, but a reader who passes a seed wants a different one.
-  const shortest = seed === puzzle.seed ? readShortest()[mistake] : undefined
-  const part = await loadPart(await compilePart(name, { path, text: riddle.text }))
-  const found = existsSync(file)
+  const shortest = seed === puzzle.seed ? readShortestCases()[mistake] : undefined
+  const part = await loadPart(await compilePart(name, { path, text: solution.text }))
+  const failingCase = existsSync(file)
     ? await readCase(file)
-    : (shortest ?? (await findRun(part, name, seed, lease)))
-  if (!found) {
+    : (shortest ?? (await findFailingRun(part, name, seed, lease)))
+  if (!failingCase) {
     throw new UsageError(
       `found no failing run for puzzle ${puzzle.number} starting at seed ${seed}`,
     )
   }
-  await saveCase(file, found)
-  return show(part, found, runsOf(puzzle))
+  await saveCase(file, failingCase)
+  return writeArtifacts(part, failingCase, puzzleRunsDir(puzzle))
 }
 
 /** Replays the same schedule against the reader's edited copy. */
-export async function again(
+export async function rerunPuzzle(
   puzzle: Puzzle,
   seed: number,
-): Promise<{ readonly violation: Violation | null; readonly shown: Shown | null }> {
-  const found = await readCase(caseFile(puzzle, seed))
-  const code = await compileFolder(shortPath(codeOf(puzzle)))
+): Promise<{
+  readonly violation: Violation | null
+  readonly shown: PuzzleArtifacts | null
+}> {
+  const failingCase = await readCase(caseFile(puzzle, seed))
+  const code = await compileFolder(repoRelativePath(puzzleCodeDir(puzzle)))
   const part = await loadPart(code)
   const explorer = await Explorer.create(1, LIMITS)
-  const violation = await explorer.tryOut(code, found.schedule)
+  const violation = await explorer.runSchedule(code, failingCase.schedule)
   await explorer.close()
-  if (violation?.invariant === NO_END) return { violation, shown: null }
-  return { violation, shown: await show(part, found, join(runsOf(puzzle), 'again')) }
+  if (violation?.invariant === TERMINATION_INVARIANT) return { violation, shown: null }
+  return {
+    violation,
+    shown: await writeArtifacts(part, failingCase, join(puzzleRunsDir(puzzle), 'again')),
+  }
 }
 
-async function show(part: Part, found: Case, outDir: string): Promise<Shown> {
-  const name = fileNameOf(found)
+async function writeArtifacts(
+  part: Part,
+  failingCase: FailingCase,
+  outDir: string,
+): Promise<PuzzleArtifacts> {
+  const name = caseFileName(failingCase)
   const log = join(outDir, `${name}.log`)
-  const { seen } = await logCase(part, found, log, AGAIN)
+  const { seen } = await logCase(part, failingCase, log, RERUN_COMMAND)
   const timeline = await writeTimeline(log, outDir)
-  const picture = seen && (await drawSeen(name, seen, outDir))
-  return { case: found, log: shortPath(log), timeline, picture }
+  const picture = seen && (await writeHistoryDiagram(name, seen, outDir))
+  return { case: failingCase, log: repoRelativePath(log), timeline, picture }
 }
 
 /** Where the run found by searching from `seed` is cached. */
 function caseFile(puzzle: Puzzle, seed: number): string {
-  return join(runsOf(puzzle), `from-seed-${seed}.json`)
+  return join(puzzleRunsDir(puzzle), `from-seed-${seed}.json`)
 }

@@ -14,11 +14,11 @@ export interface Definition {
 }
 
 /** Finds the definitions in a TypeScript or .proto file, excluding their comments. */
-export function definitionsIn(text: string, file: string): Definition[] {
+export function findDefinitions(text: string, file: string): Definition[] {
   if (file.endsWith('.proto')) return protoDefinitions(text)
   const { program } = parseSync(file, text)
   return program.body.flatMap((statement) =>
-    definedBy(statement).map(({ name, node: { start, end } }) => ({
+    declaredNames(statement).map(({ name, node: { start, end } }) => ({
       name,
       firstLine: lineAt(text, start),
       lastLine: lineAt(text, end),
@@ -27,7 +27,7 @@ export function definitionsIn(text: string, file: string): Definition[] {
 }
 
 /** Describes the first syntax error in a TypeScript file, or returns null. */
-export function syntaxErrorIn(text: string, file: string): string | null {
+export function findSyntaxError(text: string, file: string): string | null {
   if (file.endsWith('.proto')) return null
   const [error] = parseSync(file, text).errors
   if (!error) return null
@@ -35,7 +35,7 @@ export function syntaxErrorIn(text: string, file: string): string | null {
 }
 
 /** Maps each imported module to the text of its import statement. */
-export function importsIn(text: string, file: string): Map<string, string> {
+export function findImports(text: string, file: string): Map<string, string> {
   if (file.endsWith('.proto')) return new Map()
   const imports = parseSync(file, text).program.body.filter(
     (statement) => statement.type === 'ImportDeclaration',
@@ -46,37 +46,39 @@ export function importsIn(text: string, file: string): Map<string, string> {
 }
 
 /** The offsets of a function or method body, including its braces. */
-export interface Body {
+export interface FunctionBody {
   /** As in a `Definition`. */
   readonly name: string
   readonly start: number
   readonly end: number
 }
 
-export function bodiesIn(text: string, file: string): Body[] {
+export function findFunctionBodies(text: string, file: string): FunctionBody[] {
   const { program } = parseSync(file, text)
-  return program.body.flatMap(definedBy).flatMap(({ name, node }) => {
-    const body = bodyOf(node)
+  return program.body.flatMap(declaredNames).flatMap(({ name, node }) => {
+    const body = functionBody(node)
     return body ? [{ name, start: body.start, end: body.end }] : []
   })
 }
 
 type Node = Statement | ClassElement | TSSignature
 
-interface Named {
+interface NamedNode {
   readonly name: string
   readonly node: Node
 }
 
-function bodyOf(node: Node): { readonly start: number; readonly end: number } | null {
+function functionBody(
+  node: Node,
+): { readonly start: number; readonly end: number } | null {
   if (node.type === 'ExportNamedDeclaration') {
-    return node.declaration ? bodyOf(node.declaration) : null
+    return node.declaration ? functionBody(node.declaration) : null
   }
   if (node.type === 'FunctionDeclaration') return node.body
   return node.type === 'MethodDefinition' ? node.value.body : null
 }
 
-function definedBy(statement: Statement): Named[] {
+function declaredNames(statement: Statement): NamedNode[] {
   const isExport = statement.type === 'ExportNamedDeclaration'
   const definition = (isExport && statement.declaration) || statement
   const named = (name: string) => ({ name, node: statement })
@@ -84,7 +86,7 @@ function definedBy(statement: Statement): Named[] {
     case 'ClassDeclaration':
     case 'TSInterfaceDeclaration': {
       const name = definition.id?.name ?? ''
-      return [named(name), ...definition.body.body.flatMap((m) => member(name, m))]
+      return [named(name), ...definition.body.body.flatMap((m) => classMember(name, m))]
     }
     case 'FunctionDeclaration':
     case 'TSTypeAliasDeclaration':
@@ -94,15 +96,15 @@ function definedBy(statement: Statement): Named[] {
         id.type === 'Identifier' ? [named(id.name)] : [],
       )
     case 'ExpressionStatement': {
-      const sentence = sentenceOf(definition.expression)
-      return sentence === null ? [] : [named(`'${sentence}'`)]
+      const title = testTitle(definition.expression)
+      return title === null ? [] : [named(`'${title}'`)]
     }
     default:
       return []
   }
 }
 
-function member(owner: string, node: ClassElement | TSSignature): Named[] {
+function classMember(owner: string, node: ClassElement | TSSignature): NamedNode[] {
   if (!('key' in node)) return []
   const { key } = node
   if (key.type === 'PrivateIdentifier') return [{ name: `${owner}.#${key.name}`, node }]
@@ -110,7 +112,7 @@ function member(owner: string, node: ClassElement | TSSignature): Named[] {
 }
 
 /** Extracts the name from a call such as test('a leader …', …). */
-function sentenceOf(
+function testTitle(
   call: Extract<Statement, { type: 'ExpressionStatement' }>['expression'],
 ): string | null {
   if (call.type !== 'CallExpression' || call.callee.type !== 'Identifier') return null
@@ -128,9 +130,9 @@ function lineAt(text: string, offset: number): number {
 /** Assumes that messages, services and their closing braces are not indented. */
 function protoDefinitions(text: string): Definition[] {
   const lines = text.split('\n')
-  return lines.flatMap((line, at) => {
+  return lines.flatMap((line, index) => {
     const name = /^(?:message|service) (\w+)/.exec(line)?.[1]
     if (name === undefined) return []
-    return [{ name, firstLine: at + 1, lastLine: lines.indexOf('}', at) + 1 }]
+    return [{ name, firstLine: index + 1, lastLine: lines.indexOf('}', index) + 1 }]
   })
 }

@@ -1,14 +1,19 @@
 import { statSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { InvalidArgumentError, Option } from 'commander'
-import { program, withLimitOptions } from '../cli/command.ts'
-import { EXIT_USAGE, exitCodeOf } from '../cli/exit.ts'
+import { createProgram, withLimitOptions } from '../cli/command.ts'
+import { EXIT_USAGE, runMain } from '../cli/exit.ts'
 import type { InputLimits } from '../cli/input-limits.ts'
-import { show } from '../cli/open.ts'
-import { complain, say } from '../cli/print.ts'
+import { openInBrowser } from '../cli/open.ts'
+import { printError, printLine } from '../cli/print.ts'
 import { type Progress, showProgress } from '../cli/progress.ts'
-import type { Compared } from './compare.ts'
-import { DEFAULT_LIMITS, InputError, type Timelines, writeTimelines } from './index.ts'
+import type { RunComparison } from './compare.ts'
+import {
+  DEFAULT_LIMITS,
+  InputError,
+  type WrittenTimelines,
+  writeTimelines,
+} from './index.ts'
 import { formatJson, formatText } from './report.ts'
 import { shorten, singleLine } from './shared/text.ts'
 
@@ -41,17 +46,17 @@ With --check: 0 no violation, 1 violation, 2 unreadable log or bad usage, 3 noth
 be checked.
 `
 
-const MOST_NAMES = 50
+const MAX_LISTED_TESTS = 50
 
 /** Smaller logs load too quickly to need a progress bar. */
-const WORTH_A_BAR = 20_000_000
+const PROGRESS_BAR_MIN_BYTES = 20_000_000
 
-const LINE_CHARACTERS = 120
+const MAX_LINE_LENGTH = 120
 
 const EXIT_VIOLATION = 1
 const EXIT_UNCHECKED = 3
 
-process.exitCode = await exitCodeOf(main, {
+process.exitCode = await runMain(main, {
   prefix: 'raft-testlog-viz',
   // Decided before parsing, so that a mistyped option never looks like a violation.
   exitCode: process.argv.includes('--check') ? EXIT_USAGE : 1,
@@ -59,7 +64,7 @@ process.exitCode = await exitCodeOf(main, {
 
 async function main(): Promise<number> {
   let exitCode = 0
-  const command = program('raft-testlog-viz')
+  const command = createProgram('raft-testlog-viz')
     .description(
       'Draws Raft logs as timelines and checks their invariants. Writes one ' +
         'self-contained HTML file per test or cluster.',
@@ -114,7 +119,7 @@ async function run(files: readonly string[], options: Options): Promise<number> 
     files.length > 0 ? files : [{ name: 'Standard input', stream: process.stdin }]
   const bar = await progressBar(files)
   let bytes = 0
-  const testPattern = await patternOf(options.test)
+  const testPattern = await parseTestPattern(options.test)
   const timelines = await writeTimelines({
     inputs,
     limits: options,
@@ -127,19 +132,20 @@ async function run(files: readonly string[], options: Options): Promise<number> 
       bar.update(bytes)
     },
   }).finally(bar.stop)
-  if (timelines.pages.length === 0) throw noMatch(options.test ?? '', timelines.tests)
-  say(
+  if (timelines.pages.length === 0)
+    throw noMatchError(options.test ?? '', timelines.tests)
+  printLine(
     options.json ? formatJson(timelines) : formatText(timelines, options.check ?? false),
   )
   for (const problem of timelines.problems) {
-    complain(`raft-testlog-viz: ${singleLine(problem)}`)
+    printError(`raft-testlog-viz: ${singleLine(problem)}`)
   }
   const page = timelines.index ?? timelines.pages[0]?.file
-  if (options.open && page) await show(page)
+  if (options.open && page) await openInBrowser(page)
   return options.check ? checkExitCode(timelines) : 0
 }
 
-function checkExitCode({ pages }: Timelines): number {
+function checkExitCode({ pages }: WrittenTimelines): number {
   if (pages.some(({ analysis }) => analysis.violations.length > 0)) return EXIT_VIOLATION
   return pages.some(({ analysis }) => analysis.checked.length > 0) ? 0 : EXIT_UNCHECKED
 }
@@ -149,11 +155,11 @@ async function compare(files: readonly string[], options: Options): Promise<void
   if (a === undefined || b === undefined || more.length > 0) {
     throw new InputError('--compare needs exactly two logs of the same test')
   }
-  const testPattern = await patternOf(options.test)
+  const testPattern = await parseTestPattern(options.test)
   const { outDir } = options
   const { compareRuns } = await import('./compare.ts')
   const logs = [a, b] as const
-  const compared = await compareRuns({
+  const comparison = await compareRuns({
     logs,
     fields: options.field,
     pattern: options.pattern,
@@ -161,31 +167,31 @@ async function compare(files: readonly string[], options: Options): Promise<void
     outDir,
     ...(testPattern && { testPattern }),
   })
-  reportCompared(compared)
-  if (options.open) await show(compared.file)
+  printComparison(comparison)
+  if (options.open) await openInBrowser(comparison.file)
 }
 
-function reportCompared({ file, pages, differences }: Compared): void {
+function printComparison({ file, pages, differences }: RunComparison): void {
   const [a, b] = pages
   const lines = [`A ${a.status}, B ${b.status}: ${a.test}`]
   for (const { what, a, b } of differences) {
-    lines.push(what, `  A  ${cut(a.text)}`, `  B  ${cut(b.text)}`)
+    lines.push(what, `  A  ${truncate(a.text)}`, `  B  ${truncate(b.text)}`)
   }
   if (differences.length === 0) lines.push('The two runs have identical events.')
-  say([...lines.map(singleLine), addressOf(file)].join('\n'))
+  printLine([...lines.map(singleLine), fileUrl(file)].join('\n'))
 }
 
-function cut(text: string): string {
-  return shorten(text, LINE_CHARACTERS)
+function truncate(text: string): string {
+  return shorten(text, MAX_LINE_LENGTH)
 }
 
 /** Parses --test, which is either a substring or a /regex/. */
-async function patternOf(
+async function parseTestPattern(
   text: string | undefined,
 ): Promise<string | ((test: string) => boolean) | undefined> {
   const [, expression] = /^\/(.*)\/$/.exec(text ?? '') ?? []
   if (expression === undefined) return text
-  const { matcher } = await import('../cli/pattern.ts')
+  const { compileSafeRegex: matcher } = await import('../cli/pattern.ts')
   try {
     return matcher(expression)
   } catch {
@@ -193,25 +199,25 @@ async function patternOf(
   }
 }
 
-function noMatch(pattern: string, tests: readonly string[]): InputError {
+function noMatchError(pattern: string, tests: readonly string[]): InputError {
   const names = [...new Set(tests)]
-  const shown = names.slice(0, MOST_NAMES)
+  const shown = names.slice(0, MAX_LISTED_TESTS)
   if (names.length > shown.length) shown.push(`… ${names.length - shown.length} more`)
   const list = shown.map((name) => `\n  ${singleLine(name)}`).join('')
   return new InputError(`No test matches "${pattern}". The log contains:${list}`)
 }
 
-function addressOf(file: string): string {
+function fileUrl(file: string): string {
   return pathToFileURL(file).href
 }
 
 /** Shows a progress bar for large inputs, and does nothing for small ones. */
 async function progressBar(files: readonly string[]): Promise<Progress> {
-  const bytes = files.reduce((sum, file) => sum + sizeOf(file), 0)
-  if (bytes < WORTH_A_BAR) return { update() {}, stop() {} }
+  const bytes = files.reduce((sum, file) => sum + fileSize(file), 0)
+  if (bytes < PROGRESS_BAR_MIN_BYTES) return { update() {}, stop() {} }
   return showProgress('reading {bar} {percentage}%', bytes)
 }
 
-function sizeOf(file: string): number {
+function fileSize(file: string): number {
   return statSync(file, { throwIfNoEntry: false })?.size ?? 0
 }

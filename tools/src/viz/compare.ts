@@ -2,13 +2,13 @@
 import { createHash } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { basename, join, resolve } from 'node:path'
-import { writeWhole } from '../cli/whole.ts'
-import { type Difference, differencesOf } from './differences.ts'
+import { writeFileAtomic } from '../cli/atomic-write.ts'
+import { type Difference, findDifferences } from './differences.ts'
 import { InputError, type WriteOptions, writeTimelines } from './index.ts'
-import { decode, unpack } from './page/decode.ts'
+import { decodeTimeline, inflateBase64 } from './page/decode.ts'
 import { Timeline } from './page/timeline.ts'
-import { shorten, singleLine, visible } from './shared/text.ts'
-import type { Page } from './write/index-page.ts'
+import { escapeControlChars, shorten, singleLine } from './shared/text.ts'
+import type { TimelinePage } from './write/index-page.ts'
 import { loadTemplate } from './write/page.ts'
 
 export interface CompareOptions extends Pick<WriteOptions, 'fields' | 'pattern'> {
@@ -18,14 +18,14 @@ export interface CompareOptions extends Pick<WriteOptions, 'fields' | 'pattern'>
   readonly testPattern?: WriteOptions['testPattern']
 }
 
-export interface Compared {
+export interface RunComparison {
   /** Path of the side-by-side page. */
   readonly file: string
-  readonly pages: readonly [Page, Page]
+  readonly pages: readonly [TimelinePage, TimelinePage]
   readonly differences: readonly Difference[]
 }
 
-const LONGEST = 160
+const MAX_TEXT_LENGTH = 160
 
 /**
  * Points both frames at the chosen difference. Only the hash changes, so neither
@@ -43,9 +43,9 @@ addEventListener('click', ({ target }) => {
 })`
 
 /** @throws InputError when the logs have no test in common. */
-export async function compareRuns(options: CompareOptions): Promise<Compared> {
+export async function compareRuns(options: CompareOptions): Promise<RunComparison> {
   const { logs, outDir } = options
-  const test = await testOfBoth(options)
+  const test = await findCommonTest(options)
   const write = async (log: string, suffix: string) => {
     const testPattern = (name: string) => name === test
     const written = await writeTimelines({
@@ -54,50 +54,50 @@ export async function compareRuns(options: CompareOptions): Promise<Compared> {
       testPattern,
       suffix,
     })
-    return written.pages[0] as Page
+    return written.pages[0] as TimelinePage
   }
   const a = await write(logs[0], 'a')
   const b = await write(logs[1], 'b')
-  const differences = differencesOf(await timelineIn(a), await timelineIn(b))
+  const differences = findDifferences(await loadTimeline(a), await loadTimeline(b))
   const file = resolve(join(outDir, `${basename(a.file, '-a.html')}-compared.html`))
-  await writeWhole(file, [await pageOf(test, [a, b], logs, differences)])
+  await writeFileAtomic(file, [await renderComparison(test, [a, b], logs, differences)])
   return { file, pages: [a, b], differences }
 }
 
 /** Finds the single test that appears in both logs and matches the pattern. */
-async function testOfBoth(options: CompareOptions): Promise<string> {
+async function findCommonTest(options: CompareOptions): Promise<string> {
   const { logs, testPattern } = options
-  const [a, b] = await Promise.all(logs.map((log) => testsIn(log, options)))
+  const [a, b] = await Promise.all(logs.map((log) => listTests(log, options)))
   const isWanted = (name: string) =>
     testPattern === undefined ||
     (typeof testPattern === 'string' ? name.includes(testPattern) : testPattern(name))
-  const both = a?.filter((name) => b?.includes(name) && isWanted(name)) ?? []
-  const [test, another] = both
+  const common = a?.filter((name) => b?.includes(name) && isWanted(name)) ?? []
+  const [test, another] = common
   if (test === undefined) {
     throw new InputError(`${logs[0]} and ${logs[1]} have no matching test in common`)
   }
   if (another !== undefined) {
-    const names = both.map((name) => `\n  ${singleLine(name)}`).join('')
+    const names = common.map((name) => `\n  ${singleLine(name)}`).join('')
     throw new InputError(`The logs share several tests. Pick one with --test:${names}`)
   }
   return test
 }
 
-async function testsIn(log: string, options: CompareOptions): Promise<string[]> {
+async function listTests(log: string, options: CompareOptions): Promise<string[]> {
   const testPattern = () => false
   const { tests } = await writeTimelines({ ...options, inputs: [log], testPattern })
   return [...new Set(tests)]
 }
 
-async function timelineIn({ file }: Page): Promise<Timeline> {
+async function loadTimeline({ file }: TimelinePage): Promise<Timeline> {
   const html = await readFile(file, 'utf8')
   const [, data = ''] = /<!--([^-]*)-->/.exec(html) ?? []
-  return new Timeline(await decode(unpack(data)))
+  return new Timeline(await decodeTimeline(inflateBase64(data)))
 }
 
-async function pageOf(
+async function renderComparison(
   test: string,
-  pages: readonly [Page, Page],
+  pages: readonly [TimelinePage, TimelinePage],
   logs: readonly [string, string],
   differences: readonly Difference[],
 ): Promise<string> {
@@ -105,19 +105,19 @@ async function pageOf(
   const sides = pages.map((page, i) => ({
     name: 'AB'[i],
     status: page.status,
-    source: visible(logs[i] ?? ''),
-    src: addressOf(page, differences[0]?.[i === 0 ? 'a' : 'b'].row ?? 0),
+    source: escapeControlChars(logs[i] ?? ''),
+    src: rowUrl(page, differences[0]?.[i === 0 ? 'a' : 'b'].row ?? 0),
   }))
-  const cut = (text: string) => shorten(visible(text), LONGEST)
+  const truncate = (text: string) => shorten(escapeControlChars(text), MAX_TEXT_LENGTH)
   const rows = differences.map((difference, i) => ({
     what: difference.what,
     isFirst: String(i === 0),
-    a: { text: cut(difference.a.text), src: addressOf(a, difference.a.row) },
-    b: { text: cut(difference.b.text), src: addressOf(b, difference.b.row) },
+    a: { text: truncate(difference.a.text), src: rowUrl(a, difference.a.row) },
+    b: { text: truncate(difference.b.text), src: rowUrl(b, difference.b.row) },
   }))
   const template = await loadTemplate('compare')
   return template({
-    title: visible(test),
+    title: escapeControlChars(test),
     sides,
     rows,
     script: SCRIPT,
@@ -126,6 +126,6 @@ async function pageOf(
 }
 
 /** Links to a row with heartbeats visible, since a heartbeat may be the difference. */
-function addressOf(page: Page, row: number): string {
+function rowUrl(page: TimelinePage, row: number): string {
   return `${encodeURIComponent(basename(page.file))}#e=${row + 1}&hb=1`
 }

@@ -1,30 +1,31 @@
 /** Finds where two runs of a test first differ: events, leaders, applied entries. */
+
+import { laneName, rowText } from './page/labels.ts'
 import type { Timeline } from './page/timeline.ts'
-import { laneName, rowText } from './page/words.ts'
 
 export interface Difference {
   /** The aspect being compared, such as "Leaders". */
   readonly what: string
   /** Each run's value, and the row where it appears. */
-  readonly a: Side
-  readonly b: Side
+  readonly a: DifferenceSide
+  readonly b: DifferenceSide
 }
 
-export interface Side {
+export interface DifferenceSide {
   readonly text: string
   readonly row: number
 }
 
 /** Returns the first difference in each aspect, most detailed aspect first. */
-export function differencesOf(a: Timeline, b: Timeline): Difference[] {
+export function findDifferences(a: Timeline, b: Timeline): Difference[] {
   const kinds: [what: string, of: (run: Timeline) => Fact[]][] = [
-    ['First differing event', eventsOf],
-    ['Leaders', leadersOf],
-    ['Applied entries', appliedOf],
-    ['Result', endOf],
+    ['First differing event', eventFacts],
+    ['Leaders', leaderFacts],
+    ['Applied entries', appliedFacts],
+    ['Result', resultFacts],
   ]
-  return kinds.flatMap(([what, factsOf]) => {
-    const pair = firstDifference(factsOf(a), factsOf(b))
+  return kinds.flatMap(([what, extractFacts]) => {
+    const pair = firstDifference(extractFacts(a), extractFacts(b))
     if (!pair) return []
     const side = (fact: Fact | undefined, run: Timeline) =>
       fact
@@ -51,28 +52,28 @@ function firstDifference(a: readonly Fact[], b: readonly Fact[]) {
 /** Durations always vary between seeds, so the comparison ignores them. */
 const DURATION = /\d+(\.\d+)? ms/g
 
-function eventsOf(run: Timeline): Fact[] {
+function eventFacts(run: Timeline): Fact[] {
   return Array.from({ length: run.rows }, (_, row) => {
-    const text = said(run, row)
+    const text = describeRow(run, row)
     return { key: run.eventName(row) + text.replace(DURATION, 'ms'), text, row }
-  }).filter(({ row }) => !isFrame(run, row))
+  }).filter(({ row }) => !isTestBoundary(run, row))
 }
 
 /**
  * The first and last lines hold the seed and the duration, which are expected to differ.
  */
-function isFrame(run: Timeline, row: number): boolean {
+function isTestBoundary(run: Timeline, row: number): boolean {
   return ['test-start', 'test-end'].includes(run.eventName(row))
 }
 
-function said(run: Timeline, row: number): string {
+function describeRow(run: Timeline, row: number): string {
   const [, gist, message] = rowText(run, row)
   const lane = run.lane[row] ?? 0
   const name = run.isServer(lane) ? `${laneName(run, lane)}: ` : ''
   return gist && !message.includes(gist) ? `${name}${message}: ${gist}` : name + message
 }
 
-function leadersOf(run: Timeline): Fact[] {
+function leaderFacts(run: Timeline): Fact[] {
   return run.marks.leader.map((row) => {
     const text = `${laneName(run, run.lane[row] ?? 0)} leads term ${run.term[row]}`
     return { key: text, text, row }
@@ -80,7 +81,7 @@ function leadersOf(run: Timeline): Fact[] {
 }
 
 /** One fact per log index, located at the first server to apply that entry. */
-function appliedOf(run: Timeline): Fact[] {
+function appliedFacts(run: Timeline): Fact[] {
   const facts: Fact[] = []
   for (let row = 0; row < run.rows; row += 1) {
     if (run.eventName(row) !== 'apply') continue
@@ -94,7 +95,7 @@ function appliedOf(run: Timeline): Fact[] {
   return facts
 }
 
-function endOf(run: Timeline): Fact[] {
+function resultFacts(run: Timeline): Fact[] {
   const { status, failure, openAt } = run.header
   const [reason = ''] = failure?.message.split('\n') ?? []
   const text = reason ? `${status}: ${reason}` : status

@@ -1,11 +1,11 @@
 /** Formats the visualizer's results as terminal text or JSON. */
 import { pathToFileURL } from 'node:url'
-import { paint } from '../cli/print.ts'
-import type { Timelines } from './index.ts'
+import { colorize } from '../cli/print.ts'
+import type { WrittenTimelines } from './index.ts'
 import type { Analysis, TermSummary, Violation } from './shared/analysis.ts'
-import type { Status } from './shared/format.ts'
+import type { RunStatus } from './shared/page-format.ts'
 import { shorten, singleLine } from './shared/text.ts'
-import { type Page, skippedText, summaryOf } from './write/index-page.ts'
+import { skippedText, summarizePages, type TimelinePage } from './write/index-page.ts'
 
 const MAX_TERMS = 50
 const MAX_CELL_LENGTH = 80
@@ -19,7 +19,7 @@ interface JsonViolation {
 
 export interface JsonReport {
   readonly name: string
-  readonly status: Status
+  readonly status: RunStatus
   readonly page: string
   readonly leaders: readonly { readonly term: number; readonly server: string }[]
   readonly violations: readonly JsonViolation[]
@@ -27,7 +27,12 @@ export interface JsonReport {
   readonly unchecked: readonly string[]
 }
 
-export function toJsonReport({ test, status, file, analysis }: Page): JsonReport {
+export function toJsonReport({
+  test,
+  status,
+  file,
+  analysis,
+}: TimelinePage): JsonReport {
   return {
     name: test,
     status,
@@ -46,7 +51,7 @@ function toJsonViolation({ invariant, evidence }: Violation): JsonViolation {
 }
 
 /** Escapes the control characters that JSON allows but a terminal would interpret. */
-export function formatJson({ pages }: Timelines): string {
+export function formatJson({ pages }: WrittenTimelines): string {
   return JSON.stringify(pages.map(toJsonReport)).replace(
     /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g,
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
@@ -55,7 +60,7 @@ export function formatJson({ pages }: Timelines): string {
 
 /** @param isCheck lists the checked invariants for tests too, not only for clusters. */
 export function formatText(
-  { pages, index, skipped }: Timelines,
+  { pages, index, skipped }: WrittenTimelines,
   isCheck: boolean,
 ): string {
   const width = pages.reduce((max, { status }) => Math.max(max, status.length), 0)
@@ -69,16 +74,19 @@ export function formatText(
       ...(isCluster || isCheck ? coverageLines(analysis) : []),
     ]
     return [
-      `${paint(statusColor(page), page.status.padEnd(width))}  ${singleLine(page.test)}`,
+      `${colorize(statusColor(page), page.status.padEnd(width))}  ${singleLine(page.test)}`,
       ...details.map((line) => `${' '.repeat(width)}  ${line}`),
     ]
   })
-  lines.push(`${summaryOf(pages)}${skipped > 0 ? `; ${skippedText(skipped)}` : ''}`)
+  lines.push(`${summarizePages(pages)}${skipped > 0 ? `; ${skippedText(skipped)}` : ''}`)
   if (index) lines.push(pathToFileURL(index).href)
   return lines.join('\n')
 }
 
-function statusColor({ status, analysis }: Page): 'green' | 'red' | 'yellow' | 'cyan' {
+function statusColor({
+  status,
+  analysis,
+}: TimelinePage): 'green' | 'red' | 'yellow' | 'cyan' {
   if (status === 'fail' || analysis.violations.length > 0) return 'red'
   if (status === 'log') return 'cyan'
   return status === 'pass' ? 'green' : 'yellow'
@@ -90,8 +98,8 @@ function findingLines({ violations, warnings, omitted }: Analysis): string[] {
     ...evidence.map(({ file, line, text }) => singleLine(`  ${file}:${line}: ${text}`)),
   ]
   return [
-    ...violations.flatMap((found) => format(paint('red', 'VIOLATION'), found)),
-    ...warnings.flatMap((found) => format(paint('yellow', 'warning'), found)),
+    ...violations.flatMap((found) => format(colorize('red', 'VIOLATION'), found)),
+    ...warnings.flatMap((found) => format(colorize('yellow', 'warning'), found)),
     ...(omitted ? [`… and ${omitted} more for the same invariants`] : []),
   ]
 }

@@ -11,14 +11,14 @@ import { execa } from 'execa'
 import type { Browser, Page } from 'playwright-core'
 import { requireBrowser } from '../browser/find.ts'
 import { launchBrowser } from '../browser/launch.ts'
-import { program } from '../cli/command.ts'
-import { temporaryFolder } from '../cli/ending.ts'
-import { exitCodeOf, UsageError } from '../cli/exit.ts'
-import { say } from '../cli/print.ts'
+import { createTempDir } from '../cli/cleanup.ts'
+import { createProgram } from '../cli/command.ts'
+import { runMain, UsageError } from '../cli/exit.ts'
+import { printLine } from '../cli/print.ts'
 import { writeTimelines } from './index.ts'
 
 const root = resolve(dirname(fileURLToPath(import.meta.url)), '../../..')
-const shots = join(root, 'docs/public/shots')
+const outputDir = join(root, 'docs/public/shots')
 /** Time for the selected event's raw line to be decompressed and shown. */
 const SETTLE_MS = 300
 /** Time for the cluster page to catch up with the latest events. */
@@ -30,26 +30,26 @@ const LIVE_MS = 1_500
 const WIDTH = 880
 const SCALE = 2
 
-interface Shot {
+interface Screenshot {
   readonly name: string
   readonly width?: number
   /** The height of the captured area, and that of the browser window. */
   readonly height: number
   readonly windowHeight: number
   /** Produces the run, which stops when the signal aborts. @returns the page's URL. */
-  readonly write: (folder: string, signal: AbortSignal) => Promise<string>
+  readonly write: (directory: string, signal: AbortSignal) => Promise<string>
   /** Puts the page into the state to capture. */
   readonly pose: (page: Page) => Promise<void>
 }
 
-const SHOTS: readonly Shot[] = [
+const SCREENSHOTS: readonly Screenshot[] = [
   {
     name: 'election',
     height: 880,
     windowHeight: 880,
-    write: (folder) =>
-      timelineOfTest(
-        folder,
+    write: (directory) =>
+      writeTestTimeline(
+        directory,
         'part1',
         'a follower that comes back forces a new election',
       ),
@@ -62,8 +62,8 @@ const SHOTS: readonly Shot[] = [
     name: 'partition-heals',
     height: 820,
     windowHeight: 820,
-    write: (folder) =>
-      timelineOfTest(folder, 'part3', 'the majority side of a partition'),
+    write: (directory) =>
+      writeTestTimeline(directory, 'part3', 'the majority side of a partition'),
     pose: async (page) => {
       await page.keyboard.press('f')
       await page.keyboard.press('f')
@@ -74,7 +74,7 @@ const SHOTS: readonly Shot[] = [
     name: 'lost-entry',
     height: 1240,
     windowHeight: 600,
-    write: timelineOfMistake,
+    write: writeBugTimeline,
     // Collapse the summary, so that the servers' logs are in view.
     pose: (page) => page.locator('.summary-toggle').dispatchEvent('click'),
   },
@@ -82,7 +82,7 @@ const SHOTS: readonly Shot[] = [
     name: `${name}-history`,
     height: 590,
     windowHeight: 590,
-    write: (folder: string) => pictureOfHistory(folder, name),
+    write: (directory: string) => writeHistoryDiagram(directory, name),
     pose: async () => {},
   })),
   {
@@ -90,20 +90,20 @@ const SHOTS: readonly Shot[] = [
     width: 1280,
     height: 850,
     windowHeight: 850,
-    write: pageOfCluster,
+    write: startCluster,
     pose: killLeader,
   },
 ]
 
-const NAMES = SHOTS.map(({ name }) => name)
+const NAMES = SCREENSHOTS.map(({ name }) => name)
 
 /** Runs the test whose name contains this text with logging on, like `dotest.sh`. */
-async function timelineOfTest(
-  folder: string,
+async function writeTestTimeline(
+  directory: string,
   part: string,
   test: string,
 ): Promise<string> {
-  const log = join(folder, `${part}.log`)
+  const log = join(directory, `${part}.log`)
   const vitest = join(root, 'node_modules/vitest/vitest.mjs')
   const args = [vitest, 'run', '--project', part, '-t', test]
   await execa(process.execPath, args, {
@@ -112,7 +112,7 @@ async function timelineOfTest(
   })
   const { pages } = await writeTimelines({
     inputs: [log],
-    outDir: folder,
+    outDir: directory,
     testPattern: test,
   })
   const [page] = pages
@@ -123,8 +123,8 @@ async function timelineOfTest(
 /**
  * The Figure 8 bug: a leader commits entries from earlier terms by counting replicas.
  */
-async function timelineOfMistake(folder: string): Promise<string> {
-  const outDir = join(folder, 'lab')
+async function writeBugTimeline(directory: string): Promise<string> {
+  const outDir = join(directory, 'lab')
   const program = join(root, 'tools/src/gallery/cli.ts')
   const args = ['--import', 'tsx', program, 'run', 'figure-8', '--no-open']
   await execa(process.execPath, [...args, '--out-dir', outDir], { cwd: root })
@@ -135,18 +135,18 @@ async function timelineOfMistake(folder: string): Promise<string> {
 }
 
 /** Draws one of the two example histories from part 4. */
-async function pictureOfHistory(folder: string, name: string): Promise<string> {
+async function writeHistoryDiagram(directory: string, name: string): Promise<string> {
   const file = join(root, 'part4/histories', `${name}.ndjson`)
   const command = join(root, 'tools/src/linearizable/cli.ts')
-  const args = ['--import', 'tsx', command, file, '--open', '--out-dir', folder]
+  const args = ['--import', 'tsx', command, file, '--open', '--out-dir', directory]
   // One history is deliberately not linearizable, so ignore the exit code.
   await execa(process.execPath, args, { reject: false, env: { CI: '1' } })
-  return pathToFileURL(join(folder, `${name}-history.html`)).href
+  return pathToFileURL(join(directory, `${name}-history.html`)).href
 }
 
-async function pageOfCluster(folder: string, signal: AbortSignal): Promise<string> {
+async function startCluster(directory: string, signal: AbortSignal): Promise<string> {
   const command = join(root, 'tools/src/cluster/cli.ts')
-  const args = ['--import', 'tsx', command, '--json', '--data', folder]
+  const args = ['--import', 'tsx', command, '--json', '--data', directory]
   const cluster = execa(process.execPath, args, {
     cwd: root,
     reject: false,
@@ -182,35 +182,35 @@ async function put(page: Page, color: string): Promise<void> {
   await page.waitForTimeout(LIVE_MS)
 }
 
-async function take(browser: Browser, shot: Shot): Promise<void> {
+async function capture(browser: Browser, shot: Screenshot): Promise<void> {
   const { name, width = WIDTH, height, windowHeight, write, pose } = shot
-  const folder = temporaryFolder('screenshots-')
-  const over = new AbortController()
-  const address = await write(folder, over.signal)
+  const directory = createTempDir('screenshots-')
+  const controller = new AbortController()
+  const url = await write(directory, controller.signal)
   for (const colorScheme of ['light', 'dark'] as const) {
     const page = await browser.newPage({
       viewport: { width, height: windowHeight },
       deviceScaleFactor: SCALE,
       colorScheme,
     })
-    await page.goto(address)
+    await page.goto(url)
     await page.waitForSelector('body[data-ready]')
     await pose(page)
     // A link back to the index is useless in a screenshot.
     await page.evaluate("document.querySelector('.banner > a')?.remove()")
     await page.waitForTimeout(SETTLE_MS)
-    const path = join(shots, `${name}-${colorScheme}.png`)
+    const path = join(outputDir, `${name}-${colorScheme}.png`)
     const clip = { x: 0, y: 0, width, height }
     await page.screenshot({ path, clip, fullPage: true })
-    say(`${path}: ${Math.round(statSync(path).size / 1024)} KiB`)
+    printLine(`${path}: ${Math.round(statSync(path).size / 1024)} KiB`)
     await page.close()
   }
-  over.abort()
+  controller.abort()
 }
 
-process.exitCode = await exitCodeOf(async () => {
-  const { args } = program('npm run screenshots --')
-    .description(`Regenerates the screenshots in ${shots}.`)
+process.exitCode = await runMain(async () => {
+  const { args } = createProgram('npm run screenshots --')
+    .description(`Regenerates the screenshots in ${outputDir}.`)
     .argument('[name...]', `any of ${NAMES.join(', ')}`)
     .parse()
   for (const name of args) {
@@ -218,11 +218,11 @@ process.exitCode = await exitCodeOf(async () => {
     throw new UsageError(`unknown screenshot "${name}"; choose from ${NAMES.join(', ')}`)
   }
   await requireBrowser()
-  mkdirSync(shots, { recursive: true })
+  mkdirSync(outputDir, { recursive: true })
   const browser = await launchBrowser()
   try {
-    for (const shot of SHOTS) {
-      if (args.length === 0 || args.includes(shot.name)) await take(browser, shot)
+    for (const shot of SCREENSHOTS) {
+      if (args.length === 0 || args.includes(shot.name)) await capture(browser, shot)
     }
   } finally {
     await browser.close()

@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, vi } from 'vitest'
 import { launchBrowser } from '../../src/browser/launch.ts'
-import { serve } from '../http-cluster.ts'
+import { startHttpCluster } from '../http-cluster.ts'
 import { pageTest } from './page-test.ts'
 
 pageTest.each(['part4', 'part5', 'part6', 'part7'])(
@@ -23,7 +23,7 @@ pageTest.each(['part4', 'part5', 'part6', 'part7'])(
     const page = await browser.newPage()
     const origin = `http://allowed.test:${port}`
     await page.goto(origin)
-    const { follower } = await serve(part, 3, { allowOrigins: [origin] })
+    const { follower } = await startHttpCluster(part, 3, { allowOrigins: [origin] })
     const send = (method: string, body: string | null, headers = {}) =>
       page.evaluate(
         async ({ url, ...init }) => {

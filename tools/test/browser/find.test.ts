@@ -34,11 +34,11 @@ const PROGRAM = `
 const WORKS = 'exit 0'
 const FAILS = 'exit 1'
 /** A fake apt-get that installs only the given package, and only as root. */
-const apt = (has: string) => `
+const fakeApt = (available: string) => `
   PATH=/usr/bin:/bin
   for name; do :; done
   [ "$1$AS_ROOT" = installyes ] || exit 0
-  [ "$name" = ${has} ] && cp "$0" "$(dirname "$0")/$name"`
+  [ "$name" = ${available} ] && cp "$0" "$(dirname "$0")/$name"`
 /** A fake passwordless sudo, which runs the command after `-n`. */
 const SUDO = 'export PATH=$PATH:/usr/bin:/bin AS_ROOT=yes; shift; exec "$@"'
 
@@ -71,7 +71,7 @@ beforeEach(() => {
   symlinkSync('/bin/sh', join(bin, 'sh'))
 })
 
-function command(name: string, script: string): string {
+function fakeCommand(name: string, script: string): string {
   const path = join(bin, name)
   writeFileSync(path, `#!/bin/sh\n${script}\n`, { mode: 0o755 })
   return path
@@ -87,25 +87,25 @@ async function find(env: NodeJS.ProcessEnv = {}) {
     PLAYWRIGHT_DOWNLOAD_HOST: `http://127.0.0.1:${port}`,
   }
   finder.send({ ...machine, ...env })
-  const [answer] = await once(finder, 'message')
-  return answer as { found: string; said: string[] }
+  const [reply] = await once(finder, 'message')
+  return reply as { found: string; said: string[] }
 }
 
 test('CHROMIUM takes precedence over installed browsers', async () => {
-  command('chromium', WORKS)
-  const named = command('mine', WORKS)
-  expect(await find({ CHROMIUM: named })).toEqual({ found: named, said: [] })
+  fakeCommand('chromium', WORKS)
+  const configured = fakeCommand('mine', WORKS)
+  expect(await find({ CHROMIUM: configured })).toEqual({ found: configured, said: [] })
 })
 
 test('a broken CHROMIUM is an error, with no silent fallback', async () => {
-  command('chromium', WORKS)
+  fakeCommand('chromium', WORKS)
   const { found } = await find({ CHROMIUM: '/no/such' })
   expect(found).toMatch(/^CHROMIUM is set to \/no\/such, which does not start\. Point/)
 })
 
 test('the first installed browser that starts is used', async () => {
-  command('chromium', FAILS)
-  const chrome = command('google-chrome', WORKS)
+  fakeCommand('chromium', FAILS)
+  const chrome = fakeCommand('google-chrome', WORKS)
   expect(await find()).toEqual({ found: chrome, said: [] })
 })
 
@@ -113,7 +113,7 @@ test('the first installed browser that starts is used', async () => {
 const testWithoutBrowsers = test.skipIf(process.platform === 'darwin')
 
 testWithoutBrowsers('neither sudo nor apt-get runs unless requested', async () => {
-  for (const name of ['apt-get', 'sudo']) command(name, ': > "$HOME/called"')
+  for (const name of ['apt-get', 'sudo']) fakeCommand(name, ': > "$HOME/called"')
   const { found } = await find({ CI: 'false' })
   expect(readdirSync(bin)).not.toContain('called')
   expect(found).toContain('RAFT_APT=1')
@@ -123,22 +123,24 @@ testWithoutBrowsers.each([
   ['chromium-headless-shell', { CI: 'true' }],
   ['chromium', { RAFT_APT: '1' }],
 ])('apt installs %s with %j', async (name, env) => {
-  command('apt-get', apt(name))
-  command('sudo', SUDO)
-  const { found, said } = await find(env)
+  fakeCommand('apt-get', fakeApt(name))
+  fakeCommand('sudo', SUDO)
+  const { found, said: stderrLines } = await find(env)
   expect(found).toBe(join(bin, name))
-  expect(said).toEqual([expect.stringMatching(/installing .* apt-get \(once; takes/)])
+  expect(stderrLines).toEqual([
+    expect.stringMatching(/installing .* apt-get \(once; takes/),
+  ])
 })
 
 testWithoutBrowsers(
   'if every method fails, the error says what to install',
   async () => {
     // sudo would need a password.
-    command('apt-get', apt('chromium'))
-    command('sudo', FAILS)
-    const { found, said } = await find({ RAFT_APT: '1' })
+    fakeCommand('apt-get', fakeApt('chromium'))
+    fakeCommand('sudo', FAILS)
+    const { found, said: stderrLines } = await find({ RAFT_APT: '1' })
     expect(found).toMatch(/^No browser was found, .* Install Chromium, Chrome or Edge/)
-    expect(said).toEqual([
+    expect(stderrLines).toEqual([
       expect.stringMatching(/downloading .* playwright-core \(once; takes minutes/),
     ])
   },

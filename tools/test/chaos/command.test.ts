@@ -3,14 +3,14 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { findMistake, mistakeIn } from '../../src/parts/mistake.ts'
-import { whyNone } from '../../src/processes/own-namespaces.ts'
+import { findGalleryBug, portBugToPart } from '../../src/parts/gallery-bugs.ts'
+import { whyNoNamespaces } from '../../src/processes/unshare.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 vi.setConfig({ testTimeout: 240_000 })
 
 /** Null if namespaces are available. */
-const noNamespaces = whyNone()
+const noNamespaces = whyNoNamespaces()
 
 function start(file: string, ...args: readonly string[]) {
   const options = ['--import', 'tsx', join(ROOT, 'tools', file), ...args]
@@ -24,17 +24,17 @@ function start(file: string, ...args: readonly string[]) {
 
 function chaos(...args: readonly string[]) {
   // Long timeouts, so that a busy machine doesn't cause the failure.
-  const patient = ['--election-timeout', '500-1000']
-  return start('src/chaos/cli.ts', '--no-open', '--json', ...patient, ...args)
+  const longTimeouts = ['--election-timeout', '500-1000']
+  return start('src/chaos/cli.ts', '--no-open', '--json', ...longTimeouts, ...args)
 }
 
 /** The pids of processes whose command line contains `word`. */
 function processesWith(word: string): number[] {
-  const numbers = readdirSync('/proc').filter((name) => /^\d+$/.test(name))
-  return numbers.filter((pid) => commandLineOf(pid).includes(word)).map(Number)
+  const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name))
+  return pids.filter((pid) => readCommandLine(pid).includes(word)).map(Number)
 }
 
-function commandLineOf(pid: string): string {
+function readCommandLine(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8')
   } catch {
@@ -63,15 +63,15 @@ test('a short run with membership changes is linearizable', async () => {
 })
 
 test('a bug from an earlier part applies to a later part with the same code', () => {
-  const early = findMistake('reply-before-sync')
+  const early = findGalleryBug('reply-before-sync')
   expect(early.part).toBe('part3')
-  expect(mistakeIn('part6', early)).toMatchObject({
+  expect(portBugToPart('part6', early)).toMatchObject({
     part: 'part6',
     path: 'part6/src/raft.ts',
   })
-  const sentence = /belongs to part5 and does not apply to part4/
-  const late = findMistake('sessions-at-the-leader')
-  expect(() => mistakeIn('part4', late)).toThrow(sentence)
+  const message = /belongs to part5 and does not apply to part4/
+  const late = findGalleryBug('sessions-at-the-leader')
+  expect(() => portBugToPart('part4', late)).toThrow(message)
 })
 
 test('rejects a bug that calls code the later part lacks', async () => {

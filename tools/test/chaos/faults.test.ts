@@ -1,31 +1,36 @@
 /** The fault schedules that a chaos run generates. */
 import { expect, test } from 'vitest'
-import { drawFaults } from '../../src/chaos/faults.ts'
-import { randomStreams } from '../../src/lab/random.ts'
+import { generateFaultSchedule } from '../../src/chaos/faults.ts'
+import { randomStreams } from '../../src/simulator/random.ts'
 
 const AN_HOUR = 3_600_000
-const THREE = { servers: 3, machines: null, hasMembers: false }
+const THREE_SERVERS = { servers: 3, machines: null, hasMembers: false }
 
 test('a single server gets no link faults', () => {
-  const kinds = drawFaults(randomStreams(1)(), { ...THREE, servers: 1 }, AN_HOUR).map(
-    ({ kind }) => kind,
-  )
+  const kinds = generateFaultSchedule(
+    randomStreams(1)(),
+    { ...THREE_SERVERS, servers: 1 },
+    AN_HOUR,
+  ).map(({ kind }) => kind)
   expect(kinds).toContain('kill')
   expect(kinds.filter((kind) => /link|heard|partition/.test(kind))).toEqual([])
 })
 
 test('the seed determines the schedule', () => {
-  const draw = (seed: number) => drawFaults(randomStreams(seed)(), THREE, AN_HOUR)
-  expect(draw(7)).toEqual(draw(7))
-  expect(draw(7)).not.toEqual(draw(8))
+  const generate = (seed: number) =>
+    generateFaultSchedule(randomStreams(seed)(), THREE_SERVERS, AN_HOUR)
+  expect(generate(7)).toEqual(generate(7))
+  expect(generate(7)).not.toEqual(generate(8))
 })
 
 test('machine-level faults are generated only when they are supported', () => {
   const kinds = (machines: { hasClocks: boolean; hasNetem: boolean } | null) =>
     new Set(
-      drawFaults(randomStreams(1)(), { ...THREE, machines }, AN_HOUR).map(
-        ({ kind }) => kind as string,
-      ),
+      generateFaultSchedule(
+        randomStreams(1)(),
+        { ...THREE_SERVERS, machines },
+        AN_HOUR,
+      ).map(({ kind }) => kind as string),
     )
   const machines = { hasClocks: false, hasNetem: false }
   expect(kinds(null)).not.toContain('full disk')
@@ -37,9 +42,11 @@ test('machine-level faults are generated only when they are supported', () => {
 
 test('membership faults are generated only when the part supports them', () => {
   const kinds = (hasMembers: boolean) =>
-    drawFaults(randomStreams(1)(), { ...THREE, hasMembers }, AN_HOUR).map(
-      ({ kind }) => kind as string,
-    )
+    generateFaultSchedule(
+      randomStreams(1)(),
+      { ...THREE_SERVERS, hasMembers },
+      AN_HOUR,
+    ).map(({ kind }) => kind as string)
   for (const kind of ['add server', 'remove server', 'hand over']) {
     expect(kinds(false)).not.toContain(kind)
     expect(kinds(true)).toContain(kind)

@@ -9,90 +9,96 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { request } from 'undici'
 import { Cluster } from '../../src/processes/cluster.ts'
 import { Namespaces } from '../../src/processes/namespaces.ts'
-import { folderWithin, runWithin } from '../../src/processes/own-namespaces.ts'
-import { programOf } from '../../src/processes/program.ts'
+import { findServerProgram } from '../../src/processes/program.ts'
+import { namespaceTempDir, rerunInNamespaces } from '../../src/processes/unshare.ts'
 
-const LONG_MS = 40_000
+const TIMEOUT_MS = 40_000
 
-process.exitCode = folderWithin() === null ? await runWithin() : await observe()
+process.exitCode =
+  namespaceTempDir() === null ? await rerunInNamespaces() : await observe()
 
 async function observe(): Promise<number> {
   const namespaces = new Namespaces([0, 1, 2])
   const faults: string[] = []
   const deaths: number[] = []
   const cluster = await Cluster.start({
-    program: programOf('part6'),
+    program: findServerProgram('part6'),
     servers: 3,
-    folder: mkdtempSync(join(folderWithin() ?? '', 'machines-')),
+    folder: mkdtempSync(join(namespaceTempDir() ?? '', 'machines-')),
     namespaces,
     // Far longer than a busy machine takes to respond.
     serveArgs: ['--election-timeout', '1000-2000'],
     useDefaultPorts: true,
     onLine: ({ event }) => event.event === 'fault' && faults.push(event.msg),
-    onDeath: (id) => deaths.push(id),
+    onUnexpectedExit: (id) => deaths.push(id),
   })
-  const seen: Record<string, unknown> = {}
+  const observed: Record<string, unknown> = {}
   const first = await cluster.admin.waitForLeader()
 
-  cluster.faults.onMachine(first, 'no cable', 'x', (all) => all.setCable(first, false))
-  const leadsNow = async () => {
+  cluster.faults.onMachine(first, 'no cable', 'x', (machines) =>
+    machines.setCable(first, false),
+  )
+  const newLeader = async () => {
     const leader = await cluster.admin.leader()
     return leader !== null && leader !== first ? leader : null
   }
-  await until(leadsNow)
-  seen.isSilentWithoutCable = (await cluster.status(first)) === null
-  cluster.faults.onMachine(first, 'cable', 'x', (all) => all.setCable(first, true))
-  seen.isHeardAgain = (await until(() => cluster.status(first))) !== null
+  await pollUntil(newLeader)
+  observed.isSilentWithoutCable = (await cluster.status(first)) === null
+  cluster.faults.onMachine(first, 'cable', 'x', (machines) =>
+    machines.setCable(first, true),
+  )
+  observed.isHeardAgain = (await pollUntil(() => cluster.status(first))) !== null
 
   cluster.faults.cut({ from: 0, to: 1 })
-  seen.hearsOverTheCutLink = await hears(1, { from: 0, namespaces })
-  seen.hearsTheOtherWay = await hears(0, { from: 1, namespaces })
+  observed.hearsOverTheCutLink = await receivesPacket(1, { from: 0, namespaces })
+  observed.hearsTheOtherWay = await receivesPacket(0, { from: 1, namespaces })
   cluster.faults.restore({ from: 0, to: 1 })
-  seen.hearsAfterwards = await hears(1, { from: 0, namespaces })
+  observed.hearsAfterwards = await receivesPacket(1, { from: 0, namespaces })
 
   const victim = await cluster.admin.waitForLeader()
   cluster.faults.fillDisk(victim)
   const put = async (value: string) => {
     // Send to every server: whichever is leader accepts it, and all must persist it.
-    const asked = { method: 'PUT', body: value } as const
+    const options = { method: 'PUT', body: value } as const
     const urls = cluster.ids.map((id) => `http://${cluster.address(id)}/kv/key`)
-    await Promise.all(urls.map((url) => request(url, asked).catch(() => {})))
+    await Promise.all(urls.map((url) => request(url, options).catch(() => {})))
     return cluster.condition(victim) === 'is down' || null
   }
-  seen.exitsOnFullDisk = await until(() => put('x'.repeat(8_192)))
+  observed.exitsOnFullDisk = await pollUntil(() => put('x'.repeat(8_192)))
   cluster.faults.freeDisk(victim)
-  seen.restartsWithFreeSpace = (await until(() => cluster.status(victim))) !== null
+  observed.restartsWithFreeSpace =
+    (await pollUntil(() => cluster.status(victim))) !== null
   if (namespaces.hasClocks) {
     namespaces.setClock(victim, 7_200)
     // libfaketime rereads the clock file once a second.
-    seen.hoursAhead = await until(async () => {
+    observed.hoursAhead = await pollUntil(async () => {
       const { headers } = await request(`http://${cluster.address(victim)}/status`)
       const aheadMs = Date.parse(String(headers.date)) - Date.now()
       return Math.round(aheadMs / 3_600_000) || null
     })
   }
   // The bridge must keep its MAC address when machines are added.
-  const before = bridge()
+  const before = bridgeMac()
   for (const id of [3, 4, 5, 6, 7, 8]) namespaces.add(id)
-  seen.bridgeKeepsItsMac = bridge() === before
+  observed.bridgeKeepsItsMac = bridgeMac() === before
   // The paused server handles the block request only after it has timed out.
-  cluster.standStill(victim)
-  seen.blockWasAcknowledged = await cluster.faults.block(victim)
+  cluster.pause(victim)
+  observed.blockWasAcknowledged = await cluster.faults.block(victim)
   cluster.resume(victim)
-  await until(async () => (await cluster.status(victim))?.blocked || null)
+  await pollUntil(async () => (await cluster.status(victim))?.blocked || null)
   await cluster.faults.heal()
-  seen.describesThreads = /^server 0, process \d+\n {2}(node|MainThread) \S/.test(
+  observed.describesThreads = /^server 0, process \d+\n {2}(node|MainThread) \S/.test(
     cluster.describeProcesses(),
   )
-  seen.isCutOff = (await until(() => cluster.status(victim))).blocked
-  seen.deaths = deaths
+  observed.isCutOff = (await pollUntil(() => cluster.status(victim))).blocked
+  observed.deaths = deaths
   await cluster.close()
-  process.stdout.write(`${JSON.stringify(seen)}\n`)
+  process.stdout.write(`${JSON.stringify(observed)}\n`)
   return 0
 }
 
 /** Whether a UDP packet gets through. TCP can't test one direction alone. */
-async function hears(
+async function receivesPacket(
   to: number,
   { from, namespaces }: { from: number; namespaces: Namespaces },
 ): Promise<boolean> {
@@ -102,29 +108,29 @@ async function hears(
     socket.on('message', () => process.exit(0))
     setTimeout(() => process.exit(1), 2_000)`
   const inNamespace = (id: number) => ['netns', 'exec', `server-${id}`]
-  const ear = spawn('ip', [...inNamespace(to), process.execPath, '-e', script])
-  const ended = once(ear, 'exit')
-  await once(ear.stdout, 'data')
-  const say = `echo word >/dev/udp/${namespaces.hostOf(to)}/99`
-  spawnSync('ip', [...inNamespace(from), 'bash', '-c', say])
+  const listener = spawn('ip', [...inNamespace(to), process.execPath, '-e', script])
+  const ended = once(listener, 'exit')
+  await once(listener.stdout, 'data')
+  const sendCommand = `echo word >/dev/udp/${namespaces.serverHost(to)}/99`
+  spawnSync('ip', [...inNamespace(from), 'bash', '-c', sendCommand])
   const [code] = await ended
   return code === 0
 }
 
 /** A bridge borrows a port's MAC address unless it was given its own. */
-function bridge(): string {
+function bridgeMac(): string {
   const { stdout } = spawnSync('ip', ['-o', 'link', 'show', 'raft'], {
     encoding: 'utf8',
   })
   return /link\/ether \S+/.exec(stdout)?.[0] ?? 'none'
 }
 
-async function until<T>(look: () => Promise<T | null>): Promise<T> {
-  const deadline = performance.now() + LONG_MS
+async function pollUntil<T>(poll: () => Promise<T | null>): Promise<T> {
+  const deadline = performance.now() + TIMEOUT_MS
   for (;;) {
-    const found = await look()
+    const found = await poll()
     if (found !== null) return found
-    if (performance.now() > deadline) throw new Error(`timed out waiting for: ${look}`)
+    if (performance.now() > deadline) throw new Error(`timed out waiting for: ${poll}`)
     await sleep(50)
   }
 }

@@ -1,7 +1,7 @@
 /** Global setup: installs the system packages that the namespace tests need. */
 import { readFileSync } from 'node:fs'
 import type { TestProject } from 'vitest/node'
-import { installWithApt, succeeds } from '../../src/cli/apt.ts'
+import { commandSucceeds, installWithApt } from '../../src/cli/apt.ts'
 
 export default async function setup(project: TestProject) {
   // `npm test` installs nothing that is not in the lockfile.
@@ -9,7 +9,7 @@ export default async function setup(project: TestProject) {
   if (!project.vitest.state.getPaths().some(needsNamespaces)) return
   // The namespace tests are skipped for other users.
   if (process.platform !== 'linux' || process.getuid?.() !== 0) return
-  if (await succeeds('nft', '--version')) return
+  if (await commandSucceeds('nft', '--version')) return
   const notice = 'Installing iproute2 and nftables with apt-get (once, seconds) …'
   await installWithApt(notice, ['iproute2 nftables faketime', 'iproute2 nftables'])
 }

@@ -5,14 +5,14 @@ import { dirname, join } from 'node:path'
 import { request } from 'undici'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runHere } from '../run-here.ts'
-import { runs, startCommand } from './command.ts'
+import { isProcessRunning, startClusterCommand } from './command.ts'
 
 /** Long enough for processes to start and exit on a busy machine. */
 const LONG = { timeout: 60_000 }
 vi.setConfig({ testTimeout: 240_000 })
 
 test("accepts requests only from the page's origin and with its token", async () => {
-  const { ready } = await startCommand('--servers', '1')
+  const { ready } = await startClusterCommand('--servers', '1')
   const { page } = ready
   const { origin, port } = new URL(page)
   const status = async (address: string, headers: Record<string, string> = {}) => {
@@ -26,20 +26,22 @@ test("accepts requests only from the page's origin and with its token", async ()
   expect(await status(page, { origin: 'null' })).toBe(403)
   expect(await status(page, { host: `evil.example:${port}` })).toBe(403)
   // None of those requests killed the server, but this one does.
-  expect(ready.servers.every(({ pid }) => runs(pid))).toBe(true)
+  expect(ready.servers.every(({ pid }) => isProcessRunning(pid))).toBe(true)
   expect(await status(page, { origin })).toBe(200)
-  await expect.poll(() => ready.servers.some(({ pid }) => runs(pid)), LONG).toBe(false)
+  await expect
+    .poll(() => ready.servers.some(({ pid }) => isProcessRunning(pid)), LONG)
+    .toBe(false)
 })
 
 test('rejects invalid requests with an error message', async () => {
-  const { ready } = await startCommand('--servers', '1')
+  const { ready } = await startClusterCommand('--servers', '1')
   const send = async (path: string, body: string) => {
-    const answer = await request(ready.page + path, { method: 'POST', body })
-    return [answer.statusCode, await answer.body.json()]
+    const response = await request(ready.page + path, { method: 'POST', body })
+    return [response.statusCode, await response.body.json()]
   }
-  const noAction = [400, { error: 'unknown action' }]
-  expect(await send('act', 'no JSON')).toEqual(noAction)
-  expect(await send('act', '{"act":"kill","server":-1}')).toEqual(noAction)
+  const unknownAction = [400, { error: 'unknown action' }]
+  expect(await send('act', 'no JSON')).toEqual(unknownAction)
+  expect(await send('act', '{"act":"kill","server":-1}')).toEqual(unknownAction)
   expect(await send('act', '{"act":"kill","server":9}')).toEqual([
     409,
     { error: 'unknown server' },
@@ -56,16 +58,18 @@ test('rejects invalid requests with an error message', async () => {
 })
 
 test('kill -9 leaves no server running, not even a paused one', async () => {
-  const { ready, command } = await startCommand()
+  const { ready, command } = await startClusterCommand()
   const body = JSON.stringify({ act: 'stop', server: 1 })
   await request(`${ready.page}act`, { method: 'POST', body })
   command.kill('SIGKILL')
   await command
-  await expect.poll(() => ready.servers.filter(({ pid }) => runs(pid)), LONG).toEqual([])
+  await expect
+    .poll(() => ready.servers.filter(({ pid }) => isProcessRunning(pid)), LONG)
+    .toEqual([])
 })
 
 test('Ctrl-C exits with 0 and removes the temporary files', async () => {
-  const { command, events, ready } = await startCommand('--servers', '1')
+  const { command, events, ready } = await startClusterCommand('--servers', '1')
   // There is nothing to save until the first event arrives.
   const save = async () =>
     (await request(`${ready.page}save`, { method: 'POST' })).statusCode
@@ -76,22 +80,24 @@ test('Ctrl-C exits with 0 and removes the temporary files', async () => {
   command.kill('SIGINT')
   expect((await command).exitCode).toBe(0)
   expect(existsSync(folder)).toBe(false)
-  await expect.poll(() => ready.servers.filter(({ pid }) => runs(pid)), LONG).toEqual([])
+  await expect
+    .poll(() => ready.servers.filter(({ pid }) => isProcessRunning(pid)), LONG)
+    .toEqual([])
 })
 
 test('with --data, the store and saved runs survive kill -9', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-cluster-test-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
   const args = ['--servers', '5', '--part', 'part4', '--data', folder]
-  const { command, ready } = await startCommand(...args)
+  const { command, ready } = await startClusterCommand(...args)
   expect(ready.part).toBe('part4')
   expect(ready.servers).toHaveLength(5)
   const key = (address = '') => `http://${address}/kv/color`
-  const asked = { method: 'PUT', body: 'blue' } as const
+  const putOptions = { method: 'PUT', body: 'blue' } as const
   const put = async () => {
-    const to = ready.servers.map(({ address }) => request(key(address), asked))
+    const to = ready.servers.map(({ address }) => request(key(address), putOptions))
     return (await Promise.allSettled(to)).some(
-      (answer) => answer.status === 'fulfilled' && answer.value.statusCode === 200,
+      (response) => response.status === 'fulfilled' && response.value.statusCode === 200,
     )
   }
   await expect.poll(put, LONG).toBe(true)
@@ -100,62 +106,66 @@ test('with --data, the store and saved runs survive kill -9', async () => {
   expect(await save(ready.page)).toMatchObject({ folder: 'saved-1' })
   command.kill('SIGKILL')
   await command
-  await expect.poll(() => ready.servers.some(({ pid }) => runs(pid)), LONG).toBe(false)
+  await expect
+    .poll(() => ready.servers.some(({ pid }) => isProcessRunning(pid)), LONG)
+    .toBe(false)
 
-  const again = await startCommand(...args)
+  const restarted = await startClusterCommand(...args)
   const ask = { op: 'get', key: 'color', server: null }
   const get = async () => {
     const options = { method: 'POST', body: JSON.stringify(ask) } as const
-    const { body } = await request(`${again.ready.page}ask`, options)
+    const { body } = await request(`${restarted.ready.page}ask`, options)
     return ((await body.json()) as { text: string }).text
   }
   await expect.poll(get, LONG).toContain('"blue"')
-  expect(await save(again.ready.page)).toMatchObject({ folder: 'saved-2' })
+  expect(await save(restarted.ready.page)).toMatchObject({ folder: 'saved-2' })
 })
 
 test('membership changes survive a restart with the same --data', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-cluster-test-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
-  const { command, ready, events } = await startCommand('--data', folder)
+  const { command, ready, events } = await startClusterCommand('--data', folder)
   const act = async (body: object) => {
     const options = { method: 'POST', body: JSON.stringify(body) } as const
     return (await request(`${ready.page}act`, options)).statusCode
   }
-  const has = (members: readonly number[]) =>
+  const membersEvent = (members: readonly number[]) =>
     expect.objectContaining({ event: 'members', members })
   expect(await act({ act: 'add' })).toBe(200)
   expect(events).toContainEqual(expect.objectContaining({ event: 'added', server: 3 }))
-  await expect.poll(() => events, LONG).toContainEqual(has([0, 1, 2, 3]))
+  await expect.poll(() => events, LONG).toContainEqual(membersEvent([0, 1, 2, 3]))
   await expect.poll(() => act({ act: 'remove', server: 0 }), LONG).toBe(200)
   const end = 'server 0 was removed and has exited (exit code 0)'
   const ended = expect.objectContaining({ text: end })
   await expect.poll(() => events, LONG).toContainEqual(ended)
-  expect(runs(ready.servers[0]?.pid as number)).toBe(false)
+  expect(isProcessRunning(ready.servers[0]?.pid as number)).toBe(false)
   expect(await act({ act: 'remove', server: 0 })).toBe(409)
   command.kill('SIGKILL')
   await command
 
-  const again = await startCommand('--data', folder)
-  await expect.poll(() => again.events, LONG).toContainEqual(has([1, 2, 3]))
-  await expect.poll(() => again.events, LONG).toContainEqual(ended)
+  const restarted = await startClusterCommand('--data', folder)
+  await expect.poll(() => restarted.events, LONG).toContainEqual(membersEvent([1, 2, 3]))
+  await expect.poll(() => restarted.events, LONG).toContainEqual(ended)
 })
 
 test('--chaos injects faults until Ctrl-C', async () => {
-  const { command, events, ready } = await startCommand('--chaos')
+  const { command, events, ready } = await startClusterCommand('--chaos')
   const faults = () => events.filter(({ event }) => event === 'fault').length
   await expect.poll(faults, LONG).toBeGreaterThan(2)
   expect(events).toContainEqual(expect.objectContaining({ event: 'chaos', isOn: true }))
   command.kill('SIGINT')
   expect((await command).exitCode).toBe(0)
-  await expect.poll(() => ready.servers.some(({ pid }) => runs(pid)), LONG).toBe(false)
+  await expect
+    .poll(() => ready.servers.some(({ pid }) => isProcessRunning(pid)), LONG)
+    .toBe(false)
 })
 
 test.each([
   [['--part', 'part3'], 'part3 has no service to run; these parts have one: part4'],
   [['--servers', '10'], 'at most 9 servers are supported'],
-])('%j fails with a one-line error', async (args, sentence) => {
+])('%j fails with a one-line error', async (args, message) => {
   const { exitCode, stderr } = await runHere('tools/src/cluster/cli.ts', ...args)
   expect(exitCode).toBe(2)
-  expect(stderr).toContain(sentence)
+  expect(stderr).toContain(message)
   expect(stderr.trimEnd().split('\n')).toHaveLength(1)
 })

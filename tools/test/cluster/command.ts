@@ -8,14 +8,14 @@ import { onTestFinished } from 'vitest'
 const ROOT = join(import.meta.dirname, '../../..')
 
 /** Occupy a default port, so that concurrent test clusters don't race for the range. */
-const holder = createServer().listen(7000, '127.0.0.1').unref()
+const portBlocker = createServer().listen(7000, '127.0.0.1').unref()
 await new Promise((resolve) => {
-  holder.once('listening', resolve)
-  holder.once('error', resolve)
+  portBlocker.once('listening', resolve)
+  portBlocker.once('error', resolve)
 })
 
 /** The event that the command prints once it has started. */
-export interface Ready {
+export interface ReadyEvent {
   readonly part: string
   readonly page: string
   readonly servers: readonly {
@@ -26,13 +26,13 @@ export interface Ready {
 }
 
 /** Starts the command and waits until its servers are running. */
-export async function startCommand(...args: readonly string[]) {
+export async function startClusterCommand(...args: readonly string[]) {
   const cli = join(ROOT, 'tools/src/cluster/cli.ts')
   const options = ['--import', 'tsx', cli, '--json', '--no-open', ...args]
   const command = execa(process.execPath, options, { cwd: ROOT, reject: false })
   const events: Record<string, unknown>[] = []
   const lines = createInterface({ input: command.stdout })
-  const ready = await new Promise<Ready>((resolve) => {
+  const ready = await new Promise<ReadyEvent>((resolve) => {
     lines.on('line', (line) => {
       const event = JSON.parse(line)
       events.push(event)
@@ -46,7 +46,7 @@ export async function startCommand(...args: readonly string[]) {
   return { command, ready, events }
 }
 
-export function runs(pid: number): boolean {
+export function isProcessRunning(pid: number): boolean {
   try {
     process.kill(pid, 0)
     return true

@@ -14,14 +14,14 @@ function metrics(done: number, fast: number): string {
   ].join('\n')
 }
 
-function after(...texts: readonly string[]) {
+function lastSampleAfter(...texts: readonly string[]) {
   const meter = new Meter()
   for (const text of texts) meter.add(new Map([[0, text]]))
   return meter.seconds.at(-1)
 }
 
 test('the first scrape is only a baseline', () => {
-  expect(after(metrics(10, 10))).toEqual({
+  expect(lastSampleAfter(metrics(10, 10))).toEqual({
     done: 0,
     unknown: 0,
     median: null,
@@ -30,12 +30,12 @@ test('the first scrape is only a baseline', () => {
 })
 
 test('a sample covers the operations since the previous scrape', () => {
-  const second = after(metrics(10, 10), metrics(110, 100))
+  const second = lastSampleAfter(metrics(10, 10), metrics(110, 100))
   expect(second).toMatchObject({ done: 100, unknown: 0 })
   expect(second?.median).toBeLessThan(1)
   expect(second?.p99).toBeGreaterThan(50)
 })
 
 test('handles counters that reset when a server restarts', () => {
-  expect(after(metrics(10, 10), metrics(4, 4))).toMatchObject({ done: 4 })
+  expect(lastSampleAfter(metrics(10, 10), metrics(4, 4))).toMatchObject({ done: 4 })
 })

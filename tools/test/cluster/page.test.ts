@@ -1,18 +1,18 @@
 /** The cluster page in a browser, backed by real processes. */
 import type { Page } from 'playwright-core'
 import { expect, vi } from 'vitest'
-import { seriousProblems } from '../accessibility.ts'
+import { seriousAccessibilityProblems } from '../accessibility.ts'
 import { pageTest } from '../browser/page-test.ts'
-import { browser, usePages } from '../viz/browser/opened.ts'
-import { runs, startCommand } from './command.ts'
+import { browser, usePageFixture } from '../viz/browser/page-fixture.ts'
+import { isProcessRunning, startClusterCommand } from './command.ts'
 
 /** Long enough for elections on a busy machine. */
 const LONG = { timeout: 60_000 }
 vi.setConfig({ testTimeout: 240_000 })
-usePages()
+usePageFixture()
 
 async function openCluster(...args: readonly string[]) {
-  const started = await startCommand(...args)
+  const started = await startClusterCommand(...args)
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 } })
   const errors: string[] = []
   page.on('pageerror', (error) => errors.push(error.message))
@@ -29,29 +29,29 @@ const press = (page: Page, id: number, name: string) =>
   card(page, id).getByRole('button', { name, exact: true }).click()
 
 /** The part of a server's status that describes its peers. */
-interface Heard {
+interface PeerStatus {
   readonly peers: readonly { readonly id: number; readonly heardMsAgo: number | null }[]
 }
 
-interface Insisting {
+interface RetryOptions {
   readonly id: number
   readonly name: string
   readonly until: RegExp
 }
 
 /** Retries the click, since a busy machine may briefly have no leader. */
-async function insist(page: Page, { id, name, until }: Insisting): Promise<void> {
-  const there = card(page, id)
+async function clickUntil(page: Page, { id, name, until }: RetryOptions): Promise<void> {
+  const serverCard = card(page, id)
   const isDone = async () => {
-    if (until.test((await there.textContent()) ?? '')) return true
-    const pressed = there.getByRole('button', { name, exact: true })
+    if (until.test((await serverCard.textContent()) ?? '')) return true
+    const pressed = serverCard.getByRole('button', { name, exact: true })
     await pressed.click({ timeout: 1_000 }).catch(() => {})
     return false
   }
   await expect.poll(isDone, { ...LONG, interval: 1_000 }).toBe(true)
 }
 
-const standing = (page: Page, id: number) =>
+const membershipLabel = (page: Page, id: number) =>
   card(page, id).locator('.standing').textContent()
 
 /** The leader according to the page, ignoring server `other`. */
@@ -70,7 +70,7 @@ async function leader(page: Page, other: number | null = null): Promise<number> 
   return (await found()).find((id) => id !== other) as number
 }
 
-interface Asked {
+interface ConsoleRequest {
   readonly op: 'get' | 'put'
   readonly key: string
   readonly value?: string
@@ -84,17 +84,20 @@ interface Asked {
  *
  * @returns the result as the page shows it.
  */
-async function ask(page: Page, asked: Asked): Promise<string> {
-  let answer = ''
-  const askOnce = async () => {
-    answer = await answerTo(page, asked)
-    return answer
+async function sendUntilDone(page: Page, request: ConsoleRequest): Promise<string> {
+  let response = ''
+  const attempt = async () => {
+    response = await sendOnce(page, request)
+    return response
   }
-  await expect.poll(askOnce, LONG).toMatch(/^done/)
-  return answer
+  await expect.poll(attempt, LONG).toMatch(/^done/)
+  return response
 }
 
-async function answerTo(page: Page, { op, key, value, of }: Asked): Promise<string> {
+async function sendOnce(
+  page: Page,
+  { op, key, value, of }: ConsoleRequest,
+): Promise<string> {
   const form = page.locator('.console')
   await form.getByLabel('Operation').selectOption(op)
   await form.getByLabel('Key').fill(key)
@@ -112,13 +115,13 @@ pageTest(
     const { page, errors, ready, command } = await openCluster()
     const first = await leader(page)
     expect(
-      await ask(page, { op: 'put', key: 'color', value: 'blue', of: first }),
+      await sendUntilDone(page, { op: 'put', key: 'color', value: 'blue', of: first }),
     ).toMatch(/^doneput color blueversion \d+/)
 
     await press(page, first, 'Isolate')
     const second = await leader(page, first)
     await expect.poll(() => card(page, first).textContent(), LONG).toContain('isolated')
-    expect(await ask(page, { op: 'get', key: 'color', of: second })).toMatch(
+    expect(await sendUntilDone(page, { op: 'get', key: 'color', of: second })).toMatch(
       /^doneget color"blue"/,
     )
 
@@ -126,16 +129,18 @@ pageTest(
     await press(page, second, 'Kill −9')
     await expect.poll(() => card(page, second).textContent(), LONG).toContain('is down')
     const third = await leader(page, second)
-    expect(await ask(page, { op: 'get', key: 'color', of: third })).toContain('"blue"')
-    await ask(page, { op: 'put', key: 'color', value: 'red', of: third })
+    expect(await sendUntilDone(page, { op: 'get', key: 'color', of: third })).toContain(
+      '"blue"',
+    )
+    await sendUntilDone(page, { op: 'put', key: 'color', value: 'red', of: third })
 
     await press(page, second, 'Restart')
     // The restarted server catches up.
-    const lasts = async () => {
+    const distinctLastIndexes = async () => {
       const cards = [0, 1, 2].map((id) => card(page, id).locator('dd').first())
       return new Set(await Promise.all(cards.map((one) => one.textContent()))).size
     }
-    await expect.poll(lasts, LONG).toBe(1)
+    await expect.poll(distinctLastIndexes, LONG).toBe(1)
 
     // The faults appear in the timeline, which stays live until one is selected.
     const faults = page.locator('.jump', { hasText: 'fault' })
@@ -153,7 +158,7 @@ pageTest(
     await page.keyboard.press('Enter')
     await expect.poll(() => page.locator('.livebar').textContent()).toContain('Live')
 
-    expect(await seriousProblems(page)).toEqual([])
+    expect(await seriousAccessibilityProblems(page)).toEqual([])
     expect(errors).toEqual([])
     await page.close()
     command.kill('SIGINT')
@@ -168,12 +173,12 @@ pageTest(
     const { page, errors, events, ready } = await openCluster()
     const first = await leader(page)
     const put = (value: string, of: number) =>
-      ask(page, { op: 'put', key: 'color', value, of })
-    const get = (of: number) => ask(page, { op: 'get', key: 'color', of })
+      sendUntilDone(page, { op: 'put', key: 'color', value, of })
+    const get = (of: number) => sendUntilDone(page, { op: 'get', key: 'color', of })
     await put('blue', first)
 
     await page.getByRole('button', { name: 'Add a server' }).click()
-    await expect.poll(() => standing(page, 3), LONG).toBe('member')
+    await expect.poll(() => membershipLabel(page, 3), LONG).toBe('member')
     // The new server gets a column partway through the timeline.
     const column = page.getByRole('columnheader', { name: 'Server 3' })
     await expect.poll(() => column.count(), LONG).toBeGreaterThan(0)
@@ -181,36 +186,36 @@ pageTest(
       expect.objectContaining({ event: 'members', members: [0, 1, 2, 3] }),
     )
 
-    await insist(page, { id: 3, name: 'Make leader', until: /Leader/ })
+    await clickUntil(page, { id: 3, name: 'Make leader', until: /Leader/ })
     expect(await get(3)).toContain('"blue"')
     await put('red', 3)
 
     // Link cuts also apply to a server that learned its peers' addresses by joining.
     for (const id of [0, 1, 2]) await page.locator(`[data-link="cut 3 ${id}"]`).click()
-    const heard = async () => {
-      const agos = ready.servers.map(async ({ address }) => {
-        const answer = await fetch(`http://${address}/status`)
-        const { peers } = (await answer.json()) as Heard
+    const minSilenceMs = async () => {
+      const silences = ready.servers.map(async ({ address }) => {
+        const response = await fetch(`http://${address}/status`)
+        const { peers } = (await response.json()) as PeerStatus
         return peers.find(({ id }) => id === 3)?.heardMsAgo ?? 0
       })
-      return Math.min(...(await Promise.all(agos)))
+      return Math.min(...(await Promise.all(silences)))
     }
-    await expect.poll(heard, LONG).toBeGreaterThan(1_000)
+    await expect.poll(minSilenceMs, LONG).toBeGreaterThan(1_000)
     await page.getByRole('button', { name: 'Heal all' }).click()
 
     const gone = /exited \(exit code 0\)/
-    await insist(page, { id: first, name: 'Remove', until: gone })
-    expect(await standing(page, first)).toBe('removed')
+    await clickUntil(page, { id: first, name: 'Remove', until: gone })
+    expect(await membershipLabel(page, first)).toBe('removed')
     const end = `server ${first} was removed and has exited (exit code 0)`
     expect(events).toContainEqual(expect.objectContaining({ text: end }))
     expect(events.filter(({ event }) => event === 'death')).toEqual([])
-    expect(runs(ready.servers[first]?.pid as number)).toBe(false)
+    expect(isProcessRunning(ready.servers[first]?.pid as number)).toBe(false)
     expect(await page.locator('.desk .state').textContent()).toContain(
       '3 of 3 available',
     )
     expect(await get(await leader(page))).toContain('"red"')
 
-    expect(await seriousProblems(page)).toEqual([])
+    expect(await seriousAccessibilityProblems(page)).toEqual([])
     // Rejected actions (409) are expected and aren't page errors.
     expect(errors.filter((text) => !text.includes('409'))).toEqual([])
     await page.close()
@@ -225,8 +230,8 @@ pageTest('a part with fixed membership has no membership controls', async () => 
   }
   expect(await card(page, 0).locator('.standing').isVisible()).toBe(false)
   const body = JSON.stringify({ act: 'add' })
-  const answer = await fetch(`${ready.page}act`, { method: 'POST', body })
-  expect(await answer.json()).toEqual({
+  const response = await fetch(`${ready.page}act`, { method: 'POST', body })
+  expect(await response.json()).toEqual({
     error: 'part6 does not support membership changes',
   })
   await page.close()
@@ -250,7 +255,7 @@ pageTest('cuts a link one way, then saves the run and opens it', async () => {
       LONG,
     )
     .toBe(true)
-  await ask(page, { op: 'put', key: 'a', value: '1', of: id })
+  await sendUntilDone(page, { op: 'put', key: 'a', value: '1', of: id })
   await page.getByRole('button', { name: 'Save' }).click()
   const [timeline, history] = await Promise.all(
     ['timeline', 'history'].map((name) =>

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
-import { decode, streamOf } from '../../src/viz/page/decode.ts'
+import { LogWindow } from '../../src/viz/log-window.ts'
+import { bytesToStream, decodeTimeline } from '../../src/viz/page/decode.ts'
+import { rowText } from '../../src/viz/page/labels.ts'
 import { Timeline } from '../../src/viz/page/timeline.ts'
-import { rowText } from '../../src/viz/page/words.ts'
-import { LogWindow } from '../../src/viz/window.ts'
 
-const MOST = 100
+const WINDOW_SIZE = 100
 
-function windowOf(...lines: readonly object[]): LogWindow {
-  const window = new LogWindow('part5', 3, MOST)
+function windowWith(...lines: readonly object[]): LogWindow {
+  const window = new LogWindow('part5', 3, WINDOW_SIZE)
   for (const [i, line] of lines.entries())
     add(window, { time: i, msg: `line ${i}`, ...line })
   return window
@@ -18,43 +18,44 @@ function add(window: LogWindow, fields: object): void {
   window.add(event, Buffer.from(JSON.stringify(event)))
 }
 
-async function timelineOf(window: LogWindow): Promise<Timeline> {
-  return new Timeline(await decode(streamOf(window.data().data)))
+async function openTimeline(window: LogWindow): Promise<Timeline> {
+  return new Timeline(await decodeTimeline(bytesToStream(window.data().data)))
 }
 
 /** Adds enough events to evict all earlier ones. */
 function overflow(window: LogWindow): void {
-  for (let i = 0; i < 2 * MOST; i += 1) add(window, { server: 1, term: 1, msg: 'more' })
+  for (let i = 0; i < 2 * WINDOW_SIZE; i += 1)
+    add(window, { server: 1, term: 1, msg: 'more' })
 }
 
 test('returns a timeline and the raw line for each row', async () => {
-  const window = windowOf({ server: 0, event: 'role', role: 'Leader', term: 2 })
-  const timeline = await timelineOf(window)
+  const window = windowWith({ server: 0, event: 'role', role: 'Leader', term: 2 })
+  const timeline = await openTimeline(window)
   expect(timeline.rows).toBe(1)
   expect(timeline.snapshot(timeline.laneOfServer(0), 0)).toMatchObject({ term: 2 })
   expect(JSON.parse(window.data().lines.toString())).toMatchObject({ msg: 'line 0' })
 })
 
 test('keeps the latest events, up to twice the window size', async () => {
-  const window = windowOf()
+  const window = windowWith()
   for (let i = 0; i < 50_000; i += 1) add(window, { time: i, msg: `line ${i}` })
   expect(window.total).toBe(50_000)
-  const timeline = await timelineOf(window)
-  expect(timeline.rows).toBeGreaterThanOrEqual(MOST)
-  expect(timeline.rows).toBeLessThanOrEqual(2 * MOST + 1)
+  const timeline = await openTimeline(window)
+  expect(timeline.rows).toBeGreaterThanOrEqual(WINDOW_SIZE)
+  expect(timeline.rows).toBeLessThanOrEqual(2 * WINDOW_SIZE + 1)
   expect(rowText(timeline, timeline.rows - 1)[0]).toBe('line 49999')
   expect(rowText(timeline, 0)[0]).toMatch(/^49,\d00 earlier events not shown$/)
 })
 
 test("remembers a server's state after its events are evicted", async () => {
   const entries = [1, 2, 3].map((index) => ({ index, term: 1, command: `c${index}` }))
-  const window = windowOf(
+  const window = windowWith(
     { server: 0, event: 'role', role: 'Leader', term: 4, state: { commitIndex: 2 } },
     { server: 0, event: 'append', entries },
     { server: 0, event: 'truncate', index: 3 },
   )
   overflow(window)
-  const timeline = await timelineOf(window)
+  const timeline = await openTimeline(window)
   const { term, role, state, log } = timeline.snapshot(
     timeline.laneOfServer(0),
     timeline.rows - 1,
@@ -65,13 +66,13 @@ test("remembers a server's state after its events are evicted", async () => {
 })
 
 test('an unhealed fault stays active after its event is evicted', async () => {
-  const window = windowOf(
+  const window = windowWith(
     { event: 'fault', fault: { kind: 'crash', peer: 0 } },
     { event: 'fault', fault: { kind: 'crash', peer: 2 } },
     { event: 'fault', fault: { kind: 'restart', peer: 2 } },
   )
   overflow(window)
-  const timeline = await timelineOf(window)
+  const timeline = await openTimeline(window)
   const isDown = (id: number) =>
     timeline.isCrashed(timeline.laneOfServer(id), timeline.rows - 1)
   expect([0, 1, 2].map(isDown)).toEqual([true, false, false])

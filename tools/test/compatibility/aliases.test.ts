@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest'
 import type { KvResults } from '../../bench/kv.ts'
-import type { Row } from '../../src/chaos/shares.ts'
+import type { RoundSummary } from '../../src/chaos/shards.ts'
 import { ROOT } from '../../src/cli/root.ts'
 import type { Grade } from '../../src/grade/grade.ts'
 import { EdnSource, firstValueIn } from '../../src/histories/edn.ts'
@@ -18,9 +18,9 @@ import { runHere } from '../run-here.ts'
 expectTypeOf<'part' | 'exercise' | 'percent' | 'failure'>().toExtend<keyof Grade>()
 expectTypeOf<'title' | 'state' | 'extent'>().toExtend<keyof Grade['steps'][0]>()
 expectTypeOf<'round' | 'verdict' | 'faults' | 'servers' | 'problem'>().toExtend<
-  keyof Row
+  keyof RoundSummary
 >()
-expectTypeOf<'done' | 'not done' | 'unknown'>().toExtend<keyof Row>()
+expectTypeOf<'done' | 'not done' | 'unknown'>().toExtend<keyof RoundSummary>()
 type KvRow = KvResults['rows'][0]
 expectTypeOf<'cluster' | 'operation' | 'connections' | 'rounds'>().toExtend<
   keyof KvRow

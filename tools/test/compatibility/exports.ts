@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { parseSync } from 'oxc-parser'
-import { filesBelow } from '../../src/parts/files.ts'
+import { listFilesRecursively } from '../../src/parts/files.ts'
 import { listParts } from '../../src/parts/find.ts'
 import { itemsOf, type Surface } from './surface.ts'
 
@@ -10,7 +10,9 @@ type Module = readonly [specifier: string, file: string]
 
 export function exportSurface(root: string): Surface {
   const partFiles = listParts(root).flatMap((part) => [
-    ...filesBelow(join(root, part, 'src')).map((path) => `${part}/src/${path}`),
+    ...listFilesRecursively(join(root, part, 'src')).map(
+      (path) => `${part}/src/${path}`,
+    ),
     `${part}/test/harness.ts`,
     `${part}/test/lab.ts`,
   ])
@@ -29,7 +31,7 @@ function toolModules(root: string): Module[] {
   return Object.entries<string>(manifest.exports).flatMap(([key, target]): Module[] => {
     const [specifier, file] = [join('tools', key), join('tools', target)]
     if (!key.endsWith('*')) return [[specifier, file]]
-    return filesBelow(join(root, dirname(file)))
+    return listFilesRecursively(join(root, dirname(file)))
       .filter((path) => path.endsWith('.ts'))
       .map((path) => path.replace(/\.ts$/, ''))
       .map((name) => [specifier.replace('*', name), file.replace('*', name)])

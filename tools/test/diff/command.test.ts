@@ -8,8 +8,8 @@ import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, inject, test, vi } from 'vitest'
 import { launchBrowser } from '../../src/browser/launch.ts'
 import { compareParts } from '../../src/diff/compare.ts'
-import { pageOf } from '../../src/diff/page.ts'
-import { seriousProblems } from '../accessibility.ts'
+import { renderDiffPage } from '../../src/diff/page.ts'
+import { seriousAccessibilityProblems } from '../accessibility.ts'
 import { pageTest } from '../browser/page-test.ts'
 import { runHere } from '../run-here.ts'
 
@@ -104,7 +104,7 @@ pageTest(
       writeFileSync(join(folder, part, 'src/operation/gate.ts'), `'${part}'\n`)
     }
     const file = join(folder, 'operation.html')
-    writeFileSync(file, await pageOf(compareParts(folder, 'part1', 'part2'), []))
+    writeFileSync(file, await renderDiffPage(compareParts(folder, 'part1', 'part2'), []))
     const page = await browser.newPage({ viewport: { width: 390, height: 844 } })
     await page.goto(pathToFileURL(file).href)
     const count = page.locator('output')
@@ -115,7 +115,7 @@ pageTest(
     await page.getByText('1 of 2 changes').waitFor()
     await page.keyboard.press('n')
     expect(await page.evaluate<string>('document.activeElement.id')).toContain('gate')
-    expect(await seriousProblems(page)).toEqual([])
+    expect(await seriousAccessibilityProblems(page)).toEqual([])
     await page.close()
   },
 )
@@ -141,7 +141,7 @@ pageTest.each(['light', 'dark'] as const)(
       if (file === 'raft.ts')
         await page.getByRole('button', { name: 'All lines' }).click()
       await page.keyboard.press('n')
-      expect(await seriousProblems(page)).toEqual([])
+      expect(await seriousAccessibilityProblems(page)).toEqual([])
       await page.close()
     }
   },

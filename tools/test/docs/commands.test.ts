@@ -3,22 +3,22 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { markdownFiles } from '../../src/markdown/files.ts'
-import { firstMissing, stepsOf } from './chapter.ts'
-import { COMMAND_TIMEOUT_MS, Scratch } from './scratch.ts'
+import { firstMismatch, parseDocCommands } from './command-blocks.ts'
+import { COMMAND_TIMEOUT_MS, ScratchRepo } from './scratch.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
 /** How much of a mismatched output to show. The end is the most useful part. */
 const MAX_SHOWN_LENGTH = 2_000
 
-let scratch: Scratch
+let scratch: ScratchRepo
 beforeAll(() => {
-  scratch = new Scratch(ROOT)
+  scratch = new ScratchRepo(ROOT)
 })
 afterAll(() => scratch.remove())
 
 for (const file of markdownFiles(ROOT)) {
-  const steps = stepsOf(readFileSync(join(ROOT, file), 'utf8'))
+  const steps = parseDocCommands(readFileSync(join(ROOT, file), 'utf8'))
   if (steps.length === 0) continue
   test(`the commands in ${file} print the documented output`, {
     timeout: steps.length * COMMAND_TIMEOUT_MS,
@@ -33,7 +33,7 @@ for (const file of markdownFiles(ROOT)) {
         scratch.undo()
         const where = `${file}:${step.line}: ${step.command}`
         const end = output.slice(-MAX_SHOWN_LENGTH)
-        expect(firstMissing(step.output, output), `${where}\n${end}`).toBeNull()
+        expect(firstMismatch(step.output, output), `${where}\n${end}`).toBeNull()
         expect(exitCode, `exit code of ${where}\n${end}`).toBe(step.exitCode)
       }
     } finally {
@@ -48,7 +48,7 @@ describe('a console block', () => {
 
   test('is parsed into commands and expected output', () => {
     const text = `<!-- run exit 1 -->\n${fence}console\n$ one\na\n…\n$ two\n${fence}\n`
-    expect(stepsOf(text)).toEqual([
+    expect(parseDocCommands(text)).toEqual([
       { changes: [], command: 'one', output: ['a', '…'], exitCode: 1, line: 3 },
       { changes: [], command: 'two', output: [], exitCode: 1, line: 6 },
     ])
@@ -56,7 +56,7 @@ describe('a console block', () => {
 
   test('can be nested in a list', () => {
     const text = `- a\n\n  <!-- run -->\n  ${fence}console\n  $ one\n    b\n  ${fence}\n`
-    expect(stepsOf(text)).toEqual([
+    expect(parseDocCommands(text)).toEqual([
       { changes: [], command: 'one', output: ['  b'], exitCode: 0, line: 5 },
     ])
   })
@@ -64,16 +64,20 @@ describe('a console block', () => {
   test('picks up the edits that precede it', () => {
     const change = `<!-- change: part1/src/raft.ts -->\n${fence}diff\n-a\n+b\n${fence}\n`
     const text = `${change}\n<!-- run -->\n${fence}console\n$ one\n${fence}\n`
-    expect(stepsOf(text)[0]?.changes).toEqual([
+    expect(parseDocCommands(text)[0]?.changes).toEqual([
       { file: 'part1/src/raft.ts', lines: ['-a', '+b'] },
     ])
-    expect(() => stepsOf(change)).toThrow('the last change is not followed by a command')
+    expect(() => parseDocCommands(change)).toThrow(
+      'the last change is not followed by a command',
+    )
   })
 
   test('must say whether it is run', () => {
     const block = `${fence}console\n$ one\n${fence}\n`
-    expect(() => stepsOf(block)).toThrow('line 1: a console block must be preceded by')
-    expect(stepsOf(`<!-- not run: it takes an hour -->\n${block}`)).toEqual([])
+    expect(() => parseDocCommands(block)).toThrow(
+      'line 1: a console block must be preceded by',
+    )
+    expect(parseDocCommands(`<!-- not run: it takes an hour -->\n${block}`)).toEqual([])
   })
 })
 
@@ -88,5 +92,5 @@ test.each([
   [['a+ … b'], 'aa x b\n', 'a+ … b'],
   [[], 'whatever\n', null],
 ])('matching %j against %j gives %j', (expected, output, missing) => {
-  expect(firstMissing(expected, output)).toBe(missing)
+  expect(firstMismatch(expected, output)).toBe(missing)
 })

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { transformSync } from 'esbuild'
 import { expect, test, vi } from 'vitest'
-import { type Filled, fillExcerpts, main } from '../../../scripts/excerpts.ts'
-import { definitionsIn } from '../../src/source/definitions.ts'
+import { type FillResult, fillExcerpts, main } from '../../../scripts/excerpts.ts'
+import { findDefinitions } from '../../src/source/definitions.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
@@ -53,7 +53,7 @@ const fence = '```'
 const chapter = (address: string, body = '') =>
   `Text.\n\n<!-- excerpt: ${address} -->\n${fence}ts\n${body}${fence}\n\nMore.\n`
 
-function fill(text: string): Filled {
+function fill(text: string): FillResult {
   return fillExcerpts(text, () => SOURCE)
 }
 
@@ -138,19 +138,19 @@ test('an unterminated block is an error', () => {
 
 test('invalid UTF-8 and paths outside the root are reported with a location', () => {
   const root = mkdtempSync(join(tmpdir(), 'excerpts '))
-  const said = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  const stdout = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   try {
     const latin = Buffer.from('One.\n\nCaf\xe9.\n', 'latin1')
     writeFileSync(join(root, 'latin.md'), latin)
     writeFileSync(join(root, 'outside.md'), chapter('../../etc/passwd#root'))
     expect(main(root, false)).toBe(1)
-    expect(said.mock.calls.join('')).toBe(
+    expect(stdout.mock.calls.join('')).toBe(
       'latin.md:3: is not UTF-8; save the file in that encoding\n' +
         'outside.md:3: there is no file ../../etc/passwd\n',
     )
     expect(readFileSync(join(root, 'latin.md')).equals(latin)).toBe(true)
   } finally {
-    said.mockRestore()
+    stdout.mockRestore()
     rmSync(root, { recursive: true })
   }
 })
@@ -178,7 +178,7 @@ test('every symbol in the parts is found with the right boundaries', {
       const path = `${part}/src/${file}`
       const source = readFileSync(join(ROOT, path), 'utf8')
       const lines = source.split('\n')
-      const found = definitionsIn(source, path)
+      const found = findDefinitions(source, path)
       expect(found.map(({ name }) => name)).toEqual(
         expect.arrayContaining(symbolsOf(source)),
       )

@@ -2,18 +2,18 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { expect, test } from 'vitest'
-import { anchorOf } from '../../src/markdown/anchor.ts'
+import { headingAnchor } from '../../src/markdown/anchor.ts'
 import { markdownFiles } from '../../src/markdown/files.ts'
-import { headingsOf, linksOf } from '../../src/markdown/read.ts'
+import { parseHeadings, parseLinks } from '../../src/markdown/read.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
 function anchorsIn(text: string): string[] {
-  return headingsOf(text).map((heading) => anchorOf(heading.text))
+  return parseHeadings(text).map((heading) => headingAnchor(heading.text))
 }
 
 /** What is wrong with a link, or null. */
-function problemOf(file: string, target: string): string | null {
+function checkLink(file: string, target: string): string | null {
   if (/^[a-z]+:/.test(target)) {
     // External links are checked for syntax only.
     const url = URL.canParse(target) ? new URL(target) : null
@@ -33,14 +33,14 @@ function problemOf(file: string, target: string): string | null {
   if (found === undefined) return 'points to a missing file'
   // A fragment with "=" holds a page's initial state, not a heading.
   if (anchor === undefined || anchor.includes('=') || !found.endsWith('.md')) return null
-  const isThere = anchorsIn(readFileSync(found, 'utf8')).includes(anchor)
-  return isThere ? null : `points to a missing heading "${anchor}"`
+  const hasAnchor = anchorsIn(readFileSync(found, 'utf8')).includes(anchor)
+  return hasAnchor ? null : `points to a missing heading "${anchor}"`
 }
 
 test.each(markdownFiles(ROOT))('%s has no broken links', (name) => {
   const file = join(ROOT, name)
-  const problems = linksOf(readFileSync(file, 'utf8')).flatMap(({ target, line }) => {
-    const problem = problemOf(file, target)
+  const problems = parseLinks(readFileSync(file, 'utf8')).flatMap(({ target, line }) => {
+    const problem = checkLink(file, target)
     return problem === null ? [] : [`${name}:${line}: ${target} ${problem}`]
   })
   expect(problems).toEqual([])
@@ -48,14 +48,14 @@ test.each(markdownFiles(ROOT))('%s has no broken links', (name) => {
 
 test('broken links are reported', () => {
   const readme = join(ROOT, 'README.md')
-  expect(problemOf(readme, 'docs/nowhere.md')).toBe('points to a missing file')
-  expect(problemOf(readme, 'docs/part1.md#nowhere')).toBe(
+  expect(checkLink(readme, 'docs/nowhere.md')).toBe('points to a missing file')
+  expect(checkLink(readme, 'docs/part1.md#nowhere')).toBe(
     'points to a missing heading "nowhere"',
   )
-  expect(problemOf(readme, 'docs/part1.md#one-turn-at-a-time')).toBeNull()
-  expect(problemOf(readme, 'http://example')).toBe('is not an https URL')
-  expect(linksOf('<img src="a.png">')).toEqual([{ target: 'a.png', line: 1 }])
-  expect(linksOf('`[a](b)` [c](d)\n```\n[e](f)\n```')).toEqual([
+  expect(checkLink(readme, 'docs/part1.md#one-turn-at-a-time')).toBeNull()
+  expect(checkLink(readme, 'http://example')).toBe('is not an https URL')
+  expect(parseLinks('<img src="a.png">')).toEqual([{ target: 'a.png', line: 1 }])
+  expect(parseLinks('`[a](b)` [c](d)\n```\n[e](f)\n```')).toEqual([
     { target: 'd', line: 1 },
   ])
 })

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { markdownFiles } from '../../src/markdown/files.ts'
-import { filesBelow } from '../../src/parts/files.ts'
+import { listFilesRecursively } from '../../src/parts/files.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')
 
@@ -16,14 +16,14 @@ function read(file: string): string {
 /** Whether the pattern matches a string literal, such as a name, in a part's tests. */
 function hasTest(part: string, pattern: string): boolean {
   const folder = join(ROOT, part, 'test')
-  const files = existsSync(folder) ? filesBelow(folder) : []
+  const files = existsSync(folder) ? listFilesRecursively(folder) : []
   const sources = files.map((file) => read(join(part, 'test', file)))
   const names = sources.flatMap((source) => [...source.matchAll(/(['`])(.+?)\1/g)])
   return names.some(([, , name]) => new RegExp(pattern, 'i').test(name as string))
 }
 
 /** Returns a message with a line number for each mention that doesn't resolve. */
-function missingIn(text: string): string[] {
+function findStaleMentions(text: string): string[] {
   return text.split('\n').flatMap((line, at) => {
     const missing: string[] = []
     for (const [, script = ''] of line.matchAll(/npm run ([a-z][a-z:-]*)/g)) {
@@ -36,11 +36,11 @@ function missingIn(text: string): string[] {
       if (pattern && /[a-z]/.test(pattern) && !hasTest(part, pattern))
         missing.push(`${part} '${pattern}'`)
     }
-    const mistakes = [
+    const bugs = [
       ...line.matchAll(/npm run gallery -- (?:run|show) ([a-z0-9][a-z0-9-]*)/g),
       ...line.matchAll(/^- `([a-z0-9]+-[a-z0-9-]+)`:/g),
     ]
-    for (const [, name = ''] of mistakes) {
+    for (const [, name = ''] of bugs) {
       if (!existsSync(join(ROOT, 'tools/gallery', `${name}.diff`))) missing.push(name)
     }
     return missing.map((what) => `${at + 1}: there is no ${what}`)
@@ -48,14 +48,18 @@ function missingIn(text: string): string[] {
 }
 
 test.each(markdownFiles(ROOT))('everything that %s mentions exists', (file) => {
-  expect(missingIn(read(file))).toEqual([])
+  expect(findStaleMentions(read(file))).toEqual([])
 })
 
 test('stale mentions are reported', () => {
-  expect(missingIn('npm run nothing')).toEqual(['1: there is no npm run nothing'])
-  expect(missingIn("\n`./dotest.sh part1 'no such'`")).toEqual([
+  expect(findStaleMentions('npm run nothing')).toEqual([
+    '1: there is no npm run nothing',
+  ])
+  expect(findStaleMentions("\n`./dotest.sh part1 'no such'`")).toEqual([
     "2: there is no part1 'no such'",
   ])
-  expect(missingIn('- `no-such`: x')).toEqual(['1: there is no no-such'])
-  expect(missingIn("`./dotest.sh part1 'comes back'` and `npm run docs`")).toEqual([])
+  expect(findStaleMentions('- `no-such`: x')).toEqual(['1: there is no no-such'])
+  expect(
+    findStaleMentions("`./dotest.sh part1 'comes back'` and `npm run docs`"),
+  ).toEqual([])
 })

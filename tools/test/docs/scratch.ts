@@ -23,22 +23,22 @@ export interface CommandResult {
 }
 
 /** One of the tools' entry points, and its arguments. */
-export interface ProgramLine {
+export interface ProgramInvocation {
   readonly program: string
   readonly args: readonly string[]
   /** The banner that npm prints before the program starts. */
   readonly heading: string
 }
 
-export class Scratch {
+export class ScratchRepo {
   readonly folder = mkdtempSync(join(tmpdir(), 'raft docs '))
   private readonly changed = new Map<string, string>()
-  private readonly names: ReadonlySet<string>
+  private readonly topLevelNames: ReadonlySet<string>
   /** The scripts in package.json. */
   private readonly scripts: Scripts
   /** Programs that have already been run once through a real shell. */
   private readonly started = new Set<string>()
-  private warm: Warm | null = null
+  private warm: WarmProcess | null = null
 
   constructor(root: string) {
     const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard']
@@ -55,7 +55,7 @@ export class Scratch {
     }
     // Users have a git clone, and the docs use git to show and undo their edits.
     execaSync('git', ['init', '--quiet'], { cwd: this.folder })
-    this.names = new Set(readdirSync(this.folder))
+    this.topLevelNames = new Set(readdirSync(this.folder))
     const text = readFileSync(join(this.folder, 'package.json'), 'utf8')
     this.scripts = JSON.parse(text).scripts
   }
@@ -64,17 +64,17 @@ export class Scratch {
   change(file: string, diff: readonly string[]): void {
     const path = join(this.folder, file)
     const source = readFileSync(path, 'utf8')
-    const before = side(diff, '-')
-    const places = source.split(before).length - 1
-    if (places !== 1) {
+    const before = diffSide(diff, '-')
+    const matchCount = source.split(before).length - 1
+    if (matchCount !== 1) {
       throw new Error(
-        `${file} matches the change in ${places} places instead of one:\n${before}`,
+        `${file} matches the change in ${matchCount} places instead of one:\n${before}`,
       )
     }
     if (!this.changed.has(file)) this.changed.set(file, source)
     writeFileSync(
       path,
-      source.replace(before, () => side(diff, '+')),
+      source.replace(before, () => diffSide(diff, '+')),
     )
   }
 
@@ -92,7 +92,8 @@ export class Scratch {
   /** Removes the top-level files and folders that commands have created. */
   clean(): void {
     for (const name of readdirSync(this.folder)) {
-      if (!this.names.has(name)) rmSync(join(this.folder, name), { recursive: true })
+      if (!this.topLevelNames.has(name))
+        rmSync(join(this.folder, name), { recursive: true })
     }
   }
 
@@ -101,14 +102,14 @@ export class Scratch {
    * would. Later runs use `warm.ts`, which saves a second or two each.
    */
   async run(command: string): Promise<CommandResult> {
-    const line = programLine(command, this.scripts)
+    const line = parseInvocation(command, this.scripts)
     if (line && this.started.has(line.program)) {
-      this.warm ??= new Warm(this.folder)
+      this.warm ??= new WarmProcess(this.folder)
       return this.warm.run(line)
     }
     if (line) this.started.add(line.program)
     const result = await execa('bash', ['-c', `exec 2>&1\n${command}`], {
-      ...asAReader(this.folder),
+      ...userShellOptions(this.folder),
       timeout: COMMAND_TIMEOUT_MS,
       reject: false,
     })
@@ -132,25 +133,29 @@ const NODE_LINE = new RegExp(`^node --import tsx (tools/src/\\w+/cli\\.ts)${WORD
 const NPM_LINE = new RegExp(`^npm run( -s| --silent)? ([\\w:-]+)(?: --${WORDS})?$`)
 
 /** @returns null for any other command, which needs a shell. */
-function programLine(command: string, scripts: Scripts): ProgramLine | null {
+function parseInvocation(command: string, scripts: Scripts): ProgramInvocation | null {
   const dotest = DOTEST_LINE.exec(command)
-  if (dotest) return lineOf('tools/src/dotest/cli.ts', dotest[1])
+  if (dotest) return toInvocation('tools/src/dotest/cli.ts', dotest[1])
   const node = NODE_LINE.exec(command)
-  if (node) return lineOf(node[1], node[2])
+  if (node) return toInvocation(node[1], node[2])
   const [, silent, name = '', words] = NPM_LINE.exec(command) ?? []
   const script = scripts[name] ?? ''
   const [, program] = / (tools\/src\/\w+\/cli\.ts)$/.exec(script) ?? []
-  return lineOf(program, words, silent ? '' : `\n> ${name}\n> ${script}\n\n`)
+  return toInvocation(program, words, silent ? '' : `\n> ${name}\n> ${script}\n\n`)
 }
 
-function lineOf(program?: string, words = '', heading = ''): ProgramLine | null {
+function toInvocation(
+  program?: string,
+  words = '',
+  heading = '',
+): ProgramInvocation | null {
   if (program === undefined) return null
   const args = words.match(/'[^']*'|[^ ]+/g) ?? []
   return { program, args: args.map((word) => word.replaceAll("'", '')), heading }
 }
 
 /** The process of `warm.ts`, in a copy of the repository. */
-export class Warm {
+export class WarmProcess {
   private readonly child: ReturnType<typeof startWarm>
 
   constructor(folder: string) {
@@ -158,7 +163,7 @@ export class Warm {
   }
 
   /** Runs one command line at a time. */
-  async run(line: ProgramLine): Promise<CommandResult> {
+  async run(line: ProgramInvocation): Promise<CommandResult> {
     const [result] = await Promise.all([
       this.child.getOneMessage(),
       this.child.sendMessage({ ...line }),
@@ -174,7 +179,7 @@ export class Warm {
 
 function startWarm(folder: string) {
   return execaNode(join(folder, 'tools/test/docs/warm.ts'), {
-    ...asAReader(folder),
+    ...userShellOptions(folder),
     nodeOptions: ['--import', 'tsx'],
     ipc: true,
     stdio: 'inherit',
@@ -183,8 +188,8 @@ function startWarm(folder: string) {
 }
 
 /** The working directory and environment that a user would have. */
-function asAReader(folder: string) {
-  const env = Object.entries(process.env).filter(([name]) => isOfTheReader(name))
+function userShellOptions(folder: string) {
+  const env = Object.entries(process.env).filter(([name]) => isUserVariable(name))
   return {
     cwd: folder,
     // Without SHLVL, bash takes the command for a remote one and first runs ~/.bashrc.
@@ -194,11 +199,11 @@ function asAReader(folder: string) {
 }
 
 /** Excludes the variables that the test runner sets. */
-function isOfTheReader(name: string): boolean {
+function isUserVariable(name: string): boolean {
   return !/^(RAFT_|VITEST|NODE_ENV$|NODE_OPTIONS$|TEST$|FORCE_COLOR$|npm_)/.test(name)
 }
 
-function side(diff: readonly string[], sign: '-' | '+'): string {
+function diffSide(diff: readonly string[], sign: '-' | '+'): string {
   const kept = diff.filter((line) => line.startsWith(sign) || line.startsWith(' '))
   return kept.map((line) => `${line.slice(1)}\n`).join('')
 }

@@ -1,11 +1,11 @@
 /** Links to the repository's files and folders map to pages on the site. */
 import { expect, test } from 'vitest'
 import {
-  markdownOf,
+  renderSourcePage,
   sourcePageFor,
   sourcePages,
 } from '../../../docs/.vitepress/source-pages.ts'
-import { anchorOf } from '../../src/markdown/anchor.ts'
+import { headingAnchor } from '../../src/markdown/anchor.ts'
 
 test('a folder’s page is its README, or a file listing', () => {
   expect(sourcePageFor('../part1')?.file).toBe('part1/README.md')
@@ -15,18 +15,18 @@ test('a folder’s page is its README, or a file listing', () => {
 })
 
 test('a listing links to files that have a page, and names the rest', () => {
-  const list = markdownOf({ file: 'tools/src/lab', slug: 'tools-src-lab' })
+  const list = renderSourcePage({ file: 'tools/src/simulator', slug: 'tools-src-lab' })
   expect(list).toContain('- [`rules/`](/source/tools-src-lab-rules)\n')
   const slugs = sourcePages().map(({ slug }) => slug)
   for (const [, slug = ''] of list.matchAll(/\/source\/([^)]+)/g)) {
     expect(slugs).toContain(slug)
   }
-  const gallery = markdownOf({ file: 'tools/gallery', slug: 'tools-gallery' })
+  const gallery = renderSourcePage({ file: 'tools/gallery', slug: 'tools-gallery' })
   expect(gallery).toMatch(/^- `[\w.-]+`$/m)
 })
 
 test('heading anchors match the ones that code hosts generate', () => {
-  expect(anchorOf("A follower's patience")).toBe('a-followers-patience')
-  expect(anchorOf('Over HTTP: 409 and 410')).toBe('over-http-409-and-410')
-  expect(anchorOf('`part1`, and a_b')).toBe('part1-and-a_b')
+  expect(headingAnchor("A follower's patience")).toBe('a-followers-patience')
+  expect(headingAnchor('Over HTTP: 409 and 410')).toBe('over-http-409-and-410')
+  expect(headingAnchor('`part1`, and a_b')).toBe('part1-and-a_b')
 })

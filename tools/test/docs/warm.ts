@@ -7,35 +7,39 @@ import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { getEachMessage, sendMessage } from 'execa'
 import { PartTests } from '../../src/dotest/tests.ts'
-import type { CommandResult, ProgramLine } from './scratch.ts'
+import type { CommandResult, ProgramInvocation } from './scratch.ts'
 
 const env = { ...process.env }
-const kept = new Map<string, PartTests>()
+const openParts = new Map<string, PartTests>()
 let runs = 0
 
 const { open } = PartTests
 PartTests.open = async (root, part) => {
-  const known = kept.get(part)
-  if (known) {
+  const existing = openParts.get(part)
+  if (existing) {
     // Any file may have changed since the last run, so all of them are read again.
     const files = readdirSync(join(root, part), { recursive: true, encoding: 'utf8' })
-    await known.renew(files.map((file) => join(root, part, file)))
-    return known
+    await existing.invalidate(files.map((file) => join(root, part, file)))
+    return existing
   }
   const tests = await open(root, part)
   // The folder of a puzzle or an exercise may be replaced by another before the next run.
   if (!/^part\d+$/.test(part)) return tests
   tests.close = async () => {}
-  kept.set(part, tests)
+  openParts.set(part, tests)
   return tests
 }
 
 for await (const message of getEachMessage()) {
-  await sendMessage({ ...(await run(message as unknown as ProgramLine)) })
+  await sendMessage({ ...(await run(message as unknown as ProgramInvocation)) })
 }
 process.exit()
 
-async function run({ program, args, heading }: ProgramLine): Promise<CommandResult> {
+async function run({
+  program,
+  args,
+  heading,
+}: ProgramInvocation): Promise<CommandResult> {
   const streams = [process.stdout, process.stderr]
   const writes = streams.map(({ write }) => write)
   let output = heading

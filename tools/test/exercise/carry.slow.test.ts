@@ -2,15 +2,15 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { readText } from '../../src/cli/read-text.ts'
 import { ROOT } from '../../src/cli/root.ts'
-import { readText } from '../../src/cli/text.ts'
 import { giveMethod } from '../../src/exercise/give.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
 import { pendingUpdates } from '../../src/exercise/pending-updates.ts'
 import { typeErrorsIn } from '../../src/exercise/type-errors.ts'
 import { grade } from '../../src/grade/grade.ts'
-import { definitionsIn } from '../../src/source/definitions.ts'
-import { change, copyOf, emptyFolder, SLOW } from './copy.ts'
+import { findDefinitions } from '../../src/source/definitions.ts'
+import { copySolution, emptyFolder, replaceInFile, SLOW } from './copy.ts'
 import { readVariation, variationNames } from './variations.ts'
 
 function carry(from: string, part: string) {
@@ -25,7 +25,7 @@ function carry(from: string, part: string) {
 function unmarkedErrors(folder: string) {
   return typeErrorsIn(ROOT, folder).filter(({ file, line }) => {
     const text = readText(join(folder, file))
-    const method = definitionsIn(text, file).findLast(
+    const method = findDefinitions(text, file).findLast(
       ({ firstLine }) => firstLine <= line,
     )
     const start = Math.min(method?.firstLine ?? line, line - 2)
@@ -41,7 +41,7 @@ test.each(variations)(
   '$name has no unmarked type error in the next part',
   SLOW,
   (each) => {
-    const from = copyOf(each.part)
+    const from = copySolution(each.part)
     for (const [file, text] of each.files) writeFileSync(join(from, file), text)
     const next = each.part.replace(/\d+/, (n) => `${Number(n) + 1}`)
     const { folder, own, changed } = carry(from, next)
@@ -52,7 +52,7 @@ test.each(variations)(
 )
 
 test('a helper in its own file carries over, with its error marked', SLOW, () => {
-  const from = copyOf('part1')
+  const from = copySolution('part1')
   writeFileSync(
     join(from, 'src/ballot.ts'),
     `import type { RequestVoteArgs } from './messages.ts'
@@ -62,9 +62,14 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
 }
 `,
   )
-  change(from, 'src/raft.ts', 'import type', "import { ballot } from './ballot.ts'\n$&")
+  replaceInFile(
+    from,
+    'src/raft.ts',
+    'import type',
+    "import { ballot } from './ballot.ts'\n$&",
+  )
   const mine = 'peer.requestVote(ballot(args.term, this.id) /* mine */'
-  change(from, 'src/raft.ts', 'peer.requestVote(args', mine)
+  replaceInFile(from, 'src/raft.ts', 'peer.requestVote(args', mine)
   const { folder, typeErrors } = carry(from, 'part2')
   expect(typeErrors).toBe(1)
   expect(readText(join(folder, 'src/ballot.ts'))).toMatch(
@@ -75,8 +80,8 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
 })
 
 test('the grader asks for an update first, and --give can make it', SLOW, async () => {
-  const from = copyOf('part1')
-  change(from, 'src/raft.ts', 'this.currentTerm += 1', 'this.currentTerm++')
+  const from = copySolution('part1')
+  replaceInFile(from, 'src/raft.ts', 'this.currentTerm += 1', 'this.currentTerm++')
   const { folder } = carry(from, 'part2')
   const { percent, failure } = await grade({
     ...{ root: ROOT, name: 'exercises/part2', folder, outDir: join(folder, 'out') },

@@ -1,15 +1,15 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { isWritten, takeOut } from '../../src/exercise/bodies.ts'
+import { isWritten, stubOutBodies } from '../../src/exercise/bodies.ts'
 import { carryFile } from '../../src/exercise/carry.ts'
 import {
-  leavesOf,
+  leafDeclarations,
   parseDeclarations,
   printBlock,
 } from '../../src/exercise/declarations.ts'
 import { shortName } from '../../src/exercise/plan.ts'
 import { seeded } from '../../src/harness/index.ts'
-import { syntaxErrorIn } from '../../src/source/definitions.ts'
+import { findSyntaxError } from '../../src/source/definitions.ts'
 
 const before = `import { a } from 'a'
 
@@ -34,7 +34,7 @@ function carry(own: string, after = before, more = {}) {
     ...{ file: 'a.ts', own, before, after, exercise: after, parts },
     ...more,
   })
-  expect(syntaxErrorIn(carried.text, 'a.ts')).toBeNull()
+  expect(findSyntaxError(carried.text, 'a.ts')).toBeNull()
   return carried
 }
 
@@ -44,7 +44,7 @@ function withMember(text: string, member: string): string {
 
 function stubbed(text: string): string {
   const symbol = { symbol: 'src/a.ts#Counter.add', sections: '1.2', rule: 'Save it.' }
-  return takeOut(text, 'a.ts', [symbol])
+  return stubOutBodies(text, 'a.ts', [symbol])
 }
 
 test('methods, fields, helpers and constants stay where the student put them', () => {
@@ -83,7 +83,9 @@ test('our own code is never labeled as the student’s', () => {
 
 test('our code from an earlier release is replaced by the current code', () => {
   const old = withMember(mine, 'private gone(): void {}')
-  const fingerprints = leavesOf(parseDeclarations(old, 'a.ts')).map((d) => d.fingerprint)
+  const fingerprints = leafDeclarations(parseDeclarations(old, 'a.ts')).map(
+    (d) => d.fingerprint,
+  )
   expect(carry(old, changed, { released: new Set(fingerprints) }).text).toBe(changed)
 })
 

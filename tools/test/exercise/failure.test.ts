@@ -2,11 +2,11 @@
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { readPlan, type Stage } from '../../src/exercise/plan.ts'
-import { failureOfSearch, failureOfTest } from '../../src/grade/failure.ts'
-import type { Found } from '../../src/grade/protocol.ts'
-import { junitOf } from '../../src/grade/report.ts'
+import { explainTestFailure, explainViolation } from '../../src/grade/failure.ts'
+import type { FailingSeed } from '../../src/grade/protocol.ts'
+import { formatJUnit } from '../../src/grade/report.ts'
 
-const about = {
+const context = {
   ...{ root: ROOT, part: 'part1', exercise: 'exercises/part1', folder: '/student' },
   stage: readPlan(ROOT, 'part1').stages[0] as Stage,
   outDir: '/student/out',
@@ -20,27 +20,27 @@ function failed(error: { message: string; diff?: string }) {
 describe('a failure report', () => {
   test('includes the seed and cluster size of an explorer failure', async () => {
     const violation = { invariant: 'Availability', message: 'nobody leads', atMs: 800 }
-    const found = { seed: 17, servers: 1, violation, isLogged: false } as Found
-    const { why } = await failureOfSearch(found, '', about)
+    const found = { seed: 17, servers: 1, violation, isLogged: false } as FailingSeed
+    const { why } = await explainViolation(found, '', context)
     expect(why).toBe('nobody leads (explorer seed 17, 1-server cluster, at 800 ms)')
   })
 
-  const list = (...lines: string[]) =>
+  const diffOf = (...lines: string[]) =>
     ['- Expected', '+ Received', '', ...lines].join('\n')
   test.each([
     [
-      list('  [', '-   "a",', '    "b",', '+   "b",', '  ]'),
+      diffOf('  [', '-   "a",', '    "b",', '+   "b",', '  ]'),
       'missing: a; unexpected: b',
     ],
-    [list('  [', '    "a",', '-   "b",', '  ]'), 'missing: b'],
-    [list('  [', '    "a",', '-   "b",', '+   "c",', '  ]'), 'expected b, but got c'],
+    [diffOf('  [', '    "a",', '-   "b",', '  ]'), 'missing: b'],
+    [diffOf('  [', '    "a",', '-   "b",', '+   "c",', '  ]'), 'expected b, but got c'],
     [
-      list('  {', '-   "role": "L",', '+   "role": "F",', '  }'),
+      diffOf('  {', '-   "role": "L",', '+   "role": "F",', '  }'),
       'expected role: L, but got role: F',
     ],
     [
       // Vitest aligns a diff this way when adjacent objects are similar.
-      list(
+      diffOf(
         '    {',
         '+     "n": 1,',
         '+   },',
@@ -51,9 +51,9 @@ describe('a failure report', () => {
       ),
       'unexpected: n: 1; n: 2',
     ],
-    [list('-   {', '-     "n": 1,', '-   },'), 'missing: n: 1'],
+    [diffOf('-   {', '-     "n": 1,', '-   },'), 'missing: n: 1'],
     [
-      list(
+      diffOf(
         '-   "a": [],',
         '+   "a": [',
         '+     {',
@@ -64,30 +64,30 @@ describe('a failure report', () => {
       'expected a: [], but got a: [{n: 1}]',
     ],
     [
-      list('-   "a",', `+   "${'a'.repeat(101)}",`),
+      diffOf('-   "a",', `+   "${'a'.repeat(101)}",`),
       `expected a, but got ${'a'.repeat(100)}…`,
     ],
-    [list('  [', `-   "${'a'.repeat(101)}",`, '  ]'), `missing: ${'a'.repeat(100)}…`],
+    [diffOf('  [', `-   "${'a'.repeat(101)}",`, '  ]'), `missing: ${'a'.repeat(100)}…`],
     ['- Expected:\nnull\n\n+ Received:\n1', 'original message'],
     ['', 'original message'],
-  ])('summarizes the diff %j', async (diff, sentence) => {
-    const { why } = await failureOfTest(
+  ])('summarizes the diff %j', async (diff, summary) => {
+    const { why } = await explainTestFailure(
       failed({ message: 'original message', diff }),
       null,
-      about,
+      context,
     )
-    expect(why).toBe(`“x” failed: ${sentence}`)
+    expect(why).toBe(`“x” failed: ${summary}`)
   })
 
   test('omits the replay command that would run the solution', async () => {
     const message = 'wrong value\n  replay: ./dotest.sh part1 x --seed 1'
-    const { why, details } = await failureOfTest(failed({ message }), null, about)
+    const { why, details } = await explainTestFailure(failed({ message }), null, context)
     expect(why).toBe('“x” failed: wrong value')
     expect(details).toBe('')
   })
 
   test('appears in the JUnit XML, along with skipped stages', async () => {
-    const xml = await junitOf({
+    const xml = await formatJUnit({
       part: 'part1',
       exercise: 'exercises/part1',
       percent: 0,

@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
-import { lessonOf } from '../../src/grade/lesson.ts'
-import { change, copyOf } from './copy.ts'
+import { findHint } from '../../src/grade/hint.ts'
+import { copySolution, replaceInFile } from './copy.ts'
 
 function lesson(
   part: string,
@@ -13,7 +13,7 @@ function lesson(
 ) {
   const home = { root: ROOT, part, exercise: part, folder: folder || join(ROOT, part) }
   const symbols = methods.map((method) => `src/raft.ts#ConsensusModule.${method}`)
-  return lessonOf(home, symbols, { name, error })
+  return findHint(home, symbols, { name, error })
 }
 
 interface Extra {
@@ -23,7 +23,12 @@ interface Extra {
 
 test.each([
   // Resetting the timer too often and too rarely both fail the first of these.
-  ['part1', 'appendEntries', 'each election timeout is random and within its bounds', /stale.*restart/],
+  [
+    'part1',
+    'appendEntries',
+    'each election timeout is random and within its bounds',
+    /stale.*restart/,
+  ],
   ['part3', 'appendEntries', 'a stale leader is rejected', /timer alone/],
   [
     'part2',
@@ -34,26 +39,32 @@ test.each([
   ['part3', 'advanceCommitIndex', 'commits once a majority stores it', /lastSynced/],
   ['part3', 'requestVote', 'Election Safety', /one vote per term, and persist/],
 ])('%s, %s: the hint for “%s”', (part, method, name, hint) => {
-  expect(lesson(part, [method], name)?.says).toMatch(hint)
+  expect(lesson(part, [method], name)?.description).toMatch(hint)
 })
 
 test('a crash gets no hint about the subject of the test', () => {
   const name = 'a heartbeat resets the election timer (5.2)'
   const error = { name: 'TypeError', message: 'x is not a function' }
-  expect(lesson('part1', ['appendEntries'], name, { error })?.says).toBeNull()
+  expect(lesson('part1', ['appendEntries'], name, { error })?.description).toBeNull()
 })
 
 test('a comment that mentions Math.random is not taken for a call', () => {
-  const folder = copyOf('part1')
-  change(folder, 'src/raft.ts', 'const timeoutMs', '// Not Math.random\nconst timeoutMs')
-  const { says } =
+  const folder = copySolution('part1')
+  replaceInFile(
+    folder,
+    'src/raft.ts',
+    'const timeoutMs',
+    '// Not Math.random\nconst timeoutMs',
+  )
+  const { description: says } =
     lesson('part1', ['resetElectionTimer'], 'randomized timeouts', { folder }) ?? {}
   expect(says).toMatch(/^every call must cancel/)
 })
 
 test('of several suspects, the one with a hint leads, and the rest are listed', () => {
   const suspects = ['startElection', 'onVoteReply']
-  expect(
-    lesson('part1', suspects, 'a duplicated vote counts once'),
-  ).toMatchObject({ method: 'onVoteReply', related: ['startElection'] })
+  expect(lesson('part1', suspects, 'a duplicated vote counts once')).toMatchObject({
+    method: 'onVoteReply',
+    related: ['startElection'],
+  })
 })

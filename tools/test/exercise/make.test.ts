@@ -2,21 +2,21 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
-import { isWritten, takeOut } from '../../src/exercise/bodies.ts'
+import { isWritten, stubOutBodies } from '../../src/exercise/bodies.ts'
 import { giveMethod } from '../../src/exercise/give.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
-import { partsWithExercise, placeOf, readPlan } from '../../src/exercise/plan.ts'
-import { headingsOf } from '../../src/markdown/read.ts'
+import { parseSymbol, partsWithExercise, readPlan } from '../../src/exercise/plan.ts'
+import { parseHeadings } from '../../src/markdown/read.ts'
 import { listParts } from '../../src/parts/find.ts'
-import { bodiesIn, definitionsIn } from '../../src/source/definitions.ts'
+import { findDefinitions, findFunctionBodies } from '../../src/source/definitions.ts'
 import { runHere } from '../run-here.ts'
-import { change, copyOf, emptyFolder } from './copy.ts'
+import { copySolution, emptyFolder, replaceInFile } from './copy.ts'
 
 test('every part that has a chapter has an exercise', () => {
-  const told = listParts(ROOT).filter((part) =>
+  const partsWithChapter = listParts(ROOT).filter((part) =>
     existsSync(join(ROOT, `docs/${part}.md`)),
   )
-  expect(partsWithExercise(ROOT)).toEqual(told)
+  expect(partsWithExercise(ROOT)).toEqual(partsWithChapter)
 })
 
 describe.each(partsWithExercise(ROOT))('the plan for %s', (part) => {
@@ -25,11 +25,13 @@ describe.each(partsWithExercise(ROOT))('the plan for %s', (part) => {
 
   test('refers to existing methods and headings, and lists each test once', () => {
     for (const { symbol } of stages.flatMap(({ write }) => write)) {
-      const { file, name } = placeOf(symbol)
-      expect(bodiesIn(read(file), file).map((body) => body.name)).toContain(name)
+      const { file, name } = parseSymbol(symbol)
+      expect(findFunctionBodies(read(file), file).map((body) => body.name)).toContain(
+        name,
+      )
     }
     const chapter = readFileSync(join(ROOT, 'docs', `${part}.md`), 'utf8')
-    const headings = headingsOf(chapter).map(({ text }) => text)
+    const headings = parseHeadings(chapter).map(({ text }) => text)
     for (const stage of stages) expect(headings).toContain(stage.chapter)
     const named = stages.flatMap(({ tests = [] }) => tests)
     expect(new Set(named).size).toBe(named.length)
@@ -41,10 +43,10 @@ describe.each(partsWithExercise(ROOT))('the plan for %s', (part) => {
 
   test('documents every method that the student must write', () => {
     for (const { symbol, rule } of stages.flatMap(({ write }) => write)) {
-      const { file, name } = placeOf(symbol)
+      const { file, name } = parseSymbol(symbol)
       const text = read(file)
       const { firstLine = 0 } =
-        definitionsIn(text, file).find((definition) => definition.name === name) ?? {}
+        findDefinitions(text, file).find((definition) => definition.name === name) ?? {}
       const above = text.split('\n')[firstLine - 2] ?? ''
       const hasText = rule !== undefined || above.trimEnd().endsWith('*/')
       expect(hasText, `${symbol} is undocumented`).toBe(true)
@@ -62,15 +64,15 @@ const text = `export class A {
 
 test('a stub states its requirement and throws', () => {
   const symbol = { symbol: 'src/a.ts#A.sum', sections: '1.2', rule: 'Add one.' }
-  expect(takeOut(text, 'src/a.ts', [symbol])).toBe(
+  expect(stubOutBodies(text, 'src/a.ts', [symbol])).toBe(
     text.replace(
       '    return a + 1',
       "    // Add one.\n    throw new Error('not yet: sum (1.2)')",
     ),
   )
-  expect(isWritten(takeOut(text, 'src/a.ts', [symbol]))).toBe(false)
+  expect(isWritten(stubOutBodies(text, 'src/a.ts', [symbol]))).toBe(false)
   expect(() =>
-    takeOut(text, 'src/a.ts', [{ symbol: 'src/a.ts#A.no', sections: '' }]),
+    stubOutBodies(text, 'src/a.ts', [{ symbol: 'src/a.ts#A.no', sections: '' }]),
   ).toThrow('src/a.ts has no function or method A.no')
 })
 
@@ -81,7 +83,7 @@ test('provided lines are kept before or after the stub', () => {
   )
   const symbol = { symbol: 'src/a.ts#A.sum', sections: '1.2' }
   const take = (given: { from: string; to?: string }) =>
-    takeOut(long, 'src/a.ts', [{ ...symbol, given }])
+    stubOutBodies(long, 'src/a.ts', [{ ...symbol, given }])
   expect(take({ from: 'check', to: 'const b' })).toMatch(
     /check\(a\)\n +throw new .*\n {2}\}/,
   )
@@ -91,7 +93,7 @@ test('provided lines are kept before or after the stub', () => {
 test('a BOM and CRLF line endings do not affect carried-over code', () => {
   const made = [String, (text: string) => `\ufeff${text.replaceAll('\n', '\r\n')}`].map(
     (saved) => {
-      const first = copyOf('part1')
+      const first = copySolution('part1')
       const file = join(first, 'src/raft.ts')
       const own = readFileSync(file, 'utf8').replace('/ 2) + 1', '/ 2) + 2 - 1')
       writeFileSync(file, saved(own))
@@ -133,12 +135,12 @@ describe('the command', () => {
       ['part1', '--from', 'exercises/nosuch'],
       'exercises/nosuch is not an exercise for a part',
     ],
-  ])('rejects %j with a clear error', async (args, sentence) => {
+  ])('rejects %j with a clear error', async (args, message) => {
     const program = 'tools/src/exercise/cli.ts'
     const { exitCode, stdout, stderr } = await runHere(program, ...args)
     expect(exitCode).toBe(2)
     expect(stdout).toBe('')
-    expect(stderr).toContain(sentence)
+    expect(stderr).toContain(message)
     expect(stderr).not.toMatch(/\n\s+at /)
   })
 
@@ -179,7 +181,7 @@ describe('the command', () => {
     const first = emptyFolder('part1')
     const options = { root: ROOT, part: 'part1', folder: first, stage: 2 }
     makeExercise({ ...options, force: false })
-    change(first, 'src/raft.ts', '/ 2) + 1', '/ 2) + 2 - 1')
+    replaceInFile(first, 'src/raft.ts', '/ 2) + 1', '/ 2) + 2 - 1')
     const { kept } = makeExercise({ ...options, force: true })
     const folder = emptyFolder('part2')
     const next = { root: ROOT, part: 'part2', folder, stage: 1, force: false }

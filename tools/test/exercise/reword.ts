@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseSync, type Span, Visitor } from 'oxc-parser'
-import { filesBelow } from '../../src/parts/files.ts'
+import { listFilesRecursively } from '../../src/parts/files.ts'
 
 /** A word next to a space. */
 const PROSE = /[a-z]{2} | [a-z]{2}/i
@@ -11,7 +11,7 @@ const PROSE = /[a-z]{2} | [a-z]{2}/i
 export function rewordMessages(folder: string): void {
   // Strings that appear in types, such as 'not done', are part of the API.
   const tags = new Set<string>()
-  const files = filesBelow(folder).map((file) => {
+  const files = listFilesRecursively(folder).map((file) => {
     const path = join(folder, file)
     const text = readFileSync(path, 'utf8')
     const spans: Span[] = []

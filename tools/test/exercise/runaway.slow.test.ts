@@ -4,15 +4,15 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { grade } from '../../src/grade/grade.ts'
-import { change, copyOf, SLOW } from './copy.ts'
+import { copySolution, replaceInFile, SLOW } from './copy.ts'
 
 const COUNT_VOTES = 'private countVotes(): void {'
 /** The explorer bundles the code into one module, whose URL is that of lab.ts. */
 const ONLY_IN_EXPLORER = "if (import.meta.url.endsWith('lab.ts'))"
 
 async function gradeWith(from: string, to: string) {
-  const folder = copyOf('part1')
-  change(folder, 'src/raft.ts', from, to)
+  const folder = copySolution('part1')
+  replaceInFile(folder, 'src/raft.ts', from, to)
   const lines = readFileSync(join(folder, 'src/raft.ts'), 'utf8').split('\n')
   const line = lines.findIndex((text) => text.includes('/* here */')) + 1
   const options = { root: ROOT, name: 'exercises/part1', seeds: 20, scenarioSeeds: 1 }

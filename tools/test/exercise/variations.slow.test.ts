@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { type Grade, grade } from '../../src/grade/grade.ts'
-import { change, copyOf, SLOW } from './copy.ts'
+import { copySolution, replaceInFile, SLOW } from './copy.ts'
 import { readVariation, variationNames } from './variations.ts'
 
 /** EXERCISE_ALL=1 grades every variation, with the seeds of `npm run grade`. */
@@ -22,7 +22,7 @@ test.each(ALL ? variationNames() : SAMPLE)(
   SLOW,
   async (name) => {
     const { part, files } = readVariation(name)
-    const folder = copyOf(part)
+    const folder = copySolution(part)
     for (const [path, text] of files) writeFileSync(join(folder, path), text)
     const { failure, percent } = await gradeCopy(part, folder)
     expect(failure).toBeNull()
@@ -34,8 +34,8 @@ test.each([
   ['heartbeatInterval', '50', 'sendHeartbeats'],
   ['electionTimeout', '[150, 300]', 'resetElectionTimer'],
 ])('a hard-coded %s is rejected', SLOW, async (setting, value, method) => {
-  const folder = copyOf('part1')
-  change(folder, 'src/raft.ts', `this.timing.${setting}`, value)
+  const folder = copySolution('part1')
+  replaceInFile(folder, 'src/raft.ts', `this.timing.${setting}`, value)
   const { failure, percent } = await gradeCopy('part1', folder)
   expect(percent).toBeLessThan(100)
   expect(failure?.mistake).toContain(method)

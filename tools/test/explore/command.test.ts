@@ -6,12 +6,12 @@ import fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { saveCase } from '../../src/explore/case.ts'
-import { type ExploreOptions, seedsOfShard } from '../../src/explore/options.ts'
+import { type ExploreOptions, shardSeedRange } from '../../src/explore/options.ts'
 import { seeded } from '../../src/harness/seeded.ts'
-import { hunt, SLOW } from './hunt.ts'
+import { findFailingSeed, SLOW } from './helpers.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'raft-explore-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const directory = mkdtempSync(join(tmpdir(), 'raft-explore-'))
+afterAll(() => rmSync(directory, { recursive: true }))
 
 const EMPTY = {
   seed: 1,
@@ -55,17 +55,17 @@ test.each([
   [['part1', '--merge', 'a.json'], 'shard files already name the part'],
   [['--merge', 'package.json'], 'package.json was not written by explore --out'],
   [['--replay', 'no-such-file.json'], 'cannot read no-such-file.json'],
-])('explore %j fails with a clear error', SLOW, async (args, sentence) => {
+])('explore %j fails with a clear error', SLOW, async (args, message) => {
   const { exitCode, stdout, stderr } = await run('explore', ...args)
   expect(exitCode).toBe(2)
   expect(stdout).toBe('')
-  expect(stderr).toContain(sentence)
+  expect(stderr).toContain(message)
   expect(stderr).not.toMatch(/\n\s+at /)
 })
 
 test('a saved case replays with the same violation', SLOW, async () => {
-  const { schedule, seed, violation } = await hunt('half-is-enough', 100)
-  const file = join(folder, 'case.json')
+  const { schedule, seed, violation } = await findFailingSeed('half-is-enough', 100)
+  const file = join(directory, 'case.json')
   const mistake = 'half-is-enough'
   await saveCase(file, {
     part: 'part1',
@@ -74,7 +74,7 @@ test('a saved case replays with the same violation', SLOW, async () => {
     violation,
     schedule,
   })
-  const args = ['--replay', file, '--no-open', '--out-dir', folder]
+  const args = ['--replay', file, '--no-open', '--out-dir', directory]
   const { exitCode, stdout } = await run('explore', ...args)
   expect(stdout).toContain(violation.message)
   expect(exitCode).toBe(1)
@@ -88,7 +88,7 @@ test.each([
     { part: 'part1', schedule: { ...EMPTY, faults: [{ atMs: 1, kind: 'quake' }] } },
   ],
 ])('a case that %s is rejected', SLOW, async (_what, found) => {
-  const file = join(folder, 'other.json')
+  const file = join(directory, 'other.json')
   writeFileSync(file, JSON.stringify(found))
   const { exitCode, stderr } = await run('explore', '--replay', file)
   expect(exitCode).toBe(2)
@@ -96,7 +96,7 @@ test.each([
 })
 
 test('gallery run finds a bug, shrinks it and writes its timeline', SLOW, async () => {
-  const args = ['run', 'second-vote', '--no-open', '--out-dir', folder]
+  const args = ['run', 'second-vote', '--no-open', '--out-dir', directory]
   const { exitCode, stdout } = await run('gallery', ...args)
   expect(exitCode).toBe(0)
   expect(stdout).toContain('One Vote per Term: server ')
@@ -125,21 +125,21 @@ test('gallery rejects an unknown bug name', SLOW, async () => {
 
 test('merged shards report the same results as a single run', SLOW, async () => {
   const asked = ['part2', '--seeds', '31', '--from', '7', '--servers', '3']
-  const shares = [1, 2, 3].map((i) => ({ i, file: join(folder, `share-${i}.json`) }))
+  const shards = [1, 2, 3].map((i) => ({ i, file: join(directory, `share-${i}.json`) }))
   await Promise.all(
-    shares.map(({ i, file }) =>
+    shards.map(({ i, file }) =>
       run('explore', ...asked, '--jobs', '1', '--shard', `${i}/3`, '--out', file),
     ),
   )
-  const files = shares.map(({ file }) => file)
+  const files = shards.map(({ file }) => file)
   const merged = await run('explore', '--json', '--merge', ...files.toReversed())
-  const whole = await run('explore', ...asked, '--json')
-  const told = ({ stdout }: { stdout: string }) => {
+  const unsharded = await run('explore', ...asked, '--json')
+  const summary = ({ stdout }: { stdout: string }) => {
     const { part, seeds, events, simulatedSeconds, reached, violations } =
       JSON.parse(stdout)
     return { part, seeds, events, simulatedSeconds, reached, violations }
   }
-  expect(told(merged)).toEqual(told(whole))
+  expect(summary(merged)).toEqual(summary(unsharded))
   expect(merged.exitCode).toBe(0)
 })
 
@@ -155,7 +155,7 @@ test('merging shards reports the lowest failing seed', SLOW, async () => {
     return { tally: { ...tally, found: [{ seed, violation }] }, times }
   }
   const files = [9, 33].map((seed, i) => {
-    const file = join(folder, `found-${seed}.json`)
+    const file = join(directory, `found-${seed}.json`)
     const shard = { index: i + 1, count: 2 }
     writeFileSync(
       file,
@@ -186,9 +186,9 @@ test('shards cover every seed exactly once', () => {
       let next = from
       for (let index = 1; index <= count; index += 1) {
         const options = { from, seeds, shard: { index, count } }
-        const share = seedsOfShard(options as ExploreOptions)
-        expect(share.from).toBe(next)
-        next += share.seeds
+        const range = shardSeedRange(options as ExploreOptions)
+        expect(range.from).toBe(next)
+        next += range.seeds
       }
       expect(next).toBe(from + seeds)
     }),

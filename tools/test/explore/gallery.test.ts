@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import {
-  compileMistake,
-  findMistake,
+  applyBug,
+  compileWithBug,
+  findGalleryBug,
   readGallery,
-  textWith,
-} from '../../src/parts/mistake.ts'
+} from '../../src/parts/gallery-bugs.ts'
 import { makePipe } from '../pipe.ts'
-import { hunt, SLOW } from './hunt.ts'
+import { findFailingSeed, SLOW } from './helpers.ts'
 
 const { mistakes: gallery, problems } = readGallery()
 
@@ -23,28 +23,29 @@ test('the gallery has bugs in every group', () => {
   ])
 })
 
-test.each(gallery)('$name applies to its part and compiles', SLOW, async (mistake) => {
-  const code = await compileMistake(mistake)
+test.each(gallery)('$name applies to its part and compiles', SLOW, async (bug) => {
+  const code = await compileWithBug(bug)
   expect(code).toContain('ConsensusModule')
-  expect(mistake.path.startsWith(`${mistake.part}/src/`)).toBe(true)
-  expect(mistake.breaks).toMatch(/\d|Figure/)
+  expect(bug.path.startsWith(`${bug.part}/src/`)).toBe(true)
+  expect(bug.breaks).toMatch(/\d|Figure/)
 })
 
 test('invalid gallery files are reported, and the valid ones still load', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'gallery '))
-  const put = (name: string, text: string) => writeFileSync(join(folder, name), text)
-  const { diff } = findMistake('figure-8')
+  const directory = mkdtempSync(join(tmpdir(), 'gallery '))
+  const write = (name: string, text: string) =>
+    writeFileSync(join(directory, name), text)
+  const { diff } = findGalleryBug('figure-8')
   const head = 'title: a\ngroup: log\nbreaks: 5.4.2\nseen: often\n\nA story.\n\n'
   try {
-    put('good.diff', head + diff)
-    put('empty.diff', '')
-    put('far.diff', head + diff.replaceAll('part2/src/raft.ts', '../../etc/passwd'))
-    put('group.diff', (head + diff).replace('group: log', 'group: \u001b[31m'))
-    put('hunk.diff', head + diff.replace(/@@.*@@/, '@@ @@'))
-    put('title.diff', (head + diff).replace('title: a\n', ''))
-    mkdirSync(join(folder, 'folder.diff'))
-    makePipe(join(folder, 'pipe.diff'))
-    const { mistakes, problems } = readGallery(folder)
+    write('good.diff', head + diff)
+    write('empty.diff', '')
+    write('far.diff', head + diff.replaceAll('part2/src/raft.ts', '../../etc/passwd'))
+    write('group.diff', (head + diff).replace('group: log', 'group: \u001b[31m'))
+    write('hunk.diff', head + diff.replace(/@@.*@@/, '@@ @@'))
+    write('title.diff', (head + diff).replace('title: a\n', ''))
+    mkdirSync(join(directory, 'folder.diff'))
+    makePipe(join(directory, 'pipe.diff'))
+    const { mistakes, problems } = readGallery(directory)
     expect(mistakes.map(({ name }) => name)).toEqual(['good'])
     const noDiff = 'must contain a diff of exactly one file, such as part1/src/raft.ts'
     expect(problems.toSorted()).toEqual([
@@ -55,14 +56,14 @@ test('invalid gallery files are reported, and the valid ones still load', () => 
       'tools/gallery/title.diff needs a "title: …" line before its diff',
     ])
   } finally {
-    rmSync(folder, { recursive: true })
+    rmSync(directory, { recursive: true })
   }
 })
 
 test('a diff that no longer applies is rejected by name', () => {
-  const mistake = findMistake('figure-8')
-  const diff = mistake.diff.replace('this.majority() - 1', 'this.plurality() - 1')
-  expect(() => textWith({ ...mistake, diff })).toThrow(
+  const bug = findGalleryBug('figure-8')
+  const diff = bug.diff.replace('this.majority() - 1', 'this.plurality() - 1')
+  expect(() => applyBug({ ...bug, diff })).toThrow(
     'tools/gallery/figure-8.diff no longer applies to part2/src/raft.ts',
   )
 })
@@ -84,6 +85,6 @@ test.each([
   ['lease-without-promise', 'Lease Safety'],
   ['check-quorum-counts-rounds', 'Leader Stability'],
 ])('%s violates %s', SLOW, async (name, invariant) => {
-  const { violation } = await hunt(name, 500)
+  const { violation } = await findFailingSeed(name, 500)
   expect(violation.invariant).toBe(invariant)
 })

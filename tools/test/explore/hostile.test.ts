@@ -6,24 +6,24 @@ import { execaSync } from 'execa'
 import { afterAll, describe, expect, test, vi } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { readCase, saveCase } from '../../src/explore/case.ts'
-import { Explorer, NO_END } from '../../src/explore/explore.ts'
+import { Explorer, TERMINATION_INVARIANT } from '../../src/explore/explorer.ts'
 import { loadPart } from '../../src/explore/load.ts'
 import { runSchedule } from '../../src/explore/run.ts'
-import { drawOptionsFor } from '../../src/explore/search.ts'
+import { generatorOptionsFor } from '../../src/explore/search.ts'
 import { compilePart } from '../../src/parts/compile.ts'
 import { makePipe } from '../pipe.ts'
-import { SLOW, scheduleOf } from './hunt.ts'
+import { defaultSchedule, SLOW } from './helpers.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'hostile cases '))
-afterAll(() => rmSync(folder, { recursive: true }))
+const directory = mkdtempSync(join(tmpdir(), 'hostile cases '))
+afterAll(() => rmSync(directory, { recursive: true }))
 
 const PATH = 'part1/src/raft.ts'
 const SOURCE = readFileSync(join(ROOT, PATH), 'utf8')
 
 /** Compiles part 1 with a snippet that runs whenever an election starts. */
-function partThat(deed: string): Promise<string> {
+function compileWithInjected(snippet: string): Promise<string> {
   const head = /private startElection\(\): void \{/
-  const text = SOURCE.replace(head, (line) => `${line}\n${deed}`)
+  const text = SOURCE.replace(head, (line) => `${line}\n${snippet}`)
   expect(text).not.toBe(SOURCE)
   return compilePart('part1', { path: PATH, text })
 }
@@ -34,10 +34,10 @@ interface SearchOptions {
   readonly seconds?: number
 }
 
-async function searchFor(deed: string, options: SearchOptions) {
+async function exploreWithInjected(snippet: string, options: SearchOptions) {
   const { seeds, keepGoing = false, seconds = 60 } = options
-  const code = await partThat(deed)
-  const draw = drawOptionsFor(await loadPart(code), { duration: 1 })
+  const code = await compileWithInjected(snippet)
+  const draw = generatorOptionsFor(await loadPart(code), { duration: 1 })
   const explorer = await Explorer.create(2, { seconds, megabytes: 100 })
   try {
     return await explorer.search({ code, from: 1, seeds, draw, keepGoing })
@@ -48,16 +48,19 @@ async function searchFor(deed: string, options: SearchOptions) {
 
 describe('a part', SLOW, () => {
   test('that hangs is reported with its seed', async () => {
-    const { found } = await searchFor('for (;;) {}', { seeds: 40, seconds: 1.5 })
+    const { found } = await exploreWithInjected('for (;;) {}', {
+      seeds: 40,
+      seconds: 1.5,
+    })
     expect(found.map(({ seed, violation }) => [seed, violation.invariant])).toEqual([
-      [1, NO_END],
+      [1, TERMINATION_INVARIANT],
     ])
     expect(found[0]?.violation.message).toContain('after 1.5 s of real time')
   })
 
   test('that hangs on some seeds still runs the others', async () => {
-    const deed = 'if (this.currentTerm > 4) for (;;) {}'
-    const { found, seeds } = await searchFor(deed, {
+    const snippet = 'if (this.currentTerm > 4) for (;;) {}'
+    const { found, seeds } = await exploreWithInjected(snippet, {
       seeds: 6,
       keepGoing: true,
       seconds: 1.5,
@@ -69,27 +72,30 @@ describe('a part', SLOW, () => {
 
   test('that runs out of memory is reported like a hang', async () => {
     // Node 24 cannot stop every loop that does nothing but fill an array.
-    const deed =
+    const snippet =
       'const all = new Map(); for (let i = 0; ; i += 1) all.set(i, new Array(100).fill(0.5))'
-    const { found } = await searchFor(deed, { seeds: 1 })
+    const { found } = await exploreWithInjected(snippet, { seeds: 1 })
     expect(found[0]?.violation).toMatchObject({
-      invariant: NO_END,
-      message: `${NO_END}: the run used more than 100 MB of memory`,
+      invariant: TERMINATION_INVARIANT,
+      message: `${TERMINATION_INVARIANT}: the run used more than 100 MB of memory`,
     })
   })
 
   test('with an unhandled rejection causes a violation', async () => {
-    const { found } = await searchFor("void Promise.reject(new Error('alone'))", {
-      seeds: 1,
-    })
+    const { found } = await exploreWithInjected(
+      "void Promise.reject(new Error('alone'))",
+      {
+        seeds: 1,
+      },
+    )
     const { invariant, message } = found[0]?.violation ?? {}
     expect(invariant).toBe('No Exceptions')
     expect(message).toContain('Error: alone; in an unhandled promise')
   })
 
   test('that throws in a real timer causes a violation', async () => {
-    const deed = "setTimeout(() => { throw new Error('by itself') }, 0)"
-    const { found } = await searchFor(deed, { seeds: 40 })
+    const snippet = "setTimeout(() => { throw new Error('by itself') }, 0)"
+    const { found } = await exploreWithInjected(snippet, { seeds: 40 })
     expect(found[0]?.violation.message).toContain('Error: by itself')
   })
 
@@ -122,14 +128,16 @@ test(
   SLOW,
   async () => {
     const part = await loadPart(await compilePart('part3'))
-    const seeds = Array.from({ length: 50 }, (_, seed) => scheduleOf(part, seed, 0.1))
+    const seeds = Array.from({ length: 50 }, (_, seed) =>
+      defaultSchedule(part, seed, 0.1),
+    )
     const schedule = seeds.find(({ file }) => file !== null)
     expect(schedule).toBeDefined()
-    vi.stubEnv('TMPDIR', join(folder, 'no such folder'))
+    vi.stubEnv('TMPDIR', join(directory, 'no such folder'))
     try {
-      await expect(runSchedule(part, schedule ?? scheduleOf(part, 1))).rejects.toThrow(
-        'ENOENT',
-      )
+      await expect(
+        runSchedule(part, schedule ?? defaultSchedule(part, 1)),
+      ).rejects.toThrow('ENOENT')
     } finally {
       vi.unstubAllEnvs()
     }
@@ -150,13 +158,13 @@ const withSchedule = (fields: object) => ({
 const withFault = (fault: object) => withSchedule({ faults: [{ atMs: 1, ...fault }] })
 
 describe('a case', () => {
-  const file = join(folder, 'case.json')
+  const file = join(directory, 'case.json')
 
   test('that was generated can be saved and read back', SLOW, async () => {
     for (const name of ['part1', 'part2', 'part3']) {
       const part = await loadPart(await compilePart(name))
       for (let seed = 1; seed <= 100; seed += 1) {
-        const schedule = scheduleOf(part, seed)
+        const schedule = defaultSchedule(part, seed)
         const found = { ...CASE, part: name, foundWithSeed: seed, schedule }
         if (seed === 1) await saveCase(file, found)
         else writeFileSync(file, JSON.stringify(found))
@@ -222,13 +230,13 @@ describe('a case', () => {
       withSchedule({ file: { steps: [], trouble: { kind: 'rust' } } }),
       'schedule.file.trouble.kind: ',
     ],
-  ])('%s is rejected, naming the field', async (_what, found, place) => {
+  ])('%s is rejected, naming the field', async (_what, found, fieldPath) => {
     writeFileSync(file, JSON.stringify(found))
     const failure = await readCase(file).catch((error: Error) => error)
     expect(failure).toMatchObject({ name: 'UsageError' })
     const { message } = failure as Error
     expect(message).toContain(`${file} is not a valid explorer case: `)
-    expect(message).toContain(place)
+    expect(message).toContain(fieldPath)
   })
 
   test.each<[string, string | Buffer | null]>([
@@ -237,7 +245,7 @@ describe('a case', () => {
     ['is nested too deeply', '['.repeat(200_000)],
     ['is a pipe', null],
   ])('that %s is rejected', async (_what, text) => {
-    const path = join(folder, 'other')
+    const path = join(directory, 'other')
     rmSync(path, { force: true })
     if (text === null) makePipe(path)
     else writeFileSync(path, text)
@@ -250,16 +258,16 @@ test.each<[string, string | Buffer]>([
   ['in UTF-16', Buffer.from(JSON.stringify(CASE), 'utf16le')],
   ['with Windows line endings', JSON.stringify(CASE, null, 2).replace(/\n/g, '\r\n')],
 ])('a case re-saved %s reads the same', async (_how, text) => {
-  const path = join(folder, 'saved again')
+  const path = join(directory, 'saved again')
   writeFileSync(path, text)
   expect(await readCase(path)).toEqual(CASE)
 })
 
 test('a replay does not overwrite its case file', SLOW, async () => {
   const main = join(ROOT, 'tools/src/explore/cli.ts')
-  const file = join(folder, 'replay.log')
+  const file = join(directory, 'replay.log')
   writeFileSync(file, JSON.stringify(CASE))
-  const args = ['--replay', file, '--out-dir', folder, '--no-open']
+  const args = ['--replay', file, '--out-dir', directory, '--no-open']
   execaSync(process.execPath, ['--import', 'tsx', main, ...args], { cwd: ROOT })
   expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(CASE)
 })

@@ -1,50 +1,55 @@
 import { expect, test } from 'vitest'
 import { caseSchema } from '../../src/explore/case-schema.ts'
 import { describeSchedule } from '../../src/explore/describe.ts'
-import { drawSchedule } from '../../src/explore/draw.ts'
+import { generateSchedule } from '../../src/explore/generate.ts'
 import { loadPart } from '../../src/explore/load.ts'
 import { runSchedule } from '../../src/explore/run.ts'
-import { drawOptionsFor, mustBear } from '../../src/explore/search.ts'
+import {
+  assertScheduleSupported,
+  generatorOptionsFor,
+} from '../../src/explore/search.ts'
 import { compilePart } from '../../src/parts/compile.ts'
-import { scheduleOf } from './hunt.ts'
+import { defaultSchedule } from './helpers.ts'
 
 const part4 = await loadPart(await compilePart('part4'))
 const part5 = await loadPart(await compilePart('part5'))
 const seeds = Array.from({ length: 100 }, (_, i) => i + 1)
 
-const options = drawOptionsFor(part5, { duration: 5, lease: true })
-const inLease = (seed: number) => drawSchedule(seed, options, part5)
+const options = generatorOptionsFor(part5, { duration: 5, lease: true })
+const leaseSchedule = (seed: number) => generateSchedule(seed, options, part5)
 
 test('with leases, clocks drift up to the tolerated limit and no further', () => {
   const rates = seeds.flatMap((seed) =>
-    inLease(seed).faults.flatMap((fault) => (fault.kind === 'clock' ? fault.rate : [])),
+    leaseSchedule(seed).faults.flatMap((fault) =>
+      fault.kind === 'clock' ? fault.rate : [],
+    ),
   )
   expect(Math.min(...rates)).toBe(0.9)
   expect(Math.max(...rates)).toBe(1.1)
-  const others = seeds.flatMap((seed) => scheduleOf(part5, seed).faults)
+  const others = seeds.flatMap((seed) => defaultSchedule(part5, seed).faults)
   expect(others.some((fault) => fault.kind === 'clock' && fault.rate > 1.1)).toBe(true)
 })
 
 test('no fault or client starts after the fault phase', () => {
   for (const seed of seeds) {
-    const { faults, clients = [], durationMs } = inLease(seed)
+    const { faults, clients = [], durationMs } = leaseSchedule(seed)
     const times = [...faults, ...clients.map((client) => ({ atMs: client.startsAtMs }))]
     expect(Math.max(...times.map(({ atMs }) => atMs), 0)).toBeLessThanOrEqual(durationMs)
   }
 })
 
 test('lease reads need fewer messages than ReadIndex reads', async () => {
-  let [inLeases, asking] = [0, 0]
+  let [leaseEvents, quorumEvents] = [0, 0]
   for (const seed of seeds.slice(0, 20)) {
-    const schedule = inLease(seed)
-    inLeases += (await runSchedule(part5, schedule)).events
-    asking += (await runSchedule(part5, { ...schedule, lease: false })).events
+    const schedule = leaseSchedule(seed)
+    leaseEvents += (await runSchedule(part5, schedule)).events
+    quorumEvents += (await runSchedule(part5, { ...schedule, lease: false })).events
   }
-  expect(inLeases).toBeLessThan(asking)
+  expect(leaseEvents).toBeLessThan(quorumEvents)
 })
 
 test('a schedule with leases can be described and saved', () => {
-  const schedule = inLease(1)
+  const schedule = leaseSchedule(1)
   expect(describeSchedule(schedule)).toContain('reads are served under a leader lease')
   const violation = { invariant: 'an invariant', message: 'it broke', atMs: 1 }
   const found = { part: 'part5', foundWithSeed: 1, violation, schedule }
@@ -52,7 +57,9 @@ test('a schedule with leases can be described and saved', () => {
 })
 
 test('lease options are rejected for a part without leases', () => {
-  const refusal = 'this part has no lease reads'
-  expect(() => drawOptionsFor(part4, { duration: 5, lease: true })).toThrow(refusal)
-  expect(() => mustBear(part4, 'part4', inLease(1))).toThrow(refusal)
+  const message = 'this part has no lease reads'
+  expect(() => generatorOptionsFor(part4, { duration: 5, lease: true })).toThrow(message)
+  expect(() => assertScheduleSupported(part4, 'part4', leaseSchedule(1))).toThrow(
+    message,
+  )
 })

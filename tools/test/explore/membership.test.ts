@@ -3,16 +3,16 @@ import { withDivergence } from '../../src/explore/divergence.ts'
 import { loadPart } from '../../src/explore/load.ts'
 import { runSchedule } from '../../src/explore/run.ts'
 import { FAULT_KINDS, type Schedule } from '../../src/explore/schedule.ts'
-import { drawOptionsFor } from '../../src/explore/search.ts'
-import { takeVisits } from '../../src/lab/reached.ts'
+import { generatorOptionsFor } from '../../src/explore/search.ts'
 import { compilePart } from '../../src/parts/compile.ts'
-import { SLOW, scheduleOf } from './hunt.ts'
+import { takeCoverage } from '../../src/simulator/coverage.ts'
+import { defaultSchedule, SLOW } from './helpers.ts'
 
 const code = await compilePart('part7')
 const part7 = await loadPart(code)
 
 test('a removed server causes no Bounded Work violation', async () => {
-  const schedule = scheduleOf(part7, 548)
+  const schedule = defaultSchedule(part7, 548)
   expect(schedule.forgets).toBe(true)
   expect((await runSchedule(part7, schedule)).violation).toBeNull()
 })
@@ -38,13 +38,13 @@ test('at least 1 seed in 200 overwrites entries from several terms', SLOW, async
   const seeds = 1_000
   let overwrites = 0
   for (let seed = 1; seed <= seeds; seed += 1) {
-    const schedule = scheduleOf(part7, seed)
+    const schedule = defaultSchedule(part7, seed)
     // A lower bound is enough, so only the likely schedules run.
     const [first, second] = schedule.faults
     if (first?.kind !== 'transfer' || second?.kind !== 'partition') continue
-    takeVisits(part7)
+    takeCoverage(part7)
     expect((await runSchedule(part7, schedule)).violation).toBeNull()
-    const visits = takeVisits(part7)
+    const visits = takeCoverage(part7)
     if (visits['entries of several terms give way to a leader’s']) overwrites += 1
   }
   expect(overwrites).toBeGreaterThanOrEqual(seeds / 200)
@@ -54,8 +54,8 @@ test.each(['transfer', 'partition', 'crash'])(
   'a search without %s faults gets no divergence scenario',
   (excluded) => {
     const faults = FAULT_KINDS.filter((kind) => kind !== excluded)
-    const options = drawOptionsFor(part7, { duration: 5, faults })
-    const schedule = scheduleOf(part7, 548)
+    const options = generatorOptionsFor(part7, { duration: 5, faults })
+    const schedule = defaultSchedule(part7, 548)
     expect(withDivergence(schedule, () => 0, options)).toBe(schedule)
   },
 )

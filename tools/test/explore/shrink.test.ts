@@ -1,41 +1,43 @@
 import { expect, test } from 'vitest'
-import { describeSchedule, sizeOf } from '../../src/explore/describe.ts'
+import { describeSchedule, describeScheduleSize } from '../../src/explore/describe.ts'
 import { runSchedule } from '../../src/explore/run.ts'
 import type { Schedule } from '../../src/explore/schedule.ts'
 import { shrink } from '../../src/explore/shrink.ts'
-import { hunt, SLOW } from './hunt.ts'
+import { findFailingSeed, SLOW } from './helpers.ts'
 
 /** A small budget keeps the tests fast. */
 const MAX_EVENTS = 300_000
 
 test('a shrunk schedule is smaller and violates the same invariant', SLOW, async () => {
-  for (const mistake of ['half-is-enough', 'vote-not-saved', 'damage-skipped']) {
-    const { part, schedule, violation } = await hunt(mistake, 100)
-    const small = await shrink(part, schedule, violation, MAX_EVENTS)
-    expect(small.violation.invariant).toBe(violation.invariant)
-    expect((await runSchedule(part, small.schedule)).violation).toEqual(small.violation)
-    expect(small.schedule.servers).toBeLessThanOrEqual(schedule.servers)
-    expect(small.schedule.faults.length).toBeLessThanOrEqual(2)
-    expect(small.schedule.commandsAtMs.length).toBeLessThanOrEqual(1)
-    expect(small.schedule.durationMs).toBeLessThan(schedule.durationMs)
+  for (const bug of ['half-is-enough', 'vote-not-saved', 'damage-skipped']) {
+    const { part, schedule, violation } = await findFailingSeed(bug, 100)
+    const shrunk = await shrink(part, schedule, violation, MAX_EVENTS)
+    expect(shrunk.violation.invariant).toBe(violation.invariant)
+    expect((await runSchedule(part, shrunk.schedule)).violation).toEqual(
+      shrunk.violation,
+    )
+    expect(shrunk.schedule.servers).toBeLessThanOrEqual(schedule.servers)
+    expect(shrunk.schedule.faults.length).toBeLessThanOrEqual(2)
+    expect(shrunk.schedule.commandsAtMs.length).toBeLessThanOrEqual(1)
+    expect(shrunk.schedule.durationMs).toBeLessThan(schedule.durationMs)
   }
 })
 
 test('the half-is-enough bug shrinks to two servers and no faults', SLOW, async () => {
-  const { part, schedule, violation } = await hunt('half-is-enough', 100)
-  const small = (await shrink(part, schedule, violation, MAX_EVENTS)).schedule
-  expect({ servers: small.servers, faults: small.faults }).toEqual({
+  const { part, schedule, violation } = await findFailingSeed('half-is-enough', 100)
+  const shrunk = (await shrink(part, schedule, violation, MAX_EVENTS)).schedule
+  expect({ servers: shrunk.servers, faults: shrunk.faults }).toEqual({
     servers: 2,
     faults: [],
   })
 })
 
 test('shrinking a minimal schedule changes nothing', SLOW, async () => {
-  const { part, schedule, violation } = await hunt('half-is-enough', 100)
-  const small = await shrink(part, schedule, violation, MAX_EVENTS)
-  const again = await shrink(part, small.schedule, small.violation, MAX_EVENTS)
-  expect(again.schedule.faults).toEqual(small.schedule.faults)
-  expect(again.schedule.servers).toBe(small.schedule.servers)
+  const { part, schedule, violation } = await findFailingSeed('half-is-enough', 100)
+  const shrunk = await shrink(part, schedule, violation, MAX_EVENTS)
+  const again = await shrink(part, shrunk.schedule, shrunk.violation, MAX_EVENTS)
+  expect(again.schedule.faults).toEqual(shrunk.schedule.faults)
+  expect(again.schedule.servers).toBe(shrunk.schedule.servers)
 })
 
 test('a schedule is described with one line per fault', () => {
@@ -58,7 +60,7 @@ test('a schedule is described with one line per fault', () => {
     commandsAtMs: [350],
     file: null,
   } as const
-  expect(sizeOf(schedule)).toBe('3 servers, 2 faults, 1 command, 900 ms')
+  expect(describeScheduleSize(schedule)).toBe('3 servers, 2 faults, 1 command, 900 ms')
   expect(describeSchedule(schedule)).toEqual([
     'at 300 ms the leader crashes after its next vote, and restarts 20 ms later',
     'at 400 ms 25% of messages are dropped, for 100 ms',

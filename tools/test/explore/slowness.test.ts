@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest'
-import { CatchUp } from '../../src/explore/catch-up.ts'
-import { drawSchedule } from '../../src/explore/draw.ts'
+import { CatchUpChecker } from '../../src/explore/catch-up.ts'
+import { generateSchedule } from '../../src/explore/generate.ts'
 import { loadPart } from '../../src/explore/load.ts'
 import { runSchedule } from '../../src/explore/run.ts'
 import { type Schedule, SLOW_KINDS } from '../../src/explore/schedule.ts'
-import { drawOptionsFor } from '../../src/explore/search.ts'
-import type { World } from '../../src/lab/world.ts'
+import { generatorOptionsFor } from '../../src/explore/search.ts'
 import { compilePart } from '../../src/parts/compile.ts'
-import { scheduleOf } from './hunt.ts'
+import type { Simulation } from '../../src/simulator/simulation.ts'
+import { defaultSchedule } from './helpers.ts'
 
 const part2 = await loadPart(await compilePart('part2'))
 const part3 = await loadPart(await compilePart('part3'))
@@ -16,13 +16,13 @@ const isSlow = ({ kind }: { kind: string }) => SLOW_KINDS.some((slow) => slow ==
 const seeds = Array.from({ length: 300 }, (_, i) => i + 1)
 
 test('enabling slowdown faults does not change the schedules that get none', () => {
-  const { kinds } = drawOptionsFor(part3, { duration: 5 })
+  const { kinds } = generatorOptionsFor(part3, { duration: 5 })
   const faults = kinds.filter((kind) => !isSlow({ kind }))
-  const options = drawOptionsFor(part3, { duration: 5, faults })
+  const options = generatorOptionsFor(part3, { duration: 5, faults })
   const same = seeds.filter((seed) => {
-    const { commandLength, ...schedule } = scheduleOf(part3, seed)
+    const { commandLength, ...schedule } = defaultSchedule(part3, seed)
     if (commandLength !== undefined) return false
-    expect(schedule).toEqual(drawSchedule(seed, options))
+    expect(schedule).toEqual(generateSchedule(seed, options))
     return true
   })
   expect(same.length).toBeGreaterThan(200)
@@ -31,20 +31,20 @@ test('enabling slowdown faults does not change the schedules that get none', () 
 test('slowdowns can be permanent in part 3, but always end in part 2', () => {
   const lasting = (part: typeof part2) =>
     seeds
-      .flatMap((seed) => scheduleOf(part, seed).faults)
+      .flatMap((seed) => defaultSchedule(part, seed).faults)
       .filter((fault) => isSlow(fault) && fault.forMs === undefined)
   expect(lasting(part3).length).toBeGreaterThan(10)
   expect(lasting(part2)).toEqual([])
 })
 
 test('every seed gets a slow link if that is the only fault allowed', () => {
-  const options = drawOptionsFor(part3, {
+  const options = generatorOptionsFor(part3, {
     duration: 5,
     servers: 3,
     faults: ['slow-link'],
   })
   for (const seed of seeds) {
-    const { faults } = drawSchedule(seed, options)
+    const { faults } = generateSchedule(seed, options)
     expect(faults.length).toBeGreaterThan(0)
     expect(faults.every(({ kind }) => kind === 'slow-link')).toBe(true)
   }
@@ -96,8 +96,8 @@ function newCatchUp() {
       slowLink: () => ({ bytesPerSecond: 1000, bytesWaiting: 500, bytesOf: () => 500 }),
     },
     costsOf: () => ({ ofHandling: () => 0, ofWriting: () => 0, ofSync: () => 100 }),
-  } as unknown as World
-  const catchUp = new CatchUp(world, 0, [0, 1])
+  } as unknown as Simulation
+  const catchUp = new CatchUpChecker(world, 0, [0, 1])
   const send = (entries: object[]) => {
     const rpc = { id: '1', method: 'AppendEntries', kind: 'request' } as const
     catchUp.noteSent({ ...rpc, from: 0, to: 1, args: { entries } })

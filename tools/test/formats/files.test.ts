@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { FileStorage } from '../../../part3/src/storage.ts'
-import { keepShare, readShares } from '../../src/cli/shard.ts'
-import { fromStored, toStored } from '../../src/cli/stored.ts'
+import { mergeShards, saveShard } from '../../src/cli/shard.ts'
+import { parseVersionedJson, toVersionedJson } from '../../src/cli/versioned-json.ts'
 import { readCase, saveCase } from '../../src/explore/case.ts'
 import { runHere } from '../run-here.ts'
 
@@ -24,21 +24,23 @@ test('a saved case loads with or without a format version', async () => {
 })
 
 test('shards merge with or without a format version', async () => {
-  const { asked, found } = readShares(
+  const { asked, found } = mergeShards(
     'explore',
     [1, 2].map((i) => sample(`share-${i}.json`)),
   )
   expect(asked).toMatchObject({ part: 'part1', seeds: 60 })
   const out = join(folder, 'share.json')
-  await keepShare({ out }, { of: 'explore', asked, found: found[0] })
+  await saveShard({ out }, { of: 'explore', asked, found: found[0] })
   expect(readFileSync(out, 'utf8')).toMatch(/^{"format":1,/)
-  expect(readShares('explore', [out])).toEqual({ asked, found: [found[0]] })
+  expect(mergeShards('explore', [out])).toEqual({ asked, found: [found[0]] })
 })
 
 test.each(['progress.json', 'servers.json'])('%s survives a round trip', (name) => {
   const text = readFileSync(sample(name), 'utf8')
-  expect(fromStored(text, name)).toEqual(JSON.parse(text))
-  expect(fromStored(toStored(JSON.parse(text)), name)).toEqual(JSON.parse(text))
+  expect(parseVersionedJson(text, name)).toEqual(JSON.parse(text))
+  expect(parseVersionedJson(toVersionedJson(JSON.parse(text)), name)).toEqual(
+    JSON.parse(text),
+  )
 })
 
 test('a file in a newer format is rejected', async () => {
@@ -46,7 +48,7 @@ test('a file in a newer format is rejected', async () => {
   writeFileSync(file, '{"format":2,"part":"part1"}')
   const message = `${file} has format 2, but this release reads only format 1`
   await expect(readCase(file)).rejects.toThrow(message)
-  expect(() => readShares('explore', [file])).toThrow(message)
+  expect(() => mergeShards('explore', [file])).toThrow(message)
 })
 
 test('a format 1 log from part 3 is converted, and the original is kept', async () => {
@@ -60,7 +62,7 @@ test('a format 1 log from part 3 is converted, and the original is kept', async 
   expect({ currentTerm, votedFor }).toEqual({ currentTerm: 7, votedFor: 2 })
   expect(log).toHaveLength(29)
   expect(log[28]).toEqual({ term: 2, command: 'x=28 ü 日本' })
-  const kept = readFileSync(`${file}.format-1`)
-  expect(kept).toEqual(readFileSync(sample('part3-format-1.log')))
+  const original = readFileSync(`${file}.format-1`)
+  expect(original).toEqual(readFileSync(sample('part3-format-1.log')))
   expect(await convert()).toMatchObject({ exitCode: 2 })
 })

@@ -16,17 +16,17 @@ const copies = mkdtempSync(join(tmpdir(), 'raft-formats-'))
 afterAll(() => rmSync(copies, { recursive: true }))
 
 /** For each writer, the parts that can open its directory. The others must reject it. */
-const GO_ON: Record<string, readonly string[]> = {
+const COMPATIBLE_PARTS: Record<string, readonly string[]> = {
   part4: ['part4'],
   part5: ['part5', 'part6', 'part7'],
   part6: ['part6', 'part7'],
   part7: ['part7'],
 }
-const cells = Object.keys(GO_ON).flatMap((writer) =>
-  Object.keys(GO_ON).map((part) => [writer, part] as const),
+const combinations = Object.keys(COMPATIBLE_PARTS).flatMap((writer) =>
+  Object.keys(COMPATIBLE_PARTS).map((part) => [writer, part] as const),
 )
 
-const copyOf = (writer: string) => {
+const copySample = (writer: string) => {
   const folder = mkdtempSync(join(copies, `${writer}-`))
   cpSync(join(SAMPLES, writer), folder, { recursive: true })
   rmSync(join(folder, 'list.txt'))
@@ -47,30 +47,30 @@ async function start(part: string, folder: string, joins: string[] = []) {
   return { server, address: own.http }
 }
 
-const contentOf = (folder: string) =>
+const readContents = (folder: string) =>
   readdirSync(folder).map((name) => [name, readFileSync(join(folder, name), 'latin1')])
 
-test.each(cells)(
+test.each(combinations)(
   'given a directory from %s, %s loads all of it or changes nothing',
   async (writer, part) => {
-    const folder = copyOf(writer)
-    const before = contentOf(folder)
-    if (!GO_ON[writer]?.includes(part)) {
+    const folder = copySample(writer)
+    const before = readContents(folder)
+    if (!COMPATIBLE_PARTS[writer]?.includes(part)) {
       const number = writer.slice('part'.length)
       await expect(start(part, folder)).rejects.toThrow(
         `was written by part ${number}, `,
       )
-      expect(contentOf(folder)).toEqual(before)
+      expect(readContents(folder)).toEqual(before)
       return
     }
     // The second start checks that the part can also read what it wrote.
-    for (let life = 1; life <= 2; life += 1) {
+    for (let incarnation = 1; incarnation <= 2; incarnation += 1) {
       const { server, address } = await start(part, folder)
       const list = await vi.waitFor(
         async () => {
-          const answer = await fetch(`http://${address}/kv`)
-          expect(answer.status).toBe(200)
-          return answer.text()
+          const response = await fetch(`http://${address}/kv`)
+          expect(response.status).toBe(200)
+          return response.text()
         },
         { timeout: 20_000 },
       )
@@ -88,11 +88,11 @@ test.each(cells)(
 )
 
 test('a part 6 snapshot can bootstrap a server that joins part 7', async () => {
-  const first = await start('part7', copyOf('part6'))
+  const first = await start('part7', copySample('part6'))
   const second = await start('part7', mkdtempSync(join(copies, 'new-')), [first.address])
   await second.server.join()
-  const answer = await fetch(`http://${second.address}/kv/list?consistency=stale`)
-  expect(await answer.text()).toBe('a,b')
+  const response = await fetch(`http://${second.address}/kv/list?consistency=stale`)
+  expect(await response.text()).toBe('a,b')
   await second.server.stop()
   await first.server.stop()
 })
@@ -114,14 +114,14 @@ test('earlier parts reject a directory that part 7 has just created', async () =
   const folder = mkdtempSync(join(copies, 'new-'))
   const { server } = await start('part7', folder)
   await server.stop()
-  const before = contentOf(folder)
+  const before = readContents(folder)
   for (const part of ['part4', 'part5', 'part6']) {
     await expect(start(part, folder)).rejects.toThrow('was written by part 7, ')
   }
-  expect(contentOf(folder)).toEqual(before)
+  expect(readContents(folder)).toEqual(before)
 })
 
-test.each(Object.keys(GO_ON))(
+test.each(Object.keys(COMPATIBLE_PARTS))(
   '%s fsyncs the parents of a new data directory',
   async (part) => {
     const { makeFolder } = await import(join(ROOT, part, 'src/operation/folder.ts'))
@@ -137,15 +137,15 @@ test.each(Object.keys(GO_ON))(
       fsyncSync: (fd: number) => synced.add(names.get(fd)),
     })
     syncBuiltinESMExports()
-    const above = mkdtempSync(join(copies, 'above-'))
+    const parent = mkdtempSync(join(copies, 'above-'))
     try {
-      makeFolder(join(above, 'data/0'))
+      makeFolder(join(parent, 'data/0'))
     } finally {
       Object.assign(fs, { openSync, fsyncSync })
       syncBuiltinESMExports()
     }
-    expect(synced).toEqual(new Set([above, join(above, 'data')]))
-    expect(readdirSync(join(above, 'data'))).toEqual(['0'])
+    expect(synced).toEqual(new Set([parent, join(parent, 'data')]))
+    expect(readdirSync(join(parent, 'data'))).toEqual(['0'])
     // An impossible path fails immediately.
     expect(() => makeFolder('/dev/null/data')).toThrow(/ENOTDIR/)
   },

@@ -10,7 +10,7 @@ import { readCase } from '../../src/explore/case.ts'
 import { describeSchedule } from '../../src/explore/describe.ts'
 import { HistoryError } from '../../src/histories/events.ts'
 import { readHistory } from '../../src/histories/read.ts'
-import { fuzz, spoilt } from './fuzz.ts'
+import { corrupted, fuzz } from './fuzz.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'fuzz '))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -42,10 +42,10 @@ const CASE = {
 
 // Corrupting the whole case rarely leaves it valid, so some inputs vary only its faults.
 const savedCase = fc.oneof(
-  spoilt(CASE),
+  corrupted(CASE),
   fc
     .subarray(CASE.schedule.faults, { minLength: 1 })
-    .chain(spoilt)
+    .chain(corrupted)
     .map((faults) => ({ ...CASE, schedule: { ...CASE.schedule, faults } })),
 )
 
@@ -65,8 +65,8 @@ const HISTORY = [invoke, { ...invoke, type: 'ok', time: 2 }]
 
 const history = fc
   .oneof(
-    fc.tuple(...HISTORY.map(spoilt)),
-    fc.array(fc.oneof(...HISTORY.map(spoilt), fc.string()), { maxLength: 6 }),
+    fc.tuple(...HISTORY.map(corrupted)),
+    fc.array(fc.oneof(...HISTORY.map(corrupted), fc.string()), { maxLength: 6 }),
   )
   .map((lines) => {
     const texts = lines.map((l) => (typeof l === 'string' ? l : JSON.stringify(l)))
@@ -84,7 +84,7 @@ fuzz('a history is parsed or rejected', history, async (text) => {
   }
 })
 
-const PIECES = [
+const FRAGMENTS = [
   ...['```', '````', '```ts', '<!-- excerpt: a.ts#X -->', '<!--', '-->', '\r', '\ufffd'],
   ...[
     '<!-- excerp: a.ts#X -->',
@@ -98,8 +98,8 @@ const PIECES = [
   ],
 ]
 const prose = fc
-  .array(fc.oneof(fc.constantFrom(...PIECES), fc.string()))
-  .map((pieces) => pieces.join(''))
+  .array(fc.oneof(fc.constantFrom(...FRAGMENTS), fc.string()))
+  .map((fragments) => fragments.join(''))
 const EXCERPT = '\n\n<!-- excerpt: a.ts#X -->\n```ts\n```\n\n'
 const chapter = fc.oneof(
   prose,

@@ -100,7 +100,7 @@ async function withTimeout(
 }
 
 /** Any JSON value, biased toward edge cases. */
-const anything: fc.Arbitrary<unknown> = fc.oneof(
+const arbitraryJson: fc.Arbitrary<unknown> = fc.oneof(
   fc.constantFrom<unknown>(
     ...[null, true, -1, 0.5, 2 ** 31, 2 ** 53, 1e308, '', [], {}],
   ),
@@ -117,15 +117,15 @@ const anything: fc.Arbitrary<unknown> = fc.oneof(
 )
 
 /** Generates copies of a value with random fields, at any depth, replaced or removed. */
-export function spoilt(value: unknown): fc.Arbitrary<unknown> {
+export function corrupted(value: unknown): fc.Arbitrary<unknown> {
   if (typeof value !== 'object' || value === null) return fc.constant(value)
   const fields = Object.entries(value).map(([name, field]) => {
     const choice = fc.oneof(
-      { arbitrary: spoilt(field), weight: 12 },
-      { arbitrary: anything, weight: 1 },
+      { arbitrary: corrupted(field), weight: 12 },
+      { arbitrary: arbitraryJson, weight: 1 },
       { arbitrary: fc.constant(undefined), weight: 1 },
     )
-    return choice.map((spoiltField) => [name, spoiltField] as const)
+    return choice.map((corruptedField) => [name, corruptedField] as const)
   })
   return fc.tuple(...fields).map((entries) => {
     if (Array.isArray(value)) return entries.map(([, field]) => field)

@@ -2,10 +2,10 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { InputError } from '../../src/viz/index.ts'
-import { fieldsOf, tell } from '../../src/viz/page/told.ts'
-import { rowText, stateText } from '../../src/viz/page/words.ts'
+import { explainEvent, parseEventFields } from '../../src/viz/page/explanation.ts'
+import { rowText, stateText } from '../../src/viz/page/labels.ts'
 import { readPage, write } from '../viz/logs.ts'
-import { fuzz, spoilt } from './fuzz.ts'
+import { corrupted, fuzz } from './fuzz.ts'
 
 const rpc = {
   ...{ id: '0-1', method: 'AppendEntries', kind: 'request', from: 0, to: 1 },
@@ -58,7 +58,7 @@ const GO_LINES = [
 ]
 
 const ourLine = fc
-  .oneof(...LINES.map((line) => spoilt({ test: 'a test', ...line })))
+  .oneof(...LINES.map((line) => corrupted({ test: 'a test', ...line })))
   .map((line) => JSON.stringify(line))
 const goLine = fc.constantFrom(...GO_LINES).chain((line) =>
   fc.oneof(
@@ -97,12 +97,12 @@ fuzz('a log either produces renderable pages or is rejected', log, async (bytes)
     expect(written).toBeInstanceOf(InputError)
     return 'rejected'
   }
-  for (const { file } of written.pages) await mustBeReadable(file)
+  for (const { file } of written.pages) await expectRenderable(file)
   return written.pages.length > 0 ? 'accepted' : 'trivial'
 })
 
 /** Does what the page's script would do if the user selected each row. */
-async function mustBeReadable(file: string): Promise<void> {
+async function expectRenderable(file: string): Promise<void> {
   const { timeline, raw } = await readPage(file)
   for (let row = 0; row < timeline.rows; row += 1) {
     rowText(timeline, row)
@@ -111,17 +111,18 @@ async function mustBeReadable(file: string): Promise<void> {
     if (timeline.isServer(lane)) {
       Object.values(timeline.snapshot(lane, row).state).forEach(stateText)
     }
-    const fields = fieldsOf(await raw.line(row))
-    tell(timeline, row, fields, fields.args)
+    const fields = parseEventFields(await raw.line(row))
+    explainEvent(timeline, row, fields, fields.args)
   }
 }
 
 /** Yields one copy of the object per field, with that field set to `value`. */
-function* replaced(object: object, value: unknown): Generator<object> {
+function* withEachFieldReplaced(object: object, value: unknown): Generator<object> {
   for (const [name, field] of Object.entries(object)) {
     yield { ...object, [name]: value }
     if (typeof field !== 'object') continue
-    for (const inner of replaced(field, value)) yield { ...object, [name]: inner }
+    for (const inner of withEachFieldReplaced(field, value))
+      yield { ...object, [name]: inner }
   }
 }
 
@@ -133,11 +134,11 @@ test.each([
 ])('any field may contain %s', async (_what, value) => {
   // Each line gets its own run, so that earlier lines can't supply the missing state.
   const lines = LINES.flatMap((line, i) =>
-    [...replaced(line, value)].map((spoiltLine, j) => ({
+    [...withEachFieldReplaced(line, value)].map((corruptedLine, j) => ({
       test: `${i} ${j}`,
-      ...spoiltLine,
+      ...corruptedLine,
     })),
   )
   const { pages } = await write(lines.map((line) => JSON.stringify(line)).join('\n'))
-  for (const { file } of pages) await mustBeReadable(file)
+  for (const { file } of pages) await expectRenderable(file)
 })

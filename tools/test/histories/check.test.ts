@@ -2,25 +2,30 @@
 import fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
-import { check } from '../../src/histories/check.ts'
+import { checkLinearizability } from '../../src/histories/check.ts'
 import type {
-  Answer,
   Condition,
   History,
   Operation,
+  OperationResponse,
   StaleRead,
 } from '../../src/histories/history.ts'
-import { keyValue, register, versionsTold, whole } from '../../src/histories/model.ts'
+import {
+  acknowledgedVersions,
+  keyValueModel,
+  multiKeyModel,
+  registerModel,
+} from '../../src/histories/model.ts'
 
 const LIMITS = { deadline: Number.POSITIVE_INFINITY, maxSteps: 100_000 }
 
-type Told = Partial<Operation> & { at: readonly [number, number | null] }
+type OperationSpec = Partial<Operation> & { at: readonly [number, number | null] }
 
 /**
  * `at` is the invocation and return time; a null return means that it never returned.
  */
-function historyOf(told: readonly Told[]): History {
-  const operations = told
+function buildHistory(specs: readonly OperationSpec[]): History {
+  const operations = specs
     .map(({ at: [invokedAt, returnedAt], ...operation }, i) => ({
       process: `${i}`,
       f: 'put',
@@ -36,29 +41,45 @@ function historyOf(told: readonly Told[]): History {
   return { operations, staleReads: [], others: [], times: [], initial: null }
 }
 
-function verdict(told: readonly Told[]): string {
+function verdict(specs: readonly OperationSpec[]): string {
   const options = { model: 'kv', limits: LIMITS } as const
-  const split = check(historyOf(told), { ...options, split: true }).verdict
+  const split = checkLinearizability(buildHistory(specs), {
+    ...options,
+    split: true,
+  }).verdict
   // Checking all keys together must give the same verdict.
-  expect(check(historyOf(told), { ...options, split: false }).verdict).toBe(split)
+  expect(
+    checkLinearizability(buildHistory(specs), { ...options, split: false }).verdict,
+  ).toBe(split)
   return split
 }
 
-const put = (at: Told['at'], value: string, answer: Answer = {}): Told => ({
+const put = (
+  at: OperationSpec['at'],
+  value: string,
+  answer: OperationResponse = {},
+): OperationSpec => ({
   ...{ at, f: 'put', value },
   answer: at[1] === null ? null : answer,
 })
-const append = (at: Told['at'], value: string): Told => ({
+const append = (at: OperationSpec['at'], value: string): OperationSpec => ({
   ...put(at, value),
   f: 'append',
 })
-const get = (at: Told['at'], value: string | null, version?: number): Told => ({
+const get = (
+  at: OperationSpec['at'],
+  value: string | null,
+  version?: number,
+): OperationSpec => ({
   ...{ at, f: 'get', answer: { value, version } },
 })
-const onlyIf = (condition: Condition, told: Told): Told => ({ ...told, condition })
+const onlyIf = (condition: Condition, specs: OperationSpec): OperationSpec => ({
+  ...specs,
+  condition,
+})
 
 describe('a history is linearizable when', () => {
-  test.each<[string, Told[]]>([
+  test.each<[string, OperationSpec[]]>([
     ['it is empty', []],
     ['operations run sequentially', [put([1, 2], 'a'), get([3, 4], 'a')]],
     ['a read sees a concurrent write', [put([1, 4], 'a'), get([2, 3], 'a')]],
@@ -89,11 +110,11 @@ describe('a history is linearizable when', () => {
         get([5, 6], 'b'),
       ],
     ],
-  ])('%s', (_, told) => expect(verdict(told)).toBe('linearizable'))
+  ])('%s', (_, specs) => expect(verdict(specs)).toBe('linearizable'))
 })
 
 describe('a history is not linearizable when', () => {
-  test.each<[string, Told[]]>([
+  test.each<[string, OperationSpec[]]>([
     ['a read is stale', [put([1, 2], 'a'), put([3, 4], 'b'), get([5, 6], 'a')]],
     ['a write is lost', [put([1, 2], 'a'), get([3, 4], null)]],
     ['an append is executed twice', [append([1, 2], 'a'), get([3, 4], 'aa')]],
@@ -130,40 +151,44 @@ describe('a history is not linearizable when', () => {
       'a value is read before its write is invoked',
       [get([1, 2], 'a'), put([3, 4], 'a')],
     ],
-  ])('%s', (_, told) => expect(verdict(told)).toBe('not linearizable'))
+  ])('%s', (_, specs) => expect(verdict(specs)).toBe('not linearizable'))
 })
 
 test('keys are independent unless a list spans them', () => {
-  const told: Told[] = [
+  const specs: OperationSpec[] = [
     { ...put([1, 2], 'a'), key: 'x' },
     { ...put([3, 4], 'b'), key: 'y' },
     { at: [5, 6], f: 'list', key: '', answer: { value: [['y', 'b']] } },
   ]
   const options = { model: 'kv', split: true, limits: LIMITS } as const
-  expect(check(historyOf(told), options).verdict).toBe('not linearizable')
-  expect(check(historyOf(told.slice(0, 2)), options).verdict).toBe('linearizable')
+  expect(checkLinearizability(buildHistory(specs), options).verdict).toBe(
+    'not linearizable',
+  )
+  expect(checkLinearizability(buildHistory(specs.slice(0, 2)), options).verdict).toBe(
+    'linearizable',
+  )
 })
 
 describe('a stale read', () => {
   /** x is set to a, then b, then deleted; y is set in between. The append is pending. */
-  const changes = [
+  const writes = [
     put([1, 2], 'a', { version: 2, previous: null }),
     { ...put([3, 4], 'c', { version: 3, previous: null }), key: 'y' },
     put([5, 6], 'b', { version: 5, previous: 'a' }),
     { at: [7, 8], f: 'delete', answer: { version: 8, previous: 'b' } } as const,
     append([9, null], 'd'),
   ]
-  const stale = (told: Told, life: string | null = 'server 0'): StaleRead => ({
-    ...(historyOf([told]).operations[0] as Operation),
+  const stale = (specs: OperationSpec, life: string | null = 'server 0'): StaleRead => ({
+    ...(buildHistory([specs]).operations[0] as Operation),
     life,
   })
-  const list = (at: Told['at'], value: unknown): Told => ({
+  const list = (at: OperationSpec['at'], value: unknown): OperationSpec => ({
     ...{ at, f: 'list', key: '', answer: { value } },
   })
 
-  function verdictOf(staleReads: readonly StaleRead[]): string {
-    const history = { ...historyOf(changes), staleReads }
-    const { fault, verdict } = check(history, {
+  function classify(staleReads: readonly StaleRead[]): string {
+    const history = { ...buildHistory(writes), staleReads }
+    const { fault, verdict } = checkLinearizability(history, {
       ...{ model: 'kv', split: true, limits: LIMITS },
     })
     expect(fault === null).toBe(verdict === 'linearizable')
@@ -207,7 +232,7 @@ describe('a stale read', () => {
         ),
       ],
     ],
-  ])('is valid when it %s', (_, reads) => expect(verdictOf(reads)).toBe('valid'))
+  ])('is valid when it %s', (_, reads) => expect(classify(reads)).toBe('valid'))
 
   test.each<[string, StaleRead[]]>([
     ['a value that was never written', [stale(get([10, 11], 'z', 2))]],
@@ -216,7 +241,7 @@ describe('a stale read', () => {
     ['a pending write that has not been invoked yet', [stale(get([8.5, 8.6], 'd', 10))]],
     ['a list that mixes two points in time', [stale(list([10, 11], [['x', 'b']]))]],
   ])('is invalid when it returns %s', (_, reads) =>
-    expect(verdictOf(reads)).toBe('impossible'),
+    expect(classify(reads)).toBe('impossible'),
   )
 
   test.each<[string, StaleRead[]]>([
@@ -249,18 +274,23 @@ describe('a stale read', () => {
       ],
     ],
   ])('is invalid when it lags behind the server’s earlier read %s', (_, reads) =>
-    expect(verdictOf(reads)).toBe('non-monotonic'),
+    expect(classify(reads)).toBe('non-monotonic'),
   )
 })
 
 describe('versions', () => {
-  const is = (version: number, at: Told['at']) => put(at, 'a', { version })
-  const mismatch = (at: Told['at'], version: number | null): Told =>
+  const putAtVersion = (version: number, at: OperationSpec['at']) =>
+    put(at, 'a', { version })
+  const mismatch = (at: OperationSpec['at'], version: number | null): OperationSpec =>
     onlyIf({ version: 7 }, put(at, 'b', { held: false, version }))
-  const list = (at: Told['at'], version: number): Told => ({
+  const list = (at: OperationSpec['at'], version: number): OperationSpec => ({
     ...{ at, f: 'list', key: '', answer: { value: [['x', 'a', version]] } },
   })
-  const both = (at: Told['at'], ofX: number, ofY: number): Told => ({
+  const listBoth = (
+    at: OperationSpec['at'],
+    ofX: number,
+    ofY: number,
+  ): OperationSpec => ({
     ...{ at, f: 'list', key: '' },
     answer: {
       value: [
@@ -269,37 +299,58 @@ describe('versions', () => {
       ],
     },
   })
-  const absent: Told = { ...mismatch([5, 6], null), key: 'y' }
+  const absent: OperationSpec = { ...mismatch([5, 6], null), key: 'y' }
 
-  test.each<[string, Told[]]>([
-    ['increase, even with gaps', [is(1, [1, 2]), is(4, [3, 4]), get([5, 6], 'a', 4)]],
-    ['are in either order for concurrent writes', [is(4, [1, 3]), is(1, [2, 4])]],
-    ['are reported by a failed condition', [is(1, [1, 2]), mismatch([3, 4], 1)]],
-    ['are null for a missing key', [is(1, [1, 2]), absent]],
-    ['are reported by a list', [is(1, [1, 2]), list([3, 4], 1)]],
+  test.each<[string, OperationSpec[]]>([
+    [
+      'increase, even with gaps',
+      [putAtVersion(1, [1, 2]), putAtVersion(4, [3, 4]), get([5, 6], 'a', 4)],
+    ],
+    [
+      'are in either order for concurrent writes',
+      [putAtVersion(4, [1, 3]), putAtVersion(1, [2, 4])],
+    ],
+    [
+      'are reported by a failed condition',
+      [putAtVersion(1, [1, 2]), mismatch([3, 4], 1)],
+    ],
+    ['are null for a missing key', [putAtVersion(1, [1, 2]), absent]],
+    ['are reported by a list', [putAtVersion(1, [1, 2]), list([3, 4], 1)]],
     [
       'are revealed by a list for a pending write',
       [put([1, null], 'a'), list([3, 4], 1)],
     ],
-  ])('are valid when they %s', (_, told) => expect(verdict(told)).toBe('linearizable'))
+  ])('are valid when they %s', (_, specs) => expect(verdict(specs)).toBe('linearizable'))
 
-  test.each<[string, Told[]]>([
-    ['two writes share one', [is(1, [1, 3]), is(1, [2, 4])]],
-    ['writes to two keys share one', [is(1, [1, 3]), { ...is(1, [2, 4]), key: 'y' }]],
-    ['a later write has a lower one', [is(4, [1, 2]), is(1, [3, 4])]],
+  test.each<[string, OperationSpec[]]>([
+    ['two writes share one', [putAtVersion(1, [1, 3]), putAtVersion(1, [2, 4])]],
+    [
+      'writes to two keys share one',
+      [putAtVersion(1, [1, 3]), { ...putAtVersion(1, [2, 4]), key: 'y' }],
+    ],
+    [
+      'a later write has a lower one',
+      [putAtVersion(4, [1, 2]), putAtVersion(1, [3, 4])],
+    ],
     [
       'a later write to another key has a lower one',
-      [is(4, [1, 2]), { ...is(1, [3, 4]), key: 'y' }],
+      [putAtVersion(4, [1, 2]), { ...putAtVersion(1, [3, 4]), key: 'y' }],
     ],
     [
       'a write has a lower one than an earlier read saw',
-      [put([0, null], 'a'), get([1, 2], 'a', 4), is(3, [3, 4])],
+      [put([0, null], 'a'), get([1, 2], 'a', 4), putAtVersion(3, [3, 4])],
     ],
-    ['a failed condition reports the wrong one', [is(1, [1, 2]), mismatch([3, 4], 2)]],
-    ['a true condition is reported as failed', [is(7, [1, 2]), mismatch([3, 4], 7)]],
+    [
+      'a failed condition reports the wrong one',
+      [putAtVersion(1, [1, 2]), mismatch([3, 4], 2)],
+    ],
+    [
+      'a true condition is reported as failed',
+      [putAtVersion(7, [1, 2]), mismatch([3, 4], 7)],
+    ],
     [
       'a list reports the same one for two keys',
-      [put([1, null], 'a'), both([3, 4], 9, 9)],
+      [put([1, null], 'a'), listBoth([3, 4], 9, 9)],
     ],
     [
       'pending writes to two keys share one',
@@ -332,16 +383,21 @@ describe('versions', () => {
     ],
     [
       'a read sees a lower one than an earlier write',
-      [is(9, [1, 2]), put([3, null], 'b'), get([4, 5], 'b', 3)],
+      [putAtVersion(9, [1, 2]), put([3, null], 'b'), get([4, 5], 'b', 3)],
     ],
-    ['an existing key is reported as missing', [is(1, [1, 2]), mismatch([3, 4], null)]],
+    [
+      'an existing key is reported as missing',
+      [putAtVersion(1, [1, 2]), mismatch([3, 4], null)],
+    ],
     ['a missing key is reported to have one', [mismatch([3, 4], 1)]],
-    ['a list disagrees with the write', [is(1, [1, 2]), list([3, 4], 2)]],
+    ['a list disagrees with the write', [putAtVersion(1, [1, 2]), list([3, 4], 2)]],
     [
       'a list disagrees with a get',
       [put([1, null], 'a'), get([3, 4], 'a', 2), list([5, 6], 3)],
     ],
-  ])('are invalid when %s', (_, told) => expect(verdict(told)).toBe('not linearizable'))
+  ])('are invalid when %s', (_, specs) =>
+    expect(verdict(specs)).toBe('not linearizable'),
+  )
 })
 
 test('a failed condition reveals nothing about the value', () => {
@@ -350,42 +406,49 @@ test('a failed condition reveals nothing about the value', () => {
     { ...get([3, 4], null), answer: { held: false, version: 1 } },
   )
   const history = {
-    ...historyOf([put([1, null], 'a'), append([2, null], 'd'), mismatch]),
+    ...buildHistory([put([1, null], 'a'), append([2, null], 'd'), mismatch]),
     staleReads: [
-      { ...(historyOf([get([5, 6], 'a', 1)]).operations[0] as Operation), life: null },
+      {
+        ...(buildHistory([get([5, 6], 'a', 1)]).operations[0] as Operation),
+        life: null,
+      },
     ],
   }
-  const { verdict } = check(history, { model: 'kv', split: true, limits: LIMITS })
+  const { verdict } = checkLinearizability(history, {
+    model: 'kv',
+    split: true,
+    limits: LIMITS,
+  })
   expect(verdict).toBe('linearizable')
 })
 
 test('a violation reports the longest valid order and the blocked operation', () => {
-  const told = [put([1, 2], 'a'), put([3, 4], 'b'), get([5, 6], 'a'), get([7, 8], 'b')]
+  const specs = [put([1, 2], 'a'), put([3, 4], 'b'), get([5, 6], 'a'), get([7, 8], 'b')]
   const options = { model: 'kv', split: true, limits: LIMITS } as const
-  const found = check(historyOf(told), options)
+  const found = checkLinearizability(buildHistory(specs), options)
   expect(found.longest).toEqual([0, 1])
   expect(found.stuckAt).toEqual([2])
   expect(found.key).toBe('x')
 })
 
 test('the verdict is unknown when the search runs out of memory or time', () => {
-  const told = Array.from({ length: 12 }, (_, i) => put([i, 100 + i], `${i}`))
-  const history = historyOf([...told, get([200, 201], 'none of them')])
+  const specs = Array.from({ length: 12 }, (_, i) => put([i, 100 + i], `${i}`))
+  const history = buildHistory([...specs, get([200, 201], 'none of them')])
   const options = { model: 'kv', split: true } as const
   const memory = { deadline: Number.POSITIVE_INFINITY, maxSteps: 100 }
-  expect(check(history, { ...options, limits: memory })).toMatchObject({
+  expect(checkLinearizability(history, { ...options, limits: memory })).toMatchObject({
     ...{ verdict: 'unknown', reason: 'memory' },
   })
   const time = { deadline: performance.now() - 1, maxSteps: 1_000_000 }
-  expect(check(history, { ...options, limits: time })).toMatchObject({
+  expect(checkLinearizability(history, { ...options, limits: time })).toMatchObject({
     ...{ verdict: 'unknown', reason: 'time' },
   })
   const stale = {
-    ...(historyOf([get([1, 2], null)]).operations[0] as Operation),
+    ...(buildHistory([get([1, 2], null)]).operations[0] as Operation),
     life: null,
   }
-  const onlyStale = { ...historyOf([]), staleReads: [stale] }
-  expect(check(onlyStale, { ...options, limits: time })).toMatchObject({
+  const onlyStale = { ...buildHistory([]), staleReads: [stale] }
+  expect(checkLinearizability(onlyStale, { ...options, limits: time })).toMatchObject({
     ...{ verdict: 'unknown', reason: 'time' },
   })
 })
@@ -397,13 +460,13 @@ test('an intractable key does not hide a violation in another', () => {
   clock.mockImplementation(() => (now += 1))
   const hard = Array.from({ length: 40 }, (_, i) => put([i, 100 + i], `${i}`))
   const wrong = [put([300, 301], 'a'), get([302, 303], 'b')]
-  const history = historyOf([
+  const history = buildHistory([
     ...hard,
     get([200, 201], 'none of them'),
-    ...wrong.map((told) => ({ ...told, key: 'wrong' })),
+    ...wrong.map((specs) => ({ ...specs, key: 'wrong' })),
   ])
   const limits = { deadline: 100, maxSteps: 16_000_000 }
-  const found = check(history, { model: 'kv', split: true, limits })
+  const found = checkLinearizability(history, { model: 'kv', split: true, limits })
   expect(found).toMatchObject({ verdict: 'not linearizable', key: 'wrong' })
   // The deadline was not reached.
   expect(now).toBeLessThan(50)
@@ -433,62 +496,66 @@ const operation = (names: readonly string[]) =>
 
 /** Random short histories. Some are linearizable, but most are not. */
 const history = (names: readonly string[]) =>
-  fc.array(operation(names), { maxLength: 6 }).map((told) =>
-    historyOf(
-      told.map(({ from, for: lasts, answer, condition, ...rest }, i) => ({
+  fc.array(operation(names), { maxLength: 6 }).map((specs) =>
+    buildHistory(
+      specs.map(({ from, for: duration, answer, condition, ...rest }, i) => ({
         ...rest,
         condition: condition as Condition | null,
-        answer: answer as Answer | null,
+        answer: answer as OperationResponse | null,
         // Gives every event a distinct time.
-        at: [10 * from + i, answer === null ? null : 10 * (from + lasts) + i + 0.5],
+        at: [10 * from + i, answer === null ? null : 10 * (from + duration) + i + 0.5],
       })),
     ),
   )
 
 test('one pending operation can enable another', () => {
   // A pending delete, a pending put-if-absent, and a get that observes the put.
-  const told: Told[] = [
+  const specs: OperationSpec[] = [
     put([0, 1], 'a', { version: 1 }),
     { at: [2, null], f: 'delete', answer: null },
     { at: [3, null], f: 'put', value: 'b', condition: { absent: true }, answer: null },
     { at: [4, 5], f: 'get', answer: { value: 'b', version: 3 } },
   ]
-  expect(verdict(told)).toBe('linearizable')
-  expect(verdict(told.filter(({ f }) => f !== 'delete'))).toBe('not linearizable')
+  expect(verdict(specs)).toBe('linearizable')
+  expect(verdict(specs.filter(({ f }) => f !== 'delete'))).toBe('not linearizable')
 })
 
 /**
  * Tries every order that respects real time, with and without each pending operation.
  */
-function canBeExplained({ operations, initial }: History): boolean {
-  const model = whole(keyValue(versionsTold(operations)), initial)
+function bruteForceLinearizable({ operations, initial }: History): boolean {
+  const model = multiKeyModel(keyValueModel(acknowledgedVersions(operations)), initial)
   const visit = (
-    left: readonly Operation[],
+    remaining: readonly Operation[],
     state: ReturnType<typeof model.initial>,
   ): boolean =>
-    left.every((operation) => operation.answer === null) ||
-    left.some((operation) => {
-      const isNext = left.every(({ returnedAt }) => operation.invokedAt < returnedAt)
+    remaining.every((operation) => operation.answer === null) ||
+    remaining.some((operation) => {
+      const isNext = remaining.every(
+        ({ returnedAt }) => operation.invokedAt < returnedAt,
+      )
       const next = isNext ? model.step(state, operation) : undefined
-      const rest = left.filter((other) => other !== operation)
+      const rest = remaining.filter((other) => other !== operation)
       return next !== undefined && visit(rest, next)
     })
   return visit(operations, model.initial(initial))
 }
 
 /** Compares every pair of operations. Does not support lists. */
-function areVersionsRight({ operations }: History): boolean {
-  const sights = operations.filter(({ answer }) => typeof answer?.version === 'number')
+function bruteForceVersionsValid({ operations }: History): boolean {
+  const versioned = operations.filter(
+    ({ answer }) => typeof answer?.version === 'number',
+  )
   const versionOf = ({ answer }: Operation) => answer?.version ?? 0
-  const isChange = ({ f, answer }: Operation) => f !== 'get' && answer?.held !== false
-  return sights.every((one) =>
-    sights.every((other) => {
+  const isWrite = ({ f, answer }: Operation) => f !== 'get' && answer?.held !== false
+  return versioned.every((one) =>
+    versioned.every((other) => {
       if (one === other) return true
       const isSame = versionOf(one) === versionOf(other)
       if (isSame && one.key !== other.key) return false
-      if (isSame && isChange(one) && isChange(other)) return false
+      if (isSame && isWrite(one) && isWrite(other)) return false
       if (one.returnedAt > other.invokedAt) return true
-      if (isChange(other)) return versionOf(one) < versionOf(other)
+      if (isWrite(other)) return versionOf(one) < versionOf(other)
       return one.key !== other.key || versionOf(one) <= versionOf(other)
     }),
   )
@@ -496,30 +563,31 @@ function areVersionsRight({ operations }: History): boolean {
 
 test('the checker agrees with a brute-force search', () => {
   const names = ['put', 'append', 'delete', 'get']
-  let explained = 0
+  let linearizableCount = 0
   fc.assert(
-    fc.property(history(names), (drawn) => {
-      const isRight = areVersionsRight(drawn) && canBeExplained(drawn)
+    fc.property(history(names), (generated) => {
+      const isRight =
+        bruteForceVersionsValid(generated) && bruteForceLinearizable(generated)
       const expected = isRight ? 'linearizable' : 'not linearizable'
-      if (expected === 'linearizable') explained += 1
+      if (expected === 'linearizable') linearizableCount += 1
       for (const split of [true, false]) {
         const options = { model: 'kv', split, limits: LIMITS } as const
-        expect(check(drawn, options).verdict).toBe(expected)
+        expect(checkLinearizability(generated, options).verdict).toBe(expected)
       }
     }),
     seeded(10_000),
   )
-  expect(explained).toBeGreaterThan(100)
-  expect(explained).toBeLessThan(9_900)
+  expect(linearizableCount).toBeGreaterThan(100)
+  expect(linearizableCount).toBeLessThan(9_900)
 })
 
 test('the register model supports compare-and-swap', () => {
   const at = { process: '0', key: '', condition: null, invokedAt: 0, returnedAt: 1 }
   const cas = { ...at, f: 'cas', value: [1, 2] }
-  expect(register.step(1, { ...cas, answer: { held: true } })).toBe(2)
-  expect(register.step(1, { ...cas, answer: { held: false } })).toBeUndefined()
-  expect(register.step(3, { ...cas, answer: { held: false } })).toBe(3)
+  expect(registerModel.step(1, { ...cas, answer: { held: true } })).toBe(2)
+  expect(registerModel.step(1, { ...cas, answer: { held: false } })).toBeUndefined()
+  expect(registerModel.step(3, { ...cas, answer: { held: false } })).toBe(3)
   expect(
-    register.step(null, { ...at, f: 'read', value: null, answer: { value: null } }),
+    registerModel.step(null, { ...at, f: 'read', value: null, answer: { value: null } }),
   ).toBeNull()
 })

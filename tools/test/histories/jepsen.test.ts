@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
-import { check } from '../../src/histories/check.ts'
+import { checkLinearizability } from '../../src/histories/check.ts'
 import { readHistory } from '../../src/histories/read.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'histories '))
@@ -13,11 +13,15 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 const LIMITS = { deadline: Number.POSITIVE_INFINITY, maxSteps: 1_000_000 }
 
-async function judge(text: string) {
+async function checkText(text: string) {
   const file = join(folder, 'history')
   writeFileSync(file, text)
   const { history, model, left } = await readHistory(file)
-  const { verdict } = check(history, { model, split: true, limits: LIMITS })
+  const { verdict } = checkLinearizability(history, {
+    model,
+    split: true,
+    limits: LIMITS,
+  })
   return { verdict, operations: history.operations, left }
 }
 
@@ -36,7 +40,7 @@ const columns = ([process, type, f, value, error]: Row) =>
   [process, `:${type}`, `:${f}`, value, ...(error ? [error] : [])].join('\t')
 
 /** A serializer for each format. */
-const FORMS: Record<string, (rows: readonly Row[]) => string> = {
+const FORMATS: Record<string, (rows: readonly Row[]) => string> = {
   'one EDN map per line': (rows) => rows.map(edn).join('\n'),
   'one tagged EDN map per line': (rows) =>
     rows.map((row, i) => `#jepsen.history.Op${edn(row, i)}`).join('\n'),
@@ -58,7 +62,7 @@ const FORMS: Record<string, (rows: readonly Row[]) => string> = {
     ].join('\n'),
 }
 
-FORMS['a colored jepsen.log'] = (rows) =>
+FORMATS['a colored jepsen.log'] = (rows) =>
   rows.map((row) => `\u001b[34mINFO\u001b[0m  jepsen.util - ${columns(row)}`).join('\n')
 
 const WRITE_AND_READ: readonly Row[] = [
@@ -68,7 +72,7 @@ const WRITE_AND_READ: readonly Row[] = [
   [1, 'invoke', 'read', 'nil'],
   [1, 'ok', 'read', '3'],
 ]
-const OLD_READ: readonly Row[] = [
+const STALE_READ: readonly Row[] = [
   ...WRITE_AND_READ.slice(0, 4),
   [1, 'ok', 'read', 'nil'],
 ]
@@ -87,21 +91,21 @@ const INDEPENDENT: readonly Row[] = [
   [0, 'invoke', 'cas', '["a" [1 7]]'],
   [0, 'ok', 'cas', '["a" [1 7]]'],
 ]
-const OF_THE_OTHER_KEY: readonly Row[] = [
+const CROSS_KEY_READ: readonly Row[] = [
   ...INDEPENDENT,
   [0, 'invoke', 'read', '["b" nil]'],
   [0, 'ok', 'read', '["b" 7]'],
 ]
 
-describe.each(Object.entries(FORMS))('%s', (_, write) => {
+describe.each(Object.entries(FORMATS))('%s', (_, write) => {
   test.each([
     ['a read of the latest write', WRITE_AND_READ, 'linearizable'],
-    ['a stale read', OLD_READ, 'not linearizable'],
+    ['a stale read', STALE_READ, 'not linearizable'],
     ['an impossible compare-and-swap', IMPOSSIBLE_CAS, 'not linearizable'],
     ['independent keys', INDEPENDENT, 'linearizable'],
-    ['a read of another key’s value', OF_THE_OTHER_KEY, 'not linearizable'],
+    ['a read of another key’s value', CROSS_KEY_READ, 'not linearizable'],
   ])('checks %s', async (_, rows, expected) => {
-    const { verdict, left } = await judge(write(rows))
+    const { verdict, left } = await checkText(write(rows))
     expect(verdict).toBe(expected)
     expect(left.missing).toBeNull()
   })
@@ -116,11 +120,14 @@ test('a write with an unknown outcome can take effect late', async () => {
     [1, 'invoke', 'read', 'nil'],
     [1, 'ok', 'read', '3'],
   ]
-  for (const write of Object.values(FORMS)) {
-    expect((await judge(write(rows))).verdict).toBe('linearizable')
+  for (const write of Object.values(FORMATS)) {
+    expect((await checkText(write(rows))).verdict).toBe('linearizable')
     expect(
-      (await judge(write(rows.toSpliced(2, 4, ...rows.slice(4), ...rows.slice(2, 4)))))
-        .verdict,
+      (
+        await checkText(
+          write(rows.toSpliced(2, 4, ...rows.slice(4), ...rows.slice(2, 4))),
+        )
+      ).verdict,
     ).toBe('not linearizable')
   }
 })
@@ -131,9 +138,11 @@ test('a compare-and-swap that failed with an error reveals nothing', async () =>
     [0, 'invoke', 'cas', '[3 4]'],
     [0, 'fail', 'cas', '[3 4]', ...(error ? [error] : [])] as unknown as Row,
   ]
-  const write = FORMS['an old jepsen.log'] as (rows: readonly Row[]) => string
-  expect((await judge(write(rows(':connection-refused')))).verdict).toBe('linearizable')
-  expect((await judge(write(rows()))).verdict).toBe('not linearizable')
+  const write = FORMATS['an old jepsen.log'] as (rows: readonly Row[]) => string
+  expect((await checkText(write(rows(':connection-refused')))).verdict).toBe(
+    'linearizable',
+  )
+  expect((await checkText(write(rows()))).verdict).toBe('not linearizable')
 })
 
 test.each([
@@ -142,21 +151,21 @@ test.each([
   ['{:type :invoke, :f :write, :value 3, :process 0}\n{:type :ok, :f', 'line 2 ends in'],
   ['[{:type :invoke, :f :write, :value 3, :process 0}\n', 'line 1 ends in the middle'],
 ])('%j is reported as possibly incomplete', async (text, reason) => {
-  expect((await judge(text)).left.missing).toContain(reason)
+  expect((await checkText(text)).left.missing).toContain(reason)
 })
 
 test('lines without an operation are counted', async () => {
-  const log = `INFO  jepsen.core - begins\n${FORMS['an old jepsen.log']?.(WRITE_AND_READ)}\nat x.y\n`
-  const { left } = await judge(log)
+  const log = `INFO  jepsen.core - begins\n${FORMATS['an old jepsen.log']?.(WRITE_AND_READ)}\nat x.y\n`
+  const { left } = await checkText(log)
   expect(left).toEqual({ count: 2, first: 1, missing: null })
 })
 
 test('a number that JavaScript would round is rejected', async () => {
   const text = '0\t:invoke\t:write\t9007199254740993\n'
-  await expect(judge(text)).rejects.toThrow('write it as a string')
+  await expect(checkText(text)).rejects.toThrow('write it as a string')
 })
 
-const someRows = fc
+const arbitraryRows = fc
   .array(
     fc.record({
       process: fc.integer({ min: 0, max: 3 }),
@@ -166,25 +175,25 @@ const someRows = fc
     }),
     { minLength: 1, maxLength: 8 },
   )
-  .map((drawn) =>
+  .map((generated) =>
     // Sequential: each operation returns before the next is invoked.
-    drawn.flatMap(({ process, f, value, outcome }, i): Row[] => {
+    generated.flatMap(({ process, f, value, outcome }, i): Row[] => {
       const text = f === 'cas' ? `[${value} 1]` : `${value}`
-      const who = outcome === 'info' ? 100 + i : process
+      const processId = outcome === 'info' ? 100 + i : process
       // In a log, a failure without an error would also assert a mismatch.
       const error = outcome === 'ok' ? [] : ['refused']
       return [
-        [who, 'invoke', f, f === 'read' ? 'nil' : text],
-        [who, outcome, f, text, ...error] as unknown as Row,
+        [processId, 'invoke', f, f === 'read' ? 'nil' : text],
+        [processId, outcome, f, text, ...error] as unknown as Row,
       ]
     }),
   )
 
 test('every format yields the same operations', async () => {
   await fc.assert(
-    fc.asyncProperty(someRows, async (rows) => {
+    fc.asyncProperty(arbitraryRows, async (rows) => {
       const [first, ...others] = await Promise.all(
-        Object.values(FORMS).map(async (write, i) => {
+        Object.values(FORMATS).map(async (write, i) => {
           const file = join(folder, `form ${i}`)
           writeFileSync(file, write(rows))
           return (await readHistory(file)).history.operations

@@ -1,4 +1,4 @@
-import { check } from '../../src/histories/check.ts'
+import { checkLinearizability } from '../../src/histories/check.ts'
 import { AutoDetectSource } from '../../src/histories/detect-format.ts'
 import { normalize } from '../../src/histories/normalize.ts'
 import type { Verdict } from '../../src/histories/search.ts'
@@ -10,5 +10,5 @@ export function verdictOf(text: string, initial?: unknown, split = true): Verdic
   const { history, model } = normalize('history', source.finish(), { initial })
   if (source.left.missing) return 'unknown'
   const limits = { deadline: Infinity, maxSteps: 100_000 }
-  return check(history, { model, split, limits }).verdict
+  return checkLinearizability(history, { model, split, limits }).verdict
 }

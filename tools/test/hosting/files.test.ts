@@ -153,8 +153,9 @@ test('the devcontainer has a supported Node and installs the packages', () => {
     JSON.parse(read('.devcontainer/devcontainer.json')),
   )
   const [, node] = /:(\d+)-/.exec(image) ?? []
-  const [, least] = />=(\d+)\./.exec(JSON.parse(read('package.json')).engines.node) ?? []
-  expect(Number(node)).toBeGreaterThanOrEqual(Number(least))
+  const [, minimum] =
+    />=(\d+)\./.exec(JSON.parse(read('package.json')).engines.node) ?? []
+  expect(Number(node)).toBeGreaterThanOrEqual(Number(minimum))
   const [, script = ''] = /^sh (\S+)$/.exec(postCreateCommand) ?? []
   expect(read(script)).toMatch(/^#!\/bin\/sh/)
   expect(forwardPorts.map(String)).toEqual(Object.keys(portsAttributes))

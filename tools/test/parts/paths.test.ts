@@ -3,10 +3,10 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { checkPathFor } from '../../src/cli/checkout-path.ts'
+import { assertPathSupported } from '../../src/cli/checkout-path.ts'
 import { ROOT } from '../../src/cli/root.ts'
 import { writableFolder } from '../../src/cli/writable.ts'
-import { isPartSource, partNamed } from '../../src/parts/find.ts'
+import { isPartSource, resolvePart } from '../../src/parts/find.ts'
 import { linkPackages } from '../../src/parts/packages.ts'
 
 let temp: string
@@ -62,8 +62,8 @@ describe('writableFolder', () => {
 
 test('a part can be named through a symlink to the checkout', () => {
   fs.symlinkSync(ROOT, join(temp, 'link'))
-  expect(partNamed(join(temp, 'link/part1'), ['part1'])).toBe('part1')
-  expect(partNamed(join(root, 'part1'), ['part1'])).toBeNull()
+  expect(resolvePart(join(temp, 'link/part1'), ['part1'])).toBe('part1')
+  expect(resolvePart(join(root, 'part1'), ['part1'])).toBeNull()
 })
 
 test('a folder named part1 above the checkout is not a part', () => {
@@ -77,6 +77,6 @@ test.each([
   ['Vite', 'why?'],
   ['StrykerJS', '[old]'],
 ] as const)('the path check for %s names the folder %s', (tool, name) => {
-  expect(() => checkPathFor(tool, `/src/${name}/raft`)).toThrow(`"${name}"`)
-  expect(() => checkPathFor(tool, '/src/é/raft-main (1)')).not.toThrow()
+  expect(() => assertPathSupported(tool, `/src/${name}/raft`)).toThrow(`"${name}"`)
+  expect(() => assertPathSupported(tool, '/src/é/raft-main (1)')).not.toThrow()
 })

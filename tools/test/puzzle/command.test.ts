@@ -4,16 +4,16 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { readPuzzles } from '../../src/puzzle/puzzles.ts'
-import { riddleOf } from '../../src/puzzle/riddle.ts'
-import { Scratch } from '../docs/scratch.ts'
-import { SLOW } from '../explore/hunt.ts'
+import { solutionForBug } from '../../src/puzzle/solution.ts'
+import { ScratchRepo } from '../docs/scratch.ts'
+import { SLOW } from '../explore/helpers.ts'
 
-const scratch = new Scratch(ROOT)
+const scratch = new ScratchRepo(ROOT)
 afterAll(() => scratch.remove())
 
 const [first, second] = readPuzzles() as [Puzzle, Puzzle]
 type Puzzle = ReturnType<typeof readPuzzles>[number]
-const riddle = riddleOf(first.mistake)
+const solution = solutionForBug(first.mistake)
 const folder = join(scratch.folder, 'puzzles', String(first.number), first.mistake.part)
 
 async function puzzle(args: string) {
@@ -30,7 +30,7 @@ test('solving a puzzle moves on to a different one', SLOW, async () => {
   expect(opened.output).toContain(
     `code      puzzles/${first.number}/${first.mistake.part}/src`,
   )
-  const wrong = await puzzle(`--solve ${riddle.file}:1`)
+  const wrong = await puzzle(`--solve ${solution.file}:1`)
   expect(wrong).toMatchObject({ exitCode: 1 })
   expect(wrong.output).toMatch(/^No: /)
   const firstHint = await puzzle('--hint')
@@ -38,7 +38,9 @@ test('solving a puzzle moves on to a different one', SLOW, async () => {
   const more = await puzzle('--hint --json')
   expect(more.json()).toMatchObject({ puzzle: first.number, of: 3 })
   expect(more.json().hints).toHaveLength(2)
-  const right = await puzzle(`--solve '${folder}/${riddle.file}:${riddle.lines[0]}:5'`)
+  const right = await puzzle(
+    `--solve '${folder}/${solution.file}:${solution.lines[0]}:5'`,
+  )
   expect(right.exitCode).toBe(0)
   expect(right.output).toMatch(/^Right: .* with 2 tries and 2 hints\./)
   expect(right.output).toContain(first.mistake.title)
@@ -65,7 +67,7 @@ test('no file or page gives away the bug’s name', SLOW, async () => {
     output,
     readFileSync(join(scratch.folder, log), 'utf8'),
     readFileSync(join(scratch.folder, page), 'utf8'),
-    readFileSync(join(folder, riddle.file), 'utf8'),
+    readFileSync(join(folder, solution.file), 'utf8'),
   ]) {
     expect(text).not.toContain(name)
     expect(text).not.toContain(title)
@@ -105,29 +107,29 @@ test('the part’s tests and the explorer run in a puzzle’s directory', {
 
 test('a fixed copy passes the run', SLOW, async () => {
   await puzzle(`--puzzle ${first.number}`)
-  const still = await puzzle('--again')
-  expect(still.exitCode).toBe(1)
-  const file = join(folder, riddle.file)
-  const mistaken = readFileSync(file, 'utf8')
+  const unfixed = await puzzle('--again')
+  expect(unfixed.exitCode).toBe(1)
+  const file = join(folder, solution.file)
+  const buggy = readFileSync(file, 'utf8')
   writeFileSync(file, readFileSync(join(scratch.folder, first.mistake.path), 'utf8'))
   expect(await puzzle('--again')).toMatchObject({ exitCode: 0 })
-  writeFileSync(file, `${mistaken}}`)
+  writeFileSync(file, `${buggy}}`)
   const broken = await puzzle('--again')
   expect(broken.exitCode).toBe(2)
   expect(broken.output).toMatch(
     /^error: puzzles\/\d+\/part\d+ cannot be compiled: puzzles\/\d+/,
   )
   // Lines that the reader adds shift the line numbers.
-  writeFileSync(file, `// Where can it be?\n${mistaken}`)
-  const line = (riddle.lines[0] ?? 0) + 1
-  expect(await puzzle(`--solve ${riddle.file}:${line}`)).toMatchObject({ exitCode: 0 })
+  writeFileSync(file, `// Where can it be?\n${buggy}`)
+  const line = (solution.lines[0] ?? 0) + 1
+  expect(await puzzle(`--solve ${solution.file}:${line}`)).toMatchObject({ exitCode: 0 })
 })
 
 test('giving up reveals the bug, and the puzzle does not come back', SLOW, async () => {
   const { number } = (await puzzle('--next --difficulty hard --json')).json()
-  const given = await puzzle('--give-up --json')
-  const { explanation } = given.json()
-  expect(given.exitCode).toBe(0)
+  const gaveUp = await puzzle('--give-up --json')
+  const { explanation } = gaveUp.json()
+  expect(gaveUp.exitCode).toBe(0)
   expect(Object.keys(explanation)).toEqual([
     ...['mistake', 'title', 'story', 'breaks', 'seen', 'sources', 'file', 'lines'],
     'diff',
@@ -147,10 +149,10 @@ test.each([
   ['--part part99', 'there is no part99'],
   ['--difficulty fiendish', 'Allowed choices are easy, medium, hard'],
   ['--hint --give-up', 'cannot be used with'],
-])('puzzle %s fails with a clear error', SLOW, async (args, sentence) => {
+])('puzzle %s fails with a clear error', SLOW, async (args, message) => {
   const { output, exitCode } = await puzzle(args)
   expect(exitCode).toBe(2)
-  expect(output).toContain(sentence)
+  expect(output).toContain(message)
   expect(output).not.toMatch(/\n\s+at /)
 })
 
@@ -162,8 +164,8 @@ test('--reset clears progress but keeps the directories', SLOW, async () => {
   expect(hint.exitCode).toBe(2)
   expect(hint.output).toContain('no puzzle is open')
   await scratch.run('echo nonsense > puzzles/progress.json')
-  const spoilt = await puzzle('')
-  expect(spoilt.exitCode).toBe(2)
-  expect(spoilt.output).toContain('start over with --reset')
+  const corrupt = await puzzle('')
+  expect(corrupt.exitCode).toBe(2)
+  expect(corrupt.output).toContain('start over with --reset')
   await puzzle('--reset')
 })

@@ -9,7 +9,7 @@ import {
   parsePort,
 } from '../../src/processes/port-options.ts'
 import { areFree, freePorts } from '../../src/processes/ports.ts'
-import { startCommand } from '../cluster/command.ts'
+import { startClusterCommand } from '../cluster/command.ts'
 import { run, SERVER_PARTS, TIMEOUT_MS, tempDirectory, tool } from './run.ts'
 
 /** The first of five consecutive free ports. */
@@ -63,7 +63,7 @@ describe('port options', { timeout: TIMEOUT_MS }, () => {
       `--http-port=${base + 2}`,
       `--page-port=${base + 4}`,
     ]
-    const { ready } = await startCommand('--servers=2', '--data', data, ...ports)
+    const { ready } = await startClusterCommand('--servers=2', '--data', data, ...ports)
     expect(new URL(ready.page).port).toBe(`${base + 4}`)
     await expect
       .poll(() => readFileSync(join(data, 'server-1.log'), 'utf8'), {

@@ -1,11 +1,15 @@
 import { beforeEach, describe, expect, test } from 'vitest'
-import { causeOf, effectsOf, nextOf } from '../../src/viz/page/causes.ts'
-import type { RawLines } from '../../src/viz/page/raw.ts'
+import { findCause, findEffects, nextInChain } from '../../src/viz/page/causes.ts'
+import {
+  type EventExplanation,
+  explainEvent,
+  parseEventFields,
+} from '../../src/viz/page/explanation.ts'
+import { rowText } from '../../src/viz/page/labels.ts'
+import type { RawLines } from '../../src/viz/page/raw-lines.ts'
 import { EVENT, NONE, type Timeline } from '../../src/viz/page/timeline.ts'
-import { fieldsOf, type Told, tell } from '../../src/viz/page/told.ts'
-import { rowText } from '../../src/viz/page/words.ts'
 import { logOf, pageOf } from './logs.ts'
-import { eventfulLog } from './real.ts'
+import { eventfulLog } from './real-logs.ts'
 
 let timeline: Timeline
 let raw: RawLines
@@ -23,29 +27,29 @@ async function eventful(): Promise<Timeline> {
 /** The first row at or after `from` whose message contains this text. */
 function find(message: string, from = 0): number {
   for (let row = from; row < timeline.rows; row += 1) {
-    if (said(timeline, row).includes(message)) return row
+    if (describeRow(timeline, row).includes(message)) return row
   }
   throw new Error(`no row from ${from} onward contains "${message}"`)
 }
 
-function said(timeline: Timeline, row: number): string {
+function describeRow(timeline: Timeline, row: number): string {
   return `${timeline.lane[row]}: ${rowText(timeline, row)[2]}`
 }
 
 /** The explanation that the panel shows for a row. */
-async function told(row: number): Promise<Told> {
-  const cause = causeOf(timeline, row)
-  const request = cause === NONE ? null : fieldsOf(await raw.line(cause)).args
-  return tell(timeline, row, fieldsOf(await raw.line(row)), request)
+async function explain(row: number): Promise<EventExplanation> {
+  const cause = findCause(timeline, row)
+  const request = cause === NONE ? null : parseEventFields(await raw.line(cause)).args
+  return explainEvent(timeline, row, parseEventFields(await raw.line(row)), request)
 }
 
 describe('causal chains', () => {
   test('lead forward from a send to its effects', () => {
     const path = [find('sends RequestVote to 0')]
     for (let step = 0; step < 8; step += 1) {
-      path.push(nextOf(timeline, path.at(-1) ?? NONE))
+      path.push(nextInChain(timeline, path.at(-1) ?? NONE))
     }
-    expect(path.map((row) => said(timeline, row))).toEqual([
+    expect(path.map((row) => describeRow(timeline, row))).toEqual([
       '2: sends RequestVote to 0',
       '1: receives RequestVote from 1',
       '1: persists term 1 and its vote',
@@ -61,9 +65,9 @@ describe('causal chains', () => {
 
   test('lead back to the original cause', () => {
     const path = [find('becomes Leader of term 1')]
-    while (path.at(-1) !== NONE) path.push(causeOf(timeline, path.at(-1) ?? NONE))
+    while (path.at(-1) !== NONE) path.push(findCause(timeline, path.at(-1) ?? NONE))
     path.pop()
-    expect(path.map((row) => said(timeline, row))).toEqual([
+    expect(path.map((row) => describeRow(timeline, row))).toEqual([
       '2: becomes Leader of term 1',
       '2: receives RequestVote reply from 4',
       '5: replies to RequestVote from 1',
@@ -76,8 +80,8 @@ describe('causal chains', () => {
   test('every effect points back to its cause, across a whole run', () => {
     let effects = 0
     for (let row = 0; row < timeline.rows; row += 1) {
-      for (const effect of effectsOf(timeline, row)) {
-        expect(causeOf(timeline, effect), said(timeline, effect)).toBe(row)
+      for (const effect of findEffects(timeline, row)) {
+        expect(findCause(timeline, effect), describeRow(timeline, effect)).toBe(row)
         expect(effect).toBeGreaterThan(row)
         effects += 1
       }
@@ -101,15 +105,15 @@ describe('causal chains', () => {
         { event: 'note', server: 1, time: 9 },
       ),
     )
-    expect(effectsOf(timeline, 1)).toEqual([2, 5])
-    expect(effectsOf(timeline, 3)).toEqual([4, 6])
-    expect(causeOf(timeline, 7)).toBe(NONE)
+    expect(findEffects(timeline, 1)).toEqual([2, 5])
+    expect(findEffects(timeline, 3)).toEqual([4, 6])
+    expect(findCause(timeline, 7)).toBe(NONE)
   })
 })
 
 describe('explanations', () => {
   test('give the reasons for granting a vote', async () => {
-    const { rule, knew } = await told(find('replies to RequestVote from 4'))
+    const { rule, knew } = await explain(find('replies to RequestVote from 4'))
     expect(rule?.title).toBe('Reply: vote granted')
     expect(knew.slice(1)).toEqual([
       'The RequestVote has the same term.',
@@ -118,14 +122,14 @@ describe('explanations', () => {
   })
 
   test('give the receiver’s prior state and the consistency check', async () => {
-    const back = find('is reconnected')
-    const first = find('2: receives AppendEntries from 4', back)
-    const { knew: agreed } = await told(first)
-    expect(agreed[2]).toBe(
+    const reconnected = find('is reconnected')
+    const first = find('2: receives AppendEntries from 4', reconnected)
+    const { knew: matching } = await explain(first)
+    expect(matching[2]).toBe(
       'The request follows entry 1 of term 1, which the server has.',
     )
     const second = find('2: receives AppendEntries from 4', first + 1)
-    const { rule, knew } = await told(second)
+    const { rule, knew } = await explain(second)
     expect(rule?.paper).toContain('AppendEntries RPC, receiver')
     expect(knew).toEqual([
       'Server 1 was a follower in term 2, had not voted in that term, and its log ' +
@@ -136,24 +140,24 @@ describe('explanations', () => {
   })
 
   test('list the quorum behind an election and behind a commit', async () => {
-    const elected = await told(find('becomes Leader of term 2'))
+    const elected = await explain(find('becomes Leader of term 2'))
     // Three votes are enough. The other replies arrive later.
     expect(elected.knew[1]).toMatch(
       /^It had votes from \d, \d: 3 of 5 servers, counting its own vote\.$/,
     )
-    const committed = await told(find('commits up to entry 2'))
+    const committed = await explain(find('commits up to entry 2'))
     expect(committed.knew[1]).toMatch(
       /^It knew that \d, \d had entry 2 \(matchIndex\): 3 of 5 servers, counting itself\.$/,
     )
   })
 
   test('cite a rule from the paper for every server event', async () => {
-    const untold = new Set<string>()
+    const unexplained = new Set<string>()
     for (let row = 0; row < timeline.rows; row += 1) {
       if (!timeline.isServer(timeline.lane[row] ?? 0)) continue
-      if ((await told(row)).rule === null) untold.add(timeline.eventName(row))
+      if ((await explain(row)).rule === null) unexplained.add(timeline.eventName(row))
     }
-    expect([...untold]).toEqual([])
+    expect([...unexplained]).toEqual([])
   })
 
   test('tolerate malformed lines', async () => {
@@ -165,15 +169,17 @@ describe('explanations', () => {
       '{"rpc":{"args":"x"},"index":"1"}',
     ]
     for (const line of lines) {
-      const fields = fieldsOf(line)
+      const fields = parseEventFields(line)
       expect(fields).toEqual({ args: null, index: undefined })
       for (const event of [EVENT.send, EVENT.receive, EVENT.role, EVENT.truncate]) {
         const row = timeline.event.indexOf(event)
-        expect(() => tell(timeline, row, fields, null)).not.toThrow()
+        expect(() => explainEvent(timeline, row, fields, null)).not.toThrow()
       }
     }
-    const odd = fieldsOf('{"rpc":{"args":{"term":"x","prevLogIndex":null,"entries":4}}}')
+    const malformed = parseEventFields(
+      '{"rpc":{"args":{"term":"x","prevLogIndex":null,"entries":4}}}',
+    )
     const row = find('receives AppendEntries')
-    expect(tell(timeline, row, odd, null).knew).toHaveLength(1)
+    expect(explainEvent(timeline, row, malformed, null).knew).toHaveLength(1)
   })
 })

@@ -18,7 +18,7 @@ const LOG = logOf(
 )
 
 /** Runs the real executable in a directory, with piped input. */
-function start(args: readonly string[], cwd: string, input = '') {
+function spawnViz(args: readonly string[], cwd: string, input = '') {
   return execaSync(process.execPath, [program, ...args], {
     cwd,
     input,
@@ -38,7 +38,7 @@ function viz(args: readonly string[], outDir: string, input = '') {
 
 test('turns a piped log into pages and prints their URLs', () => {
   const cwd = folder()
-  const { exitCode, stdout: out } = start([], cwd, `noise\n${LOG}`)
+  const { exitCode, stdout: out } = spawnViz([], cwd, `noise\n${LOG}`)
   expect(exitCode).toBe(0)
   const page = pathToFileURL(join(cwd, 'timelines/first-one.html')).href
   expect(out).toContain(`pass  first one\n      ${page}`)
@@ -51,7 +51,7 @@ test('handles input and output paths that contain spaces', () => {
   mkdirSync(cwd)
   writeFileSync(join(cwd, 'run 1.log'), LOG)
   const args = ['run 1.log', '--out-dir', 'my pages', '--test', '/^second$/']
-  expect(start(args, cwd).exitCode).toBe(0)
+  expect(spawnViz(args, cwd).exitCode).toBe(0)
   expect(readdirSync(join(cwd, 'my pages'))).toEqual(['second.html'])
 })
 
@@ -101,7 +101,7 @@ test.each([
 
 test('a failing process exits with 1 and writes nothing', () => {
   const cwd = folder()
-  const { exitCode, stdout, stderr } = start(['--test', 'third'], cwd, LOG)
+  const { exitCode, stdout, stderr } = spawnViz(['--test', 'third'], cwd, LOG)
   expect(exitCode).toBe(1)
   expect(stderr).toMatch(/^raft-testlog-viz: No test matches "third"/)
   expect(stdout).toBe('')

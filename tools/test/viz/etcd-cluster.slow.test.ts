@@ -6,7 +6,7 @@ import { execa } from 'execa'
 import { expect, test } from 'vitest'
 import { eventually } from '../../bench/benchmark.ts'
 import type { KvCluster } from '../../bench/clusters.ts'
-import { etcdVersion, startEtcd, statusOf } from '../../bench/etcd.ts'
+import { etcdVersion, fetchEtcdStatus, startEtcd } from '../../bench/etcd.ts'
 import { installWithApt } from '../../src/cli/apt.ts'
 import { folder } from './logs.ts'
 
@@ -30,7 +30,7 @@ function waitForLeader(cluster: KvCluster): Promise<Leader> {
     const body = JSON.stringify({ key: btoa('key') })
     const response = await fetch(`http://${address}/v3/kv/put`, { method: 'POST', body })
     await response.text()
-    const { id, leader, term } = await statusOf(address)
+    const { id, leader, term } = await fetchEtcdStatus(address)
     if (!response.ok || id === undefined || id !== leader) return null
     return { term: Number(term), server: `${cluster.addresses.indexOf(address)}` }
   })

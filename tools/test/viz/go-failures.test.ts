@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
-import { FLAG } from '../../src/viz/shared/format.ts'
+import { FLAG } from '../../src/viz/shared/page-format.ts'
 import { pageOf, write } from './logs.ts'
 
 const RUN = '=== RUN   TestA'

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { arrowsOf } from '../../src/viz/page/arrows.ts'
+import { messageArrows } from '../../src/viz/page/arrows.ts'
 import type { Timeline } from '../../src/viz/page/timeline.ts'
 import { pageOf, readPage, write } from './logs.ts'
 
@@ -28,7 +28,7 @@ const ELECTION = `=== RUN   TestElectionBasic
 10:00:00.600000 [1] commitChanSender done
 `
 
-function rowOf(timeline: Timeline, text: string): number {
+function findRow(timeline: Timeline, text: string): number {
   for (let row = 0; row < timeline.rows; row += 1) {
     if (timeline.message.at(row).includes(text)) return row
   }
@@ -38,18 +38,18 @@ function rowOf(timeline: Timeline, text: string): number {
 describe('a log from the Go original', () => {
   test('roles and terms are parsed from its messages', async () => {
     const { timeline } = await pageOf(ELECTION)
-    const leader = rowOf(timeline, 'becomes Leader')
+    const leader = findRow(timeline, 'becomes Leader')
     const lane = timeline.laneOfServer(1)
     expect(timeline.snapshot(lane, leader - 1)).toMatchObject({ role: 2, term: 1 })
     expect(timeline.snapshot(lane, leader)).toMatchObject({ role: 3, term: 1 })
-    const asked = rowOf(timeline, 'RequestVote: {')
+    const asked = findRow(timeline, 'RequestVote: {')
     expect(timeline.term[asked]).toBe(0)
   })
 
   test('RPCs are matched by sender, receiver and contents, and marked as inferred', async () => {
     const { timeline } = await pageOf(ELECTION)
     const rows = Array.from({ length: timeline.rows }, (_, row) => row)
-    const arrows = arrowsOf(timeline, rows)
+    const arrows = messageArrows(timeline, rows)
     const text = arrows.map(
       (a) => `${a.method} ${a.isReply ? 'reply' : 'request'} ${a.fromRow}>${a.toRow}`,
     )
@@ -84,9 +84,9 @@ describe('a log from the Go original', () => {
     expect(data.header).toMatchObject({ status: 'pass', durationMs: 420, source: 'go' })
     const labels = data.header.lanes.map(({ label }) => label)
     expect(labels).toEqual(['TEST', 'CLIENTS', '0', '1'])
-    expect(timeline.lane[rowOf(timeline, 'client001: sending')]).toBe(1)
-    expect(timeline.lane[rowOf(timeline, 'kv: serving')]).toBe(2)
-    expect(rowOf(timeline, 'commitChanSender done')).toBe(timeline.rows - 1)
+    expect(timeline.lane[findRow(timeline, 'client001: sending')]).toBe(1)
+    expect(timeline.lane[findRow(timeline, 'kv: serving')]).toBe(2)
+    expect(findRow(timeline, 'commitChanSender done')).toBe(timeline.rows - 1)
   })
 
   test('raw lines are kept verbatim', async () => {
@@ -135,7 +135,7 @@ describe('go test results', () => {
     expect(data.header.failure?.message).toBe(
       'raft_test.go:42: want one leader,\ngot two: <b>0</b> and 1\nraft_test.go:50: and more',
     )
-    expect(data.header.openAt).toBe(rowOf(timeline, 'want one leader'))
+    expect(data.header.openAt).toBe(findRow(timeline, 'want one leader'))
     expect(timeline.header.lanes.map(({ label }) => label)).toEqual(['TEST', '0', '9'])
   })
 

@@ -4,12 +4,16 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { onTestFinished } from 'vitest'
 import {
-  type Timelines,
   type WriteOptions,
+  type WrittenTimelines,
   writeTimelines,
 } from '../../src/viz/index.ts'
-import { type Data, decode, unpack } from '../../src/viz/page/decode.ts'
-import { RawLines } from '../../src/viz/page/raw.ts'
+import {
+  decodeTimeline,
+  inflateBase64,
+  type TimelineData,
+} from '../../src/viz/page/decode.ts'
+import { RawLines } from '../../src/viz/page/raw-lines.ts'
 import { Timeline } from '../../src/viz/page/timeline.ts'
 
 /** Builds a test log, filling in a default time and test name for each line. */
@@ -31,13 +35,13 @@ export function input(text: string | Buffer, name = 'The log') {
 export function write(
   text: string | Buffer,
   options: Partial<WriteOptions> = {},
-): Promise<Timelines> {
+): Promise<WrittenTimelines> {
   return writeTimelines({ inputs: [input(text)], outDir: folder(), ...options })
 }
 
 export interface ReadPage {
   readonly html: string
-  readonly data: Data
+  readonly data: TimelineData
   readonly timeline: Timeline
   readonly raw: RawLines
 }
@@ -48,7 +52,7 @@ export async function readPage(file: string): Promise<ReadPage> {
   const [first = '', ...chunks] = [...html.matchAll(/<!--(.*?)-->/g)].map(
     ([, text]) => text,
   )
-  const data = await decode(unpack(first))
+  const data = await decodeTimeline(inflateBase64(first))
   const timeline = new Timeline(data)
   const raw = new RawLines(timeline, (chunk) => chunks[chunk] ?? '')
   return { html, data, timeline, raw }

@@ -6,7 +6,7 @@ import { writeTimelines } from '../../src/viz/index.ts'
 import { addTimelines } from '../../src/viz/read/cluster/timelines.ts'
 import type { Segment } from '../../src/viz/read/cluster/track.ts'
 import { readLog } from '../../src/viz/read/reader.ts'
-import { Runs } from '../../src/viz/read/runs.ts'
+import { RunRegistry } from '../../src/viz/read/runs.ts'
 import type { RunEvent, SourceLocation } from '../../src/viz/shared/event.ts'
 import { folder, input, logOf } from './logs.ts'
 import { asText, asZap, type EtcdLine, election, memberLog } from './synthetic-etcd.ts'
@@ -17,7 +17,7 @@ type Row = RunEvent & Partial<SourceLocation> & { raw: string }
 /** The rows of each timeline, without the cost of writing pages. */
 async function read(files: Files): Promise<Row[][]> {
   const timelines: Row[][] = []
-  const runs = new Runs((name) => {
+  const runs = new RunRegistry((name) => {
     const rows: Row[] = []
     timelines.push(rows)
     return {

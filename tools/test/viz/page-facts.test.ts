@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { Layout } from '../../src/viz/page/layout.ts'
+import { explainEvent, parseEventFields } from '../../src/viz/page/explanation.ts'
+import { durationText } from '../../src/viz/page/format-numbers.ts'
+import { RowLayout } from '../../src/viz/page/layout.ts'
 import { MemberIds } from '../../src/viz/page/member-ids.ts'
-import { durationText } from '../../src/viz/page/numbers.ts'
-import { fieldsOf, tell } from '../../src/viz/page/told.ts'
 import { logOf, pageOf } from './logs.ts'
 
 const HOUR = 3_600_000
@@ -15,7 +15,7 @@ test('gaps of hours and weeks are stored exactly, in both directions', async () 
 
 test('long gaps are drawn in proportion, at a height that a canvas can span', () => {
   const times = Float64Array.of(0, 6 * HOUR, 24 * HOUR)
-  const layout = new Layout(Int32Array.of(0, 1, 2), times, 'time', 26)
+  const layout = new RowLayout(Int32Array.of(0, 1, 2), times, 'time', 26)
   expect(layout.top(2) / layout.top(1)).toBeCloseTo(4)
   expect(layout.height).toBeLessThan(16_000)
 })
@@ -49,7 +49,8 @@ test('Figure 3 explains a violated invariant, but not a Go assertion', async () 
     const { timeline, raw } = await pageOf(log)
     const row = timeline.openingRow
     expect(timeline.eventName(row)).toBe('check')
-    return tell(timeline, row, fieldsOf(await raw.line(row)), null).rule?.paper
+    return explainEvent(timeline, row, parseEventFields(await raw.line(row)), null).rule
+      ?.paper
   }
   const go = '=== RUN   TestA\n    a_test.go:9: got 1, want 2\n--- FAIL: TestA (0.01s)\n'
   expect(await sourceOfRule(go)).toBeUndefined()

@@ -1,7 +1,7 @@
 /** Snapshots in the timeline: compacted logs and InstallSnapshot messages. */
 import { expect, test } from 'vitest'
-import { fieldsOf, tell } from '../../src/viz/page/told.ts'
-import { gistOf } from '../../src/viz/write/gist.ts'
+import { explainEvent, parseEventFields } from '../../src/viz/page/explanation.ts'
+import { summarizeEvent } from '../../src/viz/write/event-summary.ts'
 import { logOf, pageOf } from './logs.ts'
 
 const start = { event: 'test-start', servers: 2 }
@@ -9,7 +9,7 @@ const entries = (first: number, last: number) =>
   Array.from({ length: last - first + 1 }, (_, i) => {
     return { index: first + i, term: 1, command: `${first + i}` }
   })
-const brought = {
+const installed = {
   ...{ event: 'snapshot', server: 1, term: 1, role: 'Follower' },
   state: { firstLogIndex: 4, lastLogIndex: 3, lastLogTerm: 1 },
 }
@@ -21,7 +21,7 @@ test('after installing a snapshot, a follower’s log matches the leader’s', a
       { event: 'append', server: 0, entries: entries(1, 3) },
       // This entry was never committed.
       { event: 'append', server: 1, entries: [{ index: 1, term: 0, command: 'x' }] },
-      brought,
+      installed,
       { event: 'append', server: 0, entries: entries(4, 4) },
       { event: 'append', server: 1, entries: entries(4, 4) },
     ),
@@ -33,7 +33,7 @@ test('after installing a snapshot, a follower’s log matches the leader’s', a
 
 test('an entry that appears in no log is labeled as being in a snapshot', async () => {
   const { timeline } = await pageOf(
-    logOf(start, brought, { event: 'append', server: 1, entries: entries(4, 4) }),
+    logOf(start, installed, { event: 'append', server: 1, entries: entries(4, 4) }),
   )
   const { log } = timeline.snapshot(timeline.laneOfServer(1), 2)
   const [before, last] = timeline.entries(log, 3, 4)
@@ -42,15 +42,15 @@ test('an entry that appears in no log is labeled as being in a snapshot', async 
 })
 
 test('a snapshot event without state leaves the log unchanged', async () => {
-  const { state: _, ...silent } = brought
+  const { state: _, ...stateless } = installed
   const { timeline } = await pageOf(
-    logOf(start, { event: 'append', server: 1, entries: entries(1, 2) }, silent),
+    logOf(start, { event: 'append', server: 1, entries: entries(1, 2) }, stateless),
   )
   const lane = timeline.laneOfServer(1)
   expect(timeline.snapshot(lane, 2).log).toBe(timeline.snapshot(lane, 1).log)
 })
 
-const piece = {
+const chunk = {
   ...{ term: 3, leaderId: 0, lastIncludedIndex: 52, lastIncludedTerm: 2 },
   ...{ offset: 46, data: '{"x":"1"}', done: false },
 }
@@ -58,20 +58,22 @@ const received = { term: 3, installed: false, received: 55 }
 
 function gist(args: object, kind: 'request' | 'reply' = 'request'): string {
   const rpc = { id: '1', method: 'InstallSnapshot', kind, from: 0, to: 1, args }
-  return gistOf({ event: 'receive', server: 1, time: 0, msg: '', rpc } as never)
+  return summarizeEvent({ event: 'receive', server: 1, time: 0, msg: '', rpc } as never)
 }
 
 test('a chunk’s summary gives its snapshot, size and offset', () => {
-  const what = 'term 3, snapshot up to entry 52 of term 2'
-  expect(gist(piece)).toBe(`${what}, 9 characters at offset 46`)
-  expect(gist({ ...piece, done: true })).toBe(
-    `${what}, 9 characters at offset 46, last chunk`,
+  const prefix = 'term 3, snapshot up to entry 52 of term 2'
+  expect(gist(chunk)).toBe(`${prefix}, 9 characters at offset 46`)
+  expect(gist({ ...chunk, done: true })).toBe(
+    `${prefix}, 9 characters at offset 46, last chunk`,
   )
-  expect(gist({ ...piece, data: '', done: true })).toBe(
-    `${what}, 0 characters at offset 46, last chunk`,
+  expect(gist({ ...chunk, data: '', done: true })).toBe(
+    `${prefix}, 0 characters at offset 46, last chunk`,
   )
-  expect(gist({ ...piece, data: '' })).toBe(`${what}, progress probe`)
-  expect(gist({ ...piece, more: 1 })).toBe(`${what}, 9 characters at offset 46, more 1`)
+  expect(gist({ ...chunk, data: '' })).toBe(`${prefix}, progress probe`)
+  expect(gist({ ...chunk, more: 1 })).toBe(
+    `${prefix}, 9 characters at offset 46, more 1`,
+  )
 })
 
 test('a reply’s summary gives the progress, or says the snapshot is installed', () => {
@@ -83,19 +85,19 @@ test('a reply’s summary gives the progress, or says the snapshot is installed'
 
 test('an incomplete snapshot message is summarized by its field names', () => {
   expect(gist({ term: 3, lastIncludedIndex: 7 })).toBe('term 3, lastIncludedIndex 7')
-  expect(gist({ ...piece, data: 4 })).toContain('lastIncludedIndex 52')
+  expect(gist({ ...chunk, data: 4 })).toContain('lastIncludedIndex 52')
   expect(gist({ installed: 'x', received: 5 })).toBe('installed x, received 5')
 })
 
 test('a chunk’s explanation says whether the snapshot has anything new', async () => {
-  const arrives = {
+  const arrival = {
     ...{ event: 'receive', server: 1, term: 3, role: 'Follower' },
     rpc: {
       ...{ id: '0-1', method: 'InstallSnapshot', kind: 'request' },
-      ...{ from: 0, to: 1, args: piece },
+      ...{ from: 0, to: 1, args: chunk },
     },
   }
-  const knowing = async (commitIndex: number) => {
+  const explainAtCommit = async (commitIndex: number) => {
     const { timeline, raw } = await pageOf(
       logOf(
         start,
@@ -103,16 +105,18 @@ test('a chunk’s explanation says whether the snapshot has anything new', async
           ...{ event: 'start', server: 1, term: 3, role: 'Follower' },
           state: { commitIndex, votedFor: null },
         },
-        arrives,
+        arrival,
       ),
     )
     const row = timeline.rows - 1
-    return tell(timeline, row, fieldsOf(await raw.line(row)), null).knew
+    return explainEvent(timeline, row, parseEventFields(await raw.line(row)), null).knew
   }
-  const what = 'The snapshot covers the log through entry 52 of term 2'
-  expect(await knowing(30)).toContain(
-    `${what}; the server had committed up to entry 30.`,
+  const prefix = 'The snapshot covers the log through entry 52 of term 2'
+  expect(await explainAtCommit(30)).toContain(
+    `${prefix}; the server had committed up to entry 30.`,
   )
-  expect(await knowing(52)).toContain(`${what}, which the server had already committed.`)
-  expect((await knowing(30))[1]).toBe('The InstallSnapshot has the same term.')
+  expect(await explainAtCommit(52)).toContain(
+    `${prefix}, which the server had already committed.`,
+  )
+  expect((await explainAtCommit(30))[1]).toBe('The InstallSnapshot has the same term.')
 })

@@ -1,12 +1,12 @@
 import { h } from '../../viz/page/dom.ts'
-import { durationText } from '../../viz/page/words.ts'
-import type { Second } from '../meter.ts'
+import { durationText } from '../../viz/page/labels.ts'
+import type { MeterSample } from '../meter.ts'
 
 /** In SVG units. Each bar is one second. */
 const WIDTH = 240
 const HEIGHT = 36
-const SECOND = 4
-const SECONDS = WIDTH / SECOND
+const BAR_WIDTH = 4
+const BAR_COUNT = WIDTH / BAR_WIDTH
 
 /** Throughput and latency over the last minute. */
 export class Charts {
@@ -23,17 +23,17 @@ export class Charts {
     )
   }
 
-  show(seconds: readonly Second[]): void {
+  show(seconds: readonly MeterSample[]): void {
     const latest = seconds.at(-1)
-    const most = Math.max(1, ...seconds.map(({ done, unknown }) => done + unknown))
-    this.throughput.show(latest ? String(latest.done) : '–', `max ${most}`, [
-      bars(seconds, (s) => s.done + s.unknown, most, 'unknown'),
-      bars(seconds, (s) => s.done, most, 'done'),
+    const max = Math.max(1, ...seconds.map(({ done, unknown }) => done + unknown))
+    this.throughput.show(latest ? String(latest.done) : '–', `max ${max}`, [
+      bars(seconds, (s) => s.done + s.unknown, max, 'unknown'),
+      bars(seconds, (s) => s.done, max, 'done'),
     ])
     const slowest = Math.max(1, ...seconds.map(({ p99 }) => p99 ?? 0))
-    const now = latest?.median ?? null
+    const current = latest?.median ?? null
     this.latency.show(
-      now === null ? '–' : durationText(now),
+      current === null ? '–' : durationText(current),
       `max ${durationText(slowest)}`,
       [
         bars(seconds, (s) => s.p99 ?? 0, slowest, 'p99'),
@@ -45,8 +45,8 @@ export class Charts {
 
 class Chart {
   readonly element: HTMLElement
-  private readonly now = h('b')
-  private readonly most = h('small')
+  private readonly current = h('b')
+  private readonly max = h('small')
   private readonly drawing = svg('svg', {
     viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
     preserveAspectRatio: 'none',
@@ -54,31 +54,31 @@ class Chart {
   })
 
   constructor(name: string) {
-    const now = h('div', {}, this.now, ' ', this.most)
-    const caption = h('figcaption', {}, name, now)
+    const current = h('div', {}, this.current, ' ', this.max)
+    const caption = h('figcaption', {}, name, current)
     this.element = h('figure', {}, caption)
     this.element.append(this.drawing)
   }
 
-  show(now: string, most: string, paths: readonly SVGElement[]): void {
-    this.now.textContent = now
-    this.most.textContent = most
+  show(current: string, max: string, paths: readonly SVGElement[]): void {
+    this.current.textContent = current
+    this.max.textContent = max
     this.drawing.replaceChildren(...paths)
   }
 }
 
 /** One bar per second, with the latest on the right. */
 function bars(
-  seconds: readonly Second[],
-  heightOf: (second: Second) => number,
-  most: number,
+  seconds: readonly MeterSample[],
+  getValue: (second: MeterSample) => number,
+  max: number,
   name: string,
 ): SVGElement {
-  const first = SECONDS - seconds.length
+  const first = BAR_COUNT - seconds.length
   const path = seconds.map((second, i) => {
-    const height = (HEIGHT * heightOf(second)) / most
-    const x = (first + i) * SECOND
-    return height === 0 ? '' : `M${x} ${HEIGHT}v${-height}h${SECOND - 1}v${height}z`
+    const height = (HEIGHT * getValue(second)) / max
+    const x = (first + i) * BAR_WIDTH
+    return height === 0 ? '' : `M${x} ${HEIGHT}v${-height}h${BAR_WIDTH - 1}v${height}z`
   })
   return svg('path', { d: path.join(''), class: name })
 }

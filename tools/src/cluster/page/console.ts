@@ -1,22 +1,22 @@
 import { h, listen } from '../../viz/page/dom.ts'
-import { durationText } from '../../viz/page/words.ts'
-import type { Answered } from '../seen.ts'
-import { send } from './send.ts'
+import { durationText } from '../../viz/page/labels.ts'
+import type { ConsoleResponse } from '../page-data.ts'
+import { postJson } from './send.ts'
 
 const OPERATIONS = ['put', 'get', 'append', 'delete'] as const
-const MOST_ANSWERS = 5
+const MAX_RESPONSES = 5
 
 /** Sends operations to the service and shows their outcomes. */
-export class Console {
+export class KvConsole {
   readonly element: HTMLElement
-  private readonly op = choice('Operation', OPERATIONS)
-  private readonly key = field('Key', 'color')
-  private readonly value = field('Value', 'blue')
-  private readonly server = choice('Server to try first', ['any server'])
-  private readonly answers = h('ol', { class: 'answers', 'aria-live': 'polite' })
+  private readonly op = selectField('Operation', OPERATIONS)
+  private readonly key = textField('Key', 'color')
+  private readonly value = textField('Value', 'blue')
+  private readonly server = selectField('Server to try first', ['any server'])
+  private readonly responses = h('ol', { class: 'answers', 'aria-live': 'polite' })
 
   constructor() {
-    listen(this.op, { onchange: () => this.adapt() })
+    listen(this.op, { onchange: () => this.toggleValueField() })
     const form = h(
       'form',
       { 'aria-label': 'Send a request' },
@@ -29,7 +29,7 @@ export class Console {
     listen(form, {
       onsubmit: (event) => {
         event.preventDefault()
-        void this.ask()
+        void this.submit()
       },
     })
     this.element = h(
@@ -37,47 +37,51 @@ export class Console {
       { class: 'console' },
       h('h2', {}, 'Console'),
       form,
-      this.answers,
+      this.responses,
     )
   }
 
   /** Updates the choices in the server menu. */
-  offer(ids: readonly number[]): void {
-    const [anyone, ...offered] = this.server.options
+  setServers(ids: readonly number[]): void {
+    const [anyServer, ...offered] = this.server.options
     const isSame = ids.every((id, i) => offered[i]?.value === String(id))
-    if (!anyone || (isSame && ids.length === offered.length)) return
+    if (!anyServer || (isSame && ids.length === offered.length)) return
     const chosen = this.server.value
     const options = ids.map((id) => h('option', { value: id }, `server ${id}`))
-    this.server.replaceChildren(anyone, ...options)
+    this.server.replaceChildren(anyServer, ...options)
     // The chosen server may be gone.
     this.server.value = options.some(({ value }) => value === chosen)
       ? chosen
-      : anyone.value
+      : anyServer.value
   }
 
-  private adapt(): void {
+  private toggleValueField(): void {
     this.value.hidden = this.op.value === 'get' || this.op.value === 'delete'
   }
 
-  private async ask(): Promise<void> {
+  private async submit(): Promise<void> {
     const [op, key, value] = [this.op.value, this.key.value, this.value.value]
     const server = this.server.selectedIndex === 0 ? null : Number(this.server.value)
-    const what = `${op} ${key}${this.value.hidden ? '' : ` ${value}`}`
+    const summary = `${op} ${key}${this.value.hidden ? '' : ` ${value}`}`
     const kind = h('b', { class: 'outcome' }, '…')
     const text = h('span', {}, 'pending')
-    const row = h('li', {}, kind, h('code', {}, what), text)
-    this.answers.prepend(row)
-    while (this.answers.childElementCount > MOST_ANSWERS)
-      this.answers.lastChild?.remove()
+    const row = h('li', {}, kind, h('code', {}, summary), text)
+    this.responses.prepend(row)
+    while (this.responses.childElementCount > MAX_RESPONSES)
+      this.responses.lastChild?.remove()
     try {
-      const asked = { op, key, value, server }
-      const { outcome, ms, text: said } = (await send('ask', asked)) as Answered
+      const request = { op, key, value, server }
+      const {
+        outcome,
+        ms,
+        text: message,
+      } = (await postJson('ask', request)) as ConsoleResponse
       kind.textContent = outcome
       kind.classList.add(`outcome-${outcome.replace(' ', '-')}`)
       // The outcome has its own badge, so don't repeat it.
-      const rest = said.startsWith(`${outcome}: `)
-        ? said.slice(outcome.length + 2)
-        : said
+      const rest = message.startsWith(`${outcome}: `)
+        ? message.slice(outcome.length + 2)
+        : message
       // Keeps the duration on one line.
       text.textContent = `${rest} ·\u00a0${durationText(ms).replace(' ', '\u00a0')}`
     } catch (error) {
@@ -87,12 +91,12 @@ export class Console {
   }
 }
 
-function choice(name: string, values: readonly string[]): HTMLSelectElement {
+function selectField(name: string, values: readonly string[]): HTMLSelectElement {
   const options = values.map((value) => h('option', { value }, value))
   return h('select', { 'aria-label': name }, ...options)
 }
 
-function field(name: string, value: string): HTMLInputElement {
+function textField(name: string, value: string): HTMLInputElement {
   return h('input', {
     type: 'text',
     value,

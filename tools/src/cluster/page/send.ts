@@ -1,11 +1,11 @@
 /** POSTs to the cluster command. @throws Error with a message fit to show the user. */
-export async function send(path: string, body: object = {}): Promise<unknown> {
+export async function postJson(path: string, body: object = {}): Promise<unknown> {
   const response = await fetch(path, {
     method: 'POST',
     body: JSON.stringify(body),
   }).catch(() => null)
   if (!response) throw new Error('npm run cluster is not responding')
-  const answer = (await response.json().catch(() => ({}))) as { error?: string }
-  if (response.ok) return answer
-  throw new Error(answer.error ?? `HTTP status ${response.status}`)
+  const result = (await response.json().catch(() => ({}))) as { error?: string }
+  if (response.ok) return result
+  throw new Error(result.error ?? `HTTP status ${response.status}`)
 }

@@ -1,6 +1,6 @@
 import type { Analysis } from '../shared/analysis.ts'
 import type { Fault, Role, Rpc, RunEvent } from '../shared/event.ts'
-import type { Header } from '../shared/format.ts'
+import type { TimelineHeader } from '../shared/page-format.ts'
 import { LeaderCheck, TermAndVoteCheck } from './election-checks.ts'
 import { Findings, type LogLine, type ServerName } from './findings.ts'
 import { ApplyCheck, CommitCheck } from './log-checks.ts'
@@ -24,7 +24,7 @@ interface Server {
 
 /** Decides what each line of a run proves, and feeds the checks and the term table. */
 export class Analyzer {
-  private readonly source: Header['source']
+  private readonly source: TimelineHeader['source']
   private readonly findings = new Findings()
   private readonly leaders = new LeaderCheck()
   private readonly applies = new ApplyCheck(this.findings)
@@ -33,7 +33,7 @@ export class Analyzer {
   /** Some implementations send pre-votes as RequestVote with a flag. */
   private hasPreVoteFlag = false
 
-  constructor(source: Header['source']) {
+  constructor(source: TimelineHeader['source']) {
     this.source = source
   }
 

@@ -35,7 +35,7 @@ export class ApplyCheck {
         evidence: [first.evidence, toEvidence(line)],
         describe: (name) =>
           `at index ${index}, server ${name(first.server)} applied ` +
-          `${show(first.command)} and server ${name(server)} applied ${show(command)}`,
+          `${formatCommand(first.command)} and server ${name(server)} applied ${formatCommand(command)}`,
       })
     }
   }
@@ -141,6 +141,6 @@ function sortKeys(_key: string, value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
 }
 
-function show(command: unknown): string {
+function formatCommand(command: unknown): string {
   return shorten(JSON.stringify(command), MAX_COMMAND_LENGTH)
 }

@@ -1,33 +1,33 @@
-import { banner } from './banner.ts'
-import { causeOf, nextOf } from './causes.ts'
+import { renderBanner } from './banner.ts'
+import { sheetHandle } from './bottom-sheet.ts'
+import { findCause, nextInChain } from './causes.ts'
 import { button, h } from './dom.ts'
 import {
   applyFilters,
-  type Filtered,
+  defaultFilters,
+  EMPTY_FILTER_RESULT,
+  type FilterResult,
   type Filters,
   fieldQuery,
-  firstFilters,
-  NOTHING_SHOWN,
 } from './filter.ts'
-import { readHash, writeHash } from './hash.ts'
-import { helpDialog, legend } from './help.ts'
-import { type Command, listenToKeys } from './keys.ts'
-import { Layout, type Spacing } from './layout.ts'
-import type { Look } from './look.ts'
+import { helpDialog, renderLegend } from './help.ts'
+import { type KeyCommand, listenToKeys } from './keys.ts'
+import { countWithNoun } from './labels.ts'
+import { RowLayout, type RowSpacing } from './layout.ts'
 import { Overview } from './overview.ts'
-import type { Lines } from './raw.ts'
-import { sheetHandle } from './sheet.ts'
+import type { LineSource } from './raw-lines.ts'
 import { SidePanel } from './side-panel.ts'
-import { Table } from './table.ts'
-import { type MarkKind, NONE, positionNotAfter, type Timeline } from './timeline.ts'
+import { EventTable } from './table.ts'
+import { floorIndex, type MarkKind, NONE, type Timeline } from './timeline.ts'
 import { Toolbar } from './toolbar.ts'
-import { counted } from './words.ts'
+import { readHash, writeHash } from './url-hash.ts'
+import type { ViewMode } from './view-mode.ts'
 
 /** Debounce delay for writing the view to the URL hash. */
 const HASH_DELAY_MS = 150
 
 /** Options for watching a run that is still in progress. */
-export interface Live {
+export interface LiveOptions {
   /** Called when the user inspects something, so that the view stops updating. */
   readonly onLook: () => void
 }
@@ -35,28 +35,28 @@ export interface Live {
 /** The timeline page: owns the view state and handles user actions. */
 export class App {
   private timeline: Timeline
-  private raw: Lines
+  private raw: LineSource
   /** Null when the run is over. */
-  private readonly live: Live | null
+  private readonly live: LiveOptions | null
   /** Whether the latest event is selected automatically. */
   private isFollowing = false
   private filters: Filters
-  private filtered: Filtered = NOTHING_SHOWN
-  private spacing: Spacing = 'even'
+  private filtered: FilterResult = EMPTY_FILTER_RESULT
+  private spacing: RowSpacing = 'even'
   /** The user's chosen view mode, or null to pick whichever fits. */
-  private chosenLook: Look | null = null
-  private look: Look = 'columns'
-  private layout: Layout
+  private chosenViewMode: ViewMode | null = null
+  private viewMode: ViewMode = 'columns'
+  private layout: RowLayout
   private selected = NONE
   private pinned = new Set<number>()
   /** The hash last written or shown, used to detect outside changes. */
   private knownHash: string | null = null
   private hashTimer = 0
-  private searches = 0
+  private searchCount = 0
 
   private readonly overview: Overview
   private readonly toolbar: Toolbar
-  private readonly table: Table
+  private readonly table: EventTable
   private readonly side = new SidePanel({
     select: (row) => this.select(row),
     selectTerm: (row) => this.onTapped(row, true),
@@ -69,22 +69,22 @@ export class App {
   private readonly toast = h('p', { class: 'toast', role: 'status' })
   private readonly help: HTMLDialogElement
 
-  constructor(timeline: Timeline, raw: Lines, live: Live | null = null) {
+  constructor(timeline: Timeline, raw: LineSource, live: LiveOptions | null = null) {
     this.timeline = timeline
     this.raw = raw
     this.live = live
-    this.filters = firstFilters(timeline)
+    this.filters = defaultFilters(timeline)
     this.layout = this.newLayout(0)
     this.overview = new Overview(timeline, true, { goTo: (row) => this.goTo(row) })
     this.toolbar = new Toolbar(timeline, {
       setFilters: (filters) => void this.setFilters(filters),
       setSpacing: (spacing) => this.setSpacing(spacing),
-      setLook: (look) => this.setLook(look),
+      setLook: (viewMode) => this.setViewMode(viewMode),
       step: (direction) => this.step(direction),
       go: (kind, direction) => this.jump(kind, direction),
       help: () => this.help.showModal(),
     })
-    this.table = new Table(timeline, this.layout, {
+    this.table = new EventTable(timeline, this.layout, {
       select: (row) => this.onTapped(row),
       scrolled: () => this.onScrolled(),
       resized: () => this.onResized(),
@@ -107,7 +107,7 @@ export class App {
   }
 
   /** Shows the current state of a live run, and scrolls to its latest event. */
-  async showLatest(timeline: Timeline, raw: Lines): Promise<void> {
+  async showLatest(timeline: Timeline, raw: LineSource): Promise<void> {
     this.timeline = timeline
     this.raw = raw
     this.isFollowing = true
@@ -129,21 +129,25 @@ export class App {
 
   private top(): HTMLElement {
     const { chapter = null, index = null } = document.body.dataset
-    const title = banner(this.timeline, index, (row) => this.onTapped(row))
+    const title = renderBanner(this.timeline, index, (row) => this.onTapped(row))
     title.append(
       button('Summary of terms', () => this.showSummary(), { class: 'summary-link' }),
     )
-    return h('header', {}, title, legend(chapter, this.timeline.header))
+    return h('header', {}, title, renderLegend(chapter, this.timeline.header))
   }
 
   /** Restores the view from the URL hash. Without one, opens at the failure. */
   private async restore(): Promise<void> {
     if (location.hash === this.knownHash) return
     this.knownHash = location.hash
-    const view = readHash(location.hash, this.timeline.rows, firstFilters(this.timeline))
+    const view = readHash(
+      location.hash,
+      this.timeline.rows,
+      defaultFilters(this.timeline),
+    )
     this.pinned = new Set(view.pinned)
     this.spacing = view.spacing
-    this.chosenLook = view.look
+    this.chosenViewMode = view.look
     this.overview.setCompressed(view.spacing === 'even')
     this.filters = view.filters
     const selected = view.selected ?? this.timeline.openingRow
@@ -164,12 +168,12 @@ export class App {
 
   private async refilter(): Promise<void> {
     const { timeline, filters } = this
-    this.searches += 1
-    const search = this.searches
+    this.searchCount += 1
+    const search = this.searchCount
     const query = fieldQuery(filters.text)
     const found = query === null ? null : await this.raw.find(query)
     // A newer search has superseded this one.
-    if (search !== this.searches) return
+    if (search !== this.searchCount) return
     this.filtered = applyFilters(timeline, filters, found)
     this.table.fitLanesTo(this.filtered.rows)
     this.overview.setFound(this.filtered.found)
@@ -177,41 +181,53 @@ export class App {
     this.toolbar.showFound(this.filtered, this.selected)
   }
 
-  private setSpacing(spacing: Spacing): void {
+  private setSpacing(spacing: RowSpacing): void {
     this.spacing = spacing
     this.overview.setCompressed(spacing === 'even')
     this.relayout()
     if (this.selected !== NONE) this.table.reveal(this.selected)
   }
 
-  private setLook(look: Look): void {
-    this.chosenLook = look
+  private setViewMode(viewMode: ViewMode): void {
+    this.chosenViewMode = viewMode
     this.relayout()
     if (this.selected !== NONE) this.table.reveal(this.selected)
   }
 
   private relayout(): void {
-    this.look = this.chosenLook ?? this.table.lookThatFits
-    this.layout = this.newLayout(this.table.rowHeightOf(this.look))
-    this.table.show(this.layout, this.look, this.filters.servers, {
+    this.viewMode = this.chosenViewMode ?? this.table.lookThatFits
+    this.layout = this.newLayout(this.table.rowHeightOf(this.viewMode))
+    this.table.show(this.layout, this.viewMode, this.filters.servers, {
       rows: this.filtered.found,
       text: fieldQuery(this.filters.text) === null ? this.filters.text : '',
     })
-    const { filters, filtered, spacing, look } = this
-    this.toolbar.show({ filters, filtered, spacing, look, note: this.overview.note })
+    const { filters, filtered, spacing, viewMode } = this
+    this.toolbar.show({
+      filters,
+      filtered,
+      spacing,
+      look: viewMode,
+      note: this.overview.note,
+    })
     this.saveHash()
   }
 
-  private newLayout(rowHeight: number): Layout {
-    return new Layout(this.filtered.rows, this.timeline.times, this.spacing, rowHeight)
+  private newLayout(rowHeight: number): RowLayout {
+    return new RowLayout(
+      this.filtered.rows,
+      this.timeline.times,
+      this.spacing,
+      rowHeight,
+    )
   }
 
   /** A new width may call for another view mode. Keep the same rows visible. */
   private onResized(): void {
     const [top] = this.table.inSight
-    const look = this.chosenLook ?? this.table.lookThatFits
+    const viewMode = this.chosenViewMode ?? this.table.lookThatFits
     const isSame =
-      look === this.look && this.table.rowHeightOf(look) === this.layout.rowHeight
+      viewMode === this.viewMode &&
+      this.table.rowHeightOf(viewMode) === this.layout.rowHeight
     if (isSame) this.table.refresh()
     else {
       this.relayout()
@@ -220,12 +236,12 @@ export class App {
   }
 
   private select(row: number, withSummary = false): void {
-    this.stay()
+    this.stopFollowing()
     this.setSelected(row, withSummary)
     this.table.reveal(row)
   }
 
-  private stay(): void {
+  private stopFollowing(): void {
     this.isFollowing = false
     this.live?.onLook()
   }
@@ -252,12 +268,12 @@ export class App {
   }
 
   private showSummary(): void {
-    this.stay()
+    this.stopFollowing()
     this.side.focusSummary()
   }
 
   private goTo(row: number): void {
-    this.stay()
+    this.stopFollowing()
     this.scrollToRow(row)
     const position = Math.max(0, this.layout.positionOf(row))
     const shown = this.layout.rows[position]
@@ -288,40 +304,42 @@ export class App {
   }
 
   private jump(kind: MarkKind, direction: 1 | -1): void {
-    this.goAmong(this.timeline.marks[kind], direction, kind)
+    this.jumpWithin(this.timeline.marks[kind], direction, kind)
   }
 
   /** Goes to the next or previous search match. */
   private step(direction: 1 | -1): void {
-    if (this.filters.text) this.goAmong(this.filtered.found, direction, 'match')
-    else this.say('No active search. Press / to start one.')
+    if (this.filters.text) this.jumpWithin(this.filtered.found, direction, 'match')
+    else this.showToast('No active search. Press / to start one.')
   }
 
-  private goAmong(rows: ArrayLike<number>, direction: 1 | -1, name: string): void {
-    const at = positionNotAfter(rows, this.selected - (direction === 1 ? 0 : 1))
+  private jumpWithin(rows: ArrayLike<number>, direction: 1 | -1, name: string): void {
+    const at = floorIndex(rows, this.selected - (direction === 1 ? 0 : 1))
     const found = rows[direction === 1 ? at + 1 : at]
     if (found === undefined) {
-      this.say(`There is no ${name} ${direction === 1 ? 'after' : 'before'} this event.`)
+      this.showToast(
+        `There is no ${name} ${direction === 1 ? 'after' : 'before'} this event.`,
+      )
       return
     }
     this.select(found)
     const position = this.layout.positionOf(found)
     if (this.layout.rows[position] !== found) {
-      this.say('This event is hidden by a filter, so only its details are shown.')
+      this.showToast('This event is hidden by a filter, so only its details are shown.')
     }
   }
 
   /** Follows an event forward: from a send to its arrival, and then to its effects. */
   private follow(): void {
-    const next = nextOf(this.timeline, this.selected)
-    if (next === NONE) this.say('The log shows no further effects of this event.')
+    const next = nextInChain(this.timeline, this.selected)
+    if (next === NONE) this.showToast('The log shows no further effects of this event.')
     else this.select(next)
   }
 
   /** Goes back to the event's cause. */
   private goToCause(): void {
-    const cause = causeOf(this.timeline, this.selected)
-    if (cause === NONE) this.say('The log does not show the cause of this event.')
+    const cause = findCause(this.timeline, this.selected)
+    if (cause === NONE) this.showToast('The log does not show the cause of this event.')
     else this.select(cause)
   }
 
@@ -337,15 +355,15 @@ export class App {
     const lines = await Promise.all(rows.map((row) => this.raw.line(row)))
     try {
       await navigator.clipboard.writeText(`${lines.join('\n')}\n`)
-      this.say(`${counted(lines.length, 'raw line')} copied.`)
+      this.showToast(`${countWithNoun(lines.length, 'raw line')} copied.`)
     } catch {
-      this.say(
+      this.showToast(
         'The browser blocked clipboard access. Copy the raw line from the details.',
       )
     }
   }
 
-  private say(text: string): void {
+  private showToast(text: string): void {
     this.toast.textContent = text
   }
 
@@ -361,7 +379,7 @@ export class App {
         top,
         pinned: [...this.pinned],
         spacing: this.spacing,
-        look: this.chosenLook,
+        look: this.chosenViewMode,
         filters: this.filters,
       })
       history.replaceState(null, '', hash)
@@ -369,12 +387,12 @@ export class App {
     }, HASH_DELAY_MS)
   }
 
-  private commands(): Command[] {
+  private commands(): KeyCommand[] {
     const command = (
       keys: string | string[],
       does: string,
       run: () => void,
-    ): Command => ({
+    ): KeyCommand => ({
       keys: [keys].flat(),
       does,
       run,
@@ -410,7 +428,7 @@ export class App {
         this.setSpacing(this.spacing === 'even' ? 'time' : 'even')
       }),
       command('v', 'switch between columns and lanes', () => {
-        this.setLook(this.look === 'lanes' ? 'columns' : 'lanes')
+        this.setViewMode(this.viewMode === 'lanes' ? 'columns' : 'lanes')
       }),
       command('p', 'pin or unpin this event', () => this.togglePin(this.selected)),
       command('y', 'copy the raw lines of the pinned or selected events', () => {

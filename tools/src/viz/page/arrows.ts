@@ -1,4 +1,4 @@
-import { FLAG } from '../shared/format.ts'
+import { FLAG } from '../shared/page-format.ts'
 import { EVENT, NONE, type Timeline } from './timeline.ts'
 
 /** A message to draw, from one cell to another. */
@@ -17,15 +17,15 @@ export interface Arrow {
 }
 
 /** Returns arrows for the messages that start or end at the given rows. */
-export function arrowsOf(timeline: Timeline, rows: Iterable<number>): Arrow[] {
+export function messageArrows(timeline: Timeline, rows: Iterable<number>): Arrow[] {
   const arrows: Arrow[] = []
-  const sendsDone = new Set<number>()
+  const seenSends = new Set<number>()
   for (const row of rows) {
     if ((timeline.rpc[row] ?? 0) === 0) continue
     const event = timeline.event[row]
     if (event === EVENT.send) {
-      if (sendsDone.has(row)) continue
-      sendsDone.add(row)
+      if (seenSends.has(row)) continue
+      seenSends.add(row)
       arrows.push(arrowFrom(timeline, row, timeline.otherEnd[row] ?? NONE))
       continue
     }
@@ -35,8 +35,8 @@ export function arrowsOf(timeline: Timeline, rows: Iterable<number>): Arrow[] {
       continue
     }
     const isFirst = timeline.otherEnd[from] === row
-    if (isFirst && sendsDone.has(from)) continue
-    if (isFirst) sendsDone.add(from)
+    if (isFirst && seenSends.has(from)) continue
+    if (isFirst) seenSends.add(from)
     arrows.push(arrowFrom(timeline, from, row))
   }
   return arrows

@@ -1,9 +1,9 @@
 /** Finds causes and effects of events, as far as the log shows them. */
-import { FLAG } from '../shared/format.ts'
-import { EVENT, NONE, positionNotAfter, type Timeline } from './timeline.ts'
+import { FLAG } from '../shared/page-format.ts'
+import { EVENT, floorIndex, NONE, type Timeline } from './timeline.ts'
 
 /** Events that trigger a turn: one run of a handler, whose later events are effects. */
-const BEGINS_TURN: ReadonlySet<number> = new Set([
+const TRIGGER_EVENTS: ReadonlySet<number> = new Set([
   EVENT.receive,
   EVENT.timer,
   EVENT.submit,
@@ -14,46 +14,47 @@ const BEGINS_TURN: ReadonlySet<number> = new Set([
 const TURN_MS = 1
 
 /** The row of the event's cause, or NONE. */
-export function causeOf(timeline: Timeline, row: number): number {
+export function findCause(timeline: Timeline, row: number): number {
   const event = timeline.event[row] ?? EVENT.note
   if (event === EVENT.receive || event === EVENT.drop)
     return timeline.otherEnd[row] ?? NONE
-  if (BEGINS_TURN.has(event)) return NONE
-  if (isReply(timeline, row)) return requestOf(timeline, row)
-  return turnOf(timeline, row)
+  if (TRIGGER_EVENTS.has(event)) return NONE
+  if (isReply(timeline, row)) return findRequest(timeline, row)
+  return findTrigger(timeline, row)
 }
 
 /** The rows of the event's effects, in order. */
-export function effectsOf(timeline: Timeline, row: number): number[] {
+export function findEffects(timeline: Timeline, row: number): number[] {
   const event = timeline.event[row] ?? EVENT.note
   if (event === EVENT.send) {
     const arrival = timeline.otherEnd[row] ?? NONE
     return arrival === NONE ? [] : [arrival]
   }
-  if (!BEGINS_TURN.has(event)) return []
+  if (!TRIGGER_EVENTS.has(event)) return []
   const effects: number[] = []
   const rows = timeline.laneRows[timeline.lane[row] ?? 0] ?? []
   const isRequest = event === EVENT.receive && !timeline.has(row, FLAG.reply)
-  for (let at = positionNotAfter(rows, row) + 1; at < rows.length; at += 1) {
+  for (let at = floorIndex(rows, row) + 1; at < rows.length; at += 1) {
     const next = rows[at] ?? NONE
-    const isAnswer = isReply(timeline, next) && timeline.rpc[next] === timeline.rpc[row]
+    const isOwnReply =
+      isReply(timeline, next) && timeline.rpc[next] === timeline.rpc[row]
     const isInTurn = isSameTurn(timeline, row, next)
-    if ((isAnswer || isInTurn) && causeOf(timeline, next) === row) effects.push(next)
+    if ((isOwnReply || isInTurn) && findCause(timeline, next) === row) effects.push(next)
     // The reply comes last, possibly after the turn has ended, because storage takes
     // time.
-    if (isAnswer || (!isRequest && !isInTurn)) break
+    if (isOwnReply || (!isRequest && !isInTurn)) break
   }
   return effects
 }
 
 /** The next event in a causal chain: the first effect, or else the next sibling. */
-export function nextOf(timeline: Timeline, row: number): number {
-  const [first] = effectsOf(timeline, row)
+export function nextInChain(timeline: Timeline, row: number): number {
+  const [first] = findEffects(timeline, row)
   if (first !== undefined) return first
   if (timeline.event[row] === EVENT.send) return NONE
-  const cause = causeOf(timeline, row)
+  const cause = findCause(timeline, row)
   if (cause === NONE || timeline.event[cause] === EVENT.send) return NONE
-  return effectsOf(timeline, cause).find((effect) => effect > row) ?? NONE
+  return findEffects(timeline, cause).find((effect) => effect > row) ?? NONE
 }
 
 function isReply(timeline: Timeline, row: number): boolean {
@@ -61,7 +62,7 @@ function isReply(timeline: Timeline, row: number): boolean {
 }
 
 /** Finds the request behind a reply: its most recent arrival at this server. */
-function requestOf(timeline: Timeline, row: number): number {
+function findRequest(timeline: Timeline, row: number): number {
   let at = timeline.previousInLane[row] ?? NONE
   while (at !== NONE) {
     const isArrival =
@@ -73,10 +74,10 @@ function requestOf(timeline: Timeline, row: number): number {
 }
 
 /** Finds the event that triggered this row's turn. */
-function turnOf(timeline: Timeline, row: number): number {
+function findTrigger(timeline: Timeline, row: number): number {
   let at = timeline.previousInLane[row] ?? NONE
   while (at !== NONE && isSameTurn(timeline, at, row)) {
-    if (BEGINS_TURN.has(timeline.event[at] ?? EVENT.note)) return at
+    if (TRIGGER_EVENTS.has(timeline.event[at] ?? EVENT.note)) return at
     at = timeline.previousInLane[at] ?? NONE
   }
   return NONE

@@ -1,5 +1,5 @@
-import type { Header } from '../shared/format.ts'
-import { timeText } from './numbers.ts'
+import type { TimelineHeader } from '../shared/page-format.ts'
+import { timeText } from './format-numbers.ts'
 
 const HOUR_MS = 3_600_000
 /** Times between 1973 and the year 5138 count as dates. */
@@ -14,7 +14,7 @@ export class Clock {
   private readonly startTime: number
   private readonly times: Float64Array
 
-  constructor({ startTime, source, status }: Header, times: Float64Array) {
+  constructor({ startTime, source, status }: TimelineHeader, times: Float64Array) {
     this.startTime = startTime
     this.times = times
     // Some loggers print a time of day without a date.

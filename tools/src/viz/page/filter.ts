@@ -1,4 +1,4 @@
-import { FLAG, UNRECOGNIZED } from '../shared/format.ts'
+import { FLAG, UNRECOGNIZED } from '../shared/page-format.ts'
 import type { Timeline } from './timeline.ts'
 
 /** The search and the filters that hide events from the table. */
@@ -17,17 +17,23 @@ export interface Filters {
 /**
  * Why an event can be hidden. Each event counts toward the first reason that applies.
  */
-export const REASONS = ['heartbeats', 'servers', 'methods', 'events', 'text'] as const
+export const HIDE_REASONS = [
+  'heartbeats',
+  'servers',
+  'methods',
+  'events',
+  'text',
+] as const
 
-export type Reason = (typeof REASONS)[number]
+export type HideReason = (typeof HIDE_REASONS)[number]
 
-export interface Filtered {
+export interface FilterResult {
   /** The rows that are shown, in order. */
   readonly rows: Int32Array
   /** The visible rows that match the search, and the number of hidden matches. */
   readonly found: Int32Array
   readonly foundHidden: number
-  readonly hidden: Readonly<Record<Reason, number>>
+  readonly hidden: Readonly<Record<HideReason, number>>
 }
 
 export const NO_FILTERS: Filters = {
@@ -40,7 +46,7 @@ export const NO_FILTERS: Filters = {
 }
 
 /** The result before any filter was applied. */
-export const NOTHING_SHOWN: Filtered = {
+export const EMPTY_FILTER_RESULT: FilterResult = {
   rows: new Int32Array(),
   found: new Int32Array(),
   foundHidden: 0,
@@ -48,15 +54,15 @@ export const NOTHING_SHOWN: Filtered = {
 }
 
 /** Heartbeats drown out other events above this ratio, unless the run is short. */
-const DROWNING_SHARE = 0.4
-const DROWNING_ROWS = 60
+const NOISY_HEARTBEAT_RATIO = 0.4
+const NOISY_MIN_ROWS = 60
 
 /** By default, hide unrecognized lines, and heartbeats too if they dominate the run. */
-export function firstFilters(timeline: Timeline): Filters {
+export function defaultFilters(timeline: Timeline): Filters {
   let heartbeats = 0
   for (const flags of timeline.flags) if (flags & FLAG.heartbeat) heartbeats += 1
-  const drown =
-    timeline.rows > DROWNING_ROWS && heartbeats > DROWNING_SHARE * timeline.rows
+  const isNoisy =
+    timeline.rows > NOISY_MIN_ROWS && heartbeats > NOISY_HEARTBEAT_RATIO * timeline.rows
   const other = timeline.header.events.indexOf(UNRECOGNIZED)
   // If no server line was recognized, hiding them would leave the table empty.
   const hideOther =
@@ -66,7 +72,7 @@ export function firstFilters(timeline: Timeline): Filters {
     )
   return {
     ...NO_FILTERS,
-    hideHeartbeats: drown,
+    hideHeartbeats: isNoisy,
     events: hideOther ? [UNRECOGNIZED] : [],
   }
 }
@@ -79,7 +85,7 @@ export function applyFilters(
   timeline: Timeline,
   filters: Filters,
   foundRows: Uint8Array | null = null,
-): Filtered {
+): FilterResult {
   const { lanes, methods, events } = timeline.header
   const laneHidden = lanes.map(
     ({ kind, id }) => kind === 'server' && filters.servers.includes(id),
@@ -94,10 +100,10 @@ export function applyFilters(
   const found = new Int32Array(hits ? timeline.rows : 0)
   let shown = 0
   let foundShown = 0
-  let foundInAll = 0
+  let totalMatches = 0
   for (let row = 0; row < timeline.rows; row += 1) {
     const isHit = hits?.[row] === 1
-    if (isHit) foundInAll += 1
+    if (isHit) totalMatches += 1
     const isHeartbeat = ((timeline.flags[row] ?? 0) & FLAG.heartbeat) !== 0
     if (filters.hideHeartbeats && isHeartbeat) hidden.heartbeats += 1
     else if (laneHidden[timeline.lane[row] ?? 0]) hidden.servers += 1
@@ -115,7 +121,7 @@ export function applyFilters(
   return {
     rows: rows.subarray(0, shown),
     found: found.subarray(0, foundShown),
-    foundHidden: foundInAll - foundShown,
+    foundHidden: totalMatches - foundShown,
     hidden,
   }
 }

@@ -1,8 +1,8 @@
 /** The results of the invariant checks: violations, warnings and coverage. */
 import type { Analysis, Evidence, Violation } from '../shared/analysis.ts'
-import { shorten, visible } from '../shared/text.ts'
+import { escapeControlChars, shorten } from '../shared/text.ts'
 import { button, h, listen } from './dom.ts'
-import { count, counted } from './words.ts'
+import { countWithNoun, formatCount } from './labels.ts'
 
 const MAX_LINE_LENGTH = 600
 
@@ -18,7 +18,7 @@ export function violationBox(analysis: Analysis, select: Select): HTMLElement | 
     { class: 'findings violations', role: 'alert' },
     finding(first, select),
     rest.length > 0
-      ? disclosure(counted(rest.length, 'more violation'), rest, select, omitted)
+      ? disclosure(countWithNoun(rest.length, 'more violation'), rest, select, omitted)
       : null,
   )
 }
@@ -26,7 +26,7 @@ export function violationBox(analysis: Analysis, select: Select): HTMLElement | 
 export function warningBox({ warnings }: Analysis, select: Select): HTMLElement | null {
   if (warnings.length === 0) return null
   const invariants = [...new Set(warnings.map(({ invariant }) => invariant))]
-  const title = `${counted(warnings.length, 'warning')}: ${invariants.join(', ')}`
+  const title = `${countWithNoun(warnings.length, 'warning')}: ${invariants.join(', ')}`
   return h('div', { class: 'findings warnings' }, disclosure(title, warnings, select))
 }
 
@@ -43,7 +43,11 @@ function disclosure(
       element.append(...all.map((one) => finding(one, select)))
       if (omitted > 0)
         element.append(
-          h('p', {}, `${count(omitted)} more violations or warnings are not shown.`),
+          h(
+            'p',
+            {},
+            `${formatCount(omitted)} more violations or warnings are not shown.`,
+          ),
         )
     },
   })
@@ -56,7 +60,12 @@ function finding(
   return h(
     'div',
     { class: 'finding' },
-    h('p', {}, h('b', {}, `${visible(invariant)}: `), visible(message)),
+    h(
+      'p',
+      {},
+      h('b', {}, `${escapeControlChars(invariant)}: `),
+      escapeControlChars(message),
+    ),
     ...evidence.map((line) => evidenceLine(line, select)),
   )
 }
@@ -65,9 +74,11 @@ function evidenceLine({ file, line, row, text }: Evidence, select: Select): HTML
   return h(
     'p',
     { class: 'evidence' },
-    button(`${visible(file)}:${line}`, () => select(row), { title: 'Go to this line' }),
+    button(`${escapeControlChars(file)}:${line}`, () => select(row), {
+      title: 'Go to this line',
+    }),
     ' ',
-    h('code', {}, visible(shorten(text, MAX_LINE_LENGTH))),
+    h('code', {}, escapeControlChars(shorten(text, MAX_LINE_LENGTH))),
   )
 }
 
@@ -84,7 +95,10 @@ export function coverage({
   const group = (title: string, style: string, names: readonly string[]) =>
     names.length === 0
       ? []
-      : [h('dt', { class: style }, title), h('dd', {}, visible(names.join(', ')))]
+      : [
+          h('dt', { class: style }, title),
+          h('dd', {}, escapeControlChars(names.join(', '))),
+        ]
   return h(
     'dl',
     { class: 'coverage' },

@@ -1,8 +1,8 @@
-import { type Family, familyOf, shadeOf } from '../../testlog/rpc.ts'
-import type { Header } from '../shared/format.ts'
-import { visible } from '../shared/text.ts'
+import { type RpcFamily, rpcColorIndex, rpcFamily } from '../../testlog/rpc.ts'
+import type { TimelineHeader } from '../shared/page-format.ts'
+import { escapeControlChars } from '../shared/text.ts'
 import { button, h } from './dom.ts'
-import type { Command } from './keys.ts'
+import type { KeyCommand } from './keys.ts'
 
 const KEY_NAMES: Readonly<Record<string, string>> = {
   ArrowDown: '↓',
@@ -13,7 +13,7 @@ const KEY_NAMES: Readonly<Record<string, string>> = {
 }
 
 /** A dialog that lists the keyboard shortcuts. */
-export function helpDialog(commands: readonly Command[]): HTMLDialogElement {
+export function helpDialog(commands: readonly KeyCommand[]): HTMLDialogElement {
   const rows = commands.flatMap(({ keys, does }) => [
     h('dt', {}, ...keys.flatMap((key) => [h('kbd', {}, KEY_NAMES[key] ?? key), ' '])),
     h('dd', {}, does),
@@ -28,9 +28,9 @@ export function helpDialog(commands: readonly Command[]): HTMLDialogElement {
 }
 
 /** Explains the colors, letters and arrows to a newcomer. */
-export function legend(
+export function renderLegend(
   chapter: string | null,
-  { methods, lanes, outsiders }: Pick<Header, 'methods' | 'lanes' | 'outsiders'>,
+  { methods, lanes, outsiders }: Pick<TimelineHeader, 'methods' | 'lanes' | 'outsiders'>,
 ): HTMLElement {
   const hasClients = lanes.some(({ kind, id }) => kind === 'client' && id !== -1)
   return h(
@@ -48,7 +48,12 @@ export function legend(
           'server’s role and term. Terms are Raft’s logical clock: a server that sees ' +
           'a higher term adopts it and becomes a follower.',
       ),
-      h('dl', {}, ...cells(hasClients, outsiders.length > 0), ...lines(methods)),
+      h(
+        'dl',
+        {},
+        ...cellLegend(hasClients, outsiders.length > 0),
+        ...arrowLegend(methods),
+      ),
       chapter === null
         ? null
         : h(
@@ -61,12 +66,13 @@ export function legend(
   )
 }
 
-function cells(hasClients: boolean, hasOutsiders: boolean): HTMLElement[] {
-  const cell = (look: string, content: HTMLElement, meaning: string) => [
-    h('dt', {}, h('span', { class: `cell lane ${look} sample` }, content)),
+function cellLegend(hasClients: boolean, hasOutsiders: boolean): HTMLElement[] {
+  const cell = (className: string, content: HTMLElement, meaning: string) => [
+    h('dt', {}, h('span', { class: `cell lane ${className} sample` }, content)),
     h('dd', {}, meaning),
   ]
-  const chip = (text: string, look = '') => h('span', { class: `chip ${look}` }, text)
+  const chip = (text: string, className = '') =>
+    h('span', { class: `chip ${className}` }, text)
   const cut = h('span', { class: 'mark' }, 'cut')
   return [
     ...cell('role-follower on', chip('F1'), 'Follower: waits to hear from a leader.'),
@@ -108,17 +114,17 @@ function cells(hasClients: boolean, hasOutsiders: boolean): HTMLElement[] {
       ? [
           ...cell(
             'operation outcome-done on',
-            nothing(),
+            emptySpan(),
             'A client operation that was done.',
           ),
           ...cell(
             'operation outcome-not-done on',
-            nothing(),
+            emptySpan(),
             'An operation that was definitely not done.',
           ),
           ...cell(
             'operation outcome-unknown on',
-            nothing(),
+            emptySpan(),
             'An operation with an unknown outcome.',
           ),
         ]
@@ -126,23 +132,23 @@ function cells(hasClients: boolean, hasOutsiders: boolean): HTMLElement[] {
   ]
 }
 
-const nothing = () => h('span')
+const emptySpan = () => h('span')
 
-const ABOUT: Readonly<Record<Family, string>> = {
+const RPC_DESCRIPTIONS: Readonly<Record<RpcFamily, string>> = {
   vote: ', drawn from sender to receiver.',
   append: ': log entries or a heartbeat.',
   other: ', another RPC.',
 }
 
-function lines(methods: readonly string[]): HTMLElement[] {
-  const line = (look: string, text: string, meaning: string) => [
-    h('dt', { class: `line-sign ${look}` }, text),
+function arrowLegend(methods: readonly string[]): HTMLElement[] {
+  const line = (className: string, text: string, meaning: string) => [
+    h('dt', { class: `line-sign ${className}` }, text),
     h('dd', {}, meaning),
   ]
   const rpcs = methods.filter(Boolean).flatMap((method) => {
-    const family = familyOf(method)
-    const look = family === 'other' ? `other-${shadeOf(method)}` : family
-    return line(look, '──▸', visible(method) + ABOUT[family])
+    const family = rpcFamily(method)
+    const className = family === 'other' ? `other-${rpcColorIndex(method)}` : family
+    return line(className, '──▸', escapeControlChars(method) + RPC_DESCRIPTIONS[family])
   })
   return [
     ...rpcs,

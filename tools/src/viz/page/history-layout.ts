@@ -1,4 +1,8 @@
-import type { Bar, Picture, Step } from '../../histories/picture.ts'
+import type {
+  HistoryPicture,
+  LinearizationStep,
+  OperationBar,
+} from '../../histories/picture.ts'
 
 /**
  * Positions in a history diagram, in px from its left edge. Only the order of
@@ -6,7 +10,7 @@ import type { Bar, Picture, Step } from '../../histories/picture.ts'
  */
 export interface HistoryLayout {
   readonly width: number
-  readonly bars: readonly Box[]
+  readonly bars: readonly BarBox[]
   /** The linearization point of each step. */
   readonly points: readonly number[]
   /** For each operation that can't be linearized, where it would have to take effect. */
@@ -15,7 +19,7 @@ export interface HistoryLayout {
   readonly ticks: readonly { readonly x: number; readonly ms: number }[]
 }
 
-export interface Box {
+export interface BarBox {
   readonly left: number
   readonly width: number
 }
@@ -23,62 +27,66 @@ export interface Box {
 /** In px: the gap between events, the padding around a group of steps, and a step. */
 const GAP = 16
 const STEP_PAD = 12
-const STEP = 26
-const WIDEST_STATE = 110
-const TICK = 90
+const STEP_WIDTH = 26
+const MAX_STATE_WIDTH = 110
+const MIN_TICK_SPACING = 90
 
-export function layOut(
-  picture: Pick<Picture, 'bars' | 'steps'> & { readonly deadEnds: readonly number[] },
-  least: number,
-  widthOf: (bar: Bar) => number,
-  widthOfState: (state: string) => number,
+export function layOutHistory(
+  picture: Pick<HistoryPicture, 'bars' | 'steps'> & {
+    readonly deadEnds: readonly number[]
+  },
+  minWidth: number,
+  measureBar: (bar: OperationBar) => number,
+  measureState: (state: string) => number,
 ): HistoryLayout {
   const { bars, steps } = picture
-  const places = [...new Set(bars.flatMap(({ from, to }) => [from, to ?? from]))]
-  places.sort((a, b) => a - b)
-  const ranks = new Map(places.map((place, rank) => [place, rank]))
-  const slots = slotsOf(bars, steps, ranks)
-  const widthOfStep = ({ before, after }: Step) =>
-    before === after ? STEP : Math.min(WIDEST_STATE, Math.max(STEP, widthOfState(after)))
+  const positions = [...new Set(bars.flatMap(({ from, to }) => [from, to ?? from]))]
+  positions.sort((a, b) => a - b)
+  const ranks = new Map(positions.map((place, rank) => [place, rank]))
+  const slots = assignSlots(bars, steps, ranks)
+  const widthOfStep = ({ before, after }: LinearizationStep) =>
+    before === after
+      ? STEP_WIDTH
+      : Math.min(MAX_STATE_WIDTH, Math.max(STEP_WIDTH, measureState(after)))
 
   const xs: number[] = []
   const points: number[] = []
   let step = 0
-  let x = GAP + widthOfState(steps[0]?.before ?? '')
-  for (const rank of places.keys()) {
+  let x = GAP + measureState(steps[0]?.before ?? '')
+  for (const rank of positions.keys()) {
     for (const { from, to, ...bar } of bars) {
       if (to === null || ranks.get(to) !== rank) continue
       const left = xs[ranks.get(from) ?? 0] ?? 0
-      x = Math.max(x, left + widthOf({ from, to, ...bar }))
+      x = Math.max(x, left + measureBar({ from, to, ...bar }))
     }
     xs.push(x)
     const isEmpty = slots[step] !== rank
     for (x += isEmpty ? 0 : STEP_PAD; slots[step] === rank; step += 1) {
       points.push(x)
-      x += widthOfStep(steps[step] as Step)
+      x += widthOfStep(steps[step] as LinearizationStep)
     }
     x += isEmpty ? GAP : 0
   }
   const open = bars.filter(({ to }) => to === null)
-  const widest = open.map((bar) => (xs[ranks.get(bar.from) ?? 0] ?? 0) + widthOf(bar))
+  const widest = open.map((bar) => (xs[ranks.get(bar.from) ?? 0] ?? 0) + measureBar(bar))
   const deadEnds = picture.deadEnds.map((bar) => {
     const left = xs[ranks.get(bars[bar]?.from ?? 0) ?? 0] ?? 0
-    return Math.max((points.at(-1) ?? 0) + STEP, left + STEP_PAD)
+    return Math.max((points.at(-1) ?? 0) + STEP_WIDTH, left + STEP_PAD)
   })
-  const widths = [x, ...widest, ...deadEnds.map((end) => end + STEP)]
-  const width = Math.max(...widths.map((one) => one + GAP), least)
+  const widths = [x, ...widest, ...deadEnds.map((end) => end + STEP_WIDTH)]
+  const width = Math.max(...widths.map((one) => one + GAP), minWidth)
   const boxes = bars.map(({ from, to }) => {
     const left = xs[ranks.get(from) ?? 0] ?? 0
     const right = to === null ? width : (xs[ranks.get(to) ?? 0] ?? 0)
     return { left, width: right - left }
   })
-  return { width, bars: boxes, points, deadEnds, ticks: ticksOf(bars, ranks, xs) }
+  return { width, bars: boxes, points, deadEnds, ticks: chooseTicks(bars, ranks, xs) }
 }
 
 /** For each step, the event it follows. Steps go as early as the order allows. */
-function slotsOf(
-  bars: readonly Bar[],
-  steps: readonly Step[],
+function assignSlots(
+  bars: readonly OperationBar[],
+  steps: readonly LinearizationStep[],
   ranks: ReadonlyMap<number, number>,
 ): number[] {
   let slot = 0
@@ -88,8 +96,8 @@ function slotsOf(
   })
 }
 
-function ticksOf(
-  bars: readonly Bar[],
+function chooseTicks(
+  bars: readonly OperationBar[],
   ranks: ReadonlyMap<number, number>,
   xs: readonly number[],
 ) {
@@ -104,7 +112,7 @@ function ticksOf(
     .sort((a, b) => a.x - b.x)
   let last = Number.NEGATIVE_INFINITY
   return all.filter(({ x }) => {
-    if (x - last < TICK) return false
+    if (x - last < MIN_TICK_SPACING) return false
     last = x
     return true
   })

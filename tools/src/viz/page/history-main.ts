@@ -1,9 +1,9 @@
-import { HistoryPage } from './history.ts'
+import { HistoryPage } from './history-page.ts'
 
 /** The combined space to the left and right of the operation bars. */
-const AROUND_FIELD = 122
+const HORIZONTAL_MARGIN_PX = 122
 
 const history = document.getElementById('history') as HTMLElement
 const picture = JSON.parse(document.getElementById('picture')?.textContent ?? '')
-new HistoryPage(picture, history.clientWidth - AROUND_FIELD).mount(history)
+new HistoryPage(picture, history.clientWidth - HORIZONTAL_MARGIN_PX).mount(history)
 document.body.dataset.ready = 'true'

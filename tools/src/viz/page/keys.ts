@@ -1,12 +1,12 @@
 /** A keyboard shortcut, with the description shown in the `?` dialog. */
-export interface Command {
+export interface KeyCommand {
   readonly keys: readonly string[]
   readonly does: string
   readonly run: () => void
 }
 
 /** Installs the shortcuts. While a form field has focus, only Escape is handled. */
-export function listenToKeys(commands: readonly Command[]): void {
+export function listenToKeys(commands: readonly KeyCommand[]): void {
   const byKey = new Map(commands.flatMap((c) => c.keys.map((key) => [key, c] as const)))
   document.addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return
@@ -16,8 +16,8 @@ export function listenToKeys(commands: readonly Command[]): void {
     if (document.querySelector('dialog[open]')) return
     if (isActivation(event.key) && target.matches('button, summary, input, a')) return
     // Leave the scrolling keys to elements that scroll on their own.
-    const scrolls = target.closest('.logs, pre, aside') !== null
-    if (scrolls && SCROLLS.has(event.key)) return
+    const isInScroller = target.closest('.logs, pre, aside') !== null
+    if (isInScroller && SCROLL_KEYS.has(event.key)) return
     const command = byKey.get(event.key)
     if (!command) return
     event.preventDefault()
@@ -29,7 +29,7 @@ function isActivation(key: string): boolean {
   return key === 'Enter' || key === ' '
 }
 
-const SCROLLS: ReadonlySet<string> = new Set([
+const SCROLL_KEYS: ReadonlySet<string> = new Set([
   'ArrowUp',
   'ArrowDown',
   'ArrowLeft',

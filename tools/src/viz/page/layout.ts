@@ -1,12 +1,12 @@
-import { positionNotAfter } from './timeline.ts'
+import { floorIndex } from './timeline.ts'
 
 /** Rows are spaced either evenly or in proportion to time. */
-export type Spacing = 'even' | 'time'
+export type RowSpacing = 'even' | 'time'
 
 /** All in px. */
 const BREAK_HEIGHT = 22
 /** Browsers cap an element's height at about 17 million px. */
-const MOST_SCROLLED = 15_000_000
+const MAX_SCROLL_HEIGHT = 15_000_000
 
 /** Time without any visible event for this long counts as idle. */
 export const IDLE_MS = 20
@@ -15,13 +15,13 @@ const PX_PER_MS = 6
 const MAX_GAP_PX = 8000
 
 /** The positions of the visible rows, in px from the top of the first row. */
-export class Layout {
+export class RowLayout {
   readonly count: number
   /** The total height of the rows, and the capped height of the scroll area. */
   readonly height: number
   readonly scrollHeight: number
   readonly rows: Int32Array
-  readonly spacing: Spacing
+  readonly spacing: RowSpacing
   /** The height of every row. */
   readonly rowHeight: number
   private readonly tops: Float64Array
@@ -31,7 +31,7 @@ export class Layout {
   constructor(
     rows: Int32Array,
     times: Float64Array,
-    spacing: Spacing,
+    spacing: RowSpacing,
     rowHeight: number,
   ) {
     this.rows = rows
@@ -52,7 +52,7 @@ export class Layout {
     }
     this.tops[rows.length] = top
     this.height = top
-    this.scrollHeight = Math.min(top, MOST_SCROLLED)
+    this.scrollHeight = Math.min(top, MAX_SCROLL_HEIGHT)
   }
 
   /**
@@ -76,13 +76,13 @@ export class Layout {
 
   /** The position of the row at this y coordinate. */
   positionAt(y: number): number {
-    const position = positionNotAfter(this.tops.subarray(0, this.count), y)
+    const position = floorIndex(this.tops.subarray(0, this.count), y)
     return Math.max(0, position)
   }
 
   /** The position of a row, or of the last visible one before it; -1 for none. */
   positionOf(row: number): number {
-    return positionNotAfter(this.rows, row)
+    return floorIndex(this.rows, row)
   }
 
   /** Converts the browser's scroll offset to a layout y coordinate. */

@@ -1,17 +1,17 @@
 import { App } from './app.ts'
-import { decode, unpack } from './decode.ts'
-import { followRuns } from './next-run.ts'
-import { RawLines } from './raw.ts'
+import { decodeTimeline, inflateBase64 } from './decode.ts'
+import { enableLiveReload } from './live-reload.ts'
+import { RawLines } from './raw-lines.ts'
 import { Timeline } from './timeline.ts'
 
 /** One HTML comment holds the run's data, and one more holds each chunk of raw lines. */
 const packed = document.getElementById('packed')?.childNodes
 
-function block(number: number): string {
+function packedBlock(number: number): string {
   return packed?.[number]?.nodeValue ?? ''
 }
 
-function idle(): Promise<void> {
+function whenIdle(): Promise<void> {
   return new Promise((resolve) => {
     if ('requestIdleCallback' in window)
       requestIdleCallback(() => resolve(), { timeout: 1000 })
@@ -20,17 +20,17 @@ function idle(): Promise<void> {
 }
 
 async function main(root: HTMLElement): Promise<void> {
-  const timeline = new Timeline(await decode(unpack(block(0))))
+  const timeline = new Timeline(await decodeTimeline(inflateBase64(packedBlock(0))))
   // A canvas does not wait for its font.
   await document.fonts.load('12px Symbols', '★')
-  const raw = new RawLines(timeline, (chunk) => block(1 + chunk))
+  const raw = new RawLines(timeline, (chunk) => packedBlock(1 + chunk))
   const { news } = document.body.dataset
-  if (news !== undefined) followRuns(timeline, news)
+  if (news !== undefined) enableLiveReload(timeline, news)
   new App(timeline, raw).mount(root)
   document.body.dataset.ready = 'true'
   // Decompressed lines take ten times the memory, so wait until someone searches.
   const search = root.querySelector('input[type=search]')
-  search?.addEventListener('focus', () => void raw.warmUp(idle), { once: true })
+  search?.addEventListener('focus', () => void raw.warmUp(whenIdle), { once: true })
 }
 
 const root = document.getElementById('app')

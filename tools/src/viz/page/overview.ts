@@ -1,8 +1,8 @@
-import { ROLES } from '../shared/format.ts'
+import { ROLES } from '../shared/page-format.ts'
 import { h, listen } from './dom.ts'
-import { NONE, positionNotAfter, type Timeline } from './timeline.ts'
+import { abbreviate, durationText, formatCount, roleName } from './labels.ts'
+import { floorIndex, NONE, type Timeline } from './timeline.ts'
 import { TimeScale } from './timescale.ts'
-import { abbreviate, count, durationText, roleName } from './words.ts'
 
 /** All in px. */
 const TERMS_HEIGHT = 18
@@ -10,7 +10,7 @@ const LANE_HEIGHT = 11
 const MARKS_HEIGHT = 16
 const MARK_WIDTH = 9
 const GAP = 3
-const HATCH = 4
+const HATCH_SPACING = 4
 /** With less width per break, the zigzags would erase the strip. */
 const MIN_BREAK_SPACING = 40
 
@@ -26,7 +26,7 @@ export class Overview {
   private readonly actions: OverviewActions
   private scale: TimeScale
   private isCompressed: boolean
-  private inSight: readonly [number, number] = [0, 0]
+  private visibleRows: readonly [number, number] = [0, 0]
   private found: Int32Array = new Int32Array()
   private drawnWidth = -1
   private readonly canvas = h('canvas', { 'aria-hidden': 'true' })
@@ -82,7 +82,7 @@ export class Overview {
       this.scale = new TimeScale(this.timeline.times, compress, this.timeline.isPartial)
     }
     this.draw()
-    this.setInSight(this.inSight)
+    this.setInSight(this.visibleRows)
   }
 
   /** Marks the search matches across the whole run. */
@@ -94,15 +94,15 @@ export class Overview {
 
   /** Outlines the rows that are visible in the table. */
   setInSight(rows: readonly [number, number]): void {
-    this.inSight = rows
+    this.visibleRows = rows
     const [first, last] = rows
-    const left = 100 * this.placeOf(first)
-    const right = 100 * this.placeOf(last)
+    const left = 100 * this.rowFraction(first)
+    const right = 100 * this.rowFraction(last)
     this.frame.style.left = `${left}%`
     this.frame.style.width = `max(6px, ${Math.max(0, right - left)}%)`
     this.strip.setAttribute('aria-valuenow', String(first + 1))
     const time = this.timeline.clock.label(first)
-    const where = `event ${count(first + 1)} of ${count(this.timeline.rows)}, ${time}`
+    const where = `event ${formatCount(first + 1)} of ${formatCount(this.timeline.rows)}, ${time}`
     this.strip.setAttribute('aria-valuetext', where)
   }
 
@@ -135,16 +135,16 @@ export class Overview {
     return h('div', { class: 'names', 'aria-hidden': 'true' }, ...names)
   }
 
-  private placeOf(row: number): number {
+  private rowFraction(row: number): number {
     return this.scale.place(this.timeline.times[row] ?? 0)
   }
 
   private listenToPointer(): void {
     const goTo = (event: PointerEvent) => {
       const { left, width } = this.strip.getBoundingClientRect()
-      const place = Math.min(1, Math.max(0, (event.clientX - left) / width))
-      const time = this.scale.time(place)
-      this.actions.goTo(Math.max(0, positionNotAfter(this.timeline.times, time)))
+      const fraction = Math.min(1, Math.max(0, (event.clientX - left) / width))
+      const time = this.scale.time(fraction)
+      this.actions.goTo(Math.max(0, floorIndex(this.timeline.times, time)))
     }
     listen(this.strip, {
       onpointerdown: (event) => {
@@ -175,7 +175,7 @@ export class Overview {
       event.stopPropagation()
       const { rows } = this.timeline
       const by = Math.sign(step) * Math.max(1, Math.abs(step) * rows)
-      const row = Math.round(this.inSight[0] + by)
+      const row = Math.round(this.visibleRows[0] + by)
       this.actions.goTo(Math.min(rows - 1, Math.max(0, row)))
     })
   }
@@ -237,8 +237,8 @@ export class Overview {
     const starts = this.termStarts()
     return starts.map(({ row, term }, i) => {
       const next = starts[i + 1]
-      const x1 = next ? this.placeOf(next.row) * width : width
-      return { term, x0: this.placeOf(row) * width, x1 }
+      const x1 = next ? this.rowFraction(next.row) * width : width
+      return { term, x0: this.rowFraction(row) * width, x1 }
     })
   }
 
@@ -264,9 +264,9 @@ export class Overview {
       const rows = this.timeline.changes[lane] ?? []
       for (const [j, row] of rows.entries()) {
         const role = roleName(this.timeline.roleAt(lane, row)).toLowerCase()
-        const x0 = this.placeOf(row) * width
+        const x0 = this.rowFraction(row) * width
         const next = rows[j + 1]
-        const x1 = next === undefined ? width : this.placeOf(next) * width
+        const x1 = next === undefined ? width : this.rowFraction(next) * width
         context.fillStyle = colors.get(role) ?? ''
         // Height also encodes the role, so the strip is readable without color.
         const inset = role === 'leader' ? 0 : role === 'candidate' ? 1.5 : 3
@@ -282,9 +282,9 @@ export class Overview {
     for (const [i, lane] of this.serverLanes.entries()) {
       const y = TERMS_HEIGHT + GAP + i * LANE_HEIGHT
       for (const { fromRow, toRow } of this.timeline.deposedIn(lane)) {
-        const x1 = toRow >= this.timeline.rows ? width : this.placeOf(toRow) * width
-        for (let x = this.placeOf(fromRow) * width; x < x1; x += HATCH) {
-          context.fillRect(x, y, Math.min(HATCH / 2, x1 - x), LANE_HEIGHT - 1)
+        const x1 = toRow >= this.timeline.rows ? width : this.rowFraction(toRow) * width
+        for (let x = this.rowFraction(fromRow) * width; x < x1; x += HATCH_SPACING) {
+          context.fillRect(x, y, Math.min(HATCH_SPACING / 2, x1 - x), LANE_HEIGHT - 1)
         }
       }
     }
@@ -295,8 +295,8 @@ export class Overview {
     context.lineWidth = 1.5
     for (const { lane, fromRow, toRow } of this.timeline.header.faults) {
       const at = this.serverLanes.indexOf(lane)
-      const x0 = this.placeOf(fromRow) * width
-      const x1 = toRow >= this.timeline.rows ? width : this.placeOf(toRow) * width
+      const x0 = this.rowFraction(fromRow) * width
+      const x1 = toRow >= this.timeline.rows ? width : this.rowFraction(toRow) * width
       const y =
         at === NONE
           ? TERMS_HEIGHT + 1
@@ -315,12 +315,12 @@ export class Overview {
     const { election, leader, fault, failure } = this.timeline.marks
     // Icons never overlap, so draw the most important ones first.
     const taken = new Uint8Array(Math.ceil(width) + 1)
-    const draw = (rows: readonly number[], color: string, sign: string) => {
+    const draw = (rows: readonly number[], color: string, icon: string) => {
       context.fillStyle = color
       for (const row of rows) {
-        const x = Math.min(Math.max(this.placeOf(row) * width, 5), width - 5)
+        const x = Math.min(Math.max(this.rowFraction(row) * width, 5), width - 5)
         if (taken[Math.round(x)] === 1) continue
-        context.fillText(sign, x, y)
+        context.fillText(icon, x, y)
         taken.fill(
           1,
           Math.max(0, Math.round(x) - MARK_WIDTH),
@@ -345,7 +345,7 @@ export class Overview {
     let last = -1
     let lines = 0
     for (const row of this.found) {
-      const x = Math.min(Math.round(this.placeOf(row) * width), width - 1)
+      const x = Math.min(Math.round(this.rowFraction(row) * width), width - 1)
       if (x === last) continue
       context.fillRect(x, TERMS_HEIGHT, 1.5, this.height - TERMS_HEIGHT)
       last = x

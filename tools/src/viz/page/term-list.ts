@@ -1,8 +1,8 @@
 import type { TermSummary } from '../shared/analysis.ts'
-import { visible } from '../shared/text.ts'
+import { escapeControlChars } from '../shared/text.ts'
 import { h, listen } from './dom.ts'
+import { durationText, memberName } from './labels.ts'
 import type { Timeline } from './timeline.ts'
-import { durationText, memberName } from './words.ts'
 
 const PAGE_SIZE = 100
 const TERM_COLORS = 6
@@ -126,7 +126,8 @@ function termButton(timeline: Timeline, summary: TermSummary): HTMLElement {
     ...(voters.length > 0 ? [votes] : []),
     ...(leaderlessMs ? [`leaderless for ${bound}${durationText(leaderlessMs)}`] : []),
   ]
-  const note = (text: string) => h('span', { class: 'term-note' }, visible(text))
+  const note = (text: string) =>
+    h('span', { class: 'term-note' }, escapeControlChars(text))
   return h(
     'button',
     { type: 'button' },

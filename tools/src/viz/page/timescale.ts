@@ -1,4 +1,4 @@
-import { positionNotAfter } from './timeline.ts'
+import { floorIndex } from './timeline.ts'
 
 /** An idle period is drawn as if it lasted this long. */
 const IDLE_SHOWN_MS = 12
@@ -18,31 +18,31 @@ export class TimeScale {
     const factor = isSparse ? SPARSE_FACTOR : 1
     const shownMs = IDLE_SHOWN_MS * factor
     const breaks: { at: number; ms: number }[] = []
-    let cut = 0
+    let removedMs = 0
     let latest = 0
     for (const time of times) {
       const idle = time - latest
       if (compress && idle > IDLE_MS * factor) {
-        this.add(latest, latest - cut)
-        cut += idle - shownMs
-        this.add(time, time - cut)
-        breaks.push({ at: time - cut - shownMs / 2, ms: idle })
+        this.add(latest, latest - removedMs)
+        removedMs += idle - shownMs
+        this.add(time, time - removedMs)
+        breaks.push({ at: time - removedMs - shownMs / 2, ms: idle })
       }
       latest = Math.max(latest, time)
     }
-    this.add(latest, latest - cut)
+    this.add(latest, latest - removedMs)
     this.breaks = breaks
-    this.length = Math.max(latest - cut, 1e-3)
+    this.length = Math.max(latest - removedMs, 1e-3)
   }
 
   /** Converts a time in ms to a fraction of the axis. */
   place(time: number): number {
-    return convert(this.from, this.to, time) / this.length
+    return interpolate(this.from, this.to, time) / this.length
   }
 
   /** Converts a fraction of the axis back to ms. */
   time(place: number): number {
-    return convert(this.to, this.from, place * this.length)
+    return interpolate(this.to, this.from, place * this.length)
   }
 
   private add(from: number, to: number): void {
@@ -51,8 +51,8 @@ export class TimeScale {
   }
 }
 
-function convert(from: number[], to: number[], value: number): number {
-  const at = Math.min(Math.max(positionNotAfter(from, value), 0), from.length - 2)
+function interpolate(from: number[], to: number[], value: number): number {
+  const at = Math.min(Math.max(floorIndex(from, value), 0), from.length - 2)
   const [x0 = 0, x1 = 0] = [from[at], from[at + 1]]
   const [y0 = 0, y1 = 0] = [to[at], to[at + 1]]
   if (x1 === x0) return y0

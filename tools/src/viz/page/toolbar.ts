@@ -1,21 +1,21 @@
-import { FLAG, UNRECOGNIZED } from '../shared/format.ts'
+import { FLAG, UNRECOGNIZED } from '../shared/page-format.ts'
 import { button, h, listen } from './dom.ts'
 import {
-  type Filtered,
+  type FilterResult,
   type Filters,
+  HIDE_REASONS,
+  type HideReason,
   NO_FILTERS,
-  REASONS,
-  type Reason,
 } from './filter.ts'
-import type { Spacing } from './layout.ts'
-import type { Look } from './look.ts'
+import { formatCount, memberName, serverLabel } from './labels.ts'
+import type { RowSpacing } from './layout.ts'
 import type { MarkKind, Timeline } from './timeline.ts'
-import { count, memberName, serverLabel } from './words.ts'
+import type { ViewMode } from './view-mode.ts'
 
 export interface ToolbarActions {
   readonly setFilters: (filters: Partial<Filters>) => void
-  readonly setSpacing: (spacing: Spacing) => void
-  readonly setLook: (look: Look) => void
+  readonly setSpacing: (spacing: RowSpacing) => void
+  readonly setLook: (look: ViewMode) => void
   /** Goes to the next or previous search match. */
   readonly step: (direction: 1 | -1) => void
   readonly go: (kind: MarkKind, direction: 1 | -1) => void
@@ -23,11 +23,11 @@ export interface ToolbarActions {
 }
 
 /** The settings that the toolbar reflects, however they were changed. */
-export interface Shown {
+export interface ToolbarState {
   readonly filters: Filters
-  readonly filtered: Filtered
-  readonly spacing: Spacing
-  readonly look: Look
+  readonly filtered: FilterResult
+  readonly spacing: RowSpacing
+  readonly look: ViewMode
   /** A note about the overview. */
   readonly note: string
 }
@@ -119,7 +119,7 @@ export class Toolbar {
       }),
       this.status,
     )
-    this.offer()
+    this.renderMenus()
     document.addEventListener('pointerdown', ({ target }) => {
       if (!(target as Element).closest('.menu')) this.closeMenus()
     })
@@ -133,11 +133,11 @@ export class Toolbar {
       this.menus.querySelector('details[open]') !== null ||
       this.menus.contains(activeElement) ||
       this.jumps.contains(activeElement)
-    if (!isInUse) this.offer()
+    if (!isInUse) this.renderMenus()
   }
 
   /** Fills the menus of filters and jumps. */
-  private offer(): void {
+  private renderMenus(): void {
     this.boxes = []
     const menus = [this.serverMenu(), this.methodMenu(), this.eventMenu()]
     this.menus.replaceChildren(...menus.filter((menu) => menu !== null))
@@ -145,7 +145,7 @@ export class Toolbar {
   }
 
   /** Describes what is visible and what is hidden, and why. */
-  show({ filters, filtered, spacing, look, note }: Shown): void {
+  show({ filters, filtered, spacing, look, note }: ToolbarState): void {
     if (this.search.value !== filters.text) this.search.value = filters.text
     this.filters = filters
     this.otherLines.checked = !filters.events.includes(UNRECOGNIZED)
@@ -156,8 +156,8 @@ export class Toolbar {
     this.inLanes.checked = look === 'lanes'
     for (const { box, isHidden } of this.boxes) box.checked = !isHidden(filters)
     const shown = filtered.rows.length
-    const text = `${count(shown)} of ${count(this.timeline.rows)} events`
-    const hidden = REASONS.filter((reason) => filtered.hidden[reason] > 0).map(
+    const text = `${formatCount(shown)} of ${formatCount(this.timeline.rows)} events`
+    const hidden = HIDE_REASONS.filter((reason) => filtered.hidden[reason] > 0).map(
       (reason) => hiddenText(this.timeline, reason, filtered.hidden[reason], filters),
     )
     this.status.replaceChildren(h('b', {}, text))
@@ -173,11 +173,11 @@ export class Toolbar {
   }
 
   /** Shows the selected event's position among the search matches. */
-  showFound({ found, foundHidden }: Filtered, selected: number): void {
+  showFound({ found, foundHidden }: FilterResult, selected: number): void {
     const at = found.indexOf(selected)
-    const which = at === -1 ? '' : `${count(at + 1)} of `
-    const more = foundHidden > 0 ? `, ${count(foundHidden)} hidden` : ''
-    this.found.textContent = `${which}${count(found.length)} found${more}`
+    const which = at === -1 ? '' : `${formatCount(at + 1)} of `
+    const more = foundHidden > 0 ? `, ${formatCount(foundHidden)} hidden` : ''
+    this.found.textContent = `${which}${formatCount(found.length)} found${more}`
   }
 
   closeMenus(): void {
@@ -215,7 +215,7 @@ export class Toolbar {
   private menu<T extends string | number>(
     title: string,
     values: readonly T[],
-    nameOf: (value: T) => string,
+    formatValue: (value: T) => string,
     key: 'servers' | 'methods' | 'events',
   ): HTMLElement {
     const isHidden = (value: T) => (filters: Filters) =>
@@ -229,7 +229,7 @@ export class Toolbar {
       const hidden = boxes.filter(({ box }) => !box.checked).map(({ value }) => value)
       this.actions.setFilters({ [key]: hidden })
     }
-    const rows = boxes.map(({ box, value }) => label(box, nameOf(value)))
+    const rows = boxes.map(({ box, value }) => label(box, formatValue(value)))
     return h(
       'details',
       { class: 'menu', name: 'menu' },
@@ -250,7 +250,7 @@ export class Toolbar {
           'span',
           {},
           `${name} `,
-          h('small', {}, count(this.timeline.marks[kind].length)),
+          h('small', {}, formatCount(this.timeline.marks[kind].length)),
         ),
         button('›', go(1), { 'aria-label': `Next ${name}` }),
       )
@@ -268,11 +268,11 @@ function label(box: HTMLInputElement, text: string): HTMLElement {
 
 function hiddenText(
   timeline: Timeline,
-  reason: Reason,
+  reason: HideReason,
   rows: number,
   filters: Filters,
 ): string {
-  const names: Record<Reason, string> = {
+  const names: Record<HideReason, string> = {
     heartbeats: 'heartbeat events',
     servers: `on server ${filters.servers.map((id) => serverLabel(timeline, id)).join(', ')}`,
     methods: `in ${filters.methods.join(', ')}`,
@@ -282,5 +282,5 @@ function hiddenText(
         : `${filters.events.join(', ')} events`,
     text: `not matching “${filters.text}”`,
   }
-  return `${count(rows)} ${names[reason]}`
+  return `${formatCount(rows)} ${names[reason]}`
 }

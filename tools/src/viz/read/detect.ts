@@ -1,4 +1,4 @@
-import { LIVE_LOG, TEST_LOG } from './cluster/own-events.ts'
+import { LIVE_LOG, TEST_LOG } from './cluster/native-events.ts'
 import type { FormatOptions, LogFormat } from './formats/format.ts'
 import { FORMATS, SPECIFIC_FORMATS } from './formats/index.ts'
 import { json } from './formats/json.ts'

@@ -3,7 +3,7 @@
  * rule out stack and integer overflows.
  */
 
-export const MOST_DEPTH = 500
+export const MAX_NESTING_DEPTH = 500
 
 /** The limit for IDs, terms and indexes, which pages store in 32-bit columns. */
-export const MOST_COUNT = 2 ** 31 - 1
+export const MAX_INT32 = 2 ** 31 - 1

@@ -1,11 +1,11 @@
 import type { InputLimits } from '../../cli/input-limits.ts'
-import { linesOf } from '../../cli/lines.ts'
+import { readLines } from '../../cli/lines.ts'
 import { type InputLine, splitContainer } from './cluster/containers.ts'
 import { addTimelines } from './cluster/timelines.ts'
 import type { Segment } from './cluster/track.ts'
 import { pattern } from './formats/pattern.ts'
-import { OtherFile } from './other.ts'
 import { LogStream, type StreamOptions } from './stream.ts'
+import { UnrecognizedFile } from './unrecognized-file.ts'
 
 /** Beyond this many, the prefixes are unlikely to be container names. */
 const MAX_CONTAINERS = 200
@@ -34,7 +34,7 @@ export async function readLog(
 ): Promise<ReadResult> {
   const input = new Demultiplexer(options)
   try {
-    for await (const lines of linesOf(source, options.limits)) {
+    for await (const lines of readLines(source, options.limits)) {
       input.take(lines)
       await options.onBytes(lines.reduce((bytes, line) => bytes + line.length + 1, 0))
     }
@@ -52,7 +52,7 @@ export async function readLog(
 
 /** Splits an input into one stream per container, and one for lines without a prefix. */
 class Demultiplexer {
-  readonly other = new OtherFile()
+  readonly other = new UnrecognizedFile()
   readonly notes: string[] = []
   private readonly options: ReadOptions
   private readonly plain: LogStream

@@ -1,20 +1,20 @@
 import type { InputLine } from './cluster/containers.ts'
 import { decodeLine, FormatReader, type SkipHandler } from './cluster/format-reader.ts'
-import { LIVE_LOG, OwnEvents, TEST_LOG } from './cluster/own-events.ts'
-import type { Origin, Segment } from './cluster/track.ts'
+import { LIVE_LOG, NativeEventRouter, TEST_LOG } from './cluster/native-events.ts'
+import type { LogOrigin, Segment } from './cluster/track.ts'
 import { FormatDetector } from './detect.ts'
 import type { FormatOptions } from './formats/format.ts'
-import { whyNoEvent } from './ndjson.ts'
-import type { OtherFile } from './other.ts'
-import type { Runs } from './runs.ts'
+import { invalidEventReason } from './ndjson.ts'
+import type { RunRegistry } from './runs.ts'
 import { TestLogReader } from './test-log.ts'
+import type { UnrecognizedFile } from './unrecognized-file.ts'
 
 /** Limits on what is buffered while the format is unknown. Earlier lines are skipped. */
 const MAX_SAMPLE_LINES = 100_000
 const MAX_SAMPLE_BYTES = 32 * 1024 * 1024
 
 export interface StreamOptions extends FormatOptions {
-  readonly runs: Runs
+  readonly runs: RunRegistry
   /** Whether other inputs may contain more servers of the same cluster. */
   readonly hasSiblings?: boolean
   /** Called for each line that isn't an event, with a reason if it resembles one. */
@@ -23,15 +23,15 @@ export interface StreamOptions extends FormatOptions {
 
 /** Buffers a file's or container's lines until their format is known, then reads them. */
 export class LogStream {
-  readonly origin: Origin
+  readonly origin: LogOrigin
   private readonly options: StreamOptions
-  private readonly other: OtherFile
+  private readonly other: UnrecognizedFile
   private readonly detector: FormatDetector
   private reader: FormatReader | TestLogReader | undefined
   private lines: InputLine[] = []
   private bytes = 0
 
-  constructor(origin: Origin, options: StreamOptions, other: OtherFile) {
+  constructor(origin: LogOrigin, options: StreamOptions, other: UnrecognizedFile) {
     this.origin = origin
     this.options = options
     this.other = other
@@ -82,7 +82,7 @@ export class LogStream {
       if (bytes.length === 0) continue
       this.other.add(bytes.toString('utf8'))
       this.options.onSkip(
-        this.origin.container === undefined ? whyNoEvent(bytes) : null,
+        this.origin.container === undefined ? invalidEventReason(bytes) : null,
         number,
       )
     }
@@ -95,7 +95,7 @@ export class LogStream {
     const { format = TEST_LOG } = this.detector
     if (typeof format !== 'string')
       return new FormatReader(origin, format, options, onSkip)
-    const events = new OwnEvents(
+    const events = new NativeEventRouter(
       origin,
       runs,
       format,

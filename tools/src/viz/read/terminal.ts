@@ -1,5 +1,5 @@
 import type { Role, RunEvent, SourceLocation } from '../shared/event.ts'
-import type { Runs, RunTaker } from './runs.ts'
+import type { RunRegistry, RunSink } from './runs.ts'
 
 const HEADING = /^\s*time {2}server {2}role +term {2}what happens$/
 const ROW =
@@ -7,8 +7,8 @@ const ROW =
 const RESULT = /^(PASS|FAIL) {2}(.*) \((\d+) ms\)$/
 const ERROR = /^ {2}(\S.*)$/
 
-interface Shown {
-  readonly run: RunTaker
+interface TerminalRun {
+  readonly run: RunSink
   failedAfterMs: number | null
   readonly errors: string[]
 }
@@ -18,26 +18,26 @@ interface Shown {
  * term but not its kind, so every event becomes a note.
  */
 export class TerminalReader {
-  private readonly runs: Runs
-  private readonly shown = new Map<string, Shown>()
-  private current: Shown | null = null
+  private readonly runs: RunRegistry
+  private readonly byTest = new Map<string, TerminalRun>()
+  private current: TerminalRun | null = null
   /** The name of a test is on the line above its heading. */
-  private lineBefore = ''
+  private previousLine = ''
 
-  constructor(runs: Runs) {
+  constructor(runs: RunRegistry) {
     this.runs = runs
   }
 
   take(text: string, location?: SourceLocation): boolean {
-    const before = this.lineBefore
-    this.lineBefore = text
+    const before = this.previousLine
+    this.previousLine = text
     if (HEADING.test(text) && before !== '') {
       this.current = {
         run: this.runs.begin(before, 'raft'),
         failedAfterMs: null,
         errors: [],
       }
-      this.shown.set(before, this.current)
+      this.byTest.set(before, this.current)
       return true
     }
     if (!this.current) return false
@@ -45,14 +45,14 @@ export class TerminalReader {
   }
 
   finish(): void {
-    for (const { run, failedAfterMs, errors } of this.shown.values()) {
+    for (const { run, failedAfterMs, errors } of this.byTest.values()) {
       if (failedAfterMs === null) continue
       const message = errors.join('\n') || 'the test failed'
       run.setResult('fail', failedAfterMs, { message, stack: null })
     }
   }
 
-  private takeRow(run: RunTaker, text: string, location?: SourceLocation): boolean {
+  private takeRow(run: RunSink, text: string, location?: SourceLocation): boolean {
     const [, time, client, server, role, term, msg = ''] = ROW.exec(text) ?? []
     if (time === undefined) return false
     const event: RunEvent = {
@@ -71,7 +71,7 @@ export class TerminalReader {
 
   private takeResult(text: string): boolean {
     const [, verdict, test = '', ms] = RESULT.exec(text) ?? []
-    const ended = this.shown.get(test)
+    const ended = this.byTest.get(test)
     if (ended && verdict === 'PASS') ended.run.setResult('pass', Number(ms), null)
     if (ended && verdict === 'FAIL') ended.failedAfterMs = Number(ms)
     if (ended) this.current = ended

@@ -1,29 +1,34 @@
-import { TOO_LONG } from '../../cli/lines.ts'
+import { OVERSIZED_LINE } from '../../cli/lines.ts'
 import type { InputLine } from './cluster/containers.ts'
 import type { SkipHandler } from './cluster/format-reader.ts'
-import type { OwnEvents } from './cluster/own-events.ts'
+import type { NativeEventRouter } from './cluster/native-events.ts'
 import type { Segment } from './cluster/track.ts'
 import { EntryIndexer } from './entries.ts'
-import { GoJsonReader } from './gojson.ts'
-import { GoReader } from './golog.ts'
-import { type Fields, parseObject, testLogEvent, whyNoEvent } from './ndjson.ts'
-import type { OtherFile } from './other.ts'
-import { plainText } from './plain.ts'
-import { Prefix } from './prefix.ts'
-import type { Runs } from './runs.ts'
+import { GoJsonReader } from './go-test-json.ts'
+import { GoTestReader } from './go-test-output.ts'
+import { LineUnwrapper } from './line-unwrapper.ts'
+import {
+  type Fields,
+  invalidEventReason,
+  parseObject,
+  toTestLogEvent,
+} from './ndjson.ts'
+import { plainText } from './plain-text.ts'
+import { PrefixStripper } from './prefix.ts'
+import type { RunRegistry } from './runs.ts'
 import { TerminalReader } from './terminal.ts'
-import { Wrapping } from './wrapped.ts'
+import type { UnrecognizedFile } from './unrecognized-file.ts'
 
 interface TestLogOptions {
   readonly file: string
-  readonly runs: Runs
-  readonly events: OwnEvents
-  readonly other: OtherFile
+  readonly runs: RunRegistry
+  readonly events: NativeEventRouter
+  readonly other: UnrecognizedFile
   readonly onSkip: SkipHandler
 }
 
 /** A line held back in case the next one continues it. */
-interface Pending {
+interface PendingLine {
   readonly text: string
   /** The length of its last fragment. */
   readonly length: number
@@ -35,17 +40,17 @@ interface Pending {
 /** Reads a test log of this project or of the Go original, skipping unknown lines. */
 export class TestLogReader {
   private readonly options: TestLogOptions
-  private readonly goReader: GoReader
+  private readonly goReader: GoTestReader
   private readonly goJsonReader: GoJsonReader
   private readonly terminalReader: TerminalReader
-  private readonly prefix = new Prefix()
-  private readonly wrapping = new Wrapping()
-  private pending: Pending | null = null
+  private readonly prefix = new PrefixStripper()
+  private readonly wrapping = new LineUnwrapper()
+  private pending: PendingLine | null = null
   private readonly indexer = new EntryIndexer()
 
   constructor(options: TestLogOptions) {
     this.options = options
-    this.goReader = new GoReader(options.runs)
+    this.goReader = new GoTestReader(options.runs)
     this.goJsonReader = new GoJsonReader(options.runs)
     this.terminalReader = new TerminalReader(options.runs)
   }
@@ -53,26 +58,26 @@ export class TestLogReader {
   /** @param lines the batch that contains the line. */
   take({ bytes: line, number }: InputLine, lines: readonly InputLine[]): void {
     const fields = parseObject(line)
-    if (fields || line === TOO_LONG || line.length === 0) {
-      this.takePending()
-      if (line.length > 0) this.takeWhole(fields, line, number)
+    if (fields || line === OVERSIZED_LINE || line.length === 0) {
+      this.flushPending()
+      if (line.length > 0) this.takeCompleteLine(fields, line, number)
       return
     }
-    const text = this.textOf(line)
+    const text = this.cleanText(line)
     const { pending } = this
     const joined =
       pending &&
-      this.wrapping.join(pending, text, lines, ({ bytes }) => this.textOf(bytes))
+      this.wrapping.join(pending, text, lines, ({ bytes }) => this.cleanText(bytes))
     if (joined) {
       this.pending = { ...pending, text: joined, length: text.length, line: null }
     } else {
-      this.takePending()
+      this.flushPending()
       this.pending = { text, length: text.length, line, number }
     }
   }
 
   finish(): Segment[] {
-    this.takePending()
+    this.flushPending()
     this.goReader.finish()
     this.goJsonReader.finish()
     this.terminalReader.finish()
@@ -88,29 +93,29 @@ export class TestLogReader {
   }
 
   /** Strips color codes and any prefix that another program added. */
-  private textOf(line: Buffer): string {
+  private cleanText(line: Buffer): string {
     return this.prefix.remove(plainText(line.toString('utf8')))
   }
 
-  private takePending(): void {
+  private flushPending(): void {
     const { pending } = this
     this.pending = null
     const text = pending?.text.trimEnd()
     if (!pending || !text) return
     // An unchanged line is kept byte for byte.
-    const isSame = text.length === pending.line?.length
-    const line = pending.line && isSame ? pending.line : Buffer.from(text)
-    this.takeWhole(parseObject(line), line, pending.number, text)
+    const isUnchanged = text.length === pending.line?.length
+    const line = pending.line && isUnchanged ? pending.line : Buffer.from(text)
+    this.takeCompleteLine(parseObject(line), line, pending.number, text)
   }
 
-  private takeWhole(
+  private takeCompleteLine(
     fields: Fields | null,
     line: Buffer,
     number: number,
     knownText?: string,
   ): void {
     if (fields && this.takeFields(fields, line, number)) return
-    if (line !== TOO_LONG) {
+    if (line !== OVERSIZED_LINE) {
       const text = knownText ?? line.toString('utf8')
       const location = { file: this.options.file, line: number }
       if (
@@ -120,13 +125,13 @@ export class TestLogReader {
         return
       this.options.other.add(text)
     }
-    this.options.onSkip(whyNoEvent(line), number)
+    this.options.onSkip(invalidEventReason(line), number)
   }
 
   private takeFields(fields: Fields, line: Buffer, number: number): boolean {
     const { events, file } = this.options
     const entries = this.indexer.read(fields)
-    const event = testLogEvent(fields)
+    const event = toTestLogEvent(fields)
     if (event) events.add(entries ? { ...event, ...entries } : event, line, number)
     return event !== null || this.goJsonReader.take(fields, { file, line: number })
   }

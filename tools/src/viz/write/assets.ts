@@ -26,12 +26,12 @@ export interface PageKind {
   readonly entries: readonly [script: string, style: string]
 }
 
-export const TIMELINE: PageKind = {
+export const TIMELINE_PAGE: PageKind = {
   name: 'timeline',
   folder: pageDir,
   entries: ['main.ts', 'style.css'],
 }
-export const HISTORY: PageKind = {
+export const HISTORY_PAGE: PageKind = {
   name: 'history',
   folder: pageDir,
   entries: ['history-main.ts', 'history-style.css'],
@@ -55,13 +55,13 @@ async function cachedBundle(kind: PageKind): Promise<Assets> {
     return JSON.parse(await readFile(file, 'utf8')) as Assets
   } catch {
     const bundled = await bundle(kind)
-    await keep(file, bundled)
+    await writeCache(file, bundled)
     return bundled
   }
 }
 
 /** Best effort: an unwritable cache only costs time. */
-async function keep(file: string, bundled: Assets): Promise<void> {
+async function writeCache(file: string, bundled: Assets): Promise<void> {
   try {
     await mkdir(cacheDir, { recursive: true })
     await writeFile(file, JSON.stringify(bundled))
@@ -95,7 +95,7 @@ async function bundle({ folder, entries }: PageKind): Promise<Assets> {
     target: ['chrome110', 'firefox115', 'safari17'],
     tsconfigRaw: '{}',
   })
-  const text = (ending: string) =>
-    result.outputFiles.find(({ path }) => path.endsWith(ending))?.text ?? ''
+  const text = (extension: string) =>
+    result.outputFiles.find(({ path }) => path.endsWith(extension))?.text ?? ''
   return { script: text('.js'), style: text('.css') }
 }

@@ -5,16 +5,16 @@ const deflate = promisify(deflateRaw)
 
 /** Larger chunks compress better, but smaller ones make it faster to fetch one row. */
 const CHUNK_BYTES = 512 * 1024
-const FIRST_BYTES = 1024
+const INITIAL_BYTES = 1024
 /** How much one thread compresses at a time. */
-const PIECE_BYTES = 1024 * 1024
+const SLICE_BYTES = 1024 * 1024
 /** Backpressure: reading pauses when this many chunks are waiting for a thread. */
-const MOST_PENDING = 8
+const MAX_PENDING = 8
 
 const NO_BYTES = Buffer.alloc(0)
 
 /** Compresses buffers on the thread pool, a few at a time. */
-export class Packer {
+export class Compressor {
   private readonly pending = new Set<Promise<Buffer>>()
 
   pack(bytes: Buffer): Promise<Buffer> {
@@ -27,23 +27,23 @@ export class Packer {
 
   /** Resolves when the queue has space. */
   async ready(): Promise<void> {
-    while (this.pending.size >= MOST_PENDING) await Promise.race(this.pending)
+    while (this.pending.size >= MAX_PENDING) await Promise.race(this.pending)
   }
 }
 
 /** Splits a large buffer, so that several threads compress it into one stream. */
 async function deflateAll(bytes: Buffer): Promise<Buffer> {
-  const pieces: Promise<Buffer>[] = []
-  for (let start = 0; start === 0 || start < bytes.length; start += PIECE_BYTES) {
-    const end = start + PIECE_BYTES
+  const slices: Promise<Buffer>[] = []
+  for (let start = 0; start === 0 || start < bytes.length; start += SLICE_BYTES) {
+    const end = start + SLICE_BYTES
     const finishFlush = end < bytes.length ? constants.Z_SYNC_FLUSH : constants.Z_FINISH
-    pieces.push(deflate(bytes.subarray(start, end), { finishFlush }))
+    slices.push(deflate(bytes.subarray(start, end), { finishFlush }))
   }
-  return Buffer.concat(await Promise.all(pieces))
+  return Buffer.concat(await Promise.all(slices))
 }
 
 /** Compresses a buffer, which the caller may reuse once the promise settles. */
-export type Packs = Pick<Packer, 'pack'>
+export type CompressorLike = Pick<Compressor, 'pack'>
 
 /** A run's raw lines, stored in compressed chunks. */
 export class RawChunks {
@@ -54,15 +54,15 @@ export class RawChunks {
   private readonly spare: Buffer[] = []
   private used = 0
   private lines = 0
-  private readonly packer: Packs
+  private readonly packer: CompressorLike
 
-  constructor(packer: Packs) {
+  constructor(packer: CompressorLike) {
     this.packer = packer
   }
 
   /** Copies the line, because the caller reuses its buffer. */
   add(line: Buffer): void {
-    if (this.used + line.length > this.bytes.length) this.makeRoom(line.length)
+    if (this.used + line.length > this.bytes.length) this.ensureCapacity(line.length)
     this.bytes.set(line, this.used)
     this.used += line.length
     this.lines += 1
@@ -82,10 +82,10 @@ export class RawChunks {
   }
 
   /** Flushes a full chunk. The buffer grows by doubling, so short runs stay small. */
-  private makeRoom(length: number): void {
+  private ensureCapacity(length: number): void {
     if (this.used + length > CHUNK_BYTES) this.flush()
     if (this.used + length <= this.bytes.length) return
-    const wanted = Math.max(this.used + length, 2 * this.bytes.length, FIRST_BYTES)
+    const wanted = Math.max(this.used + length, 2 * this.bytes.length, INITIAL_BYTES)
     const grown = Buffer.allocUnsafeSlow(wanted)
     this.bytes.copy(grown, 0, 0, this.used)
     this.bytes = grown

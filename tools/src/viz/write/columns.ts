@@ -1,19 +1,19 @@
 import {
   type ColumnSpec,
-  lengthsOf,
-  NUMBERS,
+  lengthsColumnName,
+  NUMBER_TYPES,
   type NumberType,
   type TableSpec,
-} from '../shared/format.ts'
+} from '../shared/page-format.ts'
 
 /** Small, because a run has twenty columns and a log can have ten thousand runs. */
-const FIRST_CAPACITY = 16
+const INITIAL_CAPACITY = 16
 const OTHER = 'other'
 
 /** A growable array of 32-bit integers. */
 export class Column {
   length = 0
-  private values = new Int32Array(FIRST_CAPACITY)
+  private values = new Int32Array(INITIAL_CAPACITY)
 
   push(value: number): void {
     if (this.length === this.values.length) {
@@ -42,18 +42,18 @@ export class Column {
 export class StringTable {
   private readonly numbers = new Map<string, number>()
   readonly strings: string[] = []
-  private readonly most: number
+  private readonly maxSize: number
 
   /** Once the table has `maxSize` strings, any new one is mapped to `other`. */
-  constructor(first: readonly string[] = [], most = Number.POSITIVE_INFINITY) {
-    this.most = most
-    for (const text of first) this.add(text)
+  constructor(initial: readonly string[] = [], maxSize = Number.POSITIVE_INFINITY) {
+    this.maxSize = maxSize
+    for (const text of initial) this.add(text)
   }
 
   add(text: string): number {
     const known = this.numbers.get(text)
     if (known !== undefined) return known
-    if (this.strings.length >= this.most && text !== OTHER) return this.add(OTHER)
+    if (this.strings.length >= this.maxSize && text !== OTHER) return this.add(OTHER)
     const number = this.strings.length
     this.numbers.set(text, number)
     this.strings.push(text)
@@ -82,7 +82,7 @@ export interface PackedColumns {
 }
 
 /** Serializes the columns in the given order, followed by their string tables. */
-export function pack(
+export function packColumns(
   numbers: Readonly<Record<string, Int32Array>>,
   texts: Readonly<Record<string, TextColumn>>,
 ): PackedColumns {
@@ -94,7 +94,7 @@ export function pack(
     const strings = column.texts.strings.map((text) => text.toWellFormed())
     const lengths = Int32Array.from(strings, (text) => Buffer.byteLength(text))
     addColumn(packed, name, column.numbers.toArray())
-    addColumn(packed, lengthsOf(name), lengths)
+    addColumn(packed, lengthsColumnName(name), lengths)
     const bytes = Buffer.allocUnsafe(lengths.reduce((sum, length) => sum + length, 0))
     let offset = 0
     for (const text of strings) offset += bytes.write(text, offset)
@@ -106,28 +106,28 @@ export function pack(
 }
 
 function addColumn(packed: PackedColumns, name: string, values: Int32Array): void {
-  const type = typeOf(values)
+  const type = narrowestType(values)
   packed.columns.push({ name, type, length: values.length })
-  packed.parts.push(planes(values, NUMBERS[type].bytes))
+  packed.parts.push(splitBytePlanes(values, NUMBER_TYPES[type].bytes))
 }
 
-function typeOf(values: Int32Array): NumberType {
+function narrowestType(values: Int32Array): NumberType {
   let [lowest, highest] = [0, 0]
   for (let i = 0; i < values.length; i += 1) {
     const value = values[i] ?? 0
     if (value < lowest) lowest = value
     if (value > highest) highest = value
   }
-  const types = Object.keys(NUMBERS) as NumberType[]
-  const holdsAll = (type: NumberType) =>
-    NUMBERS[type].least <= lowest && highest <= NUMBERS[type].most
-  return types.find(holdsAll) ?? 'i32'
+  const types = Object.keys(NUMBER_TYPES) as NumberType[]
+  const fitsAll = (type: NumberType) =>
+    NUMBER_TYPES[type].least <= lowest && highest <= NUMBER_TYPES[type].most
+  return types.find(fitsAll) ?? 'i32'
 }
 
 /**
  * Writes every value's low byte, then every second byte, and so on, to compress better.
  */
-function planes(values: Int32Array, width: number): Buffer {
+function splitBytePlanes(values: Int32Array, width: number): Buffer {
   const { length } = values
   const bytes = Buffer.allocUnsafe(length * width)
   for (let plane = 0; plane < width; plane += 1) {

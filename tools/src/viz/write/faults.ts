@@ -1,11 +1,11 @@
 import type { Fault } from '../shared/event.ts'
-import type { FaultSpan } from '../shared/format.ts'
+import type { FaultSpan } from '../shared/page-format.ts'
 
 /** What a fault affects: a server ID, or the whole network. */
-type Place = number | 'network'
+type FaultTarget = number | 'network'
 
-interface Opening {
-  readonly place: Place
+interface ActiveFault {
+  readonly place: FaultTarget
   readonly kind: string
   readonly to: number | undefined
   readonly label: string
@@ -13,13 +13,13 @@ interface Opening {
 }
 
 type Labels = readonly [begins: string, ends: string]
-type Matches = (opening: Opening) => boolean
+type FaultPredicate = (active: ActiveFault) => boolean
 
-type Span = Omit<FaultSpan, 'lane'> & { readonly place: Place }
+type Span = Omit<FaultSpan, 'lane'> & { readonly place: FaultTarget }
 
 /** Pairs the simulator's fault events into spans with a first and a last row. */
 export class FaultSpans {
-  private readonly open = new Map<string, Opening & { fromRow: number }>()
+  private readonly open = new Map<string, ActiveFault & { fromRow: number }>()
   private readonly closed: Span[] = []
   private readonly servers: () => readonly number[]
 
@@ -30,44 +30,54 @@ export class FaultSpans {
 
   add(row: number, fault: Fault): void {
     const { kind, groups } = fault
-    const place = placeOf(fault)
+    const place = faultTarget(fault)
     const ended = kindEndedBy(fault)
     if (kind === 'heal') {
       this.endWhere(row, (span) => span.kind === 'partition' || span.kind === 'cut')
     } else if (ended !== null) {
-      const isIt = (span: Opening) => span.kind === ended && span.to === fault.to
-      this.endWhere(row, (span) => span.place === place && isIt(span), fault.label)
+      const isSameFault = (span: ActiveFault) =>
+        span.kind === ended && span.to === fault.to
+      this.endWhere(
+        row,
+        (span) => span.place === place && isSameFault(span),
+        fault.label,
+      )
     } else if (groups) {
       this.partition(row, groups)
     } else {
       // A crash also ends a pause, because the paused process is gone.
       const before = kind === 'crash' ? 'pause' : kind === 'clock' ? 'clock' : null
       this.endWhere(row, (span) => span.place === place && span.kind === before)
-      this.begin(row, place, fault, labelsOf(fault))
+      this.begin(row, place, fault, faultLabels(fault))
     }
   }
 
   /** Returns all spans. Faults still active last until the end of the run. */
   finish(rows: number): Span[] {
-    const lasting = [...this.open.values()].map((opening) => ({
-      ...opening,
+    const ongoing = [...this.open.values()].map((active) => ({
+      ...active,
       toRow: rows,
     }))
-    return [...this.closed, ...lasting].sort((a, b) => a.fromRow - b.fromRow)
+    return [...this.closed, ...ongoing].sort((a, b) => a.fromRow - b.fromRow)
   }
 
-  private begin(row: number, place: Place, { kind, to }: Fault, labels: Labels): void {
+  private begin(
+    row: number,
+    place: FaultTarget,
+    { kind, to }: Fault,
+    labels: Labels,
+  ): void {
     const [label, endLabel] = labels
     const key = `${place} ${kind} ${label}`
     if (this.open.has(key)) return
     this.open.set(key, { place, kind, to, label, endLabel, fromRow: row })
   }
 
-  private endWhere(row: number, ends: Matches, endLabel?: string): void {
-    for (const [key, opening] of [...this.open]) {
-      if (!ends(opening)) continue
+  private endWhere(row: number, ends: FaultPredicate, endLabel?: string): void {
+    for (const [key, active] of [...this.open]) {
+      if (!ends(active)) continue
       this.open.delete(key)
-      this.closed.push({ ...opening, ...(endLabel && { endLabel }), toRow: row })
+      this.closed.push({ ...active, ...(endLabel && { endLabel }), toRow: row })
     }
   }
 
@@ -83,19 +93,19 @@ export class FaultSpans {
 
 /** The kind of fault that this event ends, or null if it starts one. */
 export function kindEndedBy(fault: Fault): string | null {
-  return ENDS.get(fault.kind) ?? (isOver(fault) ? fault.kind : null)
+  return ENDED_KINDS.get(fault.kind) ?? (marksEnd(fault) ? fault.kind : null)
 }
 
-function placeOf({ peer, from }: Fault): Place {
+function faultTarget({ peer, from }: Fault): FaultTarget {
   return peer ?? from ?? 'network'
 }
 
-function isOver({ kind, rate, over }: Fault): boolean {
+function marksEnd({ kind, rate, over }: Fault): boolean {
   return over === true || (kind === 'clock' && rate === 1)
 }
 
 /** Maps each recovery event to the kind of fault it ends on the same target. */
-const ENDS: ReadonlyMap<string, string> = new Map([
+const ENDED_KINDS: ReadonlyMap<string, string> = new Map([
   ['reconnect', 'disconnect'],
   ['restart', 'crash'],
   ['resume', 'pause'],
@@ -110,15 +120,15 @@ const ENDS: ReadonlyMap<string, string> = new Map([
 /** Describes a fault event with the affected server and the marker's label. */
 export function faultText(fault: Fault): string {
   const { kind, peer, from, to, after: _, ...more } = fault
-  const way = from === undefined ? '' : ` ${from}${wayTo(to)}`
+  const direction = from === undefined ? '' : ` ${from}${destinationSuffix(to)}`
   const ended = kindEndedBy(fault)
-  const [begins, ends] = labelsOf({ ...more, kind: ended ?? kind }, way)
-  const what = ended === null ? begins : (fault.label ?? ends)
-  return peer === undefined ? what : `S${peer} ${what}`
+  const [begins, ends] = faultLabels({ ...more, kind: ended ?? kind }, direction)
+  const description = ended === null ? begins : (fault.label ?? ends)
+  return peer === undefined ? description : `S${peer} ${description}`
 }
 
 /** The labels for a fault's start and end markers. */
-function labelsOf(fault: Fault, way = wayTo(fault.to)): Labels {
+function faultLabels(fault: Fault, direction = destinationSuffix(fault.to)): Labels {
   const { kind, after, rate, label } = fault
   switch (kind) {
     case 'heal':
@@ -130,7 +140,7 @@ function labelsOf(fault: Fault, way = wayTo(fault.to)): Labels {
     case 'pause':
       return ['pauses', 'resumes']
     case 'cut':
-      return [`no link${way}`, `link${way}`]
+      return [`no link${direction}`, `link${direction}`]
     case 'unreliable':
       return ['unreliable', 'reliable']
     case 'drop-calls':
@@ -145,16 +155,16 @@ function labelsOf(fault: Fault, way = wayTo(fault.to)): Labels {
     case 'clock':
       return [`clock × ${rate}`, 'clock × 1']
     case 'slow-link':
-      return [`slow link${way}`, `fast link${way}`]
+      return [`slow link${direction}`, `fast link${direction}`]
     case 'slow-machine':
       return ['slow machine', 'fast machine']
     case 'slow-disk':
       return ['slow disk', 'fast disk']
     default:
-      return [label ?? `${kind}${way}`, `${kind}${way} ends`]
+      return [label ?? `${kind}${direction}`, `${kind}${direction} ends`]
   }
 }
 
-function wayTo(to: number | undefined): string {
+function destinationSuffix(to: number | undefined): string {
   return to === undefined ? '' : ` to ${to}`
 }

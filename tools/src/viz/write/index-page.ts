@@ -1,16 +1,16 @@
 import { basename } from 'node:path'
-import { writeWhole } from '../../cli/whole.ts'
+import { writeFileAtomic } from '../../cli/atomic-write.ts'
 import type { Analysis } from '../shared/analysis.ts'
-import type { Header, Status } from '../shared/format.ts'
-import { shorten, visible } from '../shared/text.ts'
+import type { RunStatus, TimelineHeader } from '../shared/page-format.ts'
+import { escapeControlChars, shorten } from '../shared/text.ts'
 import { render } from './page.ts'
 
-const LONGEST_FAILURE = 300
+const MAX_FAILURE_LENGTH = 300
 
 /** A written page with the timeline of one run. */
-export interface Page {
+export interface TimelinePage {
   readonly test: string
-  readonly status: Status
+  readonly status: RunStatus
   readonly durationMs: number | null
   /** The first line of the failure's message. */
   readonly failure: string | null
@@ -21,33 +21,33 @@ export interface Page {
   readonly leaderChanges: number
   /** The row of the event that failed the test. */
   readonly openAt: number | null
-  readonly source: Header['source']
+  readonly source: TimelineHeader['source']
   readonly analysis: Analysis
 }
 
 /** Writes the index page, which lists all runs. */
 export async function writeIndex(
   file: string,
-  pages: readonly Page[],
+  pages: readonly TimelinePage[],
   skipped: number,
 ): Promise<void> {
   const html = await render('index', {
-    summary: summaryOf(pages),
+    summary: summarizePages(pages),
     skipped: skipped > 0 ? skippedText(skipped) : '',
-    pages: pages.map(rowOf),
+    pages: pages.map(toTableRow),
   })
-  await writeWhole(file, [html])
+  await writeFileAtomic(file, [html])
 }
 
-function rowOf(page: Page): object {
+function toTableRow(page: TimelinePage): object {
   const { test, status, failure, durationMs, openAt } = page
   const violated = new Set(page.analysis.violations.map(({ invariant }) => invariant))
   return {
     status,
     tone: violated.size > 0 ? 'fail' : status,
     violated: [...violated].join(', '),
-    test: visible(test),
-    failure: failure && shorten(visible(failure), LONGEST_FAILURE),
+    test: escapeControlChars(test),
+    failure: failure && shorten(escapeControlChars(failure), MAX_FAILURE_LENGTH),
     href: `${basename(page.file)}${openAt === null ? '' : `#e=${openAt + 1}`}`,
     duration: durationMs === null ? '' : `${durationMs.toLocaleString('en')} ms`,
     events: page.events.toLocaleString('en'),
@@ -57,8 +57,8 @@ function rowOf(page: Page): object {
 }
 
 /** "3 tests: 2 pass, 1 fail; 1 cluster log; 1 with invariant violations". */
-export function summaryOf(
-  pages: readonly (Pick<Page, 'status'> & Partial<Page>)[],
+export function summarizePages(
+  pages: readonly (Pick<TimelinePage, 'status'> & Partial<TimelinePage>)[],
 ): string {
   const tests = pages.filter(({ status }) => status !== 'log')
   const logs = pages.length - tests.length
@@ -69,7 +69,7 @@ export function summaryOf(
   return parts.join('; ')
 }
 
-function testCounts(pages: readonly Pick<Page, 'status'>[]): string {
+function testCounts(pages: readonly Pick<TimelinePage, 'status'>[]): string {
   const counts = (['pass', 'fail', 'skip', 'unfinished'] as const)
     .map((status) => [status, pages.filter((page) => page.status === status).length])
     .filter(([, count]) => count !== 0)

@@ -3,20 +3,20 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import Handlebars from 'handlebars'
-import { writeWhole } from '../../cli/whole.ts'
-import type { Header } from '../shared/format.ts'
-import { visible } from '../shared/text.ts'
-import { type Assets, HISTORY, loadAssets, TIMELINE } from './assets.ts'
-import type { Packer } from './chunks.ts'
-import type { Run } from './run.ts'
+import { writeFileAtomic } from '../../cli/atomic-write.ts'
+import type { TimelineHeader } from '../shared/page-format.ts'
+import { escapeControlChars } from '../shared/text.ts'
+import { type Assets, HISTORY_PAGE, loadAssets, TIMELINE_PAGE } from './assets.ts'
+import type { Compressor } from './chunks.ts'
+import type { RunBuilder } from './run.ts'
 
 /** A multiple of 3, so that base64 chunks have no padding and can be concatenated. */
-const BASE64_PIECE = 3 * 256 * 1024
+const BASE64_CHUNK_BYTES = 3 * 256 * 1024
 
 export interface PageOptions {
-  readonly run: Run
+  readonly run: RunBuilder
   readonly file: string
-  readonly packer: Packer
+  readonly packer: Compressor
   /** The shared script and stylesheet, or null to inline them. */
   readonly shared: SharedAssets | null
   /** Relative URL of the index page, if there is one. */
@@ -26,35 +26,38 @@ export interface PageOptions {
 }
 
 /** Writes a run's page. @returns the header embedded in it. */
-export async function writePage(options: PageOptions): Promise<Header> {
+export async function writePage(options: PageOptions): Promise<TimelineHeader> {
   const { run, file, packer } = options
-  const { header, data: unpacked } = dataOf(run)
+  const { header, data: unpacked } = encodeRun(run)
   const data = packer.pack(unpacked)
   const [before, after] = await renderShell(header, options)
-  const pieces = async function* () {
+  const chunks = async function* () {
     yield before
-    yield* comment(await data)
-    for (const chunk of run.raw.packed) yield* comment(await chunk)
+    yield* base64Comment(await data)
+    for (const chunk of run.raw.packed) yield* base64Comment(await chunk)
     yield after
   }
-  await writeWhole(file, pieces())
+  await writeFileAtomic(file, chunks())
   return header
 }
 
 /** Makes a page listen at this URL for notifications of newer runs. */
-export function withNews(page: string, address: string): string {
+export function withLiveReload(page: string, url: string): string {
   return page
     .replace('content="default-src', `content="connect-src 'self'; default-src`)
-    .replace('<body', `<body data-news="${address}"`)
+    .replace('<body', `<body data-news="${url}"`)
 }
 
 /** Finishes a run and encodes it for the page's script. */
-export function dataOf(run: Run): { readonly header: Header; readonly data: Buffer } {
+export function encodeRun(run: RunBuilder): {
+  readonly header: TimelineHeader
+  readonly data: Buffer
+} {
   const { header, packed } = run.finish()
   return { header, data: withHeader(header, packed.parts) }
 }
 
-function withHeader(header: Header, parts: readonly Buffer[]): Buffer {
+function withHeader(header: TimelineHeader, parts: readonly Buffer[]): Buffer {
   const text = Buffer.from(JSON.stringify(header), 'utf8')
   const length = Buffer.alloc(4)
   length.writeUInt32LE(text.length)
@@ -65,22 +68,26 @@ function withHeader(header: Header, parts: readonly Buffer[]): Buffer {
  * Wraps data in an HTML comment, which browsers parse faster than anything else. The
  * base64 encoding ensures that nothing from the log can be mistaken for markup.
  */
-function* comment(bytes: Buffer): Generator<string> {
+function* base64Comment(bytes: Buffer): Generator<string> {
   yield '<!--'
-  for (let start = 0; start < bytes.length; start += BASE64_PIECE) {
-    yield bytes.toString('base64', start, Math.min(start + BASE64_PIECE, bytes.length))
+  for (let start = 0; start < bytes.length; start += BASE64_CHUNK_BYTES) {
+    yield bytes.toString(
+      'base64',
+      start,
+      Math.min(start + BASE64_CHUNK_BYTES, bytes.length),
+    )
   }
   yield '-->'
 }
 
 /** Renders the HTML that goes before and after the data. */
 async function renderShell(
-  header: Header,
+  header: TimelineHeader,
   { indexHref, chapterHref, shared }: PageOptions,
 ): Promise<[string, string]> {
   const mark = `data ${randomUUID()}`
   const fields = {
-    title: visible(header.test),
+    title: escapeControlChars(header.test),
     status: header.status,
     verdict:
       header.status !== 'fail' && header.analysis?.violations.length
@@ -104,8 +111,12 @@ export async function render(
   name: 'timeline' | 'index' | 'history',
   fields: object,
 ): Promise<string> {
-  const assets = await loadAssets(name === 'history' ? HISTORY : TIMELINE)
-  return renderWith({ ...assets, policy: policyFor(digestsOf(assets)) }, name, fields)
+  const assets = await loadAssets(name === 'history' ? HISTORY_PAGE : TIMELINE_PAGE)
+  return renderWith(
+    { ...assets, policy: contentSecurityPolicy(cspHashes(assets)) },
+    name,
+    fields,
+  )
 }
 
 async function renderWith(
@@ -134,33 +145,37 @@ export interface SharedAssets {
 }
 
 /** Writes the script and stylesheet to a directory, for many pages to share. */
-export async function writeSharedAssets(folder: string): Promise<SharedAssets> {
-  const { script, style } = await loadAssets(TIMELINE)
+export async function writeSharedAssets(directory: string): Promise<SharedAssets> {
+  const { script, style } = await loadAssets(TIMELINE_PAGE)
   // Use content hashes, since the directory may hold pages from another version.
-  const scriptHref = `timeline-${nameOf(script)}.js`
-  const styleHref = `timeline-${nameOf(style)}.css`
-  await writeWhole(join(folder, scriptHref), [script])
-  await writeWhole(join(folder, styleHref), [style])
+  const scriptHref = `timeline-${contentHash(script)}.js`
+  const styleHref = `timeline-${contentHash(style)}.css`
+  await writeFileAtomic(join(directory, scriptHref), [script])
+  await writeFileAtomic(join(directory, styleHref), [style])
   // A file: page has an opaque origin, so in some browsers 'self' matches no file.
-  const beside = "'self' file:"
-  return { scriptHref, styleHref, policy: policyFor({ script: beside, style: beside }) }
+  const localFiles = "'self' file:"
+  return {
+    scriptHref,
+    styleHref,
+    policy: contentSecurityPolicy({ script: localFiles, style: localFiles }),
+  }
 }
 
-function nameOf(text: string): string {
+function contentHash(text: string): string {
   return createHash('sha256').update(text).digest('hex').slice(0, 12)
 }
 
 /** The CSP hashes that allow exactly this script and stylesheet. */
-export function digestsOf({ script, style }: Assets): Assets {
-  return { script: digestOf(script), style: digestOf(style) }
+export function cspHashes({ script, style }: Assets): Assets {
+  return { script: cspHash(script), style: cspHash(style) }
 }
 
-function digestOf(text: string): string {
+function cspHash(text: string): string {
   return `'sha256-${createHash('sha256').update(text).digest('base64')}'`
 }
 
 /** Allows only the page's own scripts and styles, and nothing from other hosts. */
-function policyFor({ script, style }: Assets): string {
+function contentSecurityPolicy({ script, style }: Assets): string {
   return [
     "default-src 'none'",
     `script-src ${script}`,

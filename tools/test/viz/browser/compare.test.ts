@@ -3,21 +3,21 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect } from 'vitest'
 import { compareRuns } from '../../../src/viz/compare.ts'
-import { seriousProblems } from '../../accessibility.ts'
+import { seriousAccessibilityProblems } from '../../accessibility.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
-import { leaderOf, realLog } from '../real.ts'
-import { browser, dir, textOf, usePages } from './opened.ts'
+import { currentLeader, realLog } from '../real-logs.ts'
+import { browser, dir, textOf, usePageFixture } from './page-fixture.ts'
 
-usePages()
+usePageFixture()
 
 /** Submits two commands. With seed 8 the second one differs and the test fails. */
-function logOfSeed(seed: number, name = 'two commands'): string {
+function logForSeed(seed: number, name = 'two commands'): string {
   const error = seed === 8 ? new Error('server 2 lacks <b>') : undefined
   return realLog({ test: name, seed, ...(error && { error }) }, (world) => {
     world.advance(500)
-    world.submit(leaderOf(world), 'a')
+    world.submit(currentLeader(world), 'a')
     world.advance(100)
-    world.submit(leaderOf(world), seed === 7 ? 'b' : '<b>')
+    world.submit(currentLeader(world), seed === 7 ? 'b' : '<b>')
     world.advance(300)
   })
 }
@@ -30,7 +30,7 @@ function write(name: string, log: string): string {
 
 describe('comparing two runs', () => {
   test('shows them side by side at the first difference', async () => {
-    const logs = [write('a.log', logOfSeed(7)), write('b.log', logOfSeed(8))] as const
+    const logs = [write('a.log', logForSeed(7)), write('b.log', logForSeed(8))] as const
     const { file, differences } = await compareRuns({ logs, outDir: join(dir, 'ab') })
     expect(differences.map(({ what, a, b }) => [what, a.text, b.text])).toEqual([
       [
@@ -60,25 +60,25 @@ describe('comparing two runs', () => {
     await page.getByRole('button', { name: 'Applied entries' }).click()
     await a?.locator('.row[aria-selected=true]', { hasText: 'entry 2: b' }).waitFor()
     await b?.locator('.row[aria-selected=true]', { hasText: 'entry 2: <b>' }).waitFor()
-    expect(await seriousProblems(page)).toEqual([])
+    expect(await seriousAccessibilityProblems(page)).toEqual([])
     expect(errors).toEqual([])
     await page.close()
   })
 
   test('finds no difference in identical runs, and finds where a log is truncated', async () => {
-    const whole = write('whole.log', logOfSeed(7))
-    const lines = logOfSeed(7).split('\n')
-    const cut = write('cut.log', lines.slice(0, 60).join('\n'))
+    const complete = write('whole.log', logForSeed(7))
+    const lines = logForSeed(7).split('\n')
+    const truncated = write('cut.log', lines.slice(0, 60).join('\n'))
     const outDir = join(dir, 'same')
-    const same = await compareRuns({ logs: [whole, whole], outDir })
+    const same = await compareRuns({ logs: [complete, complete], outDir })
     expect(same.differences).toEqual([])
     const slower = write(
       'slower.log',
-      logOfSeed(7).replace(/after \d+ ms/, 'after 9 ms'),
+      logForSeed(7).replace(/after \d+ ms/, 'after 9 ms'),
     )
-    const took = await compareRuns({ logs: [whole, slower], outDir })
-    expect(took.differences).toEqual([])
-    const { differences } = await compareRuns({ logs: [whole, cut], outDir })
+    const timingOnly = await compareRuns({ logs: [complete, slower], outDir })
+    expect(timingOnly.differences).toEqual([])
+    const { differences } = await compareRuns({ logs: [complete, truncated], outDir })
     const [first] = differences
     expect(first?.a.row).toBe(60)
     expect(first?.b).toEqual({ text: 'no more events', row: 59 })
@@ -86,12 +86,15 @@ describe('comparing two runs', () => {
   })
 
   test('requires exactly one test that both logs share', async () => {
-    const [a, b] = [write('x.log', logOfSeed(7, 'x')), write('y.log', logOfSeed(7, 'y'))]
+    const [a, b] = [
+      write('x.log', logForSeed(7, 'x')),
+      write('y.log', logForSeed(7, 'y')),
+    ]
     const outDir = join(dir, 'none')
     await expect(compareRuns({ logs: [a, b], outDir })).rejects.toThrow(
       /x\.log and .*y\.log have no matching test in common/,
     )
-    const both = write('both.log', logOfSeed(7, 'x') + logOfSeed(7, 'y'))
+    const both = write('both.log', logForSeed(7, 'x') + logForSeed(7, 'y'))
     await expect(compareRuns({ logs: [both, both], outDir })).rejects.toThrow(
       /Pick one with --test:\n {2}x\n {2}y/,
     )

@@ -3,19 +3,19 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import { expect } from 'vitest'
-import { check } from '../../../src/histories/check.ts'
+import { checkLinearizability } from '../../../src/histories/check.ts'
 import { readHistory } from '../../../src/histories/read.ts'
 import type { HistoryRow } from '../../../src/histories/rows.ts'
-import { HistoryPages } from '../../../src/viz/history.ts'
-import { seriousProblems } from '../../accessibility.ts'
+import { HistoryPages } from '../../../src/viz/history-pages.ts'
+import { seriousAccessibilityProblems } from '../../accessibility.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
-import { dir, open, textOf, usePages, writeOne } from './opened.ts'
+import { dir, open, textOf, usePageFixture, writeTimelinePage } from './page-fixture.ts'
 
-usePages()
+usePageFixture()
 
 const put = { process: 0, f: 'put', key: 'x', value: '1' }
 const lost = { process: 3, f: 'append', key: 'x', value: '</script>' }
-const refused = { process: 4, f: 'delete', key: 'x' }
+const rejected = { process: 4, f: 'delete', key: 'x' }
 const get = (process: number) => ({ process, f: 'get', key: 'x' })
 
 /** The second get starts after the first has seen the put, yet finds no value. */
@@ -24,14 +24,14 @@ const STALE: readonly HistoryRow[] = [
   { type: 'invoke', time: 1, ...lost },
   { type: 'invoke', time: 2, ...get(1) },
   { type: 'ok', time: 5, ...get(1), value: '1', version: 1 },
-  { type: 'invoke', time: 5, ...refused },
-  { type: 'fail', time: 6, ...refused },
+  { type: 'invoke', time: 5, ...rejected },
+  { type: 'fail', time: 6, ...rejected },
   { type: 'invoke', time: 6, ...get(2) },
   { type: 'ok', time: 9, ...get(2), value: null },
   { type: 'ok', time: 9.5, ...put, version: 1, previous: null },
 ]
 
-async function openPicture(
+async function openHistory(
   rows: readonly HistoryRow[],
   options: Parameters<typeof open>[1] = {},
 ): Promise<Page> {
@@ -39,7 +39,7 @@ async function openPicture(
   writeFileSync(file, rows.map((row) => `${JSON.stringify(row)}\n`).join(''))
   const { history, model } = await readHistory(file)
   const limits = { deadline: Number.POSITIVE_INFINITY, maxSteps: 1_000 }
-  const found = check(history, { model, split: true, limits })
+  const found = checkLinearizability(history, { model, split: true, limits })
   const pages = new HistoryPages(dir)
   return open(await pages.draw('a <b>history</b>', { history, model, found }), options)
 }
@@ -49,7 +49,7 @@ const bar = (page: Page, name: string) =>
 const details = (page: Page) => textOf(page.locator('.details'))
 
 test('draws each operation as a bar, and highlights the one that cannot be linearized', async () => {
-  const page = await openPicture(STALE)
+  const page = await openHistory(STALE)
   expect(await textOf(page.locator('h1'))).toContain('a <b>history</b>')
   const kinds = await page
     .locator('.field .bar')
@@ -64,15 +64,15 @@ test('draws each operation as a bar, and highlights the one that cannot be linea
     ],
   ])
   // The page opens at the stuck operation, showing the state that contradicts it.
-  const said = await details(page)
-  expect(said).toContain('process 2: get x → nothing')
-  expect(said).toMatch(/before\s+"1"/)
-  expect(said).toContain('✗ nothing')
-  expect(said).toContain('No linearization continues from here')
+  const text = await details(page)
+  expect(text).toContain('process 2: get x → nothing')
+  expect(text).toMatch(/before\s+"1"/)
+  expect(text).toContain('✗ nothing')
+  expect(text).toContain('No linearization continues from here')
 })
 
 test('hover and arrow keys show the state before and after each operation', async () => {
-  const page = await openPicture(STALE)
+  const page = await openHistory(STALE)
   await bar(page, 'put').hover()
   expect(await details(page)).toMatch(/before\s+nothing\s+put "1"\s+after\s+"1"/)
   expect(await details(page)).toContain('step 1 of the linearization')
@@ -86,13 +86,13 @@ test('hover and arrow keys show the state before and after each operation', asyn
 })
 
 test('a stale read that goes back in time is shown with the newer read', async () => {
-  const aside = { stale: true, server: 0, life: 1 } as const
-  const page = await openPicture([
+  const staleRead = { stale: true, server: 0, life: 1 } as const
+  const page = await openHistory([
     { type: 'invoke', ...put },
     { type: 'ok', ...put, version: 1, previous: null },
     ...['1', null].flatMap((value): HistoryRow[] => [
       { type: 'invoke', ...get(1), stale: true },
-      { type: 'ok', ...get(1), value, ...(value && { version: 1 }), ...aside },
+      { type: 'ok', ...get(1), value, ...(value && { version: 1 }), ...staleRead },
     ]),
   ])
   expect(await textOf(page.locator('.facts'))).toContain(
@@ -104,7 +104,7 @@ test('a stale read that goes back in time is shown with the newer read', async (
 
 test('a write with a lower version is shown with the operation it contradicts', async () => {
   const other = { ...put, key: 'y' }
-  const page = await openPicture([
+  const page = await openHistory([
     { type: 'invoke', ...put },
     { type: 'ok', ...put, version: 5, previous: null },
     { type: 'invoke', ...other },
@@ -131,13 +131,13 @@ test('the timeline of a linearizability failure links to the history page', asyn
     },
   ]
   const lines = log.map((line) => `${JSON.stringify(line)}\n`).join('')
-  const page = await open(await writeOne('fails', lines))
+  const page = await open(await writeTimelinePage('fails', lines))
   const link = page.getByRole('link', { name: 'client history' })
   expect(await link.getAttribute('href')).toBe('file:///a/history.html')
 })
 
 test('a linearizable history shows its linearization', async () => {
-  const page = await openPicture(STALE.filter(({ process }) => process !== 2))
+  const page = await openHistory(STALE.filter(({ process }) => process !== 2))
   expect(await textOf(page.locator('.status'))).toMatch(/^linearizable$/i)
   expect(await page.locator('.step:not(.head)').count()).toBe(2)
 })
@@ -146,8 +146,8 @@ for (const colorScheme of ['light', 'dark'] as const) {
   test(`is accessible in ${colorScheme} mode, on a desktop and on a phone`, async () => {
     for (const width of [1280, 390]) {
       const viewport = { width, height: 800 }
-      const page = await openPicture(STALE, { colorScheme, viewport })
-      expect(await seriousProblems(page)).toEqual([])
+      const page = await openHistory(STALE, { colorScheme, viewport })
+      expect(await seriousAccessibilityProblems(page)).toEqual([])
       // Only the chart scrolls horizontally, not the page.
       const { scrollWidth } = await page.evaluate(() => document.documentElement)
       expect(scrollWidth ?? 0).toBeLessThanOrEqual(width)

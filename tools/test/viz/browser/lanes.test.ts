@@ -2,13 +2,19 @@ import { join } from 'node:path'
 import { execa } from 'execa'
 import type { Page } from 'playwright-core'
 import { beforeAll, expect } from 'vitest'
-import { begin } from '../../../src/lab/faults/index.ts'
-import { seriousProblems } from '../../accessibility.ts'
+import { beginFault } from '../../../src/simulator/faults/index.ts'
+import { seriousAccessibilityProblems } from '../../accessibility.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
-import { eventfulLog, leaderOf, realLog } from '../real.ts'
-import { open, selectedRow, textOf, usePages, writeOne } from './opened.ts'
+import { currentLeader, eventfulLog, realLog } from '../real-logs.ts'
+import {
+  open,
+  selectedRow,
+  textOf,
+  usePageFixture,
+  writeTimelinePage,
+} from './page-fixture.ts'
 
-usePages()
+usePageFixture()
 
 const LAPTOP = { viewport: { width: 1280, height: 800 } }
 const PHONE = { viewport: { width: 390, height: 844 } }
@@ -19,27 +25,30 @@ let eventful: string
 
 beforeAll(async () => {
   for (const servers of [3, 5, 7]) {
-    pages.set(servers, await writeOne(`${servers} servers`, logOfServers(servers)))
+    pages.set(
+      servers,
+      await writeTimelinePage(`${servers} servers`, logForClusterSize(servers)),
+    )
   }
-  eventful = await writeOne('eventful', eventfulLog())
+  eventful = await writeTimelinePage('eventful', eventfulLog())
 })
 
 /** An election, two commands and then an isolated leader, in a cluster of this size. */
-function logOfServers(servers: number): string {
+function logForClusterSize(servers: number): string {
   return realLog({ test: `${servers} servers`, servers }, (world) => {
     world.advance(400)
-    const first = leaderOf(world)
+    const first = currentLeader(world)
     world.submit(first, 'set x 1')
     world.submit(first, 'set y 2')
     world.advance(150)
-    begin(world, { kind: 'disconnect', server: first })
+    beginFault(world, { kind: 'disconnect', server: first })
     world.advance(700)
-    world.submit(leaderOf(world), 'set z 3')
+    world.submit(currentLeader(world), 'set z 3')
     world.advance(200)
   })
 }
 
-interface Texts {
+interface TextOverflow {
   readonly all: number
   readonly cut: readonly string[]
   /** The clipped texts that lost part of the message, not just trailing fields. */
@@ -47,22 +56,22 @@ interface Texts {
 }
 
 /** Finds the texts that overflow their cells, across all unfiltered rows. */
-async function textsOf(page: Page): Promise<Texts> {
+async function measureOverflow(page: Page): Promise<TextOverflow> {
   await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')))
   return page.evaluate(() => {
     const texts = [
       ...document.querySelectorAll<HTMLElement>('.row .lines, .row .words > *'),
     ]
     // A column may hide the fields entirely by wrapping them below the visible line.
-    const said = texts.filter((text) => {
+    const visibleTexts = texts.filter((text) => {
       const { bottom = Infinity } = text.closest('.words')?.getBoundingClientRect() ?? {}
       return text.getBoundingClientRect().top < bottom
     })
-    const cut = said.filter(
+    const cut = visibleTexts.filter(
       (text) =>
         text.scrollHeight > text.clientHeight + 1 || text.scrollWidth > text.clientWidth,
     )
-    const isCut = (text: HTMLElement) => {
+    const isMessageClipped = (text: HTMLElement) => {
       const words = text.querySelector('.text') ?? text
       return (
         words.getBoundingClientRect().bottom > text.getBoundingClientRect().bottom + 1
@@ -70,24 +79,28 @@ async function textsOf(page: Page): Promise<Texts> {
     }
     const contents = (texts: HTMLElement[]) =>
       texts.map((text) => text.textContent ?? '')
-    return { all: said.length, cut: contents(cut), words: contents(cut.filter(isCut)) }
+    return {
+      all: visibleTexts.length,
+      cut: contents(cut),
+      words: contents(cut.filter(isMessageClipped)),
+    }
   })
 }
 
 test.each([5, 7])('no text is clipped on a laptop with %i servers', async (servers) => {
   const page = await open(`${pages.get(servers)}#hb=1`, LAPTOP)
   expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
-  const { all, cut } = await textsOf(page)
+  const { all, cut } = await measureOverflow(page)
   expect(all).toBeGreaterThan(400)
   expect(cut).toEqual([])
   const inColumns = await open(`${pages.get(servers)}#hb=1&look=columns`, LAPTOP)
-  const before = await textsOf(inColumns)
+  const before = await measureOverflow(inColumns)
   expect(before.cut.length).toBeGreaterThan(before.all / 2)
 })
 
 test('no fault description is clipped on a laptop', async () => {
   const page = await open(`${eventful}#hb=1`, LAPTOP)
-  const { all, cut } = await textsOf(page)
+  const { all, cut } = await measureOverflow(page)
   expect(all).toBeGreaterThan(1000)
   expect(cut).toEqual([])
 })
@@ -99,7 +112,7 @@ test('nothing is clipped in the tutorial’s first timeline', async () => {
   const [, address = ''] = /^timeline {2}(file:.*)$/m.exec(stdout) ?? []
   const page = await open(`${address}#hb=1`, LAPTOP)
   expect(await page.getByLabel('Lanes').isChecked()).toBe(false)
-  const { all, cut } = await textsOf(page)
+  const { all, cut } = await measureOverflow(page)
   expect(all).toBeGreaterThan(150)
   expect(cut).toEqual([])
 })
@@ -114,15 +127,15 @@ test('three servers each get a column on a laptop', async () => {
 test.each([3, 5, 7])('no message is clipped on a phone with %i servers', async (n) => {
   const page = await open(`${pages.get(n)}#hb=1`, PHONE)
   expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
-  const { cut, words } = await textsOf(page)
+  const { cut, words } = await measureOverflow(page)
   expect(words).toEqual([])
   // Only the last field (previous or last log entry) may be clipped. The panel shows it.
   const others = cut.filter(
     (text) => !/, (after|last) entry \d+ of term \d+$/.test(text),
   )
   expect(others).toEqual([])
-  const wide = await page.getByRole('grid').evaluate((grid) => grid.scrollWidth)
-  expect(wide).toBe(390)
+  const tableWidth = await page.getByRole('grid').evaluate((grid) => grid.scrollWidth)
+  expect(tableWidth).toBe(390)
 })
 
 test('a checkbox or a key switches the view mode, which is saved in the URL', async () => {
@@ -207,7 +220,7 @@ test.each(['light', 'dark'] as const)(
         colorScheme: scheme,
       })
       for (const key of 'llff') await page.keyboard.press(key)
-      expect(await seriousProblems(page)).toEqual([])
+      expect(await seriousAccessibilityProblems(page)).toEqual([])
     }
   },
 )

@@ -3,11 +3,11 @@ import { pathToFileURL } from 'node:url'
 import type { Locator, Page } from 'playwright-core'
 import { beforeAll, describe, expect, onTestFinished } from 'vitest'
 import { writeTimelines } from '../../../src/viz/index.ts'
-import { seriousProblems } from '../../accessibility.ts'
+import { seriousAccessibilityProblems } from '../../accessibility.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
 import { input, logOf } from '../logs.ts'
-import { eventfulLog, realLog } from '../real.ts'
-import { SyntheticLog } from '../synthetic.ts'
+import { eventfulLog, realLog } from '../real-logs.ts'
+import { SyntheticLog } from '../synthetic-log.ts'
 import {
   browser,
   dir,
@@ -15,11 +15,11 @@ import {
   rows,
   selectedRow,
   textOf,
-  usePages,
-  writeOne,
-} from './opened.ts'
+  usePageFixture,
+  writeTimelinePage,
+} from './page-fixture.ts'
 
-usePages()
+usePageFixture()
 
 /** Pages shared by most tests, written once. */
 let eventful: string
@@ -29,9 +29,9 @@ let election: string
 beforeAll(async () => {
   const error = new Error('server 2 has\n  "set x 1", not <b>"set y 2"</b>')
   const [whole, broken, short] = await Promise.all([
-    writeOne('eventful', eventfulLog()),
-    writeOne('failed', eventfulLog('a run that fails', error)),
-    writeOne(
+    writeTimelinePage('eventful', eventfulLog()),
+    writeTimelinePage('failed', eventfulLog('a run that fails', error)),
+    writeTimelinePage(
       'election',
       realLog({ test: 'an election' }, (w) => w.advance(250)),
     ),
@@ -58,7 +58,7 @@ describe('the table', () => {
 
   test('shows roles by color, letter and line style, and highlights a new term', async () => {
     const page = await open(`${election}#hb=1`)
-    const look = (role: string) =>
+    const roleStyle = (role: string) =>
       page
         .locator(`.row .cell.on.role-${role}`)
         .first()
@@ -67,22 +67,25 @@ describe('the table', () => {
           line: getComputedStyle(cell, '::before').borderLeft,
           letter: cell.querySelector('.chip')?.textContent?.charAt(0),
         }))
-    const looks = await Promise.all(['follower', 'candidate', 'leader'].map(look))
-    expect(looks.map(({ letter }) => letter)).toEqual(['F', 'C', 'L'])
-    expect(new Set(looks.map(({ color }) => color)).size).toBe(3)
-    expect(new Set(looks.map(({ line }) => line)).size).toBe(3)
-    const lightness = looks.map(({ color }) => greyOf(color))
+    const styles = await Promise.all(['follower', 'candidate', 'leader'].map(roleStyle))
+    expect(styles.map(({ letter }) => letter)).toEqual(['F', 'C', 'L'])
+    expect(new Set(styles.map(({ color }) => color)).size).toBe(3)
+    expect(new Set(styles.map(({ line }) => line)).size).toBe(3)
+    const lightness = styles.map(({ color }) => luminance(color))
     expect(Math.min(...differences(lightness))).toBeGreaterThan(10)
     const chips = page.locator('.row .chip.new-term')
     expect(await textOf(chips.first())).toMatch(/^C1$/)
     const plain = page.locator('.chip:not(.new-term)').first()
-    const ground = (chip: typeof plain) =>
+    const background = (chip: typeof plain) =>
       chip.evaluate((element) => getComputedStyle(element).backgroundColor)
-    expect(await ground(chips.first())).not.toBe(await ground(plain))
+    expect(await background(chips.first())).not.toBe(await background(plain))
   })
 
   test('keeps only the visible rows of 20,000 events in the DOM', async () => {
-    const href = await writeOne('long', [...new SyntheticLog().pieces(20_000)].join(''))
+    const href = await writeTimelinePage(
+      'long',
+      [...new SyntheticLog().pieces(20_000)].join(''),
+    )
     const page = await open(`${href}#hb=1`)
     expect(await page.locator('*').count()).toBeLessThan(5000)
     expect(await page.getByRole('grid').getAttribute('aria-rowcount')).toBe('20001')
@@ -95,7 +98,7 @@ describe('the table', () => {
 })
 
 /** A color's perceived brightness, from 0 to 255. */
-function greyOf(color: string): number {
+function luminance(color: string): number {
   const [r = 0, g = 0, b = 0] = (color.match(/\d+/g) ?? []).map(Number)
   return 0.299 * r + 0.587 * g + 0.114 * b
 }
@@ -117,8 +120,8 @@ describe('messages and faults', () => {
     const lost = page.locator('.row[data-event=drop]').first()
     expect(await textOf(lost)).toContain('lost: no link')
     // Nothing else on the canvas uses the color of lost messages.
-    const inks = await canvas.evaluate(inksOf, '--ink-lost')
-    expect(inks).toBeGreaterThan(20)
+    const lostPixels = await canvas.evaluate(countPixels, '--ink-lost')
+    expect(lostPixels).toBeGreaterThan(20)
   })
 
   test('a fault is marked on the server’s column for as long as it lasts', async () => {
@@ -133,7 +136,7 @@ describe('messages and faults', () => {
         `#hb=1&e=${row + 1}`,
       )
       await page.waitForSelector(`#row-${row}[aria-selected=true]`)
-      const lasting = await page.evaluate(marksOf, [row, kind] as const)
+      const lasting = await page.evaluate(faultPattern, [row, kind] as const)
       // The marking starts at the fault and not earlier.
       expect(lasting).toMatch(/^0+1{5,}0*$/)
       const mark = page.locator(`#row-${row} .fault-${kind} .mark.begins`)
@@ -150,20 +153,20 @@ test('a deposed leader that doesn’t know it yet is hatched and explained', asy
   const hatched = page.locator('.row[aria-selected=true] .lane.deposed')
   // The row is drawn on the next frame.
   await expect.poll(() => hatched.count()).toBe(1)
-  const ground = (element: Locator) =>
+  const background = (element: Locator) =>
     element.evaluate((cell) => getComputedStyle(cell).backgroundImage)
-  expect(await ground(hatched)).toContain('repeating-linear-gradient')
+  expect(await background(hatched)).toContain('repeating-linear-gradient')
   const panel = page.locator('.states')
   expect(await panel.locator('.role.deposed').count()).toBe(1)
   expect(await textOf(panel)).toMatch(/Server \d still thinks it is the leader/)
   expect(await textOf(panel)).toMatch(/won term 2/)
   await page.locator('.legend summary').click()
   expect(await textOf(page.locator('.legend'))).toContain('Hatched: deposed')
-  expect(await seriousProblems(page)).toEqual([])
+  expect(await seriousAccessibilityProblems(page)).toEqual([])
 })
 
 /** Counts the canvas pixels that have the color of a CSS custom property. */
-function inksOf(canvas: Element, name: string): number {
+function countPixels(canvas: Element, name: string): number {
   const probe = document.createElement('i')
   probe.style.color = `var(${name})`
   document.body.append(probe)
@@ -175,14 +178,16 @@ function inksOf(canvas: Element, name: string): number {
     {}
   let count = 0
   for (let i = 0; data && i < data.length; i += 4) {
-    const isInk = wanted.every((value, at) => Math.abs((data[i + at] ?? 0) - value) < 12)
-    if (isInk && (data[i + 3] ?? 0) > 150) count += 1
+    const isMatch = wanted.every(
+      (value, at) => Math.abs((data[i + at] ?? 0) - value) < 12,
+    )
+    if (isMatch && (data[i + 3] ?? 0) > 150) count += 1
   }
   return count
 }
 
 /** One digit per row: 1 if the fault's column is marked there, 0 if not. */
-function marksOf([row, kind]: readonly [number, string]): string {
+function faultPattern([row, kind]: readonly [number, string]): string {
   const cells = [...(document.querySelector(`#row-${row}`)?.children ?? [])]
   const column = cells.findIndex((cell) => cell.matches(`.fault-${kind}`))
   return [...document.querySelectorAll('.row')]
@@ -239,8 +244,8 @@ describe('a selected event', () => {
     await page.keyboard.press('j')
     // After truncating, the server is missing that entry until it appends the leader's.
     expect(await logs.locator('.entry.differs').count()).toBe(0)
-    const lacks = await logs.locator('.entry.lacks').getAttribute('title')
-    expect(lacks).toBe('missing, compared with the log of server 4, the leader')
+    const missingTitle = await logs.locator('.entry.lacks').getAttribute('title')
+    expect(missingTitle).toBe('missing, compared with the log of server 4, the leader')
     const title = await logs.locator('.entry.committed').first().getAttribute('title')
     expect(title).toContain('(committed and applied)')
     expect(await textOf(logs.locator('.entry.committed b').first())).toBe('t1 ✓')
@@ -251,7 +256,7 @@ describe('a selected event', () => {
       { event: 'test-start', servers: 2 },
       { event: 'role', server: 0, role: 'Leader', term: 1, state: { votedFor: 0 } },
     )
-    const page = await open(`${await writeOne('no log', log)}#e=2`)
+    const page = await open(`${await writeTimelinePage('no log', log)}#e=2`)
     expect(await textOf(page.locator('.servers'))).toMatch(/Leader\s+1\s+0/)
     expect(await page.locator('.logs').count()).toBe(0)
   })
@@ -266,7 +271,7 @@ describe('unknown names', () => {
       { event: 'send', server: 0, rpc: { ...rpc, args: { term: 1, offset: 0 } } },
       { event: 'fault', fault: { kind: 'smoke', peer: 1 }, msg: 'there is smoke' },
     )
-    const page = await open(`${await writeOne('unheard of', log)}#e=2`)
+    const page = await open(`${await writeTimelinePage('unheard of', log)}#e=2`)
     expect(await textOf(selectedRow(page).locator('.kind'))).toBe('lease')
     expect(await textOf(selectedRow(page).locator('.gist'))).toBe('lastIncludedIndex 4')
     expect(await textOf(page.locator('.mark.begins'))).toBe('smoke')
@@ -275,7 +280,7 @@ describe('unknown names', () => {
     await page.getByText('Events', { exact: true }).click()
     await page.getByLabel('lease', { exact: true }).uncheck()
     expect(await rows(page).count()).toBe(3)
-    expect(await seriousProblems(page)).toEqual([])
+    expect(await seriousAccessibilityProblems(page)).toEqual([])
   })
 })
 
@@ -399,10 +404,10 @@ describe('a failed test', () => {
       { event: 'note', msg: 'and on' },
       { event: 'test-end', status: 'fail', error: { message: 'Election Safety' } },
     )
-    const page = await open(await writeOne('violated', log))
+    const page = await open(await writeTimelinePage('violated', log))
     expect(await textOf(selectedRow(page))).toContain('Election Safety')
-    const told = page.getByLabel('What happened')
-    expect(await textOf(told)).toContain('two leaders of term 2')
+    const explanation = page.getByLabel('What happened')
+    expect(await textOf(explanation)).toContain('two leaders of term 2')
   })
 
   test('opens at another row if openAt is set', async () => {
@@ -460,20 +465,20 @@ describe('accessibility and printing', () => {
       for (const href of [failed, `${eventful}#e=700&hb=1`]) {
         const page = await open(href, { colorScheme })
         await page.locator('.legend summary').click()
-        expect(await seriousProblems(page)).toEqual([])
+        expect(await seriousAccessibilityProblems(page)).toEqual([])
       }
     },
   )
 
   test('dark mode is dark', async () => {
-    const ground = async (colorScheme: 'light' | 'dark') => {
+    const background = async (colorScheme: 'light' | 'dark') => {
       const page = await open(eventful, { colorScheme })
-      return greyOf(
+      return luminance(
         await page.evaluate(() => getComputedStyle(document.body).backgroundColor),
       )
     }
-    expect(await ground('light')).toBeGreaterThan(200)
-    expect(await ground('dark')).toBeLessThan(60)
+    expect(await background('light')).toBeGreaterThan(200)
+    expect(await background('dark')).toBeLessThan(60)
   })
 
   test('nothing is animated when reduced motion is preferred', async () => {
@@ -541,14 +546,14 @@ describe('a view', () => {
   test('follows a hash change that races with the page’s own hash update', async () => {
     const page = await open(`${eventful}#hb=1`)
     await page.evaluate(() => {
-      const putOffMs = 150
+      const hashDelayMs = 150
       setTimeout(() => {
         location.hash = '#hb=1&e=40'
-      }, putOffMs)
+      }, hashDelayMs)
       const target = document.activeElement ?? document.body
       target.dispatchEvent(new KeyboardEvent('keydown', { key: 'j', bubbles: true }))
       // Block until both timers are due, so the page's update runs before hashchange.
-      for (const end = performance.now() + 2 * putOffMs; performance.now() < end; );
+      for (const end = performance.now() + 2 * hashDelayMs; performance.now() < end; );
     })
     await page.waitForSelector('#row-39[aria-selected=true]')
   })
@@ -557,7 +562,7 @@ describe('a view', () => {
     const page = await open(eventful, {
       permissions: ['clipboard-read', 'clipboard-write'],
     })
-    await page.evaluate(catchCopies)
+    await page.evaluate(stubClipboard)
     await page.keyboard.press('l')
     await page.keyboard.press('p')
     await page.keyboard.press('l')
@@ -586,7 +591,7 @@ describe('a view', () => {
 })
 
 /** A headless browser's clipboard can't be read, so record what is written to it. */
-function catchCopies(): void {
+function stubClipboard(): void {
   navigator.clipboard.writeText = async (text) => {
     Object.assign(window, { copied: text })
   }
@@ -658,7 +663,7 @@ describe('log contents are displayed, never executed', () => {
         error: { message: text, stack: text },
       },
     )
-    const page = await open(await writeOne('evil', log))
+    const page = await open(await writeTimelinePage('evil', log))
     const shown = await textOf(page.locator('.table'))
     expect(shown).toContain('<script>window.hacked = 1</script>')
     expect(shown).toContain('null ␀ and ␤ line ␤ ends ␟')
@@ -674,7 +679,7 @@ describe('log contents are displayed, never executed', () => {
   test('in a 10 MB message', async () => {
     const long = `<b>${'x'.repeat(10_000_000)}`
     const log = logOf({ event: 'test-start', servers: 1 }, { server: 0, msg: long })
-    const page = await open(`${await writeOne('long message', log)}#e=2`)
+    const page = await open(`${await writeTimelinePage('long message', log)}#e=2`)
     expect(await textOf(selectedRow(page))).toContain('<b>xxx')
     const field = page.locator('.fields dd', { hasText: '<b>' })
     await field.getByRole('button', { name: 'show all' }).click()

@@ -1,11 +1,18 @@
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect } from 'vitest'
-import { seriousProblems } from '../../accessibility.ts'
+import { seriousAccessibilityProblems } from '../../accessibility.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
-import { eventfulLog, leaderOf, realLog } from '../real.ts'
-import { open, rows, selectedRow, textOf, usePages, writeOne } from './opened.ts'
+import { currentLeader, eventfulLog, realLog } from '../real-logs.ts'
+import {
+  open,
+  rows,
+  selectedRow,
+  textOf,
+  usePageFixture,
+  writeTimelinePage,
+} from './page-fixture.ts'
 
-usePages()
+usePageFixture()
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true }
 
@@ -13,19 +20,19 @@ let eventful: string
 let many: string
 
 beforeAll(async () => {
-  eventful = await writeOne('eventful', eventfulLog())
+  eventful = await writeTimelinePage('eventful', eventfulLog())
   const log = realLog({ test: 'many entries' }, (world) => {
     world.advance(400)
     for (let i = 1; i <= 40; i += 1) {
-      world.submit(leaderOf(world), `set key${i} ${'value '.repeat(i)}`)
+      world.submit(currentLeader(world), `set key${i} ${'value '.repeat(i)}`)
     }
     world.advance(200)
   })
-  many = await writeOne('many', log)
+  many = await writeTimelinePage('many', log)
 })
 
 /** An element's bounding box in viewport pixels. */
-async function boxOf(page: Page, selector: string) {
+async function boundingBox(page: Page, selector: string) {
   const box = await page.locator(selector).boundingBox()
   return box ?? { x: 0, y: 0, width: 0, height: 0 }
 }
@@ -34,8 +41,8 @@ describe('on a phone', () => {
   test('the details sheet doesn’t cover the selected row', async () => {
     const page = await open(`${eventful}#e=300`, PHONE)
     await rows(page).nth(12).tap()
-    const row = await boxOf(page, '.row[aria-selected=true]')
-    const sheet = await boxOf(page, 'aside')
+    const row = await boundingBox(page, '.row[aria-selected=true]')
+    const sheet = await boundingBox(page, 'aside')
     expect(row.y).toBeGreaterThan(0)
     expect(row.y + row.height).toBeLessThanOrEqual(sheet.y)
     expect(sheet.height).toBeGreaterThan(844 * 0.35)
@@ -46,9 +53,9 @@ describe('on a phone', () => {
   test('the sheet can be dragged, tapped closed and resized with the keyboard', async () => {
     const page = await open(`${eventful}#e=300`, PHONE)
     await rows(page).nth(12).tap()
-    const height = async () => (await boxOf(page, 'aside')).height
+    const height = async () => (await boundingBox(page, 'aside')).height
     const half = await height()
-    const handle = await boxOf(page, '.handle')
+    const handle = await boundingBox(page, '.handle')
     await page.mouse.move(200, handle.y + 12)
     await page.mouse.down()
     await page.mouse.move(200, handle.y - 200)
@@ -73,7 +80,7 @@ describe('on a phone', () => {
       const page = await open(`${eventful}#e=300`, { ...PHONE, colorScheme: theme })
       await rows(page).nth(12).tap()
       await page.locator('.legend summary').click()
-      expect(await seriousProblems(page)).toEqual([])
+      expect(await seriousAccessibilityProblems(page)).toEqual([])
     },
   )
 })
@@ -96,7 +103,7 @@ describe('large values', () => {
     expect(await textOf(unfolding.locator('li').last())).toContain(
       'set key40 value value',
     )
-    expect(await seriousProblems(page)).toEqual([])
+    expect(await seriousAccessibilityProblems(page)).toEqual([])
   })
 
   test('an RPC’s entries are expandable next to its other fields', async () => {

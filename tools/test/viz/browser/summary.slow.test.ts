@@ -1,11 +1,18 @@
 import { expect } from 'vitest'
-import { seriousProblems } from '../../accessibility.ts'
+import { seriousAccessibilityProblems } from '../../accessibility.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
 import { logOf } from '../logs.ts'
-import { eventfulLog } from '../real.ts'
-import { open, rows, selectedRow, textOf, usePages, writeOne } from './opened.ts'
+import { eventfulLog } from '../real-logs.ts'
+import {
+  open,
+  rows,
+  selectedRow,
+  textOf,
+  usePageFixture,
+  writeTimelinePage,
+} from './page-fixture.ts'
 
-usePages()
+usePageFixture()
 
 const START = { event: 'test-start', servers: 3 }
 const PASS = { event: 'test-end', status: 'pass' }
@@ -15,7 +22,7 @@ function elected(server: number, term: number): object {
 }
 
 test('a timeline opens with its terms, and s returns to them', async () => {
-  const page = await open(await writeOne('summary', eventfulLog()))
+  const page = await open(await writeTimelinePage('summary', eventfulLog()))
   const terms = page.locator('.term-list button')
   expect(await textOf(terms.first())).toMatch(/Term 1\s+★ Server \d.*votes from/is)
   expect(await textOf(page.locator('aside'))).not.toContain('Unknown')
@@ -31,7 +38,9 @@ test('a timeline opens with its terms, and s returns to them', async () => {
 
 test('thousands of terms are paged, and all can be reached', async () => {
   const elections = Array.from({ length: 3000 }, (_, i) => elected(i % 3, i + 1))
-  const page = await open(await writeOne('terms', logOf(START, ...elections, PASS)))
+  const page = await open(
+    await writeTimelinePage('terms', logOf(START, ...elections, PASS)),
+  )
   const terms = page.locator('.term-list button')
   expect(await terms.count()).toBe(100)
   for (const key of ['s', 'End', 'Enter']) await page.keyboard.press(key)
@@ -44,7 +53,7 @@ test('thousands of terms are paged, and all can be reached', async () => {
 test('a violation overrules PASS and links to both lines, on a phone too', async () => {
   const log = logOf(START, elected(0, 1), elected(1, 1), PASS)
   const viewport = { width: 390, height: 844 }
-  const page = await open(await writeOne('split', log), { viewport })
+  const page = await open(await writeTimelinePage('split', log), { viewport })
   expect(await page.locator('.status.pass').count()).toBe(0)
   expect(await page.title()).toContain('(violation)')
   const links = page.locator('.violations .evidence button')
@@ -52,7 +61,7 @@ test('a violation overrules PASS and links to both lines, on a phone too', async
   expect(await textOf(page.locator('.violations'))).toContain('<i>wins</i>')
   expect(await textOf(page.locator('.coverage'))).toMatch(/Violated.*Not checked/s)
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
-  expect(await seriousProblems(page)).toEqual([])
+  expect(await seriousAccessibilityProblems(page)).toEqual([])
   await links.first().click()
   expect(await selectedRow(page).getAttribute('data-row')).toBe('1')
 })
@@ -64,7 +73,7 @@ test('a cluster log shows names, the time of day and only logged facts', async (
     '2025-03-01 08:00:02.000000 I | embed: ready to serve client requests',
     'raft2025/03/22 08:00:01 INFO: aa11 became follower at term 2',
   ].join('\n')
-  const page = await open(await writeOne('cluster', log))
+  const page = await open(await writeTimelinePage('cluster', log))
   expect(await page.getByRole('columnheader').allInnerTexts()).toEqual([
     'UTC',
     'aa11',

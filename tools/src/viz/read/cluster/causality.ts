@@ -88,7 +88,7 @@ function messageKey(
 }
 
 /** Loggers drop lines, so an effect only waits for a cause that is known to be coming. */
-export class Causes {
+export class PendingCauses {
   /** The server that will establish each fact. */
   private readonly upcoming = new Map<string, string>()
   private readonly established = new Set<string>()

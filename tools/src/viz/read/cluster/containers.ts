@@ -1,6 +1,6 @@
 /** Removes the prefixes of `docker compose logs` and `kubectl logs --prefix`. */
 import { parseTimestamp } from '../formats/timestamp.ts'
-import { plainText } from '../plain.ts'
+import { plainText } from '../plain-text.ts'
 
 export interface InputLine {
   readonly bytes: Buffer

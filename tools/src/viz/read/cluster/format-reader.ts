@@ -1,4 +1,4 @@
-import { TOO_LONG } from '../../../cli/lines.ts'
+import { OVERSIZED_LINE } from '../../../cli/lines.ts'
 import type {
   FormatOptions,
   LogFormat,
@@ -6,11 +6,11 @@ import type {
   StreamParser,
 } from '../formats/format.ts'
 import { SPECIFIC_FORMATS } from '../formats/index.ts'
-import { type Fields, parseObject, whyNoEvent } from '../ndjson.ts'
-import { plainText } from '../plain.ts'
+import { type Fields, invalidEventReason, parseObject } from '../ndjson.ts'
+import { plainText } from '../plain-text.ts'
 import { hasAddedTimestamp, type InputLine, splitTimestamp } from './containers.ts'
 import { SegmentBuilder } from './segments.ts'
-import { type Origin, type Segment, serversOf } from './track.ts'
+import { type LogOrigin, type Segment, serverIds } from './track.ts'
 
 const DAY_MS = 24 * 60 * 60 * 1000
 /** A larger difference from the container's timestamp means another time zone or epoch. */
@@ -43,7 +43,7 @@ export class FormatReader {
   private days = 0
 
   constructor(
-    origin: Origin,
+    origin: LogOrigin,
     format: LogFormat,
     options: FormatOptions,
     onSkip: SkipHandler,
@@ -61,8 +61,8 @@ export class FormatReader {
 
   take(line: InputLine): void {
     const { bytes, number } = line
-    if (bytes === TOO_LONG) this.onSkip(whyNoEvent(bytes), number)
-    if (bytes === TOO_LONG || bytes.length === 0) return
+    if (bytes === OVERSIZED_LINE) this.onSkip(invalidEventReason(bytes), number)
+    if (bytes === OVERSIZED_LINE || bytes.length === 0) return
     const { text, fields, time } = decodeLine(line)
     const parsed = this.parser.parse(text, fields)
     const record =
@@ -77,7 +77,7 @@ export class FormatReader {
       !first ||
       !second ||
       first.test !== undefined ||
-      serversOf(first.tracks).size > 0
+      serverIds(first.tracks).size > 0
     )
       return segments
     // Build output before the first test doesn't need a timeline.

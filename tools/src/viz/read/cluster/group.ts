@@ -4,13 +4,13 @@
  */
 import { MAX_SKEW_MS } from './causality.ts'
 import { groupBy } from './group-by.ts'
-import { parentOf } from './names.ts'
+import { siblingLocation } from './names.ts'
 import {
   byTime,
-  endTimeOf,
+  earliestStart,
+  latestEnd,
   type Segment,
-  serversOf,
-  startTimeOf,
+  serverIds,
   type Track,
 } from './track.ts'
 
@@ -32,7 +32,7 @@ interface Group {
 export function groupSegments(segments: readonly Segment[]): (readonly Segment[])[] {
   const groups = new Map(segments.map((segment) => [segment, createGroup([segment])]))
   const partial = segments.filter(
-    ({ test, tracks }) => test === undefined || serversOf(tracks).size <= 1,
+    ({ test, tracks }) => test === undefined || serverIds(tracks).size <= 1,
   )
   for (const candidates of groupBy(
     partial,
@@ -58,12 +58,12 @@ function createGroup(segments: readonly Segment[]): Group {
   return {
     segments,
     tracks,
-    servers: serversOf(tracks),
+    servers: serverIds(tracks),
     peers: new Set(tracks.flatMap(({ peers }) => [...peers])),
-    parents: new Set(segments.map(({ origin }) => parentOf(origin))),
+    parents: new Set(segments.map(({ origin }) => siblingLocation(origin))),
     clusterId: tracks.find(({ clusterId }) => clusterId !== undefined)?.clusterId,
-    start: startTimeOf(tracks),
-    end: endTimeOf(tracks),
+    start: earliestStart(tracks),
+    end: latestEnd(tracks),
   }
 }
 
@@ -71,10 +71,10 @@ function createGroup(segments: readonly Segment[]): Group {
 function closestPairs(segments: readonly Segment[]): Segment[][] {
   const items = segments.map((segment) => ({
     segment,
-    parent: parentOf(segment.origin),
+    parent: siblingLocation(segment.origin),
     words:
       `${segment.origin.file} ${segment.origin.container}`.match(/\d+|\p{L}+/gu) ?? [],
-    start: startTimeOf(segment.tracks),
+    start: earliestStart(segment.tracks),
   }))
   return items
     .flatMap((a, i) =>
@@ -169,7 +169,7 @@ function isOneHistory(server: string, a: Group, b: Group, allowWipe: boolean): b
     .filter((tracks) => tracks.length > 0)
   let [start, end, term] = [-Infinity, -Infinity, 0]
   for (const tracks of logs) {
-    const first = startTimeOf(tracks)
+    const first = earliestStart(tracks)
     const tolerance =
       first % ROTATION_OVERLAP_MS === 0 && first !== start ? ROTATION_OVERLAP_MS : 0
     if (first < end - tolerance) return false
@@ -178,7 +178,7 @@ function isOneHistory(server: string, a: Group, b: Group, allowWipe: boolean): b
     const isWiped = next?.hasStart && (allowWipe || next !== tracks[0])
     if ((next?.firstTerm ?? term) < term && !isWiped) return false
     start = first
-    end = endTimeOf(tracks)
+    end = latestEnd(tracks)
     term = withTerms.at(-1)?.lastTerm ?? term
   }
   return true

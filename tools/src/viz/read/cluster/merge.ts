@@ -1,15 +1,15 @@
 /** Merges a cluster's logs by time, except that no effect comes before its cause. */
 
 import {
-  Causes,
   type Dependencies,
   DependencyScanner,
   MAX_SKEW_MS,
+  PendingCauses,
 } from './causality.ts'
 import { groupBy } from './group-by.ts'
 
 import type { ParsedLine } from './record-buffer.ts'
-import { type Segment, serversOf, startTimeOf, type Track } from './track.ts'
+import { earliestStart, type Segment, serverIds, type Track } from './track.ts'
 
 /** Per server. Bounds memory when a log is very dense or has no timestamps. */
 const MAX_LOOKAHEAD = 20_000
@@ -34,15 +34,15 @@ export function* mergeSegments(
   segments: readonly Segment[],
 ): Generator<MergedLine, void> {
   const sources = segments.flatMap(({ tracks, origin, isGeneric }) => {
-    const isShared = isGeneric && serversOf(tracks).size > 1
+    const isShared = isGeneric && serverIds(tracks).size > 1
     return tracks.map((track) => ({
       track,
       file: origin.file,
       owner: isShared ? undefined : track.server,
     }))
   })
-  const start = startTimeOf(sources.map(({ track }) => track))
-  const causes = new Causes()
+  const start = earliestStart(sources.map(({ track }) => track))
+  const causes = new PendingCauses()
   const queues = [...groupBy(sources, ({ track }) => track.server ?? '')].map(
     ([server, own]) =>
       new Queue(readServer(server, own, start === Infinity ? 0 : start), causes),
@@ -121,9 +121,9 @@ class Queue {
   private tail: MergedLine | undefined
   private length = 0
   private readonly lines: Iterator<MergedLine, void>
-  private readonly causes: Causes
+  private readonly causes: PendingCauses
 
-  constructor(lines: Iterator<MergedLine, void>, causes: Causes) {
+  constructor(lines: Iterator<MergedLine, void>, causes: PendingCauses) {
     this.lines = lines
     this.causes = causes
     this.readUntil(-Infinity)

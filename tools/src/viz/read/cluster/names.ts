@@ -1,18 +1,18 @@
 /** Names servers and timelines, and assigns each server a column. */
 import { basename, dirname, resolve } from 'node:path'
 import { groupBy } from './group-by.ts'
-import { type Origin, type Segment, serversOf } from './track.ts'
+import { type LogOrigin, type Segment, serverIds } from './track.ts'
 
 const ROTATION_SUFFIX = /[-_.](?:\d{8,}|\d{4}-\d\d-\d\d[\dT:._-]*|old|prev|previous)$/
 const EXTENSION = /\.(?:log|txt|out|jsonl?|ndjson)(?:[-.][^/\\]*)?$/
 
 /** The directory or combined log in which a stream's siblings are likely to be. */
-export function parentOf({ file, container }: Origin): string {
+export function siblingLocation({ file, container }: LogOrigin): string {
   return container === undefined ? dirname(resolve(file)) : resolve(file)
 }
 
 /** The name that all rotated files of a log share. */
-function stemOf({ file, container }: Origin): string {
+function rotationStem({ file, container }: LogOrigin): string {
   if (container !== undefined) return container.replace(/\/.*/, '')
   return basename(file, '.gz').replace(EXTENSION, '').replace(ROTATION_SUFFIX, '')
 }
@@ -25,16 +25,16 @@ function stemOf({ file, container }: Origin): string {
  */
 export function identifyServers(segments: readonly Segment[]): string[] {
   const notes: string[] = []
-  const parents = groupBy(segments, ({ origin }) => parentOf(origin))
+  const parents = groupBy(segments, ({ origin }) => siblingLocation(origin))
   for (const [parent, siblings] of parents) {
-    const logs = groupBy(siblings, ({ origin }) => stemOf(origin))
+    const logs = groupBy(siblings, ({ origin }) => rotationStem(origin))
     for (const [stem, files] of logs) {
-      const known = [...serversOf(files.flatMap(({ tracks }) => tracks))]
+      const known = [...serverIds(files.flatMap(({ tracks }) => tracks))]
       const label =
         logs.size === 1 && parents.size > 1 ? `${basename(parent)}/${stem}` : stem
       const server = known.length === 1 ? known[0] : label
       for (const { tracks, test, origin } of files) {
-        if (test !== undefined || serversOf(tracks).size > 0) continue
+        if (test !== undefined || serverIds(tracks).size > 0) continue
         for (const track of tracks) track.server = server
         notes.push(`${origin.file}: no line names its server; assuming ${server}`)
       }
@@ -50,7 +50,7 @@ export function timelineName(segments: readonly Segment[]): string {
   const directories = new Set([...files].map((file) => dirname(resolve(file))))
   const [file = ''] = files
   const [directory = ''] = directories
-  if (files.size === 1) return stemOf({ file }) || 'cluster'
+  if (files.size === 1) return rotationStem({ file }) || 'cluster'
   return (directories.size === 1 && basename(directory)) || 'cluster'
 }
 
@@ -88,12 +88,12 @@ const isSmallNumber = (id: string): boolean => /^\d{1,6}$/.test(id)
 /** Prefers the member name. A hash or an address gives way to the name of its log. */
 function displayNames(segments: readonly Segment[]): Map<string, string> {
   const names = new Map<string, string>()
-  const stems = new Set(segments.map(({ origin }) => stemOf(origin)))
+  const stems = new Set(segments.map(({ origin }) => rotationStem(origin)))
   for (const { tracks, origin, isGeneric } of segments) {
-    const useStem = !isGeneric && stems.size > 1 && serversOf(tracks).size === 1
+    const useStem = !isGeneric && stems.size > 1 && serverIds(tracks).size === 1
     for (const { server, serverName } of tracks) {
       if (server === undefined) continue
-      const fallback = useStem && !isSmallNumber(server) ? stemOf(origin) : server
+      const fallback = useStem && !isSmallNumber(server) ? rotationStem(origin) : server
       names.set(server, serverName ?? names.get(server) ?? fallback)
     }
   }

@@ -1,11 +1,11 @@
 /** Turns the buffered logs of all inputs into one run per cluster or test. */
 import type { RunEvent } from '../../shared/event.ts'
-import type { Runs } from '../runs.ts'
+import type { RunRegistry } from '../runs.ts'
 import { EventConverter } from './events.ts'
 import { groupSegments } from './group.ts'
 import { mergeSegments } from './merge.ts'
 import { identifyServers, ServerNumbers, timelineName } from './names.ts'
-import { LIVE_LOG, TEST_LOG } from './own-events.ts'
+import { LIVE_LOG, TEST_LOG } from './native-events.ts'
 import { splitRecreated } from './recreated.ts'
 import type { Segment } from './track.ts'
 
@@ -17,7 +17,7 @@ const BATCH_LINES = 2000
  */
 export async function addTimelines(
   segments: readonly Segment[],
-  runs: Runs,
+  runs: RunRegistry,
   drain: () => Promise<void>,
 ): Promise<string[]> {
   const notes = identifyServers(segments)
@@ -44,7 +44,7 @@ export async function addTimelines(
 async function addTimeline(
   name: string,
   group: readonly Segment[],
-  runs: Runs,
+  runs: RunRegistry,
   drain: () => Promise<void>,
 ): Promise<number> {
   const format = group[0]?.format

@@ -1,7 +1,7 @@
 import { type ParsedLine, RecordBuffer } from './record-buffer.ts'
 
 /** A file, or one container's lines in a combined log. */
-export interface Origin {
+export interface LogOrigin {
   readonly file: string
   readonly container?: string | undefined
 }
@@ -52,7 +52,7 @@ export class Track {
 
 /** The part of a stream that belongs to one test and one cluster. */
 export interface Segment {
-  readonly origin: Origin
+  readonly origin: LogOrigin
   readonly format: string
   /** Any program could have written this format, and several servers may share a process. */
   readonly isGeneric: boolean
@@ -60,16 +60,16 @@ export interface Segment {
   readonly tracks: readonly Track[]
 }
 
-export const startTimeOf = (tracks: readonly Track[]): number =>
+export const earliestStart = (tracks: readonly Track[]): number =>
   tracks.reduce((time, track) => Math.min(time, track.startTime), Infinity)
 
-export const endTimeOf = (tracks: readonly Track[]): number =>
+export const latestEnd = (tracks: readonly Track[]): number =>
   tracks.reduce((time, track) => Math.max(time, track.endTime), -Infinity)
 
-export const serversOf = (tracks: readonly Track[]): Set<string> =>
+export const serverIds = (tracks: readonly Track[]): Set<string> =>
   new Set(tracks.flatMap(({ server }) => server ?? []))
 
 export const byTime = (a: Segment, b: Segment): number =>
-  startTimeOf(a.tracks) - startTimeOf(b.tracks) ||
-  endTimeOf(a.tracks) - endTimeOf(b.tracks) ||
+  earliestStart(a.tracks) - earliestStart(b.tracks) ||
+  latestEnd(a.tracks) - latestEnd(b.tracks) ||
   0

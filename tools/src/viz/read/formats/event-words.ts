@@ -1,6 +1,6 @@
 /** Classifies a line by the words in its event name and message. */
 import type { EventName, Role } from '../../shared/event.ts'
-import type { Values } from './field-names.ts'
+import type { FieldValues } from './field-names.ts'
 import type { LogRecord } from './format.ts'
 import { toRole } from './values.ts'
 
@@ -46,7 +46,7 @@ const METHODS: readonly (readonly [RegExp, string])[] = [
 ]
 const NEGATION =
   /\b(?:not|no(?! op)|false|cannot|\w+n t|already|against|stale|(?:reject|den[yi]|refus|declin|ignor|fail|skip|abort)\w*)\b/
-const OTHERS =
+const ABOUT_PEERS =
   /\b(?:from|peer|higher|newer|greater|lower|old|reply|response|request|rpc|heartbeat|append entries|(?:receiv|recv|discover|observ|connect|replicat|add|remov|join)\w*)\b/
 
 /** Turns "becameLeader" and "BECAME_LEADER!" into "became leader". */
@@ -67,17 +67,17 @@ function lookUp<T>(
   return table.find(([expression]) => expression.test(words))?.[1]
 }
 
-export function wordsOf({ event, method, msg }: Values): string {
+export function extractWords({ event, method, msg }: FieldValues): string {
   return toWords(`${event ?? ''} ${method ?? ''} ${msg ?? ''}`)
 }
 
 export const isNegated = (words: string): boolean => NEGATION.test(words)
-export const isAboutOthers = (words: string): boolean => OTHERS.test(words)
+export const isAboutOthers = (words: string): boolean => ABOUT_PEERS.test(words)
 export const isReply = (words: string): boolean =>
   /\b(?:reply|resp|response|ack)\b/.test(words)
 
 /** The role that the writer says it is taking. */
-export function announcedRole({ event, msg }: Values): Role | undefined {
+export function announcedRole({ event, msg }: FieldValues): Role | undefined {
   for (const words of [toWords(event), toWords(msg)]) {
     const role = toRole(TRANSITION.exec(words)?.[1]) ?? lookUp(IMPLIED_ROLES, words)
     if (role && (role !== 'Leader' || !isNegated(words))) return role
@@ -85,7 +85,7 @@ export function announcedRole({ event, msg }: Values): Role | undefined {
   return undefined
 }
 
-export function classify(values: Values): EventName {
+export function classify(values: FieldValues): EventName {
   if (announcedRole(values) || (values.newRole && values.to === undefined)) return 'role'
   return (
     lookUp(EVENTS, toWords(values.event)) ??
@@ -94,7 +94,7 @@ export function classify(values: Values): EventName {
   )
 }
 
-export function rpcOf(
+export function inferRpc(
   event: EventName,
   words: string,
   peer: string | undefined,

@@ -1,14 +1,14 @@
 /** Finds our fields in a logger's JSON objects, by synonym or by --field. */
 import { UsageError } from '../../../cli/exit.ts'
 import type { Fields } from '../ndjson.ts'
-import { classify, isAboutOthers, wordsOf } from './event-words.ts'
+import { classify, extractWords, isAboutOthers } from './event-words.ts'
 import {
   FIELD_NAMES,
   FIELDS,
   type FieldName,
-  fieldNamed,
-  normalize,
-  type Values,
+  type FieldValues,
+  normalizeFieldName,
+  resolveFieldName,
 } from './field-names.ts'
 import type { FormatOptions } from './format.ts'
 
@@ -31,13 +31,13 @@ type Matches = Map<FieldName, { readonly meaning: Meaning; readonly value: unkno
 
 const SYNONYMS = FIELD_NAMES.map((name) => ({
   name,
-  synonyms: FIELDS[name][1].split(' ').map(normalize),
+  synonyms: FIELDS[name][1].split(' ').map(normalizeFieldName),
 }))
 
 function inferMeanings(path: string): Meaning[] {
   let rest = path
   for (let depth = 0; depth < MAX_DEPTH; depth += 1) {
-    const key = normalize(rest)
+    const key = normalizeFieldName(rest)
     const meanings = SYNONYMS.filter(({ synonyms }) => synonyms.includes(key)).map(
       ({ name, synonyms }) => ({
         name,
@@ -54,7 +54,7 @@ function inferMeanings(path: string): Meaning[] {
 /** @throws UsageError for an invalid --field. */
 function explicitFields({ fields = {} }: FormatOptions): Meaning[] {
   return Object.entries(fields).map(([given, path]) => {
-    const name = fieldNamed(given, '--field')
+    const name = resolveFieldName(given, '--field')
     if (path === '')
       throw new UsageError(`--field ${name} needs a path, as in --field server=node.id`)
     return { name, path, rank: EXPLICIT }
@@ -72,10 +72,10 @@ export class FieldMapper {
     this.explicit = explicitFields(options)
   }
 
-  read(fields: Fields): Values {
+  read(fields: Fields): FieldValues {
     const matches: Matches = new Map()
     this.collect(fields, '', 1, matches)
-    const values: Values = Object.fromEntries(
+    const values: FieldValues = Object.fromEntries(
       [...matches].map(([name, { value }]) => [name, value]),
     )
     const server = matches.get('server')?.meaning
@@ -121,7 +121,7 @@ export class FieldMapper {
     ]
   }
 
-  private identifiesWriter(field: Meaning, values: Values): boolean {
+  private identifiesWriter(field: Meaning, values: FieldValues): boolean {
     if (field.rank === EXPLICIT || field.path === this.serverField?.path) return true
     if (this.serverField && this.serverField.rank < field.rank) return false
     const event = classify(values)
@@ -133,7 +133,7 @@ export class FieldMapper {
       (values.peer ?? values.to ?? values.from ?? values.votedFor ?? values.candidate)
     )
       return true
-    return !['send', 'vote'].includes(event) && !isAboutOthers(wordsOf(values))
+    return !['send', 'vote'].includes(event) && !isAboutOthers(extractWords(values))
   }
 
   private collect(

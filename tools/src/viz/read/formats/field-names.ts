@@ -53,18 +53,18 @@ export const FIELDS = {
 } as const
 
 export type FieldName = keyof typeof FIELDS
-export type Values = { [Name in FieldName]?: ReturnType<(typeof FIELDS)[Name][0]> }
+export type FieldValues = { [Name in FieldName]?: ReturnType<(typeof FIELDS)[Name][0]> }
 export const FIELD_NAMES = Object.keys(FIELDS) as FieldName[]
 
 /** Makes nodeId, node_id, NodeID and node.id equal. */
-export function normalize(name: string): string {
+export function normalizeFieldName(name: string): string {
   return name.toLowerCase().replace(/[-_.@ ]/g, '')
 }
 
 /** Resolves a name given to `option`. @throws UsageError if there is no such field. */
-export function fieldNamed(name: string, option: string): FieldName {
-  const wanted = normalize(name).replace(/^message$/, 'msg')
-  const field = FIELD_NAMES.find((known) => normalize(known) === wanted)
+export function resolveFieldName(name: string, option: string): FieldName {
+  const wanted = normalizeFieldName(name).replace(/^message$/, 'msg')
+  const field = FIELD_NAMES.find((known) => normalizeFieldName(known) === wanted)
   if (field) return field
   throw new UsageError(
     `${option}: unknown name ${JSON.stringify(name)}; use one of ${FIELD_NAMES.join(', ')}`,

@@ -1,14 +1,14 @@
 /** Text logs described by --pattern. RE2 matches in linear time, whatever the expression. */
 import { RE2JS } from 're2js'
 import { UsageError } from '../../../cli/exit.ts'
-import { FIELDS, fieldNamed, type Values } from './field-names.ts'
+import { FIELDS, type FieldValues, resolveFieldName } from './field-names.ts'
 import type { FormatOptions, LogFormat, LogRecord } from './format.ts'
 import { guessEvent, PROSE_NOTE } from './prose.ts'
 import { StructuredReader } from './structured.ts'
 import { TestFraming } from './test-framing.ts'
 import { toRecord } from './values.ts'
 
-type Extractor = (line: string) => Values | null
+type Extractor = (line: string) => FieldValues | null
 
 const EXAMPLE = String.raw`'^(?<time>\S+) (?<server>\S+) (?<msg>.*)'`
 const extractors = new WeakMap<FormatOptions, Extractor>()
@@ -30,7 +30,7 @@ function patternExtractor(options: FormatOptions): Extractor {
   const expression = compile(options.pattern ?? '')
   const groups = Object.keys(expression.namedGroups()).map((group) => ({
     group,
-    name: fieldNamed(group, '--pattern'),
+    name: resolveFieldName(group, '--pattern'),
   }))
   if (groups.length === 0)
     throw new UsageError(`--pattern needs named groups, as in ${EXAMPLE}`)
@@ -49,7 +49,7 @@ function patternExtractor(options: FormatOptions): Extractor {
 }
 
 function proseRecord(
-  { time, server, msg, term, currentTerm, role }: Values,
+  { time, server, msg, term, currentTerm, role }: FieldValues,
   line: string,
 ): LogRecord {
   const guess = guessEvent(msg ?? line)

@@ -2,11 +2,11 @@
 import {
   announcedRole,
   classify,
+  extractWords,
+  inferRpc,
   MAX_MESSAGE_LENGTH,
-  rpcOf,
-  wordsOf,
 } from './event-words.ts'
-import { type Draft, toCount } from './values.ts'
+import { type DraftRecord, toCount } from './values.ts'
 
 export const PROSE_NOTE =
   'roles and terms guessed from free text are drawn but not checked'
@@ -15,7 +15,7 @@ const TERM = /\b(?:T|(?:current_?)?term)[ :=]{0,2}(\d+)\b/i
 const ARROW = /^(->|<-) ?\[?[a-z]{0,6} ?(\d+)/i
 const TAGS = /^(?:[[(][^\])]*[\])]|T\d+|term[ =:]\d+|[\s:,])+/i
 
-export function guessEvent(msg: string): Draft {
+export function guessEvent(msg: string): DraftRecord {
   const head = msg.slice(0, MAX_MESSAGE_LENGTH)
   const values = { msg: head.replace(TAGS, '') }
   const [, arrow, peer] = ARROW.exec(values.msg) ?? []
@@ -28,6 +28,6 @@ export function guessEvent(msg: string): Draft {
     role: announcedRole(values),
     term:
       event === 'role' || event === 'vote' ? toCount(TERM.exec(head)?.[1]) : undefined,
-    rpc: rpcOf(event, wordsOf(values), peer),
+    rpc: inferRpc(event, extractWords(values), peer),
   }
 }

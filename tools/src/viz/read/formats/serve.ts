@@ -1,9 +1,17 @@
 /** The redirected output of this tutorial's `serve` command, parts 4 to 7. */
 import type { Fields } from '../ndjson.ts'
 import type { LogFormat } from './format.ts'
-import { type Draft, toCount, toId, toRecord, toRole, toText, toTime } from './values.ts'
+import {
+  type DraftRecord,
+  toCount,
+  toId,
+  toRecord,
+  toRole,
+  toText,
+  toTime,
+} from './values.ts'
 
-const MESSAGES: readonly (readonly [RegExp, (fields: Fields) => Draft])[] = [
+const MESSAGES: readonly (readonly [RegExp, (fields: Fields) => DraftRecord])[] = [
   [
     /^(?:leads term \d+|is a \w+ in term \d+|no longer takes part|takes no part any more)$/,
     ({ role, term }) => ({ event: 'role', role: toRole(role), term: toCount(term) }),

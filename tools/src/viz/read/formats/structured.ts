@@ -3,18 +3,18 @@ import type { EventName } from '../../shared/event.ts'
 import {
   announcedRole,
   classify,
+  extractWords,
+  inferRpc,
   isAboutOthers,
   isNegated,
   isReply,
-  rpcOf,
-  wordsOf,
 } from './event-words.ts'
-import type { Values } from './field-names.ts'
+import type { FieldValues } from './field-names.ts'
 import type { LogRecord } from './format.ts'
-import { type Draft, toRecord } from './values.ts'
+import { type DraftRecord, toRecord } from './values.ts'
 
 interface Line {
-  readonly values: Values
+  readonly values: FieldValues
   readonly event: EventName
   readonly words: string
   readonly isPreVote: boolean
@@ -31,14 +31,14 @@ const MIXED_SERVERS =
 
 export class StructuredReader {
   private readonly terms = new Map<string | undefined, number>()
-  private readonly roles = new Map<string | undefined, Draft['role']>()
+  private readonly roles = new Map<string | undefined, DraftRecord['role']>()
   private cluster: string | undefined
   private readonly warnings = new Set<string>()
   private previousWords = ''
   private hasServer = false
 
-  read(values: Values, text: string): LogRecord {
-    const words = wordsOf(values)
+  read(values: FieldValues, text: string): LogRecord {
+    const words = extractWords(values)
     const line: Line = {
       values,
       words,
@@ -61,11 +61,11 @@ export class StructuredReader {
     const isRaft =
       line.event !== 'note' ||
       (values.term ?? values.currentTerm ?? values.role) !== undefined
-    const draft: Draft = {
+    const draft: DraftRecord = {
       ...base,
       clusterId: values.cluster,
       event: isRaft ? line.event : 'other',
-      rpc: rpcOf(line.event, words, peer),
+      rpc: inferRpc(line.event, words, peer),
       ...this.state(line),
       ...voteFacts(line),
       ...logFacts(line),
@@ -93,7 +93,7 @@ export class StructuredReader {
     return this.warnings.has(MIXED_SERVERS)
   }
 
-  private state(line: Line): Draft {
+  private state(line: Line): DraftRecord {
     const { values, event, words } = line
     const { leader, server } = values
     const term =
@@ -110,14 +110,14 @@ export class StructuredReader {
     }
     if (event === 'note' && /\bpeer\b/.test(words)) return {}
     const isElected = leader !== undefined && NEW_LEADER.test(words) && !line.isRejected
-    const role = isElected ? 'Leader' : roleOf(line)
+    const role = isElected ? 'Leader' : inferRole(line)
     if (term === undefined) return event === 'role' || event === 'start' ? { role } : {}
     if (this.isOwnTerm(line, term, role)) return { term, role }
     return role === 'Leader' ? {} : { role }
   }
 
   /** A plain `term` may belong to a message, a log entry, or an election that never starts. */
-  private isOwnTerm(line: Line, term: number, role: Draft['role']): boolean {
+  private isOwnTerm(line: Line, term: number, role: DraftRecord['role']): boolean {
     const { values, event, words } = line
     const previous = this.terms.get(values.server)
     if (term === previous || event === 'start') return true
@@ -140,14 +140,14 @@ export class StructuredReader {
 }
 
 /** A transition may be logged just before the role field changes, so its message wins. */
-function roleOf({ values, event }: Line): Draft['role'] {
+function inferRole({ values, event }: Line): DraftRecord['role'] {
   if (event !== 'role') return values.role
   const announced = announcedRole(values)
   const isHearsay = announced === 'Leader' && values.role === 'Follower'
   return values.newRole ?? (isHearsay ? undefined : announced) ?? values.role
 }
 
-function voteFacts({ values, event, words, isPreVote, isRejected }: Line): Draft {
+function voteFacts({ values, event, words, isPreVote, isRejected }: Line): DraftRecord {
   const noVote = event === 'vote' ? { event: 'note' } : {}
   if (isPreVote || isRejected) return noVote
   const isGrant = values.granted === true && /vot/.test(words)
@@ -173,7 +173,7 @@ function voteFacts({ values, event, words, isPreVote, isRejected }: Line): Draft
   }
 }
 
-function logFacts({ values, event, words }: Line): Draft {
+function logFacts({ values, event, words }: Line): DraftRecord {
   if (event !== 'apply' && event !== 'commit' && event !== 'append') return {}
   const { index, command, entryTerm: term } = values
   const isFailedAppend = event === 'append' && values.granted === false

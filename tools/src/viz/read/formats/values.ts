@@ -1,11 +1,13 @@
 /** Converts loosely typed log values. Each converter returns undefined for anything else. */
 import type { Role } from '../../shared/event.ts'
-import { MOST_COUNT } from '../limits.ts'
+import { MAX_INT32 } from '../limits.ts'
 import type { LogRecord } from './format.ts'
 import { parseTimestamp } from './timestamp.ts'
 
 /** A record under construction. */
-export type Draft = { -readonly [Name in keyof LogRecord]?: LogRecord[Name] | undefined }
+export type DraftRecord = {
+  -readonly [Name in keyof LogRecord]?: LogRecord[Name] | undefined
+}
 export type Timestamp = Required<Pick<LogRecord, 'time' | 'timeResolutionMs'>>
 
 const NO_SERVER =
@@ -21,7 +23,7 @@ const ROLES: ReadonlyMap<string, Role> = new Map([
   ['shutdown', 'Dead'],
 ])
 
-export function toRecord(draft: Draft): LogRecord {
+export function toRecord(draft: DraftRecord): LogRecord {
   const record: LogRecord & Record<string, unknown> = { event: 'note', msg: '' }
   for (const [name, value] of Object.entries(draft)) {
     if (value !== undefined) record[name] = value
@@ -45,7 +47,7 @@ export function toId(value: unknown): string | undefined {
 export function toCount(value: unknown): number | undefined {
   const count = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value
   if (typeof count !== 'number' || !Number.isInteger(count)) return undefined
-  return count >= 0 && count <= MOST_COUNT ? count : undefined
+  return count >= 0 && count <= MAX_INT32 ? count : undefined
 }
 
 export function toRole(value: unknown): Role | undefined {

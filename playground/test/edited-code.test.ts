@@ -1,0 +1,231 @@
+/** The user's own code changes: running them, stopping them and sharing them. */
+import { runInThisContext } from 'node:vm'
+import { expect, test } from 'vitest'
+import { createChange, decodeChange, originalSource } from '../src/own/index.ts'
+import type { WorkerReply, WorkerRequest } from '../src/own/protocol.ts'
+import { RemoteRun, WorkerClient, type WorkerPort } from '../src/own/remote.ts'
+import { SKELETONS } from '../src/own/skeletons.ts'
+import { loadSources } from '../src/own/sources.ts'
+import { WorkerServer } from '../src/own/worker-server.ts'
+import { LinkError } from '../src/sim/link.ts'
+import { loadedPart } from '../src/sim/part.ts'
+import { Playback } from '../src/sim/playback.ts'
+import type { RemotePart } from '../src/sim/remote-part.ts'
+import { PARTS } from './parts.ts'
+
+/** A fake worker on this thread. Messages are cloned, as they are between threads. */
+function inProcessPort(): WorkerPort {
+  const server = new WorkerServer(
+    (reply: WorkerReply) => {
+      const data = structuredClone(reply)
+      queueMicrotask(() => port.onmessage?.({ data }))
+    },
+    // As in the real worker, the code can't see this module's scope.
+    (code) => {
+      const [, filename = ''] = /sourceURL=(.*)$/.exec(code) ?? []
+      return runInThisContext(code, { filename })
+    },
+  )
+  const port: WorkerPort = {
+    onmessage: null,
+    onerror: null,
+    postMessage: (request: WorkerRequest) =>
+      void server.handle(structuredClone(request)),
+    terminate: () => {},
+  }
+  return port
+}
+
+async function editedPart(part: number, from: string, to: string, open = inProcessPort) {
+  const file = `part${part}/src/raft.ts`
+  const text = originalSource(part).replace(from, to)
+  const texts = { ...(await loadSources(part)), [file]: text }
+  const worker = new WorkerClient(part, texts, open)
+  const original = loadedPart(part)
+  const edited: RemotePart = {
+    ...original,
+    difference: 'as changed',
+    begin: (setup) => new RemoteRun(setup, edited, worker),
+    close: () => worker.close(),
+  }
+  return { own: edited, workshop: worker }
+}
+
+const RUN = { servers: 4, seed: 7, actions: [] }
+
+test.each(PARTS.map(({ number }) => number))(
+  'part %i produces the same events in the worker as in the page',
+  async (part) => {
+    const { own: edited, workshop: worker } = await editedPart(part, '', '')
+    expect(await worker.check()).toBeNull()
+    const actions = [
+      { do: 'timeout', at: 100, server: 1 },
+      { do: 'disconnect', at: 900, server: 1 },
+      ...(edited.hasLog
+        ? [{ do: 'submit', at: 500, server: 1, command: 'a' } as const]
+        : []),
+      { do: 'ask', at: 600, what: 'put', key: 'x', value: '1' },
+      { do: 'reconnect', at: 2_000, server: 1 },
+    ] as const
+    const playback = new Playback({ ...RUN, part, actions }, edited)
+    for (let i = 0; i < 5; i += 1) await playback.step()
+    await playback.goTo(4_000)
+    const { simulation, twin } = playback
+    expect(twin?.violation).toBeNull()
+    expect(twin?.events).toEqual(structuredClone(simulation.events))
+    for (const id of simulation.ids) {
+      const { entryAt, ...view } = twin?.view(id) ?? simulation.view(id)
+      expect(simulation.view(id)).toMatchObject(view)
+      expect(entryAt(1)).toEqual(simulation.view(id).entryAt(1))
+      expect(twin?.condition(id)).toEqual(simulation.condition(id))
+      expect(twin?.buttonsAt(id)).toEqual(simulation.buttonsAt(id))
+      expect(twin?.canTakeSnapshot(id)).toBe(simulation.canTakeSnapshot(id))
+      expect(twin?.changesAt(id)).toEqual(simulation.changesAt(id))
+      expect(twin?.standing(id)).toBe(simulation.standing(id))
+    }
+    expect(twin?.requests).toEqual(simulation.requests)
+    expect(twin?.leader).toBe(simulation.leader)
+    expect(twin?.members).toEqual(simulation.members)
+  },
+)
+
+test('the worker reports violations the same way as the page', async () => {
+  const { own: edited } = await editedPart(
+    1,
+    'Math.floor(servers / 2) + 1',
+    'Math.ceil(servers / 2)',
+  )
+  const actions = [0, 1].map((server) => ({ do: 'timeout', at: 100, server }) as const)
+  const playback = new Playback({ ...RUN, part: 1, actions }, edited)
+  await playback.runToViolation()
+  expect(playback.twin?.violation?.message).toMatch(
+    /^Election Safety: servers . and . were both elected leader of term 1$/,
+  )
+  expect(playback.twin?.now).toBe(playback.simulation.now)
+})
+
+test.each([
+  [
+    'private majority(): number {',
+    'private majority(: number {',
+    'Unexpected token',
+    true,
+  ],
+  [
+    "import type { Logger } from 'pino'",
+    "import { pino } from 'pino'; pino()",
+    'only files of the part',
+    true,
+  ],
+  [
+    "import type { Logger } from 'pino'",
+    "import { a } from './none.ts'; a()",
+    'there is no part1/src/none.ts',
+    false,
+  ],
+  [
+    'export class ConsensusModule {',
+    "throw new Error('oh')\nexport class ConsensusModule {",
+    'oh',
+    true,
+  ],
+])('a load error is reported with its line: %s', async (from, to, text, hasLine) => {
+  const { workshop: worker } = await editedPart(1, from, to)
+  const before = originalSource(1).split('\n')
+  const line = before.findIndex((line) => line.includes(from)) + 1
+  expect(line).toBeGreaterThan(0)
+  const problem = await worker.check()
+  expect(problem?.text).toContain(text)
+  expect(problem?.line).toBe(hasLine ? line : null)
+})
+
+test('an exception is reported with its line', async () => {
+  const { own: edited } = await editedPart(
+    1,
+    'private majority(): number {',
+    'private majority(): number { throw new Error("oh")',
+  )
+  const playback = new Playback({ ...RUN, part: 1 }, edited)
+  await playback.runToViolation()
+  const line = originalSource(1)
+    .split('\n')
+    .findIndex((line) => line.includes('private majority()'))
+  expect(playback.twin?.violation?.message).toMatch(
+    new RegExp(`a server threw oh, at part1/src/raft\\.ts:${line + 1}$`),
+  )
+})
+
+test('an infinite loop is stopped, and the next run gets a new worker', async () => {
+  let opened = 0
+  const open = () => {
+    opened += 1
+    const port = inProcessPort()
+    const send = port.postMessage
+    // The first worker hangs.
+    if (opened === 1) {
+      port.postMessage = (request) => {
+        if (request.do !== 'runTo' || request.time < 100) send(request)
+      }
+    }
+    return port
+  }
+  const { own: edited } = await editedPart(1, '', '', open)
+  const playback = new Playback({ ...RUN, part: 1 }, edited)
+  await playback.goTo(50)
+  await playback.goTo(200)
+  expect(playback.twin?.violation?.message).toMatch(
+    /^Comes to an End: the code is still running after 5 s, and was stopped$/,
+  )
+  await playback.goTo(0)
+  await playback.goTo(1_000)
+  expect(playback.twin?.violation).toBeNull()
+  expect(opened).toBe(2)
+})
+
+test('a code change round-trips through a link', async () => {
+  const text = originalSource(2).replace('+ 1', '+ 1 // é ✓')
+  const change = await createChange(2, text)
+  expect(change?.packed).toMatch(/^[\w-]{50,400}$/)
+  expect(await decodeChange(change?.packed ?? '', 2)).toEqual(change)
+  expect(await createChange(2, originalSource(2))).toBeNull()
+})
+
+test.each([
+  ['AAAA', 2, 'cannot be read'],
+  ['%', 2, 'cannot be read'],
+  ['', 2, 'cannot be read'],
+])('the encoded change %j is rejected', async (packed, part, reason) => {
+  await expect(decodeChange(packed, part)).rejects.toThrow(LinkError)
+  await expect(decodeChange(packed, part)).rejects.toThrow(reason)
+})
+
+test('a change that is too long or no longer applies is rejected', async () => {
+  const header = originalSource(1).replace(
+    'Part 1: leader election',
+    'Part 1: elections',
+  )
+  const change = await createChange(1, header)
+  const other = await createChange(
+    3,
+    `${originalSource(3)}${'// long\n'.repeat(100_000)}`,
+  )
+  await expect(decodeChange(other?.packed ?? '', 3)).rejects.toThrow('is too long')
+  await expect(decodeChange(change?.packed ?? '', 3)).rejects.toThrow('does not apply')
+})
+
+test.each(Object.entries(SKELETONS))(
+  'the exercise skeleton for part %s loads',
+  async (number, skeleton) => {
+    const part = Number(number)
+    expect(skeleton).toContain("throw new Error('not yet: ")
+    const texts = { ...(await loadSources(part)), [`part${part}/src/raft.ts`]: skeleton }
+    expect(await new WorkerClient(part, texts, inProcessPort).check()).toBeNull()
+  },
+)
+
+test('calling an unimplemented method reports its name', async () => {
+  const { own: edited } = await editedPart(1, originalSource(1), SKELETONS[1] ?? '')
+  const run = edited.begin({ part: 1, ...RUN })
+  await run.runTo(1_000)
+  expect(run.violation?.message).toMatch(/^No Exceptions: .*not yet: resetElectionTimer/)
+})

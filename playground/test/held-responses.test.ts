@@ -1,0 +1,102 @@
+/** Holding back the leader's responses leaves the client unsure, so it retries. */
+import { expect, test } from 'vitest'
+import type { UntimedAction } from '../src/sim/action.ts'
+import { fromHash, toHash } from '../src/sim/link.ts'
+import { loadedPart } from '../src/sim/part.ts'
+import { PlaygroundSimulation } from '../src/sim/simulation.ts'
+import './parts.ts'
+
+/** Performs an action, then advances time. */
+async function act(
+  simulation: PlaygroundSimulation,
+  action: UntimedAction,
+  ms: number,
+): Promise<void> {
+  simulation.perform({ ...action, at: simulation.now })
+  await simulation.runTo(simulation.now + ms)
+}
+
+async function clusterWithLeader(part: number): Promise<PlaygroundSimulation> {
+  const simulation = new PlaygroundSimulation(
+    { part, servers: 3, seed: 1 },
+    loadedPart(part),
+  )
+  await simulation.runTo(50)
+  await act(simulation, { do: 'timeout', server: 0 }, 500)
+  expect(simulation.leader).toBe(0)
+  return simulation
+}
+
+const append: UntimedAction = { do: 'ask', what: 'append', key: 'x', value: 'b' }
+
+/** How many times the append appears in the leader's log. */
+function countAppends(simulation: PlaygroundSimulation): number {
+  const view = simulation.view(0)
+  const commands = Array.from({ length: view.lastIndex }, (_, i) =>
+    String(view.entryAt(i + 1)?.command),
+  )
+  return commands.filter((command) => command.includes('append')).length
+}
+
+test('a client retries when responses are held back, and the append applies once', async () => {
+  const simulation = await clusterWithLeader(5)
+  await act(simulation, { do: 'ask', what: 'put', key: 'x', value: 'a' }, 400)
+  await act(simulation, { do: 'hold' }, 10)
+  expect(simulation.answersHeld).toBe(0)
+  await act(simulation, append, 1300)
+  expect(simulation.answersHeld).toBeGreaterThan(0)
+  expect(countAppends(simulation)).toBeGreaterThan(1)
+  expect(simulation.requests.at(-1)?.outcome).toBeNull()
+  await act(simulation, { do: 'release' }, 500)
+  expect(simulation.answersHeld).toBeNull()
+  expect(simulation.requests.at(-1)?.outcome).toBe('done')
+  await act(simulation, { do: 'ask', what: 'get', key: 'x', value: '' }, 500)
+  expect(simulation.requests.at(-1)?.answer).toMatchObject({ value: 'ab' })
+})
+
+test('part 4’s client does not retry, and the outcome is unknown', async () => {
+  const simulation = await clusterWithLeader(4)
+  await act(simulation, { do: 'hold' }, 10)
+  await act(simulation, append, 3000)
+  expect(countAppends(simulation)).toBe(1)
+  expect(simulation.requests.at(-1)?.outcome).toBe('unknown')
+})
+
+test('holding responses does nothing without a leader or a client', async () => {
+  for (const part of [3, 5]) {
+    const simulation = new PlaygroundSimulation(
+      { part, servers: 3, seed: 1 },
+      loadedPart(part),
+    )
+    await act(simulation, { do: 'hold' }, 10)
+    expect(simulation.answersHeld).toBeNull()
+    await act(simulation, { do: 'release' }, 10)
+    expect(simulation.violation).toBeNull()
+  }
+})
+
+test('a stale read returns what that server has applied', async () => {
+  const simulation = await clusterWithLeader(5)
+  await act(simulation, { do: 'disconnect', server: 2 }, 10)
+  await act(simulation, { do: 'ask', what: 'put', key: 'x', value: 'a' }, 400)
+  await act(simulation, { do: 'reconnect', server: 2 }, 0)
+  await act(
+    simulation,
+    { do: 'ask', what: 'stale get at server', key: 'x', value: '2' },
+    60,
+  )
+  await act(simulation, { do: 'ask', what: 'get at server', key: 'x', value: '2' }, 400)
+  const [, stale, fresh] = simulation.requests
+  expect(stale).toMatchObject({ stale: true, outcome: 'done', answer: { value: null } })
+  expect(fresh).toMatchObject({ outcome: 'done', answer: { value: 'a' } })
+  expect(simulation.violation).toBeNull()
+})
+
+test('hold and release actions round-trip through a link', () => {
+  const actions = [
+    { do: 'hold', at: 100 },
+    { do: 'release', at: 200 },
+  ] as const
+  const recording = { part: 5, servers: 3, seed: 1, actions }
+  expect(fromHash(toHash(recording, 300))).toEqual({ recording, time: 300 })
+})

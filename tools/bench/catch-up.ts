@@ -1,0 +1,144 @@
+/**
+ * Measures how a server behind slow links catches up while the cluster is under load.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { Link } from './link.ts'
+import { formatTable, ms } from './report.ts'
+import { latencies } from './statistics.ts'
+
+/** The server behind the slow links, out of three. */
+export const FAR_SERVER = 2
+
+/** The background load: command interval, command length and minimum duration. */
+const INTERVAL_MS = 5
+export const COMMAND_LENGTH = 100
+const LOAD_MS = 3_000
+
+/** The links between the far server and the others, whichever side connects. */
+export class ThrottledLinks {
+  private readonly links = [new Link(), new Link()] as const
+  private readonly routes = new Map<string, Promise<string>>()
+
+  /** The address that `from` should use to reach `to`. */
+  readonly way = async (from: number, to: number, address: string): Promise<string> => {
+    const link = this.links[Math.min(from, to)]
+    if (from === to || Math.max(from, to) !== FAR_SERVER || !link) return address
+    const way =
+      this.routes.get(`${from}-${to}`) ?? link.listen(to === FAR_SERVER, address)
+    this.routes.set(`${from}-${to}`, way)
+    return way
+  }
+
+  limit(bytesPerSecond: number): void {
+    for (const link of this.links) link.limit(bytesPerSecond)
+  }
+
+  silence(): void {
+    for (const link of this.links) link.silence()
+  }
+
+  /** The number of bytes sent to the far server. */
+  get sentBytes(): number {
+    return this.links.reduce((sum, { there }) => sum + there.bytes, 0)
+  }
+
+  close(): void {
+    for (const link of this.links) link.close()
+  }
+}
+
+/** Three servers, the last of which is behind the slow links. */
+export interface CatchUpCluster {
+  readonly links: ThrottledLinks
+  term(): Promise<number>
+  /** Commits one background command. @returns whether it succeeded. */
+  commit(): Promise<boolean>
+  /** Makes the far server fall behind. */
+  miss(): Promise<void>
+  /** Brings it online. @returns whether it caught up with every committed entry. */
+  come(): Promise<boolean>
+}
+
+export type CatchUpResult = Awaited<ReturnType<typeof measureCatchUpUnderLoad>>
+
+export async function measureCatchUpUnderLoad(
+  cluster: CatchUpCluster,
+  bytesPerSecond: number,
+) {
+  const { links } = cluster
+  const loadBefore = await startLoad(cluster).until(sleep(LOAD_MS))
+  const term = await cluster.term()
+  await cluster.miss()
+  links.limit(bytesPerSecond)
+  const startedAt = performance.now()
+  const bytesBefore = links.sentBytes
+  const backgroundLoad = startLoad(cluster)
+  const caughtUp = cluster.come().then((didCatchUp) => ({
+    tookMs: didCatchUp ? performance.now() - startedAt : null,
+    sentBytes: links.sentBytes - bytesBefore,
+    /** How many background commands had been submitted by then. */
+    taken: backgroundLoad.submitted,
+  }))
+  const load = await backgroundLoad.until(Promise.all([caughtUp, sleep(LOAD_MS)]))
+  /** How far the term advanced. */
+  const depositions = (await cluster.term()) - term
+  return { bytesPerSecond, ...(await caughtUp), depositions, loadBefore, load }
+}
+
+/** An open-loop load: commands go out on schedule, however slow earlier ones are. */
+function startLoad({ commit }: CatchUpCluster) {
+  const timesMs: number[] = []
+  const submitOne = async () => {
+    const startedAt = performance.now()
+    if (await commit()) timesMs.push(performance.now() - startedAt)
+  }
+  return {
+    submitted: 0,
+    async until(end: Promise<unknown>) {
+      const stop = new AbortController()
+      const ended = end.finally(() => stop.abort())
+      const startedAt = performance.now()
+      const pending: Promise<void>[] = []
+      while (!stop.signal.aborted) {
+        const dueMs = startedAt + this.submitted * INTERVAL_MS
+        await sleep(Math.max(0, dueMs - performance.now()))
+        this.submitted += 1
+        pending.push(submitOne())
+      }
+      await ended
+      await Promise.race([Promise.all(pending), sleep(LOAD_MS)])
+      const { submitted } = this
+      return { submitted, committed: timesMs.length, ...latencies(timesMs) }
+    },
+  }
+}
+
+/** @param heading the titles of the leading columns, which the caller fills. */
+export function formatLoadTable(
+  heading: readonly string[],
+  rows: readonly (readonly [cells: readonly string[], passage: CatchUpResult])[],
+): string {
+  return [
+    `Background load of ${1000 / INTERVAL_MS} commands/s (in parentheses: before throttling):`,
+    '',
+    formatTable([
+      [...heading, 'committed', 'p50', '', 'p99', ''],
+      ...rows.map(([cells, { load, loadBefore }]) => [
+        ...cells,
+        `${load.committed} of ${load.submitted}`,
+        ms(load.p50Ms),
+        `(${ms(loadBefore.p50Ms)})`,
+        ms(load.p99Ms),
+        `(${ms(loadBefore.p99Ms)})`,
+      ]),
+    ]),
+  ].join('\n')
+}
+
+export function formatBandwidth({ bytesPerSecond }: CatchUpResult): string {
+  return `${bytesPerSecond / 1e6} MB/s`
+}
+
+export function msOrNever(value: number | null): string {
+  return value === null ? 'forever' : ms(value)
+}

@@ -1,0 +1,85 @@
+/** Measures how long a user waits for feedback after editing a part, against targets. */
+import { utimesSync } from 'node:fs'
+import { join } from 'node:path'
+import { execa } from 'execa'
+import type { Page } from 'playwright-core'
+import { launchBrowser } from '../src/browser/launch.ts'
+import { ROOT } from '../src/cli/root.ts'
+import { formatTable } from './report.ts'
+import { median } from './statistics.ts'
+
+const REPETITIONS = 5
+const DOTEST = join(ROOT, 'dotest.sh')
+/** Stops the commands from opening a browser. */
+const QUIET = { cwd: ROOT, env: { CI: '1', NO_COLOR: '1' } }
+
+const TESTS = { part1: 'comes back', part7: 'grows from one server' }
+
+/** @returns a table of actions, with the measured and target time for each. */
+export async function measureEditLoop(): Promise<string> {
+  const rows = [
+    ['`npm test`', await timeCommand('npm', 'test'), 180],
+    [
+      'one test of part 1',
+      await medianAfterWarmUp(() => timeCommand(DOTEST, 'part1', TESTS.part1)),
+      1.2,
+    ],
+    ['from saving part 1 to the new timeline', await measureSave('part1'), 0.5],
+    ['from saving part 7 to the new timeline', await measureSave('part7'), 1],
+  ] as const
+  const cells = rows.map(([action, seconds, target]) => {
+    return [action, `${seconds.toFixed(2)} s`, `${target} s`]
+  })
+  return formatTable([['', 'time', 'target'], ...cells])
+}
+
+async function timeCommand(program: string, ...args: string[]): Promise<number> {
+  return (await execa(program, args, QUIET)).durationMs / 1_000
+}
+
+/** Touches the file without changing its contents. */
+async function measureSave(part: keyof typeof TESTS): Promise<number> {
+  const command = execa(DOTEST, [part, TESTS[part], '--watch'], {
+    ...QUIET,
+    reject: false,
+  })
+  const browser = await launchBrowser()
+  try {
+    const page = await browser.newPage()
+    await page.goto(await readLiveUrl(command.stdout))
+    return await medianAfterWarmUp(() =>
+      timeSaveToReload(page, join(ROOT, part, 'src/raft.ts')),
+    )
+  } finally {
+    await browser.close()
+    command.kill('SIGINT')
+    await command
+  }
+}
+
+async function timeSaveToReload(page: Page, file: string): Promise<number> {
+  // Pause as a user would, which gives the next run time to get ready.
+  await page.waitForTimeout(500)
+  const loaded = page.waitForEvent('load')
+  const now = new Date()
+  utimesSync(file, now, now)
+  await loaded
+  return (Date.now() - now.getTime()) / 1_000
+}
+
+async function readLiveUrl(output: AsyncIterable<Buffer>): Promise<string> {
+  let text = ''
+  for await (const chunk of output) {
+    text += chunk
+    const address = /^live +(http:.*)$/m.exec(text)?.[1]
+    if (address !== undefined) return address
+  }
+  throw new Error(`dotest.sh --watch exited early:\n${text}`)
+}
+
+async function medianAfterWarmUp(measure: () => Promise<number>): Promise<number> {
+  await measure()
+  const values: number[] = []
+  for (let i = 0; i < REPETITIONS; i += 1) values.push(await measure())
+  return median(values)
+}

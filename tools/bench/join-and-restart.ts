@@ -1,0 +1,174 @@
+/**
+ * Measures how long an empty server takes to catch up with two others over slow links,
+ * from a snapshot or, in parts without snapshots, from the log. Also measures restarts.
+ */
+import { mkdtempSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { freePorts } from '../src/processes/ports.ts'
+import { fetchStatus, fetchText } from '../src/processes/requests.ts'
+import { eventually } from './benchmark.ts'
+import {
+  COMMAND_LENGTH,
+  FAR_SERVER,
+  formatBandwidth,
+  formatLoadTable,
+  measureCatchUpUnderLoad,
+  msOrNever,
+  ThrottledLinks,
+} from './catch-up.ts'
+import { measureKvLoad } from './children.ts'
+import {
+  ELECTION_TIMEOUT,
+  type KvCluster,
+  loadProcessCluster,
+  preloadKeys,
+  put,
+} from './clusters.ts'
+import { formatInteger, formatTable, megabytes, ms } from './report.ts'
+
+export type JoinResult = Awaited<ReturnType<typeof measureJoin>>
+
+const IDS = [0, 1, FAR_SERVER]
+const VALUE_LENGTH = 10_000
+/** The log holds every put, while a snapshot holds only the last one per key. */
+const PUTS_PER_KEY = 2
+const POLLING = { everyMs: 20, forMs: 120_000 }
+
+/** @param size the amount of existing data, in MB. */
+export async function measureJoin(part: string, size: number, bytesPerSecond: number) {
+  const trial = await startTrial(part, size)
+  try {
+    const catchUp = await measureCatchUpUnderLoad(trial, bytesPerSecond)
+    const idealMs = (catchUp.sentBytes / bytesPerSecond) * 1000
+    return { part, idealMs, ...catchUp }
+  } finally {
+    await trial.close()
+  }
+}
+
+/** Starts two servers, loads them with data, and sets up the links to a third. */
+async function startTrial(part: string, size: number) {
+  const { CliProcess: Program } = await loadProcessCluster(part)
+  const folder = mkdtempSync(join(tmpdir(), 'arrival-'))
+  const ports = await freePorts(2 * IDS.length)
+  const addresses = IDS.map((id) => `127.0.0.1:${ports[IDS.length + id]}`)
+  const links = new ThrottledLinks()
+  const launch = async (self: number) => {
+    // This server may reach its peers through throttled links.
+    const members = IDS.map(async (id) => {
+      const route = await links.way(self, id, `127.0.0.1:${ports[id]}`)
+      return `${id}=${route}/${ports[IDS.length + id]}`
+    })
+    const args = [
+      'serve',
+      '--id',
+      `${self}`,
+      '--cluster',
+      (await Promise.all(members)).join(),
+    ]
+    args.push('--data', join(folder, `${self}`), '--election-timeout', ELECTION_TIMEOUT)
+    return new Program(args)
+  }
+  const programs = [await launch(0), await launch(1)]
+  const leader = () =>
+    eventually('no leader was elected', POLLING, async () => {
+      for (const address of addresses.slice(0, FAR_SERVER)) {
+        const status = await fetchStatus(address)
+        if (status?.role === 'Leader') return { address, ...status }
+      }
+      return null
+    })
+  const { address } = await leader()
+  const keys = Math.ceil((size * 1e6) / VALUE_LENGTH)
+  const names = Array.from({ length: PUTS_PER_KEY * keys }, (_, i) => `key-${i % keys}`)
+  await preloadKeys(address, names, 'x'.repeat(VALUE_LENGTH))
+  // A part without snapshots ignores this.
+  for (const peer of addresses.slice(0, FAR_SERVER))
+    await fetchText(peer, 'POST', '/snapshot')
+  return {
+    links,
+    term: async () => (await leader()).term,
+    commit: () =>
+      put(address, 'meanwhile', 'x'.repeat(COMMAND_LENGTH)).then(
+        () => true,
+        () => false,
+      ),
+    /** The third server is new, so it is already missing everything. */
+    async miss() {},
+    async come() {
+      const { commitIndex } = await leader()
+      programs.push(await launch(FAR_SERVER))
+      return eventually('the new server did not catch up', POLLING, async () => {
+        const status = await fetchStatus(addresses[FAR_SERVER] as string)
+        return (status && status.lastApplied >= commitIndex) || null
+      })
+    },
+    async close() {
+      await Promise.all(programs.map((program) => program.kill()))
+      links.close()
+    },
+  }
+}
+
+export type RestartResult = Awaited<ReturnType<typeof measureRestart>>
+
+/** Writes 100-character values to 1,000 keys, then times a follower's restart. */
+export async function measureRestart(cluster: KvCluster, puts: number) {
+  const load = { operation: 'put', connections: 64, length: 100, seconds: 2 } as const
+  let done = 0
+  while (done < puts) {
+    done +=
+      (await measureKvLoad(cluster, { ...load, inSessions: false })).statuses[200] ?? 0
+  }
+  const leader = await cluster.leader()
+  const other = cluster.addresses.find((address) => address !== leader) as string
+  await cluster.kill(other)
+  // The restart counts as finished once it has reapplied everything.
+  const startedAt = performance.now()
+  await cluster.restart(other)
+  const restartMs = performance.now() - startedAt
+  return {
+    cluster: cluster.name,
+    puts: done,
+    diskBytes: cluster.diskBytes(other),
+    restartMs,
+  }
+}
+
+export function formatJoins(arrivals: readonly JoinResult[], size: number): string {
+  return [
+    `An empty server joins two that hold ${size} MB of values, each ` +
+      `written ${PUTS_PER_KEY} times. Part 5 sends its log; later parts send a snapshot.`,
+    '',
+    formatTable([
+      ['', 'link', 'sent', 'ideal', 'took', 'term changes'],
+      ...arrivals.map((result) => [
+        result.part,
+        formatBandwidth(result),
+        megabytes(result.sentBytes),
+        ms(result.idealMs),
+        msOrNever(result.tookMs),
+        `${result.depositions}`,
+      ]),
+    ]),
+    '',
+    formatLoadTable(
+      ['', 'link'],
+      arrivals.map(
+        (result) => [[result.part, formatBandwidth(result)], result] as const,
+      ),
+    ),
+  ].join('\n')
+}
+
+export function formatRestarts(returns: readonly RestartResult[]): string {
+  const rows = returns.map(({ cluster, puts, diskBytes, restartMs }) => {
+    return [cluster, formatInteger(puts), megabytes(diskBytes), ms(restartMs)]
+  })
+  return [
+    'Time for a killed server to restart and reapply its state (1,000 keys):',
+    '',
+    formatTable([['', 'puts', 'disk usage', 'restart'], ...rows]),
+  ].join('\n')
+}

@@ -1,0 +1,59 @@
+import { join } from 'node:path'
+import { execa } from 'execa'
+import { ROOT } from '../cli/root.ts'
+
+/** The part of dependency-cruiser's output that is used here. */
+interface CruiseOutput {
+  readonly summary: {
+    readonly totalCruised: number
+    readonly violations: readonly {
+      readonly from: string
+      readonly to: string
+      readonly rule: { readonly name: string }
+      readonly cycle?: readonly { readonly name: string }[]
+    }[]
+  }
+}
+
+export interface ImportReport {
+  readonly modules: number
+  /** One message per violation, naming the import and the rule. */
+  readonly problems: readonly string[]
+}
+
+/** Checks the imports in the tools against tools/.dependency-cruiser.js. */
+export function checkToolImports(root: string): Promise<ImportReport> {
+  return cruise(root, '.dependency-cruiser.js', ['tools/src', 'scripts', 'playground'])
+}
+
+/** Checks the imports within each part against tools/.dependency-cruiser.parts.js. */
+export function checkPartImports(
+  root: string,
+  parts: readonly string[],
+): Promise<ImportReport> {
+  const folders = parts.map((part) => `${part}/src`)
+  return cruise(root, '.dependency-cruiser.parts.js', folders)
+}
+
+async function cruise(
+  root: string,
+  rules: string,
+  folders: readonly string[],
+): Promise<ImportReport> {
+  const tools = join(ROOT, 'tools')
+  const options = ['--config', join(tools, rules), '--output-type', 'json']
+  // It doesn't run under tsx, so it needs its own process.
+  const { stdout } = await execa('depcruise', [...options, ...folders], {
+    cwd: root,
+    preferLocal: true,
+    localDir: tools,
+  })
+  const { totalCruised, violations } = (JSON.parse(stdout) as CruiseOutput).summary
+  return {
+    modules: totalCruised,
+    problems: violations.map(({ from, to, rule, cycle }) => {
+      const importChain = cycle ? cycle.map(({ name }) => name) : [to]
+      return `${[from, ...importChain].join(' → ')}: ${rule.name}`
+    }),
+  }
+}

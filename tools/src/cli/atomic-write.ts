@@ -1,0 +1,31 @@
+import { createWriteStream, rmSync, statSync } from 'node:fs'
+import { mkdir, open, rename, rm } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { pipeline } from 'node:stream/promises'
+import { onExit } from './cleanup.ts'
+
+type Chunks = Iterable<string> | AsyncIterable<string>
+
+/**
+ * Writes a file atomically, so that a reader sees either the old contents or all of the
+ * new ones. Creates the parent directory if needed.
+ */
+export async function writeFileAtomic(file: string, chunks: Chunks): Promise<void> {
+  await mkdir(dirname(file), { recursive: true })
+  const stats = statSync(file, { throwIfNoEntry: false })
+  // Write straight to a pipe or device; a rename would replace it.
+  if (stats && !stats.isFile()) return pipeline(chunks, createWriteStream(file))
+  const tempFile = `${file}.${process.pid}.unfinished`
+  const unregister = onExit(() => rmSync(tempFile, { force: true }))
+  try {
+    // Create the file before pulling a chunk, so that it can't reappear after cleanup.
+    const handle = await open(tempFile, 'w')
+    await pipeline(chunks, handle.createWriteStream())
+    await rename(tempFile, file)
+  } catch (error) {
+    await rm(tempFile, { force: true })
+    throw error
+  } finally {
+    unregister()
+  }
+}

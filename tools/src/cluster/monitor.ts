@@ -1,0 +1,360 @@
+/**
+ * The back end of the cluster page. It records a running cluster's events, executes the
+ * user's requests, and reports changes.
+ */
+import { existsSync, mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { type RoundResult, runRound } from '../chaos/round.ts'
+import { writeFileAtomic } from '../cli/atomic-write.ts'
+import { UsageError } from '../cli/exit.ts'
+import { checkLinearizability } from '../histories/check.ts'
+import { historyFromRows } from '../histories/rows.ts'
+import { Cluster } from '../processes/cluster.ts'
+import type { PortOptions } from '../processes/port-options.ts'
+import type { ServerProgram } from '../processes/program.ts'
+import {
+  type KvOperation,
+  loadClients,
+  type OperationReport,
+  type PartClients,
+  RecordedClient,
+} from '../processes/recorded-client.ts'
+import { fetchText } from '../processes/requests.ts'
+import { RotatingLog } from '../processes/rotating-log.ts'
+import type { ServerStatus } from '../processes/server-state.ts'
+import { ClientHistory } from '../simulator/history.ts'
+import { randomStreams } from '../simulator/random.ts'
+import { HistoryPages } from '../viz/history-pages.ts'
+import { writeTimelines } from '../viz/index.ts'
+import { LogWindow } from '../viz/log-window.ts'
+import { latestMembership, type MembershipView, membershipState } from './membership.ts'
+import { Meter } from './meter.ts'
+import type {
+  ClusterView,
+  ConsoleResponse,
+  RoundView,
+  SavedRun,
+  ServerView,
+} from './page-data.ts'
+
+/** An event for the terminal, printed as text or as JSON. */
+export type ClusterNotice = { readonly event: string } & Readonly<
+  Record<string, unknown>
+>
+
+export interface MonitorOptions {
+  readonly program: ServerProgram
+  readonly servers: number
+  readonly folder: string
+  readonly seed: number
+  readonly ports?: PortOptions
+  readonly onNotice: (notice: ClusterNotice) => void
+}
+
+export const MAX_SERVERS = 9
+/** The timeline keeps at least this many of the latest events. */
+const WINDOW_EVENTS = 4_000
+export const TOO_MANY_SERVERS = `at most ${MAX_SERVERS} servers are supported`
+const STATUS_POLL_MS = 250
+const METRICS_POLL_MS = 1_000
+const CONSOLE_TIMEOUT_MS = 5_000
+const ROUND_MS = 20_000
+/** Clients pause between operations so that a person can follow along. */
+const THINK_TIME_MS = 150
+const CHAOS_CLIENTS = 3
+const MAX_ROUNDS = 20
+/** Limits for checking the console's history when a run is saved. */
+const CHECK_TIMEOUT_MS = 20_000
+const MAX_STEPS = 4_000_000
+
+export class ClusterMonitor {
+  readonly cluster: Cluster
+  readonly window: LogWindow
+  private readonly options: MonitorOptions
+  private readonly clients: PartClients
+  private readonly log: RotatingLog
+  private readonly meter = new Meter()
+  private readonly statuses = new Map<number, ServerStatus | null>()
+  private membership: MembershipView | null = null
+  private readonly timers: NodeJS.Timeout[]
+  private readonly history = new ClientHistory()
+  private readonly console: RecordedClient
+  private readonly nextStream: ReturnType<typeof randomStreams>
+  private readonly rounds: RoundView[] = []
+  private chaos: AbortController | null = null
+  private roundsStarted = 0
+  private saveCount = 0
+  /** Whether any chaos round has failed. */
+  foundViolation = false
+
+  static async start(options: MonitorOptions): Promise<ClusterMonitor> {
+    const { program, servers, folder, ports = {}, onNotice: onNews } = options
+    const clients = await loadClients(program)
+    mkdirSync(folder, { recursive: true })
+    const window = new LogWindow(program.part, servers, WINDOW_EVENTS)
+    const log = new RotatingLog(folder)
+    const cluster = await Cluster.start({
+      program,
+      servers,
+      folder,
+      useDefaultPorts: true,
+      ports,
+      persistAddresses: clients.hasMembers,
+      onLine: ({ event, bytes }) => {
+        window.add(event, bytes)
+        log.add(bytes)
+        const { server, role, term } = event
+        if (event.event === 'role') onNews({ event: 'role', server, role, term })
+        if (event.event === 'fault') onNews({ event: 'fault', text: event.msg })
+      },
+      onUnexpectedExit: (id, ending) =>
+        onNews({ event: 'death', server: id, ...ending }),
+    })
+    return new ClusterMonitor(options, { cluster, window, log, clients })
+  }
+
+  private constructor(
+    options: MonitorOptions,
+    parts: Pick<ClusterMonitor, 'cluster' | 'window'> & {
+      readonly log: RotatingLog
+      readonly clients: PartClients
+    },
+  ) {
+    this.options = options
+    this.cluster = parts.cluster
+    this.window = parts.window
+    this.log = parts.log
+    this.clients = parts.clients
+    this.nextStream = randomStreams(options.seed)
+    this.console = new RecordedClient({
+      cluster: parts.cluster,
+      clients: parts.clients,
+      id: options.servers,
+      history: this.history,
+      timeoutMs: CONSOLE_TIMEOUT_MS,
+      random: Math.random,
+    })
+    this.timers = [
+      setInterval(() => void this.pollStatuses(), STATUS_POLL_MS),
+      setInterval(() => void this.scrapeMetrics(), METRICS_POLL_MS),
+    ]
+  }
+
+  get hasMembers(): boolean {
+    return this.clients.hasMembers
+  }
+
+  get pageData(): ClusterView {
+    const { cluster, meter, window, rounds } = this
+    return {
+      part: cluster.part,
+      hasMembers: this.hasMembers,
+      servers: cluster.allIds.map((id) => this.serverView(id)),
+      seconds: meter.seconds,
+      events: window.total,
+      isChaos: this.chaos !== null,
+      rounds,
+    }
+  }
+
+  /** Executes a console operation. @param startsAt the server to try first. */
+  async execute(
+    operation: KvOperation,
+    startsAt: number | null,
+  ): Promise<ConsoleResponse> {
+    const position = startsAt === null ? -1 : this.cluster.ids.indexOf(startsAt)
+    const sendOptions = position === -1 ? {} : { startsAt: position }
+    const report = await this.console.execute(operation, sendOptions)
+    const response = {
+      outcome: report.outcome,
+      ms: report.ms,
+      text: describeResult(report),
+    }
+    const { op, key } = operation
+    this.options.onNotice({ event: 'told', op, key, ...response })
+    return response
+  }
+
+  /** Starts a new server that will join. @returns an error message, or null. */
+  async add(): Promise<string | null> {
+    const { cluster } = this
+    if (cluster.ids.length >= MAX_SERVERS) return TOO_MANY_SERVERS
+    const server = await cluster.add()
+    const [address, pid] = [cluster.address(server), cluster.pid(server)]
+    this.options.onNotice({ event: 'added', server, address, pid })
+    return null
+  }
+
+  /** Turns random fault injection on or off. */
+  setChaos(isOn: boolean): void {
+    if (isOn === (this.chaos !== null)) return
+    if (!isOn) {
+      this.chaos?.abort()
+      return
+    }
+    const controller = new AbortController()
+    this.chaos = controller
+    this.options.onNotice({ event: 'chaos', isOn })
+    void this.runChaos(controller.signal).finally(() => {
+      this.chaos = null
+      this.options.onNotice({ event: 'chaos', isOn: false })
+    })
+  }
+
+  /**
+   * Saves the test log, timeline, history and history diagram in a new directory.
+   *
+   * @throws UsageError if there is nothing to save.
+   */
+  async save(): Promise<SavedRun> {
+    if (this.window.total === 0) throw new UsageError('there are no events yet')
+    const folder = this.nextSaveDir()
+    const outDir = join(this.options.folder, folder)
+    const file = join(outDir, 'test-log.ndjson')
+    await writeFileAtomic(file, decodeUtf8(this.log.bytes()))
+    const { pages } = await writeTimelines({ inputs: [file], outDir })
+    const history = await this.saveHistory(outDir)
+    this.options.onNotice({ event: 'saved', folder: outDir })
+    return { folder, timeline: baseName(pages[0]?.file ?? ''), history }
+  }
+
+  async close(): Promise<void> {
+    this.chaos?.abort()
+    for (const timer of this.timers) clearInterval(timer)
+    await this.console.close()
+    await this.cluster.close()
+    this.log.end()
+  }
+
+  private serverView(id: number): ServerView {
+    const { cluster } = this
+    const to = cluster.links.filter(({ from }) => from === id)
+    const idOf = (link: { to: number }) => link.to
+    return {
+      id,
+      address: cluster.address(id),
+      pid: cluster.pid(id),
+      condition: cluster.condition(id),
+      ending: cluster.lastExit(id),
+      isBlocked: cluster.faults.isBlocked(id),
+      standing: this.membership && membershipState(this.membership, id),
+      cutTo: to.filter((link) => cluster.network.isCut(link)).map(idOf),
+      slowTo: to.filter((link) => cluster.network.delayMs(link) > 0).map(idOf),
+      status: this.statuses.get(id) ?? null,
+    }
+  }
+
+  private async pollStatuses(): Promise<void> {
+    const { cluster, statuses } = this
+    await Promise.all(
+      cluster.allIds.map(async (id) => statuses.set(id, await cluster.status(id))),
+    )
+    const membership = latestMembership(statuses.values())
+    if (!membership || isDeepStrictEqual(membership, this.membership)) return
+    this.membership = membership
+    this.options.onNotice({ event: 'members', ...membership })
+  }
+
+  private async scrapeMetrics(): Promise<void> {
+    const texts = new Map<number, string>()
+    const { cluster } = this
+    const scrape = async (id: number) => {
+      if (cluster.condition(id) !== 'runs') return
+      const text = await fetchText(cluster.address(id), 'GET', '/metrics')
+      if (text !== null) texts.set(id, text)
+    }
+    await Promise.all(cluster.ids.map(scrape))
+    this.meter.add(texts)
+  }
+
+  private async runChaos(signal: AbortSignal): Promise<void> {
+    const { cluster, clients, nextStream, options } = this
+    while (!signal.aborted) {
+      this.roundsStarted += 1
+      const round = await runRound({
+        cluster,
+        clients,
+        nextStream,
+        signal,
+        number: this.roundsStarted,
+        clientCount: CHAOS_CLIENTS,
+        // The first client ID belongs to the console.
+        firstClientId: options.servers + 1,
+        ms: ROUND_MS,
+        thinkTimeMs: THINK_TIME_MS,
+      })
+      await this.recordRound(round)
+      if (this.foundViolation) return
+    }
+  }
+
+  private async recordRound({
+    number,
+    found,
+    counts,
+    faults,
+    problem,
+    ...more
+  }: RoundResult) {
+    const verdict = problem ?? found.verdict
+    this.rounds.push({ number, verdict, counts, faults: faults.length })
+    if (this.rounds.length > MAX_ROUNDS) this.rounds.shift()
+    const notice = { event: 'verdict', round: number, verdict, ...counts }
+    this.options.onNotice({ ...notice, faults: faults.length })
+    if (problem === null && found.verdict !== 'not linearizable') return
+    this.foundViolation = true
+    const name = `round-${number}`
+    await writeFileAtomic(
+      join(this.options.folder, `${name}.ndjson`),
+      toNdjson(more.rows),
+    )
+    const checked = { history: more.history, model: 'kv', found } as const
+    const picture = await new HistoryPages(this.options.folder).draw(name, checked)
+    this.options.onNotice({ event: 'picture', round: number, picture })
+  }
+
+  /** Skips directories left by earlier runs. */
+  private nextSaveDir(): string {
+    do this.saveCount += 1
+    while (existsSync(join(this.options.folder, `saved-${this.saveCount}`)))
+    return `saved-${this.saveCount}`
+  }
+
+  private async saveHistory(outDir: string): Promise<string | null> {
+    const { rows } = this.history
+    if (rows.length === 0) return null
+    await writeFileAtomic(join(outDir, 'history.ndjson'), toNdjson(rows))
+    const history = historyFromRows(rows)
+    const limits = {
+      deadline: performance.now() + CHECK_TIMEOUT_MS,
+      maxSteps: MAX_STEPS,
+    }
+    const found = checkLinearizability(history, { model: 'kv', split: true, limits })
+    const checked = { history, model: 'kv', found } as const
+    return baseName(await new HistoryPages(outDir).draw('console', checked))
+  }
+}
+
+function describeResult({ result, reason }: OperationReport): string {
+  if (result === null) return reason ?? ''
+  const { kind, ...more } = result
+  if (kind === 'absent') return 'key not found'
+  const { value, version, previous } = more as Record<string, unknown>
+  if (kind === 'found') return `${JSON.stringify(value)}, version ${version}`
+  if (kind !== 'changed') return kind
+  return `version ${version}, previous value: ${previous === null ? 'none' : JSON.stringify(previous)}`
+}
+
+function baseName(file: string): string {
+  return file.slice(file.lastIndexOf('/') + 1)
+}
+
+function toNdjson(rows: readonly object[]): string[] {
+  return rows.map((row) => `${JSON.stringify(row)}\n`)
+}
+
+async function* decodeUtf8(bytes: AsyncIterable<Buffer>): AsyncGenerator<string, void> {
+  const decoder = new TextDecoder()
+  for await (const chunk of bytes) yield decoder.decode(chunk, { stream: true })
+}

@@ -1,0 +1,75 @@
+import { readdirSync, statSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+
+/** The polling interval, and a shorter one for waiting until a write has finished. */
+const POLL_MS = 80
+const SETTLE_MS = 20
+
+/** A part's sources, excluding editors' swap and backup files. */
+const FOLDERS = ['src', 'test']
+const SOURCE = /^[^.#].*\.(?:ts|proto)$/
+
+/** Each file's modification time and size, by path. */
+type FileStamps = ReadonlyMap<string, string>
+
+/**
+ * Watches a part for saved files. Polling works with every editor, and in container
+ * mounts that don't deliver change events.
+ */
+export class FileWatcher {
+  private readonly part: string
+  private reported: FileStamps
+  private isClosed = false
+
+  /** @param part the path of its folder. */
+  constructor(part: string) {
+    this.part = part
+    this.reported = this.look()
+  }
+
+  /** Waits for files to be saved, and returns their paths; empty once closed. */
+  async next(): Promise<string[]> {
+    for (let before = this.reported; !this.isClosed; ) {
+      const now = this.look()
+      const saved = changedPaths(now, this.reported)
+      const isBeingWritten = changedPaths(now, before).length > 0
+      before = now
+      if (saved.length > 0 && !isBeingWritten) {
+        this.reported = now
+        return saved
+      }
+      await sleep(saved.length > 0 ? SETTLE_MS : POLL_MS)
+    }
+    return []
+  }
+
+  /** Stops polling, so that the process can exit. */
+  close(): void {
+    this.isClosed = true
+  }
+
+  private look(): FileStamps {
+    const look = new Map<string, string>()
+    for (const path of this.paths()) {
+      if (!SOURCE.test(basename(path))) continue
+      const stats = statSync(path, { throwIfNoEntry: false })
+      // During a save, a file can briefly be missing or empty.
+      if (stats?.size) look.set(path, `${stats.mtimeMs} ${stats.size}`)
+    }
+    return look
+  }
+
+  /** The part's top-level files, and everything under `src` and `test`. */
+  private paths(): string[] {
+    const below = FOLDERS.flatMap((folder) => {
+      const names = readdirSync(join(this.part, folder), { recursive: true })
+      return names.map((name) => join(folder, String(name)))
+    })
+    return [...readdirSync(this.part), ...below].map((name) => join(this.part, name))
+  }
+}
+
+function changedPaths(now: FileStamps, before: FileStamps): string[] {
+  return [...now.keys()].filter((path) => now.get(path) !== before.get(path))
+}

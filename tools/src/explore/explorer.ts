@@ -1,0 +1,235 @@
+import { availableParallelism } from 'node:os'
+import { Tinypool } from 'tinypool'
+import { UsageError } from '../cli/exit.ts'
+import { compileWorker } from './bundle.ts'
+import type { Violation } from './run.ts'
+import type { GeneratorOptions, Schedule } from './schedule.ts'
+import type { Batch, SystemFailure, Tally } from './worker.ts'
+
+export interface SeedSearch {
+  /** The compiled part. */
+  readonly code: string
+  readonly from: number
+  readonly seeds: number
+  readonly draw: GeneratorOptions
+  /** Whether to continue after a violation. */
+  readonly keepGoing: boolean
+}
+
+/** Seeds per batch, which is a few tens of ms of work. */
+const BATCH_SEEDS = 20
+
+/** More threads would only use more memory. */
+const MAX_JOBS = 2 * availableParallelism()
+
+/** The resource limits for one seed. */
+interface Limits {
+  /** Wall-clock time, allowing for a busy machine. */
+  readonly seconds: number
+  readonly megabytes: number
+}
+
+/** A seed normally needs a few ms and MB, or a few seconds for a simulated hour. */
+const LIMITS: Limits = { seconds: 60, megabytes: 1024 }
+/**
+ * Almost nothing outlives a run, so a large young generation makes GC rare and cheap.
+ * But if a part retains everything, a worker that far overshoots its heap limit kills
+ * the whole process (Node 22).
+ */
+const YOUNG_GENERATION_FRACTION = 1 / 16
+/** How often to check whether a worker is still on the same seed. */
+const POLL_MS = 500
+
+/** The invariant that a hanging seed violates. */
+export const TERMINATION_INVARIANT = 'Comes to an End'
+
+/** The current seed of a worker that is still starting, which can be slow under load. */
+const NOT_STARTED = -1
+
+interface SeedRange {
+  readonly from: number
+  readonly end: number
+}
+
+/** Runs seeds on several cores. The results don't depend on the number of cores. */
+export class Explorer {
+  private readonly jobs: number
+  private readonly limits: Limits
+  private readonly pool: Tinypool
+
+  static async create(jobs: number, limits = LIMITS): Promise<Explorer> {
+    return new Explorer(Math.min(jobs, MAX_JOBS), limits, await compileWorker('worker'))
+  }
+
+  private constructor(jobs: number, limits: Limits, worker: string) {
+    this.jobs = jobs
+    this.limits = limits
+    this.pool = new Tinypool({
+      filename: worker,
+      // The worker is plain JavaScript, so skip the slow-starting TypeScript loader.
+      execArgv: [],
+      minThreads: jobs,
+      maxThreads: jobs,
+      resourceLimits: {
+        maxOldGenerationSizeMb: limits.megabytes,
+        maxYoungGenerationSizeMb: limits.megabytes * YOUNG_GENERATION_FRACTION,
+      },
+    })
+  }
+
+  /**
+   * Runs the seeds, stopping at the first failure unless `keepGoing` is set. `found` is
+   * sorted by seed.
+   */
+  async search(search: SeedSearch, onProgress?: (tally: Tally) => void): Promise<Tally> {
+    const { keepGoing } = search
+    const end = search.from + search.seeds
+    let next = search.from
+    let stopAt = end
+    let tally = EMPTY_TALLY
+    const retries: SeedRange[] = []
+    const nextRange = (): SeedRange | null => {
+      const retry = retries.pop()
+      if (retry || next >= stopAt) return retry ?? null
+      const from = next
+      next = Math.min(from + BATCH_SEEDS, end)
+      return { from, end: next }
+    }
+    const work = async () => {
+      for (let range = nextRange(); range; range = nextRange()) {
+        const { result, stuckAt } = await this.run(search, range)
+        tally = addTallies(tally, result)
+        if (stuckAt !== null && keepGoing) {
+          // The killed worker's results for this batch are lost, so rerun the rest.
+          retries.push(
+            { from: range.from, end: stuckAt },
+            { from: stuckAt + 1, end: range.end },
+          )
+        }
+        // Lower seeds must still finish, because one of them may fail too.
+        const first = tally.found[0]
+        if (first && !keepGoing) stopAt = Math.min(stopAt, first.seed)
+        onProgress?.(tally)
+      }
+    }
+    await Promise.all(Array.from({ length: this.jobs }, work))
+    return mergeTallies([tally], keepGoing)
+  }
+
+  /** Runs one schedule. @returns the violation, or null. */
+  async runSchedule(code: string, schedule: Schedule): Promise<Violation | null> {
+    const { seed } = schedule
+    const search = { code, keepGoing: false, draw: UNUSED_OPTIONS, schedule }
+    const { result } = await this.run(search, { from: seed, end: seed + 1 })
+    return result.found[0]?.violation ?? null
+  }
+
+  /** Runs a range of seeds in a worker, stopping if one hangs. */
+  private async run(
+    search: Omit<SeedSearch, 'from' | 'seeds'> & { readonly schedule?: Schedule },
+    { from, end }: SeedRange,
+  ): Promise<{ result: Tally; stuckAt: number | null }> {
+    if (from >= end) return { result: EMPTY_TALLY, stuckAt: null }
+    const at = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT))
+    at[0] = NOT_STARTED
+    const { code, draw, keepGoing, schedule } = search
+    const batch: Batch = {
+      ...{ code, from, count: end - from, draw, keepGoing, at },
+      ...(schedule && { schedule }),
+    }
+    const controller = new AbortController()
+    const stop = watchForStall(at, this.limits.seconds * 1000, () => controller.abort())
+    try {
+      const result: Tally | SystemFailure = await this.pool.run(batch, {
+        signal: controller.signal,
+      })
+      if ('problem' in result) throw new UsageError(result.problem)
+      return { result, stuckAt: null }
+    } catch (error) {
+      const isOutOfMemory =
+        (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY'
+      if (!controller.signal.aborted && !isOutOfMemory) throw error
+      const stuckAt = Math.max(at[0] ?? from, from)
+      const reason = isOutOfMemory
+        ? `the run used more than ${this.limits.megabytes} MB of memory`
+        : `the run had not finished after ${this.limits.seconds} s of real time`
+      return { result: stuckTally(from, stuckAt, keepGoing, reason), stuckAt }
+    } finally {
+      stop()
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.pool.destroy()
+  }
+}
+
+const EMPTY_TALLY: Tally = {
+  seeds: 0,
+  simulatedMs: 0,
+  events: 0,
+  found: [],
+  reached: {},
+}
+
+/** Placeholder options for running an existing schedule. */
+const UNUSED_OPTIONS: GeneratorOptions = {
+  durationMs: 0,
+  servers: null,
+  kinds: [],
+  hasCommands: false,
+  bearsSlowness: false,
+}
+
+/** Calls `onStall` if a value is unchanged for `limitMs`. @returns a stop function. */
+function watchForStall(
+  value: Float64Array,
+  limitMs: number,
+  onStall: () => void,
+): () => void {
+  let last = value[0]
+  // Count ticks instead of reading a clock, so that a sleeping laptop isn't a stall.
+  let stalledMs = 0
+  const timer = setInterval(() => {
+    const isStalled = value[0] === last && last !== NOT_STARTED
+    stalledMs = isStalled ? stalledMs + POLL_MS : 0
+    last = value[0]
+    if (stalledMs >= limitMs) onStall()
+  }, POLL_MS)
+  return () => clearInterval(timer)
+}
+
+/** With `keepGoing`, the batch's earlier seeds are rerun and counted then. */
+function stuckTally(
+  from: number,
+  seed: number,
+  keepGoing: boolean,
+  reason: string,
+): Tally {
+  const message = `${TERMINATION_INVARIANT}: ${reason}`
+  const violation = { invariant: TERMINATION_INVARIANT, message, atMs: 0 }
+  const seeds = keepGoing ? 1 : seed - from + 1
+  return { ...EMPTY_TALLY, seeds, found: [{ seed, violation }] }
+}
+
+/** Merges the results of several shards. */
+export function mergeTallies(tallies: readonly Tally[], keepGoing: boolean): Tally {
+  const tally = tallies.reduce(addTallies, EMPTY_TALLY)
+  return keepGoing ? tally : { ...tally, found: tally.found.slice(0, 1) }
+}
+
+function addTallies(a: Tally, b: Tally): Tally {
+  return {
+    seeds: a.seeds + b.seeds,
+    simulatedMs: a.simulatedMs + b.simulatedMs,
+    events: a.events + b.events,
+    found: [...a.found, ...b.found].sort((x, y) => x.seed - y.seed),
+    reached: addCoverage(a.reached, b.reached),
+  }
+}
+
+function addCoverage(a: Tally['reached'], b: Tally['reached']): Record<string, number> {
+  const total: Record<string, number> = { ...a }
+  for (const name in b) total[name] = (total[name] ?? 0) + (b[name] ?? 0)
+  return total
+}

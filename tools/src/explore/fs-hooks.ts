@@ -1,0 +1,38 @@
+import { fs, syncBuiltinESMExports } from './node.ts'
+
+const HOOKED_FUNCTIONS = [
+  ...(['openSync', 'closeSync', 'writeSync', 'ftruncateSync'] as const),
+  ...(['fsyncSync', 'fdatasyncSync', 'renameSync', 'rmSync'] as const),
+]
+
+/** The `fs` functions that storage tests can intercept. */
+export type FsFunctions = Pick<typeof fs, (typeof HOOKED_FUNCTIONS)[number]>
+
+/** The original implementations. */
+export const realFs: FsFunctions = { ...fs }
+
+let overrides: Partial<FsFunctions> = {}
+let isInstalled = false
+
+/** Overrides `fs` functions in this thread while `work` runs. */
+export function withFsOverrides<T>(calls: Partial<FsFunctions>, work: () => T): T {
+  installHooks()
+  overrides = calls
+  try {
+    return work()
+  } finally {
+    overrides = {}
+  }
+}
+
+/** Runs only once per thread, because patching built-in modules is slow. */
+function installHooks(): void {
+  if (isInstalled) return
+  isInstalled = true
+  for (const name of HOOKED_FUNCTIONS) {
+    const call = (...args: never[]) =>
+      ((overrides[name] ?? realFs[name]) as (...args: never[]) => unknown)(...args)
+    Object.assign(fs, { [name]: call })
+  }
+  syncBuiltinESMExports()
+}

@@ -1,0 +1,120 @@
+import { join, relative } from 'node:path'
+import { openPage } from '../cli/open.ts'
+import { printLine } from '../cli/print.ts'
+import { ROOT } from '../cli/root.ts'
+import type { Part } from '../simulator/index.ts'
+import { type FailingCase, saveCase } from './case.ts'
+import { describeSchedule, describeScheduleSize } from './describe.ts'
+import { TERMINATION_INVARIANT } from './explorer.ts'
+import { loadPart } from './load.ts'
+import type { Schedule } from './schedule.ts'
+import { shrink } from './shrink.ts'
+import { caseFileName, logCase, writeHistoryDiagram, writeTimeline } from './timeline.ts'
+
+/** A seed that violated an invariant, with everything needed to report it. */
+export interface Finding extends FailingCase {
+  /** The compiled part. */
+  readonly code: string
+  /** The command that replays the seed. */
+  readonly replay: string
+}
+
+export interface ShowOptions {
+  readonly outDir: string
+  readonly open: boolean
+}
+
+/** Where a case and its timeline were written. */
+interface SavedFinding {
+  readonly shrunk: FailingCase
+  readonly tries: number
+  readonly file: string
+  readonly timeline: string
+  /** A diagram of the client history, if that caused the violation. */
+  readonly picture: string | null
+}
+
+/** Shrinks a case, saves it, and writes its timeline. */
+async function shrinkAndSave(finding: Finding, outDir: string): Promise<SavedFinding> {
+  const { code, replay, ...failingCase } = finding
+  const part = await loadPart(code)
+  const { schedule, violation, tries } = await shrink(
+    part,
+    failingCase.schedule,
+    failingCase.violation,
+  )
+  const shrunk = { ...failingCase, schedule, violation }
+  const name = caseFileName(failingCase)
+  return {
+    shrunk,
+    tries,
+    ...(await saveWithTimeline(part, shrunk, replay, name, outDir)),
+  }
+}
+
+/** Saves a case, and writes its timeline. */
+async function saveWithTimeline(
+  part: Part,
+  failingCase: FailingCase,
+  replay: string,
+  name: string,
+  outDir: string,
+): Promise<Pick<SavedFinding, 'file' | 'timeline' | 'picture'>> {
+  const file = join(outDir, `${name}.json`)
+  await saveCase(file, failingCase)
+  const log = join(outDir, `${name}.log`)
+  const { seen } = await logCase(part, failingCase, log, replay)
+  const timeline = await writeTimeline(log, outDir)
+  const picture = seen && (await writeHistoryDiagram(name, seen, outDir))
+  return { file, timeline, picture }
+}
+
+/** Prints a model checker counterexample, and opens its timeline. */
+export async function showCounterexample(
+  part: Part,
+  failingCase: FailingCase,
+  { outDir, open }: ShowOptions,
+): Promise<void> {
+  const { message, atMs } = failingCase.violation
+  showSchedule(failingCase.schedule)
+  printLine(`  at ${formatMs(atMs)} ${message}\n`)
+  const name = caseFileName(failingCase)
+  const replay = `npm run explore -- --replay ${relative(ROOT, join(outDir, `${name}.json`))}`
+  const { timeline } = await saveWithTimeline(part, failingCase, replay, name, outDir)
+  printLine(`Replay: ${replay}`)
+  printLine(`Timeline: ${timeline}`)
+  if (open) await openPage(timeline)
+}
+
+/** Prints a finding, shrinks it, and opens its timeline if possible. */
+export async function showFinding(
+  finding: Finding,
+  options: ShowOptions,
+): Promise<void> {
+  const { violation, foundWithSeed, schedule, replay, part } = finding
+  const isHanging = violation.invariant === TERMINATION_INVARIANT
+  const when = isHanging ? '' : ` after ${formatMs(violation.atMs)}`
+  printLine(`\nSeed ${foundWithSeed} breaks ${part}${when}:\n`)
+  printLine(`  ${violation.message}\n`)
+  printLine(`Replay: ${replay}`)
+  // Shrinking it or writing its log would hang too.
+  if (isHanging) return
+  const { shrunk, tries, file, ...pages } = await shrinkAndSave(finding, options.outDir)
+  printLine(`\nShrunk in ${tries} attempts from ${describeScheduleSize(schedule)}`)
+  printLine(`to ${describeScheduleSize(shrunk.schedule)}:\n`)
+  showSchedule(shrunk.schedule)
+  const { message, atMs } = shrunk.violation
+  printLine(`  at ${formatMs(atMs)} ${message}\n`)
+  printLine(`Replay: npm run explore -- --replay ${relative(ROOT, file)}`)
+  printLine(`Timeline: ${pages.timeline}`)
+  if (pages.picture) printLine(`Client history: ${pages.picture}`)
+  if (options.open) await openPage(pages.picture ?? pages.timeline)
+}
+
+export function showSchedule(schedule: Schedule): void {
+  for (const line of describeSchedule(schedule)) printLine(`  ${line}`)
+}
+
+export function formatMs(ms: number): string {
+  return `${Math.round(ms)} ms`
+}

@@ -1,0 +1,43 @@
+/**
+ * After a full score, prints a recap, a diff against the solution, and the next step.
+ */
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { writeFileAtomic } from '../cli/atomic-write.ts'
+import { colorize, printLine } from '../cli/print.ts'
+import { partsWithExercise, readPlan } from '../exercise/plan.ts'
+import type { Grade } from './grade.ts'
+
+export async function printNextSteps(
+  root: string,
+  { part, exercise }: Grade,
+  outDir: string,
+): Promise<void> {
+  printLine(`\n${colorize('bold', 'What you learned')}  ${readPlan(root, part).teaches}`)
+  const page = await writeSolutionDiff(root, part, exercise, outDir)
+  printLine(`compare with the solution  ${page}`)
+  const parts = partsWithExercise(root)
+  const next = parts[parts.indexOf(part) + 1]
+  if (next !== undefined) {
+    printLine(
+      `continue with your code    npm run exercise -- ${next} --from ${exercise}`,
+    )
+  } else printLine('try a real cluster         npm run cluster')
+}
+
+/** @returns the URL of a page that shows both versions side by side. */
+async function writeSolutionDiff(
+  root: string,
+  part: string,
+  exercise: string,
+  outDir: string,
+): Promise<string> {
+  // These are slow to load, and only a full score needs them.
+  const [{ compareParts }, { renderDiffPage: pageOf }] = await Promise.all([
+    import('../diff/compare.ts'),
+    import('../diff/page.ts'),
+  ])
+  const file = join(outDir, 'beside.html')
+  await writeFileAtomic(file, [await pageOf(compareParts(root, part, exercise), [], [])])
+  return pathToFileURL(file).href
+}

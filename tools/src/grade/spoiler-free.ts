@@ -1,0 +1,108 @@
+/** Writes a copy of a chapter that doesn't give away the solution. */
+import { readFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
+import { writeFileAtomic } from '../cli/atomic-write.ts'
+import { bodyTexts } from '../exercise/bodies.ts'
+import { parseSymbol, partsWithExercise, readPlan, shortName } from '../exercise/plan.ts'
+import { parseCodeBlocks, parseHeadings, parseLinks } from '../markdown/read.ts'
+
+const PREFACE =
+  '> This copy hides the solution; `…` marks an omitted expression. ' +
+  'The commands run the finished part. Pass your exercise instead to run your own code.'
+
+interface ChapterPaths {
+  readonly root: string
+  /** The exercise's folder. */
+  readonly folder: string
+  readonly outDir: string
+}
+
+/** @returns the copy's path and the heading's line, like `…/part1.md:279`. */
+export async function writeSpoilerFreeChapter(
+  { root, folder, outDir }: ChapterPaths,
+  part: string,
+  heading: string,
+): Promise<string> {
+  const docs = join(root, 'docs')
+  const file = join(outDir, `${part}.md`)
+  const text = readFileSync(join(docs, `${part}.md`), 'utf8')
+  const exercisePath = relative(root, folder).replaceAll('\\', '/')
+  const redacted = hideSolutionQuotes(
+    hideSolutionBlocks(text, exerciseMethods(root)),
+    readSolution(root, part),
+  )
+    .replace('\n', `\n\n${PREFACE}\n`)
+    // The part's sources are the solution, so link to the student's files instead.
+    .replaceAll(`](../${part}/src/`, `](../${exercisePath}/src/`)
+    .replaceAll(`[\`${part}/src/`, '[`src/')
+  await writeFileAtomic(file, [rebaseLinks(redacted, relative(dirname(file), docs))])
+  const line = parseHeadings(redacted).find((each) => each.text === heading)?.line ?? 1
+  return `${relative(root, file)}:${line}`
+}
+
+/** Hides excerpts of these methods, and all experiments, whose diffs also show code. */
+export function hideSolutionBlocks(text: string, methods: ReadonlySet<string>): string {
+  const lines = text.split('\n')
+  // From the end, so that the positions of earlier blocks stay valid.
+  for (const block of parseCodeBlocks(text).toReversed()) {
+    const { marker, firstLine, indentation } = block
+    const [kind, address = ''] = marker.split(': ')
+    const [symbol = ''] = address.split(' ')
+    const isHidden = kind === 'change' || (kind === 'excerpt' && methods.has(symbol))
+    if (!isHidden) continue
+    const placeholder =
+      kind === 'change'
+        ? '*This experiment is left out because it edits the finished code. Try it in the full chapter later.*'
+        : `*The code of \`${shortName(symbol)}\` is hidden because you'll write it yourself.*`
+    // Including the comment above it, and both fences.
+    const length = block.lines.length + 3
+    lines.splice(firstLine - 3, length, `${indentation}${placeholder}`)
+  }
+  return lines.join('\n')
+}
+
+/** Hides inline expressions that are quoted from the solution, but keeps plain names. */
+function hideSolutionQuotes(text: string, solution: string): string {
+  return text.replaceAll(/`([^`\n]+)`/g, (quote, code: string) =>
+    /\S \S+ \S/.test(code) && solution.includes(code) ? '`…`' : quote,
+  )
+}
+
+/** The bodies of all methods that a part's exercise asks for. */
+function readSolution(root: string, part: string): string {
+  const { stages } = readPlan(root, part)
+  const places = stages.flatMap(({ write }) =>
+    write.map(({ symbol }) => parseSymbol(symbol)),
+  )
+  const bodies = [...new Set(places.map(({ file }) => file))].flatMap((file) => {
+    const all = bodyTexts(readFileSync(join(root, part, file), 'utf8'), file)
+    return places.map(({ name }) => all.get(name) ?? '')
+  })
+  return bodies.join('\n')
+}
+
+/** In the format of excerpt markers: `part1/src/raft.ts#ConsensusModule.requestVote`. */
+function exerciseMethods(root: string): Set<string> {
+  return new Set(
+    partsWithExercise(root).flatMap((part) =>
+      readPlan(root, part).stages.flatMap(({ write }) =>
+        write.map(({ symbol }) => {
+          const { file, name } = parseSymbol(symbol)
+          return `${part}/${file}#${name}`
+        }),
+      ),
+    ),
+  )
+}
+
+/** Rewrites relative links so that they work from another folder. */
+function rebaseLinks(text: string, docs: string): string {
+  const targets = new Set(parseLinks(text).map(({ target }) => target))
+  const fileLinks = [...targets].filter((target) => !/^(\w+:|#)/.test(target))
+  return fileLinks.reduce((result, target) => {
+    const rebased = join(docs, target).replaceAll('\\', '/')
+    return result
+      .replaceAll(`](${target})`, `](${rebased})`)
+      .replaceAll(`"${target}"`, `"${rebased}"`)
+  }, text)
+}

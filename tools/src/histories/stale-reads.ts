@@ -1,0 +1,203 @@
+/**
+ * Checks stale reads. Each must return a state that existed before the read returned,
+ * and reads from one server incarnation must be monotonic: a read that starts after
+ * another has returned cannot see an older state.
+ *
+ * A key's version is the log index of its last write. Versions therefore order all
+ * writes, and each valid state corresponds to a prefix of that order.
+ */
+import { type Anomaly, invocationsAndReturns } from './anomaly.ts'
+import type { History, ListItem, Operation, StaleRead } from './history.ts'
+import { isSame } from './values.ts'
+
+/**
+ * @param deadline on the performance.now() clock, in ms.
+ * @returns the violation by the earliest read to return, if any.
+ */
+export function findStaleReadAnomaly(
+  history: History,
+  deadline: number,
+): Anomaly<StaleRead> | 'too late' | null {
+  const { staleReads } = history
+  if (staleReads.length === 0) return null
+  const versionHistory = new VersionHistory(history)
+  const observed = new Map<string, ReadPosition>()
+  const floors = new Map<StaleRead, ReadPosition>()
+  for (const { operation: read, isReturn } of invocationsAndReturns(staleReads)) {
+    const { life } = read
+    const newest = (life !== null && observed.get(life)) || START
+    if (!isReturn) {
+      floors.set(read, newest)
+      continue
+    }
+    if (performance.now() > deadline) return 'too late'
+    const floor = floors.get(read) ?? START
+    const index = versionHistory.indexOf(read, floor.index)
+    if (index === null) {
+      const isOlder = versionHistory.indexOf(read, 0) !== null
+      const before = isOlder ? floor.read : null
+      return {
+        rule: 'Stale Reads',
+        reason: before ? NON_MONOTONIC_READ : IMPOSSIBLE_READ,
+        operation: read,
+        before,
+      }
+    }
+    if (life !== null && index > newest.index) observed.set(life, { index, read })
+  }
+  return null
+}
+
+/** The log index that a read proves its server had reached. */
+interface ReadPosition {
+  readonly index: number
+  readonly read: StaleRead | null
+}
+
+const NON_MONOTONIC_READ =
+  'A stale read returned an older state than an earlier read from the same server.'
+const IMPOSSIBLE_READ = 'A stale read returned a state that never existed.'
+
+const START: ReadPosition = { index: 0, read: null }
+
+/** A write, as known from its response or from a read that observed it. */
+interface KnownWrite {
+  readonly version: number
+  /** Null if it removed the key; undefined if the value is unknown. */
+  readonly value: unknown
+  readonly invokedAt: number
+}
+
+/** The past values of each key, by version. */
+class VersionHistory {
+  /** Each key's writes, sorted by version. */
+  private readonly writes = new Map<string, KnownWrite[]>()
+  private readonly versions = new Set<number>()
+  /** Each key's writes of unknown version. Pending ones may never have taken effect. */
+  private readonly unversionedWrites = new Map<string, Operation[]>()
+  private readonly initial: unknown
+
+  constructor({ operations, staleReads, initial }: History) {
+    this.initial = initial
+    for (const operation of operations) this.recordWrite(operation)
+    for (const read of [...operations, ...staleReads]) this.recordObservedWrite(read)
+    for (const keyWrites of this.writes.values())
+      keyWrites.sort((a, b) => a.version - b.version)
+  }
+
+  /** The first index at or after `floor` that is consistent with the read, or null. */
+  indexOf(read: StaleRead, floor: number): number | null {
+    const observed = this.observedValues(read)
+    const later = [...observed.keys()].flatMap((key) =>
+      this.writesAfter(key, floor).filter(
+        ({ invokedAt }) => invokedAt < read.returnedAt,
+      ),
+    )
+    const indexes = later.map(({ version }) => version).sort((a, b) => a - b)
+    const matches = (index: number) =>
+      [...observed].every(([key, value]) => this.hadValue(read, key, value, index))
+    return [floor, ...indexes].find(matches) ?? null
+  }
+
+  private recordWrite(operation: Operation): void {
+    const { f, key, invokedAt, answer } = operation
+    if (f === 'get' || f === 'list' || answer?.held === false) return
+    const version = answer?.version
+    if (typeof version === 'number') {
+      this.add(key, { version, value: valueAfter(operation), invokedAt })
+    } else if (f !== 'delete' || answer?.previous !== null) {
+      const keyWrites = this.unversionedWrites.get(key)
+      if (keyWrites) keyWrites.push(operation)
+      else this.unversionedWrites.set(key, [operation])
+    }
+  }
+
+  /** A read can reveal the version of a write whose response was lost. */
+  private recordObservedWrite({ f, key, answer }: Operation): void {
+    const { value, version } = answer ?? {}
+    if (f !== 'get' || answer?.held === false || typeof version !== 'number') return
+    if (this.versions.has(version)) return
+    const writers = this.unversionedWrites
+      .get(key)
+      ?.filter((candidate) => couldProduce(candidate, value))
+    if (!writers || writers.length === 0) return
+    const invokedAt = Math.min(...writers.map((writer) => writer.invokedAt))
+    this.add(key, { version, value, invokedAt })
+  }
+
+  private add(key: string, write: KnownWrite): void {
+    this.versions.add(write.version)
+    const keyWrites = this.writes.get(key)
+    if (keyWrites) keyWrites.push(write)
+    else this.writes.set(key, [write])
+  }
+
+  private writesAfter(key: string, index: number): readonly KnownWrite[] {
+    const writes = this.writes.get(key) ?? []
+    return writes.slice(countUpTo(writes, index))
+  }
+
+  /** The values that a read observed. A list also shows which keys are absent. */
+  private observedValues({
+    f,
+    key,
+    value: limit,
+    answer,
+  }: StaleRead): Map<string, unknown> {
+    if (f !== 'list') return new Map([[key, answer?.value]])
+    const pairs = (answer?.value ?? []) as readonly ListItem[]
+    const last = pairs.length === limit ? pairs.at(-1)?.[0] : undefined
+    const all = [...this.writes.keys(), ...this.unversionedWrites.keys()]
+    const absent = all.filter(
+      (name) => name.startsWith(key) && (last === undefined || name <= last),
+    )
+    const found = pairs.map(([name, value]) => [name, value] as const)
+    return new Map([...absent.map((name) => [name, null] as const), ...found])
+  }
+
+  /** Whether the key could have had this value after all writes up to `index`. */
+  private hadValue(
+    read: StaleRead,
+    key: string,
+    value: unknown,
+    index: number,
+  ): boolean {
+    const writes = this.writes.get(key) ?? []
+    const last = writes[countUpTo(writes, index) - 1]
+    const isValueUnknown = last !== undefined && last.value === undefined
+    const matches = isValueUnknown || isSame(last ? last.value : this.initial, value)
+    const version = read.answer?.version
+    if (version !== undefined) return matches && last?.version === version
+    if (matches) return true
+    const unversionedWrites = this.unversionedWrites.get(key) ?? []
+    return unversionedWrites.some(
+      (candidate) =>
+        candidate.invokedAt < read.returnedAt && couldProduce(candidate, value),
+    )
+  }
+}
+
+/** Counts the writes whose version is at most `index`, by binary search. */
+function countUpTo(writes: readonly KnownWrite[], index: number): number {
+  let [low, high] = [0, writes.length]
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2)
+    if ((writes[middle] as KnownWrite).version <= index) low = middle + 1
+    else high = middle
+  }
+  return low
+}
+
+function valueAfter({ f, value, answer }: Operation): unknown {
+  if (f === 'delete') return null
+  if (f === 'cas') return (value as unknown[])[1]
+  if (f !== 'append') return value
+  return answer?.previous === undefined ? undefined : `${answer.previous ?? ''}${value}`
+}
+
+/** Whether a write could have produced the observed value. */
+function couldProduce({ f, value }: Operation, found: unknown): boolean {
+  if (f === 'delete') return found === null
+  if (f === 'append') return typeof found === 'string' && found.endsWith(`${value}`)
+  return isSame(found, f === 'cas' ? (value as unknown[])[1] : value)
+}

@@ -1,0 +1,65 @@
+/**
+ * The search states visited so far, each a set of linearized operations plus a model
+ * state. There can be tens of millions, so this is a flat open-addressing table.
+ *
+ * A set of operations is identified by a 64-bit Zobrist hash. A collision would prune
+ * the search wrongly, in about one of 10^6 histories that take ten million steps.
+ */
+export class VisitedSet {
+  private table = new Uint32Array(3 * MIN_SLOTS)
+  private slots = MIN_SLOTS
+  private count = 0
+  private readonly limit: number
+
+  /** @param limit the maximum number of entries. */
+  constructor(limit: number) {
+    this.limit = limit
+  }
+
+  get isFull(): boolean {
+    return this.count >= this.limit
+  }
+
+  /** Returns false if the entry was already present. `state` starts at 0. */
+  add(low: number, high: number, state: number): boolean {
+    if (2 * this.count >= this.slots) this.grow()
+    const isNew = this.put(low >>> 0, high >>> 0, state + 1)
+    if (isNew) this.count += 1
+    return isNew
+  }
+
+  private put(low: number, high: number, stateTag: number): boolean {
+    const { table, slots } = this
+    let slot =
+      (Math.imul(low ^ Math.imul(stateTag, HASH_MULTIPLIER), HASH_MULTIPLIER) >>> 0) %
+      slots
+    for (;;) {
+      const offset = 3 * slot
+      if (table[offset + 2] === 0) break
+      if (
+        table[offset] === low &&
+        table[offset + 1] === high &&
+        table[offset + 2] === stateTag
+      )
+        return false
+      slot = slot + 1 === slots ? 0 : slot + 1
+    }
+    table.set([low, high, stateTag], 3 * slot)
+    return true
+  }
+
+  private grow(): void {
+    const old = this.table
+    this.slots *= 2
+    this.table = new Uint32Array(3 * this.slots)
+    for (let offset = 0; offset < old.length; offset += 3) {
+      const stateTag = old[offset + 2] as number
+      if (stateTag !== 0)
+        this.put(old[offset] as number, old[offset + 1] as number, stateTag)
+    }
+  }
+}
+
+const MIN_SLOTS = 1024
+/** 2^32 divided by the golden ratio, for Fibonacci hashing. */
+const HASH_MULTIPLIER = 0x9e3779b1

@@ -1,0 +1,299 @@
+/** A server under the model checker. It can return to any earlier state and continue. */
+
+import { InvariantChecker } from '../simulator/invariants/checker.ts'
+import type {
+  InvariantViolation,
+  ObservedServer,
+} from '../simulator/invariants/invariant.ts'
+import { PowerFailure } from '../simulator/machine.ts'
+import type { AppliedEntry, ServerView } from '../simulator/view.ts'
+import {
+  type Checkpoint,
+  checkpoint,
+  restoreCheckpoint,
+  serializeCheckpoint,
+} from './checkpoint.ts'
+import {
+  type CrashPoint,
+  EffectRecorder,
+  FLUSHED_FRACTIONS,
+  Incarnation,
+  type ModelMessage,
+  ModelTimer,
+  type ServerContext,
+} from './incarnation.ts'
+
+/** An immutable state of one server. */
+export interface ServerState {
+  readonly timers: readonly ModelTimer[]
+  /** The invariant checker's latest record of the server. */
+  readonly seen: ObservedServer
+  /** An interned ID. States with the same ID have the same future. */
+  readonly name: number
+  /** The server's per-peer objects, such as a batch of entries in flight. */
+  readonly held: readonly (readonly object[])[]
+  /** The cached effects of the events tried in this state, keyed by `event.what`. */
+  readonly effects: Map<unknown, EventEffect>
+}
+
+interface CopiedState extends ServerState {
+  readonly life: Incarnation
+  readonly memory: Checkpoint
+}
+
+/** Computes a server's transitions. Accepts only states that it returned itself. */
+export interface ServerModel {
+  start(): ServerState
+  bring(state: ServerState): ServerView
+  effectOf(state: ServerState, event: ModelEvent): EventEffect
+  crashesOf(state: ServerState, event: ModelEvent): readonly CrashOutcome[]
+}
+
+/** The effect of an event. */
+export interface EventEffect {
+  readonly state: ServerState
+  readonly sent: readonly ModelMessage[]
+  readonly applied: readonly AppliedEntry[]
+  /** Whether anything changed that the invariants need to see. */
+  readonly isNews: boolean
+  readonly hasRestarted: boolean
+  /** The error that the part's code threw; null if none. */
+  readonly error: unknown
+  readonly moments: number
+  /** Cached invariant checks, keyed by the invariants' state and all server states. */
+  readonly verdicts: Map<string, InvariantState | InvariantViolation>
+  /** The outcomes if power fails during this event; null until they are computed. */
+  crashes: readonly CrashOutcome[] | null
+}
+
+export interface CrashOutcome {
+  readonly crash: CrashPoint
+  readonly effect: EventEffect
+}
+
+/** The state that the invariants have accumulated during a run. */
+export interface InvariantState {
+  readonly name: number
+  readonly memory: Checkpoint
+}
+
+/** An event at a server. A crash is followed by an immediate restart. */
+export type ModelEvent =
+  | { readonly do: 'message'; readonly what: ModelMessage }
+  | { readonly do: 'timer'; readonly what: ModelTimer }
+  | { readonly do: 'submit'; readonly what: string }
+  | { readonly do: 'crash'; readonly what: null }
+
+/** Restores states by copying fields. See copy-safety.ts for when that is exact. */
+export class CopiedServer implements ServerModel {
+  private readonly context: ServerContext
+  /** Whether to deduplicate states and cache the effect of each event. */
+  private readonly memoize: boolean
+  private readonly states = new Map<string, ServerState>()
+  private readonly messages = new Map<string, ModelMessage>()
+  /** A checker with no invariants, used only to detect changes. */
+  private readonly changeDetector = new InvariantChecker([])
+  /** The state that the live objects are in; null during an event. */
+  private current: ServerState | null = null
+  private draft = new EffectRecorder('', null)
+  private incarnations = 0
+
+  constructor(context: Omit<ServerContext, 'draft' | 'disk'>, memoize: boolean) {
+    const disk = context.part.storage?.newDisk() ?? null
+    this.context = { ...context, disk, draft: () => this.draft }
+    this.memoize = memoize
+  }
+
+  /** Boots the first incarnation. */
+  start(): ServerState {
+    return this.captureState(this.boot(), true)
+  }
+
+  /** Restores an earlier state. */
+  bring(state: CopiedState): ServerView {
+    if (this.current !== state) restoreCheckpoint(state.memory)
+    this.current = state
+    return state.life.view
+  }
+
+  effectOf(state: CopiedState, event: ModelEvent): EventEffect {
+    const known = state.effects.get(event.what)
+    if (known) return known
+    const effect = this.execute(state, event, null)
+    if (this.memoize) state.effects.set(event.what, effect)
+    return effect
+  }
+
+  /** Lists the distinct outcomes of a power failure during an event. */
+  crashesOf(state: CopiedState, event: ModelEvent): readonly CrashOutcome[] {
+    const uninterrupted = this.effectOf(state, event)
+    if (uninterrupted.crashes) return uninterrupted.crashes
+    const crashes: CrashOutcome[] = []
+    for (let moment = 0; moment < Math.max(uninterrupted.moments, 1); moment += 1) {
+      for (const luck of FLUSHED_FRACTIONS.keys()) {
+        const crash = { moment, luck }
+        const effect = this.execute(state, event, crash)
+        const isNew = !crashes.some((other) => isSameEffect(other.effect, effect))
+        if (isNew) crashes.push({ crash, effect })
+      }
+    }
+    uninterrupted.crashes = crashes
+    return crashes
+  }
+
+  private execute(
+    state: CopiedState,
+    event: ModelEvent,
+    crash: CrashPoint | null,
+  ): EventEffect {
+    const { changeDetector } = this
+    const { id } = this.context
+    this.bring(state)
+    this.current = null
+    changeDetector.goOnFrom(state.seen)
+    const draft = new EffectRecorder(eventKey(event), crash)
+    this.draft = draft
+    let { life } = state
+    let error: unknown = null
+    try {
+      life = this.runOrRestart(life, event)
+    } catch (thrown) {
+      error = thrown ?? 'nothing'
+    }
+    const hasRestarted = life !== state.life
+    if (hasRestarted) changeDetector.restarted(id)
+    const { applied, moments } = draft
+    for (const entry of applied) changeDetector.applied(id, life.view, entry)
+    const isNews =
+      hasRestarted || applied.length > 0 || !changeDetector.hasNothingNew(id, life.view)
+    const after = this.captureState(life, hasRestarted)
+    const sent = this.memoize
+      ? draft.sent.map((message) => this.known(message))
+      : draft.sent
+    const verdicts = new Map()
+    return {
+      state: after,
+      sent,
+      applied,
+      isNews,
+      hasRestarted,
+      error,
+      moments,
+      verdicts,
+      crashes: null,
+    }
+  }
+
+  /** @returns the incarnation after the event, which is a new one if power was lost. */
+  private runOrRestart(life: Incarnation, event: ModelEvent): Incarnation {
+    try {
+      applyEvent(life, event, this.context)
+      return life
+    } catch (thrown) {
+      if (!(thrown instanceof PowerFailure)) throw thrown
+      const flushedFraction = FLUSHED_FRACTIONS[this.draft.crash?.luck ?? 0] ?? 0
+      this.context.disk?.crash(() => flushedFraction)
+      return this.boot()
+    }
+  }
+
+  private boot(): Incarnation {
+    this.incarnations += 1
+    const life = new Incarnation(this.context, this.incarnations)
+    life.server.start()
+    return life
+  }
+
+  /** Captures the current state of the live objects. */
+  private captureState(life: Incarnation, isNew: boolean): ServerState {
+    const { changeDetector } = this
+    const { id, ids, names } = this.context
+    changeDetector.observe(id, life.view)
+    const seen = changeDetector.lastSeen(id)
+    const memory = checkpoint(life.all, (value) => life.isConstant(value))
+    // Some code compares entries and similar objects by reference.
+    const objects: number[] = []
+    const text = serializeCheckpoint(memory, (value) => {
+      if (value instanceof ModelTimer)
+        return life.timers.includes(value) ? `@${value.name}` : '-'
+      if (life.isConstant(value)) return ''
+      objects.push(objectId(value))
+      return cachedJson(value)
+    })
+    this.current = null
+    const name = names.of(`${id} ${seen.before.lastApplied} ${text}`)
+    // Nothing refers to a new incarnation yet, so an identical one can stand in for it.
+    const isFresh = isNew && this.draft.sent.length === 0
+    const key = `${isFresh ? '' : life.number} ${name} ${objects}`
+    const known = this.memoize ? this.states.get(key) : undefined
+    if (known) return known
+    const held = ids.map((peer) => life.heldFor(peer))
+    const timers = life.timers.slice()
+    const state = { life, timers, seen, name, held, memory, effects: new Map() }
+    if (this.memoize) this.states.set(key, state)
+    return state
+  }
+
+  private known(message: ModelMessage): ModelMessage {
+    const key = `${message.name} ${message.life} ${message.held.map(objectId)}`
+    const known = this.messages.get(key) ?? message
+    this.messages.set(key, known)
+    return known
+  }
+}
+
+export function applyEvent(
+  life: Incarnation,
+  event: ModelEvent,
+  { part }: ServerContext,
+): void {
+  switch (event.do) {
+    case 'message':
+      life.take(event.what)
+      return
+    case 'timer':
+      life.timers.splice(life.timers.indexOf(event.what), 1)
+      event.what.callback()
+      return
+    case 'submit':
+      part.submit?.(life.server, event.what)
+      return
+    case 'crash':
+      throw new PowerFailure()
+  }
+}
+
+function isSameEffect(a: EventEffect, b: EventEffect): boolean {
+  const isSame = a.state === b.state && a.applied.length === b.applied.length
+  return (
+    isSame &&
+    a.sent.length === b.sent.length &&
+    a.sent.every((message, i) => message === b.sent[i])
+  )
+}
+
+function eventKey({ do: kind, what }: ModelEvent): string {
+  if (what === null) return kind
+  return typeof what === 'string' ? what : `@${what.name}`
+}
+
+const objectIds = new WeakMap<object, number>()
+let lastObjectId = 0
+
+/** Returns a unique number for an object's identity. */
+function objectId(object: object): number {
+  const known = objectIds.get(object)
+  if (known !== undefined) return known
+  lastObjectId += 1
+  objectIds.set(object, lastObjectId)
+  return lastObjectId
+}
+
+const jsonCache = new WeakMap<object, string>()
+
+/** Returns the JSON of an immutable object, such as a log entry. */
+export function cachedJson(value: object): string {
+  const text = jsonCache.get(value) ?? JSON.stringify(value)
+  jsonCache.set(value, text)
+  return text
+}

@@ -1,0 +1,162 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { applyPatch, parsePatch } from 'diff'
+import { UsageError } from '../cli/exit.ts'
+import { ROOT } from '../cli/root.ts'
+import { compilePart } from './compile.ts'
+
+/** Holds one file per bug, with a short description and a diff. */
+const GALLERY_DIR = join(ROOT, 'tools/gallery')
+
+const GROUPS = [
+  'elections',
+  'log',
+  'persistence',
+  'liveness',
+  'service',
+  'snapshots',
+  'membership',
+] as const
+
+/** A bug made by removing or changing a line of Raft. */
+export interface GalleryBug {
+  readonly name: string
+  readonly title: string
+  readonly group: (typeof GROUPS)[number]
+  /** The statement in the paper that it violates, with its section. */
+  readonly breaks: string
+  /** Real systems that had this bug. */
+  readonly seen: string
+  /** The consequences. */
+  readonly story: string
+  /** Whether the bug only shows with lease reads. */
+  readonly lease: boolean
+  readonly part: string
+  /** The file that it changes, relative to the repository. */
+  readonly path: string
+  readonly diff: string
+}
+
+export interface Gallery {
+  readonly mistakes: readonly GalleryBug[]
+  /** One message per invalid file. The other files are still usable. */
+  readonly problems: readonly string[]
+}
+
+/** Reads all bugs, sorted by group and name. */
+export function readGallery(folder = GALLERY_DIR): Gallery {
+  const mistakes: GalleryBug[] = []
+  const problems: string[] = []
+  for (const name of listBugNames(folder)) {
+    try {
+      mistakes.push(readBug(folder, name))
+    } catch (error) {
+      if (!(error instanceof UsageError)) throw error
+      problems.push(error.message)
+    }
+  }
+  mistakes.sort(
+    (a, b) => groupIndex(a) - groupIndex(b) || a.name.localeCompare(b.name, 'en'),
+  )
+  return { mistakes, problems }
+}
+
+/** @throws UsageError if the gallery has no such bug. */
+export function findGalleryBug(name: string): GalleryBug {
+  if (listBugNames(GALLERY_DIR).includes(name)) return readBug(GALLERY_DIR, name)
+  throw new UsageError(`the gallery has no "${name}"; see npm run gallery -- list`)
+}
+
+function listBugNames(folder: string): string[] {
+  return readdirSync(folder, { withFileTypes: true })
+    .filter((entry) => entry.isFile() && entry.name.endsWith('.diff'))
+    .map(({ name }) => name.slice(0, -'.diff'.length))
+}
+
+/**
+ * Returns the contents of the part's file with the bug applied.
+ *
+ * @throws UsageError if the diff no longer applies.
+ */
+export function applyBug({ name, path, diff }: GalleryBug): string {
+  const text = applyPatch(readFileSync(join(ROOT, path), 'utf8'), diff)
+  if (text !== false) return text
+  throw new UsageError(
+    `tools/gallery/${name}.diff no longer applies to ${path}; ` +
+      'reintroduce the bug by hand, and save the output of git diff in that file',
+  )
+}
+
+/**
+ * Retargets a bug at another part. This often works, since parts share most lines.
+ *
+ * @throws UsageError if the diff doesn't apply there.
+ */
+export function portBugToPart(part: string, bug: GalleryBug): GalleryBug {
+  if (part === bug.part) return bug
+  const path = bug.path.replace(bug.part, part)
+  const text = existsSync(join(ROOT, path)) ? readFileSync(join(ROOT, path), 'utf8') : ''
+  if (applyPatch(text, bug.diff) !== false) return { ...bug, part, path }
+  throw new UsageError(
+    `the bug ${bug.name} belongs to ${bug.part} and does not apply to ${part}`,
+  )
+}
+
+export async function compileWithBug(bug: GalleryBug): Promise<string> {
+  const { part, path } = bug
+  return compilePart(part, { path, text: applyBug(bug) })
+}
+
+function readBug(folder: string, name: string): GalleryBug {
+  const text = readFileSync(join(folder, `${name}.diff`), 'utf8')
+  const invalid = (problem: string) =>
+    new UsageError(`tools/gallery/${name}.diff ${problem}`)
+  const start = text.indexOf('\n--- ') + 1
+  const [head = '', story = ''] = text.slice(0, start).split('\n\n')
+  const diff = text.slice(start)
+  const path = patchedPath(diff)
+  if (path === null)
+    throw invalid('must contain a diff of exactly one file, such as part1/src/raft.ts')
+  const fields = new Map(head.split('\n').map((line) => splitAt(line, ': ')))
+  const field = (key: string) => {
+    const value = fields.get(key)
+    if (value) return value
+    throw invalid(`needs a "${key}: …" line before its diff`)
+  }
+  const group = GROUPS.find((group) => group === field('group'))
+  if (!group)
+    throw invalid(
+      `has the unknown group "${field('group')}"; use one of ${GROUPS.join(', ')}`,
+    )
+  return {
+    name,
+    title: field('title'),
+    group,
+    breaks: field('breaks'),
+    seen: field('seen'),
+    story: story.replaceAll('\n', ' ').trim(),
+    lease: fields.get('lease') === 'yes',
+    part: path.split('/')[0] ?? '',
+    path,
+    diff,
+  }
+}
+
+function patchedPath(diff: string): string | null {
+  try {
+    const [first, ...others] = parsePatch(diff)
+    const path = others.length === 0 ? (first?.oldFileName ?? '') : ''
+    return /^part\d+\/src\/([\w-]+\/)*[\w.-]+$/.test(path) ? path : null
+  } catch {
+    return null
+  }
+}
+
+function splitAt(line: string, separator: string): [string, string] {
+  const at = line.indexOf(separator)
+  return [line.slice(0, at), line.slice(at + separator.length)]
+}
+
+function groupIndex({ group }: GalleryBug): number {
+  return GROUPS.indexOf(group)
+}

@@ -1,0 +1,195 @@
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import type {
+  ClientHistory,
+  RequestFields,
+  ResponseFields,
+} from '../simulator/history.ts'
+import type { Random } from '../simulator/random.ts'
+import type { Outcome } from '../testlog/event.ts'
+import type { Cluster } from './cluster.ts'
+import type { ServerProgram } from './program.ts'
+
+/** The fields of a part's operation type that we use here. */
+export interface KvOperation {
+  readonly op: string
+  readonly key: string
+  readonly value?: string
+  readonly if?: object
+}
+
+export interface SendOptions {
+  readonly consistency?: string
+  /** The position of the server to try first, instead of the leader. */
+  readonly startsAt?: number
+}
+
+/** What the client knows once an operation has finished. */
+export interface OperationReport {
+  readonly outcome: Outcome
+  readonly ms: number
+  /** The part's own result type. Null unless the outcome is done. */
+  readonly result: { readonly kind: string; readonly version?: number | null } | null
+  /** Why the outcome is not done or unknown. */
+  readonly reason: string | null
+}
+
+interface Client {
+  execute(
+    operation: KvOperation,
+    options: object,
+  ): Promise<NonNullable<OperationReport['result']>>
+}
+
+interface Transport {
+  close(): Promise<void>
+}
+
+/** The exports we need from a part's modules. */
+interface ClientModule {
+  readonly KeyValueClient: new (options: object) => Client
+  readonly NotDone: new () => Error
+  readonly UnknownOutcome: new () => Error
+}
+interface TransportModule {
+  readonly HttpTransport: new () => Transport
+  readonly realClock: object
+}
+interface RecorderModule {
+  readonly askedIn: (operation: KvOperation) => RequestFields
+  readonly answeredIn: (result: object) => ResponseFields
+}
+interface SimulatorModule {
+  readonly part: {
+    /** Present if the part supports membership changes. */
+    readonly members?: object
+    readonly clients: {
+      readonly draw: (
+        random: Random,
+        key: string,
+        value: string,
+      ) => KvOperation & SendOptions
+    }
+  }
+}
+
+/** A part's own client code, so that we send requests exactly as it does. */
+export interface PartClients {
+  readonly client: ClientModule
+  readonly transport: TransportModule
+  readonly clock: object
+  readonly recorder: RecorderModule
+  /** Generates a random operation for the workload. */
+  readonly draw: SimulatorModule['part']['clients']['draw']
+  /** Whether the part supports membership changes and leadership transfer. */
+  readonly hasMembers: boolean
+}
+
+export async function loadClients({ folder }: ServerProgram): Promise<PartClients> {
+  const load = (file: string) => import(pathToFileURL(join(folder, file)).href)
+  const client = (await load('src/client.ts')) as ClientModule
+  const transport = (await load('src/operation/transport.ts')) as TransportModule
+  const recorder = (await load('test/recorder.ts')) as RecorderModule
+  const { part } = (await load('test/lab.ts')) as SimulatorModule
+  const { draw } = part.clients
+  const hasMembers = part.members !== undefined
+  return { client, transport, clock: transport.realClock, recorder, draw, hasMembers }
+}
+
+export interface RecordedClientOptions {
+  readonly cluster: Cluster
+  readonly clients: PartClients
+  /** Servers and clients share one ID space. */
+  readonly id: number
+  readonly history: ClientHistory
+  /** The timeout per operation. */
+  readonly timeoutMs: number
+  readonly random: Random
+  readonly onComplete?: (report: OperationReport) => void
+}
+
+/** An HTTP client that records its operations in the history and the test log. */
+export class RecordedClient {
+  readonly id: number
+  private readonly options: RecordedClientOptions
+  private readonly transport: Transport
+  private readonly defaultClient: Client
+
+  constructor(options: RecordedClientOptions) {
+    this.id = options.id
+    this.options = options
+    this.transport = new options.clients.transport.HttpTransport()
+    this.defaultClient = this.clientStartingAt(0)
+  }
+
+  async execute(
+    operation: KvOperation,
+    sendOptions: SendOptions = {},
+  ): Promise<OperationReport> {
+    const { id, clients, history, cluster, onComplete: onTold } = this.options
+    const { consistency, startsAt } = sendOptions
+    const client =
+      startsAt === undefined ? this.defaultClient : this.clientStartingAt(startsAt)
+    const asked = clients.recorder.askedIn(operation)
+    cluster.log({
+      event: 'invoke',
+      client: id,
+      msg: `invokes ${describeOperation(asked)}`,
+      ...asked,
+    })
+    const startedAt = performance.now()
+    const end = history.invoke(id, startedAt, asked)
+    const report = await this.attempt(client, operation, {
+      ...(consistency && { consistency }),
+    })
+    const { outcome, result } = report
+    const answer = result ? clients.recorder.answeredIn(result) : {}
+    end(HISTORY_TYPES[outcome], performance.now(), answer)
+    const msg = `${describeOperation(asked)}: ${outcome}`
+    cluster.log({ event: 'return', client: id, msg, ...asked, outcome, ...{ answer } })
+    onTold?.(report)
+    return report
+  }
+
+  close(): Promise<void> {
+    return this.transport.close()
+  }
+
+  private async attempt(
+    client: Client,
+    operation: KvOperation,
+    options: object,
+  ): Promise<OperationReport> {
+    const startedAt = performance.now()
+    const ms = () => performance.now() - startedAt
+    try {
+      const result = await client.execute(operation, options)
+      return { outcome: 'done', ms: ms(), result, reason: null }
+    } catch (error) {
+      const { NotDone, UnknownOutcome } = this.options.clients.client
+      const isNotDone = error instanceof NotDone
+      if (!isNotDone && !(error instanceof UnknownOutcome)) throw error
+      const outcome = isNotDone ? 'not done' : 'unknown'
+      return { outcome, ms: ms(), result: null, reason: error.message }
+    }
+  }
+
+  private clientStartingAt(server: number): Client {
+    const { cluster, clients, timeoutMs, random } = this.options
+    const { addresses } = cluster
+    const first = server % addresses.length
+    return new clients.client.KeyValueClient({
+      servers: [...addresses.slice(first), ...addresses.slice(0, first)],
+      transport: this.transport,
+      clock: clients.clock,
+      random,
+      timeoutMs,
+    })
+  }
+}
+
+const HISTORY_TYPES = { done: 'ok', 'not done': 'fail', unknown: 'info' } as const
+
+function describeOperation({ f, key }: RequestFields): string {
+  return `${f} ${key}`
+}

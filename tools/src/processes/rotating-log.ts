@@ -1,0 +1,51 @@
+import { createWriteStream, rmSync, type WriteStream } from 'node:fs'
+import { join } from 'node:path'
+import { readChunks } from '../cli/input.ts'
+
+/** A test log on disk that rotates its files and keeps only the most recent ones. */
+export class RotatingLog {
+  private readonly folder: string
+  private readonly linesPerFile: number
+  private readonly maxFiles: number
+  private readonly files: string[] = []
+  private stream: WriteStream | null = null
+  private lines = 0
+  private filesCreated = 0
+
+  /** The oldest file is deleted once there are more than `maxFiles`. */
+  constructor(folder: string, linesPerFile = 100_000, maxFiles = 10) {
+    this.folder = folder
+    this.linesPerFile = linesPerFile
+    this.maxFiles = maxFiles
+  }
+
+  add(line: Buffer): void {
+    if (this.stream === null || this.lines === this.linesPerFile) this.rotate()
+    this.lines += 1
+    this.stream?.write(`${line}\n`)
+  }
+
+  /** The contents of the remaining files, oldest first. */
+  async *bytes(): AsyncGenerator<Buffer, void> {
+    await new Promise((resolve) => {
+      if (this.stream) this.stream.write('', resolve)
+      else resolve(null)
+    })
+    for (const file of [...this.files]) yield* readChunks(file)
+  }
+
+  end(): void {
+    this.stream?.end()
+  }
+
+  private rotate(): void {
+    this.stream?.end()
+    this.filesCreated += 1
+    const file = join(this.folder, `log-${this.filesCreated}.ndjson`)
+    this.files.push(file)
+    this.stream = createWriteStream(file)
+    this.lines = 0
+    const oldest = this.files.length > this.maxFiles ? this.files.shift() : undefined
+    if (oldest !== undefined) rmSync(oldest, { force: true })
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * Membership changes and leadership transfers, scheduled like faults so they overlap.
+ */
+import type { Part } from '../part.ts'
+import type { FaultKind } from './fault.ts'
+
+/** No servers are added beyond this cluster size. */
+const MAX_SERVERS = 9
+
+const appliesTo = (part: Part) => part.members !== undefined
+
+interface JoiningServer {
+  /**
+   * An existing server, possibly a former member with its old disk. Omit for a new one.
+   */
+  readonly server?: number
+}
+
+export const addServer: FaultKind<JoiningServer> = {
+  drawn: 'apart',
+  appliesTo,
+  chance: 0.4,
+  fields: { server: 'server?' },
+  draw: (sampler) => (sampler.random() < 0.25 ? { server: sampler.server(0.4) } : {}),
+  canBegin: (world) => world.ids.length < MAX_SERVERS,
+  begin(world, { server: known }) {
+    const server = known ?? world.found()
+    const text = `the operator asks to add server ${server}`
+    world.fault({ kind: 'add-server', peer: server, over: true }, text)
+    if (known === undefined) {
+      world.boot(server)
+      world.run(server)
+    }
+    world.operator.ask({ add: server })
+  },
+  endsByItself: true,
+  end() {},
+  sentence: ({ server }, serverName) =>
+    server === undefined
+      ? 'the operator asks to add a new server'
+      : `the operator asks to add ${serverName(server)}`,
+}
+
+interface AtServer {
+  readonly server: number
+}
+
+export const removeServer: FaultKind<AtServer> = {
+  drawn: 'apart',
+  appliesTo,
+  chance: 0.4,
+  fields: { server: 'server' },
+  draw: (sampler) => ({ server: sampler.server(0.4) }),
+  begin(world, { server }) {
+    const text = `the operator asks to remove server ${server}`
+    world.fault({ kind: 'remove-server', peer: server, over: true }, text)
+    world.operator.ask({ remove: server })
+  },
+  endsByItself: true,
+  end() {},
+  sentence: ({ server }, serverName) =>
+    `the operator asks to remove ${serverName(server)}`,
+}
+
+export const transfer: FaultKind<AtServer> = {
+  drawn: 'apart',
+  appliesTo,
+  chance: 0.3,
+  fields: { server: 'server' },
+  draw: (sampler) => ({ server: sampler.server(0) }),
+  begin(world, { server }) {
+    const text = `the operator asks to transfer leadership to server ${server}`
+    world.fault({ kind: 'transfer', peer: server, over: true }, text)
+    world.operator.handOver(server)
+  },
+  endsByItself: true,
+  end() {},
+  sentence: ({ server }, serverName) =>
+    `the operator asks to transfer leadership to ${serverName(server)}`,
+}

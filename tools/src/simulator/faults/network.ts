@@ -1,0 +1,171 @@
+/** Network faults: cut links, partitions, and lost, duplicated or delayed messages. */
+import { type NetworkFaults, RELIABLE, UNRELIABLE } from '../network.ts'
+import { logUniform } from '../random.ts'
+import type { Simulation } from '../simulation.ts'
+import type { FaultKind } from './fault.ts'
+import { type FaultSampler, randomSubset } from './sampler.ts'
+
+interface Link {
+  readonly from: number
+  readonly to: number
+}
+
+/** Cuts one direction of a link. */
+export const cut: FaultKind<Link> = {
+  drawn: 'temper',
+  fields: { from: 'server', to: 'server' },
+  draw: (sampler) => ({ from: sampler.server(), to: sampler.server() }),
+  begin(world, { from, to }) {
+    world.network.cut(from, to)
+    world.fault({ kind: 'cut', from, to }, `the link from ${from} to ${to} is cut`)
+  },
+  end(world, { from, to }) {
+    world.network.mend(from, to)
+    const text = `the link from ${from} to ${to} is restored`
+    world.fault({ kind: 'mend', from, to }, text)
+  },
+  sentence: ({ from, to }, serverName) =>
+    `the link from ${serverName(from)} to ${serverName(to)} is cut`,
+}
+
+interface Partition {
+  readonly groups: readonly (readonly number[])[]
+}
+
+/** Splits the servers into groups. Healing it also restores cut links. */
+export const partition: FaultKind<Partition> = {
+  drawn: 'temper',
+  fields: { groups: 'groups' },
+  draw: (sampler) => ({ groups: randomGroups(sampler) }),
+  begin(world, { groups }) {
+    world.network.partition(groups)
+    const text = groups.map((group) => `{${group.join(', ')}}`).join(' | ')
+    world.fault({ kind: 'partition', groups }, `the network is partitioned: ${text}`)
+  },
+  end(world) {
+    world.network.heal()
+    world.fault({ kind: 'heal' }, 'the partition heals')
+  },
+  sentence({ groups }, serverName) {
+    const names = groups.map((group) => group.map(serverName).join(', '))
+    return `the network is partitioned: ${names.join(' | ')}`
+  },
+}
+
+/** Usually puts server 0, which may be the leader, in a minority. */
+function randomGroups({ random, servers }: FaultSampler): number[][] {
+  const others = Array.from({ length: servers - 1 }, (_, i) => i + 1)
+  const maxMinority = Math.floor((servers - 1) / 2)
+  const maxGroupSize = random() < 0.7 ? maxMinority : servers - 1
+  const companions = randomSubset(random, others, Math.floor(random() * maxGroupSize))
+  const rest = others.filter((id) => !companions.includes(id))
+  if (random() < 0.8) return [[0, ...companions], rest]
+  const third = randomSubset(random, rest, Math.ceil(rest.length / 2))
+  return [[0, ...companions], rest.filter((id) => !third.includes(id)), third]
+}
+
+interface Probability {
+  readonly chance: number
+}
+
+/** The fraction of messages affected, up to half. */
+function randomProbability(sampler: FaultSampler): Probability {
+  return { chance: sampler.between(0.02, 0.5) }
+}
+
+function percent(chance: number): string {
+  return `${Math.round(chance * 100)}%`
+}
+
+/** Defines a fault that degrades the network in one way, on top of any others. */
+function networkDegradation<F extends Probability>(
+  fields: FaultKind<F>['fields'],
+  draw: (sampler: FaultSampler) => F,
+  degradation: (fault: F) => Partial<NetworkFaults>,
+  sentence: (fault: F) => string,
+): FaultKind<F> {
+  return {
+    drawn: 'temper',
+    fields,
+    draw,
+    begin(world, fault) {
+      world.disturbances.set(fault, degradation(fault))
+      applyDegradations(world)
+    },
+    end(world, fault) {
+      world.disturbances.delete(fault)
+      applyDegradations(world)
+    },
+    sentence,
+  }
+}
+
+function applyDegradations(world: Simulation): void {
+  let faults = RELIABLE
+  for (const degradation of world.disturbances.values())
+    faults = { ...faults, ...degradation }
+  world.setFaults(faults)
+}
+
+export const loss = networkDegradation(
+  { chance: 'chance' },
+  randomProbability,
+  ({ chance }) => ({ loss: chance }),
+  ({ chance }) => `${percent(chance)} of messages are dropped`,
+)
+
+export const duplication = networkDegradation(
+  { chance: 'chance' },
+  randomProbability,
+  ({ chance }) => ({ duplication: chance }),
+  ({ chance }) => `${percent(chance)} of messages are duplicated`,
+)
+
+/** The simulated network's minimum latency. */
+const MIN_DELAY_MS = 1
+
+export const delay = networkDegradation(
+  { chance: 'chance', maxMs: 'ms' },
+  (sampler) => ({
+    ...randomProbability(sampler),
+    maxMs: Math.round(logUniform(sampler.random, 10, 2000)),
+  }),
+  ({ chance, maxMs }) => ({ longDelay: chance, longDelayMs: [MIN_DELAY_MS, maxMs] }),
+  ({ chance, maxMs }) =>
+    `${percent(chance)} of messages are delayed by up to ${maxMs} ms`,
+)
+
+/** Loss, duplication and delay together, for tests. */
+export const unreliable: FaultKind<object> = {
+  drawn: 'never',
+  fields: {},
+  draw: () => ({}),
+  begin: (world) => world.setFaults(UNRELIABLE),
+  end: (world) => world.setFaults(RELIABLE),
+  sentence: () => 'the network is unreliable',
+}
+
+interface DroppedCalls {
+  readonly server: number
+  /** How many requests still get through. */
+  readonly after: number
+}
+
+/** Drops a server's requests, but not its replies. */
+export const dropCalls: FaultKind<DroppedCalls> = {
+  drawn: 'never',
+  fields: { server: 'server', after: 'count' },
+  draw: (sampler) => ({ server: sampler.server(), after: 0 }),
+  begin(world, { server, after }) {
+    world.network.dropCallsAfter(server, after)
+    const text = `requests from server ${server} are dropped after the next ${after}`
+    world.fault({ kind: 'drop-calls', peer: server, after }, text)
+  },
+  end(world, { server }) {
+    world.network.keepCalls(server)
+    const text = `requests from server ${server} are delivered again`
+    world.fault({ kind: 'keep-calls', peer: server }, text)
+  },
+  sentence: ({ server, after }, serverName) =>
+    `requests from ${serverName(server)} are dropped after the next ${after}`,
+}

@@ -1,0 +1,75 @@
+import type { HistoryRow } from '../histories/rows.ts'
+import type { AppliedEntry } from './view.ts'
+
+/** The fields of a history row that describe a client's request or its response. */
+export type RequestFields = Pick<HistoryRow, 'f' | 'key' | 'value' | 'if' | 'stale'>
+export type ResponseFields = Pick<
+  HistoryRow,
+  'value' | 'held' | 'version' | 'previous' | 'stale' | 'server' | 'life'
+>
+
+/** The Jepsen-style history of all client operations. */
+export class ClientHistory {
+  readonly rows: HistoryRow[] = []
+  private processes = 0
+  private readonly idle = new Map<number, number[]>()
+
+  /**
+   * Records a request. The client may have other requests in flight.
+   *
+   * @returns a function to call once with the outcome.
+   */
+  invoke(
+    client: number,
+    atMs: number,
+    request: RequestFields,
+  ): (
+    type: Exclude<HistoryRow['type'], 'invoke'>,
+    atMs: number,
+    response: ResponseFields,
+  ) => void {
+    const idle = this.idle.get(client) ?? []
+    this.idle.set(client, idle)
+    const process = idle.pop() ?? this.processes
+    if (process === this.processes) this.processes += 1
+    const { f, key } = request
+    this.rows.push({ type: 'invoke', process, time: atMs, ...request })
+    return (type, atMs, response) => {
+      this.rows.push({ type, process, f, key, time: atMs, ...response })
+      if (type !== 'info') idle.push(process)
+    }
+  }
+}
+
+/** The clients' operations, and the entries that the servers applied. */
+export class RunHistory {
+  readonly clients = new ClientHistory()
+  private readonly applied = new Map<number, AppliedEntry[]>()
+  private readonly everApplied = new Map<number, AppliedEntry>()
+
+  noteApplied(id: number, entry: AppliedEntry): void {
+    const applied = this.applied.get(id)
+    if (applied) applied.push(entry)
+    else this.applied.set(id, [entry])
+    this.everApplied.set(entry.index, entry)
+  }
+
+  /** A restarted server begins with an empty state machine. */
+  noteRestart(id: number): void {
+    this.applied.delete(id)
+  }
+
+  /** The entries that a server has applied since it last started, in order. */
+  appliedBy(id: number): readonly AppliedEntry[] {
+    return this.applied.get(id) ?? []
+  }
+
+  /** The entries up to `lastIndex` that a server got through a snapshot, in order. */
+  broughtTo(id: number, lastIndex: number): readonly AppliedEntry[] {
+    const appliedIndexes = new Set(this.appliedBy(id).map(({ index }) => index))
+    const fromSnapshot = [...this.everApplied.values()].filter(({ index }) => {
+      return index <= lastIndex && !appliedIndexes.has(index)
+    })
+    return fromSnapshot.sort((a, b) => a.index - b.index)
+  }
+}

@@ -1,0 +1,70 @@
+import type { Invariant } from './invariant.ts'
+
+export const electionSafety: Invariant = {
+  name: 'Election Safety',
+  text: 'at most one leader is elected per term',
+  section: 'Figure 3; 5.2',
+  ofLogs: false,
+  watch() {
+    /** The leader of each term, over the whole run. */
+    const leaders = new Map<number, number>()
+    return {
+      memory: leaders,
+      elected({ id, now: { term } }) {
+        const other = leaders.get(term) ?? id
+        leaders.set(term, id)
+        if (other === id) return
+        return `servers ${other} and ${id} were both elected leader of term ${term}`
+      },
+    }
+  },
+}
+
+export const oneVotePerTerm: Invariant = {
+  name: 'One Vote per Term',
+  text: 'a server never changes its vote within a term',
+  section: 'Figure 2; 5.2',
+  ofLogs: false,
+  watch: () => ({
+    changed({ id, now, before }) {
+      const { term, votedFor } = before
+      if (votedFor === null || now.term !== term || now.votedFor === votedFor) return
+      return (
+        `server ${id} voted for ${votedFor} in term ${term}, ` +
+        `then changed its vote to ${now.votedFor}`
+      )
+    },
+  }),
+}
+
+export const monotonicTerm: Invariant = {
+  name: 'Monotonic Term',
+  text: 'a server’s term never decreases',
+  section: 'Figure 2; 5.1',
+  ofLogs: false,
+  watch: () => ({
+    changed({ id, now, before }) {
+      if (now.term >= before.term) return
+      return `server ${id}’s term decreased from ${before.term} to ${now.term}`
+    },
+  }),
+}
+
+export const leaseSafety: Invariant = {
+  name: 'Lease Safety',
+  text: 'no new leader is elected while the old leader’s lease is valid',
+  section: 'thesis 6.4.1',
+  ofLogs: false,
+  watch: (servers) => ({
+    elected({ id, now: { term } }) {
+      for (const { id: other, now } of servers.values()) {
+        if (now.term >= term || !now.hasLease) continue
+        return (
+          `server ${id} became leader of term ${term} while server ${other} ` +
+          `still held its lease from term ${now.term}`
+        )
+      }
+      return undefined
+    },
+  }),
+}

@@ -1,0 +1,69 @@
+/** Invariants on the state machines and responses of parts that serve clients. */
+import type { Entry } from '../view.ts'
+import type { Invariant, ObservedServer } from './invariant.ts'
+
+/** Returns the first pair of lines that differ. The strings must not be equal. */
+function firstDifference(a: string, b: string): [string, string] {
+  const [linesA, linesB] = [a.split('\n'), b.split('\n')]
+  let at = 0
+  while (linesA[at] === linesB[at]) at += 1
+  return [linesA[at] || 'nothing more', linesB[at] || 'nothing more']
+}
+
+const equalStates: Invariant = {
+  name: 'Equal States',
+  text: 'state machines are identical after applying the same entry',
+  section: '2; 5.4.3',
+  ofLogs: true,
+  watch() {
+    /** By index, the state of the first server that applied the entry. */
+    const states = new Map<number, { readonly id: number; readonly state: string }>()
+    const compare = ({ id, now: { state } }: ObservedServer, index: number) => {
+      if (state === undefined) return
+      const first = states.get(index)
+      if (!first) states.set(index, { id, state })
+      else if (first.state !== state) {
+        const [linesA, linesB] = firstDifference(state, first.state)
+        return `after entry ${index}, server ${id} has ${linesA} where server ${first.id} had ${linesB}`
+      }
+      return
+    }
+    return {
+      applied: compare,
+      /** A snapshot must produce the same state as the entries that it replaces. */
+      advanced(server) {
+        const { now, before } = server
+        if (now.lastApplied > before.lastApplied) return compare(server, now.lastApplied)
+        return
+      },
+    }
+  },
+}
+
+const notDoneIsNever: Invariant = {
+  name: 'Not Done Is Never',
+  text: 'an operation reported as not done is never applied',
+  section: '8',
+  ofLogs: true,
+  watch() {
+    const describeEntry = (index: number, { term }: Entry) => `${index} (term ${term})`
+    const denied = new Set<string>()
+    const committed = new Set<string>()
+    return {
+      denied({ id }, index, entry) {
+        const name = describeEntry(index, entry)
+        denied.add(name)
+        if (!committed.has(name)) return
+        return `server ${id} told a client that entry ${name} was not done, but it was committed`
+      },
+      committed({ id }, index, entry) {
+        const name = describeEntry(index, entry)
+        committed.add(name)
+        if (!denied.has(name)) return
+        return `server ${id} committed entry ${name} after a client was told that it was not done`
+      },
+    }
+  },
+}
+
+export const SERVICE_INVARIANTS: readonly Invariant[] = [equalStates, notDoneIsNever]

@@ -1,0 +1,59 @@
+import type { Entry } from '../view.ts'
+import { formatEntry, type Invariant, isSameEntry } from './invariant.ts'
+
+export const stateMachineSafety: Invariant = {
+  name: 'State Machine Safety',
+  text: 'no two servers apply different commands at the same index',
+  section: 'Figure 3; 5.4.3',
+  ofLogs: true,
+  watch() {
+    /** Every entry that any server has committed, stored at index - 1. */
+    const committed: Entry[] = []
+    return {
+      memory: committed,
+      removed({ id, before }, index) {
+        if (index > before.commitIndex) return
+        return `server ${id} removed entry ${index}, which it had already committed`
+      },
+      committed({ id }, index, entry) {
+        const known = committed[index - 1] ?? entry
+        committed[index - 1] = known
+        if (isSameEntry(known, entry)) return
+        return (
+          `server ${id} committed ${formatEntry(entry)} as entry ${index}, ` +
+          `but ${formatEntry(known)} was already committed there`
+        )
+      },
+      applied({ id, before: { lastApplied } }, index) {
+        if (index === lastApplied + 1) return
+        return (
+          `server ${id} applied entry ${index} after entry ${lastApplied}; ` +
+          'entries must be applied exactly once, in log order'
+        )
+      },
+    }
+  },
+}
+
+export const monotonicCommit: Invariant = {
+  name: 'Monotonic Commit',
+  text: 'a committed entry stays committed',
+  section: 'Figure 2; 5.3',
+  ofLogs: true,
+  watch: () => ({
+    advanced({ id, now, before }) {
+      const { commitIndex, lastApplied, lastIndex } = now
+      if (commitIndex < before.commitIndex) {
+        return (
+          `server ${id}’s commit index decreased from ${before.commitIndex} ` +
+          `to ${commitIndex}`
+        )
+      }
+      if (commitIndex <= lastIndex && lastApplied <= commitIndex) return
+      return (
+        `server ${id} has lastApplied ${lastApplied} and commitIndex ${commitIndex}, ` +
+        `and its log ends at ${lastIndex}; each must be at most the next`
+      )
+    },
+  }),
+}

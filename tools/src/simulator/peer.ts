@@ -1,0 +1,47 @@
+import type { Rpc } from '../testlog/event.ts'
+import type { Part } from './part.ts'
+import type { RpcRouter } from './rpc-router.ts'
+
+/** Constructs an RPC stub for another server, with one method per RPC of the part. */
+interface PeerClass {
+  new (messages: Caller, from: number, id: number): object
+}
+
+type Caller = Pick<RpcRouter, 'call'>
+
+const classes = new WeakMap<Part['rpcs'], PeerClass>()
+
+/**
+ * Returns the class shared by all peers of a part. Adding the methods to each instance
+ * instead would slow down every call.
+ */
+export function getPeerClass(rpcs: Part['rpcs']): PeerClass {
+  const peerClass = classes.get(rpcs) ?? createPeerClass(rpcs)
+  classes.set(rpcs, peerClass)
+  return peerClass
+}
+
+function createPeerClass(rpcs: Part['rpcs']): PeerClass {
+  class Peer {
+    readonly id: number
+    readonly from: number
+    readonly messages: Caller
+
+    constructor(messages: Caller, from: number, id: number) {
+      this.messages = messages
+      this.from = from
+      this.id = id
+    }
+  }
+  for (const [method, name] of Object.entries(rpcs)) {
+    const value = function (
+      this: Peer,
+      args: Rpc['args'],
+      onReply: (reply: unknown) => void,
+    ) {
+      this.messages.call(this.from, this.id, method, args, onReply)
+    }
+    Object.defineProperty(Peer.prototype, name, { value })
+  }
+  return Peer
+}

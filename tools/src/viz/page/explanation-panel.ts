@@ -1,0 +1,111 @@
+import { findCause, findEffects } from './causes.ts'
+import { rowSubject } from './cells.ts'
+import { button, h } from './dom.ts'
+import { type EventExplanation, explainEvent, parseEventFields } from './explanation.ts'
+import { formatCount, laneName, rowText, timeText } from './labels.ts'
+import { EVENT, NONE, type Timeline } from './timeline.ts'
+
+/** How many effects to list. One turn of a leader can have hundreds. */
+const MAX_EFFECTS = 12
+
+export interface ExplanationActions {
+  readonly select: (row: number) => void
+  readonly line: (row: number) => Promise<string>
+}
+
+/** Explains an event: what happened, why it matters, its causes and its effects. */
+export function renderExplanation(
+  timeline: Timeline,
+  row: number,
+  actions: ExplanationActions,
+): HTMLElement {
+  const [, gist, message] = rowText(timeline, row)
+  const time = timeline.clock.label(row)
+  const rest = gist && !message.includes(gist) ? `: ${gist}` : ''
+  const why = h('div', { class: 'why' })
+  void loadExplanation(timeline, row, actions).then((explanation) => {
+    why.replaceChildren(...explanationParagraphs(explanation))
+  })
+  return h(
+    'section',
+    { class: 'telling', 'aria-label': 'What happened' },
+    h('h2', {}, ...rowSubject(timeline, row), `${message}${rest}`),
+    h(
+      'p',
+      { class: 'muted' },
+      `${timeline.eventName(row)}, event ${formatCount(row + 1)} at ${time}`,
+    ),
+    why,
+    ...causalLinks(timeline, row, actions),
+  )
+}
+
+async function loadExplanation(
+  timeline: Timeline,
+  row: number,
+  { line }: ExplanationActions,
+): Promise<EventExplanation> {
+  const cause = findCause(timeline, row)
+  // Explaining a reply requires the arguments of its request.
+  const isReply = timeline.event[row] === EVENT.send && cause !== NONE
+  const request = isReply ? parseEventFields(await line(cause)).args : null
+  return explainEvent(timeline, row, parseEventFields(await line(row)), request)
+}
+
+function explanationParagraphs({
+  rule,
+  knew,
+  counted,
+}: EventExplanation): HTMLElement[] {
+  const paragraphs: HTMLElement[] = []
+  if (rule) {
+    const { text, paper } = rule
+    paragraphs.push(h('p', { class: 'rule' }, `${text} `, h('small', {}, `(${paper})`)))
+  }
+  if (knew.length > 0) paragraphs.push(h('p', { class: 'knew' }, knew.join(' ')))
+  if (counted.length > 0) paragraphs.push(quorumDiagram(counted))
+  return paragraphs
+}
+
+/** Draws the members, filling in those that make up the quorum. */
+function quorumDiagram(counted: EventExplanation['counted']): HTMLElement {
+  const number = counted.filter(({ isIn }) => isIn).length
+  const text = `${number} of ${counted.length}`
+  const badges = counted.map(({ id, isIn }) =>
+    h('span', { class: isIn ? 'in' : 'out' }, String(id)),
+  )
+  return h('p', { class: 'majority', role: 'img', 'aria-label': text }, ...badges)
+}
+
+/** Links to the event's cause and effects. */
+function causalLinks(
+  timeline: Timeline,
+  row: number,
+  { select }: ExplanationActions,
+): HTMLElement[] {
+  const linkTo = (to: number) => {
+    const [, , message] = rowText(timeline, to)
+    const offsetMs = (timeline.times[to] ?? 0) - (timeline.times[row] ?? 0)
+    const sign = offsetMs < 0 ? '−' : '+'
+    const name = laneName(timeline, timeline.lane[to] ?? 0)
+    return h(
+      'li',
+      {},
+      button(`${name}: ${message}`, () => select(to)),
+      h('small', {}, ` ${sign}${timeText(Math.abs(offsetMs))} ms`),
+    )
+  }
+  const cause = findCause(timeline, row)
+  const effects = findEffects(timeline, row)
+  const shown = effects.slice(0, MAX_EFFECTS).map(linkTo)
+  const more = effects.length - shown.length
+  if (more > 0) shown.push(h('li', {}, `and ${formatCount(more)} more`))
+  return [
+    ...(cause === NONE ? [] : [list('Cause (M)', [linkTo(cause)])]),
+    ...(shown.length === 0 ? [] : [list('Effects (m)', shown)]),
+  ]
+}
+
+function list(title: string, items: HTMLElement[]): HTMLElement {
+  return h('div', { class: 'chain' }, h('h3', {}, title), h('ul', {}, ...items))
+}

@@ -1,0 +1,36 @@
+/** Formats counts, times and durations. */
+
+/** Formats a time in ms, with enough precision to tell events apart. */
+export function timeText(ms: number): string {
+  return groupThousands((Math.round(ms * 10) / 10).toFixed(1))
+}
+
+export function durationText(ms: number): string {
+  if (ms < 10) return `${Math.round(ms * 100) / 100} ms`
+  if (ms < 1000) return `${Math.round(ms)} ms`
+  if (ms < 120_000) return `${Math.round(ms / 10) / 100} s`
+  if (ms < 3_600_000) return twoUnits(ms / 1000, 60, 'min', 's')
+  if (ms < 48 * 3_600_000) return twoUnits(ms / 60_000, 60, 'h', 'min')
+  return twoUnits(ms / 3_600_000, 24, 'days', 'h')
+}
+
+/** "6 h 5 min", from an amount of the smaller unit. */
+function twoUnits(amount: number, ratio: number, large: string, small: string): string {
+  const rounded = Math.round(amount)
+  const whole = `${formatCount(Math.floor(rounded / ratio))} ${large}`
+  return rounded % ratio === 0 ? whole : `${whole} ${rounded % ratio} ${small}`
+}
+
+export function formatCount(value: number): string {
+  return groupThousands(String(value))
+}
+
+/** Avoids `toLocaleString`, whose first call adds 30 ms to page load. */
+function groupThousands(number: string): string {
+  return number.replace(/\d(?=(\d{3})+(\.|$))/g, '$&,')
+}
+
+/** "1 event", "2 events". */
+export function countWithNoun(value: number, noun: string): string {
+  return `${formatCount(value)} ${noun}${value === 1 ? '' : 's'}`
+}

@@ -1,0 +1,93 @@
+import { inflateBase64 } from './decode.ts'
+import { markMatches, toSearchable, utf8 } from './string-table.ts'
+import { floorIndex, type Timeline } from './timeline.ts'
+
+/** Size of the LRU cache of inflated chunks: enough to jump between a few places. */
+const MAX_CACHED_CHUNKS = 12
+
+/** A log up to this size stays inflated in memory for searching. */
+const MAX_SEARCH_CACHE_BYTES = 64 * 1024 * 1024
+
+/** Returns a compressed chunk as base64. */
+type ChunkSource = (chunk: number) => string
+
+/** The original lines of a log. */
+export interface LineSource {
+  line(row: number): Promise<string>
+  /** A 1 for each row whose line contains this text; ASCII letters match in any case. */
+  find(text: string): Promise<Uint8Array>
+}
+
+/** Inflates the raw lines on demand, one chunk at a time. */
+export class RawLines implements LineSource {
+  private readonly timeline: Timeline
+  private readonly source: ChunkSource
+  /** The first row of each chunk. */
+  private readonly firstRows: number[]
+  private readonly searchable = new Map<number, string>()
+  private readonly cache = new Map<number, Promise<Uint8Array>>()
+
+  constructor(timeline: Timeline, source: ChunkSource) {
+    this.timeline = timeline
+    this.source = source
+    let row = 0
+    this.firstRows = timeline.header.chunkRows.map((rows) => {
+      row += rows
+      return row - rows
+    })
+  }
+
+  async line(row: number): Promise<string> {
+    const chunk = floorIndex(this.firstRows, row)
+    const bytes = await this.chunk(chunk)
+    let start = 0
+    for (let before = this.firstRows[chunk] ?? 0; before < row; before += 1) {
+      start += this.timeline.rawLength[before] ?? 0
+    }
+    return utf8.decode(
+      bytes.subarray(start, start + (this.timeline.rawLength[row] ?? 0)),
+    )
+  }
+
+  async find(text: string): Promise<Uint8Array> {
+    const found = new Uint8Array(this.timeline.rows)
+    for (const [chunk, first] of this.firstRows.entries()) {
+      const all = this.searchable.get(chunk) ?? (await this.searchableChunk(chunk))
+      markMatches(all, this.timeline.rawLength, text, found, first)
+    }
+    return found
+  }
+
+  /**
+   * Inflates the lines during idle time, while the user starts typing a search. A log
+   * too large to cache is inflated on each search instead.
+   */
+  async warmUp(pause: () => Promise<void>): Promise<void> {
+    let bytes = 0
+    for (const length of this.timeline.rawLength) bytes += length
+    if (bytes > MAX_SEARCH_CACHE_BYTES) return
+    for (const chunk of this.firstRows.keys()) {
+      await pause()
+      this.searchable.set(chunk, await this.searchableChunk(chunk))
+    }
+  }
+
+  private async searchableChunk(chunk: number): Promise<string> {
+    return toSearchable(await readAll(inflateBase64(this.source(chunk))))
+  }
+
+  private chunk(number: number): Promise<Uint8Array> {
+    let bytes = this.cache.get(number)
+    if (bytes) this.cache.delete(number)
+    else bytes = readAll(inflateBase64(this.source(number)))
+    this.cache.set(number, bytes)
+    const [oldest] = this.cache.keys()
+    if (this.cache.size > MAX_CACHED_CHUNKS && oldest !== undefined)
+      this.cache.delete(oldest)
+    return bytes
+  }
+}
+
+async function readAll(stream: ReadableStream<Uint8Array>): Promise<Uint8Array> {
+  return new Uint8Array(await new Response(stream).arrayBuffer())
+}

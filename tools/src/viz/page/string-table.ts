@@ -1,0 +1,98 @@
+import type { IntArray } from '../shared/page-format.ts'
+
+/** One optional string per row. */
+export class TextColumn {
+  private readonly numbers: IntArray
+  private readonly texts: PackedStrings
+
+  constructor(numbers: IntArray, texts: PackedStrings) {
+    this.numbers = numbers
+    this.texts = texts
+  }
+
+  at(row: number): string {
+    return this.texts.get(this.numbers[row] ?? 0)
+  }
+
+  /** The index of a row's string. Equal indexes mean equal strings, and 0 means none. */
+  numberAt(row: number): number {
+    return this.numbers[row] ?? 0
+  }
+
+  /** Sets a 1 in `found` for each row whose text contains `text`. */
+  find(text: string, found: Uint8Array): void {
+    const hits = this.texts.find(text)
+    for (let row = 0; row < this.numbers.length; row += 1) {
+      if (hits[this.numbers[row] ?? 0] === 1) found[row] = 1
+    }
+  }
+}
+
+/** Many strings in one buffer, to avoid allocating a million objects. */
+export class PackedStrings {
+  private readonly bytes: Uint8Array
+  private readonly lengths: ArrayLike<number>
+  private readonly starts: Uint32Array
+  private searchable: string | null = null
+
+  /** @param lengths each string's length in UTF-8 bytes. */
+  constructor(bytes: Uint8Array, lengths: ArrayLike<number>) {
+    this.bytes = bytes
+    this.lengths = lengths
+    this.starts = new Uint32Array(lengths.length + 1)
+    for (let i = 0; i < lengths.length; i += 1) {
+      this.starts[i + 1] = (this.starts[i] ?? 0) + (lengths[i] ?? 0)
+    }
+  }
+
+  get(number: number): string {
+    return utf8.decode(this.bytes.subarray(this.starts[number], this.starts[number + 1]))
+  }
+
+  /** A 1 for each string that contains `text`; ASCII letters match in any case. */
+  find(text: string): Uint8Array {
+    const found = new Uint8Array(this.lengths.length)
+    this.searchable ??= toSearchable(this.bytes)
+    markMatches(this.searchable, this.lengths, text, found)
+    return found
+  }
+}
+
+/** Preserves a leading byte-order mark, which is part of the logged text. */
+export const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
+
+/** Decodes each byte as one character. The exact mapping doesn't matter here. */
+const latin1 = new TextDecoder('latin1')
+
+/** Lowercases with one character per byte, so string offsets equal byte offsets. */
+export function toSearchable(bytes: Uint8Array): string {
+  return latin1.decode(bytes).toLowerCase()
+}
+
+/**
+ * Sets a 1 in `found` for each string that contains `text`.
+ * @param all the concatenated strings, from `toSearchable`.
+ * @param lengths each string's length in bytes, read starting at index `first`.
+ */
+export function markMatches(
+  all: string,
+  lengths: ArrayLike<number>,
+  text: string,
+  found: Uint8Array,
+  first = 0,
+): void {
+  const wanted = toSearchable(new TextEncoder().encode(text))
+  let number = first
+  let end = lengths[number] ?? 0
+  let at = all.indexOf(wanted)
+  while (at !== -1) {
+    while (end <= at) {
+      number += 1
+      end += lengths[number] ?? 0
+    }
+    // A match that spans two strings doesn't count. Resume from the next character.
+    const isHit = at + wanted.length <= end
+    if (isHit) found[number] = 1
+    at = all.indexOf(wanted, isHit ? end : at + 1)
+  }
+}

@@ -1,0 +1,68 @@
+import { type Filters, NO_FILTERS } from './filter.ts'
+import type { RowSpacing } from './layout.ts'
+import type { ViewMode } from './view-mode.ts'
+
+/** The view state stored in the URL hash, so that a shared link shows the same thing. */
+export interface ViewState {
+  /** Rows are zero-based. */
+  readonly selected: number | null
+  /** The first visible row. */
+  readonly top: number | null
+  readonly pinned: readonly number[]
+  readonly spacing: RowSpacing
+  /** The user's chosen view mode, or null to pick whichever fits. */
+  readonly look: ViewMode | null
+  readonly filters: Filters
+}
+
+/** Serializes a view. Defaults are omitted, except for the heartbeat setting. */
+export function writeHash(view: ViewState): string {
+  const { selected, top, pinned, spacing, look, filters } = view
+  const fields = new URLSearchParams()
+  if (selected !== null) fields.set('e', String(selected + 1))
+  if (top !== null) fields.set('top', String(top + 1))
+  if (pinned.length > 0) fields.set('pin', pinned.map((row) => row + 1).join(','))
+  if (spacing === 'time') fields.set('space', 'time')
+  if (look !== null) fields.set('look', look)
+  fields.set('hb', filters.hideHeartbeats ? '0' : '1')
+  if (filters.text) fields.set('q', filters.text)
+  if (filters.onlyFound) fields.set('only', '1')
+  if (filters.servers.length > 0) fields.set('hs', filters.servers.join(','))
+  for (const method of filters.methods) fields.append('hm', method)
+  if (filters.events.length > 0) fields.set('he', filters.events.join(','))
+  return `#${fields}`
+}
+
+/** Parses a hash for a run with this many rows, ignoring anything invalid. */
+export function readHash(hash: string, rows: number, defaults: Filters): ViewState {
+  const fields = new URLSearchParams(hash.replace(/^#/, ''))
+  const row = (text: string | null) => {
+    const number = Number(text)
+    return Number.isInteger(number) && number >= 1 && number <= rows ? number - 1 : null
+  }
+  const list = (name: string) => fields.get(name)?.split(',').filter(Boolean) ?? []
+  const heartbeats = fields.get('hb')
+  return {
+    selected: row(fields.get('e')),
+    top: row(fields.get('top')),
+    pinned: list('pin')
+      .map(row)
+      .filter((pin) => pin !== null),
+    spacing: fields.get('space') === 'time' ? 'time' : 'even',
+    look: parseViewMode(fields.get('look')),
+    filters: {
+      ...NO_FILTERS,
+      text: fields.get('q') ?? '',
+      onlyFound: fields.get('only') === '1',
+      hideHeartbeats: heartbeats === null ? defaults.hideHeartbeats : heartbeats === '0',
+      servers: list('hs').map(Number).filter(Number.isInteger),
+      methods: fields.getAll('hm'),
+      // `writeHash` always writes `hb`, so without it the defaults apply.
+      events: heartbeats === null && !fields.has('he') ? defaults.events : list('he'),
+    },
+  }
+}
+
+function parseViewMode(text: string | null): ViewMode | null {
+  return text === 'lanes' || text === 'columns' ? text : null
+}

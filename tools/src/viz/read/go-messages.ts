@@ -1,0 +1,138 @@
+import type { EventName, Fault, LoggedEntry, Role } from '../shared/event.ts'
+import { splitGoList } from './go-values.ts'
+
+/** The facts that can be reliably parsed from one log line of the Go original. */
+export interface ParsedGoLine {
+  readonly event: EventName
+  readonly role?: Role
+  readonly term?: number
+  readonly commitIndex?: number
+  readonly votedFor?: number
+  readonly message?: ParsedGoRpc
+  /** The server's whole log, if the line contains it; Go counts from 0. */
+  readonly entries?: readonly LoggedEntry[]
+  readonly fault?: Fault
+}
+
+/** One end of an RPC, before it is matched with the other. */
+export interface ParsedGoRpc {
+  readonly method: string
+  readonly kind: 'request' | 'reply'
+  readonly isSent: boolean
+  /** The server at the other end, if the line names it. */
+  readonly peer: number | null
+  /** The payload as Go prints it, or null if the line omits it. */
+  readonly body: string | null
+}
+
+const BECOMES = /^becomes (Follower|Candidate|Leader|Dead)\b/
+const TERM = /(?:\bterm=|\bcurrentTerm=|\{Term:)(\d+)/
+const REQUEST_SENT = /^sending (\w+) to (\d+): (?:ni=-?\d+, args=)?(.*)$/
+const REQUEST_RECEIVED = /^(RequestVote|AppendEntries|InstallSnapshot): (\{.*\})/
+const REPLY_SENT = /^(?:\.\.\. )?(\w+) reply: &?(\{.*\})$/
+const REPLY_RECEIVED = /^received (\w+?)Reply (\{.*\})$/
+const APPEND_REPLY_RECEIVED = /^(\w+) reply from (\d+) (?:!?success)/
+const SENDER = /(?:CandidateId|LeaderId):(\d+)/
+const DROPPED = /^(drop|delay) (RequestVote|AppendEntries)/
+const COMMITS = /(?:setting commitIndex=|leader sets commitIndex := )(-?\d+)/
+const SUBMITS = /^Submit received by /
+
+/** Parses the free-form text that a server logs. */
+export function parseServerMessage(text: string): ParsedGoLine {
+  const message = readMessage(text)
+  if (message)
+    return { event: message.isSent ? 'send' : 'receive', ...term(text), message }
+  const [, role] = BECOMES.exec(text) ?? []
+  const entries = readLog(text)
+  if (role) return { event: 'role', role: role as Role, ...term(text), ...entries }
+  const [, commitIndex] = COMMITS.exec(text) ?? []
+  if (commitIndex !== undefined) {
+    return { event: 'commit', commitIndex: Number(commitIndex) }
+  }
+  if (text.startsWith('listening at ')) return { event: 'start' }
+  if (SUBMITS.test(text)) return { event: 'submit' }
+  if (DROPPED.test(text)) return { event: 'drop' }
+  if (text.startsWith('election timer started')) {
+    return { event: 'timer', ...term(text) }
+  }
+  if (text.startsWith('... log')) return { event: 'append', ...entries }
+  if (text.startsWith('send on commitchan')) return { event: 'apply' }
+  return { event: 'note' }
+}
+
+/** `… log is now: [{42 1} {7 2}]`: the commands, each with its term. */
+function readLog(text: string): { entries?: LoggedEntry[] } {
+  const [, list] = /\blog(?: is now: |=)\[(.*)\]$/.exec(text) ?? []
+  if (list === undefined) return {}
+  const entries: LoggedEntry[] = []
+  for (const item of splitGoList(list)) {
+    const [, command, term] = /^\{(.*) (\d+)\}$/.exec(item) ?? []
+    if (term === undefined) return {}
+    entries.push({ index: entries.length, term: Number(term), command })
+  }
+  return { entries }
+}
+
+/** Extracts the server's own term, which can differ from an incoming message's. */
+function term(text: string): { term?: number } {
+  const isIncoming = REQUEST_RECEIVED.test(text) || REPLY_RECEIVED.test(text)
+  const own = isIncoming ? /\bcurrentTerm=(\d+)/.exec(text) : TERM.exec(text)
+  return own ? { term: Number(own[1]) } : {}
+}
+
+function readMessage(text: string): ParsedGoRpc | null {
+  const sends = REQUEST_SENT.exec(text)
+  if (sends) return request(sends[1] ?? '', true, Number(sends[2]), sends[3] ?? '')
+  const receives = REQUEST_RECEIVED.exec(text)
+  if (receives) {
+    const [, method = '', body = ''] = receives
+    const sender = SENDER.exec(body)
+    const peer = sender ? Number(sender[1]) : null
+    return request(method, false, peer, body)
+  }
+  const replySent = REPLY_SENT.exec(text)
+  if (replySent) return reply(replySent[1] ?? '', true, null, replySent[2] ?? null)
+  const replyReceived = REPLY_RECEIVED.exec(text)
+  if (replyReceived)
+    return reply(replyReceived[1] ?? '', false, null, replyReceived[2] ?? null)
+  const acked = APPEND_REPLY_RECEIVED.exec(text)
+  if (acked) return reply(acked[1] ?? '', false, Number(acked[2]), null)
+  return null
+}
+
+function request(
+  method: string,
+  isSent: boolean,
+  peer: number | null,
+  body: string,
+): ParsedGoRpc {
+  return { method, kind: 'request', isSent, peer, body }
+}
+
+function reply(
+  method: string,
+  isSent: boolean,
+  peer: number | null,
+  body: string | null,
+): ParsedGoRpc {
+  return { method, kind: 'reply', isSent, peer, body }
+}
+
+const HARNESS =
+  /^(Disconnect|Reconnect|Crash|Restart|PeerDropCallsAfterN|PeerDontDropCalls) (\d+)/
+
+const FAULT_KINDS: Readonly<Record<string, string>> = {
+  Disconnect: 'disconnect',
+  Reconnect: 'reconnect',
+  Crash: 'crash',
+  Restart: 'restart',
+}
+
+/** Parses the free-form text that the test harness logs. */
+export function parseHarnessMessage(text: string): ParsedGoLine {
+  const [, verb = '', peer] = HARNESS.exec(text) ?? []
+  const kind = FAULT_KINDS[verb]
+  if (kind) return { event: 'fault', fault: { kind, peer: Number(peer) } }
+  if (text.startsWith('submitting')) return { event: 'submit' }
+  return { event: 'note' }
+}

@@ -1,0 +1,87 @@
+import type { SourceLocation } from '../shared/event.ts'
+import { GoTestReader } from './go-test-output.ts'
+import type { Fields } from './ndjson.ts'
+import { plainText } from './plain-text.ts'
+import type { RunRegistry } from './runs.ts'
+
+const RESULTS: ReadonlyMap<unknown, string> = new Map([
+  ['pass', 'PASS'],
+  ['fail', 'FAIL'],
+  ['skip', 'SKIP'],
+])
+
+interface Package {
+  readonly reader: GoTestReader
+  /** The incomplete last line of output. */
+  line: string
+  /** Where that line began. */
+  location?: SourceLocation | undefined
+}
+
+/** Reads `go test -json`, whose output events can split a line anywhere. */
+export class GoJsonReader {
+  private readonly runs: RunRegistry
+  private readonly packages = new Map<unknown, Package>()
+
+  constructor(runs: RunRegistry) {
+    this.runs = runs
+  }
+
+  /** Returns false when the fields are not an event of `go test -json`. */
+  take(fields: Fields, location?: SourceLocation): boolean {
+    const { Action, Package, Test, Output, Elapsed } = fields
+    if (typeof Action !== 'string') return false
+    const pkg = this.getPackage(Package)
+    // The Test field replaces the `=== NAME` lines of `go test -v`.
+    if (typeof Test === 'string' && pkg.line === '') pkg.reader.switchTo(Test)
+    if (typeof Output === 'string') this.appendOutput(pkg, Output, location)
+    const result = RESULTS.get(Action)
+    if (result === undefined || typeof Test !== 'string') return true
+    this.appendOutput(pkg, pkg.line && '\n')
+    // A program that dies prints no result.
+    const seconds = typeof Elapsed === 'number' ? Elapsed : 0
+    if (pkg.reader.isRunning(Test)) {
+      if (result === 'FAIL') pkg.reader.abort(Test)
+      this.appendOutput(
+        pkg,
+        `--- ${result}: ${Test} (${seconds.toFixed(2)}s)\n`,
+        location,
+      )
+    }
+    return true
+  }
+
+  /** Warnings about the log as a whole. */
+  notes(): string[] {
+    return [...this.packages.values()].flatMap(({ reader }) => reader.notes())
+  }
+
+  finish(): void {
+    for (const pkg of this.packages.values()) {
+      this.appendOutput(pkg, pkg.line && '\n')
+      pkg.reader.finish()
+    }
+  }
+
+  private getPackage(name: unknown): Package {
+    const known = this.packages.get(name)
+    if (known) return known
+    const pkg = { reader: new GoTestReader(this.runs), line: '' }
+    this.packages.set(name, pkg)
+    return pkg
+  }
+
+  private appendOutput(pkg: Package, output: string, location?: SourceLocation): void {
+    if (pkg.line === '') pkg.location = location
+    if (!output.includes('\n')) {
+      pkg.line += output
+      return
+    }
+    const lines = (pkg.line + output).split(/\r?\n/)
+    pkg.line = lines.pop() ?? ''
+    for (const line of lines.map((line) => plainText(line).trimEnd())) {
+      if (line !== '') pkg.reader.take(line, Buffer.from(line), pkg.location)
+      pkg.location = location
+    }
+  }
+}

@@ -1,0 +1,37 @@
+const MAX_NAME_LENGTH = 100
+
+/** Windows device names, which are reserved with any extension, and the index page. */
+const RESERVED = /^(?:index|con|prn|aux|nul|com\d|lpt\d)$/
+
+/** Turns a test's name into a file name: letters, digits and hyphens, never a path. */
+export function slugify(text: string): string {
+  const slug = text
+    .normalize('NFKD')
+    .replace(/\p{M}/gu, '')
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/g, '-')
+    .slice(0, MAX_NAME_LENGTH)
+    .replace(/^-+|-+$/g, '')
+  if (slug === '') return 'test'
+  return RESERVED.test(slug) ? `test-${slug}` : slug
+}
+
+/** Hands out unique page file names within a directory. */
+export class FileNames {
+  private readonly taken = new Set<string>()
+  /** The numeric suffix to try next for each base name. */
+  private readonly nextNumber = new Map<string, number>()
+
+  take(test: string, suffix: string | undefined): string {
+    const base = suffix ? `${slugify(test)}-${slugify(suffix)}` : slugify(test)
+    let count = this.nextNumber.get(base) ?? 1
+    let name = count === 1 ? base : `${base}-${count}`
+    while (this.taken.has(name)) {
+      count += 1
+      name = `${base}-${count}`
+    }
+    this.nextNumber.set(base, count + 1)
+    this.taken.add(name)
+    return `${name}.html`
+  }
+}

@@ -1,0 +1,106 @@
+import {
+  describeMembershipChange,
+  entryConfiguration,
+} from '../../testlog/configuration.ts'
+import type { LoggedEntry } from '../shared/event.ts'
+import { Column, TextColumn } from './columns.ts'
+import { commandText } from './event-summary.ts'
+
+/** Node 0: the empty log. */
+const EMPTY = 0
+
+/**
+ * Stores every server's log at every point in time as one tree. A node is an entry, its
+ * parent is the preceding entry, and a log is the path from a node to the root.
+ * Appending moves to a child and truncating moves to an ancestor, so any log state is a
+ * single node number. By Log Matching, servers with the same entries share a node.
+ */
+export class LogTree {
+  readonly commands = new TextColumn()
+  readonly parents = new Column()
+  readonly indexes = new Column()
+  readonly terms = new Column()
+  private readonly children = new Map<string, number>()
+  /** The member IDs of each configuration entry, keyed by node. */
+  private readonly members = new Map<number, readonly number[]>()
+  /**
+   * Nodes keyed by index and term, which by Log Matching determine all earlier entries.
+   */
+  private readonly known = new Map<string, number>()
+
+  constructor() {
+    this.addNode(-1, 0, 0, '')
+  }
+
+  /** Appends entries to the log at `head`, replacing any from their first index on. */
+  append(head: number, entries: readonly LoggedEntry[]): number {
+    const [first] = entries
+    if (!first) return head
+    let node = this.before(head, first.index)
+    for (const entry of entries) {
+      const { index, term, command } = entry
+      const configuration = entryConfiguration(entry)
+      if (!configuration) node = this.child(node, index, term, commandText(command))
+      else {
+        const change = describeMembershipChange(configuration, this.membersAt(node))
+        node = this.child(node, index, term, change)
+        const ids = configuration.members.map(({ id }) => id)
+        this.members.set(node, ids)
+      }
+    }
+    return node
+  }
+
+  /** Describes how an entry changes the cluster; null if it is a command. */
+  changeAt(index: number, term: number): string | null {
+    const node = this.known.get(`${index} ${term}`)
+    if (node === undefined || !this.members.has(node)) return null
+    return this.commands.at(node)
+  }
+
+  /** The members in a log's latest configuration, if known. */
+  private membersAt(head: number): readonly number[] | undefined {
+    if (this.members.size === 0) return undefined
+    let node = head
+    while (node !== EMPTY && !this.members.has(node)) node = this.parents.at(node)
+    return this.members.get(node)
+  }
+
+  /** The log ending at this entry, for a server that received it through a snapshot. */
+  endingWith(index: number, term: number): number {
+    const known = this.known.get(`${index} ${term}`)
+    return known ?? this.child(EMPTY, index, term, 'in a snapshot')
+  }
+
+  /** Whether a log ends with this entry. */
+  endsWith(head: number, index: number, term: number): boolean {
+    return this.indexes.at(head) === index && this.terms.at(head) === term
+  }
+
+  /** Truncates the log, dropping entry `index` and everything after it. */
+  before(head: number, index: number): number {
+    let node = head
+    while (node !== EMPTY && this.indexes.at(node) >= index) node = this.parents.at(node)
+    return node
+  }
+
+  private child(parent: number, index: number, term: number, command: string): number {
+    const key = `${parent} ${index} ${term} ${command}`
+    const known = this.children.get(key)
+    if (known !== undefined) return known
+    const node = this.addNode(parent, index, term, command)
+    this.children.set(key, node)
+    return node
+  }
+
+  private addNode(parent: number, index: number, term: number, command: string): number {
+    const node = this.parents.length
+    this.parents.push(parent)
+    this.indexes.push(index)
+    this.terms.push(term)
+    this.commands.push(command)
+    const name = `${index} ${term}`
+    if (!this.known.has(name)) this.known.set(name, node)
+    return node
+  }
+}

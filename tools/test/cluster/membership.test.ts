@@ -1,0 +1,48 @@
+/** Working out the membership from the servers' status reports. */
+import { expect, test } from 'vitest'
+import { latestMembership, membershipState } from '../../src/cluster/membership.ts'
+import type { ServerStatus } from '../../src/processes/server-state.ts'
+
+const withIds = (...ids: readonly number[]) => ids.map((id) => ({ id }))
+
+function status(fields: Partial<ServerStatus>): ServerStatus {
+  return {
+    ...{
+      id: 0,
+      term: 1,
+      role: 'Follower',
+      leader: null,
+      commitIndex: 0,
+      lastApplied: 0,
+    },
+    ...{ log: { first: 1, last: 0 }, blocked: false },
+    ...{ members: withIds(0, 1, 2), learner: null, removed: [] },
+    ...fields,
+  }
+}
+
+test("prefers the leader's report unless another server has a later term", () => {
+  const followers = [status({}), status({ id: 2 })]
+  const leader = status({ id: 1, role: 'Leader', members: withIds(0, 1), removed: [2] })
+  const view = { members: [0, 1], learner: null, removed: [2] }
+  expect(latestMembership([...followers, leader, null])).toEqual(view)
+  const later = status({ term: 2, members: withIds(0, 1, 2) })
+  expect(latestMembership([leader, later])?.members).toEqual([0, 1, 2])
+})
+
+test('ignores a new server with no configuration, whatever its term', () => {
+  const newServer = status({ id: 3, term: 9, members: [] })
+  expect(latestMembership([newServer, status({})])?.members).toEqual([0, 1, 2])
+  expect(latestMembership([newServer])).toBeNull()
+})
+
+test('returns null for a part with fixed membership', () => {
+  const { removed: _, learner: __, ...fixedMembership } = status({})
+  expect(latestMembership([fixedMembership])).toBeNull()
+})
+
+test('distinguishes members, learners, removed and joining servers', () => {
+  const view = { members: [1, 2], learner: 3, removed: [0] }
+  const all = [0, 1, 3, 4].map((id) => membershipState(view, id))
+  expect(all).toEqual(['removed', 'member', 'learns', 'no member yet'])
+})

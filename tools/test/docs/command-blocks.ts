@@ -1,0 +1,107 @@
+/** Parses the commands in a chapter, along with their expected output. */
+import { type CodeBlock, parseCodeBlocks } from '../../src/markdown/read.ts'
+
+/** An edit to a file, as a diff without line numbers, or a new file's contents. */
+interface FileEdit {
+  readonly file: string
+  readonly lines: readonly string[]
+  readonly isNew?: true
+}
+
+/** A command and the edits before it. Edits are undone afterward, but new files stay. */
+export interface DocCommand {
+  readonly changes: readonly FileEdit[]
+  readonly command: string
+  /**
+   * Expected output. A `…` line matches any lines, and an inline `…` matches any text.
+   */
+  readonly output: readonly string[]
+  readonly exitCode: number
+  /** The command's line number. */
+  readonly line: number
+}
+
+/** Commands are in `console` blocks, each marked as run, or as not run with a reason. */
+export function parseDocCommands(text: string): DocCommand[] {
+  const steps: DocCommand[] = []
+  let changes: FileEdit[] = []
+  for (const block of parseCodeBlocks(text)) {
+    const file = /^change: (\S+)$/.exec(block.marker)?.[1]
+    if (file) {
+      changes.push({ file, lines: block.lines })
+      continue
+    }
+    const newFile = /^file: (\S+)$/.exec(block.marker)?.[1]
+    if (newFile) {
+      changes.push({ file: newFile, lines: block.lines, isNew: true })
+      continue
+    }
+    if (block.language !== 'console') continue
+    if (/^not run: ./.test(block.marker)) continue
+    const run = /^run(?: exit (?<code>\d+))?$/.exec(block.marker)
+    if (!run) {
+      throw new Error(
+        `line ${block.firstLine - 1}: a console block must be preceded by ` +
+          '<!-- run -->, <!-- run exit 1 --> or <!-- not run: why -->',
+      )
+    }
+    steps.push(...commandsIn(block, changes, Number(run.groups?.code ?? 0)))
+    changes = []
+  }
+  if (changes.length > 0) throw new Error('the last change is not followed by a command')
+  return steps
+}
+
+function commandsIn(
+  block: CodeBlock,
+  changes: readonly FileEdit[],
+  exitCode: number,
+): DocCommand[] {
+  const starts = block.lines.flatMap((line, at) => (line.startsWith('$ ') ? [at] : []))
+  if (starts[0] !== 0) {
+    throw new Error(`line ${block.firstLine}: a console block must begin with "$ "`)
+  }
+  return starts.map((start, i) => ({
+    // An edit applies to every command in its block, but a new file is written once.
+    changes: i === 0 ? changes : changes.filter(({ isNew }) => !isNew),
+    command: (block.lines[start] as string).slice(2),
+    output: block.lines.slice(start + 1, starts[i + 1]),
+    exitCode,
+    line: block.firstLine + start,
+  }))
+}
+
+/** @returns the first expected line that the output doesn't match, or null. */
+export function firstMismatch(
+  expected: readonly string[],
+  output: string,
+): string | null {
+  const lines = output.trimEnd().split('\n')
+  let at = 0
+  let canSkip = false
+  for (const line of expected) {
+    if (line === '…') {
+      canSkip = true
+      continue
+    }
+    const pattern = lineToRegExp(line)
+    let found = at
+    while (canSkip && found < lines.length && !pattern.test(lines[found] as string)) {
+      found += 1
+    }
+    if (!pattern.test(lines[found] ?? '\0')) return line
+    at = found + 1
+    canSkip = false
+  }
+  if (canSkip || at >= lines.length || expected.length === 0) return null
+  return `unexpected extra output: ${lines[at]}`
+}
+
+function lineToRegExp(line: string): RegExp {
+  const pieces = line.trimEnd().split('…').map(escapeRegExp)
+  return new RegExp(`^${pieces.join('.*')}\\s*$`)
+}
+
+function escapeRegExp(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&')
+}

@@ -1,0 +1,93 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { makeExercise } from '../../src/exercise/make.ts'
+import { readPlan } from '../../src/exercise/plan.ts'
+import { SolutionPatcher } from '../../src/exercise/solution-patcher.ts'
+import { bisectMethods } from '../../src/grade/bisect.ts'
+import {
+  hideSolutionBlocks,
+  writeSpoilerFreeChapter,
+} from '../../src/grade/spoiler-free.ts'
+import { emptyFolder, replaceInFile } from './copy.ts'
+
+describe('bisecting a failure', () => {
+  const all = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
+  test.each([
+    { wrong: [] },
+    { wrong: ['a'] },
+    { wrong: ['d'] },
+    { wrong: ['g'] },
+    { wrong: ['b', 'f'] },
+  ])('finds the buggy methods: %j', async ({ wrong: buggy }) => {
+    const found = await bisectMethods(all, async (given) =>
+      buggy.every((method) => given.includes(method)),
+    )
+    // If the test always passes, the choice of method is arbitrary.
+    expect(found).toEqual(buggy.length === 0 ? ['g'] : buggy)
+  })
+
+  test('finds nothing if the test fails with every method replaced', async () => {
+    expect(await bisectMethods(all, async () => false)).toEqual([])
+    expect(await bisectMethods([], async () => true)).toEqual([])
+  })
+})
+
+test('stubs are filled in from the solution without shifting line numbers', () => {
+  const folder = emptyFolder('part1')
+  makeExercise({ root: ROOT, part: 'part1', folder, stage: 2, force: false })
+  replaceInFile(folder, 'src/raft.ts', '/ 2) + 1', '/ 2) + 2 - 1')
+  const patcher = SolutionPatcher.of(ROOT, 'part1', folder, readPlan(ROOT, 'part1'))
+  const method = (name: string) => `src/raft.ts#ConsensusModule.${name}`
+  expect(patcher?.written).toEqual([method('majority')])
+  expect(patcher?.missing).toContain(method('requestVote'))
+  const own = readFileSync(join(folder, 'src/raft.ts'), 'utf8').split('\n')
+  const [patched] = patcher?.with([]) ?? []
+  const lines = (patched?.text ?? '').split('\n')
+  expect(patched?.text).not.toContain("'not yet: ")
+  expect(lines).toHaveLength(own.length)
+  const at = own.findIndex((line) => line.includes('+ 2 - 1'))
+  expect(lines[at]).toBe(own[at])
+  const [given] = patcher?.with([method('majority')]) ?? []
+  expect(given?.text).not.toContain('+ 2 - 1')
+})
+
+test('the spoiler-free chapter hides the solution’s code', () => {
+  const chapter = [
+    'Before.',
+    '',
+    '<!-- excerpt: part1/src/raft.ts#A.vote from "a" to "b" -->',
+    '```ts',
+    'the solution',
+    '```',
+    '',
+    '<!-- excerpt: part1/src/raft.ts#A.other -->',
+    '```ts',
+    'a helper',
+    '```',
+    '',
+    '<!-- change: part1/src/raft.ts -->',
+    '```diff',
+    '-the solution',
+    '```',
+    '',
+    'After.',
+  ].join('\n')
+  const redacted = hideSolutionBlocks(chapter, new Set(['part1/src/raft.ts#A.vote']))
+  expect(redacted).toContain('The code of `vote` is hidden')
+  expect(redacted).toContain('a helper')
+  expect(redacted).not.toContain('the solution')
+  expect(redacted).toMatch(/^Before\..*After\.$/s)
+})
+
+test('the spoiler-free chapter neither quotes nor links to the solution', async () => {
+  const folder = emptyFolder('part1')
+  const outDir = join(folder, 'out')
+  await writeSpoilerFreeChapter({ root: ROOT, folder, outDir }, 'part1', 'Heartbeats')
+  const copy = readFileSync(join(outDir, 'part1.md'), 'utf8')
+  expect(copy).not.toMatch(/Math\.floor|observeTerm\(reply/)
+  expect(copy).toContain('`observeTerm` comes first')
+  const [, link = ''] = /\]\((\S+raft\.ts)\)/.exec(copy) ?? []
+  expect(join(outDir, link)).toBe(join(folder, 'src/raft.ts'))
+})

@@ -1,0 +1,157 @@
+/** Common bugs in parts 1 and 2, and the chapter sections that explain them. */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { applyBug, readGallery } from '../../src/parts/gallery-bugs.ts'
+import { replaceInFile } from './copy.ts'
+
+export interface CommonBug {
+  readonly name: string
+  readonly part: string
+  /** Chapter headings. The grader must point to at least one of them. */
+  readonly explainedIn: readonly string[]
+  /** What the hint must say, for bugs whose opposite fails a similar test. */
+  readonly hint?: RegExp
+  /** Introduces the bug into a copy of the part. */
+  readonly make: (folder: string) => void
+}
+
+const ELECTION_TIMEOUT_HEADING = "A follower's patience"
+const RAFT = 'src/raft.ts'
+
+/** The headings for gallery bugs, by bug name. */
+const GALLERY_HEADINGS: Readonly<Record<string, readonly string[]>> = {
+  'vote-forgotten': ['votedFor is not reset in a new term'],
+  'stale-vote-replies': ['Counting votes'],
+  'half-is-enough': ['Counting votes'],
+  'heartbeats-not-heard': [ELECTION_TIMEOUT_HEADING, 'Heartbeats'],
+  'heartbeats-once': ['Heartbeats'],
+  'leader-times-out': ['Heartbeats'],
+  'same-timeout': [ELECTION_TIMEOUT_HEADING],
+  'leader-keeps-leading': ['votedFor is not reset in a new term'],
+  'candidate-ignores-leader': ['Heartbeats', 'votedFor is not reset in a new term'],
+  'second-vote': ['Giving a vote'],
+  'votes-kept': ['Asking for votes', 'Counting votes'],
+  'timer-reset-by-anyone': [ELECTION_TIMEOUT_HEADING, 'Giving a vote'],
+  'any-log-wins': ['Voting for logs'],
+  'log-by-length': ['Voting for logs'],
+  'log-by-both': ['Voting for logs'],
+  'leader-not-counted': ['Committing'],
+  'figure-8': ['Committing'],
+  'applied-at-once': ['Committing', 'Taking a command'],
+  'next-not-moved': ['Answers'],
+  'match-from-log': ['Answers'],
+  'match-kept': ['What a server knows'],
+  'commit-index-falls': ['Applying', 'Accepting entries'],
+  'truncate-always': ['Accepting entries'],
+  'conflict-kept': ['Accepting entries'],
+  'heartbeat-unchecked': ['Accepting entries'],
+  'prev-term-unchecked': ['Accepting entries'],
+}
+
+function edit(
+  name: string,
+  part: string,
+  explainedIn: readonly string[],
+  from: string,
+  to: string,
+  hint?: RegExp,
+): CommonBug {
+  return {
+    ...{ name, part, explainedIn },
+    ...(hint && { hint }),
+    make: (folder) => replaceInFile(folder, RAFT, from, to),
+  }
+}
+
+const HANDWRITTEN_BUGS = [
+  edit(
+    'a stale heartbeat resets the timer',
+    ...(['part1', ['Heartbeats']] as const),
+    '// A term has one leader (5.2)',
+    "if (this.role !== 'Leader') this.resetElectionTimer()\n// (5.2)",
+    /reject a stale leader .* leave the election timer alone/,
+  ),
+  edit(
+    'a heartbeat resets the timer before the role is checked',
+    ...(['part1', ['Heartbeats']] as const),
+    '// A term has one leader (5.2)',
+    'this.resetElectionTimer()\n// (5.2)',
+    /reject a stale leader .* leave the election timer alone/,
+  ),
+  edit(
+    'a granted vote does not reset the timer',
+    ...(['part1', ['Giving a vote']] as const),
+    '      this.resetElectionTimer()\n    }\n    return { term',
+    '    }\n    return { term',
+    /restart the election timer when you grant the vote, but never when you deny it/,
+  ),
+  edit(
+    'the term of a late reply is ignored',
+    ...(['part2', ['Answers']] as const),
+    "this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
+    "if (this.role === 'Leader') this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
+    /term of every reply to observeTerm, even if the reply is late/,
+  ),
+  edit(
+    'a candidate sets no new timer',
+    ...(['part1', ['Asking for votes']] as const),
+    'this.resetElectionTimer()\n    this.countVotes()',
+    'this.countVotes()',
+  ),
+  edit(
+    'a real timer is used',
+    ...(['part1', [ELECTION_TIMEOUT_HEADING]] as const),
+    'this.electionTimer = this.clock.setTimeout',
+    'this.electionTimer = setTimeout',
+  ),
+  edit(
+    'Math.random is used',
+    ...(['part1', [ELECTION_TIMEOUT_HEADING]] as const),
+    'this.random() * (max',
+    'Math.random() * (max',
+  ),
+  edit(
+    'a late reply wakes a stopped server',
+    ...(['part1', ['votedFor is not reset in a new term']] as const),
+    "term > this.currentTerm && this.role !== 'Dead'",
+    'term > this.currentTerm',
+  ),
+  edit(
+    'the old timer is not cleared',
+    ...(['part1', [ELECTION_TIMEOUT_HEADING]] as const),
+    'this.clock.clearTimeout(this.electionTimer)\n    this.electionTimer =',
+    'this.electionTimer =',
+  ),
+  edit(
+    'a vote that never comes back in a new term',
+    ...(['part1', ['votedFor is not reset in a new term', 'Giving a vote']] as const),
+    'this.votedFor = null\n      this.leaderId',
+    'this.leaderId',
+  ),
+  edit(
+    'the consistency check ignores the log length',
+    ...(['part2', ['Accepting entries']] as const),
+    'index <= this.lastLogIndex() && this.termAt(index) === term',
+    'this.termAt(index) === term',
+  ),
+  edit(
+    'nextIndex starts one too low',
+    ...(['part2', ['What a server knows', 'Sending entries']] as const),
+    'const nextIndex = this.lastLogIndex() + 1',
+    'const nextIndex = this.lastLogIndex()',
+  ),
+]
+
+const { mistakes } = readGallery()
+
+export const COMMON_BUGS: readonly CommonBug[] = [
+  ...HANDWRITTEN_BUGS,
+  ...Object.entries(GALLERY_HEADINGS).map(([name, explainedIn]) => {
+    const mistake = mistakes.find((each) => each.name === name)
+    if (!mistake) throw new Error(`the gallery has no ${name}`)
+    const { part, path } = mistake
+    const make = (folder: string) =>
+      writeFileSync(join(folder, path.slice(part.length)), applyBug(mistake))
+    return { name, part, explainedIn, make }
+  }),
+]

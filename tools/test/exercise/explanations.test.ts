@@ -1,0 +1,51 @@
+/**
+ * How the grader explains common bugs. EXERCISE_ALL=1 tries all of them, and prints a
+ * summary of each.
+ */
+import { join } from 'node:path'
+import { afterAll, describe, expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { grade } from '../../src/grade/grade.ts'
+import { COMMON_BUGS } from './common-bugs.ts'
+import { copySolution, SLOW } from './copy.ts'
+
+const runsAll = Boolean(process.env.EXERCISE_ALL)
+/** A single-server bug, a cluster bug, and one whose opposite fails a similar test. */
+const SAMPLE = [
+  'a candidate sets no new timer',
+  'figure-8',
+  'a stale heartbeat resets the timer',
+]
+const chosen = COMMON_BUGS.filter(({ name }) => runsAll || SAMPLE.includes(name))
+
+let explained = 0
+let shown = 0
+
+describe.each(chosen)('$name', ({ name, part, make, explainedIn, hint }) => {
+  test('gets an explanation and a counterexample', SLOW, async () => {
+    const folder = copySolution(part)
+    make(folder)
+    const exercise = `exercises/${part}`
+    const seedCounts = { seeds: 1_000, scenarioSeeds: 3, showSeeds: hint ? 0 : 3_000 }
+    const location = { root: ROOT, name: exercise, folder, outDir: join(folder, 'out') }
+    const { failure } = await grade({ ...location, ...seedCounts })
+    if (hint) expect(failure?.why).toMatch(hint)
+    const isExplained = explainedIn.some((heading) => failure?.read.includes(heading))
+    if (isExplained) explained += 1
+    if (failure?.run) shown += 1
+    if (runsAll) {
+      const run = failure?.run ? `${failure.run.what}` : 'no run'
+      console.log([name, failure?.why, failure?.read, run, isExplained].join('\n    '))
+    } else {
+      expect(failure?.read).toContain(explainedIn[0])
+      if (!hint) expect(failure?.run?.story).toBeDefined()
+    }
+  })
+})
+
+afterAll(() => {
+  if (!runsAll) return
+  console.log(`${explained} of ${chosen.length} explained, ${shown} shown in a run`)
+  expect(explained).toBeGreaterThanOrEqual(30)
+  expect(shown).toBeGreaterThanOrEqual(20)
+})

@@ -1,0 +1,39 @@
+import { generateSchedule } from '../../src/explore/generate.ts'
+import { loadPart } from '../../src/explore/load.ts'
+import { runSchedule, type Violation } from '../../src/explore/run.ts'
+import type { Schedule } from '../../src/explore/schedule.ts'
+import { generatorOptionsFor } from '../../src/explore/search.ts'
+import { compileWithBug, findGalleryBug } from '../../src/parts/gallery-bugs.ts'
+import type { Part } from '../../src/simulator/part.ts'
+
+/** For tests that start processes or run searches, which are slow on a busy machine. */
+export const SLOW = { timeout: 60_000 }
+
+export interface FoundBug {
+  readonly part: Part
+  readonly seed: number
+  readonly schedule: Schedule
+  readonly violation: Violation
+}
+
+/** Generates a seed's schedule with the explorer's default options. */
+export function defaultSchedule(
+  part: Part,
+  seed: number,
+  duration = 5,
+  lease = false,
+): Schedule {
+  return generateSchedule(seed, generatorOptionsFor(part, { duration, lease }), part)
+}
+
+/** Finds the first seed that exposes a bug. @throws if there is none up to `seeds`. */
+export async function findFailingSeed(name: string, seeds: number): Promise<FoundBug> {
+  const bug = findGalleryBug(name)
+  const part = await loadPart(await compileWithBug(bug))
+  for (let seed = 1; seed <= seeds; seed += 1) {
+    const schedule = defaultSchedule(part, seed, 5, bug.lease)
+    const { violation } = await runSchedule(part, schedule)
+    if (violation) return { part, seed, schedule, violation }
+  }
+  throw new Error(`${name} was not found with ${seeds} seeds`)
+}

@@ -1,0 +1,135 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { expect, test } from 'vitest'
+import {
+  checkPartImports,
+  checkToolImports,
+  type ImportReport,
+} from '../src/checks/imports.ts'
+
+/** Enough to start a process on a busy machine. */
+const TIMEOUT_MS = 30_000
+
+type FileContents = Readonly<Record<string, string>>
+
+async function problemsIn(
+  files: FileContents,
+  check: (root: string) => Promise<ImportReport>,
+): Promise<string[]> {
+  const root = mkdtempSync(join(tmpdir(), 'imports-'))
+  try {
+    for (const [file, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(root, file)), { recursive: true })
+      writeFileSync(join(root, file), text)
+    }
+    const { modules, problems } = await check(root)
+    const sources = Object.keys(files).filter((file) => file.endsWith('.ts'))
+    expect(modules).toBeGreaterThanOrEqual(sources.length)
+    return [...problems].sort()
+  } finally {
+    rmSync(root, { recursive: true })
+  }
+}
+
+function toolProblems(files: FileContents): Promise<string[]> {
+  return problemsIn(
+    { 'scripts/a.ts': '', 'playground/a.ts': '', ...files },
+    checkToolImports,
+  )
+}
+
+/** Checks a part that has these files in `src`. */
+function partProblems(files: FileContents, settings = {}): Promise<string[]> {
+  const sources = Object.entries(files).map(([file, text]) => [
+    `part4/src/${file}`,
+    text,
+  ])
+  const all = {
+    'part4/package.json': JSON.stringify(settings),
+    ...Object.fromEntries(sources),
+  }
+  return problemsIn(all, (root) => checkPartImports(root, ['part4']))
+}
+
+test('an allowed import passes', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const files = {
+    'tools/src/simulator/a.ts': "import { b } from '../testlog/b.ts'\nb()\n",
+    'tools/src/testlog/b.ts': 'export const b = () => {}\n',
+  }
+  expect(await toolProblems(files)).toEqual([])
+})
+
+test('upward imports, cycles, unlisted modules and Node in pages are reported', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const problems = await toolProblems({
+    'tools/src/simulator/a.ts':
+      "import type { B } from '../testlog/b.ts'\nexport type A = B\n",
+    'tools/src/testlog/b.ts':
+      "import type { A } from '../simulator/a.ts'\nexport type B = A\n",
+    'tools/src/viz/page/c.ts': "import '../shared/h.ts'\n",
+    'tools/src/viz/read/d.ts': "import '../write/e.ts'\n",
+    'tools/src/viz/write/e.ts': '',
+    'tools/src/attic/f.ts': "import '../cli/g.ts'\n",
+    'tools/src/cli/g.ts': '',
+    'tools/src/viz/shared/h.ts': "import { open } from 'node:fs/promises'\nopen()\n",
+  })
+  expect(problems).toEqual([
+    'tools/src/attic/f.ts → tools/src/cli/g.ts: tools/.dependency-cruiser.js must list this module',
+    'tools/src/simulator → tools/src/testlog → tools/src/simulator: modules must not form a cycle',
+    'tools/src/simulator/a.ts → tools/src/testlog/b.ts → tools/src/simulator/a.ts: imports must not form a cycle',
+    'tools/src/testlog → tools/src/simulator → tools/src/testlog: modules must not form a cycle',
+    'tools/src/testlog/b.ts → tools/src/simulator/a.ts: testlog may import no other module',
+    'tools/src/viz/page/c.ts → fs/promises: browser code must not import Node built-ins',
+    'tools/src/viz/read/d.ts → tools/src/viz/write/e.ts: viz/read may import viz/shared',
+    'tools/src/viz/shared/h.ts → fs/promises: browser code must not import Node built-ins',
+  ])
+})
+
+test('layered imports within a part pass', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const files = {
+    'messages.ts': 'export type Term = number\n',
+    'raft.ts': "export type * from './messages.ts'\n",
+    'operation/gate.ts':
+      "import type { Term } from '../raft.ts'\nexport type A = Term\n",
+    'operation/serve.ts': "import './gate.ts'\n",
+  }
+  expect(await partProblems(files)).toEqual([])
+})
+
+test('a type-only cycle and an import in messages.ts are reported', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const files = {
+    'messages.ts': "import type { Entry } from './log.ts'\nexport type A = Entry\n",
+    'log.ts': 'export type Entry = string\n',
+    'raft.ts': "import type { Disk } from './storage.ts'\nexport type B = Disk\n",
+    'storage.ts': "import type { B } from './raft.ts'\nexport type Disk = B\n",
+  }
+  expect(await partProblems(files)).toEqual([
+    'part4/src/messages.ts → part4/src/log.ts: messages.ts must import nothing',
+    'part4/src/raft.ts → part4/src/storage.ts → part4/src/raft.ts: imports within a part must not form a cycle',
+  ])
+})
+
+test('only listed files may import from src/operation', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const files = {
+    'main.ts': "await import('./operation/serve.ts')\n",
+    'raft.ts': "import type { A } from './operation/serve.ts'\nexport type B = A\n",
+    'operation/serve.ts': 'export type A = string\n',
+  }
+  const rule =
+    'src/operation may be imported only from inside it, or by files listed under "mayUseOperation" in package.json'
+  const main = `part4/src/main.ts → part4/src/operation/serve.ts: ${rule}`
+  const raft = `part4/src/raft.ts → part4/src/operation/serve.ts: ${rule}`
+  expect(await partProblems(files)).toEqual([main, raft])
+  const settings = { mayUseOperation: ['src/main.ts'] }
+  expect(await partProblems(files, settings)).toEqual([raft])
+})

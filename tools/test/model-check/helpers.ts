@@ -1,0 +1,42 @@
+import { loadPart } from '../../src/explore/load.ts'
+import {
+  type Bounds,
+  type ClusterState,
+  ModelChecker,
+} from '../../src/model-check/search.ts'
+import { compilePart } from '../../src/parts/compile.ts'
+import { compileWithBug, findGalleryBug } from '../../src/parts/gallery-bugs.ts'
+import type { Part } from '../../src/simulator/part.ts'
+
+/** Searches can take a while on a busy machine. */
+export const SLOW = { timeout: 120_000 }
+
+export async function loadNamedPart(name: string): Promise<Part> {
+  return loadPart(await compilePart(name))
+}
+
+export async function loadPartWithBug(bug: string): Promise<Part> {
+  return loadPart(await compileWithBug(findGalleryBug(bug)))
+}
+
+/** Returns bounds that allow only the given events. */
+export function boundsWith(bounds: Partial<Bounds>): Bounds {
+  const zero = { timeouts: 0, heartbeats: 0, commands: 0, crashes: 0, doubled: 0 }
+  return { ...zero, ...bounds }
+}
+
+/** Runs an exhaustive search. */
+export function searchAll(part: Part, bounds: Partial<Bounds>, servers = 3) {
+  const search = new ModelChecker(part, servers)
+  const options = { bounds: boundsWith(bounds), isGoal: null, isOver: () => false }
+  return search.run(search.start, options)
+}
+
+/** Returns a state's successors, and their sorted keys or violation messages. */
+export function successors(search: ModelChecker, from: ClusterState, bounds: Bounds) {
+  const next = search.stepsFrom(from, bounds).map((step) => search.take(from, step))
+  const names = next.map(({ after, violation }) => {
+    return violation ? `! ${violation.message}` : search.nameOf(after)
+  })
+  return { next, names: [...new Set(names)].sort() }
+}

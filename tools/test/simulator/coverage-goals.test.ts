@@ -1,0 +1,105 @@
+/** Each snapshot coverage goal is counted when it happens, and only then. */
+import { expect, test } from 'vitest'
+import { part as part5 } from '../../../part5/test/lab.ts'
+import { part as part6 } from '../../../part6/test/lab.ts'
+import { takeCoverage } from '../../src/simulator/coverage.ts'
+import { COVERAGE_OBSERVERS } from '../../src/simulator/coverage-goals.ts'
+import { CrashTriggers } from '../../src/simulator/crash-triggers.ts'
+import { InvariantChecker } from '../../src/simulator/invariants/checker.ts'
+import { PowerFailure } from '../../src/simulator/machine.ts'
+import type { Part } from '../../src/simulator/part.ts'
+import type { ServerView, SnapshotsView } from '../../src/simulator/view.ts'
+
+const NONE: SnapshotsView = {
+  lastIndex: 0,
+  isTaking: false,
+  isArriving: false,
+  isSending: false,
+}
+
+function view(fields: Partial<ServerView> = {}): ServerView {
+  return {
+    term: 1,
+    votedFor: null,
+    role: 'Follower',
+    commitIndex: 0,
+    lastApplied: 0,
+    firstIndex: 1,
+    lastIndex: 0,
+    entryAt: () => undefined,
+    snapshots: NONE,
+    ...fields,
+  }
+}
+
+/** The snapshot goals reached since the last call. */
+function snapshotGoalsReached(): string[] {
+  const counts = Object.entries(takeCoverage(part6 as unknown as Part))
+  return counts.flatMap(([name, count]) =>
+    count > 0 && name.includes('snapshot') ? name : [],
+  )
+}
+
+function goalsAfter(...views: ServerView[]): string[] {
+  snapshotGoalsReached()
+  const checker = new InvariantChecker(COVERAGE_OBSERVERS)
+  for (const state of views) checker.observe(0, state)
+  return snapshotGoalsReached()
+}
+
+test('snapshot goals apply only to parts with snapshots', () => {
+  const names = Object.keys(takeCoverage(part5 as unknown as Part))
+  expect(names).toContain('a split vote')
+  expect(names.filter((name) => name.includes('snapshot'))).toEqual([])
+})
+
+test('entries are applied while a snapshot arrives', () => {
+  const applyIn = (snapshots: SnapshotsView) => {
+    new InvariantChecker(COVERAGE_OBSERVERS).applied(0, view({ snapshots }), {
+      index: 1,
+      term: 1,
+      command: 'x',
+    })
+    return snapshotGoalsReached()
+  }
+  expect(applyIn(NONE)).toEqual([])
+  expect(applyIn({ ...NONE, isArriving: true })).toEqual([
+    'entries are applied while a snapshot arrives',
+  ])
+})
+
+test('a snapshot is taken while another arrives', () => {
+  const taking = { ...NONE, isTaking: true }
+  const arriving = { ...NONE, isArriving: true }
+  expect(goalsAfter(view({ snapshots: taking }), view({ snapshots: arriving }))).toEqual(
+    [],
+  )
+  expect(goalsAfter(view({ snapshots: { ...taking, isArriving: true } }))).toEqual([
+    'a snapshot is taken while another arrives',
+  ])
+})
+
+test('a leader is deposed while sending a snapshot', () => {
+  const sends = view({ role: 'Leader', snapshots: { ...NONE, isSending: true } })
+  const follows = view({ term: 2 })
+  expect(goalsAfter(view({ role: 'Leader' }), follows)).toEqual([])
+  expect(goalsAfter(sends, view({ role: 'Leader' }), follows)).toEqual([])
+  expect(goalsAfter(sends, follows)).toEqual([
+    'a leader is deposed that sends a snapshot',
+  ])
+})
+
+test('power is lost after a snapshot is durable, before the log is updated', () => {
+  const losePowerAt = (completedWrite: string | null) => {
+    snapshotGoalsReached()
+    const crashes = new CrashTriggers(() => {})
+    crashes.arm(0, view(), { on: 'write', count: 0 }, () => {})
+    expect(() => crashes.atWrite(0, completedWrite)).toThrow(PowerFailure)
+    return snapshotGoalsReached()
+  }
+  expect(losePowerAt(null)).toEqual([])
+  expect(losePowerAt('sync')).toEqual([])
+  expect(losePowerAt('end')).toEqual([
+    'power is lost when a snapshot is durable, before the log that follows on it',
+  ])
+})

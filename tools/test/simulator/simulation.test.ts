@@ -1,0 +1,137 @@
+import { expect, test } from 'vitest'
+import { part } from '../../../part2/test/lab.ts'
+import { beginFault } from '../../src/simulator/faults/index.ts'
+import type { ClientEnvironment, ServerDependencies } from '../../src/simulator/part.ts'
+import { Simulation } from '../../src/simulator/simulation.ts'
+import { silentLogger } from '../../src/testlog/logger.ts'
+
+const REPLY_DELAY_MS = 100
+
+/** A cluster whose servers reply after a delay, through a promise or a callback. */
+function slowReplySimulation(
+  replyStyle: 'by promise' | 'by callback',
+  seed = 1,
+): Simulation {
+  type OnReply = (reply: object) => void
+  const build = (dependencies: ServerDependencies) => {
+    const server = part.build(dependencies)
+    const pending: OnReply[] = []
+    const replyLater = (onDone: OnReply) =>
+      dependencies.clock.setTimeout(() => onDone({ thought: true }), REPLY_DELAY_MS)
+    const operate = (_args: unknown, onReply: OnReply) => {
+      if (replyStyle === 'by promise') return new Promise(replyLater)
+      pending.push(onReply)
+      replyLater(onReply)
+      return undefined
+    }
+    const stop = () => {
+      for (const onReply of pending) onReply({ thought: false })
+    }
+    return Object.assign(server, { operate, stop })
+  }
+  const slowPart = { ...part, rpcs: { ...part.rpcs, Operate: 'operate' }, build }
+  const world = new Simulation({
+    part: slowPart as typeof part,
+    size: 3,
+    seed,
+    logger: () => silentLogger,
+  })
+  world.startAll()
+  return world as unknown as Simulation
+}
+
+function operate(
+  world: Simulation,
+  client: ClientEnvironment,
+  server: number,
+): Promise<number> {
+  return new Promise((resolve) =>
+    client.send(server, 'Operate', {}, () => resolve(world.clock.now())),
+  )
+}
+
+/** Returns the arrival times of the replies to two sequential requests. */
+async function replyTimes(seed: number): Promise<number[]> {
+  const world = slowReplySimulation('by promise', seed)
+  const client = world.join()
+  const times: number[] = []
+  const sendRequests = async () => {
+    while (times.length < 2) times.push(await operate(world, client, 0))
+  }
+  void sendRequests()
+  await world.sleep(1_000)
+  return times
+}
+
+test('async code runs deterministically in virtual time', async () => {
+  const times = await replyTimes(1)
+  // Two requests, each taking 100 ms plus a round trip.
+  expect(times[1]).toBeGreaterThan(204)
+  expect(times[1]).toBeLessThan(220)
+  expect(await replyTimes(1)).toEqual(times)
+  expect(await replyTimes(2)).not.toEqual(times)
+})
+
+test('a delayed reply arrives at the same time by promise or by callback', async () => {
+  const [first, second] = await Promise.all(
+    (['by promise', 'by callback'] as const).map(async (replyStyle) => {
+      const world = slowReplySimulation(replyStyle)
+      const client = world.join()
+      return world.until(operate(world, client, 0))
+    }),
+  )
+  expect(first).toBeGreaterThan(REPLY_DELAY_MS)
+  expect(first).toBeLessThanOrEqual(REPLY_DELAY_MS + 10)
+  expect(second).toBe(first)
+})
+
+test('a crashed server never sends its pending replies', async () => {
+  for (const replyStyle of ['by promise', 'by callback'] as const) {
+    const world = slowReplySimulation(replyStyle)
+    const reply = operate(world, world.join(), 0)
+    await world.sleep(REPLY_DELAY_MS / 2)
+    world.crash(0)
+    world.reboot(0)
+    await expect(world.until(reply, 500)).rejects.toThrow('still pending after 500 ms')
+  }
+})
+
+test('async code runs until it blocks before time advances', async () => {
+  const world = slowReplySimulation('by callback')
+  const client = world.join()
+  await world.sleep(1_000)
+  let answeredAtMs = 0
+  const askAtOnce = async () => {
+    await null
+    answeredAtMs = await operate(world, client, 0)
+  }
+  const asked = world.until(askAtOnce())
+  await world.sleep(1_000)
+  await asked
+  expect(answeredAtMs).toBeGreaterThan(1_000)
+  expect(answeredAtMs).toBeLessThan(1_000 + 2 * REPLY_DELAY_MS)
+})
+
+test('a client reaches both sides of a partition until it is disconnected', async () => {
+  const world = slowReplySimulation('by callback')
+  const client = world.join()
+  beginFault(world, { kind: 'partition', groups: [[0], [1, 2]] })
+  await world.until(Promise.all([0, 1].map((id) => operate(world, client, id))))
+  beginFault(world, { kind: 'disconnect', server: client.id })
+  await expect(world.until(operate(world, client, 0), 500)).rejects.toThrow(
+    'still pending',
+  )
+})
+
+test('time stops when a run ends, even if a client is still waiting', async () => {
+  const world = slowReplySimulation('by callback')
+  const client = world.join()
+  const reply = world.until(operate(world, client, 0))
+  await world.sleep(1)
+  world.end()
+  const endedAtMs = world.clock.now()
+  await new Promise((resolve) => setImmediate(resolve))
+  await new Promise((resolve) => setImmediate(resolve))
+  expect(world.clock.now()).toBe(endedAtMs)
+  void reply
+})

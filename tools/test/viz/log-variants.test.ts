@@ -1,0 +1,274 @@
+/** However a log was saved or copied, it must produce the same timeline. */
+import { readdirSync } from 'node:fs'
+import { gzipSync } from 'node:zlib'
+import fc from 'fast-check'
+import { describe, expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
+import { ROLES } from '../../src/viz/shared/page-format.ts'
+import { folder, logOf, readPage, write } from './logs.ts'
+
+const GO = `=== RUN   TestVotes
+10:00:00.100000 [0] becomes Candidate (currentTerm=1); log=[]
+10:00:00.100100 [0] sending RequestVote to 1: {Term:1 CandidateId:0 LastLogIndex:-1 LastLogTerm:-1}
+10:00:00.200000 [1] RequestVote: {Term:1 CandidateId:0 LastLogIndex:-1 LastLogTerm:-1} [currentTerm=0, votedFor=-1, log index/term=(-1, -1)]
+10:00:00.300000 [0] becomes Leader; term=1, nextIndex=map[1:0 2:0], matchIndex=map[1:-1 2:-1]; log=[]
+    votes_test.go:31: expected 1 leader,
+        got none
+--- FAIL: TestVotes (0.25s)
+=== RUN   TestQuiet
+10:00:01.000000 [TEST] Disconnect 2
+--- PASS: TestQuiet (0.10s)
+FAIL
+FAIL	example.org/votes	0.351s
+`
+const OURS = logOf(
+  { event: 'test-start', servers: 3, seed: 2, part: 'part1' },
+  { event: 'role', server: 1, role: 'Leader', term: 1, msg: 'becomes " Leader, or: [}' },
+  { event: 'test-end', status: 'pass', durationMs: 2 },
+)
+
+/** Everything the pages show for a log, plus the problems reported while reading it. */
+async function displayed(text: string | Buffer) {
+  const { pages, skipped, problems } = await write(text)
+  const runs = []
+  for (const { file, test, status, failure } of pages) {
+    const { timeline } = await readPage(file)
+    const rows = Array.from({ length: timeline.rows }, (_, row) => [
+      ...[timeline.message.at(row), timeline.lane[row], timeline.times[row]],
+    ])
+    runs.push({ test, status, failure, rows })
+  }
+  return { runs, skipped, problems }
+}
+
+const eachLine = (change: (line: string, i: number) => string) => (log: string) =>
+  `${log.trimEnd().split('\n').map(change).join('\n')}\n`
+const at = (i: number) => `2026-03-04T05:06:${10 + i}.${1234567 + i}Z`
+
+const VARIANTS: readonly (readonly [string, (log: string) => string])[] = [
+  ['colors', eachLine((line) => `\u001b[1;36m${line}\u001b[0m`)],
+  ['trailing spaces', eachLine((line) => `${line}   `)],
+  ['Windows line endings', (log) => log.replaceAll('\n', '\r\n')],
+  ['GitHub Actions timestamps', eachLine((line, i) => `${at(i)} ${line}`)],
+  ['gh run view prefixes', eachLine((line, i) => `test\tRun tests\t${at(i)} ${line}`)],
+  ['Jenkins timestamps', eachLine((line, i) => `[${at(i)}] ${line}`)],
+  [
+    'GitLab timestamps',
+    eachLine((line, i) => `${at(i)} 0${i % 2}${i % 3 ? 'O' : 'E'} ${line}`),
+  ],
+  ['a container name', eachLine((line) => `raft-tests-1  | ${line}`)],
+  ['grep line numbers', eachLine((line, i) => `${i + 1}:${line}`)],
+  ['grep file names', eachLine((line, i) => `logs/run-1.log:${i + 1}:${line}`)],
+  ['cat line numbers', eachLine((line, i) => `${String(i + 1).padStart(6)}\t${line}`)],
+  ['quote markers', eachLine((line) => `> ${line}`)],
+  ['indentation', eachLine((line) => `    ${line}`)],
+]
+
+describe.each([
+  ['from this project', OURS],
+  ['from the Go original', GO],
+])('a log %s', (_of, log) => {
+  test.each(VARIANTS)('reads the same with %s', async (_form, change) => {
+    expect(await displayed(change(log))).toEqual(await displayed(log))
+  })
+})
+
+test('text that only looks like a prefix is kept', async () => {
+  const message = '    votes_test.go:8: at 10:00:00.5 [0] it was late'
+  const log = `=== RUN   TestA\n${message}\n2026/01/02 10:00:00 [INFO] up\n`
+  for (const change of [String, eachLine((line, i) => `${at(i)} ${line}`)]) {
+    const { runs } = await displayed(change(log))
+    expect(runs[0]?.rows.map(([message]) => message)).toEqual([
+      ...[message.trim(), '2026/01/02 10:00:00 [INFO] up'],
+    ])
+  }
+})
+
+test('a corrupt gzip file is shown up to the corruption', async () => {
+  const outDir = folder()
+  // Hard-to-compress text, so that truncating the file leaves some of it readable.
+  const noise = Array.from({ length: 5000 }, (_, i) => `10:00:01 [0] ${Math.sin(i)}\n`)
+  const bytes = gzipSync(`=== RUN   TestA\n${noise.join('')}`)
+  await expect(write(bytes.subarray(0, -20_000), { outDir })).rejects.toThrow(
+    'cannot be read further: its gzip data is corrupt or truncated',
+  )
+  expect(readdirSync(outDir)).toEqual(['testa.html'])
+})
+
+test('non-breaking spaces, as copied from a web page, read like spaces', async () => {
+  expect(await displayed(GO.replaceAll(' ', '\u00a0'))).toEqual(await displayed(GO))
+})
+
+const events = OURS.trimEnd()
+  .split('\n')
+  .map((line) => JSON.parse(line))
+
+test.each([
+  ['an array on one line', JSON.stringify(events)],
+  ['an array over many lines', JSON.stringify(events, null, 2)],
+  ['objects over many lines', events.map((e) => JSON.stringify(e, null, 4)).join('\n')],
+])('%s reads like one event per line', async (_form, text) => {
+  expect(await displayed(text)).toEqual(await displayed(OURS))
+})
+
+/** Simulates `go test -json`, splitting a package's output at arbitrary points. */
+function goJson(log: string, size: number, Package = 'example.org/votes'): string[] {
+  const chunks = log.match(new RegExp(`[^]{1,${size}}`, 'g')) ?? []
+  const outputs = chunks.map((Output) => ({ Action: 'output', Package, Output }))
+  return [{ Action: 'start', Package }, ...outputs].map((event) => JSON.stringify(event))
+}
+
+describe('go test -json', () => {
+  test('reads like go test -v, however the output is divided', async () => {
+    for (const size of [7, 60, 1000]) {
+      expect(await displayed(goJson(GO, size).join('\n'))).toEqual(await displayed(GO))
+    }
+  })
+
+  test('reads like go test -v when the output has colors', async () => {
+    const colored = eachLine((line) => `\u001b[32m${line}\u001b[0m`)(GO)
+    expect(await displayed(goJson(colored, 50).join('\n'))).toEqual(await displayed(GO))
+  })
+
+  test('keeps the lines of packages tested in parallel apart', async () => {
+    const a = goJson(GO, 50, 'example.org/a')
+    const b = goJson(GO.replaceAll('Test', 'TestOther'), 80, 'example.org/b')
+    const mixed = a.flatMap((line, i) => [line, b[i] ?? ''])
+    const { runs } = await displayed(mixed.join('\n'))
+    expect(runs.map(({ test, rows }) => `${test} ${rows.length}`).sort()).toEqual([
+      ...['TestOtherQuiet 2', 'TestOtherVotes 7', 'TestQuiet 2', 'TestVotes 7'],
+    ])
+  })
+
+  test('fails a test whose process died without a result', async () => {
+    const test = { Package: 'p', Test: 'TestX' }
+    const log = [
+      { Action: 'output', ...test, Output: '=== RUN   TestX\n' },
+      { Action: 'output', ...test, Output: '10:00:00.5 [0] goes' },
+      { Action: 'fail', ...test, Elapsed: 1.5 },
+    ]
+    const { pages } = await write(log.map((line) => JSON.stringify(line)).join('\n'))
+    expect(pages).toMatchObject([{ status: 'fail', durationMs: 1500, events: 2 }])
+  })
+})
+
+describe('results', () => {
+  test('are recognized after other text on the line, which is also shown', async () => {
+    const log = 'half done...--- FAIL: TestA (0.10s)\n50%...=== RUN   TestB\n'
+    const { runs } = await displayed(`=== RUN   TestA\n${log}--- PASS: TestB (0.10s)\n`)
+    expect(runs).toMatchObject([
+      { test: 'TestA', status: 'fail' },
+      { test: 'TestB', status: 'pass' },
+    ])
+    const messages = runs[0]?.rows.map(([message]) => message)
+    expect(messages).toEqual(['half done...', '--- FAIL: TestA (0.10s)', '50%...'])
+  })
+
+  test('are ignored when merely quoted', async () => {
+    const log = '=== RUN   TestA\nit said --- FAIL: TestOther (0.10s)\n'
+    expect((await write(log)).pages).toMatchObject([{ status: 'unfinished' }])
+  })
+
+  test('are inferred as failures when a truncated log ends in one', async () => {
+    const go = GO.replace('--- FAIL: TestVotes (0.25s)\n', '')
+    expect((await write(go)).pages[0]).toMatchObject({
+      status: 'fail',
+      failure: 'votes_test.go:31: expected 1 leader,',
+    })
+    const violation = { event: 'check', invariant: 'Log Matching', msg: 'logs differ' }
+    expect((await write(logOf(violation))).pages[0]).toMatchObject({
+      status: 'fail',
+      failure: 'logs differ',
+    })
+  })
+})
+
+describe('lines wrapped by a terminal', () => {
+  const wrapAt = (width: number) => (log: string) =>
+    log.replaceAll(new RegExp(`[^\\n]{${width}}(?!\\n)`, 'g'), '$&\n')
+
+  test.each([60, 80, 100])('are joined at a width of %i', async (width) => {
+    for (const log of [GO, OURS]) {
+      const { problems, ...rest } = await displayed(wrapAt(width)(log))
+      expect({ ...rest, problems: [] }).toEqual(await displayed(log))
+      expect(problems).toEqual([
+        expect.stringContaining(`had wrapped at ${width} characters`),
+      ])
+    }
+  })
+
+  test('are joined with the trailing space that the terminal dropped', async () => {
+    const { runs } = await displayed(GO)
+    for (let width = 50; width < 90; width += 1) {
+      const copied = wrapAt(width)(GO).replaceAll(/ +$/gm, '')
+      expect((await displayed(copied)).runs, `at ${width} characters`).toEqual(runs)
+    }
+  })
+
+  test('at several widths cause a warning', async () => {
+    const { problems } = await displayed(wrapAt(80)(GO) + wrapAt(100)(GO))
+    expect(problems).toEqual([
+      expect.stringContaining('had wrapped at 100 characters'),
+      expect.stringContaining('save the output to a file'),
+    ])
+  })
+
+  test('are not detected just because text appears between events', async () => {
+    const log = eachLine((line) => `${line}\nsome text`)(GO)
+    const { runs, problems } = await displayed(log)
+    expect(runs[0]?.rows.filter(([message]) => message === 'some text')).toHaveLength(8)
+    expect(problems).toEqual([])
+  })
+})
+
+test('the output of ./dotest.sh keeps its roles and terms', async () => {
+  const text = `a test
+       time  server  role      term  what happens
+      0.000  TEST                    3 servers, seed 1
+    158.649  1       Candidate t1    becomes Candidate in term 1  votedFor=1
+                                     … 2 heartbeats
+
+FAIL  a test (3 ms)
+
+a test
+  AssertionError: expected 1 to be 9
+  replay: ./dotest.sh part1 'a test' --seed 1
+
+test log  /somewhere/else/a-test.log
+`
+  const { runs, problems } = await displayed(text)
+  expect(problems).toEqual([])
+  expect(runs).toMatchObject([{ test: 'a test', status: 'fail' }])
+  expect(runs[0]?.failure).toContain('expected 1 to be 9')
+  expect(runs[0]?.rows).toEqual([
+    ['3 servers, seed 1', 0, 0],
+    ['becomes Candidate in term 1  votedFor=1', 1, 158.649],
+  ])
+  const { pages } = await write(text)
+  const { timeline } = await readPage(pages[0]?.file ?? '')
+  expect([timeline.role[1], timeline.term[1]]).toEqual([ROLES.indexOf('Candidate'), 1])
+})
+
+test.each([
+  ['<!doctype html>\n<title>a test</title>', 'it is an HTML page; open it in a browser'],
+  ['{"type":"invoke","process":0,"f":"get"}', 'try npm run linearizable'],
+  [JSON.stringify({ part: 'part1', foundWithSeed: 3 }, null, 2), 'explore -- --replay'],
+  ['Dear all,\n', 'it begins with "Dear all,"'],
+])('the message for %j names the kind of file and what to do', async (text, advice) => {
+  await expect(write(text)).rejects.toThrow(advice)
+})
+
+test('any prefix that contains a number is stripped', async () => {
+  const word = fc.stringMatching(/^[a-z.[(*+-]{0,8}$/)
+  const parts = fc.tuple(word, fc.constantFrom(' ', '\t', ''), fc.nat(), word)
+  const end = fc.constantFrom(' ', ': ', '| ', '\t', '> ')
+  const expected = await displayed(GO)
+  const same = async (
+    [a, blank, first, b]: [string, string, number, string],
+    e: string,
+  ) => {
+    const prefixed = eachLine((line, i) => a + blank + (first + i) + b + e + line)(GO)
+    expect(await displayed(prefixed)).toEqual(expected)
+  }
+  await fc.assert(fc.asyncProperty(parts, end, same), seeded(60))
+})
