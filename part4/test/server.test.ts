@@ -108,10 +108,10 @@ test('streams are opened eagerly, including to a restarted peer', async () => {
   }
   const other = await start(1)
   // The peer is unreachable.
-  const { lines } = other as unknown as {
-    lines: readonly { connection: object | null }[]
+  const { links } = other as unknown as {
+    links: readonly { connection: object | null }[]
   }
-  await eventually(() => expect(lines[0]?.connection).toBeNull())
+  await eventually(() => expect(links[0]?.connection).toBeNull())
   await start(0)
   await eventually(() => expect(streams).toHaveBeenCalledTimes(2))
   await other.stop()

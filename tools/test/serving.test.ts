@@ -93,7 +93,7 @@ test.each(['part5', 'part6', 'part7'])(
     expect(await put('a', `${client}:1`)).toEqual(first)
     expect(await put('b', `"${client}:1";acknowledged=0`)).toEqual([
       422,
-      expect.stringContaining('something else under this number'),
+      expect.stringContaining('already used for another operation'),
     ])
     expect((await put('a', `"${client}:1`))[0]).toBe(400)
   },

@@ -9,14 +9,17 @@ import { headingAnchor } from '../../src/markdown/anchor.ts'
 
 test('a folder’s page is its README, or a file listing', () => {
   expect(sourcePageFor('../part1')?.file).toBe('part1/README.md')
-  expect(sourcePageFor('../tools/src/lab')?.slug).toBe('tools-src-lab')
+  expect(sourcePageFor('../tools/src/simulator')?.slug).toBe('tools-src-simulator')
   expect(sourcePageFor('../nowhere')).toBeNull()
   expect(sourcePageFor('part1.md')).toBeNull()
 })
 
 test('a listing links to files that have a page, and names the rest', () => {
-  const list = renderSourcePage({ file: 'tools/src/simulator', slug: 'tools-src-lab' })
-  expect(list).toContain('- [`rules/`](/source/tools-src-lab-rules)\n')
+  const list = renderSourcePage({
+    file: 'tools/src/simulator',
+    slug: 'tools-src-simulator',
+  })
+  expect(list).toContain('- [`invariants/`](/source/tools-src-simulator-invariants)\n')
   const slugs = sourcePages().map(({ slug }) => slug)
   for (const [, slug = ''] of list.matchAll(/\/source\/([^)]+)/g)) {
     expect(slugs).toContain(slug)

@@ -67,14 +67,14 @@ const HANDWRITTEN_BUGS = [
   edit(
     'a stale heartbeat resets the timer',
     ...(['part1', ['Heartbeats']] as const),
-    '// A term has one leader (5.2)',
+    '// A term has at most one leader',
     "if (this.role !== 'Leader') this.resetElectionTimer()\n// (5.2)",
     /reject a stale leader .* leave the election timer alone/,
   ),
   edit(
     'a heartbeat resets the timer before the role is checked',
     ...(['part1', ['Heartbeats']] as const),
-    '// A term has one leader (5.2)',
+    '// A term has at most one leader',
     'this.resetElectionTimer()\n// (5.2)',
     /reject a stale leader .* leave the election timer alone/,
   ),

@@ -76,8 +76,8 @@ test('detects compacting the log before the snapshot is durable', async () => {
     steps,
   )
   expect([...messages].join('\n')).toContain(
-    'Durability: the restart after a power failure failed: …/log.1 follows on a ' +
-      'snapshot that is not there',
+    'Durability: the restart after a power failure failed: …/log.1 depends on a ' +
+      'snapshot that is missing',
   )
   expect(
     violationsAtEveryCrashPoint(part6.storage?.openFolder as OpenDirectory, steps),
