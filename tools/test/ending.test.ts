@@ -10,10 +10,10 @@ import { freePorts } from '../src/processes/ports.ts'
 
 const CLEANUP_MODULE = join(ROOT, 'tools/src/cli/cleanup.ts')
 const PROGRAM = `
-  import { atEnd, keepTemporaryFilesIn } from ${JSON.stringify(CLEANUP_MODULE)}
-  keepTemporaryFilesIn('raft-ending-')
-  atEnd(() => console.log('done'))
-  const forget = atEnd(() => console.log('forgotten'))
+  import { onExit, redirectTempDir } from ${JSON.stringify(CLEANUP_MODULE)}
+  redirectTempDir('raft-ending-')
+  onExit(() => console.log('done'))
+  const forget = onExit(() => console.log('forgotten'))
   forget()
   console.error(process.env.TMPDIR)
   if (process.argv[1] !== 'end') setInterval(() => {}, 1000)

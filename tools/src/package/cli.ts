@@ -72,8 +72,8 @@ function prebuiltAssets(): Plugin {
         )
         const contents = `
           const assets = ${JSON.stringify(Object.fromEntries(kinds))}
-          export const TIMELINE = { name: 'timeline' }
-          export const HISTORY = { name: 'history' }
+          export const TIMELINE_PAGE = { name: 'timeline' }
+          export const HISTORY_PAGE = { name: 'history' }
           export const loadAssets = async ({ name }) => assets[name]`
         return { contents, loader: 'js' }
       })
