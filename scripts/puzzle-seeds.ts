@@ -24,20 +24,22 @@ import {
 
 const { mistakes } = readGallery()
 const requestedNames = process.argv.slice(2)
-const known = readPuzzleSeeds()
-const rows = new Map<string, PuzzleSeedEntry>(
-  Object.entries(known).filter(([name]) => mistakes.some((one) => one.name === name)),
+const savedSeeds = readPuzzleSeeds()
+const seedsByBug = new Map<string, PuzzleSeedEntry>(
+  Object.entries(savedSeeds).filter(([name]) =>
+    mistakes.some((one) => one.name === name),
+  ),
 )
 
 for (const mistake of shuffled(mistakes)) {
   const { name } = mistake
-  if (requestedNames.length > 0 ? !requestedNames.includes(name) : rows.has(name))
+  if (requestedNames.length > 0 ? !requestedNames.includes(name) : seedsByBug.has(name))
     continue
   const row = await findPuzzleRun(mistake)
-  if (row) rows.set(name, row)
-  else rows.delete(name)
+  if (row) seedsByBug.set(name, row)
+  else seedsByBug.delete(name)
   process.stdout.write(`${name}: ${row ? JSON.stringify(row) : 'none found'}\n`)
-  const sorted = [...rows].sort(([, a], [, b]) => a.number - b.number)
+  const sorted = [...seedsByBug].sort(([, a], [, b]) => a.number - b.number)
   const lines = sorted.map(([name, row]) => `  "${name}": ${formatRow(row)}`)
   writeFileSync(SEEDS_FILE, `{\n${lines.join(',\n')}\n}\n`)
 }
@@ -47,7 +49,7 @@ async function findPuzzleRun(mistake: GalleryBug): Promise<PuzzleSeedEntry | nul
   const found = await findFailingRun(part, mistake.part, 1, mistake.lease)
   if (!found) return null
   const { events } = await runSchedule(part, found.schedule)
-  const number = rows.get(mistake.name)?.number ?? nextNumber()
+  const number = seedsByBug.get(mistake.name)?.number ?? nextNumber()
   return { number, seed: found.foundWithSeed, events }
 }
 
@@ -58,7 +60,7 @@ function shuffled(mistakes: readonly GalleryBug[]): GalleryBug[] {
 }
 
 function nextNumber(): number {
-  return Math.max(0, ...[...rows.values()].map(({ number }) => number)) + 1
+  return Math.max(0, ...[...seedsByBug.values()].map(({ number }) => number)) + 1
 }
 
 function formatRow(row: PuzzleSeedEntry): string {

@@ -33,22 +33,24 @@ interface Node {
   readonly key?: { readonly name?: string }
 }
 
-const TRACES = ['trace', 'traceState', 'traceEntries']
+const TRACE_METHODS = ['trace', 'traceState', 'traceEntries']
 
 /**
  * Logging is not part of a server's behavior. Only the documentation tests check the
  * test log, and they don't run here.
  */
-const testLog: Ignorer = {
+const testLogIgnorer: Ignorer = {
   shouldIgnore(path) {
     const { node, parent } = path as { node: Node; parent?: Node }
     const name = node.callee?.property?.name ?? node.key?.name ?? ''
     const isMessage =
       parent?.callee?.property?.name === 'noteChange' && parent.arguments?.[0] === node
-    return TRACES.includes(name) || isMessage ? 'it goes to the test log' : undefined
+    return TRACE_METHODS.includes(name) || isMessage
+      ? 'it goes to the test log'
+      : undefined
   },
 }
 
 export const strykerPlugins = [
-  declareValuePlugin(PluginKind.Ignore, 'test-log', testLog),
+  declareValuePlugin(PluginKind.Ignore, 'test-log', testLogIgnorer),
 ]

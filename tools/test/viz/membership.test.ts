@@ -80,7 +80,7 @@ test('a configuration entry is described by the change it makes', async () => {
   expect(last.command).toBe('removes server 0')
 })
 
-test('a configuration entry is described the same way inside an RPC', async () => {
+test('a configuration entry has the same description in an RPC as in the log', async () => {
   const sent = {
     index: 0,
     term: 1,

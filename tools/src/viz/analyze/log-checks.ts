@@ -4,7 +4,7 @@ import { shorten } from '../shared/text.ts'
 import { type Findings, type LogLine, toEvidence } from './findings.ts'
 
 /** To save memory, later indexes keep their line's message instead of the whole line. */
-const MAX_QUOTED_APPLIES = 10_000
+const MAX_RETAINED_APPLY_LINES = 10_000
 const MAX_COMMAND_LENGTH = 60
 
 /** State Machine Safety: every server applies the same command at an index. */
@@ -25,7 +25,8 @@ export class ApplyCheck {
     const first = this.applied.get(index)
     if (!first) {
       this.findings.checked.add('State Machine Safety')
-      const text = this.applied.size < MAX_QUOTED_APPLIES ? undefined : msg || 'apply'
+      const text =
+        this.applied.size < MAX_RETAINED_APPLY_LINES ? undefined : msg || 'apply'
       const evidence = toEvidence(line, text)
       this.applied.set(index, { server, command, evidence, isReported: false })
     } else if (!first.isReported && commandsDiffer(first.command, command)) {

@@ -19,14 +19,14 @@ const PREFIX = /^(?:\s*|[^"{}]*[\d|>][^"{}]*[\s:>|\]]|[^\s"{}]+:)$/
 export class PrefixStripper {
   private pattern: RegExp | null = null
   /** Set once a line starts with no prefix, which means that no line has one. */
-  private isAbsent = false
+  private hasNoPrefix = false
 
   remove(line: string): string {
-    if (this.isAbsent) return line
+    if (this.hasNoPrefix) return line
     const rest = this.pattern === null ? line : line.replace(this.pattern, '')
     if (rest !== line) return rest
     const start = LINE_START.exec(line.slice(0, SEARCH_LENGTH))?.index ?? -1
-    if (start === 0) this.isAbsent = this.pattern === null
+    if (start === 0) this.hasNoPrefix = this.pattern === null
     const prefix = line.slice(0, start)
     if (start <= 0 || start > MAX_PREFIX_LENGTH || !PREFIX.test(prefix)) return line
     this.pattern = prefixPattern(prefix)

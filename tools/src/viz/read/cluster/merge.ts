@@ -26,7 +26,7 @@ interface Source {
   readonly track: Track
   readonly file: string
   /** The server of the lines that name none. */
-  readonly owner: string | undefined
+  readonly defaultServer: string | undefined
 }
 
 /** Each server's lines keep their order. */
@@ -38,7 +38,7 @@ export function* mergeSegments(
     return tracks.map((track) => ({
       track,
       file: origin.file,
-      owner: isShared ? undefined : track.server,
+      defaultServer: isShared ? undefined : track.server,
     }))
   })
   const start = earliestStart(sources.map(({ track }) => track))
@@ -96,11 +96,11 @@ function* readServer(
 ): Generator<MergedLine, void> {
   const scanner = new DependencyScanner(id)
   let time = start
-  for (const { track, file, owner } of sources) {
+  for (const { track, file, defaultServer } of sources) {
     if (track.startTime !== Infinity) time = Math.max(time, track.startTime)
     for (const { record, bytes, number } of track.lines.drain()) {
       time = Math.max(time, record.time ?? time)
-      const server = record.server ?? owner
+      const server = record.server ?? defaultServer
       yield {
         record,
         bytes,
