@@ -16,7 +16,11 @@ const TS_PROJECTS = [
 const GROUPS: Record<string, readonly string[]> = {
   typecheck: TS_PROJECTS.map((project) => `tsc -p ${project}`),
   lint: ['biome check --error-on-warnings', 'knip'],
-  consistency: ['tsx tools/src/checks/cli.ts', 'tsx scripts/excerpts.ts --check'],
+  consistency: [
+    'tsx tools/src/checks/cli.ts',
+    'tsx scripts/excerpts.ts --check',
+    'tsx scripts/cli-reference.ts --check',
+  ],
 }
 
 function passes(command: string): boolean {

@@ -4,6 +4,8 @@ import { mistakes } from 'playground/mistakes'
 import { type DefaultTheme, defineConfig } from 'vitepress'
 import { cacheTokenizedLines } from '../../tools/src/diff/token-cache.ts'
 import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
+import { addGeneratedLinks, type State } from './generated-links.ts'
+import { GeneratedPages } from './generated-pages.ts'
 import { addLineLinks, type Markdown } from './lines.ts'
 import { sharedFiles } from './shared-files.ts'
 import { DOCS, searchSections, sourcePageFor } from './source-pages.ts'
@@ -14,44 +16,58 @@ const DEFAULT_SECTIONS = undefined as unknown as []
 
 const TITLE = 'Raft in TypeScript'
 
+/** The path that the site is served under, such as `/raft-tutorial` on GitHub Pages. */
+const BASE = `/${process.env.DOCS_BASE ?? ''}/`.replace(/\/+/g, '/')
+
 /** In reading order. Chapters that don't exist yet are omitted. */
 const CHAPTERS = [
-  { text: 'Part 0: consensus, and Raft', link: '/part0' },
-  { text: 'Part 1: elections', link: '/part1' },
-  { text: 'Part 2: commands and the log', link: '/part2' },
-  { text: 'Part 3: persistence', link: '/part3' },
-  { text: 'Part 4: a key/value service', link: '/part4' },
-  { text: 'Part 5: exactly once, and reads', link: '/part5' },
-  { text: 'Part 6: snapshots', link: '/part6' },
-  { text: 'Part 7: membership changes', link: '/part7' },
+  { text: 'Part 0: Consensus and Raft', link: '/part0' },
+  { text: 'Part 1: Leader election', link: '/part1' },
+  { text: 'Part 2: Log replication', link: '/part2' },
+  { text: 'Part 3: Persistence', link: '/part3' },
+  { text: 'Part 4: A key/value service', link: '/part4' },
+  { text: 'Part 5: Sessions and reads', link: '/part5' },
+  { text: 'Part 6: Snapshots', link: '/part6' },
+  { text: 'Part 7: Membership changes', link: '/part7' },
+  { text: 'Raft in production', link: '/production' },
 ]
 const GUIDES = [
-  { text: 'Exercises: write your own', link: '/exercises' },
+  { text: 'Exercises', link: '/exercises' },
   { text: 'Debugging', link: '/debugging' },
-  { text: 'Puzzles: find the line', link: '/puzzles' },
-  { text: 'The playground', link: '/playground' },
-  { text: 'Exploring thousands of runs', link: '/exploring' },
-  { text: 'Without a clone', link: '/package' },
-  { text: 'Cluster logs', link: '/cluster-logs' },
-  { text: 'Log format', link: '/log-format' },
-  { text: 'Checking histories', link: '/histories' },
-  { text: 'Running it', link: '/running' },
-  { text: 'Storage and transport', link: '/storage' },
+  { text: 'Puzzles', link: '/puzzles' },
+  { text: 'Playground', link: '/playground' },
+  { text: 'Simulation and model checking', link: '/exploring' },
+  { text: 'Visualizing cluster logs', link: '/cluster-logs' },
+  { text: 'Checking linearizability', link: '/histories' },
+  { text: 'Running a cluster', link: '/running' },
   { text: 'Security', link: '/security' },
-  { text: 'Compatibility', link: '/compatibility' },
-  { text: 'Measured', link: '/measured' },
-  { text: 'Architecture', link: '/architecture' },
-  { text: 'Beside the Go original', link: '/go' },
+  { text: 'Using the npm package', link: '/package' },
 ]
+const REFERENCE = [
+  { text: 'Algorithm summary', link: '/algorithm' },
+  { text: 'Glossary', link: '/glossary' },
+  { text: 'HTTP API', link: '/http' },
+  { text: 'CLI', link: '/cli' },
+  { text: 'Log format', link: '/log-format' },
+  { text: 'Storage and transport', link: '/storage' },
+  { text: 'Architecture', link: '/architecture' },
+  { text: 'Benchmarks', link: '/measured' },
+  { text: 'Compatibility', link: '/compatibility' },
+  { text: 'Comparison with the Go original', link: '/go' },
+]
+
+const generatedPages = new GeneratedPages()
 
 export default defineConfig({
   title: TITLE,
   description: 'Learn Raft by reading it, running it and breaking it',
   lang: 'en',
-  head: [['link', { rel: 'icon', type: 'image/svg+xml', href: '/ring.svg' }]],
+  base: BASE,
+  head: [['link', { rel: 'icon', type: 'image/svg+xml', href: `${BASE}ring.svg` }]],
   cleanUrls: false,
   ignoreDeadLinks: [isPlannedPage],
   srcExclude: ['figures/**', 'public/**'],
+  buildEnd: ({ outDir }) => generatedPages.copyTo(outDir),
   markdown: {
     // Generate the same heading anchors as a code host does.
     anchor: { slugify: headingAnchor },
@@ -59,19 +75,25 @@ export default defineConfig({
     config: (md) => {
       md.core.ruler.push('source-links', linkToSource)
       md.core.ruler.push('pictures', makeImagesFocusable)
+      md.core.ruler.push('generated-links', (state) => {
+        addGeneratedLinks(state as unknown as State, generatedPages)
+      })
       addLineLinks(md as unknown as Markdown)
       memoizeHighlighting(md as unknown as HighlightingMarkdown)
     },
   },
   themeConfig: {
     nav: [
-      { text: 'Start', link: firstLink(CHAPTERS) },
+      { text: 'Tutorial', link: firstLink(CHAPTERS) },
+      { text: 'Guides', link: firstLink(GUIDES) },
+      { text: 'Reference', link: firstLink(REFERENCE) },
       { text: 'Puzzles', link: '/puzzles' },
       { text: 'Playground', link: '/playground' },
     ],
     sidebar: [
-      { text: 'Chapters', items: existingPages(CHAPTERS) },
-      { text: 'Laboratory', items: existingPages(GUIDES) },
+      { text: 'Tutorial', items: existingPages(CHAPTERS) },
+      { text: 'Guides', items: existingPages(GUIDES) },
+      { text: 'Reference', items: existingPages(REFERENCE) },
     ],
     search: {
       provider: 'local',
@@ -86,7 +108,7 @@ export default defineConfig({
     docFooter: { prev: 'Previous', next: 'Next' },
   },
   vite: {
-    plugins: [withoutNode(), sharedFiles(), mistakes()],
+    plugins: [withoutNode(), sharedFiles(), mistakes(), generatedPages.plugin()],
     // Pre-bundled, so that an open page doesn't reload when they are first imported.
     optimizeDeps: {
       include: [
@@ -122,7 +144,7 @@ function existingPages(items: DefaultTheme.SidebarItem[]): DefaultTheme.SidebarI
 
 /** Chapters may mention one that does not exist yet. */
 function isPlannedPage(link: string): boolean {
-  return [...CHAPTERS, ...GUIDES].some((page) => `.${page.link}` === link)
+  return [...CHAPTERS, ...GUIDES, ...REFERENCE].some((page) => `.${page.link}` === link)
 }
 
 function firstLink(items: DefaultTheme.SidebarItem[]): string {

@@ -7,7 +7,7 @@ const SITE = join(import.meta.dirname, '../../../docs/.vitepress/theme/palette.c
 
 test('the site imports the timeline’s colors and defines none of its own', () => {
   const css = readFileSync(SITE, 'utf8')
-  expect(css).toContain('@import "../../src/viz/page/colors.css";')
+  expect(css).toContain('@import "../../../tools/src/viz/page/colors.css";')
   // Except for VitePress's variables and the light and dark toggles.
   expect(css.match(/--(?!vp-|light|dark)[\w-]+(?=:)/g)).toBeNull()
 })

@@ -1,0 +1,78 @@
+/** Links each `./dotest.sh` example to its timeline, and each chapter to its diff. */
+import {
+  blockExamples,
+  type Example,
+  inlineExample,
+} from '../../scripts/site/examples.ts'
+import { chapterDiff } from '../../scripts/site/pages.ts'
+import type { GeneratedPages } from './generated-pages.ts'
+
+/** The subset of markdown-it's parser state that we use. */
+export interface State {
+  readonly src: string
+  readonly env: { readonly relativePath?: string }
+  tokens: Token[]
+  readonly Token: new (type: string, tag: string, nesting: 0) => Token
+}
+
+interface Token {
+  readonly type: string
+  readonly tag: string
+  readonly map: [number, number] | null
+  content: string
+  children: Token[] | null
+}
+
+export function addGeneratedLinks(state: State, pages: GeneratedPages): void {
+  const file = state.env.relativePath ?? ''
+  // The links are relative, which works under any base path, but only at the top level.
+  if (!/^[\w-]+\.md$/.test(file)) return
+  const examples = blockExamples(state.src).filter(({ path }) => pages.has(path))
+  const diff = chapterDiff(file)
+  state.tokens = state.tokens.flatMap((token) => {
+    if (token.children) token.children = linkCodeSpans(state, token.children, pages)
+    if (diff && token.type === 'heading_close' && token.tag === 'h1') {
+      const text = `See the code changes since part ${diff.from.slice('part'.length)}`
+      return [token, linkParagraph(state, 'diff-link', diff.path, text)]
+    }
+    if (token.type !== 'fence' || !token.map) return [token]
+    const [start, end] = token.map
+    const inBlock = examples.filter(({ line }) => start < line && line <= end)
+    const links = inBlock.map((example, i) => {
+      const which = inBlock.length > 1 ? ` (${i + 1} of ${inBlock.length})` : ''
+      return linkParagraph(state, 'timeline-link', example.path, label(example) + which)
+    })
+    return [token, ...links]
+  })
+}
+
+function label({ seed, exitCode }: Example): string {
+  const run = exitCode === 0 ? 'this run' : 'this failing run'
+  return `Open the timeline of ${seed === null ? run : `seed ${seed}`}`
+}
+
+function linkCodeSpans(state: State, tokens: Token[], pages: GeneratedPages): Token[] {
+  let isInLink = false
+  return tokens.flatMap((token) => {
+    if (token.type.startsWith('link_')) isInLink = token.type === 'link_open'
+    const example = token.type === 'code_inline' && inlineExample(token.content)
+    if (!example || isInLink || !pages.has(example.path)) return [token]
+    const title = 'Open the timeline of this test, run on the unmodified code'
+    const open = `<a ${linkAttributes(example.path)} title="${title}">`
+    return [html(state, 'html_inline', open), token, html(state, 'html_inline', '</a>')]
+  })
+}
+
+function linkParagraph(state: State, kind: string, path: string, text: string): Token {
+  const link = `<a ${linkAttributes(path)}>${text}</a>`
+  return html(state, 'html_block', `<p class="${kind}">${link}</p>\n`)
+}
+
+/** The target stops VitePress's router from treating the page as one of its own. */
+function linkAttributes(path: string): string {
+  return `href="${path}/index.html" target="_self"`
+}
+
+function html({ Token }: State, type: string, content: string): Token {
+  return Object.assign(new Token(type, '', 0), { content })
+}

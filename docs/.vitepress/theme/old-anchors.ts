@@ -1,0 +1,32 @@
+import { useRoute } from 'vitepress'
+import { nextTick, onMounted, watch } from 'vue'
+import oldAnchors from '../old-anchors.json'
+
+/** For each page, the current anchor of every heading that has been renamed. */
+const RENAMED: Readonly<Record<string, Readonly<Record<string, string>>>> = oldAnchors
+
+/** Keeps links to renamed headings working. */
+export function redirectOldAnchors(): void {
+  const route = useRoute()
+  const redirect = () => {
+    const page = route.data.relativePath.replace(/\.md$/, '')
+    const [old, current] =
+      Object.entries(RENAMED[page] ?? {}).find(
+        ([anchor]) => `#${encodeURIComponent(anchor)}` === window.location.hash,
+      ) ?? []
+    // A heading that exists today wins over an old one with the same name.
+    if (!old || !current || document.getElementById(old)) return
+    window.history.replaceState(window.history.state, '', `#${current}`)
+    // The heading's own link scrolls it clear of the navigation bar.
+    const heading = document.getElementById(current)
+    heading?.querySelector<HTMLElement>('.header-anchor')?.click()
+  }
+  onMounted(() => {
+    redirect()
+    watch(
+      () => route.data,
+      () => nextTick(redirect),
+    )
+    window.addEventListener('hashchange', redirect)
+  })
+}

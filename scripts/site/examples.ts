@@ -1,0 +1,66 @@
+/** Finds the `./dotest.sh` examples in a Markdown page that may have a timeline. */
+import { createHash } from 'node:crypto'
+import {
+  type DocCommand,
+  parseDocCommands,
+} from '../../tools/test/docs/command-blocks.ts'
+
+export interface Example {
+  /** The folder of its timeline on the site. Identical examples share one. */
+  readonly path: string
+  readonly part: string
+  readonly command: string
+  readonly changes: DocCommand['changes']
+  readonly exitCode: number
+  /** The seed that stands in for a `--seeds` search, if there is one. */
+  readonly seed: number | null
+  readonly line: number
+}
+
+/** Captures the command without any pipeline after it, the part, and the pattern. */
+const DOTEST =
+  /^((?:RAFT_\w+=\w+ )*\.\/dotest\.sh (part\d+)(?: '([^']+)')?(?: [\w-]+)*)(?: \|.*)?$/
+const SEEDS = / --seeds \d+/
+const INTERACTIVE = / --(watch|inspect-brk|help)/
+
+/** The examples in `run` blocks, each with the edits that precede it. */
+export function blockExamples(markdown: string): Example[] {
+  return parseDocCommands(markdown).flatMap((step) => toExample(step) ?? [])
+}
+
+/** The example in a code span, which runs against the unmodified code. */
+export function inlineExample(command: string, line = 0): Example | null {
+  return toExample({ command, line, changes: [], output: [], exitCode: 0 })
+}
+
+export function allExamples(markdown: string): Example[] {
+  const spans = markdown.matchAll(/`((?:RAFT_\w+=\w+\s+)*\.\/dotest\.sh[^`]*)`/g)
+  const inline = [...spans].flatMap(({ 1: code = '', index }) => {
+    const line = markdown.slice(0, index).split('\n').length
+    return inlineExample(code.replace(/\s*\n\s*/g, ' '), line) ?? []
+  })
+  return [...blockExamples(markdown), ...inline]
+}
+
+function toExample(step: DocCommand): Example | null {
+  const { changes, exitCode, line } = step
+  const [, typed, part, pattern = ''] = DOTEST.exec(step.command) ?? []
+  if (!typed || !part || exitCode > 1 || INTERACTIVE.test(typed)) return null
+  // A whole part that passes writes no log, and an all-caps pattern is a placeholder.
+  if (exitCode === 0 && !/[a-z]/.test(pattern)) return null
+  const seed = SEEDS.test(typed) ? representativeSeed(step) : null
+  const seeded = seed === null ? typed : typed.replace(SEEDS, ` --seed ${seed}`)
+  const command = seeded.replace(/ --(no-open|verbose|seed 1)\b/g, '')
+  const identity = JSON.stringify([command, changes, exitCode])
+  const hash = createHash('sha256').update(identity).digest('hex').slice(0, 8)
+  const words = pattern.toLowerCase().match(/[a-z0-9]+/g) ?? []
+  const path = `timelines/${[part, ...words.slice(0, 8), hash].join('-')}`
+  return { path, part, command, changes, exitCode, seed, line }
+}
+
+/** Avoids repeating a search whose result the page already shows. */
+function representativeSeed({ exitCode, output }: DocCommand): number | null {
+  if (exitCode === 0) return 1
+  const seed = /^Seed (\d+) is the first/m.exec(output.join('\n'))?.[1]
+  return seed === undefined ? null : Number(seed)
+}
