@@ -52,7 +52,7 @@ test('broken links are reported', () => {
   expect(checkLink(readme, 'docs/part1.md#nowhere')).toBe(
     'points to a missing heading "nowhere"',
   )
-  expect(checkLink(readme, 'docs/part1.md#one-turn-at-a-time')).toBeNull()
+  expect(checkLink(readme, 'docs/part1.md#the-event-loop')).toBeNull()
   expect(checkLink(readme, 'http://example')).toBe('is not an https URL')
   expect(parseLinks('<img src="a.png">')).toEqual([{ target: 'a.png', line: 1 }])
   expect(parseLinks('`[a](b)` [c](d)\n```\n[e](f)\n```')).toEqual([

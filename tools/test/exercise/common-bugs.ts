@@ -15,7 +15,7 @@ export interface CommonBug {
   readonly make: (folder: string) => void
 }
 
-const ELECTION_TIMEOUT_HEADING = "A follower's patience"
+const ELECTION_TIMEOUT_HEADING = 'Election timeouts'
 const RAFT = 'src/raft.ts'
 
 /** The headings for gallery bugs, by bug name. */
@@ -29,19 +29,19 @@ const GALLERY_HEADINGS: Readonly<Record<string, readonly string[]>> = {
   'same-timeout': [ELECTION_TIMEOUT_HEADING],
   'leader-keeps-leading': ['votedFor is not reset in a new term'],
   'candidate-ignores-leader': ['Heartbeats', 'votedFor is not reset in a new term'],
-  'second-vote': ['Giving a vote'],
+  'second-vote': ['Granting a vote'],
   'votes-kept': ['Asking for votes', 'Counting votes'],
-  'timer-reset-by-anyone': [ELECTION_TIMEOUT_HEADING, 'Giving a vote'],
-  'any-log-wins': ['Voting for logs'],
-  'log-by-length': ['Voting for logs'],
-  'log-by-both': ['Voting for logs'],
+  'timer-reset-by-anyone': [ELECTION_TIMEOUT_HEADING, 'Granting a vote'],
+  'any-log-wins': ['The election restriction'],
+  'log-by-length': ['The election restriction'],
+  'log-by-both': ['The election restriction'],
   'leader-not-counted': ['Committing'],
   'figure-8': ['Committing'],
-  'applied-at-once': ['Committing', 'Taking a command'],
-  'next-not-moved': ['Answers'],
-  'match-from-log': ['Answers'],
-  'match-kept': ['What a server knows'],
-  'commit-index-falls': ['Applying', 'Accepting entries'],
+  'applied-at-once': ['Committing', 'Submitting a command'],
+  'next-not-moved': ['Handling replies'],
+  'match-from-log': ['Handling replies'],
+  'match-kept': ['Replication state'],
+  'commit-index-falls': ['Applying entries', 'Accepting entries'],
   'truncate-always': ['Accepting entries'],
   'conflict-kept': ['Accepting entries'],
   'heartbeat-unchecked': ['Accepting entries'],
@@ -80,14 +80,14 @@ const HANDWRITTEN_BUGS = [
   ),
   edit(
     'a granted vote does not reset the timer',
-    ...(['part1', ['Giving a vote']] as const),
+    ...(['part1', ['Granting a vote']] as const),
     '      this.resetElectionTimer()\n    }\n    return { term',
     '    }\n    return { term',
     /restart the election timer when you grant the vote, but never when you deny it/,
   ),
   edit(
     'the term of a late reply is ignored',
-    ...(['part2', ['Answers']] as const),
+    ...(['part2', ['Handling replies']] as const),
     "this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
     "if (this.role === 'Leader') this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
     /term of every reply to observeTerm, even if the reply is late/,
@@ -124,7 +124,7 @@ const HANDWRITTEN_BUGS = [
   ),
   edit(
     'a vote that never comes back in a new term',
-    ...(['part1', ['votedFor is not reset in a new term', 'Giving a vote']] as const),
+    ...(['part1', ['votedFor is not reset in a new term', 'Granting a vote']] as const),
     'this.votedFor = null\n      this.leaderId',
     'this.leaderId',
   ),
@@ -136,7 +136,7 @@ const HANDWRITTEN_BUGS = [
   ),
   edit(
     'nextIndex starts one too low',
-    ...(['part2', ['What a server knows', 'Sending entries']] as const),
+    ...(['part2', ['Replication state', 'Sending entries']] as const),
     'const nextIndex = this.lastLogIndex() + 1',
     'const nextIndex = this.lastLogIndex()',
   ),
