@@ -1,10 +1,14 @@
 /** Exercises outlive the release that created them, so its solutions must still pass. */
 import { execFileSync, spawnSync } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
+import { stubOutBodies } from '../../src/exercise/bodies.ts'
+import { giveMethod } from '../../src/exercise/give.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
+import { readPlan } from '../../src/exercise/plan.ts'
+import { SolutionPatcher } from '../../src/exercise/solution-patcher.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { linkPackages } from '../../src/parts/packages.ts'
 import { emptyFolder, SLOW } from './copy.ts'
@@ -66,4 +70,17 @@ describe.each(RELEASES)('$commit with $messages messages', ({ commit, messages }
       expect(made).toMatchObject({ own: [], changed: [], dropped: [], renamed: [] })
     },
   )
+})
+
+test('an old exercise’s stub is found and filled in under its old name', () => {
+  const folder = extractSolution(RELEASES[1]?.commit ?? '', 'part5')
+  const file = join(folder, 'src/sessions.ts')
+  const stub = { symbol: 'src/sessions.ts#Sessions.carryOutOnce', sections: '6.3' }
+  writeFileSync(file, stubOutBodies(readFileSync(file, 'utf8'), file, [stub]))
+  const patcher = SolutionPatcher.of(ROOT, 'part5', folder, readPlan(ROOT, 'part5'))
+  expect(patcher?.missing).toEqual(['src/sessions.ts#Sessions.executeOnce'])
+  giveMethod(ROOT, 'part5', folder, 'carryOutOnce')
+  const text = readFileSync(file, 'utf8')
+  expect(text).not.toMatch(/not yet|responseBytes/)
+  expect(text).toContain('= printOf(change)')
 })
