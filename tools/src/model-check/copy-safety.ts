@@ -13,8 +13,8 @@ import { Interner } from './interner.ts'
  */
 export const REVIEWED = {
   part1: 'c1887bb11265c661',
-  part2: '9e13182954269c29',
-  part3: 'aa25e16af1b162f6',
+  part2: 'c0a464a5de31596f',
+  part3: 'bc8e3751a14a1067',
   disk: '4215bea88e0a962a',
 } as const
 
