@@ -86,7 +86,7 @@ test(
     const old = cluster.launch(2)
     await eventually('the old server was not rejected', async () => {
       return (
-        old.stderr.includes(`of cluster ${after}, and server 2 of ${before}`) || null
+        old.stderr.includes(`to cluster ${after}, but server 2 to ${before}`) || null
       )
     })
     const rejection = `rejects a message from 2: server 1 belongs to cluster ${after}`
