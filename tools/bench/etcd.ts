@@ -8,7 +8,8 @@ import { freePorts } from '../src/processes/ports.ts'
 import { eventually } from './benchmark.ts'
 import { directorySize, formatHttpRequest, type KvCluster } from './clusters.ts'
 
-const POLLING = { everyMs: 50, forMs: 30_000 }
+/** The same interval as for our servers, so that restart times are comparable. */
+const POLLING = { everyMs: 20, forMs: 30_000 }
 
 /** Null if etcd isn't installed. */
 export function etcdVersion(): string | null {

@@ -17,7 +17,7 @@ import {
   msOrNever,
   ThrottledLinks,
 } from './catch-up.ts'
-import { measureKvLoad } from './children.ts'
+import { measureKvLoad, startClients } from './children.ts'
 import {
   ELECTION_TIMEOUT,
   type KvCluster,
@@ -25,7 +25,14 @@ import {
   preloadKeys,
   put,
 } from './clusters.ts'
-import { formatInteger, formatTable, megabytes, ms } from './report.ts'
+import {
+  formatInteger,
+  formatMedianAndRange,
+  formatTable,
+  megabytes,
+  ms,
+} from './report.ts'
+import { median } from './statistics.ts'
 
 export type JoinResult = Awaited<ReturnType<typeof measureJoin>>
 
@@ -113,27 +120,48 @@ async function startTrial(part: string, size: number) {
 
 export type RestartResult = Awaited<ReturnType<typeof measureRestart>>
 
-/** Writes 100-character values to 1,000 keys, then times a follower's restart. */
-export async function measureRestart(cluster: KvCluster, puts: number) {
-  const load = { operation: 'put', connections: 64, length: 100, seconds: 2 } as const
-  let done = 0
-  while (done < puts) {
-    done +=
-      (await measureKvLoad(cluster, { ...load, inSessions: false })).statuses[200] ?? 0
-  }
+/**
+ * Times a follower's restarts, first with no data and then after writing 100-character
+ * values to 1,000 keys.
+ */
+export async function measureRestart(cluster: KvCluster, puts: number, samples: number) {
+  const load = { operation: 'put', connections: 64, length: 100, seconds: 1 } as const
+  const write = async () =>
+    (await measureKvLoad(cluster, { ...load, inSessions: false })).statuses[200] ?? 0
+  const emptyTimesMs: number[] = []
+  while (emptyTimesMs.length < samples) emptyTimesMs.push(await restartFollower(cluster))
   const leader = await cluster.leader()
-  const other = cluster.addresses.find((address) => address !== leader) as string
-  await cluster.kill(other)
-  // The restart counts as finished once it has reapplied everything.
-  const startedAt = performance.now()
-  await cluster.restart(other)
-  const restartMs = performance.now() - startedAt
+  const clients = await startClients(cluster, { ...load, inSessions: false })
+  let done = 0
+  try {
+    while (done < puts) done += (await clients.ask()).statuses[200] ?? 0
+  } finally {
+    await clients.end()
+  }
+  const timesMs: number[] = []
+  while (timesMs.length < samples) {
+    // The time depends on how much log follows the last snapshot, so vary that.
+    if (timesMs.length > 0) done += await write()
+    timesMs.push(await restartFollower(cluster))
+  }
   return {
     cluster: cluster.name,
     puts: done,
-    diskBytes: cluster.diskBytes(other),
-    restartMs,
+    diskBytes: cluster.diskBytes(leader),
+    restartMs: median(timesMs),
+    timesMs,
+    emptyTimesMs,
   }
+}
+
+/** @returns the time in ms until the follower has reapplied everything. */
+async function restartFollower(cluster: KvCluster): Promise<number> {
+  const leader = await cluster.leader()
+  const follower = cluster.addresses.find((address) => address !== leader) as string
+  await cluster.kill(follower)
+  const startedAt = performance.now()
+  await cluster.restart(follower)
+  return performance.now() - startedAt
 }
 
 export function formatJoins(arrivals: readonly JoinResult[], size: number): string {
@@ -163,12 +191,15 @@ export function formatJoins(arrivals: readonly JoinResult[], size: number): stri
 }
 
 export function formatRestarts(returns: readonly RestartResult[]): string {
-  const rows = returns.map(({ cluster, puts, diskBytes, restartMs }) => {
-    return [cluster, formatInteger(puts), megabytes(diskBytes), ms(restartMs)]
-  })
+  const rows = returns.map(({ cluster, puts, diskBytes, timesMs, emptyTimesMs }) => [
+    cluster,
+    formatInteger(puts),
+    megabytes(diskBytes),
+    ...[timesMs, emptyTimesMs].map(formatMedianAndRange),
+  ])
   return [
     'Time for a killed server to restart and reapply its state (1,000 keys):',
     '',
-    formatTable([['', 'puts', 'disk usage', 'restart'], ...rows]),
+    formatTable([['', 'puts', 'disk usage', 'restart', 'with no data'], ...rows]),
   ].join('\n')
 }

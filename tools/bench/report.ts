@@ -1,5 +1,6 @@
 /** Formats benchmark results. */
 import { availableParallelism } from 'node:os'
+import { median } from './statistics.ts'
 
 /** The environment that results depend on, for JSON and for table headings. */
 export const machine = { node: process.version, cores: availableParallelism() }
@@ -26,6 +27,10 @@ export function formatInteger(value: number): string {
 
 export function ms(value: number): string {
   return `${value >= 100 ? formatInteger(value) : value.toPrecision(3)} ms`
+}
+
+export function formatMedianAndRange(times: readonly number[]): string {
+  return `${ms(median(times))} (${ms(Math.min(...times))}–${ms(Math.max(...times))})`
 }
 
 export function mebibytes(bytes: number): string {

@@ -8,8 +8,10 @@ import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { Option } from 'commander'
 import type { SnapshotReader } from '../../part6/src/storage.ts'
 import { integerOption } from '../src/cli/command.ts'
+import { findServerProgram } from '../src/processes/program.ts'
 import { atLeastOne, benchmark, numberListParser, type OnStep } from './benchmark.ts'
 import { directorySize, startPart } from './clusters.ts'
 import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'
@@ -24,7 +26,13 @@ import {
 } from './join-and-restart.ts'
 import { formatInteger, formatTable, mebibytes, ms } from './report.ts'
 
+const SECTIONS = ['sizes', 'replay', 'growth', 'join', 'restart'] as const
+type Section = (typeof SECTIONS)[number]
+
 interface Options {
+  readonly only: readonly Section[]
+  readonly parts: readonly string[]
+  readonly restarts: number
   readonly keys: readonly number[]
   readonly entries: number
   readonly puts: number
@@ -65,7 +73,8 @@ export const run = benchmark({
   help: `
 Examples:
   npm run bench -- snapshots
-  npm run bench -- snapshots --keys 10000 --entries 10000 --puts 10000 --megabytes 2`,
+  npm run bench -- snapshots --keys 10000 --entries 10000 --puts 10000 --megabytes 2
+  npm run bench -- snapshots --only restart --parts part7`,
   options: (command) =>
     command
       .option('--keys <n...>', 'store sizes, in keys', numberListParser(KEYS), KEYS)
@@ -88,71 +97,102 @@ Examples:
         numberListParser(RATES),
         RATES,
       )
+      .option('--parts <part...>', 'parts whose servers join and restart', PARTS)
+      .option('--restarts <n>', 'restarts to time per cluster', atLeastOne, 5)
+      .addOption(
+        new Option('--only <section...>', 'measurements to run')
+          .choices(SECTIONS)
+          .default(SECTIONS, 'all'),
+      )
       .option('--no-etcd', 'skip etcd'),
-  steps: ({ keys, rates }) => keys.length + 14 + PARTS.length * rates.length,
-  async measure(options: Options, onStep: OnStep) {
-    const sizes: Awaited<ReturnType<typeof measureSize>>[] = []
-    for (const keys of options.keys) {
-      onStep(`a snapshot of ${formatInteger(keys)} keys`)
-      sizes.push(await measureSize(keys))
+  steps({ only, keys, parts, rates }) {
+    const steps: Record<Section, number> = {
+      sizes: keys.length,
+      replay: 1,
+      growth: GROWTH_SAMPLES,
+      join: parts.length * rates.length,
+      restart: parts.length + 1,
     }
-    onStep('restarts')
-    const restarts = await measureRestarts(options.entries)
-    const levels = await measureGrowth(options.puts, onStep)
-    const arrivals: JoinResult[] = []
-    for (const rate of options.rates) {
-      for (const part of PARTS) {
-        onStep(`${part}, joining over a ${rate} MB/s link`)
-        arrivals.push(await measureJoin(part, options.megabytes, rate * 1e6))
-      }
-    }
-    const returns = await measureProcessRestarts(options.etcd, onStep)
-    return { sizes, restarts, levels, arrivals, returns }
+    return only.reduce((sum, section) => sum + steps[section], 0)
   },
-  describe(results, { entries, megabytes, etcd }) {
-    const { sizes, restarts, levels, arrivals, returns } = results
-    const rows = sizes.flatMap((size) => {
-      const row = (what: string, stats: EventLoopStats, heap?: number) => [
-        `${formatInteger(size.keys)} keys${what}`,
-        stats === size.taking ? formatInteger(size.bytes) : '',
-        stats === size.without ? '' : ms(stats.tookMs),
-        stats.putsPerSecond === 0 ? '' : formatInteger(stats.putsPerSecond),
-        ms(stats.p999Ms),
-        ms(stats.longestMs),
-        heap === undefined ? '' : `${heap.toFixed(2)} ×`,
-      ]
-      return [
-        row(', no snapshot', size.without, size.memory.without),
-        row(', taking a snapshot', size.taking, size.memory.taking),
-        row(', installing a snapshot', size.arriving),
-        row(', replicated as entries', size.byLog),
-      ]
-    })
-    const { emptyMs, withSnapshotMs, withoutMs } = restarts
-    return [
-      formatTable([
-        ['', 'bytes', 'time', 'puts/s', 'p99.9', 'max lag', 'memory'],
-        ...rows,
-      ]),
-      '',
-      `A restart from ${formatInteger(entries)} entries over 1,000 keys takes ${ms(withoutMs)}, ` +
-        `or ${ms(withSnapshotMs)} with a snapshot; an empty server takes ${ms(emptyMs)}.`,
-      '',
-      formatTable(
+  measure,
+  describe({ sizes, restarts, levels, arrivals, returns }, options) {
+    const { only, entries, megabytes, etcd } = options
+    const sections: Record<Section, string> = {
+      sizes: formatSizes(sizes),
+      replay: restarts ? formatReplay(restarts, entries) : '',
+      growth: formatTable(
         levels.map(({ puts, diskBytes, heapBytes }) => [
           `${formatInteger(puts)} puts`,
           `${formatInteger(diskBytes / 1024)} KiB on disk`,
           `${mebibytes(heapBytes)} of heap`,
         ]),
       ),
-      '',
-      formatJoins(arrivals, megabytes),
-      '',
-      formatRestarts(returns),
-      ...(etcd && !etcdVersion() ? ['', etcdVersionNote()] : []),
-    ].join('\n')
+      join: formatJoins(arrivals, megabytes),
+      restart: formatRestarts(returns) + (etcd ? `\n\n${etcdVersionNote()}` : ''),
+    }
+    return only.map((section) => sections[section]).join('\n\n')
   },
 })
+
+type SizeResult = Awaited<ReturnType<typeof measureSize>>
+type ReplayResult = Awaited<ReturnType<typeof measureRestarts>>
+
+async function measure(options: Options, onStep: OnStep) {
+  const parts = options.parts.map((name) => findServerProgram(name).part)
+  const has = (section: Section) => options.only.includes(section)
+  const sizes: SizeResult[] = []
+  for (const keys of has('sizes') ? options.keys : []) {
+    onStep(`a snapshot of ${formatInteger(keys)} keys`)
+    sizes.push(await measureSize(keys))
+  }
+  if (has('replay')) onStep('restarts')
+  const restarts = has('replay') ? await measureRestarts(options.entries) : null
+  const levels = has('growth') ? await measureGrowth(options.puts, onStep) : []
+  const arrivals: JoinResult[] = []
+  for (const rate of has('join') ? options.rates : []) {
+    for (const part of parts) {
+      onStep(`${part}, joining over a ${rate} MB/s link`)
+      arrivals.push(await measureJoin(part, options.megabytes, rate * 1e6))
+    }
+  }
+  const returns = has('restart')
+    ? await measureProcessRestarts(parts, options, onStep)
+    : []
+  return { sizes, restarts, levels, arrivals, returns }
+}
+
+function formatSizes(sizes: readonly SizeResult[]): string {
+  const rows = sizes.flatMap((size) => {
+    const row = (what: string, stats: EventLoopStats, heap?: number) => [
+      `${formatInteger(size.keys)} keys${what}`,
+      stats === size.taking ? formatInteger(size.bytes) : '',
+      stats === size.without ? '' : ms(stats.tookMs),
+      stats.putsPerSecond === 0 ? '' : formatInteger(stats.putsPerSecond),
+      ms(stats.p999Ms),
+      ms(stats.longestMs),
+      heap === undefined ? '' : `${heap.toFixed(2)} ×`,
+    ]
+    return [
+      row(', no snapshot', size.without, size.memory.without),
+      row(', taking a snapshot', size.taking, size.memory.taking),
+      row(', installing a snapshot', size.arriving),
+      row(', replicated as entries', size.byLog),
+    ]
+  })
+  return formatTable([
+    ['', 'bytes', 'time', 'puts/s', 'p99.9', 'max lag', 'memory'],
+    ...rows,
+  ])
+}
+
+function formatReplay(result: ReplayResult, entries: number): string {
+  const { emptyMs, withSnapshotMs, withoutMs } = result
+  return (
+    `A restart from ${formatInteger(entries)} entries over 1,000 keys takes ${ms(withoutMs)}, ` +
+    `or ${ms(withSnapshotMs)} with a snapshot; an empty server takes ${ms(emptyMs)}.`
+  )
+}
 
 async function measureSize(keys: number) {
   const { snapshot, ...leaderResults } = await measureLeader(keys)
@@ -290,17 +330,20 @@ async function measureGrowth(puts: number, onStep: OnStep) {
 }
 
 async function measureProcessRestarts(
-  withEtcd: boolean,
+  parts: readonly string[],
+  { etcd, restarts }: Options,
   onStep: OnStep,
 ): Promise<RestartResult[]> {
-  const starts = PARTS.map((part) => () => startPart(part))
-  if (withEtcd && etcdVersion()) starts.push(() => startEtcd())
+  const starts = parts.map((part) => () => startPart(part))
+  if (etcd && etcdVersion()) starts.push(() => startEtcd())
   const returns: RestartResult[] = []
   for (const start of starts) {
     const cluster = await start()
     onStep(`restarting a server of ${cluster.name}`)
     returns.push(
-      await measureRestart(cluster, PUTS_BEFORE_RESTART).finally(() => cluster.stop()),
+      await measureRestart(cluster, PUTS_BEFORE_RESTART, restarts).finally(() =>
+        cluster.stop(),
+      ),
     )
   }
   return returns

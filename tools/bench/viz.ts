@@ -17,8 +17,7 @@ import { printLine } from '../src/cli/print.ts'
 import { memberLog } from '../test/viz/synthetic-etcd.ts'
 import { SyntheticLog } from '../test/viz/synthetic-log.ts'
 import type { BenchmarkMain } from './benchmark.ts'
-import { formatInteger, mebibytes, ms } from './report.ts'
-import { median } from './statistics.ts'
+import { formatInteger, formatMedianAndRange, mebibytes, ms } from './report.ts'
 import type { ReadCost, ReadRequest } from './viz-reader.ts'
 
 const REPETITIONS = 5
@@ -28,16 +27,20 @@ const READER = fileURLToPath(new URL('viz-reader.ts', import.meta.url))
 const VIZ = fileURLToPath(new URL('../bin/raft-testlog-viz.js', import.meta.url))
 
 export const run: BenchmarkMain = async (command, args) => {
-  command.parse(args, { from: 'user' })
-  await requireBrowser()
+  const { browser } = command
+    .option('--no-browser', 'measure only the CPU time and memory to write a timeline')
+    .parse(args, { from: 'user' })
+    .opts<{ browser: boolean }>()
+  if (browser) await requireBrowser()
   for (const lines of [100_000, 1_000_000]) {
     const folder = createTempDir('bench-viz-')
     const log = join(folder, 'test.log')
     const chunks = new SyntheticLog(`${lines} lines`).pieces(lines)
     await pipeline(Readable.from(chunks), createWriteStream(log))
     printLine(`\n${formatInteger(lines)} lines, ${await formatFileSize(log)}`)
-    const page = await measureWriting(log, folder, lines > 100_000 ? 1 : REPETITIONS)
     await measureCost([log], folder)
+    if (!browser) continue
+    const page = await measureWriting(log, folder, lines > 100_000 ? 1 : REPETITIONS)
     await measureOpening(pathToFileURL(page).href)
     await measureInteractions(pathToFileURL(page).href)
   }
@@ -215,10 +218,6 @@ async function repeat<T>(measure: () => Promise<T>, times = REPETITIONS): Promis
 
 async function formatFileSize(file: string): Promise<string> {
   return mebibytes((await stat(file)).size)
-}
-
-function formatMedianAndRange(times: readonly number[]): string {
-  return `${ms(median(times))} (${ms(Math.min(...times))}–${ms(Math.max(...times))})`
 }
 
 function printRow(label: string, value: string): void {
