@@ -7,6 +7,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ARCHITECTURE_FIGURES } from './figures/architecture.ts'
+import { BENCHMARK_FIGURES } from './figures/benchmarks.ts'
 import { CLIENT_FIGURES } from './figures/clients.ts'
 import { ELECTION_FIGURES } from './figures/elections.ts'
 import { MEMBERSHIP_FIGURES } from './figures/membership.ts'
@@ -21,6 +22,7 @@ const FIGURES = [
   ...CLIENT_FIGURES,
   ...MEMBERSHIP_FIGURES,
   ...ARCHITECTURE_FIGURES,
+  ...BENCHMARK_FIGURES,
 ]
 
 const folder = join(import.meta.dirname, '../docs/public/figures')

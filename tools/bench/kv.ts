@@ -185,14 +185,15 @@ function findByKey<Item extends WorkloadKey>(
 
 type Row = ReturnType<typeof summarize>
 
-/** Takes medians over the rounds, and keeps each round's throughput. */
+/** Takes medians over the rounds, and keeps each round's throughput and latency. */
 function summarize({ reports, ...key }: Measured) {
   const { perSecond, p50Ms, p99Ms } = medians(
     reports.map(({ statuses, ...numbers }) => numbers),
   )
   const failures = reports.reduce((sum, report) => sum + report.failures, 0)
   const rounds = reports.map((report) => report.perSecond)
-  return { ...key, perSecond, p50Ms, p99Ms, failures, rounds }
+  const roundsP50Ms = reports.map((report) => report.p50Ms)
+  return { ...key, perSecond, p50Ms, p99Ms, failures, rounds, roundsP50Ms }
 }
 
 function putLoad({ seconds, length }: Pick<Options, 'seconds' | 'length'>): KvLoad {
