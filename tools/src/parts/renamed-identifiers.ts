@@ -101,6 +101,7 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     receivedSaid: 'lastAckSent',
     recordOf: 'toEntryRecord',
     removeOld: 'removeObsolete',
+    replyWithout: 'classifyRequestError',
     requestIn: 'decodeRequest',
     sendPiece: 'sendChunk',
     sendPieces: 'sendChunks',
