@@ -2,11 +2,11 @@
  * Runs the tools' programs one after another in a single process, so that Node, the
  * modules and Vitest load only once. `ScratchRepo` starts this in its copy.
  */
-import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { inspect } from 'node:util'
 import { getEachMessage, sendMessage } from 'execa'
 import { PartTests } from '../../src/dotest/tests.ts'
+import { listFilesRecursively } from '../../src/parts/files.ts'
 import type { CommandResult, ProgramInvocation } from './scratch.ts'
 
 const env = { ...process.env }
@@ -17,9 +17,13 @@ const { open } = PartTests
 PartTests.open = async (root, part) => {
   const existing = openParts.get(part)
   if (existing) {
-    // Any file may have changed since the last run, so all of them are read again.
-    const files = readdirSync(join(root, part), { recursive: true, encoding: 'utf8' })
-    await existing.invalidate(files.map((file) => join(root, part, file)))
+    // Any source may have changed since the last run. Stay out of node_modules, which
+    // links to caches that other processes are writing.
+    const files = ['src', 'test'].flatMap((name) => {
+      const folder = join(root, part, name)
+      return listFilesRecursively(folder).map((file) => join(folder, file))
+    })
+    await existing.invalidate(files)
     return existing
   }
   const tests = await open(root, part)
