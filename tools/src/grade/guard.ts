@@ -17,7 +17,7 @@ const UNMEASURED_MS = 5
 /** A loop that grows the heap this much is named if memory then runs out. */
 const SUSPICIOUS_BYTES = 64 * 2 ** 20
 /** How many timers or RPCs one line may start within `BURST_MS` of virtual time. */
-const MAX_BURST = 50_000
+const MAX_BURST = 150_000 // Correct code may set a timer for each of 100,001 reads.
 const BURST_MS = 100
 
 /** Tracks one run of one loop. */
