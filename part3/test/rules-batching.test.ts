@@ -13,7 +13,7 @@ import {
   TIMEOUT_MS,
   timeOut,
   vote,
-} from './rules-setup.ts'
+} from './support/rules-setup.ts'
 
 /** The entries in the most recent message that had any. */
 function lastEntries(appends: Cluster['appends']) {

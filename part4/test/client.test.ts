@@ -1,3 +1,4 @@
+// @module-tag real-time
 /** What the client retries and what it doesn't, tested against scripted servers. */
 import { once } from 'node:events'
 import { createServer, type Server as HttpServer } from 'node:http'

@@ -11,7 +11,7 @@ import {
 } from '../src/raft.ts'
 import { type Answer, KeyValueService } from '../src/service.ts'
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
-import { createWorkloadClient, randomOperation, randomRead } from './client.ts'
+import { createWorkloadClient, randomOperation, randomRead } from './support/client.ts'
 
 /** A client request, as http.ts parses it. */
 export interface KeyValueRequest {

@@ -10,7 +10,7 @@ import {
   oneServerOf,
   timeOut,
   vote,
-} from './rules-setup.ts'
+} from './support/rules-setup.ts'
 
 test('a candidate persists its term and vote before requesting votes', () => {
   const { server, clock, votes, storage } = oneServerOf(3)

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { type Operation, toCommand } from '../src/kv.ts'
 import type { Report } from '../src/raft.ts'
 import { type Answer, KeyValueService, type Limits } from '../src/service.ts'
-import { SingleServer } from './single.ts'
+import { SingleServer } from './support/single-server.ts'
 
 const PUT: Operation = { op: 'put', key: 'x', value: '1' }
 const GET: Operation = { op: 'get', key: 'x' }

@@ -25,7 +25,12 @@ import { MAX_DRIFT } from '../src/reads.ts'
 import { type Answer, KeyValueService } from '../src/service.ts'
 import { faultOf, type Request, type SessionLimits, toEntry } from '../src/sessions.ts'
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
-import { createWorkloadClient, randomOperation, randomRead, readAt } from './client.ts'
+import {
+  createWorkloadClient,
+  randomOperation,
+  randomRead,
+  readAt,
+} from './support/client.ts'
 
 /** A client request, as http.ts parses it. */
 export interface KeyValueRequest {

@@ -16,7 +16,7 @@ import {
   TIMEOUT_MS,
   timeOut,
   vote,
-} from './rules-setup.ts'
+} from './support/rules-setup.ts'
 
 test('a leader starts its term with a no-op entry (thesis, 6.4)', () => {
   const { server, clock, votes, appends, applied } = oneServerOf(3)

@@ -11,7 +11,7 @@ import {
   type Limits,
 } from '../src/service.ts'
 import { type Request, toCommand } from '../src/sessions.ts'
-import { SingleServer } from './single.ts'
+import { SingleServer } from './support/single-server.ts'
 
 const PUT: Request = { op: 'put', key: 'x', value: '1' }
 const GET: Read = { op: 'get', key: 'x' }

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import type { Position } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
 import { Harness, type HarnessOptions, scenario } from './harness.ts'
-import { Load } from './load.ts'
+import { Load } from './support/load.ts'
 
 const ELECTION_MS = 1_000
 const ROUNDS = 30

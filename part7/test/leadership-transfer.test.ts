@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import type { Outcome } from '../src/messages.ts'
 import { ConsensusModule, type Peer } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { createMembers, noOpStateMachine } from './single.ts'
+import { createMembers, noOpStateMachine } from './support/single-server.ts'
 
 const noop = () => {}
 

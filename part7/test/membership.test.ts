@@ -8,7 +8,7 @@ import { wording } from 'tools/harness'
 import { expect } from 'vitest'
 import type { Change } from '../src/changes.ts'
 import { adding, type Harness, type HarnessOptions, scenario } from './harness.ts'
-import { Load } from './load.ts'
+import { Load } from './support/load.ts'
 
 /** Long enough for an election to finish. */
 const ELECTION_MS = 1_000

@@ -6,8 +6,8 @@ import { expect, test } from 'vitest'
 import type { SnapshotPosition } from '../src/messages.ts'
 import { MemoryStorage } from '../src/storage.ts'
 import { Harness, type HarnessOptions, scenario } from './harness.ts'
-import { Load } from './load.ts'
-import { createMembers } from './single.ts'
+import { Load } from './support/load.ts'
+import { createMembers } from './support/single-server.ts'
 
 const ELECTION_MS = 1_000
 const ROUNDS = 30

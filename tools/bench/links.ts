@@ -5,7 +5,10 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
-import { ProcessCluster, ServerProcessError } from '../../part3/test/process-cluster.ts'
+import {
+  ProcessCluster,
+  ServerProcessError,
+} from '../../part3/test/support/process-cluster.ts'
 import { atLeastOne, benchmark, type OnStep } from './benchmark.ts'
 import {
   COMMAND_LENGTH,

@@ -4,7 +4,7 @@
  * including startup (compared with the Go original, which really sleeps), with the tests
  * that use real sockets, disks and processes, and over many seeds.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'
 import { createTempDir } from '../src/cli/cleanup.ts'
@@ -24,18 +24,6 @@ const GO_SECONDS: Readonly<Record<string, number>> = {
   part1: 8.2,
   part2: 14.5,
   part3: 36.5,
-}
-
-/** Imports that start servers on real sockets, or processes. */
-const REAL_TIME_IMPORT = /from '(\.\/process-cluster|\.\.\/src\/server)\.ts'/
-
-/** Real-time tests are recognized by their imports. */
-function excludeRealTimeTests(part: string): string[] {
-  const folder = join(ROOT, part, 'test')
-  const names = readdirSync(folder).filter((name) => name.endsWith('.test.ts'))
-  const isReal = (name: string) =>
-    REAL_TIME_IMPORT.test(readFileSync(join(folder, name), 'utf8'))
-  return names.filter(isReal).map((name) => `--exclude=**/${name}`)
 }
 
 const HELP = `
@@ -73,7 +61,7 @@ function chosenParts(names: readonly string[]): string[] {
 
 /** @returns whether all tests passed. */
 async function measure(part: string, seeds: number): Promise<boolean> {
-  const virtual = excludeRealTimeTests(part)
+  const virtual = ['--tagsFilter=!real-time']
   await runTests(part, virtual) // Warms the compile cache.
   const suite = await runTests(part, virtual)
   const go = GO_SECONDS[part]

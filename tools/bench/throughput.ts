@@ -6,7 +6,10 @@ import { rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { FileStorage } from '../../part3/src/storage.ts'
-import { ProcessCluster, ServerProcess } from '../../part3/test/process-cluster.ts'
+import {
+  ProcessCluster,
+  ServerProcess,
+} from '../../part3/test/support/process-cluster.ts'
 import { integerOption } from '../src/cli/command.ts'
 import { atLeastOne, BenchError, benchmark, type OnStep } from './benchmark.ts'
 import { withBusyCore } from './children.ts'

@@ -12,7 +12,7 @@ function check(failing: string[], ...groups: string[]) {
     const script = `#!/bin/sh\nexit ${Number(failing.includes(name))}\n`
     writeFileSync(join(bin, name), script, { mode: 0o755 })
   }
-  const args = ['--import', 'tsx', 'scripts/check.ts', ...groups]
+  const args = ['--import', 'tsx', 'scripts/testing/check.ts', ...groups]
   const env = { ...process.env, PATH: bin }
   return spawnSync(process.execPath, args, { cwd: ROOT, env, encoding: 'utf8' })
 }

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** End-to-end tests of `dotest.sh --watch`, in a copy of the repository. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

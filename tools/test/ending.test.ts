@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** Commands leave nothing behind, whether they finish or are interrupted. */
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'

@@ -1,3 +1,4 @@
+// @module-tag real-time
 import {
   mkdirSync,
   mkdtempSync,

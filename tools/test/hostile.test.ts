@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /**
  * How every command handles malicious arguments and unwritable output. Add new commands
  * to `COMMANDS`.
@@ -37,7 +39,7 @@ const COMMANDS: readonly [words: string, exitCode?: number][] = [
   ['tools/bench/cli.ts tests'],
   ['tools/bench/cli.ts viz'],
   ['tools/bench/cli.ts playground'],
-  ['scripts/excerpts.ts'],
+  ['scripts/docs/excerpts.ts'],
 ]
 
 /** The modules behind the `bin` wrappers, which can run only once per process. */

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /**
  * Tests scripts/install.sh and scripts/run.sh in a minimal directory, with a fake npx
  * that prints its arguments.

@@ -1,3 +1,4 @@
+// @module-tag real-time
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'

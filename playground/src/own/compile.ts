@@ -22,7 +22,7 @@ const PREBUILT: Record<string, Record<string, unknown>> = import.meta.glob(
   [
     '../../../part*/src/**/ordered-map.ts',
     '../../../part*/src/**/sessions.ts',
-    '../../../part*/test/configuration-rules.ts',
+    '../../../part*/test/support/configuration-rules.ts',
   ],
   { eager: true },
 )

@@ -5,7 +5,8 @@ const SOURCE_LOADERS = import.meta.glob(
   [
     '../../../part*/src/**/{raft,storage,kv,service,reads,sessions,session-*,client}.ts',
     '../../../part*/src/**/{storage-*,snapshots,snapshot-file,refusals,ordered-map,changes,configuration,handover}.ts',
-    '../../../part*/test/{lab,client,recorder}.ts',
+    '../../../part*/test/lab.ts',
+    '../../../part*/test/support/{client,recorder}.ts',
   ],
   { query: '?raw', import: 'default' },
 ) as Record<string, () => Promise<string>>

@@ -6,7 +6,8 @@ module.exports = {
   test: {
     include: ['test/**/*.test.ts'],
     // Child processes don't see the mutation, and they are slow.
-    exclude: ['test/**/{processes,storage-lock}.test.ts'],
+    exclude: ['test/**/{processes,file-lock}.test.ts'],
+    strictTags: false,
     // StrykerJS sets its own timeouts, based on an unmutated run.
     testTimeout: 0,
     cache: false,

@@ -89,7 +89,7 @@ export async function loadClients({ folder }: ServerProgram): Promise<PartClient
   const load = (file: string) => import(pathToFileURL(join(folder, file)).href)
   const client = (await load('src/client.ts')) as ClientModule
   const transport = (await load('src/operation/transport.ts')) as TransportModule
-  const recorder = (await load('test/recorder.ts')) as RecorderModule
+  const recorder = (await load('test/support/recorder.ts')) as RecorderModule
   const { part } = (await load('test/lab.ts')) as SimulatorModule
   const { draw } = part.clients
   const hasMembers = part.members !== undefined

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** Browser discovery, tested against a $PATH that contains only fake commands. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** Short runs of `npm run chaos` with real processes, on each kind of network. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** `npm run cluster`: access control, input validation and cleanup. */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,3 +1,4 @@
+// @module-tag real-time
 /** The relay network, with plain sockets standing in for servers. */
 import { once } from 'node:events'
 import { request } from 'node:http'

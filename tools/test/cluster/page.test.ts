@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** The cluster page in a browser, backed by real processes. */
 import type { Page } from 'playwright-core'
 import { expect, vi } from 'vitest'

@@ -1,3 +1,4 @@
+// @module-tag real-time
 /** The cluster page's API, tested without a cluster. */
 import { once } from 'node:events'
 import { type IncomingMessage, request } from 'node:http'

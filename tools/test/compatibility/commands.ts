@@ -21,7 +21,7 @@ export async function commandSurface(root: string): Promise<Surface> {
     ...itemsOf('bin', Object.keys(bin ?? {})),
     ...itemsOf('tools bin', Object.keys(JSON.parse(read('tools/package.json')).bin)),
     ...(await inspect('dotest.sh', join(root, 'tools/src/dotest/cli.ts'))),
-    ...(await inspect('excerpts', join(root, 'scripts/excerpts.ts'))),
+    ...(await inspect('excerpts', join(root, 'scripts/docs/excerpts.ts'))),
   ]
   for (const part of SERVER_PARTS)
     items.push(...(await inspect(part, entryPoint(root, part))))

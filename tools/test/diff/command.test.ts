@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** End-to-end tests of parts-diff, from the command line to the page in a browser. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** The commands in the chapters and READMEs must print what the text says they do. */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { transformSync } from 'esbuild'
 import { expect, test, vi } from 'vitest'
-import { type FillResult, fillExcerpts, main } from '../../../scripts/excerpts.ts'
+import { type FillResult, fillExcerpts, main } from '../../../scripts/docs/excerpts.ts'
 import { findDefinitions } from '../../src/source/definitions.ts'
 
 const ROOT = join(import.meta.dirname, '../../..')

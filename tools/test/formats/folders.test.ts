@@ -1,3 +1,4 @@
+// @module-tag real-time
 /**
  * Which parts can open which data directories. The samples date from December 22, 2026.
  */

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** The main workflow, end to end, in a deliberately awkward checkout. */
 import {
   mkdirSync,

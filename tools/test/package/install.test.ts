@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** Installs the package into an empty directory, as a user without a clone would. */
 import { execFileSync, spawnSync } from 'node:child_process'
 import {

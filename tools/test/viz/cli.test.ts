@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 /** The history page: what it shows, and how a user navigates it. */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 import { join } from 'node:path'
 import { execa } from 'execa'
 import type { Page } from 'playwright-core'

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Locator, Page } from 'playwright-core'

@@ -1,3 +1,5 @@
+// @module-tag slow
+// @module-tag real-time
 import type { Page } from 'playwright-core'
 import { beforeAll, describe, expect } from 'vitest'
 import { seriousAccessibilityProblems } from '../../accessibility.ts'

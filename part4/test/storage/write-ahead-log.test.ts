@@ -1,0 +1,415 @@
+/** Storage: what is durable, and what survives a crash at the worst possible moment. */
+import { execFileSync } from 'node:child_process'
+import fs, {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { wording } from 'tools/harness'
+import { beforeAll, describe, expect, test } from 'vitest'
+import {
+  FileStorage,
+  MemoryStorage,
+  type Storage,
+  StorageError,
+} from '../../src/storage.ts'
+
+let folder: string
+let filesMade = 0
+
+beforeAll(() => {
+  folder = mkdtempSync(join(tmpdir(), 'raft-storage-'))
+  return () => rmSync(folder, { recursive: true })
+})
+
+function newFile(): string {
+  filesMade += 1
+  return join(folder, `${filesMade}.log`)
+}
+
+const entry = (term: number, command: string) => ({ term, command })
+
+/** A short history of terms, votes, entries and overwritten entries. */
+const LIFE: readonly ((storage: Storage) => void)[] = [
+  (storage) => storage.saveTermAndVote(1, 0),
+  (storage) => storage.saveEntries(1, [entry(1, 'a'), entry(1, 'b'), entry(1, 'c')]),
+  (storage) => storage.sync(),
+  (storage) => storage.saveTermAndVote(2, null),
+  (storage) => storage.saveEntries(2, [entry(2, 'B – not ASCII: ☃')]),
+  (storage) => storage.sync(),
+  (storage) => storage.saveTermAndVote(2, 1),
+  (storage) => storage.saveEntries(3, [entry(2, 'line\nbreak'), entry(2, '')]),
+  (storage) => storage.sync(),
+]
+
+const FINAL_STATE = {
+  currentTerm: 2,
+  votedFor: 1,
+  log: [
+    entry(1, 'a'),
+    entry(2, 'B – not ASCII: ☃'),
+    entry(2, 'line\nbreak'),
+    entry(2, ''),
+  ],
+}
+
+function loadFile(file: string) {
+  const storage = new FileStorage(file)
+  try {
+    const { currentTerm, votedFor, log } = storage.load()
+    return { currentTerm, votedFor, log }
+  } finally {
+    storage.close()
+  }
+}
+
+function writeSampleLog(): string {
+  const file = newFile()
+  const storage = new FileStorage(file)
+  storage.load()
+  for (const act of LIFE) act(storage)
+  storage.close()
+  return file
+}
+
+describe.each([
+  ['memory', () => new MemoryStorage()],
+  ['file', () => new FileStorage(newFile())],
+] as const)('%s', (_name, open) => {
+  test('a new storage is empty', () => {
+    expect(open().load()).toMatchObject({ currentTerm: 0, votedFor: null, log: [] })
+  })
+})
+
+test('FileStorage loads what was saved', () => {
+  expect(loadFile(writeSampleLog())).toEqual(FINAL_STATE)
+})
+
+test('MemoryStorage loads what was saved', () => {
+  const storage = new MemoryStorage()
+  for (const act of LIFE) act(storage)
+  expect(storage.load()).toEqual(FINAL_STATE)
+})
+
+test('a MemoryStorage crash loses some or all of the unsynced records, from the end', () => {
+  for (const written of [0, 1, 2, 3]) {
+    const storage = new MemoryStorage()
+    storage.saveEntries(1, [entry(1, 'a'), entry(1, 'b'), entry(1, 'c')])
+    storage.crash(() => (written + 0.5) / 4)
+    expect(storage.load().log).toHaveLength(written)
+  }
+})
+
+test('records saved after dropping a torn write are recovered', () => {
+  const file = writeSampleLog()
+  truncateSync(file, statSync(file).size - 3)
+  const storage = new FileStorage(file)
+  expect(storage.load().log).toHaveLength(3)
+  storage.saveEntries(4, [entry(3, 'again')])
+  storage.sync()
+  storage.close()
+  expect(loadFile(file).log.at(-1)).toEqual(entry(3, 'again'))
+})
+
+test('a missing or duplicated line is detected', () => {
+  const lines = readFileSync(writeSampleLog(), 'utf8').split(/(?<=\n)/)
+  const file = newFile()
+  const second = lines[0]?.length
+  for (const changed of [lines.toSpliced(1, 1), lines.toSpliced(1, 0, lines[0] ?? '')]) {
+    writeFileSync(file, changed.join(''))
+    expectStorageError(
+      () => loadFile(file),
+      `is corrupt at byte ${second}: expected a record`,
+    )
+  }
+})
+
+/** Records with valid checksums that are out of sequence. */
+test.each([
+  ['entry 0', (storage: Storage) => storage.saveEntries(0, [entry(1, 'x')])],
+  ['a gap', (storage: Storage) => storage.saveEntries(3, [entry(1, 'x')])],
+  ['an old term', (storage: Storage) => storage.saveTermAndVote(4, null)],
+])('%s is rejected', (_name, act) => {
+  const file = newFile()
+  const storage = new FileStorage(file)
+  storage.saveTermAndVote(5, null)
+  storage.saveEntries(1, [entry(5, 'a')])
+  storage.sync()
+  const { size } = statSync(file)
+  act(storage)
+  storage.sync()
+  storage.close()
+  expectStorageError(
+    () => loadFile(file),
+    `${file} is corrupt at byte ${size}: expected entry 2 or earlier, or a ` +
+      'term of at least 5. No data was changed. Do not start this server without this ' +
+      'data or from an older copy: it could vote twice or lose committed entries',
+  )
+})
+
+test('recovery fsyncs unsynced data before relying on it', () => {
+  const file = newFile()
+  const killed = new FileStorage(file)
+  killed.load()
+  killed.saveEntries(1, [entry(1, 'a')])
+  // The process dies between the write and the fsync, but the machine stays up.
+  withFsync(fail('killed'), () => {
+    expect(() => killed.sync()).toThrow(wording('killed'))
+  })
+  killed.close()
+  const synced: number[] = []
+  const storage = new FileStorage(file)
+  const noteSize = (fd: number) => synced.push(fs.fstatSync(fd).size)
+  withFsync(noteSize, () => {
+    expect(storage.load().log).toEqual([entry(1, 'a')])
+  })
+  storage.close()
+  expect(synced).toContain(statSync(file).size)
+})
+
+test('records are read correctly across chunk boundaries', () => {
+  const file = newFile()
+  const storage = new FileStorage(file)
+  storage.load()
+  const entries = [300_000, 400_000, 1_300_000, 10, 700_000].map((length) =>
+    entry(1, '☃ x"'.repeat(length / 4)),
+  )
+  entries.forEach((e, i) => {
+    storage.saveEntries(1 + i, [e])
+    storage.sync()
+  })
+  storage.close()
+  expect(loadFile(file).log).toEqual(entries)
+  truncateSync(file, statSync(file).size - 1)
+  expect(loadFile(file).log).toEqual(entries.slice(0, 4))
+})
+
+test('recovery reads the file only once', () => {
+  const file = writeSampleLog()
+  expect(bytesReadFrom(file)).toBe(statSync(file).size)
+
+  const long = newFile()
+  const storage = new FileStorage(long)
+  const entries = Array.from({ length: 220 }, () => entry(1, 'x'.repeat(10_000)))
+  storage.saveEntries(1, entries)
+  storage.sync()
+  storage.close()
+  // A record that spans two chunks is read twice.
+  const { size } = statSync(long)
+  expect(bytesReadFrom(long)).toBeLessThan(1.02 * size)
+})
+
+function bytesReadFrom(file: string): number {
+  const { readSync } = fs
+  let read = 0
+  withFs(
+    {
+      readSync: (...args: Parameters<typeof readSync>) => {
+        const count = readSync(...args)
+        read += count
+        return count
+      },
+    },
+    () => loadFile(file),
+  )
+  return read
+}
+
+test('recovery handles short reads', () => {
+  const file = writeSampleLog()
+  const { readSync } = fs
+  const few = (fd: number, into: Buffer, at: number, length: number, from: number) => {
+    if (at + length > into.length) throw new Error('the read overflows the buffer')
+    return readSync(fd, into, at, Math.min(length, 7), from)
+  }
+  withFs({ readSync: few }, () => expect(loadFile(file)).toEqual(FINAL_STATE))
+  // Another program truncates the file during the read.
+  const { size } = statSync(file)
+  const lessAndLess = (...args: Parameters<typeof few>) => {
+    truncateSync(file, size - 10)
+    return few(...args)
+  }
+  withFs({ readSync: lessAndLess }, () => {
+    expectStorageError(
+      () => loadFile(file),
+      `cannot read ${file}: it ends at byte ${size - 10}`,
+    )
+  })
+})
+
+test('a file over 2 GiB that is not a log is rejected', () => {
+  const file = newFile()
+  writeFileSync(file, 'something else\n')
+  truncateSync(file, 2 ** 31 + 2 ** 20)
+  expectStorageError(
+    () => loadFile(file),
+    `${file} is corrupt at byte 0: expected a record`,
+  )
+  rmSync(file)
+})
+
+test('an append writes only the new entries', () => {
+  const file = newFile()
+  const storage = new FileStorage(file)
+  storage.load()
+  const sizes = [0]
+  for (let i = 0; i < 3; i += 1) {
+    const entries = Array.from({ length: 1_000 }, () => entry(1, 'same length'))
+    storage.saveEntries(1 + i * 1_000, entries)
+    storage.sync()
+    sizes.push(statSync(file).size)
+  }
+  storage.close()
+  const grown = sizes.slice(1).map((size, i) => size - (sizes[i] as number))
+  // The sizes differ only by the number of digits.
+  expect((grown[2] as number) - (grown[0] as number)).toBeLessThan(10_000)
+})
+
+test('the log is human-readable', () => {
+  const [first = '', second = ''] = readFileSync(writeSampleLog(), 'utf8').split('\n')
+  const recordIn = (line: string) => JSON.parse(line.slice(line.indexOf('{')))
+  expect(first).toMatch(/^[0-9a-f]{8} \d+ 0 {/)
+  expect(recordIn(first)).toMatchObject({ term: 1, votedFor: 0 })
+  expect(second).toMatch(/^[0-9a-f]{8} 34 \d+ {/)
+  expect(recordIn(second)).toEqual({ index: 1, term: 1, command: 'a' })
+})
+
+test('a file that cannot be opened produces a clear error', () => {
+  const path = join(folder, 'no such folder', 'x.log')
+  expectStorageError(() => new FileStorage(path), `cannot open ${path}: `)
+})
+
+test('a path that is not a regular file is rejected immediately', () => {
+  const pipe = newFile()
+  execFileSync('sh', ['-c', 'mkfifo "$0"', pipe])
+  const links = ['/dev/null', '/dev/zero'].map((device) => {
+    const link = newFile()
+    symlinkSync(device, link)
+    return link
+  })
+  for (const path of [pipe, ...links]) {
+    expectStorageError(() => new FileStorage(path), `${path} is not a file`)
+  }
+  const other = newFile()
+  mkdirSync(other)
+  expectStorageError(() => new FileStorage(other), `cannot open ${other}: EISDIR`)
+})
+
+test('the directory is fsynced too, and no descriptors leak', () => {
+  const file = newFile()
+  const open = new Map<number, fs.PathLike>()
+  const synced: unknown[] = []
+  const { openSync, closeSync } = fs
+  const noted = {
+    openSync: (...args: Parameters<typeof openSync>) => {
+      const fd = openSync(...args)
+      open.set(fd, args[0])
+      return fd
+    },
+    closeSync: (fd: number) => {
+      open.delete(fd)
+      closeSync(fd)
+    },
+    fsyncSync: (fd: number) => synced.push(open.get(fd)),
+  }
+  withFs(noted, () => {
+    const storage = new FileStorage(file)
+    expect(synced).toEqual([folder])
+    expect([...open.values()]).toEqual([file])
+    expectStorageError(() => new FileStorage(file), 'is in use by')
+    expect(open.size).toBe(1)
+    storage.close()
+    expect(open.size).toBe(0)
+  })
+  expect(existsSync(`${file}.pid`)).toBe(false)
+})
+
+test('a second opener is told which process holds the lock', () => {
+  const file = newFile()
+  const storage = new FileStorage(file)
+  const open = () => new FileStorage(file)
+  const refusalBy = (who: string) =>
+    `${file} is in use by ${who}. Two servers sharing a log could vote ` +
+    'twice: stop the other process first'
+  expectStorageError(open, refusalBy(`process ${process.pid}`))
+  for (const text of ['', '12', '12\n3', 'a12\n', 'other\n']) {
+    writeFileSync(`${file}.pid`, text)
+    expectStorageError(open, refusalBy('another process'))
+  }
+  rmSync(`${file}.pid`)
+  expectStorageError(open, refusalBy('another process'))
+  storage.close()
+  new FileStorage(file).close()
+})
+
+test('after a failed fsync, every later sync fails too', () => {
+  const storage = new FileStorage(newFile())
+  storage.load()
+  storage.saveEntries(1, [entry(1, 'a')])
+  const failure = catchError(() => withFsync(fail('I/O error'), () => storage.sync()))
+  expect(failure).toBeInstanceOf(StorageError)
+  expect(failure?.message).toMatch(wording('cannot write'))
+  // A retry would succeed now, although the data may never have reached the disk.
+  expectStorageError(() => storage.sync(), 'cannot write')
+  expectStorageError(() => storage.saveTermAndVote(1, 0), 'cannot write')
+  storage.close()
+})
+
+test('preallocated zeros at the end of the file are dropped', () => {
+  const file = writeSampleLog()
+  appendFileSync(file, Buffer.alloc(100))
+  expect(loadFile(file)).toEqual(FINAL_STATE)
+})
+
+function catchError(act: () => void): Error | null {
+  try {
+    act()
+    return null
+  } catch (error) {
+    return error as Error
+  }
+}
+
+function expectStorageError(act: () => unknown, message: string): void {
+  const error = catchError(act)
+  expect(error).toBeInstanceOf(StorageError)
+  expect(error?.message).toMatch(wording(message))
+}
+
+function fail(message: string): () => never {
+  return () => {
+    throw new Error(message)
+  }
+}
+
+/** Stubs fsync and fdatasync while `act` runs. */
+function withFsync(sync: (fd: number) => unknown, act: () => void): void {
+  withFs({ fsyncSync: sync, fdatasyncSync: sync }, act)
+}
+
+/** Stubs the given node:fs functions while `act` runs. */
+function withFs(
+  functions: Partial<Record<keyof typeof fs, unknown>>,
+  act: () => void,
+): void {
+  const names = Object.keys(functions) as (keyof typeof fs)[]
+  const real = Object.fromEntries(names.map((name) => [name, fs[name]]))
+  Object.assign(fs, functions)
+  syncBuiltinESMExports()
+  try {
+    act()
+  } finally {
+    Object.assign(fs, real)
+    syncBuiltinESMExports()
+  }
+}

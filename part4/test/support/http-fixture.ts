@@ -1,0 +1,126 @@
+/** Shared setup for the http-*.test.ts files, which call the app without a socket. */
+import { EventEmitter } from 'node:events'
+import { Readable } from 'node:stream'
+import { setImmediate as turn } from 'node:timers/promises'
+import { createApp, type ServerControls } from '../../src/operation/http.ts'
+import { createMetrics } from '../../src/operation/metrics.ts'
+import type { HttpApp, Reply } from '../../src/operation/reply.ts'
+import type { Limits } from '../../src/service.ts'
+import { SingleServer } from './single-server.ts'
+
+interface HttpFixtureOptions {
+  /** Makes the server a follower that believes this server is the leader. */
+  readonly leaderId?: number | null
+  readonly limits?: Limits
+}
+
+/** The HTTP app of one server out of three. It is the leader by default. */
+export class HttpFixture {
+  readonly single: SingleServer
+  readonly app: HttpApp
+  readonly logSubscribers = new Set<(line: string) => void>()
+  isBlocked = false
+  private readonly initialLastIndex: number
+
+  constructor({ leaderId, limits }: HttpFixtureOptions = {}) {
+    this.single = new SingleServer({
+      ...(limits && { limits }),
+      ...(leaderId !== undefined && {
+        consensus: () => ({
+          submit: () => null,
+          report: () => ({ ...this.single.consensus.report(), leaderId }),
+        }),
+      }),
+    })
+    const { service, consensus, clock } = this.single
+    if (leaderId === undefined) this.single.elect()
+    this.initialLastIndex = consensus.report().lastLogIndex
+    const node: ServerControls = {
+      addresses: new Map([0, 1, 2].map((id) => [id, `127.0.0.1:800${id}`])),
+      status: () => ({ id: 0 }),
+      applied: () => [{ index: 1 }, { index: 2 }],
+      follow: (onLine) => {
+        this.logSubscribers.add(onLine)
+        return () => this.logSubscribers.delete(onLine)
+      },
+      setBlocked: (isBlocked) => {
+        this.isBlocked = isBlocked
+      },
+    }
+    this.app = createApp({
+      service,
+      node,
+      metrics: createMetrics({
+        service,
+        report: () => consensus.report(),
+        now: () => clock.now(),
+      }),
+      allowed: { hosts: ['10.0.0.1', 'Node-0'], origins: ['http://page.example:1'] },
+    })
+  }
+
+  /** How many log entries the test's requests have added. */
+  get entriesAdded(): number {
+    return this.single.consensus.report().lastLogIndex - this.initialLastIndex
+  }
+
+  /** Sends a request, and advances the clock until the response arrives. */
+  async request(
+    method: string,
+    path: string,
+    init: RequestInit = {},
+  ): Promise<Response> {
+    let answer: Response | null = null
+    const asked = this.send(method, path, init).then((response) => {
+      answer = response
+    })
+    for (let turns = 0; answer === null && turns < 2_000; turns += 1) {
+      await turn()
+      this.single.clock.advance(5)
+    }
+    await asked
+    return answer as unknown as Response
+  }
+
+  /** Sends a request without advancing the clock. `outgoing` signals a disconnect. */
+  async send(
+    method: string,
+    path: string,
+    { body, ...init }: RequestInit = {},
+    outgoing = new EventEmitter(),
+  ): Promise<Response> {
+    const bytes = Buffer.from((body ?? '') as string)
+    const head = createRequestHead(method, path, init.headers)
+    const incoming = Object.assign(Readable.from(toChunks(bytes)), head)
+    return toResponse(await this.app(incoming, outgoing))
+  }
+}
+
+export function createRequestHead(
+  method: string,
+  url: string,
+  headers: RequestInit['headers'] = [],
+) {
+  const all = new Headers(headers)
+  if (!all.has('host')) all.set('host', 'localhost:8000')
+  return { method, url, headers: Object.fromEntries(all) }
+}
+
+function toResponse({ body, ...head }: Reply): Response {
+  const stream = body instanceof Readable && (Readable.toWeb(body) as ReadableStream)
+  return new Response(stream || (body as string | null), head)
+}
+
+/** Splits a body into chunks, as a socket would. */
+function* toChunks(bytes: Buffer): Iterable<Buffer> {
+  for (let at = 0; at < bytes.length; at += CHUNK_BYTES)
+    yield bytes.subarray(at, at + CHUNK_BYTES)
+}
+
+const CHUNK_BYTES = 65_536
+
+export const headers = (...pairs: [string, string][]) => ({ headers: pairs })
+
+export async function readError(response: Response): Promise<string> {
+  return ((await response.json()) as { error: string }).error
+}

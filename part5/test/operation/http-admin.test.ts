@@ -1,0 +1,79 @@
+// @module-tag real-time
+/** The HTTP routes for monitoring and controlling a server. */
+import { EventEmitter } from 'node:events'
+import { Readable } from 'node:stream'
+import { setImmediate as turn } from 'node:timers/promises'
+import { expect, test } from 'vitest'
+import { createRequestHead, HttpFixture } from '../support/http-fixture.ts'
+
+test('a server reports its status, applied changes and metrics', async () => {
+  const server = new HttpFixture()
+  expect(await (await server.request('GET', '/status')).json()).toEqual({ id: 0 })
+  expect(await (await server.request('GET', '/applied')).text()).toBe(
+    '{"index":1}\n{"index":2}\n',
+  )
+  await server.request('PUT', '/kv/x', { body: 'a' })
+  const metrics = await server.request('GET', '/metrics')
+  expect(metrics.headers.get('content-type')).toContain('text/plain')
+  const text = await metrics.text()
+  expect(text).toContain('kv_operations_total{op="put",outcome="done"} 1')
+  expect(text).toContain('kv_operation_duration_seconds_count{op="put"} 1')
+  expect(text).toContain('raft_is_leader 1')
+  expect(text).toContain('kv_keys 1')
+})
+
+test('the test log streams as server-sent events while a client listens', async () => {
+  const server = new HttpFixture()
+  const response = await server.request('GET', '/log')
+  expect(response.headers.get('content-type')).toBe('text/event-stream')
+  const reader = (response.body as ReadableStream<Uint8Array>).getReader()
+  const read = async () => Buffer.from((await reader.read()).value ?? []).toString()
+  expect(await read()).toContain(': ')
+  for (const onLine of server.logSubscribers) onLine('{"event":"note"}\n')
+  expect(await read()).toBe('data: {"event":"note"}\n\n')
+  await reader.cancel()
+  expect(server.logSubscribers.size).toBe(0)
+  // A HEAD request doesn't subscribe.
+  await server.request('HEAD', '/log')
+  expect(server.logSubscribers.size).toBe(0)
+})
+
+test('a client that reads the log too slowly is disconnected', async () => {
+  const server = new HttpFixture()
+  const response = await server.request('GET', '/log')
+  const line = 'x'.repeat(1024 * 1024)
+  for (let i = 0; i < 20; i += 1) {
+    for (const onLine of server.logSubscribers) onLine(line)
+    await turn()
+  }
+  expect(server.logSubscribers.size).toBe(0)
+  await expect(response.text()).rejects.toThrow('too slow')
+})
+
+test('log lines are encoded once per turn and shared by all readers', async () => {
+  const server = new HttpFixture()
+  const open = async () => {
+    const incoming = Object.assign(Readable.from([]), createRequestHead('GET', '/log'))
+    return (await server.app(incoming, new EventEmitter())).body as Readable
+  }
+  const readers = [await open(), await open()]
+  for (const reader of readers) reader.read()
+  for (const line of ['1', '2'])
+    for (const onLine of server.logSubscribers) onLine(`${line}\n`)
+  await turn()
+  const [one, other] = readers.map((reader) => reader.read() as Buffer)
+  expect(one?.toString()).toBe('data: 1\n\ndata: 2\n\n')
+  expect(other).toBe(one)
+})
+
+test('a server can be isolated from its peers and reconnected', async () => {
+  const server = new HttpFixture()
+  expect(await (await server.request('POST', '/block')).json()).toEqual({
+    blocked: true,
+  })
+  expect(server.isBlocked).toBe(true)
+  expect(await (await server.request('POST', '/unblock')).json()).toEqual({
+    blocked: false,
+  })
+  expect(server.isBlocked).toBe(false)
+})

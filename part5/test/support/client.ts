@@ -1,0 +1,303 @@
+/**
+ * A client that uses the simulated network and records its operations in the history.
+ */
+import type {
+  ClientEnvironment,
+  Random,
+  RequestFields,
+  ResponseFields,
+} from 'tools/simulator'
+import {
+  type Asked as AskedOfServer,
+  type CallOptions,
+  type ClientOptions,
+  type Consistency,
+  KeyValueClient,
+  NotDone,
+  type ReadOptions,
+  type Reply,
+  type SendOptions,
+  type Transport,
+  UnknownOutcome,
+} from '../../src/client.ts'
+import type { Condition, Operation } from '../../src/kv.ts'
+import type { Answer } from '../../src/service.ts'
+import type { Result } from '../../src/sessions.ts'
+import type { KeyValueRequest } from '../lab.ts'
+import { answeredIn, askedIn } from './recorder.ts'
+
+/** A request with no response for this long is considered lost. */
+export const REQUEST_TIMEOUT_MS = 1_000
+/** How long the explorer's clients keep retrying an operation. */
+const CLIENT_TIMEOUT_MS = 3_000
+
+/** Servers are addressed by their ids. */
+class SimulatedTransport implements Transport {
+  private readonly context: ClientEnvironment
+  private readonly sources = new WeakMap<Result, Source>()
+
+  constructor(context: ClientEnvironment) {
+    this.context = context
+  }
+
+  send(
+    server: string,
+    asked: AskedOfServer,
+    { signal, consistency }: SendOptions,
+  ): Promise<Reply> {
+    const { clock, lifeOf } = this.context
+    const id = Number(server)
+    const life = lifeOf(id)
+    return new Promise((resolve) => {
+      const end = (reply: Reply) => {
+        clock.clearTimeout(timer)
+        signal.removeEventListener('abort', giveUp)
+        resolve(reply)
+      }
+      const giveUp = () => end({ outcome: 'unknown', reason: 'there was no answer' })
+      const timer = clock.setTimeout(giveUp, REQUEST_TIMEOUT_MS)
+      signal.addEventListener('abort', giveUp)
+      const request: KeyValueRequest = { asked, consistency }
+      this.context.send(id, METHODS[asked.op], { ...request }, (answer) => {
+        const reply = toReply(answer as ServerResponse)
+        if (reply.outcome === 'done') {
+          // We know which incarnation replied only if there was no restart meanwhile.
+          const source = lifeOf(id) === life ? { server: id, life } : { server: id }
+          this.sources.set(reply.result, source)
+        }
+        end(reply)
+      })
+    })
+  }
+
+  /** The server that returned this result. */
+  sourceOf(result: Result): Source | undefined {
+    return this.sources.get(result)
+  }
+}
+
+interface Source {
+  readonly server: number
+  readonly life?: number
+}
+
+/** A server's response to a client. */
+type ServerResponse = Answer | { readonly outcome: 'refused'; readonly reason: string }
+
+/** The RPC names shown in the timeline. */
+const METHODS = {
+  get: 'Get',
+  put: 'Put',
+  append: 'Append',
+  delete: 'Delete',
+  list: 'List',
+  register: 'Register',
+  keep: 'Keep',
+} as const
+
+function toReply(answer: ServerResponse): Reply {
+  if (answer.outcome === 'refused') {
+    return { ...answer, outcome: 'not done', leader: null, isFinal: true }
+  }
+  if (answer.outcome !== 'not done') return answer
+  const { leaderId, ...rest } = answer
+  return { ...rest, leader: leaderId === null ? null : `${leaderId}` }
+}
+
+/** Records every invocation and response for the linearizability checker. */
+export class RecordedClient extends KeyValueClient {
+  /** Its ID on the simulated network, used to inject faults on its links. */
+  readonly id: number
+  private readonly context: ClientEnvironment
+  private readonly transport: SimulatedTransport
+
+  constructor(context: ClientEnvironment, options: Partial<ClientOptions> = {}) {
+    const transport = new SimulatedTransport(context)
+    super({
+      servers: context.servers.map(String),
+      transport,
+      clock: context.clock,
+      random: context.random,
+      ...options,
+    })
+    this.context = context
+    this.transport = transport
+    this.id = context.id
+  }
+
+  override async execute(
+    operation: Operation,
+    options: ReadOptions = {},
+  ): Promise<Result> {
+    const { history, now } = this.context
+    const stale = options.consistency === 'stale' && { stale: true as const }
+    const asked = { ...askedIn(operation), ...stale }
+    const end = history.invoke(this.id, now(), asked)
+    this.trace('invoke', asked)
+    try {
+      const result = await this.context.until(super.execute(operation, options))
+      const source = stale && this.transport.sourceOf(result)
+      const answered = { ...answeredIn(result), ...stale, ...source }
+      end('ok', now(), answered)
+      this.trace('return', { ...asked, outcome: 'done', answer: answered })
+      return result
+    } catch (error) {
+      const isNotDone = error instanceof NotDone
+      end(isNotDone ? 'fail' : 'info', now(), { ...stale })
+      this.trace('return', { ...asked, outcome: isNotDone ? 'not done' : 'unknown' })
+      throw error
+    }
+  }
+
+  override keepAlive(options: CallOptions = {}): Promise<void> {
+    return this.context.until(super.keepAlive(options))
+  }
+
+  private trace(
+    event: 'invoke' | 'return',
+    fields: RequestFields & {
+      readonly outcome?: string
+      readonly answer?: ResponseFields
+    },
+  ): void {
+    const { f, key, outcome = '' } = fields
+    const message = event === 'invoke' ? `asks: ${f} ${key}` : `${f} ${key}: ${outcome}`
+    this.context.logger.info({ event, ...fields }, message)
+  }
+}
+
+/** The explorer's workload. Repeating an operation makes it more likely. */
+const OPERATION_MIX = [
+  'get',
+  'get',
+  'get',
+  'put',
+  'put',
+  'append',
+  'append',
+  'delete',
+] as const
+/** The fraction of reads that any server may answer, not just the leader. */
+const FOLLOWER_READ_CHANCE = 0.3
+/** The fraction of operations sent by a new client, which starts at a random server. */
+const NEW_CLIENT_CHANCE = 0.2
+const MAX_SERVERS = 7
+
+/** An operation in the explorer's workload. */
+type WorkloadOperation = Operation &
+  Pick<ReadOptions, 'consistency'> & { readonly startsAt?: number }
+
+/** A random operation, sometimes conditional. Version 0 means "the last one seen". */
+export function randomOperation(
+  random: Random,
+  key: string,
+  value: string,
+): WorkloadOperation {
+  const op = OPERATION_MIX[Math.floor(random() * OPERATION_MIX.length)] ?? 'get'
+  const condition: Condition = random() < 0.5 ? { absent: true } : { version: 0 }
+  const isConditional = op !== 'get' && random() < 0.2
+  return {
+    op,
+    key,
+    ...(op !== 'get' && op !== 'delete' && { value }),
+    ...(isConditional && { if: condition }),
+    ...(op === 'get' && random() < FOLLOWER_READ_CHANCE && { consistency: 'follower' }),
+    ...(random() < NEW_CLIENT_CHANCE && {
+      startsAt: Math.floor(random() * MAX_SERVERS),
+    }),
+  } as WorkloadOperation
+}
+
+/** A get or list that is repeated several times, usually against one server. */
+interface ReadBurst {
+  readonly operation: Operation
+  readonly at: number | null
+  readonly consistency: Consistency
+  readonly times: number
+}
+
+const CONSISTENCIES = ['linearizable', 'linearizable', 'follower', 'stale'] as const
+const MAX_BURST_LENGTH = 30
+
+/** Generates a burst of gets or lists with a random server and consistency level. */
+export function randomRead(random: Random, key: string, servers: number): ReadBurst {
+  const prefixes = ['', key.slice(0, 1), key]
+  const prefix = prefixes[Math.floor(random() * prefixes.length)] ?? ''
+  const isList = random() < 0.3
+  const isAnywhere = isList && random() < 0.5
+  const generated = CONSISTENCIES[Math.floor(random() * CONSISTENCIES.length)]
+  return {
+    operation: isList ? { op: 'list', prefix } : { op: 'get', key },
+    at: isAnywhere ? null : Math.floor(random() * servers),
+    consistency: (!isAnywhere && generated) || 'linearizable',
+    times: 1 + Math.floor(random() * random() * MAX_BURST_LENGTH),
+  }
+}
+
+/** A single read from a server whose ID the user typed. */
+export function readAt(
+  server: string,
+  key: string,
+  consistency: Consistency,
+): ReadBurst {
+  const operation = { op: 'get', key } as const
+  return { operation, at: Number(server) || 0, consistency, times: 1 }
+}
+
+/** Returns a function that runs operations and tolerates "not done" and "unknown". */
+export function createWorkloadClient(
+  context: ClientEnvironment,
+): (operation: object) => Promise<void> {
+  const servers = context.servers.map(String)
+  const clientStartingAt = (first: number) => {
+    const options = { servers: rotated(servers, first), timeoutMs: CLIENT_TIMEOUT_MS }
+    return new RecordedClient(context, options)
+  }
+  const regularClient = clientStartingAt(0)
+  const seenVersions = new Map<string, number>()
+  const ask = async ({
+    consistency = 'linearizable',
+    startsAt,
+    ...operation
+  }: WorkloadOperation) => {
+    const client = startsAt === undefined ? regularClient : clientStartingAt(startsAt)
+    const result = await client.execute(withSeenVersion(operation, seenVersions), {
+      consistency,
+    })
+    if (operation.op !== 'list' && 'version' in result && result.version !== null) {
+      seenVersions.set(operation.key, result.version)
+    }
+  }
+  const read = async ({ operation, at, consistency, times }: ReadBurst) => {
+    if (at === null) return ask(operation)
+    // The reader starts with only this server, and learns of others by redirect.
+    const [server = ''] = rotated(servers, at)
+    const options = { servers: [server], timeoutMs: REQUEST_TIMEOUT_MS }
+    const reader = new RecordedClient(context, options)
+    for (let i = 0; i < times; i += 1) await reader.execute(operation, { consistency })
+  }
+  return async (generated) => {
+    try {
+      if ('times' in generated) await read(generated as ReadBurst)
+      else await ask(generated as WorkloadOperation)
+    } catch (error) {
+      if (!(error instanceof NotDone || error instanceof UnknownOutcome)) throw error
+    }
+  }
+}
+
+function rotated<T>(items: readonly T[], first: number): readonly T[] {
+  const start = first % items.length
+  return [...items.slice(start), ...items.slice(0, start)]
+}
+
+function withSeenVersion(
+  operation: Operation,
+  seenVersions: ReadonlyMap<string, number>,
+): Operation {
+  if (operation.op === 'list' || !operation.if || !('version' in operation.if)) {
+    return operation
+  }
+  const version = seenVersions.get(operation.key)
+  return { ...operation, if: version === undefined ? { absent: true } : { version } }
+}

@@ -1,0 +1,103 @@
+// @module-tag real-time
+/** Host and Origin checks, CORS and authentication over HTTP. */
+import { expect, test } from 'vitest'
+import { HttpFixture, headers, readError } from '../support/http-fixture.ts'
+
+test('an unknown Host is rejected, to prevent DNS rebinding', async () => {
+  const server = new HttpFixture()
+  const requestWith = (host: string) =>
+    server.request('GET', '/status', headers(['host', host]))
+  for (const host of [
+    '127.0.0.1:8000',
+    'LocalHost',
+    '[::1]:1',
+    'node-0:8000',
+    'NODE-0',
+  ]) {
+    expect((await requestWith(host)).status).toBe(200)
+  }
+  for (const [host, status] of [
+    ['evil.example', 403],
+    ['127.0.0.1.evil.example', 403],
+    ['localhost.evil', 403],
+    ['notlocalhost', 403],
+    ['no host', 400],
+    ['', 400],
+  ] as const) {
+    const response = await requestWith(host)
+    expect(response.status).toBe(status)
+    const error = await readError(response)
+    expect(error).toContain(`host not allowed: ${host}`)
+    expect(error).not.toContain('Node-0')
+  }
+})
+
+test('requests from other origins are rejected unless they are allowed', async () => {
+  const server = new HttpFixture()
+  for (const origin of ['http://evil.example', 'null', 'http://localhost.evil:1']) {
+    for (const [method, path] of [
+      ['POST', '/block'],
+      ['PUT', '/kv/x'],
+      ['POST', '/kv/x'],
+      ['GET', '/kv/x'],
+      ['OPTIONS', '/kv/x'],
+    ] as const) {
+      const response = await server.request(method, path, headers(['origin', origin]))
+      expect(response.status).toBe(403)
+      expect(response.headers.get('access-control-allow-origin')).toBeNull()
+      expect(await readError(response)).toContain('--allow-origin')
+    }
+  }
+  expect(server.isBlocked).toBe(false)
+  expect(server.entriesAdded).toBe(0)
+  for (const origin of [
+    'http://localhost:5173',
+    'http://127.0.0.1:1',
+    'http://10.0.0.1:8001',
+    'http://page.example:1',
+  ]) {
+    const response = await server.request('PUT', '/kv/x', headers(['origin', origin]))
+    expect(response.status).toBe(200)
+    expect(response.headers.get('access-control-allow-origin')).toBe(origin)
+    expect(response.headers.get('access-control-expose-headers')).toContain('ETag')
+    expect(response.headers.get('vary')).toBe('Origin')
+  }
+})
+
+test('other sites may link to the server, but not embed it as an image or frame', async () => {
+  const server = new HttpFixture()
+  const requestWith = async (from: string, mode: string, dest: string) => {
+    const pairs = {
+      'sec-fetch-site': from,
+      'sec-fetch-mode': mode,
+      'sec-fetch-dest': dest,
+    }
+    return server.request('GET', '/status', headers(...Object.entries(pairs)))
+  }
+  for (const from of ['cross-site', 'same-site']) {
+    const image = await requestWith(from, 'no-cors', 'image')
+    expect(image.status).toBe(403)
+    expect(await readError(image)).toContain('need an Origin header')
+    expect((await requestWith(from, 'navigate', 'iframe')).status).toBe(403)
+    expect((await requestWith(from, 'navigate', 'document')).status).toBe(200)
+  }
+  expect((await requestWith('same-origin', 'no-cors', 'image')).status).toBe(200)
+  expect((await requestWith('none', 'navigate', 'document')).status).toBe(200)
+  const localPage = headers(
+    ['origin', 'http://localhost:1'],
+    ['sec-fetch-site', 'same-site'],
+  )
+  expect((await server.request('GET', '/status', localPage)).status).toBe(200)
+})
+
+test('a CORS preflight lists the allowed methods and headers', async () => {
+  const server = new HttpFixture()
+  const preflightHeaders = headers(
+    ['origin', 'http://page.example:1'],
+    ['access-control-request-method', 'PUT'],
+  )
+  const response = await server.request('OPTIONS', '/kv/x', preflightHeaders)
+  expect(response.status).toBe(204)
+  expect(response.headers.get('access-control-allow-methods')).toContain('PUT')
+  expect(response.headers.get('access-control-allow-headers')).toContain('If-Match')
+})

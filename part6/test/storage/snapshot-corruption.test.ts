@@ -1,0 +1,297 @@
+/**
+ * Corrupt snapshot files. Either the server falls back to an older snapshot with a
+ * warning, or a StorageError explains the problem. In both cases no file is modified.
+ */
+import fs, {
+  copyFileSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { crc32 } from 'node:zlib'
+import * as fc from 'fast-check'
+import { seeded } from 'tools/harness'
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import type { LogEntry, Position } from '../../src/raft.ts'
+import { SnapshotFileReader } from '../../src/snapshot-file.ts'
+import { FileStorage, type PersistentState, StorageError } from '../../src/storage.ts'
+
+// Use a RAM disk if there is one, because a shared disk is slow.
+const inMemory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
+const { fsyncSync, fdatasyncSync } = fs
+const EARLIER: Position = { index: 3, term: 1 }
+const LATEST: Position = { index: 6, term: 2 }
+
+let folder: string
+let file: string
+let latest: string
+
+// Real fsyncs are unnecessary here.
+beforeAll(() => stubFsync({ fsyncSync: () => {}, fdatasyncSync: () => {} }))
+afterAll(() => {
+  stubFsync({ fsyncSync, fdatasyncSync })
+  rmSync(folder, { recursive: true })
+})
+
+/** Each test starts with a snapshot up to entry 6 and a log that continues from it. */
+beforeEach(() => {
+  if (folder) rmSync(folder, { recursive: true })
+  folder = mkdtempSync(join(inMemory, 'raft-snapshot-'))
+  file = join(folder, 'raft.log')
+  latest = `${file}.snapshot-6`
+})
+
+function stubFsync(syncs: Partial<typeof fs>): void {
+  Object.assign(fs, syncs)
+  syncBuiltinESMExports()
+}
+
+const entriesAfter = (index: number, ...terms: number[]): LogEntry[] =>
+  terms.map((term, i) => ({ command: `${index + 1 + i} of ${term}`, term }))
+
+function takeSnapshot(storage: FileStorage, last: Position): void {
+  storage.startLog(last, [])
+  const snapshot = storage.beginSnapshot(last)
+  snapshot.write(`{"x":"☃ up to ${last.index}"}\n`)
+  snapshot.write('{"y":""}\n')
+  snapshot.end()
+}
+
+/** @param keeps whether the earlier snapshot and its log segment are kept. */
+function writeSnapshots(keeps: 'the earlier one, too' | 'the latest'): void {
+  const storage = new FileStorage(file)
+  storage.load()
+  storage.saveTermAndVote(2, 1)
+  storage.saveEntries(1, entriesAfter(0, 1, 1, 1))
+  takeSnapshot(storage, EARLIER)
+  storage.saveEntries(4, entriesAfter(3, 1, 2, 2))
+  storage.sync()
+  const kept = readdirSync(folder).filter((name) => !name.endsWith('.pid'))
+  for (const name of kept) copyFileSync(join(folder, name), join(folder, `kept-${name}`))
+  takeSnapshot(storage, LATEST)
+  storage.saveEntries(7, entriesAfter(6, 2))
+  storage.sync()
+  storage.close()
+  for (const name of kept) {
+    const copy = join(folder, `kept-${name}`)
+    // As if the server crashed before deleting the obsolete files.
+    if (keeps !== 'the latest') copyFileSync(copy, join(folder, name))
+    rmSync(copy)
+  }
+}
+
+/** Simulates a restart, and returns the recovered state. */
+function load(): PersistentState & { readonly snapshot: string | null } {
+  const storage = new FileStorage(file)
+  try {
+    const state = storage.load()
+    const reader = storage.openSnapshot()
+    const snapshot = reader?.read(0).data ?? null
+    reader?.close()
+    return { ...state, snapshot }
+  } finally {
+    storage.close()
+  }
+}
+
+function contents(): Record<string, string> {
+  const names = readdirSync(folder).filter((name) => !name.endsWith('.pid'))
+  return Object.fromEntries(
+    names.map((name) => [name, readFileSync(join(folder, name), 'hex')]),
+  )
+}
+
+/** Expects startup to fail without changing any file. @returns the error message. */
+function expectStartupError(): string {
+  const before = contents()
+  let message: string | null = null
+  try {
+    load()
+  } catch (error) {
+    if (!(error instanceof StorageError)) throw error
+    message = error.message
+  }
+  expect(message).not.toBeNull()
+  expect(contents()).toEqual(before)
+  return message as unknown as string
+}
+
+function flip(bytes: Buffer, at: number, bit: number): Buffer {
+  const damaged = Buffer.from(bytes)
+  damaged[at] = (damaged[at] as number) ^ (1 << bit)
+  return damaged
+}
+
+/** @throws Error if the snapshot is corrupt. */
+function read(bytes: Buffer): void {
+  writeFileSync(latest, bytes)
+  const reader = new SnapshotFileReader(latest)
+  try {
+    reader.check()
+  } finally {
+    reader.close()
+  }
+}
+
+test('a server recovers the snapshot that it wrote', () => {
+  writeSnapshots('the latest')
+  expect(load()).toMatchObject({
+    currentTerm: 2,
+    votedFor: 1,
+    base: LATEST,
+    log: entriesAfter(6, 2),
+    remark: null,
+    snapshot: '{"x":"☃ up to 6"}\n{"y":""}\n',
+  })
+})
+
+test('any single bit flip in a snapshot is detected', () => {
+  writeSnapshots('the latest')
+  const whole = readFileSync(latest)
+  expect(() => read(whole)).not.toThrow()
+  for (let at = 0; at < whole.length; at += 1) {
+    for (let bit = 0; bit < 8; bit += 1) {
+      const damaged = flip(whole, at, bit)
+      expect(() => read(damaged), `bit ${bit} of byte ${at}`).toThrow(/^it /)
+    }
+  }
+})
+
+test('a snapshot that is truncated at any byte, or has extra bytes, is rejected', () => {
+  writeSnapshots('the latest')
+  const whole = readFileSync(latest)
+  for (let length = 0; length < whole.length; length += 1) {
+    const cut = whole.subarray(0, length)
+    expect(() => read(cut), `of ${length} bytes`).toThrow(/^it /)
+  }
+  for (const more of ['\0', '\n', ' ', '{}\n', whole.toString()]) {
+    expect(() => read(Buffer.concat([whole, Buffer.from(more)]))).toThrow(/^it /)
+  }
+})
+
+/** A corruption: some bytes are overwritten, or the file is truncated. */
+const damages = fc.oneof(
+  fc.record({ at: fc.nat(), bit: fc.nat(7) }).map(
+    ({ at, bit }) =>
+      (bytes: Buffer) =>
+        flip(bytes, at % bytes.length, bit),
+  ),
+  fc.nat().map((length) => (bytes: Buffer) => bytes.subarray(0, length % bytes.length)),
+  fc
+    .record({ from: fc.nat(), length: fc.integer({ min: 1, max: 600 }) })
+    .map(({ from, length }) => (bytes: Buffer) => {
+      const start = from % bytes.length
+      return Buffer.from(bytes).fill(0, start, Math.min(start + length, bytes.length))
+    }),
+)
+
+test('a server does not start if its only snapshot is corrupt', () => {
+  writeSnapshots('the latest')
+  const whole = readFileSync(latest)
+  fc.assert(
+    fc.property(damages, (damage) => {
+      writeFileSync(latest, damage(whole))
+      expect(expectStartupError()).toContain(`${latest} cannot be used: it `)
+    }),
+    seeded(100),
+  )
+})
+
+test('a server falls back to an older intact snapshot and the log after it', () => {
+  writeSnapshots('the earlier one, too')
+  const before = contents()
+  const whole = readFileSync(latest)
+  fc.assert(
+    fc.property(damages, (damage) => {
+      for (const [name, bytes] of Object.entries(before)) {
+        writeFileSync(join(folder, name), Buffer.from(bytes, 'hex'))
+      }
+      const damaged = damage(whole)
+      writeFileSync(latest, damaged)
+      const { remark, ...found } = load()
+      expect(remark).toContain(`${latest} cannot be used: it `)
+      expect(found).toMatchObject({
+        currentTerm: 2,
+        votedFor: 1,
+        base: EARLIER,
+        log: entriesAfter(3, 1, 2, 2, 2),
+        snapshot: '{"x":"☃ up to 3"}\n{"y":""}\n',
+      })
+      // The corrupt file is kept for inspection.
+      expect(readFileSync(latest).equals(damaged)).toBe(true)
+    }),
+    seeded(50),
+  )
+})
+
+test('a server cannot fall back to an older snapshot if the log after it is gone', () => {
+  writeSnapshots('the earlier one, too')
+  rmSync(`${file}.1`)
+  writeFileSync(latest, flip(readFileSync(latest), 80, 0))
+  const message = expectStartupError()
+  expect(message).toContain(`${latest} cannot be used: it is corrupt`)
+  expect(message).toContain(
+    `${file}.2 depends on a snapshot that is missing, or is out of date`,
+  )
+})
+
+test('a server does not start if both snapshots are corrupt', () => {
+  writeSnapshots('the earlier one, too')
+  for (const index of [EARLIER.index, LATEST.index]) {
+    const one = `${file}.snapshot-${index}`
+    writeFileSync(one, flip(readFileSync(one), 80, 0))
+  }
+  expect(expectStartupError()).toContain(`${latest} cannot be used: it is corrupt`)
+})
+
+test('a server does not start without the snapshot that its log depends on', () => {
+  writeSnapshots('the latest')
+  rmSync(latest)
+  expect(expectStartupError()).toContain('depends on a snapshot that is missing')
+})
+
+test('a server does not start with a snapshot but no log', () => {
+  writeSnapshots('the latest')
+  for (const name of readdirSync(folder)) {
+    if (/\.log(\.\d+)?$/.test(name)) rmSync(join(folder, name))
+  }
+  expect(expectStartupError()).toContain(`${file} is missing, but a snapshot exists`)
+})
+
+/** An intact snapshot with a different header. */
+function withHeader(header: object): Buffer {
+  const [, ...lines] = readFileSync(latest, 'utf8').split('\n')
+  const text = [JSON.stringify(header), ...lines.slice(0, -2), ''].join('\n')
+  const checksum = crc32(text).toString(16).padStart(8, '0')
+  const bytes = Buffer.byteLength(lines.slice(0, -2).join('\n')) + 1
+  return Buffer.from(`${text}${JSON.stringify({ bytes, crc32: checksum })}\n`)
+}
+
+const HEADER = { format: 3, lastIncludedIndex: 6, lastIncludedTerm: 2 }
+
+test.each([
+  [
+    'in a newer format',
+    { ...HEADER, format: 4 },
+    'has format 4, but this version reads 3',
+  ],
+  [
+    'in an older format',
+    { ...HEADER, format: 2 },
+    'has format 2, but this version reads 3',
+  ],
+  ['with a non-numeric format', { ...HEADER, format: 'x' }, 'has no format version'],
+  ['with no format', { ...HEADER, format: undefined }, 'has no format version'],
+  ['for another entry', { ...HEADER, lastIncludedIndex: 7 }, 'belongs to entry 7'],
+])('a snapshot %s is rejected with a clear message', (_, header, message) => {
+  writeSnapshots('the latest')
+  expect(() => read(withHeader(HEADER))).not.toThrow()
+  writeFileSync(latest, withHeader(header))
+  expect(expectStartupError()).toContain(`${latest} cannot be used: it ${message}`)
+})

@@ -1,0 +1,178 @@
+// @module-tag slow
+// @module-tag real-time
+/** Backing up a cluster, and restoring a new one from the backup. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { Configurations } from '../../src/configuration.ts'
+import { formatMember, type Member } from '../../src/operation/members.ts'
+import {
+  CliProcess,
+  eventually,
+  type ProcessCluster,
+  run,
+} from '../support/process-cluster.ts'
+import { startCluster } from '../support/process-load.ts'
+
+/** Generous enough for a busy machine. */
+const TIMEOUT_MS = 240_000
+const FAST_FAILOVER = ['--election-timeout', '500-1000', '--timeout', '20']
+
+function tempDirectory(): string {
+  const directory = mkdtempSync(join(tmpdir(), 'raft-part7-backup-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  return directory
+}
+
+function launch(...args: readonly string[]): CliProcess {
+  const program = new CliProcess([...args, ...FAST_FAILOVER])
+  onTestFinished(async () => {
+    await program.kill()
+  })
+  return program
+}
+
+/** Reuses the addresses of an earlier cluster with a new data directory. */
+function serverArgs(cluster: ProcessCluster, id: number, directory: string): string[] {
+  return [...addressArgs(cluster, id), '--data', join(directory, `${id}`)]
+}
+
+function addressArgs({ members }: ProcessCluster, id: number): string[] {
+  const address = formatMember(members[id] as Member).replace(/^.*=/, '')
+  return ['--id', `${id}`, '--address', address]
+}
+
+async function get(key: string, server: string): Promise<string> {
+  const { output } = await run('get', key, '--server', server, '--timeout', '60')
+  return output.trim()
+}
+
+async function fetchClusterId(server: string): Promise<string> {
+  const { output } = await run('members', '--json', '--server', server)
+  return JSON.parse(output).cluster
+}
+
+test(
+  'a cluster restored from a backup has the data and rejects the old servers',
+  async () => {
+    const cluster = await startCluster(3, FAST_FAILOVER)
+    const [first = ''] = cluster.addresses
+    await run('put', 'color', 'blue', '--server', first)
+    const directory = tempDirectory()
+    const file = join(directory, 'backup')
+    const follower = cluster.address(((await cluster.leader()) + 1) % 3)
+    const backup = await run('backup', file, '--server', follower)
+    expect(backup).toMatchObject({ code: 0, errors: '' })
+    expect(backup.output).toMatch(/backup with entries up to \d+\n$/)
+    expect(readFileSync(file, 'utf8')).toContain('"color=blue"')
+    // An existing file is never overwritten.
+    const again = await run('backup', file, '--server', follower)
+    expect(again).toMatchObject({ code: 2 })
+    expect(again.errors).toContain('backup already exists')
+
+    const before = await fetchClusterId(first)
+    expect(before).toMatch(/^[0-9a-f]{16}$/)
+    await run('put', 'color', 'lost', '--server', first)
+    for (const id of cluster.ids) await cluster.program(id).kill()
+    const args = [0, 1, 2].map((id) => serverArgs(cluster, id, directory))
+    expect(await run('restore', file, ...(args[0] as string[]))).toMatchObject({
+      code: 0,
+    })
+    launch('serve', ...(args[0] as string[]))
+    const server = launch('serve', ...(args[1] as string[]), '--join', first)
+    const address = cluster.address(1)
+    await eventually('the server did not join', async () => {
+      return (await get('color', address)) === 'blue' || null
+    })
+    const after = await fetchClusterId(first)
+    expect(after).toMatch(/^[0-9a-f]{16}$/)
+    expect(after).not.toBe(before)
+
+    // Start a server of the old cluster with its old data.
+    const old = cluster.launch(2)
+    await eventually('the old server was not rejected', async () => {
+      return (
+        old.stderr.includes(`to cluster ${after}, but server 2 to ${before}`) || null
+      )
+    })
+    const rejection = `rejects a message from 2: server 1 belongs to cluster ${after}`
+    await eventually('the rejection was not logged', async () => {
+      return server.stderr.includes(rejection) || null
+    })
+    await old.kill()
+    const oldDataArgs = ['--data', cluster.data(2), '--join', first]
+    const joinAttempt = await run('serve', ...addressArgs(cluster, 2), ...oldDataArgs)
+    expect(joinAttempt).toMatchObject({ code: 1 })
+    expect(joinAttempt.errors).toContain(
+      'give this server an empty directory with --data',
+    )
+  },
+  TIMEOUT_MS,
+)
+
+test(
+  "one surviving server's data restores a cluster that has lost its quorum",
+  async () => {
+    const cluster = await startCluster(3, FAST_FAILOVER)
+    await run('put', 'color', 'blue', '--server', cluster.address(0))
+    const before = await fetchClusterId(cluster.address(0))
+    await eventually('the write was not replicated', async () => {
+      const { output } = await run(
+        'get',
+        'color',
+        '--server',
+        cluster.address(2),
+        '--stale',
+      )
+      return output === 'blue\n' || null
+    })
+    for (const id of cluster.ids) await cluster.program(id).kill()
+    // Without a restore, it would wait forever for a quorum. Its address comes from its
+    // data directory.
+    const survivorArgs = ['--id', '2', '--data', cluster.data(2)]
+    const restored = await run('restore', ...survivorArgs)
+    expect(restored).toMatchObject({ code: 0, errors: '' })
+    expect(restored.output).toContain('restored server 2 as new cluster')
+    launch('serve', ...survivorArgs)
+    expect(await get('color', cluster.address(2))).toBe('blue')
+    expect(await fetchClusterId(cluster.address(2))).not.toBe(before)
+  },
+  TIMEOUT_MS,
+)
+
+test("a removed server can start a new cluster from its old cluster's backup", () => {
+  const member = (id: number) => ({ id, address: `server-${id}` })
+  const before = { members: [member(0)], removed: [3] }
+  const own = { term: 2, command: null }
+  const configurations = new Configurations([])
+  const placed = { index: 5, configuration: before }
+  configurations.begin({ index: 9, term: 1, placed }, [])
+  expect(configurations.isRemoved(3, 9)).toBe(true)
+  configurations.begin({ index: 9, term: 1, placed }, [
+    { ...own, configuration: { members: [member(3)], removed: [] } },
+  ])
+  expect(configurations.isRemoved(3, 9)).toBe(false)
+  expect(configurations.mayCampaign(3, 9)).toBe(true)
+})
+
+test('restore explains an invalid backup or an empty data directory', async () => {
+  const directory = tempDirectory()
+  const file = join(directory, 'backup')
+  const target = ['--id', '0', '--data', join(directory, 'data')]
+  writeFileSync(file, 'no backup\n')
+  const cases = [
+    [[file], 'backup is not a valid backup: it is corrupt: its header or footer'],
+    [[join(directory, 'missing')], 'missing is not a valid backup: ENOENT'],
+    [[], 'has no log to restore from; specify a backup file'],
+  ] as const
+  for (const [args, expected] of cases) {
+    const { code, errors } = await run('restore', ...args, ...target)
+    expect({ code, errors }).toEqual({
+      code: 1,
+      errors: expect.stringContaining(expected),
+    })
+  }
+  const { errors } = await run('restore', file, '--id', '0', '--data', directory)
+  expect(errors).toContain('is not a valid backup')
+})

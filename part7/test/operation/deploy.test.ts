@@ -1,0 +1,70 @@
+/** Checks that the files in deploy/ match the servers' options and metrics. */
+import { EventEmitter } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { areAllLoopback, parseMembers } from '../../src/operation/members.ts'
+import { createMetrics } from '../../src/operation/metrics.ts'
+import { withOriginCheck } from '../../src/operation/origin.ts'
+import { jsonReply } from '../../src/operation/reply.ts'
+import type { Incoming } from '../../src/operation/request.ts'
+import { SingleServer } from '../support/single-server.ts'
+
+const DEPLOY_DIRECTORY = join(import.meta.dirname, '../../../deploy')
+
+function readDeployFile(name: string): string {
+  return readFileSync(join(DEPLOY_DIRECTORY, name), 'utf8')
+}
+
+test.each(['compose.yaml', 'kubernetes.yaml'])(
+  'the servers in %s share one --cluster list and pass --insecure',
+  (name) => {
+    const text = readDeployFile(name)
+    const lists = [...text.matchAll(/--cluster (\S+)/g)].map(([, list = '']) => list)
+    expect(new Set(lists).size).toBe(1)
+    const members = parseMembers(lists[0] ?? '')
+    expect(members.map(({ id }) => id)).toEqual([0, 1, 2])
+    expect(areAllLoopback(members)).toBe(false)
+    const serveCount = text.match(/serve\b/g)?.length
+    expect(text.match(/--insecure/g)).toHaveLength(serveCount ?? 0)
+  },
+)
+
+test('the Grafana dashboard only queries metrics that exist', async () => {
+  const { service, consensus, clock } = new SingleServer()
+  const metrics = createMetrics({
+    service,
+    report: () => consensus.report(),
+    members: () => consensus.configurations.members.length,
+    now: () => clock.now(),
+  })
+  metrics.start('get')('done')
+  const exposition = (await metrics.reply()).body
+  const dashboard = JSON.parse(readDeployFile('grafana/board.json')) as {
+    panels: { targets: { expr: string }[] }[]
+  }
+  const queries = dashboard.panels.flatMap(({ targets }) =>
+    targets.map(({ expr }) => expr),
+  )
+  const names = queries.flatMap(
+    (expr) => expr.match(/\b(raft|kv|process|nodejs)_\w+/g) ?? [],
+  )
+  expect(names.length).toBeGreaterThan(10)
+  for (const name of names) expect(exposition).toContain(`\n${name}`)
+})
+
+test.each([
+  ['raft-clients', 200],
+  ['raft-clients.shop.svc', 200],
+  ['raft-clients.shop.svc.cluster.local', 200],
+  ['raft-clients.shop.svc.cluster.local.', 200],
+  ['raft-clients.other.svc.cluster.local', 403],
+])('a pod in the namespace shop answers Host: %s with %i', async (name, status) => {
+  const manifest = readDeployFile('kubernetes.yaml')
+    .replaceAll('$NAMESPACE', 'shop')
+    .replaceAll('$CLUSTER_DOMAIN', 'cluster.local')
+  const hosts = manifest.match(/(?<=--allow-host "?)[^\s"]+/g) ?? []
+  const app = withOriginCheck({ hosts, origins: [] }, () => jsonReply(200, {}))
+  const request = { headers: { host: `${name}:8000` } } as Incoming
+  expect((await app(request, new EventEmitter())).status).toBe(status)
+})

@@ -1,0 +1,136 @@
+// @module-tag real-time
+/** Rejoining and file descriptor leaks, tested with in-process servers. */
+import { once } from 'node:events'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pino } from 'pino'
+import { freePorts } from 'tools/processes/ports'
+import { request } from 'undici'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { type Member, parseMember, toRaftMember } from '../../src/operation/members.ts'
+import type { MembershipView } from '../../src/operation/membership.ts'
+import { type KeyValueServer, startServer } from '../../src/operation/serve.ts'
+import { FileStorage } from '../../src/storage.ts'
+
+/** Addresses for two servers. The first one forms the initial cluster. */
+async function twoMembers(): Promise<{ folder: string; one: Member; two: Member }> {
+  const directory = mkdtempSync(join(tmpdir(), 'raft-joining-'))
+  onTestFinished(() => rmSync(directory, { recursive: true }))
+  const ports = await freePorts(4)
+  const [one, two] = [0, 1].map((id) =>
+    parseMember(`${id}=127.0.0.1:${ports[2 * id]}/${ports[2 * id + 1]}`),
+  ) as [Member, Member]
+  return { folder: directory, one, two }
+}
+
+async function start(
+  directory: string,
+  own: Member,
+  membership: { readonly members: readonly Member[]; readonly join: readonly string[] },
+): Promise<KeyValueServer> {
+  const server = await startServer({
+    ...{ id: own.id, own, ...membership, folder: join(directory, `${own.id}`) },
+    ...{ logger: pino({ level: 'silent' }), insecure: false, lease: false },
+    ...{ timeoutMs: 20_000, allowOrigins: [], maxConnections: 100 },
+  })
+  onTestFinished(() => server.stop())
+  return server
+}
+
+async function fetchMembership({ http }: Member): Promise<MembershipView> {
+  return (await request(`http://${http}/members`)).body.json() as Promise<MembershipView>
+}
+
+/** Writes a log that says the server was added, in an entry the cluster overwrote. */
+function writeUndoneAddition(
+  directory: string,
+  cluster: string,
+  one: Member,
+  two: Member,
+) {
+  mkdirSync(join(directory, `${two.id}`))
+  const own = (name: string) => join(directory, `${two.id}`, name)
+  writeFileSync(own('id'), `${two.id}\n`)
+  writeFileSync(own('cluster'), `${cluster}\n`)
+  const configurationEntry = (...members: Member[]) => ({
+    ...{ term: 1, command: null },
+    configuration: { cluster, members: members.map(toRaftMember), removed: [] },
+  })
+  const storage = new FileStorage(own('raft.log'))
+  storage.load()
+  storage.saveTermAndVote(1, null)
+  storage.saveEntries(1, [configurationEntry(one), configurationEntry(one, two)])
+  storage.sync()
+  storage.close()
+}
+
+test('a server that only its own log lists as a member asks to be added', async () => {
+  const { folder: directory, one, two } = await twoMembers()
+  await start(directory, one, { members: [one], join: [] })
+  const { cluster } = await vi.waitFor(async () => {
+    const view = await fetchMembership(one)
+    expect(view).toMatchObject({ cluster: expect.any(String), committed: true })
+    return view
+  }, 20_000)
+  writeUndoneAddition(directory, cluster as string, one, two)
+  const server = await start(directory, two, { members: [], join: [one.http] })
+  await server.join()
+  const { members } = await fetchMembership(one)
+  expect(members.map(({ id }) => id)).toEqual([0, 1])
+})
+
+test("a joining server doesn't wait for an unresponsive contact", async () => {
+  const { folder: directory, one, two } = await twoMembers()
+  await start(directory, one, { members: [one], join: [] })
+  const silent = createServer().listen(0, '127.0.0.1')
+  onTestFinished(() => void silent.close())
+  await once(silent, 'listening')
+  const silentAddress = `127.0.0.1:${(silent.address() as AddressInfo).port}`
+  const server = await start(directory, two, {
+    members: [],
+    join: [silentAddress, one.http],
+  })
+  await server.join()
+  expect((await fetchMembership(one)).members.map(({ id }) => id)).toEqual([0, 1])
+})
+
+/** Counts only this directory, because other tests share the process. */
+function countOpenSnapshots(directory: string): number {
+  const all = readdirSync('/proc/self/fd').map((fd) => `/proc/self/fd/${fd}`)
+  const open = all.filter((fd) => existsSync(fd)).map((fd) => readlinkSync(fd))
+  return open.filter((path) => path.startsWith(directory) && path.includes('.snapshot-'))
+    .length
+}
+
+const onLinux = test.skipIf(process.platform !== 'linux')
+
+onLinux('HEAD /snapshot leaves no file open', async () => {
+  const { folder: directory, one } = await twoMembers()
+  await start(directory, one, { members: [one], join: [] })
+  await vi.waitFor(
+    async () => expect((await fetchMembership(one)).leader).toBe(0),
+    20_000,
+  )
+  // More data than a stream buffers.
+  for (let i = 0; i < 8; i += 1) {
+    const put = { method: 'PUT', body: 'x'.repeat(200_000) } as const
+    await (await request(`http://${one.http}/kv/${i}`, put)).body.dump()
+  }
+  for (let i = 0; i < 5; i += 1) {
+    const head = await request(`http://${one.http}/snapshot`, { method: 'HEAD' })
+    expect(head.statusCode).toBe(200)
+    expect(head.headers['content-type']).toBe('application/x-ndjson')
+    await head.body.dump()
+  }
+  expect(countOpenSnapshots(directory)).toBe(0)
+})

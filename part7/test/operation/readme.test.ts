@@ -1,0 +1,106 @@
+// @module-tag slow
+// @module-tag real-time
+/** Runs the documented commands that start and use a cluster, as a new user would. */
+import { spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { text as textOf } from 'node:stream/consumers'
+import { fileURLToPath } from 'node:url'
+import { freePorts } from 'tools/processes/ports'
+import { expect, onTestFinished, test } from 'vitest'
+
+/** Has the commands that start three servers, which apply to every part. */
+const PART4_README = fileURLToPath(new URL('../../../part4/README.md', import.meta.url))
+const README = fileURLToPath(new URL('../../README.md', import.meta.url))
+const RUNNING_GUIDE = fileURLToPath(new URL('../../../docs/running.md', import.meta.url))
+const RAFT = fileURLToPath(new URL('../../../raft.sh', import.meta.url))
+const BLOCK = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
+
+/** Timeouts long enough that the leader survives on a busy machine. */
+const STABLE_LEADER = '--election-timeout 1500-3000'
+
+const TIMEOUT_MS = 480_000
+
+function extractBlocks(file: string): string[] {
+  return [...readFileSync(file, 'utf8').matchAll(BLOCK)].map(([, block = '']) => block)
+}
+
+/** Splits console blocks into commands and expected output. */
+function readBlocks(blocks: readonly string[]): { typed: string[]; printed: string[] } {
+  const lines = blocks.flatMap((block) => block.trimEnd().split('\n'))
+  // Indented lines continue the command above them.
+  const isTyped = (line: string) => /^(\$| ) /.test(line)
+  const typed = lines.filter(isTyped).map((line) => line.slice(2))
+  return { typed, printed: lines.filter((line) => !isTyped(line)) }
+}
+
+/** Rewrites the commands to use free ports, since the default ones may be taken. */
+function remapPorts(lines: readonly string[], ports: readonly number[]): string[] {
+  const raft = ports.slice(0, 4)
+  const http = ports.slice(4)
+  const members = [0, 1, 2].map((id) => `${id}=127.0.0.1:${raft[id]}/${http[id]}`)
+  return lines.map((line) =>
+    line
+      // Wait longer than a reader would, because this machine may be busy.
+      .replace(/part7 (?!serve)[a-z-]+/, '$& --timeout 100')
+      .replace(/\.?\.\/raft\.sh/, `'${RAFT}'`)
+      .replace(' serve ', ` serve ${STABLE_LEADER} `)
+      .replace(/ --id ([0-2]|\$id) /, `$&--cluster ${members.join(',')} `)
+      .replaceAll(/:700([0-3])/g, (_, id) => `:${raft[Number(id)]}`)
+      .replaceAll(/([:/])800([0-3])/g, (_, before, id) => before + http[Number(id)]),
+  )
+}
+
+/** Returns `expected` if the line matches it. As in the chapters, `…` is a wildcard. */
+function matchWildcard(line: string, expected = ''): string {
+  const [before = '', after = ''] = expected.split('…')
+  const matches = expected.includes('…')
+    ? line.startsWith(before) && line.endsWith(after)
+    : line === expected
+  return matches ? expected : line
+}
+
+/** Runs the commands in a temporary directory, and compares the output. */
+async function runTranscript(text: readonly string[]): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'raft readme '))
+  const blocks = readBlocks(text)
+  const ports = await freePorts(8)
+  const printed = remapPorts(blocks.printed, ports)
+  const typed = remapPorts(blocks.typed, ports).join('\n')
+  const shell = spawn('bash', ['-c', `${typed}\nkill $(jobs -p)`], {
+    cwd: directory,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'ignore'],
+  })
+  onTestFinished(() => {
+    try {
+      // Kill the whole process group, however the test ended.
+      process.kill(-(shell.pid as number), 'SIGKILL')
+    } catch {}
+    rmSync(directory, { recursive: true })
+  })
+  const ended = once(shell, 'exit')
+  const output = await textOf(shell.stdout)
+  await ended
+  const lines = output.trimEnd().split('\n')
+  expect(lines.map((line, i) => matchWildcard(line, printed[i]))).toEqual(printed)
+}
+
+test(
+  "the README's commands start a cluster, change its members and transfer leadership",
+  () => {
+    const [start = ''] = extractBlocks(PART4_README)
+    return runTranscript([start.replaceAll('part4', 'part7'), ...extractBlocks(README)])
+  },
+  TIMEOUT_MS,
+)
+
+const hasTools = ['openssl', 'curl'].every((tool) => !spawnSync(tool, ['--help']).error)
+
+test.skipIf(!hasTools)(
+  "the guide's commands create certificates, start a TLS cluster and rotate them",
+  () => runTranscript(extractBlocks(RUNNING_GUIDE)),
+  TIMEOUT_MS,
+)

@@ -1,0 +1,125 @@
+/** What a leader decides from which followers respond, and how recently. */
+import { silentLogger, VirtualClock } from 'tools/simulator'
+import { expect, test } from 'vitest'
+import type { Change } from '../src/changes.ts'
+import type { Outcome, Peer } from '../src/messages.ts'
+import { ConsensusModule } from '../src/raft.ts'
+import { MemoryStorage } from '../src/storage.ts'
+import { createMembers, noOpStateMachine } from './support/single-server.ts'
+
+/** Server 0 leads term 1. Followers accept every request until they crash. */
+function createCluster(size: number, roundTripMs = () => 2) {
+  const clock = new VirtualClock()
+  const crashed = new Set<number>()
+  const follower = (id: number): Peer => {
+    const reply = (send: () => void, ms = 1) => {
+      if (!crashed.has(id)) clock.setTimeout(send, ms)
+    }
+    return {
+      id,
+      preVote: ({ term }, on) => reply(() => on({ term: term - 1, voteGranted: true })),
+      requestVote: ({ term }, on) => reply(() => on({ term, voteGranted: true })),
+      appendEntries: ({ term }, on) =>
+        reply(() => on({ term, success: true }), roundTripMs()),
+      readIndex() {},
+      installSnapshot() {},
+      timeoutNow() {},
+    }
+  }
+  const leader = new ConsensusModule({
+    id: 0,
+    members: createMembers(size),
+    connect: (others) => others.map(({ id }) => follower(id)),
+    clock,
+    random: () => 0,
+    logger: silentLogger,
+    storage: new MemoryStorage(),
+    apply() {},
+    stateMachine: noOpStateMachine,
+  })
+  leader.start()
+  clock.advance(1_000)
+  const crash = (ids: readonly number[], waitMs = 1_000) => {
+    for (const id of ids) crashed.add(id)
+    clock.advance(waitMs)
+  }
+  const request = (change: Change, force = false) => {
+    const outcomes: Outcome[] = []
+    leader.changes.request(change, (outcome) => outcomes.push(outcome), force)
+    clock.advance(1_000)
+    return outcomes[0]
+  }
+  const read = (ms: number) => {
+    for (let elapsed = 0; elapsed < ms; elapsed += 2) {
+      leader.readIndex(() => {})
+      clock.advance(2)
+    }
+  }
+  return { leader, crashed, crash, request, read }
+}
+
+test('under reads on a slow network, a leader stays until it loses its quorum', () => {
+  let sent = 0
+  const { leader, crash, read } = createCluster(3, () => 180 + ((sent++ * 17) % 41))
+  read(20_000)
+  expect(leader.report()).toMatchObject({ role: 'Leader', term: 1 })
+  crash([1, 2], 0)
+  read(352)
+  expect(leader.report()).toMatchObject({ role: 'Follower', term: 1 })
+})
+
+const add = (id: number): Change => ({ add: { id, address: 'elsewhere' } })
+
+test.each<[Change, number, number[]]>([
+  [{ remove: 1 }, 3, [2]],
+  [{ remove: 0 }, 3, [2]],
+  [{ remove: 1 }, 5, [3, 4]],
+  [add(1), 3, [2]],
+])('%j is rejected among %i servers while %j are down', (change, size, down) => {
+  const { leader, crashed, crash, request } = createCluster(size)
+  crash(down)
+  const result = request(change)
+  expect(result?.outcome).toBe('not done')
+  expect(result?.reason.match(/\d+/g)?.map(Number)).toEqual(down)
+  expect(leader.configurations.members).toEqual(createMembers(size))
+  crashed.clear()
+  crash([])
+  expect(request(change)?.outcome).toBe('done')
+})
+
+test.each<[Change, number, number[]]>([
+  [{ remove: 2 }, 3, [2]],
+  [{ remove: 1 }, 4, [3]],
+  [{ remove: 3 }, 5, [3, 4]],
+  [add(0), 3, [2]],
+  [add(2), 3, [2]],
+  [add(3), 3, [2]],
+  [add(1), 2, []],
+])('%j is accepted among %i servers while %j are down', (change, size, down) => {
+  const { crash, request } = createCluster(size)
+  crash(down)
+  expect(request(change)?.outcome).toBe('done')
+})
+
+test('a forced removal takes effect without a responsive quorum', () => {
+  const { leader, crash, request } = createCluster(3)
+  crash([2])
+  expect(request({ remove: 1 }, true)?.outcome).toBe('unknown')
+  expect(leader.configurations.isMember(1)).toBe(false)
+})
+
+test.each([100, 5_000])('a transfer skips a follower that crashed %i ms ago', (ms) => {
+  const { leader, crash } = createCluster(3)
+  crash([1], ms)
+  leader.changes.handOver(null, () => {})
+  expect(leader.changes.handover?.target.id).toBe(2)
+})
+
+test('a transfer does not begin when no follower responds', () => {
+  const { leader, crash } = createCluster(3)
+  crash([1, 2], 275)
+  expect(leader.role).toBe('Leader')
+  const outcomes: string[] = []
+  leader.changes.handOver(null, ({ outcome }) => outcomes.push(outcome))
+  expect(outcomes).toEqual(['not done'])
+})

@@ -1,0 +1,329 @@
+/** Invariants and coverage goals for membership changes. */
+import type { Entry, Invariant, ServerView } from 'tools/simulator'
+import { coverageGoal } from 'tools/simulator/coverage'
+import type { Configuration } from '../../src/messages.ts'
+import type { LogEntry } from '../../src/raft.ts'
+
+/** The server state that the membership invariants need. */
+export interface MembersView extends ServerView {
+  readonly members: readonly number[]
+  readonly learner: number | null
+  readonly isHandingOver: boolean
+  /** Whether it knows that it was removed. */
+  readonly isRemoved: boolean
+  /** Whether a quorum has answered a round begun within the election timeout. */
+  readonly hasRecentQuorum: boolean
+}
+
+const supportsMembership = (part: { readonly members?: unknown }) =>
+  part.members !== undefined
+const goalReached = (name: string) => coverageGoal(name, supportsMembership)
+
+const added = goalReached('a server becomes a member')
+const removed = goalReached('a member is removed')
+const configurationRolledBack = goalReached(
+  'a configuration is undone, since it is overwritten',
+)
+const changeInherited = goalReached('a leader goes on with a change of an earlier one')
+const removedLeaderStepsDown = goalReached('a leader that was removed steps down')
+const removedServerCampaigns = goalReached(
+  'a server stands for election that its own log has removed',
+)
+const configurationFromSnapshot = goalReached('a snapshot brings a configuration')
+const learnerGetsSnapshot = goalReached('a learner gets a snapshot')
+const catchUpAborted = goalReached('a learner is given up, or its leader deposed')
+export const markLeadershipTransfer = goalReached(
+  'a leader hands over, and another leads',
+)
+
+/** Consecutive configurations differ by at most one server, or by an address. */
+const majoritiesMeet: Invariant = {
+  name: 'Majorities Meet',
+  text: 'any majority of a configuration overlaps any majority of the next one',
+  section: '6; thesis 4.1',
+  ofLogs: true,
+  watch: () => ({
+    added({ id, now }, index, entry) {
+      const next = configurationOf(entry)
+      if (!next) return
+      const last = latestBefore(now as MembersView, index)
+      if (!last) return
+      const joining = next.members.filter((each) => !hasMember(last, each.id))
+      const leaving = last.members.filter((each) => !hasMember(next, each.id))
+      if (joining.length > 0) added()
+      if (leaving.length > 0) removed()
+      if (joining.length + leaving.length > 1) {
+        return (
+          `entry ${index} on server ${id} changes the members from ${formatMembers(last)} ` +
+          `to ${formatMembers(next)}, whose majorities need not overlap`
+        )
+      }
+      const reused = next.members.find((each) => last.removed.includes(each.id))
+      if (!reused) return
+      return `entry ${index} on server ${id} reuses the removed ID ${reused.id}`
+    },
+    removed({ before }, index) {
+      for (let at = index; at <= before.lastIndex; at += 1) {
+        if (configurationOf(before.entryAt(at))) configurationRolledBack()
+      }
+      return undefined
+    },
+  }),
+}
+
+const oneChangeAtATime: Invariant = {
+  name: 'One Change at a Time',
+  text: 'a leader’s log has at most one uncommitted configuration',
+  section: '6; thesis 4.1',
+  ofLogs: true,
+  watch: () => ({
+    added({ id, now }, index, entry) {
+      if (now.role !== 'Leader' || !configurationOf(entry)) return
+      if (!hasConfigurationAfter(now, now.commitIndex, index - 1)) return
+      return `leader ${id} started a change at entry ${index} with another uncommitted`
+    },
+  }),
+}
+
+/** Until then, an earlier leader's change may be in logs that it doesn't know about. */
+const ownTermFirst: Invariant = {
+  name: 'Own Term First',
+  text: 'a leader changes the membership only after committing an entry in its own term',
+  section: 'thesis 4.1, as corrected in 2015',
+  ofLogs: true,
+  watch: () => ({
+    added({ id, now }, index, entry) {
+      const { commitIndex, role, term } = now
+      if (role !== 'Leader' || !configurationOf(entry)) return
+      // The initial configuration is part of the term's first entry, so it's exempt.
+      if (now.entryAt(index - 1)?.term !== term) return
+      const isKnown = commitIndex >= now.firstIndex
+      if (!isKnown || now.entryAt(commitIndex)?.term === term) return
+      return `leader ${id} changed the members before committing anything in term ${term}`
+    },
+  }),
+}
+
+/** If the log has no configuration, the last one committed before its start applies. */
+const theLatestIsInForce: Invariant = {
+  name: 'The Latest Is in Force',
+  text: 'a server uses the latest configuration in its log',
+  section: '6; thesis 4.1',
+  ofLogs: true,
+  watch() {
+    const committed = new Map<number, Configuration>()
+    const expectedConfiguration = (view: ServerView) => {
+      const own = latestBefore(view, view.lastIndex + 1)
+      if (own) return own
+      const known = [...committed.keys()].filter((index) => index < view.firstIndex)
+      return committed.get(Math.max(...known))
+    }
+    const compare = ({ id, now }: { readonly id: number; readonly now: ServerView }) => {
+      const { members } = now as MembersView
+      const expected = expectedConfiguration(now)
+      if (!expected || formatMembers(expected) === members.join(', ')) return
+      return (
+        `server ${id} uses the members ${members.join(', ') || '(none)'}, ` +
+        `but the latest configuration in its log is ${formatMembers(expected)}`
+      )
+    }
+    return {
+      changed: (server) => (server.now.role === 'Dead' ? undefined : compare(server)),
+      committed(_server, index, entry) {
+        const configuration = configurationOf(entry)
+        if (configuration) committed.set(index, configuration)
+        return undefined
+      },
+      elected: compare,
+      removed: compare,
+    }
+  },
+}
+
+/** Learners, removed servers and other non-members never count toward a quorum. */
+const onlyMembersCount: Invariant = {
+  name: 'Only Members Count',
+  text: 'elections and commits require a majority of the current configuration',
+  section: '6; thesis 4.1, 4.2.1',
+  ofLogs: true,
+  watch: (servers) => ({
+    elected({ id, now }) {
+      const { members, isRemoved } = now as MembersView
+      if (hasConfigurationAfter(now, now.commitIndex, lastOfEarlierTerms(now)))
+        changeInherited()
+      if (isRemoved) return `server ${id} became leader although it knows it was removed`
+      const voters = members.filter((member) => {
+        const view = servers.get(member)?.now
+        const hasVoted = view?.term === now.term && view.votedFor === id
+        return hasVoted || (view?.term ?? 0) > now.term
+      })
+      if (voters.length > members.length / 2) return
+      return (
+        `server ${id} won term ${now.term} with votes from ${voters.join(', ')}, ` +
+        `which is not a majority of ${members.join(', ')}`
+      )
+    },
+    advanced({ id, now, before }) {
+      if (now.role !== 'Leader' || now.commitIndex === before.commitIndex) return
+      const { members } = now as MembersView
+      const term = now.entryAt(now.commitIndex)?.term
+      const replicas = members.filter((member) => {
+        const view = servers.get(member)?.now
+        if (!view || term === undefined) return view !== undefined
+        return now.commitIndex < view.firstIndex || hasEntry(view, now.commitIndex, term)
+      })
+      if (replicas.length > members.length / 2) return
+      return (
+        `leader ${id} committed entry ${now.commitIndex}, but it is stored on ` +
+        `${replicas.join(', ') || 'no server'}, not a majority of ${members.join(', ')}`
+      )
+    },
+  }),
+}
+
+/** A pre-vote only proposes a term, so nobody may adopt it (thesis §9.6). */
+const termsBeginWithCandidates: Invariant = {
+  name: 'Terms Begin with Candidates',
+  text: 'a term exists only if some server has been a candidate in it',
+  section: 'thesis 9.6',
+  ofLogs: false,
+  watch() {
+    const begun = new Set([0])
+    return {
+      changed({ id, now: { term, votedFor }, before }) {
+        // A restarting server may load a term from before the checks began.
+        if (votedFor === id || before.role === 'Dead') begun.add(term)
+        if (begun.has(term)) return
+        return `server ${id} is in term ${term}, but no server has been a candidate in it`
+      },
+    }
+  },
+}
+
+/** Limits what a server may do after its removal or during a leadership transfer. */
+const leavingServersStepAside: Invariant = {
+  name: 'Who Leaves Lets Go',
+  text: 'a removed server stops leading; a leader accepts no commands during a transfer',
+  section: 'thesis 3.10, 4.2.2',
+  ofLogs: true,
+  watch: () => ({
+    changed({ id, now }) {
+      const { isRemoved, role, term } = now as MembersView
+      if (!isRemoved || role !== 'Candidate') return
+      return `server ${id} is a candidate in term ${term} but knows it was removed`
+    },
+    advanced({ id, now }) {
+      if (!(now as MembersView).isRemoved || now.role !== 'Leader') return
+      return `server ${id} still leads term ${now.term} after its removal committed`
+    },
+    added({ id, now }, index, { command }) {
+      const { isHandingOver, role } = now as MembersView
+      if (!isHandingOver || role !== 'Leader' || command === null) return
+      return `leader ${id} accepted entry ${index} during a leadership transfer`
+    },
+  }),
+}
+
+/** Within a term, a leader steps down only for CheckQuorum or its own removal. */
+const leaderStability: Invariant = {
+  name: 'Leader Stability',
+  text: 'CheckQuorum never deposes a leader that a quorum has recently answered',
+  section: 'thesis 6.2',
+  ofLogs: false,
+  watch: () => ({
+    changed({ id, now, before }) {
+      if (before.role !== 'Leader' || now.role !== 'Follower') return
+      const { term, isRemoved, hasRecentQuorum } = now as MembersView
+      if (term !== before.term || isRemoved || !hasRecentQuorum) return
+      return (
+        `leader ${id} stepped down in term ${term}, although a quorum had answered ` +
+        'a round begun within the election timeout'
+      )
+    },
+  }),
+}
+
+/** Not a real invariant: it only records coverage goals. */
+const membershipCoverage: Invariant = {
+  name: 'Changes',
+  text: 'coverage goals for membership changes',
+  section: 'thesis 4',
+  ofLogs: true,
+  watch() {
+    let currentLearner: number | null = null
+    return {
+      changed({ id, now, before }) {
+        const { isRemoved, members } = now as MembersView
+        const isCandidate = now.role === 'Candidate' && before.role !== 'Candidate'
+        if (isCandidate && !members.includes(id)) removedServerCampaigns()
+        const stepsDown = before.role === 'Leader' && now.role === 'Follower'
+        if (stepsDown && isRemoved) removedLeaderStepsDown()
+        if (stepsDown && currentLearner !== null) catchUpAborted()
+        return undefined
+      },
+      advanced({ id, now, before }) {
+        const { learner } = now as MembersView
+        if (now.role === 'Leader') currentLearner = learner
+        const last = now.snapshots?.lastIndex ?? 0
+        const isNew = last > (before.snapshots?.lastIndex ?? 0)
+        if (isNew && now.lastIndex === last) configurationFromSnapshot()
+        if (now.snapshots?.isArriving && id === currentLearner) learnerGetsSnapshot()
+        return undefined
+      },
+    }
+  },
+}
+
+export const membershipInvariants: readonly Invariant[] = [
+  majoritiesMeet,
+  oneChangeAtATime,
+  ownTermFirst,
+  theLatestIsInForce,
+  onlyMembersCount,
+  termsBeginWithCandidates,
+  leavingServersStepAside,
+  leaderStability,
+  membershipCoverage,
+]
+
+/** Whether the log has a configuration after `index`, up to `lastIndex`. */
+function hasConfigurationAfter(
+  view: ServerView,
+  index: number,
+  lastIndex = view.lastIndex,
+): boolean {
+  for (let at = Math.max(index + 1, view.firstIndex); at <= lastIndex; at += 1) {
+    if (configurationOf(view.entryAt(at))) return true
+  }
+  return false
+}
+
+function lastOfEarlierTerms(view: ServerView): number {
+  let index = view.lastIndex
+  while (index >= view.firstIndex && view.entryAt(index)?.term === view.term) index -= 1
+  return index
+}
+
+function hasEntry(view: ServerView, index: number, term: number): boolean {
+  return view.entryAt(index)?.term === term
+}
+
+function configurationOf(entry: Entry | undefined): Configuration | undefined {
+  return (entry as LogEntry | undefined)?.configuration
+}
+
+function latestBefore(view: ServerView, index: number): Configuration | undefined {
+  for (let at = index - 1; at >= view.firstIndex; at -= 1) {
+    const found = configurationOf(view.entryAt(at))
+    if (found) return found
+  }
+  return undefined
+}
+
+function hasMember({ members }: Configuration, id: number): boolean {
+  return members.some((member) => member.id === id)
+}
+
+function formatMembers({ members }: Configuration): string {
+  return members.map(({ id }) => id).join(', ') || 'nobody'
+}

@@ -1,0 +1,232 @@
+/** Shared setup for the rules tests, which drive one server and play its peers. */
+import { silentLogger, VirtualClock } from 'tools/simulator'
+import { expect } from 'vitest'
+import type {
+  InstallSnapshotArgs,
+  InstallSnapshotReply,
+  ReadIndexArgs,
+  ReadIndexReply,
+} from '../../src/messages.ts'
+import {
+  type AppendEntriesArgs,
+  type AppendEntriesReply,
+  type AppliedEntry,
+  ConsensusModule,
+  type ConsensusModuleOptions,
+  type LogEntry,
+  type Report,
+  type RequestVoteArgs,
+  type RequestVoteReply,
+} from '../../src/raft.ts'
+import { MemoryStorage } from '../../src/storage.ts'
+import { createMembers, noOpStateMachine } from './single-server.ts'
+
+export type ServerOptions = Partial<ConsensusModuleOptions>
+
+/** Server 0 of a cluster. The test plays the other servers. */
+export function oneServerOf(
+  size: number,
+  storage = new MemoryStorage(),
+  options: ServerOptions = {},
+) {
+  const clock = new VirtualClock()
+  const changes: Report[] = []
+  const votes: { args: RequestVoteArgs; reply: (reply: RequestVoteReply) => void }[] = []
+  const appends: {
+    to: number
+    args: AppendEntriesArgs
+    reply: (reply: AppendEntriesReply) => void
+  }[] = []
+  const reads: { args: ReadIndexArgs; reply: (reply: ReadIndexReply) => void }[] = []
+  const pieces: {
+    args: InstallSnapshotArgs
+    reply: (reply: InstallSnapshotReply) => void
+  }[] = []
+  const applied: AppliedEntry[] = []
+  const onApply: ((entry: AppliedEntry) => void)[] = []
+  const peers = Array.from({ length: size - 1 }, (_, i) => ({
+    id: i + 1,
+    // Every peer grants pre-votes.
+    preVote: ({ term }: RequestVoteArgs, reply: (reply: RequestVoteReply) => void) => {
+      reply({ term: term - 1, voteGranted: true })
+    },
+    requestVote: (args: RequestVoteArgs, reply: (reply: RequestVoteReply) => void) => {
+      votes.push({ args, reply })
+    },
+    appendEntries: (
+      args: AppendEntriesArgs,
+      reply: (reply: AppendEntriesReply) => void,
+    ) => {
+      appends.push({ to: i + 1, args, reply })
+    },
+    readIndex: (args: ReadIndexArgs, reply: (reply: ReadIndexReply) => void) => {
+      reads.push({ args, reply })
+    },
+    installSnapshot: (
+      args: InstallSnapshotArgs,
+      reply: (reply: InstallSnapshotReply) => void,
+    ) => {
+      pieces.push({ args, reply })
+    },
+    timeoutNow: () => {},
+  }))
+  const server = new ConsensusModule({
+    id: 0,
+    members: createMembers(size),
+    connect: (others) => peers.filter(({ id }) => others.some((each) => each.id === id)),
+    clock,
+    random: () => 0,
+    logger: silentLogger,
+    onChange: (report) => changes.push(report),
+    storage,
+    stateMachine: noOpStateMachine,
+    ...options,
+    apply: (entry) => {
+      applied.push(entry)
+      for (const each of onApply) each(entry)
+    },
+  })
+  server.start()
+  return {
+    server,
+    clock,
+    votes,
+    appends,
+    reads,
+    pieces,
+    applied,
+    onApply,
+    changes,
+    storage,
+  }
+}
+
+export const vote = (term: number, candidateId: number): RequestVoteArgs => ({
+  term,
+  candidateId,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
+  isHandover: false,
+})
+
+/** A vote request for a leadership transfer, which overrides a live leader (§3.10). */
+export const transferVote = (term: number, candidateId: number): RequestVoteArgs => ({
+  ...vote(term, candidateId),
+  isHandover: true,
+})
+
+export const heartbeat = (term: number, leaderId: number): AppendEntriesArgs => ({
+  term,
+  leaderId,
+  prevLogIndex: 0,
+  prevLogTerm: 0,
+  entries: [],
+  leaderCommit: 0,
+})
+
+/** One entry per given term, each with a command that names its index and term. */
+export const entriesOf = (...terms: number[]): LogEntry[] => entriesAfter(0, ...terms)
+
+export const entriesAfter = (prevLogIndex: number, ...terms: number[]): LogEntry[] =>
+  terms.map((term, i) => ({ command: `${prevLogIndex + 1 + i} of ${term}`, term }))
+
+/**
+ * A leader of term 1 whose log ends at `last`, with its no-op entry. That entry is
+ * committed and on every server, and the leader has sent one heartbeat since.
+ */
+export function leaderOf(size: number, options: ServerOptions = {}) {
+  const cluster = oneServerOf(size, new MemoryStorage(), options)
+  const { server, clock, votes, appends, applied } = cluster
+  timeOut(server, clock)
+  for (const { reply } of votes) reply({ term: 1, voteGranted: true })
+  clock.advance(0)
+  for (const { reply } of appends.splice(0)) reply({ term: 1, success: true })
+  clock.advance(HEARTBEAT_MS)
+  applied.length = 0
+  return { ...cluster, last: 1, before: { prevLogIndex: 1, prevLogTerm: 1 } }
+}
+
+/** One server of three, with its own timing or random numbers. */
+export function serverWith(options: ServerOptions) {
+  return oneServerOf(3, new MemoryStorage(), options)
+}
+
+/** A server that hasn't been started. */
+export function unstartedServer() {
+  const clock = new VirtualClock()
+  const server = new ConsensusModule({
+    id: 0,
+    members: createMembers(1),
+    connect: () => [],
+    clock,
+    random: () => 0,
+    logger: silentLogger,
+    storage: new MemoryStorage(),
+    apply: () => {},
+    stateMachine: noOpStateMachine,
+  })
+  return { server, clock }
+}
+
+/** The shortest election timeout. Unless a test says otherwise, all are about this long. */
+export const TIMEOUT_MS = 150
+/** A server that polls its deadline notices a timeout up to this much later. */
+export const POLL_MS = 60
+export const HEARTBEAT_MS = 50
+
+/** Advances the clock to the server's next election. @returns how long that took. */
+export function timeOut(
+  server: ConsensusModule,
+  clock: VirtualClock,
+  maxMs = TIMEOUT_MS,
+) {
+  const { term } = server.report()
+  let waitedMs = 0
+  while (server.report().term === term && waitedMs <= maxMs + POLL_MS) {
+    clock.advance(1)
+    waitedMs += 1
+  }
+  return waitedMs
+}
+
+export type Cluster = ReturnType<typeof oneServerOf>
+
+/** Acknowledges every message with entries that was sent to a peer. */
+export function acknowledge(appends: Cluster['appends'], peer: number): void {
+  for (const { to, args, reply } of [...appends]) {
+    if (to === peer && args.entries.length > 0) reply({ term: args.term, success: true })
+  }
+}
+
+/**
+ * Plays the only follower for half a second, and appends what it accepts to `log`, a
+ * prefix of the leader's. The leader may send the rest in any steps.
+ *
+ * @returns the messages that the follower received, with its answers.
+ */
+export function playFollower({ clock, appends }: Cluster, log: LogEntry[]) {
+  const received = []
+  for (let ms = 0; ms < 500; ms += 5) {
+    for (const { args, reply } of appends.splice(0)) {
+      const { term, prevLogIndex, prevLogTerm, entries } = args
+      expect(prevLogIndex, 'prevLogIndex').toBeGreaterThanOrEqual(0)
+      const success = prevLogIndex <= log.length
+      if (success) {
+        expect(prevLogTerm, 'prevLogTerm').toBe(log[prevLogIndex - 1]?.term ?? 0)
+        log.push(...entries.slice(log.length - prevLogIndex))
+      }
+      const hint = { conflictTerm: 0, conflictIndex: log.length + 1 }
+      const answer = { term, success, ...(!success && hint) }
+      received.push({ args, reply, answer })
+      reply(answer)
+    }
+    clock.advance(5)
+  }
+  return received
+}
+
+/** Simulates a power failure that loses all unsynced writes, then reloads the state. */
+export function afterCrash(storage: MemoryStorage) {
+  storage.crash(() => 0)
+  return storage.load()
+}

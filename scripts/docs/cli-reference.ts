@@ -1,0 +1,116 @@
+/** Generates docs/cli.md from each command's --help. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Command } from 'commander'
+import { createProgram } from '../../tools/src/cli/command.ts'
+import { runMain, UsageError } from '../../tools/src/cli/exit.ts'
+import { printError } from '../../tools/src/cli/print.ts'
+import { ROOT } from '../../tools/src/cli/root.ts'
+import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
+import { runHere } from '../../tools/test/run-here.ts'
+
+const PAGE = 'docs/cli.md'
+
+const INTRODUCTION = `# CLI reference
+
+This page shows the \`--help\` output of every command. Run the commands from the root of the repository.
+With \`npm run\`, put \`--\` before the arguments, as in \`npm run diff -- part1 part2\`.
+
+The page is generated: to change it, edit the command's help text and run \`npm run docs:cli\`.`
+
+interface Tool {
+  readonly name: string
+  readonly file: string
+}
+
+interface Help {
+  readonly text: string
+  readonly subcommands: readonly string[]
+}
+
+process.exitCode = await runMain(async () => {
+  const { check } = createProgram('npm run docs:cli --')
+    .description(`Generates ${PAGE} from each command's --help.`)
+    .option('--check', 'write nothing, and exit with 1 if the page is out of date')
+    .parse()
+    .opts<{ check?: true }>()
+  const page = await renderPage()
+  if (!check) writeFileSync(join(ROOT, PAGE), page)
+  if (existsSync(join(ROOT, PAGE)) && read(PAGE) === page) return 0
+  printError(`${PAGE} is out of date; run npm run docs:cli`)
+  return 1
+})
+
+async function renderPage(): Promise<string> {
+  const scripts = Object.entries<string>(JSON.parse(read('package.json')).scripts)
+  const tools: Tool[] = [
+    { name: './dotest.sh', file: 'tools/src/dotest/cli.ts' },
+    { name: './raft.sh part7', file: 'part7/src/operation/main.ts' },
+  ]
+  const others: string[] = []
+  for (const [name, script] of scripts.sort(([a], [b]) => (a < b ? -1 : 1))) {
+    const file = / (\S+\.ts)$/.exec(script)?.[1]
+    if (file && hasHelp(file)) tools.push({ name: `npm run ${name}`, file })
+    // A retired script only prints its new name.
+    else if (!script.startsWith("sh -c 'echo")) {
+      const runs = script.replace('sh scripts/run.sh ', '').replaceAll('|', '\\|')
+      others.push(`| \`npm run ${name}\` | \`${runs}\` |`)
+    }
+  }
+  const sections: string[] = []
+  for (const tool of tools) sections.push(...(await renderTool(tool)))
+  return `${[
+    INTRODUCTION,
+    tools.map(({ name }) => `- [\`${name}\`](#${headingAnchor(name)})`).join('\n'),
+    ...sections,
+    '## Other scripts',
+    'These scripts are shortcuts, or are for maintaining the repository.',
+    ['| Script | Runs |', '|---|---|', ...others].join('\n'),
+  ].join('\n\n')}\n`
+}
+
+/**
+ * A script without a parser would ignore --help and do its work, and one in scripts/ may
+ * not run when it is imported.
+ */
+function hasHelp(file: string): boolean {
+  return file.startsWith('tools/') && /\/(command|options)\.ts'/.test(read(file))
+}
+
+async function renderTool({ name, file }: Tool): Promise<string[]> {
+  const { text, subcommands } = await readHelp(file)
+  const blocks = [`## \`${name}\``, fenced(text)]
+  for (const verb of subcommands) {
+    const separator = name.startsWith('npm') ? ' -- ' : ' '
+    const help = await readHelp(file, verb)
+    blocks.push(`### \`${name}${separator}${verb}\``, fenced(help.text))
+  }
+  return blocks
+}
+
+/** Uses a fixed width, so that the page doesn't depend on the terminal. */
+async function readHelp(file: string, ...args: string[]): Promise<Help> {
+  const { helpInformation } = Command.prototype
+  let subcommands: string[] = []
+  Command.prototype.helpInformation = function (context) {
+    const visible = this.createHelp().visibleCommands(this)
+    subcommands = visible.map((verb) => verb.name()).filter((name) => name !== 'help')
+    this.configureOutput({ getOutHelpWidth: () => 88, getOutHasColors: () => false })
+    return helpInformation.call(this, context)
+  }
+  try {
+    const { stdout, stderr, exitCode } = await runHere(file, ...args, '--help')
+    if (exitCode !== 0) throw new UsageError(`${file} --help failed: ${stderr}`)
+    return { text: stdout.replaceAll(`${ROOT}/`, '').trim(), subcommands }
+  } finally {
+    Command.prototype.helpInformation = helpInformation
+  }
+}
+
+function fenced(text: string): string {
+  return `\`\`\`text\n${text}\n\`\`\``
+}
+
+function read(file: string): string {
+  return readFileSync(join(ROOT, file), 'utf8')
+}

@@ -1,0 +1,204 @@
+/**
+ * Keeps the code excerpts in the chapters in sync with the parts.
+ *
+ * A comment before a Markdown code block names the definition to show:
+ *
+ *     <!-- excerpt: part1/src/raft.ts#ConsensusModule.startElection -->
+ *
+ * To show only some of it, quote a unique fragment of the first and last lines:
+ *
+ *     <!-- excerpt: part1/src/raft.ts#ConsensusModule from "votedFor:" to "votesReceived" -->
+ *
+ * `npm run excerpts` fills the blocks; with `--check` it changes nothing and fails if one
+ * differs from the source. To refer to a test, put its name in single quotes.
+ */
+import { isUtf8 } from 'node:buffer'
+import { readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { createProgram } from '../../tools/src/cli/command.ts'
+import { runMain } from '../../tools/src/cli/exit.ts'
+import { printLine } from '../../tools/src/cli/print.ts'
+import { ROOT } from '../../tools/src/cli/root.ts'
+import { markdownFiles } from '../../tools/src/markdown/files.ts'
+import {
+  parseCodeBlocks,
+  parseComments,
+  UnclosedBlockError,
+} from '../../tools/src/markdown/read.ts'
+import { findDefinitions } from '../../tools/src/source/definitions.ts'
+
+/** About as much as a reader can take in without scrolling. */
+const MAX_LINES = 15
+
+/** A problem with an excerpt. The message is printed after its file and line. */
+export class ExcerptError extends Error {}
+
+export interface FillResult {
+  /** Unchanged if there are problems. */
+  readonly text: string
+  /** The blocks that differ from the source, with line numbers from the original. */
+  readonly differences: readonly string[]
+  /** Blocks that can't be filled. If there are any, no block is updated. */
+  readonly problems: readonly string[]
+}
+
+/** Updates a chapter's code blocks from the source. */
+export function fillExcerpts(
+  text: string,
+  readSource: (file: string) => string,
+): FillResult {
+  const lines = text.split('\n')
+  const problems = findMarkerProblems(text)
+  const differences: string[] = []
+  if (problems.length > 0) return { text, differences, problems }
+  for (const block of parseCodeBlocks(text).reverse()) {
+    if (!block.marker.startsWith('excerpt:')) continue
+    try {
+      const expected = excerptFor(block.marker, readSource)
+      if (expected.join('\n') === block.lines.join('\n')) continue
+      differences.unshift(
+        `${block.firstLine}: differs from ${markerAddress(block.marker)}`,
+      )
+      const indented = expected.map((line) => line && block.indentation + line)
+      lines.splice(block.firstLine - 1, block.lines.length, ...indented)
+    } catch (error) {
+      if (!(error instanceof ExcerptError)) throw error
+      problems.unshift(`${block.firstLine - 2}: ${error.message}`)
+    }
+  }
+  if (problems.length > 0) return { text, differences: [], problems }
+  return { text: lines.join('\n'), differences, problems }
+}
+
+/** The comments allowed in a chapter. Anything else is probably a typo. */
+const MARKERS =
+  /^(?:excerpt: \S.*|run|run exit \d+|not run: .+|(?:change|file): \S+|@content)$/
+
+/** Catches problems that would otherwise go unnoticed, like a marker with no block. */
+function findMarkerProblems(text: string): string[] {
+  const crlfLine = text.split('\n').findIndex((line) => line.endsWith('\r'))
+  if (crlfLine !== -1) return [`${crlfLine + 1}: has a Windows line end; use \\n alone`]
+  try {
+    parseCodeBlocks(text)
+  } catch (error) {
+    if (error instanceof UnclosedBlockError)
+      return [`${error.line}: this block does not end`]
+    throw error
+  }
+  return parseComments(text).flatMap(({ text, line, hasBlock }) => {
+    if (text === null || !MARKERS.test(text)) return `${line}: ${NO_MARKER}`
+    const isStray = text.startsWith('excerpt:') && !hasBlock
+    return isStray ? `${line}: no block of code follows this` : []
+  })
+}
+
+const NO_MARKER =
+  'this comment marks nothing; a marker needs the line above a block to itself, like ' +
+  '<!-- excerpt: part1/src/messages.ts#Role -->'
+
+function markerAddress(marker: string): string {
+  return marker.replace('excerpt:', '').trim()
+}
+
+const ADDRESS =
+  /^(?<file>\S+?)#(?<symbol>'.+'|\S+?)(?: from "(?<from>.+?)")?(?: to "(?<to>.+?)")?$/
+
+function excerptFor(marker: string, readSource: (file: string) => string): string[] {
+  const address = markerAddress(marker)
+  const { file, symbol, from, to } = ADDRESS.exec(address)?.groups ?? {}
+  if (!file || !symbol) {
+    throw new ExcerptError(
+      `"${address}" is not an address of an excerpt like part1/src/messages.ts#Role`,
+    )
+  }
+  let lines = definitionLines(readSource(file), symbol, file)
+  if (from) lines = lines.slice(findUniqueLine(lines, from, address))
+  if (to) lines = lines.slice(0, findFirstLine(lines, to, address) + 1)
+  if (lines.length > MAX_LINES) {
+    throw new ExcerptError(
+      `${address} has ${lines.length} lines, more than ${MAX_LINES}; ` +
+        'show a part of it, with from "…" and to "…"',
+    )
+  }
+  return dedent(lines)
+}
+
+/** Finds the line that contains `text`, and rejects an ambiguous match. */
+function findUniqueLine(
+  lines: readonly string[],
+  text: string,
+  address: string,
+): number {
+  const at = findFirstLine(lines, text, address)
+  const duplicate = lines.findIndex((line, i) => i > at && line.includes(text))
+  if (duplicate === -1) return at
+  throw new ExcerptError(`${address}: more than one line contains "${text}"`)
+}
+
+function findFirstLine(lines: readonly string[], text: string, address: string): number {
+  const at = lines.findIndex((line) => line.includes(text))
+  if (at === -1) throw new ExcerptError(`${address}: no line contains "${text}"`)
+  return at
+}
+
+/** The lines that define `Name`, `Class.member` or a named test. */
+function definitionLines(source: string, symbol: string, file: string): string[] {
+  const found = findDefinitions(source, file).filter(({ name }) => name === symbol)
+  const [match] = found
+  if (!match || found.length > 1) {
+    const count = match ? `${found.length} definitions of` : 'no'
+    throw new ExcerptError(`${file} has ${count} ${symbol}`)
+  }
+  return source.split('\n').slice(match.firstLine - 1, match.lastLine)
+}
+
+function dedent(lines: readonly string[]): string[] {
+  const depths = lines.filter(Boolean).map((line) => line.search(/\S/))
+  const depth = Math.min(...depths)
+  return lines.map((line) => line.slice(depth))
+}
+
+/** @returns the process's exit code. */
+export function main(root: string, isCheck: boolean): number {
+  let failed = 0
+  for (const file of markdownFiles(root)) {
+    const { text, differences, problems } = fillFile(root, file)
+    if (!isCheck && differences.length > 0) writeFileSync(join(root, file), text)
+    for (const problem of problems) printLine(`${file}:${problem}`)
+    for (const difference of differences) {
+      printLine(`${file}:${difference}${isCheck ? '' : ', and was filled again'}`)
+    }
+    failed += problems.length + (isCheck ? differences.length : 0)
+  }
+  if (isCheck && failed > 0)
+    printLine('npm run excerpts updates the blocks that differ.')
+  return failed === 0 ? 0 : 1
+}
+
+function fillFile(root: string, file: string): FillResult {
+  const bytes = readFileSync(join(root, file))
+  const text = bytes.toString('utf8')
+  if (isUtf8(bytes)) return fillExcerpts(text, (source) => readSource(root, source))
+  const line = text.slice(0, text.indexOf('\ufffd')).split('\n').length
+  const problems = [`${line}: is not UTF-8; save the file in that encoding`]
+  return { text, differences: [], problems }
+}
+
+function readSource(root: string, file: string): string {
+  const path = join(root, file)
+  const isInRepository = !relative(root, path).startsWith('..')
+  if (isInRepository && statSync(path, { throwIfNoEntry: false })?.isFile()) {
+    return readFileSync(path, 'utf8')
+  }
+  throw new ExcerptError(`there is no file ${file}`)
+}
+
+if (process.argv[1] === import.meta.filename) {
+  process.exitCode = await runMain(async () => {
+    const command = createProgram('npm run excerpts --')
+      .description('Updates the code excerpts in the chapters from the source.')
+      .option('--check', 'change nothing, but fail if a block is out of date', false)
+      .parse()
+    return main(ROOT, command.opts<{ check: boolean }>().check)
+  })
+}

@@ -1,0 +1,69 @@
+/**
+ * Finds a failing run for each gallery bug to use as a puzzle, and saves its seed and
+ * length:
+ *
+ *     npm run puzzle-seeds -- [name…]
+ *
+ * A new bug gets the next puzzle number, and a deleted bug is dropped from the list.
+ */
+import { createHash } from 'node:crypto'
+import { writeFileSync } from 'node:fs'
+import { loadPart } from '../../tools/src/explore/load.ts'
+import { runSchedule } from '../../tools/src/explore/run.ts'
+import {
+  compileWithBug,
+  type GalleryBug,
+  readGallery,
+} from '../../tools/src/parts/gallery-bugs.ts'
+import { findFailingRun } from '../../tools/src/puzzle/find.ts'
+import {
+  type PuzzleSeedEntry,
+  readPuzzleSeeds,
+  SEEDS_FILE,
+} from '../../tools/src/puzzle/puzzles.ts'
+
+const { mistakes } = readGallery()
+const requestedNames = process.argv.slice(2)
+const savedSeeds = readPuzzleSeeds()
+const seedsByBug = new Map<string, PuzzleSeedEntry>(
+  Object.entries(savedSeeds).filter(([name]) =>
+    mistakes.some((one) => one.name === name),
+  ),
+)
+
+for (const mistake of shuffled(mistakes)) {
+  const { name } = mistake
+  if (requestedNames.length > 0 ? !requestedNames.includes(name) : seedsByBug.has(name))
+    continue
+  const row = await findPuzzleRun(mistake)
+  if (row) seedsByBug.set(name, row)
+  else seedsByBug.delete(name)
+  process.stdout.write(`${name}: ${row ? JSON.stringify(row) : 'none found'}\n`)
+  const sorted = [...seedsByBug].sort(([, a], [, b]) => a.number - b.number)
+  const lines = sorted.map(([name, row]) => `  "${name}": ${formatRow(row)}`)
+  writeFileSync(SEEDS_FILE, `{\n${lines.join(',\n')}\n}\n`)
+}
+
+async function findPuzzleRun(mistake: GalleryBug): Promise<PuzzleSeedEntry | null> {
+  const part = await loadPart(await compileWithBug(mistake))
+  const found = await findFailingRun(part, mistake.part, 1, mistake.lease)
+  if (!found) return null
+  const { events } = await runSchedule(part, found.schedule)
+  const number = seedsByBug.get(mistake.name)?.number ?? nextNumber()
+  return { number, seed: found.foundWithSeed, events }
+}
+
+/** A stable shuffle, so that puzzle numbers don't give away a bug's group or name. */
+function shuffled(mistakes: readonly GalleryBug[]): GalleryBug[] {
+  const key = ({ name }: GalleryBug) => createHash('sha256').update(name).digest('hex')
+  return mistakes.toSorted((a, b) => key(a).localeCompare(key(b), 'en'))
+}
+
+function nextNumber(): number {
+  return Math.max(0, ...[...seedsByBug.values()].map(({ number }) => number)) + 1
+}
+
+function formatRow(row: PuzzleSeedEntry): string {
+  const fields = Object.entries(row).map(([key, value]) => `"${key}": ${value}`)
+  return `{ ${fields.join(', ')} }`
+}

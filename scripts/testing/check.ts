@@ -1,0 +1,45 @@
+/**
+ * Runs the static checks and reports every failure, not just the first.
+ * Usage: check.ts [GROUP …], where no group means all of them.
+ */
+import { spawnSync } from 'node:child_process'
+
+const TS_PROJECTS = [
+  '.',
+  'tools/src/viz/page',
+  'tools/src/cluster/page',
+  'tools/test/viz/browser',
+  'playground',
+  'docs',
+]
+
+const GROUPS: Record<string, readonly string[]> = {
+  typecheck: TS_PROJECTS.map((project) => `tsc -p ${project}`),
+  lint: ['biome check --error-on-warnings', 'knip'],
+  consistency: [
+    'tsx tools/src/checks/cli.ts',
+    'tsx scripts/docs/excerpts.ts --check',
+    'tsx scripts/docs/cli-reference.ts --check',
+  ],
+}
+
+function passes(command: string): boolean {
+  process.stdout.write(`$ ${command}\n`)
+  return spawnSync(command, { shell: true, stdio: 'inherit' }).status === 0
+}
+
+function main(args: readonly string[]): number {
+  const groups = Object.keys(GROUPS)
+  if (args.some((name) => !groups.includes(name))) {
+    process.stderr.write(`usage: npm run check -- [${groups.join(' | ')}]\n`)
+    return 2
+  }
+  const commands = (args.length > 0 ? args : groups).flatMap(
+    (name) => GROUPS[name] ?? [],
+  )
+  const failed = commands.filter((command) => !passes(command))
+  for (const command of failed) process.stderr.write(`FAILED: ${command}\n`)
+  return failed.length > 0 ? 1 : 0
+}
+
+process.exitCode = main(process.argv.slice(2))

@@ -1,0 +1,21 @@
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
+
+/** These take minutes each. Longest first. */
+const LONGEST = ['site/site', 'exercise/releases', 'docs/commands', 'exercise/grade']
+
+/**
+ * Without cached timings, Vitest sorts by file size, but a small file can keep one worker
+ * busy for minutes after the others have finished.
+ */
+export class LongestFirstSequencer extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b))
+  }
+}
+
+/** Keeps each project's files together, since they share loaded modules. */
+function rank({ project, moduleId }: TestSpecification): number {
+  if (project.name !== 'tools') return LONGEST.length + 1
+  const position = LONGEST.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`))
+  return position === -1 ? LONGEST.length : position
+}

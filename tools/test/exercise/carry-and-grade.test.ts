@@ -1,0 +1,99 @@
+// @module-tag slow
+// @module-tag real-time
+/** Carries whole solutions over to the next part. EXERCISE_ALL=1 tries every variation. */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { readText } from '../../src/cli/read-text.ts'
+import { ROOT } from '../../src/cli/root.ts'
+import { giveMethod } from '../../src/exercise/give.ts'
+import { makeExercise } from '../../src/exercise/make.ts'
+import { pendingUpdates } from '../../src/exercise/pending-updates.ts'
+import { typeErrorsIn } from '../../src/exercise/type-errors.ts'
+import { grade } from '../../src/grade/grade.ts'
+import { findDefinitions } from '../../src/source/definitions.ts'
+import { copySolution, emptyFolder, replaceInFile, SLOW } from './copy.ts'
+import { readVariation, variationNames } from './variations.ts'
+
+function carry(from: string, part: string) {
+  mkdirSync(join(from, 'test'))
+  writeFileSync(join(from, 'test/lab.ts'), '')
+  const folder = emptyFolder(part)
+  const made = makeExercise({ root: ROOT, part, folder, stage: 1, force: false, from })
+  return { ...made, folder }
+}
+
+/** The errors with no TODO on the line above them or in their method. */
+function unmarkedErrors(folder: string) {
+  return typeErrorsIn(ROOT, folder).filter(({ file, line }) => {
+    const text = readText(join(folder, file))
+    const method = findDefinitions(text, file).findLast(
+      ({ firstLine }) => firstLine <= line,
+    )
+    const start = Math.min(method?.firstLine ?? line, line - 2)
+    return !text.split('\n').slice(start, line).join().includes('TODO(')
+  })
+}
+
+const variations = (process.env.EXERCISE_ALL ? variationNames() : ['votes-in-closure'])
+  .map(readVariation)
+  .filter(({ part }) => part !== 'part7')
+
+test.each(variations)(
+  '$name has no unmarked type error in the next part',
+  SLOW,
+  (each) => {
+    const from = copySolution(each.part)
+    for (const [file, text] of each.files) writeFileSync(join(from, file), text)
+    const next = each.part.replace(/\d+/, (n) => `${Number(n) + 1}`)
+    const { folder, own, changed } = carry(from, next)
+    const hasPrivateFields = readText(join(folder, 'src/raft.ts')).includes('this.#')
+    expect(own.length + changed.length > 0 || hasPrivateFields).toBe(true)
+    expect(unmarkedErrors(folder)).toEqual([])
+  },
+)
+
+test('a helper in its own file carries over, with its error marked', SLOW, () => {
+  const from = copySolution('part1')
+  writeFileSync(
+    join(from, 'src/ballot.ts'),
+    `import type { RequestVoteArgs } from './messages.ts'
+
+export function ballot(term: number, candidateId: number): RequestVoteArgs {
+  return { term, candidateId }
+}
+`,
+  )
+  replaceInFile(
+    from,
+    'src/raft.ts',
+    'import type',
+    "import { ballot } from './ballot.ts'\n$&",
+  )
+  const mine = 'peer.requestVote(ballot(args.term, this.id) /* mine */'
+  replaceInFile(from, 'src/raft.ts', 'peer.requestVote(args', mine)
+  const { folder, typeErrors } = carry(from, 'part2')
+  expect(typeErrors).toBe(1)
+  expect(readText(join(folder, 'src/ballot.ts'))).toMatch(
+    /TODO\(part2\): .*lastLogIndex.*\n {2}return \{ term/,
+  )
+  expect(readText(join(folder, 'src/raft.ts'))).toContain('/* mine */')
+  expect(unmarkedErrors(folder)).toEqual([])
+})
+
+test('the grader asks for an update first, and --give can make it', SLOW, async () => {
+  const from = copySolution('part1')
+  replaceInFile(from, 'src/raft.ts', 'this.currentTerm += 1', 'this.currentTerm++')
+  const { folder } = carry(from, 'part2')
+  const { percent, failure } = await grade({
+    ...{ root: ROOT, name: 'exercises/part2', folder, outDir: join(folder, 'out') },
+    ...{ seeds: 1, scenarioSeeds: 1 },
+  })
+  expect(percent).toBe(0)
+  expect(failure?.why).toMatch(
+    /^startElection .*TODO.*exercises\/part2\/src\/raft\.ts:\d+/,
+  )
+  const { kept } = giveMethod(ROOT, 'part2', folder, 'startElection')
+  expect(readText(join(`${kept}`, 'src/raft.ts'))).toContain('this.currentTerm++')
+  expect(pendingUpdates(folder)).toEqual([])
+})

@@ -1,0 +1,88 @@
+// @module-tag slow
+// @module-tag real-time
+/** Exercises outlive the release that created them, so its solutions must still pass. */
+import { execFileSync, spawnSync } from 'node:child_process'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { stubOutBodies } from '../../src/exercise/bodies.ts'
+import { giveMethod } from '../../src/exercise/give.ts'
+import { makeExercise } from '../../src/exercise/make.ts'
+import { readPlan } from '../../src/exercise/plan.ts'
+import { SolutionPatcher } from '../../src/exercise/solution-patcher.ts'
+import { grade } from '../../src/grade/grade.ts'
+import { linkPackages } from '../../src/parts/packages.ts'
+import { emptyFolder, SLOW } from './copy.ts'
+import { rewordMessages } from './reword.ts'
+
+const PARTS = ['part1', 'part2', 'part3', 'part4', 'part5', 'part6', 'part7']
+
+// If only the reworded solution fails, a graded test compares a message without
+// `wording` from tools/harness.
+const RELEASES = [
+  { commit: '5603cf0477fd7ce201ad28568f21389f15842abc', messages: 'original' },
+  { commit: 'a47c0902be72bd2574793c70205390cf68ebc42f', messages: 'reworded' },
+]
+
+/** Every graded test runs, but an incompatibility doesn't take many seeds to show. */
+const SEEDS = { seeds: 20, scenarioSeeds: 1 }
+
+const FILES = ['src', 'test/lab.ts', 'package.json', 'raft.proto']
+
+function extractSolution(commit: string, part: string): string {
+  const args = ['archive', `${commit}:${part}`, ...FILES]
+  const git = spawnSync('git', args, { cwd: ROOT, maxBuffer: Number.POSITIVE_INFINITY })
+  if (git.status !== 0) {
+    throw new Error(
+      `this test needs the full history (git fetch --unshallow): ${git.error ?? git.stderr}`,
+    )
+  }
+  const folder = emptyFolder(part)
+  mkdirSync(folder, { recursive: true })
+  execFileSync('tar', ['-xf', '-'], { cwd: folder, input: git.stdout })
+  linkPackages(ROOT, folder)
+  return folder
+}
+
+describe.each(RELEASES)('$commit with $messages messages', ({ commit, messages }) => {
+  test.each(PARTS)('the solution of %s gets a full score', SLOW, async (part) => {
+    const folder = extractSolution(commit, part)
+    if (messages === 'reworded') rewordMessages(join(folder, 'src'))
+    const name = `exercises/${part}`
+    const outDir = join(folder, 'out')
+    const graded = await grade({ root: ROOT, name, folder, outDir, ...SEEDS })
+    expect(graded.failure).toBeNull()
+    expect(graded.percent).toBe(100)
+  })
+
+  test.each(PARTS.slice(1))(
+    'none of it is mistaken for the student’s code in %s',
+    (part) => {
+      const from = extractSolution(commit, PARTS[PARTS.indexOf(part) - 1] ?? '')
+      const folder = emptyFolder(part)
+      const made = makeExercise({
+        root: ROOT,
+        part,
+        folder,
+        stage: 1,
+        force: false,
+        from,
+      })
+      expect(made).toMatchObject({ own: [], changed: [], dropped: [], renamed: [] })
+    },
+  )
+})
+
+test('an old exercise’s stub is found and filled in under its old name', () => {
+  const folder = extractSolution(RELEASES[1]?.commit ?? '', 'part5')
+  const file = join(folder, 'src/sessions.ts')
+  const stub = { symbol: 'src/sessions.ts#Sessions.carryOutOnce', sections: '6.3' }
+  writeFileSync(file, stubOutBodies(readFileSync(file, 'utf8'), file, [stub]))
+  const patcher = SolutionPatcher.of(ROOT, 'part5', folder, readPlan(ROOT, 'part5'))
+  expect(patcher?.missing).toEqual(['src/sessions.ts#Sessions.executeOnce'])
+  giveMethod(ROOT, 'part5', folder, 'carryOutOnce')
+  const text = readFileSync(file, 'utf8')
+  expect(text).not.toMatch(/not yet|responseBytes/)
+  expect(text).toContain('= printOf(change)')
+})

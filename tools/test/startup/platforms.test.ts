@@ -1,0 +1,97 @@
+// @module-tag slow
+// @module-tag real-time
+/** Simulates what Windows and Alpine lack, in every process that a command starts. */
+import { readdirSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { freePorts } from '../../src/processes/ports.ts'
+import { run, SERVER_PARTS, TIMEOUT_MS, tempDirectory, tool } from './run.ts'
+
+function failDirectorySync(code: string): string {
+  return `{
+    const { fsyncSync } = fs
+    fs.fsyncSync = (fd) => {
+      if (!fs.fstatSync(fd).isDirectory()) return fsyncSync(fd)
+      throw Object.assign(new Error('${code}: fsync'), { code: '${code}' })
+    }
+  }`
+}
+
+const NO_LOCK_ADDON = `{
+  const { dlopen } = process
+  process.dlopen = (module, file, ...rest) => {
+    if (file.includes('fs-native-extensions')) throw new Error('no such build')
+    return dlopen(module, file, ...rest)
+  }
+}`
+
+function preload(code: string): Record<string, string> {
+  const file = join(tempDirectory(), 'preload.cjs')
+  const publish = "require('node:module').syncBuiltinESMExports()"
+  writeFileSync(file, `const fs = require('node:fs');${code};${publish}`)
+  return { NODE_OPTIONS: `--require ${JSON.stringify(file)}` }
+}
+
+describe.each([
+  ['Windows', failDirectorySync('EPERM'), /^error: cannot fsync the directory .*WSL.*$/],
+  ['Alpine', NO_LOCK_ADDON, /^error: file locks are unavailable.*glibc.*$/],
+  ['a failing disk', failDirectorySync('EIO'), /^error: EIO: fsync$/],
+])('on %s', { timeout: TIMEOUT_MS }, (_, code, message) => {
+  test.each([...SERVER_PARTS.map((part) => [part, 'serve']), ['part7', 'restore']])(
+    '%s %s prints one error and creates nothing',
+    async (part, verb) => {
+      const parent = tempDirectory()
+      const address = `127.0.0.1:${(await freePorts(2)).join('/')}`
+      const where = verb === 'serve' ? `--cluster=0=${address}` : `--address=${address}`
+      const args = [part, verb, '--id=0', where, '--data', join(parent, 'data')]
+      const { exitCode, stderr } = await run(['./raft.sh', ...args], preload(code))
+      expect(stderr).toMatch(message)
+      expect(exitCode).toBe(1)
+      expect(readdirSync(parent)).toEqual([])
+    },
+  )
+
+  test('the cluster command prints one error', async () => {
+    const { exitCode, stderr } = await run(tool('cluster', '--no-open'), preload(code))
+    expect(stderr).toMatch(message)
+    expect(exitCode).toBe(2)
+  })
+})
+
+describe('the explorer', { timeout: TIMEOUT_MS }, () => {
+  const command = tool('explore', 'part3', '--seeds=10', '--jobs=1', '--no-open')
+
+  test('blames missing file locks on the platform, not the part', async () => {
+    const result = await run(command, preload(NO_LOCK_ADDON))
+    expect(result).toMatchObject({ exitCode: 2, stdout: '' })
+    expect(result.stderr).toMatch(/^error: .*file locks are unavailable.*--faults.*$/)
+  })
+
+  test('needs no directory fsync', async () => {
+    const { exitCode } = await run(command, preload(failDirectorySync('EPERM')))
+    expect(exitCode).toBe(0)
+  })
+})
+
+describe('with neither feature', { timeout: TIMEOUT_MS }, () => {
+  const code = failDirectorySync('EPERM') + NO_LOCK_ADDON
+
+  test('a simulated test passes and gets its timeline', async () => {
+    const args = ['part3', 'every instant of a follower', '--no-open']
+    const result = await run(['./dotest.sh', ...args], preload(code))
+    expect(result).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringContaining('PASS'),
+    })
+    expect(result.stdout).toContain('.html')
+  })
+
+  test('the linearizability checker reaches a verdict', async () => {
+    const history = 'part5/histories/fresh.ndjson'
+    const result = await run(tool('linearizable', history), preload(code))
+    expect(result).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringMatching(/linearizable/i),
+    })
+  })
+})

@@ -1,0 +1,93 @@
+// @module-tag slow
+// @module-tag real-time
+import { expect } from 'vitest'
+import { seriousAccessibilityProblems } from '../../accessibility.ts'
+import { pageTest as test } from '../../browser/page-test.ts'
+import { logOf } from '../logs.ts'
+import { eventfulLog } from '../real-logs.ts'
+import {
+  open,
+  rows,
+  selectedRow,
+  textOf,
+  usePageFixture,
+  writeTimelinePage,
+} from './page-fixture.ts'
+
+usePageFixture()
+
+const START = { event: 'test-start', servers: 3 }
+const PASS = { event: 'test-end', status: 'pass' }
+
+function elected(server: number, term: number): object {
+  return { event: 'role', role: 'Leader', server, term, msg: `<i>wins</i> ${term}` }
+}
+
+test('a timeline opens with its terms, and s returns to them', async () => {
+  const page = await open(await writeTimelinePage('summary', eventfulLog()))
+  const terms = page.locator('.term-list button')
+  expect(await textOf(terms.first())).toMatch(/Term 1\s+★ Server \d.*votes from/is)
+  expect(await textOf(page.locator('aside'))).not.toContain('Unknown')
+  expect(await page.locator('.status').allTextContents()).toEqual(['pass'])
+  await terms.nth(1).click()
+  expect(await textOf(selectedRow(page))).toContain('becomes Leader of term 2')
+  expect(await terms.first().isVisible()).toBe(true)
+  await page.keyboard.press('j')
+  expect(await terms.first().isVisible()).toBe(false)
+  for (const key of ['s', 'ArrowUp', 'Enter']) await page.keyboard.press(key)
+  expect(await textOf(selectedRow(page))).toContain('becomes Leader of term 1')
+})
+
+test('thousands of terms are paged, and all can be reached', async () => {
+  const elections = Array.from({ length: 3000 }, (_, i) => elected(i % 3, i + 1))
+  const page = await open(
+    await writeTimelinePage('terms', logOf(START, ...elections, PASS)),
+  )
+  const terms = page.locator('.term-list button')
+  expect(await terms.count()).toBe(100)
+  for (const key of ['s', 'End', 'Enter']) await page.keyboard.press(key)
+  expect(await textOf(selectedRow(page))).toContain('3000')
+  await page.getByLabel('Range of terms').selectOption('Terms 1501–1600')
+  await terms.first().click()
+  expect(await textOf(selectedRow(page))).toContain('1501')
+})
+
+test('a violation overrules PASS and links to both lines, on a phone too', async () => {
+  const log = logOf(START, elected(0, 1), elected(1, 1), PASS)
+  const viewport = { width: 390, height: 844 }
+  const page = await open(await writeTimelinePage('split', log), { viewport })
+  expect(await page.locator('.status.pass').count()).toBe(0)
+  expect(await page.title()).toContain('(violation)')
+  const links = page.locator('.violations .evidence button')
+  expect(await links.allTextContents()).toEqual(['The log:2', 'The log:3'])
+  expect(await textOf(page.locator('.violations'))).toContain('<i>wins</i>')
+  expect(await textOf(page.locator('.coverage'))).toMatch(/Violated.*Not checked/s)
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
+  expect(await seriousAccessibilityProblems(page)).toEqual([])
+  await links.first().click()
+  expect(await selectedRow(page).getAttribute('data-row')).toBe('1')
+})
+
+test('a cluster log shows names, the time of day and only logged facts', async () => {
+  const log = [
+    'raft2025/03/01 08:00:00 INFO: aa11 became candidate at term 2',
+    'raft2025/03/01 08:00:01 INFO: aa11 became leader at term 2',
+    '2025-03-01 08:00:02.000000 I | embed: ready to serve client requests',
+    'raft2025/03/22 08:00:01 INFO: aa11 became follower at term 2',
+  ].join('\n')
+  const page = await open(await writeTimelinePage('cluster', log))
+  expect(await page.getByRole('columnheader').allInnerTexts()).toEqual([
+    'UTC',
+    'aa11',
+    'What happened',
+  ])
+  expect(await textOf(page.locator('header'))).not.toMatch(/unfinished|log ends/i)
+  expect(await rows(page).count()).toBe(3)
+  expect(await rows(page).last().getAttribute('data-break')).toMatch(/^21 days.*03-22$/)
+  await page.keyboard.press('l')
+  expect(await textOf(selectedRow(page))).toContain('08:00:01')
+  expect(await textOf(page.locator('.knew'))).toContain('last seen as a candidate')
+  expect(await textOf(page.locator('aside'))).not.toMatch(/nobody else|Server \d/)
+  await page.getByLabel('Show other lines').check()
+  expect(await rows(page).count()).toBe(4)
+})
