@@ -103,6 +103,8 @@ scenario(
     const old = await h.checkSingleLeader()
     h.submitToServer(old.id, 5)
     await h.sleepMs(1)
+    // Real sockets are sometimes faster than that.
+    if (h.run.network === 'simulated') h.checkNotCommitted(5)
     await h.crashPeer(old.id)
     const next = await h.checkSingleLeader()
     await h.restartPeer(old.id)
@@ -225,8 +227,10 @@ scenario('committed entries survive random crashes and disconnects', 5, async (h
 
 scenario('crashes, partitions and message loss together lose nothing', 5, async (h) => {
   h.setReliable(false)
+  const committed = new Set<string>()
   for (let round = 0; round < 20; round += 1) {
     const id = (round * 3) % 5
+    for (const command of h.commandsOf(id)) committed.add(command)
     if (h.isAlive(id)) await h.crashPeer(id)
     submitToLeaders(h, round)
     await h.sleepMs(40 + 13 * (round % 7))
@@ -242,6 +246,8 @@ scenario('crashes, partitions and message loss together lose nothing', 5, async 
   h.submitToServer(id, 'last')
   await h.sleepMs(COMMIT_MS)
   h.checkCommittedN('last', 5)
+  expect(committed.size).toBeGreaterThan(0)
+  expect(h.commandsOf(id)).toEqual(expect.arrayContaining([...committed]))
 })
 
 /** The simulator can cut the power before or after any storage operation. */
@@ -307,6 +313,7 @@ async function tryEveryCrashPoint(
     failed = (await runAndRestartCrashed(h, 20)) || failed
     h.reconnectPeer(leader)
     failed = (await runAndRestartCrashed(h, ELECTION_MS)) || failed
+    if (instant === 1) expect(failed, 'the power failed').toBe(true)
     expect(instant).toBeLessThan(300)
   }
   power.hold()
@@ -389,6 +396,7 @@ async function commit(h: Harness, command: unknown, n: number): Promise<void> {
 /** Repeatedly crashes the leader just after a submit, and restarts another server. */
 async function crashAndRestart(h: Harness): Promise<void> {
   const random = randomStreams(h.run.seed)()
+  let leadersCrashed = 0
   for (let round = 0; round < 150; round += 1) {
     await h.sleepMs(150 * random())
     submitToLeaders(h, round)
@@ -398,10 +406,12 @@ async function crashAndRestart(h: Harness): Promise<void> {
       // Drop its messages in flight, so the command reaches only some servers, or none.
       h.disconnectPeer(leader)
       await h.crashPeer(leader)
+      leadersCrashed += 1
     }
     const down = h.ids.filter((id) => !h.isAlive(id))
     if (down.length > 2) await recover(h, down[Math.floor(random() * 3)] as number)
   }
+  expect(leadersCrashed).toBeGreaterThan(1)
   for (const id of h.ids) await recover(h, id)
   await expectAgreement(h)
 }
