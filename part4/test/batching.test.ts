@@ -120,29 +120,34 @@ scenario(
   },
 )
 
-scenario(
-  '7,000 conflicting entries are replaced in few round trips',
-  3,
-  async (h) => {
-    const old = await h.checkSingleLeader()
-    h.disconnectPeer(old.id)
-    // More than fit in one message.
-    submitMany(h, old.id, 7_000, 'lost')
-    const next = await h.checkSingleLeader()
-    submitMany(h, next.id, 7_000, 'kept')
-    await within(h, HEARTBEATS_MS, () => h.checkCommittedN('kept-7000', 2))
-    // Force an election, so that the leader must backtrack from the end of a long log.
-    await h.crashPeer(next.id)
-    await h.restartPeer(next.id)
-    await h.checkSingleLeader()
+// 7,000 entries are more than fit in one message.
+for (const { count, tags } of [
+  { count: 200, tags: [] },
+  { count: 7_000, tags: ['slow'] },
+]) {
+  scenario(
+    `${count.toLocaleString('en')} conflicting entries are replaced in few round trips`,
+    3,
+    async (h) => {
+      const old = await h.checkSingleLeader()
+      h.disconnectPeer(old.id)
+      submitMany(h, old.id, count, 'lost')
+      const next = await h.checkSingleLeader()
+      submitMany(h, next.id, count, 'kept')
+      await within(h, HEARTBEATS_MS, () => h.checkCommittedN(`kept-${count}`, 2))
+      // Force an election, so that the leader must backtrack from the end of a long log.
+      await h.crashPeer(next.id)
+      await h.restartPeer(next.id)
+      await h.checkSingleLeader()
 
-    const messages = watchMessagesTo(h, old.id)
-    await reconnectAndCatchUp(h, old.id, 7_000)
-    expect(h.commandsOf(old.id).slice(0, 7_000).at(-1)).toBe('kept-7000')
-    if (isVirtual(h)) expect(batchSizes(messages).length).toBeLessThanOrEqual(4)
-  },
-  RELAXED_TIMING,
-)
+      const messages = watchMessagesTo(h, old.id)
+      await reconnectAndCatchUp(h, old.id, count)
+      expect(h.commandsOf(old.id).slice(0, count).at(-1)).toBe(`kept-${count}`)
+      if (isVirtual(h)) expect(batchSizes(messages).length).toBeLessThanOrEqual(4)
+    },
+    { ...RELAXED_TIMING, tags },
+  )
+}
 
 scenario(
   'a paused follower delays nobody and is not flooded',
@@ -160,6 +165,7 @@ scenario(
         expect(h.commandsOf(id).at(-1)).toBe(`${i}`)
       })
     }
+    expect(h.commandsOf(slow)).not.toContain('1')
     h.resumePeer(slow)
     // Only one batch was in flight during the pause; the rest follows its reply. If the
     // follower's election timer expired meanwhile, there is an election first.

@@ -94,6 +94,7 @@ test('a restarted peer is reconnected', async () => {
 // Other systems have only one loopback address.
 test.runIf(process.platform === 'linux')(
   'a peer that returns at a new IP address is found through DNS',
+  { tags: 'slow' },
   async () => {
     let host = '127.0.0.1'
     const lookup = vi.spyOn(dns.promises, 'lookup') as unknown as Mock

@@ -181,7 +181,9 @@ async function startFollowerBehindLink(timeoutMs: number) {
   return { follower, link, roles, submit }
 }
 
-test('a command that takes two seconds to send does not trigger an election', async () => {
+test('a command that takes two seconds to send does not trigger an election', {
+  tags: 'slow',
+}, async () => {
   const { follower, link, roles, submit } = await startFollowerBehindLink(1_500)
   link.limit(500_000)
   const command = 'x'.repeat(1_000_000)
@@ -191,7 +193,7 @@ test('a command that takes two seconds to send does not trigger an election', as
   expect(link.there.bytes).toBeLessThan(1_300_000)
 })
 
-test('a silent connection is dropped and replaced', async () => {
+test('a silent connection is dropped and replaced', { tags: 'slow' }, async () => {
   const { follower, link, submit } = await startFollowerBehindLink(60_000)
   link.silence()
   submit('x')

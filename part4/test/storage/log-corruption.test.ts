@@ -13,7 +13,6 @@ import { seeded } from 'tools/harness'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { FileStorage, MemoryStorage, StorageError } from '../../src/storage.ts'
 
-const SLOW = { timeout: 60_000 }
 const SECTOR_BYTES = 512
 
 // Use a RAM disk if there is one, because a shared disk is slow.
@@ -190,7 +189,7 @@ function withLostSectors(
   return rest
 }
 
-test('a file truncated at any byte is read up to its last complete record', SLOW, () => {
+test('a file truncated at any byte is read up to its last complete record', () => {
   const { bytes, states } = writeLog(SHORT_LIFE)
   let end = 0
   for (let length = 0; length <= bytes.length; length += 1) {
@@ -202,18 +201,26 @@ test('a file truncated at any byte is read up to its last complete record', SLOW
   expect(end).toBe(bytes.length)
 })
 
-test('any single bit flip is detected', SLOW, () => {
-  const life = writeLog(SHORT_LIFE)
-  for (let at = 0; at < life.bytes.length; at += 1) {
-    for (let bit = 1; bit < 256; bit *= 2) {
-      const damaged = Buffer.from(life.bytes)
-      damaged[at] = (damaged[at] as number) ^ bit
-      expectCorruptionError(damaged, recordStart(life, at))
-    }
-  }
+test('a flipped bit is detected in every byte', () => {
+  expectFlipsDetected((at) => [at % 8])
 })
 
-test('any overwritten bytes are detected', SLOW, () => {
+test('any single bit flip is detected', { tags: 'slow' }, () => {
+  expectFlipsDetected(() => [0, 1, 2, 3, 4, 5, 6, 7])
+})
+
+function expectFlipsDetected(bitsToFlip: (at: number) => number[]): void {
+  const life = writeLog(SHORT_LIFE)
+  for (let at = 0; at < life.bytes.length; at += 1) {
+    for (const bit of bitsToFlip(at)) {
+      const corrupt = Buffer.from(life.bytes)
+      corrupt[at] = (corrupt[at] as number) ^ (1 << bit)
+      expectCorruptionError(corrupt, recordStart(life, at))
+    }
+  }
+}
+
+test('any overwritten bytes are detected', () => {
   const anywhere = fc.record({
     at: fc.double({ min: 0, max: 0.999, noNaN: true }),
     others: fc.array(fc.integer({ min: 1, max: 255 }), { minLength: 1, maxLength: 600 }),
@@ -234,38 +241,34 @@ test('any overwritten bytes are detected', SLOW, () => {
 })
 
 for (const bytesPerSector of [SECTOR_BYTES, 4_096]) {
-  test(
-    `recovers from a power failure that loses any ${bytesPerSector}-byte sectors of a write`,
-    SLOW,
-    () => {
-      const losses = fc.record({
-        seed: fc.array(fc.boolean(), { minLength: 1, maxLength: 60 }),
-        /** The file may have its old length, or any length that it reached since. */
-        length: fc.option(fc.double({ min: 0, max: 1, noNaN: true })),
-      })
-      fc.assert(
-        fc.property(lives, losses, (writes, { seed, length }) => {
-          const { bytes, states, syncs } = writeLog(writes)
-          const synced = syncs.at(-2) as number
-          const end = Math.round(synced + (length ?? 1) * (bytes.length - synced))
-          const isLost = (sector: number) => seed[sector % seed.length] as boolean
-          const rest = withLostSectors(bytes, synced, bytesPerSector, isLost)
-          const state = load(rest.subarray(0, end))
-          const kept = statSync(file).size
-          expect(kept).toBeGreaterThanOrEqual(synced)
-          expectState(state, states.get(kept))
-          // The recovered file is still usable.
-          opened.saveTermAndVote(99, 3)
-          const next = { ...state, currentTerm: 99, votedFor: 3 }
-          expectState({ ...opened.load() }, next)
-        }),
-        seeded(300),
-      )
-    },
-  )
+  test(`recovers from a power failure that loses any ${bytesPerSector}-byte sectors of a write`, () => {
+    const losses = fc.record({
+      seed: fc.array(fc.boolean(), { minLength: 1, maxLength: 60 }),
+      /** The file may have its old length, or any length that it reached since. */
+      length: fc.option(fc.double({ min: 0, max: 1, noNaN: true })),
+    })
+    fc.assert(
+      fc.property(lives, losses, (writes, { seed, length }) => {
+        const { bytes, states, syncs } = writeLog(writes)
+        const synced = syncs.at(-2) as number
+        const end = Math.round(synced + (length ?? 1) * (bytes.length - synced))
+        const isLost = (sector: number) => seed[sector % seed.length] as boolean
+        const rest = withLostSectors(bytes, synced, bytesPerSector, isLost)
+        const state = load(rest.subarray(0, end))
+        const kept = statSync(file).size
+        expect(kept).toBeGreaterThanOrEqual(synced)
+        expectState(state, states.get(kept))
+        // The recovered file is still usable.
+        opened.saveTermAndVote(99, 3)
+        const next = { ...state, currentTerm: 99, votedFor: 3 }
+        expectState({ ...opened.load() }, next)
+      }),
+      seeded(300),
+    )
+  })
 }
 
-test('the loss of fsynced sectors is detected, whatever else is lost', SLOW, () => {
+test('the loss of fsynced sectors is detected, whatever else is lost', () => {
   const losses = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 })
   fc.assert(
     fc.property(lives, losses, (writes, lost) => {

@@ -93,7 +93,9 @@ test('a paused connection resumes even if those ahead of it have closed', async 
   expect(last.isPaused()).toBe(false)
 })
 
-test('pipelining clients get backpressure instead of rejections', async () => {
+test('pipelining clients get backpressure instead of rejections', {
+  tags: 'slow',
+}, async () => {
   const server = createServer(
     withAdmissionControl((request, response) => {
       request.resume()

@@ -258,7 +258,9 @@ async function startFollowerBehindLink(timeoutMs: number) {
   return { follower, link, roles, submit }
 }
 
-test('a command that takes two seconds to send does not trigger an election', async () => {
+test('a command that takes two seconds to send does not trigger an election', {
+  tags: 'slow',
+}, async () => {
   const { follower, link, roles, submit } = await startFollowerBehindLink(1_500)
   link.limit(500_000)
   const command = 'x'.repeat(1_000_000)
@@ -268,14 +270,14 @@ test('a command that takes two seconds to send does not trigger an election', as
   expect(link.there.bytes).toBeLessThan(1_300_000)
 })
 
-test('a silent connection is dropped and replaced', async () => {
+test('a silent connection is dropped and replaced', { tags: 'slow' }, async () => {
   const { follower, link, submit } = await startFollowerBehindLink(60_000)
   link.silence()
   submit('x')
   await eventually(() => expect(loggedCommands(follower)).toContain('x'))
 })
 
-test('all reads pending at a follower are answered', async () => {
+test('all reads pending at a follower are answered', { tags: 'slow' }, async () => {
   // The first server campaigns early and stays leader, however busy the machine is.
   const drawn = [0]
   const { servers } = await startCluster(3, {

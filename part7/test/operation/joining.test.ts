@@ -89,7 +89,9 @@ test('a server that only its own log lists as a member asks to be added', async 
   expect(members.map(({ id }) => id)).toEqual([0, 1])
 })
 
-test("a joining server doesn't wait for an unresponsive contact", async () => {
+test("a joining server doesn't wait for an unresponsive contact", {
+  tags: 'slow',
+}, async () => {
   const { folder: directory, one, two } = await twoMembers()
   await start(directory, one, { members: [one], join: [] })
   const silent = createServer().listen(0, '127.0.0.1')

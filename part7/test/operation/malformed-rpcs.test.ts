@@ -26,7 +26,6 @@ const TransportClient = Transport as grpc.ServiceClientConstructor
 
 /** Generous enough for a busy machine. */
 const TIMEOUT_MS = 120_000
-const RUNS = 100
 const MESSAGES_PER_RUN = 40
 /** Keys that are committed before the fuzzing starts. */
 const COMMITTED_KEYS = ['one', 'two', 'three']
@@ -165,43 +164,47 @@ const message = fc.oneof(
   fc.tuple(fc.constantFrom('ReadIndex', 'TimeoutNow'), termOnly),
 )
 
+test('a few hundred arbitrary messages do a server no harm', () => fuzzServer(8))
+
 test(
   'arbitrary messages never crash a server or undo a committed entry',
-  async () => {
-    let termsAdopted = 0
-    let logsCompared = 0
-    await fc.assert(
-      fc.asyncProperty(
-        fc.array(message, { minLength: MESSAGES_PER_RUN, maxLength: MESSAGES_PER_RUN }),
-        async (messages) => {
-          const target = new FuzzTarget()
-          try {
-            await target.open()
-            for (const [method, args] of messages) target.send(method, args)
-            await target.ask('AppendEntries', HEARTBEAT)
-            const { consensus } = target.server
-            expect(consensus.role).not.toBe('Dead')
-            expect(consensus.currentTerm).toBeLessThan(2 ** 53)
-            if (consensus.currentTerm > HEARTBEAT.term) termsAdopted += 1
-            // A valid snapshot has replaced the entries.
-            if (consensus.base.index > 0) return
-            logsCompared += 1
-            expect(consensus.log.slice(0, COMMITTED_KEYS.length)).toEqual(
-              COMMITTED_ENTRIES,
-            )
-          } finally {
-            await target.close()
-          }
-        },
-      ),
-      { ...seeded(RUNS), timeout: TIMEOUT_MS / 2 },
-    )
-    // A server that rejected every message would satisfy the property, too.
-    expect(termsAdopted).toBeGreaterThan(RUNS / 2)
-    expect(logsCompared).toBeGreaterThan(RUNS / 2)
-  },
-  TIMEOUT_MS,
+  { tags: 'slow' },
+  () => fuzzServer(100),
 )
+
+async function fuzzServer(runs: number): Promise<void> {
+  let termsAdopted = 0
+  let logsCompared = 0
+  await fc.assert(
+    fc.asyncProperty(
+      fc.array(message, { minLength: MESSAGES_PER_RUN, maxLength: MESSAGES_PER_RUN }),
+      async (messages) => {
+        const target = new FuzzTarget()
+        try {
+          await target.open()
+          for (const [method, args] of messages) target.send(method, args)
+          await target.ask('AppendEntries', HEARTBEAT)
+          const { consensus } = target.server
+          expect(consensus.role).not.toBe('Dead')
+          expect(consensus.currentTerm).toBeLessThan(2 ** 53)
+          if (consensus.currentTerm > HEARTBEAT.term) termsAdopted += 1
+          // A valid snapshot has replaced the entries.
+          if (consensus.base.index > 0) return
+          logsCompared += 1
+          expect(consensus.log.slice(0, COMMITTED_KEYS.length)).toEqual(
+            COMMITTED_ENTRIES,
+          )
+        } finally {
+          await target.close()
+        }
+      },
+    ),
+    { ...seeded(runs), timeout: TIMEOUT_MS / 2 },
+  )
+  // A server that rejected every message would satisfy the property, too.
+  expect(termsAdopted).toBeGreaterThan(runs / 2)
+  expect(logsCompared).toBeGreaterThan(runs / 2)
+}
 
 test('requests that no correct leader could send are rejected with a reason', () => {
   const entry = { term: 1, command: 'x' }
