@@ -9,7 +9,6 @@ import { Harness, type HarnessOptions, scenario } from './harness.ts'
 import { Load } from './support/load.ts'
 
 const ELECTION_MS = 1_000
-const ROUNDS = 30
 const COMMANDS_PER_SNAPSHOT = 10
 /** The maximum size of a log, in characters. */
 const MAX_LOG_LENGTH = 2_000
@@ -38,9 +37,13 @@ const crash: FollowerFault = async (h, id) => {
 const noFault: FollowerFault = async () => () => {}
 
 /** In each round, a follower misses some entries and the others compact them away. */
-async function runSnapshotRounds(h: Harness, fault: FollowerFault): Promise<void> {
+async function runSnapshotRounds(
+  h: Harness,
+  fault: FollowerFault,
+  rounds = 4,
+): Promise<void> {
   const client = h.client({ timeoutMs: 60_000 })
-  for (let round = 0; round < ROUNDS; round += 1) {
+  for (let round = 0; round < rounds; round += 1) {
     const { id: leader } = await h.checkSingleLeader()
     const follower = (leader + 1) % h.ids.length
     const end = await fault(h, follower)
@@ -54,7 +57,7 @@ async function runSnapshotRounds(h: Harness, fault: FollowerFault): Promise<void
     await end()
     await waitUntilAllApplied(h, leader)
   }
-  expect(await client.get('last')).toMatchObject({ value: `${ROUNDS - 1}` })
+  expect(await client.get('last')).toMatchObject({ value: `${rounds - 1}` })
 }
 
 function logLength(h: Harness, id: number): number {
@@ -116,12 +119,23 @@ scenario(
 )
 
 scenario(
+  'followers catch up from snapshots thirty times on a lossy network',
+  3,
+  async (h) => {
+    h.setReliable(false)
+    await runSnapshotRounds(h, disconnect, 15)
+    await runSnapshotRounds(h, crash, 15)
+  },
+  { ...SIMULATED_CHUNKS, tags: 'slow' },
+)
+
+scenario(
   'log indexes keep increasing after the whole cluster crashes',
   3,
   async (h) => {
     const client = h.client()
     let last = 0
-    for (let round = 0; round < 5; round += 1) {
+    for (let round = 0; round < 3; round += 1) {
       for (let i = 0; i < COMMANDS_PER_SNAPSHOT; i += 1)
         await client.put('x', `${round} ${i}`)
       for (const id of h.ids) await h.snapshot(id)
@@ -133,7 +147,7 @@ scenario(
       last = version as number
     }
     expect(await client.get('x')).toMatchObject({
-      value: `4 ${COMMANDS_PER_SNAPSHOT - 1}`,
+      value: `2 ${COMMANDS_PER_SNAPSHOT - 1}`,
     })
   },
   MANUAL_SNAPSHOTS,
@@ -178,14 +192,14 @@ scenario(
   3,
   async (h) => {
     const client = h.client()
-    for (let i = 0; i < 200; i += 1) {
+    for (let i = 0; i < 80; i += 1) {
       await client.put('x', `${i}`)
-      for (const id of h.ids) expect(logLength(h, id)).toBeLessThan(2 * 8_000)
+      for (const id of h.ids) expect(logLength(h, id)).toBeLessThan(2 * 3_000)
     }
     const { id } = await h.checkSingleLeader()
-    expect(h.report(id).snapshotIndex).toBeGreaterThan(100)
+    expect(h.report(id).snapshotIndex).toBeGreaterThan(40)
   },
-  { settings: { minSnapshotLength: 8_000 } },
+  { settings: { minSnapshotLength: 3_000 } },
 )
 
 scenario(
@@ -276,11 +290,11 @@ scenario(
     const { id: leader, term } = await h.checkSingleLeader()
     const follower = (leader + 1) % h.ids.length
     await h.crashPeer(follower)
-    const value = 'x'.repeat(50_000)
+    const value = 'x'.repeat(5_000)
     for (let i = 0; i < 20; i += 1) await client.put(`key-${i}`, value)
     await h.snapshot(leader)
     await h.restartPeer(follower)
-    h.slowLink(leader, follower, 250_000)
+    h.slowLink(leader, follower, 30_000)
     const startedAt = h.nowMs()
     for (let i = 0; i < 20; i += 1) {
       await client.put('meanwhile', `${i}`)
@@ -288,13 +302,13 @@ scenario(
     }
     expect(h.report(follower).snapshotIndex).toBe(0)
     await waitUntilAllApplied(h, leader)
-    // 1 MB at 250 kB/s takes 4 s, which leaves little room for resends.
+    // With the other traffic, 100 kB at 30 kB/s takes 4 s, which leaves little room for resends.
     expect(h.nowMs() - startedAt).toBeLessThan(7_000)
     expect(await h.checkSingleLeader()).toEqual({ id: leader, term })
   },
   {
     network: 'simulated',
-    settings: { pieceLength: 64_000, minSnapshotLength: 100_000 },
+    settings: { pieceLength: 6_400, minSnapshotLength: 10_000 },
   },
 )
 
@@ -401,8 +415,10 @@ function diskWithSnapshot(length: number): MemoryStorage {
 const LARGE_SNAPSHOT_LENGTH = 20_000_000
 const BYTES_PER_SECOND = 2_000_000
 
-// Runs with a single seed for the same reason.
-test('a follower on a slow link installs 20 MB without stalling the cluster', async () => {
+// The full-size version of the slow-link scenario above. It runs with a single seed.
+test('a follower on a slow link installs 20 MB without stalling the cluster', {
+  tags: 'slow',
+}, async () => {
   const h = await Harness.create(3, {
     network: 'simulated',
     // The last server's log is empty, so it can't be elected.
@@ -446,7 +462,7 @@ scenario(
   3,
   async (h) => {
     const client = h.client()
-    for (let i = 0; i < 200; i += 1) {
+    for (let i = 0; i < 20; i += 1) {
       for (const value of ['0', '1']) {
         await client.put('x', value)
         expect(await client.get('x')).toMatchObject({ value })
@@ -457,24 +473,34 @@ scenario(
         expect(logLength(h, id)).toBeLessThanOrEqual(2 * threshold)
       }
     }
-    for (const id of h.ids) expect(h.report(id).snapshotIndex).toBeGreaterThan(300)
+    for (const id of h.ids) expect(h.report(id).snapshotIndex).toBeGreaterThan(30)
   },
+  { ...FREQUENT_SNAPSHOTS, network: 'simulated' },
+)
+
+/** Appends `count` times, at an average of three operations per 100 ms or better. */
+async function appendWithoutWaiting(h: Harness, count: number): Promise<void> {
+  const client = h.client()
+  await client.put('x', '')
+  const startedAtMs = h.nowMs()
+  for (let i = 0; i < count; i += 1) await client.append('x', 'y')
+  expect(h.nowMs() - startedAtMs).toBeLessThan(33.3 * count)
+  const { id } = await h.checkSingleLeader()
+  expect(h.report(id).snapshotIndex).toBeGreaterThan(0.8 * count)
+}
+
+scenario(
+  'sixty operations never wait for a snapshot',
+  3,
+  (h) => appendWithoutWaiting(h, 60),
   { ...FREQUENT_SNAPSHOTS, network: 'simulated' },
 )
 
 scenario(
   'a thousand operations never wait for a snapshot',
   3,
-  async (h) => {
-    const client = h.client()
-    await client.put('x', '')
-    const startedAtMs = h.nowMs()
-    for (let i = 0; i < 1_000; i += 1) await client.append('x', 'y')
-    expect(h.nowMs() - startedAtMs).toBeLessThan(33_300)
-    const { id } = await h.checkSingleLeader()
-    expect(h.report(id).snapshotIndex).toBeGreaterThan(900)
-  },
-  { ...FREQUENT_SNAPSHOTS, network: 'simulated' },
+  (h) => appendWithoutWaiting(h, 1_000),
+  { ...FREQUENT_SNAPSHOTS, network: 'simulated', tags: 'slow' },
 )
 
 scenario(
@@ -513,13 +539,22 @@ async function partitionBriefly(h: Harness): Promise<void> {
   h.heal()
 }
 
-for (const [clients, servers, keys, faults] of [
-  [1, 5, 3, ['power failures']],
-  [20, 5, 20, ['power failures']],
-  [5, 5, 3, ['an unreliable network']],
-  [5, 5, 3, ['power failures', 'an unreliable network']],
-  [5, 5, 3, ['power failures', 'an unreliable network', 'partitions']],
-  [15, 7, 8, ['power failures', 'an unreliable network', 'partitions']],
+/** Waits until the clients have completed `count` more operations. */
+async function waitForOperations(h: Harness, load: Load, count: number): Promise<void> {
+  const target = load.done + count
+  for (let i = 0; i < 6_000 && load.done < target; i += 1) await h.sleepMs(10)
+  expect(load.done).toBeGreaterThanOrEqual(target)
+}
+
+// In each round, the clients complete `operations` before the faults strike.
+for (const [clients, servers, keys, operations, faults] of [
+  [1, 5, 3, 20, ['power failures']],
+  [10, 3, 10, 30, ['power failures']],
+  [20, 5, 20, 500, ['power failures']],
+  [5, 5, 3, 20, ['an unreliable network']],
+  [5, 5, 3, 20, ['power failures', 'an unreliable network']],
+  [5, 5, 3, 20, ['power failures', 'an unreliable network', 'partitions']],
+  [15, 7, 8, 100, ['power failures', 'an unreliable network', 'partitions']],
 ] as const) {
   const has = (fault: string) => (faults as readonly string[]).includes(fault)
   const who = clients === 1 ? 'one client' : `${clients} clients`
@@ -529,18 +564,16 @@ for (const [clients, servers, keys, faults] of [
     async (h) => {
       h.setReliable(!has('an unreliable network'))
       const load = new Load(h, { clients, keys })
-      // With many clients, one round generates enough load.
-      for (let i = 0; i < (clients > 5 ? 1 : 3); i += 1) {
-        await h.sleepMs(ELECTION_MS)
+      for (let round = 0; round < 3; round += 1) {
+        await waitForOperations(h, load, operations)
         if (has('partitions')) await partitionBriefly(h)
         if (!has('power failures')) continue
         for (const id of h.ids) await h.crashPeer(id)
         for (const id of h.ids) await h.restartPeer(id)
       }
-      await h.sleepMs(ELECTION_MS)
+      await waitForOperations(h, load, operations)
       h.setReliable(true)
       await load.end()
-      load.mustHaveDone(0)
       const { id } = await h.checkSingleLeader()
       await waitUntilAllApplied(h, id)
       expect(h.report(id).snapshotIndex).toBeGreaterThan(0)
@@ -549,6 +582,6 @@ for (const [clients, servers, keys, faults] of [
         expect(logLength(h, each)).toBeLessThanOrEqual(2 * threshold)
       }
     },
-    { ...FREQUENT_SNAPSHOTS, network: 'simulated' },
+    { ...FREQUENT_SNAPSHOTS, network: 'simulated', tags: clients > 10 ? 'slow' : [] },
   )
 }

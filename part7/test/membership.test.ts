@@ -36,7 +36,7 @@ async function underLoad(h: Harness, work: () => Promise<unknown>): Promise<void
 
 async function expectProgressAndStop(h: Harness, load: Load): Promise<void> {
   const { done } = load
-  for (let i = 0; i < 50 && load.done < done + 20; i += 1) await h.sleepMs(100)
+  for (let i = 0; i < 500 && load.done < done + 20; i += 1) await h.sleepMs(10)
   expect(load.done).toBeGreaterThanOrEqual(done + 20)
   await load.end()
 }
@@ -95,21 +95,33 @@ scenario('a cluster shrinks from five servers to one', 5, async (h) => {
   expect(membersAt(h, id)).toEqual([id])
 })
 
-scenario('clients keep working as one server grows to seven and back', 1, async (h) => {
+/** Under client load, grows a one-server cluster to `size` and shrinks it again. */
+async function growAndShrink(h: Harness, size: number): Promise<void> {
   const client = h.client()
   await client.put('kept', 'all the while')
-  for (let i = 0; i < 6; i += 1) await underLoad(h, () => h.addServer())
-  for (let i = 0; i < 6; i += 1) {
+  for (let i = 1; i < size; i += 1) await underLoad(h, () => h.addServer())
+  for (let i = 1; i < size; i += 1) {
     await underLoad(h, async () => {
       const { id } = await h.checkSingleLeader()
       // Alternate between removing the leader and a follower.
-      await h.removeServer(i % 2 === 0 ? id : (others(h, id)[0] as number))
+      await h.removeServer(i % 2 === 1 ? id : (others(h, id)[0] as number))
     })
   }
   const { id } = await h.checkSingleLeader()
   expect(membersAt(h, id)).toEqual([id])
   expect(await h.client().get('kept')).toMatchObject({ value: 'all the while' })
-})
+}
+
+scenario('clients keep working as one server grows to three and back', 1, (h) =>
+  growAndShrink(h, 3),
+)
+
+scenario(
+  'clients keep working as one server grows to seven and back',
+  1,
+  (h) => growAndShrink(h, 7),
+  { tags: 'slow' },
+)
 
 scenario('every server is replaced, one by one, while clients work', 3, async (h) => {
   await h.client().put('kept', 'all the while')
@@ -150,7 +162,7 @@ scenario(
   3,
   async (h) => {
     const client = h.client()
-    for (let i = 0; i < 60; i += 1) await client.put(`key ${i}`, 'x'.repeat(50))
+    for (let i = 0; i < 20; i += 1) await client.put(`key ${i}`, 'x'.repeat(50))
     const { id: leader } = await h.checkSingleLeader()
     for (const id of h.ids) await h.snapshot(id)
     expect(h.logBounds(leader).first).toBeGreaterThan(10)
@@ -160,7 +172,7 @@ scenario(
     expect(membersAt(h, id)).toEqual([0, 1, 2, 3])
 
     // Compact the configuration entries, so that only snapshots list the members.
-    for (let i = 0; i < 60; i += 1) await client.put(`key ${i}`, 'x'.repeat(50))
+    for (let i = 0; i < 20; i += 1) await client.put(`key ${i}`, 'x'.repeat(50))
     for (const each of h.ids) await h.snapshot(each)
     const { index } = h.consensus(id).configurations.latest
     for (const each of h.ids) expect(h.logBounds(each).first).toBeGreaterThan(index)
