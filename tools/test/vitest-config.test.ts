@@ -20,12 +20,15 @@ const PASSES = `import { test } from 'vitest'
 const FAILS_ONCE = `import { describe, expect, test } from 'vitest'
   let attempts = 0
   describe('a suite', () => test('fails once', () => expect(++attempts).toBe(2)))`
+const PARTLY_SLOW = `${PASSES}
+  test('soaks', { tags: 'slow' }, () => {})`
+/** In two pieces, or Vitest would apply the tag to this file. */
+const tagged = (tag: string, source: string) => `// @module-${'tag'} ${tag}\n${source}`
 const FILES = {
-  'part1/test/election.test.ts': PASSES,
-  'part1/test/rules.test.ts': PASSES,
-  'part1/test/soak.slow.test.ts': PASSES,
+  'part1/test/election.test.ts': PARTLY_SLOW,
+  'part1/test/operation/processes.test.ts': tagged('slow', PASSES),
   'part2/test/rules.test.ts': FAILS_ONCE,
-  'part2/test/server.test.ts': FAILS_ONCE,
+  'part2/test/server.test.ts': tagged('real-time', FAILS_ONCE),
 }
 let checkout: string
 
@@ -44,9 +47,9 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(checkout, { recursive: true }))
 
-async function run(project: string, env: Record<string, string>): Promise<string> {
+async function run(args: string[], env: Record<string, string> = {}): Promise<string> {
   const vitest = join(ROOT, 'node_modules/vitest/vitest.mjs')
-  const { all } = await execa(process.execPath, [vitest, 'run', '--project', project], {
+  const { all } = await execa(process.execPath, [vitest, 'run', ...args], {
     cwd: checkout,
     env: { NO_COLOR: '1', CI: '', RAFT_TESTS: 'quick', ...env },
     all: true,
@@ -55,23 +58,30 @@ async function run(project: string, env: Record<string, string>): Promise<string
   return all
 }
 
-test('a quick run skips slow files and does not list passing ones', async () => {
-  const output = await run('part1', {})
-  expect(output).toContain('Test Files  2 passed (2)')
-  expect(output).toContain('Slow test files skipped: 1.')
+test('a quick run skips slow tests, and ends with their number', async () => {
+  const output = await run(['part1'])
+  expect(output).toContain('Tests  1 passed | 2 skipped (3)')
+  expect(output).toMatch(/\n2 slow tests were left for npm run test:all\.$/)
   expect(output).not.toContain('.test.ts')
 })
 
-test('a long run selects only slow files', async () => {
-  expect(await run('part1', { RAFT_TESTS: 'long' })).toContain('Files  1 passed (1)')
+test.each([
+  ['its file is named', ['part1/test/election'], {}, '2 passed (2)'],
+  ['it is named', ['part1', '-t', 'soaks'], {}, '1 passed | 2 skipped (3)'],
+  ['the run is not quick', ['part1'], { RAFT_TESTS: '' }, '3 passed (3)'],
+])('a slow test runs when %s', async (_, args, env, totals) => {
+  const output = await run(args, env)
+  expect(output).toContain(`Tests  ${totals}`)
+  expect(output).not.toContain('left for')
 })
 
-test('CI retries real-time tests but not deterministic ones', async () => {
-  const output = await run('part2', { CI: 'true' })
+test('CI retries only real-time tests, and lists those that needed it', async () => {
+  const output = await run(['part2'], { CI: 'true' })
   expect(output).toContain('Test Files  1 failed | 1 passed (2)')
   expect(output).toMatch(/FAIL .*rules\.test\.ts/)
+  expect(output).toMatch(/only on a retry.*server\.test\.ts > a suite > fails once/)
 })
 
 test('nothing is retried outside CI', async () => {
-  expect(await run('part2', {})).toContain('Test Files  2 failed (2)')
+  expect(await run(['part2'])).toContain('Test Files  2 failed (2)')
 })
