@@ -11,6 +11,8 @@ declare module 'vitest' {
 
 /** Done once up front, so that workers don't each install their own. */
 export default async function setup(project: TestProject) {
+  // Every test that needs a browser is slow.
+  if (project.config.tagsFilter?.includes('!slow')) return undefined
   if (!project.vitest.state.getPaths().some(needsBrowser)) return undefined
   try {
     // `npm test` installs nothing that is not in the lockfile.
