@@ -3,13 +3,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { execa } from 'execa'
 import fc from 'fast-check'
-import { afterAll, expect, test } from 'vitest'
-import { ROOT } from '../../src/cli/root.ts'
+import { afterAll, beforeEach, expect, test, vi } from 'vitest'
 import { saveCase } from '../../src/explore/case.ts'
 import { type ExploreOptions, shardSeedRange } from '../../src/explore/options.ts'
 import { seeded } from '../../src/harness/seeded.ts'
+import { readGallery } from '../../src/parts/gallery-bugs.ts'
+import { runHere } from '../run-here.ts'
 import { findFailingSeed, SLOW } from './helpers.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'raft-explore-'))
@@ -25,10 +25,18 @@ const EMPTY = {
   file: null,
 }
 
+// Both commands replace the console, and remove their temporary files only on exit.
+const { console } = globalThis
+beforeEach(() => {
+  vi.stubEnv('TMPDIR', directory)
+  return () => {
+    vi.unstubAllEnvs()
+    globalThis.console = console
+  }
+})
+
 function run(program: 'explore' | 'gallery', ...args: string[]) {
-  const main = join(ROOT, `tools/src/${program}/cli.ts`)
-  const options = { cwd: ROOT, reject: false, stripFinalNewline: false } as const
-  return execa(process.execPath, ['--import', 'tsx', main, ...args], options)
+  return runHere(`tools/src/${program}/cli.ts`, ...args)
 }
 
 test('explore runs the seeds and reports its throughput', SLOW, async () => {
@@ -117,6 +125,26 @@ test('gallery run fails if the bug is not found', SLOW, async () => {
   })
 })
 
+test('gallery run --all reports every bug, and fails if it misses one', async () => {
+  const search = [
+    '--seeds',
+    '1',
+    '--duration',
+    '0.1',
+    '--faults',
+    'pause',
+    '--jobs',
+    '1',
+  ]
+  const { exitCode, stdout } = await run('gallery', 'run', '--all', ...search)
+  const { mistakes } = readGallery()
+  expect(exitCode).toBe(1)
+  for (const { name } of mistakes) expect(stdout).toContain(`\n${name} `)
+  expect(stdout).toMatch(/^heartbeats-once +1 {2}Availability$/m)
+  expect(stdout).toMatch(/^figure-8 +1 {2}NOT FOUND$/m)
+  expect(stdout).toContain(` of ${mistakes.length} bugs found`)
+})
+
 test('gallery rejects an unknown bug name', SLOW, async () => {
   const { exitCode, stderr } = await run('gallery', 'show', 'no-such-thing')
   expect(exitCode).toBe(2)
@@ -128,11 +156,9 @@ test('gallery rejects an unknown bug name', SLOW, async () => {
 test('merged shards report the same results as a single run', SLOW, async () => {
   const asked = ['part2', '--seeds', '31', '--from', '7', '--servers', '3']
   const shards = [1, 2, 3].map((i) => ({ i, file: join(directory, `share-${i}.json`) }))
-  await Promise.all(
-    shards.map(({ i, file }) =>
-      run('explore', ...asked, '--jobs', '1', '--shard', `${i}/3`, '--out', file),
-    ),
-  )
+  for (const { i, file } of shards) {
+    await run('explore', ...asked, '--jobs', '1', '--shard', `${i}/3`, '--out', file)
+  }
   const files = shards.map(({ file }) => file)
   const merged = await run('explore', '--json', '--merge', ...files.toReversed())
   const unsharded = await run('explore', ...asked, '--json')

@@ -1,0 +1,29 @@
+// @module-tag slow
+/** The explorer finds every gallery bug within the default number of seeds. */
+import { afterAll, expect, test } from 'vitest'
+import { Explorer } from '../../src/explore/explorer.ts'
+import { loadPart } from '../../src/explore/load.ts'
+import { generatorOptionsFor } from '../../src/explore/search.ts'
+import { compileWithBug, readGallery } from '../../src/parts/gallery-bugs.ts'
+import { readPuzzleSeeds } from '../../src/puzzle/puzzles.ts'
+
+/** The default of `npm run gallery -- run`. */
+const LAST_SEED = 10_000
+/** A search can take a thousand seeds, which is slow on a busy machine. */
+const SLOW = { timeout: 600_000 }
+
+const puzzleSeeds = readPuzzleSeeds()
+const explorer = await Explorer.create(1)
+afterAll(() => explorer.close())
+
+// Seeds are independent, so the search can start at the one that last exposed the bug.
+// If one of these tests gets slow, update that seed with `npm run puzzle-seeds -- NAME`.
+test.each(readGallery().mistakes)('the explorer finds $name', SLOW, async (bug) => {
+  const code = await compileWithBug(bug)
+  const part = await loadPart(code)
+  const draw = generatorOptionsFor(part, { duration: 5, lease: bug.lease })
+  const from = puzzleSeeds[bug.name]?.seed ?? 1
+  const seeds = LAST_SEED - from + 1
+  const { found } = await explorer.search({ code, draw, from, seeds, keepGoing: false })
+  expect(found).toHaveLength(1)
+})
