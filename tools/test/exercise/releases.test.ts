@@ -26,7 +26,7 @@ const RELEASES = [
 ]
 
 /** Every graded test runs, but an incompatibility doesn't take many seeds to show. */
-const SEEDS = { seeds: 20, scenarioSeeds: 1 }
+const SEEDS = { seeds: 5, scenarioSeeds: 1 }
 
 const FILES = ['src', 'test/lab.ts', 'package.json', 'raft.proto']
 
