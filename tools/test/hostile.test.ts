@@ -113,7 +113,10 @@ describe.each(COMMANDS)('%s', SLOW, (command, exitCode = 2) => {
   )
 })
 
-describe.concurrent.each(COMMANDS)('%s', SLOW, (command, exitCode = 2) => {
+// Subcommands share their program's handling of output errors.
+const PROGRAMS = COMMANDS.filter(([words]) => !words.includes(' '))
+
+describe.concurrent.each(PROGRAMS)('%s', SLOW, (command, exitCode = 2) => {
   test('fails if it cannot write its output', async () => {
     const result = await run(command, ['--help'], { path: '/dev/full' })
     expect(result.exitCode).toBe(exitCode)
