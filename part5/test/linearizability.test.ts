@@ -7,6 +7,7 @@ import { UnknownOutcome } from '../src/client.ts'
 import { type Harness, scenario } from './harness.ts'
 import { REQUEST_TIMEOUT_MS, type RecordedClient } from './support/client.ts'
 import { Load } from './support/load.ts'
+import { waitForLeader, waitUntil } from './support/wait.ts'
 
 /** Long enough to elect a new leader and for every server to learn of it. */
 const ELECTION_MS = 1_000
@@ -29,7 +30,11 @@ function expectWithin(h: Harness, sinceMs: number, ms: number): void {
 
 scenario('an idle service starts and stops cleanly', 3, async (h) => {
   await h.checkSingleLeader()
-  h.client()
+  for (const id of h.ids) h.stopPeer(id)
+  const sent = h.rpcCount()
+  await h.sleepMs(ELECTION_MS / 2)
+  for (const id of h.ids) expect(h.report(id).role).toBe('Dead')
+  expect(h.rpcCount()).toBe(sent)
 })
 
 scenario('a request sent before the first election waits for a leader', 3, async (h) => {
@@ -105,26 +110,27 @@ for (const size of [3, 5]) {
 
 scenario('writes survive a disconnected leader', 3, async (h) => {
   const client = h.client()
-  const { id } = await h.checkSingleLeader()
+  const { id, term } = await h.checkSingleLeader()
   for (const key of ['a', 'b', 'c']) await client.put(key, `of ${key}`)
   h.disconnectPeer(id)
+  await waitForLeader(h, term)
   for (const key of ['a', 'b', 'c']) {
     expect(await client.get(key)).toMatchObject({ value: `of ${key}` })
   }
   await client.put('d', 'of a later term')
   h.reconnectPeer(id)
-  await h.sleepMs(ELECTION_MS)
+  await waitUntil(h, 'the old leader steps down', () => !h.report(id).isLeader)
   expect(await client.get('d')).toMatchObject({ value: 'of a later term' })
 })
 
 scenario('requests fail while a majority is disconnected', 3, async (h) => {
-  const client = h.client({ timeoutMs: 2_000 })
+  const client = h.client()
   const { id } = await h.checkSingleLeader()
   await client.put('x', '1')
-  for (const isolated of [id, (id + 1) % 3]) h.disconnectPeer(isolated)
-  await expect(client.get('x')).rejects.toThrow()
-  for (const isolated of [id, (id + 1) % 3]) h.reconnectPeer(isolated)
-  await h.sleepMs(ELECTION_MS)
+  // The client can still reach the leader, which has the value but no quorum.
+  for (const other of others(h, id)) h.disconnectPeer(other)
+  await expect(client.get('x', { timeoutMs: 2_000 })).rejects.toThrow()
+  for (const other of others(h, id)) h.reconnectPeer(other)
   expect(await client.get('x')).toMatchObject({ value: '1' })
 })
 
@@ -132,16 +138,22 @@ scenario('clients are unaffected by a follower crash', 3, async (h) => {
   const client = h.client()
   const { id } = await h.checkSingleLeader()
   await client.put('x', '1')
-  await h.crashPeer((id + 1) % 3)
+  const follower = (id + 1) % 3
+  await h.crashPeer(follower)
+  const crashedAtMs = h.nowMs()
   await client.append('x', '2')
   expect(await client.get('x')).toMatchObject({ value: '12' })
+  // Too soon for an election or a timeout.
+  expectWithin(h, crashedAtMs, 150)
+  expect(h.report(follower).lastLogIndex).toBeLessThan(h.report(id).commitIndex)
 })
 
 scenario('writes survive a leader crash', 3, async (h) => {
   const client = h.client()
-  const { id } = await h.checkSingleLeader()
+  const { id, term } = await h.checkSingleLeader()
   await client.put('x', '1')
   await h.crashPeer(id)
+  await waitForLeader(h, term)
   expect(await client.get('x')).toMatchObject({ value: '1' })
 })
 
@@ -152,7 +164,8 @@ scenario('a crashed leader catches up after it restarts', 3, async (h) => {
   await client.put('x', '1')
   await h.crashPeer(id)
   expect(await client.get('x')).toMatchObject({ value: '1' })
-  await client.append('x', '2')
+  const { version } = await client.append('x', '2')
+  expect(h.report(id).lastLogIndex).toBeLessThan(version as number)
   await h.restartPeer(id)
   await h.sleepMs(ELECTION_MS)
   // A stale read comes from this server's own state.
@@ -164,33 +177,52 @@ scenario('a crashed leader catches up after it restarts', 3, async (h) => {
 
 // Scenarios from the MIT lab, kvraft part A.
 
-scenario('a thousand sequential operations never wait for a heartbeat', 3, async (h) => {
-  const client = h.client()
-  await client.put('x', '')
-  const startedAtMs = h.nowMs()
-  for (let i = 0; i < 1_000; i += 1) await client.put('x', `${i}`)
-  // Each takes one round trip to the leader and one from there to a follower.
-  expectWithin(h, startedAtMs, 33_300)
-})
+function sequentialPuts(count: number) {
+  return async (h: Harness) => {
+    const client = h.client()
+    await client.put('x', '')
+    const startedAtMs = h.nowMs()
+    for (let i = 0; i < count; i += 1) await client.put('x', `${i}`)
+    // Each takes one round trip to the leader and one from there to a follower.
+    // Waiting for a heartbeat would take 50 ms.
+    expect((h.nowMs() - startedAtMs) / count).toBeLessThan(33.3)
+  }
+}
+
+scenario(
+  'thirty sequential operations never wait for a heartbeat',
+  3,
+  sequentialPuts(30),
+  { network: 'simulated' },
+)
+
+scenario(
+  'a thousand sequential operations never wait for a heartbeat',
+  3,
+  sequentialPuts(1_000),
+  { network: 'simulated', tags: 'slow' },
+)
 
 scenario(
   'clients contending for the same keys see a linearizable history',
   5,
   async (h) => {
     const load = new Load(h, { clients: 5 })
-    await h.sleepMs(3_000)
+    await load.complete(100)
     await load.end()
-    load.mustHaveDone(100)
+    expect(load.contended).toBeGreaterThan(30)
   },
 )
 
 scenario('histories stay linearizable on an unreliable network', 5, async (h) => {
   h.setReliable(false)
   const load = new Load(h, { clients: 5 })
-  await h.sleepMs(5_000)
+  await load.complete(40)
+  await waitUntil(h, 'every client has had a request go unanswered', () =>
+    load.clients.every(({ attempts }) => attempts.unknown > 0),
+  )
   h.setReliable(true)
   await load.end()
-  load.mustHaveDone(10)
 })
 
 scenario('appends to one key stay in order on an unreliable network', 3, async (h) => {
@@ -199,7 +231,7 @@ scenario('appends to one key stay in order on an unreliable network', 3, async (
   const appended = await Promise.all(
     clients.map(async (client, i) => {
       const acknowledged: string[] = []
-      for (let n = 0; n < 10; n += 1) {
+      for (let n = 0; n < 100 && client.attempts.unknown < 3; n += 1) {
         const text = `(${i} ${n})`
         await client.append('x', text).then(
           () => acknowledged.push(text),
@@ -210,6 +242,8 @@ scenario('appends to one key stay in order on an unreliable network', 3, async (
     }),
   )
   h.setReliable(true)
+  for (const { attempts } of clients) expect(attempts.unknown).toBeGreaterThan(0)
+  expect(appended.flat()).not.toEqual([])
   const { value } = (await h.client().get('x')) ?? { value: '' }
   for (const acknowledged of appended) {
     const positions = acknowledged.map((text) => value.indexOf(text))
@@ -224,6 +258,7 @@ scenario('a minority serves no requests while the majority continues', 5, async 
   const minority = [id, (id + 1) % 5]
   const majority = h.ids.filter((other) => !minority.includes(other))
   h.partition([minority, majority])
+  const { lastLogIndex } = h.report(id)
   const options = { servers: minority.map(String), timeoutMs: 10_000 }
   const waiting = [
     h.client(options).put('x', 'of the minority').catch(ignore),
@@ -232,6 +267,8 @@ scenario('a minority serves no requests while the majority continues', 5, async 
   let answers = 0
   for (const answer of waiting) answer.finally(() => (answers += 1)).catch(ignore)
   await h.sleepMs(900)
+  // The old leader accepted a request, but can't commit it.
+  expect(h.report(id).lastLogIndex).toBeGreaterThan(lastLogIndex)
   expect(answers).toBe(0)
   await h.client({ servers: majority.map(String) }).put('x', 'of the majority')
 
@@ -241,15 +278,14 @@ scenario('a minority serves no requests while the majority continues', 5, async 
   expectWithin(h, healedAtMs, 3_000)
 })
 
-/** Repartitions the servers at random, about once per ELECTION_MS. */
-async function partitionRepeatedly(h: Harness, ms: number): Promise<void> {
-  for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += ELECTION_MS) {
-    const sides: number[][] = [[], []]
-    for (const id of h.ids) sides[h.chance() < 0.5 ? 0 : 1]?.push(id)
-    h.partition(sides)
-    await h.sleepMs(ELECTION_MS * (0.5 + h.chance()))
-  }
-  h.heal()
+/** Isolates the leader until it's replaced, then splits the servers at random. */
+async function repartition(h: Harness): Promise<void> {
+  const { id, term } = await waitForLeader(h)
+  h.partition([[id], others(h, id)])
+  await waitForLeader(h, term)
+  const sides: number[][] = [[], []]
+  for (const id of h.ids) sides[h.chance() < 0.5 ? 0 : 1]?.push(id)
+  h.partition(sides)
 }
 
 for (const count of [1, 5]) {
@@ -259,18 +295,19 @@ for (const count of [1, 5]) {
     5,
     async (h) => {
       const load = new Load(h, { clients: count })
-      await partitionRepeatedly(h, 5_000)
-      await h.sleepMs(ELECTION_MS)
+      for (let i = 0; i < 4; i += 1) await load.survive(() => repartition(h))
+      h.heal()
+      await load.complete()
       await load.end()
-      load.mustHaveDone(0)
     },
   )
 }
 
-/** Cuts the power to all servers, then restarts them. */
+/** Cuts the power to all servers, then restarts them without any partition. */
 async function crashAll(h: Harness): Promise<void> {
   for (const id of h.ids) await h.crashPeer(id)
   await h.sleepMs(100)
+  h.heal()
   for (const id of h.ids) await h.restartPeer(id)
 }
 
@@ -289,35 +326,42 @@ for (const [count, reliable, split] of [
     5,
     async (h) => {
       h.setReliable(reliable)
-      const load = new Load(h, { clients: count })
+      const load = new Load(h, { clients: count, keys: 5 })
       for (let i = 0; i < 3; i += 1) {
-        if (split) await partitionRepeatedly(h, ELECTION_MS)
-        else await h.sleepMs(ELECTION_MS)
-        await crashAll(h)
+        if (split) await load.survive(() => repartition(h))
+        await load.survive(() => crashAll(h))
       }
-      await h.sleepMs(2 * ELECTION_MS)
       h.setReliable(true)
       await load.end()
-      load.mustHaveDone(0)
     },
+    split && !reliable ? { tags: 'slow' } : {},
   )
 }
+
+function allFaults(clients: number, rounds: number) {
+  return async (h: Harness) => {
+    h.setReliable(false)
+    // Many unknown outcomes on one key would overwhelm the linearizability checker.
+    const load = new Load(h, { clients, keys: clients })
+    for (let i = 0; i < rounds; i += 1) {
+      await load.survive(async () => {
+        await repartition(h)
+        await h.sleepMs(ELECTION_MS * h.chance())
+        await crashAll(h)
+      })
+    }
+    h.setReliable(true)
+    await load.end()
+  }
+}
+
+scenario('three clients and five servers survive all faults at once', 5, allFaults(3, 1))
 
 scenario(
   'fifteen clients and seven servers survive all faults at once',
   7,
-  async (h) => {
-    h.setReliable(false)
-    const load = new Load(h, { clients: 15 })
-    for (let i = 0; i < 2; i += 1) {
-      await partitionRepeatedly(h, 2 * ELECTION_MS)
-      await crashAll(h)
-      await h.sleepMs(ELECTION_MS)
-    }
-    h.setReliable(true)
-    await load.end()
-    load.mustHaveDone(0)
-  },
+  allFaults(15, 2),
+  { tags: 'slow' },
 )
 
 // Scenarios from the MIT lab, rsm.
@@ -327,11 +371,12 @@ scenario(
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
+    const client = h.client({ servers: [`${id}`] })
+    await client.put('x', 'before')
     h.partition([[id], others(h, id)])
     // Entries already in its log may still commit, but new ones can't.
     const { lastLogIndex } = h.report(id)
     let [done, unknown] = [0, 0]
-    const client = h.client({ servers: [`${id}`] })
     const all = Array.from({ length: 100 }, (_, i) =>
       client.put(`key ${i}`, 'x').then(
         () => (done += 1),
@@ -342,11 +387,11 @@ scenario(
     )
     await h.sleepMs(900)
     expect(h.report(id).isLeader).toBe(true)
+    expect(h.report(id).lastLogIndex).toBeGreaterThan(lastLogIndex)
     expect(h.report(id).commitIndex).toBeLessThanOrEqual(lastLogIndex)
     expect([done, unknown]).toEqual([0, 0])
 
     h.heal()
-    await h.sleepMs(1_000)
     await Promise.all(all)
     expect(done + unknown).toBe(100)
   },
@@ -356,19 +401,21 @@ scenario(
   'requests pending at a stopped server fail over to the others',
   3,
   async (h) => {
-    const clients = createClients(h, 100)
+    const clients = createClients(h, 20)
     await Promise.all(clients.map((client, i) => client.put(`key ${i}`, 'before')))
     const { id } = await h.checkSingleLeader()
     for (const other of others(h, id)) h.disconnectPeer(other)
     const { lastLogIndex } = h.report(id)
     const changes = clients.map((client, i) => client.append(`key ${i}`, '!'))
-    while (h.report(id).lastLogIndex < lastLogIndex + changes.length) await h.sleepMs(10)
+    const pending = () => h.report(id).lastLogIndex - lastLogIndex
+    await waitUntil(h, 'all requests are pending', () => pending() >= changes.length)
     const stoppedAtMs = h.nowMs()
     h.stopPeer(id)
     for (const other of others(h, id)) h.reconnectPeer(other)
     for (const change of await Promise.all(changes)) {
       expect(change.previous).toBe('before')
     }
+    for (const { attempts } of clients) expect(attempts.unknown).toBeGreaterThan(0)
     expectWithin(h, stoppedAtMs, ELECTION_MS + REQUEST_TIMEOUT_MS)
   },
 )
@@ -377,36 +424,55 @@ scenario(
 
 scenario('clients fail over from a leader that cannot receive', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
-  const load = new Load(h, { clients: 3 })
-  await h.sleepMs(500)
+  const client = h.client({ servers: [id, ...others(h, id)].map(String) })
+  await client.put('x', '1')
   for (const other of others(h, id)) h.cutLink(other, id)
-  await h.sleepMs(ELECTION_MS)
-  for (const other of others(h, id)) h.mendLink(other, id)
-  await h.sleepMs(ELECTION_MS)
-  const before = load.done
-  await h.sleepMs(500)
-  await load.end()
-  load.mustHaveDone(before)
+  const read = client.get('x')
+  await h.sleepMs(REQUEST_TIMEOUT_MS)
+  // The client tries a follower, which still gets heartbeats and redirects it back.
+  await waitUntil(h, 'the client is redirected', () => client.attempts['not done'] > 0)
+  h.heal()
+  expect(await read).toMatchObject({ value: '1' })
 })
 
 scenario('a leader that resumes after a pause serves no stale reads', 3, async (h) => {
-  const { id } = await h.checkSingleLeader()
+  const { id, term } = await h.checkSingleLeader()
+  const reader = h.client({ servers: [`${id}`] })
+  await reader.put('x', 'old')
+  h.pausePeer(id)
+  // The partition makes sure that the read arrives before news of the next term.
+  h.partition([[id], others(h, id)])
+  const successor = await waitForLeader(h, term)
+  await h.client({ servers: [`${successor.id}`] }).put('x', 'new')
+  const read = reader.get('x')
+  await h.sleepMs(50)
+  expect(h.report(id).isLeader).toBe(true)
+  h.resumePeer(id)
+  await h.sleepMs(50)
+  h.heal()
+  await read
+  h.checkLinearizable()
+})
+
+scenario('histories stay linearizable across repeated leader pauses', 3, async (h) => {
   const load = new Load(h, { clients: 5, keys: 1 })
-  for (let i = 0; i < 5; i += 1) {
-    const leader = h.ids.find((id) => h.report(id).isLeader) ?? id
-    await h.sleepMs(300)
-    h.pausePeer(leader)
-    await h.sleepMs(ELECTION_MS)
-    h.resumePeer(leader)
+  for (let i = 0; i < 3; i += 1) {
+    await load.survive(async () => {
+      const { id, term } = await waitForLeader(h)
+      h.pausePeer(id)
+      await waitForLeader(h, term)
+      h.resumePeer(id)
+    })
   }
   await load.end()
-  load.mustHaveDone(0)
 })
 
 scenario('an isolated client gets an unknown outcome and recovers', 3, async (h) => {
   const client = h.client()
   await client.put('x', '1')
-  const change = client.append('x', '2').catch((error: Error) => error)
+  const change = client
+    .append('x', '2', { timeoutMs: 2_000 })
+    .catch((error: Error) => error)
   h.cutClient(client)
   const outcome = await change
   expect(outcome).toBeInstanceOf(UnknownOutcome)
@@ -415,44 +481,51 @@ scenario('an isolated client gets an unknown outcome and recovers', 3, async (h)
   expect(['1', '12']).toContain((await client.get('x'))?.value)
 })
 
-scenario('clock drift does not affect what clients see', 5, async (h) => {
-  for (const id of h.ids) h.cause({ kind: 'clock', server: id, rate: 0.6 + 0.3 * id })
-  const load = new Load(h, { clients: 4 })
-  await h.sleepMs(ELECTION_MS)
-  await h.crashPeer((await h.checkSingleLeader()).id)
-  await h.sleepMs(2 * ELECTION_MS)
-  await load.end()
-  load.mustHaveDone(0)
-})
+/** Crashes the leader, and restarts it once another server has taken over. */
+async function crashLeader(h: Harness): Promise<void> {
+  const { id, term } = await waitForLeader(h)
+  await h.crashPeer(id)
+  await waitForLeader(h, term)
+  await h.restartPeer(id)
+}
+
+scenario(
+  'clock drift does not affect what clients see',
+  5,
+  async (h) => {
+    for (const id of h.ids) h.cause({ kind: 'clock', server: id, rate: 0.6 + 0.3 * id })
+    const load = new Load(h, { clients: 4 })
+    for (let i = 0; i < 2; i += 1) await load.survive(() => crashLeader(h))
+    await load.end()
+  },
+  // Only the simulator can make clocks drift.
+  { network: 'simulated' },
+)
 
 scenario(
   'a follower behind a slow link does not hold up the clients',
   3,
   async (h) => {
-    const { id } = await h.checkSingleLeader()
-    h.slowLink(id, (id + 1) % 3, 20_000)
+    const { id, term } = await h.checkSingleLeader()
+    const follower = (id + 1) % 3
+    h.slowLink(id, follower, 20_000)
     const load = new Load(h, { clients: 5 })
-    await h.sleepMs(2_000)
+    const startedAtMs = h.nowMs()
+    await load.complete(200)
+    expectWithin(h, startedAtMs, 1_500)
+    // The follower lacks more entries than the clients have in flight.
+    const lag = h.report(id).commitIndex - h.report(follower).lastLogIndex
+    expect(lag).toBeGreaterThan(load.clients.length)
     await load.end()
-    load.mustHaveDone(100)
-    expect(h.report(id)).toMatchObject({ isLeader: true })
+    expect(h.report(id)).toMatchObject({ isLeader: true, term })
   },
   { network: 'simulated' },
 )
 
 scenario('repeated leader crashes lose no acknowledged writes', 5, async (h) => {
-  const load = new Load(h, { clients: 5 })
-  for (let i = 0; i < 5; i += 1) {
-    await h.sleepMs(ELECTION_MS)
-    const leader = h.ids.find((id) => h.isAlive(id) && h.report(id).isLeader)
-    if (leader === undefined) continue
-    await h.crashPeer(leader)
-    await h.sleepMs(200)
-    await h.restartPeer(leader)
-  }
-  await h.sleepMs(ELECTION_MS)
+  const load = new Load(h, { clients: 3 })
+  for (let i = 0; i < 5; i += 1) await load.survive(() => crashLeader(h))
   await load.end()
-  load.mustHaveDone(100)
 })
 
 function ignore(): void {}

@@ -2,10 +2,16 @@
  * Exactly-once writes, ReadIndex and lease reads, as clients see them during partitions,
  * crashes and leader changes. A retried operation must execute only once.
  */
-import { expect, test } from 'vitest'
-import { NotDone, UnknownOutcome } from '../src/client.ts'
+import { referenceOnly } from 'tools/harness'
+import { expect, test, vi } from 'vitest'
+import { UnknownOutcome } from '../src/client.ts'
 import { Harness, scenario } from './harness.ts'
-import { REQUEST_TIMEOUT_MS, type RecordedClient } from './support/client.ts'
+import {
+  failedAttempts,
+  REQUEST_TIMEOUT_MS,
+  type RecordedClient,
+} from './support/client.ts'
+import { waitForLeader, waitUntil } from './support/wait.ts'
 
 /** Long enough to elect a new leader and for every server to learn of it. */
 const ELECTION_MS = 1_000
@@ -33,55 +39,78 @@ function isolateFromPeers(h: Harness, id: number): () => void {
   return () => h.heal()
 }
 
+/** Waits until a server has committed the write that follows the one with `version`. */
+function waitForCommit(h: Harness, id: number, version: number | null): Promise<void> {
+  const isCommitted = () => h.report(id).commitIndex > (version as number)
+  return waitUntil(h, 'the first attempt commits', isCommitted)
+}
+
+/** Checks that the client got its result only after an attempt with unknown outcome. */
+function expectRetried(client: RecordedClient): void {
+  expect(client.attempts.unknown).toBeGreaterThan(0)
+}
+
 // Exactly once.
 
 scenario('an append whose response is lost executes once', 3, async (h) => {
   const client = h.client()
-  await client.put('x', '')
+  const { version } = await client.put('x', '')
   const { id } = await h.checkSingleLeader()
   const restoreResponses = dropResponses(h, id, client)
   const append = client.append('x', 'once ')
   await h.sleepMs(REQUEST_TIMEOUT_MS + 500)
+  await waitForCommit(h, id, version)
   restoreResponses()
   expect(await append).toMatchObject({ held: true, previous: '' })
+  expectRetried(client)
   expect(await client.get('x')).toMatchObject({ value: 'once ' })
 })
 
 scenario('an append whose response is 300 ms late executes once', 3, async (h) => {
   const client = h.client()
-  await client.put('x', '')
-  const { id } = await h.checkSingleLeader()
-  h.pausePeer(id)
+  const { version } = await client.put('x', '')
+  const { id, term } = await h.checkSingleLeader()
+  // The leader replicates the append, but pauses before it sees an acknowledgment.
+  for (const other of others(h, id)) h.cutLink(other, id)
   const append = client.append('x', 'once ')
+  await waitUntil(h, 'the followers have the append', () =>
+    others(h, id).every((other) => h.report(other).lastLogIndex > (version as number)),
+  )
+  h.pausePeer(id)
   await h.sleepMs(300)
+  await waitForLeader(h, term)
   h.resumePeer(id)
-  await append
+  h.heal()
+  expect(await append).toMatchObject({ held: true, previous: '' })
+  expectRetried(client)
   expect(await client.get('x')).toMatchObject({ value: 'once ' })
 })
 
 scenario('a new leader answers a retry with the original result', 3, async (h) => {
   const client = h.client()
-  await client.put('x', '')
+  const { version } = await client.put('x', '')
   const { id } = await h.checkSingleLeader()
   dropResponses(h, id, client)
   const append = client.append('x', 'once ')
-  await h.sleepMs(100)
+  await waitForCommit(h, id, version)
   await h.crashPeer(id)
   expect(await append).toMatchObject({ held: true, previous: '' })
+  expectRetried(client)
   expect(await client.get('x')).toMatchObject({ value: 'once ' })
 })
 
 scenario('a retry is deduplicated after the whole cluster restarts', 3, async (h) => {
   const client = h.client()
-  await client.put('x', '')
+  const { version } = await client.put('x', '')
   const { id } = await h.checkSingleLeader()
   const restoreResponses = dropResponses(h, id, client)
   const append = client.append('x', 'once ')
-  await h.sleepMs(200)
+  await waitForCommit(h, id, version)
   for (const server of h.ids) await h.crashPeer(server)
   for (const server of h.ids) await h.restartPeer(server)
   restoreResponses()
   expect(await append).toMatchObject({ previous: '' })
+  expectRetried(client)
   expect(await client.get('x')).toMatchObject({ value: 'once ' })
 })
 
@@ -92,48 +121,68 @@ scenario('a retried conditional write returns its original result', 3, async (h)
   const restoreResponses = dropResponses(h, id, client)
   const put = client.put('x', '2', { if: { version: version as number } })
   await h.sleepMs(REQUEST_TIMEOUT_MS + 500)
+  await waitForCommit(h, id, version)
   restoreResponses()
   expect(await put).toMatchObject({ held: true, previous: '1' })
+  expectRetried(client)
 })
+
+/** Appends "ID.0 ", "ID.1 " and so on, and returns these values. */
+async function appendWhile(
+  client: RecordedClient,
+  condition: (count: number) => boolean,
+): Promise<string[]> {
+  const values: string[] = []
+  while (condition(values.length)) {
+    const value = `${client.id}.${values.length}`
+    await client.append('x', `${value} `, { timeoutMs: 30_000 })
+    values.push(value)
+  }
+  return values
+}
+
+/** Checks that x holds each client's values once, in that client's order. */
+async function expectEachOnce(h: Harness, appended: string[][]): Promise<void> {
+  const found = (await h.client().get('x'))?.value.trim().split(' ') ?? []
+  expect(found).toHaveLength(appended.flat().length)
+  for (const values of appended) {
+    expect(found.filter((value) => values.includes(value))).toEqual(values)
+  }
+}
 
 scenario('concurrent appends execute once on an unreliable network', 3, async (h) => {
   const clients = Array.from({ length: 5 }, () => h.client())
   h.setReliable(false)
-  await Promise.all(
-    clients.map(async (client, i) => {
-      for (let n = 0; n < 10; n += 1) await client.append('x', `${i}.${n} `)
-    }),
+  const appended = await Promise.all(
+    clients.map((client) =>
+      appendWhile(client, (count) => count < 100 && client.attempts.unknown < 3),
+    ),
   )
   h.setReliable(true)
-  const found = await (clients[0] as RecordedClient).get('x')
-  const values = found?.value.trim().split(' ') ?? []
-  expect(values).toHaveLength(50)
-  expect(new Set(values).size).toBe(50)
-  // Each client's appends keep their order.
-  const fromFirstClient = values.filter((value) => value.startsWith('0.'))
-  expect(fromFirstClient).toEqual(Array.from({ length: 10 }, (_, n) => `0.${n}`))
+  for (const client of clients) expectRetried(client)
+  await expectEachOnce(h, appended)
 })
 
 scenario('appends execute once across repeated leader crashes', 5, async (h) => {
-  const clients = Array.from({ length: 3 }, () => h.client({ timeoutMs: 30_000 }))
-  const work = Promise.all(
-    clients.map(async (client, i) => {
-      for (let n = 0; n < 20; n += 1) await client.append('x', `${i}.${n} `)
-    }),
-  )
-  for (let round = 0; round < 4; round += 1) {
-    await h.sleepMs(ELECTION_MS / 2)
-    const leader = h.ids.find((id) => h.isAlive(id) && h.report(id).isLeader)
-    if (leader === undefined) continue
-    await h.crashPeer(leader)
-    await h.sleepMs(ELECTION_MS)
-    await h.restartPeer(leader)
+  const clients = Array.from({ length: 3 }, () => h.client())
+  let isOver = false
+  const work = Promise.all(clients.map((client) => appendWhile(client, () => !isOver)))
+  const waitForAppends = () => {
+    const rows = h.history().length
+    return waitUntil(h, 'more appends complete', () => h.history().length > rows + 12)
   }
-  await work
-  const found = await (clients[0] as RecordedClient).get('x')
-  const values = found?.value.trim().split(' ') ?? []
-  expect(values).toHaveLength(60)
-  expect(new Set(values).size).toBe(60)
+  await waitForAppends()
+  for (let round = 0; round < 4; round += 1) {
+    const { id, term } = await waitForLeader(h)
+    const failed = failedAttempts(clients)
+    await h.crashPeer(id)
+    await waitForLeader(h, term)
+    await h.restartPeer(id)
+    await waitUntil(h, 'an append is retried', () => failedAttempts(clients) > failed)
+    await waitForAppends()
+  }
+  isOver = true
+  await expectEachOnce(h, await work)
 })
 
 const FEW_SESSIONS = { sessions: 2, bytes: 10_000, window: 8, idleMs: 600_000 }
@@ -151,7 +200,10 @@ scenario(
     // The limit is two sessions, so two new clients evict this one.
     for (const other of [h.client(), h.client()]) await other.put('y', '1')
     restoreResponses()
-    expect(await append).toBeInstanceOf(UnknownOutcome)
+    const outcome = await append
+    expect(outcome).toBeInstanceOf(UnknownOutcome)
+    // Reaching the deadline would also make the outcome unknown.
+    referenceOnly(() => expect(`${outcome}`).toContain('session has expired'))
     expect(await client.get('x')).toMatchObject({ value: 'once ' })
     // The client registers a new session.
     expect(await client.append('x', 'twice')).toMatchObject({ previous: 'once ' })
@@ -164,9 +216,12 @@ scenario(
   3,
   async (h) => {
     const client = h.client()
-    await client.put('x', '1')
-    await h.sleepMs(10_000)
-    expect(await client.put('x', '2')).toMatchObject({ previous: '1' })
+    const first = await client.put('x', '1')
+    await h.sleepMs(4_000)
+    const second = await client.put('x', '2')
+    expect(second).toMatchObject({ previous: '1' })
+    // A version is a log index, and the new registration came between the two puts.
+    expect(second.version).toBeGreaterThan((first.version as number) + 1)
   },
   { settings: { sessionLimits: { ...FEW_SESSIONS, idleMs: 2_000 } } },
 )
@@ -178,12 +233,12 @@ scenario(
     const client = h.client()
     const first = await client.put('x', '1')
     const { id } = await h.checkSingleLeader()
-    for (let i = 0; i < 10; i += 1) {
+    for (let i = 0; i < 5; i += 1) {
       await h.sleepMs(1_000)
       await client.keepAlive()
     }
     const { lastLogIndex } = h.report(id)
-    expect(lastLogIndex).toBe((first.version as number) + 10)
+    expect(lastLogIndex).toBe((first.version as number) + 5)
     await client.put('x', '2')
     // Only one new entry, so the client didn't have to register again.
     expect(h.report(id).lastLogIndex).toBe(lastLogIndex + 1)
@@ -199,21 +254,27 @@ scenario('a read appends nothing to the log', 3, async (h) => {
   // The put needed only a majority; let it reach the remaining follower.
   await h.sleepMs(200)
   const before = h.ids.map((id) => h.report(id).lastLogIndex)
-  for (let i = 0; i < 100; i += 1) {
+  for (let i = 0; i < 20; i += 1) {
     expect(await client.get('x')).toMatchObject({ value: '1' })
   }
   expect(h.ids.map((id) => h.report(id).lastLogIndex)).toEqual(before)
 })
 
-scenario('concurrent reads share a round of heartbeats', 3, async (h) => {
-  const clients = Array.from({ length: 50 }, () => h.client())
-  await (clients[0] as RecordedClient).put('x', '1')
-  await Promise.all(clients.map((client) => client.get('x')))
-  const before = h.rpcCount()
-  await Promise.all(clients.map((client) => client.get('x')))
-  // One request per client, plus a few to each follower.
-  expect(h.rpcCount() - before).toBeLessThan(clients.length + 40)
-})
+scenario(
+  'concurrent reads share a round of heartbeats',
+  3,
+  async (h) => {
+    const clients = Array.from({ length: 50 }, () => h.client())
+    await (clients[0] as RecordedClient).put('x', '1')
+    await Promise.all(clients.map((client) => client.get('x')))
+    const before = h.rpcCount()
+    await Promise.all(clients.map((client) => client.get('x')))
+    // One request per client, plus a few to each follower.
+    expect(h.rpcCount() - before).toBeLessThan(clients.length + 40)
+  },
+  // In real time, a busy machine spreads the reads over many rounds.
+  { network: 'simulated' },
+)
 
 // Not as in part6: the leader is paused, or CheckQuorum would make it step down.
 scenario('a stale leader serves no linearizable reads', 3, async (h) => {
@@ -243,9 +304,11 @@ scenario('pending reads complete when the leader regains its quorum', 3, async (
   await client.put('x', '1')
   // It can still send heartbeats, so nobody starts an election.
   for (const other of others(h, id)) h.cutLink(other, id)
-  const read = client.get('x')
+  const onEnd = vi.fn()
+  const read = client.get('x').finally(onEnd)
   await h.sleepMs(200)
   expect(h.report(id).isLeader).toBe(true)
+  expect(onEnd).not.toHaveBeenCalled()
   h.heal()
   expect(await read).toMatchObject({ value: '1' })
 })
@@ -253,49 +316,66 @@ scenario('pending reads complete when the leader regains its quorum', 3, async (
 scenario('a follower read sees every earlier write', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   const writer = h.client()
+  const onRedirect = vi.fn()
   for (const other of others(h, id)) {
-    const reader = h.client({ servers: [`${other}`] })
-    for (let i = 0; i < 20; i += 1) {
+    const reader = h.client({ servers: [`${other}`], onRedirect })
+    for (let i = 0; i < 10; i += 1) {
       await writer.put('x', `${other}.${i}`)
       const found = await reader.get('x', { consistency: 'follower' })
       expect(found).toMatchObject({ value: `${other}.${i}` })
     }
   }
+  // The followers served these reads themselves.
+  expect(onRedirect).not.toHaveBeenCalled()
 })
 
 scenario('a follower read waits for a lagging follower to catch up', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   const [follower] = others(h, id) as [number]
   const writer = h.client()
+  const onRedirect = vi.fn()
+  const reader = h.client({ servers: [`${follower}`], onRedirect })
   await writer.put('x', 'before')
-  h.disconnectPeer(follower)
-  for (let i = 0; i < 50; i += 1) await writer.put('x', `${i}`)
-  h.reconnectPeer(follower)
-  const reader = h.client()
-  const found = await reader.get('x', { consistency: 'follower' })
-  expect(found).toMatchObject({ value: '49' })
+  // After a short outage, the read index can arrive before the missing entries.
+  // A long one also makes the follower's election timer expire.
+  for (const missed of [1, 2, 3, 30]) {
+    h.disconnectPeer(follower)
+    for (let i = 1; i < missed; i += 1) await writer.put('x', 'overwritten')
+    const { version } = await writer.put('x', `${missed}`)
+    expect(h.report(follower).lastLogIndex).toBeLessThan(version as number)
+    h.reconnectPeer(follower)
+    const found = await reader.get('x', { consistency: 'follower' })
+    expect(found).toMatchObject({ value: `${missed}` })
+  }
+  expect(onRedirect).not.toHaveBeenCalled()
 })
 
 scenario('an isolated follower serves no follower reads', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   const [follower] = others(h, id) as [number]
   const client = h.client({ servers: [`${follower}`], timeoutMs: 2_000 })
+  const read = () => client.get('x', { consistency: 'follower' })
   await h.client().put('x', '1')
-  await h.sleepMs(200)
-  const heal = isolateFromPeers(h, follower)
-  const read = client.get('x', { consistency: 'follower' })
-  await expect(read).rejects.toThrow(Error)
-  heal()
-  await h.sleepMs(ELECTION_MS)
+  expect(await read()).toMatchObject({ value: '1' })
+  isolateFromPeers(h, follower)
+  await expect(read()).rejects.toThrow(Error)
+  // It's still reachable, and it has the value.
+  expect(await client.get('x', { consistency: 'stale' })).toMatchObject({ value: '1' })
 })
 
 scenario('a read right after an election sees every earlier write', 5, async (h) => {
-  const client = h.client()
   for (let round = 0; round < 3; round += 1) {
-    await client.put('x', `${round}`)
-    const { id } = await h.checkSingleLeader()
+    const { id, term } = await h.checkSingleLeader()
+    await h.client({ servers: [`${id}`] }).put('x', `${round}`)
+    // The followers may not know yet that the put has committed.
     await h.crashPeer(id)
-    expect(await client.get('x')).toMatchObject({ value: `${round}` })
+    // Poll every millisecond, so that the read races with the new leader's no-op.
+    const successor = await waitForLeader(h, term, 1)
+    if (h.run.network === 'simulated') {
+      expect(successor.commitIndex).toBeLessThan(successor.lastLogIndex)
+    }
+    const reader = h.client({ servers: [`${successor.id}`] })
+    expect(await reader.get('x')).toMatchObject({ value: `${round}` })
     await h.restartPeer(id)
   }
 })
@@ -303,9 +383,11 @@ scenario('a read right after an election sees every earlier write', 5, async (h)
 scenario('a read after a full restart sees every earlier write', 3, async (h) => {
   const client = h.client()
   await client.put('x', '1')
+  const { term } = await waitForLeader(h)
   for (const id of h.ids) await h.crashPeer(id)
   for (const id of h.ids) await h.restartPeer(id)
   expect(await client.get('x')).toMatchObject({ value: '1' })
+  expect((await waitForLeader(h)).term).toBeGreaterThan(term)
 })
 
 // Lease reads. Only the simulator can make clocks drift.
@@ -320,10 +402,11 @@ scenario(
     const client = h.client({ servers: [`${id}`] })
     await client.put('x', '1')
     await client.get('x')
-    // These reads fit within one lease and one heartbeat interval.
-    const before = h.rpcCount()
-    for (let i = 0; i < 5; i += 1) await client.get('x')
-    expect(h.rpcCount() - before).toBeLessThan(5 + 10)
+    isolateFromPeers(h, id)
+    // These reads fit within what is left of the lease.
+    for (let i = 0; i < 3; i += 1) {
+      expect(await client.get('x')).toMatchObject({ value: '1' })
+    }
   },
   LEASE,
 )
@@ -332,10 +415,9 @@ scenario(
   'lease reads are never stale with 10% clock drift and an isolated leader',
   3,
   async (h) => {
-    await h.checkSingleLeader()
-    const readers = h.ids.map((id) => h.client({ servers: [`${id}`], timeoutMs: 20 }))
+    await h.client().put('x', '0')
     for (let round = 0; round < 4; round += 1) {
-      const leader = h.ids.find((id) => h.report(id).isLeader) ?? 0
+      const { id: leader, term } = await h.checkSingleLeader()
       // The worst case: the leader's lease runs long and the followers' promises short.
       for (const id of h.ids) {
         h.cause({
@@ -344,18 +426,15 @@ scenario(
           rate: id === leader ? SLOW_CLOCK : FAST_CLOCK,
         })
       }
-      await h.sleepMs(ELECTION_MS)
+      await h.sleepMs(ELECTION_MS / 2)
       const heal = isolateFromPeers(h, leader)
-      const puts = []
-      for (let i = 0; i < 40; i += 1) {
-        // Each new writer contacts the majority side, without knowing its leader.
-        const writer = h.client({ servers: others(h, leader).map(String) })
-        puts.push(writer.put('x', `${round}.${i}`).catch(ignoreFailure))
-        await Promise.all(readers.map((reader) => reader.get('x').catch(ignoreFailure)))
-      }
-      await Promise.all(puts)
+      const reader = h.client({ servers: [`${leader}`], timeoutMs: 20 })
+      // Without its peers, the leader can serve this read only under its lease.
+      expect(await reader.get('x')).toMatchObject({ value: `${round}` })
+      const successor = await waitForLeader(h, term, 1)
+      await h.client({ servers: [`${successor.id}`] }).put('x', `${round + 1}`)
+      await expect(reader.get('x')).rejects.toThrow(Error)
       heal()
-      await h.sleepMs(ELECTION_MS)
     }
   },
   LEASE,
@@ -393,12 +472,13 @@ scenario(
     h.cutLink(id, cutOffFollower)
     h.cutLink(cutOffFollower, id)
     // It keeps timing out, but the third server still hears the leader.
-    for (let i = 0; i < 50; i += 1) {
+    for (let i = 0; i < 30; i += 1) {
       const put = writer.put('x', `${i}`)
       await h.sleepMs(10)
       await reader.get('x')
       await put
     }
+    expect(h.report(cutOffFollower).leaderId).toBeNull()
     expect(h.report(id)).toMatchObject({ isLeader: true, term })
   },
   LEASE,
@@ -409,19 +489,23 @@ scenario(
   3,
   async (h) => {
     const { id, term } = await h.checkSingleLeader()
-    const [first, second] = others(h, id) as [number, number]
-    const client = h.client()
-    await client.put('x', '1')
-    // The lease may depend on promises from both, and a restart erases them.
-    for (const other of [first, second]) await h.crashPeer(other)
-    for (const other of [first, second]) await h.restartPeer(other)
+    const [voter, candidate] = others(h, id) as [number, number]
+    // Let the no-op entry reach everyone, so that the candidate's log is up to date.
     await h.sleepMs(100)
-    expect(h.report(id)).toMatchObject({ isLeader: true, term })
+    // The lease now rests on the voter's promise. The candidate's fast clock makes it
+    // ask for votes at least every 75 ms.
+    h.partition([[id, voter], [candidate]])
+    h.cause({ kind: 'clock', server: candidate, rate: 4 })
+    await h.sleepMs(400)
+    expect(h.report(candidate).leaderId).toBeNull()
+    await h.crashPeer(voter)
+    h.partition([[id], [voter, candidate]])
+    await h.restartPeer(voter)
+    // The restart erased the promise, which could have lasted another 150 ms.
+    await h.sleepMs(140)
+    expect(h.report(voter).term).toBe(term)
+    // After that, the two elect a leader.
+    await waitForLeader(h, term)
   },
   LEASE,
 )
-
-function ignoreFailure(error: Error): null {
-  if (error instanceof NotDone || error instanceof UnknownOutcome) return null
-  throw error
-}

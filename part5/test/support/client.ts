@@ -108,17 +108,20 @@ function toReply(answer: ServerResponse): Reply {
 export class RecordedClient extends KeyValueClient {
   /** Its ID on the simulated network, used to inject faults on its links. */
   readonly id: number
+  /** Counts requests by outcome, including retries. A timeout counts as unknown. */
+  readonly attempts = { done: 0, 'not done': 0, unknown: 0 }
   private readonly context: ClientEnvironment
   private readonly transport: SimulatedTransport
 
   constructor(context: ClientEnvironment, options: Partial<ClientOptions> = {}) {
     const transport = new SimulatedTransport(context)
+    const chosen = options.transport ?? transport
     super({
       servers: context.servers.map(String),
-      transport,
       clock: context.clock,
       random: context.random,
       ...options,
+      transport: { send: (...args) => this.count(chosen.send(...args)) },
     })
     this.context = context
     this.transport = transport
@@ -153,6 +156,13 @@ export class RecordedClient extends KeyValueClient {
     return this.context.until(super.keepAlive(options))
   }
 
+  private count(reply: Promise<Reply>): Promise<Reply> {
+    void reply.then(({ outcome }) => {
+      this.attempts[outcome] += 1
+    })
+    return reply
+  }
+
   private trace(
     event: 'invoke' | 'return',
     fields: RequestFields & {
@@ -164,6 +174,14 @@ export class RecordedClient extends KeyValueClient {
     const message = event === 'invoke' ? `asks: ${f} ${key}` : `${f} ${key}: ${outcome}`
     this.context.logger.info({ event, ...fields }, message)
   }
+}
+
+/** How many of these clients' requests were rejected, redirected or never answered. */
+export function failedAttempts(clients: readonly RecordedClient[]): number {
+  return clients.reduce(
+    (sum, { attempts }) => sum + attempts['not done'] + attempts.unknown,
+    0,
+  )
 }
 
 /** The explorer's workload. Repeating an operation makes it more likely. */
