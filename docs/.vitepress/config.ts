@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { mistakes } from 'playground/mistakes'
 import { type DefaultTheme, defineConfig } from 'vitepress'
-import { cacheTokenizedLines } from '../../tools/src/diff/token-cache.ts'
 import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
+import { renderFence } from './code-blocks.ts'
 import { addGeneratedLinks, type State } from './generated-links.ts'
 import { GeneratedPages } from './generated-pages.ts'
 import { addLineLinks, type Markdown } from './lines.ts'
@@ -65,13 +65,15 @@ export default defineConfig({
   base: BASE,
   head: [['link', { rel: 'icon', type: 'image/svg+xml', href: `${BASE}ring.svg` }]],
   cleanUrls: false,
+  // Otherwise every page would inline the list of all pages.
+  metaChunk: true,
   ignoreDeadLinks: [isPlannedPage],
   srcExclude: ['figures/**', 'public/**'],
   buildEnd: ({ outDir }) => generatedPages.copyTo(outDir),
   markdown: {
     // Generate the same heading anchors as a code host does.
     anchor: { slugify: headingAnchor },
-    shikiSetup: cacheTokenizedLines,
+    highlight: renderFence,
     config: (md) => {
       md.core.ruler.push('source-links', linkToSource)
       md.core.ruler.push('pictures', makeImagesFocusable)
@@ -79,7 +81,6 @@ export default defineConfig({
         addGeneratedLinks(state as unknown as State, generatedPages)
       })
       addLineLinks(md as unknown as Markdown)
-      memoizeHighlighting(md as unknown as HighlightingMarkdown)
     },
   },
   themeConfig: {
@@ -149,25 +150,6 @@ function isPlannedPage(link: string): boolean {
 
 function firstLink(items: DefaultTheme.SidebarItem[]): string {
   return existingPages(items)[0]?.link ?? '/playground'
-}
-
-interface HighlightingMarkdown {
-  readonly options: { highlight?: Highlight | null }
-}
-
-type Highlight = (code: string, language: string, attributes: string) => string
-
-/** Parts share identical files, and the search indexer renders each chapter again. */
-function memoizeHighlighting({ options }: HighlightingMarkdown): void {
-  const { highlight } = options
-  if (!highlight) return
-  const cache = new Map<string, string>()
-  options.highlight = (...code) => {
-    const key = JSON.stringify(code)
-    const html = cache.get(key) ?? highlight(...code)
-    cache.set(key, html)
-    return html
-  }
 }
 
 interface Token {

@@ -1,7 +1,4 @@
-/**
- * Adds line anchors to source pages, and links each excerpt in a chapter to its source
- * line.
- */
+/** Links each excerpt in a chapter to its source line. */
 import { findExcerptLine, sourcePageFor } from './source-pages.ts'
 
 /** The subset of markdown-it that we use, in the version that VitePress bundles. */
@@ -9,10 +6,7 @@ export interface Markdown {
   readonly core: {
     readonly ruler: { push(name: string, rule: (state: State) => void): void }
   }
-  readonly renderer: { readonly rules: { fence?: Fence } }
 }
-
-type Fence = (tokens: Token[], index: number, ...rest: unknown[]) => string
 
 interface State {
   tokens: Token[]
@@ -21,7 +15,6 @@ interface State {
 
 interface Token {
   readonly type: string
-  readonly info: string
   content: string
   children: Token[] | null
   attrSet(name: string, value: string): void
@@ -41,19 +34,6 @@ export function addLineLinks(md: Markdown): void {
         : [token]
     })
   })
-  const { fence } = md.renderer.rules
-  if (!fence) return
-  md.renderer.rules.fence = (tokens, index, ...rest) => {
-    // Check first: VitePress strips this marker while rendering.
-    const isFile = tokens[index]?.info.includes(':line-numbers')
-    const html = fence(tokens, index, ...rest)
-    if (!isFile) return html
-    let line = 0
-    return html.replaceAll('<span class="line">', () => {
-      line += 1
-      return `<span class="line" id="L${line}">`
-    })
-  }
 }
 
 /** Builds the link paragraph that goes below an excerpt. */

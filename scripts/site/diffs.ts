@@ -8,13 +8,13 @@ import { renderDiffPage } from '../../tools/src/diff/page.ts'
 import type { PartDiff } from './pages.ts'
 
 /** Writes the page of `npm run diff`, with its links pointing at the site's chapters. */
-export async function writeDiff({ from, to }: PartDiff, outDir: string): Promise<void> {
+export function writeDiff({ from, to }: PartDiff, outDir: string): void {
   const note = readChangeNote(ROOT, to)
   const passages = readChapterPassages(ROOT, to, '../..').map((passage) => ({
     ...passage,
     href: passage.href.replace('.md#', '.html#'),
   }))
   const comparison = compareParts(ROOT, from, to)
-  const html = await renderDiffPage(comparison, note ? [note] : [], passages)
+  const html = renderDiffPage(comparison, note ? [note] : [], passages)
   writeFileSync(join(outDir, 'index.html'), html)
 }

@@ -64,7 +64,7 @@ async function main(): Promise<number> {
     .map((part) => readChangeNote(ROOT, part))
     .filter((note) => note !== null)
   const passages = later.flatMap((part) => readChapterPassages(ROOT, part, docs))
-  await write(page, await renderDiffPage(comparison, notes, passages))
+  await write(page, renderDiffPage(comparison, notes, passages))
   report(comparison)
   const url = pathToFileURL(page).href
   printLine(`page  ${url}`)

@@ -1,7 +1,9 @@
 /**
- * Post-processes diff2html's two side-by-side tables: collapses unchanged lines, and
- * gives each change an anchor.
+ * Renders the two sides of a file's diff: collapses unchanged lines, and gives each
+ * change an anchor.
  */
+import { html } from 'diff2html'
+import type { DiffFile } from 'diff2html/lib/types.js'
 import Handlebars from 'handlebars'
 import { type HighlightedLine, highlightHtml } from './highlight.ts'
 
@@ -10,8 +12,19 @@ const CONTEXT_LINES = 5
 /** Folding fewer lines than this would save no space. */
 const MIN_FOLDED_LINES = 3
 
+/** diff2html pairs the lines and marks changed words. We only want its rows, as data. */
+const TEMPLATES = {
+  'generic-wrapper': '{{{content}}}',
+  'generic-block-header': '',
+  'generic-line': '{{type}}|{{lineNumber}}|{{{content}}}\n',
+  'side-by-side-file-diff': '{{{diffs.left}}}\n{{{diffs.right}}}',
+}
+const ROW = /^(?:d2h-(ins|del))?[^|]*\|(\d*)\|(.*)$/s
+
 interface Row {
-  readonly html: string
+  readonly cells: string
+  /** The row's CSS class; empty for an unchanged line. */
+  readonly kind: string
   /** The line's number in its file; null for a gap beside a line of the other side. */
   readonly line: number | null
   readonly isChange: boolean
@@ -24,12 +37,6 @@ interface RowRange {
   readonly isFolded: boolean
 }
 
-/** One side of a diff: its HTML table and syntax highlighting. */
-export interface DiffSide {
-  readonly table: string
-  readonly colors: readonly HighlightedLine[]
-}
-
 /** Information about lines of the new side. */
 export interface LineAnnotations {
   /** The definition that contains a line, to show above it. */
@@ -38,13 +45,21 @@ export interface LineAnnotations {
   readonly chapterLinks: (lines: readonly number[]) => string
 }
 
-/** Adds highlighting, folds and definition labels to both sides. */
+/** Returns the table bodies of both sides, highlighted, folded and labeled. */
 export function foldSides(
-  [before, after]: readonly [DiffSide, DiffSide],
+  diff: DiffFile,
+  colors: readonly [before: HighlightedLine[], after: HighlightedLine[]],
   id: string,
   { definitionAt: placeOf, chapterLinks: chaptersOn }: LineAnnotations,
 ): [string, string] {
-  const rows = [parseRows(before), parseRows(after)] as const
+  const [before = '', after = ''] = html([diff], {
+    outputFormat: 'side-by-side',
+    drawFileList: false,
+    matching: 'lines',
+    diffStyle: 'word',
+    rawTemplates: TEMPLATES,
+  }).split('\n\n')
+  const rows = [parseRows(before, colors[0]), parseRows(after, colors[1])] as const
   const isChange = rows[1].map((row, i) => row.isChange || rows[0][i]?.isChange === true)
   const ranges = splitIntoRanges(isChange)
   const write = (side: 0 | 1) =>
@@ -65,37 +80,25 @@ export function foldSides(
         return renderFolded(part, `${id}-fold-${i}`, place)
       })
       .join('')
-  return [
-    before.table.replace(BODY, () => write(0)),
-    after.table.replace(BODY, () => write(1)),
-  ]
+  return [write(0), write(1)]
 }
 
-const BODY = /<tbody[\s\S]*<\/tbody>/
-
-function parseRows({ table, colors: colours }: DiffSide): Row[] {
-  const rows = table.match(/<tr>[\s\S]*?<\/tr>/g) ?? []
-  return rows
-    .filter((html) => !html.includes('d2h-info'))
-    .map((html) => {
-      const number = /^\s+(\d+)$/m.exec(html)?.[1]
-      const line = number === undefined ? null : Number(number)
-      const highlighting = line === null ? undefined : colours[line - 1]
+function parseRows(side: string, colors: readonly HighlightedLine[]): Row[] {
+  return side
+    .split('\n')
+    .filter((row) => row !== '')
+    .map((row) => {
+      const [, kind = '', number = '', code = ''] = ROW.exec(row) ?? []
+      const line = number === '' ? null : Number(number)
+      const text = line === null ? '' : highlightHtml(code, colors[line - 1] ?? [])
       return {
-        html: highlighting
-          ? html.replace(
-              CODE,
-              (_, code) => CODE_OPEN + highlightHtml(code, highlighting),
-            )
-          : html,
+        cells: `<td>${number}<td>${text}`,
+        kind: line === null ? 'gap' : kind,
         line,
-        isChange: !html.includes('d2h-cntx'),
+        isChange: kind !== '',
       }
     })
 }
-
-const CODE_OPEN = '<span class="d2h-code-line-ctn">'
-const CODE = new RegExp(`${CODE_OPEN}(.*)(?=</span>\\n)`)
 
 /** Splits the rows into changes with their surroundings, and the lines between them. */
 function splitIntoRanges(isChange: readonly boolean[]): RowRange[] {
@@ -128,16 +131,13 @@ function renderFolded(rows: readonly Row[], id: string, place: string): string {
   const button = `<button type="button" data-fold="${id}">${rows.length} lines unchanged</button>`
   const text = `${button} ${Handlebars.escapeExpression(place)}`
   return (
-    `<tbody class="d2h-diff-tbody fold">${infoRow(text)}</tbody>` +
-    `<tbody class="d2h-diff-tbody" data-folded="${id}" hidden>${joinRows(rows)}</tbody>`
+    `<tbody class="fold">${infoRow(text)}</tbody>` +
+    `<tbody data-folded="${id}" hidden>${rows.map((row) => renderRow(row)).join('')}</tbody>`
   )
 }
 
 function infoRow(html: string): string {
-  return (
-    '<tr><td class="d2h-code-side-linenumber d2h-info"></td>' +
-    `<td class="d2h-info"><div class="d2h-code-side-line">${html}</div></td></tr>`
-  )
+  return `<tr class="info"><td><td>${html}`
 }
 
 function renderVisible(
@@ -146,13 +146,12 @@ function renderVisible(
   firstChange: number,
   id: string | null,
 ): string {
-  const target = id === null ? '' : ` id="${id}" class="change" tabindex="-1"`
-  const marked = rows.map(({ html }, i) =>
-    i === firstChange ? html.replace('<tr>', `<tr${target}>`) : html,
-  )
-  return `<tbody class="d2h-diff-tbody">${above}${marked.join('')}</tbody>`
+  const marked = rows.map((row, i) => renderRow(row, i === firstChange ? id : null))
+  return `<tbody>${above}${marked.join('')}</tbody>`
 }
 
-function joinRows(rows: readonly Row[]): string {
-  return rows.map(({ html }) => html).join('')
+/** Omits the optional end tags, since a page has tens of thousands of rows. */
+function renderRow({ cells, kind }: Row, changeId: string | null = null): string {
+  if (changeId === null) return `<tr${kind && ` class="${kind}"`}>${cells}`
+  return `<tr id="${changeId}" class="${`change ${kind}`.trim()}" tabindex="-1">${cells}`
 }

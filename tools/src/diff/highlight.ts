@@ -1,69 +1,92 @@
-/** Syntax highlighting with Shiki. It uses CSS classes to keep the page small. */
-import { type BundledLanguage, getSingletonHighlighter } from 'shiki'
-import { cacheTokenizedLines } from './token-cache.ts'
+/** Syntax highlighting for the diffs and the site. highlight.css has the colors. */
+import Prism from 'prismjs'
+import 'prismjs/components/prism-bash.js'
+import 'prismjs/components/prism-diff.js'
+import 'prismjs/components/prism-json.js'
+import 'prismjs/components/prism-markdown.js'
+import 'prismjs/components/prism-protobuf.js'
+import 'prismjs/components/prism-shell-session.js'
+import 'prismjs/components/prism-typescript.js'
+import 'prismjs/components/prism-yaml.js'
 
-const THEMES = {
-  light: 'github-light-high-contrast',
-  dark: 'github-dark-high-contrast',
-} as const
+/** Prism's grammars, by file extension or code fence language. */
+const GRAMMARS: ReadonlyMap<string, Prism.Grammar | undefined> = new Map([
+  ...['ts', 'js', 'json', 'md', 'sh', 'yaml', 'diff'].map(
+    (name) => [name, Prism.languages[name]] as const,
+  ),
+  ['proto', Prism.languages.protobuf],
+  ['console', Prism.languages['shell-session']],
+])
 
-/** Comments in the light theme are too pale on the background of changed words. */
-const DARKER = { 'github-light-high-contrast': { '#66707b': '#454c54' } }
-
-const LANGUAGES: Readonly<Record<string, BundledLanguage>> = {
-  ts: 'typescript',
-  proto: 'proto',
-  md: 'markdown',
+/** The token types of each CSS class. Other tokens take the color of their parent. */
+const TOKEN_TYPES = {
+  kw: ['keyword', 'operator', 'important'],
+  str: ['string', 'regex', 'url', 'interpolation-punctuation'],
+  com: ['comment', 'shell-symbol'],
+  lit: ['number', 'boolean', 'constant', 'builtin', 'property', 'code', 'title'],
+  fn: ['function', 'coord'],
+  type: ['class-name', 'variable', 'list'],
+  add: ['inserted', 'tag', 'key', 'blockquote'],
+  cut: ['deleted'],
+  '': ['interpolation'],
 }
+const STYLES: ReadonlyMap<string, string> = new Map(
+  Object.entries(TOKEN_TYPES).flatMap(([style, types]) =>
+    types.map((type) => [type, style] as const),
+  ),
+)
 
 /** A run of characters in one color. */
 interface ColorSpan {
-  readonly length: number
+  length: number
+  /** A CSS class, or empty for plain text. */
   readonly style: string
 }
 
 export type HighlightedLine = readonly ColorSpan[]
 
-/** Highlights code, and collects the CSS classes that the page must define. */
-export class Palette {
-  /** Maps a pair of light and dark colors to its class name. */
-  private readonly classNames = new Map<string, string>()
-
-  /** Returns an empty list if the file's language is unknown. */
-  async highlight(path: string, text: string): Promise<HighlightedLine[]> {
-    const lang = LANGUAGES[path.slice(path.lastIndexOf('.') + 1)]
-    if (!lang) return []
-    const highlighter = await getSingletonHighlighter({
-      langs: [lang],
-      themes: Object.values(THEMES),
-    })
-    cacheTokenizedLines(highlighter)
-    const { tokens } = highlighter.codeToTokens(text, {
-      lang,
-      themes: THEMES,
-      colorReplacements: DARKER,
-    })
-    return tokens.map((line) =>
-      line.map(({ content, htmlStyle }) => ({
-        length: content.length,
-        style: this.classNameFor(htmlStyle as Record<string, string>),
-      })),
-    )
+/**
+ * Returns the colors of each line, or an empty list if the language is unknown.
+ *
+ * @param name a file's path, or just its extension.
+ */
+export function highlight(name: string, text: string): HighlightedLine[] {
+  const grammar = GRAMMARS.get(name.slice(name.lastIndexOf('.') + 1))
+  if (!grammar) return []
+  let line: ColorSpan[] = []
+  const lines = [line]
+  const visit = (token: Prism.TokenStream, style: string): void => {
+    if (Array.isArray(token)) {
+      for (const child of token) visit(child, style)
+    } else if (typeof token !== 'string') {
+      const own = [token.type, token.alias].flat().find((type) => STYLES.has(type))
+      visit(token.content, STYLES.get(own ?? '') ?? style)
+    } else {
+      for (const [i, { length }] of token.split('\n').entries()) {
+        if (i > 0) {
+          line = []
+          lines.push(line)
+        }
+        const last = line.at(-1)
+        if (last?.style === style) last.length += length
+        else if (length > 0) line.push({ length, style })
+      }
+    }
   }
+  visit(Prism.tokenize(text, grammar), '')
+  return lines
+}
 
-  css(): string {
-    const rules = [...this.classNames].map(([colors, name]) => {
-      return `.${name}{color:light-dark(${colors})}`
-    })
-    return rules.join('\n')
-  }
-
-  private classNameFor(style: Record<string, string>): string {
-    const colors = `${style.color},${style['--shiki-dark']}`
-    const name = this.classNames.get(colors) ?? `s${this.classNames.size}`
-    this.classNames.set(colors, name)
-    return name
-  }
+/** Returns each line as escaped HTML. @param name as for `highlight`. */
+export function highlightLines(name: string, text: string): string[] {
+  const colors = highlight(name, text)
+  return text.split('\n').map((line, i) => {
+    const html = line
+      .replaceAll('&', '&amp;')
+      .replaceAll('<', '&lt;')
+      .replaceAll('>', '&gt;')
+    return highlightHtml(html, colors[i] ?? [])
+  })
 }
 
 /**
@@ -71,34 +94,26 @@ export class Palette {
  * deleted words. A colored span is split wherever such a tag opens or closes.
  */
 export function highlightHtml(html: string, line: HighlightedLine): string {
-  const pieces = html.match(/<[^>]*>|&[^;]*;|[^<&]/gu) ?? []
   let result = ''
-  let open = ''
-  let spanIndex = 0
-  let remaining = line[0]?.length ?? 0
-  const close = () => {
-    if (open) result += '</span>'
-    open = ''
+  let at = 0
+  for (const { length, style } of line) {
+    let start = at
+    for (let left = length; left > 0 && at < html.length; ) {
+      if (html[at] === '<') {
+        result += colored(html.slice(start, at), style)
+        start = html.indexOf('>', at) + 1
+        result += html.slice(at, start)
+        at = start
+      } else {
+        at = html[at] === '&' ? html.indexOf(';', at) + 1 : at + 1
+        left -= 1
+      }
+    }
+    result += colored(html.slice(start, at), style)
   }
-  for (const piece of pieces) {
-    if (piece.startsWith('<')) {
-      close()
-      result += piece
-      continue
-    }
-    while (remaining <= 0 && spanIndex < line.length) {
-      spanIndex += 1
-      remaining = line[spanIndex]?.length ?? 0
-    }
-    const style = line[spanIndex]?.style ?? ''
-    if (style !== open) {
-      close()
-      if (style) result += `<span class="${style}">`
-      open = style
-    }
-    result += piece
-    remaining -= piece.startsWith('&') ? 1 : piece.length
-  }
-  close()
-  return result
+  return result + html.slice(at)
+}
+
+function colored(html: string, style: string): string {
+  return style && html ? `<span class="${style}">${html}</span>` : html
 }

@@ -1,9 +1,5 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
-import { fileURLToPath } from 'node:url'
-import { html } from 'diff2html'
-import { ColorSchemeType } from 'diff2html/lib/types.js'
 import Handlebars from 'handlebars'
 import { type ChapterPassage, type ExplainedRange, explainedRanges } from './chapter.ts'
 import {
@@ -14,59 +10,50 @@ import {
   type UnpairedFile,
 } from './compare.ts'
 import { foldSides } from './fold.ts'
-import { highlightHtml, Palette } from './highlight.ts'
+import { highlight, highlightLines } from './highlight.ts'
 import type { ChangeNote } from './note.ts'
 
 /** Renders a comparison as a self-contained HTML page. */
-export async function renderDiffPage(
+export function renderDiffPage(
   comparison: PartComparison,
   notes: readonly ChangeNote[],
   passages: readonly ChapterPassage[] = [],
-): Promise<string> {
+): string {
   const { from, to } = comparison
-  const palette = new Palette()
   const [lesson, operation] = splitOperation(comparison)
-  const context = { palette, passages }
-  return template()({
+  return Handlebars.compile(readAsset('page.hbs'))({
     from,
     to,
     notes,
-    lesson: { ...lesson, files: await renderFiles(lesson, context) },
+    lesson: { ...lesson, files: renderFiles(lesson, passages) },
     operation: operation.paths.length > 0 && {
       ...operation,
-      files: await renderFiles(operation, context),
+      files: renderFiles(operation, passages),
       summary: summarizeComparison(operation),
       isOpen: lesson.paths.length === 0,
     },
     summary: summarizeComparison(comparison),
-    style: style() + palette.css(),
+    style: readAsset('style.css') + readAsset('highlight.css'),
     script: SCRIPT,
     scriptHash: createHash('sha256').update(SCRIPT).digest('base64'),
   })
 }
 
-interface RenderContext {
-  readonly palette: Palette
-  readonly passages: readonly ChapterPassage[]
-}
-
 /** The data for each file that differs, in reading order. */
-async function renderFiles(comparison: PartComparison, context: RenderContext) {
+function renderFiles(comparison: PartComparison, passages: readonly ChapterPassage[]) {
   const { to, paths, changed, added, removed } = comparison
-  const files = await Promise.all([
-    ...changed.map(async (file) => ({
+  const files = [
+    ...changed.map((file) => ({
       path: file.path,
       id: anchorId(file.path),
       added: file.diff.addedLines,
       deleted: file.diff.deletedLines,
       isChanged: true,
-      html: await sideBySide(file, comparison, context),
+      sides: sideBySide(file, comparison, passages),
     })),
-    ...added.map((file) => renderUnpaired(file, 'added', `new in ${to}`, context)),
-    ...removed.map((file) =>
-      renderUnpaired(file, 'deleted', `no longer in ${to}`, context),
-    ),
-  ])
+    ...added.map((file) => renderUnpaired(file, 'added', `new in ${to}`)),
+    ...removed.map((file) => renderUnpaired(file, 'deleted', `no longer in ${to}`)),
+  ]
   return files.sort((a, b) => paths.indexOf(a.path) - paths.indexOf(b.path))
 }
 
@@ -82,38 +69,18 @@ export function summarizeComparison(comparison: PartComparison): string {
   return counts.filter((count) => count !== '').join(', ')
 }
 
-async function sideBySide(
+function sideBySide(
   { path, before, after, diff }: ChangedFile,
   { from, to }: PartComparison,
-  { palette, passages }: RenderContext,
-): Promise<string> {
-  const page = html([diff], {
-    outputFormat: 'side-by-side',
-    drawFileList: false,
-    matching: 'lines',
-    diffStyle: 'word',
-    colorScheme: ColorSchemeType.AUTO,
-  })
-  const [head = '', ...tables] = page.split('<div class="d2h-file-side-diff">')
-  const [left = '', right = ''] = tables
+  passages: readonly ChapterPassage[],
+): { label: string; html: string }[] {
   const explained = explainedRanges(after, path, passages)
-  const sides = foldSides(
-    [
-      { table: left, colors: await palette.highlight(path, before) },
-      { table: right, colors: await palette.highlight(path, after) },
-    ],
-    anchorId(path),
-    {
-      definitionAt: enclosingDefinitionFinder(after, path),
-      chapterLinks: (lines) => chaptersOn(explained, lines),
-    },
-  )
-  // Long lines can be scrolled, also with the keyboard.
-  const opened = sides.map((side, i) => {
-    const label = Handlebars.escapeExpression(`${path} in ${i === 0 ? from : to}`)
-    return `<div class="d2h-file-side-diff" role="group" tabindex="0" aria-label="${label}">${side}`
+  const colors = [highlight(path, before), highlight(path, after)] as const
+  const sides = foldSides(diff, colors, anchorId(path), {
+    definitionAt: enclosingDefinitionFinder(after, path),
+    chapterLinks: (lines) => chaptersOn(explained, lines),
   })
-  return head + opened.join('')
+  return sides.map((html, i) => ({ label: `${path} in ${i === 0 ? from : to}`, html }))
 }
 
 /** Links to the passages that explain lines. */
@@ -134,16 +101,7 @@ function chaptersOn(
 
 type UnpairedKind = 'added' | 'deleted'
 
-async function renderUnpaired(
-  file: UnpairedFile,
-  kind: UnpairedKind,
-  label: string,
-  { palette }: RenderContext,
-) {
-  const colors = await palette.highlight(file.path, file.text)
-  const lines = file.text.split('\n').map((line, i) => {
-    return highlightHtml(Handlebars.escapeExpression(line), colors[i] ?? [])
-  })
+function renderUnpaired(file: UnpairedFile, kind: UnpairedKind, label: string) {
   return {
     ...file,
     id: anchorId(file.path),
@@ -153,7 +111,7 @@ async function renderUnpaired(
     isOpen: kind === 'added' && file.path.startsWith('src/'),
     label: `${label}, ${file.lines} lines`,
     [kind]: file.lines,
-    html: lines.join('\n'),
+    html: highlightLines(file.path, file.text).join('\n'),
   }
 }
 
@@ -161,20 +119,8 @@ function anchorId(path: string): string {
   return `file-${path.replace(/[^A-Za-z0-9]+/g, '-')}`
 }
 
-function template(): Handlebars.TemplateDelegate {
-  return Handlebars.compile(readAsset(new URL('page.hbs', import.meta.url)))
+function readAsset(name: string): string {
+  return readFileSync(new URL(name, import.meta.url), 'utf8')
 }
 
-/** The library's style, and ours after it. */
-function style(): string {
-  const library = createRequire(import.meta.url).resolve(
-    'diff2html/bundles/css/diff2html.min.css',
-  )
-  return readFileSync(library, 'utf8') + readAsset(new URL('style.css', import.meta.url))
-}
-
-function readAsset(url: URL): string {
-  return readFileSync(fileURLToPath(url), 'utf8')
-}
-
-const SCRIPT = readAsset(new URL('page.js', import.meta.url))
+const SCRIPT = readAsset('page.js')

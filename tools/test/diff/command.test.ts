@@ -50,20 +50,21 @@ pageTest('a page shows what part 2 changes', { timeout: TIMEOUT_MS }, async () =
   const address = pathToFileURL(join(folder, 'page.html')).href
   expect(output).toContain(`page  ${address}`)
 
+  const page = await browser.newPage()
+  await page.goto(address)
   for (const colorScheme of ['light', 'dark'] as const) {
-    const page = await browser.newPage({ colorScheme })
-    await page.goto(address)
+    await page.emulateMedia({ colorScheme })
     expect(await page.locator('section.file h3').first().textContent()).toMatch(/raft/)
     // The two sides must line up row by row.
-    const sides = page.locator('#file-src-raft-ts .d2h-file-side-diff')
+    const sides = page.locator('#file-src-raft-ts .side')
     const heights = await sides.evaluateAll((all) =>
       all.map((side) => side.scrollHeight),
     )
     expect(heights[0]).toBe(heights[1])
     const width = 'document.documentElement.scrollWidth - window.innerWidth'
     expect(await page.evaluate<number>(width)).toBeLessThanOrEqual(0)
-    await page.close()
   }
+  await page.close()
 })
 
 pageTest(
@@ -106,7 +107,7 @@ pageTest(
       writeFileSync(join(folder, part, 'src/operation/gate.ts'), `'${part}'\n`)
     }
     const file = join(folder, 'operation.html')
-    writeFileSync(file, await renderDiffPage(compareParts(folder, 'part1', 'part2'), []))
+    writeFileSync(file, renderDiffPage(compareParts(folder, 'part1', 'part2'), []))
     const page = await browser.newPage({ viewport: { width: 390, height: 844 } })
     await page.goto(pathToFileURL(file).href)
     const count = page.locator('output')
@@ -122,30 +123,27 @@ pageTest(
   },
 )
 
-pageTest.each(['light', 'dark'] as const)(
-  'the page is accessible in %s mode, with everything expanded',
+pageTest.each([
+  ['a changed file', 'part1', 'part2', 'raft.ts'],
+  ['a new file', 'part2', 'part3', 'storage.ts'],
+])(
+  '%s is accessible in both color schemes, with everything expanded',
   { timeout: TIMEOUT_MS },
-  async (colorScheme) => {
-    // Check one changed file and one new file.
-    for (const [from, file] of [
-      ['part1', 'raft.ts'],
-      ['part2', 'storage.ts'],
-    ] as const) {
-      const to = from === 'part1' ? 'part2' : 'part3'
-      const out = `${file}-${colorScheme}.html`
-      const args = [from, to, '--file', file, '--no-open']
-      expect((await partsDiff(out, ...args)).exitCode).toBe(0)
-      const page = await browser.newPage({ colorScheme })
-      await page.goto(pathToFileURL(join(folder, out)).href)
-      await page.evaluate(
-        "for (const one of document.querySelectorAll('details')) one.open = true",
-      )
-      if (file === 'raft.ts')
-        await page.getByRole('button', { name: 'All lines' }).click()
-      await page.keyboard.press('n')
-      expect(await seriousAccessibilityProblems(page)).toEqual([])
-      await page.close()
+  async (_, from, to, file) => {
+    const out = `${file}.html`
+    expect((await partsDiff(out, from, to, '--file', file)).exitCode).toBe(0)
+    const page = await browser.newPage()
+    await page.goto(pathToFileURL(join(folder, out)).href)
+    await page.evaluate(
+      "for (const one of document.querySelectorAll('details')) one.open = true",
+    )
+    if (file === 'raft.ts') await page.getByRole('button', { name: 'All lines' }).click()
+    await page.keyboard.press('n')
+    for (const colorScheme of ['light', 'dark'] as const) {
+      await page.emulateMedia({ colorScheme })
+      expect(await seriousAccessibilityProblems(page), colorScheme).toEqual([])
     }
+    await page.close()
   },
 )
 
