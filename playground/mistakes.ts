@@ -11,7 +11,7 @@ import { describeSchedule, describeScheduleSize } from 'tools/explore/describe'
 import { isPartSource } from 'tools/parts/find'
 import { applyBug, findGalleryBug, readGallery } from 'tools/parts/gallery-bugs'
 import { explainPuzzle } from 'tools/puzzle/explanation'
-import { readPuzzles } from 'tools/puzzle/puzzles'
+import { type Puzzle, readPuzzles } from 'tools/puzzle/puzzles'
 import { hintsFor, solutionForBug } from 'tools/puzzle/solution'
 import type { Plugin } from 'vite'
 import { encodeTrace } from './src/sim/trace-codec.ts'
@@ -37,6 +37,8 @@ interface VitestCacheHooks {
 }
 
 export function mistakes(): Plugin {
+  // Reading the puzzles parses the whole gallery, so do it once for all of their modules.
+  let puzzles: readonly Puzzle[] | undefined
   return {
     name: 'mistakes',
     enforce: 'pre',
@@ -61,8 +63,10 @@ export function mistakes(): Plugin {
       if (id === GALLERY) return galleryModule()
       if (id === PUZZLES) return puzzlesModule()
       if (id === SKELETONS) return skeletonsModule()
-      if (id.startsWith(PUZZLE_PREFIX))
-        return puzzleModule(Number(id.slice(PUZZLE_PREFIX.length)))
+      if (id.startsWith(PUZZLE_PREFIX)) {
+        puzzles ??= readPuzzles()
+        return puzzleModule(puzzles, Number(id.slice(PUZZLE_PREFIX.length)))
+      }
       if (id.startsWith(PATCHED_FILE_PREFIX))
         return patchedFileModule(id.slice(PATCHED_FILE_PREFIX.length))
       const name = BUG_QUERY.exec(id)?.[1]
@@ -138,8 +142,8 @@ function skeletonsModule(): string {
   return `export const SKELETONS = ${JSON.stringify(Object.fromEntries(rows))}`
 }
 
-function puzzleModule(number: number): string {
-  const found = readPuzzles().find((puzzle) => puzzle.number === number)
+function puzzleModule(puzzles: readonly Puzzle[], number: number): string {
+  const found = puzzles.find((puzzle) => puzzle.number === number)
   if (!found) throw new Error(`there is no puzzle ${number}`)
   const { mistake: bug } = found
   const riddle = solutionForBug(bug)

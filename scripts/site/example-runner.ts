@@ -1,0 +1,207 @@
+/**
+ * Runs `./dotest.sh` examples inside this process, against a copy of the repository.
+ * Starting the real command for each would take several times as long; the docs' own
+ * tests do that.
+ */
+import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { OUTSIDE_TESTS } from '../../tools/src/dotest/failure.ts'
+import { parseDotestOptions } from '../../tools/src/dotest/options.ts'
+import { selectTests } from '../../tools/src/dotest/select.ts'
+import {
+  LoadError,
+  PartTests,
+  preparePart,
+  type TestFailure,
+} from '../../tools/src/dotest/tests.ts'
+import { listFilesRecursively } from '../../tools/src/parts/files.ts'
+import type { ScratchRepo } from '../../tools/test/docs/scratch.ts'
+import type { Example } from './examples.ts'
+
+/** In real time, a stalled machine can fail correct code, but not repeatedly. */
+const REAL_TIME_ATTEMPTS = 3
+
+/** A command with a pattern and no options. */
+const PLAIN_COMMAND = /^\.\/dotest\.sh \w+ '[^']+'$/
+
+interface TestResults {
+  readonly failures: readonly TestFailure[]
+  /** The test log; empty if no test started a cluster. */
+  readonly log: string
+}
+
+/** Runs one part's examples, one at a time: tests read settings from the environment. */
+export class ExampleRunner {
+  private readonly scratch: ScratchRepo
+  private readonly part: string
+  private readonly examples: readonly Example[]
+  private tests: PartTests | null = null
+  /** The test names; null if the test files have changed since they were collected. */
+  private names: string[] | null = null
+  private batch: TestResults | null = null
+
+  constructor(scratch: ScratchRepo, part: string, examples: readonly Example[]) {
+    this.scratch = scratch
+    this.part = part
+    this.examples = examples
+  }
+
+  /**
+   * Returns the example's test log, which is empty if its tests start no cluster.
+   *
+   * @throws if the example passes where the docs say that it fails, or vice versa.
+   */
+  async run(example: Example): Promise<string> {
+    const { command, changes, exitCode } = example
+    const env = { ...process.env }
+    try {
+      for (const { file, lines, isNew } of changes) {
+        if (isNew) this.scratch.write(file, lines)
+        else this.scratch.change(file, lines)
+      }
+      await this.invalidate(example)
+      let failures: readonly TestFailure[] = []
+      for (let i = command.includes('grpc') ? REAL_TIME_ATTEMPTS : 1; i > 0; i -= 1) {
+        const results = await this.runExample(example)
+        failures = results.failures
+        if (exitCode === (failures.length > 0 ? 1 : 0)) return results.log
+      }
+      const problem = failures.length > 0 ? describe(failures) : 'every test passed'
+      throw new Error(`${command} should exit with ${exitCode}, but ${problem}`)
+    } catch (error) {
+      if (!(error instanceof LoadError)) throw error
+      throw new Error(describe([{ name: command, seed: null, errors: error.errors }]))
+    } finally {
+      for (const name of Object.keys(process.env)) {
+        if (!(name in env)) delete process.env[name]
+      }
+      this.scratch.undo()
+      for (const { file, isNew } of changes) {
+        if (isNew) rmSync(join(this.scratch.folder, file), { force: true })
+      }
+      await this.invalidate(example)
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.tests?.close()
+  }
+
+  /** Like `./dotest.sh`, finds the first failing seed before it turns the log on. */
+  private async runExample(example: Example): Promise<TestResults> {
+    const { pattern, seed, seeds, network, variables } = parseCommand(example)
+    Object.assign(process.env, variables, { RAFT_NETWORK: network })
+    const names = await this.select(example)
+    if (names.length === 0) throw new Error(`${example.command} matches no test`)
+    if (isPlain(example)) return await this.runInBatch(names)
+    if (seeds === null && pattern !== '') return await this.runLogged(names, seed)
+    const range = seeds === null ? { RAFT_SEED: seed } : { RAFT_SEEDS: seeds }
+    Object.assign(process.env, { RAFT_SEED: '', RAFT_LOG: '' }, range)
+    const failures = await (await this.open()).run(names, {})
+    const scenario = failures.find((failure) => failure.seed !== null)
+    if (!scenario?.seed) return { failures, log: '' }
+    return { ...(await this.runLogged([scenario.name], scenario.seed)), failures }
+  }
+
+  /** Starting a run takes longer than most tests, so the plain examples share one. */
+  private async runInBatch(names: readonly string[]): Promise<TestResults> {
+    if (!this.batch) {
+      const all = this.examples.filter(isPlain).map((example) => this.select(example))
+      this.batch = await this.runLogged((await Promise.all(all)).flat(), 1)
+    }
+    const { failures, log } = this.batch
+    const fields = names.map((name) => `"test":${JSON.stringify(name)}`)
+    const lines = log.split('\n')
+    return {
+      failures: failures.filter(({ name }) => [OUTSIDE_TESTS, ...names].includes(name)),
+      log: lines
+        .filter((line) => fields.some((field) => line.includes(field)))
+        .join('\n'),
+    }
+  }
+
+  private async runLogged(names: readonly string[], seed: number): Promise<TestResults> {
+    // Failure messages mention this folder, so it is the one that `./dotest.sh` uses.
+    const file = join(
+      this.scratch.folder,
+      `timelines/${this.part}/seed-${seed}/site.log`,
+    )
+    rmSync(file, { force: true })
+    Object.assign(process.env, { RAFT_SEED: seed, RAFT_LOG: file })
+    const failures = await (await this.open()).run(names, {})
+    return { failures, log: existsSync(file) ? readFileSync(file, 'utf8') : '' }
+  }
+
+  private async select(example: Example): Promise<string[]> {
+    this.names ??= await (await this.open()).collect()
+    return await selectTests(this.names, parseCommand(example).pattern)
+  }
+
+  private async open(): Promise<PartTests> {
+    if (this.tests) return this.tests
+    const config = preparePart(this.scratch.folder, this.part)
+    // Entries for a temporary copy would only fill up the checkout's cache.
+    const fsModuleCachePath = join(this.scratch.folder, 'module-cache')
+    this.tests = await PartTests.openWithConfig({
+      ...config,
+      include: (await testFilesFor(this.examples, config.root)) ?? config.include,
+      experimental: { ...config.experimental, fsModuleCachePath },
+    })
+    return this.tests
+  }
+
+  private async invalidate({ changes }: Example): Promise<void> {
+    const files = changes.map(({ file }) => join(this.scratch.folder, file))
+    await this.tests?.invalidate(files)
+    if (files.some((file) => file.endsWith('.test.ts'))) this.names = null
+  }
+}
+
+function isPlain({ command, changes }: Example): boolean {
+  return changes.length === 0 && PLAIN_COMMAND.test(command)
+}
+
+function parseCommand({ command, part }: Example) {
+  const words =
+    command.match(/'[^']*'|\S+/g)?.map((word) => word.replaceAll("'", '')) ?? []
+  const start = words.indexOf('./dotest.sh')
+  const variables: Record<string, string> = Object.fromEntries(
+    words.slice(0, start).map((word) => word.split('=')),
+  )
+  return { ...parseDotestOptions(['node', ...words.slice(start)], [part]), variables }
+}
+
+/**
+ * The test files that mention the examples' patterns, since loading all of them takes
+ * longer than running the examples. Null if that leaves an example without a file.
+ */
+async function testFilesFor(
+  examples: readonly Example[],
+  folder: string,
+): Promise<string[] | null> {
+  const files = listFilesRecursively(join(folder, 'test'))
+    .filter((file) => file.endsWith('.test.ts'))
+    .map((file) => {
+      const text = readFileSync(join(folder, 'test', file), 'utf8')
+      return { path: `test/${file}`, strings: text.match(/(['"`]).* .*\1/g) ?? [] }
+    })
+  const wanted = new Set<string>()
+  for (const example of examples) {
+    // Numbers in a test's name are often interpolated.
+    const pattern = parseCommand(example).pattern.replace(/\d+/g, '')
+    let isFound = false
+    for (const { path, strings } of files) {
+      if ((await selectTests(strings, pattern)).length === 0) continue
+      wanted.add(path)
+      isFound = true
+    }
+    if (!isFound || example.changes.some(({ isNew }) => isNew)) return null
+  }
+  return [...wanted]
+}
+
+function describe(failures: readonly TestFailure[]): string {
+  return failures
+    .map(({ name, errors }) => `"${name}" failed: ${errors[0]?.message}`)
+    .join('\n')
+}
