@@ -2,7 +2,7 @@
  * Snapshots: log compaction, InstallSnapshot and crash recovery. The scenarios come from
  * the MIT 6.824 lab (3D), with some additions.
  */
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import type { Position } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
 import { Harness, type HarnessOptions, scenario } from './harness.ts'
@@ -34,8 +34,6 @@ const crash: FollowerFault = async (h, id) => {
   return () => h.restartPeer(id)
 }
 
-const noFault: FollowerFault = async () => () => {}
-
 /** In each round, a follower misses some entries and the others compact them away. */
 async function runSnapshotRounds(
   h: Harness,
@@ -55,7 +53,9 @@ async function runSnapshotRounds(
       if (h.isAlive(id)) expect(logLength(h, id)).toBeLessThan(MAX_LOG_LENGTH)
     }
     await end()
+    const missing = expectNeedsSnapshot(h, follower)
     await waitUntilAllApplied(h, leader)
+    expect(h.report(follower).snapshotIndex).toBeGreaterThanOrEqual(missing)
   }
   expect(await client.get('last')).toMatchObject({ value: `${rounds - 1}` })
 }
@@ -64,13 +64,36 @@ function logLength(h: Harness, id: number): number {
   return JSON.stringify(h.consensus(id).log).length
 }
 
-/** Waits until a server has received some chunks of a snapshot, but not all. */
+/**
+ * Checks that all other servers have compacted the next entry that a follower needs, so
+ * only InstallSnapshot can help it. Its `snapshotIndex` alone wouldn't prove an install,
+ * because servers also take their own snapshots.
+ *
+ * @returns the index of that entry.
+ */
+function expectNeedsSnapshot(h: Harness, follower: number): number {
+  const missing = h.logBounds(follower).last + 1
+  for (const id of h.ids) {
+    if (id !== follower) expect(h.logBounds(id).first).toBeGreaterThan(missing)
+  }
+  return missing
+}
+
+/** Whether a server has received some chunks of a snapshot, but not all. */
+function isMidTransfer(h: Harness, id: number): boolean {
+  return h.consensus(id).snapshots.isArriving
+}
+
 async function waitForFirstChunk(h: Harness, id: number): Promise<void> {
   for (let i = 0; i < 5_000; i += 1) {
-    if (h.consensus(id).snapshots.isArriving) return
+    if (isMidTransfer(h, id)) return
     await h.sleepMs(1)
   }
   throw new Error(`server ${id} never started receiving a snapshot`)
+}
+
+async function expectPending(operation: Promise<unknown>): Promise<void> {
+  expect(await Promise.race([operation, 'pending'])).toBe('pending')
 }
 
 /** Waits until every server has applied up to this server's current commit index. */
@@ -86,18 +109,28 @@ async function waitUntilAllApplied(h: Harness, id: number): Promise<void> {
 scenario(
   'the log is compacted repeatedly',
   3,
-  async (h) => runSnapshotRounds(h, noFault),
+  async (h) => {
+    const client = h.client()
+    for (let round = 0; round < 4; round += 1) {
+      const { version } = await client.put('first', `${round}`)
+      for (let i = 0; i < COMMANDS_PER_SNAPSHOT; i += 1)
+        await client.put(`key-${i}`, `${round}`)
+      for (const id of h.ids) {
+        await h.snapshot(id)
+        // A key's version is the index of the entry that wrote it.
+        expect(h.logBounds(id).first).toBeGreaterThan(Number(version))
+        expect(logLength(h, id)).toBeLessThan(MAX_LOG_LENGTH)
+      }
+      expect(await client.get('first')).toMatchObject({ value: `${round}` })
+    }
+  },
   SIMULATED_CHUNKS,
 )
 
 scenario(
   'a disconnected follower catches up from a snapshot',
   3,
-  async (h) => {
-    await runSnapshotRounds(h, disconnect)
-    const installed = h.ids.filter((id) => h.report(id).snapshotIndex > 0)
-    expect(installed).toEqual(h.ids)
-  },
+  async (h) => runSnapshotRounds(h, disconnect),
   MANUAL_SNAPSHOTS,
 )
 
@@ -112,8 +145,15 @@ scenario(
   'snapshots are installed despite lost, delayed and duplicated messages',
   3,
   async (h) => {
+    const spies = h.ids.map((id) => vi.spyOn(h.consensus(id), 'installSnapshot'))
     h.setReliable(false)
-    await runSnapshotRounds(h, disconnect)
+    await runSnapshotRounds(h, disconnect, 6)
+    // Some chunk arrived twice, because it was duplicated or its reply was lost.
+    const chunks = spies
+      .flatMap((spy) => spy.mock.calls)
+      .filter(([{ data }]) => data !== '')
+      .map(([args]) => `${args.term} ${args.lastIncludedIndex} ${args.offset}`)
+    expect(new Set(chunks).size).toBeLessThan(chunks.length)
   },
   SIMULATED_CHUNKS,
 )
@@ -134,17 +174,19 @@ scenario(
   3,
   async (h) => {
     const client = h.client()
-    let last = 0
     for (let round = 0; round < 3; round += 1) {
       for (let i = 0; i < COMMANDS_PER_SNAPSHOT; i += 1)
         await client.put('x', `${round} ${i}`)
       for (const id of h.ids) await h.snapshot(id)
-      await client.put('y', `${round}`)
+      const before = await client.put('y', `${round}`)
       for (const id of h.ids) await h.crashPeer(id)
       for (const id of h.ids) await h.restartPeer(id)
-      const { version } = await client.put('z', `${round}`)
-      expect(version).toBeGreaterThan(last)
-      last = version as number
+      // Every server restarts from a snapshot.
+      for (const id of h.ids) {
+        expect(h.report(id).snapshotIndex).toBeGreaterThan(round * COMMANDS_PER_SNAPSHOT)
+      }
+      const after = await client.put('z', `${round}`)
+      expect(after.version).toBeGreaterThan(Number(before.version))
     }
     expect(await client.get('x')).toMatchObject({
       value: `2 ${COMMANDS_PER_SNAPSHOT - 1}`,
@@ -158,8 +200,9 @@ scenario(
   1,
   async (h) => {
     const client = h.client()
-    await client.put('x', 'kept')
+    const { version } = await client.put('x', 'kept')
     const index = await h.snapshot(0)
+    expect(index).toBe(version)
     for (let i = 0; i < 2; i += 1) {
       await h.crashPeer(0)
       await h.restartPeer(0)
@@ -212,11 +255,17 @@ scenario(
     h.cutLink(id, client.id)
     const append = client.append('x', 'once ')
     await h.sleepMs(100)
+    await waitUntilAllApplied(h, id)
     for (const each of h.ids) await h.snapshot(each)
     for (const each of h.ids) await h.crashPeer(each)
+    await expectPending(append)
     for (const each of h.ids) await h.restartPeer(each)
+    const restored = Math.min(...h.ids.map((each) => h.report(each).snapshotIndex))
     h.mendLink(id, client.id)
-    expect(await append).toMatchObject({ previous: '' })
+    const { previous, version } = await append
+    expect(previous).toBe('')
+    // The first attempt is in every snapshot, so no server replayed it from its log.
+    expect(version).toBeLessThanOrEqual(restored)
     expect(await client.get('x')).toMatchObject({ value: 'once ' })
   },
   MANUAL_SNAPSHOTS,
@@ -232,19 +281,31 @@ async function makeLaggingFollower(
   h.disconnectPeer(follower)
   for (let i = 0; i < 50; i += 1) await client.put(`key-${i}`, 'x'.repeat(50))
   for (const id of h.ids) if (id !== follower) await h.snapshot(id)
+  expectNeedsSnapshot(h, follower)
   return { leader, follower }
+}
+
+/** Returns once a lagging follower has the first chunk of the leader's snapshot. */
+async function startTransfer(
+  h: Harness,
+): Promise<{ readonly leader: number; readonly follower: number }> {
+  const { follower } = await makeLaggingFollower(h)
+  h.reconnectPeer(follower)
+  await waitForFirstChunk(h, follower)
+  // The follower's return may have forced an election, so ask it who the sender is.
+  return { leader: h.report(follower).leaderId as number, follower }
 }
 
 scenario(
   'a snapshot transfer starts over when the follower restarts',
   3,
   async (h) => {
-    const { leader, follower } = await makeLaggingFollower(h)
-    h.reconnectPeer(follower)
-    await waitForFirstChunk(h, follower)
+    const { leader, follower } = await startTransfer(h)
     await h.crashPeer(follower)
     await h.restartPeer(follower)
     expect(h.report(follower).snapshotIndex).toBe(0)
+    expect(isMidTransfer(h, follower)).toBe(false)
+    await waitForFirstChunk(h, follower)
     await waitUntilAllApplied(h, leader)
     expect(h.report(follower).snapshotIndex).toBeGreaterThan(50)
   },
@@ -255,15 +316,16 @@ scenario(
   'a new leader takes over when the leader crashes during a snapshot transfer',
   3,
   async (h) => {
-    const { leader, follower } = await makeLaggingFollower(h)
-    h.reconnectPeer(follower)
-    await waitForFirstChunk(h, follower)
+    const { leader, follower } = await startTransfer(h)
+    expect(h.report(leader).isLeader).toBe(true)
     await h.crashPeer(leader)
     await h.sleepMs(2 * ELECTION_MS)
     const next = await h.checkSingleLeader()
+    // The new leader can commit this write only after the follower has caught up.
+    await h.client().put('x', 'after')
+    expect(h.report(follower).snapshotIndex).toBeGreaterThan(40)
     await h.restartPeer(leader)
     await waitUntilAllApplied(h, next.id)
-    expect(h.report(follower).snapshotIndex).toBeGreaterThan(0)
   },
   SIMULATED_CHUNKS,
 )
@@ -272,10 +334,12 @@ scenario(
   'an incoming snapshot supersedes an older local one',
   3,
   async (h) => {
-    const { leader, follower } = await makeLaggingFollower(h)
-    h.reconnectPeer(follower)
-    await waitForFirstChunk(h, follower)
-    await h.snapshot(follower)
+    // Give every server something to put in a snapshot of its own.
+    await h.client().put('x', 'early')
+    await waitUntilAllApplied(h, (await h.checkSingleLeader()).id)
+    const { leader, follower } = await startTransfer(h)
+    expect(await h.snapshot(follower)).toBeGreaterThan(0)
+    expect(isMidTransfer(h, follower)).toBe(true)
     await waitUntilAllApplied(h, leader)
     expect(h.report(follower).snapshotIndex).toBeGreaterThan(50)
   },
@@ -300,6 +364,7 @@ scenario(
       await client.put('meanwhile', `${i}`)
       await h.sleepMs(100)
     }
+    expect(isMidTransfer(h, follower)).toBe(true)
     expect(h.report(follower).snapshotIndex).toBe(0)
     await waitUntilAllApplied(h, leader)
     // With the other traffic, 100 kB at 30 kB/s takes 4 s, which leaves little room for resends.
@@ -316,13 +381,14 @@ scenario(
   'a follower catches up when the leader takes a second snapshot mid-transfer',
   3,
   async (h) => {
-    const { leader, follower } = await makeLaggingFollower(h)
-    h.reconnectPeer(follower)
-    await waitForFirstChunk(h, follower)
+    const { leader, follower } = await startTransfer(h)
+    const earlier = h.report(leader).snapshotIndex
     const client = h.client()
     for (let i = 0; i < COMMANDS_PER_SNAPSHOT; i += 1) await client.put('x', `${i}`)
     const later = await h.snapshot(leader)
+    expect(later).toBeGreaterThan(earlier)
     // The first transfer is still in progress, and will run to completion.
+    expect(isMidTransfer(h, follower)).toBe(true)
     expect(h.report(follower).snapshotIndex).toBe(0)
     await waitUntilAllApplied(h, leader)
     expect(h.report(follower).lastApplied).toBeGreaterThanOrEqual(Number(later))
@@ -344,9 +410,10 @@ scenario(
     const append = client.append('x', 'once ')
     await h.sleepMs(100)
     for (const id of others) await h.snapshot(id)
+    await expectPending(append)
     h.reconnectPeer(follower)
     await waitUntilAllApplied(h, leader)
-    expect(h.report(follower).snapshotIndex).toBeGreaterThan(50)
+    const installed = h.report(follower).snapshotIndex
     const { id: last } = await h.checkSingleLeader()
     await waitUntilAllApplied(h, last)
     await h.sleepMs(100)
@@ -355,7 +422,10 @@ scenario(
     for (const id of others) h.peerDropCallsAfterN(id, 0)
     for (let i = 0; i < 200 && !h.report(follower).isLeader; i += 1) await h.sleepMs(100)
     expect(h.report(follower).isLeader).toBe(true)
-    expect(await append).toMatchObject({ previous: '' })
+    const { previous, version } = await append
+    expect(previous).toBe('')
+    // It knows the first attempt only from the snapshot.
+    expect(version).toBeLessThanOrEqual(installed)
     expect(await client.get('x')).toMatchObject({ value: 'once ' })
   },
   SIMULATED_CHUNKS,
@@ -365,9 +435,7 @@ scenario(
   'reads at a follower never see a partially installed snapshot',
   3,
   async (h) => {
-    const { leader, follower } = await makeLaggingFollower(h)
-    h.reconnectPeer(follower)
-    await waitForFirstChunk(h, follower)
+    const { leader, follower } = await startTransfer(h)
     const reader = h.client({ servers: [String(follower)] })
     const followerRead = reader.list('key-', { consistency: 'follower' })
     let lists = 0
@@ -487,6 +555,15 @@ async function appendWithoutWaiting(h: Harness, count: number): Promise<void> {
   expect(h.nowMs() - startedAtMs).toBeLessThan(33.3 * count)
   const { id } = await h.checkSingleLeader()
   expect(h.report(id).snapshotIndex).toBeGreaterThan(0.8 * count)
+
+  // An average can hide a short wait. With more state, a snapshot outlasts an operation.
+  for (let i = 0; i < 30; i += 1) await client.put(`key-${i}`, 'x'.repeat(200))
+  await h.snapshot(id)
+  await client.append('x', 'y')
+  const snapshot = h.snapshot(id)
+  await client.append('x', 'y')
+  await expectPending(snapshot)
+  await snapshot
 }
 
 scenario(
@@ -518,6 +595,7 @@ scenario(
       const { threshold } = h.consensus(each).snapshots
       expect(logLength(h, each)).toBeLessThanOrEqual(2 * threshold)
     }
+    expectNeedsSnapshot(h, missing)
     h.partition([[id, missing], [next]])
     await client.put('c', 'C')
     expect(await client.get('a')).toMatchObject({ value: 'A' })
@@ -532,9 +610,11 @@ scenario(
 
 /** Partitions the servers at random for a while, then heals the network. */
 async function partitionBriefly(h: Harness): Promise<void> {
-  const sides: number[][] = [[], []]
-  for (const id of h.ids) sides[h.chance() < 0.5 ? 0 : 1]?.push(id)
-  h.partition(sides)
+  const rest = [...h.ids]
+  const pick = () => rest.splice(Math.floor(h.chance() * rest.length), 1)
+  const side = pick()
+  while (rest.length > 1 && h.chance() < 0.5) side.push(...pick())
+  h.partition([side, rest])
   await h.sleepMs(ELECTION_MS * (0.5 + h.chance()))
   h.heal()
 }
@@ -564,8 +644,16 @@ for (const [clients, servers, keys, operations, faults] of [
     async (h) => {
       h.setReliable(!has('an unreliable network'))
       const load = new Load(h, { clients, keys })
+      const latestSnapshot = () =>
+        Math.max(...h.ids.map((id) => h.report(id).snapshotIndex))
       for (let round = 0; round < 3; round += 1) {
+        const previous = latestSnapshot()
         await waitForOperations(h, load, operations)
+        // Every round must include a new snapshot.
+        for (let i = 0; i < 100 && latestSnapshot() <= previous; i += 1) {
+          await waitForOperations(h, load, 1)
+        }
+        expect(latestSnapshot()).toBeGreaterThan(previous)
         if (has('partitions')) await partitionBriefly(h)
         if (!has('power failures')) continue
         for (const id of h.ids) await h.crashPeer(id)
@@ -576,7 +664,6 @@ for (const [clients, servers, keys, operations, faults] of [
       await load.end()
       const { id } = await h.checkSingleLeader()
       await waitUntilAllApplied(h, id)
-      expect(h.report(id).snapshotIndex).toBeGreaterThan(0)
       for (const each of h.ids) {
         const { threshold } = h.consensus(each).snapshots
         expect(logLength(h, each)).toBeLessThanOrEqual(2 * threshold)

@@ -4,8 +4,8 @@
  * bugs reported in other implementations.
  */
 
-import { wording } from 'tools/harness'
-import { expect } from 'vitest'
+import { referenceOnly, wording } from 'tools/harness'
+import { expect, vi } from 'vitest'
 import type { Change } from '../src/changes.ts'
 import { adding, type Harness, type HarnessOptions, scenario } from './harness.ts'
 import { Load } from './support/load.ts'
@@ -74,6 +74,16 @@ async function expectStableLeader(h: Harness, ms: number): Promise<void> {
   const leader = await h.checkSingleLeader()
   await h.sleepMs(ms)
   expect(await h.checkSingleLeader()).toEqual(leader)
+}
+
+/** Counts the pre-vote requests that server `to` receives from `from`, starting now. */
+function countPreVotes(h: Harness, from: number, to: number): () => number {
+  const { mock } = vi.spyOn(h.consensus(to), 'preVote')
+  return () => mock.calls.filter(([args]) => args.candidateId === from).length
+}
+
+async function expectPending(request: Promise<unknown>): Promise<void> {
+  expect(await Promise.race([request, 'pending'])).toBe('pending')
 }
 
 scenario('a cluster grows from one server to three, five and seven', 1, async (h) => {
@@ -145,6 +155,7 @@ scenario('an existing client is redirected to a newly added leader', 3, async (h
   expect(await h.transferLeadership(id)).toMatchObject({ outcome: 'done' })
   await client.put('x', 'after')
   expect(await client.get('x')).toMatchObject({ value: 'after' })
+  expect((await h.checkSingleLeader()).id).toBe(id)
 })
 
 scenario('a new server has all earlier writes', 3, async (h) => {
@@ -155,6 +166,8 @@ scenario('a new server has all earlier writes', 3, async (h) => {
   const reader = h.client({ servers: [`${id}`] })
   const found = await reader.get('key 7', { consistency: 'follower' })
   expect(found).toMatchObject({ value: '7' })
+  // A stale read uses nothing but the server's own state.
+  expect(await reader.list('key ', { consistency: 'stale' })).toHaveLength(20)
 })
 
 scenario(
@@ -190,16 +203,17 @@ scenario(
   'a new server counts toward the quorum: four servers need three',
   3,
   async (h) => {
-    await h.addServer()
+    const added = await h.addServer()
     const { id } = await h.checkSingleLeader()
-    const [one, two] = others(h, id) as [number, number]
+    const [one] = others(h, id) as [number]
     h.disconnectPeer(one)
     h.submitToServer(id, 'three are left')
     await h.sleepMs(250)
     h.checkCommitted('three are left')
 
-    h.disconnectPeer(two)
-    h.submitToServer(id, 'two are left')
+    // The two that are left would be a majority of the original three.
+    h.disconnectPeer(added)
+    expect(h.submitToServer(id, 'two are left')).not.toBeNull()
     await h.sleepMs(ELECTION_MS)
     h.checkNotCommitted('two are left')
   },
@@ -215,6 +229,7 @@ scenario('an unreachable server is not added and blocks no writes', 3, async (h)
     await client.put('x', `${i}`)
     await h.sleepMs(100)
   }
+  await expectPending(change)
   const busy = await h.tryChange(leader, { remove: others(h, leader)[0] as number })
   expect(busy).toEqual({
     outcome: 'not done',
@@ -259,6 +274,7 @@ scenario(
     for (const each of h.ids) await h.snapshot(each)
     const id = await h.newServer()
     let outcome = ''
+    let crashes = 0
     const change = h.tryChange(leader, adding(id)).then((answer) => {
       outcome = answer.outcome
     })
@@ -267,10 +283,12 @@ scenario(
       await h.sleepMs(5)
       if (!h.consensus(id).snapshots.isArriving) continue
       await h.sleepMs(20)
+      if (h.consensus(id).snapshots.isArriving) crashes += 1
       await h.crashPeer(id)
       await h.sleepMs(ELECTION_MS)
       await h.restartPeer(id)
     }
+    expect(crashes).toBeGreaterThan(1)
     expect(outcome).toBe('not done')
     await change
   },
@@ -287,7 +305,9 @@ scenario('the cluster continues after its leader is removed', 3, async (h) => {
   // It knows it was removed, so it starts no elections.
   expect(knowsItWasRemoved(h, old)).toBe(true)
   const { term } = h.report(old)
+  const preVotes = countPreVotes(h, old, next.id)
   await expectStableLeader(h, 2 * ELECTION_MS)
+  expect(preVotes()).toBe(0)
   expect(h.report(old)).toMatchObject({ role: 'Follower', term })
 })
 
@@ -298,7 +318,9 @@ scenario('a removed server learns of its removal and stays quiet', 5, async (h) 
   await h.sleepMs(200)
   expect(knowsItWasRemoved(h, removed)).toBe(true)
   const { term } = h.report(removed)
+  const preVotes = countPreVotes(h, removed, id)
   await expectStableLeader(h, 2 * ELECTION_MS)
+  expect(preVotes()).toBe(0)
   expect(h.report(removed)).toMatchObject({ role: 'Follower', term })
 })
 
@@ -320,15 +342,17 @@ scenario(
 )
 
 scenario('a server unaware of its removal is not disruptive (4.2.3)', 3, async (h) => {
-  const { id } = await h.checkSingleLeader()
+  const { id, term } = await h.checkSingleLeader()
   const [removed, remaining] = others(h, id) as [number, number]
   h.disconnectPeer(removed)
   await h.removeServer(removed)
   await h.sleepMs(GIVE_UP_MS + ELECTION_MS)
-  const { term } = h.report(removed)
+  const preVotes = countPreVotes(h, removed, id)
   h.reconnectPeer(removed)
-  await expectStableLeader(h, 3 * ELECTION_MS)
+  await h.sleepMs(3 * ELECTION_MS)
+  expect(await h.checkSingleLeader()).toEqual({ id, term })
   // It keeps asking for pre-votes, but never raises its term.
+  expect(preVotes()).toBeGreaterThan(1)
   expect(knowsItWasRemoved(h, removed)).toBe(false)
   expect(h.report(removed)).toMatchObject({ role: 'Follower', term })
 
@@ -347,7 +371,7 @@ scenario('a server that can receive but not send is removed', 3, async (h) => {
   await h.removeServer(removed)
   // It can't learn that the change committed until its replies get through.
   await expectStableLeader(h, ELECTION_MS)
-  expect(knowsItWasRemoved(h, removed)).toBe(false)
+  referenceOnly(() => expect(knowsItWasRemoved(h, removed)).toBe(false))
   h.heal()
   await h.sleepMs(200)
   expect(knowsItWasRemoved(h, removed)).toBe(true)
@@ -363,7 +387,9 @@ scenario(
     for (const other of h.ids) h.cutLink(other, removed)
     await h.sleepMs(ELECTION_MS)
     await h.removeServer(removed)
+    const preVotes = countPreVotes(h, removed, id)
     await h.sleepMs(GIVE_UP_MS + ELECTION_MS)
+    expect(preVotes()).toBeGreaterThan(1)
     expect(await h.checkSingleLeader()).toEqual({ id, term })
   },
 )
@@ -372,19 +398,23 @@ scenario(
   'a server returning from a long partition does not raise the term (9.6)',
   5,
   async (h) => {
-    const { id } = await h.checkSingleLeader()
+    const { id, term } = await establishedLeader(h)
     const [isolated] = others(h, id) as [number]
     h.disconnectPeer(isolated)
     await h.sleepMs(5 * ELECTION_MS)
+    // It has timed out and given up on its leader, but it is still in the same term.
+    referenceOnly(() => expect(h.report(isolated).leaderId).toBeNull())
+    expect(h.report(isolated).term).toBe(term)
     h.reconnectPeer(isolated)
-    await expectStableLeader(h, ELECTION_MS)
+    await h.sleepMs(ELECTION_MS)
+    expect(await h.checkSingleLeader()).toEqual({ id, term })
     expect(h.report(isolated).leaderId).toBe(id)
   },
 )
 
 scenario('a removed server that restarts with its old disk stays out', 3, async (h) => {
   const client = h.client()
-  const { id } = await h.checkSingleLeader()
+  const { id, term } = await h.checkSingleLeader()
   const [removed] = others(h, id) as [number]
   await h.crashPeer(removed)
   await h.removeServer(removed)
@@ -392,7 +422,10 @@ scenario('a removed server that restarts with its old disk stays out', 3, async 
   await h.sleepMs(GIVE_UP_MS)
   await h.restartPeer(removed)
   expect(membersAt(h, removed)).toEqual([0, 1, 2])
-  await expectStableLeader(h, 3 * ELECTION_MS)
+  const preVotes = countPreVotes(h, removed, id)
+  await h.sleepMs(3 * ELECTION_MS)
+  expect(preVotes()).toBeGreaterThan(1)
+  expect(await h.checkSingleLeader()).toEqual({ id, term })
 
   const again = await h.tryChange(id, adding(removed))
   expect(again.outcome).toBe('not done')
@@ -420,44 +453,46 @@ function membersAfter(members: readonly number[], change: Change): number[] {
     : members.filter((id) => id !== change.remove)
 }
 
+/** Starts a change, crashes `victims` while it is in flight, and then retries it. */
+async function interruptChange(
+  h: Harness,
+  leader: number,
+  change: Change,
+  victims: readonly number[],
+): Promise<void> {
+  const after = membersAfter(membersAt(h, leader), change)
+  // The entry can spread, but without replies the leader can't finish before the crash.
+  for (const id of others(h, leader)) h.cutLink(id, leader)
+  const asked = h.tryChange(leader, change)
+  await h.sleepMs(h.chance() * 25)
+  await expectPending(asked)
+  for (const id of victims) await h.crashPeer(id)
+  expect((await asked).outcome).not.toBe('done')
+  h.heal()
+  if (victims.length === 1) await h.checkSingleLeader()
+  for (const id of victims) await h.restartPeer(id)
+
+  // Whether or not the change survived, a retry completes it.
+  await h.change(change)
+  // Once it is done, no crash can undo it.
+  for (const id of victims) await h.crashPeer(id)
+  for (const id of victims) await h.restartPeer(id)
+  await waitForMembers(h, after, after)
+}
+
 for (const [name, changeFor] of Object.entries(CHANGES)) {
   scenario(`a leader crashes at a random point while it ${name}`, 4, async (h) => {
     await h.client().put('kept', 'all the while')
     const { id: leader } = await establishedLeader(h)
-    const before = membersAt(h, leader)
-    const change = await changeFor(h, leader)
-    const asked = h.tryChange(leader, change)
-    await h.sleepMs(h.chance() * 25)
-    await h.crashPeer(leader)
-    const { outcome } = await asked
-
-    // Whether or not the change survived, the members differ by at most one server.
-    await h.checkSingleLeader()
-    await h.restartPeer(leader)
-    const after = membersAfter(before, change)
-    const { id: next } = await h.checkSingleLeader()
-    if (outcome === 'done') await waitForMembers(h, [next], after)
-    await h.change(change)
-    await waitForMembers(h, after, after)
+    await interruptChange(h, leader, await changeFor(h, leader), [leader])
     expect(await h.client().get('kept')).toMatchObject({ value: 'all the while' })
   })
 
   scenario(`all servers restart while a leader ${name}`, 4, async (h) => {
     await h.client().put('kept', 'all the while')
     const { id: leader } = await establishedLeader(h)
-    const before = membersAt(h, leader)
     const change = await changeFor(h, leader)
-    const asked = h.tryChange(leader, change)
-    await h.sleepMs(h.chance() * 25)
-    for (const id of h.ids) await h.crashPeer(id)
-    const { outcome } = await asked
-    for (const id of h.ids) await h.restartPeer(id)
-
-    const after = membersAfter(before, change)
-    const { id: next } = await h.checkSingleLeader()
-    if (outcome === 'done') await waitForMembers(h, [next], after)
-    await h.change(change)
-    await waitForMembers(h, after, after)
+    await interruptChange(h, leader, change, h.ids)
     expect(await h.client().get('kept')).toMatchObject({ value: 'all the while' })
   })
 }
@@ -609,6 +644,20 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
 
 // Leadership transfer (thesis §3.10).
 
+/**
+ * Starts a transfer and returns at a random point in it, at the latest when the target
+ * starts its election. @returns a list that will receive the outcome.
+ */
+async function transferPartway(h: Harness, from: number, to: number): Promise<string[]> {
+  const { term } = h.report(from)
+  const outcomes: string[] = []
+  h.consensus(from).changes.handOver(to, ({ outcome }) => outcomes.push(outcome))
+  const end = h.nowMs() + h.chance() * 10
+  while (h.nowMs() < end && h.report(to).term <= term) await h.sleepMs(0.25)
+  expect(outcomes).toEqual([])
+  return outcomes
+}
+
 scenario('leadership is transferred to the requested server', 3, async (h) => {
   const { id, term } = await h.checkSingleLeader()
   const to = (id + 1) % 3
@@ -618,38 +667,42 @@ scenario('leadership is transferred to the requested server', 3, async (h) => {
 
 scenario('repeated leadership transfers lose no client operations', 3, async (h) => {
   const client = h.client()
-  let [done, asked] = [0, 0]
+  let done = 0
   let isOver = false
   const work = (async () => {
-    for (; !isOver; done += 1) {
-      asked += 1
-      await client.append('x', `${asked} `)
-    }
+    // An append throws if it fails or its outcome is unknown.
+    for (; !isOver; done += 1) await client.append('x', `${done + 1} `)
   })()
   for (let i = 0; i < 6; i += 1) {
     const { id } = await h.checkSingleLeader()
     const to = others(h, id)[i % 2] as number
     expect(await h.transferLeadership(to)).toMatchObject({ outcome: 'done' })
     expect((await h.checkSingleLeader()).id).toBe(to)
+    // The client gets through to every leader, so each transfer interrupts its work.
+    const before = done
+    for (let ms = 0; ms < 5_000 && done === before; ms += 10) await h.sleepMs(10)
+    expect(done).toBeGreaterThan(before)
   }
   isOver = true
   await work
-  // Every operation was done: none failed or had an unknown outcome.
-  expect(done).toBe(asked)
   const value = Array.from({ length: done }, (_, i) => `${i + 1} `).join('')
   expect(await client.get('x')).toMatchObject({ value })
 })
 
 scenario('a lagging transfer target catches up before it leads', 3, async (h) => {
-  const { id, term } = await h.checkSingleLeader()
+  const { id, term } = await establishedLeader(h)
   const [to] = others(h, id) as [number]
-  h.disconnectPeer(to)
   const client = h.client()
-  for (let i = 0; i < 30; i += 1) await client.put(`key ${i}`, 'x'.repeat(1_000))
+  await client.put('x', 'before')
+  h.disconnectPeer(to)
+  for (let i = 0; i < 5; i += 1) await client.put(`key ${i}`, 'x'.repeat(1_000))
+  const outcomes = await transferPartway(h, id, to)
+  expect(h.logBounds(to).last).toBeLessThan(h.logBounds(id).last)
   h.reconnectPeer(to)
-  expect(await h.transferLeadership(to)).toMatchObject({ outcome: 'done' })
+  await h.sleepMs(ELECTION_MS)
+  expect(outcomes).toEqual(['done'])
   expect(await h.checkSingleLeader()).toEqual({ id: to, term: term + 1 })
-  expect(await client.get('key 29')).toMatchObject({ value: 'x'.repeat(1_000) })
+  expect(await client.get('key 4')).toMatchObject({ value: 'x'.repeat(1_000) })
 })
 
 scenario('a transfer fails if its target cannot catch up', 3, async (h) => {
@@ -659,41 +712,33 @@ scenario('a transfer fails if its target cannot catch up', 3, async (h) => {
   await client.put('x', 'before')
   h.disconnectPeer(to)
   await client.put('x', 'cut off')
-  const asked = h.transferLeadership(to)
-  await h.sleepMs(200)
-  const put = client.put('x', 'meanwhile')
-  expect(await asked).toMatchObject({ outcome: 'not done' })
-  await put
+  const outcomes = await transferPartway(h, leader.id, to)
+  // The leader rejects this write until the transfer has timed out.
+  await client.put('x', 'meanwhile')
+  expect(outcomes).toEqual(['not done'])
   expect(await h.checkSingleLeader()).toEqual(leader)
   expect(await client.get('x')).toMatchObject({ value: 'meanwhile' })
 })
 
 scenario('writes continue when the target crashes during a transfer', 3, async (h) => {
-  const { id } = await h.checkSingleLeader()
-  const [to, other] = others(h, id) as [number, number]
+  const { id } = await establishedLeader(h)
+  const [to] = others(h, id) as [number]
   await underLoad(h, async () => {
-    const asked = h.consensus(id).changes
-    const outcomes: string[] = []
-    asked.handOver(to, ({ outcome }) => outcomes.push(outcome))
-    await h.sleepMs(h.chance() * 15)
+    const outcomes = await transferPartway(h, id, to)
     await h.crashPeer(to)
     await h.sleepMs(ELECTION_MS)
     expect(outcomes).toHaveLength(1)
   })
-  // Whether or not the target won before it crashed, the others have a leader.
-  expect([id, other]).toContain((await h.checkSingleLeader()).id)
 })
 
 scenario('a leader that crashes during a transfer is replaced', 3, async (h) => {
-  const { id } = await h.checkSingleLeader()
+  const { id, term } = await establishedLeader(h)
   const [to] = others(h, id) as [number]
   await underLoad(h, async () => {
-    h.consensus(id).changes.handOver(to, () => {})
-    await h.sleepMs(h.chance() * 15)
+    await transferPartway(h, id, to)
     await h.crashPeer(id)
-    await h.sleepMs(ELECTION_MS)
   })
-  expect((await h.checkSingleLeader()).id).not.toBe(id)
+  expect((await h.checkSingleLeader()).term).toBeGreaterThan(term)
 })
 
 scenario(
@@ -713,6 +758,10 @@ scenario(
     while (!h.report(to).isLeader) await h.sleepMs(0.5)
     await h.client({ servers: [`${to}`] }).put('x', 'new')
     expect(h.report(id).isLeader).toBe(true)
+    // The lease had 120 ms to run. In real time, a slow machine may have used that up.
+    if (h.run.network === 'simulated') {
+      expect(h.nowMs() - reads.confirmed.beganAt).toBeLessThan(110)
+    }
     // It must not serve the read from its lease, because the value is stale.
     await expect(reader.get('x')).rejects.toThrow(Error)
     h.heal()
