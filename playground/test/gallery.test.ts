@@ -1,16 +1,30 @@
-/** Every gallery bug can run side by side with the original part. */
+/** Every stored run still shows its bug. The page's puzzles replay these same runs. */
 import type { FailingCase } from 'tools/explore/case'
 import { runSchedule } from 'tools/explore/run'
-import { readGallery } from 'tools/parts/gallery-bugs'
+import type { TraceEvent } from 'tools/model-check/trace'
+import {
+  applyBug,
+  compileWithBug,
+  findGalleryBug,
+  readGallery,
+} from 'tools/parts/gallery-bugs'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import shortest from '../../tools/gallery/shortest.json' with { type: 'json' }
+import { loadPart } from '../../tools/src/explore/load.ts'
 import cases from '../src/explorer/cases.json' with { type: 'json' }
 import { GALLERY, type GalleryBug } from '../src/sim/gallery.ts'
-import { fromHash } from '../src/sim/link.ts'
+import { fromHash, toHash } from '../src/sim/link.ts'
+import { QUIET_PERIOD_MS } from '../src/sim/liveness.ts'
 import { loadedPart, type Part, withMistake } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import runs from '../src/sim/runs.json' with { type: 'json' }
+import { decodeTrace, encodeTrace } from '../src/sim/trace-codec.ts'
 import { findViolation } from './find-run.ts'
 import './parts.ts'
+
+type Cases = Partial<Record<string, FailingCase>>
+const EXPLORER_CASES = cases as unknown as Cases
+const SHORTEST_CASES = shortest as unknown as Cases
 
 const findBug = (name: string) =>
   GALLERY.find((item) => item.name === name) as GalleryBug
@@ -24,7 +38,9 @@ function failingRecording({ run }: GalleryBug) {
 test('the playground includes every gallery bug', () => {
   const names = readGallery().mistakes.map(({ name }) => name)
   expect(GALLERY.map(({ name }) => name)).toEqual(names)
-  expect(names).toEqual(expect.arrayContaining(Object.keys(runs)))
+  const stored = Object.keys({ ...runs, ...cases, ...shortest })
+  expect(names).toEqual(expect.arrayContaining(stored))
+  expect(Object.keys(shortest).length).toBeGreaterThan(20)
 })
 
 test('every bug has either a playground run or an explorer case', () => {
@@ -32,38 +48,63 @@ test('every bug has either a playground run or an explorer case', () => {
   expect(GALLERY.filter((bug) => !isShown(bug))).toEqual([])
 })
 
-test.each(GALLERY)('$name loads and changes exactly one file', async (bug) => {
-  const part = await withMistake(bug)
-  const original = loadedPart(bug.part)
-  expect(part.lab).not.toBe(original.lab)
-  const [changed, ...more] = part.sources.filter(
-    (item) => !original.sources.includes(item),
-  )
-  expect(more).toEqual([])
-  const added = bug.diff.split('\n').find((line) => /^\+[^+]/.test(line))
-  if (added) expect(changed?.text).toContain(added.slice(1))
-})
+async function expectStoredRunsToFail(name: string): Promise<void> {
+  const bug = findBug(name)
+  // One esbuild bundle is far cheaper than the page's copy of every file in the part.
+  const lab = await loadPart(await compileWithBug(findGalleryBug(name)))
+  const buggy = { ...loadedPart(bug.part), lab, difference: 'with the bug' }
+  if (bug.run) expect(await findViolation(buggy, failingRecording(bug))).not.toBeNull()
+  if (EXPLORER_CASES[name]) await replayInExplorer(buggy, EXPLORER_CASES[name])
+  if (SHORTEST_CASES[name]) {
+    await replayInExplorer(buggy, SHORTEST_CASES[name])
+    await replayTraceOnPage(buggy, SHORTEST_CASES[name])
+  }
+}
 
-test.each(GALLERY.filter(({ run }) => run !== null))(
-  '$name violates an invariant in a run that the original passes',
-  async (bug) => {
-    expect(
-      await findViolation(await withMistake(bug), failingRecording(bug)),
-    ).not.toBeNull()
-  },
-)
+async function replayInExplorer(buggy: Part, { schedule, violation }: FailingCase) {
+  // One bug reads the wall clock, so freeze it.
+  vi.useFakeTimers({ toFake: ['Date'] })
+  onTestFinished(() => void vi.useRealTimers())
+  const run = async ({ lab }: Part) => (await runSchedule(lab, schedule)).violation
+  expect(await run(buggy)).toEqual(violation)
+  expect(await run(loadedPart(buggy.number))).toBeNull()
+}
 
-test.each(GALLERY.filter(({ told }) => told.length > 0))(
-  '$name fails its explorer case as recorded, and the original passes',
-  async (bug) => {
-    // One bug reads the wall clock, so freeze it.
-    vi.useFakeTimers({ toFake: ['Date'] })
-    onTestFinished(() => void vi.useRealTimers())
-    const { schedule, violation } = cases[bug.name as keyof typeof cases]
-    const run = async ({ lab }: Part) =>
-      (await runSchedule(lab, schedule as unknown as FailingCase['schedule'])).violation
-    expect(await run(await withMistake(bug))).toEqual(violation)
-    expect(await run(loadedPart(bug.part))).toBeNull()
+async function replayTraceOnPage(buggy: Part, { schedule, violation }: FailingCase) {
+  const { servers } = schedule
+  const story = encodeTrace(schedule.story as TraceEvent[])
+  expect(decodeTrace(story, servers)).toEqual(schedule.story)
+  const recording = { part: buggy.number, servers, seed: 1, story, actions: [] }
+  expect(fromHash(toHash(recording, 0))).toEqual({ recording, time: 0 })
+  const playback = new Playback(recording, buggy)
+  await playback.runToViolation()
+  expect(playback.twin?.violation?.invariant).toBe(violation.invariant)
+  expect(playback.time).toBeCloseTo(violation.atMs)
+  await playback.goTo(QUIET_PERIOD_MS + 1)
+  expect(playback.simulation.violation).toBeNull()
+  expect(playback.simulation.leader).not.toBeNull()
+}
+
+/** Between them, these have a playground run, a shortest trace and an explorer case. */
+const SAMPLE = ['figure-8', 'torn-tail-left']
+const REST = GALLERY.map(({ name }) => name).filter((name) => !SAMPLE.includes(name))
+const FAILS_STORED_RUNS = '%s fails its stored runs, and the original passes them'
+
+test.each(SAMPLE)(FAILS_STORED_RUNS, expectStoredRunsToFail)
+test.each(REST)(FAILS_STORED_RUNS, { tags: 'slow' }, expectStoredRunsToFail)
+
+test.each(['figure-8', 'rename-not-synced', 'learners-counted'])(
+  'the page’s copy of %s has the bug, and changes exactly one file',
+  { tags: 'slow' },
+  async (name) => {
+    const bug = findBug(name)
+    const buggy = await withMistake(bug)
+    const { sources } = loadedPart(bug.part)
+    expect(buggy.sources.filter((source) => !sources.includes(source))).toEqual([
+      { file: findGalleryBug(name).path, text: applyBug(findGalleryBug(name)) },
+    ])
+    if (EXPLORER_CASES[name]) await replayInExplorer(buggy, EXPLORER_CASES[name])
+    else expect(await findViolation(buggy, failingRecording(bug))).not.toBeNull()
   },
 )
 
@@ -84,7 +125,9 @@ test('playback stops at a violation, and the original can continue', async () =>
   expect(playback.twin?.violation).toBeNull()
 })
 
-test('without a violation, playback stops at the time limit', async () => {
+test('without a violation, playback stops at the time limit', {
+  tags: 'slow',
+}, async () => {
   const bug = findBug('file-not-locked')
   const recording = { part: 3, servers: 3, seed: 1, actions: [], mistake: bug.name }
   const playback = new Playback(recording, await withMistake(bug))

@@ -1,33 +1,8 @@
-/** Encoding model checker traces in links, and replaying them in the playground. */
-import type { TraceEvent } from 'tools/model-check/trace'
+/** Links that contain a model checker trace. */
 import { expect, test } from 'vitest'
-import shortest from '../../tools/gallery/shortest.json' with { type: 'json' }
-import { GALLERY, type GalleryBug } from '../src/sim/gallery.ts'
-import { fromHash, LinkError, toHash } from '../src/sim/link.ts'
-import { QUIET_PERIOD_MS } from '../src/sim/liveness.ts'
-import { withMistake } from '../src/sim/part.ts'
+import { fromHash, LinkError } from '../src/sim/link.ts'
 import { Playback } from '../src/sim/playback.ts'
-import { decodeTrace, encodeTrace } from '../src/sim/trace-codec.ts'
 import './parts.ts'
-
-test.each(Object.entries(shortest))(
-  'the shortest trace for %s fails with the bug and passes without it',
-  async (name, { schedule, violation }) => {
-    const bug = GALLERY.find((each) => each.name === name) as GalleryBug
-    const { servers } = schedule
-    const story = encodeTrace(schedule.story as TraceEvent[])
-    expect(decodeTrace(story, servers)).toEqual(schedule.story)
-    const recording = { part: bug.part, servers, seed: 1, story, actions: [] }
-    expect(fromHash(toHash(recording, 0))).toEqual({ recording, time: 0 })
-    const playback = new Playback(recording, await withMistake(bug))
-    await playback.runToViolation()
-    expect(playback.twin?.violation?.invariant).toBe(violation.invariant)
-    expect(playback.time).toBeCloseTo(violation.atMs)
-    await playback.goTo(QUIET_PERIOD_MS + 1)
-    expect(playback.simulation.violation).toBeNull()
-    expect(playback.simulation.leader).not.toBeNull()
-  },
-)
 
 const CLUSTER = { part: 3, servers: 3, seed: 1, actions: [] }
 

@@ -2,14 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import {
-  applyBug,
-  compileWithBug,
-  findGalleryBug,
-  readGallery,
-} from '../../src/parts/gallery-bugs.ts'
+import { applyBug, findGalleryBug, readGallery } from '../../src/parts/gallery-bugs.ts'
 import { makePipe } from '../pipe.ts'
-import { findFailingSeed, SLOW } from './helpers.ts'
+import { findFailingSeed } from './helpers.ts'
 
 const { mistakes: gallery, problems } = readGallery()
 
@@ -23,11 +18,12 @@ test('the gallery has bugs in every group', () => {
   ])
 })
 
-test.each(gallery)('$name applies to its part and compiles', SLOW, async (bug) => {
-  const code = await compileWithBug(bug)
-  expect(code).toContain('ConsensusModule')
-  expect(bug.path.startsWith(`${bug.part}/src/`)).toBe(true)
-  expect(bug.breaks).toMatch(/\d|Figure/)
+test('every bug applies to its part and cites the paper', () => {
+  for (const bug of gallery) {
+    expect(() => applyBug(bug)).not.toThrow()
+    expect(bug.path.startsWith(`${bug.part}/src/`), bug.name).toBe(true)
+    expect(bug.breaks, bug.name).toMatch(/\d|Figure/)
+  }
 })
 
 test('invalid gallery files are reported, and the valid ones still load', () => {
@@ -68,23 +64,12 @@ test('a diff that no longer applies is rejected by name', () => {
   )
 })
 
+// The stored counterexamples in playground/test/gallery.test.ts cover other invariants.
 test.each([
-  ['second-vote', 'One Vote per Term'],
-  ['votes-kept', 'Election Safety'],
-  ['log-by-term', 'Leader Completeness'],
-  ['truncate-always', 'State Machine Safety'],
-  ['commit-index-falls', 'Monotonic Commit'],
-  ['term-not-synced', 'Monotonic Term'],
-  ['torn-tail-left', 'Durability'],
-  ['leader-not-counted', 'Availability'],
-  ['waits-too-late', 'Availability'],
   ['clock-in-state-machine', 'Equal States'],
   ['deposed-is-not-done', 'Not Done Is Never'],
-  ['reads-beside-log', 'Linearizability'],
   ['waiting-forgotten', 'Every Request Is Answered'],
-  ['lease-without-promise', 'Lease Safety'],
-  ['check-quorum-counts-rounds', 'Leader Stability'],
-])('%s violates %s', SLOW, async (name, invariant) => {
+])('%s violates %s', { tags: 'slow' }, async (name, invariant) => {
   const { violation } = await findFailingSeed(name, 500)
   expect(violation.invariant).toBe(invariant)
 })

@@ -101,6 +101,7 @@ test.each(readPuzzles())('puzzle $number has an answer and three hints', (puzzle
   expect(solution.functions.length).toBeGreaterThan(0)
   for (const line of solution.lines)
     expect(checkGuess(solution, solution.file, line)).toBe('right')
+  expect(solution.text).not.toContain(mistake.title)
   for (const hint of hintsFor(solution, mistake)) {
     expect(hint).not.toContain(mistake.name)
     expect(hint).not.toContain(mistake.title)
