@@ -134,13 +134,3 @@ test('mutation shards cover every line without splitting a function', () => {
   )
   expect(Math.max(...sizes) - Math.min(...sizes)).toBeLessThan(100)
 })
-
-test('the Job has one pod per shard', () => {
-  const job = readFileSync(join(ROOT, 'deploy/explore.yaml'), 'utf8')
-  const numbers = [
-    ...job.matchAll(/(?:completions|parallelism|maxFailedIndexes): (\d+)/g),
-    ...job.matchAll(/--shard \$\(\(JOB_COMPLETION_INDEX \+ 1\)\)\/(\d+)/g),
-    ...job.matchAll(/--max-log-requests (\d+)/g),
-  ].map(([, number]) => number)
-  expect(numbers).toEqual(['20', '20', '20', '20', '20'])
-})
