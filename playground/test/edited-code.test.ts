@@ -1,6 +1,6 @@
 /** The user's own code changes: running them, stopping them and sharing them. */
 import { runInThisContext } from 'node:vm'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { createChange, decodeChange, originalSource } from '../src/own/index.ts'
 import type { WorkerReply, WorkerRequest } from '../src/own/protocol.ts'
 import { RemoteRun, WorkerClient, type WorkerPort } from '../src/own/remote.ts'
@@ -11,7 +11,7 @@ import { LinkError } from '../src/sim/link.ts'
 import { loadedPart } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import type { RemotePart } from '../src/sim/remote-part.ts'
-import { PARTS } from './parts.ts'
+import { testEachPart } from './each-part.ts'
 
 /** A fake worker on this thread. Messages are cloned, as they are between threads. */
 function inProcessPort(): WorkerPort {
@@ -53,9 +53,9 @@ async function editedPart(part: number, from: string, to: string, open = inProce
 
 const RUN = { servers: 4, seed: 7, actions: [] }
 
-test.each(PARTS.map(({ number }) => number))(
-  'part %i produces the same events in the worker as in the page',
-  async (part) => {
+testEachPart(
+  'the worker produces the same events as the page',
+  async ({ number: part }) => {
     const { own: edited, workshop: worker } = await editedPart(part, '', '')
     expect(await worker.check()).toBeNull()
     const actions = [
@@ -156,6 +156,8 @@ test('an exception is reported with its line', async () => {
 })
 
 test('an infinite loop is stopped, and the next run gets a new worker', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
+  onTestFinished(() => void vi.useRealTimers())
   let opened = 0
   const open = () => {
     opened += 1
@@ -165,6 +167,7 @@ test('an infinite loop is stopped, and the next run gets a new worker', async ()
     if (opened === 1) {
       port.postMessage = (request) => {
         if (request.do !== 'runTo' || request.time < 100) send(request)
+        else vi.runOnlyPendingTimers()
       }
     }
     return port
@@ -199,7 +202,9 @@ test.each([
   await expect(decodeChange(packed, part)).rejects.toThrow(reason)
 })
 
-test('a change that is too long or no longer applies is rejected', async () => {
+test('a change that is too long or no longer applies is rejected', {
+  tags: 'slow',
+}, async () => {
   const header = originalSource(1).replace(
     'Part 1: leader election',
     'Part 1: elections',

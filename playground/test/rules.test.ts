@@ -1,6 +1,6 @@
 /** Checks against real runs that each event's explanation shows the code behind it. */
 import { RULE_NAMES, type RuleName, ruleNameForEvent } from 'tools/testlog/rules'
-import { expect, test, vi } from 'vitest'
+import { expect, test } from 'vitest'
 import type { Recording } from '../src/sim/action.ts'
 import { excerptContaining, methodExcerpt } from '../src/sim/excerpt.ts'
 import { explain } from '../src/sim/explain.ts'
@@ -9,6 +9,7 @@ import { Playback } from '../src/sim/playback.ts'
 import { anchorForRule, isClientRpc } from '../src/sim/rules.ts'
 import { SCENES } from '../src/sim/scenes.ts'
 import type { PlayEvent, PlaygroundSimulation } from '../src/sim/simulation.ts'
+import { testEachPart } from './each-part.ts'
 import { PARTS } from './parts.ts'
 
 interface TracedEvent {
@@ -25,7 +26,8 @@ interface Line {
 const STACK_DEPTH = 12
 /** The frame of `trace` itself, plus its caller. */
 const MIN_RAFT_FRAMES = 2
-const END_MS = 8000
+/** How long a recording continues after its last action. */
+const SETTLE_MS = 1000
 
 /** Two candidates compete in one term, and one wins. */
 const RIVALS: Recording = {
@@ -62,6 +64,8 @@ const CLIENTS: Recording = {
       { do: 'restart', at: 3010, server } as const,
     ]),
     { do: 'ask', at: 3100, what: 'put', key: 'y', value: '3' },
+    // This keeps the run going until the clients give up.
+    { do: 'mend', at: 7000, server: 0, other: 1 },
   ],
 }
 
@@ -135,26 +139,59 @@ async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
 async function play(recording: Recording): Promise<TracedEvent[]> {
   const module = Object.getPrototypeOf(consensusModule(new Playback(recording)))
   const stacks: Line[][] = []
-  const originalLimit = Error.stackTraceLimit
-  Error.stackTraceLimit = STACK_DEPTH
   const { trace } = module
-  const spy = vi.spyOn(module, 'trace').mockImplementation(function (
-    this: unknown,
-    ...logged
-  ) {
-    stacks.push(parseStack(new Error().stack ?? ''))
+  module.trace = function (...logged: unknown[]) {
+    stacks.push(currentStack())
     trace.apply(this, logged)
-  })
-  const playback = new Playback(recording)
-  await playback.goTo(END_MS)
-  if (loadedPart(recording.part).hasLog) {
-    await playback.act({ do: 'submit', server: 0, command: 'late' })
   }
-  spy.mockRestore()
-  Error.stackTraceLimit = originalLimit
+  const playback = new Playback(recording)
+  try {
+    await playback.goTo(
+      Math.max(0, ...recording.actions.map(({ at }) => at)) + SETTLE_MS,
+    )
+    if (loadedPart(recording.part).hasLog) {
+      await playback.act({ do: 'submit', server: 0, command: 'late' })
+    }
+  } finally {
+    module.trace = trace
+  }
   return playback.simulation.events.map((event) => {
     return { event, lines: event.server === undefined ? [] : (stacks.shift() ?? []) }
   })
+}
+
+const knownStacks = new Map<string, Line[]>()
+
+/** Applying source maps is slow, so it's done once per distinct stack. */
+function currentStack(): Line[] {
+  const { prepareStackTrace, stackTraceLimit } = Error
+  Error.stackTraceLimit = STACK_DEPTH
+  Error.prepareStackTrace = (error, frames) => {
+    const key = frames
+      .map((frame) => `${frame.getFileName()}:${frame.getPosition()}`)
+      .join()
+    const lines = knownStacks.get(key) ?? parseStack(prepareStackTrace(error, frames))
+    knownStacks.set(key, lines)
+    return lines
+  }
+  const lines = new Error().stack as unknown as Line[]
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit })
+  return lines
+}
+
+/** One event of each kind, since most are heartbeats that differ only in numbers. */
+async function distinctEvents(part: Part): Promise<TracedEvent[]> {
+  const events = (await traceEvents(part)).map((traced) => {
+    const { event, lines } = traced
+    const kind = [
+      ruleNameForEvent(event, part.hasLog),
+      event.msg.replaceAll(/\d+/g, ''),
+      event.rpc?.args.reason,
+      ...lines.map(({ line }) => line),
+    ]
+    return [kind.join(), traced] as const
+  })
+  return [...new Map(events).values()]
 }
 
 /** From part 4 on, a server is a service that wraps the consensus module. */
@@ -168,54 +205,49 @@ function parseStack(stack: string): Line[] {
   return [...frames].map(([, file = '', line]) => ({ file, line: Number(line) }))
 }
 
-test.each(PARTS)(
-  'part $number: each explanation shows the code that logged the event',
-  async (part) => {
-    for (const { event, lines } of await traceEvents(part)) {
-      const { title, excerpt } = explain(event, part)
-      // Skip events logged by the transport or the simulator.
-      if (lines.length < MIN_RAFT_FRAMES || excerpt === null) continue
-      const end = excerpt.firstLine + excerpt.lines.length
-      const isOnStack = lines.some(({ file, line }) => {
-        return file === excerpt.file && line >= excerpt.firstLine && line < end
-      })
-      const where = `${event.msg} (${lines.map(({ line }) => line).join(', ')})`
-      expect(isOnStack, `${where}: “${title}” is in ${excerpt.symbol}`).toBe(true)
-    }
-  },
-)
+testEachPart('each explanation shows the code that logged the event', async (part) => {
+  const events = await distinctEvents(part)
+  expect(events.some(({ lines }) => lines.length >= MIN_RAFT_FRAMES)).toBe(true)
+  for (const { event, lines } of events) {
+    const { title, excerpt } = explain(event, part)
+    // Skip events logged by the transport or the simulator.
+    if (lines.length < MIN_RAFT_FRAMES || excerpt === null) continue
+    const end = excerpt.firstLine + excerpt.lines.length
+    const isOnStack = lines.some(({ file, line }) => {
+      return file === excerpt.file && line >= excerpt.firstLine && line < end
+    })
+    const where = `${event.msg} (${lines.map(({ line }) => line).join(', ')})`
+    expect(isOnStack, `${where}: “${title}” is in ${excerpt.symbol}`).toBe(true)
+  }
+})
 
-test.each(PARTS)(
-  'part $number: every rule that fires highlights a line of code',
-  async (part) => {
-    for (const { event } of await traceEvents(part)) {
-      const name = ruleNameForEvent(event, part.hasLog)
-      expect(name, `${event.event}: ${event.msg}`).not.toBeNull()
-      const anchor = anchorForRule(name ?? 'world')
-      const marked = explain(event, part).excerpt?.markedLine ?? 0
-      if (anchor) expect(marked, `${name} in ${anchor.symbol}`).toBeGreaterThan(0)
-    }
-  },
-)
+testEachPart('every rule that fires highlights a line of code', async (part) => {
+  for (const { event } of await distinctEvents(part)) {
+    const name = ruleNameForEvent(event, part.hasLog)
+    expect(name, `${event.event}: ${event.msg}`).not.toBeNull()
+    const anchor = anchorForRule(name ?? 'world')
+    const marked = explain(event, part).excerpt?.markedLine ?? 0
+    if (anchor) expect(marked, `${name} in ${anchor.symbol}`).toBeGreaterThan(0)
+  }
+})
 
-test.each(PARTS)(
-  'part $number: only real term increases are explained as such',
-  async (part) => {
-    const terms = new Map<number, number>()
-    for (const { event } of await traceEvents(part)) {
-      const { server = -1, term = 0 } = event
-      if (event.time === 0) terms.clear()
-      const name = ruleNameForEvent(event, part.hasLog)
-      const termIncreased = term > (terms.get(server) ?? 0)
-      if (name === 'follower') expect(termIncreased, event.msg).toBe(true)
-      if (name === 'giveUp') expect(termIncreased, event.msg).toBe(false)
-      // A persist event in mid-transition already has the new term.
-      if (event.event !== 'persist') terms.set(server, term)
-    }
-  },
-)
+testEachPart('only real term increases are explained as such', async (part) => {
+  const terms = new Map<number, number>()
+  for (const { event } of await traceEvents(part)) {
+    const { server = -1, term = 0 } = event
+    if (event.time === 0) terms.clear()
+    const name = ruleNameForEvent(event, part.hasLog)
+    const termIncreased = term > (terms.get(server) ?? 0)
+    if (name === 'follower') expect(termIncreased, event.msg).toBe(true)
+    if (name === 'giveUp') expect(termIncreased, event.msg).toBe(false)
+    // A persist event in mid-transition already has the new term.
+    if (event.event !== 'persist') terms.set(server, term)
+  }
+})
 
-test('every rule fires, and only for the expected kinds of event', async () => {
+test('every rule fires, and only for the expected kinds of event', {
+  tags: 'slow',
+}, async () => {
   const shapes = new Map<RuleName, Set<string>>()
   for (const part of PARTS) {
     for (const { event } of await traceEvents(part)) {

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -7,9 +8,6 @@ import {
   checkToolImports,
   type ImportReport,
 } from '../src/checks/imports.ts'
-
-/** Enough to start a process on a busy machine. */
-const TIMEOUT_MS = 30_000
 
 type FileContents = Readonly<Record<string, string>>
 
@@ -52,9 +50,7 @@ function partProblems(files: FileContents, settings = {}): Promise<string[]> {
   return problemsIn(all, (root) => checkPartImports(root, ['part4']))
 }
 
-test('an allowed import passes', {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test('an allowed import passes', async () => {
   const files = {
     'tools/src/simulator/a.ts': "import { b } from '../testlog/b.ts'\nb()\n",
     'tools/src/testlog/b.ts': 'export const b = () => {}\n',
@@ -62,9 +58,7 @@ test('an allowed import passes', {
   expect(await toolProblems(files)).toEqual([])
 })
 
-test('upward imports, cycles, unlisted modules and Node in pages are reported', {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test('upward imports, cycles, unlisted modules and Node in pages are reported', async () => {
   const problems = await toolProblems({
     'tools/src/simulator/a.ts':
       "import type { B } from '../testlog/b.ts'\nexport type A = B\n",
@@ -89,9 +83,7 @@ test('upward imports, cycles, unlisted modules and Node in pages are reported', 
   ])
 })
 
-test('layered imports within a part pass', {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test('layered imports within a part pass', async () => {
   const files = {
     'messages.ts': 'export type Term = number\n',
     'raft.ts': "export type * from './messages.ts'\n",
@@ -102,9 +94,7 @@ test('layered imports within a part pass', {
   expect(await partProblems(files)).toEqual([])
 })
 
-test('a type-only cycle and an import in messages.ts are reported', {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test('a type-only cycle and an import in messages.ts are reported', async () => {
   const files = {
     'messages.ts': "import type { Entry } from './log.ts'\nexport type A = Entry\n",
     'log.ts': 'export type Entry = string\n',
@@ -117,9 +107,7 @@ test('a type-only cycle and an import in messages.ts are reported', {
   ])
 })
 
-test('only listed files may import from src/operation', {
-  timeout: TIMEOUT_MS,
-}, async () => {
+test('only listed files may import from src/operation', async () => {
   const files = {
     'main.ts': "await import('./operation/serve.ts')\n",
     'raft.ts': "import type { A } from './operation/serve.ts'\nexport type B = A\n",

@@ -3,6 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { readLines } from '../src/cli/lines.ts'
 import { seeded } from '../src/harness/seeded.ts'
+import { testAtSizes } from './sizes.ts'
 
 /** Reads lines from bytes that arrive in chunks of the given size. */
 async function read(bytes: Buffer, size = 64 * 1024): Promise<string[]> {
@@ -64,16 +65,20 @@ describe('the line reader', () => {
     )
   })
 
-  test('returns the same lines after gzip and arbitrary chunking', async () => {
-    const line = fc.string({ unit: 'grapheme-ascii' })
-    const lines = fc.array(line, { minLength: 1, maxLength: 20 })
-    const property = fc.asyncProperty(
-      lines,
-      fc.integer({ min: 1, max: 9 }),
-      expectSameLines,
-    )
-    await fc.assert(property, seeded(200))
-  })
+  testAtSizes(
+    'returns the same lines after gzip and arbitrary chunking',
+    { quick: 20, full: 200 },
+    async (runs) => {
+      const line = fc.string({ unit: 'grapheme-ascii' })
+      const lines = fc.array(line, { minLength: 1, maxLength: 20 })
+      const property = fc.asyncProperty(
+        lines,
+        fc.integer({ min: 1, max: 9 }),
+        expectSameLines,
+      )
+      await fc.assert(property, seeded(runs))
+    },
+  )
 })
 
 async function expectSameLines(lines: string[], size: number): Promise<void> {

@@ -14,7 +14,7 @@ function sendRaw(address: string, request: string) {
   return { socket, heard: text(socket) }
 }
 
-describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
+describe.each(['part4', 'part5', 'part6', 'part7'])('%s', { tags: 'slow' }, (part) => {
   test('bytes beyond Content-Length are rejected as a separate request', async () => {
     const { leader } = await startHttpCluster(part, 1)
     const head = `PUT /kv/x HTTP/1.1\r\nHost: ${leader}\r\nContent-Length: 3\r\n\r\n`
@@ -79,6 +79,7 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', (part) => {
 
 test.each(['part5', 'part6', 'part7'])(
   '%s accepts a quoted Idempotency-Key, and rejects its reuse',
+  { tags: 'slow' },
   async (part) => {
     const { leader } = await startHttpCluster(part, 1)
     const created = await fetch(`http://${leader}/sessions`, { method: 'POST' })

@@ -34,7 +34,7 @@ test.each([
   ['src/main.ts', 'src/operation/main.ts'],
   ['main.ts', 'src/operation/main.ts'],
   ['src/clock.ts', 'src/operation/transport.ts'],
-])('diff --file %s shows %s', async (file, current) => {
+])('diff --file %s shows %s', { tags: 'slow' }, async (file, current) => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-old-paths-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const args = ['--file', file, '--no-open', '--out', join(folder, 'page.html')]

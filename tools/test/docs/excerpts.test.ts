@@ -170,7 +170,7 @@ test('an excerpt of more than 15 lines is too long', () => {
 })
 
 test('every symbol in the parts is found with the right boundaries', {
-  timeout: 60_000,
+  tags: 'slow',
 }, () => {
   for (const part of ['part1', 'part2', 'part3']) {
     for (const file of ['raft.ts', 'server.ts', 'storage.ts']) {

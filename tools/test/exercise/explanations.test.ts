@@ -1,3 +1,4 @@
+// @module-tag slow
 /**
  * How the grader explains common bugs. EXERCISE_ALL=1 tries all of them, and prints a
  * summary of each.

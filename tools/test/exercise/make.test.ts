@@ -22,13 +22,16 @@ test('every part that has a chapter has an exercise', () => {
 describe.each(partsWithExercise(ROOT))('the plan for %s', (part) => {
   const { stages, files } = readPlan(ROOT, part)
   const read = (file: string) => readFileSync(join(ROOT, part, file), 'utf8')
+  const methods = stages
+    .flatMap(({ write }) => write)
+    .map(({ symbol, rule }) => ({ ...parseSymbol(symbol), rule }))
+  const methodsIn = (file: string) => methods.filter((method) => method.file === file)
+  const methodFiles = new Set(methods.map(({ file }) => file))
 
   test('refers to existing methods and headings, and lists each test once', () => {
-    for (const { symbol } of stages.flatMap(({ write }) => write)) {
-      const { file, name } = parseSymbol(symbol)
-      expect(findFunctionBodies(read(file), file).map((body) => body.name)).toContain(
-        name,
-      )
+    for (const file of methodFiles) {
+      const names = findFunctionBodies(read(file), file).map(({ name }) => name)
+      for (const { name } of methodsIn(file)) expect(names).toContain(name)
     }
     const chapter = readFileSync(join(ROOT, 'docs', `${part}.md`), 'utf8')
     const headings = parseHeadings(chapter).map(({ text }) => text)
@@ -42,14 +45,15 @@ describe.each(partsWithExercise(ROOT))('the plan for %s', (part) => {
   })
 
   test('documents every method that the student must write', () => {
-    for (const { symbol, rule } of stages.flatMap(({ write }) => write)) {
-      const { file, name } = parseSymbol(symbol)
+    for (const file of methodFiles) {
       const text = read(file)
-      const { firstLine = 0 } =
-        findDefinitions(text, file).find((definition) => definition.name === name) ?? {}
-      const above = text.split('\n')[firstLine - 2] ?? ''
-      const hasText = rule !== undefined || above.trimEnd().endsWith('*/')
-      expect(hasText, `${symbol} is undocumented`).toBe(true)
+      const definitions = findDefinitions(text, file)
+      for (const { name, rule } of methodsIn(file)) {
+        const { firstLine = 0 } = definitions.find((found) => found.name === name) ?? {}
+        const above = text.split('\n')[firstLine - 2] ?? ''
+        const hasText = rule !== undefined || above.trimEnd().endsWith('*/')
+        expect(hasText, `${file}#${name} is undocumented`).toBe(true)
+      }
     }
   })
 })
@@ -90,7 +94,9 @@ test('provided lines are kept before or after the stub', () => {
   expect(take({ from: 'return' })).toMatch(/\{\n +throw new .*\n +return b \+ 1\n {2}\}/)
 })
 
-test('a BOM and CRLF line endings do not affect carried-over code', () => {
+test('a BOM and CRLF line endings do not affect carried-over code', {
+  tags: 'slow',
+}, () => {
   const made = [String, (text: string) => `\ufeff${text.replaceAll('\n', '\r\n')}`].map(
     (saved) => {
       const first = copySolution('part1')
@@ -177,7 +183,7 @@ describe('the command', () => {
     expect(() => give('majority')).toThrow(/raft\.ts has a syntax error at line 1: /)
   })
 
-  test('code can be carried over from a backup folder', () => {
+  test('code can be carried over from a backup folder', { tags: 'slow' }, () => {
     const first = emptyFolder('part1')
     const options = { root: ROOT, part: 'part1', folder: first, stage: 2 }
     makeExercise({ ...options, force: false })

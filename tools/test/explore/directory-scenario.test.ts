@@ -11,17 +11,19 @@ import type { Schedule } from '../../src/explore/schedule.ts'
 import { assertScheduleSupported } from '../../src/explore/search.ts'
 import { compilePart } from '../../src/parts/compile.ts'
 import { compileWithBug, findGalleryBug } from '../../src/parts/gallery-bugs.ts'
-import { defaultSchedule, SLOW } from './helpers.ts'
+import { testAtSizes } from '../sizes.ts'
+import { defaultSchedule } from './helpers.ts'
 
 const part5 = await loadPart(await compilePart('part5'))
 const part6 = await loadPart(await compilePart('part6'))
-const seeds = Array.from({ length: 1000 }, (_, i) => i + 1)
 
 /** Overrides that leave only the directory scenario. */
 const noFaults = { faults: [], file: null, lease: false, commandLength: 0 }
 
-function schedulesWithScenario(part: typeof part6): Schedule[] {
-  return seeds.map((seed) => defaultSchedule(part, seed)).filter(({ folder }) => folder)
+function schedulesWithScenario(part: typeof part6, seeds = 100): Schedule[] {
+  return Array.from({ length: seeds }, (_, i) => defaultSchedule(part, i + 1)).filter(
+    ({ folder }) => folder,
+  )
 }
 
 async function openerWithBug(bug: string): Promise<OpenDirectory> {
@@ -29,18 +31,22 @@ async function openerWithBug(bug: string): Promise<OpenDirectory> {
   return part.storage?.openFolder as OpenDirectory
 }
 
-test('acknowledged data survives every outcome of a power failure', SLOW, () => {
-  const scenarios = schedulesWithScenario(part6).map(
-    ({ folder }) => folder as DirectoryScenario,
-  )
-  const kinds = scenarios.flatMap(({ steps }) => steps.map(({ kind }) => kind))
-  expect(new Set(kinds)).toEqual(new Set(['vote', 'entries', 'take', 'install']))
-  const completed = scenarios.map((scenario) =>
-    runDirectoryScenario(part6.storage?.openFolder as OpenDirectory, scenario),
-  )
-  // Power fails both during a step and after it.
-  expect(new Set(completed)).toEqual(new Set([true, false]))
-})
+testAtSizes(
+  'acknowledged data survives every outcome of a power failure',
+  { quick: 100, full: 1_000 },
+  (seeds) => {
+    const scenarios = schedulesWithScenario(part6, seeds).map(
+      ({ folder }) => folder as DirectoryScenario,
+    )
+    const kinds = scenarios.flatMap(({ steps }) => steps.map(({ kind }) => kind))
+    expect(new Set(kinds)).toEqual(new Set(['vote', 'entries', 'take', 'install']))
+    const completed = scenarios.map((scenario) =>
+      runDirectoryScenario(part6.storage?.openFolder as OpenDirectory, scenario),
+    )
+    // Power fails both during a step and after it.
+    expect(new Set(completed)).toEqual(new Set([true, false]))
+  },
+)
 
 test('a part without snapshots gets no directory scenarios', () => {
   expect(schedulesWithScenario(part5)).toEqual([])
@@ -66,7 +72,9 @@ function violationsAtEveryCrashPoint(
   return messages
 }
 
-test('detects compacting the log before the snapshot is durable', async () => {
+test('detects compacting the log before the snapshot is durable', {
+  tags: 'slow',
+}, async () => {
   const steps = [
     { kind: 'entries', count: 4, back: 0 },
     { kind: 'take', behind: 1, meanwhile: 0 },
@@ -84,7 +92,7 @@ test('detects compacting the log before the snapshot is durable', async () => {
   ).toEqual(new Set())
 })
 
-test('detects a rename without a directory fsync', async () => {
+test('detects a rename without a directory fsync', { tags: 'slow' }, async () => {
   const steps = [{ kind: 'install', ahead: 3, isOther: false }] as const
   const messages = violationsAtEveryCrashPoint(
     await openerWithBug('rename-not-synced'),

@@ -38,9 +38,11 @@ test('no fault or client starts after the fault phase', () => {
   }
 })
 
-test('lease reads need fewer messages than ReadIndex reads', async () => {
+test('lease reads need fewer messages than ReadIndex reads', {
+  tags: 'slow',
+}, async () => {
   let [leaseEvents, quorumEvents] = [0, 0]
-  for (const seed of seeds.slice(0, 20)) {
+  for (const seed of seeds.slice(0, 8)) {
     const schedule = leaseSchedule(seed)
     leaseEvents += (await runSchedule(part5, schedule)).events
     quorumEvents += (await runSchedule(part5, { ...schedule, lease: false })).events

@@ -34,7 +34,9 @@ test('a leader that floods a follower is caught after a removal', SLOW, async ()
   expect((await runSchedule(part7, schedule)).violation).toBeNull()
 })
 
-test('at least 1 seed in 200 overwrites entries from several terms', SLOW, async () => {
+test('at least 1 seed in 200 overwrites entries from several terms', {
+  tags: 'slow',
+}, async () => {
   const seeds = 1_000
   let overwrites = 0
   for (let seed = 1; seed <= seeds; seed += 1) {

@@ -174,7 +174,7 @@ test(
   },
 )
 
-test('servers that send messages endlessly are stopped', SLOW, async () => {
+test('servers that send messages endlessly are stopped', { tags: 'slow' }, async () => {
   const { violation } = await findFailingSeed('endless-retransmission', 100)
   expect(violation.invariant).toBe('Bounded Work')
 })
@@ -196,7 +196,7 @@ test('an unstable leader is a violation', SLOW, async () => {
   expect(violation.message).toMatch(/within 400 ms it is|did not last for 150 ms/)
 })
 
-test('the write-ahead log handles every file fault', SLOW, () => {
+test('the write-ahead log handles every file fault', { tags: 'slow' }, () => {
   const { openFile } = part3.storage as NonNullable<Part['storage']>
   const steps: WalScenario['steps'] = [
     { kind: 'vote', term: 1, votedFor: 0 },
@@ -229,19 +229,17 @@ test('a reused temp directory starts empty and is removed at the end', async () 
   expect([...directories, use()].some((directory) => existsSync(directory))).toBe(false)
 })
 
-test(
-  'a follower that loses its last entry must not cause a request storm',
-  SLOW,
-  async () => {
-    const schedule = { ...NO_FAULTS, commandsAtMs: [500], forgets: true }
-    expect((await runSchedule(part3, schedule)).violation).toBeNull()
-    expect(faultsIn(await logOf(part3, schedule))).toContainEqual(
-      expect.objectContaining({ kind: 'forget' }),
-    )
-    const { violation } = await findFailingSeed('hurries-who-forgot', 100)
-    expect(violation.message).toMatch(/^Bounded Work: server \d has lost its last entry/)
-  },
-)
+test('a follower that loses its last entry must not cause a request storm', {
+  tags: 'slow',
+}, async () => {
+  const schedule = { ...NO_FAULTS, commandsAtMs: [500], forgets: true }
+  expect((await runSchedule(part3, schedule)).violation).toBeNull()
+  expect(faultsIn(await logOf(part3, schedule))).toContainEqual(
+    expect.objectContaining({ kind: 'forget' }),
+  )
+  const { violation } = await findFailingSeed('hurries-who-forgot', 100)
+  expect(violation.message).toMatch(/^Bounded Work: server \d has lost its last entry/)
+})
 
 test('leadership transfers overlap with membership changes', () => {
   const overlapping = Array.from(

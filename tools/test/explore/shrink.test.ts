@@ -8,7 +8,9 @@ import { findFailingSeed, SLOW } from './helpers.ts'
 /** A small budget keeps the tests fast. */
 const MAX_EVENTS = 300_000
 
-test('a shrunk schedule is smaller and violates the same invariant', SLOW, async () => {
+test('a shrunk schedule is smaller and violates the same invariant', {
+  tags: 'slow',
+}, async () => {
   for (const bug of ['half-is-enough', 'vote-not-saved', 'damage-skipped']) {
     const { part, schedule, violation } = await findFailingSeed(bug, 100)
     const shrunk = await shrink(part, schedule, violation, MAX_EVENTS)

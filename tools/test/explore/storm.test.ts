@@ -30,7 +30,9 @@ test('immediate retries multiplied by duplicates are not a violation', async () 
   expect(await violationOf(RETRYING)).toBeNull()
 })
 
-test('a leader that sends again after every reply violates Bounded Work', async () => {
+test('a leader that sends again after every reply violates Bounded Work', {
+  tags: 'slow',
+}, async () => {
   const looping = RETRYING.replace(
     'this.noteProgress(peer, matchIndex, matchIndex + 1)',
     '$&; this.sendAppendEntries(peer)',

@@ -53,6 +53,7 @@ const readContents = (folder: string) =>
 
 test.each(combinations)(
   'given a directory from %s, %s loads all of it or changes nothing',
+  { tags: 'slow' },
   async (writer, part) => {
     const folder = copySample(writer)
     const before = readContents(folder)
@@ -88,7 +89,9 @@ test.each(combinations)(
   },
 )
 
-test('a part 6 snapshot can bootstrap a server that joins part 7', async () => {
+test('a part 6 snapshot can bootstrap a server that joins part 7', {
+  tags: 'slow',
+}, async () => {
   const first = await start('part7', copySample('part6'))
   const second = await start('part7', mkdtempSync(join(copies, 'new-')), [first.address])
   await second.server.join()
@@ -98,7 +101,9 @@ test('a part 6 snapshot can bootstrap a server that joins part 7', async () => {
   await first.server.stop()
 })
 
-test('a backup from part 6 or 7 restores to a new cluster', async () => {
+test('a backup from part 6 or 7 restores to a new cluster', {
+  tags: 'slow',
+}, async () => {
   for (const writer of ['part6', 'part7']) {
     const file = join(SAMPLES, writer, 'raft.log.snapshot-18')
     const folder = join(mkdtempSync(join(copies, 'new-')), 'data')
@@ -111,7 +116,9 @@ test('a backup from part 6 or 7 restores to a new cluster', async () => {
   }
 })
 
-test('earlier parts reject a directory that part 7 has just created', async () => {
+test('earlier parts reject a directory that part 7 has just created', {
+  tags: 'slow',
+}, async () => {
   const folder = mkdtempSync(join(copies, 'new-'))
   const { server } = await start('part7', folder)
   await server.stop()

@@ -1,6 +1,7 @@
 /**
- * Fuzz tests for parsers. `npm test` runs one batch of inputs from a fixed seed.
- * `npm run fuzz` runs batches from fresh seeds until its time is up.
+ * Fuzz tests for parsers. `npm test` runs a small batch of inputs from a fixed seed, and
+ * the slow tests a full one. `npm run fuzz` runs batches from fresh seeds until its time
+ * is up.
  */
 import { createContext, runInContext } from 'node:vm'
 import fc from 'fast-check'
@@ -17,6 +18,7 @@ export type Outcome = 'accepted' | 'rejected' | 'trivial'
 export type Property<T> = (input: T) => Outcome | Promise<Outcome>
 
 const BATCH_SIZE = 500
+const QUICK_BATCH_SIZE = 40
 /** Accepted and rejected inputs must each be this common, so that both are tested. */
 const MIN_OUTCOME_PERCENT = 2
 /** Both are far above what a busy machine needs. */
@@ -31,7 +33,10 @@ export function fuzz<T>(
   property: Property<T>,
 ): void {
   const timeout = fuzzSeconds(process.env) * 1000 + BATCH_TIMEOUT_MS
-  test(name, { timeout, retry: 0 }, () => runFuzz(input, property))
+  test(name, () => runFuzz(input, property, { env: {}, batchSize: QUICK_BATCH_SIZE }))
+  test(`${name}, at full size`, { tags: 'slow', timeout }, () =>
+    runFuzz(input, property),
+  )
 }
 
 /** Fails if the property throws, hangs, or almost always has the same outcome. */

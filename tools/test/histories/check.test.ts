@@ -1,4 +1,5 @@
 /** Tests the linearizability checker on examples, and against a brute-force search. */
+
 import fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
@@ -16,6 +17,7 @@ import {
   multiKeyModel,
   registerModel,
 } from '../../src/histories/model.ts'
+import { testAtSizes } from '../sizes.ts'
 
 const LIMITS = { deadline: Number.POSITIVE_INFINITY, maxSteps: 100_000 }
 
@@ -561,25 +563,29 @@ function bruteForceVersionsValid({ operations }: History): boolean {
   )
 }
 
-test('the checker agrees with a brute-force search', () => {
-  const names = ['put', 'append', 'delete', 'get']
-  let linearizableCount = 0
-  fc.assert(
-    fc.property(history(names), (generated) => {
-      const isRight =
-        bruteForceVersionsValid(generated) && bruteForceLinearizable(generated)
-      const expected = isRight ? 'linearizable' : 'not linearizable'
-      if (expected === 'linearizable') linearizableCount += 1
-      for (const split of [true, false]) {
-        const options = { model: 'kv', split, limits: LIMITS } as const
-        expect(checkLinearizability(generated, options).verdict).toBe(expected)
-      }
-    }),
-    seeded(10_000),
-  )
-  expect(linearizableCount).toBeGreaterThan(100)
-  expect(linearizableCount).toBeLessThan(9_900)
-})
+testAtSizes(
+  'the checker agrees with a brute-force search',
+  { quick: 500, full: 10_000 },
+  (runs) => {
+    const names = ['put', 'append', 'delete', 'get']
+    let linearizableCount = 0
+    fc.assert(
+      fc.property(history(names), (generated) => {
+        const isRight =
+          bruteForceVersionsValid(generated) && bruteForceLinearizable(generated)
+        const expected = isRight ? 'linearizable' : 'not linearizable'
+        if (expected === 'linearizable') linearizableCount += 1
+        for (const split of [true, false]) {
+          const options = { model: 'kv', split, limits: LIMITS } as const
+          expect(checkLinearizability(generated, options).verdict).toBe(expected)
+        }
+      }),
+      seeded(runs),
+    )
+    expect(linearizableCount / runs).toBeGreaterThan(0.01)
+    expect(linearizableCount / runs).toBeLessThan(0.99)
+  },
+)
 
 test('the register model supports compare-and-swap', () => {
   const at = { process: '0', key: '', condition: null, invokedAt: 0, returnedAt: 1 }

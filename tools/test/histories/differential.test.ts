@@ -151,7 +151,7 @@ function render(calls: Call[], scenario: Scenario): [string, Call[]][] {
   ]
 }
 
-test('every format gets the same verdict as the oracle', { timeout: RUNS * 120 }, () => {
+function compareWithOracle(runs: number): void {
   let passing = 0
   const property = fc.property(scenarios, (scenario) => {
     const initial = scenario.hasInitial ? scenario.pool[0] : null
@@ -164,7 +164,13 @@ test('every format gets the same verdict as the oracle', { timeout: RUNS * 120 }
       )
     }
   })
-  fc.assert(property, seeded(RUNS))
-  expect(passing / RUNS).toBeGreaterThan(0.2)
-  expect(passing / RUNS).toBeLessThan(0.8)
-})
+  fc.assert(property, seeded(runs))
+  expect(passing / runs).toBeGreaterThan(0.2)
+  expect(passing / runs).toBeLessThan(0.8)
+}
+
+const NAME = 'every format gets the same verdict as the oracle'
+test(NAME, () => compareWithOracle(40))
+test(`${NAME}, at full size`, { tags: 'slow', timeout: RUNS * 120 }, () =>
+  compareWithOracle(RUNS),
+)

@@ -1,4 +1,5 @@
 /** Reading the history formats that Jepsen writes. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,6 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
 import { checkLinearizability } from '../../src/histories/check.ts'
 import { readHistory } from '../../src/histories/read.ts'
+import { testAtSizes } from '../sizes.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'histories '))
 afterAll(() => rmSync(folder, { recursive: true }))
@@ -189,18 +191,22 @@ const arbitraryRows = fc
     }),
   )
 
-test('every format yields the same operations', async () => {
-  await fc.assert(
-    fc.asyncProperty(arbitraryRows, async (rows) => {
-      const [first, ...others] = await Promise.all(
-        Object.values(FORMATS).map(async (write, i) => {
-          const file = join(folder, `form ${i}`)
-          writeFileSync(file, write(rows))
-          return (await readHistory(file)).history.operations
-        }),
-      )
-      for (const other of others) expect(other).toEqual(first)
-    }),
-    seeded(200),
-  )
-})
+testAtSizes(
+  'every format yields the same operations',
+  { quick: 10, full: 200 },
+  async (runs) => {
+    await fc.assert(
+      fc.asyncProperty(arbitraryRows, async (rows) => {
+        const [first, ...others] = await Promise.all(
+          Object.values(FORMATS).map(async (write, i) => {
+            const file = join(folder, `form ${i}`)
+            writeFileSync(file, write(rows))
+            return (await readHistory(file)).history.operations
+          }),
+        )
+        for (const other of others) expect(other).toEqual(first)
+      }),
+      seeded(runs),
+    )
+  },
+)

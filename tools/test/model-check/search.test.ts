@@ -20,15 +20,13 @@ import {
   successors,
 } from './helpers.ts'
 
-test(
-  'part 1 never elects two leaders in a term, with three servers and two timeouts',
-  SLOW,
-  async () => {
-    const found = searchAll(await loadNamedPart('part1'), { timeouts: 2 })
-    expect(found).toMatchObject({ isAll: true, violation: null })
-    expect(found.states).toBeGreaterThan(10_000)
-  },
-)
+test('part 1 never elects two leaders in a term, with three servers and two timeouts', {
+  tags: 'slow',
+}, async () => {
+  const found = searchAll(await loadNamedPart('part1'), { timeouts: 2 })
+  expect(found).toMatchObject({ isAll: true, violation: null })
+  expect(found.states).toBeGreaterThan(10_000)
+})
 
 test.each([
   ['part1', { timeouts: 2 }, null],
@@ -38,21 +36,36 @@ test.each([
   ['part3', { timeouts: 1, heartbeats: 2, commands: 1 }, 'a server leads term 1'],
 ] as const)(
   'in %s with %j, states with equal keys have equal successors',
-  SLOW,
+  { tags: 'slow' },
   async (name, bounds, after) => {
-    const pairs = comparePaths(await loadNamedPart(name), boundsWith(bounds), after)
+    const pairs = comparePaths(
+      await loadNamedPart(name),
+      boundsWith(bounds),
+      after,
+      2_000,
+    )
     expect(pairs.compared).toBeGreaterThan(200)
     expect(pairs.different).toEqual([])
   },
 )
 
-const MAX_STATES = 2_000
+test('states with equal keys have equal successors near the start', async () => {
+  const bounds = boundsWith({ timeouts: 1, commands: 1, crashes: 1 })
+  const pairs = comparePaths(await loadNamedPart('part3'), bounds, null, 15)
+  expect(pairs.compared).toBeGreaterThan(5)
+  expect(pairs.different).toEqual([])
+})
 
 /**
  * Finds states that two paths lead to, and compares their successors. Memoization is
  * off, so nothing computed on one path is reused on another.
  */
-function comparePaths(part: Part, bounds: Bounds, after: string | null) {
+function comparePaths(
+  part: Part,
+  bounds: Bounds,
+  after: string | null,
+  maxStates: number,
+) {
   const search = new ModelChecker(part, 3, false)
   const isGoal = after === null ? null : parseStartState(after)
   const goal = search.run(search.start, {
@@ -65,7 +78,7 @@ function comparePaths(part: Part, bounds: Bounds, after: string | null) {
   const different: string[][] = []
   let compared = 0
   let frontier: readonly ClusterState[] = [start]
-  while (frontier.length > 0 && known.size < MAX_STATES) {
+  while (frontier.length > 0 && known.size < maxStates) {
     const found: ClusterState[] = []
     for (const cluster of frontier) {
       const name = search.nameOf(cluster)
@@ -88,7 +101,7 @@ test.each([
   ['term-not-synced', { timeouts: 1, crashes: 1 }, 4],
 ])(
   '%s causes the same violations without state merging',
-  SLOW,
+  { tags: 'slow' },
   async (name, bounds, depth) => {
     const part = await loadPartWithBug(name)
     const merged = violationsUpTo(part, boundsWith(bounds), depth, true)

@@ -2,6 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
 import { FLAG } from '../../src/viz/shared/page-format.ts'
+import { testAtSizes } from '../sizes.ts'
 import { pageOf, write } from './logs.ts'
 
 const RUN = '=== RUN   TestA'
@@ -102,24 +103,28 @@ test('a message before the first timestamp is not drawn at midnight', async () =
   ])
 })
 
-test('rows keep their order, and only the last messages of a failed test are marked', async () => {
-  const prefixes = fc.array(fc.constantFrom('    a_test.go:3: ', '09:00:00 [0] ', ''))
-  const verdicts = fc.constantFrom('PASS', 'SKIP', 'FAIL')
-  const property = fc.asyncProperty(prefixes, verdicts, async (chosen, verdict) => {
-    const lines = chosen.map((prefix, i) => `${prefix}line ${i}`)
-    const shown = await rows(
-      RUN,
-      ...lines,
-      EVENT,
-      '    a_test.go:9: last',
-      FAIL.replace('FAIL', verdict),
-    )
-    expect(shown.slice(0, -3).map(({ text }) => text)).toEqual(
-      lines.map((_, i) => expect.stringContaining(`line ${i}`)),
-    )
-    expect(shown.filter((row) => row.isFailure).map(({ text }) => text)).toEqual(
-      verdict === 'FAIL' ? ['a_test.go:9: last'] : [],
-    )
-  })
-  await fc.assert(property, seeded(25))
-})
+testAtSizes(
+  'rows keep their order, and only the last messages of a failed test are marked',
+  { quick: 3, full: 25 },
+  async (runs) => {
+    const prefixes = fc.array(fc.constantFrom('    a_test.go:3: ', '09:00:00 [0] ', ''))
+    const verdicts = fc.constantFrom('PASS', 'SKIP', 'FAIL')
+    const property = fc.asyncProperty(prefixes, verdicts, async (chosen, verdict) => {
+      const lines = chosen.map((prefix, i) => `${prefix}line ${i}`)
+      const shown = await rows(
+        RUN,
+        ...lines,
+        EVENT,
+        '    a_test.go:9: last',
+        FAIL.replace('FAIL', verdict),
+      )
+      expect(shown.slice(0, -3).map(({ text }) => text)).toEqual(
+        lines.map((_, i) => expect.stringContaining(`line ${i}`)),
+      )
+      expect(shown.filter((row) => row.isFailure).map(({ text }) => text)).toEqual(
+        verdict === 'FAIL' ? ['a_test.go:9: last'] : [],
+      )
+    })
+    await fc.assert(property, seeded(runs))
+  },
+)

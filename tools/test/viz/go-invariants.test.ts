@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
+import { testAtSizes } from '../sizes.ts'
 import { write } from './logs.ts'
 
 const START = [0, 1, 2].map((id) => `[${id}] listening at [::]:900${id}`)
@@ -116,17 +117,21 @@ test.each([
   })
 })
 
-test('a cluster that outlives its test raises no alarm in any interleaving', async () => {
-  const turns = fc.array(fc.boolean(), { minLength: 28, maxLength: 28 })
-  const property = fc.asyncProperty(fc.nat(10), turns, async (testEnd, choices) => {
-    const leaked = [...election(0, 1, 1), ...election(1, 0, 2)]
-    const own = [...election(2, 1, 1), ...election(2, 1, 2)]
-    const first = passing('TestA', ...leaked.splice(0, testEnd))
-    const mixed = choices.flatMap((isOwn) => (isOwn ? own : leaked).splice(0, 1))
-    expect(await analyze(...first, ...passing('TestB', ...mixed))).toMatchObject({
-      violations: [],
-      warnings: [],
+testAtSizes(
+  'a cluster that outlives its test raises no alarm in any interleaving',
+  { quick: 3, full: 20 },
+  async (runs) => {
+    const turns = fc.array(fc.boolean(), { minLength: 28, maxLength: 28 })
+    const property = fc.asyncProperty(fc.nat(10), turns, async (testEnd, choices) => {
+      const leaked = [...election(0, 1, 1), ...election(1, 0, 2)]
+      const own = [...election(2, 1, 1), ...election(2, 1, 2)]
+      const first = passing('TestA', ...leaked.splice(0, testEnd))
+      const mixed = choices.flatMap((isOwn) => (isOwn ? own : leaked).splice(0, 1))
+      expect(await analyze(...first, ...passing('TestB', ...mixed))).toMatchObject({
+        violations: [],
+        warnings: [],
+      })
     })
-  })
-  await fc.assert(property, seeded(20))
-})
+    await fc.assert(property, seeded(runs))
+  },
+)

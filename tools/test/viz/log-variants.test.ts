@@ -1,10 +1,12 @@
 /** However a log was saved or copied, it must produce the same timeline. */
+
 import { readdirSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
 import { ROLES } from '../../src/viz/shared/page-format.ts'
+import { testAtSizes } from '../sizes.ts'
 import { folder, logOf, readPage, write } from './logs.ts'
 
 const GO = `=== RUN   TestVotes
@@ -197,7 +199,9 @@ describe('lines wrapped by a terminal', () => {
     }
   })
 
-  test('are joined with the trailing space that the terminal dropped', async () => {
+  test('are joined with the trailing space that the terminal dropped', {
+    tags: 'slow',
+  }, async () => {
     const { runs } = await displayed(GO)
     for (let width = 50; width < 90; width += 1) {
       const copied = wrapAt(width)(GO).replaceAll(/ +$/gm, '')
@@ -258,17 +262,21 @@ test.each([
   await expect(write(text)).rejects.toThrow(advice)
 })
 
-test('any prefix that contains a number is stripped', async () => {
-  const word = fc.stringMatching(/^[a-z.[(*+-]{0,8}$/)
-  const parts = fc.tuple(word, fc.constantFrom(' ', '\t', ''), fc.nat(), word)
-  const end = fc.constantFrom(' ', ': ', '| ', '\t', '> ')
-  const expected = await displayed(GO)
-  const same = async (
-    [a, blank, first, b]: [string, string, number, string],
-    e: string,
-  ) => {
-    const prefixed = eachLine((line, i) => a + blank + (first + i) + b + e + line)(GO)
-    expect(await displayed(prefixed)).toEqual(expected)
-  }
-  await fc.assert(fc.asyncProperty(parts, end, same), seeded(60))
-})
+testAtSizes(
+  'any prefix that contains a number is stripped',
+  { quick: 6, full: 60 },
+  async (runs) => {
+    const word = fc.stringMatching(/^[a-z.[(*+-]{0,8}$/)
+    const parts = fc.tuple(word, fc.constantFrom(' ', '\t', ''), fc.nat(), word)
+    const end = fc.constantFrom(' ', ': ', '| ', '\t', '> ')
+    const expected = await displayed(GO)
+    const same = async (
+      [a, blank, first, b]: [string, string, number, string],
+      e: string,
+    ) => {
+      const prefixed = eachLine((line, i) => a + blank + (first + i) + b + e + line)(GO)
+      expect(await displayed(prefixed)).toEqual(expected)
+    }
+    await fc.assert(fc.asyncProperty(parts, end, same), seeded(runs))
+  },
+)

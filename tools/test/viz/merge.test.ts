@@ -8,6 +8,7 @@ import type { Segment } from '../../src/viz/read/cluster/track.ts'
 import { readLog } from '../../src/viz/read/reader.ts'
 import { RunRegistry } from '../../src/viz/read/runs.ts'
 import type { RunEvent, SourceLocation } from '../../src/viz/shared/event.ts'
+import { testAtSizes } from '../sizes.ts'
 import { folder, input, logOf } from './logs.ts'
 import { asText, asZap, type EtcdLine, election, memberLog } from './synthetic-etcd.ts'
 
@@ -79,33 +80,37 @@ const winners = fc.array(fc.nat(2), { minLength: 2, maxLength: 8 })
 const skew = fc.integer({ min: -2000, max: 2000 })
 
 describe('merging', () => {
-  test('causes precede effects despite clock skew and whole-second timestamps', async () => {
-    const property = fc.asyncProperty(
-      winners,
-      fc.tuple(skew, skew, skew),
-      fc.constantFrom(asText, asZap),
-      async (won, skews, format) => {
-        const lines = elections(...won).flatMap((line) =>
-          delay([line], skews[line.member] ?? 0),
-        )
-        const [rows = []] = await read(filesOf(lines, 'm#.log', format))
-        expect(rows).toHaveLength(lines.length)
-        for (const [i, row] of rows.entries()) {
-          const past = rows.slice(0, i + 1).filter(({ term }) => term === row.term)
-          expect(past[0]?.role).toBe('Candidate')
-          expect(row.time).toBeGreaterThanOrEqual(rows[i - 1]?.time ?? 0)
-          if (row.knownLeader !== undefined)
-            expect(past.map(({ role }) => role)).toContain('Leader')
-          if (row.voteFrom === undefined) continue
-          const vote = past.find(
-            ({ server, event }) => server === row.voteFrom && event === 'send',
+  testAtSizes(
+    'causes precede effects despite clock skew and whole-second timestamps',
+    { quick: 4, full: 30 },
+    async (runs) => {
+      const property = fc.asyncProperty(
+        winners,
+        fc.tuple(skew, skew, skew),
+        fc.constantFrom(asText, asZap),
+        async (won, skews, format) => {
+          const lines = elections(...won).flatMap((line) =>
+            delay([line], skews[line.member] ?? 0),
           )
-          expect(vote?.rpc).toEqual(row.rpc)
-        }
-      },
-    )
-    await fc.assert(property, seeded(30))
-  })
+          const [rows = []] = await read(filesOf(lines, 'm#.log', format))
+          expect(rows).toHaveLength(lines.length)
+          for (const [i, row] of rows.entries()) {
+            const past = rows.slice(0, i + 1).filter(({ term }) => term === row.term)
+            expect(past[0]?.role).toBe('Candidate')
+            expect(row.time).toBeGreaterThanOrEqual(rows[i - 1]?.time ?? 0)
+            if (row.knownLeader !== undefined)
+              expect(past.map(({ role }) => role)).toContain('Leader')
+            if (row.voteFrom === undefined) continue
+            const vote = past.find(
+              ({ server, event }) => server === row.voteFrom && event === 'send',
+            )
+            expect(vote?.rpc).toEqual(row.rpc)
+          }
+        },
+      )
+      await fc.assert(property, seeded(runs))
+    },
+  )
 
   test('shuffled and missing lines lose no other line and reorder no file', async () => {
     const lines = fc.shuffledSubarray(elections(0, 1, 2, 1), { minLength: 1 })
@@ -135,45 +140,53 @@ describe('merging', () => {
 })
 
 describe('grouping', () => {
-  test('rotated files form one timeline wherever they were cut', async () => {
-    const cut = fc.nat(60)
-    const property = fc.asyncProperty(
-      winners,
-      fc.tuple(cut, cut, cut),
-      fc.constantFrom('m#.log', 'm#/etcd.log'),
-      async (won, cuts, name) => {
-        const lines = elections(...won)
-        const old = lines.filter(({ member }, i) => i < (cuts[member] ?? 0))
-        const recent = lines.filter((line) => !old.includes(line))
-        const timelines = await read({
-          ...filesOf(recent, name),
-          ...filesOf(old, `${name}.1`),
-        })
-        expect(timelines.map((rows) => rows.length)).toEqual([lines.length])
-      },
-    )
-    await fc.assert(property, seeded(40))
-  })
+  testAtSizes(
+    'rotated files form one timeline wherever they were cut',
+    { quick: 4, full: 40 },
+    async (runs) => {
+      const cut = fc.nat(60)
+      const property = fc.asyncProperty(
+        winners,
+        fc.tuple(cut, cut, cut),
+        fc.constantFrom('m#.log', 'm#/etcd.log'),
+        async (won, cuts, name) => {
+          const lines = elections(...won)
+          const old = lines.filter(({ member }, i) => i < (cuts[member] ?? 0))
+          const recent = lines.filter((line) => !old.includes(line))
+          const timelines = await read({
+            ...filesOf(recent, name),
+            ...filesOf(old, `${name}.1`),
+          })
+          expect(timelines.map((rows) => rows.length)).toEqual([lines.length])
+        },
+      )
+      await fc.assert(property, seeded(runs))
+    },
+  )
 
-  test('two clusters with the same IDs stay separate', async () => {
-    const name = fc.constantFrom('/m#.log', '-m#.log', '/m#/etcd.log')
-    const property = fc.asyncProperty(
-      winners,
-      winners,
-      fc.nat(20_000),
-      name,
-      async (a, b, ms, file) => {
-        const timelines = await read({
-          ...filesOf(elections(...a), `a${file}`),
-          ...filesOf(delay(elections(...b), ms), `b${file}`),
-        })
-        expect(
-          timelines.map((rows) => [...new Set(rows.map((row) => row.file?.[0]))]),
-        ).toEqual([['a'], ['b']])
-      },
-    )
-    await fc.assert(property, seeded(40))
-  })
+  testAtSizes(
+    'two clusters with the same IDs stay separate',
+    { quick: 4, full: 40 },
+    async (runs) => {
+      const name = fc.constantFrom('/m#.log', '-m#.log', '/m#/etcd.log')
+      const property = fc.asyncProperty(
+        winners,
+        winners,
+        fc.nat(20_000),
+        name,
+        async (a, b, ms, file) => {
+          const timelines = await read({
+            ...filesOf(elections(...a), `a${file}`),
+            ...filesOf(delay(elections(...b), ms), `b${file}`),
+          })
+          expect(
+            timelines.map((rows) => [...new Set(rows.map((row) => row.file?.[0]))]),
+          ).toEqual([['a'], ['b']])
+        },
+      )
+      await fc.assert(property, seeded(runs))
+    },
+  )
 
   test('a cluster that was recreated in the same files gets a second timeline', async () => {
     const boot = election(1, 0)

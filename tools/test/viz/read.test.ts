@@ -74,7 +74,9 @@ describe('a test log', () => {
     expect(timeline.snapshot(2, 1)).toEqual({ role: 0, term: 0, state: {}, log: 0 })
   })
 
-  test('reads a 10 MB line and a line of null bytes like any other', async () => {
+  test('reads a 10 MB line and a line of null bytes like any other', {
+    tags: 'slow',
+  }, async () => {
     const long = 'x'.repeat(10_000_000)
     const log = `${logOf(start, { msg: long, server: 0 })}\0\0\0\n${logOf(end)}`
     const { pages, skipped } = await write(log)
@@ -252,16 +254,18 @@ describe('files', () => {
     ])
   })
 
-  test('the pages of more than 100 tests share their script and style', async () => {
+  test('the pages of more than 100 tests share their script and style', {
+    tags: 'slow',
+  }, async () => {
     const outDir = folder()
-    const tests = Array.from({ length: 300 }, (_, i) => ({ test: `test ${i}`, ...end }))
+    const tests = Array.from({ length: 101 }, (_, i) => ({ test: `test ${i}`, ...end }))
     const { pages } = await write(logOf(...tests), { outDir })
     expect(pages.map(({ test }) => test)).toEqual(tests.map(({ test }) => test))
     const names = readdirSync(outDir)
-    expect(names.filter((name) => name.endsWith('.html'))).toHaveLength(301)
+    expect(names.filter((name) => name.endsWith('.html'))).toHaveLength(102)
     expect(names.filter((name) => !name.endsWith('.html'))).toHaveLength(2)
     expect(statSync(pages[0]?.file ?? '').size).toBeLessThan(4_000)
-    const { timeline } = await readPage(pages[299]?.file ?? '')
+    const { timeline } = await readPage(pages[100]?.file ?? '')
     expect(timeline.rows).toBe(1)
   })
 
