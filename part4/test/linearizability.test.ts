@@ -331,7 +331,7 @@ for (const [count, reliable, split] of [
       h.setReliable(true)
       await load.end()
     },
-    split && !reliable ? { tags: 'slow' } : {},
+    split ? { tags: 'slow' } : {},
   )
 }
 
