@@ -1,4 +1,4 @@
-import axe, { type AxeResults } from 'axe-core'
+import type { AxeResults } from 'axe-core'
 import type { Page } from 'playwright-core'
 
 /** The serious and critical accessibility violations that axe-core finds. */
@@ -6,6 +6,7 @@ export async function seriousAccessibilityProblems(
   page: Page,
   selector = 'html',
 ): Promise<string[]> {
+  const { default: axe } = await import('axe-core')
   // Inject with evaluate(), since the page's CSP blocks script tags.
   if (!(await page.evaluate<boolean>("'axe' in window"))) await page.evaluate(axe.source)
   const { violations } = await page.evaluate<AxeResults>(

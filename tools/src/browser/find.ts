@@ -7,7 +7,6 @@
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { delimiter, join } from 'node:path'
-import { chromium } from 'playwright-core'
 import { commandSucceeds, installWithApt } from '../cli/apt.ts'
 import { UsageError } from '../cli/exit.ts'
 
@@ -65,13 +64,14 @@ export async function requireBrowser(): Promise<void> {
 }
 
 async function findInstalled(): Promise<string | undefined> {
-  for (const path of candidatePaths()) {
+  for (const path of await candidatePaths()) {
     if (existsSync(path) && (await canLaunch(path))) return path
   }
   return undefined
 }
 
-function candidatePaths(): string[] {
+async function candidatePaths(): Promise<string[]> {
+  const { chromium } = await import('playwright-core')
   // A snap has a private /tmp, so its browser cannot open the pages we write there.
   const folders = (process.env.PATH ?? '').split(delimiter)
   const usable = folders.filter((folder) => folder && !folder.startsWith('/snap/'))

@@ -3,20 +3,24 @@
 /** Runs the puzzle CLI in a scratch copy, so that real progress is left alone. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { readPuzzles } from '../../src/puzzle/puzzles.ts'
 import { solutionForBug } from '../../src/puzzle/solution.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
 import { SLOW } from '../explore/helpers.ts'
 
-const scratch = new ScratchRepo(ROOT)
+let scratch: ScratchRepo
+let folder: string
+beforeAll(() => {
+  scratch = new ScratchRepo(ROOT)
+  folder = join(scratch.folder, 'puzzles', String(first.number), first.mistake.part)
+})
 afterAll(() => scratch.remove())
 
 const [first, second] = readPuzzles() as [Puzzle, Puzzle]
 type Puzzle = ReturnType<typeof readPuzzles>[number]
 const solution = solutionForBug(first.mistake)
-const folder = join(scratch.folder, 'puzzles', String(first.number), first.mistake.part)
 
 async function puzzle(args: string) {
   const { output, exitCode } = await scratch.run(
