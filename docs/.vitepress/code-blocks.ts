@@ -15,7 +15,7 @@ export function renderFence(code: string, language: string): string {
  */
 export function renderListing(code: string, language: string): string {
   const lines = highlightLines(language, code.trimEnd()).map(
-    (html, i) => `<span class="line" id="L${i + 1}">${html}</span>`,
+    (html, i) => `<span class="line" id="L${i + 1}">${html || '<wbr>'}</span>`,
   )
   const numbers = lines.map((_, i) => i + 1).join('<br>')
   const html =

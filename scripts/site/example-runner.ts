@@ -64,10 +64,14 @@ export class ExampleRunner {
       for (let i = command.includes('grpc') ? REAL_TIME_ATTEMPTS : 1; i > 0; i -= 1) {
         const results = await this.runExample(example)
         failures = results.failures
-        if (exitCode === (failures.length > 0 ? 1 : 0)) return results.log
+        // An edit that breaks the syntax also fails, but outside any test.
+        const hasFailedTest = failures.some(({ name }) => name !== OUTSIDE_TESTS)
+        if (exitCode === 0 ? failures.length === 0 : hasFailedTest) return results.log
       }
       const problem = failures.length > 0 ? describe(failures) : 'every test passed'
-      throw new Error(`${command} should exit with ${exitCode}, but ${problem}`)
+      throw new Error(
+        `${command} should ${exitCode ? 'fail a test' : 'pass'}, but ${problem}`,
+      )
     } catch (error) {
       if (!(error instanceof LoadError)) throw error
       throw new Error(describe([{ name: command, seed: null, errors: error.errors }]))
