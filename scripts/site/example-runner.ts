@@ -176,7 +176,7 @@ function parseCommand({ command, part }: Example) {
 }
 
 /**
- * The test files that mention the examples' patterns, since loading all of them takes
+ * The test files that the examples name or edit, since loading all of them takes
  * longer than running the examples. Null if that leaves an example without a file.
  */
 async function testFilesFor(
@@ -189,17 +189,19 @@ async function testFilesFor(
       const text = readFileSync(join(folder, 'test', file), 'utf8')
       return { path: `test/${file}`, strings: text.match(/(['"`]).* .*\1/g) ?? [] }
     })
+  const allStrings = files.flatMap(({ strings }) => strings)
   const wanted = new Set<string>()
   for (const example of examples) {
     // Numbers in a test's name are often interpolated.
     const pattern = parseCommand(example).pattern.replace(/\d+/g, '')
-    let isFound = false
+    const found = new Set(await selectTests(allStrings, pattern))
+    // An edit may add the test itself.
+    const edited = example.changes.filter(({ file }) => file.endsWith('.test.ts'))
+    if (found.size === 0 && edited.length === 0) return null
+    for (const { file } of edited) wanted.add(file.slice(`${example.part}/`.length))
     for (const { path, strings } of files) {
-      if ((await selectTests(strings, pattern)).length === 0) continue
-      wanted.add(path)
-      isFound = true
+      if (strings.some((text) => found.has(text))) wanted.add(path)
     }
-    if (!isFound || example.changes.some(({ isNew }) => isNew)) return null
   }
   return [...wanted]
 }
