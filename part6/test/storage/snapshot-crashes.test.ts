@@ -68,44 +68,27 @@ const LOGS = [
   ['contains its last entry', 13, { ahead: -4, isOther: false }],
 ] as const
 
-test('a power failure during an install loses nothing', () => {
-  const steps = stepsAroundInstall(0, { ahead: 9, isOther: false })
-  failAtEveryWrite(steps.slice(0, steps.findIndex(({ kind }) => kind === 'install') + 1))
-})
-
 test.each(LOGS)(
   'installing a snapshot survives a power failure at every step, if the log %s',
   { tags: 'slow' },
   (_, more, snapshot) => {
-    const steps = stepsAroundInstall(more, snapshot)
+    const steps: DirectoryStep[] = [
+      { kind: 'vote', votedFor: 0 },
+      { kind: 'entries', count: 8, back: 0 },
+      { kind: 'take', behind: 3, meanwhile: 3 },
+      { kind: 'vote', votedFor: null },
+      { kind: 'entries', count: more, back: 0 },
+      { kind: 'install', ...snapshot },
+      { kind: 'entries', count: 2, back: 0 },
+      { kind: 'vote', votedFor: 1 },
+    ]
+    const openFolder = part.storage?.openFolder as OpenDirectory
     for (let count = 0; count <= steps.length; count += 1) {
-      failAtEveryWrite(steps.slice(0, count))
+      const story = { steps: steps.slice(0, count), failsAfter: 0 }
+      while (!runDirectoryScenario(openFolder, story)) story.failsAfter += 1
     }
   },
 )
-
-function stepsAroundInstall(
-  more: number,
-  snapshot: { ahead: number; isOther: boolean },
-): DirectoryStep[] {
-  return [
-    { kind: 'vote', votedFor: 0 },
-    { kind: 'entries', count: 8, back: 0 },
-    { kind: 'take', behind: 3, meanwhile: 3 },
-    { kind: 'vote', votedFor: null },
-    { kind: 'entries', count: more, back: 0 },
-    { kind: 'install', ...snapshot },
-    { kind: 'entries', count: 2, back: 0 },
-    { kind: 'vote', votedFor: 1 },
-  ]
-}
-
-/** Cuts the power one write later each time, until the last step finishes first. */
-function failAtEveryWrite(steps: readonly DirectoryStep[]): void {
-  const openFolder = part.storage?.openFolder as OpenDirectory
-  const schedule = { steps, failsAfter: 0 }
-  while (!runDirectoryScenario(openFolder, schedule)) schedule.failsAfter += 1
-}
 
 test('a large obsolete segment is deleted in steps, resuming after a restart', () => {
   vi.useFakeTimers()

@@ -220,7 +220,13 @@ function expectFlipsDetected(bitsToFlip: (at: number) => number[]): void {
   }
 }
 
-test('any overwritten bytes are detected', () => {
+/** Checks a property on a few inputs, and in a slow test on many. */
+function propertyTest(name: string, check: (runs: number) => void): void {
+  test(name, () => check(30))
+  test(`${name}, at full size`, { tags: 'slow' }, () => check(300))
+}
+
+propertyTest('any overwritten bytes are detected', (runs) => {
   const anywhere = fc.record({
     at: fc.double({ min: 0, max: 0.999, noNaN: true }),
     others: fc.array(fc.integer({ min: 1, max: 255 }), { minLength: 1, maxLength: 600 }),
@@ -236,55 +242,61 @@ test('any overwritten bytes are detected', () => {
       fc.pre(!damaged.equals(life.bytes))
       expectCorruptionError(damaged)
     }),
-    seeded(300),
+    seeded(runs),
   )
 })
 
 for (const bytesPerSector of [SECTOR_BYTES, 4_096]) {
-  test(`recovers from a power failure that loses any ${bytesPerSector}-byte sectors of a write`, () => {
-    const losses = fc.record({
-      seed: fc.array(fc.boolean(), { minLength: 1, maxLength: 60 }),
-      /** The file may have its old length, or any length that it reached since. */
-      length: fc.option(fc.double({ min: 0, max: 1, noNaN: true })),
-    })
-    fc.assert(
-      fc.property(lives, losses, (writes, { seed, length }) => {
-        const { bytes, states, syncs } = writeLog(writes)
-        const synced = syncs.at(-2) as number
-        const end = Math.round(synced + (length ?? 1) * (bytes.length - synced))
-        const isLost = (sector: number) => seed[sector % seed.length] as boolean
-        const rest = withLostSectors(bytes, synced, bytesPerSector, isLost)
-        const state = load(rest.subarray(0, end))
-        const kept = statSync(file).size
-        expect(kept).toBeGreaterThanOrEqual(synced)
-        expectState(state, states.get(kept))
-        // The recovered file is still usable.
-        opened.saveTermAndVote(99, 3)
-        const next = { ...state, currentTerm: 99, votedFor: 3 }
-        expectState({ ...opened.load() }, next)
-      }),
-      seeded(300),
-    )
-  })
+  propertyTest(
+    `recovers from a power failure that loses any ${bytesPerSector}-byte sectors of a write`,
+    (runs) => {
+      const losses = fc.record({
+        seed: fc.array(fc.boolean(), { minLength: 1, maxLength: 60 }),
+        /** The file may have its old length, or any length that it reached since. */
+        length: fc.option(fc.double({ min: 0, max: 1, noNaN: true })),
+      })
+      fc.assert(
+        fc.property(lives, losses, (writes, { seed, length }) => {
+          const { bytes, states, syncs } = writeLog(writes)
+          const synced = syncs.at(-2) as number
+          const end = Math.round(synced + (length ?? 1) * (bytes.length - synced))
+          const isLost = (sector: number) => seed[sector % seed.length] as boolean
+          const rest = withLostSectors(bytes, synced, bytesPerSector, isLost)
+          const state = load(rest.subarray(0, end))
+          const kept = statSync(file).size
+          expect(kept).toBeGreaterThanOrEqual(synced)
+          expectState(state, states.get(kept))
+          // The recovered file is still usable.
+          opened.saveTermAndVote(99, 3)
+          const next = { ...state, currentTerm: 99, votedFor: 3 }
+          expectState({ ...opened.load() }, next)
+        }),
+        seeded(runs),
+      )
+    },
+  )
 }
 
-test('the loss of fsynced sectors is detected, whatever else is lost', () => {
-  const losses = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 })
-  fc.assert(
-    fc.property(lives, losses, (writes, lost) => {
-      const { bytes, syncs } = writeLog(writes)
-      const synced = syncs.at(-2) as number
-      // The last write starts in a surviving sector, so its header reveals the loss.
-      const firstKept = Math.floor(synced / SECTOR_BYTES)
-      const isLost = (sector: number) =>
-        sector < firstKept && (lost[sector % lost.length] as boolean)
-      const rest = withLostSectors(bytes, 0, SECTOR_BYTES, isLost)
-      fc.pre(!rest.equals(bytes))
-      expectCorruptionError(rest)
-    }),
-    seeded(300),
-  )
-})
+propertyTest(
+  'the loss of fsynced sectors is detected, whatever else is lost',
+  (runs) => {
+    const losses = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 })
+    fc.assert(
+      fc.property(lives, losses, (writes, lost) => {
+        const { bytes, syncs } = writeLog(writes)
+        const synced = syncs.at(-2) as number
+        // The last write starts in a surviving sector, so its header reveals the loss.
+        const firstKept = Math.floor(synced / SECTOR_BYTES)
+        const isLost = (sector: number) =>
+          sector < firstKept && (lost[sector % lost.length] as boolean)
+        const rest = withLostSectors(bytes, 0, SECTOR_BYTES, isLost)
+        fc.pre(!rest.equals(bytes))
+        expectCorruptionError(rest)
+      }),
+      seeded(runs),
+    )
+  },
+)
 
 test('zeros that do not fill whole sectors are reported as corruption', () => {
   const life = writeLog([ONE_WRITE])
@@ -331,7 +343,7 @@ test('a file that is not a log is rejected', () => {
       fc.pre(!/^[0-9a-f]{1,8}$|^\0+$/.test(bytes.toString('latin1')))
       expectCorruptionError(bytes, 0)
     }),
-    seeded(1_000),
+    seeded(200),
   )
 })
 

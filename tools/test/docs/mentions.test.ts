@@ -19,7 +19,11 @@ function hasTest(part: string, pattern: string): boolean {
   const files = existsSync(folder) ? listFilesRecursively(folder) : []
   const sources = files.map((file) => read(join(part, 'test', file)))
   const names = sources.flatMap((source) => [...source.matchAll(/(['`])(.+?)\1/g)])
-  return names.some(([, , name]) => new RegExp(pattern, 'i').test(name as string))
+  return names.some(([, , name = '']) => {
+    // A generated name such as `topic: ${details}` can only be checked by its topic.
+    const topic = /^[\w ]+: (?=\$\{)/.exec(name)?.[0]
+    return new RegExp(pattern, 'i').test(name) || (topic && pattern.startsWith(topic))
+  })
 }
 
 /** Returns a message with a line number for each mention that doesn't resolve. */
