@@ -34,13 +34,27 @@ interface TestResults {
 export class ExampleRunner {
   private readonly scratch: ScratchRepo
   private readonly part: string
-  private readonly examples: readonly Example[]
+  /** The examples that need to run, each with its test files. */
+  private readonly examples: ReadonlyMap<Example, readonly string[]>
   private tests: PartTests | null = null
   /** The test names; null if the test files have changed since they were collected. */
   private names: string[] | null = null
   private batch: TestResults | null = null
 
-  constructor(scratch: ScratchRepo, part: string, examples: readonly Example[]) {
+  static async create(
+    scratch: ScratchRepo,
+    part: string,
+    examples: readonly Example[],
+  ): Promise<ExampleRunner> {
+    const files = await findTestFiles(examples, join(scratch.folder, part))
+    return new ExampleRunner(scratch, part, files)
+  }
+
+  private constructor(
+    scratch: ScratchRepo,
+    part: string,
+    examples: ReadonlyMap<Example, readonly string[]>,
+  ) {
     this.scratch = scratch
     this.part = part
     this.examples = examples
@@ -52,6 +66,7 @@ export class ExampleRunner {
    * @throws if the example passes where the docs say that it fails, or vice versa.
    */
   async run(example: Example): Promise<string> {
+    if (!this.examples.has(example)) return ''
     const { command, changes, exitCode } = example
     const env = { ...process.env }
     try {
@@ -110,7 +125,9 @@ export class ExampleRunner {
   /** Starting a run takes longer than most tests, so the plain examples share one. */
   private async runInBatch(names: readonly string[]): Promise<TestResults> {
     if (!this.batch) {
-      const all = this.examples.filter(isPlain).map((example) => this.select(example))
+      const all = [...this.examples.keys()]
+        .filter(isPlain)
+        .map((example) => this.select(example))
       this.batch = await this.runLogged((await Promise.all(all)).flat(), 1)
     }
     const { failures, log } = this.batch
@@ -148,7 +165,7 @@ export class ExampleRunner {
     const fsModuleCachePath = join(this.scratch.folder, 'module-cache')
     this.tests = await PartTests.openWithConfig({
       ...config,
-      include: (await testFilesFor(this.examples, config.root)) ?? config.include,
+      include: [...new Set([...this.examples.values()].flat())],
       experimental: { ...config.experimental, fsModuleCachePath },
     })
     return this.tests
@@ -176,34 +193,45 @@ function parseCommand({ command, part }: Example) {
 }
 
 /**
- * The test files that the examples name or edit, since loading all of them takes
- * longer than running the examples. Null if that leaves an example without a file.
+ * Finds the test files that each example names or edits, since loading all of them takes
+ * longer than running the examples. Omits examples that only run storage tests, which
+ * are slow and have no timeline.
  */
-async function testFilesFor(
+async function findTestFiles(
   examples: readonly Example[],
   folder: string,
-): Promise<string[] | null> {
+): Promise<Map<Example, string[]>> {
   const files = listFilesRecursively(join(folder, 'test'))
     .filter((file) => file.endsWith('.test.ts'))
     .map((file) => {
       const text = readFileSync(join(folder, 'test', file), 'utf8')
-      return { path: `test/${file}`, strings: text.match(/(['"`]).* .*\1/g) ?? [] }
+      return {
+        path: `test/${file}`,
+        strings: text.match(/(['"`]).* .*\1/g) ?? [],
+        isStorageOnly: file.startsWith('storage/') && !text.includes('/harness.ts'),
+      }
     })
   const allStrings = files.flatMap(({ strings }) => strings)
-  const wanted = new Set<string>()
+  const wanted = new Map<Example, string[]>()
   for (const example of examples) {
     // Numbers in a test's name are often interpolated.
     const pattern = parseCommand(example).pattern.replace(/\d+/g, '')
     const found = new Set(await selectTests(allStrings, pattern))
-    // An edit may add the test itself.
-    const edited = example.changes.filter(({ file }) => file.endsWith('.test.ts'))
-    if (found.size === 0 && edited.length === 0) return null
-    for (const { file } of edited) wanted.add(file.slice(`${example.part}/`.length))
-    for (const { path, strings } of files) {
-      if (strings.some((text) => found.has(text))) wanted.add(path)
+    const matching = files.filter(
+      ({ path, strings }) =>
+        strings.some((text) => found.has(text)) ||
+        // An edit may add the test itself.
+        example.changes.some(({ file }) => file === `${example.part}/${path}`),
+    )
+    if (matching.length === 0) wanted.set(example, ['test/**/*.test.ts'])
+    else if (!matching.every(({ isStorageOnly }) => isStorageOnly)) {
+      wanted.set(
+        example,
+        matching.map(({ path }) => path),
+      )
     }
   }
-  return [...wanted]
+  return wanted
 }
 
 function describe(failures: readonly TestFailure[]): string {
