@@ -38,6 +38,6 @@ async function writeSolutionDiff(
     import('../diff/page.ts'),
   ])
   const file = join(outDir, 'beside.html')
-  await writeFileAtomic(file, [await pageOf(compareParts(root, part, exercise), [], [])])
+  await writeFileAtomic(file, [pageOf(compareParts(root, part, exercise), [], [])])
   return pathToFileURL(file).href
 }
