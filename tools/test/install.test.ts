@@ -160,7 +160,7 @@ test('every npm script installs what is missing first', () => {
     return !/^([A-Z_]+=\S+ )*sh scripts\/run\.sh /.test(script)
   })
   // `lab` only prints its replacement, and `prepare` runs during an install.
-  expect(others.map(([name]) => name)).toEqual(['lab', 'prepare'])
+  expect(others.map(([name]) => name).sort()).toEqual(['lab', 'prepare'])
 })
 
 test('pnpm is pinned to the same version everywhere', () => {
