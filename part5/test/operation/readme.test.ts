@@ -5,14 +5,14 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, dirname, join } from 'node:path'
+import { basename, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { freePorts } from 'tools/processes/ports'
 import { expect, onTestFinished, test } from 'vitest'
 
 const README = fileURLToPath(new URL('../../../part4/README.md', import.meta.url))
-const PART = basename(dirname(import.meta.dirname))
+const PART = basename(join(import.meta.dirname, '../..'))
 const RAFT = fileURLToPath(new URL('../../../raft.sh', import.meta.url))
 const BLOCK = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
 
