@@ -10,7 +10,7 @@ const [directory = '', failedSteps = '0'] = process.argv.slice(2)
 
 const tests = readdirSync(directory).flatMap((report) => {
   const run: JsonTestResults = JSON.parse(readFileSync(join(directory, report), 'utf8'))
-  // The quick and the slow run each skip the other's tests.
+  // Each run skips the tests of the others.
   const network = report === 'grpc.json' ? ' (gRPC)' : ''
   return run.testResults.flatMap(({ name, assertionResults }) =>
     assertionResults.map(({ fullName, status }) => ({
