@@ -18,7 +18,7 @@ const TESTS = { part1: 'comes back', part7: 'grows from one server' }
 /** @returns a table of actions, with the measured and target time for each. */
 export async function measureEditLoop(): Promise<string> {
   const rows = [
-    ['`npm test`', await timeCommand('npm', 'test'), 180],
+    ['`npm test`', await timeCommand('npm', 'test'), 60],
     [
       'one test of part 1',
       await medianAfterWarmUp(() => timeCommand(DOTEST, 'part1', TESTS.part1)),
