@@ -15,6 +15,8 @@
  * session expires, it throws UnknownOutcome. A client that crashes loses its session, so
  * anything it sends after a restart is a new operation.
  *
+ * If a server stays silent, the client also sends the request to another one.
+ *
  * The transport, clock and random number generator are injected, so the same code runs
  * over HTTP and in the simulator.
  */
@@ -68,6 +70,8 @@ export type Consistency = 'linearizable' | 'follower' | 'stale'
 
 export interface SendOptions {
   readonly signal: AbortSignal
+  /** Call this as a long response arrives, so that the server doesn't seem frozen. */
+  readonly onProgress?: () => void
   readonly consistency: Consistency
 }
 
@@ -139,6 +143,10 @@ const LINEARIZABLE = { consistency: 'linearizable' } as const
 /** Exponential backoff: the delay between retries doubles within these bounds. */
 const MIN_BACKOFF_MS = 25
 const MAX_BACKOFF_MS = 500
+/** How long a server may stay silent before the client also tries another one. */
+const HEDGE_AFTER_MS = 1_000
+/** How long it may stay silent before the client sends it the same request again. */
+const RESEND_AFTER_MS = 3_000
 /** How often to refresh the server list, since membership can change. */
 const DISCOVERY_INTERVAL_MS = 5_000
 
@@ -367,43 +375,62 @@ export class KeyValueClient {
     attempts?: { unknown: number },
   ): Promise<Result> {
     const { transport } = this.options
-    const send = (server: string) => transport.send(server, ask(), options)
-    return this.attempt(send, options.signal, attempts)
+    const send: Ask<Result> = (server, own) =>
+      transport.send(server, ask(), { ...options, ...own })
+    return this.attempt(send, options.signal, attempts, true)
   }
 
   /**
    * Tries one server after another until the request is done.
    *
    * @param attempts counts the attempts whose outcome is unknown.
+   * @param isIdempotent lets attempts overlap, so that a frozen server can't block them.
    * @throws NotDone @throws UnknownOutcome
    */
   async attempt<T>(
-    ask: (server: string) => Promise<Reply<T>>,
+    ask: Ask<T>,
     signal: AbortSignal,
     attempts = { unknown: 0 },
+    isIdempotent = false,
   ): Promise<T> {
+    if (signal.aborted) throw new NotDone('it timed out before it was sent')
+    // Every attempt counts as unknown until its reply says otherwise.
+    const counted: Ask<T> = (server, own) => {
+      attempts.unknown += 1
+      return ask(server, own)
+    }
+    const hedger = new Hedger(counted, this.options.clock, signal, isIdempotent)
     let backoffMs = MIN_BACKOFF_MS
     let redirects = 0
-    if (signal.aborted) throw new NotDone('it timed out before it was sent')
-    for (;;) {
-      const server = this.servers[0] as string
-      const reply = await ask(server)
-      if (reply.outcome === 'done') {
-        this.discoverServers(server)
-        return reply.result
+    try {
+      for (;;) {
+        const first = this.servers[0] as string
+        const { server, reply } = await hedger.next(first)
+        if (reply.outcome !== 'unknown') attempts.unknown -= 1
+        if (reply.outcome === 'done') {
+          if (server !== first) this.prefer(server)
+          this.discoverServers(server)
+          return reply.result
+        }
+        const leader = reply.outcome === 'not done' ? reply.leader : null
+        if (leader === null) this.goOn(server)
+        else this.follow(server, leader)
+        if (signal.aborted || reply.isFinal) throw failureFor(reply, attempts.unknown)
+        // Back off if servers redirect in a loop, each naming another as the leader.
+        redirects = leader === null ? 0 : redirects + 1
+        if (leader !== null && redirects < this.servers.length) continue
+        await this.pause(backoffMs, hedger.signal)
+        if (signal.aborted) throw failureFor(reply, attempts.unknown)
+        backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)
       }
-      if (reply.outcome === 'unknown') attempts.unknown += 1
-      const leader = reply.outcome === 'not done' ? reply.leader : null
-      if (leader === null) this.goOn(server)
-      else this.follow(server, leader)
-      if (signal.aborted || reply.isFinal) throw failureFor(reply, attempts.unknown)
-      // Back off if servers redirect in a loop, each naming another as the leader.
-      redirects = leader === null ? 0 : redirects + 1
-      if (leader !== null && redirects < this.servers.length) continue
-      await this.pause(backoffMs, signal)
-      if (signal.aborted) throw failureFor(reply, attempts.unknown)
-      backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)
+    } finally {
+      hedger.close()
     }
+  }
+
+  /** Puts a server first. It sent a result after the client had moved on. */
+  private prefer(server: string): void {
+    this.servers = [server, ...this.servers.filter((other) => other !== server)]
   }
 
   /** Follows a redirect. Its sender goes last, in case the leader it named is gone. */
@@ -452,6 +479,104 @@ export class KeyValueClient {
       }
       const timer = clock.setTimeout(wake, ms * (0.5 + random() / 2))
       signal.addEventListener('abort', wake)
+    })
+  }
+}
+
+/** Sends one attempt of an operation to a server. */
+type Ask<T> = (
+  server: string,
+  options: Required<Pick<SendOptions, 'signal' | 'onProgress'>>,
+) => Promise<Reply<T>>
+
+/**
+ * Sends the attempts of one operation. A frozen server looks just like a slow one, so we
+ * neither wait for a silent server nor give up on it. Its request stays open while we
+ * try other servers, and the first result wins. This is called hedging.
+ */
+class Hedger<T> {
+  private readonly ask: Ask<T>
+  private readonly clock: Clock
+  private readonly deadline: AbortSignal
+  private readonly isIdempotent: boolean
+  private readonly controller = new AbortController()
+  private readonly cancel = () => this.controller.abort()
+  /** The unanswered requests, and when each was sent or last made progress. */
+  private readonly open = new Set<{ server: string; activeAt: number }>()
+  /** The replies that `next` has yet to return. */
+  private readonly arrived: { server: string; reply: Promise<Reply<T>> }[] = []
+  /** Set while `next` is waiting. */
+  private wake: (() => void) | null = null
+  private timer: unknown = null
+
+  /** @param isIdempotent if false, `next` waits for each reply until the deadline. */
+  constructor(ask: Ask<T>, clock: Clock, deadline: AbortSignal, isIdempotent: boolean) {
+    this.ask = ask
+    this.clock = clock
+    this.deadline = deadline
+    this.isIdempotent = isIdempotent
+    deadline.addEventListener('abort', this.cancel)
+  }
+
+  /** Fires at the deadline, or when a late result makes further attempts pointless. */
+  get signal(): AbortSignal {
+    return this.controller.signal
+  }
+
+  /**
+   * Tries a server and returns the next reply, which may be a late one from another
+   * server. Silence counts as "unknown".
+   */
+  async next(server: string): Promise<{ server: string; reply: Reply<T> }> {
+    if (this.arrived.length === 0 && this.isDue(server)) await this.send(server)
+    this.wake = null
+    this.clock.clearTimeout(this.timer)
+    const first = this.arrived.shift()
+    if (first) return { server: first.server, reply: await first.reply }
+    const reason = `${server} did not respond in time`
+    return { server, reply: { outcome: 'unknown', reason } }
+  }
+
+  /** Cancels the requests that are still open. */
+  close(): void {
+    this.deadline.removeEventListener('abort', this.cancel)
+    this.clock.clearTimeout(this.timer)
+    if (this.open.size > 0) this.cancel()
+  }
+
+  /** A request may be lost, but copies burden a slow server, so they get ever rarer. */
+  private isDue(server: string): boolean {
+    const open = [...this.open].filter((request) => request.server === server)
+    const latest = this.clock.now() - RESEND_AFTER_MS * open.length
+    return open.every(({ activeAt }) => activeAt <= latest)
+  }
+
+  /** Resolves when any reply arrives, or when all the open requests are silent. */
+  private send(server: string): Promise<void> {
+    const { clock, signal } = this
+    const request = { server, activeAt: 0 }
+    const onProgress = () => {
+      if (!this.isIdempotent || !this.open.has(request)) return
+      request.activeAt = clock.now()
+      clock.clearTimeout(this.timer)
+      this.timer = clock.setTimeout(() => this.wake?.(), HEDGE_AFTER_MS)
+    }
+    const reply = this.ask(server, { signal, onProgress })
+    const onSettled = (isDone: boolean) => {
+      this.open.delete(request)
+      this.arrived[isDone ? 'unshift' : 'push']({ server, reply })
+      if (this.wake) this.wake()
+      // The caller is backing off, so interrupt it.
+      else if (isDone) this.cancel()
+    }
+    reply.then(
+      ({ outcome }) => onSettled(outcome === 'done'),
+      () => onSettled(false),
+    )
+    this.open.add(request)
+    onProgress()
+    return new Promise((resolve) => {
+      this.wake = resolve
     })
   }
 }

@@ -33,6 +33,7 @@ const CLIENT_TIMEOUT_MS = 3_000
 
 /** Servers are addressed by their ids. */
 class SimulatedTransport implements Transport {
+  hasTimeout = true
   private readonly context: ClientEnvironment
   private readonly sources = new WeakMap<Result, Source>()
 
@@ -55,7 +56,7 @@ class SimulatedTransport implements Transport {
         resolve(reply)
       }
       const giveUp = () => end({ outcome: 'unknown', reason: 'there was no answer' })
-      const timer = clock.setTimeout(giveUp, REQUEST_TIMEOUT_MS)
+      const timer = this.hasTimeout ? clock.setTimeout(giveUp, REQUEST_TIMEOUT_MS) : null
       signal.addEventListener('abort', giveUp)
       const request: KeyValueRequest = { asked, consistency }
       this.context.send(id, METHODS[asked.op], { ...request }, (answer) => {
@@ -126,6 +127,11 @@ export class RecordedClient extends KeyValueClient {
     this.context = context
     this.transport = transport
     this.id = context.id
+  }
+
+  /** Makes the transport wait for a response as long as the client does, like HTTP. */
+  disableRequestTimeout(): void {
+    this.transport.hasTimeout = false
   }
 
   override async execute(

@@ -20,6 +20,8 @@ export const realClock: Clock = {
 
 /** A server that doesn't accept a connection within this time counts as unreachable. */
 const CONNECT_TIMEOUT_MS = 2_000
+/** The client asks for the list of servers again only after this request has ended. */
+const DISCOVERY_TIMEOUT_MS = 5_000
 
 type Response = Dispatcher.ResponseData
 
@@ -37,19 +39,21 @@ export class HttpTransport implements Transport {
   async send(
     server: string,
     operation: Asked,
-    { signal, consistency }: SendOptions,
+    { signal, onProgress, consistency }: SendOptions,
   ): Promise<Reply> {
     const request = toHttpRequest(operation, consistency)
     try {
       const response = await this.request(server, request, signal)
-      return await readReply(response, operation)
+      return await readReply(response, operation, onProgress)
     } catch (error) {
       return classifyRequestError(error as Error & { code?: string }, server, signal)
     }
   }
 
   async servers(server: string): Promise<readonly string[]> {
-    const response = await this.request(server, { method: 'GET', path: '/status' })
+    const request = { method: 'GET', path: '/status' } as const
+    const signal = AbortSignal.timeout(DISCOVERY_TIMEOUT_MS)
+    const response = await this.request(server, request, signal)
     const { members } = (await response.body.json()) as Status
     return members.map(({ http }) => http)
   }
@@ -126,13 +130,18 @@ function conditionHeaders(condition: Condition): Record<string, string> {
   throw new RangeError('over HTTP, a condition must be `version` or `absent`')
 }
 
-const utf8 = new TextDecoder('utf-8', { ignoreBOM: true })
-
 /** Translates a server's response. Reads the whole body to free the connection. */
-async function readReply(response: Response, operation: Asked): Promise<Reply> {
-  const { statusCode, headers, body } = response
-  // Preserve a leading byte order mark, which `body.text()` would drop.
-  const text = utf8.decode(await body.arrayBuffer())
+async function readReply(
+  { statusCode, headers, body }: Response,
+  operation: Asked,
+  onProgress?: () => void,
+): Promise<Reply> {
+  const chunks: Buffer[] = []
+  for await (const chunk of body) {
+    chunks.push(chunk)
+    onProgress?.()
+  }
+  const text = Buffer.concat(chunks).toString()
   if (statusCode === 200 || statusCode === 201) {
     return done(parseResult(text, headers, operation))
   }

@@ -18,23 +18,17 @@ export interface AdminOptions {
   readonly transport: HttpTransport
   /** Aborts every request in flight. */
   readonly signal: AbortSignal
-  /** Called when a server redirects the client to the leader. */
+  /** Called on a redirect, unless it names the same leader as last time. */
   readonly onRedirect?: (from: string, to: string) => void
   /** Called before a retry, unless the reason is the same as last time. */
   readonly onRetry?: (reason: string) => void
 }
 
-/**
- * Timeouts per attempt. A server that misses one may be stuck, so we try another.
- * Membership changes get more time.
- */
-const READ_TIMEOUT_MS = 1_000
-const CHANGE_TIMEOUT_MS = 30_000
-
 export class Admin {
   private readonly options: AdminOptions
   private readonly client: KeyValueClient
   private lastReason = ''
+  private lastLeader = ''
 
   constructor(options: AdminOptions) {
     this.options = options
@@ -42,6 +36,11 @@ export class Admin {
       ...options,
       clock: realClock,
       random: Math.random,
+      // During a long catch-up, the followers name the same leader again and again.
+      onRedirect: (from, to) => {
+        if (to !== this.lastLeader) options.onRedirect?.(from, to)
+        this.lastLeader = to
+      },
     })
   }
 
@@ -78,20 +77,27 @@ export class Admin {
     request: HttpRequest,
     canRetry = true,
   ): Promise<MembershipView> {
-    const { signal, onRetry } = this.options
-    const ms = request.method === 'GET' ? READ_TIMEOUT_MS : CHANGE_TIMEOUT_MS
-    return this.client.attempt(async (server) => {
-      const attemptSignal = canRetry
-        ? AbortSignal.any([signal, AbortSignal.timeout(ms)])
-        : signal
-      const reply = await this.send(server, request, attemptSignal)
-      if (reply.outcome === 'unknown' && !canRetry) return { ...reply, isFinal: true }
+    const waitingFor = new Set<string>()
+    const ask = async (server: string, { signal }: { signal: AbortSignal }) => {
+      // A change may take long, but a read that has to be sent again is worth reporting.
+      if (waitingFor.has(server) && request.method === 'GET')
+        this.reportRetry(`${server} did not respond in time`)
+      waitingFor.add(server)
+      const reply = await this.send(server, request, signal)
+      waitingFor.delete(server)
+      if (reply.outcome === 'unknown' && !canRetry)
+        return { ...reply, isFinal: true as const }
       if (reply.outcome === 'done' || reply.isFinal || signal.aborted) return reply
       const isRedirect = reply.outcome === 'not done' && reply.leader !== null
-      if (!isRedirect && reply.reason !== this.lastReason) onRetry?.(reply.reason)
-      this.lastReason = reply.reason
+      if (!isRedirect) this.reportRetry(reply.reason)
       return reply
-    }, signal)
+    }
+    return this.client.attempt(ask, this.options.signal, { unknown: 0 }, canRetry)
+  }
+
+  private reportRetry(reason: string): void {
+    if (reason !== this.lastReason) this.options.onRetry?.(reason)
+    this.lastReason = reason
   }
 
   private async send(

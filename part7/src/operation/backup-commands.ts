@@ -1,5 +1,6 @@
 /** The CLI commands that back up and restore a cluster. */
 import type { Command } from 'commander'
+import { NotDone } from '../client.ts'
 import type { ClientCommandOptions } from './ask.ts'
 import {
   defaultDataDirectory,
@@ -21,15 +22,11 @@ export function addBackupCommands(program: Command): void {
     'back up the cluster to a file',
     60,
   ).action(
-    async (
-      file: string,
-      { server: [server = ''], timeout, json, ...files }: ClientCommandOptions,
-    ) => {
-      const { backUp } = await import('./backup.ts')
+    async (file: string, { server, timeout, json, ...files }: ClientCommandOptions) => {
       const transport = new HttpTransport(readSecrets(files))
       const signal = AbortSignal.timeout(timeout * 1000)
-      const lastIndex = await backUp(file, server, transport, signal).finally(() =>
-        transport.close(),
+      const lastIndex = await backUpFromAny(file, server, transport, signal).finally(
+        () => transport.close(),
       )
       const text = `saved ${file} with entries up to ${lastIndex}`
       printLine(json ? JSON.stringify({ file, lastIndex }) : text)
@@ -68,4 +65,26 @@ export function addBackupCommands(program: Command): void {
         )
       },
     )
+}
+
+/** Tries each server once, starting with the quickest, which can't be a frozen one. */
+async function backUpFromAny(
+  file: string,
+  servers: readonly string[],
+  transport: HttpTransport,
+  signal: AbortSignal,
+): Promise<number> {
+  const { backUp } = await import('./backup.ts')
+  const [first = ''] = servers
+  if (servers.length === 1) return backUp(file, first, transport, signal)
+  const probes = servers.map(async (server) => {
+    await transport.request(server, { method: 'GET', path: '/ready' }, signal)
+    return server
+  })
+  const quickest = await Promise.any(probes).catch(() => first)
+  return backUp(file, quickest, transport, signal).catch((error: Error) => {
+    const others = servers.filter((server) => server !== quickest)
+    if (!(error instanceof NotDone) || signal.aborted || others.length === 0) throw error
+    return backUpFromAny(file, others, transport, signal)
+  })
 }
