@@ -5,12 +5,14 @@
 import { referenceOnly } from 'tools/harness'
 import { expect, test, vi } from 'vitest'
 import { UnknownOutcome } from '../src/client.ts'
+import type { Timing } from '../src/raft.ts'
 import { Harness, scenario } from './harness.ts'
 import {
   failedAttempts,
   REQUEST_TIMEOUT_MS,
   type RecordedClient,
 } from './support/client.ts'
+import { predatesFixedPromise } from './support/old-exercises.ts'
 import { waitForLeader, waitUntil } from './support/wait.ts'
 
 /** Long enough to elect a new leader and for every server to learn of it. */
@@ -504,3 +506,52 @@ scenario(
   },
   LEASE,
 )
+
+type TimeoutRange = Timing['electionTimeout']
+
+/** The harness passes this to each server as it boots. */
+const bootTiming: { electionTimeout?: TimeoutRange } = {}
+
+async function restartWith(h: Harness, id: number, range: TimeoutRange): Promise<void> {
+  await h.crashPeer(id)
+  bootTiming.electionTimeout = range
+  await h.restartPeer(id).finally(() => delete bootTiming.electionTimeout)
+}
+
+const TIMEOUT_CHANGES: readonly (readonly [from: TimeoutRange, to: TimeoutRange])[] = [
+  [
+    [1_000, 1_300],
+    [150, 300],
+  ],
+  [
+    [150, 300],
+    [20, 40],
+  ],
+]
+
+for (const [from, to] of TIMEOUT_CHANGES) {
+  scenario(
+    `a lease is safe while timeouts change from ${from.join('-')} to ${to.join('-')} ms`,
+    3,
+    async (h) => {
+      if (predatesFixedPromise()) return
+      for (const id of h.ids) await restartWith(h, id, from)
+      await h.sleepMs(3 * from[1])
+      await h.client().put('x', 'old')
+      const { id: leader, term } = await h.checkSingleLeader()
+      for (const id of others(h, leader)) {
+        await restartWith(h, id, to)
+        await h.sleepMs(ELECTION_MS / 2)
+      }
+      expect(h.report(leader)).toMatchObject({ isLeader: true, term })
+      const reader = h.client({ servers: [`${leader}`], timeoutMs: 20 })
+      isolateFromPeers(h, leader)
+      // The leader still has the old timeout, and serves this read under its lease.
+      expect(await reader.get('x')).toMatchObject({ value: 'old' })
+      const successor = await waitForLeader(h, term, 1)
+      await h.client({ servers: [`${successor.id}`] }).put('x', 'new')
+      await expect(reader.get('x')).rejects.toThrow(Error)
+    },
+    { ...LEASE, timing: bootTiming },
+  )
+}

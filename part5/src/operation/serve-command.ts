@@ -60,7 +60,8 @@ export function addServeCommand(program: Command): void {
     .option('--insecure', 'allow unencrypted traffic outside loopback', false)
     .option(
       '--lease',
-      'serve reads under a leader lease; enable on all servers or none',
+      'serve reads under a leader lease, and start no election within 150 ms; ' +
+        'enable on all servers or none',
       false,
     )
     .option('--print', 'print each change as it is applied', false)
