@@ -175,10 +175,8 @@ const NO_SNIFFING = { 'X-Content-Type-Options': 'nosniff' }
 export function ndjsonReply(objects: Iterable<object>): Reply {
   const headers = { 'Content-Type': 'application/x-ndjson', ...NO_SNIFFING }
   const chunks = toChunks(objects)
-  const first = chunks.next().value ?? ''
-  const second = chunks.next().value
-  if (second === undefined)
-    return textReply(200, headers['Content-Type'], first, NO_SNIFFING)
+  const { value: first, done } = chunks.next()
+  if (done) return textReply(200, headers['Content-Type'], first, NO_SNIFFING)
   if (streamingReplies === MAX_STREAMING_REPLIES) {
     return errorReply(
       503,
@@ -187,7 +185,7 @@ export function ndjsonReply(objects: Iterable<object>): Reply {
     )
   }
   streamingReplies += 1
-  const body = Readable.from(yieldBetweenChunks([first, second], chunks), {
+  const body = Readable.from(yieldBetweenChunks(first, chunks), {
     objectMode: false,
   })
   body.once('close', () => {
@@ -200,29 +198,38 @@ export function ndjsonReply(objects: Iterable<object>): Reply {
 let streamingReplies = 0
 const MAX_STREAMING_REPLIES = 8
 
-/** The number of lines sent at a time. */
+/** A chunk ends with the line that reaches either limit. */
 const LINES_PER_CHUNK = 256
+const BYTES_PER_CHUNK = 256 * 1_024
 
-function* toChunks(objects: Iterable<object>): Generator<string, undefined> {
+/** Returns the last chunk instead of yielding it, so a short list takes one step. */
+function* toChunks(objects: Iterable<object>): Generator<string, string> {
   let chunk: string[] = []
+  let bytes = 0
   for (const object of objects) {
-    chunk.push(`${JSON.stringify(object)}\n`)
-    if (chunk.length < LINES_PER_CHUNK) continue
-    yield chunk.join('')
-    chunk = []
+    if (chunk.length === LINES_PER_CHUNK || bytes >= BYTES_PER_CHUNK) {
+      yield chunk.join('')
+      chunk = []
+      bytes = 0
+    }
+    const line = `${JSON.stringify(object)}\n`
+    chunk.push(line)
+    bytes += Buffer.byteLength(line)
   }
-  if (chunk.length > 0) yield chunk.join('')
+  return chunk.join('')
 }
 
 /** Lets timers fire between chunks, so a leader keeps sending heartbeats. */
 async function* yieldBetweenChunks(
-  first: readonly string[],
-  others: Iterable<string>,
+  first: string,
+  others: Iterator<string, string>,
 ): AsyncIterable<string> {
-  yield* first
-  for (const chunk of others) {
+  yield first
+  for (;;) {
     await new Promise(setImmediate)
-    yield chunk
+    const { value, done } = others.next()
+    yield value
+    if (done) return
   }
 }
 

@@ -1,7 +1,10 @@
 // @module-tag real-time
 /** Reading and writing keys over HTTP. */
+import { once } from 'node:events'
+import type { Readable } from 'node:stream'
 import { expect, test } from 'vitest'
 import { MAX_VALUE_BYTES } from '../../src/kv.ts'
+import { ndjsonReply } from '../../src/operation/reply.ts'
 import { HttpFixture, headers, readError } from '../support/http-fixture.ts'
 
 // Not as in part4: a leader starts with a no-op entry, and reads skip the log.
@@ -215,6 +218,28 @@ test('GET /kv lists a consistent view by prefix, in order, up to a limit', async
     expect(response.status).toBe(400)
     expect(await readError(response)).toMatch(/limit|consistency/)
   }
+})
+
+test.each([
+  ['letters', 'x'.repeat(100_000), 3],
+  ['multibyte characters', '€'.repeat(50_000), 2],
+  ['characters that JSON escapes', '\x01'.repeat(50_000), 1],
+])('a list of long values is cut by bytes: %s', async (_name, value, perChunk) => {
+  let serialized = 0
+  const pair = {
+    toJSON() {
+      serialized += 1
+      return { value }
+    },
+  }
+  const { body } = ndjsonReply(Array(12).fill(pair))
+  expect(serialized, 'the work done in the first turn').toBe(perChunk)
+  const lines: number[] = []
+  ;(body as Readable).on('data', (chunk) =>
+    lines.push(`${chunk}`.split('\n').length - 1),
+  )
+  await once(body as Readable, 'close')
+  expect(lines).toEqual(Array(12 / perChunk).fill(perChunk))
 })
 
 test('a long list is streamed in chunks', async () => {
