@@ -7,10 +7,11 @@ import { ConsensusModule } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
 import { createMembers, noOpStateMachine } from './support/single-server.ts'
 
-/** Server 0 leads term 1. Followers accept every request until they crash. */
+/** Server 0 leads term 1. Followers accept requests until they crash or are wiped. */
 function createCluster(size: number, roundTripMs = () => 2) {
   const clock = new VirtualClock()
   const crashed = new Set<number>()
+  const wiped = new Set<number>()
   const follower = (id: number): Peer => {
     const reply = (send: () => void, ms = 1) => {
       if (!crashed.has(id)) clock.setTimeout(send, ms)
@@ -20,7 +21,7 @@ function createCluster(size: number, roundTripMs = () => 2) {
       preVote: ({ term }, on) => reply(() => on({ term: term - 1, voteGranted: true })),
       requestVote: ({ term }, on) => reply(() => on({ term, voteGranted: true })),
       appendEntries: ({ term }, on) =>
-        reply(() => on({ term, success: true }), roundTripMs()),
+        reply(() => on({ term, success: !wiped.has(id) }), roundTripMs()),
       readIndex() {},
       installSnapshot() {},
       timeoutNow() {},
@@ -55,7 +56,7 @@ function createCluster(size: number, roundTripMs = () => 2) {
       clock.advance(2)
     }
   }
-  return { leader, crashed, crash, request, read }
+  return { leader, clock, crashed, wiped, crash, request, read }
 }
 
 test('under reads on a slow network, a leader stays until it loses its quorum', () => {
@@ -99,6 +100,32 @@ test.each<[Change, number, number[]]>([
   const { crash, request } = createCluster(size)
   crash(down)
   expect(request(change)?.outcome).toBe('done')
+})
+
+test.each<[Change, number]>([
+  [{ remove: 1 }, 60],
+  [{ remove: 1 }, 5_000],
+  [{ remove: 0 }, 5_000],
+  [add(1), 5_000],
+])('%j is rejected once a follower has rejected entries for %i ms', (change, ms) => {
+  const { clock, wiped, request } = createCluster(3)
+  wiped.add(2)
+  clock.advance(ms)
+  const result = request(change)
+  expect(result?.outcome).toBe('not done')
+  expect(result?.reason.match(/\d+/g)).toEqual(['2'])
+  wiped.clear()
+  clock.advance(60)
+  expect(request(change)?.outcome).toBe('done')
+})
+
+test('a follower that rejects entries is no successor, and can be removed', () => {
+  const { leader, clock, wiped, request } = createCluster(3)
+  expect(leader.changes.successor()).toBe(1)
+  wiped.add(1)
+  clock.advance(60)
+  expect(leader.changes.successor()).toBe(2)
+  expect(request({ remove: 1 })?.outcome).toBe('done')
 })
 
 test('a forced removal takes effect without a responsive quorum', () => {
