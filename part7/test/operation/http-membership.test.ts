@@ -100,6 +100,24 @@ test('an invalid member is rejected with an explanation', async () => {
   expect(server.cluster.requests).toEqual([])
 })
 
+test.each([
+  ['/transfer', '{"to":@}'],
+  ['/transfer', '{"to":1,"other":@}'],
+  ['/members', '{"id":3,"addresses":"127.0.0.1:7003/8003","other":@}'],
+])('deeply nested JSON is 400: POST %s %s', async (path, template) => {
+  const server = new HttpFixture()
+  for (const [open, close] of [
+    ['[', ']'],
+    ['{"":', '}'],
+  ] as const) {
+    const body = template.replace('@', `${open.repeat(50_000)}0${close.repeat(50_000)}`)
+    const response = await server.request('POST', path, { body })
+    expect(response.status).toBe(400)
+    expect(await readError(response)).toContain('nested')
+  }
+  expect(server.cluster.requests).toEqual([])
+})
+
 test("a new member can't reuse an address, or have one that the server objects to", async () => {
   const taken = await new HttpFixture().request(
     'POST',
