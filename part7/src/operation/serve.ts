@@ -30,6 +30,7 @@ import {
 import { Membership } from './membership.ts'
 import { createMetrics } from './metrics.ts'
 import { errorReply } from './reply.ts'
+import { assertNoUnfinishedRestore } from './restore-marker.ts'
 import { LocalMember, type LocalMemberOptions } from './self.ts'
 import { type AppliedChange, StatusTracker, toAppliedChange } from './status.ts'
 import { ServerTls, type TlsFiles } from './tls.ts'
@@ -66,6 +67,7 @@ export async function startServer(options: ServeOptions): Promise<KeyValueServer
   const { folder, id, logger } = options
   const server = await orStartError(() => {
     const tls = options.tls ? new ServerTls({ id, files: options.tls, logger }) : null
+    assertNoUnfinishedRestore(folder)
     assertCompatibleDirectory(folder, 7)
     createDataDirectory(folder)
     return new KeyValueServer(options, new FileStorage(join(folder, LOG_FILE)), tls)
@@ -103,6 +105,7 @@ export class KeyValueServer {
     const { id, members, timing, lease, logger, folder, timeoutMs } = options
     this.storage = storage
     const identity = new StoredIdentity(folder, (cluster) => {
+      this.server.consensus.configurations.cluster = cluster
       logger.info({ cluster }, `is of cluster ${cluster}`)
     })
     this.testLog = new TestLog('part7', id)
@@ -139,7 +142,9 @@ export class KeyValueServer {
       ...(tls && { tls }),
       ...(timing && { timing }),
     })
-    this.server.consensus.configurations.suggestId(randomBytes(8).toString('hex'))
+    const { configurations } = this.server.consensus
+    configurations.cluster = identity.cluster
+    configurations.suggestId(randomBytes(8).toString('hex'))
     this.self = new LocalMember(options, this.server.consensus, identity, tls)
     const { lastLogIndex } = this.server.consensus.report()
     identity.mustBeOf(id, options.join.length > 0 && lastLogIndex > 0)

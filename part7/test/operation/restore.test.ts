@@ -1,0 +1,253 @@
+/** What `restore` writes, and what it leaves behind when it is interrupted. */
+import fs, {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { pino } from 'pino'
+import { beforeEach, describe, expect, test } from 'vitest'
+import { Configurations } from '../../src/configuration.ts'
+import { StartError } from '../../src/operation/errors.ts'
+import { parseMember, toRaftMember } from '../../src/operation/members.ts'
+import { restore } from '../../src/operation/restore.ts'
+import { startServer } from '../../src/operation/serve.ts'
+import { Sessions, toCommand } from '../../src/sessions.ts'
+import { FileStorage } from '../../src/storage.ts'
+
+const OWN = parseMember('0=127.0.0.1:7000/8000')
+const SEED = { id: 0, said: undefined, listed: undefined }
+const NOW = Date.UTC(2030, 0)
+const OLD = { cluster: 'old', members: [toRaftMember(OWN)], removed: [2] }
+
+let root: string
+let count = 0
+const newPath = () => join(root, `${count++}`)
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), 'raft-restore-'))
+  return () => rmSync(root, { recursive: true })
+})
+
+/** A directory with `a` in a snapshot up to entry 2, and `b` in entry 3. */
+function writeSurvivor(): string {
+  const directory = newPath()
+  mkdirSync(directory)
+  writeFileSync(join(directory, 'id'), '0\n')
+  writeFileSync(join(directory, 'cluster'), 'old\n')
+  const storage = new FileStorage(join(directory, 'raft.log'))
+  storage.load()
+  storage.saveTermAndVote(1, 0)
+  const machine = new Sessions()
+  machine.apply({ op: 'put', key: 'a', value: '1' }, 2, 1)
+  const last = { index: 2, term: 1, placed: { index: 1, configuration: OLD } }
+  const snapshot = storage.beginSnapshot(last)
+  snapshot.write(machine.digest())
+  snapshot.end()
+  const command = toCommand({ op: 'put', key: 'b', value: '2' })
+  storage.startLog(last, [{ term: 1, command }])
+  storage.close()
+  return directory
+}
+
+function snapshotIn(directory: string): string {
+  const name = readdirSync(directory).find((each) => each.includes('.snapshot-'))
+  return join(directory, name as string)
+}
+
+function readDirectory(directory: string) {
+  const storage = new FileStorage(join(directory, 'raft.log'))
+  const { log } = storage.load()
+  const snapshot = storage.openSnapshot()
+  const machine = new Sessions()
+  machine.restore(snapshot?.read(0).data ?? '', machine)
+  snapshot?.close()
+  storage.close()
+  const pairs = [...machine.store.pairs()].map(({ key, version }) => `${key}@${version}`)
+  return { log, pairs, ...snapshot?.last }
+}
+
+function serve(folder: string) {
+  const logger = pino({ level: 'silent' })
+  const limits = { timeoutMs: 1_000, allowOrigins: [], maxConnections: 1 }
+  const flags = { insecure: false, lease: false }
+  return startServer({
+    id: 0,
+    members: [],
+    join: [],
+    folder,
+    logger,
+    ...limits,
+    ...flags,
+  })
+}
+
+/** Calls `onCall` before each file system call that `work` makes. */
+function watchingFs(onCall: () => void, work: () => unknown): void {
+  const real = { ...fs }
+  let isNested = false
+  for (const call of ['open', 'write', 'fsync', 'fdatasync', 'rename', 'rm'] as const) {
+    const original = real[`${call}Sync`] as (...args: unknown[]) => unknown
+    const hook = (...args: unknown[]) => {
+      if (isNested) return original(...args)
+      isNested = true
+      try {
+        onCall()
+        return original(...args)
+      } finally {
+        isNested = false
+      }
+    }
+    Object.assign(fs, { [`${call}Sync`]: hook })
+  }
+  syncBuiltinESMExports()
+  try {
+    work()
+  } finally {
+    for (const call of Object.keys(real).filter((name) => name.endsWith('Sync')))
+      Reflect.set(fs, call, Reflect.get(real, call))
+    syncBuiltinESMExports()
+  }
+}
+
+describe.each([
+  ['a backup', 2, ['a@2']],
+  ['a survivor', 3, ['a@2', 'b@3']],
+] as const)('restoring %s', (source, lastIndex, pairs) => {
+  function prepare() {
+    const survivor = writeSurvivor()
+    if (source === 'a survivor') return { directory: survivor, file: null }
+    const directory = newPath()
+    mkdirSync(directory)
+    return { directory, file: snapshotIn(survivor) }
+  }
+
+  /** The server must refuse the directory if it has changed, and a retry must work. */
+  async function expectRetryWorks(directory: string, file: string | null) {
+    const isMarked = readdirSync(directory).some((name) => name.startsWith('restoring'))
+    if (isMarked) {
+      await expect(serve(directory)).rejects.toThrow('holds an unfinished restore')
+      // The other kind of restore would lose data, or take part of it for the whole.
+      const other = file ? null : snapshotIn(writeSurvivor())
+      expect(() => restore(SEED, directory, other)).toThrow(StartError)
+    } else if (file) expect(readdirSync(directory)).toEqual([])
+    else expect(readDirectory(directory)).toMatchObject({ index: 2, log: [{ term: 1 }] })
+    expect(restore(SEED, directory, file)).toMatchObject({ lastIndex })
+    expect(readDirectory(directory)).toMatchObject({ pairs, log: [] })
+    return isMarked
+  }
+
+  test('keeps the keys and their versions, and nothing of the old cluster', () => {
+    const { directory, file } = prepare()
+    const result = restore(SEED, directory, file, () => NOW)
+    expect(result.lastIndex).toBe(lastIndex)
+    const configuration = { ...OLD, cluster: result.cluster, removed: [] }
+    const index = NOW * 100
+    expect(readDirectory(directory)).toEqual({
+      pairs,
+      log: [],
+      index,
+      term: 2,
+      placed: { index, configuration },
+    })
+  })
+
+  test('can be retried after a kill at any point', { tags: 'slow' }, async () => {
+    const { directory, file } = prepare()
+    const remains: string[] = []
+    const keepRemains = () => {
+      remains.push(newPath())
+      cpSync(directory, remains.at(-1) as string, { recursive: true })
+    }
+    watchingFs(keepRemains, () => restore(SEED, directory, file))
+    // The last two calls only fsync the directory of a finished restore.
+    for (const finished of remains.splice(-2))
+      expect(readDirectory(finished)).toMatchObject({ pairs, log: [] })
+    let refused = 0
+    for (const each of remains) if (await expectRetryWorks(each, file)) refused += 1
+    expect(refused).toBeGreaterThan(20)
+  })
+
+  test('can be retried after a failure at any point', { tags: 'slow' }, async () => {
+    let failAt = 1
+    for (; ; failAt += 1) {
+      const { directory, file } = prepare()
+      let calls = 0
+      let error: unknown
+      const fail = () => {
+        if (++calls === failAt) throw new Error('EIO: i/o error')
+      }
+      try {
+        watchingFs(fail, () => restore(SEED, directory, file))
+      } catch (thrown) {
+        error = thrown
+      }
+      if (calls < failAt) break
+      expect(error).toBeInstanceOf(StartError)
+      // A process would have exited, and released its locks.
+      const copy = newPath()
+      cpSync(directory, copy, { recursive: true })
+      await expectRetryWorks(copy, file)
+    }
+    expect(failAt).toBeGreaterThan(20)
+  })
+})
+
+test('a finished restore is not overwritten by another', () => {
+  const [directory, file] = [newPath(), snapshotIn(writeSurvivor())]
+  restore(SEED, directory, file)
+  expect(() => restore(SEED, directory, file)).toThrow("already has a server's data")
+})
+
+describe('the first index of a restored cluster', () => {
+  function restoreAt(file: string, nowMs: number) {
+    const directory = newPath()
+    restore(SEED, directory, file, () => nowMs)
+    return { file: snapshotIn(directory), index: readDirectory(directory).index ?? 0 }
+  }
+
+  test('clears what an earlier restore of the same backup can have issued', () => {
+    const backup = snapshotIn(writeSurvivor())
+    const first = restoreAt(backup, NOW)
+    // Both the original backup and a newer one, after an hour at 99,999 entries a second.
+    for (const file of [backup, first.file]) {
+      const second = restoreAt(file, NOW + 3_600_000)
+      expect(second.index).toBeGreaterThan(first.index + 3_600 * 99_999)
+      expect(second.index).toBeLessThan(first.index + 3_601 * 100_000)
+    }
+  })
+
+  test('is a random jump ahead if the clock is behind the data', () => {
+    const { file, index } = restoreAt(snapshotIn(writeSurvivor()), NOW)
+    const [a, b] = [restoreAt(file, 0).index, restoreAt(file, 0).index]
+    expect(a).not.toBe(b)
+    expect(Math.min(a, b)).toBeGreaterThanOrEqual(index + 1e10)
+    expect(Math.max(a, b)).toBeLessThan(index + 1e11)
+  })
+
+  test('must leave room for 15-digit session IDs, or nothing is changed', () => {
+    const directory = writeSurvivor()
+    const farFuture = () => Date.UTC(2300, 0)
+    expect(() => restore(SEED, directory, null, farFuture)).toThrow("machine's clock")
+    expect(readDirectory(directory)).toMatchObject({ index: 2 })
+    expect(readdirSync(directory).join()).not.toContain('restoring')
+  })
+})
+
+test("an old cluster's configurations neither admit nor remove a server", () => {
+  const configurations = new Configurations(OLD.members)
+  configurations.replaceFrom(1, [{ term: 1, command: null, configuration: OLD }])
+  const verdicts = () => [
+    configurations.mayCampaign(0, 0),
+    configurations.isRemoved(2, 1),
+  ]
+  configurations.cluster = 'old'
+  expect(verdicts()).toEqual([true, true])
+  configurations.cluster = 'new'
+  expect(verdicts()).toEqual([false, false])
+})

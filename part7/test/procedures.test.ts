@@ -1,0 +1,288 @@
+/**
+ * The procedures of docs/running.md, in virtual time, with clients running and faults
+ * striking at random.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect } from 'vitest'
+import type { Pair } from '../src/kv.ts'
+import { restore } from '../src/operation/restore.ts'
+import type { Timing } from '../src/raft.ts'
+import { KeyValueService } from '../src/service.ts'
+import { Snapshots } from '../src/snapshots.ts'
+import { FileStorage, MemoryStorage, type Storage } from '../src/storage.ts'
+import { adding } from './harness.ts'
+import { type Deployment, procedure } from './support/deployment.ts'
+
+/** The server that a restore turns into the new cluster. */
+const SEED = 0
+const SEED_ADDRESSES = { id: SEED, raft: '127.0.0.1:7000', http: '127.0.0.1:8000' }
+
+/** `restore` works on files, but only a simulated disk can lose power. */
+function copyDisk<T extends Storage>(from: Storage, to: T): T {
+  const { currentTerm, votedFor, base, log } = from.load()
+  to.load()
+  to.saveTermAndVote(currentTerm, votedFor)
+  const snapshot = from.openSnapshot()
+  if (snapshot) {
+    const copy = to.beginSnapshot(snapshot.last)
+    for (let offset = 0; offset < snapshot.length; ) {
+      const { data, end } = snapshot.read(offset)
+      copy.write(data)
+      offset = end
+    }
+    copy.end()
+    snapshot.close()
+    to.startLog(snapshot.last, [])
+  }
+  to.saveEntries(base.index + 1, log)
+  to.sync()
+  return to
+}
+
+/** The state that a disk's snapshot and all of its entries add up to. */
+function stateOn(disk: Storage): KeyValueService {
+  const service = new KeyValueService({ clock: { now: () => 0 } } as never)
+  const { base, log } = disk.load()
+  new Snapshots(disk, service).recover()
+  for (const [i, entry] of log.entries())
+    service.apply({ ...entry, index: base.index + 1 + i })
+  return service
+}
+
+function pairsOf(service: KeyValueService): readonly Pair[] {
+  const { result } = service.readStale({ op: 'list', prefix: '' })
+  return result.kind === 'listed' ? result.pairs : []
+}
+
+/** Turns an old server's disk into the first disk of the new cluster. */
+type Restore = (d: Deployment, disk: MemoryStorage) => MemoryStorage
+
+/** Runs the real `restore`, on the disk's snapshot file or on the whole directory. */
+function restoreFrom(source: 'backup' | 'survivor'): Restore {
+  return ({ h }, disk) => {
+    const old = mkdtempSync(join(tmpdir(), 'raft-old-'))
+    try {
+      copyDisk(disk, new FileStorage(join(old, 'raft.log'))).close()
+      writeFileSync(join(old, 'id'), `${SEED}\n`)
+      const { base, log } = disk.load()
+      const backup =
+        source === 'backup' ? `${old}/raft.log.snapshot-${base.index}` : null
+      const directory = backup ? join(old, 'new') : old
+      const seed = { id: SEED, said: SEED_ADDRESSES, listed: undefined }
+      const { lastIndex } = restore(seed, directory, backup, () => h.nowMs())
+      expect(lastIndex).toBe(base.index + log.length)
+      const storage = new FileStorage(join(directory, 'raft.log'))
+      const restored = copyDisk(storage, new MemoryStorage())
+      storage.close()
+      return restored
+    } finally {
+      rmSync(old, { recursive: true })
+    }
+  }
+}
+
+/** Earlier releases kept the log, and appended the new cluster's configuration. */
+const restoreAsEarlierReleases: Restore = (d, disk) => {
+  const { currentTerm, base, log } = disk.load()
+  const term = currentTerm + 1
+  const members = [{ id: SEED, address: `server-${SEED}` }]
+  const configuration = { cluster: 'new', members, removed: [] }
+  disk.saveTermAndVote(term, SEED)
+  disk.saveEntries(base.index + log.length + 1, [{ term, command: null, configuration }])
+  disk.sync()
+  // A real server learns this from its directory, or from the leader's first message.
+  d.onStart = (id) => {
+    d.h.consensus(id).configurations.cluster = 'new'
+  }
+  return disk
+}
+
+/** The old cluster's life. On some seeds, it removes an ID that the new one will use. */
+async function runOldCluster(d: Deployment): Promise<void> {
+  await d.operate()
+  if (d.h.chance() < 0.5) {
+    await d.change({ remove: 2 })
+    await d.stop(2)
+    await d.operate()
+  }
+}
+
+/** Has a server take a snapshot. @returns a disk that holds only that snapshot. */
+async function takeBackup(d: Deployment, id: number): Promise<MemoryStorage> {
+  const { h } = d
+  const { commitIndex } = h.report(d.leader() ?? id)
+  const isTaken = () => h.report(id).snapshotIndex >= Math.max(commitIndex, 1)
+  await d.until('the snapshot is durable', () => {
+    if (!isTaken() && h.isAlive(id)) h.snapshot(id).catch(() => {})
+    return isTaken()
+  })
+  const backup = copyDisk(d.disks[id] as MemoryStorage, new MemoryStorage())
+  backup.startLog(backup.load().base, [])
+  return backup
+}
+
+/** Loses the old cluster, restores one server, and has the others join under old IDs. */
+async function recover(d: Deployment, restoreDisk: Restore, backup?: MemoryStorage) {
+  const { h } = d
+  for (const id of h.ids) await d.stop(id)
+  await d.endFaults()
+  await h.replaceCluster()
+  await h.sleepMs(200)
+
+  const disk = backup ?? (d.disks[SEED] as MemoryStorage)
+  const state = stateOn(disk)
+  d.splitHistory(pairsOf(state))
+  for (const id of h.ids) d.disks[id] = new MemoryStorage()
+  d.disks[SEED] = restoreDisk(d, disk)
+  expect(stateOn(d.disks[SEED]).digest()).toBe(state.digest())
+  for (const id of h.ids) await d.start(id)
+
+  await joinAll(d)
+  await d.operate()
+  await d.expectHealthy(h.ids)
+}
+
+async function joinAll(d: Deployment): Promise<void> {
+  const { h } = d
+  const joiners = h.ids.filter((id) => id !== SEED)
+  const added = new Set([SEED])
+  let isStranded = false
+  const watch = () => {
+    for (const id of h.members(SEED)) added.add(id)
+    for (const id of joiners) {
+      const { role, commitIndex, lastLogIndex } = h.report(id)
+      const isRemoved = h.consensus(id).configurations.isRemoved(id, commitIndex)
+      if (isRemoved) throw new Error(`server ${id} believes that it was removed`)
+      if (role === 'Leader' && !h.members(id).includes(SEED))
+        throw new Error(`server ${id} leads a cluster without the restored server`)
+      if (isStranded || lastLogIndex === 0) continue
+      // The worst moment to lose the only member: a joiner has part of the log.
+      isStranded = true
+      d.inject({ kind: 'disconnect', server: SEED }, 700)
+    }
+  }
+  for (const id of joiners) await d.change(adding(id), watch)
+  expect(isStranded).toBe(true)
+}
+
+/**
+ * A client takes a lock in a write that the restore will lose.
+ *
+ * @returns a function that checks that its version and session are worthless afterward.
+ */
+async function takeLostLock(d: Deployment): Promise<() => Promise<void>> {
+  const holder = d.h.client({ timeoutMs: 50_000 })
+  let version = 0
+  void holder.put('lock', 'old').then((changed) => {
+    version = changed.version as number
+  })
+  await d.until('the lock is taken', () => version > 0)
+  await d.operate()
+  return async () => {
+    expect(await holder.get('lock')).toBeNull()
+    const { version: taken } = await d.h.client().put('lock', 'new')
+    const swap = await holder.put('lock', 'stolen', { if: { version } })
+    expect(swap).toMatchObject({ held: false, version: taken })
+    // No version is issued twice. A session's ID is a log index too.
+    const writes = d.h.history().filter(({ held }) => held)
+    const versions = writes.map((row) => row.version)
+    expect(new Set(versions).size).toBe(versions.length)
+  }
+}
+
+describe('a restore starts a new cluster', () => {
+  procedure('from a backup', 3, async (d) => {
+    await runOldCluster(d)
+    const backup = await takeBackup(d, d.pick(d.inService))
+    const expectLockLost = await takeLostLock(d)
+    await recover(d, restoreFrom('backup'), backup)
+    await expectLockLost()
+  })
+
+  procedure('from a survivor that ran on alone', 3, async (d) => {
+    await runOldCluster(d)
+    if (d.h.chance() < 0.7) await takeBackup(d, SEED)
+    await d.operate()
+    // If it leads, it appends entries that never commit.
+    for (const id of [1, 2]) await d.stop(id)
+    await d.h.sleepMs(400 * d.h.chance())
+    await recover(d, restoreFrom('survivor'))
+  })
+
+  procedure('from a survivor that had fallen behind', 3, async (d) => {
+    await d.operate()
+    await takeBackup(d, SEED)
+    await d.operate()
+    await d.stop(SEED)
+    const expectLockLost = await takeLostLock(d)
+    await recover(d, restoreFrom('survivor'))
+    await expectLockLost()
+  })
+
+  procedure(
+    'from a directory that an earlier release restored',
+    3,
+    async (d) => {
+      await runOldCluster(d)
+      await takeBackup(d, SEED)
+      await d.operate()
+      await recover(d, restoreAsEarlierReleases)
+    },
+    // Such a log changes all members in one entry.
+    { except: ['Majorities Meet'] },
+  )
+})
+
+describe('a machine is replaced', () => {
+  procedure('after it has failed', 3, async (d) => {
+    await d.operate()
+    const failed = d.pick(d.inService)
+    await d.stop(failed)
+    await d.change({ remove: failed })
+    const added = await d.provision()
+    await d.change(adding(added))
+    await d.operate()
+    await d.expectHealthy([...d.inService])
+  })
+
+  procedure('while it still works', 3, async (d) => {
+    await d.operate()
+    const retired = d.pick(d.inService)
+    await d.change(adding(await d.provision()))
+    await d.change({ remove: retired })
+    await d.stop(retired)
+    await d.operate()
+    await d.expectHealthy([...d.inService])
+  })
+})
+
+const SHORT: Timing['electionTimeout'] = [150, 300]
+const LONG: Timing['electionTimeout'] = [1_000, 2_000]
+
+describe('the election timeout is changed one server at a time', () => {
+  for (const [direction, from, to] of [
+    ['down', LONG, SHORT],
+    ['up', SHORT, LONG],
+  ] as const) {
+    procedure(
+      `${direction}, with leases`,
+      3,
+      async (d) => {
+        const { h } = d
+        await d.operate()
+        // As usual, the leader goes last.
+        const order = h.ids.toSorted((a, b) => +(a === d.leader()) - +(b === d.leader()))
+        for (const id of order) {
+          await d.stop(id)
+          await d.start(id, to)
+          await d.until(`server ${id} is ready`, () => h.report(id).lastApplied > 0)
+          await d.operate()
+        }
+        await d.expectHealthy(h.ids)
+      },
+      { settings: { lease: true }, timing: { electionTimeout: from } },
+    )
+  }
+})
