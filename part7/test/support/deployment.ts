@@ -15,6 +15,7 @@ import { Load } from './load.ts'
 /** The average time between two faults, and the longest that one lasts. */
 const FAULT_INTERVAL_MS = 400
 const MAX_FAULT_MS = 700
+const DEFAULT_TIMEOUT = [150, 300] as const
 /** Faults can delay a step for long, but not forever. */
 const STEP_TIMEOUT_MS = 120_000
 
@@ -49,7 +50,8 @@ export class Deployment {
     this.disks = disks
     this.timing = timing
     this.inService = new Set(h.ids)
-    for (const id of h.ids) this.timeouts.set(id, timing.electionTimeout ?? [150, 300])
+    for (const id of h.ids)
+      this.timeouts.set(id, timing.electionTimeout ?? DEFAULT_TIMEOUT)
     this.load = new Load(h, { clients: 2 })
   }
 
@@ -126,8 +128,8 @@ export class Deployment {
 
   /** @param electionTimeout applies from now on. By default, it doesn't change. */
   async start(id: number, electionTimeout = this.timeouts.get(id)): Promise<void> {
-    this.timeouts.set(id, electionTimeout ?? [150, 300])
-    this.timing.electionTimeout = this.timeouts.get(id)
+    this.timing.electionTimeout = electionTimeout ?? DEFAULT_TIMEOUT
+    this.timeouts.set(id, this.timing.electionTimeout)
     this.inService.add(id)
     await this.h.restartPeer(id)
     this.onStart(id)

@@ -116,6 +116,16 @@ test.each<[string, string, Line[], number[]]>([
     [...COMMITTED, apply(0, 2, 'b'), truncate(1), append(1, 1, 'a')],
     [3, 4],
   ],
+  [
+    'Monotonic Commit',
+    'in a restored cluster',
+    [
+      append(2e14, 1, 'a'),
+      { event: 'commit', server: 0, index: 2e14 },
+      append(2e14, 2, 'b'),
+    ],
+    [2, 3],
+  ],
   ['Monotonic Commit', 'truncation', [...COMMITTED, truncate(1)], [2, 3]],
 ])('violates %s: %s', (invariant, _name, lines, numbers) => {
   const evidence = numbers.map((line) => ({

@@ -52,8 +52,10 @@ interface Truncation {
 export class CommitCheck {
   private readonly id: number
   private readonly findings: Findings
-  /** By index; sparse where lines are missing. */
+  /** By index, counted from `origin`; sparse where lines are missing. */
   private entries: (LoggedEntry | undefined)[] = []
+  /** Above 0 in a restored cluster, whose indexes are too large for an array. */
+  private origin = 0
   private commitIndex = 0
   private commitLine: LogLine | null = null
   /** Harmless if later appends write the same entries again. */
@@ -74,8 +76,8 @@ export class CommitCheck {
     } else if (entries && event === 'append') this.append(entries, line)
     if (event === 'apply' && index !== undefined) {
       // The line that replaced this entry before it committed may be missing.
-      if (commandsDiffer(this.entries[index]?.command, command)) {
-        this.entries[index] = undefined
+      if (commandsDiffer(this.entries[index - this.origin]?.command, command)) {
+        this.entries[index - this.origin] = undefined
       }
     }
     // Last, because a line shows the commit index after its own changes to the log.
@@ -99,7 +101,11 @@ export class CommitCheck {
   private truncate(index: number, line: LogLine): void {
     const commit = this.commitLine
     if (commit && index <= this.commitIndex) this.truncation ??= { index, commit, line }
-    else if (index < this.entries.length) this.entries.length = index
+    else this.dropFrom(index)
+  }
+
+  private dropFrom(index: number): void {
+    this.entries.length = Math.min(this.entries.length, Math.max(index - this.origin, 0))
   }
 
   private append(entries: readonly LoggedEntry[], line: LogLine): void {
@@ -110,12 +116,13 @@ export class CommitCheck {
     let replaced: number | undefined
     for (const entry of entries) {
       const { index, term, command } = entry
-      const old = this.entries[index]
+      if (this.entries.length === 0) this.origin = Math.max(index - 2 ** 30, 0)
+      const old = this.entries[index - this.origin]
       if (old && (old.term !== term || commandsDiffer(old.command, command))) {
         replaced ??= index
-        this.entries.length = index
+        this.dropFrom(index)
       }
-      this.entries[index] = entry
+      this.entries[index - this.origin] = entry
     }
     if (replaced !== undefined && replaced <= this.commitIndex && this.commitLine) {
       this.report('replaced', { index: replaced, commit: this.commitLine, line })

@@ -198,7 +198,7 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
     return h('tr', {}, h('th', { scope: 'row' }, name), ...cells, rest)
   })
   const hasSnapshot = servers.some(({ now }) => (now.state.firstLogIndex ?? 0) > from)
-  const head = indexes.map((index) => h('th', { scope: 'col' }, formatCount(index)))
+  const head = indexes.map((index) => h('th', { scope: 'col' }, indexLabel(index)))
   return h(
     'div',
     { class: 'logs', tabindex: 0, role: 'group', 'aria-label': 'Logs' },
@@ -211,6 +211,11 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
     ),
     last < first ? null : h('p', { class: 'muted key' }, logLegend(leader, hasSnapshot)),
   )
+}
+
+/** A restored cluster's indexes are too wide for a box. The caption has one in full. */
+function indexLabel(index: number): string {
+  return index < 1e9 ? formatCount(index) : `…${String(index).slice(-3)}`
 }
 
 function logLegend(leader: Server | null, hasSnapshot: boolean): string {

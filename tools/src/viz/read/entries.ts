@@ -1,5 +1,5 @@
 import type { LoggedEntry } from '../shared/event.ts'
-import { type Fields, isCount, isObject } from './ndjson.ts'
+import { type Fields, isCount, isIndex, isObject } from './ndjson.ts'
 
 interface IndexedEntries {
   readonly entries: readonly LoggedEntry[]
@@ -10,7 +10,7 @@ const isEntries = (value: unknown): value is Fields[] =>
   Array.isArray(value) && value.every((entry) => isObject(entry) && isCount(entry.term))
 
 const asIndex = (value: unknown): number | undefined =>
-  isCount(value) ? Number(value) : undefined
+  isIndex(value) ? Number(value) : undefined
 
 /** Numbers the entries that have no `index`, and reads whole logs from `state.log`. */
 export class EntryIndexer {

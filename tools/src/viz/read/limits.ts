@@ -5,5 +5,5 @@
 
 export const MAX_NESTING_DEPTH = 500
 
-/** The limit for IDs, terms and indexes, which pages store in 32-bit columns. */
+/** The limit for IDs and terms, which pages store in 32-bit columns. */
 export const MAX_INT32 = 2 ** 31 - 1

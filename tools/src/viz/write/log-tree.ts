@@ -3,6 +3,7 @@ import {
   entryConfiguration,
 } from '../../testlog/configuration.ts'
 import type { LoggedEntry } from '../shared/event.ts'
+import { INDEX_RADIX } from '../shared/page-format.ts'
 import { Column, TextColumn } from './columns.ts'
 import { commandText } from './event-summary.ts'
 
@@ -19,6 +20,7 @@ export class LogTree {
   readonly commands = new TextColumn()
   readonly parents = new Column()
   readonly indexes = new Column()
+  readonly highIndexes = new Column()
   readonly terms = new Column()
   private readonly children = new Map<string, number>()
   /** The member IDs of each configuration entry, keyed by node. */
@@ -74,14 +76,18 @@ export class LogTree {
 
   /** Whether a log ends with this entry. */
   endsWith(head: number, index: number, term: number): boolean {
-    return this.indexes.at(head) === index && this.terms.at(head) === term
+    return this.indexOf(head) === index && this.terms.at(head) === term
   }
 
   /** Truncates the log, dropping entry `index` and everything after it. */
   before(head: number, index: number): number {
     let node = head
-    while (node !== EMPTY && this.indexes.at(node) >= index) node = this.parents.at(node)
+    while (node !== EMPTY && this.indexOf(node) >= index) node = this.parents.at(node)
     return node
+  }
+
+  private indexOf(node: number): number {
+    return this.highIndexes.at(node) * INDEX_RADIX + this.indexes.at(node)
   }
 
   private child(parent: number, index: number, term: number, command: string): number {
@@ -96,7 +102,8 @@ export class LogTree {
   private addNode(parent: number, index: number, term: number, command: string): number {
     const node = this.parents.length
     this.parents.push(parent)
-    this.indexes.push(index)
+    this.indexes.push(index % INDEX_RADIX)
+    this.highIndexes.push(Math.trunc(index / INDEX_RADIX))
     this.terms.push(term)
     this.commands.push(command)
     const name = `${index} ${term}`

@@ -253,6 +253,19 @@ describe('a selected event', () => {
     expect(await textOf(logs.locator('.entry.committed b').first())).toBe('t1 ✓')
   })
 
+  test('shows the 15-digit log indexes of a restored cluster', async () => {
+    const index = 180_000_000_000_123
+    const entries = [{ index, term: 1, command: 'x=1' }]
+    const state = { commitIndex: index, firstLogIndex: index, lastLogIndex: index }
+    const log = logOf(
+      { event: 'test-start', servers: 1 },
+      { event: 'append', server: 0, role: 'Leader', term: 1, entries, state },
+    )
+    const page = await open(`${await writeTimelinePage('restored', log)}#e=2`)
+    expect(await textOf(page.locator('.logs thead th').last())).toBe('…123')
+    expect(await textOf(page.locator('.logs .entry.committed'))).toContain('x=1')
+  })
+
   test('shows no logs for a part that has none', async () => {
     const log = logOf(
       { event: 'test-start', servers: 2 },
