@@ -24,6 +24,9 @@ export interface AdminOptions {
   readonly onRetry?: (reason: string) => void
 }
 
+/** Unlike `/members`, this never names a cluster ID that could still be overwritten. */
+const STATUS_REQUEST: HttpRequest = { method: 'GET', path: '/status' }
+
 export class Admin {
   private readonly options: AdminOptions
   private readonly client: KeyValueClient
@@ -47,6 +50,12 @@ export class Admin {
   /** The cluster's members, according to the log of the first server that responds. */
   members(): Promise<MembershipView> {
     return this.sendWithRetries({ method: 'GET', path: '/members' })
+  }
+
+  /** The cluster ID, from the first server that is sure of it. */
+  async clusterId(): Promise<string> {
+    const { cluster } = await this.sendWithRetries(STATUS_REQUEST)
+    return cluster as string
   }
 
   add({ id, raft, http }: Member, force = false): Promise<MembershipView> {
@@ -111,6 +120,10 @@ export class Admin {
       const text = await response.body.text()
       if (statusCode === 200) {
         const view = parseView(text)
+        if (request === STATUS_REQUEST && view?.cluster === null) {
+          const reason = `${server} is not part of a cluster yet`
+          return { outcome: 'not done', reason, leader: null }
+        }
         if (view) return { outcome: 'done', result: view }
         const reason = `unexpected response from ${server}; is it a server of this part?`
         return { outcome: 'not done', reason, leader: null, isFinal: true }

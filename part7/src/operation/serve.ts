@@ -111,6 +111,7 @@ export class KeyValueServer {
     this.testLog = new TestLog('part7', id)
     const warnings = new RateLimitedWarnings(logger)
     const consensus = () => this.server.consensus
+    const self = () => this.self
     this.service = new KeyValueService({ clock: realClock, consensus, timeoutMs })
     this.membership = new Membership({
       clock: realClock,
@@ -125,7 +126,12 @@ export class KeyValueServer {
       id,
       members: members.map(toRaftMember),
       raftAddressOf: (member) => fromRaftMember(member).raft,
-      identity,
+      identity: {
+        get cluster() {
+          return self().cluster
+        },
+        join: (cluster) => identity.join(cluster),
+      },
       onRefusal: (text) => warnings.say(text),
       clock: realClock,
       random: Math.random,

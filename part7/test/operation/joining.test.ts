@@ -19,7 +19,11 @@ import { request } from 'undici'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { type Member, parseMember, toRaftMember } from '../../src/operation/members.ts'
 import type { MembershipView } from '../../src/operation/membership.ts'
-import { type KeyValueServer, startServer } from '../../src/operation/serve.ts'
+import {
+  type KeyValueServer,
+  type ServeOptions,
+  startServer,
+} from '../../src/operation/serve.ts'
 import { FileStorage } from '../../src/storage.ts'
 
 /** Addresses for two servers. The first one forms the initial cluster. */
@@ -36,11 +40,16 @@ async function twoMembers(): Promise<{ folder: string; one: Member; two: Member 
 async function start(
   directory: string,
   own: Member,
-  membership: { readonly members: readonly Member[]; readonly join: readonly string[] },
+  membership: Pick<ServeOptions, 'members' | 'join' | 'timing'>,
+  log: string[] = [],
 ): Promise<KeyValueServer> {
   const server = await startServer({
     ...{ id: own.id, own, ...membership, folder: join(directory, `${own.id}`) },
-    ...{ logger: pino({ level: 'silent' }), insecure: false, lease: false },
+    ...{
+      logger: pino({}, { write: (line) => log.push(line) }),
+      insecure: false,
+      lease: false,
+    },
     ...{ timeoutMs: 20_000, allowOrigins: [], maxConnections: 100 },
   })
   onTestFinished(() => server.stop())
@@ -51,25 +60,27 @@ async function fetchMembership({ http }: Member): Promise<MembershipView> {
   return (await request(`http://${http}/members`)).body.json() as Promise<MembershipView>
 }
 
-/** Writes a log that says the server was added, in an entry the cluster overwrote. */
-function writeUndoneAddition(
+/** Writes a server's directory, with a log of configurations of the cluster `inLog`. */
+function writeConfigurations(
   directory: string,
+  { id }: Member,
   cluster: string,
-  one: Member,
-  two: Member,
+  configurations: readonly (readonly Member[])[],
+  inLog = cluster,
 ) {
-  mkdirSync(join(directory, `${two.id}`))
-  const own = (name: string) => join(directory, `${two.id}`, name)
-  writeFileSync(own('id'), `${two.id}\n`)
+  mkdirSync(join(directory, `${id}`))
+  const own = (name: string) => join(directory, `${id}`, name)
+  writeFileSync(own('id'), `${id}\n`)
   writeFileSync(own('cluster'), `${cluster}\n`)
-  const configurationEntry = (...members: Member[]) => ({
-    ...{ term: 1, command: null },
-    configuration: { cluster, members: members.map(toRaftMember), removed: [] },
-  })
+  const entries = configurations.map((members) => ({
+    term: 1,
+    command: null,
+    configuration: { cluster: inLog, members: members.map(toRaftMember), removed: [] },
+  }))
   const storage = new FileStorage(own('raft.log'))
   storage.load()
   storage.saveTermAndVote(1, null)
-  storage.saveEntries(1, [configurationEntry(one), configurationEntry(one, two)])
+  storage.saveEntries(1, entries)
   storage.sync()
   storage.close()
 }
@@ -82,7 +93,8 @@ test('a server that only its own log lists as a member asks to be added', async 
     expect(view).toMatchObject({ cluster: expect.any(String), committed: true })
     return view
   }, 20_000)
-  writeUndoneAddition(directory, cluster as string, one, two)
+  // Its log says that it was added, in an entry that the cluster overwrote.
+  writeConfigurations(directory, two, cluster as string, [[one], [one, two]])
   const server = await start(directory, two, { members: [], join: [one.http] })
   await server.join()
   const { members } = await fetchMembership(one)
@@ -104,6 +116,39 @@ test("a joining server doesn't wait for an unresponsive contact", {
   })
   await server.join()
   expect((await fetchMembership(one)).members.map(({ id }) => id)).toEqual([0, 1])
+})
+
+test('a server that is waiting to join ignores a survivor of the old cluster', {
+  tags: 'slow',
+}, async () => {
+  const { folder: directory, one, two } = await twoMembers()
+  const log: string[] = []
+  // With the joiner's vote, the survivor would have a quorum of the old members.
+  writeConfigurations(directory, one, 'old', [[one, two]])
+  await start(directory, one, { members: [], join: [] })
+  await start(directory, two, { members: [], join: [two.http] }, log)
+  await vi.waitFor(() => expect(log.join()).toContain('but server 0 to old'), 20_000)
+  expect(await fetchMembership(one)).toMatchObject({ leader: null })
+  expect(existsSync(join(directory, '1', 'cluster'))).toBe(false)
+})
+
+test("a server doesn't campaign under a configuration of the cluster before a restore", {
+  tags: 'slow',
+}, async () => {
+  const { folder: directory, one, two } = await twoMembers()
+  const log: string[] = []
+  writeConfigurations(directory, one, 'new', [[one]], 'old')
+  await start(directory, one, { members: [one], join: [] }, log)
+  // The control: a server that starts later, with longer timeouts, does get elected.
+  writeConfigurations(directory, two, 'new', [[two]])
+  const timing = { electionTimeout: [600, 700] } as const
+  await start(directory, two, { members: [], join: [], timing })
+  await vi.waitFor(
+    async () => expect((await fetchMembership(two)).leader).toBe(1),
+    20_000,
+  )
+  expect(await fetchMembership(one)).toMatchObject({ leader: null })
+  expect(log.join()).toContain('its log ends in another cluster')
 })
 
 /** Counts only this directory, because other tests share the process. */

@@ -133,8 +133,8 @@ function serverTable(
       ),
     ]
     if (timeline.hasLogs) {
-      cells.push(h('td', { class: 'number' }, valueOrDash(state.commitIndex)))
-      cells.push(h('td', { class: 'number' }, valueOrDash(state.lastApplied)))
+      cells.push(h('td', { class: 'number' }, indexOrDash(state.commitIndex)))
+      cells.push(h('td', { class: 'number' }, indexOrDash(state.lastApplied)))
     }
     return h('tr', {}, ...cells)
   })
@@ -149,6 +149,15 @@ function serverTable(
 /** Right-aligns every column except the ID and the role. */
 function columnHead(text: string, column: number): HTMLElement {
   return h('th', { scope: 'col', class: column > 1 ? 'number' : '' }, text)
+}
+
+/** A restored cluster's indexes are too wide for a table. Null for any other. */
+function lastDigits(index = 0): string | null {
+  return index < 1e9 ? null : `…${String(index).slice(-4)}`
+}
+
+function indexOrDash(index: number | undefined): string {
+  return lastDigits(index) ?? valueOrDash(index)
 }
 
 function valueOrDash(value: unknown): string {
@@ -198,7 +207,9 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
     return h('tr', {}, h('th', { scope: 'row' }, name), ...cells, rest)
   })
   const hasSnapshot = servers.some(({ now }) => (now.state.firstLogIndex ?? 0) > from)
-  const head = indexes.map((index) => h('th', { scope: 'col' }, indexLabel(index)))
+  const head = indexes.map((index) =>
+    h('th', { scope: 'col' }, lastDigits(index) ?? formatCount(index)),
+  )
   return h(
     'div',
     { class: 'logs', tabindex: 0, role: 'group', 'aria-label': 'Logs' },
@@ -211,11 +222,6 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
     ),
     last < first ? null : h('p', { class: 'muted key' }, logLegend(leader, hasSnapshot)),
   )
-}
-
-/** A restored cluster's indexes are too wide for a box. The caption has one in full. */
-function indexLabel(index: number): string {
-  return index < 1e9 ? formatCount(index) : `…${String(index).slice(-3)}`
 }
 
 function logLegend(leader: Server | null, hasSnapshot: boolean): string {

@@ -262,7 +262,7 @@ describe('a selected event', () => {
       { event: 'append', server: 0, role: 'Leader', term: 1, entries, state },
     )
     const page = await open(`${await writeTimelinePage('restored', log)}#e=2`)
-    expect(await textOf(page.locator('.logs thead th').last())).toBe('…123')
+    expect(await textOf(page.locator('.logs thead th').last())).toBe('…0123')
     expect(await textOf(page.locator('.logs .entry.committed'))).toContain('x=1')
   })
 
