@@ -56,6 +56,7 @@ const append = (index: number, term: number, command: string): Line => ({
 const truncate = (index: number): Line => ({ event: 'truncate', server: 0, index })
 const START: Line = { event: 'start', server: 0 }
 const CRASH: Line = { event: 'fault', fault: { kind: 'crash', peer: 0 } }
+const RESTORE: Line = { event: 'fault', fault: { kind: 'restore', over: true } }
 const COMMITTED: Line[] = [append(1, 1, 'a'), { event: 'commit', server: 0, index: 1 }]
 
 test.each<[string, string, Line[], number[]]>([
@@ -103,6 +104,7 @@ test.each<[string, string, Line[], number[]]>([
     [apply(0, 1, 'a'), apply(1, 1, 'b'), apply(2, 1, 'b')],
     [1, 2],
   ],
+  ['Election Safety', 'before a restore', [leader(0, 1), leader(1, 1), RESTORE], [1, 2]],
   ['Monotonic Commit', 'another term', [...COMMITTED, append(1, 2, 'a')], [2, 3]],
   [
     'Monotonic Commit',
@@ -183,6 +185,17 @@ test.each<[string, Line[]]>([
   ],
   ['a rewritten identical entry', [...COMMITTED, truncate(1), append(1, 1, 'a')]],
   ['a missing append', [...COMMITTED, apply(0, 1, 'b'), append(1, 2, 'b')]],
+  [
+    'a term and an index that a restored cluster uses again',
+    [
+      leader(0, 2),
+      apply(0, 1, 'a'),
+      RESTORE,
+      follower(0, 0),
+      leader(1, 2),
+      apply(1, 1, 'b'),
+    ],
+  ],
   ['a log restored from a backup', [...COMMITTED, START, append(1, 2, 'b')]],
 ])('raises no alarm for %s', (_name, lines) => {
   expect(analyze(lines)).toMatchObject({ violations: [], warnings: [] })

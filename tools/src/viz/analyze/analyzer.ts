@@ -26,8 +26,8 @@ interface Server {
 export class Analyzer {
   private readonly source: TimelineHeader['source']
   private readonly findings = new Findings()
-  private readonly leaders = new LeaderCheck()
-  private readonly applies = new ApplyCheck(this.findings)
+  private leaders = new LeaderCheck()
+  private applies = new ApplyCheck(this.findings)
   private readonly table = new TermTable()
   private readonly servers = new Map<number, Server>()
   /** Some implementations send pre-votes as RequestVote with a flag. */
@@ -60,9 +60,17 @@ export class Analyzer {
   }
 
   finish(name: ServerName): Analysis {
+    this.endCluster()
+    return { terms: this.table.finish(name), ...this.findings.finish(name) }
+  }
+
+  /** Completes the checks. Any later lines come from a new cluster. */
+  private endCluster(): void {
     this.leaders.finish(this.findings)
     for (const server of this.servers.values()) server.commits.finish()
-    return { terms: this.table.finish(name), ...this.findings.finish(name) }
+    this.servers.clear()
+    this.leaders = new LeaderCheck()
+    this.applies = new ApplyCheck(this.findings)
   }
 
   private addElectionFacts(server: Server, term: number, line: LogLine): void {
@@ -118,6 +126,7 @@ export class Analyzer {
 
   private addFault(fault: Fault, time: number): void {
     this.table.tracker.addFault(fault, time)
+    if (fault.kind === 'restore') this.endCluster()
     if (fault.kind !== 'crash' && fault.kind !== 'restart') return
     const server = this.server(fault.peer)
     if (server) this.restart(server)
