@@ -52,7 +52,7 @@ export function addBackupCommands(program: Command): void {
           command.getOptionValueSource('cluster') !== 'default'
         if (!listed && (hasExplicitAddress || !data))
           throw new UsageError(`the cluster has no server ${id}; give its --address`)
-        const { restore } = await import('./backup.ts')
+        const { restore } = await import('./restore.ts')
         const folder = data ?? defaultDataDirectory(listed as Member)
         const said = hasExplicitAddress ? listed : undefined
         const restored = restore({ id, said, listed }, folder, file ?? null)
