@@ -1,7 +1,13 @@
 /**
  * The adapter between this part and the simulator, which knows nothing else about it.
  */
-import type { AppliedEntry, Part, ServerDependencies, ServerView } from 'tools/simulator'
+import type {
+  AppliedEntry,
+  ClientEnvironment,
+  Part,
+  ServerDependencies,
+  ServerView,
+} from 'tools/simulator'
 import { faultOf, isRead, type Operation } from '../src/kv.ts'
 import {
   type AppendEntriesArgs,
@@ -11,7 +17,12 @@ import {
 } from '../src/raft.ts'
 import { type Answer, KeyValueService } from '../src/service.ts'
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
-import { createWorkloadClient, randomOperation, randomRead } from './support/client.ts'
+import {
+  createWorkloadClient,
+  RecordedClient,
+  randomOperation,
+  randomRead,
+} from './support/client.ts'
 
 /** A client request, as http.ts parses it. */
 export interface KeyValueRequest {
@@ -153,6 +164,17 @@ class NodeView implements ServerView {
   }
 }
 
+function probeClient(environment: ClientEnvironment, timeoutMs: number): RecordedClient {
+  const client = new RecordedClient(environment, { timeoutMs })
+  client.disableRequestTimeout()
+  return client
+}
+
+/** Only a read: a write that a frozen server has accepted must end as "unknown". */
+async function probe(environment: ClientEnvironment, timeoutMs: number): Promise<void> {
+  await Promise.allSettled([probeClient(environment, timeoutMs).get('probe')])
+}
+
 export const part: Part<KeyValueNode> = {
   rpcs: {
     RequestVote: 'requestVote',
@@ -186,6 +208,7 @@ export const part: Part<KeyValueNode> = {
       }),
     },
     join: createWorkloadClient,
+    probe,
   },
   storage: {
     newDisk: () => new MemoryStorage(),

@@ -3,6 +3,7 @@
  */
 import type {
   AppliedEntry,
+  ClientEnvironment,
   Invariant,
   Part,
   ServerDependencies,
@@ -27,6 +28,7 @@ import { faultOf, type Request, type SessionLimits, toEntry } from '../src/sessi
 import { FileStorage, MemoryStorage } from '../src/storage.ts'
 import {
   createWorkloadClient,
+  RecordedClient,
   randomOperation,
   randomRead,
   readAt,
@@ -278,6 +280,20 @@ function parseRequest(command: string): Request | null {
   return command.startsWith('{"op":') ? toEntry(command) : null
 }
 
+function probeClient(environment: ClientEnvironment, timeoutMs: number): RecordedClient {
+  const client = new RecordedClient(environment, { timeoutMs })
+  client.disableRequestTimeout()
+  return client
+}
+
+/** A read, and a write with its registration. Each starts at the first server. */
+async function probe(environment: ClientEnvironment, timeoutMs: number): Promise<void> {
+  await Promise.allSettled([
+    probeClient(environment, timeoutMs).get('probe'),
+    probeClient(environment, timeoutMs).put('probe', 'written'),
+  ])
+}
+
 export const part: Part<KeyValueNode> = {
   rpcs: {
     RequestVote: 'requestVote',
@@ -318,6 +334,7 @@ export const part: Part<KeyValueNode> = {
       'stale get at server': (key, server) => readAt(server, key, 'stale'),
     },
     join: createWorkloadClient,
+    probe,
   },
   leases: { maxDrift: MAX_DRIFT },
   storage: {

@@ -76,7 +76,13 @@ async function findExplorerCase(name: string): Promise<FailingCase> {
   const mistake = findGalleryBug(name)
   const part = await loadPart(await compileWithBug(mistake))
   const from = readPuzzleSeeds()[name]?.seed ?? 1
-  const found = await findCase(part, mistake.part, from, mistake.lease)
+  const found = await findCase(
+    part,
+    mistake.part,
+    from,
+    mistake.lease,
+    mistake.mixedTimeouts,
+  )
   if (!found) throw new Error(`the explorer found no failing run for ${name}`)
   return { ...found, mistake: name }
 }

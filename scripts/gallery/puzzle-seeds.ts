@@ -46,7 +46,13 @@ for (const mistake of shuffled(mistakes)) {
 
 async function findPuzzleRun(mistake: GalleryBug): Promise<PuzzleSeedEntry | null> {
   const part = await loadPart(await compileWithBug(mistake))
-  const found = await findFailingRun(part, mistake.part, 1, mistake.lease)
+  const found = await findFailingRun(
+    part,
+    mistake.part,
+    1,
+    mistake.lease,
+    mistake.mixedTimeouts,
+  )
   if (!found) return null
   const { events } = await runSchedule(part, found.schedule)
   const number = seedsByBug.get(mistake.name)?.number ?? nextNumber()

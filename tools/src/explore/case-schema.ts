@@ -136,17 +136,26 @@ const story = z
   )
   .max(MAX_STEPS)
 
+const timeoutRange = z
+  .tuple([ms.min(1), ms])
+  .refine(([min, max]) => min <= max, 'the minimum must not exceed the maximum')
+const timeoutRanges = z.array(timeoutRange).min(1).max(MAX_SERVERS)
+
 const schedule = z
   .strictObject({
     seed: count,
     servers: z.int().min(1).max(MAX_SERVERS),
     durationMs: ms,
     timeouts: count,
+    electionTimeouts: z
+      .strictObject({ first: timeoutRanges, restarted: timeoutRanges })
+      .nullish(),
     faults: z.array(fault).max(MAX_FAULTS),
     commandsAtMs: z.array(ms).max(MAX_COMMANDS),
     commandLength: count.optional(),
     clients: z.array(client).max(MAX_CLIENTS).optional(),
     lease: z.boolean().optional(),
+    freezes: z.enum(['leader', 'followers']).nullish(),
     forgets: z.boolean().optional(),
     story: story.optional(),
     file: z.strictObject({ steps: z.array(step).max(MAX_STEPS), trouble }).nullable(),

@@ -18,8 +18,10 @@ import {
   withLeadershipTransfers,
   withSlowness,
 } from './extra-faults.ts'
+import { withFrozenMinority } from './frozen-minority.ts'
 import { withLeases } from './leases.ts'
 import { withLostEntry } from './lost-entry.ts'
+import { withMixedTimeouts } from './mixed-timeouts.ts'
 import {
   type GeneratorOptions,
   INDEPENDENT_KINDS,
@@ -110,7 +112,9 @@ export function generateSchedule(
   const changing = withLeadershipTransfers(stored, nextStream())
   const forgetting = withLostEntry(changing, nextStream(), options)
   const diverging = withDivergence(forgetting, nextStream(), options)
-  return withSlowReads(diverging, nextStream(), options, part)
+  const reading = withSlowReads(diverging, nextStream(), options, part)
+  const mixed = withMixedTimeouts(reading, nextStream(), options)
+  return withFrozenMinority(mixed, nextStream(), options, part?.clients)
 }
 
 /** Adds crashes at snapshots, and power-loss scenarios for the data directory. */

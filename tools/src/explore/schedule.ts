@@ -43,9 +43,18 @@ export interface GeneratorOptions {
   readonly bearsSlowness: boolean
   /** Whether a follower may restart without its last entry; true by default. */
   readonly mayForget?: boolean
+  /** Whether servers may have different election timeouts; true by default. */
+  readonly mayMixTimeouts?: boolean
+  /** Whether a run may end with a frozen minority; true by default. */
+  readonly mayFreeze?: boolean
   /** Turns on lease reads, and limits clock drift to this. */
   readonly leases?: { readonly maxDrift: number }
 }
+
+/** Grades and puzzles are tied to seeds, so their schedules lack the later additions. */
+export const STABLE_SEEDS = { mayMixTimeouts: false, mayFreeze: false } as const
+
+export type TimeoutRange = readonly [min: number, max: number]
 
 /** A client and the requests that it makes, one at a time. */
 export interface ClientPlan {
@@ -67,6 +76,14 @@ export interface Schedule {
    * With only a few, servers become candidates simultaneously.
    */
   readonly timeouts: number
+  /**
+   * Election timeout ranges by server ID, instead of the part's default: at the first
+   * start, and after a restart. Each list repeats if there are more servers.
+   */
+  readonly electionTimeouts?: {
+    readonly first: readonly TimeoutRange[]
+    readonly restarted: readonly TimeoutRange[]
+  } | null
   readonly faults: readonly ScheduledFault[]
   /** When to submit a command to every server. Any that thinks it leads accepts it. */
   readonly commandsAtMs: readonly number[]
@@ -76,6 +93,8 @@ export interface Schedule {
   readonly clients?: readonly ClientPlan[]
   /** Whether reads are served under a leader lease. */
   readonly lease?: boolean
+  /** After recovery, a minority freezes: one with the leader, or only followers. */
+  readonly freezes?: 'leader' | 'followers' | null
   /** Whether the run ends with a follower restarting without its last entry. */
   readonly forgets?: boolean
   /**

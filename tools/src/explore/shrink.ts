@@ -69,6 +69,8 @@ class Shrinker {
       await this.shortenFaults()
       await this.shortenCommands()
       if (this.best.lease) await this.tryChange({ lease: false })
+      if (this.best.electionTimeouts) await this.tryChange({ electionTimeouts: null })
+      if (this.best.freezes) await this.tryChange({ freezes: null })
       if (this.best.forgets) await this.tryChange({ forgets: false })
     } while (this.best !== before)
   }

@@ -31,6 +31,8 @@ export interface GalleryBug {
   readonly story: string
   /** Whether the bug only shows with lease reads. */
   readonly lease: boolean
+  /** Whether it only shows when servers have different election timeouts. */
+  readonly mixedTimeouts: boolean
   readonly part: string
   /** The file that it changes, relative to the repository. */
   readonly path: string
@@ -136,6 +138,7 @@ function readBug(folder: string, name: string): GalleryBug {
     seen: field('seen'),
     story: story.replaceAll('\n', ' ').trim(),
     lease: fields.get('lease') === 'yes',
+    mixedTimeouts: fields.get('timeouts') === 'mixed',
     part: path.split('/')[0] ?? '',
     path,
     diff,

@@ -1,6 +1,7 @@
 import type { FailingCase } from '../explore/case.ts'
 import { generateSchedule } from '../explore/generate.ts'
 import { runSchedule } from '../explore/run.ts'
+import { STABLE_SEEDS } from '../explore/schedule.ts'
 import { generatorOptionsFor } from '../explore/search.ts'
 import { shrink } from '../explore/shrink.ts'
 import type { Part } from '../simulator/index.ts'
@@ -16,6 +17,7 @@ const SHRINK_EVENTS = 1_000_000
  * Finds the first failing run, starting at `firstSeed`, and shrinks it.
  * @param name the part's name, to record in the case.
  * @param lease whether lease reads are enabled.
+ * @param mayMixTimeouts whether servers may have different election timeouts.
  * @returns null if every seed tried passes.
  */
 export async function findFailingRun(
@@ -23,8 +25,13 @@ export async function findFailingRun(
   name: string,
   firstSeed: number,
   lease: boolean,
+  mayMixTimeouts = false,
 ): Promise<FailingCase | null> {
-  const options = generatorOptionsFor(part, { duration: DURATION_S, lease })
+  const options = {
+    ...generatorOptionsFor(part, { duration: DURATION_S, lease }),
+    ...STABLE_SEEDS,
+    mayMixTimeouts,
+  }
   for (let seed = firstSeed; seed < firstSeed + MAX_SEEDS; seed += 1) {
     const schedule = generateSchedule(seed, options, part)
     const { violation } = await runSchedule(part, schedule)

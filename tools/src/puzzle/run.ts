@@ -47,13 +47,13 @@ export async function preparePuzzle(
 ): Promise<PuzzleArtifacts> {
   createPuzzleDir(puzzle, solution)
   const file = caseFile(puzzle, seed)
-  const { name: mistake, part: name, path, lease } = puzzle.mistake
+  const { name: mistake, part: name, path, lease, mixedTimeouts } = puzzle.mistake
   // A short run teaches best, but a reader who passes a seed wants a different one.
   const shortest = seed === puzzle.seed ? readShortestCases()[mistake] : undefined
   const part = await loadPart(await compilePart(name, { path, text: solution.text }))
   const failingCase = existsSync(file)
     ? await readCase(file)
-    : (shortest ?? (await findFailingRun(part, name, seed, lease)))
+    : (shortest ?? (await findFailingRun(part, name, seed, lease, mixedTimeouts)))
   if (!failingCase) {
     throw new UsageError(
       `found no failing run for puzzle ${puzzle.number} starting at seed ${seed}`,

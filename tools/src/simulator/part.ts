@@ -106,6 +106,11 @@ interface ClientAdapter {
   readonly asks?: Readonly<Record<string, (key: string, value: string) => object>>
   /** Creates a client. Each promise resolves when its operation ends, in any outcome. */
   join(environment: ClientEnvironment): (operation: object) => Promise<void>
+  /**
+   * Runs the operations that a frozen server must not block, over a transport with no
+   * timeout of its own. Resolves when they have ended, in any outcome.
+   */
+  probe?(environment: ClientEnvironment, timeoutMs: number): Promise<void>
 }
 
 /**

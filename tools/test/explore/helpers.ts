@@ -1,8 +1,12 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { ROOT } from '../../src/cli/root.ts'
 import { generateSchedule } from '../../src/explore/generate.ts'
 import { loadPart } from '../../src/explore/load.ts'
 import { runSchedule, type Violation } from '../../src/explore/run.ts'
 import type { Schedule } from '../../src/explore/schedule.ts'
 import { generatorOptionsFor } from '../../src/explore/search.ts'
+import { compilePart } from '../../src/parts/compile.ts'
 import { compileWithBug, findGalleryBug } from '../../src/parts/gallery-bugs.ts'
 import type { Part } from '../../src/simulator/part.ts'
 
@@ -36,4 +40,18 @@ export async function findFailingSeed(name: string, seeds: number): Promise<Foun
     if (violation) return { part, seed, schedule, violation }
   }
   throw new Error(`${name} was not found with ${seeds} seeds`)
+}
+
+/** Loads a part with one edit to a source file. @throws if `pattern` isn't there. */
+export async function loadEditedPart(
+  name: string,
+  file: string,
+  pattern: RegExp,
+  replacement: string,
+): Promise<Part> {
+  const path = `${name}/src/${file}`
+  const source = readFileSync(join(ROOT, path), 'utf8')
+  if (!pattern.test(source)) throw new Error(`${path} does not match ${pattern}`)
+  const text = source.replace(pattern, replacement)
+  return loadPart(await compilePart(name, { path, text }))
 }

@@ -1,0 +1,61 @@
+/**
+ * Ends some runs by freezing a minority. Unlike a crashed server, a frozen one accepts
+ * requests and never responds, so a client has to move on by itself.
+ */
+import { injectFault } from '../simulator/faults/index.ts'
+import { InvariantViolation, type Part, type Simulation } from '../simulator/index.ts'
+import { pick, type Random } from '../simulator/random.ts'
+import type { GeneratorOptions, Schedule } from './schedule.ts'
+
+const CHANCE = 0.1
+/** With fewer servers, the others would not form a majority. */
+const MIN_SERVERS = 3
+/** Enough to wait for every frozen server in turn, and for many elections. */
+const CLIENT_TIMEOUT_MS = 20_000
+
+export function withFrozenMinority(
+  schedule: Schedule,
+  random: Random,
+  { kinds, mayFreeze = true }: GeneratorOptions,
+  clients: Part['clients'],
+): Schedule {
+  const isPossible =
+    mayFreeze &&
+    kinds.includes('pause') &&
+    clients?.probe !== undefined &&
+    schedule.servers >= MIN_SERVERS
+  if (!isPossible || random() >= CHANCE) return schedule
+  return { ...schedule, freezes: pick(random, ['leader', 'followers'] as const) }
+}
+
+/**
+ * Freezes the largest minority of a healthy cluster, with or without its leader.
+ *
+ * @throws InvariantViolation if a client that tries those servers first gets no answer.
+ */
+export async function checkFrozenMinority(
+  world: Simulation,
+  freezes: NonNullable<Schedule['freezes']>,
+): Promise<void> {
+  const leader = world.leader()
+  const { clients } = world.part
+  if (leader === null || !clients?.probe) return
+  const { members = world.ids } = world.view(leader)
+  const followers = members.filter((id) => id !== leader)
+  const servers = freezes === 'leader' ? [leader, ...followers] : [...followers, leader]
+  const frozen = servers.slice(0, Math.floor((servers.length - 1) / 2))
+  if (frozen.length === 0) return
+  const resumes = frozen.map((server) => injectFault(world, { kind: 'pause', server }))
+  const { rows } = world.history.clients
+  const rowsBefore = rows.length
+  await world.until(clients.probe({ ...world.join(), servers }, CLIENT_TIMEOUT_MS))
+  const failed = rows.slice(rowsBefore).find(({ type }) => /fail|info/.test(type))
+  if (failed) {
+    throw new InvariantViolation(
+      'Availability',
+      `only a minority is frozen (${frozen.map((id) => `server ${id}`).join(', ')}), ` +
+        `but a client’s ${failed.f} got no answer within ${CLIENT_TIMEOUT_MS / 1000} s`,
+    )
+  }
+  for (const resume of resumes) resume?.()
+}

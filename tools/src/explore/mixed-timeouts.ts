@@ -1,0 +1,89 @@
+/** Schedules whose servers differ in their election timeouts. */
+import type { Timing } from '../simulator/part.ts'
+import { pick, type Random, uniform } from '../simulator/random.ts'
+import type {
+  GeneratorOptions,
+  Schedule,
+  ScheduledFault,
+  TimeoutRange,
+} from './schedule.ts'
+
+const CHANCE = 0.15
+/** From the shortest that `serve` accepts to several times the default. */
+const RANGES: readonly TimeoutRange[] = [
+  [100, 200],
+  [150, 300],
+  [300, 600],
+  [600, 900],
+]
+/** The share of these schedules that are a rolling change, if servers can restart. */
+const ROLLING_CHANCE = 0.5
+const RESTART_MS = 20
+/** The time between two steps of a rolling change. */
+const STEP_MS = [50, 200] as const
+const ISOLATION_MS = [200, 1_000] as const
+
+export function withMixedTimeouts(
+  schedule: Schedule,
+  random: Random,
+  { kinds, mayMixTimeouts = true }: GeneratorOptions,
+): Schedule {
+  const isRolling = random() < ROLLING_CHANCE && kinds.includes('crash')
+  if (!mayMixTimeouts || random() >= CHANCE) return schedule
+  if (!isRolling) {
+    const draw = () =>
+      Array.from({ length: schedule.servers }, () => pick(random, RANGES))
+    return { ...schedule, electionTimeouts: { first: draw(), restarted: draw() } }
+  }
+  const from = pick(random, RANGES)
+  const to = pick(
+    random,
+    RANGES.filter((range) => range !== from),
+  )
+  const steps = rollingChange(schedule, random).filter(({ kind }) =>
+    kinds.includes(kind),
+  )
+  return {
+    ...schedule,
+    electionTimeouts: { first: [from], restarted: [to] },
+    faults: [...schedule.faults, ...steps].sort((a, b) => a.atMs - b.atMs),
+  }
+}
+
+/**
+ * Restarts each follower, then isolates the leader. Chance alone rarely gives a leader
+ * a longer timeout than its followers, because the shortest timeout tends to win.
+ */
+function rollingChange(
+  { servers, durationMs }: Schedule,
+  random: Random,
+): ScheduledFault[] {
+  const startMs = durationMs * uniform(random, 0.15, 0.5)
+  const stepMs = uniform(random, ...STEP_MS)
+  const at = (step: number) => ({
+    atMs: Math.round(startMs + step * stepMs),
+    fromLeader: true,
+  })
+  const restarts = Array.from({ length: servers - 1 }, (_, i): ScheduledFault => {
+    return { kind: 'crash', ...at(i), forMs: RESTART_MS, server: i + 1 }
+  })
+  const forMs = Math.round(uniform(random, ...ISOLATION_MS))
+  const isolation: ScheduledFault = {
+    kind: 'disconnect',
+    ...at(servers),
+    forMs,
+    server: 0,
+  }
+  return [...restarts, isolation].filter(({ atMs }) => atMs < durationMs)
+}
+
+/** @param restarts how often the server has restarted. */
+export function timingOf(
+  { electionTimeouts }: Schedule,
+  id: number,
+  restarts: number,
+): Timing | undefined {
+  const ranges = electionTimeouts?.[restarts === 0 ? 'first' : 'restarted']
+  const electionTimeout = ranges?.[id % ranges.length]
+  return electionTimeout && { electionTimeout }
+}

@@ -1,0 +1,81 @@
+import { expect, test } from 'vitest'
+import { caseSchema } from '../../src/explore/case-schema.ts'
+import { describeSchedule } from '../../src/explore/describe.ts'
+import { generateSchedule } from '../../src/explore/generate.ts'
+import { loadPart } from '../../src/explore/load.ts'
+import { runSchedule } from '../../src/explore/run.ts'
+import { type Schedule, STABLE_SEEDS } from '../../src/explore/schedule.ts'
+import { generatorOptionsFor } from '../../src/explore/search.ts'
+import { compilePart } from '../../src/parts/compile.ts'
+import type { Part } from '../../src/simulator/part.ts'
+import { defaultSchedule, loadEditedPart, SLOW } from './helpers.ts'
+
+const part5 = await loadPart(await compilePart('part5'))
+const seeds = Array.from({ length: 100 }, (_, i) => i + 1)
+
+const RESTART: Schedule = {
+  seed: 1,
+  servers: 2,
+  durationMs: 500,
+  timeouts: 0,
+  electionTimeouts: {
+    first: [
+      [100, 200],
+      [300, 600],
+    ],
+    restarted: [[600, 900]],
+  },
+  faults: [{ kind: 'crash', server: 1, atMs: 100, forMs: 20 }],
+  commandsAtMs: [],
+  file: null,
+}
+
+test('each server gets its own election timeout, and another at a restart', async () => {
+  const boots: string[] = []
+  const build: Part['build'] = (dependencies) => {
+    boots.push(`${dependencies.id}: ${dependencies.timing?.electionTimeout?.join('-')}`)
+    return part5.build(dependencies)
+  }
+  expect((await runSchedule({ ...part5, build }, RESTART)).violation).toBeNull()
+  expect(boots).toEqual(['0: 100-200', '1: 300-600', '1: 600-900'])
+})
+
+test('a seed without mixed timeouts has the schedule that grades and puzzles use', () => {
+  const stable = { ...generatorOptionsFor(part5, { duration: 5 }), ...STABLE_SEEDS }
+  let mixed = 0
+  for (const seed of seeds) {
+    const { freezes, ...schedule } = defaultSchedule(part5, seed)
+    const before = generateSchedule(seed, stable, part5)
+    expect([before.electionTimeouts, before.freezes]).toEqual([undefined, undefined])
+    if (schedule.electionTimeouts) mixed += 1
+    else expect(schedule).toEqual(before)
+  }
+  expect(mixed).toBeGreaterThan(5)
+  expect(seeds.some((seed) => defaultSchedule(part5, seed).freezes)).toBe(true)
+})
+
+test('a schedule with mixed timeouts can be described and saved', () => {
+  expect(describeSchedule(RESTART)[0]).toContain('100-200, 300-600 ms, and 600-900 ms')
+  const violation = { invariant: 'an invariant', message: 'it broke', atMs: 1 }
+  const found = { part: 'part5', foundWithSeed: 1, violation, schedule: RESTART }
+  expect(caseSchema.parse(found)).toEqual(found)
+  const electionTimeouts = { first: [[300, 150]], restarted: [[150, 300]] }
+  const schedule = { ...RESTART, electionTimeouts }
+  expect(caseSchema.safeParse({ ...found, schedule }).success).toBe(false)
+})
+
+test('the explorer finds a follower whose short timeout breaks a lease', {
+  ...SLOW,
+  tags: 'slow',
+}, async () => {
+  const part = await loadEditedPart('part5', 'raft.ts', /earliestMs - min/, '0')
+  for (let seed = 1; seed <= 2_000; seed += 1) {
+    const schedule = defaultSchedule(part, seed, 5, true)
+    if (!schedule.electionTimeouts) continue
+    const { violation } = await runSchedule(part, schedule)
+    if (!violation) continue
+    expect(violation.invariant).toBe('Lease Safety')
+    return
+  }
+  expect.unreachable('no seed exposed the bug')
+})
