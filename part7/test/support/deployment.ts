@@ -53,6 +53,7 @@ export class Deployment {
     for (const id of h.ids)
       this.timeouts.set(id, timing.electionTimeout ?? DEFAULT_TIMEOUT)
     this.load = new Load(h, { clients: 2 })
+    for (const client of this.load.clients) client.disableRequestTimeout()
   }
 
   get run() {
