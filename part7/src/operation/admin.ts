@@ -52,7 +52,10 @@ export class Admin {
     return this.sendWithRetries({ method: 'GET', path: '/members' })
   }
 
-  /** The cluster ID, from the first server that is sure of it. */
+  /**
+   * The cluster ID, from the first server that has a leader. One without a leader may be
+   * a survivor of a cluster that a restore has replaced.
+   */
   async clusterId(): Promise<string> {
     const { cluster } = await this.sendWithRetries(STATUS_REQUEST)
     return cluster as string
@@ -120,8 +123,9 @@ export class Admin {
       const text = await response.body.text()
       if (statusCode === 200) {
         const view = parseView(text)
-        if (request === STATUS_REQUEST && view?.cluster === null) {
-          const reason = `${server} is not part of a cluster yet`
+        const isLeaderless = view?.cluster === null || view?.leader === null
+        if (request === STATUS_REQUEST && isLeaderless) {
+          const reason = `${server} knows no leader`
           return { outcome: 'not done', reason, leader: null }
         }
         if (view) return { outcome: 'done', result: view }

@@ -126,8 +126,12 @@ test('a server that is waiting to join ignores a survivor of the old cluster', {
   // With the joiner's vote, the survivor would have a quorum of the old members.
   writeConfigurations(directory, one, 'old', [[one, two]])
   await start(directory, one, { members: [], join: [] })
-  await start(directory, two, { members: [], join: [two.http] }, log)
-  await vi.waitFor(() => expect(log.join()).toContain('but server 0 to old'), 20_000)
+  const joiner = await start(directory, two, { members: [], join: [one.http] }, log)
+  void joiner.join()
+  await vi.waitFor(() => {
+    expect(log.join()).toContain('but server 0 to old')
+    expect(log.join()).toContain(`${one.http} knows no leader`)
+  }, 20_000)
   expect(await fetchMembership(one)).toMatchObject({ leader: null })
   expect(existsSync(join(directory, '1', 'cluster'))).toBe(false)
 })
