@@ -67,6 +67,9 @@ export function addBackupCommands(program: Command): void {
     )
 }
 
+/** A download that stalls this long is abandoned, if there is another server to try. */
+const STALL_TIMEOUT_MS = 5_000
+
 /** Tries each server once, starting with the quickest, which can't be a frozen one. */
 async function backUpFromAny(
   file: string,
@@ -82,9 +85,12 @@ async function backUpFromAny(
     return server
   })
   const quickest = await Promise.any(probes).catch(() => first)
-  return backUp(file, quickest, transport, signal).catch((error: Error) => {
-    const others = servers.filter((server) => server !== quickest)
-    if (!(error instanceof NotDone) || signal.aborted || others.length === 0) throw error
-    return backUpFromAny(file, others, transport, signal)
-  })
+  return backUp(file, quickest, transport, signal, STALL_TIMEOUT_MS).catch(
+    (error: Error) => {
+      const others = servers.filter((server) => server !== quickest)
+      if (!(error instanceof NotDone) || signal.aborted || others.length === 0)
+        throw error
+      return backUpFromAny(file, others, transport, signal)
+    },
+  )
 }
