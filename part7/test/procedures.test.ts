@@ -16,8 +16,8 @@ import { adding } from './harness.ts'
 import { type Deployment, procedure } from './support/deployment.ts'
 
 /** The server that a restore turns into the new cluster. */
-const SEED = 0
-const SEED_ADDRESSES = { id: SEED, raft: '127.0.0.1:7000', http: '127.0.0.1:8000' }
+const RESTORED = 0
+const RESTORED_MEMBER = { id: RESTORED, raft: '127.0.0.1:7000', http: '127.0.0.1:8000' }
 
 /** `restore` works on files, but only a simulated disk can lose power. */
 function copyDisk<T extends Storage>(from: Storage, to: T): T {
@@ -65,12 +65,12 @@ function restoreFrom(source: 'backup' | 'survivor'): Restore {
     const old = mkdtempSync(join(tmpdir(), 'raft-old-'))
     try {
       copyDisk(disk, new FileStorage(join(old, 'raft.log'))).close()
-      writeFileSync(join(old, 'id'), `${SEED}\n`)
+      writeFileSync(join(old, 'id'), `${RESTORED}\n`)
       const { base, log } = disk.load()
       const backup =
         source === 'backup' ? `${old}/raft.log.snapshot-${base.index}` : null
       const directory = backup ? join(old, 'new') : old
-      const seed = { id: SEED, said: SEED_ADDRESSES, listed: undefined }
+      const seed = { id: RESTORED, said: RESTORED_MEMBER, listed: undefined }
       const { lastIndex } = restore(seed, directory, backup, () => h.nowMs())
       expect(lastIndex).toBe(base.index + log.length)
       const storage = new FileStorage(join(directory, 'raft.log'))
@@ -87,9 +87,9 @@ function restoreFrom(source: 'backup' | 'survivor'): Restore {
 const restoreAsEarlierReleases: Restore = (d, disk) => {
   const { currentTerm, base, log } = disk.load()
   const term = currentTerm + 1
-  const members = [{ id: SEED, address: `server-${SEED}` }]
+  const members = [{ id: RESTORED, address: `server-${RESTORED}` }]
   const configuration = { cluster: 'new', members, removed: [] }
-  disk.saveTermAndVote(term, SEED)
+  disk.saveTermAndVote(term, RESTORED)
   disk.saveEntries(base.index + log.length + 1, [{ term, command: null, configuration }])
   disk.sync()
   // A real server learns this from its directory, or from the leader's first message.
@@ -131,12 +131,12 @@ async function recover(d: Deployment, restoreDisk: Restore, backup?: MemoryStora
   await h.replaceCluster()
   await h.sleepMs(200)
 
-  const disk = backup ?? (d.disks[SEED] as MemoryStorage)
+  const disk = backup ?? (d.disks[RESTORED] as MemoryStorage)
   const state = stateOn(disk)
   d.splitHistory(pairsOf(state))
   for (const id of h.ids) d.disks[id] = new MemoryStorage()
-  d.disks[SEED] = restoreDisk(d, disk)
-  expect(stateOn(d.disks[SEED]).digest()).toBe(state.digest())
+  d.disks[RESTORED] = restoreDisk(d, disk)
+  expect(stateOn(d.disks[RESTORED]).digest()).toBe(state.digest())
   for (const id of h.ids) await d.start(id)
 
   await joinAll(d)
@@ -146,21 +146,21 @@ async function recover(d: Deployment, restoreDisk: Restore, backup?: MemoryStora
 
 async function joinAll(d: Deployment): Promise<void> {
   const { h } = d
-  const joiners = h.ids.filter((id) => id !== SEED)
-  const added = new Set([SEED])
+  const joiners = h.ids.filter((id) => id !== RESTORED)
+  const added = new Set([RESTORED])
   let isStranded = false
   const watch = () => {
-    for (const id of h.members(SEED)) added.add(id)
+    for (const id of h.members(RESTORED)) added.add(id)
     for (const id of joiners) {
       const { role, commitIndex, lastLogIndex } = h.report(id)
       const isRemoved = h.consensus(id).configurations.isRemoved(id, commitIndex)
       if (isRemoved) throw new Error(`server ${id} believes that it was removed`)
-      if (role === 'Leader' && !h.members(id).includes(SEED))
+      if (role === 'Leader' && !h.members(id).includes(RESTORED))
         throw new Error(`server ${id} leads a cluster without the restored server`)
       if (isStranded || lastLogIndex === 0) continue
       // The worst moment to lose the only member: a joiner has part of the log.
       isStranded = true
-      d.inject({ kind: 'disconnect', server: SEED }, 700)
+      d.inject({ kind: 'disconnect', server: RESTORED }, 700)
     }
   }
   for (const id of joiners) await d.change(adding(id), watch)
@@ -203,7 +203,7 @@ describe('a restore starts a new cluster', () => {
 
   procedure('from a survivor that ran on alone', 3, async (d) => {
     await runOldCluster(d)
-    if (d.h.chance() < 0.7) await takeBackup(d, SEED)
+    if (d.h.chance() < 0.7) await takeBackup(d, RESTORED)
     await d.operate()
     // If it leads, it appends entries that never commit.
     for (const id of [1, 2]) await d.stop(id)
@@ -213,9 +213,9 @@ describe('a restore starts a new cluster', () => {
 
   procedure('from a survivor that had fallen behind', 3, async (d) => {
     await d.operate()
-    await takeBackup(d, SEED)
+    await takeBackup(d, RESTORED)
     await d.operate()
-    await d.stop(SEED)
+    await d.stop(RESTORED)
     const expectLockLost = await takeLostLock(d)
     await recover(d, restoreFrom('survivor'))
     await expectLockLost()
@@ -226,7 +226,7 @@ describe('a restore starts a new cluster', () => {
     3,
     async (d) => {
       await runOldCluster(d)
-      await takeBackup(d, SEED)
+      await takeBackup(d, RESTORED)
       await d.operate()
       await recover(d, restoreAsEarlierReleases)
     },

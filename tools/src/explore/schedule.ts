@@ -51,7 +51,7 @@ export interface GeneratorOptions {
   readonly leases?: { readonly maxDrift: number }
 }
 
-/** Grades and puzzles are tied to seeds, so their schedules lack the later additions. */
+/** Grades and puzzles are tied to seeds, whose schedules must never change. */
 export const STABLE_SEEDS = { mayMixTimeouts: false, mayFreeze: false } as const
 
 export type TimeoutRange = readonly [min: number, max: number]
