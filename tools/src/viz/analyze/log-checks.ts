@@ -67,7 +67,10 @@ export class CommitCheck {
   }
 
   add(line: LogLine): void {
-    const { event, entries, index, state, command } = line.event
+    const { event, state } = line.event
+    // Most lines are messages, which say nothing about the log.
+    if (!state && (event === 'send' || event === 'receive' || event === 'other')) return
+    const { entries, index, command } = line.event
     if (event === 'truncate' && index !== undefined) this.truncate(index, line)
     if (event === 'append' && line.event.isIndexInferred) {
       // Any entry may have been rewritten.

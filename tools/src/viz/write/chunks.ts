@@ -11,14 +11,22 @@ const SLICE_BYTES = 1024 * 1024
 /** Backpressure: reading pauses when this many chunks are waiting for a thread. */
 const MAX_PENDING = 8
 
+/** Past this much input, compress three times as fast, for up to a third more output. */
+const THOROUGH_BYTES = 16 * 1024 * 1024
+const FAST_LEVEL = 2
+
 const NO_BYTES = Buffer.alloc(0)
 
 /** Compresses buffers on the thread pool, a few at a time. */
 export class Compressor {
   private readonly pending = new Set<Promise<Buffer>>()
+  private total = 0
 
   pack(bytes: Buffer): Promise<Buffer> {
-    const packed = deflateAll(bytes)
+    this.total += bytes.length
+    const level =
+      this.total > THOROUGH_BYTES ? FAST_LEVEL : constants.Z_DEFAULT_COMPRESSION
+    const packed = deflateAll(bytes, level)
     this.pending.add(packed)
     const done = () => this.pending.delete(packed)
     packed.then(done, done)
@@ -32,12 +40,12 @@ export class Compressor {
 }
 
 /** Splits a large buffer, so that several threads compress it into one stream. */
-async function deflateAll(bytes: Buffer): Promise<Buffer> {
+async function deflateAll(bytes: Buffer, level: number): Promise<Buffer> {
   const slices: Promise<Buffer>[] = []
   for (let start = 0; start === 0 || start < bytes.length; start += SLICE_BYTES) {
     const end = start + SLICE_BYTES
     const finishFlush = end < bytes.length ? constants.Z_SYNC_FLUSH : constants.Z_FINISH
-    slices.push(deflate(bytes.subarray(start, end), { finishFlush }))
+    slices.push(deflate(bytes.subarray(start, end), { finishFlush, level }))
   }
   return Buffer.concat(await Promise.all(slices))
 }

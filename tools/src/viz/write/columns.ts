@@ -10,18 +10,13 @@ import {
 const INITIAL_CAPACITY = 16
 const OTHER = 'other'
 
-/** A growable array of 32-bit integers. */
+/** A growable array of 32-bit integers. Zeros at its end take no memory. */
 export class Column {
   length = 0
   private values = new Int32Array(INITIAL_CAPACITY)
 
   push(value: number): void {
-    if (this.length === this.values.length) {
-      const grown = new Int32Array(this.values.length * 2)
-      grown.set(this.values)
-      this.values = grown
-    }
-    this.values[this.length] = value
+    if (value !== 0) this.set(this.length, value)
     this.length += 1
   }
 
@@ -30,11 +25,19 @@ export class Column {
   }
 
   set(position: number, value: number): void {
+    if (position >= this.values.length) this.grow(2 ** (32 - Math.clz32(position)))
     this.values[position] = value
   }
 
   toArray(): Int32Array {
+    if (this.length > this.values.length) this.grow(this.length)
     return this.values.subarray(0, this.length)
+  }
+
+  private grow(capacity: number): void {
+    const grown = new Int32Array(capacity)
+    grown.set(this.values)
+    this.values = grown
   }
 }
 
@@ -67,7 +70,7 @@ export class TextColumn {
   readonly texts = new StringTable([''])
 
   push(text: string): void {
-    this.numbers.push(this.texts.add(text))
+    this.numbers.push(text === '' ? 0 : this.texts.add(text))
   }
 
   at(position: number): string {
@@ -90,19 +93,32 @@ export function packColumns(
   for (const [name, values] of Object.entries(numbers)) addColumn(packed, name, values)
   const tables: Buffer[] = []
   for (const [name, column] of Object.entries(texts)) {
-    // Lone surrogates in adjacent strings must not combine into one character.
-    const strings = column.texts.strings.map((text) => text.toWellFormed())
-    const lengths = Int32Array.from(strings, (text) => Buffer.byteLength(text))
+    const { lengths, bytes } = encodeStrings(column.texts.strings)
     addColumn(packed, name, column.numbers.toArray())
     addColumn(packed, lengthsColumnName(name), lengths)
-    const bytes = Buffer.allocUnsafe(lengths.reduce((sum, length) => sum + length, 0))
-    let offset = 0
-    for (const text of strings) offset += bytes.write(text, offset)
     packed.tables.push({ name, bytes: bytes.length })
     tables.push(bytes)
   }
   packed.parts.push(...tables)
   return packed
+}
+
+function encodeStrings(strings: readonly string[]): {
+  lengths: Int32Array
+  bytes: Buffer
+} {
+  const lengths = new Int32Array(strings.length)
+  let size = 0
+  for (let i = 0; i < strings.length; i += 1) {
+    const length = Buffer.byteLength(strings[i] ?? '')
+    lengths[i] = length
+    size += length
+  }
+  const bytes = Buffer.allocUnsafe(size)
+  let offset = 0
+  // One at a time, so that lone surrogates can't combine into one character.
+  for (const text of strings) offset += bytes.write(text, offset)
+  return { lengths, bytes }
 }
 
 function addColumn(packed: PackedColumns, name: string, values: Int32Array): void {
@@ -112,7 +128,8 @@ function addColumn(packed: PackedColumns, name: string, values: Int32Array): voi
 }
 
 function narrowestType(values: Int32Array): NumberType {
-  let [lowest, highest] = [0, 0]
+  let lowest = 0
+  let highest = 0
   for (let i = 0; i < values.length; i += 1) {
     const value = values[i] ?? 0
     if (value < lowest) lowest = value
@@ -131,7 +148,8 @@ function splitBytePlanes(values: Int32Array, width: number): Buffer {
   const { length } = values
   const bytes = Buffer.allocUnsafe(length * width)
   for (let plane = 0; plane < width; plane += 1) {
-    const [start, shift] = [plane * length, 8 * plane]
+    const start = plane * length
+    const shift = 8 * plane
     for (let i = 0; i < length; i += 1) bytes[start + i] = (values[i] ?? 0) >> shift
   }
   return bytes

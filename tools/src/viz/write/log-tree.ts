@@ -22,7 +22,9 @@ export class LogTree {
   readonly indexes = new Column()
   readonly highIndexes = new Column()
   readonly terms = new Column()
-  private readonly children = new Map<string, number>()
+  /** Logs rarely diverge, so most nodes have one child, which needs no key. */
+  private readonly firstChildren = new Column()
+  private readonly laterChildren = new Map<string, number>()
   /** The member IDs of each configuration entry, keyed by node. */
   private readonly members = new Map<number, readonly number[]>()
   /**
@@ -91,11 +93,17 @@ export class LogTree {
   }
 
   private child(parent: number, index: number, term: number, command: string): number {
+    const first = this.firstChildren.at(parent)
+    if (first === EMPTY) {
+      this.firstChildren.set(parent, this.parents.length)
+      return this.addNode(parent, index, term, command)
+    }
+    if (this.endsWith(first, index, term) && this.commands.at(first) === command)
+      return first
     const key = `${parent} ${index} ${term} ${command}`
-    const known = this.children.get(key)
-    if (known !== undefined) return known
-    const node = this.addNode(parent, index, term, command)
-    this.children.set(key, node)
+    const node =
+      this.laterChildren.get(key) ?? this.addNode(parent, index, term, command)
+    this.laterChildren.set(key, node)
     return node
   }
 

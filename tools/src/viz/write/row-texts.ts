@@ -1,0 +1,98 @@
+import type { Rpc, RunEvent, State } from '../shared/event.ts'
+import { TextColumn } from './columns.ts'
+import { type MembershipChangeLookup, summarizeEvent } from './event-summary.ts'
+import { Fields } from './fields.ts'
+import { shortLabel } from './short-labels.ts'
+
+/** A request's or reply's contents, and the numbers of the texts that describe it. */
+interface KnownRpc {
+  readonly method: string
+  readonly args: Fields
+  readonly gist: number
+  /** By peer and direction. */
+  readonly rows: Map<number, { short: number; msg: string; message: number }>
+}
+
+/** An entry moves a server through three states: appended, committed and applied. */
+const RECENT_STATES = 3
+
+/**
+ * The texts of each row. Building and interning them is the costliest part of writing a
+ * page, so a message or a state that repeats a recent one reuses its texts.
+ */
+export class RowTexts {
+  readonly short = new TextColumn()
+  readonly gist = new TextColumn()
+  readonly message = new TextColumn()
+  readonly state = new TextColumn()
+  private readonly isOurs: boolean
+  private readonly context: { changeAt: MembershipChangeLookup; tellsSaved: boolean }
+  private lastRequest: KnownRpc | null = null
+  private lastReply: KnownRpc | null = null
+  private readonly states: { fields: Fields; number: number }[] = []
+
+  /** @param isOurs shortens labels. Other projects keep the wording their users know. */
+  constructor(isOurs: boolean, changeAt: MembershipChangeLookup) {
+    this.isOurs = isOurs
+    this.context = { changeAt, tellsSaved: false }
+  }
+
+  /**
+   * @param prefix names the line's author when it has no lane of its own.
+   * @param state the server's whole state, if the event changed it.
+   */
+  add(event: RunEvent, prefix: string, state: State | null): void {
+    const { context } = this
+    const kind = event.event
+    // Both kinds of event arrived in the version that made this distinction.
+    context.tellsSaved ||=
+      kind === 'start' || (kind === 'persist' && event.index !== undefined)
+    this.state.numbers.push(state ? this.stateNumber(state) : 0)
+    const rpc = kind === 'send' || kind === 'receive' ? event.rpc : undefined
+    if (rpc && prefix === '' && event.reason === undefined) {
+      this.addRpc(event, rpc, kind === 'send' ? 2 * rpc.to : 2 * rpc.from + 1)
+      return
+    }
+    this.short.push(this.label(event, prefix))
+    this.gist.push(summarizeEvent(event, context.changeAt))
+    this.message.push(prefix + event.msg)
+  }
+
+  private label(event: RunEvent, prefix: string): string {
+    const label = this.isOurs ? shortLabel(event, this.context) : null
+    return label === null ? '' : prefix + label
+  }
+
+  private addRpc(event: RunEvent, rpc: Rpc, link: number): void {
+    const { gist, rows } = this.knownRpc(event, rpc)
+    const { msg } = event
+    let row = rows.get(link)
+    if (row?.msg !== msg) {
+      const short = this.short.texts.add(this.label(event, ''))
+      row = { short, msg, message: this.message.texts.add(msg) }
+      rows.set(link, row)
+    }
+    this.short.numbers.push(row.short)
+    this.gist.numbers.push(gist)
+    this.message.numbers.push(row.message)
+  }
+
+  private knownRpc(event: RunEvent, { kind, method, args }: Rpc): KnownRpc {
+    const last = kind === 'request' ? this.lastRequest : this.lastReply
+    if (last?.method === method && last.args.matches(args)) return last
+    const gist = this.gist.texts.add(summarizeEvent(event, this.context.changeAt))
+    const known = { method, args: new Fields(args), gist, rows: new Map() }
+    if (kind === 'request') this.lastRequest = known
+    else this.lastReply = known
+    return known
+  }
+
+  private stateNumber(state: State): number {
+    for (const { fields, number } of this.states)
+      if (fields.matches(state)) return number
+    const number = this.state.texts.add(JSON.stringify(state))
+    this.states.unshift({ fields: new Fields(state), number })
+    if (this.states.length > RECENT_STATES) this.states.pop()
+    return number
+  }
+}

@@ -1,0 +1,57 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
+import type { RunEvent } from '../../src/viz/shared/event.ts'
+import { Column } from '../../src/viz/write/columns.ts'
+import { summarizeEvent } from '../../src/viz/write/event-summary.ts'
+import { RowTexts } from '../../src/viz/write/row-texts.ts'
+import { shortLabel } from '../../src/viz/write/short-labels.ts'
+
+/** Few choices each, so that rows often repeat or nearly repeat an earlier one. */
+const fields = fc.dictionary(
+  fc.constantFrom('entries', 'success'),
+  fc.constantFrom<unknown>(true, null, [], {}, [{ command: 'x' }]),
+  { noNullPrototype: true },
+)
+const peer = fc.constantFrom(0, 1)
+const rows = fc.record({
+  event: fc.constantFrom('send', 'receive', 'drop'),
+  msg: fc.constantFrom('a', 'b'),
+  rpc: fc.record({
+    id: fc.constant('1'),
+    method: fc.constantFrom('AppendEntries', 'RequestVote'),
+    kind: fc.constantFrom('request' as const, 'reply' as const),
+    from: peer,
+    to: peer,
+    args: fields,
+  }),
+  state: fields,
+  prefix: fc.constantFrom('', '', '[9] '),
+})
+
+test('a row has the same texts whatever came before it', () => {
+  const context = { changeAt: () => null, tellsSaved: false }
+  const property = fc.property(fc.array(rows, { minLength: 100 }), (all) => {
+    const texts = new RowTexts(true, context.changeAt)
+    const { short, gist, message, state: states } = texts
+    const expected = all.map(({ prefix, state, ...rest }) => {
+      const event: RunEvent = { time: 0, test: '', ...rest }
+      texts.add(event, prefix, state)
+      const label = prefix + shortLabel(event, context)
+      return [label, summarizeEvent(event), prefix + event.msg, JSON.stringify(state)]
+    })
+    const actual = all.map((_, row) =>
+      [short, gist, message, states].map((column) => column.at(row)),
+    )
+    expect(actual).toEqual(expected)
+  })
+  fc.assert(property, seeded(20))
+})
+
+test('a column keeps long stretches of zeros, also at its end', () => {
+  const values = Array.from({ length: 300 }, (_, i) => (i === 16 || i === 128 ? -i : 0))
+  const column = new Column()
+  for (const value of values) column.push(value)
+  expect(values.map((_, i) => column.at(i))).toEqual(values)
+  expect([...column.toArray()]).toEqual(values)
+})
