@@ -1,4 +1,4 @@
-import { join, relative } from 'node:path'
+import { join, relative, resolve, sep } from 'node:path'
 import { openPage } from '../cli/open.ts'
 import { printLine } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
@@ -79,7 +79,7 @@ export async function showCounterexample(
   showSchedule(failingCase.schedule)
   printLine(`  at ${formatMs(atMs)} ${message}\n`)
   const name = caseFileName(failingCase)
-  const replay = `npm run explore -- --replay ${relative(ROOT, join(outDir, `${name}.json`))}`
+  const replay = replayCaseCommand(join(outDir, `${name}.json`))
   const { timeline } = await saveWithTimeline(part, failingCase, replay, name, outDir)
   printLine(`Replay: ${replay}`)
   printLine(`Timeline: ${timeline}`)
@@ -105,10 +105,19 @@ export async function showFinding(
   showSchedule(shrunk.schedule)
   const { message, atMs } = shrunk.violation
   printLine(`  at ${formatMs(atMs)} ${message}\n`)
-  printLine(`Replay: npm run explore -- --replay ${relative(ROOT, file)}`)
+  printLine(`Replay: ${replayCaseCommand(file)}`)
   printLine(`Timeline: ${pages.timeline}`)
   if (pages.picture) printLine(`Client history: ${pages.picture}`)
   if (options.open) await openPage(pages.picture ?? pages.timeline)
+}
+
+/** The command that replays a saved case. npm runs it in the repository's root. */
+export function replayCaseCommand(file: string): string {
+  const path = resolve(file).startsWith(ROOT + sep)
+    ? relative(ROOT, file)
+    : resolve(file)
+  const word = /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`
+  return `npm run explore -- --replay ${word}`
 }
 
 export function showSchedule(schedule: Schedule): void {

@@ -48,12 +48,18 @@ interface CurrentPuzzle {
   readonly attempt: Attempt
 }
 
-function currentPuzzle(): CurrentPuzzle {
-  const { current, attempts } = readProgress()
+/** @param asked the number of a puzzle opened earlier, to use instead. */
+function currentPuzzle(asked?: number): CurrentPuzzle {
+  const { attempts, ...progress } = readProgress()
+  const current = asked ?? progress.current
   const attempt = attempts[String(current)]
   const puzzle = readPuzzles().find(({ number }) => number === current)
   if (!puzzle || !attempt) {
-    throw new UsageError('no puzzle is open; npm run puzzle opens the next one')
+    throw new UsageError(
+      asked === undefined
+        ? 'no puzzle is open; npm run puzzle opens the next one'
+        : `puzzle ${asked} has not been opened; omit --again to open it`,
+    )
   }
   return { puzzle, solution: solutionForBug(puzzle.mistake), attempt }
 }
@@ -191,8 +197,9 @@ async function giveUp({ json }: PuzzleOptions): Promise<number> {
 }
 
 async function runAgain(options: PuzzleOptions): Promise<number> {
-  const { puzzle, attempt } = currentPuzzle()
-  const { violation, shown: artifacts } = await rerunPuzzle(puzzle, attempt.seed)
+  const { puzzle, attempt } = currentPuzzle(options.puzzle)
+  const seed = options.seed ?? attempt.seed
+  const { violation, shown: artifacts } = await rerunPuzzle(puzzle, seed)
   const pages = artifacts && { log: artifacts.log, timeline: artifacts.timeline }
   if (options.json) {
     printLine(JSON.stringify({ puzzle: puzzle.number, violation, ...pages }))

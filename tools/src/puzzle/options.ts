@@ -91,7 +91,8 @@ function actionOption(flag: string, description: string): Option {
 
 function conflictingOptions(name: (typeof ACTIONS)[number]): string[] {
   const allowsSelectors = name === 'next' || name === 'list'
-  const selectors = allowsSelectors ? [] : SELECTORS
+  const filters = name === 'again' ? ['difficulty', 'part'] : SELECTORS
+  const selectors = allowsSelectors ? [] : filters
   return [...ACTIONS.filter((actionOption) => actionOption !== name), ...selectors]
 }
 

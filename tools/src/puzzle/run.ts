@@ -34,8 +34,6 @@ export interface PuzzleArtifacts {
   readonly picture: string | null
 }
 
-const RERUN_COMMAND = 'npm run puzzle -- --again'
-
 /** Beyond these limits, we assume that the reader's edit never terminates. */
 const LIMITS = { seconds: 20, megabytes: 1024 }
 
@@ -60,7 +58,7 @@ export async function preparePuzzle(
     )
   }
   await saveCase(file, failingCase)
-  return writeArtifacts(part, failingCase, puzzleRunsDir(puzzle))
+  return writeArtifacts(part, failingCase, puzzleRunsDir(puzzle), command(puzzle, seed))
 }
 
 /** Replays the same schedule against the reader's edited copy. */
@@ -71,27 +69,38 @@ export async function rerunPuzzle(
   readonly violation: Violation | null
   readonly shown: PuzzleArtifacts | null
 }> {
-  const failingCase = await readCase(caseFile(puzzle, seed))
+  const file = caseFile(puzzle, seed)
+  if (!existsSync(file)) {
+    throw new UsageError(
+      `there is no run to repeat yet; first run ${command(puzzle, seed)}`,
+    )
+  }
+  const failingCase = await readCase(file)
   const code = await compileFolder(repoRelativePath(puzzleCodeDir(puzzle)))
   const part = await loadPart(code)
   const explorer = await Explorer.create(1, LIMITS)
   const violation = await explorer.runSchedule(code, failingCase.schedule)
   await explorer.close()
   if (violation?.invariant === TERMINATION_INVARIANT) return { violation, shown: null }
-  return {
-    violation,
-    shown: await writeArtifacts(part, failingCase, join(puzzleRunsDir(puzzle), 'again')),
-  }
+  const outDir = join(puzzleRunsDir(puzzle), 'again')
+  const replay = `${command(puzzle, seed)} --again`
+  return { violation, shown: await writeArtifacts(part, failingCase, outDir, replay) }
+}
+
+/** Names the puzzle and the seed, since the reader may have opened others by then. */
+function command({ number }: Puzzle, seed: number): string {
+  return `npm run puzzle -- --puzzle ${number} --seed ${seed}`
 }
 
 async function writeArtifacts(
   part: Part,
   failingCase: FailingCase,
   outDir: string,
+  replay: string,
 ): Promise<PuzzleArtifacts> {
   const name = caseFileName(failingCase)
   const log = join(outDir, `${name}.log`)
-  const { seen } = await logCase(part, failingCase, log, RERUN_COMMAND)
+  const { seen } = await logCase(part, failingCase, log, replay)
   const timeline = await writeTimeline(log, outDir)
   const picture = seen && (await writeHistoryDiagram(name, seen, outDir))
   return { case: failingCase, log: repoRelativePath(log), timeline, picture }
