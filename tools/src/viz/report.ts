@@ -5,10 +5,12 @@ import type { WrittenTimelines } from './index.ts'
 import type { Analysis, TermSummary, Violation } from './shared/analysis.ts'
 import type { RunStatus } from './shared/page-format.ts'
 import { shorten, singleLine } from './shared/text.ts'
+import { interruption, violationsBeyond } from './shared/verdict.ts'
 import { skippedText, summarizePages, type TimelinePage } from './write/index-page.ts'
 
 const MAX_TERMS = 50
 const MAX_CELL_LENGTH = 80
+const MAX_FAILURE_LENGTH = 300
 const DAY_MS = 86_400_000
 const HEADINGS = ['term', 'leader', 'time', 'voters', 'leaderless', 'cause']
 
@@ -70,8 +72,9 @@ export function formatText(
     const details = [
       pathToFileURL(page.file).href,
       ...(isCluster ? termTable(analysis.terms) : []),
+      ...failureLines(page),
       ...findingLines(analysis),
-      ...(isCluster || isCheck ? coverageLines(analysis) : []),
+      ...(isCluster || isCheck ? coverageLines(page) : []),
     ]
     return [
       `${colorize(statusColor(page), page.status.padEnd(width))}  ${singleLine(page.test)}`,
@@ -92,6 +95,15 @@ function statusColor({
   return status === 'pass' ? 'green' : 'yellow'
 }
 
+/** Why the test failed, unless a violation is about to say the same. */
+function failureLines({ failure, analysis }: TimelinePage): string[] {
+  const isViolation =
+    violationsBeyond(failure, analysis).length < analysis.violations.length
+  return failure && !isViolation
+    ? [singleLine(shorten(failure, MAX_FAILURE_LENGTH))]
+    : []
+}
+
 function findingLines({ violations, warnings, omitted }: Analysis): string[] {
   const format = (label: string, { invariant, message, evidence }: Violation) => [
     `${label} ${invariant}: ${singleLine(message)}`,
@@ -104,8 +116,11 @@ function findingLines({ violations, warnings, omitted }: Analysis): string[] {
   ]
 }
 
-function coverageLines({ checked, unchecked, violations }: Analysis): string[] {
-  const label = violations.length > 0 ? 'Checked' : 'Checked, no violations'
+function coverageLines({ status, analysis }: TimelinePage): string[] {
+  const { checked, unchecked, violations } = analysis
+  const end = interruption(status)
+  const complete = violations.length > 0 ? 'Checked' : 'Checked, no violations'
+  const label = end === null ? complete : `Checked until ${end}`
   return [
     ...(checked.length > 0 ? [`${label}: ${checked.join(', ')}`] : []),
     ...(unchecked.length > 0 ? [`Could not check: ${unchecked.join(', ')}`] : []),

@@ -1,6 +1,8 @@
 /** The results of the invariant checks: violations, warnings and coverage. */
 import type { Analysis, Evidence, Violation } from '../shared/analysis.ts'
+import type { TimelineHeader } from '../shared/page-format.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
+import { interruption } from '../shared/verdict.ts'
 import { button, h, listen } from './dom.ts'
 import { countWithNoun, formatCount } from './labels.ts'
 
@@ -9,10 +11,12 @@ const MAX_LINE_LENGTH = 600
 type Select = (row: number) => void
 
 /** The first violation in full, and the rest behind a disclosure. */
-export function violationBox(analysis: Analysis, select: Select): HTMLElement | null {
-  const [first, ...rest] = analysis.violations
+export function violationBox(
+  [first, ...rest]: readonly Violation[],
+  omitted: number,
+  select: Select,
+): HTMLElement | null {
   if (!first) return null
-  const { omitted = 0 } = analysis
   return h(
     'div',
     { class: 'findings violations', role: 'alert' },
@@ -83,12 +87,14 @@ function evidenceLine({ file, line, row, text }: Evidence, select: Select): HTML
 }
 
 /** Which invariants were violated, which were not, and which the log cannot decide. */
-export function coverage({
-  violations,
-  warnings,
-  checked,
-  unchecked,
-}: Analysis): HTMLElement {
+export function coverage(
+  { violations, warnings, checked, unchecked }: Analysis,
+  { status, failure }: TimelineHeader,
+): HTMLElement {
+  const end = interruption(status)
+  const isClean = end === null && violations.length === 0
+  const [reason] =
+    violations.length === 0 && failure ? failure.message.split('\n', 1) : []
   const violated = new Set(violations.map(({ invariant }) => invariant))
   const suspect = new Set(warnings.map(({ invariant }) => invariant))
   const clean = checked.filter((name) => !violated.has(name) && !suspect.has(name))
@@ -102,9 +108,18 @@ export function coverage({
   return h(
     'dl',
     { class: 'coverage' },
+    ...group(
+      'The test failed',
+      'violated',
+      reason ? [shorten(reason, MAX_LINE_LENGTH)] : [],
+    ),
     ...group('Violated', 'violated', [...violated]),
     ...group('Warning', 'suspect', [...suspect]),
-    ...group('No violation found', 'clean', clean),
+    ...group(
+      end === null ? 'No violation found' : `Checked until ${end}`,
+      isClean ? 'clean' : 'muted',
+      clean,
+    ),
     ...group('Not checked: this log lacks the evidence', 'muted', unchecked),
   )
 }

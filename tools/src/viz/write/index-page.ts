@@ -3,6 +3,7 @@ import { writeFileAtomic } from '../../cli/atomic-write.ts'
 import type { Analysis } from '../shared/analysis.ts'
 import type { RunStatus, TimelineHeader } from '../shared/page-format.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
+import { verdict, violationsBeyond } from '../shared/verdict.ts'
 import { render } from './page.ts'
 
 const MAX_FAILURE_LENGTH = 300
@@ -40,11 +41,13 @@ export async function writeIndex(
 }
 
 function toTableRow(page: TimelinePage): object {
-  const { test, status, failure, durationMs, openAt } = page
-  const violated = new Set(page.analysis.violations.map(({ invariant }) => invariant))
+  const { test, status, failure, durationMs, openAt, analysis } = page
+  const violated = new Set(
+    violationsBeyond(failure, analysis).map(({ invariant }) => invariant),
+  )
   return {
-    status,
-    tone: violated.size > 0 ? 'fail' : status,
+    status: verdict(status, analysis),
+    tone: analysis.violations.length > 0 ? 'fail' : status,
     violated: [...violated].join(', '),
     test: escapeControlChars(test),
     failure: failure && shorten(escapeControlChars(failure), MAX_FAILURE_LENGTH),

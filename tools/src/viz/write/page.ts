@@ -6,6 +6,7 @@ import Handlebars from 'handlebars'
 import { writeFileAtomic } from '../../cli/atomic-write.ts'
 import type { TimelineHeader } from '../shared/page-format.ts'
 import { escapeControlChars } from '../shared/text.ts'
+import { verdict } from '../shared/verdict.ts'
 import { type Assets, HISTORY_PAGE, loadAssets, TIMELINE_PAGE } from './assets.ts'
 import type { Compressor } from './chunks.ts'
 import type { RunBuilder } from './run.ts'
@@ -89,10 +90,7 @@ async function renderShell(
   const fields = {
     title: escapeControlChars(header.test),
     status: header.status,
-    verdict:
-      header.status !== 'fail' && header.analysis?.violations.length
-        ? 'violation'
-        : header.status,
+    verdict: verdict(header.status, header.analysis),
     mark,
     indexHref,
     chapterHref,

@@ -1,0 +1,81 @@
+// @module-tag slow
+// @module-tag real-time
+import { expect, test } from 'vitest'
+import { logOf } from '../logs.ts'
+import { open, textOf, usePageFixture, writeTimelinePage } from './page-fixture.ts'
+
+usePageFixture()
+
+const START = { event: 'test-start', servers: 2, seed: 1, replay: './again', msg: '' }
+const LEADER = { event: 'role', role: 'Leader', server: 0, term: 1, msg: 'leads' }
+const APPLY = { event: 'apply', server: 0, index: 1, command: 'x', msg: 'applies' }
+const PASS = { event: 'test-end', status: 'pass', msg: 'passes' }
+const NAME = 'State Machine Safety'
+const CHECK = { event: 'check', invariant: NAME, msg: `${NAME}: entry 1 is gone` }
+const fail = (message: string) => ({
+  event: 'test-end',
+  status: 'fail',
+  error: { message },
+  msg: 'fails',
+})
+
+const BOTH = `Election Safety, ${NAME}`
+
+test.each<[string, object[], string[]]>([
+  ['a pass', [PASS], [`clean No violation found: ${BOTH}`]],
+  [
+    'a violation',
+    [CHECK, fail(CHECK.msg)],
+    [
+      `violated Violated: ${NAME}`,
+      'muted Checked until the test failed: Election Safety',
+    ],
+  ],
+  [
+    'an ignored violation',
+    [CHECK, PASS],
+    [`violated Violated: ${NAME}`, 'muted No violation found: Election Safety'],
+  ],
+  [
+    'another failure',
+    [fail('a loop')],
+    ['violated The test failed: a loop', `muted Checked until the test failed: ${BOTH}`],
+  ],
+  ['no result', [], [`muted Checked until the log ended: ${BOTH}`]],
+])('the summary of %s', async (name, end, expected) => {
+  const page = await open(
+    await writeTimelinePage(name, logOf(START, LEADER, APPLY, ...end)),
+  )
+  const groups = await page
+    .locator('.coverage dt')
+    .evaluateAll((titles) =>
+      titles.map(
+        (dt) => `${dt.className} ${dt.textContent}: ${dt.nextSibling?.textContent}`,
+      ),
+    )
+  expect(groups.filter((group) => !group.includes('Not checked'))).toEqual(expected)
+})
+
+test.each([1400, 390])(
+  'a violation is named once per place, at %i px',
+  async (width) => {
+    const url = await writeTimelinePage(
+      'once',
+      logOf(START, APPLY, CHECK, fail(CHECK.msg)),
+    )
+    const page = await open(url, { viewport: { width, height: 900 } })
+    for (const place of ['.banner', '.row[data-event=check]']) {
+      expect((await textOf(page.locator(place))).split(NAME)).toHaveLength(2)
+    }
+  },
+)
+
+test.each([
+  ['simulated', /^Replay: \.\/again/],
+  ['grpc', /^Run again \(.*will differ\): \.\/again/],
+])('only a simulated run promises a replay: %s', async (network, expected) => {
+  const page = await open(
+    await writeTimelinePage(network, logOf({ ...START, network }, PASS)),
+  )
+  expect(await textOf(page.locator('.replay'))).toMatch(expected)
+})

@@ -1,0 +1,108 @@
+/** A run has one verdict, from the simulator's findings, the test's result and the log. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { loadPart } from '../../src/explore/load.ts'
+import { readShortestCases } from '../../src/explore/shortest.ts'
+import { logCase } from '../../src/explore/timeline.ts'
+import { compileWithBug, findGalleryBug } from '../../src/parts/gallery-bugs.ts'
+import { formatJson, formatText } from '../../src/viz/report.ts'
+import { folder, logOf, write } from './logs.ts'
+
+const start = { event: 'test-start', servers: 2, seed: 1, msg: 'starts' }
+const leader = (server: number, term: number) => ({
+  event: 'role',
+  role: 'Leader',
+  server,
+  term,
+  msg: 'leads',
+})
+const check = (invariant: string) => ({
+  event: 'check',
+  invariant,
+  msg: `${invariant}: it broke`,
+})
+const fail = (message: string) => ({
+  event: 'test-end',
+  status: 'fail',
+  error: { message },
+  msg: 'fails',
+})
+const PASS = { event: 'test-end', status: 'pass', msg: 'passes' }
+
+async function reports(log: string) {
+  const written = await write(log)
+  const [json] = JSON.parse(formatJson(written))
+  const names = (list: { invariant: string }[]) => list.map(({ invariant }) => invariant)
+  return {
+    text: formatText(written, true),
+    violated: names(json.violations),
+    warned: names(json.warnings),
+    unchecked: json.unchecked,
+  }
+}
+
+const cases = new Map(
+  Object.entries(readShortestCases()).map(([name, found]) => [
+    found.violation.invariant,
+    { name, found },
+  ]),
+)
+
+test.for([...cases])(
+  'a gallery bug that violates %s',
+  { tags: 'slow', timeout: 60_000 },
+  async ([invariant, { name, found }]) => {
+    const log = join(folder(), 'run.log')
+    await logCase(
+      await loadPart(await compileWithBug(findGalleryBug(name))),
+      found,
+      log,
+      '',
+    )
+    const { text, violated, warned, unchecked } = await reports(
+      readFileSync(log, 'utf8'),
+    )
+    expect(violated).toContain(invariant)
+    expect([...warned, ...unchecked]).not.toContain(invariant)
+    expect(text).not.toContain('no violations')
+  },
+)
+
+describe('a violation is listed once', () => {
+  test.each<[string, object[]]>([
+    ['from a check', [check('Election Safety'), fail('Election Safety: it broke')]],
+    ['from a failure alone', [fail('Election Safety: it broke\n  replay: x')]],
+    ['if the test passes', [check('Election Safety'), PASS]],
+    ['if the log is cut short', [check('Election Safety')]],
+    ['if the log proves it too', [leader(1, 1), check('Election Safety'), PASS]],
+  ])('%s', async (_, lines) => {
+    const { text, violated } = await reports(logOf(start, leader(0, 1), ...lines))
+    expect(violated).toEqual(['Election Safety'])
+    expect(text.match(/^ +(\S+ )?Election Safety: /gm)).toHaveLength(1)
+    expect(text).not.toContain('no violations')
+  })
+})
+
+test.each<[object[], string]>([
+  [[PASS], 'Checked, no violations: Election Safety'],
+  [[fail('an infinite loop')], 'an infinite loop\n      Checked until the test failed:'],
+  [[], 'Checked until the log ended: Election Safety'],
+])('only a run that finishes is called clean: %j', async (end, expected) => {
+  const { text, violated } = await reports(logOf(start, leader(0, 1), ...end))
+  expect(violated).toEqual([])
+  expect(text).toContain(expected)
+})
+
+test('the index shows a violation as such, and names it once', async () => {
+  const run = (name: string, ...lines: object[]) =>
+    logOf(...[start, ...lines].map((line) => ({ ...line, test: name })))
+  const { index = '' } = await write(
+    run('a', check('Log Matching'), PASS) +
+      run('b', check('Availability'), fail('Availability: it broke')),
+  )
+  const [, body = ''] = readFileSync(index, 'utf8').split('<tbody>')
+  expect(body.match(/Log Matching|Availability|(?<=class="status fail">)\w+/g)).toEqual([
+    ...['Log Matching', 'violation', 'Availability', 'fail'],
+  ])
+})
