@@ -41,7 +41,7 @@ export function withLimitOptions(command: Command, defaults: InputLimits): Comma
     .option('--max-bytes <n>', 'uncompressed size limit per file', parseLimit, maxBytes)
 }
 
-function parseLimit(text: string): number {
+export function parseLimit(text: string): number {
   const limit = Number(text)
   if (Number.isSafeInteger(limit) && limit > 0) return limit
   throw new InvalidArgumentError('It must be a positive integer, such as 5000 or 4e9.')

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { InvalidArgumentError, Option } from 'commander'
-import { createProgram, withLimitOptions } from '../cli/command.ts'
+import { createProgram, parseLimit, withLimitOptions } from '../cli/command.ts'
 import { EXIT_USAGE, runMain } from '../cli/exit.ts'
 import type { InputLimits } from '../cli/input-limits.ts'
 import { openInBrowser } from '../cli/open.ts'
@@ -10,6 +10,7 @@ import { type Progress, showProgress } from '../cli/progress.ts'
 import type { RunComparison } from './compare.ts'
 import {
   DEFAULT_LIMITS,
+  DEFAULT_MAX_PAGES,
   InputError,
   type WrittenTimelines,
   writeTimelines,
@@ -19,6 +20,7 @@ import { shorten, singleLine } from './shared/text.ts'
 
 interface Options extends InputLimits {
   readonly outDir: string
+  readonly maxPages: number
   readonly test?: string
   readonly open?: boolean
   readonly compare?: boolean
@@ -32,6 +34,7 @@ const EXAMPLES = `
 Examples:
   raft-testlog-viz run.log                    write one page per test in the log
   raft-testlog-viz n1.log n2.log n3.log       merge a cluster's logs, such as etcd's
+  journalctl -u etcd | raft-testlog-viz       read logs as an operator saved them
   raft-testlog-viz --check --field server=node_id *.log
   raft-testlog-viz --test 'comes back' --open run.log
   raft-testlog-viz --compare seed-7.log seed-8.log
@@ -40,8 +43,8 @@ Examples:
 
 With more than 100 tests, the pages load their script and stylesheet from shared files.
 
-Exit codes: 0 if the pages were written; 1 if a log is unreadable, contains no events, or
-has no test that matches --test.
+Exit codes: 0 if the pages were written; 1 if a log is unreadable, contains no events,
+exceeds a limit, or has no test that matches --test.
 With --check: 0 no violation, 1 violation, 2 unreadable log or bad usage, 3 nothing could
 be checked.
 `
@@ -69,7 +72,10 @@ async function main(): Promise<number> {
       'Draws Raft logs as timelines and checks their invariants. Writes one ' +
         'self-contained HTML file per test or cluster.',
     )
-    .argument('[file...]', 'test or server logs (default: standard input)')
+    .argument(
+      '[file...]',
+      'test or server logs, or directories of them (default: standard input)',
+    )
     .option('-o, --out-dir <dir>', 'output directory for the pages', 'timelines')
     .option(
       '-t, --test <pattern>',
@@ -94,6 +100,12 @@ async function main(): Promise<number> {
     )
     .option('--open', 'open the result in a browser')
   await withLimitOptions(command, DEFAULT_LIMITS)
+    .option(
+      '--max-pages <n>',
+      'limit on the number of pages',
+      parseLimit,
+      DEFAULT_MAX_PAGES,
+    )
     .addHelpText('after', EXAMPLES)
     .action(async (files: readonly string[], options: Options) => {
       if (options.compare) await compare(files, options)
@@ -123,6 +135,7 @@ async function run(files: readonly string[], options: Options): Promise<number> 
   const timelines = await writeTimelines({
     inputs,
     limits: options,
+    maxPages: options.maxPages,
     outDir: options.outDir,
     fields: options.field,
     pattern: options.pattern,

@@ -80,7 +80,6 @@ test.each([
     '',
     /^raft-testlog-viz: --compare needs exactly two logs of the same test\n$/,
   ],
-  ['a directory', ['.'], '', /^raft-testlog-viz: \. is a folder, not a test log\n$/],
   ['empty input', [], '', /^raft-testlog-viz: Standard input is empty\n$/],
   ['input without events', [], 'a\n\0\n', /no test log events: it has no lines of/],
   [

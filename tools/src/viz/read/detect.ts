@@ -4,6 +4,7 @@ import { FORMATS, SPECIFIC_FORMATS } from './formats/index.ts'
 import { json } from './formats/json.ts'
 import { pattern } from './formats/pattern.ts'
 import type { Fields } from './ndjson.ts'
+import { looksLikeFormat } from './unwrap/embedded.ts'
 
 /** How many lines to sample after the first recognized one, in case a better match follows. */
 const SPECIFIC_SAMPLE_LINES = 200
@@ -53,7 +54,7 @@ export class FormatDetector {
   add(text: string, fields: Fields | null): void {
     const { options } = this
     this.best = FORMATS.find(
-      (format) => format === this.best || format.recognizes(text, fields, options),
+      (format) => format === this.best || looksLikeFormat(format, text, fields, options),
     )
     const start = text.slice(0, SEARCHED_CHARACTERS)
     this.hasGoLayout ||= !fields && GO_LAYOUT.test(start)
@@ -75,7 +76,7 @@ export class FormatDetector {
     }
   }
 
-  private get isSpecific(): boolean {
+  get isSpecific(): boolean {
     return this.best !== undefined && SPECIFIC_FORMATS.includes(this.best)
   }
 }

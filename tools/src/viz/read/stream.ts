@@ -1,16 +1,24 @@
-import type { InputLine } from './cluster/containers.ts'
-import { decodeLine, FormatReader, type SkipHandler } from './cluster/format-reader.ts'
+import {
+  decodeLine,
+  FormatReader,
+  type ServerLog,
+  type SkipHandler,
+} from './cluster/format-reader.ts'
 import { LIVE_LOG, NativeEventRouter, TEST_LOG } from './cluster/native-events.ts'
-import type { LogOrigin, Segment } from './cluster/track.ts'
+import type { Segment } from './cluster/track.ts'
 import { FormatDetector } from './detect.ts'
 import type { FormatOptions } from './formats/format.ts'
+import { chooseGroup, json } from './formats/json.ts'
 import { invalidEventReason } from './ndjson.ts'
 import type { RunRegistry } from './runs.ts'
 import { TestLogReader } from './test-log.ts'
 import type { UnrecognizedFile } from './unrecognized-file.ts'
+import type { InputLine, LineSource } from './unwrap/layer.ts'
 
 /** Limits on what is buffered while the format is unknown. Earlier lines are skipped. */
 const MAX_SAMPLE_LINES = 100_000
+/** A system log has many programs, most of which will never be recognized. */
+const MAX_PROGRAM_SAMPLE_LINES = 5000
 const MAX_SAMPLE_BYTES = 32 * 1024 * 1024
 
 export interface StreamOptions extends FormatOptions {
@@ -19,22 +27,32 @@ export interface StreamOptions extends FormatOptions {
   readonly hasSiblings?: boolean
   /** Called for each line that isn't an event, with a reason if it resembles one. */
   readonly onSkip: SkipHandler
+  /** Called for each test that is buffered for a merge. Throws to stop the reading. */
+  readonly onTest?: (test: string) => void
 }
 
-/** Buffers a file's or container's lines until their format is known, then reads them. */
+interface StreamContext {
+  readonly file: string
+  readonly source: LineSource | undefined
+  readonly other: UnrecognizedFile
+  /** The Raft groups that earlier streams show. */
+  readonly groups: Set<string>
+}
+
+/** Buffers a file's or program's lines until their format is known, then reads them. */
 export class LogStream {
-  readonly origin: LogOrigin
+  readonly source: LineSource | undefined
+  private readonly context: StreamContext
   private readonly options: StreamOptions
-  private readonly other: UnrecognizedFile
   private readonly detector: FormatDetector
   private reader: FormatReader | TestLogReader | undefined
   private lines: InputLine[] = []
   private bytes = 0
 
-  constructor(origin: LogOrigin, options: StreamOptions, other: UnrecognizedFile) {
-    this.origin = origin
+  constructor(context: StreamContext, options: StreamOptions) {
+    this.source = context.source
+    this.context = context
     this.options = options
-    this.other = other
     this.detector = new FormatDetector(options)
   }
 
@@ -42,18 +60,19 @@ export class LogStream {
     return this.detector.format !== undefined
   }
 
-  get isDetected(): boolean {
-    return this.reader !== undefined
+  /** Whether the lines so far are those of a program that may print anything. */
+  get isFreeForm(): boolean {
+    return this.isRecognized && !this.detector.isSpecific
   }
 
   add(line: InputLine): void {
     this.lines.push(line)
     if (this.reader) return
-    const { text, fields } = decodeLine(line)
+    const { text, fields } = decodeLine(line.bytes)
     this.detector.add(text, fields)
     this.bytes += line.bytes.length
-    const isFull =
-      this.lines.length >= MAX_SAMPLE_LINES || this.bytes >= MAX_SAMPLE_BYTES
+    const maxLines = this.source ? MAX_PROGRAM_SAMPLE_LINES : MAX_SAMPLE_LINES
+    const isFull = this.lines.length >= maxLines || this.bytes >= MAX_SAMPLE_BYTES
     if (isFull && !this.isRecognized) this.skipSample()
     else if (isFull || this.detector.isDone) this.reader = this.createReader()
   }
@@ -67,10 +86,17 @@ export class LogStream {
   }
 
   finish(): Segment[] {
-    if (!this.isRecognized && this.origin.container !== undefined) this.skipSample()
+    if (!this.isRecognized && this.source) this.skipSample()
     this.reader ??= this.createReader()
     this.flush()
     return this.reader.finish()
+  }
+
+  /** Null for a test log. */
+  serverLog(segments: readonly Segment[]): ServerLog | null {
+    if (!(this.reader instanceof FormatReader)) return null
+    const { format, options, order } = this.reader
+    return { format, options, order, segments }
   }
 
   notes(): string[] {
@@ -80,28 +106,34 @@ export class LogStream {
   private skipSample(): void {
     for (const { bytes, number } of this.lines.splice(0)) {
       if (bytes.length === 0) continue
-      this.other.add(bytes.toString('utf8'))
-      this.options.onSkip(
-        this.origin.container === undefined ? invalidEventReason(bytes) : null,
-        number,
-      )
+      this.context.other.add(bytes.toString('utf8'))
+      this.options.onSkip(this.source ? null : invalidEventReason(bytes), number)
     }
     this.bytes = 0
   }
 
   private createReader(): FormatReader | TestLogReader {
-    const { origin, options, other } = this
+    const { options, source } = this
+    const { file, other, groups } = this.context
+    const origin = { file }
     const { runs, onSkip, hasSiblings = false } = options
     const { format = TEST_LOG } = this.detector
-    if (typeof format !== 'string')
-      return new FormatReader(origin, format, options, onSkip)
+    if (format === json) {
+      const sample = this.lines.map(({ bytes }) => decodeLine(bytes).fields ?? {})
+      return new FormatReader(origin, json, {
+        ...options,
+        group: chooseGroup(sample, options, groups),
+      })
+    }
+    if (typeof format !== 'string') return new FormatReader(origin, format, options)
     const events = new NativeEventRouter(
       origin,
       runs,
       format,
-      hasSiblings || origin.container !== undefined,
+      hasSiblings || source !== undefined,
+      options.onTest,
     )
-    return new TestLogReader({ file: origin.file, runs, events, other, onSkip })
+    return new TestLogReader({ file, runs, events, other, onSkip })
   }
 }
 

@@ -1,5 +1,4 @@
 import { OVERSIZED_LINE } from '../../cli/lines.ts'
-import type { InputLine } from './cluster/containers.ts'
 import type { SkipHandler } from './cluster/format-reader.ts'
 import type { NativeEventRouter } from './cluster/native-events.ts'
 import type { Segment } from './cluster/track.ts'
@@ -18,6 +17,7 @@ import { PrefixStripper } from './prefix.ts'
 import type { RunRegistry } from './runs.ts'
 import { TerminalReader } from './terminal.ts'
 import type { UnrecognizedFile } from './unrecognized-file.ts'
+import type { InputLine } from './unwrap/layer.ts'
 
 interface TestLogOptions {
   readonly file: string

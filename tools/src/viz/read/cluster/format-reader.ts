@@ -1,4 +1,5 @@
 import { OVERSIZED_LINE } from '../../../cli/lines.ts'
+import { escapeControlChars, shorten } from '../../shared/text.ts'
 import type {
   FormatOptions,
   LogFormat,
@@ -6,71 +7,128 @@ import type {
   StreamParser,
 } from '../formats/format.ts'
 import { SPECIFIC_FORMATS } from '../formats/index.ts'
+import type { JsonOptions } from '../formats/json.ts'
 import { type Fields, invalidEventReason, parseObject } from '../ndjson.ts'
+import { OrderMonitor } from '../order/monitor.ts'
 import { plainText } from '../plain-text.ts'
-import { hasAddedTimestamp, type InputLine, splitTimestamp } from './containers.ts'
+import { ROLE_CHANGE } from '../unrecognized-file.ts'
+import { findMessage } from '../unwrap/embedded.ts'
+import type { InputLine } from '../unwrap/layer.ts'
+import { WrapperClock, type WrapperTime } from '../unwrap/wrapper-time.ts'
+import type { ParsedLine } from './record-buffer.ts'
 import { SegmentBuilder } from './segments.ts'
 import { type LogOrigin, type Segment, serverIds } from './track.ts'
 
 const DAY_MS = 24 * 60 * 60 * 1000
-/** A larger difference from the container's timestamp means another time zone or epoch. */
-const MAX_LOG_DELAY_MS = 60_000
+/** How long to wait for a line that shows how the wrapper's clock relates to the log's. */
+const MAX_UNSTAMPED_LINES = 1000
+const MAX_QUOTED_CHARACTERS = 300
 
 export type SkipHandler = (reason: string | null, line: number) => void
 
-export function decodeLine({ bytes, number, time }: InputLine): {
-  text: string
-  fields: Fields | null
-  time: number | undefined
-} {
+interface ReaderOptions extends JsonOptions {
+  readonly onSkip: SkipHandler
+  readonly onTest?: (test: string) => void
+}
+
+/** The parsed lines of one stream, and what it takes to parse them in another order. */
+export interface ServerLog {
+  readonly format: LogFormat
+  readonly options: FormatOptions
+  readonly segments: readonly Segment[]
+  readonly order: OrderMonitor
+  /** The host, pod or container that the stream's wrapper names. */
+  readonly host?: string | undefined
+}
+
+export function decodeLine(bytes: Buffer): { text: string; fields: Fields | null } {
   const raw = bytes.toString('utf8')
   const text = plainText(raw)
-  if (time === undefined && hasAddedTimestamp(text))
-    return decodeLine(splitTimestamp(text, number))
-  return {
-    text,
-    fields: parseObject(text === raw ? bytes : Buffer.from(text), text),
-    time,
+  return { text, fields: parseObject(text === raw ? bytes : Buffer.from(text), text) }
+}
+
+/** Parses the lines of one stream, under whichever logger they were written. */
+export class LineParser {
+  private readonly format: LogFormat
+  private readonly parser: StreamParser
+
+  constructor(format: LogFormat, options: FormatOptions) {
+    this.format = format
+    this.parser = format.createParser(options)
   }
+
+  parse(bytes: Buffer): LogRecord {
+    const { text, fields } = decodeLine(bytes)
+    const found = findMessage(this.format, text, fields)
+    if (!found) return this.parser.parse(text, fields)
+    const record = this.parser.parse(found.text, found.fields)
+    if (!found.time || record.time !== undefined) return record
+    const { time, timeResolutionMs } = found.time
+    return { ...record, time, timeResolutionMs }
+  }
+
+  notes(): string[] {
+    return this.parser.notes?.() ?? []
+  }
+}
+
+export function createSegmentBuilder(
+  origin: LogOrigin,
+  format: LogFormat,
+): SegmentBuilder {
+  const isGeneric = !SPECIFIC_FORMATS.includes(format)
+  return new SegmentBuilder({ origin, format: format.name, isGeneric, test: undefined })
+}
+
+/** A line's own bytes would retain a whole chunk of input. */
+function copyOf(line: ParsedLine): ParsedLine {
+  return { ...line, bytes: Buffer.from(line.bytes) }
 }
 
 /** Parses a stream with one of the formats in ../formats, and buffers it for merging. */
 export class FormatReader {
-  private readonly parser: StreamParser
+  readonly order = new OrderMonitor()
+  readonly format: LogFormat
+  readonly options: ReaderOptions
+  private readonly parser: LineParser
   private readonly builder: SegmentBuilder
   private readonly onSkip: SkipHandler
+  private readonly clock = new WrapperClock()
+  private readonly unstamped: (ParsedLine & { time: WrapperTime })[] = []
   private lastTime = 0
   private days = 0
+  private hasEvents = false
+  /** The first line that looks like a change of role, but wasn't read as one. */
+  private unread: ParsedLine | undefined
+  private first: ParsedLine | undefined
 
-  constructor(
-    origin: LogOrigin,
-    format: LogFormat,
-    options: FormatOptions,
-    onSkip: SkipHandler,
-  ) {
-    const isGeneric = !SPECIFIC_FORMATS.includes(format)
-    this.parser = format.createParser(options)
-    this.builder = new SegmentBuilder({
-      origin,
-      format: format.name,
-      isGeneric,
-      test: undefined,
-    })
-    this.onSkip = onSkip
+  constructor(origin: LogOrigin, format: LogFormat, options: ReaderOptions) {
+    this.format = format
+    this.options = options
+    this.parser = new LineParser(format, options)
+    this.builder = createSegmentBuilder(origin, format)
+    this.onSkip = options.onSkip
   }
 
-  take(line: InputLine): void {
-    const { bytes, number } = line
+  take({ bytes, number, time }: InputLine): void {
     if (bytes === OVERSIZED_LINE) this.onSkip(invalidEventReason(bytes), number)
     if (bytes === OVERSIZED_LINE || bytes.length === 0) return
-    const { text, fields, time } = decodeLine(line)
-    const parsed = this.parser.parse(text, fields)
-    const record =
-      time === undefined ? this.withDay(parsed) : withContainerTime(parsed, time)
-    this.builder.add({ record, bytes, number })
+    const parsed = this.parser.parse(bytes)
+    const record = time
+      ? this.clock.reconcile(parsed, time, bytes)
+      : this.withDay(parsed)
+    if (time && !record) {
+      const waiting = this.unstamped.push({ record: parsed, bytes, number, time })
+      if (this.clock.offsetMs !== undefined || waiting > MAX_UNSTAMPED_LINES)
+        this.stamp()
+    } else if (record) {
+      if (this.unstamped.length > 0) this.stamp()
+      this.add({ record, bytes, number })
+    }
   }
 
   finish(): Segment[] {
+    this.stamp()
     const segments = this.builder.finish()
     const [first, second] = segments
     if (
@@ -88,7 +146,31 @@ export class FormatReader {
   }
 
   notes(): string[] {
-    return this.parser.notes?.() ?? []
+    const { unread, hasEvents, format } = this
+    const line = unread ?? (hasEvents ? undefined : this.first)
+    if (!line || !SPECIFIC_FORMATS.includes(format)) return this.parser.notes()
+    const text = shorten(escapeControlChars(`${line.bytes}`), MAX_QUOTED_CHARACTERS)
+    const problem = hasEvents ? 'some of its Raft lines' : 'its lines'
+    return [
+      ...this.parser.notes(),
+      `it looks like a log in the ${format.name} format, but ${problem} yield no events, ` +
+        `such as line ${line.number}: ${text}`,
+    ]
+  }
+
+  private stamp(): void {
+    for (const { record, bytes, number, time } of this.unstamped.splice(0))
+      this.add({ record: this.clock.stamp(record, time), bytes, number })
+  }
+
+  private add(line: ParsedLine): void {
+    const { event, msg, test = '' } = line.record
+    if (event === 'test-start') this.options.onTest?.(test)
+    this.first ??= copyOf(line)
+    if (event !== 'other') this.hasEvents = true
+    else if (!this.unread && ROLE_CHANGE.test(msg)) this.unread = copyOf(line)
+    this.order.add(line)
+    this.builder.add(line)
   }
 
   /** A time of day that falls by half a day has passed midnight. */
@@ -100,10 +182,4 @@ export class FormatReader {
     this.lastTime = time
     return this.days === 0 ? record : { ...record, time: time + this.days * DAY_MS }
   }
-}
-
-function withContainerTime(record: LogRecord, time: number): LogRecord {
-  const { time: own = Infinity, timeResolutionMs = 0 } = record
-  const isPrecise = timeResolutionMs <= 1 && Math.abs(own - time) < MAX_LOG_DELAY_MS
-  return isPrecise ? record : { ...record, time, timeResolutionMs: 0 }
 }

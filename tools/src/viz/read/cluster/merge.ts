@@ -1,5 +1,6 @@
 /** Merges a cluster's logs by time, except that no effect comes before its cause. */
 
+import type { MergedRecord } from '../order/collector.ts'
 import {
   type Dependencies,
   DependencyScanner,
@@ -7,7 +8,6 @@ import {
   PendingCauses,
 } from './causality.ts'
 import { groupBy } from './group-by.ts'
-
 import type { ParsedLine } from './record-buffer.ts'
 import { earliestStart, type Segment, serverIds, type Track } from './track.ts'
 
@@ -105,7 +105,7 @@ function* readServer(
         record,
         bytes,
         number,
-        file,
+        file: (record as MergedRecord).file ?? file,
         server,
         time,
         dependencies: scanner.scan(record),

@@ -49,7 +49,7 @@ export const FIELDS = {
     (value: unknown): unknown => value ?? undefined,
     'command cmd entry_command op operation value',
   ],
-  cluster: [toId, 'group_id group gid shard_id range_id cluster_id cluster'],
+  cluster: [toId, 'group_id group gid shard_id range_id region_id cluster_id cluster'],
 } as const
 
 export type FieldName = keyof typeof FIELDS

@@ -1,7 +1,33 @@
 /** JSON lines from ordinary loggers, such as slog, zap, zerolog, pino and structlog. */
+
+import type { Fields } from '../ndjson.ts'
 import { FieldMapper } from './field-mapper.ts'
-import type { LogFormat } from './format.ts'
+import type { FormatOptions, LogFormat } from './format.ts'
 import { StructuredReader } from './structured.ts'
+
+export interface JsonOptions extends FormatOptions {
+  /** The Raft group to check, if the log mixes several. */
+  readonly group?: string | undefined
+}
+
+/**
+ * Picks the first Raft group in the sample, or one that is in `chosen`: the servers' logs
+ * may begin with different groups, and must agree on one.
+ */
+export function chooseGroup(
+  sample: readonly Fields[],
+  options: FormatOptions,
+  chosen: Set<string>,
+): string | undefined {
+  const mapper = new FieldMapper(options)
+  const groups = sample.flatMap((fields) => {
+    const { cluster, term, currentTerm } = mapper.read(fields)
+    return (term ?? currentTerm) === undefined ? [] : (cluster ?? [])
+  })
+  const group = groups.find((known) => chosen.has(known)) ?? groups[0]
+  if (group !== undefined) chosen.add(group)
+  return group
+}
 
 export const json: LogFormat = {
   name: 'JSON',
@@ -18,9 +44,9 @@ export const json: LogFormat = {
       (msg ?? event) !== undefined
     )
   },
-  createParser(options) {
+  createParser(options: JsonOptions) {
     const mapper = new FieldMapper(options)
-    const reader = new StructuredReader()
+    const reader = new StructuredReader(options.group)
     return {
       parse: (text, fields) =>
         fields ? reader.read(mapper.read(fields), text) : { event: 'other', msg: text },

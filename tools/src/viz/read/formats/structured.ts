@@ -24,8 +24,6 @@ interface Line {
 const PRE_VOTE = /(?<![a-z])pre[-_ ]?(?:vot|candidate|elect)[a-z]*\b(?!"\s*:|=)/i
 const NEW_LEADER = /\b(?:new leader|leader (?:elected|changed?)|elected leader)\b/
 
-const MIXED_GROUPS =
-  'this log mixes Raft groups, and only the first was checked; split it by group'
 const MIXED_SERVERS =
   'this log seems to mix servers without naming them, so it was not fully checked'
 
@@ -36,6 +34,11 @@ export class StructuredReader {
   private readonly warnings = new Set<string>()
   private previousWords = ''
   private hasServer = false
+
+  /** @param cluster the Raft group to check; by default, the first. */
+  constructor(cluster?: string) {
+    this.cluster = cluster
+  }
 
   read(values: FieldValues, text: string): LogRecord {
     const words = extractWords(values)
@@ -54,8 +57,11 @@ export class StructuredReader {
     }
     this.cluster ??= values.cluster
     if (values.cluster !== undefined && values.cluster !== this.cluster) {
-      this.warnings.add(MIXED_GROUPS)
-      return toRecord({ ...base, event: 'other' })
+      this.warnings.add(
+        `this log mixes Raft groups, and only group ${this.cluster} was checked; split it by group`,
+      )
+      // Each group has its own IDs for the same servers.
+      return toRecord({ ...base, server: undefined, event: 'other' })
     }
     const peer = values.peer ?? (line.event === 'send' ? values.to : values.from)
     const isRaft =

@@ -1,0 +1,189 @@
+/** Collects the logs of all inputs, and repairs those that were saved out of order. */
+import {
+  createSegmentBuilder,
+  LineParser,
+  type ServerLog,
+} from '../cluster/format-reader.ts'
+import { groupBy } from '../cluster/group-by.ts'
+import { identifyByHost } from '../cluster/hosts.ts'
+import type { ClusterRecord, ParsedLine } from '../cluster/record-buffer.ts'
+import type { LogOrigin, Segment } from '../cluster/track.ts'
+import { text } from '../formats/text.ts'
+import { logStem } from '../unwrap/layer.ts'
+import { OrderMonitor } from './monitor.ts'
+import { groupExcerpts } from './overlaps.ts'
+import { mergeExcerpts, type Restored, restoreOrder } from './restore.ts'
+
+export interface MergedRecord extends ClusterRecord {
+  /** Set if the line comes from another excerpt than the rest of its segment. */
+  readonly file?: string
+}
+
+/** Why the order of a file's line is unknown, by the number of the line. */
+export type OrderDoubts = Map<string, Map<number, string>>
+
+const NO_TIMES = 'they have no timestamps'
+const TIED_TIMES = 'their timestamps are tied or step back'
+
+export class LogCollector {
+  readonly notes: string[] = []
+  readonly doubts: OrderDoubts = new Map()
+  /** The Raft groups that were chosen from logs that mix several. */
+  readonly groups = new Set<string>()
+  private readonly logs: (ServerLog | Segment)[] = []
+
+  get size(): number {
+    return this.logs.length
+  }
+
+  /** Tests and free text keep their order, since neither has a term to go by throughout. */
+  add(log: ServerLog): void {
+    const { format, segments } = log
+    if (format === text || segments.some(({ test }) => test !== undefined))
+      this.addSegments(segments)
+    else if (segments.length > 0) this.logs.push(log)
+  }
+
+  addSegments(segments: readonly Segment[]): void {
+    for (const segment of segments) this.logs.push(segment)
+  }
+
+  /** Returns the segments in input order. */
+  finish(): Segment[] {
+    const all = this.logs.splice(0)
+    const groups = groupExcerpts(all.filter((log) => 'order' in log))
+    const repaired = new Map(groups.map((group) => [group[0], this.repair(group)]))
+    identifyByHost([...repaired.values()])
+    const segments = all.flatMap((log) =>
+      'order' in log ? (repaired.get(log)?.segments ?? []) : log,
+    )
+    return asSiblingsIfRotated(segments)
+  }
+
+  private repair(excerpts: readonly ServerLog[]): ServerLog {
+    const [main, ...others] = excerpts.toSorted(
+      (a, b) => b.order.fingerprints.length - a.order.fingerprints.length,
+    ) as [ServerLog, ...ServerLog[]]
+    if (others.length === 0 && !main.order.needsRestoring) return main
+    const own = this.restore(main)
+    let { lines } = own
+    if (others.length > 0) {
+      const merged = mergeExcerpts([lines, ...others.map((log) => this.linesFrom(log))])
+      lines = merged.lines
+      this.notes.push(
+        `${excerpts.map((log) => describe(originOf(log))).join(', ')}: merged these ` +
+          `overlapping excerpts of one log, and dropped ${countRepeats(merged)}`,
+      )
+    }
+    const builder = createSegmentBuilder(originOf(main), main.format)
+    const order = new OrderMonitor()
+    const parsed = reparse(main, lines)
+    for (const line of parsed) {
+      order.add(line)
+      builder.add(line)
+    }
+    const segments = builder.finish()
+    const [first] = segments[0]?.tracks ?? []
+    // Grouping needs to know when the server ran, even if its lines stay out of order.
+    if (first && own.step) first.startTime = Math.min(first.startTime, order.start)
+    this.addDoubts(main, parsed, order, own)
+    return { ...main, segments, order, host: excerpts.find(({ host }) => host)?.host }
+  }
+
+  private linesFrom(log: ServerLog): ParsedLine[] {
+    const { file } = originOf(log)
+    return this.restore(log).lines.map((line) => ({
+      ...line,
+      record: { ...line.record, file },
+    }))
+  }
+
+  private restore(log: ServerLog): Restored {
+    const saved = log.segments
+      .flatMap(({ tracks }) => tracks.flatMap(({ lines }) => [...lines.drain()]))
+      .sort((a, b) => a.number - b.number)
+    const restored = restoreOrder(saved, (lines) => reparse(log, lines))
+    const { isReversed, isSorted, repeats, step } = restored
+    const actions = [
+      isReversed && 'its lines were newest first, so they were put back in order',
+      isSorted && 'its parts were out of order, so the lines were sorted by time',
+      repeats > 0 && `dropped ${countRepeats(restored)}`,
+      step &&
+        `warning: the time steps back at line ${step.number}, as after a clock change; ` +
+          'the lines stay as they are in the file',
+    ].filter(Boolean)
+    if (actions.length > 0)
+      this.notes.push(`${describe(originOf(log))}: ${actions.join('; ')}`)
+    return restored
+  }
+
+  /**
+   * A term that falls proves nothing unless its line is known to be the later one. For a
+   * student's program, whose file shows no other disorder, a bug is the likelier cause.
+   */
+  private addDoubts(
+    log: ServerLog,
+    lines: readonly ParsedLine[],
+    order: OrderMonitor,
+    restored: Restored,
+  ): void {
+    const falls = new Set(order.falls)
+    const isDisordered =
+      restored.isReversed || restored.isSorted || restored.repeats > 0 || restored.step
+    const isTrusted = log.segments[0]?.isGeneric && !isDisordered && order.trend >= 0
+    if (falls.size === 0 || isTrusted) return
+    const cause = order.start === Infinity ? NO_TIMES : TIED_TIMES
+    for (const { record, number } of lines) {
+      if (!falls.has(number)) continue
+      const { file = originOf(log).file } = record as MergedRecord
+      this.doubts.set(file, (this.doubts.get(file) ?? new Map()).set(number, cause))
+    }
+    this.notes.push(
+      `${describe(originOf(log))}: warning: a term falls at line ${order.falls[0]}, but the ` +
+        `order of the lines can't be determined, because ${cause}`,
+    )
+  }
+}
+
+/**
+ * The logs in one combined file count as a cluster of their own. If that file was
+ * rotated, they must instead be siblings of those in its other parts.
+ */
+function asSiblingsIfRotated(segments: readonly Segment[]): Segment[] {
+  const files = [...new Set(segments.map(({ origin }) => origin.file))]
+  const families = groupBy(files, logStem)
+  return segments.map((segment) => {
+    const { file, container } = segment.origin
+    const isRotated = (families.get(logStem(file))?.length ?? 0) > 1
+    const isSingle = container !== undefined && segment.test === undefined
+    return isRotated && isSingle ? { ...segment, origin: { file } } : segment
+  })
+}
+
+const originOf = ({ segments }: ServerLog): LogOrigin =>
+  segments[0]?.origin ?? { file: '' }
+
+function describe({ file, container }: LogOrigin): string {
+  return container === undefined ? file : `${file} (${container})`
+}
+
+function countRepeats({ repeats }: Restored): string {
+  return `${repeats.toLocaleString('en-US')} repeated ${repeats === 1 ? 'line' : 'lines'}`
+}
+
+/** The lines keep their times, which may have come from a wrapper. */
+function reparse(
+  { format, options }: ServerLog,
+  lines: readonly ParsedLine[],
+): ParsedLine[] {
+  const parser = new LineParser(format, options)
+  return lines.map(({ record, bytes, number }) => {
+    const { time, timeResolutionMs = 0, file }: MergedRecord = record
+    const parsed = parser.parse(bytes)
+    const timed =
+      time === parsed.time || time === undefined
+        ? parsed
+        : { ...parsed, time, timeResolutionMs }
+    return { record: file === undefined ? timed : { ...timed, file }, bytes, number }
+  })
+}

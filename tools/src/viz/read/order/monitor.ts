@@ -1,0 +1,132 @@
+/** Watches a stream for signs of disorder, at little cost to the logs that have none. */
+import type { ParsedLine } from '../cluster/record-buffer.ts'
+import type { LogRecord } from '../formats/format.ts'
+
+/** Threads take their timestamps before they get to write, so small steps are normal. */
+export const MAX_JITTER_MS = 1000
+
+const MAX_SEARCHED_LINES = 1000
+const HASH_STRIDE = 11
+/** What is left of a double's precision after a time in ms. */
+const HASH_VALUES = 2048
+
+export function ownTerm({ term, isTermInferred }: LogRecord): number | undefined {
+  return isTermInferred ? undefined : term
+}
+
+/** A whole-second timestamp may mean any moment in that second. */
+function slack({ timeResolutionMs = 0 }: LogRecord): number {
+  return timeResolutionMs > 1 ? timeResolutionMs : 0
+}
+
+/** 1 if `a` is certainly later, -1 if it is certainly earlier, and otherwise 0. */
+export function compareTimes(a: LogRecord, b: LogRecord | undefined): number {
+  if (a.time === undefined || b?.time === undefined || a.time === b.time) return 0
+  if (a.time > b.time) return a.time >= b.time + slack(b) ? 1 : 0
+  return b.time >= a.time + slack(a) ? -1 : 0
+}
+
+/** Whether a server can't have logged this line twice with one timestamp. */
+export function isUnique({ event, role, timeResolutionMs = 0 }: LogRecord): boolean {
+  return event === 'role' && (role === 'Leader' || timeResolutionMs <= 1)
+}
+
+interface ServerState {
+  term?: number
+  /** The latest line that showed the highest term. */
+  highest?: LogRecord
+  /** The fingerprint of the latest change of role. */
+  role?: number
+}
+
+export class OrderMonitor {
+  /** Each line's time in ms, with a hash of its text as the fraction. */
+  readonly fingerprints: number[] = []
+  /** The lines at which a server's term falls although no time has passed. */
+  readonly falls: number[] = []
+  /** How much more often terms rise than fall. */
+  trend = 0
+  start = Infinity
+  end = -Infinity
+  isPrecise = false
+  private isSuspect = false
+  private direction = 0
+  private previous: LogRecord | undefined
+  private server: string | undefined
+  /** The time stepped back, which is fine if another server's file begins here. */
+  private hasStepped = false
+  private readonly servers = new Map<string | undefined, ServerState>()
+  /** After a small step back: the line that comes next if an excerpt is being repeated. */
+  private expected: number | undefined
+
+  get needsRestoring(): boolean {
+    return (
+      this.isSuspect || this.hasStepped || this.direction < 0 || this.falls.length > 0
+    )
+  }
+
+  add({ record, bytes, number }: ParsedLine): void {
+    const { time, server = this.server } = record
+    const fingerprint =
+      time === undefined ? undefined : this.addTime(record, time, bytes)
+    if (record.server !== undefined) {
+      this.isSuspect ||=
+        this.hasStepped && (this.server === undefined || this.servers.has(server))
+      this.hasStepped = false
+      this.server = server
+    } else if (record.event === 'other') return
+    const latest = this.servers.get(server) ?? this.addServer(server)
+    if (fingerprint !== undefined && isUnique(record)) {
+      this.isSuspect ||= fingerprint === latest.role
+      latest.role = fingerprint
+    }
+    const term = ownTerm(record)
+    if (term === undefined) return
+    this.trend += Math.sign(term - (latest.term ?? term))
+    latest.term = term
+    const { highest } = latest
+    const isFall = term < (highest?.term ?? 0) && compareTimes(record, highest) <= 0
+    if (isFall) this.falls.push(number)
+    if (!isFall || record.event === 'start') latest.highest = record
+  }
+
+  private addServer(server: string | undefined): ServerState {
+    // The lines before a server first names itself are its own.
+    const latest = (this.servers.size === 1 && this.servers.get(undefined)) || {}
+    this.servers.set(server, latest)
+    return latest
+  }
+
+  private addTime(record: LogRecord, time: number, bytes: Buffer): number {
+    const { previous } = this
+    const { timeResolutionMs = 0 } = record
+    const step = compareTimes(record, previous)
+    this.direction += step
+    this.hasStepped ||=
+      time + timeResolutionMs + MAX_JITTER_MS < (previous?.time ?? time)
+    this.previous = record
+    this.isPrecise ||= timeResolutionMs <= 1
+    if (time < this.start) this.start = time
+    if (time > this.end) this.end = time
+    let hash = bytes.length
+    for (let i = bytes.length - 3; i >= 0; i -= HASH_STRIDE)
+      hash = (hash * 31 + (bytes[i] ?? 0)) | 0
+    const fingerprint =
+      Math.floor(time) + ((hash >>> 0) % (HASH_VALUES - 1)) / HASH_VALUES
+    this.isSuspect ||= fingerprint === this.expected
+    this.expected = step < 0 ? this.successorOf(fingerprint) : undefined
+    this.fingerprints.push(fingerprint)
+    return fingerprint
+  }
+
+  private successorOf(fingerprint: number): number | undefined {
+    const { fingerprints } = this
+    const oldest = Math.max(0, fingerprints.length - MAX_SEARCHED_LINES)
+    for (let i = fingerprints.length - 1; i >= oldest; i -= 1) {
+      const known = fingerprints[i] ?? 0
+      if (known === fingerprint) return fingerprints[i + 1]
+      if (known < Math.floor(fingerprint)) break
+    }
+    return undefined
+  }
+}

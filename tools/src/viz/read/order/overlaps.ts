@@ -1,0 +1,46 @@
+/** Finds the streams that are overlapping excerpts of one log. */
+import type { ServerLog } from '../cluster/format-reader.ts'
+import { serverIds } from '../cluster/track.ts'
+
+/** Returns every log in exactly one group, in input order. */
+export function groupExcerpts(logs: readonly ServerLog[]): ServerLog[][] {
+  const servers = new Map(
+    logs.map((log) => [log, serverIds(log.segments.flatMap(({ tracks }) => tracks))]),
+  )
+  const groups = new Map(logs.map((log) => [log, [log]]))
+  for (const [i, a] of logs.entries()) {
+    for (const b of logs.slice(i + 1)) {
+      const [first = [], second = []] = [groups.get(a), groups.get(b)]
+      if (first === second || !overlap(a, b, [servers.get(a), servers.get(b)])) continue
+      const joined = [...first, ...second]
+      for (const log of joined) groups.set(log, joined)
+    }
+  }
+  return [...new Set(groups.values())]
+}
+
+function overlap(
+  a: ServerLog,
+  b: ServerLog,
+  servers: readonly (Set<string> | undefined)[],
+): boolean {
+  const start = Math.floor(Math.max(a.order.start, b.order.start))
+  const end = Math.floor(Math.min(a.order.end, b.order.end))
+  if (a.format !== b.format || start > end) return false
+  const [ours = new Set<string>(), theirs = new Set<string>()] = servers
+  const isSameServer = [...ours].some((server) => theirs.has(server))
+  // Simulated or coarse clocks give different servers identical lines.
+  const isReliable = !a.segments[0]?.isGeneric && a.order.isPrecise && b.order.isPrecise
+  const mayBeSame =
+    ours.size * theirs.size === 0 && (a.host ?? b.host) === (b.host ?? a.host)
+  if (!isSameServer && !(mayBeSame && isReliable)) return false
+  const within = ({ order }: ServerLog) =>
+    order.fingerprints.filter((time) => time >= start && time < end + 1)
+  const [fewer = [], more = []] = [within(a), within(b)].sort(
+    (x, y) => x.length - y.length,
+  )
+  const known = new Set(more)
+  if (!fewer.some((line) => known.has(line))) return false
+  // An excerpt may begin or end among the lines of one timestamp.
+  return fewer.every((line) => known.has(line) || line < start + 1 || line >= end)
+}

@@ -1,0 +1,169 @@
+/** Finds a Raft library's message in a line that another program's logger wrote. */
+import { etcd } from '../formats/etcd.ts'
+import type { LogFormat } from '../formats/format.ts'
+import { hashicorp } from '../formats/hashicorp.ts'
+import { parseTimestamp } from '../formats/timestamp.ts'
+import { type Fields, parseObject } from '../ndjson.ts'
+import { parseSyslogTime, parseWrapperTime, type WrapperTime } from './wrapper-time.ts'
+
+/** A line as the format's parser expects it. */
+export interface Message {
+  readonly text: string
+  readonly fields: Fields | null
+  /** The time in the part of the line that was removed. */
+  readonly time?: WrapperTime | undefined
+}
+
+const { raw } = String
+
+const ETCD_VERBS = raw`(?:became (?:pre-)?(?:follower|candidate|leader)|is starting a new election|(?:elected|changed|lost|no) leader|\[(?:logterm|term|commit|quorum|peers)[: ]|received Msg|has received \d|switched to configuration|stepped down to|sen(?:t|ds) Msg)`
+const ETCD_MESSAGE = new RegExp(
+  raw`(?:raft\.node: |newRaft |\b)[0-9a-f]{1,16} ${ETCD_VERBS}`,
+)
+/** Unlike a student's log, etcd has long IDs. */
+const ETCD_SIGNATURE = new RegExp(raw`\b[0-9a-f]{12,16} ${ETCD_VERBS}`)
+const HASHICORP_MESSAGE =
+  /\b(?:Node at \S+ \[\w+\] )?(?:entering \w+ state|election won|initial configuration|heartbeat timeout (?:from \S+ )?reached|election timeout reached|pre-vote successful|vote granted|failed to contact)/i
+const HASHICORP_LEVEL = /\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] +[\w.-]+: /
+
+const DATE = raw`\d{4}[-/]\d\d[-/]\d\d[T ][\d:.]+(?:Z|[+-][\d:]+)?`
+/** The headers that the formats' parsers know: capnslog, raft's own, zap's and hclog's. */
+const ETCD_HEADER = raw`(?:raft ?)?${DATE}(?: [A-Z] \| | [A-Z]+: |\t[a-zA-Z]+\t)`
+const HASHICORP_HEADER = raw`\s{0,9}(?:\[[a-z_-]+\] )?(?:${DATE} )?\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] `
+const HEADER = new RegExp(`^(?:${ETCD_HEADER}|${HASHICORP_HEADER})`)
+const INNER_HEADER = new RegExp(raw`${ETCD_HEADER}|${DATE} \[[A-Z]{3,5}\] `)
+
+const TIME =
+  /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?: ?(?:Z|[+-]\d\d:?\d\d))?/
+/** glog and klog, and CockroachDB's variant with a year. */
+const GLOG_TIME = /^[IWEF](\d\d)?(\d\d)(\d\d) (\d\d:\d\d:\d\d\.\d+) /
+const SYSLOG_TIME = /\b([A-Z][a-z]{2}) {1,2}(\d\d?) (\d\d:\d\d:\d\d(?:\.\d+)?)/
+const LOGFMT = /(?:^| )(?:msg|message)=/
+const LOGFMT_PAIR = /(?:^| )([\w.@-]+)=(?:"([^"\\]*(?:\\.[^"\\]*)*)"|(\S*))/g
+const MESSAGE_KEYS = ['msg', 'message', '@message', 'Message', 'M', 'body', 'log']
+const TIME_KEYS = ['ts', 'time', 'timestamp', '@timestamp', 'Time', 'T', 't', 'date']
+const LOGGER_KEYS = new Set([...MESSAGE_KEYS, ...TIME_KEYS, 'level', 'caller', 'logger'])
+/** Messages start early, and this bounds the searches. */
+const SEARCHED_CHARACTERS = 2000
+
+export const hasLoggerHeader = (text: string): boolean => HEADER.test(text)
+
+export function startsWithMessage(text: string): boolean {
+  const start = text.slice(0, 100).replace(/^(?:raft(?:\.node)?: |newRaft )+/, '')
+  return (
+    ETCD_SIGNATURE.exec(start)?.index === 0 ||
+    (HASHICORP_MESSAGE.exec(start)?.index === 0 &&
+      looksLikeFormat(hashicorp, text, null))
+  )
+}
+
+/** An excerpt of a few lines may lack the ones that the format itself goes by. */
+export function looksLikeFormat(
+  format: LogFormat,
+  text: string,
+  fields: Fields | null,
+  options = {},
+): boolean {
+  return (
+    format.recognizes(text, fields, options) ||
+    (format === etcd && ETCD_SIGNATURE.test(text))
+  )
+}
+
+/** Returns null if the line needs no change, which is quick to tell for the usual loggers. */
+export function findMessage(
+  format: LogFormat,
+  text: string,
+  fields: Fields | null,
+): Message | null {
+  if (format !== etcd && format !== hashicorp) return null
+  if (fields) return isUsualJson(format, fields) ? null : fromFields(format, fields)
+  if (HEADER.test(text) && (format === hashicorp || !text.includes('\t'))) return null
+  const start = text.slice(0, SEARCHED_CHARACTERS)
+  const brace = start.indexOf('{"')
+  const json = brace === -1 ? '' : text.slice(brace).trimEnd()
+  const inner =
+    parseObject(Buffer.from(json), json) ??
+    (LOGFMT.test(start) ? parseLogfmt(text) : null)
+  const found = inner && fromFields(format, inner)
+  if (found) return { ...found, time: found.time ?? findTime(start) }
+  return fromText(format, text)
+}
+
+function isUsualJson(format: LogFormat, fields: Fields): boolean {
+  if (format === hashicorp) return typeof fields['@message'] === 'string'
+  const { ts, msg, caller } = fields
+  if (ts === undefined || typeof msg !== 'string') return false
+  // These are the files of etcd and of the library.
+  return (
+    (typeof caller === 'string' && /^(?:raft|etcd|v3@)/.test(caller)) ||
+    (ETCD_MESSAGE.exec(msg)?.index ?? 0) === 0
+  )
+}
+
+function fromFields(format: LogFormat, fields: Fields): Message | null {
+  const message = MESSAGE_KEYS.map((key) => fields[key]).find(
+    (value) => typeof value === 'string',
+  )
+  if (message === undefined) return null
+  const outerTime = TIME_KEYS.map((key) => parseWrapperTime(fields[key])).find(Boolean)
+  const whole = message.trimEnd()
+  if (HEADER.test(whole)) return { text: whole, fields: null, time: outerTime }
+  const { text, time = outerTime } = fromText(format, whole) ?? { text: whole }
+  if (HEADER.test(text)) return { text, fields: null, time }
+  const details = Object.entries(fields).filter(([key]) => !LOGGER_KEYS.has(key))
+  const rewritten = Object.fromEntries([
+    [format === etcd ? 'msg' : '@message', text],
+    ...details,
+  ])
+  return { text: JSON.stringify(rewritten), fields: rewritten, time }
+}
+
+function fromText(format: LogFormat, text: string): Message | null {
+  const start = text.slice(0, SEARCHED_CHARACTERS)
+  const header = INNER_HEADER.exec(start)?.index ?? 0
+  if (header > 0 && !HEADER.test(text)) return { text: text.slice(header), fields: null }
+  const index =
+    format === etcd
+      ? ETCD_MESSAGE.exec(start)?.index
+      : (HASHICORP_LEVEL.exec(start)?.index ??
+        afterModule(start) ??
+        HASHICORP_MESSAGE.exec(start)?.index)
+  const time = findTime(start.slice(0, index))
+  if (index === undefined)
+    return time && !HEADER.test(text) ? { text, fields: null, time } : null
+  // A quote, a tab or an attribute ends a message of etcd's, which has none of them.
+  const end = format === etcd ? /["\t]| +[a-z][\w.-]*=(?!\()| \{/ : /"\]/
+  return { text: text.slice(index).split(end, 1)[0] ?? '', fields: null, time }
+}
+
+function afterModule(text: string): number | undefined {
+  const match = /\braft: /.exec(text)
+  return match ? match.index + match[0].length : undefined
+}
+
+function findTime(prefix: string): WrapperTime | undefined {
+  const [, year, month, day = '', clock = ''] = GLOG_TIME.exec(prefix) ?? []
+  if (year !== undefined) return parseWrapperTime(`20${year}-${month}-${day} ${clock}`)
+  if (month !== undefined) return parseSyslogTime(month, day, clock)
+  const dated = TIME.exec(prefix)?.[0]
+  if (dated !== undefined) return parseWrapperTime(dated)
+  const [, name, ...rest] = SYSLOG_TIME.exec(prefix) ?? []
+  if (name !== undefined) return parseSyslogTime(name, rest[0] ?? '', rest[1] ?? '')
+  const timeOfDay = parseTimestamp(/\b\d\d:\d\d:\d\d(?:\.\d+)?/.exec(prefix)?.[0])
+  return timeOfDay ? { ...timeOfDay, hasZone: false } : undefined
+}
+
+function parseLogfmt(text: string): Fields {
+  const pairs = [...text.slice(0, 10 * SEARCHED_CHARACTERS).matchAll(LOGFMT_PAIR)]
+  return Object.fromEntries(
+    pairs.map(([, key, quoted, plain]) => [
+      key,
+      plain ??
+        quoted?.replace(
+          /\\(.)/g,
+          (_, escaped) => ({ n: '\n', t: '\t' })[escaped as string] ?? escaped,
+        ),
+    ]),
+  )
+}

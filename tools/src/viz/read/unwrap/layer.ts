@@ -1,0 +1,61 @@
+/** What a wrapper, such as journalctl or a container runtime, adds to a line. */
+import { basename } from 'node:path'
+import type { WrapperTime } from './wrapper-time.ts'
+
+/** The writer of a line, as far as its wrappers tell. */
+export interface LineSource {
+  /** A host, pod, container or file. */
+  readonly name: string
+  /** Tells apart the programs that share that name. */
+  readonly program?: string | undefined
+  readonly pid?: string | undefined
+}
+
+export interface Layer {
+  /** The wrapped line. */
+  readonly text: string
+  readonly time?: WrapperTime | undefined
+  readonly source?: LineSource | undefined
+  /** Set by runtimes that split long lines: whether more of this line follows. */
+  readonly isPartial?: boolean
+  /** Fragments continue only within one channel, such as stderr. */
+  readonly channel?: string
+}
+
+export interface InputLine {
+  readonly bytes: Buffer
+  /** Starts at 1. */
+  readonly number: number
+  readonly time?: WrapperTime | undefined
+}
+
+/** In order of preference. These are the usual labels of Loki and Fluent Bit. */
+const NAME_LABELS =
+  'pod pod_name podName k8s_pod_name host hostname instance node_name node'.split(' ')
+const PROGRAM_LABELS =
+  'container container_name containerName compose_service unit service_name app job'.split(
+    ' ',
+  )
+
+export function sourceOfLabels(labels: Record<string, unknown>): LineSource | undefined {
+  const find = (keys: readonly string[]) =>
+    keys.map((key) => labels[key]).find((value) => typeof value === 'string' && value)
+  const program = find(PROGRAM_LABELS) as string | undefined
+  const name = find(NAME_LABELS) as string | undefined
+  if (name !== undefined) return { name, program }
+  if (typeof labels.filename === 'string') return sourceOfPath(labels.filename)
+  return program === undefined ? undefined : { name: program.replace(/^\//, '') }
+}
+
+/** The path without the extension and the suffix that rotation added. */
+export function logStem(path: string): string {
+  return path.replace(
+    /(?:\.(?:log|txt|out|jsonl?))?(?:[.-]\d[\d-]{0,20})?(?:\.gz)?$/,
+    (end) => (end.startsWith('-') ? end : ''),
+  )
+}
+
+export function sourceOfPath(path: string): LineSource {
+  const stem = logStem(path.replaceAll('\\', '/'))
+  return { name: basename(stem), program: stem }
+}

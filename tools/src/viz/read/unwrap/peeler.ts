@@ -1,0 +1,108 @@
+/** Finds the wrappers around one line, however they are nested. */
+import { SPECIFIC_FORMATS } from '../formats/index.ts'
+import { type Fields, parseObject } from '../ndjson.ts'
+import { plainText } from '../plain-text.ts'
+import { hasLoggerHeader, looksLikeFormat, startsWithMessage } from './embedded.ts'
+import { EnvelopeOpener } from './envelopes.ts'
+import type { Layer, LineSource } from './layer.ts'
+import { PREFIXES } from './prefixes.ts'
+
+/** A line, with what all of its wrappers say. Inner wrappers know best. */
+export interface Peeled extends Layer {
+  /** The kinds of wrapper, from the outside in. */
+  readonly kinds: string
+  /** Equal for the lines of one program. */
+  readonly stream: string
+}
+
+const MAX_KINDS_LENGTH = 80
+const MAX_PROOFS = 10_000
+/** What journalctl's `json-seq` and `json-sse` modes put in front of a record. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: json-seq uses this one
+const RECORD_START = /^(?:\u001e|data: )?(?=\{)/
+const ENVELOPE_FIELD = /"(?:log|MESSAGE|line|podName|textPayload|resultType)" ?:/
+const JSON_LOG = /^\{.*?"@?(?:ts|time|timestamp|level|msg|message)" ?:/
+/** Test logs may have any prefix, which their own reader removes. */
+const TEST_LOG = /"(?:test|Action)": ?"/
+
+export class Peeler {
+  private readonly envelopes = new EnvelopeOpener()
+  private readonly proofs = new Set<string>()
+  private readonly matchesPattern: (text: string) => boolean
+
+  /** @param matchesPattern whether the user's --pattern describes a line as it is. */
+  constructor(matchesPattern: (text: string) => boolean) {
+    this.matchesPattern = matchesPattern
+  }
+
+  /** Stops at the log line or at a fragment. Only Loki's API packs several in a line. */
+  peel(line: Peeled): Peeled[] {
+    const { text, kinds } = line
+    if (kinds.length > MAX_KINDS_LENGTH || hasLoggerHeader(text)) return [line]
+    const start = RECORD_START.exec(text)?.[0].length
+    if (start === undefined) return this.peelPrefix(line)
+    const fields = ENVELOPE_FIELD.test(text) ? parseText(text.slice(start)) : null
+    const layers = fields && !this.matchesPattern(text) && this.envelopes.open(fields)
+    if (!layers) return [line]
+    return layers.flatMap((layer) => this.descend(combine(line, layer, 'envelope')))
+  }
+
+  private descend(line: Peeled): Peeled[] {
+    return line.channel === undefined ? this.peel(line) : [line]
+  }
+
+  private peelPrefix(line: Peeled): Peeled[] {
+    const { text, kinds } = line
+    for (const { kind, pattern, needsProof, after, read } of PREFIXES) {
+      if (kinds.includes(`<${kind}>`) || (after && !kinds.endsWith(`<${after}>`)))
+        continue
+      const match = pattern.exec(text)
+      if (!match) continue
+      const tail = text.slice(match[0].length)
+      // Syslog escapes the tabs in zap's console output.
+      const rest = kind === 'syslog' ? tail.replaceAll('#011', '\t') : tail
+      // The user's pattern may describe the prefix itself, but rarely a container's.
+      const isContainer = kind === 'container' || kind === 'runtime'
+      if (this.matchesPattern(text) && !(isContainer && this.matchesPattern(rest)))
+        continue
+      const inner = combine(line, { text: rest, ...read(match.groups ?? {}) }, kind)
+      const peeled = this.descend(inner)
+      const proof = needsProof === 'once' ? inner.kinds : inner.kinds + inner.stream
+      if (!needsProof || this.proofs.has(proof)) return peeled
+      if (this.proofs.size >= MAX_PROOFS || !peeled.some(isLogLine)) continue
+      this.proofs.add(proof)
+      return peeled
+    }
+    return [line]
+  }
+}
+
+function parseText(text: string): Fields | null {
+  return parseObject(Buffer.from(text), text)
+}
+
+function combine(outer: Peeled, layer: Layer, kind: string): Peeled {
+  const { source } = layer
+  return {
+    ...layer,
+    text: plainText(layer.text),
+    time: layer.time ?? outer.time,
+    source: source?.name || !outer.source ? source : withName(outer.source, source),
+    kinds: `${outer.kinds}<${kind}>`,
+    stream: source ? `${outer.stream}\n${source.name} ${source.program}` : outer.stream,
+  }
+}
+
+function withName(outer: LineSource, inner: LineSource | undefined): LineSource {
+  return inner ? { ...inner, name: outer.name } : outer
+}
+
+function isLogLine({ text, channel }: Peeled): boolean {
+  if (channel !== undefined || startsWithMessage(text)) return true
+  if (text.startsWith('{')) return JSON_LOG.test(text) && !TEST_LOG.test(text)
+  return (
+    (hasLoggerHeader(text) ||
+      /^(?:time|ts|level)=|^[IWE]\d{4} |^==> |^\[\d{4}/.test(text)) &&
+    SPECIFIC_FORMATS.some((format) => looksLikeFormat(format, text, null))
+  )
+}

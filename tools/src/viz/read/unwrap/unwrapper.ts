@@ -1,0 +1,199 @@
+/** The first step of reading: takes each line out of the wrappers it was saved in. */
+import { MAX_LINE_BYTES, OVERSIZED_LINE } from '../../../cli/lines.ts'
+import { plainText } from '../plain-text.ts'
+import { type InputLine, type LineSource, sourceOfPath } from './layer.ts'
+import { type Peeled, Peeler } from './peeler.ts'
+import { createRecordReader, type RecordReader } from './records.ts'
+
+export interface UnwrappedLine extends InputLine {
+  /** Equal for the lines of one program. */
+  readonly stream?: string
+  readonly source?: LineSource | undefined
+  /** The line as it was saved, if it had a wrapper. */
+  readonly wrapped?: InputLine
+}
+
+/** How many lines to look at before deciding what the first one is wrapped in. */
+const SURVEY_LINES = 2000
+const SURVEY_BYTES = 8 * 1024 * 1024
+/** An export identifies itself within its first lines. */
+const HEADER_LINES = 3
+/** Enough for the first key of a JSON line. */
+const KEY_BYTES = 8
+const OPENING_BRACE = 123
+/** What `head` and `tail` print before each file. */
+const FILE_HEADER = /^==> (.{1,300}) <==$/
+
+interface Fragments {
+  readonly line: Peeled
+  readonly wrapped: InputLine
+}
+
+export class Unwrapper {
+  private readonly peeler: Peeler
+  /** Null once the survey is over. */
+  private sample: InputLine[] | null = []
+  private sampleBytes = 0
+  private records: RecordReader | null = null
+  private outermost = { kinds: '', stream: '' } as Omit<Peeled, 'text'>
+  /** The start of the latest JSON line that had no wrapper. */
+  private bareStart: Buffer | null = null
+  private readonly fragments = new Map<string, Fragments>()
+  private isNewestFirst = false
+  /** Streams in which several processes write at once, such as three members on a host. */
+  private readonly crowded = new Set<string>()
+
+  constructor(matchesPattern: (text: string) => boolean) {
+    this.peeler = new Peeler(matchesPattern)
+  }
+
+  take(lines: InputLine[]): UnwrappedLine[] {
+    const { sample } = this
+    if (!sample) return this.unwrap(this.toRecords(lines))
+    for (const line of lines) {
+      sample.push(line)
+      this.sampleBytes += line.bytes.length
+    }
+    const isFull = sample.length >= SURVEY_LINES || this.sampleBytes >= SURVEY_BYTES
+    return isFull ? this.endSurvey(sample) : []
+  }
+
+  finish(): UnwrappedLine[] {
+    const lines = this.sample ? this.endSurvey(this.sample) : []
+    lines.push(...this.unwrap(this.records?.finish() ?? []))
+    for (const fragments of this.fragments.values()) this.emitJoined(fragments, lines)
+    return lines
+  }
+
+  private endSurvey(sample: InputLine[]): UnwrappedLine[] {
+    this.sample = null
+    const start = sample.slice(0, HEADER_LINES).findIndex(({ bytes }) => {
+      this.records = createRecordReader(bytes.toString('utf8', 0, 2000))
+      return this.records !== null
+    })
+    const lines = this.toRecords(sample.slice(Math.max(0, start)))
+    // This trial run teaches the peeler the prefixes that only a later line proves.
+    const { outermost } = this
+    const trial = this.unwrap(lines)
+    this.outermost = outermost
+    // If the times don't tell, a last line that is left incomplete does.
+    this.isNewestFirst = (direction(trial) || -this.fragments.size) < 0
+    this.fragments.clear()
+    for (const stream of crowdedStreams(trial)) this.crowded.add(stream)
+    return this.unwrap(lines)
+  }
+
+  private toRecords(lines: InputLine[]): InputLine[] {
+    const { records } = this
+    return records ? lines.flatMap((line) => records.take(line)) : lines
+  }
+
+  private unwrap(lines: readonly InputLine[]): UnwrappedLine[] {
+    const output: UnwrappedLine[] = []
+    for (const line of lines) {
+      const { bytes } = line
+      if (this.isBareJson(bytes) || bytes === OVERSIZED_LINE) {
+        output.push(line)
+        continue
+      }
+      const text = plainText(bytes.toString('utf8'))
+      const path = FILE_HEADER.exec(text)?.[1]
+      if (path !== undefined) {
+        this.outermost = { kinds: '<file>', stream: path, source: sourceOfPath(path) }
+        this.bareStart = null
+        continue
+      }
+      const { kinds, stream, source } = this.outermost
+      for (const peeled of this.peeler.peel({ text, kinds, stream, source })) {
+        if (peeled.kinds !== '') this.emit(peeled, line, output)
+        else output.push(line)
+        if (peeled.kinds === '' && bytes[0] === OPENING_BRACE && text.endsWith('}'))
+          this.bareStart = Buffer.from(bytes.subarray(0, KEY_BYTES))
+      }
+    }
+    return output
+  }
+
+  /** Spares a JSON log the cost of decoding each line twice. */
+  private isBareJson(bytes: Buffer): boolean {
+    const { bareStart } = this
+    if (bareStart === null) return false
+    for (let i = 0; i < KEY_BYTES; i += 1) if (bytes[i] !== bareStart[i]) return false
+    return true
+  }
+
+  private emit(line: Peeled, wrapped: InputLine, output: UnwrappedLine[]): void {
+    if (line.channel !== undefined) {
+      this.addFragment({ line, wrapped }, output)
+      return
+    }
+    const { text, time, source } = line
+    const isCrowded = this.crowded.has(line.stream)
+    output.push({
+      bytes: Buffer.from(text),
+      number: wrapped.number,
+      time,
+      stream: isCrowded ? `${line.stream} ${source?.pid}` : line.stream,
+      source:
+        isCrowded && source
+          ? { ...source, program: `${source.program}[${source.pid}]` }
+          : source,
+      wrapped,
+    })
+  }
+
+  /** In a newest-first export, a line's last fragment comes first. */
+  private addFragment(next: Fragments, output: UnwrappedLine[]): void {
+    const { isNewestFirst, fragments } = this
+    const { stream, kinds, channel, isPartial } = next.line
+    const key = `${stream} ${kinds} ${channel}`
+    if (isNewestFirst && !isPartial) {
+      for (const held of [...fragments].filter(([other]) =>
+        other.startsWith(`${stream} ${kinds} `),
+      )) {
+        fragments.delete(held[0])
+        this.emitJoined(held[1], output)
+      }
+    }
+    const held = fragments.get(key)
+    let joined = next
+    if (held) {
+      const [a, b] = isNewestFirst ? [next, held] : [held, next]
+      joined = { ...a, line: { ...a.line, text: a.line.text + b.line.text } }
+    }
+    if ((isPartial || isNewestFirst) && joined.line.text.length < MAX_LINE_BYTES) {
+      fragments.set(key, joined)
+      return
+    }
+    fragments.delete(key)
+    this.emitJoined(joined, output)
+  }
+
+  private emitJoined({ line, wrapped }: Fragments, output: UnwrappedLine[]): void {
+    const { channel: _, ...whole } = line
+    for (const peeled of this.peeler.peel(whole)) this.emit(peeled, wrapped, output)
+  }
+}
+
+function direction(lines: readonly UnwrappedLine[]): number {
+  const times = lines.flatMap(({ time }) => time?.time ?? [])
+  return times.reduce(
+    (sum, time, i) => sum + Math.sign(time - (times[i - 1] ?? time)),
+    0,
+  )
+}
+
+/** A restart changes the PID once, while concurrent processes take turns. */
+function crowdedStreams(lines: readonly UnwrappedLine[]): string[] {
+  const streams = new Map<string, { pid: string; pids: Set<string>; turns: number }>()
+  for (const { stream = '', source } of lines) {
+    const pid = source?.pid
+    if (pid === undefined) continue
+    const seen = streams.get(stream) ?? { pid, pids: new Set(), turns: 0 }
+    if (pid !== seen.pid) seen.turns += 1
+    streams.set(stream, { pid, pids: seen.pids.add(pid), turns: seen.turns })
+  }
+  return [...streams]
+    .filter(([, { pids, turns }]) => turns >= 2 * pids.size)
+    .map(([stream]) => stream)
+}

@@ -1,0 +1,135 @@
+import { describe, expect, test } from 'vitest'
+import {
+  check,
+  clusterLog,
+  type Line,
+  linesOf,
+  memberFiles,
+  toText,
+  wrap,
+} from './saved-logs.ts'
+
+const WINNERS = [0, 1, 0, 2, 0]
+const cluster = clusterLog('zap', WINNERS)
+const own = linesOf(cluster, 0)
+const [older, newer] = [own.slice(0, 11), own.slice(11)]
+const checkOne = (...parts: (readonly Line[])[]) => check({ log: toText(parts.flat()) })
+
+function withTime(
+  lines: readonly Line[],
+  change: (time: number) => number | undefined,
+): Line[] {
+  return lines.map((line) => {
+    const time = change(line.time)
+    const ts = time === undefined ? undefined : new Date(time)
+    return { ...line, text: JSON.stringify({ ...JSON.parse(line.text), ts }) }
+  })
+}
+
+test.each<[string, Line[][], RegExp]>([
+  ['newest first', [own.toReversed()], /^log: its lines were newest first[^;]*$/],
+  ['concatenated', [newer, older], /^log: its parts were out of order[^;]*$/],
+  ['overlapping', [own.slice(0, 15), newer], /^log: dropped 4 repeated lines$/],
+  ['doubled', own.map((line) => [line, line]), /^log: dropped \d+ repeated lines$/],
+  ['partly newest first', [older, newer.toReversed()], /order/],
+])('a log that is %s is repaired, with a note', async (_, parts, note) => {
+  const { verdict, times, rows } = await checkOne(own)
+  expect(await checkOne(...parts)).toMatchObject({
+    verdict,
+    times,
+    rows,
+    warnings: [],
+    notes: expect.stringMatching(note),
+  })
+})
+
+test('a descending sort may leave equal timestamps in their order', async () => {
+  const tied = withTime(own, (time) => time - (time % 5000))
+  const second = ({ time }: Line) => Math.floor(time / 5000)
+  const result = await checkOne(tied.toSorted((a, b) => second(b) - second(a)))
+  expect(result).toMatchObject({ verdict: (await checkOne(own)).verdict, warnings: [] })
+})
+
+test('overlapping files are one log, and each line keeps its file', async () => {
+  const lines = clusterLog('zap', [0, 1, 0], true)
+  const first = linesOf(lines, 0)
+  const files = {
+    ...memberFiles(lines),
+    'm0.log': toText(first.slice(0, -5)),
+    'later.txt': toText(wrap(first.slice(-7), 'CRI')),
+  }
+  const { rows, evidence, notes } = await check(files)
+  expect(rows).toBe(lines.length)
+  expect(evidence[0]).toMatchObject({ file: 'later.txt', line: 6 })
+  expect(notes).toContain('m0.log, later.txt: merged these overlapping excerpts')
+})
+
+test("the members' files may be concatenated", async () => {
+  const lines = clusterLog('zap', WINNERS)
+  const { notes, verdict } = await checkOne(...[0, 1, 2].map((id) => linesOf(lines, id)))
+  expect({ notes, violations: verdict.violations }).toEqual({
+    notes: '',
+    violations: [],
+  })
+})
+
+test('a line that was logged twice at once is kept', async () => {
+  const twice = older.flatMap((line) =>
+    line.text.includes('sent') ? [line, line] : line,
+  )
+  expect((await checkOne(newer, twice)).rows).toBe(newer.length + twice.length)
+})
+
+describe.each([1500, 4000, 3_600_000])('a clock that steps back by %i ms', (ms) => {
+  test.each([1, 4, 11, own.length - 1])('at line %i reorders nothing', async (at) => {
+    const result = await checkOne(
+      own.slice(0, at),
+      withTime(own.slice(at), (time) => time - ms),
+    )
+    expect(result).toMatchObject({
+      verdict: (await checkOne(own)).verdict,
+      warnings: [],
+    })
+    expect(result.notes).not.toMatch(/newest first|sorted|dropped/)
+  })
+})
+
+describe('a term that falls', () => {
+  test('is a violation if the time moves on, however the log was saved', async () => {
+    const lines = [...newer, ...withTime(older, (time) => time + 60_000)]
+    for (const saved of [lines, lines.toReversed()])
+      expect((await checkOne(saved)).verdict.violations).toEqual(['Monotonic Term'])
+  })
+
+  test.each([
+    ['timestamps are tied', () => 1_750_000_000_000],
+    ['have no timestamps', () => undefined],
+  ])('is a warning if the lines %s', async (cause, time) => {
+    const { verdict, warnings, notes } = await checkOne(withTime(own.toReversed(), time))
+    expect(verdict.violations).toEqual([])
+    expect(warnings[0]).toContain(cause)
+    expect(notes).toMatch(new RegExp(`can't be determined, because .*${cause}`))
+  })
+})
+
+describe('JSON logs with several Raft groups', () => {
+  const line = (node: number, role: string, group: object) =>
+    `${JSON.stringify({ time: node, node, role, term: 6, msg: `became ${role}`, ...group })}\n`
+  const files = (key: string) => ({
+    a: line(11, 'leader', { [key]: 1 }) + line(21, 'follower', { [key]: 2 }),
+    b: line(22, 'leader', { [key]: 2 }) + line(12, 'follower', { [key]: 1 }),
+  })
+
+  test('are checked for one region, whichever each file begins with', async () => {
+    const { verdict, notes } = await check(files('region_id'))
+    expect(verdict).toEqual({ pages: 1, leaders: ['6 11'], violations: [] })
+    expect(notes).toContain('only group 1 was checked')
+    expect(notes).not.toContain('--field cluster=')
+  })
+
+  test('suggest --field cluster= for an unknown field', async () => {
+    expect((await check(files('ring'))).notes).toContain('--field cluster=')
+    const { verdict } = await check(files('ring'), { fields: { cluster: 'ring' } })
+    expect(verdict.violations).toEqual([])
+  })
+})
