@@ -1,3 +1,4 @@
+import type { TestLogLine } from '../testlog/event.ts'
 import type { Clock } from './clock.ts'
 
 /** Thrown from inside a server's code to cut its machine's power at that exact point. */
@@ -13,6 +14,10 @@ interface MachineTimer {
  * through `run`, so the machine can defer them (a pause) or discard them (a crash).
  */
 export class Machine {
+  /** The machine whose event is being handled right now. */
+  static running: Machine | null = null
+  /** The test log fields that say who runs here. */
+  readonly describe: () => Partial<TestLogLine>
   crashed = false
   private paused = false
   private deferred: (() => void)[] = []
@@ -31,7 +36,9 @@ export class Machine {
     /** Called after every event on the machine. */
     readonly afterEvent: () => void
     readonly onPowerFailure: () => void
+    readonly describe?: () => Partial<TestLogLine>
   }) {
+    this.describe = options.describe ?? (() => ({}))
     this.globalClock = options.clock
     this.afterEvent = options.afterEvent
     this.onPowerFailure = options.onPowerFailure
@@ -65,12 +72,16 @@ export class Machine {
   }
 
   private handle(event: () => void): void {
+    const outer = Machine.running
+    Machine.running = this
     try {
       event()
     } catch (error) {
       if (!(error instanceof PowerFailure)) throw error
       this.onPowerFailure()
       return
+    } finally {
+      Machine.running = outer
     }
     this.afterEvent()
     // An event's messages are sent before the next event starts.

@@ -53,13 +53,13 @@ export function getFaultKind(fault: {
 
 /** Starts a fault of any kind, and writes it to the test log. */
 export function beginFault(world: Simulation, fault: Fault): void {
-  world.mustHave(...faultTargets(fault))
+  assertTargetsExist(world, fault)
   getFaultKind(fault).begin(world, fault)
 }
 
 /** Ends a fault, given its kind and location. */
 export function endFault(world: Simulation, ending: FaultEnding): void {
-  world.mustHave(...faultTargets(ending))
+  assertTargetsExist(world, ending)
   getFaultKind(ending).end(world, ending)
 }
 
@@ -81,6 +81,14 @@ export function injectFault(world: Simulation, fault: Fault): (() => void) | nul
     if (kind.canEnd && !kind.canEnd(world, fault)) return
     kind.end(world, fault)
   }
+}
+
+/** A scenario can pass `undefined` as an ID, which `faultTargets` would skip. */
+function assertTargetsExist(world: Simulation, fault: object): void {
+  const missing = Object.entries(fault).filter(
+    ([name, id]) => id === undefined && ['server', 'from', 'to'].includes(name),
+  )
+  world.mustHave(...faultTargets(fault), ...missing.map(([, id]) => id))
 }
 
 /** The IDs of the servers that a fault targets. */

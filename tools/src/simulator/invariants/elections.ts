@@ -45,6 +45,9 @@ export const monotonicTerm: Invariant = {
   watch: () => ({
     changed({ id, now, before }) {
       if (now.term >= before.term) return
+      if (!Number.isInteger(now.term)) {
+        return `server ${id}’s term changed from ${before.term} to ${now.term}, which is not an integer`
+      }
       return `server ${id}’s term decreased from ${before.term} to ${now.term}`
     },
   }),

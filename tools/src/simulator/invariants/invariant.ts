@@ -79,6 +79,9 @@ export class InvariantViolation extends Error {
 /** Converts any error that ended a run into a violation. */
 export function asViolation(error: unknown): InvariantViolation {
   if (error instanceof InvariantViolation) return error
+  if (error instanceof Error && 'invariant' in error) {
+    return new InvariantViolation(String(error.invariant), error.message)
+  }
   const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error)
   return new InvariantViolation('No Exceptions', `a server threw ${text}`)
 }
