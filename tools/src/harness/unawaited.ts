@@ -1,0 +1,85 @@
+/**
+ * Detects a missing `await` in a scenario. Without it, the scenario's checks run too
+ * early or never, and it may pass without testing anything.
+ */
+import { readFileSync } from 'node:fs'
+
+interface Call {
+  readonly method: string
+  readonly promise: Promise<unknown>
+  /** Its stack trace leads to the call. */
+  readonly error: Error
+  /** Whether the scenario read a field of the promise, taking it for its result. */
+  isMisread: boolean
+}
+
+/** The file and line of a stack frame. */
+const POSITION = /(?:\(|at )(?:async )?(?:file:\/\/)?([^()]+):(\d+):\d+\)?$/
+
+export class AwaitChecker {
+  private readonly unawaited = new Set<Call>()
+
+  /** @returns a stand-in for a harness or a client, whose async methods are watched. */
+  watch<T extends object>(target: T): T {
+    return new Proxy(target, {
+      get: (_, key) => {
+        const member: unknown = Reflect.get(target, key)
+        if (typeof member !== 'function' || key === 'constructor') return member
+        const call = (...args: unknown[]): unknown => {
+          const result = member.apply(target, args)
+          if (result instanceof Promise) this.track(String(key), result, call)
+          return key === 'client' ? this.watch(result) : result
+        }
+        return call
+      },
+    })
+  }
+
+  /**
+   * @param hasFailed whether the scenario stopped early, perhaps on its way to an `await`.
+   * @returns the error for the first call whose `await` is missing, or null.
+   */
+  finish(hasFailed: boolean): Error | null {
+    const forgotten = [...this.unawaited].find((call) => isForgotten(call, hasFailed))
+    if (!forgotten) return null
+    // Whatever the calls go on to throw is only a consequence.
+    for (const { promise } of [...this.unawaited]) promise.catch(() => {})
+    return forgotten.error
+  }
+
+  /**
+   * `await` and `then` both read a promise's `constructor`. Watching for that, unlike
+   * wrapping the promise, leaves the order of all microtasks as it is.
+   */
+  private track(method: string, promise: Promise<unknown>, caller: () => unknown): void {
+    const error = new Error(
+      `${method}() returns a promise that the scenario never awaits; ` +
+        'add "await", or "void" to let it run in the background',
+    )
+    Error.captureStackTrace(error, caller)
+    const call = { method, promise, error, isMisread: false }
+    this.unawaited.add(call)
+    const get = (prototype: object, key: string | symbol): unknown => {
+      if (key === 'constructor') this.unawaited.delete(call)
+      else if (!(key in prototype)) call.isMisread = true
+      return Reflect.get(prototype, key)
+    }
+    Object.setPrototypeOf(promise, new Proxy(Object.create(Promise.prototype), { get }))
+  }
+}
+
+function isForgotten({ method, error, isMisread }: Call, hasFailed: boolean): boolean {
+  const line = sourceLine(error)
+  if (/\bvoid\s/.test(line)) return false
+  const isStatement = /^\s*[\w.]+\(/.test(line) && !/,\s*$/.test(line)
+  return !hasFailed || isMisread || (isStatement && line.includes(`.${method}(`))
+}
+
+function sourceLine({ stack = '' }: Error): string {
+  const [, file = '', line] = POSITION.exec(stack.split('\n')[1] ?? '') ?? []
+  try {
+    return readFileSync(file, 'utf8').split('\n')[Number(line) - 1] ?? ''
+  } catch {
+    return ''
+  }
+}

@@ -1,0 +1,62 @@
+/** A scenario's missing `await` is reported, and every way of awaiting is accepted. */
+import { expect, test } from 'vitest'
+import { AwaitChecker } from '../../src/harness/unawaited.ts'
+
+class Harness {
+  #id = 1
+  async leader() {
+    return { id: this.#id }
+  }
+  client() {
+    return { put: async () => {} }
+  }
+}
+
+async function check(body: (h: Harness) => Promise<unknown>) {
+  const awaits = new AwaitChecker()
+  const hasFailed = await body(awaits.watch(new Harness())).then(
+    () => false,
+    () => true,
+  )
+  return awaits.finish(hasFailed)?.message.split(' ')[0] ?? null
+}
+
+test('a promise that is dropped is reported, also a client’s', async () => {
+  expect(await check(async (h) => [h.leader()])).toBe('leader()')
+  expect(await check(async (h) => [h.client().put()])).toBe('put()')
+})
+
+test('it explains the failure that it causes', async () => {
+  const dropped = async (h: Harness) => {
+    h.leader()
+    throw new Error('no leader yet')
+  }
+  const misread = async (h: Harness) => {
+    const leader: object = h.leader()
+    throw new Error(`no server ${Reflect.get(leader, 'id')}`)
+  }
+  expect([await check(dropped), await check(misread)]).toEqual(['leader()', 'leader()'])
+})
+
+test('it is not blamed for a failure on the way to its await', async () => {
+  const body = async (h: Harness) => {
+    const later = h.leader()
+    expect(1).toBe(2)
+    await later
+  }
+  expect(await check(body)).toBeNull()
+})
+
+test('awaiting later, indirectly or never on purpose is accepted', async () => {
+  const body = async (h: Harness) => {
+    const later = h.leader()
+    void h.leader()
+    h.leader().catch(() => {})
+    await Promise.all([h.leader(), later])
+    await expect(h.leader()).resolves.toEqual({ id: 1 })
+    return h.leader()
+  }
+  const awaits = new AwaitChecker()
+  expect(await body(awaits.watch(new Harness()))).toEqual({ id: 1 })
+  expect(awaits.finish(false)).toBeNull()
+})
