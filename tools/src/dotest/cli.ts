@@ -52,7 +52,9 @@ async function run(
     if (error instanceof CancelledError) return 1
     if (!(error instanceof LoadError)) throw error
     printLine(`The tests of ${request.part} cannot be loaded:`)
-    for (const cause of error.errors) printTestError(ROOT, cause)
+    // Every test file that imports a broken module reports the same error.
+    const causes = new Map(error.errors.map((cause) => [cause.message, cause]))
+    for (const cause of causes.values()) printTestError(ROOT, cause)
     return 1
   }
 }

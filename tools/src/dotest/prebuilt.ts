@@ -9,10 +9,17 @@ import type { TestUserConfig } from 'vitest/node'
 /** The bundler rewrites `import.meta.dirname` to the source's directory, but not this. */
 const BUNDLE = dirname(import.meta.filename)
 
+/** The bundle's entry points (see bin/dotest.js), and the imports that each serves. */
+const SPECIFIERS = {
+  harness: /^tools\/harness$/,
+  simulator: /^tools\/simulator$/,
+  'for-setup': /^.*\/for-setup\.ts$/,
+}
+
 /** Vitest options that use the bundle. Empty when this code runs from its sources. */
 export function prebuiltLibraries(): Pick<TestUserConfig, 'alias' | 'server'> {
-  const alias = ['harness', 'simulator'].map((name) => ({
-    find: new RegExp(`^tools/${name}$`),
+  const alias = Object.entries(SPECIFIERS).map(([name, find]) => ({
+    find,
     replacement: join(BUNDLE, `${name}.js`),
   }))
   if (!alias.every(({ replacement }) => existsSync(replacement))) return {}

@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { Tinypool } from 'tinypool'
 import { UsageError } from '../cli/exit.ts'
+import { INFINITE_LOOP, TERMINATION_INVARIANT } from '../diagnose/runaway.ts'
 import { compileWorker } from './bundle.ts'
 import type { Violation } from './run.ts'
 import type { GeneratorOptions, Schedule } from './schedule.ts'
@@ -40,8 +41,12 @@ const YOUNG_GENERATION_FRACTION = 1 / 16
 /** How often to check whether a worker is still on the same seed. */
 const POLL_MS = 500
 
-/** The invariant that a hanging seed violates. */
-export const TERMINATION_INVARIANT = 'Comes to an End'
+export { TERMINATION_INVARIANT }
+
+/** Whether a run hangs where no loop guard stops it, so that rerunning it would too. */
+export function hadToBeKilled({ invariant, message }: Violation): boolean {
+  return invariant === TERMINATION_INVARIANT && !message.includes(INFINITE_LOOP)
+}
 
 /** The current seed of a worker that is still starting, which can be slow under load. */
 const NOT_STARTED = -1

@@ -1,8 +1,10 @@
 import { UsageError } from '../cli/exit.ts'
+import { installGuard } from '../diagnose/guard.ts'
 import type { Part } from '../simulator/index.ts'
 
 /** Loads a part from its compiled code. @throws UsageError if that fails. */
 export async function loadPart(code: string): Promise<Part> {
+  installGuard()
   const url = `data:text/javascript;base64,${Buffer.from(code).toString('base64')}`
   const { part } = await importModule(url)
   if (part) return part

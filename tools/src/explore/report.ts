@@ -5,7 +5,7 @@ import { ROOT } from '../cli/root.ts'
 import type { Part } from '../simulator/index.ts'
 import { type FailingCase, saveCase } from './case.ts'
 import { describeSchedule, describeScheduleSize } from './describe.ts'
-import { TERMINATION_INVARIANT } from './explorer.ts'
+import { hadToBeKilled, TERMINATION_INVARIANT } from './explorer.ts'
 import { loadPart } from './load.ts'
 import type { Schedule } from './schedule.ts'
 import { shrink } from './shrink.ts'
@@ -92,13 +92,14 @@ export async function showFinding(
   options: ShowOptions,
 ): Promise<void> {
   const { violation, foundWithSeed, schedule, replay, part } = finding
-  const isHanging = violation.invariant === TERMINATION_INVARIANT
+  const isHanging = hadToBeKilled(violation)
   const when = isHanging ? '' : ` after ${formatMs(violation.atMs)}`
   printLine(`\nSeed ${foundWithSeed} breaks ${part}${when}:\n`)
   printLine(`  ${violation.message}\n`)
   printLine(`Replay: ${replay}`)
   // Shrinking it or writing its log would hang too.
   if (isHanging) return
+  if (violation.invariant === TERMINATION_INVARIANT) return showLoop(finding, options)
   const { shrunk, tries, file, ...pages } = await shrinkAndSave(finding, options.outDir)
   printLine(`\nShrunk in ${tries} attempts from ${describeScheduleSize(schedule)}`)
   printLine(`to ${describeScheduleSize(shrunk.schedule)}:\n`)
@@ -118,6 +119,16 @@ export function replayCaseCommand(file: string): string {
     : resolve(file)
   const word = /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`
   return `npm run explore -- --replay ${word}`
+}
+
+/** Opens the timeline up to an infinite loop. Shrinking would run into it many times. */
+async function showLoop(finding: Finding, { outDir, open }: ShowOptions): Promise<void> {
+  const { code, replay, ...failingCase } = finding
+  const name = caseFileName(failingCase)
+  const part = await loadPart(code)
+  const { timeline } = await saveWithTimeline(part, failingCase, replay, name, outDir)
+  printLine(`Timeline: ${timeline}`)
+  if (open) await openPage(timeline)
 }
 
 export function showSchedule(schedule: Schedule): void {

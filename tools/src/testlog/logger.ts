@@ -1,4 +1,4 @@
-import { type DestinationStream, type Logger, pino } from 'pino'
+import { type DestinationStream, type Logger, type LoggerOptions, pino } from 'pino'
 
 /** A disabled logger. Pino replaces its methods with no-ops, so calls are free. */
 export const silentLogger: Logger = pino({ enabled: false })
@@ -11,8 +11,10 @@ export function testLogger(
   destination: DestinationStream,
   test: string,
   clock: { now(): number },
+  more: LoggerOptions = {},
 ): Logger {
   const options = {
+    ...more,
     base: { test },
     timestamp: () => `,"time":${clock.now()}`,
   }

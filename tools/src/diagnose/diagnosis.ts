@@ -1,0 +1,68 @@
+/** A problem at one line of a learner's code, and how it is printed. */
+import { readFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { colorize } from '../cli/print.ts'
+
+/** A location in a learner's code. */
+export interface Site {
+  readonly method: string
+  /** Relative to the part or to the repository. */
+  readonly file: string
+  readonly line: number
+}
+
+export interface Diagnosis extends Omit<Site, 'method'> {
+  /** One line that says what is wrong. */
+  readonly problem: string
+  /** What to write instead. It may have several lines. */
+  readonly fix?: string
+}
+
+/** A part, an exercise or a puzzle. */
+export interface LearnerCode {
+  readonly folder: string
+  /** What the user calls the folder, like `exercises/part1`. */
+  readonly name: string
+}
+
+/** How many lines to show before and after the one in question. */
+const CONTEXT_LINES = 2
+/** One slip can cause dozens of errors. */
+const MAX_SHOWN = 5
+
+export function formatDiagnoses(
+  label: 'error' | 'type error' | 'warning',
+  diagnoses: readonly Diagnosis[],
+  { folder, name }: LearnerCode,
+): string[] {
+  const heading = colorize([label === 'warning' ? 'yellow' : 'red', 'bold'], `${label}:`)
+  const shown = diagnoses.slice(0, MAX_SHOWN).map(({ file, line, problem, fix }, i) => {
+    const isNewFix = diagnoses.findIndex((other) => other.fix === fix) === i
+    const details = [codeFrame(resolve(folder, file), line), isNewFix && fix]
+    const indented = details
+      .filter(Boolean)
+      .join('\n')
+      .replaceAll(/^(?=.)/gm, '  ')
+    return `${heading} ${name}/${file}:${line}: ${problem}\n${indented}`
+  })
+  const others = diagnoses.slice(MAX_SHOWN).map(({ file, line }) => `${file}:${line}`)
+  return others.length === 0 ? shown : [...shown, `${heading} also ${others.join(', ')}`]
+}
+
+/** A line of a file with its neighbors; empty if the file cannot be read. */
+export function codeFrame(path: string, line: number): string {
+  let lines: string[]
+  try {
+    lines = readFileSync(path, 'utf8').split(/\r?\n/)
+  } catch {
+    return ''
+  }
+  const first = Math.max(0, line - 1 - CONTEXT_LINES)
+  return lines
+    .slice(first, line + CONTEXT_LINES)
+    .map((text, i) => {
+      const number = first + i + 1
+      return `${number === line ? '>' : ' '} ${`${number}`.padStart(4)} | ${text}`
+    })
+    .join('\n')
+}

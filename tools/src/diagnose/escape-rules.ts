@@ -1,0 +1,142 @@
+/** What counts as an escape from the simulator, and what to write instead. */
+import type { Node } from 'oxc-parser'
+import type { Escape } from './escapes.ts'
+import { isAwait, nameOf, suspends, type Visit, walk } from './syntax-tree.ts'
+
+interface Rule {
+  /** Follows "METHOD uses NAME,". */
+  readonly why: string
+  readonly fix: string
+  readonly isDeferring: boolean
+}
+
+const REAL_TIMER = 'a real timer, which never fires in virtual time'
+const TIMEOUT: Rule = {
+  why: REAL_TIMER,
+  fix: 'Use the injected clock: this.clock.setTimeout(() => { … }, ms)',
+  isDeferring: true,
+}
+const INTERVAL: Rule = {
+  ...TIMEOUT,
+  fix: `Use the injected clock, and set the timer again each time it fires:
+  private tick(): void {
+    this.timer = this.clock.setTimeout(() => this.tick(), ms)
+    …
+  }`,
+}
+const CLEAR: Rule = {
+  why: 'which cannot cancel a timer of the injected clock',
+  fix: 'Use the injected clock: this.clock.clearTimeout(timer)',
+  isDeferring: true,
+}
+const LATER: Rule = {
+  why: 'which runs its callback outside the simulated event',
+  fix: 'Use the injected clock: this.clock.setTimeout(() => { … }, 0)',
+  isDeferring: true,
+}
+const TIME: Rule = {
+  why: 'the real time, which ignores virtual time and differs on every run',
+  fix: 'Use the injected clock: this.clock.now()',
+  isDeferring: false,
+}
+const RANDOM: Rule = {
+  why: 'which ignores the seed, so no run can be replayed',
+  fix: 'Use the injected generator: this.random()',
+  isDeferring: false,
+}
+const AWAIT: Rule = {
+  why: 'but Raft code must handle each event to the end, without promises',
+  fix: `Pass a callback, and check in it that the role and term are still the same:
+  instead of  const reply = await call(peer, args); …
+  write       peer.requestVote(args, (reply) => { … })
+  instead of  await sleep(ms); …
+  write       this.clock.setTimeout(() => { … }, ms)
+docs/part1.md explains why our servers never await.`,
+  isDeferring: true,
+}
+
+const GLOBALS: ReadonlyMap<string, Rule> = new Map([
+  ['setTimeout', TIMEOUT],
+  ['setInterval', INTERVAL],
+  ['clearTimeout', CLEAR],
+  ['clearInterval', CLEAR],
+  ['setImmediate', LATER],
+  ['queueMicrotask', LATER],
+  ['process.nextTick', LATER],
+  ['Date.now', TIME],
+  ['new Date', TIME],
+  ['performance.now', TIME],
+  ['process.hrtime', TIME],
+  ['Math.random', RANDOM],
+  ['crypto.getRandomValues', RANDOM],
+  ['crypto.randomInt', RANDOM],
+  ['randomInt', RANDOM],
+])
+
+/** @param mayAwait true for the service, whose handlers can return promises. */
+export function escapesIn(text: string, file: string, mayAwait: boolean): Escape[] {
+  const visits = walk(text, file)
+  const shadowed = new Set(visits.flatMap(declaredName))
+  const found = visits.flatMap((visit) => {
+    const promise = mayAwait ? null : promiseUse(visit.node)
+    const name = promise ?? globalUse(visit, shadowed)
+    const rule = promise ? AWAIT : GLOBALS.get(name ?? '')
+    if (!rule) return []
+    const site = visit.site()
+    const { why, fix, isDeferring } = rule
+    return [
+      { ...site, problem: `${site.method} uses ${name}, ${why}`, fix, isDeferring },
+    ]
+  })
+  // One line may use the same thing twice.
+  return [...new Map(found.map((each) => [each.line + each.problem, each])).values()]
+}
+
+function promiseUse(node: Node): string | null {
+  if (isAwait(node)) return 'await'
+  if ('async' in node && node.async && node.body && !suspends(node.body)) return 'async'
+  const isThen = node.type === 'MemberExpression' && nameOf(node.property) === 'then'
+  return isThen ? 'then' : null
+}
+
+/** The dotted name of the global that the node refers to, if it does. */
+function globalUse(
+  { node, parent }: Visit,
+  shadowed: ReadonlySet<string>,
+): string | null {
+  if (!parent || !isEvaluated(node, parent.node)) return null
+  const isNow = node.type === 'NewExpression' && node.arguments.length === 0
+  const path = dottedName(isNow ? node.callee : node)
+  if (path === null || shadowed.has(path.split('.')[0] ?? '')) return null
+  const name = path.replace(/^(globalThis|global|window|timers)\./, '')
+  return isNow ? `new ${name}` : name
+}
+
+/** False for keys, types and imports, and for a default that the simulator overrides. */
+function isEvaluated(node: Node, parent: Node): boolean {
+  if (/^(TS(?!As|NonNull|Satisfies)|Import)/.test(parent.type)) return false
+  if (parent.type === 'MemberExpression') return parent.object === node
+  if (parent.type === 'Property') return parent.value === node
+  if ('key' in parent && parent.key === node) return false
+  const hasDefault = ['LogicalExpression', 'AssignmentPattern'].includes(parent.type)
+  return !hasDefault || node.type === 'NewExpression'
+}
+
+function dottedName(node: Node): string | null {
+  if (node.type !== 'MemberExpression') return nameOf(node)
+  const object = dottedName(node.object)
+  return object && `${object}.${nameOf(node.property)}`
+}
+
+/** A variable, parameter or function of the file's own. It hides the global. */
+function declaredName({ node, parent }: Visit): string[] {
+  const owner = parent?.node
+  if (node.type !== 'Identifier' || !owner) return []
+  const outer = parent.parent?.node
+  const isDeclared =
+    ('id' in owner && owner.id === node) ||
+    ('params' in owner && (owner.params as readonly Node[]).includes(node)) ||
+    outer?.type === 'ObjectPattern' ||
+    (outer?.type === 'ImportDeclaration' && outer.source.value.startsWith('.'))
+  return isDeclared ? [node.name] : []
+}

@@ -1,0 +1,51 @@
+/**
+ * Finds the places where a server's code escapes the simulator: real timers, clocks and
+ * random numbers, which make a seed meaningless, and `await`.
+ */
+import { existsSync, readFileSync } from 'node:fs'
+import { join, posix } from 'node:path'
+import type { Diagnosis, Site } from './diagnosis.ts'
+
+export interface Escape extends Diagnosis, Site {
+  /** Whether it moves work out of virtual time, so that no test can be trusted. */
+  readonly isDeferring: boolean
+}
+
+/** The modules that the simulator runs, along with whatever they import. */
+const RAFT = 'src/raft.ts'
+const SERVICE = 'src/service.ts'
+/** These run on real machines only. A client may also `await`. */
+const REAL_WORLD = /^src\/(operation\/|(server|client|platform|storage[\w-]*)\.ts$)/
+
+const VALUE_IMPORT = /^(?:import|export) (?!type\b)[^'"]*['"](\.[^'"]+\.ts)['"]/gm
+const COMMENT_LINE = /^\s*(\/\/|\/?\*).*/gm
+/** Code without any of these words needs no parser, which is slow to load. */
+const SUSPECT =
+  /(?<!clock\.)\b(set|clear)(Timeout|Interval|Immediate)\b(?!\(\w+: )|\b(await|async|then|Date|performance|process|crypto|queueMicrotask)\b|Math\.random/
+
+/** @param folder a part or an exercise. */
+export async function findEscapes(folder: string): Promise<Escape[]> {
+  const raft = importedFrom(folder, RAFT)
+  const suspects = [...new Map([...raft, ...importedFrom(folder, SERVICE)])].filter(
+    ([, text]) => SUSPECT.test(text.replaceAll(COMMENT_LINE, '')),
+  )
+  if (suspects.length === 0) return []
+  const { escapesIn } = await import('./escape-rules.ts')
+  return suspects.flatMap(([file, text]) => escapesIn(text, file, !raft.has(file)))
+}
+
+/** The text of a module and of the simulated modules that it imports, by file. */
+function importedFrom(
+  folder: string,
+  file: string,
+  texts = new Map<string, string>(),
+): Map<string, string> {
+  const path = join(folder, file)
+  if (texts.has(file) || REAL_WORLD.test(file) || !existsSync(path)) return texts
+  const text = readFileSync(path, 'utf8')
+  texts.set(file, text)
+  for (const [, specifier = ''] of text.matchAll(VALUE_IMPORT)) {
+    importedFrom(folder, posix.join(posix.dirname(file), specifier), texts)
+  }
+  return texts
+}

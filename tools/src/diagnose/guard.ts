@@ -1,0 +1,142 @@
+/**
+ * The checks that `instrument.ts` compiles into a learner's code. They limit a single
+ * run of a single loop, never a whole test, so a slow test doesn't look like a hang.
+ */
+import { getHeapStatistics } from 'node:v8'
+import type { Site } from './diagnosis.ts'
+import { discardFlood } from './flood.ts'
+import { INFINITE_LOOP, type Runaway, RunawayError, writeRunaway } from './runaway.ts'
+
+/** Several times what a loop over every byte of the largest snapshot needs. */
+const MAX_ITERATIONS = 200_000_000
+/** For loops with `await` or `yield`. Other code runs meanwhile, so time says nothing. */
+const MAX_SUSPENDING_ITERATIONS = 2_000_000
+/** For loops with slow iterations. The longest loop of any part takes about 300 ms. */
+const LOOP_CPU_LIMIT_MS = 3_000
+/** Replaying a failure runs into the same loop again, and there is no doubt left. */
+const KNOWN_LOOP_CPU_LIMIT_MS = 300
+/** Measuring costs more than a short loop does, so it starts only after this. */
+const UNMEASURED_MS = 5
+/** A loop that grows the heap this much is named if memory then runs out. */
+const SUSPICIOUS_BYTES = 64 * 2 ** 20
+const MAX_LOOP_BYTES = 256 * 2 ** 20
+/** How many timers or RPCs one line may start within `BURST_MS` of virtual time. */
+const MAX_BURST = 150_000 // Correct code may set a timer for each of 100,001 reads.
+const BURST_MS = 100
+
+const STUCK = `is stuck in an ${INFINITE_LOOP}`
+const ALLOCATING = `${STUCK} that keeps allocating memory`
+
+/** A `Site` as JSON. */
+type SiteKey = string
+
+/** The loops that were stopped in this thread. */
+const knownLoops = new Set<SiteKey>()
+
+/** Tracks one run of one loop. */
+class LoopGuard {
+  private readonly site: SiteKey
+  private readonly suspends: boolean
+  private readonly startMs = performance.now()
+  private baseline: { cpu: NodeJS.CpuUsage; heap: number } | null = null
+  private isReported = false
+
+  constructor(site: SiteKey, suspends: boolean) {
+    this.site = site
+    this.suspends = suspends
+  }
+
+  /** @returns the iteration at which to check again. @throws RunawayError */
+  check(iterations: number): number {
+    // The code may have caught the error, only to start the loop over.
+    if (tests?.error) throw tests.error
+    const limit = this.suspends ? MAX_SUSPENDING_ITERATIONS : MAX_ITERATIONS
+    if (iterations > limit) abort(this.site, STUCK)
+    if (!this.suspends) this.checkResources()
+    return iterations + Math.min(Math.ceil(iterations / 8), 10_000)
+  }
+
+  private checkResources(): void {
+    const elapsedMs = performance.now() - this.startMs
+    if (elapsedMs < UNMEASURED_MS) return
+    const heap = getHeapStatistics().used_heap_size
+    this.baseline ??= { cpu: process.cpuUsage(), heap }
+    const grownBytes = heap - this.baseline.heap
+    if (grownBytes > MAX_LOOP_BYTES) abort(this.site, ALLOCATING)
+    if (grownBytes > SUSPICIOUS_BYTES && !this.isReported) {
+      writeRunaway(describe(this.site, ALLOCATING))
+      this.isReported = true
+    }
+    // CPU time includes other threads. Elapsed time includes other processes, and any
+    // time spent at a breakpoint.
+    const { user, system } = process.cpuUsage(this.baseline.cpu)
+    const limitMs = knownLoops.has(this.site)
+      ? KNOWN_LOOP_CPU_LIMIT_MS
+      : LOOP_CPU_LIMIT_MS
+    if (Math.min(elapsedMs, (user + system) / 1000) > limitMs) abort(this.site, STUCK)
+  }
+}
+
+/** Null in the explorer, where the Bounded Work invariant limits timers and RPCs. */
+let tests: {
+  burstStartMs: number
+  readonly counts: Map<SiteKey, number>
+  error: RunawayError | null
+} | null = null
+
+/** Makes instrumented code work in this thread. */
+export function installGuard(): void {
+  const loop = (site: SiteKey, suspends: boolean) => new LoopGuard(site, suspends)
+  Object.assign(globalThis, { __raftGuard: { loop, countEvent } })
+}
+
+/** Call this before each test. */
+export function resetBurst(startMs = 0): void {
+  tests ??= { burstStartMs: 0, counts: new Map(), error: null }
+  tests.burstStartMs = startMs
+  tests.counts.clear()
+}
+
+export function noteVirtualTime(nowMs: number): void {
+  const startMs = tests?.burstStartMs ?? nowMs
+  // Time goes back when a scenario starts over with its next seed.
+  if (nowMs < startMs || nowMs > startMs + BURST_MS) resetBurst(nowMs)
+}
+
+/** The error that stopped a test in this thread, if any. */
+export function runawayInTests(): RunawayError | null {
+  return tests?.error ?? null
+}
+
+/** Counts a timer or an RPC. @returns the call's first argument, which it wraps. */
+function countEvent<T>(site: SiteKey, kind: 'timers' | 'RPCs', argument: T): T {
+  if (!tests) return argument
+  const count = (tests.counts.get(site) ?? 0) + 1
+  tests.counts.set(site, count)
+  if (count > MAX_BURST) {
+    const rate = `${MAX_BURST.toLocaleString('en')} within ${BURST_MS} ms of virtual time`
+    abort(site, `is part of an endless chain of ${kind}: it started over ${rate}`)
+  }
+  return argument
+}
+
+function abort(site: SiteKey, problem: string): never {
+  const runaway = describe(site, problem)
+  const isGraded = writeRunaway(runaway)
+  // The grader needs no timeline, and would run into the loop in every further request.
+  if (tests && isGraded) process.kill(process.pid, 'SIGKILL')
+  knownLoops.add(site)
+  discardFlood()
+  const error = new RunawayError(runaway)
+  if (tests) tests.error ??= error
+  throw error
+}
+
+function describe(key: SiteKey, problem: string): Runaway {
+  const site: Site = JSON.parse(key)
+  const stack = (new Error().stack ?? '')
+    .split('\n')
+    .filter((frame) => frame.replaceAll('\\', '/').includes(`/${site.file}:`))
+    .flatMap((frame) => /^ +at (?:async )?(?:\w+\.)?(#?\w+) \(/.exec(frame)?.[1] ?? [])
+  return { ...site, problem, stack: stack.toReversed() }
+}

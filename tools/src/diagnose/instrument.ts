@@ -1,0 +1,77 @@
+/** Compiles the checks of `guard.ts` into a learner's code, keeping line numbers. */
+import { nameOf, suspends, type Visit, walk } from './syntax-tree.ts'
+
+/** A loop this short only counts its iterations, so it runs at full speed. */
+const UNCHECKED_ITERATIONS = 16
+
+/** The methods that schedule another event. */
+const EVENTS = new Map([
+  ['setTimeout', 'timers'],
+  ['requestVote', 'RPCs'],
+  ['appendEntries', 'RPCs'],
+  ['installSnapshot', 'RPCs'],
+])
+
+interface Insertion {
+  readonly at: number
+  readonly text: string
+}
+
+/**
+ * The result needs `installGuard`. A file with a syntax error is left as it is, so that
+ * the compiler reports the right column.
+ *
+ * @param file its name in reports.
+ */
+export function instrument(text: string, file: string): string {
+  return walk(text, file)
+    .flatMap((visit) => [...guardLoop(visit), ...guardEvent(visit)])
+    .toSorted((a, b) => a.at - b.at)
+    .reduceRight((code, { at, text }) => code.slice(0, at) + text + code.slice(at), text)
+}
+
+function guardLoop(visit: Visit): Insertion[] {
+  const { node } = visit
+  switch (node.type) {
+    case 'ForStatement':
+    case 'ForInStatement':
+    case 'ForOfStatement':
+    case 'WhileStatement':
+    case 'DoWhileStatement': {
+      const guard = `__loop??=__raftGuard.loop(${siteKey(visit)},${suspends(node)})`
+      const check = `if(++__count>=__next)__next=(${guard}).check(__count)`
+      const counters = `let __count=0,__next=${UNCHECKED_ITERATIONS},__loop`
+      return [
+        { at: startWithLabels(visit), text: `{${counters};` },
+        { at: node.body.start, text: `{${check};` },
+        { at: node.body.end, text: '}' },
+        { at: node.end, text: '}' },
+      ]
+    }
+    default:
+      return []
+  }
+}
+
+/** A label must stay directly in front of its loop. */
+function startWithLabels({ node, parent }: Visit): number {
+  return parent?.node.type === 'LabeledStatement' ? startWithLabels(parent) : node.start
+}
+
+function guardEvent(visit: Visit): Insertion[] {
+  const { node } = visit
+  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression')
+    return []
+  const kind = EVENTS.get(nameOf(node.callee.property) ?? '')
+  const [first] = node.arguments
+  if (!kind || !first || first.type === 'SpreadElement') return []
+  return [
+    { at: first.start, text: `__raftGuard.countEvent(${siteKey(visit)},'${kind}',(` },
+    { at: first.end, text: '))' },
+  ]
+}
+
+/** A string literal, which costs no allocation and can be the key of a map. */
+function siteKey({ site }: Visit): string {
+  return JSON.stringify(JSON.stringify(site()))
+}

@@ -1,0 +1,70 @@
+/** Walks a TypeScript file, keeping track of the function that each node is in. */
+import { type Node, parseSync, visitorKeys } from 'oxc-parser'
+import type { Site } from './diagnosis.ts'
+
+export interface Visit {
+  readonly node: Node
+  readonly parent: Visit | null
+  site(): Site
+}
+
+/** @returns the nodes in source order; none if the file has a syntax error. */
+export function walk(text: string, file: string): Visit[] {
+  const { program, errors } = parseSync(file, text)
+  const visits: Visit[] = []
+  const enter = (node: Node, parent: Visit | null, method: string): void => {
+    const site = () => ({
+      method,
+      file,
+      line: text.slice(0, node.start).split('\n').length,
+    })
+    const visit = { node, parent, site }
+    visits.push(visit)
+    const inner = functionName(node) ?? method
+    for (const child of childrenOf(node)) enter(child, visit, inner)
+  }
+  if (errors.length === 0) enter(program, null, 'top-level code')
+  return visits
+}
+
+/** Whether the code gives up control itself, as opposed to in a nested function. */
+export function suspends(node: Node): boolean {
+  if (isAwait(node) || node.type === 'YieldExpression') return true
+  return !isFunction(node) && childrenOf(node).some(suspends)
+}
+
+export function isAwait(node: Node): boolean {
+  return (
+    node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await)
+  )
+}
+
+function isFunction(node: Node | null): boolean {
+  return node?.type.includes('Function') ?? false
+}
+
+/** @returns null unless the node defines a named function or method. */
+function functionName(node: Node): string | null {
+  switch (node.type) {
+    case 'FunctionDeclaration':
+      return nameOf(node.id)
+    case 'VariableDeclarator':
+      return isFunction(node.init) ? nameOf(node.id) : null
+    case 'MethodDefinition':
+    case 'PropertyDefinition':
+      return isFunction(node.value) ? nameOf(node.key) : null
+    default:
+      return null
+  }
+}
+
+export function nameOf(key: Node | null): string | null {
+  if (key?.type === 'PrivateIdentifier') return `#${key.name}`
+  return key?.type === 'Identifier' ? key.name : null
+}
+
+function childrenOf(node: Node): Node[] {
+  return (visitorKeys[node.type] ?? [])
+    .flatMap((key): Node | Node[] => Reflect.get(node, key))
+    .filter(Boolean)
+}

@@ -1,0 +1,29 @@
+/** Prepares Vitest for instrumented code. */
+import { afterEach, beforeEach } from 'vitest'
+import { VirtualClock } from '../simulator/clock.ts'
+import { installGuard, noteVirtualTime, resetBurst, runawayInTests } from './guard.ts'
+
+const { step } = VirtualClock.prototype
+
+/** Call this from a setup file, which Vitest runs before each test file. */
+export function guardTests(): void {
+  installGuard()
+  resetBurst()
+  // Tests create their own clocks, so this is the one place to observe them all.
+  VirtualClock.prototype.step = function (this: VirtualClock, end: number): boolean {
+    noteVirtualTime(this.now())
+    return step.call(this, end)
+  }
+  let isSkipped = false
+  beforeEach(({ skip }) => {
+    isSkipped = runawayInTests() !== null
+    if (isSkipped) skip('it would run into the same loop')
+    resetBurst()
+  })
+  afterEach(({ task }) => {
+    const error = runawayInTests()
+    // The code under test may have caught it, or turned it into another failure.
+    const isReported = task.result?.errors?.some(({ name }) => name === error?.name)
+    if (error && !isReported && !isSkipped) throw error
+  })
+}

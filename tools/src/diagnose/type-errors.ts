@@ -1,0 +1,62 @@
+/** Type-checks a learner's files. The tests run without that, so a typo shows up late. */
+import { spawnSync } from 'node:child_process'
+import { realpathSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { createTempDir } from '../cli/cleanup.ts'
+import { ROOT } from '../cli/root.ts'
+import type { Diagnosis } from './diagnosis.ts'
+
+/** Code that breaks only these rules of ours still runs correctly. */
+const LENIENT = {
+  noUnusedLocals: false,
+  noUnusedParameters: false,
+  noImplicitOverride: false,
+  noUncheckedIndexedAccess: false,
+  exactOptionalPropertyTypes: false,
+  erasableSyntaxOnly: false,
+}
+
+/**
+ * The errors that may explain a failure.
+ *
+ * @param tests the test files to check along with the folder's `src`.
+ */
+export function findTypeErrors(
+  folder: string,
+  tests: readonly string[] = [],
+): Diagnosis[] {
+  const temp = createTempDir('raft-types-')
+  const config = {
+    extends: join(ROOT, 'tsconfig.json'),
+    compilerOptions: LENIENT,
+    include: [join(realpathSync(folder), 'src')],
+    ...(tests.length > 0 && { files: tests }),
+    exclude: [],
+  }
+  try {
+    writeFileSync(join(temp, 'tsconfig.json'), JSON.stringify(config))
+    return runTypeChecker(ROOT, folder, temp)
+  } finally {
+    rmSync(temp, { recursive: true, force: true })
+  }
+}
+
+/** @param project the directory of the tsconfig.json. */
+export function runTypeChecker(
+  root: string,
+  folder: string,
+  project = '.',
+): Diagnosis[] {
+  const tsc = join(root, 'node_modules/typescript/bin/tsc')
+  const options = ['--pretty', 'false', '--typeRoots', join(root, 'node_modules/@types')]
+  const { stdout } = spawnSync(process.execPath, [tsc, '-p', project, ...options], {
+    cwd: realpathSync(folder),
+    encoding: 'utf8',
+  })
+  const errors = stdout.matchAll(/^((?:src|test)\/.+?)\((\d+),\d+\): error \w+: (.*)/gm)
+  return [...errors].map(([, file = '', line, problem = '']) => ({
+    file,
+    line: Number(line),
+    problem,
+  }))
+}

@@ -1,0 +1,109 @@
+// @module-tag slow
+// @module-tag real-time
+/** What dotest.sh and the explorer print for a beginner's slips, end to end. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { ScratchRepo } from '../docs/scratch.ts'
+
+const RAFT = 'part1/src/raft.ts'
+const METHOD = '  private becomeLeader(): void {'
+const LINE = readFileSync(join(ROOT, RAFT), 'utf8').split('\n').indexOf(METHOD) + 2
+const PLACE = `${RAFT}:${LINE}`
+const DOTEST = "./dotest.sh part1 'elects one leader' --no-open"
+const EXPLORE = 'npm run -s explore -- part1 --seeds 1 --no-open'
+
+let repo: ScratchRepo
+beforeAll(() => {
+  repo = new ScratchRepo(ROOT)
+})
+afterEach(() => repo.undo())
+afterAll(() => repo.remove())
+
+function insert(code: string) {
+  repo.change(RAFT, [` ${METHOD}`, `+${code}`])
+}
+
+/** The comment makes it run in a shell of its own, which must exit by itself. */
+const run = (command: string) => repo.run(`${command} # cold`)
+
+function readPage(output: string) {
+  return readFileSync(new URL(/file:\/\/.*\.html$/m.exec(output)?.[0] ?? ''), 'utf8')
+}
+
+test.each([DOTEST, EXPLORE])('%s names a loop, and shows the run', async (command) => {
+  insert("for (;;) this.trace('debug', 'again')")
+  const { output, exitCode } = await run(command)
+  expect(output).toContain(`becomeLeader is stuck in an infinite loop, at ${PLACE}`)
+  expect(output.split('\n').length).toBeLessThan(1_000)
+  expect(readPage(output)).toContain('data-status="fail"')
+  expect(exitCode).toBe(1)
+})
+
+test('a whole part stops at the first loop, even if the code catches it', async () => {
+  insert('try { while (this.role); } catch {}')
+  const { output, exitCode } = await run('./dotest.sh part1 --no-open')
+  expect(output).toContain(`becomeLeader is stuck in an infinite loop, at ${PLACE}`)
+  expect(output).toContain('Any remaining tests were skipped')
+  expect(output.match(/^FAIL/gm)?.length).toBeLessThanOrEqual(2)
+  expect(exitCode).toBe(1)
+})
+
+test('the explorer ends, although a real timer would keep it alive', async () => {
+  insert("if (this.id >= 0) return void setInterval(() => this.trace('a', 'b'), 1)")
+  const { output, exitCode } = await run(EXPLORE)
+  expect(output).toContain(`error: ${PLACE}: becomeLeader uses setInterval,`)
+  expect(output).not.toContain('node_modules')
+  expect(exitCode).toBe(1)
+})
+
+test.each([DOTEST, EXPLORE])('%s only warns if it passes anyway', async (command) => {
+  insert('Math.random()')
+  const { output, exitCode } = await run(command)
+  expect(output).toContain(`warning: ${PLACE}: becomeLeader uses Math.random,`)
+  expect(exitCode).toBe(0)
+})
+
+test.each([DOTEST, EXPLORE])('%s shows a type error first', async (command) => {
+  insert('this.votesRecieved.clear()')
+  const { output } = await run(command)
+  const [, after = ''] = output.split(`type error: ${PLACE}: Property 'votesRecieved'`)
+  expect(after).toContain("Cannot read properties of undefined (reading 'clear')")
+  expect(after).not.toContain('tools/')
+})
+
+test('a syntax error is printed once, with its line', async () => {
+  insert('this.stop(;')
+  const { output, exitCode } = await run('./dotest.sh part1')
+  expect(output.split(PLACE)).toHaveLength(2)
+  expect(output).toContain(`${LINE} | this.stop(;`)
+  expect(exitCode).toBe(1)
+})
+
+test('console output appears among the events of its server', async () => {
+  insert("console.log('won with', this.votesReceived)")
+  const { output } = await run(DOTEST)
+  expect(output).toMatch(
+    / (\d) +Candidate t1 +\[console\] won with Set\(2\) \{ \1, \d \}\n.* \1 +Leader /,
+  )
+})
+
+test('a scenario fails for a missing await or an unknown server', async () => {
+  const bodies = ['h.sleepMs(9)', 'h.pausePeer(undefined)', "h.cutLink(0, '1')"]
+  repo.write('part1/test/own.test.ts', [
+    "import { scenario } from './harness.ts'",
+    ...bodies.map((body, i) => `scenario('own ${i}', 3, async (h) => { ${body} })`),
+  ])
+  const { output } = await run("./dotest.sh part1 '^own' --no-open")
+  expect(output.match(/^FAIL/gm)).toHaveLength(3)
+  expect(output).toContain('sleepMs() returns a promise that the scenario never awaits')
+  expect(output).toContain('no server undefined in this cluster; the IDs are 0, 1, 2')
+  expect(output).toContain('no server "1" in this cluster')
+})
+
+test('a mistyped test name gets the nearest matches', async () => {
+  const { output, exitCode } = await run("./dotest.sh part1 'elcts one laeder'")
+  expect(output).toContain('matches are\n  a new cluster elects one leader and keeps it')
+  expect(exitCode).toBe(2)
+})

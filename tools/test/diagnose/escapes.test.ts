@@ -1,0 +1,102 @@
+/** Real timers, clocks, randomness and `await` are found, and look-alikes are not. */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { createTempDir } from '../../src/cli/cleanup.ts'
+import { ROOT } from '../../src/cli/root.ts'
+import { findEscapes } from '../../src/diagnose/escapes.ts'
+import { findTypeErrors } from '../../src/diagnose/type-errors.ts'
+import { listParts } from '../../src/parts/find.ts'
+
+function folderWith(files: Record<string, string>) {
+  const folder = createTempDir('raft-escapes-')
+  for (const [file, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, 'src', file)), { recursive: true })
+    writeFileSync(join(folder, 'src', file), text)
+  }
+  return folder
+}
+
+const inMethod = (code: string, head = '') =>
+  findEscapes(
+    folderWith({ 'raft.ts': `${head}\nclass A {\n  tick() {\n    ${code}\n  }\n}` }),
+  )
+
+test.each([
+  ['setTimeout(() => {}, 5)', 'setTimeout', 'this.clock.setTimeout'],
+  ['globalThis.setTimeout(() => {}, 5)', 'setTimeout', 'this.clock.setTimeout'],
+  ['this.timer ??= setInterval(f, 5)', 'setInterval', 'set the timer again'],
+  ['clearTimeout(this.timer as never)', 'clearTimeout', 'this.clock.clearTimeout'],
+  ['queueMicrotask(f)', 'queueMicrotask', '{ … }, 0)'],
+  ['const t = this.last ?? Date.now()', 'Date.now', 'this.clock.now()'],
+  ['const t = new Date().getTime()', 'new Date', 'this.clock.now()'],
+  ['f(performance.now() - performance.now())', 'performance.now', 'this.clock.now()'],
+  ['const random = Math.random', 'Math.random', 'this.random()'],
+  ['peers.map(async (peer) => await call(peer))', 'await', '(reply) => { … }'],
+  ['peers.map(async (peer) => peer.id)', 'async', '(reply) => { … }'],
+  ['call(peer).then(f)', 'then', '(reply) => { … }'],
+])('%s is reported, with its replacement', async (code, name, replacement) => {
+  expect(await inMethod(code)).toMatchObject([
+    {
+      file: 'src/raft.ts',
+      line: 4,
+      problem: expect.stringContaining(`tick uses ${name},`),
+      fix: expect.stringContaining(replacement),
+    },
+  ])
+})
+
+test('a timer imported from Node is a real one', async () => {
+  const head = "import { setTimeout } from 'node:timers'"
+  expect(await inMethod('setTimeout(f, 5)', head)).toMatchObject([{ line: 4 }])
+})
+
+test.each([
+  ['this.clock\n.setTimeout(f, 5); timers2.setInterval(f)'],
+  ["f('setTimeout(f) and await') // Date.now()"],
+  ['const { setTimeout } = this.clock; setTimeout(f, 5)'],
+  ['setInterval(this.clock, f, 5)', "import { setInterval } from './util.ts'"],
+  ['setInterval(f)', 'function setInterval(f) {}'],
+  ['this.random = options.random ?? Math.random'],
+  ['let timer: ReturnType<typeof setTimeout>; f({ setTimeout: 1, await: 2 })'],
+  ['new Date(this.clock.now())'],
+])('%s is accepted', async (code, head = '') => {
+  expect(await inMethod(code, head)).toEqual([])
+})
+
+test('only the code that the simulator runs is checked', async () => {
+  const everything = 'export async function f() { await setTimeout(g) }'
+  const folder = folderWith({
+    'raft.ts':
+      "import {\n  f,\n} from './lib/util.ts'\nimport { g } from './storage.ts'",
+    'lib/util.ts': everything,
+    'service.ts': everything,
+    ...{ 'storage.ts': everything, 'client.ts': everything, 'unused.ts': everything },
+  })
+  const found = await findEscapes(folder)
+  expect(found.map(({ file, problem }) => `${file}: ${problem.split(',')[0]}`)).toEqual([
+    'src/lib/util.ts: f uses await',
+    'src/lib/util.ts: f uses setTimeout',
+    'src/service.ts: f uses setTimeout',
+  ])
+})
+
+test.each(listParts(ROOT))('%s has no escapes', async (part) => {
+  expect(await findEscapes(join(ROOT, part))).toEqual([])
+})
+
+test.each(['part1', 'part7'])('%s has no type errors', { tags: 'slow' }, (part) => {
+  expect(findTypeErrors(join(ROOT, part))).toEqual([])
+})
+
+test('a misspelling is a type error, but our style is not', { tags: 'slow' }, () => {
+  const text = `export class A {
+    constructor(private terms: number[]) {}
+    first(unused: number) { return this.terms[0] + 1 }
+    last() { return this.trems.at(-1) }
+  }`
+  const folder = folderWith({ 'raft.ts': text, '../package.json': '{"type":"module"}' })
+  expect(findTypeErrors(folder)).toMatchObject([
+    { file: 'src/raft.ts', line: 4, problem: expect.stringContaining("'trems'") },
+  ])
+})
