@@ -18,6 +18,12 @@ export interface Diagnosis extends Omit<Site, 'method'> {
   readonly fix?: string
 }
 
+/** A use of something that the simulator doesn't control. */
+export interface Escape extends Diagnosis, Site {
+  /** Whether it moves work out of virtual time, so that no test can be trusted. */
+  readonly isDeferring: boolean
+}
+
 /** A part, an exercise or a puzzle. */
 export interface LearnerCode {
   readonly folder: string

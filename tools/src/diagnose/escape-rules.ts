@@ -1,6 +1,6 @@
 /** What counts as an escape from the simulator, and what to write instead. */
 import type { Node } from 'oxc-parser'
-import type { Escape } from './escapes.ts'
+import type { Escape } from './diagnosis.ts'
 import { isAwait, nameOf, suspends, type Visit, walk } from './syntax-tree.ts'
 
 interface Rule {

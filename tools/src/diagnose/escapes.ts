@@ -4,12 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import type { Diagnosis, Site } from './diagnosis.ts'
-
-export interface Escape extends Diagnosis, Site {
-  /** Whether it moves work out of virtual time, so that no test can be trusted. */
-  readonly isDeferring: boolean
-}
+import type { Escape } from './diagnosis.ts'
 
 /** The modules that the simulator runs, along with whatever they import. */
 const RAFT = 'src/raft.ts'
