@@ -10,7 +10,15 @@ import { shortLabel } from '../../src/viz/write/short-labels.ts'
 /** Few choices each, so that rows often repeat or nearly repeat an earlier one. */
 const fields = fc.dictionary(
   fc.constantFrom('entries', 'success'),
-  fc.constantFrom<unknown>(true, null, [], {}, [{ command: 'x' }]),
+  fc.constantFrom<unknown>(
+    true,
+    null,
+    [],
+    {},
+    [{ command: 'x' }],
+    [{ command: 'y' }],
+    [{ command: ['x'] }],
+  ),
   { noNullPrototype: true },
 )
 const peer = fc.constantFrom(0, 1)

@@ -8,12 +8,15 @@ export class Fields {
     this.values = Object.values(object)
   }
 
-  /** Nested objects and arrays match only if they are empty. */
-  matches(object: object): boolean {
+  /**
+   * @param depth objects nested any deeper never match. By default, that includes an
+   * entry's configuration, whose description depends on the lines before it.
+   */
+  matches(object: object, depth = 2): boolean {
     let count = 0
     for (const name in object) {
       const value = (object as Record<string, unknown>)[name]
-      if (!isSameLeaf(value, this.values[count]) || name !== this.names[count])
+      if (!isSame(value, this.values[count], depth) || name !== this.names[count])
         return false
       count += 1
     }
@@ -21,14 +24,14 @@ export class Fields {
   }
 }
 
-function isSameLeaf(a: unknown, b: unknown): boolean {
+function isSame(a: unknown, b: unknown, depth: number): boolean {
   if (typeof a !== 'object' || a === null) return a === b
-  if (typeof b !== 'object' || b === null) return false
-  if (Array.isArray(a)) return Array.isArray(b) && a.length + b.length === 0
-  return !Array.isArray(b) && isEmpty(a) && isEmpty(b)
-}
-
-function isEmpty(object: object): boolean {
-  for (const _ in object) return false
-  return true
+  if (typeof b !== 'object' || b === null || depth === 0) return false
+  if (Array.isArray(a) || Array.isArray(b)) {
+    if (!Array.isArray(a) || !Array.isArray(b) || a.length !== b.length) return false
+    for (let i = 0; i < a.length; i += 1)
+      if (!isSame(a[i], b[i], depth - 1)) return false
+    return true
+  }
+  return new Fields(b).matches(a, depth - 1)
 }
