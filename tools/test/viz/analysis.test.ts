@@ -6,8 +6,11 @@ import type { Role, Rpc, RunEvent } from '../../src/viz/shared/event.ts'
 type Line = Partial<RunEvent>
 
 /** Lines are 100 ms apart. */
-function analyze(lines: readonly Line[]): Analysis {
-  const analyzer = new Analyzer('cluster')
+function analyze(
+  lines: readonly Line[],
+  source: 'cluster' | 'raft' = 'cluster',
+): Analysis {
+  const analyzer = new Analyzer(source)
   lines.forEach((line, row) => {
     const event = { time: 100 * row, test: '', event: 'note', msg: '', ...line }
     const location = { file: 'a.log', line: row + 1 }
@@ -234,50 +237,67 @@ test('many violations of one invariant do not hide another', () => {
 describe('the term table', () => {
   test('measures an outage from the crash, across a failed election', () => {
     const votes = [2, 1, 1].map((voteFrom) => ({ server: 2, term: 3, voteFrom }))
-    const { terms } = analyze([
-      leader(0, 1),
-      CRASH,
-      candidate(1, 2),
-      candidate(2, 3),
-      ...votes,
-      leader(2, 3),
-    ])
+    const { terms } = analyze(
+      [
+        leader(0, 1),
+        CRASH,
+        { event: 'timer', server: 1 },
+        candidate(1, 2),
+        candidate(2, 3),
+        ...votes,
+        leader(2, 3),
+      ],
+      'raft',
+    )
     expect(terms).toMatchObject([
-      { term: 1, leader: 'n0', leaderlessMs: null, cause: null },
-      { term: 2, leader: null, row: 2, cause: 'leader crashed' },
+      { term: 1, leader: 'n0', leaderlessMs: null, causeRows: [] },
+      {
+        term: 2,
+        leader: null,
+        row: 3,
+        cause: 'server 0 crashed, and server 1 timed out',
+        causeRows: [1, 2],
+      },
       {
         term: 3,
         leader: 'n2',
-        row: 7,
+        row: 8,
         voters: ['n1', 'n2'],
-        leaderlessMs: 600,
+        leaderlessMs: 700,
         isLowerBound: false,
       },
     ])
   })
 
-  test('gives a lower bound if the leader vanished silently', () => {
-    const timeout = { server: 1, electionCause: 'heartbeat timeout' }
-    const { terms } = analyze([leader(0, 1), timeout, candidate(1, 2), leader(1, 2)])
-    expect(terms[1]).toMatchObject({
-      leaderlessMs: 100,
-      isLowerBound: true,
-      cause: 'heartbeat timeout',
-    })
-  })
-
   test('a restart explains an election only if the leader was silent', () => {
     const causeAfter = (...lines: Line[]) =>
       analyze([leader(0, 1), leader(1, 2), ...lines]).terms[1]?.cause
-    expect(causeAfter(START)).toBe('leader silent until its restart')
-    expect(causeAfter(leader(0, 1), START)).toBeNull()
+    expect(causeAfter(START)).toBe('leader went silent until its restart')
+    expect(causeAfter(follower(0, 2), START)).toBe("the log doesn't show one")
   })
 
-  test('does not blame an election on an old transfer', () => {
-    const transfer = { server: 0, electionCause: 'leadership transfer' }
-    const causeAt = (time: number) =>
-      analyze([leader(0, 1), transfer, { ...candidate(1, 2), time }]).terms[1]?.cause
-    expect([causeAt(200), causeAt(60_000)]).toEqual(['leadership transfer', null])
+  test.each(['cluster', 'raft'] as const)(
+    'does not blame an election on an old transfer (%s)',
+    (source) => {
+      const transfer = { server: 0, electionCause: 'leadership transfer' }
+      const causeAt = (time: number) =>
+        analyze([leader(0, 1), transfer, { ...candidate(1, 2), time }], source).terms[1]
+          ?.cause
+      expect(causeAt(200)).toBe('leadership transfer')
+      expect(causeAt(60_000)).toBe("the log doesn't show one")
+    },
+  )
+
+  test('lists the terms of a restored cluster after those of the old one', () => {
+    const { terms } = analyze(
+      [leader(0, 2), leader(0, 3), RESTORE, leader(1, 2)],
+      'raft',
+    )
+    expect(terms.map(({ term, leader }) => `${term} ${leader}`)).toEqual([
+      '2 n0',
+      '3 n0',
+      '2 n1',
+    ])
   })
 
   test('shows an inferred leader unless a logged one contradicts it', () => {

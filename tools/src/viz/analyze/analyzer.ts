@@ -1,6 +1,9 @@
 import type { Analysis } from '../shared/analysis.ts'
 import type { Fault, Role, Rpc, RunEvent } from '../shared/event.ts'
 import type { TimelineHeader } from '../shared/page-format.ts'
+import { ClusterExplainer } from './causes/cluster-explainer.ts'
+import { InjectedFaults } from './causes/injected-faults.ts'
+import { TestExplainer } from './causes/test-explainer.ts'
 import { LeaderCheck, TermAndVoteCheck } from './election-checks.ts'
 import { Findings, type LogLine, type ServerName } from './findings.ts'
 import { ApplyCheck, CommitCheck } from './log-checks.ts'
@@ -16,8 +19,6 @@ interface Server {
   role: Role | undefined
   term: number | undefined
   votedFor: number | null
-  /** Its latest line about Raft. */
-  lastRow: number
   /** The last term that its own lines prove it led. */
   ledTerm: number | undefined
 }
@@ -28,26 +29,26 @@ export class Analyzer {
   private readonly findings = new Findings()
   private leaders = new LeaderCheck()
   private applies = new ApplyCheck(this.findings)
-  private readonly table = new TermTable()
+  private readonly faults = new InjectedFaults()
+  /** One table per cluster, since a restored cluster uses the same terms again. */
+  private readonly tables: TermTable[] = []
+  private table: TermTable
   private readonly servers = new Map<number, Server>()
   /** Some implementations send pre-votes as RequestVote with a flag. */
   private hasPreVoteFlag = false
 
   constructor(source: TimelineHeader['source']) {
     this.source = source
+    this.table = this.addTable()
   }
 
   add(line: LogLine): void {
     const { event } = line
-    if (event.fault) this.addFault(event.fault, event.time)
+    if (event.fault) this.addFault(event.fault)
     const server = this.server(event.server)
+    if (server || event.server === undefined) this.table.add(line)
     if (!server) return
-    if (event.event === 'start' && server.role === 'Leader' && server.term) {
-      this.table.addLeaderRestart(server.term, server.lastRow)
-    }
-    if (event.event !== 'other') server.lastRow = line.row
     if (this.isRestart(server, event)) this.restart(server)
-    this.table.tracker.add(server.id, event)
     // A stopped server can still log while its successor runs.
     if (event.role === 'Dead') return
     const term = event.term ?? server.term
@@ -61,7 +62,18 @@ export class Analyzer {
 
   finish(name: ServerName): Analysis {
     this.endCluster()
-    return { terms: this.table.finish(name), ...this.findings.finish(name) }
+    const terms = this.tables.flatMap((table) => table.finish(name))
+    return { terms, ...this.findings.finish(name) }
+  }
+
+  private addTable(): TermTable {
+    const table = new TermTable(
+      this.source === 'cluster'
+        ? new ClusterExplainer()
+        : new TestExplainer(this.faults),
+    )
+    this.tables.push(table)
+    return table
   }
 
   /** Completes the checks. Any later lines come from a new cluster. */
@@ -124,9 +136,11 @@ export class Analyzer {
     return this.source !== 'raft' && term === 0 && server.term !== 0
   }
 
-  private addFault(fault: Fault, time: number): void {
-    this.table.tracker.addFault(fault, time)
-    if (fault.kind === 'restore') this.endCluster()
+  private addFault(fault: Fault): void {
+    if (fault.kind === 'restore') {
+      this.endCluster()
+      this.table = this.addTable()
+    }
     if (fault.kind !== 'crash' && fault.kind !== 'restart') return
     const server = this.server(fault.peer)
     if (server) this.restart(server)
@@ -150,7 +164,6 @@ export class Analyzer {
       role: undefined,
       term: undefined,
       votedFor: null,
-      lastRow: 0,
       ledTerm: undefined,
     }
     this.servers.set(id, server)

@@ -1,11 +1,10 @@
 import type { TermSummary } from '../shared/analysis.ts'
+import type { Election, Explainer } from './causes/explainer.ts'
 import type { LogLine, ServerName } from './findings.ts'
-import { type Outage, OutageTracker, UNKNOWN_OUTAGE } from './outage.ts'
 
-const SILENT_LEADER = 'leader silent until its restart'
+const NO_CAUSE = "the log doesn't show one"
 
-interface Winner extends Outage {
-  readonly id: number
+interface Winner extends Election {
   row: number
   time: number
   isOwnLine: boolean
@@ -17,13 +16,21 @@ interface Term {
   readonly time: number
   readonly winners: Winner[]
   readonly votes: { readonly voter: number; readonly candidate: number }[]
-  readonly campaigns: { readonly candidate: number; cause: string | null }[]
+  readonly campaigns: Election[]
 }
 
 /** Builds the summary of each term. It is informational; no check relies on it. */
 export class TermTable {
-  tracker = new OutageTracker(null, -1)
+  private readonly explainer: Explainer
   private readonly terms = new Map<number, Term>()
+
+  constructor(explainer: Explainer) {
+    this.explainer = explainer
+  }
+
+  add(line: LogLine): void {
+    this.explainer.add(line)
+  }
 
   addTerm(number: number, { row, event }: LogLine): Term {
     let term = this.terms.get(number)
@@ -34,31 +41,11 @@ export class TermTable {
     return term
   }
 
-  addCandidate(candidate: number, term: number, line: LogLine): void {
+  addCandidate(server: number, term: number, line: LogLine): void {
     const { campaigns } = this.addTerm(term, line)
-    if (campaigns.some((known) => known.candidate === candidate)) return
-    const previous = this.terms.get(term - 1)
-    const isRetry = previous?.winners.length === 0 && previous.campaigns.length > 0
-    const retry = isRetry ? `no winner seen in term ${term - 1}` : null
-    const { tracker } = this
-    const { time } = line.event
-    // What happens to a leader can't explain an election for its own term.
-    const cause =
-      term > tracker.term
-        ? tracker.cause(candidate, time)
-        : tracker.recentCause(candidate, time)
-    campaigns.push({ candidate, cause: cause ?? retry })
-  }
-
-  /** A killed leader logs nothing, so its restart explains the election in hindsight. */
-  addLeaderRestart(ledTerm: number, lastRow: number): void {
-    const next = this.terms.get(ledTerm + 1)
-    if (!next || next.row < lastRow) return
-    for (const campaign of next.campaigns) {
-      campaign.cause = campaign.cause
-        ? `${campaign.cause}; ${SILENT_LEADER}`
-        : SILENT_LEADER
-    }
+    if (campaigns.some((known) => known.server === server)) return
+    campaigns.push({ term, server, isWon: false, row: line.row, time: line.event.time })
+    this.explainer.addCampaign?.(server, term, line)
   }
 
   addVote(voter: number, candidate: number, term: number, line: LogLine): void {
@@ -68,51 +55,65 @@ export class TermTable {
     votes.push({ voter, candidate })
   }
 
-  addLeader(id: number, term: number, line: LogLine, isProven: boolean): void {
+  addLeader(server: number, term: number, line: LogLine, isProven: boolean): void {
     const { winners } = this.addTerm(term, line)
-    const { time, server } = line.event
-    const position = { row: line.row, time, isOwnLine: server === id }
-    const known = winners.find((winner) => winner.id === id)
+    const { row, event } = line
+    const { time } = event
+    const isOwnLine = event.server === server
+    const known = winners.find((winner) => winner.server === server)
     if (known) {
       known.isProven ||= isProven
-      if (position.isOwnLine && !known.isOwnLine) Object.assign(known, position)
+      if (isOwnLine && !known.isOwnLine) Object.assign(known, { row, time, isOwnLine })
       return
     }
-    this.addCandidate(id, term, line)
-    const isLatest = term > this.tracker.term
-    const outage = isLatest ? this.tracker.outage(id, time) : UNKNOWN_OUTAGE
-    winners.push({ id, isProven, ...position, ...outage })
-    if (isLatest) this.tracker = new OutageTracker(id, term)
+    this.addCandidate(server, term, line)
+    winners.push({ term, server, isWon: true, row, time, isOwnLine, isProven })
+    this.explainer.addLeader?.(server, term, line)
   }
 
   finish(name: ServerName): TermSummary[] {
-    return [...this.terms]
+    const terms = [...this.terms]
       .filter(([number, { winners }]) => number > 0 || winners.length > 0)
       .sort(([a], [b]) => a - b)
-      .flatMap(([number, term]) => summarize(number, term, name))
+    const all = terms.flatMap(([, facts]) => electionsOf(facts))
+    const explanations = this.explainer.explain(all, name)
+    let next = 0
+    return terms.flatMap(([term, facts]): TermSummary[] => {
+      const { row, time, votes } = facts
+      const blank = { term, leader: null, row, time, voters: [], leaderlessMs: null }
+      const elections = electionsOf(facts)
+      if (elections.length === 0) return [{ ...blank, cause: null }]
+      return elections.map((election) => {
+        const {
+          cause,
+          leaderlessMs = null,
+          isLowerBound = false,
+        } = explanations[next++] ?? {}
+        const why = {
+          cause: cause?.text ?? NO_CAUSE,
+          causeRows: [...new Set(cause?.rows)].sort((a, b) => a - b),
+        }
+        if (!election.isWon) return { ...blank, ...why }
+        const voters = votes
+          .filter(({ candidate }) => candidate === election.server)
+          .map(({ voter }) => voter)
+          .sort((a, b) => a - b)
+          .map(name)
+        const { row, time, server } = election
+        const leader = name(server)
+        return { term, leader, row, time, voters, leaderlessMs, isLowerBound, ...why }
+      })
+    })
   }
 }
 
-function summarize(term: number, facts: Term, name: ServerName): TermSummary[] {
-  const { row, time, winners, votes, campaigns } = facts
-  if (winners.length === 0) {
-    const cause = campaigns[0]?.cause ?? null
-    return [{ term, leader: null, row, time, voters: [], leaderlessMs: null, cause }]
-  }
+function electionsOf({ winners, campaigns, votes }: Term): readonly Election[] {
+  if (winners.length === 0) return campaigns.slice(0, 1)
   // An inferred term that contradicts a logged one was inferred wrongly.
   const proven = winners.filter(({ isProven }) => isProven)
-  return (proven.length > 0 ? proven : winners).map((winner) => ({
-    term,
-    leader: name(winner.id),
-    row: winner.row,
-    time: winner.time,
-    voters: votes
-      .filter(({ candidate }) => candidate === winner.id)
-      .map(({ voter }) => voter)
-      .sort((a, b) => a - b)
-      .map(name),
-    leaderlessMs: winner.leaderlessMs,
-    isLowerBound: winner.isLowerBound,
-    cause: campaigns.find(({ candidate }) => candidate === winner.id)?.cause ?? null,
-  }))
+  return (proven.length > 0 ? proven : winners).map((winner) =>
+    winner.isOwnLine || votes.some(({ candidate }) => candidate === winner.server)
+      ? winner
+      : { ...winner, isHearsay: true },
+  )
 }

@@ -1,7 +1,7 @@
 import type { TermSummary } from '../shared/analysis.ts'
 import { escapeControlChars } from '../shared/text.ts'
-import { h, listen } from './dom.ts'
-import { durationText, memberName } from './labels.ts'
+import { button, h, listen } from './dom.ts'
+import { durationText, laneName, memberName, rowText } from './labels.ts'
 import type { Timeline } from './timeline.ts'
 
 const PAGE_SIZE = 100
@@ -25,6 +25,7 @@ export class TermList {
   private readonly select: (row: number) => void
   private readonly list = h('ol', { class: 'term-list', 'aria-label': 'Terms' })
   private readonly pages = h('select', { 'aria-label': 'Range of terms' })
+  private readonly causeLines = h('div', { class: 'cause-lines' })
   private terms: readonly TermSummary[] = []
   private buttons: HTMLElement[] = []
   private page = -1
@@ -97,13 +98,41 @@ export class TermList {
     this.page = page
     this.pages.selectedIndex = page
     const start = page * PAGE_SIZE
-    this.buttons = this.terms.slice(start, start + PAGE_SIZE).map((term) =>
-      listen(termButton(this.timeline, term), {
-        onclick: () => this.select(term.row),
-      }),
-    )
+    this.buttons = this.terms.slice(start, start + PAGE_SIZE).map((term) => {
+      const item = termButton(this.timeline, term)
+      return listen(item, { onclick: (event) => this.open(term, item, event) })
+    })
     this.list.replaceChildren(...this.buttons.map((item) => h('li', {}, item)))
     this.list.scrollTop = 0
+  }
+
+  /** Goes to a term's election, and lists the lines that its cause rests on. */
+  private open(term: TermSummary, item: HTMLElement, { target }: Event): void {
+    const { row, causeRows = [] } = term
+    this.causeLines.previousElementSibling?.setAttribute('aria-expanded', 'false')
+    this.causeLines.remove()
+    this.select(row)
+    if (causeRows.length === 0) return
+    this.causeLines.replaceChildren(...causeRows.map((row) => this.causeLine(row)))
+    item.after(this.causeLines)
+    item.setAttribute('aria-expanded', 'true')
+    // On a phone, selecting a row scrolls away from the summary.
+    if ((target as Element).closest('.term-cause'))
+      this.causeLines.scrollIntoView({ block: 'nearest' })
+  }
+
+  private causeLine(row: number): HTMLElement {
+    const { timeline } = this
+    const author = laneName(timeline, timeline.lane[row] ?? 0)
+    const [, , message] = rowText(timeline, row)
+    const link = button(
+      `${timeline.clock.label(row)} ${author}`,
+      () => this.select(row),
+      {
+        title: 'Go to this line',
+      },
+    )
+    return h('p', { class: 'evidence' }, link, ' ', h('code', {}, message))
   }
 
   private onKey(event: KeyboardEvent): void {
@@ -126,11 +155,12 @@ function termButton(timeline: Timeline, summary: TermSummary): HTMLElement {
     ...(voters.length > 0 ? [votes] : []),
     ...(leaderlessMs ? [`leaderless for ${bound}${durationText(leaderlessMs)}`] : []),
   ]
-  const note = (text: string) =>
-    h('span', { class: 'term-note' }, escapeControlChars(text))
+  const hasLines = (summary.causeRows?.length ?? 0) > 0
+  const note = (text: string, style = '') =>
+    h('span', { class: `term-note${style}` }, escapeControlChars(text))
   return h(
     'button',
-    { type: 'button' },
+    { type: 'button', ...(hasLines && { 'aria-expanded': 'false' }) },
     h('span', { class: `term-number term-${term % TERM_COLORS}` }, `Term ${term}`),
     h(
       'span',
@@ -140,7 +170,7 @@ function termButton(timeline: Timeline, summary: TermSummary): HTMLElement {
       timeline.evidenceRows.has(row) ? h('span', { class: 'mark' }, 'violation') : null,
     ),
     h('small', {}, timeline.clock.label(row)),
-    cause === null ? null : note(`Cause: ${cause}`),
-    ...facts.map(note),
+    cause === null ? null : note(`Cause: ${cause}`, hasLines ? ' term-cause' : ''),
+    ...facts.map((fact) => note(fact)),
   )
 }

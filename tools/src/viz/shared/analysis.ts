@@ -30,7 +30,10 @@ export interface TermSummary {
   readonly leaderlessMs: number | null
   /** The log doesn't show when the last leader was lost, so it may have been longer. */
   readonly isLowerBound?: boolean
+  /** Null if the log shows no election in this term. */
   readonly cause: string | null
+  /** The rows that the cause rests on, in order. None if the log doesn't show a cause. */
+  readonly causeRows?: readonly number[]
 }
 
 export interface Analysis {

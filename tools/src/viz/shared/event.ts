@@ -8,6 +8,36 @@ import type {
   TestLogLine,
 } from '../../testlog/event.ts'
 
+/** What a line of a cluster's log may contribute to explaining an election. */
+export type ClueKind =
+  // About the server that wrote the line.
+  | 'timeout'
+  | 'transfer'
+  | 'stepDownRequest'
+  | 'shutdown'
+  | 'sealed'
+  | 'exit'
+  | 'lostQuorum'
+  | 'higherTerm'
+  | 'lateHeartbeat'
+  | 'slowDisk'
+  | 'forced'
+  // About `peer`.
+  | 'removed'
+  | 'lostLeader'
+  | 'connected'
+  | 'disconnected'
+  | 'refused'
+  | 'unresponsive'
+
+export interface Clue<Id> {
+  readonly kind: ClueKind
+  /** On a timeout: the leader that fell silent. On `higherTerm`: who had that term. */
+  readonly peer?: Id | undefined
+  /** How long the server was held up. On a timeout: how long its leader was silent. */
+  readonly stallMs?: number | undefined
+}
+
 /** What a reader knows about a line beyond the fields of the test log. */
 export interface RaftFacts<Id> {
   /** The term comes from an earlier line, so it cannot prove a violation. */
@@ -22,6 +52,7 @@ export interface RaftFacts<Id> {
   readonly voteFrom?: Id
   /** Why a leader steps down or an election starts, such as "leadership transfer". */
   readonly electionCause?: string
+  readonly clue?: Clue<Id>
 }
 
 /** The position of a line in the input. Lines start at 1. */
@@ -38,6 +69,8 @@ export interface RunEvent extends TestLogLine, RaftFacts<number> {
   readonly isGuess?: boolean
   /** An assertion failed on this line. */
   readonly isFailure?: boolean
+  /** The timestamp has only whole seconds. */
+  readonly isTimeCoarse?: boolean
 }
 
 export type { EventName, Fault, LoggedEntry, Role, Rpc, State, TestLogLine }

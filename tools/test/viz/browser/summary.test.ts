@@ -25,7 +25,7 @@ function elected(server: number, term: number): object {
 
 test('a timeline opens with its terms, and s returns to them', async () => {
   const page = await open(await writeTimelinePage('summary', eventfulLog()))
-  const terms = page.locator('.term-list button')
+  const terms = page.locator('.term-list li > button')
   expect(await textOf(terms.first())).toMatch(/Term 1\s+★ Server \d.*votes from/is)
   expect(await textOf(page.locator('aside'))).not.toContain('Unknown')
   expect(await page.locator('.status').allTextContents()).toEqual(['pass'])
@@ -38,12 +38,31 @@ test('a timeline opens with its terms, and s returns to them', async () => {
   expect(await textOf(selectedRow(page))).toContain('becomes Leader of term 1')
 })
 
+test('clicking a cause lists its lines, which lead to the timeline', async () => {
+  const viewport = { width: 390, height: 844 }
+  const page = await open(await writeTimelinePage('causes', eventfulLog()), { viewport })
+  await page.keyboard.press('s')
+  await page
+    .getByText(/Cause: server \d was isolated at 550 ms/)
+    .first()
+    .click()
+  const lines = page.locator('.cause-lines .evidence')
+  expect(await textOf(lines.first())).toMatch(/server \d is disconnected/)
+  expect(await textOf(lines.nth(1))).toContain('times out')
+  const { y = -1 } = (await lines.first().boundingBox()) ?? {}
+  expect(y > 0 && y < viewport.height).toBe(true)
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
+  expect(await seriousAccessibilityProblems(page)).toEqual([])
+  await lines.first().getByRole('button').click()
+  expect(await textOf(selectedRow(page))).toMatch(/isolated|disconnected/)
+})
+
 test('thousands of terms are paged, and all can be reached', async () => {
   const elections = Array.from({ length: 3000 }, (_, i) => elected(i % 3, i + 1))
   const page = await open(
     await writeTimelinePage('terms', logOf(START, ...elections, PASS)),
   )
-  const terms = page.locator('.term-list button')
+  const terms = page.locator('.term-list li > button')
   expect(await terms.count()).toBe(100)
   for (const key of ['s', 'End', 'Enter']) await page.keyboard.press(key)
   expect(await textOf(selectedRow(page))).toContain('3000')

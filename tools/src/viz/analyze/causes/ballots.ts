@@ -1,0 +1,102 @@
+/** What became of the vote requests of each term, to tell why nobody won it. */
+import type { LogLine } from '../findings.ts'
+import { type Cause, joinCauses } from './explainer.ts'
+
+type Fate = 'lost' | 'rejected' | 'replyLost' | 'unanswered' | 'granted'
+
+interface Request {
+  readonly candidate: number
+  readonly voter: number
+  readonly term: number
+  fate: Fate
+  /** Rejected by a server that was in the same term. */
+  isOutvoted?: boolean
+  row: number
+}
+
+/** For one request, and for several. */
+const FATES: readonly (readonly [Fate, string, string])[] = [
+  ['lost', 'request was lost', 'requests were lost'],
+  ['rejected', 'request was rejected', 'requests were rejected'],
+  ['replyLost', 'reply was lost', 'replies were lost'],
+  ['unanswered', 'request got no reply in time', 'requests got no reply in time'],
+]
+
+export class Ballots {
+  private readonly terms = new Map<number, Request[]>()
+  /** By candidate and RPC ID: the requests of the campaigns that are still running. */
+  private readonly running = new Map<number, Map<string, Request>>()
+  /** By term and candidate. */
+  private readonly crashes = new Map<string, Cause>()
+
+  add({ event, row }: LogLine): void {
+    const { rpc, server, term, role, fault } = event
+    if (fault?.kind === 'crash' && fault.peer !== undefined) {
+      const [request] = this.running.get(fault.peer)?.values() ?? []
+      const text = 'it crashed as a candidate'
+      if (request)
+        this.crashes.set(`${request.term} ${fault.peer}`, { text, rows: [row] })
+      this.running.delete(fault.peer)
+    }
+    if (server === undefined) return
+    if (event.event === 'role' && role !== 'Dead') this.running.delete(server)
+    if (rpc?.method !== 'RequestVote') return
+    const isRequest = rpc.kind === 'request'
+    if (isRequest && event.event === 'send') {
+      if (role !== 'Candidate' || term === undefined) return
+      const fate = 'unanswered'
+      this.addRequest(rpc.id, { candidate: server, voter: rpc.to, term, fate, row })
+      return
+    }
+    const request = this.running.get(isRequest ? rpc.from : rpc.to)?.get(rpc.id)
+    if (!request || request.fate === 'granted' || request.fate === 'rejected') return
+    if (event.event === 'drop') request.fate = isRequest ? 'lost' : 'replyLost'
+    else if (event.event !== 'receive') return
+    // A duplicate can arrive although the original was lost.
+    else if (isRequest) request.fate = 'unanswered'
+    else request.fate = rpc.args.voteGranted === true ? 'granted' : 'rejected'
+    request.isOutvoted = request.fate === 'rejected' && rpc.args.term === request.term
+    request.row = row
+  }
+
+  /** Null if the log doesn't show why. "Its" refers to the term's first candidate. */
+  whyNoWinner(term: number): Cause | null {
+    const requests = this.terms.get(term) ?? []
+    const candidates = [...new Set(requests.map(({ candidate }) => candidate))]
+    const clashes = requests.filter(
+      (one) => one.isOutvoted && candidates.includes(one.voter),
+    )
+    if (clashes.length > 0) {
+      const text = `split vote among servers ${candidates.toSorted((a, b) => a - b).join(', ')}`
+      return { text, rows: clashes.map(({ row }) => row) }
+    }
+    const causes = candidates.flatMap((id, i) => {
+      const own = requests.filter(({ candidate }) => candidate === id)
+      const cause = this.crashes.get(`${term} ${id}`) ?? summarize(own)
+      if (!cause || i === 0) return cause ?? []
+      return { ...cause, text: `server ${id} campaigned too, but ${cause.text}` }
+    })
+    return causes.length === 0 ? null : causes.reduce((a, b) => joinCauses(a, '; ', b))
+  }
+
+  private addRequest(id: string, request: Request): void {
+    const { candidate, term } = request
+    const requests = this.terms.get(term) ?? []
+    requests.push(request)
+    this.terms.set(term, requests)
+    const running = this.running.get(candidate) ?? new Map()
+    this.running.set(candidate, running.set(id, request))
+  }
+}
+
+/** What went wrong with one candidate's requests. */
+function summarize(requests: readonly Request[]): Cause | undefined {
+  const failed = requests.filter(({ fate }) => fate !== 'granted')
+  const counts = FATES.flatMap(([fate, one, many]) => {
+    const { length } = failed.filter((request) => request.fate === fate)
+    if (length === 0) return []
+    return `${length === requests.length ? 'its' : length} ${length === 1 ? one : many}`
+  })
+  const rows = failed.map(({ row }) => row)
+  return rows.length === 0 ? undefined : { text: counts.join(', '), rows }
+}

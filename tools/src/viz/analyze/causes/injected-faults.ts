@@ -1,0 +1,153 @@
+/** Which of a test's faults stood between two servers, and when. */
+import type { Fault } from '../../shared/event.ts'
+import { kindEndedBy } from '../../shared/fault-kinds.ts'
+import type { Cause } from './explainer.ts'
+
+/** Older faults are forgotten, which bounds the work per election. */
+const MAX_FAULTS = 200
+
+export interface InjectedFault extends Fault {
+  readonly row: number
+  readonly start: number
+  /** Infinity while it lasts. */
+  end: number
+}
+
+/** The faults that stop messages, rather than delay or lose some of them. */
+const BLOCKING = new Set([
+  'crash',
+  'pause',
+  'disconnect',
+  'partition',
+  'cut',
+  'drop-calls',
+])
+
+export class InjectedFaults {
+  private readonly faults: InjectedFault[] = []
+  private startTime: number | undefined
+
+  /** False for a live server's log, which may begin and end anywhere. */
+  get isTest(): boolean {
+    return this.startTime !== undefined
+  }
+
+  startTest(time: number): void {
+    this.startTime ??= time
+  }
+
+  /** Such as " at 200 ms", on the same clock as the timeline's rows. */
+  at(time: number, word = 'at'): string {
+    if (this.startTime === undefined) return ''
+    return ` ${word} ${Math.round(time - this.startTime).toLocaleString('en')} ms`
+  }
+
+  cause(fault: InjectedFault): Cause {
+    const { start, end, row } = fault
+    const until = end === Infinity ? '' : this.at(end, 'until')
+    const text = `${describeFault(fault)}${this.at(start)}${until && ` (${until.trim()})`}`
+    return { text, rows: [row] }
+  }
+
+  add(fault: Fault, row: number, time: number): void {
+    for (const known of this.faults) {
+      if (known.end === Infinity && ends(fault, known)) known.end = time
+    }
+    if (fault.kind === 'heal' || kindEndedBy(fault) !== null) return
+    if (this.faults.some((known) => known.end === Infinity && repeats(fault, known)))
+      return
+    if (this.faults.push({ ...fault, row, start: time, end: Infinity }) <= MAX_FAULTS)
+      return
+    const oldest = this.faults.findIndex(({ end }) => end !== Infinity)
+    this.faults.splice(Math.max(0, oldest), 1)
+  }
+
+  /** The faults, past and present, that stop requests from one server to another. */
+  blocking(from: number, to: number): InjectedFault[] {
+    return this.faults.filter(
+      (fault) => BLOCKING.has(fault.kind) && affects(fault, from, to),
+    )
+  }
+
+  /** The faults that can make such a request late, or lose it by chance. */
+  slowing(from: number, to: number): InjectedFault[] {
+    return this.faults.filter(
+      (fault) => !BLOCKING.has(fault.kind) && affects(fault, from, to),
+    )
+  }
+
+  /** A fault that now keeps a server from getting a peer's reply, if there is one. */
+  separating(server: number, peer: number): InjectedFault | undefined {
+    const replies = this.blocking(peer, server).filter(
+      ({ kind }) => kind !== 'drop-calls',
+    )
+    return [...this.blocking(server, peer), ...replies].find(
+      ({ end }) => end === Infinity,
+    )
+  }
+}
+
+function isSameTarget(a: Fault, b: Fault): boolean {
+  return a.peer === b.peer && a.from === b.from && a.to === b.to
+}
+
+function repeats(fault: Fault, known: Fault): boolean {
+  return fault.kind === known.kind && isSameTarget(fault, known)
+}
+
+function ends(fault: Fault, known: Fault): boolean {
+  const { kind } = fault
+  if (kind === 'heal') return known.kind === 'partition' || known.kind === 'cut'
+  if (!isSameTarget(fault, known)) return false
+  if (kind === 'crash') return known.kind === 'pause'
+  const isReplaced = kind === 'partition' || kind === 'clock'
+  return known.kind === (isReplaced ? kind : kindEndedBy(fault))
+}
+
+function affects(fault: Fault, from: number, to: number): boolean {
+  const { kind, peer, groups, rate = 1 } = fault
+  if (groups) {
+    const [sender, receiver] = [from, to].map((id) =>
+      groups.find((group) => group.includes(id)),
+    )
+    return sender !== undefined && receiver !== undefined && sender !== receiver
+  }
+  if (fault.from !== undefined) return fault.from === from && fault.to === to
+  if (kind === 'drop-calls') return peer === from && from !== to
+  if (kind === 'clock') return peer === (rate < 1 ? from : to)
+  return peer === undefined || peer === from || peer === to
+}
+
+/** Says that a fault began. */
+export function describeFault(fault: Fault): string {
+  const { kind, peer, from, to, groups = [], rate, label = kind } = fault
+  const server = `server ${peer}`
+  const link = `the link from ${from} to ${to}`
+  const sides = groups.filter((ids) => ids.length > 0)
+  switch (kind) {
+    case 'crash':
+      return `${server} crashed`
+    case 'pause':
+      return `${server} was paused`
+    case 'disconnect':
+      return `${server} was isolated`
+    case 'partition':
+      return `the network was partitioned into ${sides.map((ids) => `{${ids.join(', ')}}`).join(' ')}`
+    case 'cut':
+      return `${link} was cut`
+    case 'drop-calls':
+      return `${server} began to lose its requests`
+    case 'unreliable':
+      return 'the network became unreliable'
+    case 'clock':
+      return `${server}'s clock was set to ${rate}× speed`
+    case 'slow-link':
+      return `${link} became slow`
+    case 'slow-machine':
+      return `${server} became slow`
+    case 'slow-disk':
+      return `${server}'s disk became slow`
+    default:
+      return `the fault "${label}" began`
+  }
+}

@@ -1,0 +1,276 @@
+/** Decides from the lines about one change of leader what happened to the old one. */
+import type { Election } from './explainer.ts'
+import type { Mark, MarkKind, Reign } from './marks.ts'
+import { MAX_TIMEOUT_MS, type Search } from './search.ts'
+
+/** Lines of different servers that are closer than this may be in either order. */
+const JITTER_MS = 1000
+/** Shorter stalls are routine, and below the usual election timeouts. */
+const MIN_STALL_MS = 500
+/** A transfer either completes or is aborted within an election timeout. */
+const MAX_TRANSFER_MS = 5000
+
+export interface Change {
+  readonly leader: number
+  /** Undefined if the log doesn't show its election. */
+  readonly term: number | undefined
+  readonly reign: Reign
+  /** The leader's marks just after its reign ended. */
+  readonly aftermath: readonly Mark[]
+  /** The other servers' marks about it, until shortly after the election. */
+  readonly reports: readonly Mark[]
+  readonly search: Search
+  readonly election: Election
+}
+
+export interface Start {
+  readonly time: number
+  /** The leader may have been lost earlier. */
+  readonly isLowerBound: boolean
+}
+
+export interface Loss {
+  readonly text: string
+  readonly marks: readonly (Mark | undefined)[]
+  /** When the leader was lost, if these lines show it. */
+  readonly start?: Start | undefined
+}
+
+/** The first that applies wins. What a leader says of itself beats what others see. */
+const RULES: readonly ((change: Change) => Loss | undefined)[] = [
+  resigned,
+  stalled,
+  wokeUpLate,
+  steppedDown,
+  died,
+  vanished,
+]
+
+export function explainLoss(change: Change): Loss | undefined {
+  for (const rule of RULES) {
+    const loss = rule(change)
+    if (loss) return loss
+  }
+  return undefined
+}
+
+export function startAt(
+  mark: Mark | undefined,
+  isLowerBound = false,
+): Start | undefined {
+  if (!mark) return undefined
+  const { time, slackMs } = mark
+  return { time: time + slackMs, isLowerBound: isLowerBound || slackMs > 0 }
+}
+
+const ofKind = (marks: readonly Mark[], ...kinds: MarkKind[]): Mark[] =>
+  marks.filter(({ kind }) => kinds.includes(kind))
+
+const precedes = (mark: Mark | undefined, { time }: Election): mark is Mark =>
+  mark !== undefined && mark.time <= time + JITTER_MS
+
+/** The mark at which the leader gave up its role while it was running. */
+function stepDown({ reign: { end }, election }: Change): Mark | undefined {
+  return end?.kind !== 'start' && precedes(end, election) ? end : undefined
+}
+
+/** When the other servers missed the leader. */
+function missedAt({ search, election }: Change): number {
+  const { onset } = search
+  return onset && !election.isHearsay ? onset.time : election.time
+}
+
+/** A shutdown, a removal or an operator's request, with or without a transfer. */
+function resigned(change: Change): Loss | undefined {
+  const transfer = findTransfer(change)
+  const reason = findResignation(change, transfer.length > 0)
+  if (!reason && transfer.length === 0) return undefined
+  const { reign, election } = change
+  const end = stepDown(change)
+  const exit = ofKind(reign.marks, 'exit').find((mark) => precedes(mark, election))
+  const start =
+    startAt(end) ??
+    reason?.start ??
+    startAt(lostConnections(change).at(-1) ?? exit, true)
+  const marks = [...(reason?.marks ?? []), ...transfer, end]
+  if (!reason) return { text: 'leadership transfer', marks, start }
+  const suffix = transfer.length > 0 ? ' and transferred leadership' : ''
+  return { text: reason.text + suffix, marks, start }
+}
+
+function findTransfer({ reign, aftermath, search, election }: Change): Mark[] {
+  const { trigger } = search
+  if (trigger?.kind === 'timeout') return []
+  const offer = ofKind([...reign.marks, ...aftermath], 'transfer').findLast(
+    ({ time }) => Math.abs(time - election.time) <= MAX_TRANSFER_MS,
+  )
+  const isAccepted = trigger?.kind === 'transfer'
+  if (!isAccepted && search.attempts.some(({ kind }) => kind === 'timeout')) return []
+  return [...(offer ? [offer] : []), ...(isAccepted ? [trigger] : [])]
+}
+
+function findResignation(change: Change, isTransfer: boolean): Loss | undefined {
+  const { leader, reign, reports, election } = change
+  // A leader's own lines come before its transfer, whatever the clocks say.
+  const isInTime = (mark?: Mark) => mark && (isTransfer || precedes(mark, election))
+  const stops = ofKind(reign.marks, 'shutdown', 'sealed').slice(0, 2)
+  const removals = ofKind(
+    reign.isLogged
+      ? reign.marks
+      : reports.filter((mark) => !isReplayed(mark, reports)).concat(reign.marks),
+    'removed',
+  ).filter((mark) => (mark.peer ?? mark.server) === leader && isInTime(mark))
+  const [removal] = removals
+  const [stop] = stops
+  // The line about a signal may have no timestamp, so the next one has to date it.
+  if (stop && isInTime(stops.at(-1)) && !(removal && removal.row < stop.row)) {
+    const isSealed = stops.every(({ kind }) => kind === 'sealed')
+    const text = isSealed ? 'leader was sealed' : 'leader was shut down'
+    const suffix = removal ? ' and left the cluster' : ''
+    return { text: text + suffix, marks: [...stops, removal], start: startAt(removal) }
+  }
+  if (removal) {
+    const text = 'leader was removed from the cluster'
+    return { text, marks: removals, start: startAt(removal) }
+  }
+  const request = ofKind(reign.marks, 'stepDownRequest').findLast(
+    (mark) => isInTime(mark) && missedAt(change) - mark.time <= MAX_TIMEOUT_MS,
+  )
+  return request && { text: 'leader was asked to step down', marks: [request] }
+}
+
+/** A server applies old entries again as it starts, and invents some if it is forced to. */
+function isReplayed({ kind, server, time }: Mark, reports: readonly Mark[]): boolean {
+  if (kind !== 'removed') return false
+  return ofKind(reports, 'start').some(
+    (start) => start.server === server && Math.abs(time - start.time) <= MAX_TIMEOUT_MS,
+  )
+}
+
+/** The leader itself measured a delay, which spans the moment when it was missed. */
+function stalled(change: Change): Loss | undefined {
+  const { reign, aftermath, search } = change
+  const missed = Math.min(missedAt(change), stepDown(change)?.time ?? Infinity)
+  const latest = missed + (search.onset?.slackMs ?? reign.end?.slackMs ?? 0)
+  const stalls = [...reign.marks, ...aftermath].filter(
+    ({ time, stallMs = 0 }) =>
+      stallMs >= MIN_STALL_MS &&
+      time - stallMs <= latest &&
+      time >= missed - MIN_STALL_MS,
+  )
+  const [disk] = ofKind(stalls, 'slowDisk')
+  const [late] = ofKind(stalls, 'lateHeartbeat')
+  const stall = disk ?? late
+  if (!stall) return undefined
+  const { time, stallMs = 0 } = stall
+  const duration = `${Math.round(stallMs / 100) / 10} s`
+  return {
+    text: disk
+      ? `leader stalled for ${duration} on a slow disk`
+      : `leader was frozen or overloaded: its heartbeat was ${duration} late`,
+    marks: [disk, late, search.onset],
+    start: { time: time - stallMs, isLowerBound: true },
+  }
+}
+
+/** The same process still believed that it led, well after it had been replaced. */
+function wokeUpLate({ reign, search, election }: Change): Loss | undefined {
+  const { end } = reign
+  if (end?.kind !== 'follower' || !election.isWon || !reign.isLogged) return undefined
+  if (end.time + end.slackMs - election.time <= JITTER_MS) return undefined
+  return {
+    text: 'leader was unresponsive (frozen or partitioned) until after the election',
+    marks: [search.onset, end],
+  }
+}
+
+function steppedDown(change: Change): Loss | undefined {
+  const { leader, term, reign, search, election } = change
+  const end = stepDown(change)
+  const quorum = ofKind(reign.marks, 'lostQuorum').find((m) => precedes(m, election))
+  if (quorum) {
+    const start = startAt(quorum, true)
+    return { text: 'leader lost its quorum', marks: [quorum, end], start }
+  }
+  if (!end || term === undefined) return undefined
+  const start = startAt(end)
+  if (end.kind === 'stopped') return { text: 'leader stopped', marks: [end], start }
+  if (end.kind === 'follower' && end.term === term)
+    return { text: 'leader stepped down', marks: [end], start }
+  const rivals = search.attempts.filter((m) => m.server !== leader && m.row < end.row)
+  const isAlone = rivals.every(({ server }) => server === rivals[0]?.server)
+  const news = ofKind([...reign.marks, ...change.aftermath], 'higherTerm').find(
+    ({ time }) => Math.abs(time - end.time) <= JITTER_MS,
+  )
+  // Being told of the winning term is a result of the election, not its cause.
+  if (!news || !isAlone || end.time >= election.time || election.isHearsay)
+    return undefined
+  const isDisruption =
+    end.term === undefined ? rivals[0]?.kind === 'timeout' : end.term < election.term
+  if (!isDisruption) return undefined
+  const text = 'leader was deposed by a server with a higher term'
+  return { text, marks: [rivals.at(-1), news, end], start }
+}
+
+/** Connections that the leader's side closed before the timeouts, oldest first. */
+function lostConnections(change: Change): Mark[] {
+  const { reign, reports, search, election } = change
+  if (election.isHearsay) return []
+  const earliest = (search.attempts[0]?.time ?? election.time) - MAX_TIMEOUT_MS
+  const restart = reign.end?.kind === 'start' ? reign.end.time : Infinity
+  const lost = new Map<number, Mark>()
+  const stopping = new Set<number>()
+  for (const mark of reports) {
+    const { kind, server, time, row } = mark
+    if (row > (search.onset ?? election).row && time > missedAt(change)) break
+    if (kind === 'shutdown') stopping.add(server)
+    if (kind === 'start') stopping.delete(server)
+    if (time >= restart) continue
+    if (kind === 'connected' || kind === 'unresponsive') lost.delete(server)
+    if (kind === 'disconnected' && time >= earliest && !stopping.has(server))
+      lost.set(server, mark)
+  }
+  return [...lost.values()].sort((a, b) => a.row - b.row)
+}
+
+/** The leader's ports closed, and its process wrote nothing more. */
+function died(change: Change): Loss | undefined {
+  const { reign, reports, search, election } = change
+  if (election.isHearsay || (reign.end && reign.end.kind !== 'start')) return undefined
+  const lost = lostConnections(change)
+  const refusal = ofKind(reports, 'refused').find(
+    (mark) => mark.time >= missedAt(change) && precedes(mark, election),
+  )
+  const proof = lost.at(-1) ?? refusal
+  const lastSeen = reign.marks.at(-1)?.time ?? -Infinity
+  if (!proof || lastSeen > proof.time + JITTER_MS) return undefined
+  const name = reign.isLogged ? 'it' : 'the leader'
+  const sign =
+    lost.length > 0
+      ? `peers lost their connections to ${name}`
+      : `${name} refused connections`
+  return {
+    text: reign.isLogged ? `leader crashed or was killed: ${sign}` : sign,
+    marks: [...lost, refusal, search.onset, reign.end],
+    start: startAt(lost.at(-1)),
+  }
+}
+
+/** The leader logged nothing about it. A failed campaign isn't proof that it was gone. */
+function vanished(change: Change): Loss | undefined {
+  const { reign, reports, search, election } = change
+  const restart = reign.isLogged && reign.end?.kind === 'start' ? reign.end : undefined
+  const marks = [search.onset, restart]
+  if (restart && restart.time <= missedAt(change) && !election.isHearsay)
+    return { text: 'leader restarted', marks, start: startAt(restart, true) }
+  if (!election.isWon) return undefined
+  const silence = ofKind(reports, 'unresponsive').find(
+    ({ time }) => time >= missedAt(change) - MAX_TRANSFER_MS,
+  )
+  const wasUpAfter = reign.marks.some(({ time }) => time > election.time + JITTER_MS)
+  if (restart && !wasUpAfter)
+    return { text: 'leader went silent until its restart', marks }
+  if (!silence || election.isHearsay) return undefined
+  const text = 'leader was unresponsive: its peers got no answer from it'
+  return { text, marks: [search.onset, silence] }
+}

@@ -1,0 +1,322 @@
+/** Explains the elections in a test log, which records every fault and every message. */
+import type { RunEvent } from '../../shared/event.ts'
+import type { LogLine } from '../findings.ts'
+import { Ballots } from './ballots.ts'
+import {
+  type Cause,
+  type Election,
+  type Explainer,
+  type Explanation,
+  joinCauses,
+  type Outage,
+  UNKNOWN_OUTAGE,
+} from './explainer.ts'
+import {
+  describeFault,
+  type InjectedFault,
+  type InjectedFaults,
+} from './injected-faults.ts'
+
+/** An older reason, such as an aborted transfer, doesn't explain an election. */
+const STATED_LIFETIME_MS = 5000
+
+interface Moment {
+  readonly row: number
+  readonly time: number
+}
+
+interface Server {
+  /** When its latest election timeout began to run, as far as its lines show. */
+  waitingSince: number
+  timeout?: Moment | undefined
+  /** Its latest request from the current leader. */
+  heard?: Moment | undefined
+  /** A request from that leader that was lost since then. */
+  missed?: Moment | undefined
+  /** A reason to campaign other than a timeout. */
+  stated?: (Cause & { readonly time: number }) | undefined
+}
+
+interface Reign {
+  readonly leader: number
+  readonly term: number
+  readonly time: number
+  members: readonly number[] | undefined
+  lastHeard?: number
+  /** The fault that separated it from a majority, until a follower hears it again. */
+  cutOff?: InjectedFault | undefined
+  end?: { readonly time: number; readonly cause: Cause; readonly deposedBy?: number }
+}
+
+/** Something that kept heartbeats from a server, and for how much of its timeout. */
+interface Obstacle {
+  readonly cause: Cause
+  readonly ms: number
+}
+
+const rowsOf = (...moments: (Pick<Moment, 'row'> | undefined)[]): number[] =>
+  moments.flatMap((moment) => moment?.row ?? [])
+
+export class TestExplainer implements Explainer {
+  private readonly faults: InjectedFaults
+  private readonly ballots = new Ballots()
+  private readonly servers = new Map<number, Server>()
+  /** By term and server. */
+  private readonly campaigns = new Map<string, { time: number; cause: Cause | null }>()
+  private readonly outages = new Map<string, Outage>()
+  /** By term: why its first candidate campaigned. */
+  private readonly origins = new Map<number, Cause>()
+  private firstTime: number | undefined
+  private reign: Reign | undefined
+
+  /** @param faults outlive the explainer, if the cluster is restored. */
+  constructor(faults: InjectedFaults) {
+    this.faults = faults
+  }
+
+  add(line: LogLine): void {
+    const { event, row } = line
+    const { fault, time, server: id } = event
+    this.firstTime ??= time
+    if (event.event === 'test-start') this.faults.startTest(time)
+    this.ballots.add(line)
+    if (fault) {
+      this.faults.add(fault, row, time)
+      this.checkMajority()
+      const { reign } = this
+      if (fault.kind === 'crash' && reign && fault.peer === reign.leader) {
+        const text = `${describeFault(fault)}${this.faults.at(time)}`
+        // The server logs that it stops just before the simulator logs the crash.
+        if ((reign.end?.time ?? time) === time)
+          reign.end = { time, cause: { text, rows: [row] } }
+      }
+    }
+    if (id === undefined) return
+    this.addToServer(id, event, row)
+    if (id === this.reign?.leader && !this.reign.end) this.addToReign(this.reign, line)
+  }
+
+  addCampaign(candidate: number, term: number, { event }: LogLine): void {
+    const server = this.server(candidate)
+    let cause =
+      this.stated(candidate, event.time) ??
+      this.stated(this.reign?.leader, event.time) ??
+      this.explainTimeout(candidate, server)
+    // A chain of depositions would otherwise repeat its whole history in every term.
+    if (cause && !this.origins.has(term) && !this.reign?.end?.deposedBy)
+      this.origins.set(term, cause)
+    const end = this.reign?.end
+    if (cause && end?.deposedBy && !cause.text.includes(end.cause.text))
+      cause = joinCauses(cause, '; ', end.cause)
+    this.campaigns.set(`${term} ${candidate}`, { time: event.time, cause })
+    restartTimer(server, event.time)
+  }
+
+  addLeader(leader: number, term: number, { event }: LogLine): void {
+    if (term <= (this.reign?.term ?? -1)) return
+    const { time } = event
+    const key = `${term} ${leader}`
+    const known = this.leaderlessSince()
+    const since = known ?? this.campaigns.get(key)?.time ?? time
+    const leaderlessMs = Math.max(0, Math.round(time - since))
+    if (known !== undefined || leaderlessMs > 0)
+      this.outages.set(key, { leaderlessMs, isLowerBound: known === undefined })
+    this.reign = { leader, term, time, members: event.state?.members }
+    for (const server of this.servers.values()) server.heard = server.missed = undefined
+    this.checkMajority()
+  }
+
+  explain(elections: readonly Election[]): Explanation[] {
+    return elections.map(({ term, server, isWon }) => {
+      const key = `${term} ${server}`
+      let cause = this.campaigns.get(key)?.cause ?? null
+      const isWhole = this.faults.isTest
+      const failure = isWhole && !isWon ? this.ballots.whyNoWinner(term) : null
+      if (failure) {
+        const outcome = { ...failure, text: `no winner: ${failure.text}` }
+        cause = cause ? joinCauses(cause, '; ', outcome) : outcome
+      }
+      return { cause, ...(this.outages.get(key) ?? UNKNOWN_OUTAGE) }
+    })
+  }
+
+  private leaderlessSince(): number | undefined {
+    const { reign } = this
+    if (!reign) return this.faults.isTest ? this.firstTime : undefined
+    if (reign.cutOff) return Math.max(reign.time, reign.cutOff.start)
+    return reign.end?.time ?? reign.lastHeard
+  }
+
+  private server(id: number): Server {
+    const server = this.servers.get(id) ?? { waitingSince: -Infinity }
+    this.servers.set(id, server)
+    return server
+  }
+
+  private stated(id: number | undefined, time: number): Cause | undefined {
+    const stated = this.servers.get(id ?? -1)?.stated
+    return stated && time - stated.time <= STATED_LIFETIME_MS ? stated : undefined
+  }
+
+  private addToServer(id: number, event: RunEvent, row: number): void {
+    const { time, rpc, electionCause } = event
+    const server = this.server(id)
+    const { reign } = this
+    const isVote = event.event === 'vote' && event.state?.votedFor !== id
+    if (event.event === 'start' || isVote) restartTimer(server, time)
+    else if (event.event === 'timer') {
+      restartTimer(server, server.timeout?.time ?? server.waitingSince)
+      server.timeout = { row, time }
+    }
+    if (electionCause) server.stated = { text: electionCause, rows: [row], time }
+    if (rpc?.kind !== 'request') return
+    const isCurrent = (rpc.args.term ?? event.term) === event.term
+    if (event.event === 'receive' && rpc.method === 'TimeoutNow' && isCurrent) {
+      const text = `server ${rpc.from} transferred leadership to server ${id}`
+      server.stated = { text, rows: [row], time }
+    }
+    if (rpc.from !== reign?.leader || (rpc.args.term ?? event.term) !== reign.term)
+      return
+    if (rpc.method !== 'AppendEntries' && rpc.method !== 'InstallSnapshot') return
+    if (event.event === 'drop') this.server(rpc.to).missed = { row, time }
+    if (event.event !== 'receive' || (event.term ?? 0) > reign.term) return
+    restartTimer(server, time)
+    server.heard = { row, time }
+    server.missed = undefined
+    reign.lastHeard = time
+    if (reign.cutOff && !reign.end && !this.majorityFault(reign))
+      reign.cutOff = undefined
+  }
+
+  private addToReign(reign: Reign, { event, row }: LogLine): void {
+    const { role, term = reign.term, time, state } = event
+    const { leader } = reign
+    if (state?.members && state.members.join() !== reign.members?.join()) {
+      reign.members = state.members
+      this.checkMajority()
+    }
+    if (event.event !== 'start' && (role === undefined || role === 'Leader')) return
+    const server = this.server(leader)
+    const end = (verb: string): Cause => ({
+      text: `server ${leader} ${verb}${this.faults.at(time)}`,
+      rows: [row],
+    })
+    const { cutOff } = reign
+    const stated = this.stated(leader, time)
+    if (event.event === 'start') reign.end = { time, cause: end('restarted') }
+    else if (role === 'Dead') reign.end = { time, cause: end('stopped') }
+    else if (stated) reign.end = { time, cause: stated }
+    else if (term > reign.term) {
+      reign.end = { time, cause: end(`was deposed by term ${term}`), deposedBy: term }
+    } else if (reign.members?.includes(leader) === false) {
+      reign.end = { time, cause: end('left the cluster') }
+    } else if (cutOff) {
+      reign.end = {
+        time,
+        cause: andThen(this.faults.cause(cutOff), end('stepped down')),
+      }
+    } else reign.end = { time, cause: this.withSlowness(end('stepped down'), reign) }
+    restartTimer(server, time)
+  }
+
+  /** A leader's own slowness, or the network's, may be why its quorum didn't respond. */
+  private withSlowness(cause: Cause, { leader }: Reign): Cause {
+    const fault = [...this.servers.keys()]
+      .flatMap((id) =>
+        this.faults.slowing(leader, id).concat(this.faults.slowing(id, leader)),
+      )
+      .find(({ kind, end }) => end === Infinity && kind !== 'clock')
+    return fault ? joinCauses(cause, ' after ', this.faults.cause(fault)) : cause
+  }
+
+  private checkMajority(): void {
+    const { reign } = this
+    if (reign && !reign.end) reign.cutOff ??= this.majorityFault(reign)
+  }
+
+  /** The latest of the faults that leave the leader without a majority, if they do. */
+  private majorityFault({ leader, members }: Reign): InjectedFault | undefined {
+    const voters = members ?? [...this.servers.keys()]
+    const faults = voters
+      .flatMap((id) => (id === leader ? [] : (this.faults.separating(leader, id) ?? [])))
+      .sort((a, b) => a.start - b.start)
+    return faults[Math.ceil(voters.length / 2) - 1]
+  }
+
+  private explainTimeout(id: number, server: Server): Cause | null {
+    const { timeout, heard, missed } = server
+    if (!timeout) return null
+    const { reign } = this
+    const timedOut = { text: `server ${id} timed out`, rows: [timeout.row] }
+    const detail = (text: string, line?: Moment) =>
+      joinCauses(timedOut, ' ', { text, rows: rowsOf(line) })
+    if (!reign) {
+      return this.faults.isTest ? detail('with no leader yet') : timedOut
+    }
+    const since = Math.max(server.waitingSince, reign.time)
+    const [blocker] = this.obstacles(id, reign, since, timeout.time)
+    if (blocker) {
+      const { cause: ending, deposedBy = -1 } = reign.end ?? {}
+      const origin = blocker.cause === ending ? this.origins.get(deposedBy) : undefined
+      const cause = andThen(blocker.cause, timedOut)
+      return origin ? joinCauses(origin, '; ', cause) : cause
+    }
+    const leader = `server ${reign.leader}`
+    const isLost = missed !== undefined && missed.time >= since
+    const slow = this.faults
+      .slowing(reign.leader, id)
+      .find(
+        (fault) =>
+          (!isLost || fault.kind === 'unreliable') &&
+          2 * overlap(fault, since, timeout.time) > timeout.time - since,
+      )
+    const cause = isLost
+      ? detail(`after heartbeats from ${leader} were lost`, missed)
+      : heard
+        ? detail(
+            `${Math.round(timeout.time - heard.time)} ms after it last heard ${leader}`,
+            heard,
+          )
+        : id === reign.leader
+          ? timedOut
+          : detail(`before it heard from ${leader}`)
+    return slow ? andThen(this.faults.cause(slow), cause) : cause
+  }
+
+  /** Longest first. Empty unless they silenced the leader for most of the timeout. */
+  private obstacles(id: number, reign: Reign, from: number, to: number): Obstacle[] {
+    const { leader, end } = reign
+    const obstacles = this.faults
+      .blocking(leader, id)
+      .filter(({ start }) => start < (end?.time ?? Infinity) && id !== leader)
+      .map((fault) => ({
+        cause: this.faults.cause(fault),
+        ms: overlap(fault, from, to),
+      }))
+    if (end) obstacles.push({ cause: end.cause, ms: to - Math.max(from, end.time) })
+    const total = obstacles.reduce((sum, { ms }) => sum + Math.max(0, ms), 0)
+    return total > 0 && 2 * total >= to - from
+      ? obstacles.sort((a, b) => b.ms - a.ms)
+      : []
+  }
+}
+
+function restartTimer(server: Server, time: number): void {
+  server.waitingSince = time
+  server.timeout = server.stated = undefined
+}
+
+function overlap({ start, end }: InjectedFault, from: number, to: number): number {
+  return Math.max(0, Math.min(end, to) - Math.max(start, from))
+}
+
+/** Joins two clauses, and names their subject only once if they share it. */
+function andThen(first: Cause, second: Cause): Cause {
+  if (first.text.includes(' and ')) return joinCauses(first, '; then ', second)
+  const [subject] = /^server \d+ /.exec(second.text) ?? []
+  if (!subject || !first.text.startsWith(subject))
+    return joinCauses(first, ', and ', second)
+  const verb = second.text.slice(subject.length)
+  const hadLed = /crashed|deposed|stepped|stopped|left/.test(first.text)
+  return joinCauses(first, hadLed ? ' and later ' : ' and ', { ...second, text: verb })
+}
