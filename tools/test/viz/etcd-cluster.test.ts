@@ -3,6 +3,7 @@
 /** Records a real etcd cluster and compares the analysis with etcd's own status API. */
 import { appendFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { execa } from 'execa'
 import { expect, test } from 'vitest'
@@ -10,6 +11,7 @@ import { eventually } from '../../bench/benchmark.ts'
 import type { KvCluster } from '../../bench/clusters.ts'
 import { etcdVersion, fetchEtcdStatus, startEtcd } from '../../bench/etcd.ts'
 import { installWithApt } from '../../src/cli/apt.ts'
+import { summarizeFiles } from './cluster-logs.ts'
 import { folder } from './logs.ts'
 
 interface Leader {
@@ -23,19 +25,33 @@ if (etcdVersion() === null) {
   await installWithApt('Installing etcd-server with apt-get …', ['etcd-server'])
 }
 
-/** Each member is named after its index. */
-function waitForLeader(cluster: KvCluster): Promise<Leader> {
+/**
+ * Each member is named after its index.
+ *
+ * @param except a member that can't respond.
+ */
+function waitForLeader(cluster: KvCluster, except?: string): Promise<Leader> {
   const polling = { everyMs: 50, forMs: 60_000 }
+  const addresses = cluster.addresses.filter((address) => address !== except)
   return eventually('etcd has no stable leader', polling, async () => {
-    const address = await cluster.leader()
+    const statuses = await Promise.all(addresses.map(fetchEtcdStatus))
+    const address =
+      addresses[statuses.findIndex(({ id, leader }) => id && id === leader)]
+    if (address === undefined) return null
     // The status shows the term of the last applied entry, so apply one first.
-    const body = JSON.stringify({ key: btoa('key') })
-    const response = await fetch(`http://${address}/v3/kv/put`, { method: 'POST', body })
-    await response.text()
+    const isApplied = await post(address, 'kv/put', { key: btoa('key') })
     const { id, leader, term } = await fetchEtcdStatus(address)
-    if (!response.ok || id === undefined || id !== leader) return null
+    if (!isApplied || id === undefined || id !== leader) return null
     return { term: Number(term), server: `${cluster.addresses.indexOf(address)}` }
   })
+}
+
+async function post(address: string, path: string, body: object): Promise<boolean> {
+  const request = { method: 'POST', body: JSON.stringify(body) }
+  return fetch(`http://${address}/v3/${path}`, request).then(
+    async (response) => (await response.text()) !== '' && response.ok,
+    () => false,
+  )
 }
 
 async function recordFailover(
@@ -88,3 +104,78 @@ test.skipIf(etcdVersion() === null).each([
     ],
   })
 })
+
+type Fault = (cluster: KvCluster, leader: string) => Promise<void>
+
+function stopAndRestart(signal: 'SIGKILL' | 'SIGTERM'): Fault {
+  return async (cluster, leader) => {
+    await cluster.kill(leader, signal)
+    await waitForLeader(cluster, leader)
+    await cluster.restart(leader)
+  }
+}
+
+async function freeze(cluster: KvCluster, leader: string): Promise<void> {
+  // `kill` sends any signal, but resolves only when the process exits.
+  const send = cluster.kill as (address: string, signal: string) => Promise<void>
+  void send(leader, 'SIGSTOP')
+  await waitForLeader(cluster, leader)
+  // The default logger has whole seconds, so a shorter wait could look like none.
+  await sleep(2500)
+  void send(leader, 'SIGCONT')
+  await eventually(
+    'the leader did not step down',
+    { everyMs: 50, forMs: 60_000 },
+    async () => {
+      const { id, leader: known } = await fetchEtcdStatus(leader)
+      return (known !== undefined && known !== id) || null
+    },
+  )
+}
+
+async function remove(cluster: KvCluster, leader: string): Promise<void> {
+  const { id } = await fetchEtcdStatus(leader)
+  // The member may exit before it responds.
+  await post(leader, 'cluster/member/remove', { ID: id })
+  await waitForLeader(cluster, leader)
+}
+
+const FAULTS: readonly (readonly [Fault, RegExp])[] = [
+  [stopAndRestart('SIGKILL'), /^leader crashed or was killed/],
+  [freeze, /frozen|stalled/],
+  [stopAndRestart('SIGTERM'), /^leader was shut down/],
+  [remove, /^leader was removed/],
+]
+
+test.skipIf(etcdVersion() === null).each([
+  ['default logger', []],
+  ['zap', ['--logger', 'zap']],
+])(
+  'tells a killed, frozen, stopped and removed leader apart (needs etcd): %s',
+  { timeout: 240_000 },
+  async (_, args) => {
+    const directory = folder()
+    const files = ['a', 'b', 'c'].map((name) => join(directory, `${name}.log`))
+    // Pre-votes and a long timeout keep a busy machine from causing its own elections.
+    const calm = ['--pre-vote', '--election-timeout', '2000']
+    const flags = ['--log-level', 'info', '--strict-reconfig-check=false', ...calm]
+    const cluster = await startEtcd([...flags, ...args], files)
+    const victims: Leader[] = []
+    try {
+      for (const [inject] of FAULTS) {
+        const victim = await waitForLeader(cluster)
+        victims.push(victim)
+        await inject(cluster, cluster.addresses[Number(victim.server)] ?? '')
+      }
+    } finally {
+      await cluster.stop()
+    }
+    const logs = files.map((file) => [file, readFileSync(file, 'utf8')])
+    const [page] = await summarizeFiles(Object.fromEntries(logs))
+    const causes = victims.map(
+      (victim) =>
+        page?.terms.find(({ term, leader }) => leader && term > victim.term)?.cause,
+    )
+    expect(causes).toEqual(FAULTS.map(([, cause]) => expect.stringMatching(cause)))
+  },
+)

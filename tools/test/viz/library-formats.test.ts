@@ -117,6 +117,52 @@ describe('etcd', () => {
     expect(provenTerms(records)).toEqual([9])
   })
 
+  const PEER = { 'remote-peer-id': 'b2' }
+  const LOST = 'lost TCP streaming connection with remote peer'
+
+  test.each<[Line, object | undefined]>([
+    ['received terminated signal, shutting down...', { kind: 'shutdown' }],
+    [{ msg: 'received signal; shutting down' }, { kind: 'shutdown' }],
+    ['removed member b2 from cluster c1', { kind: 'removed', peer: 'b2' }],
+    [
+      `${ISO}\tinfo\tmembership/cluster.go:1\tremoved member\t{"removed-remote-peer-id": "b2"}`,
+      { kind: 'removed', peer: 'b2' },
+    ],
+    [
+      'sync duration of 1m2.5s, expected less than 1s',
+      { kind: 'slowDisk', stallMs: 62_500 },
+    ],
+    [
+      { msg: 'slow fdatasync', took: '1.5s' },
+      { kind: 'slowDisk', stallMs: 1500 },
+    ],
+    [
+      'failed to send out heartbeat on time (exceeded the 100ms timeout for 20.5ms, to b2)',
+      { kind: 'lateHeartbeat', stallMs: 20.5 },
+    ],
+    [
+      'lost the TCP streaming connection with peer b2 (stream Message reader)',
+      { kind: 'disconnected', peer: 'b2' },
+    ],
+    [
+      'lost the TCP streaming connection with peer b2 (stream Message writer)',
+      undefined,
+    ],
+    [
+      { msg: LOST, ...PEER, error: 'EOF' },
+      { kind: 'disconnected', peer: 'b2' },
+    ],
+    [
+      { msg: LOST, ...PEER, error: 'i/o timeout' },
+      { kind: 'unresponsive', peer: 'b2' },
+    ],
+    [{ msg: LOST, ...PEER, error: 'context canceled' }, undefined],
+  ])('shows a line that can explain an election: %j', (line, clue) => {
+    const [record] = parse(etcd, [line])
+    expect(record?.event).toBe('note')
+    expect(record?.clue).toEqual(clue)
+  })
+
   test('tells a leadership transfer from a timeout', () => {
     const election = 'a is starting a new election at term 2'
     const records = parse(etcd, [
@@ -124,9 +170,10 @@ describe('etcd', () => {
       election,
       election,
     ])
-    expect(records.slice(1).map(({ electionCause }) => electionCause)).toEqual([
-      'leadership transfer',
-      'election timeout',
+    expect(records.map(({ clue }) => clue?.kind)).toEqual([
+      'transfer',
+      undefined,
+      'timeout',
     ])
   })
 })
@@ -184,7 +231,7 @@ describe('hashicorp', () => {
         ),
       ).toMatchObject([
         { event: 'start', time: Date.parse(ISO), timeResolutionMs: 1000 },
-        { electionCause: 'heartbeat timeout' },
+        { clue: { kind: 'timeout', peer: 'b:1' } },
         { term, votedFor: 'a:1' },
         { term, voteFrom: 'b:1' },
         { term, server: 'a:1', role: 'Leader', isTermInferred: true },
@@ -203,6 +250,38 @@ describe('hashicorp', () => {
     const records = parse(hashicorp, lines)
     expect(records.flatMap(({ serverName }) => serverName ?? [])).toEqual(['east'])
     expect(records[3]).toMatchObject({ role: 'Leader', term: 8, time: Date.parse(ISO) })
+  })
+
+  test.each<[Line, string | undefined]>([
+    ['==> Vault shutdown triggered', 'shutdown'],
+    ['==> Caught signal: interrupt', 'shutdown'],
+    [`${ISO} [INFO]  agent: Caught: signal=terminated`, 'shutdown'],
+    [{ '@message': 'Caught', signal: 'terminated' }, 'shutdown'],
+    [`${ISO} [INFO]  agent: Caught: signal=hangup`, undefined],
+    [`${ISO} [INFO]  core: marked as sealed`, 'sealed'],
+    [
+      { '@message': 'stepping down from active operation to standby' },
+      'stepDownRequest',
+    ],
+    ['removed ourself, transitioning to follower', 'removed'],
+  ])('finds the reason to resign in %j', (line, kind) => {
+    expect(parse(hashicorp, [line])[0]?.clue?.kind).toBe(kind)
+  })
+
+  test.each<Line>([
+    'failed to make requestVote RPC: target="{Voter west b:1}" error="connection refused"',
+    'failed to heartbeat to: peer=b:1 backoff time=10ms error="connection refused"',
+    'Failed to heartbeat to b:1: dial tcp b:1: connection refused',
+    {
+      '@message': 'failed to appendEntries to',
+      error: 'connection refused',
+      peer: { Address: 'b:1' },
+    },
+  ])('reports a refused connection once: %j', (line) => {
+    expect(parse(hashicorp, [line, line]).map(({ clue }) => clue)).toEqual([
+      { kind: 'refused', peer: 'b:1' },
+      undefined,
+    ])
   })
 
   test('does not guess the winner when servers share a log', () => {

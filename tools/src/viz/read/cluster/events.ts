@@ -65,6 +65,12 @@ export class EventConverter {
     if (knownLeader !== undefined) event.knownLeader = numbers.get(knownLeader)
     if (voteFrom !== undefined) event.voteFrom = numbers.get(voteFrom)
     if (electionCause) event.electionCause = electionCause
+    if (record.timeResolutionMs === 1000) event.isTimeCoarse = true
+    if (record.clue) {
+      const { kind, peer, stallMs } = record.clue
+      // A clue may name a server that has no lines, and that isn't a column.
+      event.clue = { kind, stallMs, peer: peer ? numbers.get(peer) : undefined }
+    }
   }
 
   private createRpc(

@@ -1,6 +1,8 @@
 /** The logs of hashicorp/raft (Consul, Nomad, Vault and others), as text or hclog JSON. */
+import type { ClueKind } from '../../shared/event.ts'
 import type { Fields } from '../ndjson.ts'
 import type { LogFormat, LogRecord, StreamParser } from './format.ts'
+import { HashicorpNames } from './hashicorp-names.ts'
 import { parseTimestamp } from './timestamp.ts'
 
 type Facts = { -readonly [Key in keyof LogRecord]?: LogRecord[Key] }
@@ -17,18 +19,20 @@ interface Rule {
 
 /** A time, a level, and the logger's names. */
 const HEADER =
-  /^\s*(?:\[[\w-]+\] )?(?:(\d[\d/:.TZ+-]+(?: [\d:.]+)?) )?\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] +(?:[\w.-]+: )*/
+  /^\s*(?:\[[\w-]+\] )?(?:(\d[\d/:.TZ+-]+(?: [\d:.]+)?) )?\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] +(?:(?!Caught:|EventMember)[\w.-]+: )*/
 const SIGNATURE =
   /Node at \S+ \[(?:Follower|Candidate|Leader)\]|\] +(?:agent\.server|nomad|storage)\.raft: |\] +raft: [Ii]nitial configuration|"@module": ?"(?:[\w.]+\.raft|nomad|agent)[".]|"@message": ?"(?:entering \w+ state|initial configuration)"|election won: (?:term=\d+ )?tally=/
 const BANNER = /^(?:==> )?(?:Starting (?:Consul|Nomad) agent|Vault server configuration)/
 const TERM = /(?: term=| in term | same term: )(\d{1,15})\b/
 /** Wording that had disappeared by the time v1.7 introduced pre-votes. */
 const LEGACY_WORDING = /\] entering |[ -]leader=/
-/** A wildcard address is the same on every server. */
-const OWN_ADDRESS =
-  /(?:Node at|Advertise Addrs: \S+ \S+ RPC:) (?!\[::\]|0\.0\.0\.0|:)([^\s;]+)/
-const PEER_ADDRESS =
-  /(?: ID:|\{Voter | from=)(\S+) (?:Address:|address=)?([^\s}=]+)(?:\}|$)/g
+const LAST_LEADER = /(?:last-leader(?:-addr)?=|timeout from )"?([^\s"]+)/
+const TARGET =
+  /(?:\{Voter \S+ |(?:target|peer)=(?!")|heartbeat to (?=\S+: ))([^\s}]+?)(?:\}|:? |$)/
+const STARTS_FROM: readonly (readonly [RegExp, Facts['startsFrom']])[] = [
+  [/^(?:found peers\.json|raft recovery initiated)/i, 'recovery'],
+  [/^(?:security barrier not initialized|attempting to join possible raft)/i, 'nothing'],
+]
 
 /** The first match wins. Most patterns cover both structured and older, plain messages. */
 const RULES: readonly Rule[] = [
@@ -60,54 +64,79 @@ const RULES: readonly Rule[] = [
   { pattern: /^duplicate requestVote for same term/i, facts: {}, term: 'own' },
   {
     pattern: /^heartbeat timeout (?:from \S+ )?reached, starting election/i,
-    facts: { event: 'timer', electionCause: 'heartbeat timeout' },
+    facts: { event: 'timer', clue: { kind: 'timeout' } },
   },
   {
     pattern: /^election timeout reached/i,
-    facts: { event: 'timer', electionCause: 'election timeout' },
+    facts: { event: 'timer', clue: { kind: 'timeout' } },
   },
-  {
-    pattern: /^failed to contact quorum/i,
-    facts: { electionCause: 'leader lost its quorum' },
-  },
-  {
-    pattern: /^starting leadership transfer/,
-    facts: { electionCause: 'leadership transfer' },
-  },
-  { pattern: /^removed ourself/i, facts: { electionCause: 'leader was removed' } },
+  clueRule('lostQuorum', /^failed to contact quorum/i),
+  clueRule(
+    'transfer',
+    /^(?:starting leadership transfer|(?:successfully )?transferred leadership)/,
+  ),
+  clueRule('removed', /^removed ourself/i),
+  clueRule(
+    'higherTerm',
+    /^(?:peer (?:\{.*\} )?has newer term|lost leadership because)/i,
+  ),
+  // These come from the program around the library.
+  clueRule(
+    'shutdown',
+    /^(?:==> )?(?:Vault shutdown triggered|Caught(?: signal)?: +(?:signal=)?(?:terminated|interrupt)|gracefully shutting down|requesting shutdown|server starting leave|shutting down server)/i,
+  ),
+  clueRule('sealed', /^marked as sealed/),
+  clueRule('exit', /^(?:shutdown complete|vault is sealed)/),
+  clueRule('stepDownRequest', /^stepping down from active operation/),
   {
     pattern:
-      /^(?:pre-vot|rejecting (?:pre-)?vote|duplicate requestVote|failed to (?:contact|make requestVote)|peer (?:\{.*\} )?has newer term|newer term|lost leadership|updating configuration|installed remote snapshot|clearing log suffix)/i,
+      /^(?:pre-vot|rejecting (?:pre-)?vote|duplicate requestVote|failed to (?:contact|make requestVote)|newer term|leadership lost|updating configuration|installed remote snapshot|clearing log suffix)/i,
     facts: {},
   },
 ]
+
+const FAILED_RPC = /^failed to (?:make requestVote|heartbeat to|appendEntries to)/i
+const SUSPECT = /^(?:memberlist: )?Suspect (\S+) has failed/
+/** Most lines match no pattern, and this rejects them in one step. */
+const ANY_RULE = new RegExp(
+  [...RULES.map(({ pattern }) => pattern), ...STARTS_FROM.map(([pattern]) => pattern)]
+    .concat(FAILED_RPC, SUSPECT, BANNER)
+    .map(({ source }) => source)
+    .join('|'),
+  'i',
+)
+
+function clueRule(kind: ClueKind, pattern: RegExp): Rule {
+  return { pattern, facts: { clue: { kind } } }
+}
+
+function addressOf({ Address, IP, Port }: Fields): unknown {
+  return typeof IP === 'string' && typeof Port === 'number' ? `${IP}:${Port}` : Address
+}
 
 /** Writes a JSON line as the text logger would, so that one table serves both. */
 function toText(fields: Fields): string {
   let details = ''
   for (const [key, value] of Object.entries(fields)) {
     if (key.startsWith('@')) continue
-    const shown = typeof value === 'object' ? (value as Fields | null)?.Address : value
+    const shown = typeof value === 'object' ? addressOf((value ?? {}) as Fields) : value
     if (shown !== undefined && typeof shown !== 'object') details += ` ${key}=${shown}`
   }
   return `${fields['@message']}${details && ':'}${details}`
 }
 
-/** Servers are identified by address. JSON logs may never show it. */
+/** Servers are identified by address, until all logs are read and their names are known. */
 class HashicorpParser implements StreamParser {
-  readonly #addressesById = new Map<string, string>()
+  readonly #names = new HashicorpNames()
   /** By address: the term of the election that the server is running or has won. */
   readonly #electionTerms = new Map<string, number>()
-  #address = ''
-  #bannerName: string | undefined
+  /** The failed connections reported since the last change of role. */
+  readonly #failures = new Set<string>()
+  #startsFrom: Facts['startsFrom']
   #expectsStart = false
-  #expectsAddress = true
-  #expectsOwnJoin = false
   #mayPreVote = true
   #hasLeaderWithoutTerm = false
   #hasJustWon = false
-  /** Several servers write to this stream, so a line without an address could be anyone's. */
-  #isShared = false
 
   parse(text: string, fields: Fields | null): LogRecord {
     const header = fields === null ? HEADER.exec(text) : null
@@ -117,15 +146,18 @@ class HashicorpParser implements StreamParser {
         : text.slice(header?.[0].length)
     const facts: Facts = { event: 'other', msg }
     Object.assign(facts, parseTimestamp(header?.[1] ?? fields?.['@timestamp']))
+    this.#names.read(msg, text, facts)
+    if (!ANY_RULE.test(msg)) return facts as LogRecord
     const rule = RULES.find(({ pattern }) => pattern.test(msg))
-    this.#readAddresses(msg, facts)
-    if (rule === undefined) this.#readAgentLine(msg, text, facts)
-    else if (this.#isShared && facts.server === undefined) facts.event = 'note'
+    const isAnonymous = this.#names.isShared && facts.server === undefined
+    if (rule === undefined) this.#readAgentLine(msg, facts)
+    else if (isAnonymous) facts.event = 'note'
     else {
       Object.assign(facts, { event: 'note' }, rule.facts)
-      this.#readStart(facts)
+      this.#readStart(msg, facts)
       this.#readTerm(msg, rule, facts)
     }
+    if (!isAnonymous) this.#readPeer(msg, facts)
     return facts as LogRecord
   }
 
@@ -136,45 +168,50 @@ class HashicorpParser implements StreamParser {
     ]
   }
 
-  #readAddresses(msg: string, facts: Facts): void {
-    if (/Voter |^asking for vote/.test(msg)) {
-      for (const [, id = '', address = ''] of msg.matchAll(PEER_ADDRESS)) {
-        this.#addressesById.set(id, address)
-      }
-    }
-    const shown = OWN_ADDRESS.exec(msg)?.[1]
-    if (shown === undefined) return
-    // During initialization, Vault shows its ID in place of its address.
-    const address = this.#addressesById.get(shown) ?? shown
-    if (address !== this.#address && !this.#expectsAddress) this.#isShared = true
-    this.#expectsAddress = false
-    this.#address = address
-    facts.server = address
-  }
-
-  #readAgentLine(msg: string, text: string, facts: Facts): void {
+  #readAgentLine(msg: string, facts: Facts): void {
     if (BANNER.test(msg)) {
       this.#expectsStart = true
-      this.#expectsAddress = true
+      this.#names.expectAddress()
     }
-    this.#bannerName =
-      /(?:Node name: '|LocalID:\\?")([^'"\\]+)/.exec(msg)?.[1] ?? this.#bannerName
-    if (!this.#expectsOwnJoin || !/join|adding/i.test(msg)) return
-    // The first member that joins an agent's gossip pool is the agent itself.
-    this.#expectsOwnJoin = false
-    const name = /EventMemberJoin: (\S+)/.exec(msg)?.[1]
-    if (name === undefined || this.#bannerName !== undefined) return
-    const hasRegionSuffix = /[ "]nomad[:"]|serf\.wan/.test(text)
-    facts.serverName = hasRegionSuffix ? name.replace(/\.[^.]+$/, '') : name
+    const origin = STARTS_FROM.find(([pattern]) => pattern.test(msg))?.[1]
+    if (origin) this.#startsFrom = origin
+    if (origin === 'recovery') facts.event = 'note'
   }
 
-  #readStart(facts: Facts): void {
-    if (facts.event === 'start') this.#expectsAddress = true
-    if (facts.role !== undefined && this.#bannerName) facts.serverName = this.#bannerName
+  /** Which leader fell silent, or which peer doesn't answer. */
+  #readPeer(msg: string, facts: Facts): void {
+    if (facts.role !== undefined) this.#failures.clear()
+    if (facts.clue?.kind === 'timeout') {
+      facts.clue = { kind: 'timeout', peer: LAST_LEADER.exec(msg)?.[1] }
+      return
+    }
+    const isRefused = msg.includes('connection refused')
+    const isFailure = isRefused || /timeout|timed out|no route/.test(msg)
+    const peer =
+      FAILED_RPC.test(msg) && isFailure
+        ? TARGET.exec(msg)?.[1]
+        : this.#names.addressOfName(SUSPECT.exec(msg)?.[1] ?? '')
+    const kind = isRefused ? 'refused' : 'unresponsive'
+    // A leader repeats these many times per second.
+    if (peer === undefined || this.#failures.has(kind + peer)) return
+    this.#failures.add(kind + peer)
+    facts.event = 'note'
+    facts.clue = { kind, peer }
+  }
+
+  #readStart(msg: string, facts: Facts): void {
+    if (facts.event === 'start') {
+      this.#names.expectAddress()
+      if (/index=0\b/.test(msg)) this.#startsFrom = 'nothing'
+    }
+    if (facts.role !== undefined) this.#names.nameRole(facts)
     if (facts.role !== undefined && this.#expectsStart) facts.event = 'start'
     if (facts.event !== 'start') return
+    if (this.#startsFrom) facts.startsFrom = this.#startsFrom
+    if (this.#startsFrom === 'recovery') facts.clue = { kind: 'forced' }
+    this.#startsFrom = undefined
     this.#expectsStart = false
-    this.#expectsOwnJoin = true
+    this.#names.expectOwnJoin()
     this.#mayPreVote = true
   }
 
@@ -184,7 +221,7 @@ class HashicorpParser implements StreamParser {
       facts.event === 'start' ||
       facts.event === 'timer'
     ) {
-      this.#electionTerms.delete(this.#address)
+      this.#electionTerms.delete(this.#names.address)
     }
     if (facts.event !== 'note' && facts.role !== 'Leader' && LEGACY_WORDING.test(msg)) {
       this.#mayPreVote = false
@@ -194,16 +231,20 @@ class HashicorpParser implements StreamParser {
       this.#hasLeaderWithoutTerm = true
     if (facts.role !== undefined) this.#hasJustWon = facts.role === 'Leader' && !!stated
     const inferred =
-      facts.role === 'Leader' ? this.#electionTerms.get(this.#address) : undefined
+      facts.role === 'Leader' ? this.#electionTerms.get(this.#names.address) : undefined
     const term = stated ? Number(stated) : inferred
     if (term === undefined) return
     facts.term = term
-    if (facts.role !== undefined) this.#electionTerms.set(this.#address, term)
-    if (!stated || this.#isShared || (rule.term === 'proposed' && this.#mayPreVote)) {
+    if (facts.role !== undefined) this.#electionTerms.set(this.#names.address, term)
+    if (
+      !stated ||
+      this.#names.isShared ||
+      (rule.term === 'proposed' && this.#mayPreVote)
+    ) {
       facts.isTermInferred = true
-    } else if (facts.role === 'Candidate' && this.#address !== '') {
-      facts.votedFor = this.#address
-      const voter = this.#addressesById.get(/ from[= ](\S+)/.exec(msg)?.[1] ?? '')
+    } else if (facts.role === 'Candidate' && this.#names.address !== '') {
+      facts.votedFor = this.#names.address
+      const voter = this.#names.addressOfId(/ from[= ](\S+)/.exec(msg)?.[1] ?? '')
       if (facts.event === 'vote' && voter !== undefined) facts.voteFrom = voter
     }
   }

@@ -1,0 +1,133 @@
+/** Works out which server wrote a line of hashicorp/raft, and what that server is called. */
+
+/** A wildcard address is the same on every server. */
+const OWN_ADDRESS =
+  /(?:Node at|Advertise Addrs: \S+ \S+ RPC:) (?!\[::\]|0\.0\.0\.0|:)([^\s;]+)/
+const PEER_ADDRESS =
+  /(?: ID:|\{Voter | from=)(\S+) (?:Address:|address=)?([^\s}=]+)(?:\}|$)/g
+const OWN_NAME = /(?:Node name: '|LocalID:\\?")([^'"\\]+)/
+const ADDED_SERVER = /^adding (?:LAN )?server/i
+const NAME_AND_ADDRESS = /[ ="]([^\s="]+) \(Addr: (?:tcp\/)?([^\s)]+)\)/
+/** Lets most lines skip all of the patterns above. */
+const ANY_NAME =
+  /Node at |Node name: |Advertise Addrs|LocalID:|Voter |^asking for vote|EventMemberJoin|^[Aa]dding /
+
+export interface Identity {
+  server?: string
+  serverName?: string
+}
+
+export class HashicorpNames {
+  /** That of the latest line to show one. JSON logs may never do so. */
+  address = ''
+  /** Several servers write to this stream, so a line without an address could be anyone's. */
+  isShared = false
+  readonly #addressesById = new Map<string, string>()
+  /** The servers that an agent has discovered. */
+  readonly #addressesByName = new Map<string, string>()
+  readonly #namesByAddress = new Map<string, string>()
+  /** Every name in a banner, and those of the servers that are still starting. */
+  readonly #bannerNames = new Set<string>()
+  readonly #starting = new Set<string>()
+  readonly #ownAddresses = new Set<string>()
+  #isAmbiguous = false
+  #joinedAs: string | undefined
+  #expectsAddress = true
+  #expectsOwnJoin = false
+
+  /** A new process may have a new address. */
+  expectAddress(): void {
+    this.#expectsAddress = true
+  }
+
+  expectOwnJoin(): void {
+    this.#expectsOwnJoin = true
+    this.#joinedAs = undefined
+  }
+
+  addressOfId(id: string): string | undefined {
+    return this.#addressesById.get(id)
+  }
+
+  addressOfName(name: string): string | undefined {
+    return this.#addressesByName.get(name)
+  }
+
+  /** @param text the whole line, whose logger tells whether names end in a region. */
+  read(msg: string, text: string, identity: Identity): void {
+    if (!ANY_NAME.test(msg)) return
+    const name = OWN_NAME.exec(msg)?.[1]
+    if (name !== undefined) {
+      this.#bannerNames.add(name)
+      this.#isAmbiguous ||= this.#starting.add(name).size > 1
+    }
+    for (const [, id = '', address = ''] of msg.matchAll(PEER_ADDRESS)) {
+      this.#addressesById.set(id, address)
+    }
+    const shown = OWN_ADDRESS.exec(msg)?.[1]
+    // During initialization, Vault shows its ID in place of its address.
+    if (shown) this.#setAddress(this.#addressesById.get(shown) ?? shown, identity)
+    else if (ADDED_SERVER.test(msg)) this.#readAddedServer(msg, text, identity)
+    else this.#readJoin(msg, text, identity)
+  }
+
+  /** Names the server on a line that shows its role. */
+  nameRole(identity: Identity): void {
+    const isOwnBanner = !this.#isAmbiguous && !this.isShared
+    const name = isOwnBanner ? [...this.#starting][0] : this.#nameAt(identity.server)
+    if (name === undefined) return
+    identity.serverName = name
+    this.#starting.delete(name)
+  }
+
+  /** Vault's name is its Raft ID. */
+  #nameAt(address: string | undefined): string | undefined {
+    if (address === undefined) return undefined
+    const names = [...this.#bannerNames]
+    return (
+      this.#namesByAddress.get(address) ??
+      names.find((name) => this.#addressesById.get(name) === address)
+    )
+  }
+
+  #setAddress(address: string, identity: Identity): void {
+    if (address !== this.address && !this.#expectsAddress) this.isShared = true
+    this.#expectsAddress = false
+    this.address = identity.server = address
+    this.#ownAddresses.add(address)
+  }
+
+  /** The first member that joins an agent's gossip pool is the agent itself. */
+  #readJoin(msg: string, text: string, identity: Identity): void {
+    const name = /EventMemberJoin: (\S+)/.exec(msg)?.[1]
+    if (name === undefined || !this.#expectsOwnJoin) return
+    this.#expectsOwnJoin = false
+    if (this.#bannerNames.size > 0 || this.#ownAddresses.size > 1) return
+    identity.serverName = this.#joinedAs = withoutRegion(name, text)
+  }
+
+  #readAddedServer(msg: string, text: string, identity: Identity): void {
+    this.#expectsOwnJoin = false
+    const match = NAME_AND_ADDRESS.exec(msg)
+    const fullName = match?.[1] ?? / name=(\S+)/.exec(msg)?.[1]
+    const address = match?.[2] ?? / addr=(\S+)/.exec(msg)?.[1]
+    if (fullName === undefined || address === undefined) return
+    const name = withoutRegion(fullName, text)
+    this.#addressesByName.set(fullName, address)
+    this.#namesByAddress.set(address, name)
+    if (this.isShared || this.#isAmbiguous) return
+    const isOwn = name === this.#joinedAs || this.#bannerNames.has(name)
+    if (this.#expectsAddress && isOwn && this.#bannerNames.size <= 1)
+      this.#setAddress(address, identity)
+    else if (
+      address === this.address &&
+      !this.#expectsAddress &&
+      this.#bannerNames.size === 0
+    )
+      identity.serverName = name
+  }
+}
+
+function withoutRegion(name: string, text: string): string {
+  return /[ "]nomad[:"]|serf\.wan/.test(text) ? name.replace(/\.[^.]+$/, '') : name
+}

@@ -1,0 +1,204 @@
+import { describe, expect, test } from 'vitest'
+import {
+  asHclog,
+  asZap,
+  etcd,
+  hashicorp,
+  type Line,
+  memberId,
+  summarize,
+} from './cluster-logs.ts'
+
+const UNEXPLAINED = "s2 timed out; the log doesn't show why"
+
+async function lastTerm(lines: readonly Line[], format: (line: Line) => string) {
+  const [page] = await summarize(lines, format)
+  return page?.terms.at(-1)
+}
+
+describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () => {
+  const { say, losesStream, follows, starts } = etcd
+  const FIRST = etcd.wins(1, 1, 2, 2, 3)
+  const FAILOVER = [...FIRST, etcd.timesOut(2, 100, 2), ...etcd.wins(2, 100, 3, 3)]
+  const SIGNAL = 'received signal; shutting down'
+  const late = (at: number, duration: string): Line => [
+    1,
+    at,
+    'leader failed to send out heartbeat on time',
+    { 'exceeded-duration': duration },
+  ]
+  const removal = (server: number, at: number, removed: number): Line => [
+    server,
+    at,
+    'removed member',
+    { 'removed-remote-peer-id': memberId(removed) },
+  ]
+
+  test.each<[string, Line[], number]>([
+    ['leader crashed or was killed', [losesStream(2, 98.1, 1, 'unexpected EOF')], 1910],
+    ['leader was unresponsive (frozen or partitioned)', follows(1, 104, 3, 2), 10],
+    ['leader was unresponsive: its peers', [losesStream(3, 103, 1, 'i/o timeout')], 10],
+    [
+      'leader was frozen or overloaded',
+      [late(103, '4s'), ...follows(1, 103, 3, 2)],
+      1010,
+    ],
+    [
+      'leader stalled for 3 s on a slow disk',
+      [[1, 102, 'slow fdatasync', { took: '3s' }]],
+      1010,
+    ],
+    ['leader was shut down', [[1, 98, SIGNAL], losesStream(2, 99, 1, 'EOF')], 1010],
+    ['leader was removed', [removal(1, 99, 1), losesStream(2, 99, 1, 'EOF')], 1010],
+    [
+      'leader lost its quorum',
+      [say(1, 99, 'stepped down to follower since quorum is not active')],
+      1010,
+    ],
+    ['leader went silent until its restart', starts(1, 130, 2), 10],
+  ])('%s', async (cause, lines, leaderlessMs) => {
+    const term = await lastTerm([...FAILOVER, ...lines], asZap)
+    expect(term).toMatchObject({ cause: expect.stringContaining(cause), leaderlessMs })
+    expect(term?.causeRows?.length).toBeGreaterThan(0)
+  })
+
+  test.each<[string, Line[]]>([
+    ['no other line', []],
+    ['an old stall', [late(50, '4s')]],
+    ['a short stall', [late(100, '30ms')]],
+    ["a follower's slow disk", [[3, 102, 'slow fdatasync', { took: '3s' }]]],
+    ["a follower's shutdown", [[3, 99, SIGNAL], losesStream(3, 99, 1, 'EOF')]],
+    ["a follower's removal", [removal(1, 99, 3)]],
+    ['a removal that the leader never applied', [removal(3, 99, 1)]],
+    ['a shutdown after the election', [[1, 110, SIGNAL]]],
+    ['an old lost connection', [losesStream(2, 40, 1, 'EOF')]],
+    ['a lost connection to a follower', [losesStream(2, 99, 3, 'EOF')]],
+    [
+      'a connection that came back',
+      [
+        losesStream(2, 95, 1, 'EOF'),
+        [2, 96, 'peer became active', { 'peer-id': memberId(1) }],
+      ],
+    ],
+    [
+      'an aborted transfer',
+      [say(1, 97, '[term 2] starts to transfer leadership to 3a')],
+    ],
+  ])('does not blame %s', async (_, lines) => {
+    expect(await lastTerm([...FAILOVER, ...lines], asZap)).toMatchObject({
+      cause: UNEXPLAINED,
+      leaderlessMs: 10,
+      isLowerBound: true,
+    })
+  })
+
+  test('a frozen leader was gone for most of an election timeout', async () => {
+    const settings = { 'heartbeat-interval': '100ms', 'election-timeout': '1s' }
+    const start: Line = [2, 0, 'starting an etcd server', settings]
+    const term = await lastTerm([start, ...FAILOVER, ...follows(1, 104, 3, 2)], asZap)
+    expect(term).toMatchObject({ leaderlessMs: 810, isLowerBound: true })
+  })
+
+  test("a partitioned follower's campaigns are no outage, and have their own cause", async () => {
+    const campaigns = [3, 4, 5].flatMap((term) => [
+      etcd.timesOut(3, 80 + term * 3, term - 1),
+      say(3, 80 + term * 3, `became candidate at term ${term}`),
+    ])
+    const failover = [etcd.timesOut(2, 100, 2), ...etcd.wins(2, 100, 6)]
+    const lines = [...FIRST, ...campaigns, ...failover, ...starts(1, 130, 2)]
+    const [page] = await summarize(lines, asZap)
+    expect(page?.terms.slice(-2)).toMatchObject([
+      { term: 5, cause: "s3 timed out; the log doesn't show why" },
+      { term: 6, cause: 'leader went silent until its restart', leaderlessMs: 10 },
+    ])
+  })
+
+  test('a member that only hears of the winner cannot time the outage', async () => {
+    const lost = say(1, 99, 'stepped down to follower since quorum is not active')
+    const lines = [...etcd.wins(1, 1, 2), lost, ...follows(1, 160, 3, 2)]
+    expect(await lastTerm(lines, asZap)).toMatchObject({ leaderlessMs: null })
+  })
+
+  test('an excerpt without the old election still names the lost leader', async () => {
+    const lost = say(2, 100, `lost leader ${memberId(1)} at term 2`)
+    const lines = [losesStream(2, 99, 1, 'EOF'), lost, ...FAILOVER.slice(FIRST.length)]
+    expect(await lastTerm(lines, asZap)).toMatchObject({
+      cause: 'peers lost their connections to the leader',
+      leaderlessMs: 1010,
+    })
+  })
+})
+
+describe('hashicorp/raft', () => {
+  const { enters, timesOut, wins, starts } = hashicorp
+  const QUORUM = 'failed to contact quorum of nodes, stepping down'
+
+  test.each<[string, Line[]]>([
+    [
+      'leader was shut down',
+      [
+        [1, 2, '==> Vault shutdown triggered'],
+        [1, 99, 'marked as sealed'],
+      ],
+    ],
+    ['leader was sealed', [[1, 99, 'marked as sealed']]],
+    [
+      'leader was asked to step down',
+      [[1, 99, 'stepping down from active operation to standby']],
+    ],
+    ['leader was removed from the cluster', [[1, 99, 'removed ourself, shutting down']]],
+    [
+      'leader crashed or was killed: it refused connections',
+      [
+        timesOut(2, 100, 1),
+        [
+          2,
+          100.02,
+          'failed to heartbeat to: peer=10.0.0.1:8300 error="connection refused"',
+        ],
+      ],
+    ],
+    [
+      "the log doesn't show one",
+      [[1, 30, 'stepping down from active operation to standby']],
+    ],
+    [
+      "the log doesn't show one",
+      [
+        [1, 2, '==> Vault shutdown triggered'],
+        [1, 200, 'marked as sealed'],
+      ],
+    ],
+  ])('%s (%#)', async (cause, lines) => {
+    const all = [...wins(1, 1, 2), ...lines, ...wins(2, 100, 3)]
+    expect(await lastTerm(all, asHclog)).toMatchObject({ cause })
+  })
+
+  test("an older leader's line explains only its own replacement", async () => {
+    const wakesUp: Line[] = [[1, 60, QUORUM], enters(1, 60, 'follower')]
+    const lines = [...wins(1, 1, 2), ...wins(2, 50, 3), ...wakesUp, ...wins(1, 65, 4)]
+    const [page] = await summarize(lines, asHclog)
+    expect(page?.terms.slice(1).map(({ cause }) => cause)).toEqual([
+      expect.stringContaining('unresponsive'),
+      "the log doesn't show one",
+    ])
+  })
+
+  test.each<[string, Line[], number]>([
+    ['the next term', wins(1, 70, 3), 60_010],
+    ['terms that it never saw', wins(1, 70, 6), 10],
+    [
+      'a term that it lost',
+      [
+        enters(1, 12, 'candidate', 'term=3'),
+        enters(1, 13, 'follower'),
+        ...wins(1, 70, 4),
+      ],
+      10,
+    ],
+  ])("one member's outage across %s", async (_, lines, leaderlessMs) => {
+    const stepsDown: Line[] = [[1, 10, QUORUM], enters(1, 10, 'follower')]
+    const all = [...starts(1, 0, 1), ...wins(1, 1, 2), ...stepsDown, ...lines]
+    expect(await lastTerm(all, asHclog)).toMatchObject({ leaderlessMs })
+  })
+})
