@@ -12,7 +12,7 @@ export function siblingLocation({ file, container }: LogOrigin): string {
 }
 
 /** The name that all rotated files of a log share. */
-function rotationStem({ file, container }: LogOrigin): string {
+export function rotationStem({ file, container }: LogOrigin): string {
   if (container !== undefined) return container.replace(/\/.*/, '')
   return basename(file, '.gz').replace(EXTENSION, '').replace(ROTATION_SUFFIX, '')
 }

@@ -28,6 +28,8 @@ interface Block {
 
 /** Stores lines compactly until all inputs are read. */
 export class RecordBuffer {
+  /** Applied to each record as it is drained. */
+  transform: ((record: ClusterRecord) => ClusterRecord) | undefined
   private readonly blocks: Block[] = []
   private lines: ParsedLine[] = []
   private rawSize = 0
@@ -47,9 +49,15 @@ export class RecordBuffer {
   /** Yields the lines in order and releases them. */
   *drain(): Generator<ParsedLine, void> {
     for (let block = this.blocks.shift(); block; block = this.blocks.shift()) {
-      yield* decode(block)
+      yield* this.transformed(decode(block))
     }
-    yield* this.lines.splice(0)
+    yield* this.transformed(this.lines.splice(0))
+  }
+
+  private transformed(lines: ParsedLine[]): ParsedLine[] {
+    const { transform } = this
+    if (!transform) return lines
+    return lines.map((line) => ({ ...line, record: transform(line.record) }))
   }
 }
 

@@ -1,52 +1,140 @@
-/** Finds the points at which a cluster was wiped and recreated, but kept its log files. */
+/** Finds the points at which a cluster was wiped or restored, but kept its log files. */
 import { MAX_SKEW_MS } from './causality.ts'
 import { groupBy } from './group-by.ts'
-import type { Segment, Track } from './track.ts'
+import type { LeaderSighting, Segment, Track } from './track.ts'
 
-/** Splits a cluster's logs wherever all of its servers stopped and lost their terms. */
+/** A running server notices a missing peer well within this time, and says so. */
+const QUIET_MS = 30_000
+
+/** One server's tracks on both sides of a moment. */
+interface Sides {
+  readonly before: Track | undefined
+  readonly after: Track | undefined
+}
+
+/** Splits a cluster's logs wherever its history started over. */
 export function splitRecreated(segments: readonly Segment[]): (readonly Segment[])[] {
   const [first] = segments
   if (!first || first.test !== undefined) return [segments]
   const tracks = segments.flatMap((segment) => segment.tracks)
   const servers = [...groupBy(tracks, ({ server }) => server).values()]
   const cut = servers
-    .flatMap((own) => own.filter((track, i) => isWiped(own[i - 1], track)))
+    .flatMap((own) => own.filter((track, i) => mayStartOver(own[i - 1], track)))
     .map(({ startTime }) => startTime)
     .sort((a, b) => a - b)
-    // A simulation can restart its servers one by one in less time than the skew.
-    .find((time) => isRecreatedAt(time, servers, first.isGeneric ? 0 : MAX_SKEW_MS))
+    .find((time) => {
+      const sides = servers.map((own) => ({
+        before: own.findLast(({ startTime }) => startTime < time),
+        after: own.find(({ startTime }) => startTime >= time),
+      }))
+      // A simulation can restart its servers one by one in less time than the skew.
+      if (first.isGeneric) return isRecreated(time, sides)
+      return isRecreated(time + MAX_SKEW_MS, sides) || isRestored(time, sides)
+    })
   if (cut === undefined) return [segments]
+  const old = new Set(servers.flatMap((own) => oldTracks(own, cut)))
   const select = (isOld: boolean) =>
     segments
       .map((segment) => ({
         ...segment,
-        tracks: segment.tracks.filter(({ startTime }) => isOld === startTime < cut),
+        tracks: segment.tracks.filter((track) => isOld === old.has(track)),
       }))
       .filter((segment) => segment.tracks.length > 0)
   return [select(true), ...splitRecreated(select(false))]
 }
 
-function isWiped(before: Track | undefined, after: Track): boolean {
-  return (
-    before !== undefined && after.hasStart && (after.firstTerm ?? -1) < before.lastTerm
+/** A server stays in the old history for as long as it restarts with its old term. */
+function oldTracks(own: readonly Track[], cut: number): readonly Track[] {
+  const end = own.findIndex((track, i) => {
+    const before = own[i - 1]
+    if (track.startTime < cut) return false
+    if (!before || track.startTime === cut) return true
+    const { hasStart, startTerm = -1 } = track
+    return hasStart && (startTerm < before.lastTerm || before.firstTerm === undefined)
+  })
+  return end === -1 ? own : own.slice(0, end)
+}
+
+function mayStartOver(before: Track | undefined, after: Track): boolean {
+  if (before === undefined || !after.hasStart) return false
+  if (after.startsFrom !== undefined || winsAtOnce(after)) return true
+  return (after.firstTerm ?? -1) < before.lastTerm
+}
+
+/** The first term that the process shows is one that it leads. */
+function winsAtOnce({ firstTerm = -1, termsLed }: Track): boolean {
+  return termsLed.has(firstTerm)
+}
+
+function hasLostData({ before, after }: Sides): boolean {
+  if (!before || !after?.hasStart || before.lastRaftTime === -Infinity) return false
+  const { firstTerm = Infinity, startsFrom } = after
+  if (startsFrom === 'nothing' || firstTerm < before.lastTerm) return true
+  return winsAtOnce(after) && before.termsLed.has(firstTerm)
+}
+
+/** Whether all servers stopped by this time, and came back without their terms. */
+function isRecreated(time: number, sides: readonly Sides[]): boolean {
+  let hasLostTerm = false
+  for (const side of sides) {
+    const { before, after } = side
+    if (!before) continue
+    if (!after || before.lastTermTime > time) return false
+    // Some followers never log a term.
+    if (before.firstTerm === undefined || after.firstTerm === undefined) continue
+    if (!after.hasStart || after.firstTerm >= before.lastTerm) return false
+    hasLostTerm = true
+  }
+  return hasLostTerm && sides.length > 1
+}
+
+/**
+ * Whether some servers started over together, rather than rejoined the others. If a
+ * minority does so while the rest keep running, that is a split brain.
+ */
+function isRestored(time: number, sides: readonly Sides[]): boolean {
+  const [founder] = sides
+    .filter(({ before, after }) => after?.firstLeader && (!before || after.hasStart))
+    .filter((own) => hasLostData(own) || !own.after?.firstLeader?.peer)
+    .flatMap(({ after }) => after ?? [])
+    .sort((a, b) => (a.firstLeader?.time ?? 0) - (b.firstLeader?.time ?? 0))
+  const leader = founder?.firstLeader
+  if (!founder || !leader) return false
+  const old = sides.filter(({ before }) => before !== undefined)
+  const isEarly = ({ after }: Sides) => after && after.startTime <= leader.time
+  const wiped = old.filter((own) => isEarly(own) && hasLostData(own))
+  const isReused = reusesTerm(leader, old)
+  if (isReused && wiped.length > 1 && 2 * wiped.length > old.length) return true
+  const first = old.find(({ after }) => after?.startTime === time)
+  if (!first || old.some(({ before }) => (before?.lastRaftTime ?? 0) > leader.time))
+    return false
+  if (wiped.includes(first)) return isReused
+  const isRecovered = first.after?.startsFrom === 'recovery'
+  if (!isReused) return isRecovered
+  // Without proof of lost data, a reused term is a split brain unless the rest were gone.
+  const isGone = (own: Sides) =>
+    isEarly(own) ||
+    own.before?.hasShutdown ||
+    (own.before?.lastRaftTime ?? 0) < time - QUIET_MS
+  const isRewound =
+    first.after === founder && winsAtOnce(founder) && isBehind(leader, old)
+  return (isRecovered || isRewound) && old.every(isGone)
+}
+
+/** Whether the old servers had gone past this leader's term before it was elected. */
+function isBehind({ term, time }: LeaderSighting, old: readonly Sides[]): boolean {
+  return old.some(
+    ({ before }) => before && before.lastTermTime <= time && term < before.lastTerm,
   )
 }
 
-function isRecreatedAt(
-  time: number,
-  servers: readonly Track[][],
-  skewMs: number,
-): boolean {
-  let hasLostTerm = false
-  for (const tracks of servers) {
-    const before = tracks.findLast(({ startTime }) => startTime < time)
-    const after = tracks.find(({ startTime }) => startTime >= time)
-    if (!before) continue
-    if (!after || before.lastTermTime > time + skewMs) return false
-    // Some followers never log a term.
-    if (before.firstTerm === undefined || after.firstTerm === undefined) continue
-    if (!isWiped(before, after)) return false
-    hasLostTerm = true
-  }
-  return hasLostTerm && servers.length > 1
+/** Whether a term was won anew, although the old servers had won or passed it. */
+function reusesTerm(leader: LeaderSighting, old: readonly Sides[]): boolean {
+  if (isBehind(leader, old)) return true
+  return old.some(({ before }) => {
+    const known = before?.lastLeader
+    if (known?.term !== leader.term || known.time > leader.time) return false
+    const isOwnVictory = leader.peer === undefined
+    return isOwnVictory || leader.peer !== (known.peer ?? before?.server)
+  })
 }

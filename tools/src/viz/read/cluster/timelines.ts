@@ -1,6 +1,7 @@
 /** Turns the buffered logs of all inputs into one run per cluster or test. */
 import type { RunEvent } from '../../shared/event.ts'
 import type { RunRegistry } from '../runs.ts'
+import { replaceAddresses } from './addresses.ts'
 import { EventConverter } from './events.ts'
 import { groupSegments } from './group.ts'
 import { mergeSegments } from './merge.ts'
@@ -20,6 +21,7 @@ export async function addTimelines(
   runs: RunRegistry,
   drain: () => Promise<void>,
 ): Promise<string[]> {
+  replaceAddresses(segments)
   const notes = identifyServers(segments)
   const groups = groupSegments(segments).flatMap(splitRecreated)
   const clusters = groups.filter(([first]) => first?.test === undefined)

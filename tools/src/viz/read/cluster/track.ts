@@ -1,9 +1,18 @@
+import type { LogRecord } from '../formats/format.ts'
 import { type ParsedLine, RecordBuffer } from './record-buffer.ts'
 
 /** A file, or one container's lines in a combined log. */
 export interface LogOrigin {
   readonly file: string
   readonly container?: string | undefined
+}
+
+/** A line that names a term's leader. */
+export interface LeaderSighting {
+  readonly term: number
+  /** Undefined for the track's own server. */
+  readonly peer: string | undefined
+  readonly time: number
 }
 
 /** The lines of one incarnation of a server, and the summary that grouping needs. */
@@ -15,23 +24,41 @@ export class Track {
   serverName: string | undefined
   clusterId: string | undefined
   hasStart = false
+  startsFrom: LogRecord['startsFrom']
+  hasShutdown = false
   startTime = Infinity
   endTime = -Infinity
   firstTerm: number | undefined
+  /** The term that it loaded from its disk, if it logs that. */
+  startTerm: number | undefined
   lastTerm = 0
   lastTermTime = -Infinity
+  /** Later lines may be the banner of the next process. */
+  lastRaftTime = -Infinity
+  firstLeader: LeaderSighting | undefined
+  lastLeader: LeaderSighting | undefined
 
   add(line: ParsedLine): void {
     const { record } = line
     this.lines.push(line)
     this.server ??= record.server
-    this.serverName ??= record.serverName
+    this.serverName = record.serverName ?? this.serverName
     this.clusterId ??= record.clusterId
     this.hasStart ||= record.event === 'start'
     const { time, term } = record
     if (time !== undefined) {
       if (this.startTime === Infinity) this.startTime = time
       this.endTime = Math.max(this.endTime, time)
+    }
+    if (record.event === 'other') return
+    this.lastRaftTime = this.endTime
+    if (record.commitIndex !== undefined && this.hasStart) this.startTerm ??= term
+    this.startsFrom ??= record.startsFrom
+    this.hasShutdown ||= record.clue?.kind === 'shutdown'
+    if (term !== undefined && (record.role === 'Leader' || record.knownLeader)) {
+      const peer = record.knownLeader === this.server ? undefined : record.knownLeader
+      this.lastLeader = { term, peer, time: this.endTime }
+      this.firstLeader ??= this.lastLeader
     }
     if (term !== undefined && !record.isTermInferred) {
       this.firstTerm ??= term
@@ -43,6 +70,28 @@ export class Track {
     this.addPeer(record.votedFor)
     this.addPeer(record.voteFrom)
     this.addPeer(record.knownLeader)
+  }
+
+  /** Replaces the IDs of this server and of its peers, in all lines. */
+  rename(server: string, peerAt: (id: string, time: number) => string): void {
+    const { server: old, startTime } = this
+    const toId = (id: string, time = startTime) =>
+      id === old ? server : peerAt(id, time)
+    const peers = [...this.peers].map((id) => toId(id))
+    this.server = server
+    this.peers.clear()
+    for (const id of peers) this.addPeer(id)
+    this.lines.transform = (record) => {
+      const { time, votedFor, voteFrom, clue } = record
+      if (!record.server && !votedFor && !voteFrom && !clue?.peer) return record
+      return {
+        ...record,
+        ...(record.server && { server }),
+        ...(votedFor && { votedFor: toId(votedFor, time) }),
+        ...(voteFrom && { voteFrom: toId(voteFrom, time) }),
+        ...(clue?.peer && { clue: { ...clue, peer: toId(clue.peer, time) } }),
+      }
+    }
   }
 
   private addPeer(id: string | undefined): void {

@@ -1,0 +1,95 @@
+/** hashicorp/raft identifies a server by its address, which another pod may get later. */
+import { hashicorp } from '../formats/hashicorp.ts'
+import { groupBy } from './group-by.ts'
+import { rotationStem, siblingLocation } from './names.ts'
+import type { Segment, Track } from './track.ts'
+
+/** Identifies each server by its name instead, wherever the logs tie the two together. */
+export function replaceAddresses(segments: readonly Segment[]): void {
+  const own = segments.filter(({ format }) => format === hashicorp.name)
+  const logs = [
+    ...groupBy(
+      own,
+      ({ origin }) => `${siblingLocation(origin)} ${rotationStem(origin)}`,
+    ),
+  ].map(([, files]) => ({
+    stem: files[0] ? rotationStem(files[0].origin) : '',
+    tracks: files.flatMap(({ tracks }) => tracks).sort(byStart),
+  }))
+  const tracks = logs.flatMap((log) => log.tracks).sort(byStart)
+  const names = statedNames(tracks)
+  const logCounts = groupBy(
+    logs.flatMap((log) => [...addressesOf(log.tracks)]),
+    (address) => address,
+  )
+  for (const { stem, tracks: own } of logs) {
+    const stated = new Set(own.flatMap((track) => names.get(track) ?? []))
+    const addresses = [...addressesOf(own)]
+    const hasSwapped =
+      addresses.length > 1 && addresses.some((id) => logCounts.get(id)?.length !== 1)
+    const isUnique = logs.filter((log) => log.stem === stem).length === 1
+    const name = [...stated][0] ?? (hasSwapped && isUnique ? stem : undefined)
+    // A log whose processes never overlap is one server's, unless it moved without cause.
+    const isOneServer = addresses.length <= 1 || hasSwapped
+    if (name === undefined || stated.size > 1 || !isOneServer || overlap(own)) continue
+    for (const track of own) names.set(track, name)
+  }
+  const holders = groupBy(
+    tracks.filter(({ server }) => server !== undefined),
+    ({ server }) => server,
+  )
+  for (const sharing of holders.values()) nameByAddress(sharing, names)
+  const nameAt = (address: string, time: number) => {
+    const candidates = holders.get(address) ?? []
+    const holder =
+      candidates.findLast(({ startTime }) => startTime <= time) ?? candidates[0]
+    return (holder && names.get(holder)) ?? address
+  }
+  for (const track of names.size > 0 ? tracks : []) {
+    const name = names.get(track)
+    const id = name ?? track.server
+    track.serverName = name
+    if (id !== undefined) track.rename(id, nameAt)
+  }
+}
+
+const byStart = (a: Track, b: Track): number => a.startTime - b.startTime || 0
+
+const addressesOf = (tracks: readonly Track[]): Set<string> =>
+  new Set(tracks.flatMap(({ server }) => server ?? []))
+
+/** Whether two addresses were in use at once. The tracks are in order of their start. */
+function overlap(tracks: readonly Track[]): boolean {
+  let latest: Track | undefined
+  for (const track of tracks) {
+    if (
+      latest &&
+      latest.server !== track.server &&
+      track.startTime < latest.lastRaftTime
+    )
+      return true
+    if (!latest || track.lastRaftTime > latest.lastRaftTime) latest = track
+  }
+  return false
+}
+
+/** A name that two running servers claim identifies neither. */
+function statedNames(tracks: readonly Track[]): Map<Track, string> {
+  const names = new Map<Track, string>()
+  for (const [name, claimants] of groupBy(tracks, ({ serverName }) => serverName)) {
+    if (name === undefined || overlap(claimants)) continue
+    for (const track of claimants) names.set(track, name)
+  }
+  return names
+}
+
+/** Names the unnamed processes at one address, if they can only be the same server. */
+function nameByAddress(tracks: readonly Track[], names: Map<Track, string>): void {
+  const known = new Set(tracks.flatMap((track) => names.get(track) ?? []))
+  const [only] = known.size === 1 ? known : []
+  let previous: string | undefined
+  for (const track of tracks) {
+    previous = names.get(track) ?? only ?? (track.hasStart ? undefined : previous)
+    if (previous !== undefined) names.set(track, previous)
+  }
+}
