@@ -155,7 +155,7 @@ test('a restarted server loads its log, then commits and applies it again', () =
   server.appendEntries({ ...heartbeat(3, 1), entries, leaderCommit: 2 })
   server.stop()
 
-  const { server: next, applied } = oneServerOf(3, storage)
+  const { server: next, clock, applied } = oneServerOf(3, storage)
   expect(next.report()).toMatchObject({ term: 3, lastLogIndex: 2, commitIndex: 0 })
   next.appendEntries({
     ...heartbeat(3, 1),
@@ -163,6 +163,7 @@ test('a restarted server loads its log, then commits and applies it again', () =
     prevLogTerm: 1,
     leaderCommit: 2,
   })
+  clock.advance(0)
   expect(applied.map(({ index }) => index)).toEqual([1, 2])
 })
 
