@@ -65,6 +65,15 @@ export function memberName(name: string): string {
   return name.slice(name.lastIndexOf('.') + 1)
 }
 
+/** The full names of the members that a declaration uses as `this.name`. */
+export function membersUsedBy({
+  name,
+  text,
+}: Pick<Declaration, 'name' | 'text'>): string[] {
+  const owner = name.slice(0, name.lastIndexOf('.') + 1)
+  return (text.match(/(?<=\bthis\.)#?[\w$]+/g) ?? []).map((member) => owner + member)
+}
+
 export function fingerprintOf(code: string): string {
   const tokens = code
     .replaceAll(/\bprivate\b|[\s;#]/g, '')

@@ -21,13 +21,13 @@ export function printGrade({ exercise, steps, percent, failure }: Grade): void {
 export function printCounterexample({ run }: GradeFailure): void {
   if (run === undefined) return
   if (run === null) {
-    printLine('\nA short search of random fault schedules found no invariant violation.')
+    printLine('\nA short search found no cluster run that fails because of this bug.')
     return
   }
   const { servers, story, what, atMs, timeline } = run
   const size = servers === 1 ? '1 server' : `${servers} servers`
   printLine(
-    `\n${colorize('bold', 'How this bug breaks a cluster')} (${size}, with no other bugs):\n`,
+    `\n${colorize('bold', 'How this bug breaks a cluster')} (${size} running your code):\n`,
   )
   for (const line of story) printLine(`  ${line}`)
   printLine(`  at ${Math.round(atMs)} ms ${colorize('red', what)}\n`)

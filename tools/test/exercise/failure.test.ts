@@ -20,8 +20,8 @@ function failed(error: { message: string; diff?: string }) {
 describe('a failure report', () => {
   test('includes the seed and cluster size of an explorer failure', async () => {
     const violation = { invariant: 'Availability', message: 'nobody leads', atMs: 800 }
-    const found = { seed: 17, servers: 1, violation, isLogged: false } as FailingSeed
-    const { why } = await explainViolation(found, '', context)
+    const found = { seed: 17, schedule: { servers: 1 }, violation } as FailingSeed
+    const { why } = await explainViolation(found, null, context)
     expect(why).toBe('nobody leads (explorer seed 17, 1-server cluster, at 800 ms)')
   })
 

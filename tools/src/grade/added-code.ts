@@ -1,0 +1,95 @@
+/** Finds the helpers and fields that a student has added to the ones we provide. */
+import { join } from 'node:path'
+import { readText } from '../cli/read-text.ts'
+import {
+  type Declaration,
+  leafDeclarations,
+  memberName,
+  membersUsedBy,
+  parseDeclarations,
+} from '../exercise/declarations.ts'
+import { parseSymbol } from '../exercise/plan.ts'
+import { translatorFor } from '../exercise/upgrade.ts'
+import { listFilesRecursively } from '../parts/files.ts'
+
+export interface ExerciseLocation {
+  readonly root: string
+  readonly part: string
+  /** The name on the command line, like `exercises/part1`. */
+  readonly exercise: string
+  readonly folder: string
+}
+
+export interface AddedCode {
+  /** The added functions that a method calls, or shares an added field with. */
+  readonly helpers: readonly string[]
+  /** Whether the method or those helpers use an added field. */
+  readonly hasFields: boolean
+}
+
+type Code = Pick<Declaration, 'name' | 'text'>
+
+const COMMENT = /\/\/.*|\/\*[\s\S]*?\*\//g
+/** A variable or a field that holds a function. */
+const FUNCTION_VALUE = /^[^=]*= *(async )?(function\b|(<[^>]*>)?\(|\w+ *=>)/
+
+/** The added code that drops out of use when this method is replaced with ours. */
+export function addedCodeBehind(
+  { root, part, folder }: ExerciseLocation,
+  symbol: string,
+): AddedCode {
+  const own = declarationsIn(folder, translatorFor(folder).upgrade)
+  const ours = new Set(declarationsIn(join(root, part)).map(({ name }) => name))
+  const added = own.filter(({ name }) => !ours.has(name.replace('#', '')))
+  const reached = new Set(own.filter(({ name }) => name === parseSymbol(symbol).name))
+  for (const code of reached) {
+    const users = isField(code) ? added.filter((each) => uses(each, code)) : []
+    const sources = isField(code) ? [code, ...initializersOf(code, own)] : [code]
+    const used = added.filter((each) => sources.some((source) => uses(source, each)))
+    for (const next of [...used, ...users]) reached.add(next)
+  }
+  const found = [...reached].filter((code) => added.includes(code))
+  const names = found.filter(isFunction).map(({ name }) => memberName(name))
+  return {
+    helpers: names.filter((name) => name !== 'constructor'),
+    hasFields: found.some(isField),
+  }
+}
+
+function declarationsIn(
+  folder: string,
+  upgrade = (text: string) => text,
+): Declaration[] {
+  return listFilesRecursively(join(folder, 'src'))
+    .filter((file) => file.endsWith('.ts'))
+    .flatMap((file) => {
+      const text = upgrade(readText(join(folder, 'src', file)))
+      return leafDeclarations(parseDeclarations(text, file))
+    })
+    .map((each) => ({ ...each, text: each.text.replaceAll(COMMENT, '') }))
+}
+
+function isFunction({ bodyStart, text }: Declaration): boolean {
+  return bodyStart !== null || FUNCTION_VALUE.test(text)
+}
+
+function isField(declaration: Declaration): boolean {
+  return declaration.name.includes('.') && !isFunction(declaration)
+}
+
+/** The lines of constructors that mention a field. They may hand it a callback. */
+function initializersOf(field: Declaration, all: readonly Declaration[]): Code[] {
+  return all
+    .filter(({ name }) => memberName(name) === 'constructor')
+    .flatMap(({ name, text }) => text.split('\n').map((line) => ({ name, text: line })))
+    .filter((line) => uses(line, field))
+}
+
+function uses(code: Code, target: Declaration): boolean {
+  const { name } = target
+  if (!name.includes('.'))
+    return code.text.match(/(?<![.\w$])[\w$]+/g)?.includes(name) ?? false
+  if (membersUsedBy(code).includes(name)) return true
+  const calls = code.text.match(/(?<=(?<!\bthis)\.)[\w$]+(?=\()/g)
+  return isFunction(target) && (calls?.includes(memberName(name)) ?? false)
+}

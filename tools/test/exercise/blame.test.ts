@@ -1,0 +1,152 @@
+// @module-tag slow
+// @module-tag real-time
+/** The grader blames the right method, and shows only failures that the code has. */
+import { readFileSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { stubOutBodies } from '../../src/exercise/bodies.ts'
+import { readPlan } from '../../src/exercise/plan.ts'
+import { grade } from '../../src/grade/grade.ts'
+import { SubmissionRunner } from '../../src/grade/submission-runner.ts'
+import { copySolution, replaceInFile, SLOW } from './copy.ts'
+
+const RAFT = 'src/raft.ts'
+
+function solutionWith(part: string, ...edits: [from: string, to: string][]): string {
+  const folder = copySolution(part)
+  for (const [from, to] of edits) replaceInFile(folder, RAFT, from, to)
+  return folder
+}
+
+function gradeFolder(folder: string, showSeeds = 0, cpuLimitS?: number) {
+  const place = { root: ROOT, folder, outDir: join(folder, 'out') }
+  const seeds = { seeds: 5, scenarioSeeds: 1, showSeeds }
+  const bench = new SubmissionRunner(cpuLimitS)
+  return grade({ ...place, ...seeds, name: `exercises/${basename(folder)}`, bench })
+}
+
+const HALF: [string, string] = ['Math.floor(servers / 2) + 1', 'Math.ceil(servers / 2)']
+
+test('a counterexample keeps the student’s constructor', SLOW, async () => {
+  const folder = solutionWith(
+    'part1',
+    ['this.id = options.id', 'this.id = options.id\nthis.#all = () => this.peers'],
+    ['private electionTimer: unknown', '$&\n#all: () => readonly Peer[]'],
+    ['this.peers.length + 1', 'this.#all().length + 1'],
+    HALF,
+  )
+  const { failure } = await gradeFolder(folder, 300)
+  expect(failure?.mistake).toMatch(/, majority$/)
+  expect(failure?.run?.what).toMatch(/^Election Safety/)
+})
+
+test('another bug’s violation is not shown as a counterexample', SLOW, async () => {
+  const folder = solutionWith(
+    'part1',
+    // This one fails a test, but breaks no cluster.
+    ['this.leaderId = this.id', ''],
+    // Only the explorer has clusters of seven.
+    ['this.peers.length + 1', 'this.peers.length === 6 ? 1 : this.peers.length + 1'],
+  )
+  const { failure } = await gradeFolder(folder, 300)
+  expect(failure?.mistake).toMatch(/, becomeLeader$/)
+  expect(failure?.run).toBeNull()
+})
+
+/** Correct, but our `becomeLeader` would stop this ticker for good. */
+const TICKER: [string, string][] = [
+  ['private electionTimer: unknown', '$&\nprivate deadline = 0'],
+  [
+    'this.clock.clearTimeout(this.electionTimer)\n    this.noteChange',
+    'this.noteChange',
+  ],
+  [
+    'private resetElectionTimer(): void {',
+    `private tick(): void {
+      this.electionTimer = this.clock.setTimeout(() => this.tick(), 10)
+      if (this.role !== 'Leader' && this.clock.now() >= this.deadline) this.startElection()
+    }
+    $&
+      const [low, high] = this.timing.electionTimeout
+      this.deadline = this.clock.now() + low + this.random() * (high - low)
+      if (!this.electionTimer) this.tick()
+    }
+    unused(): void {`,
+  ],
+]
+
+test('a design that doesn’t fit our code for its stubs is no bug', SLOW, async () => {
+  const folder = solutionWith('part1', ...TICKER)
+  const file = join(folder, RAFT)
+  const later = readPlan(ROOT, 'part1').stages.slice(2)
+  const stubs = later.flatMap(({ write }) => write)
+  writeFileSync(file, stubOutBodies(readFileSync(file, 'utf8'), RAFT, stubs))
+  const { failure } = await gradeFolder(folder, 300)
+  expect(failure?.why).toMatch(/^isStill is not written yet/)
+  expect(failure?.run).toBeUndefined()
+})
+
+test('a helper that shares a field with the blamed method is named', SLOW, async () => {
+  const folder = solutionWith('part1', ...TICKER, ['>= this.deadline', '=== -1'])
+  const { failure } = await gradeFolder(folder)
+  expect(failure?.why).toMatch(/^resetElectionTimer \(or tick\): /)
+})
+
+test(
+  'of methods that share a renamed field, the buggy one is blamed',
+  SLOW,
+  async () => {
+    const folder = solutionWith('part1', ['if (!reply.voteGranted) return', ''])
+    const file = join(folder, RAFT)
+    const text = readFileSync(file, 'utf8')
+    writeFileSync(
+      file,
+      text.replaceAll('votesReceived', 'tally').replaceAll('peerId', 'id'),
+    )
+    const { failure } = await gradeFolder(folder)
+    expect(failure?.mistake).toMatch(/, onVoteReply$/)
+  },
+)
+
+const MATCH = 'Math.max(known, args.prevLogIndex + args.entries.length)'
+
+test.each([
+  ['part2', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
+  ['part2', 'this.nextIndexOf(peer.id) - 1'],
+  ['part3', 'this.nextIndexOf(peer.id) - 1'],
+  // Part 4 neither asks for this method nor grades its rule tests.
+  ['part4', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
+])('in %s, matchIndex = %s is explained', SLOW, async (part, expression) => {
+  const { failure } = await gradeFolder(solutionWith(part, [MATCH, expression]))
+  expect(failure?.why).toMatch(
+    /^onAppendReply: .*set matchIndex .* never from nextIndex/,
+  )
+})
+
+/** Backtracks practically forever, with no loop to guard. */
+const SPIN = "/(a+)+$/.test('a'.repeat(60) + '!')"
+
+test('a test that doesn’t finish is traced to its method', SLOW, async () => {
+  const start = 'private becomeLeader(): void {'
+  const folder = solutionWith(
+    'part1',
+    [start, `${start}\n${SPIN}`],
+    ['this.peers.length + 1', '1 + this.peers.length'],
+  )
+  const { failure } = await gradeFolder(folder, 0, 4)
+  expect(failure?.why).toMatch(/did not finish within 4 s/)
+  expect(failure?.mistake).toMatch(/, becomeLeader$/)
+})
+
+test('a test that doesn’t finish hides no earlier failure', SLOW, async () => {
+  const folder = solutionWith('part1', [
+    'if (!reply.voteGranted) return',
+    `if (this.peers.length === 3) ${SPIN}`,
+  ])
+  const { failure } = await gradeFolder(folder)
+  expect(failure?.test).toBe(
+    'a candidate needs a majority of votes to become leader (5.2)',
+  )
+  expect(failure?.why).toMatch(/^onVoteReply: count a vote only if it was granted/)
+})

@@ -1,0 +1,110 @@
+// @module-tag slow
+// @module-tag real-time
+/** The grader's pages show the student's own code, and their commands reproduce them. */
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
+import { dirname, join, relative } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { execa } from 'execa'
+import { expect, onTestFinished, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { makeExercise } from '../../src/exercise/make.ts'
+import type { GradeFailure } from '../../src/grade/failure.ts'
+import { grade } from '../../src/grade/grade.ts'
+import { listFilesRecursively } from '../../src/parts/files.ts'
+import { replaceInFile, SLOW } from './copy.ts'
+
+/** The commands accept only exercises in the checkout. @param stage the first stub's. */
+function exerciseOf(part: string, stage?: number): string {
+  mkdirSync(join(ROOT, 'exercises'), { recursive: true })
+  const home = mkdtempSync(join(ROOT, 'exercises/pages-'))
+  onTestFinished(() => {
+    for (const path of [home, join(ROOT, 'timelines', relative(ROOT, home))]) {
+      rmSync(path, { recursive: true, force: true })
+    }
+  })
+  const folder = join(home, part)
+  makeExercise({ root: ROOT, part, folder, stage: stage ?? 1, force: false })
+  if (!stage) cpSync(join(ROOT, part, 'src'), join(folder, 'src'), { recursive: true })
+  return folder
+}
+
+async function failureOf(folder: string, showSeeds: number): Promise<GradeFailure> {
+  const name = relative(ROOT, folder)
+  const seeds = { seeds: 300, scenarioSeeds: 1, showSeeds }
+  const outDir = join(folder, 'grade out')
+  const { failure } = await grade({ root: ROOT, name, folder, outDir, ...seeds })
+  return failure as GradeFailure
+}
+
+/** Without what depends on how the run was started: its title, command and stack. */
+function eventsOf(log: string): object[] {
+  const lines = readFileSync(log, 'utf8').trimEnd().split('\n')
+  return lines.map((line) => {
+    const { test: _, part: __, replay: ___, error: ____, ...event } = JSON.parse(line)
+    return event
+  })
+}
+
+/** Runs the command on a page, and compares the events. @returns that command. */
+async function expectReplays(folder: string, page: 'failure' | 'run'): Promise<string> {
+  const log = join(folder, 'grade out', `${page}.log`)
+  const { replay } = JSON.parse(readFileSync(log, 'utf8').split('\n')[0] ?? '')
+  const out = replay.startsWith('npm') ? ` --out-dir '${join(folder, 'replayed')}'` : ''
+  const options = { cwd: ROOT, shell: true, reject: false }
+  const { stdout, exitCode } = await execa(replay + out, options)
+  expect(exitCode, stdout).toBe(1)
+  const pages = dirname(fileURLToPath(/file:\/\/\S+/.exec(stdout)?.[0] ?? ''))
+  const [replayed = ''] = listFilesRecursively(pages).filter((f) => f.endsWith('.log'))
+  expect(eventsOf(log).length).toBeGreaterThan(5)
+  expect(eventsOf(join(pages, replayed))).toEqual(eventsOf(log))
+  return replay
+}
+
+const RAFT = 'src/raft.ts'
+
+function keepOldVotes(folder: string): void {
+  const from = 'this.votesReceived = new Set([this.id])'
+  replaceInFile(folder, RAFT, from, 'this.votesReceived.add(this.id)')
+}
+
+test('a failed test and its counterexample replay in the exercise', SLOW, async () => {
+  const folder = exerciseOf('part1')
+  keepOldVotes(folder)
+  const { timeline, run } = await failureOf(folder, 300)
+  expect(run?.timeline).not.toBe(timeline)
+  const name = relative(ROOT, folder)
+  expect(await expectReplays(folder, 'failure')).toContain(`./dotest.sh ${name} '`)
+  await expectReplays(folder, 'run')
+})
+
+test('they also replay while later methods are stubs', SLOW, async () => {
+  const folder = exerciseOf('part1', 3)
+  keepOldVotes(folder)
+  const { command } = await failureOf(folder, 300)
+  expect(await expectReplays(folder, 'failure')).toBe(command)
+  await expectReplays(folder, 'run')
+})
+
+test('an explorer failure and its counterexample replay', SLOW, async () => {
+  const folder = exerciseOf('part2')
+  replaceInFile(
+    folder,
+    RAFT,
+    '[peer.id, 0]',
+    '[peer.id, this.matchIndex.get(peer.id) ?? 0]',
+  )
+  // The exercise's own tests may be edited or old, and the grader doesn't use them.
+  writeFileSync(join(folder, 'test/lab.ts'), 'export {}\n')
+  const { why, timeline, run } = await failureOf(folder, 300)
+  expect(why).toMatch(/^becomeLeader: .*\(explorer seed \d+/)
+  expect(run?.timeline).not.toBe(timeline)
+  await expectReplays(folder, 'failure')
+  await expectReplays(folder, 'run')
+})
