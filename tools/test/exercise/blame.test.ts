@@ -93,21 +93,17 @@ test('a helper that shares a field with the blamed method is named', SLOW, async
   expect(failure?.why).toMatch(/^resetElectionTimer \(or tick\): /)
 })
 
-test(
-  'of methods that share a renamed field, the buggy one is blamed',
-  SLOW,
-  async () => {
-    const folder = solutionWith('part1', ['if (!reply.voteGranted) return', ''])
-    const file = join(folder, RAFT)
-    const text = readFileSync(file, 'utf8')
-    writeFileSync(
-      file,
-      text.replaceAll('votesReceived', 'tally').replaceAll('peerId', 'id'),
-    )
-    const { failure } = await gradeFolder(folder)
-    expect(failure?.mistake).toMatch(/, onVoteReply$/)
-  },
-)
+test('methods that share a renamed field are blamed together', SLOW, async () => {
+  const folder = solutionWith('part1', ['if (!reply.voteGranted) return', ''])
+  const file = join(folder, RAFT)
+  const text = readFileSync(file, 'utf8')
+  writeFileSync(
+    file,
+    text.replaceAll('votesReceived', 'tally').replaceAll('peerId', 'id'),
+  )
+  const { failure } = await gradeFolder(folder)
+  expect(failure?.mistake).toMatch(/, onVoteReply \(also check .*countVotes/)
+})
 
 const MATCH = 'Math.max(known, args.prevLogIndex + args.entries.length)'
 

@@ -44,11 +44,11 @@ async function failureOf(folder: string, showSeeds: number): Promise<GradeFailur
 }
 
 /** Without what depends on how the run was started: its title, command and stack. */
-function eventsOf(log: string): object[] {
+function eventsOf(log: string): string[] {
   const lines = readFileSync(log, 'utf8').trimEnd().split('\n')
   return lines.map((line) => {
     const { test: _, part: __, replay: ___, error: ____, ...event } = JSON.parse(line)
-    return event
+    return JSON.stringify(event)
   })
 }
 
@@ -56,14 +56,17 @@ function eventsOf(log: string): object[] {
 async function expectReplays(folder: string, page: 'failure' | 'run'): Promise<string> {
   const log = join(folder, 'grade out', `${page}.log`)
   const { replay } = JSON.parse(readFileSync(log, 'utf8').split('\n')[0] ?? '')
-  const out = replay.startsWith('npm') ? ` --out-dir '${join(folder, 'replayed')}'` : ''
+  const out = replay.startsWith('npm') ? ` --out-dir '${join(folder, page)}'` : ''
   const options = { cwd: ROOT, shell: true, reject: false }
   const { stdout, exitCode } = await execa(replay + out, options)
   expect(exitCode, stdout).toBe(1)
   const pages = dirname(fileURLToPath(/file:\/\/\S+/.exec(stdout)?.[0] ?? ''))
   const [replayed = ''] = listFilesRecursively(pages).filter((f) => f.endsWith('.log'))
-  expect(eventsOf(log).length).toBeGreaterThan(5)
-  expect(eventsOf(join(pages, replayed))).toEqual(eventsOf(log))
+  const [shown, repeated] = [eventsOf(log), eventsOf(join(pages, replayed))]
+  expect(shown.length).toBeGreaterThan(5)
+  // A diff of two whole logs would take minutes.
+  for (const [i, event] of shown.entries()) expect(repeated[i]).toBe(event)
+  expect(repeated.length).toBe(shown.length)
   return replay
 }
 
