@@ -4,30 +4,31 @@
  */
 import type { DestinationStream } from 'pino'
 
-const MAX_LINES_PER_INSTANT = 500
+export const MAX_LINES_PER_INSTANT = 500
 
 /** Buffers, because the heap's growth counts against the loop. */
-let held: Buffer[] = []
+let held: { readonly to: DestinationStream; readonly line: Buffer }[] = []
 let linesThisInstant = 0
 
 export function holdingFloods(
-  destination: DestinationStream,
-  clock: { now(): number },
+  to: DestinationStream,
+  clock: { now(): number } = { now: () => 0 },
 ): DestinationStream {
   let instant: number | null = null
-  const flush = () => {
-    for (const line of held) destination.write(line.toString())
-    discardFlood()
-  }
   return {
     write(line) {
       if (clock.now() !== instant) flush()
       instant = clock.now()
       linesThisInstant += 1
-      if (linesThisInstant <= MAX_LINES_PER_INSTANT) destination.write(line)
-      else if (held.push(Buffer.from(line)) === 1) queueMicrotask(flush)
+      if (linesThisInstant <= MAX_LINES_PER_INSTANT) to.write(line)
+      else if (held.push({ to, line: Buffer.from(line) }) === 1) queueMicrotask(flush)
     },
   }
+}
+
+function flush(): void {
+  for (const { to, line } of held) to.write(line.toString())
+  discardFlood()
 }
 
 export function discardFlood(): void {

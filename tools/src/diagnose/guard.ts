@@ -23,6 +23,8 @@ const MAX_LOOP_BYTES = 256 * 2 ** 20
 /** How many timers or RPCs one line may start within `BURST_MS` of virtual time. */
 const MAX_BURST = 150_000 // Correct code may set a timer for each of 100,001 reads.
 const BURST_MS = 100
+/** A loop this long, in the event that reaches `MAX_BURST`, is what caused the burst. */
+const LONG_LOOP_ITERATIONS = 5_000
 
 const STUCK = `is stuck in an ${INFINITE_LOOP}`
 const ALLOCATING = `${STUCK} that keeps allocating memory`
@@ -50,6 +52,8 @@ class LoopGuard {
   check(iterations: number): number {
     // The code may have caught the error, only to start the loop over.
     if (tests?.error) throw tests.error
+    if (tests && iterations > LONG_LOOP_ITERATIONS && !this.suspends)
+      tests.longLoop = this.site
     const limit = this.suspends ? MAX_SUSPENDING_ITERATIONS : MAX_ITERATIONS
     if (iterations > limit) abort(this.site, STUCK)
     if (!this.suspends) this.checkResources()
@@ -81,6 +85,7 @@ class LoopGuard {
 let tests: {
   burstStartMs: number
   readonly counts: Map<SiteKey, number>
+  longLoop: SiteKey | null
   error: RunawayError | null
 } | null = null
 
@@ -92,13 +97,17 @@ export function installGuard(): void {
 
 /** Call this before each test. */
 export function resetBurst(startMs = 0): void {
-  tests ??= { burstStartMs: 0, counts: new Map(), error: null }
+  tests ??= { burstStartMs: 0, counts: new Map(), longLoop: null, error: null }
   tests.burstStartMs = startMs
   tests.counts.clear()
+  tests.longLoop = null
 }
 
+/** Call this before each event. */
 export function noteVirtualTime(nowMs: number): void {
-  const startMs = tests?.burstStartMs ?? nowMs
+  if (!tests) return
+  const startMs = tests.burstStartMs
+  tests.longLoop = null
   // Time goes back when a scenario starts over with its next seed.
   if (nowMs < startMs || nowMs > startMs + BURST_MS) resetBurst(nowMs)
 }
@@ -114,6 +123,7 @@ function countEvent<T>(site: SiteKey, kind: 'timers' | 'RPCs', argument: T): T {
   const count = (tests.counts.get(site) ?? 0) + 1
   tests.counts.set(site, count)
   if (count > MAX_BURST) {
+    if (tests.longLoop) abort(tests.longLoop, STUCK)
     const rate = `${MAX_BURST.toLocaleString('en')} within ${BURST_MS} ms of virtual time`
     abort(site, `is part of an endless chain of ${kind}: it started over ${rate}`)
   }

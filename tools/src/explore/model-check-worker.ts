@@ -1,6 +1,7 @@
 /** The model checker's worker thread. It can be terminated at any time. */
-import { Console } from 'node:console'
+
 import { parentPort, workerData } from 'node:worker_threads'
+import { sendConsoleToStderr } from '../diagnose/learner-log.ts'
 import {
   type ModelCheckProgress,
   type ModelCheckReport,
@@ -24,8 +25,7 @@ export type ModelCheckMessage =
 
 const post = (message: ModelCheckMessage) => parentPort?.postMessage(message)
 
-// Standard output is for results only, so a part's own output goes to standard error.
-globalThis.console = new Console(process.stderr)
+sendConsoleToStderr()
 const { code, task } = workerData as ModelCheckJob
 try {
   const report = search(

@@ -1,5 +1,5 @@
-import { Console } from 'node:console'
 import { isSystemError } from '../cli/exit.ts'
+import { sendConsoleToStderr } from '../diagnose/learner-log.ts'
 import { takeCoverage } from '../simulator/coverage.ts'
 import type { Part } from '../simulator/index.ts'
 import { generateSchedule } from './generate.ts'
@@ -45,8 +45,7 @@ let loaded: { code: string; part: Part } | null = null
 
 // Watch for the worker's whole lifetime, since real timers can fire between batches.
 watchUncaughtErrors()
-// Standard output is for results only, so a part's own output goes to standard error.
-globalThis.console = new Console(process.stderr)
+sendConsoleToStderr()
 
 /** Runs a batch of seeds, stopping at the first failure unless `keepGoing` is set. */
 export default async function runBatch(batch: Batch): Promise<Tally | SystemFailure> {

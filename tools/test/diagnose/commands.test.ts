@@ -33,10 +33,10 @@ function readPage(output: string) {
 }
 
 test.each([DOTEST, EXPLORE])('%s names a loop, and shows the run', async (command) => {
-  insert("for (;;) this.trace('debug', 'again')")
+  insert('for (;;) for (const p of this.peers) console.log(this.sendAppendEntries(p))')
   const { output, exitCode } = await run(command)
   expect(output).toContain(`becomeLeader is stuck in an infinite loop, at ${PLACE}`)
-  expect(output.split('\n').length).toBeLessThan(1_000)
+  expect(output.split('\n').length).toBeLessThan(2_000)
   expect(readPage(output)).toContain('data-status="fail"')
   expect(exitCode).toBe(1)
 })
