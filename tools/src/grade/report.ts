@@ -21,7 +21,7 @@ export function printGrade({ exercise, steps, percent, failure }: Grade): void {
 export function printCounterexample({ run }: GradeFailure): void {
   if (run === undefined) return
   if (run === null) {
-    printLine('\nA short search found no cluster run that fails because of this bug.')
+    printLine('\nThe search found no short cluster run that fails because of this bug.')
     return
   }
   const { servers, story, what, atMs, timeline } = run
