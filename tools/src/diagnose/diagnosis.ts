@@ -1,7 +1,6 @@
 /** A problem at one line of a learner's code, and how it is printed. */
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { colorize } from '../cli/print.ts'
 
 /** A location in a learner's code. */
 export interface Site {
@@ -22,6 +21,8 @@ export interface Diagnosis extends Omit<Site, 'method'> {
 export interface Escape extends Diagnosis, Site {
   /** Whether it moves work out of virtual time, so that no test can be trusted. */
   readonly isDeferring: boolean
+  /** The section of chapter 1 that explains the rule. */
+  readonly heading: string
 }
 
 /** A part, an exercise or a puzzle. */
@@ -41,7 +42,6 @@ export function formatDiagnoses(
   diagnoses: readonly Diagnosis[],
   { folder, name }: LearnerCode,
 ): string[] {
-  const heading = colorize([label === 'warning' ? 'yellow' : 'red', 'bold'], `${label}:`)
   const shown = diagnoses.slice(0, MAX_SHOWN).map(({ file, line, problem, fix }, i) => {
     const isNewFix = diagnoses.findIndex((other) => other.fix === fix) === i
     const details = [codeFrame(resolve(folder, file), line), isNewFix && fix]
@@ -49,10 +49,10 @@ export function formatDiagnoses(
       .filter(Boolean)
       .join('\n')
       .replaceAll(/^(?=.)/gm, '  ')
-    return `${heading} ${name}/${file}:${line}: ${problem}\n${indented}`
+    return `${label}: ${name}/${file}:${line}: ${problem}\n${indented}`
   })
   const others = diagnoses.slice(MAX_SHOWN).map(({ file, line }) => `${file}:${line}`)
-  return others.length === 0 ? shown : [...shown, `${heading} also ${others.join(', ')}`]
+  return others.length === 0 ? shown : [...shown, `${label}: also ${others.join(', ')}`]
 }
 
 /** A line of a file with its neighbors; empty if the file cannot be read. */

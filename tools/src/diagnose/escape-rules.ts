@@ -83,10 +83,10 @@ export function escapesIn(text: string, file: string, mayAwait: boolean): Escape
     const rule = promise ? AWAIT : GLOBALS.get(name ?? '')
     if (!rule) return []
     const site = visit.site()
-    const { why, fix, isDeferring } = rule
-    return [
-      { ...site, problem: `${site.method} uses ${name}, ${why}`, fix, isDeferring },
-    ]
+    const { why, ...advice } = rule
+    const problem = `${site.method} uses ${name}, ${why}`
+    const heading = promise ? 'The event loop' : 'Election timeouts'
+    return [{ ...site, ...advice, problem, heading }]
   })
   // One line may use the same thing twice.
   return [...new Map(found.map((each) => [each.line + each.problem, each])).values()]

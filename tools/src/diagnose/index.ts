@@ -1,5 +1,5 @@
 /** What dotest.sh, the explorer and the grader say about the code that they ran. */
-import { formatDiagnoses, type LearnerCode } from './diagnosis.ts'
+import { type Diagnosis, formatDiagnoses, type LearnerCode } from './diagnosis.ts'
 import { findEscapes } from './escapes.ts'
 import { findTypeErrors } from './type-errors.ts'
 
@@ -16,13 +16,21 @@ export async function diagnose(
 ): Promise<string[]> {
   const escapes = await findEscapes(code.folder)
   if (!hasFailed) return formatDiagnoses('warning', escapes, code)
-  // A real timer's ID has the wrong type too, but its own message says more.
-  const typeErrors = findTypeErrors(code.folder, tests).filter(
-    ({ file, line }) =>
-      !escapes.some((each) => each.file === file && each.line === line),
-  )
+  const typeErrors = typeErrorsBesides(escapes, code.folder, tests)
   return [
     ...formatDiagnoses('type error', typeErrors, code),
     ...formatDiagnoses('error', escapes, code),
   ]
+}
+
+/** A real timer's ID may have the wrong type too, but its own message says more. */
+export function typeErrorsBesides(
+  escapes: readonly Diagnosis[],
+  folder: string,
+  tests: readonly string[] = [],
+): Diagnosis[] {
+  return findTypeErrors(folder, tests).filter(
+    ({ file, line }) =>
+      !escapes.some((each) => each.file === file && each.line === line),
+  )
 }

@@ -4,13 +4,15 @@ import type { GradeFailure } from './failure.ts'
 import type { Grade, GradeStep } from './grade.ts'
 
 /** Prints the result of each stage, the first failure and the score. */
-export function printGrade({ exercise, steps, percent, failure }: Grade): void {
+export function printGrade(grade: Grade): void {
+  const { exercise, steps, percent, failure, diagnoses = [] } = grade
   const width = Math.max(...steps.map(({ title }) => title.length))
   for (const [i, { title, state, extent }] of steps.entries()) {
     const number = `${i + 1}`.padStart(2)
     const rest = extent === '' ? '' : `  ${' '.repeat(width - title.length)}${extent}`
     printLine(`${statusLabel(state)}  ${number}  ${title}${colorize('dim', rest)}`)
   }
+  for (const paragraph of diagnoses) printLine(`\n${paragraph}`)
   if (failure) printFailure(failure)
   printLine(
     `\n${colorize('bold', `${exercise}: ${percent}%`)}${percent === 100 ? ', all stages pass' : ''}`,

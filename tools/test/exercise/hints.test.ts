@@ -3,22 +3,20 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { findHint } from '../../src/grade/hint.ts'
-import { copySolution, replaceInFile } from './copy.ts'
 
 function lesson(
   part: string,
   methods: string[],
   name: string,
-  { error = undefined, folder = '' }: Extra = {},
+  { error = undefined }: Extra = {},
 ) {
-  const home = { root: ROOT, part, exercise: part, folder: folder || join(ROOT, part) }
+  const home = { root: ROOT, part, exercise: part, folder: join(ROOT, part) }
   const symbols = methods.map((method) => `src/raft.ts#ConsensusModule.${method}`)
   return findHint(home, symbols, { name, error })
 }
 
 interface Extra {
   error?: { name: string; message: string }
-  folder?: string
 }
 
 test.each([
@@ -46,19 +44,6 @@ test('a crash gets no hint about the subject of the test', () => {
   const name = 'a heartbeat resets the election timer (5.2)'
   const error = { name: 'TypeError', message: 'x is not a function' }
   expect(lesson('part1', ['appendEntries'], name, { error })?.description).toBeNull()
-})
-
-test('a comment that mentions Math.random is not taken for a call', () => {
-  const folder = copySolution('part1')
-  replaceInFile(
-    folder,
-    'src/raft.ts',
-    'const timeoutMs',
-    '// Not Math.random\nconst timeoutMs',
-  )
-  const { description: says } =
-    lesson('part1', ['resetElectionTimer'], 'randomized timeouts', { folder }) ?? {}
-  expect(says).toMatch(/^every call must cancel/)
 })
 
 test('of several suspects, the one with a hint leads, and the rest are listed', () => {

@@ -1,0 +1,71 @@
+/** Adds what reading the student's code reveals, which beats any hint from a symptom. */
+import { join } from 'node:path'
+import {
+  codeFrame,
+  type Escape,
+  formatDiagnoses,
+  type LearnerCode,
+} from '../diagnose/diagnosis.ts'
+import { findEscapes } from '../diagnose/escapes.ts'
+import { typeErrorsBesides } from '../diagnose/index.ts'
+import type { GradeFailure } from './failure.ts'
+
+interface Diagnosed {
+  readonly failure: GradeFailure | null
+  /** Type errors and warnings, as paragraphs. */
+  readonly diagnoses: readonly string[]
+}
+
+export async function diagnoseSubmission(
+  failure: GradeFailure | null,
+  code: LearnerCode,
+): Promise<Diagnosed> {
+  const escapes = await findEscapes(code.folder)
+  const hasRun = failure && failure.kind !== 'unwritten' && failure.kind !== 'unloadable'
+  const cause = hasRun ? findCause(failure, escapes) : undefined
+  // The failure lists the lines that have the same fix.
+  const others = escapes.filter(({ fix }) => fix !== cause?.fix)
+  const typeErrors = hasRun ? typeErrorsBesides(escapes, code.folder) : []
+  return {
+    failure: failure && cause ? blame(failure, cause, escapes, code) : failure,
+    diagnoses: [
+      ...formatDiagnoses('type error', typeErrors, code),
+      ...formatDiagnoses('warning', others, code),
+    ],
+  }
+}
+
+/** The real time may serve only for logging, so it needs other evidence against it. */
+function findCause({ mistake }: GradeFailure, escapes: readonly Escape[]) {
+  const suspects = mistake?.split(/[ ,()]+/)
+  return (
+    escapes.find(({ isDeferring }) => isDeferring) ??
+    escapes.find(({ method }) => suspects?.includes(method) ?? true)
+  )
+}
+
+function blame(
+  failure: GradeFailure,
+  cause: Escape,
+  escapes: readonly Escape[],
+  { folder, name }: LearnerCode,
+): GradeFailure {
+  const { file, line, method, problem, fix, heading } = cause
+  const alike = escapes.filter((each) => each !== cause && each.fix === fix)
+  const places = alike.map((each) => `${each.file}:${each.line}`).join(', ')
+  const details = [
+    codeFrame(join(folder, file), line),
+    fix,
+    places && `The same goes for ${places}.`,
+    failure.test && `The first test to fail is “${failure.test}”.`,
+  ]
+  return {
+    ...failure,
+    kind: 'stopped',
+    why: problem,
+    details: details.filter(Boolean).join('\n'),
+    mistake: `${name}/${file}:${line}, ${method}`,
+    read: `docs/part1.md, “${heading}”`,
+    reason: '',
+  }
+}

@@ -1,0 +1,48 @@
+// @module-tag slow
+/** The grader names the line that escapes the simulator, and shows type errors. */
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { grade } from '../../src/grade/grade.ts'
+import { copySolution, replaceInFile, SLOW } from './copy.ts'
+
+const END = '  /** Logs and reports a change of role or term. */'
+
+function gradeWith(...edits: [from: string, to: string][]) {
+  const folder = copySolution('part1')
+  for (const [from, to] of edits) replaceInFile(folder, 'src/raft.ts', from, to)
+  const options = { root: ROOT, name: 'exercises/part1', seeds: 20, scenarioSeeds: 1 }
+  return grade({ ...options, folder, outDir: join(folder, 'out'), showSeeds: 20 })
+}
+
+test.each([
+  ['return setTimeout(f, ms)', 'setTimeout', 'this.clock.setTimeout'],
+  [
+    'await new Promise((r) => this.clock.setTimeout(() => r(0), ms)); f()',
+    'await',
+    '(reply) =>',
+  ],
+])('a helper that runs %s is blamed, not its caller', SLOW, async (code, name, fix) => {
+  const head = `private ${name === 'await' ? 'async' : ''} after(f: () => void, ms: number)`
+  const { failure } = await gradeWith(
+    ['this.electionTimer = this.clock.setTimeout', 'this.electionTimer = this.after'],
+    [END, `${head} {\n${code}\n}\n${END}`],
+  )
+  expect(failure?.why).toContain(`after uses ${name},`)
+  expect(failure?.mistake).toMatch(/^exercises\/part1\/src\/raft\.ts:\d+, after$/)
+  expect(failure?.details).toContain(`| ${code}`)
+  expect(failure?.details).toContain(fix)
+  expect(failure?.run).toBeUndefined()
+})
+
+test('the real time in another method does not hide a typo', SLOW, async () => {
+  const { failure, diagnoses } = await gradeWith(
+    ['this.leaderId = this.id', 'this.leaderId = this.id; void Date.now()'],
+    ['this.currentTerm += 1', 'this.curentTerm += 1'],
+  )
+  expect(failure?.mistake).toContain('startElection')
+  expect(diagnoses).toEqual([
+    expect.stringMatching(/^type error: .*'curentTerm'/),
+    expect.stringMatching(/^warning: .*becomeLeader uses Date\.now/),
+  ])
+})
