@@ -35,6 +35,9 @@ test.each([
     /observeTerm/,
   ],
   ['part3', 'advanceCommitIndex', 'commits once a majority stores it', /lastSynced/],
+  ['part2', 'sendAppendEntries', 'a leader sends missing entries', /prevLogTerm/],
+  ['part3', 'appendEntries', 'a follower persists entries before it', /call sync/],
+  ['part5', 'resetElectionTimer', 'no election may start before', /wait one more/],
   ['part3', 'requestVote', 'Election Safety', /one vote per term, and persist/],
 ])('%s, %s: the hint for “%s”', (part, method, name, hint) => {
   expect(lesson(part, [method], name)?.description).toMatch(hint)
