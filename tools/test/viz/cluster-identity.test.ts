@@ -104,6 +104,16 @@ describe('a restore', () => {
       '2:s1 3:s2 | 4:10.0.0.3:8300',
     ],
     [
+      'on each server in turn',
+      [
+        ...recovers(20),
+        ...h.wins(3, 21, 4),
+        [1, 30, 'found peers.json file'],
+        ...h.starts(1, 30, 1),
+      ],
+      '2:s1 3:s2 | 4:s3',
+    ],
+    [
       'of a stale survivor',
       [...recovers(600), ...h.wins(3, 601, 3)],
       '2:s1 3:s2 | 3:10.0.0.3:8300',
@@ -167,6 +177,12 @@ describe('names', () => {
       expect(leaders(await summarize(lines, asHclog))).not.toContain('!')
     })
     await fc.assert(property, seeded(100))
+  })
+
+  test('from a banner survive the swap in a log that the pods share', async () => {
+    const lines = swapped((id, at, start) => [...banner(id, at), ...start])
+    const pages = await summarize(lines, asHclog, () => 'all.log')
+    expect(leaders(pages)).toBe('2:n1 3:n2 4:n3 5:n1')
   })
 
   test('in a shared Consul log come from the servers that it discovers', async () => {

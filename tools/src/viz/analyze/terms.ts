@@ -3,6 +3,8 @@ import type { Election, Explainer } from './causes/explainer.ts'
 import type { LogLine, ServerName } from './findings.ts'
 
 const NO_CAUSE = "the log doesn't show one"
+/** A voter hears of the winner within this time, unless lines are missing. */
+const MAX_VOTE_AGE_MS = 2000
 
 interface Winner extends Election {
   row: number
@@ -15,7 +17,11 @@ interface Term {
   readonly row: number
   readonly time: number
   readonly winners: Winner[]
-  readonly votes: { readonly voter: number; readonly candidate: number }[]
+  readonly votes: {
+    readonly voter: number
+    readonly candidate: number
+    readonly time: number
+  }[]
   readonly campaigns: Election[]
 }
 
@@ -52,7 +58,7 @@ export class TermTable {
     const { votes } = this.addTerm(term, line)
     if (votes.some((vote) => vote.voter === voter && vote.candidate === candidate))
       return
-    votes.push({ voter, candidate })
+    votes.push({ voter, candidate, time: line.event.time })
   }
 
   addLeader(server: number, term: number, line: LogLine, isProven: boolean): void {
@@ -112,7 +118,11 @@ function electionsOf({ winners, campaigns, votes }: Term): readonly Election[] {
   // An inferred term that contradicts a logged one was inferred wrongly.
   const proven = winners.filter(({ isProven }) => isProven)
   return (proven.length > 0 ? proven : winners).map((winner) =>
-    winner.isOwnLine || votes.some(({ candidate }) => candidate === winner.server)
+    winner.isOwnLine ||
+    votes.some(
+      ({ candidate, time }) =>
+        candidate === winner.server && winner.time - time <= MAX_VOTE_AGE_MS,
+    )
       ? winner
       : { ...winner, isHearsay: true },
   )

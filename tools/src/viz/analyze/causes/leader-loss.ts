@@ -174,10 +174,15 @@ function stalled(change: Change): Loss | undefined {
 }
 
 /** The same process still believed that it led, well after it had been replaced. */
-function wokeUpLate({ reign, search, election }: Change): Loss | undefined {
+function wokeUpLate(change: Change): Loss | undefined {
+  const { term, reign, search, election } = change
   const { end } = reign
   if (end?.kind !== 'follower' || !election.isWon || !reign.isLogged) return undefined
-  if (end.time + end.slackMs - election.time <= JITTER_MS) return undefined
+  if (election.isHearsay || end.time + end.slackMs - election.time <= JITTER_MS)
+    return undefined
+  // If the lines about a restart are missing, this may be a new process's first line.
+  const mayBeNew = end.term === term && ofKind(reign.marks, 'lostQuorum').length === 0
+  if (mayBeNew || lostConnections(change).length > 0) return undefined
   return {
     text: 'leader was unresponsive (frozen or partitioned) until after the election',
     marks: [search.onset, end],

@@ -34,11 +34,14 @@ export function replaceAddresses(segments: readonly Segment[]): void {
     if (name === undefined || stated.size > 1 || !isOneServer || overlap(own)) continue
     for (const track of own) names.set(track, name)
   }
+  const inShared = new Set(
+    own.flatMap(({ tracks }) => (overlap(tracks.toSorted(byStart)) ? tracks : [])),
+  )
   const holders = groupBy(
     tracks.filter(({ server }) => server !== undefined),
     ({ server }) => server,
   )
-  for (const sharing of holders.values()) nameByAddress(sharing, names)
+  for (const sharing of holders.values()) nameByAddress(sharing, names, inShared)
   const nameAt = (address: string, time: number) => {
     const candidates = holders.get(address) ?? []
     const holder =
@@ -84,12 +87,21 @@ function statedNames(tracks: readonly Track[]): Map<Track, string> {
 }
 
 /** Names the unnamed processes at one address, if they can only be the same server. */
-function nameByAddress(tracks: readonly Track[], names: Map<Track, string>): void {
+function nameByAddress(
+  tracks: readonly Track[],
+  names: Map<Track, string>,
+  inShared: ReadonlySet<Track>,
+): void {
   const known = new Set(tracks.flatMap((track) => names.get(track) ?? []))
   const [only] = known.size === 1 ? known : []
   let previous: string | undefined
   for (const track of tracks) {
-    previous = names.get(track) ?? only ?? (track.hasStart ? undefined : previous)
+    // In a log that servers share, a new process could be any of them.
+    const isNew = track.hasStart && inShared.has(track)
+    previous =
+      names.get(track) ??
+      (isNew ? undefined : only) ??
+      (track.hasStart ? undefined : previous)
     if (previous !== undefined) names.set(track, previous)
   }
 }

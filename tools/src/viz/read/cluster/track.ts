@@ -50,7 +50,9 @@ export class Track {
       if (this.startTime === Infinity) this.startTime = time
       this.endTime = Math.max(this.endTime, time)
     }
-    if (record.event === 'other') return
+    // A recovery is announced before the start, so the line isn't this process's.
+    if (record.event === 'other' || (record.startsFrom && record.event !== 'start'))
+      return
     this.lastRaftTime = this.endTime
     if (record.commitIndex !== undefined && this.hasStart) this.startTerm ??= term
     this.startsFrom ??= record.startsFrom

@@ -14,7 +14,7 @@ export interface LogRecord extends RaftFacts<string> {
   readonly serverName?: string
   /** Streams with different cluster IDs get separate timelines. */
   readonly clusterId?: string
-  /** On `start`: the server has no data, or an operator rewrote its membership. */
+  /** The starting server has no data, or an operator rewrote its membership. */
   readonly startsFrom?: 'nothing' | 'recovery'
   /** `start` marks a process start, and `other` a line that says nothing about Raft. */
   readonly event: EventName

@@ -35,9 +35,10 @@ export class HashicorpNames {
   #expectsAddress = true
   #expectsOwnJoin = false
 
-  /** A new process may have a new address. */
+  /** A new process may have a new address, even one that was another server's. */
   expectAddress(): void {
     this.#expectsAddress = true
+    this.#namesByAddress.clear()
   }
 
   expectOwnJoin(): void {
@@ -71,10 +72,19 @@ export class HashicorpNames {
     else this.#readJoin(msg, text, identity)
   }
 
-  /** Names the server on a line that shows its role. */
-  nameRole(identity: Identity): void {
-    const isOwnBanner = !this.#isAmbiguous && !this.isShared
-    const name = isOwnBanner ? [...this.#starting][0] : this.#nameAt(identity.server)
+  /**
+   * Names the server on a line that shows its role.
+   *
+   * @param isFirst it is a follower, and the previous Raft line was a start.
+   */
+  nameRole(identity: Identity, isFirst: boolean): void {
+    const isOwnBanner = !this.#isAmbiguous && (isFirst || !this.isShared)
+    const address = this.#expectsAddress ? undefined : this.address
+    const name =
+      (isOwnBanner ? [...this.#starting][0] : undefined) ??
+      (this.isShared || this.#isAmbiguous || this.#bannerNames.size === 0
+        ? this.#nameAt(address)
+        : undefined)
     if (name === undefined) return
     identity.serverName = name
     this.#starting.delete(name)

@@ -134,6 +134,7 @@ class HashicorpParser implements StreamParser {
   readonly #failures = new Set<string>()
   #startsFrom: Facts['startsFrom']
   #expectsStart = false
+  #followsStart = false
   #mayPreVote = true
   #hasLeaderWithoutTerm = false
   #hasJustWon = false
@@ -157,6 +158,7 @@ class HashicorpParser implements StreamParser {
       this.#readStart(msg, facts)
       this.#readTerm(msg, rule, facts)
     }
+    if (rule) this.#followsStart = rule.facts.event === 'start'
     if (!isAnonymous) this.#readPeer(msg, facts)
     return facts as LogRecord
   }
@@ -175,7 +177,8 @@ class HashicorpParser implements StreamParser {
     }
     const origin = STARTS_FROM.find(([pattern]) => pattern.test(msg))?.[1]
     if (origin) this.#startsFrom = origin
-    if (origin === 'recovery') facts.event = 'note'
+    if (origin === 'recovery')
+      Object.assign(facts, { event: 'note', startsFrom: origin })
   }
 
   /** Which leader fell silent, or which peer doesn't answer. */
@@ -204,7 +207,8 @@ class HashicorpParser implements StreamParser {
       this.#names.expectAddress()
       if (/index=0\b/.test(msg)) this.#startsFrom = 'nothing'
     }
-    if (facts.role !== undefined) this.#names.nameRole(facts)
+    if (facts.role !== undefined)
+      this.#names.nameRole(facts, this.#followsStart && facts.role === 'Follower')
     if (facts.role !== undefined && this.#expectsStart) facts.event = 'start'
     if (facts.event !== 'start') return
     if (this.#startsFrom) facts.startsFrom = this.#startsFrom
