@@ -65,6 +65,10 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
   test.each<[string, Line[]]>([
     ['no other line', []],
     ['a leader whose restart is missing', [say(1, 130, 'became follower at term 2')]],
+    [
+      'a pre-vote that was given up',
+      [etcd.timesOut(3, 90, 2), say(3, 90.1, 'became follower at term 2')],
+    ],
     ['an old stall', [late(50, '4s')]],
     ['a short stall', [late(100, '30ms')]],
     ["a follower's slow disk", [[3, 102, 'slow fdatasync', { took: '3s' }]]],

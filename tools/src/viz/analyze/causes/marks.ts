@@ -2,7 +2,7 @@
 import type { Clue, ClueKind } from '../../shared/event.ts'
 import type { LogLine } from '../findings.ts'
 
-/** `follower` is a change of role or term; `heard` is a run of requests from `peer`. */
+/** `heard` stands for a run of requests from `peer`. */
 export type MarkKind =
   | ClueKind
   | 'start'
@@ -49,12 +49,13 @@ export interface Reign {
 }
 
 interface Server {
+  readonly id: number
   readonly marks: Mark[]
   readonly ends: Mark[]
   role: string | undefined
   term: number | undefined
   /** Its last line was about a timer. */
-  hasTimer?: boolean
+  hasTimer: boolean
 }
 
 export class Marks {
@@ -63,41 +64,62 @@ export class Marks {
   private readonly all: Mark[] = []
   private readonly servers = new Map<number, Server>()
 
-  add({ event, row }: LogLine): void {
-    const { server: id, role, term, rpc, time } = event
+  add(line: LogLine): void {
+    const { event } = line
+    const { server: id, role, term } = event
     if (id === undefined || (event.event === 'other' && !event.clue)) return
-    const server = this.servers.get(id) ?? { marks: [], ends: [], role, term: -1 }
-    this.servers.set(id, server)
-    if (term !== undefined && term !== server.term) this.terms.add(term)
-    const push = (kind: MarkKind, { peer, stallMs }: Partial<Clue<number>> = {}) => {
-      const slackMs = event.isTimeCoarse ? 1000 : 0
-      const mark = { kind, server: id, peer, term, stallMs, row, time, slackMs }
-      server.marks.push(mark)
-      if (ENDINGS.has(kind)) server.ends.push(mark)
-      this.all.push(mark)
+    let server = this.servers.get(id)
+    if (!server) {
+      server = { id, marks: [], ends: [], role, term: -1, hasTimer: false }
+      this.servers.set(id, server)
     }
-    if (event.clue) push(event.clue.kind, event.clue)
-    else if (event.electionCause === 'leadership transfer') push('transfer')
+    const isNewTerm = term !== undefined && term !== server.term
+    if (isNewTerm) this.terms.add(term)
+    const isCampaign = event.event === 'role' && role === 'Candidate'
+    if (event.clue) this.push(server, line, event.clue.kind, event.clue)
+    else if (event.electionCause === 'leadership transfer')
+      this.push(server, line, 'transfer')
     // In other formats, a timer that no campaign follows may only have been reset.
-    else if (server.hasTimer && role === 'Candidate' && event.event === 'role')
-      push('timeout')
-    else if (event.event === 'receive' && rpc?.kind === 'request') {
-      if (rpc.method === 'TimeoutNow') push('transfer', { peer: rpc.from })
-      if (rpc.method === 'AppendEntries') {
-        const last = server.marks.at(-1)
-        const isSame = last?.kind === 'heard' && last.peer === rpc.from
-        if (isSame && last.term === term) last.time = time
-        else push('heard', { peer: rpc.from })
-      }
-    }
+    else if (server.hasTimer && isCampaign) this.push(server, line, 'timeout')
+    else if (event.event === 'receive') this.addRequest(server, line)
     server.hasTimer = event.event === 'timer' && !event.clue
-    const isNews = role !== server.role || (term !== undefined && term !== server.term)
-    if (event.event === 'start') push('start')
-    else if (role && (isNews || (event.event === 'role' && role === 'Candidate')))
-      push(ROLE_MARKS[role])
+    if (event.event === 'start') this.push(server, line, 'start')
+    else if (role === 'Follower') {
+      // A server that lost a pre-vote returns to its leader without a change of role.
+      const isNews = role !== server.role || event.event === 'role'
+      if (isNews && server.marks.at(-1)?.kind !== 'follower')
+        this.push(server, line, 'follower')
+    } else if (role && (role !== server.role || isNewTerm || isCampaign))
+      this.push(server, line, ROLE_MARKS[role])
     if (role === undefined) return
     server.role = role
     server.term = term ?? server.term
+  }
+
+  private addRequest(server: Server, line: LogLine): void {
+    const { rpc, term, time } = line.event
+    if (rpc?.kind !== 'request') return
+    if (rpc.method === 'TimeoutNow')
+      this.push(server, line, 'transfer', { peer: rpc.from })
+    if (rpc.method !== 'AppendEntries') return
+    const last = server.marks.at(-1)
+    if (last?.kind === 'heard' && last.peer === rpc.from && last.term === term)
+      last.time = time
+    else this.push(server, line, 'heard', { peer: rpc.from })
+  }
+
+  private push(
+    server: Server,
+    { event, row }: LogLine,
+    kind: MarkKind,
+    { peer, stallMs }: Partial<Clue<number>> = {},
+  ): void {
+    const { term, time, isTimeCoarse } = event
+    const slackMs = isTimeCoarse ? 1000 : 0
+    const mark = { kind, server: server.id, peer, term, stallMs, row, time, slackMs }
+    server.marks.push(mark)
+    if (ENDINGS.has(kind)) server.ends.push(mark)
+    this.all.push(mark)
   }
 
   /** How many servers have lines. */

@@ -1,5 +1,6 @@
 /** The lines around the Raft library in which etcd 3.3 to 3.6 explains an election. */
 import type { Clue } from '../../shared/event.ts'
+import { anyPrefix } from './any-prefix.ts'
 
 /** Reads a field of zap's output. */
 export type FieldReader = (name: string) => string | undefined
@@ -81,12 +82,10 @@ const RULES: readonly Rule[] = [
   ],
 ]
 
-/** Most lines match no rule, and this rejects them in one step. */
-const ANY_RULE = new RegExp(RULES.map(([{ source }]) => source).join('|'))
+export const SERVER_LINE = anyPrefix(RULES.map(([pattern]) => pattern))
 
 /** @param msg includes zap's `error` field, after a colon. */
 export function readServerLine(msg: string, field: FieldReader): ServerLine | null {
-  if (!ANY_RULE.test(msg)) return null
   for (const [pattern, read] of RULES) {
     const match = pattern.exec(msg)
     if (match) return read(match, field)

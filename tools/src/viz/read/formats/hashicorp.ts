@@ -1,6 +1,7 @@
 /** The logs of hashicorp/raft (Consul, Nomad, Vault and others), as text or hclog JSON. */
 import type { ClueKind } from '../../shared/event.ts'
 import type { Fields } from '../ndjson.ts'
+import { anyPrefix } from './any-prefix.ts'
 import type { LogFormat, LogRecord, StreamParser } from './format.ts'
 import { HashicorpNames } from './hashicorp-names.ts'
 import { parseTimestamp } from './timestamp.ts'
@@ -97,12 +98,14 @@ const RULES: readonly Rule[] = [
 
 const FAILED_RPC = /^failed to (?:make requestVote|heartbeat to|appendEntries to)/i
 const SUSPECT = /^(?:memberlist: )?Suspect (\S+) has failed/
-/** Most lines match no pattern, and this rejects them in one step. */
-const ANY_RULE = new RegExp(
-  [...RULES.map(({ pattern }) => pattern), ...STARTS_FROM.map(([pattern]) => pattern)]
-    .concat(FAILED_RPC, SUSPECT, BANNER)
-    .map(({ source }) => source)
-    .join('|'),
+const ANY_RULE = anyPrefix(
+  [
+    ...RULES.map(({ pattern }) => pattern),
+    ...STARTS_FROM.map(([pattern]) => pattern),
+    FAILED_RPC,
+    SUSPECT,
+    BANNER,
+  ],
   'i',
 )
 
