@@ -269,6 +269,11 @@ describe('the term table', () => {
     ])
   })
 
+  test('a fault explains a campaign whose timeout was not logged', () => {
+    const { terms } = analyze([leader(0, 1), CRASH, candidate(1, 2)], 'raft')
+    expect(terms[1]?.cause).toBe('server 0 crashed, and server 1 campaigned')
+  })
+
   test('a restart explains an election only if the leader was silent', () => {
     const causeAfter = (...lines: Line[]) =>
       analyze([leader(0, 1), leader(1, 2), ...lines]).terms[1]?.cause

@@ -191,6 +191,11 @@ describe('hashicorp/raft', () => {
 
   test.each<[string, Line[], number]>([
     ['the next term', wins(1, 70, 3), 60_010],
+    [
+      'a term that another may have won',
+      [enters(1, 12, 'candidate', 'term=3'), ...wins(1, 20, 4)],
+      10,
+    ],
     ['terms that it never saw', wins(1, 70, 6), 10],
     [
       'a term that it lost',

@@ -96,12 +96,13 @@ export class TestExplainer implements Explainer {
     if (id === this.reign?.leader && !this.reign.end) this.addToReign(this.reign, line)
   }
 
-  addCampaign(candidate: number, term: number, { event }: LogLine): void {
+  addCampaign(candidate: number, term: number, { event, row }: LogLine): void {
     const server = this.server(candidate)
     let cause =
       this.stated(candidate, event.time) ??
       this.stated(this.reign?.leader, event.time) ??
-      this.explainTimeout(candidate, server)
+      this.explainTimeout(candidate, server) ??
+      this.explainCampaign(candidate, server, { row, time: event.time })
     // A chain of depositions would otherwise repeat its whole history in every term.
     if (cause && !this.origins.has(term) && !this.reign?.end?.deposedBy)
       this.origins.set(term, cause)
@@ -281,6 +282,24 @@ export class TestExplainer implements Explainer {
           ? timedOut
           : detail(`before it heard from ${leader}`)
     return slow ? andThen(this.faults.cause(slow), cause) : cause
+  }
+
+  /** Some implementations don't log their timeouts. */
+  private explainCampaign(
+    id: number,
+    server: Server,
+    { row, time }: Moment,
+  ): Cause | null {
+    const { reign } = this
+    if (!reign) return null
+    const [blocker] = this.obstacles(
+      id,
+      reign,
+      Math.max(server.waitingSince, reign.time),
+      time,
+    )
+    const campaigned = { text: `server ${id} campaigned`, rows: [row] }
+    return blocker ? andThen(blocker.cause, campaigned) : null
   }
 
   /** Longest first. Empty unless they silenced the leader for most of the timeout. */
