@@ -6,6 +6,8 @@ interface IndexedEntries {
   readonly isIndexInferred: boolean
 }
 
+const NO_STATE: Fields = { log: undefined }
+
 const isEntries = (value: unknown): value is Fields[] =>
   Array.isArray(value) && value.every((entry) => isObject(entry) && isCount(entry.term))
 
@@ -24,7 +26,7 @@ export class EntryIndexer {
   read(fields: Fields): IndexedEntries | null {
     const { event, entries } = fields
     if (event === 'test-start' || event === 'test-end') this.tests.delete(fields.test)
-    const state = isObject(fields.state) ? fields.state : {}
+    const state = isObject(fields.state) ? fields.state : NO_STATE
     if (entries === undefined && state.log === undefined && event !== 'truncate')
       return null
     const server = this.serverOf(fields)

@@ -14,6 +14,7 @@ import {
 } from './ndjson.ts'
 import { plainText } from './plain-text.ts'
 import { PrefixStripper } from './prefix.ts'
+import { RpcLineParser } from './rpc-lines.ts'
 import type { RunRegistry } from './runs.ts'
 import { TerminalReader } from './terminal.ts'
 import type { UnrecognizedFile } from './unrecognized-file.ts'
@@ -46,6 +47,7 @@ export class TestLogReader {
   private readonly prefix = new PrefixStripper()
   private readonly wrapping = new LineUnwrapper()
   private pending: PendingLine | null = null
+  private readonly rpcLines = new RpcLineParser()
   private readonly indexer = new EntryIndexer()
 
   constructor(options: TestLogOptions) {
@@ -57,7 +59,14 @@ export class TestLogReader {
 
   /** @param lines the batch that contains the line. */
   take({ bytes: line, number }: InputLine, lines: readonly InputLine[]): void {
-    const fields = parseObject(line)
+    const decoded = line.toString('utf8')
+    const message = this.rpcLines.parse(line, decoded)
+    if (message) {
+      this.flushPending()
+      this.options.events.add(message, line, number)
+      return
+    }
+    const fields = parseObject(line, decoded)
     if (fields || line === OVERSIZED_LINE || line.length === 0) {
       this.flushPending()
       if (line.length > 0) this.takeCompleteLine(fields, line, number)

@@ -6,11 +6,40 @@ export const MAX_SKEW_MS = 5000
 /** Older facts are forgotten, since their effects have long been merged. */
 const MAX_FACTS = 2000
 
+/**
+ * That a term began, that a server campaigned for it or won it, or that a server got a
+ * vote in it. Facts are small integers, which are far faster to look up than strings.
+ */
+type Fact = number
+
+const [BEGAN, CAMPAIGNED, WON, GOT_VOTE] = [0, 1, 2, 3]
+/** Facts that differ only beyond these ranges are too far apart to be confused. */
+const TERMS = 2 ** 14
+const SERVERS = 2 ** 7
+
+/** Numbers a cluster's servers from 1, for use in facts. */
+export class ServerIndex {
+  private readonly servers = new Map<string, number>()
+
+  of(id: string): number {
+    let number = this.servers.get(id)
+    if (number === undefined) {
+      number = 1 + (this.servers.size % (SERVERS - 1))
+      this.servers.set(id, number)
+    }
+    return number
+  }
+}
+
+function fact(term: number, kind: number, server = 0, voter = 0): Fact {
+  return (((term % TERMS) * 4 + kind) * SERVERS + server) * SERVERS + voter
+}
+
 export interface Dependencies {
   readonly server: string
   /** Facts, such as a vote, that this line establishes or relies on. */
-  readonly provides: string[]
-  readonly requires: string[]
+  readonly provides: Fact[]
+  readonly requires: Fact[]
   /** Equal at both ends of a message. */
   readonly message: string | undefined
   readonly isSend: boolean
@@ -19,12 +48,16 @@ export interface Dependencies {
 /** Finds the dependencies of one server's lines, which must arrive in order. */
 export class DependencyScanner {
   private readonly server: string
+  private readonly numbers: ServerIndex
+  private readonly self: number
   private term: number | undefined
   private voteReceivedIn: number | undefined
   private role: string | undefined
   private votedFor: string | undefined
 
-  constructor(server: string) {
+  constructor(server: string, numbers: ServerIndex) {
+    this.numbers = numbers
+    this.self = numbers.of(server)
     this.server = server
   }
 
@@ -48,32 +81,36 @@ export class DependencyScanner {
     term: number,
     { provides, requires }: Dependencies,
   ): void {
-    const { server } = this
+    const { server, self, numbers } = this
     const { role, votedFor, voteFrom, knownLeader } = record
     // A log's first line may show a role that the server took long before.
     const isChange = this.term !== undefined || record.event === 'role'
     if (term !== this.term) {
       if (role === 'Candidate' && isChange)
-        provides.push(`${term}`, `${term} candidate ${server}`)
-      else requires.push(`${term}`)
+        provides.push(fact(term, BEGAN), fact(term, CAMPAIGNED, self))
+      else requires.push(fact(term, BEGAN))
       this.term = term
       this.role = this.votedFor = undefined
     }
     if (role === 'Leader' && this.role !== role && isChange) {
-      provides.push(`${term} leader ${server}`)
-      if (this.voteReceivedIn !== term) requires.push(`${term} vote ${server}`)
+      provides.push(fact(term, WON, self))
+      if (this.voteReceivedIn !== term) requires.push(fact(term, GOT_VOTE, self))
     }
     if (votedFor !== undefined && votedFor !== server && votedFor !== this.votedFor) {
-      provides.push(`${term} vote ${votedFor}`, `${term} vote ${votedFor} ${server}`)
-      requires.push(`${term} candidate ${votedFor}`)
+      const candidate = numbers.of(votedFor)
+      provides.push(
+        fact(term, GOT_VOTE, candidate),
+        fact(term, GOT_VOTE, candidate, self),
+      )
+      requires.push(fact(term, CAMPAIGNED, candidate))
       this.votedFor = votedFor
     }
     if (voteFrom !== undefined && voteFrom !== server) {
       this.voteReceivedIn = term
-      requires.push(`${term} vote ${server} ${voteFrom}`)
+      requires.push(fact(term, GOT_VOTE, self, numbers.of(voteFrom)))
     }
     if (knownLeader !== undefined && knownLeader !== server)
-      requires.push(`${term} leader ${knownLeader}`)
+      requires.push(fact(term, WON, numbers.of(knownLeader)))
     this.role = role ?? this.role
   }
 }
@@ -90,13 +127,13 @@ function messageKey(
 /** Loggers drop lines, so an effect only waits for a cause that is known to be coming. */
 export class PendingCauses {
   /** The server that will establish each fact. */
-  private readonly upcoming = new Map<string, string>()
-  private readonly established = new Set<string>()
+  private readonly upcoming = new Map<Fact, string>()
+  private readonly established = new Set<Fact>()
   private readonly messages = new Map<string, { upcoming: number; inFlight: number }>()
 
   expect({ server, provides, message, isSend }: Dependencies): void {
-    for (const fact of provides) {
-      if (!this.established.has(fact)) this.upcoming.set(fact, server)
+    for (const provided of provides) {
+      if (!this.established.has(provided)) this.upcoming.set(provided, server)
     }
     if (message === undefined || !isSend) return
     const counts = this.messages.get(message)
@@ -105,7 +142,10 @@ export class PendingCauses {
   }
 
   awaitsFact({ server, requires }: Dependencies): boolean {
-    return requires.some((fact) => (this.upcoming.get(fact) ?? server) !== server)
+    for (const required of requires) {
+      if ((this.upcoming.get(required) ?? server) !== server) return true
+    }
+    return false
   }
 
   awaitsMessage({ message, isSend }: Dependencies): boolean {
@@ -121,9 +161,9 @@ export class PendingCauses {
 
   complete({ provides, message, isSend }: Dependencies): void {
     if (this.established.size > MAX_FACTS) this.forget()
-    for (const fact of provides) {
-      this.upcoming.delete(fact)
-      this.established.add(fact)
+    for (const provided of provides) {
+      this.upcoming.delete(provided)
+      this.established.add(provided)
     }
     if (message === undefined) return
     const counts = this.messages.get(message)

@@ -6,6 +6,7 @@ import {
   DependencyScanner,
   MAX_SKEW_MS,
   PendingCauses,
+  ServerIndex,
 } from './causality.ts'
 import { groupBy } from './group-by.ts'
 import type { ParsedLine } from './record-buffer.ts'
@@ -43,9 +44,17 @@ export function* mergeSegments(
   })
   const start = earliestStart(sources.map(({ track }) => track))
   const causes = new PendingCauses()
+  const index = new ServerIndex()
   const queues = [...groupBy(sources, ({ track }) => track.server ?? '')].map(
     ([server, own]) =>
-      new Queue(readServer(server, own, start === Infinity ? 0 : start), causes),
+      new Queue(
+        new ServerReader(
+          own,
+          new DependencyScanner(server, index),
+          start === Infinity ? 0 : start,
+        ),
+        causes,
+      ),
   )
   const hasFacts = ({ dependencies }: MergedLine) =>
     !dependencies || !causes.awaitsFact(dependencies)
@@ -89,28 +98,50 @@ function compare(a: MergedLine, b: MergedLine): number {
   return terms || a.number - b.number
 }
 
-function* readServer(
-  id: string,
-  sources: readonly Source[],
-  start: number,
-): Generator<MergedLine, void> {
-  const scanner = new DependencyScanner(id)
-  let time = start
-  for (const { track, file, defaultServer } of sources) {
-    if (track.startTime !== Infinity) time = Math.max(time, track.startTime)
-    for (const { record, bytes, number } of track.lines.drain()) {
-      time = Math.max(time, record.time ?? time)
-      const server = record.server ?? defaultServer
-      yield {
-        record,
-        bytes,
-        number,
-        file: (record as MergedRecord).file ?? file,
-        server,
-        time,
-        dependencies: scanner.scan(record),
-        next: undefined,
-      }
+/** Reads a server's tracks, one after another. */
+class ServerReader {
+  private readonly sources: Source[]
+  private readonly scanner: DependencyScanner
+  private time: number
+  private lines: Iterator<ParsedLine, void> | undefined
+
+  constructor(sources: readonly Source[], scanner: DependencyScanner, start: number) {
+    this.sources = sources.toReversed()
+    this.scanner = scanner
+    this.time = start
+  }
+
+  next(): MergedLine | undefined {
+    for (let source = this.sources.at(-1); source; source = this.sources.at(-1)) {
+      const { track } = source
+      if (!this.lines && track.startTime !== Infinity)
+        this.time = Math.max(this.time, track.startTime)
+      this.lines ??= track.lines.drain()
+      const line = this.lines.next().value
+      if (line) return this.toMerged(line, source)
+      this.lines = undefined
+      this.sources.pop()
+    }
+    return undefined
+  }
+
+  private toMerged({ record, bytes, number }: ParsedLine, source: Source): MergedLine {
+    const {
+      time = this.time,
+      server = source.defaultServer,
+      file = source.file,
+    }: MergedRecord = record
+    if (time > this.time) this.time = time
+    const dependencies = this.scanner.scan(record)
+    return {
+      record,
+      bytes,
+      number,
+      file,
+      server,
+      time: this.time,
+      dependencies,
+      next: undefined,
     }
   }
 }
@@ -120,10 +151,10 @@ class Queue {
   head: MergedLine | undefined
   private tail: MergedLine | undefined
   private length = 0
-  private readonly lines: Iterator<MergedLine, void>
+  private readonly lines: ServerReader
   private readonly causes: PendingCauses
 
-  constructor(lines: Iterator<MergedLine, void>, causes: PendingCauses) {
+  constructor(lines: ServerReader, causes: PendingCauses) {
     this.lines = lines
     this.causes = causes
     this.readUntil(-Infinity)
@@ -131,7 +162,7 @@ class Queue {
 
   readUntil(time: number): void {
     while (!this.tail || (this.tail.time <= time && this.length < MAX_LOOKAHEAD)) {
-      const { value: line } = this.lines.next()
+      const line = this.lines.next()
       if (!line) return
       if (line.dependencies) this.causes.expect(line.dependencies)
       if (this.tail) this.tail.next = line

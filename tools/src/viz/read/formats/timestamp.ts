@@ -9,6 +9,7 @@ interface Timestamp {
 const DATE_TIME =
   /^((?:\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d?:[0-5]\d):([0-5]\d|60)(?:[.,](\d{1,12}))? ?(?:Z|UTC|GMT|([+-]\d\d(?::?\d\d)?)(?: [\w+-]+)?(?: m=\S+)?)?$/i
 const DECIMAL = /^\d+(?:\.\d+)?$/
+const ZERO = 48
 /** Indexed by the number of digits after the seconds. */
 const RESOLUTIONS_MS = Array.from({ length: 13 }, (_, digits) => 1000 / 10 ** digits)
 
@@ -22,6 +23,8 @@ let cached = { minute: '', zone: '', time: Number.NaN }
 export function parseTimestamp(value: unknown): Timestamp | null {
   if (typeof value === 'number') return parseEpoch(value)
   if (typeof value !== 'string') return null
+  const quick = parseInCachedMinute(value)
+  if (quick !== null) return quick
   const match = DATE_TIME.exec(value)
   if (match === null) return DECIMAL.test(value) ? parseEpoch(Number(value)) : null
   const minute = match[1] ?? ''
@@ -34,6 +37,39 @@ export function parseTimestamp(value: unknown): Timestamp | null {
   const timeResolutionMs = RESOLUTIONS_MS[fraction.length] ?? 0
   const offsetMs = Number(match[2]) * 1000 + Number(fraction) * timeResolutionMs
   return { time: cached.time + offsetMs, timeResolutionMs }
+}
+
+/** The usual case, `…:SS.fffZ` in the same minute as the line before, needs no regex. */
+function parseInCachedMinute(text: string): Timestamp | null {
+  const { minute, zone, time } = cached
+  const start = minute.length + 1
+  const digits = text.length - start - 4
+  if (zone !== '+00' || Number.isNaN(time) || digits < 1 || digits > 9) return null
+  if (
+    text[start - 1] !== ':' ||
+    text[start + 2] !== '.' ||
+    text[text.length - 1] !== 'Z'
+  )
+    return null
+  if (!text.startsWith(minute)) return null
+  const seconds = parseDigits(text, start, 2)
+  const fraction = parseDigits(text, start + 3, digits)
+  if (!(seconds < 60 && fraction >= 0)) return null
+  const timeResolutionMs = RESOLUTIONS_MS[digits] ?? 0
+  return {
+    time: time + (seconds * 1000 + fraction * timeResolutionMs),
+    timeResolutionMs,
+  }
+}
+
+function parseDigits(text: string, start: number, count: number): number {
+  let value = 0
+  for (let i = start; i < start + count; i += 1) {
+    const digit = text.charCodeAt(i) - ZERO
+    if (digit < 0 || digit > 9) return Number.NaN
+    value = 10 * value + digit
+  }
+  return value
 }
 
 function parseMinute(minute: string, zone: string): number {

@@ -1,0 +1,50 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
+import { parseTestLogLine } from '../../src/viz/read/ndjson.ts'
+import { RpcLineParser } from '../../src/viz/read/rpc-lines.ts'
+import { eventfulLog } from './real-logs.ts'
+
+const lines = eventfulLog()
+  .split('\n')
+  .filter((line) => /"event":"(?:send|receive)"/.test(line))
+
+/** @returns whether the shortcut applied. */
+function expectSameEvent(parser: RpcLineParser, text: string): boolean {
+  const line = Buffer.from(text)
+  const quick = parser.parse(line, text)
+  if (quick) expect(quick).toEqual({ ...parseTestLogLine(line), level: undefined })
+  return quick !== null
+}
+
+test("the shortcut reads our logger's messages as the general path does", () => {
+  const parser = new RpcLineParser()
+  const taken = lines.filter((line) => expectSameEvent(parser, line))
+  expect(taken.length).toBeGreaterThan(0.9 * lines.length)
+})
+
+test('the shortcut never misreads a changed line', () => {
+  const parser = new RpcLineParser()
+  const insert = fc.constantFrom(
+    '',
+    '0',
+    '9999999999',
+    '"',
+    '\\',
+    '\t',
+    'é',
+    '}',
+    '},"reason":{"a":{}',
+  )
+  const edit = fc.tuple(
+    fc.constantFrom(...lines.slice(0, 40)),
+    fc.nat(300),
+    fc.nat(1),
+    insert,
+  )
+  const property = fc.property(edit, ([line, at, removed, text]) => {
+    expectSameEvent(parser, line)
+    expectSameEvent(parser, line.slice(0, at) + text + line.slice(at + removed))
+  })
+  fc.assert(property, seeded(1000))
+})
