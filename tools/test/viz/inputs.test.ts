@@ -68,8 +68,11 @@ test('files of equal size are not taken for copies', async () => {
 })
 
 test('a rotated file may have no events, but an unrelated one is an error', async () => {
-  expect(await check({ ...logs, 'm0.log.1': 'hello\n' })).toMatchObject(HEALTHY)
-  await expect(check({ ...logs, 'other.log': 'hello\n' })).rejects.toThrow('other.log')
+  const root = directoryOf({ ...logs, 'm0.log.1': 'hello\n', 'other.log': 'hello\n' })
+  const read = (extra: string) =>
+    check({}, { inputs: [...Object.keys(logs), extra].map((name) => join(root, name)) })
+  expect(await read('m0.log.1')).toMatchObject(HEALTHY)
+  await expect(read('other.log')).rejects.toThrow('other.log')
 })
 
 describe('the limit on pages', () => {

@@ -43,6 +43,23 @@ test.each<[string, Line[][], RegExp]>([
   })
 })
 
+test('rotated files without terms are sorted if they join end to end', async () => {
+  const follower = linesOf(clusterLog('hclog', [1, 1, 1, 1]), 0)
+  const { notes } = await checkOne(follower.slice(2), follower.slice(0, 2))
+  expect(notes).toContain('sorted by time')
+})
+
+test("rotated files are sorted across a change of the server's address", async () => {
+  const lines = linesOf(clusterLog('hclog', [0, 0, 0]), 0)
+  const banner = { ...lines[0], text: '==> Vault server configuration:' } as Line
+  const moved = lines
+    .slice(5)
+    .map((line) => ({ ...line, text: line.text.replace('10.0.0.1', '10.0.0.9') }))
+  const log = [...lines.slice(0, 5), banner, ...moved]
+  const { verdict, times } = await checkOne(log)
+  expect(await checkOne(log.slice(8), log.slice(0, 8))).toMatchObject({ verdict, times })
+})
+
 test('a descending sort may leave equal timestamps in their order', async () => {
   const tied = withTime(own, (time) => time - (time % 5000))
   const second = ({ time }: Line) => Math.floor(time / 5000)

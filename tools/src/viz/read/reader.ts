@@ -12,7 +12,7 @@ interface ReadOptions extends StreamOptions {
   /** The input's name in source locations. */
   readonly file?: string
   readonly limits?: InputLimits
-  /** Collects server logs for a merge across inputs. By default, the input stands alone. */
+  /** Collects server logs for a merge across inputs. Otherwise, each stands alone. */
   readonly collector?: LogCollector
   /** Takes the server logs of an input that stands alone, instead of their timelines. */
   readonly onSegment?: (segment: Segment) => void

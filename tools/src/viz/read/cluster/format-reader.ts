@@ -20,7 +20,7 @@ import { SegmentBuilder } from './segments.ts'
 import { type LogOrigin, type Segment, serverIds } from './track.ts'
 
 const DAY_MS = 24 * 60 * 60 * 1000
-/** How long to wait for a line that shows how the wrapper's clock relates to the log's. */
+/** How long to wait for a line that relates the wrapper's clock to the log's. */
 const MAX_UNSTAMPED_LINES = 1000
 const MAX_QUOTED_CHARACTERS = 300
 
@@ -153,7 +153,7 @@ export class FormatReader {
     const problem = hasEvents ? 'some of its Raft lines' : 'its lines'
     return [
       ...this.parser.notes(),
-      `it looks like a log in the ${format.name} format, but ${problem} yield no events, ` +
+      `it looks like a log of ${format.name}, but ${problem} yield no events, ` +
         `such as line ${line.number}: ${text}`,
     ]
   }

@@ -36,7 +36,7 @@ export class LogCollector {
     return this.logs.length
   }
 
-  /** Tests and free text keep their order, since neither has a term to go by throughout. */
+  /** Tests and free text keep their order, since their terms can't confirm another. */
   add(log: ServerLog): void {
     const { format, segments } = log
     if (format === text || segments.some(({ test }) => test !== undefined))
@@ -61,8 +61,9 @@ export class LogCollector {
   }
 
   private repair(excerpts: readonly ServerLog[]): ServerLog {
+    // The shortest name is the likeliest to be the log's own.
     const [main, ...others] = excerpts.toSorted(
-      (a, b) => b.order.fingerprints.length - a.order.fingerprints.length,
+      (a, b) => originOf(a).file.length - originOf(b).file.length,
     ) as [ServerLog, ...ServerLog[]]
     if (others.length === 0 && !main.order.needsRestoring) return main
     const own = this.restore(main)

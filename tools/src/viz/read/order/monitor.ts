@@ -10,10 +10,6 @@ const HASH_STRIDE = 11
 /** What is left of a double's precision after a time in ms. */
 const HASH_VALUES = 2048
 
-export function ownTerm({ term, isTermInferred }: LogRecord): number | undefined {
-  return isTermInferred ? undefined : term
-}
-
 /** A whole-second timestamp may mean any moment in that second. */
 function slack({ timeResolutionMs = 0 }: LogRecord): number {
   return timeResolutionMs > 1 ? timeResolutionMs : 0
@@ -55,13 +51,19 @@ export class OrderMonitor {
   private server: string | undefined
   /** The time stepped back, which is fine if another server's file begins here. */
   private hasStepped = false
+  /** Such a file overlaps the lines before it: this is when they began. */
+  private unreached: number | undefined
   private readonly servers = new Map<string | undefined, ServerState>()
-  /** After a small step back: the line that comes next if an excerpt is being repeated. */
+  /** After a small step back: the line that follows if an excerpt is being repeated. */
   private expected: number | undefined
 
   get needsRestoring(): boolean {
     return (
-      this.isSuspect || this.hasStepped || this.direction < 0 || this.falls.length > 0
+      this.isSuspect ||
+      this.hasStepped ||
+      this.unreached !== undefined ||
+      this.direction < 0 ||
+      this.falls.length > 0
     )
   }
 
@@ -80,8 +82,8 @@ export class OrderMonitor {
       this.isSuspect ||= fingerprint === latest.role
       latest.role = fingerprint
     }
-    const term = ownTerm(record)
-    if (term === undefined) return
+    const { term } = record
+    if (term === undefined || record.isTermInferred) return
     this.trend += Math.sign(term - (latest.term ?? term))
     latest.term = term
     const { highest } = latest
@@ -102,13 +104,17 @@ export class OrderMonitor {
     const { timeResolutionMs = 0 } = record
     const step = compareTimes(record, previous)
     this.direction += step
-    this.hasStepped ||=
-      time + timeResolutionMs + MAX_JITTER_MS < (previous?.time ?? time)
+    if (time + timeResolutionMs + MAX_JITTER_MS < (previous?.time ?? time)) {
+      this.isSuspect ||= this.unreached !== undefined
+      this.hasStepped = true
+      this.unreached = this.start
+    }
+    if (time > (this.unreached ?? time)) this.unreached = undefined
     this.previous = record
     this.isPrecise ||= timeResolutionMs <= 1
     if (time < this.start) this.start = time
     if (time > this.end) this.end = time
-    let hash = bytes.length
+    let hash = bytes.length + 257 * (record.term ?? 0)
     for (let i = bytes.length - 3; i >= 0; i -= HASH_STRIDE)
       hash = (hash * 31 + (bytes[i] ?? 0)) | 0
     const fingerprint =

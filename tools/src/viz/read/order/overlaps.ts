@@ -19,6 +19,12 @@ export function groupExcerpts(logs: readonly ServerLog[]): ServerLog[][] {
   return [...new Set(groups.values())]
 }
 
+function namesOf({ segments }: ServerLog): string[] {
+  return segments.flatMap(({ tracks }) =>
+    tracks.flatMap(({ serverName }) => serverName ?? []),
+  )
+}
+
 function overlap(
   a: ServerLog,
   b: ServerLog,
@@ -27,6 +33,13 @@ function overlap(
   const start = Math.floor(Math.max(a.order.start, b.order.start))
   const end = Math.floor(Math.min(a.order.end, b.order.end))
   if (a.format !== b.format || start > end) return false
+  const [names, otherNames] = [namesOf(a), namesOf(b)]
+  // Pods may take over each other's addresses.
+  if (
+    names.length * otherNames.length > 0 &&
+    !names.some((name) => otherNames.includes(name))
+  )
+    return false
   const [ours = new Set<string>(), theirs = new Set<string>()] = servers
   const isSameServer = [...ours].some((server) => theirs.has(server))
   // Simulated or coarse clocks give different servers identical lines.

@@ -5,7 +5,8 @@
  */
 import { groupBy } from '../cluster/group-by.ts'
 import type { ParsedLine } from '../cluster/record-buffer.ts'
-import { compareTimes, isUnique, MAX_JITTER_MS, ownTerm } from './monitor.ts'
+import { compareTimes, MAX_JITTER_MS } from './monitor.ts'
+import { dropRepeats, type Entry, type Run, splitRuns } from './runs.ts'
 
 export interface Restored {
   readonly lines: readonly ParsedLine[]
@@ -18,18 +19,6 @@ export interface Restored {
 
 /** Parses lines again. A parser's results depend on the lines that it saw before. */
 type Reparse = (lines: readonly ParsedLine[]) => ParsedLine[]
-
-interface Entry {
-  readonly line: ParsedLine
-  /** The line's time, or that of the next line that has one. */
-  time: number
-  server: string | undefined
-  /** Breaks a tie between runs: the one that began earlier goes first. */
-  rank: number
-}
-
-/** Consecutive lines whose time doesn't step back. */
-type Run = Entry[]
 
 /** A short log may have more steps back than forward just because its clock changed. */
 const MAX_CLOCK_STEPS = 2
@@ -55,14 +44,15 @@ export function mergeExcerpts(excerpts: readonly (readonly ParsedLine[])[]): Res
 }
 
 function restoreRuns(excerpts: readonly (readonly ParsedLine[])[]): Restored {
-  const all = excerpts.flatMap(splitRuns)
+  const all = splitRuns(...excerpts)
   const runs = dropRepeats(all)
   const kept = runs.flat()
   const step = findStep(kept)
-  const sorted = runs.length > 1 ? sortRuns(runs) : kept
+  const isRotated = fitTogether(kept)
   const repaired =
-    sorted === kept ? kept : toEntries(repairTies(sorted.map(({ line }) => line)))
-  const isSorted = excerpts.length > 1 || conflicts(repaired) < conflicts(kept)
+    runs.length > 1 ? toEntries(repairTies(sortRuns(runs, isRotated))) : kept
+  const gain = conflicts(kept) - conflicts(repaired)
+  const isSorted = excerpts.length > 1 || gain > 0 || (gain === 0 && isRotated)
   return {
     lines: (isSorted ? repaired : kept).map(({ line }) => line),
     isReversed: false,
@@ -93,71 +83,8 @@ function toEntries(lines: readonly ParsedLine[]): Entry[] {
   return splitRuns(lines).flat()
 }
 
-/** Lines without a time, such as a startup banner, belong to the run that follows. */
-function splitRuns(lines: readonly ParsedLine[]): Run[] {
-  const runs: Run[] = [[]]
-  let untimed: Entry[] = []
-  let previous: ParsedLine | undefined
-  for (const line of lines) {
-    const { time, server } = line.record
-    untimed.push({ line, time: 0, server, rank: 0 })
-    if (time === undefined) continue
-    if (compareTimes(line.record, previous?.record) < 0) runs.push([])
-    for (const entry of untimed) runs.at(-1)?.push(Object.assign(entry, { time }))
-    untimed = []
-    previous = line
-  }
-  for (const entry of untimed)
-    runs.at(-1)?.push(Object.assign(entry, { time: previous?.record.time ?? 0 }))
-  let server = lines.find(({ record }) => record.server !== undefined)?.record.server
-  for (const run of runs) {
-    server = run.find((entry) => entry.server !== undefined)?.server ?? server
-    for (const entry of run) server = entry.server ??= server
-  }
-  return runs
-}
-
-/**
- * A program can log the same line twice within a timestamp, so a line counts as a repeat
- * only of one in another run. That changes once a run repeats a change of role.
- */
-function dropRepeats(runs: readonly Run[]): Run[] {
-  const keyOf = ({ line, time }: Entry) =>
-    `${Math.floor(time / 1000)} ${line.bytes.toString('latin1').trimEnd()}`
-  const keys = runs.map((run) => run.map(keyOf))
-  const isDoubled = runs.some((run, i) => repeatsItself(run, keys[i] ?? []))
-  const kept = new Map<string, number>()
-  return runs
-    .map((run, i) => {
-      const seen = new Map<string, number>()
-      return run.filter((entry, at) => {
-        const key = keys[i]?.[at] ?? ''
-        const count = isDoubled && entry.time > 0 ? 1 : (seen.get(key) ?? 0) + 1
-        seen.set(key, count)
-        if (count <= (kept.get(key) ?? 0)) return false
-        kept.set(key, count)
-        return true
-      })
-    })
-    .filter((run) => run.length > 0)
-}
-
-function repeatsItself(run: Run, keys: readonly string[]): boolean {
-  const seen = new Map<string, number>()
-  const terms = new Map<string | undefined, number>()
-  return run.some(({ line: { record }, server }, i) => {
-    const { time, term = Infinity } = record
-    if (time === undefined || (record.term === undefined && record.event !== 'role'))
-      return false
-    const isRepeat = seen.get(keys[i] ?? '') === time
-    seen.set(keys[i] ?? '', time)
-    const isStale = term < (terms.get(server) ?? 0)
-    if (record.term !== undefined) terms.set(server, term)
-    return isRepeat && (isStale || isUnique(record))
-  })
-}
-
-function sortRuns(runs: readonly Run[]): Entry[] {
+function sortRuns(saved: readonly Run[], isRotated: boolean): ParsedLine[] {
+  const runs = saved.map((run) => run.map((entry) => ({ ...entry })))
   const entries = runs.flat()
   // Servers whose files were concatenated stay apart, or their lines could be confused.
   const byServer = groupBy(entries, ({ server }) => server)
@@ -168,12 +95,12 @@ function sortRuns(runs: readonly Run[]): Entry[] {
     runs.flatMap((run) => [...groupBy(run, ({ server }) => server).values()]),
     ([first]) => first?.server,
   ).values()) {
-    joinClockSteps(own).forEach(setSortKeys)
+    for (const run of isRotated ? own : joinClockSteps(own)) setSortKeys(run)
   }
   const groups =
     turns > runs.length + 2 * byServer.size ? [entries] : [...byServer.values()]
   return groups.flatMap((group) =>
-    group.sort((a, b) => a.time - b.time || a.rank - b.rank),
+    group.sort((a, b) => a.time - b.time || a.rank - b.rank).map(({ line }) => line),
   )
 }
 
@@ -182,7 +109,7 @@ function joinClockSteps(runs: readonly Run[]): Run[] {
   const joined: Run[] = []
   let lastTerm: number | undefined
   for (const run of runs) {
-    const terms = run.flatMap(({ line }) => ownTerm(line.record) ?? [])
+    const terms = run.flatMap(({ line }) => line.record.term ?? [])
     const previous = joined.at(-1)
     const carriesOn =
       lastTerm !== undefined &&
@@ -220,13 +147,13 @@ function repairTies(lines: readonly ParsedLine[]): ParsedLine[] {
   )
 }
 
-/** How often a server's term falls, or it campaigns for a term that it has already won. */
+/** How often a server's term falls, or it campaigns for a term that it has won. */
 function conflicts(entries: readonly Entry[]): number {
   const latest = new Map<string | undefined, Entry['line']['record']>()
   let count = 0
   for (const { line, server } of entries) {
     const { record } = line
-    const term = ownTerm(record)
+    const { term } = record
     if (term === undefined) continue
     const before = latest.get(server)
     const { term: previous = 0, role } = before ?? {}
@@ -239,11 +166,37 @@ function conflicts(entries: readonly Entry[]): number {
   return count
 }
 
+/**
+ * Whether the parts between the steps back join end to end, as rotated files do. A clock
+ * that steps back makes them overlap, or leaves a gap far longer than any in them.
+ */
+function fitTogether(entries: readonly Entry[]): boolean {
+  const parts: { start: number; end: number }[] = []
+  let longestGap = 0
+  for (const { line, time } of entries) {
+    const part = parts.at(-1)
+    if (!part || stepsBack(line, time, part.end)) parts.push({ start: time, end: time })
+    else {
+      longestGap = Math.max(longestGap, time - part.end)
+      part.end = Math.max(part.end, time)
+    }
+  }
+  parts.sort((a, b) => a.start - b.start)
+  const gaps = parts.slice(1).map(({ start }, i) => start - (parts[i]?.end ?? 0))
+  // A clock is unlikely to step back by more than the whole log's length twice.
+  const maxGap = gaps.length > 1 ? Infinity : 2 * longestGap
+  return gaps.length > 0 && gaps.every((gap) => gap >= 0 && gap <= maxGap)
+}
+
+function stepsBack({ record }: ParsedLine, time: number, before: number): boolean {
+  return time + (record.timeResolutionMs ?? 0) + MAX_JITTER_MS < before
+}
+
 function findStep(entries: readonly Entry[]): ParsedLine | undefined {
   const latest = new Map<string | undefined, number>()
   return entries.find(({ line, time, server }) => {
     const before = latest.get(server) ?? time
     latest.set(server, time)
-    return time + (line.record.timeResolutionMs ?? 0) + MAX_JITTER_MS < before
+    return stepsBack(line, time, before)
   })?.line
 }

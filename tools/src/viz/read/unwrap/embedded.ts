@@ -16,20 +16,35 @@ export interface Message {
 
 const { raw } = String
 
-const ETCD_VERBS = raw`(?:became (?:pre-)?(?:follower|candidate|leader)|is starting a new election|(?:elected|changed|lost|no) leader|\[(?:logterm|term|commit|quorum|peers)[: ]|received Msg|has received \d|switched to configuration|stepped down to|sen(?:t|ds) Msg)`
+const anyOf = (...patterns: string[]): string => `(?:${patterns.join('|')})`
+
+const ETCD_VERBS = anyOf(
+  'became (?:pre-)?(?:follower|candidate|leader)|is starting a new election',
+  '(?:elected|changed|lost|no) leader|stepped down to|switched to configuration',
+  raw`\[(?:logterm|term|commit|quorum|peers)[: ]|has received \d`,
+  '(?:received|sent|sends) Msg',
+)
 const ETCD_MESSAGE = new RegExp(
   raw`(?:raft\.node: |newRaft |\b)[0-9a-f]{1,16} ${ETCD_VERBS}`,
 )
 /** Unlike a student's log, etcd has long IDs. */
 const ETCD_SIGNATURE = new RegExp(raw`\b[0-9a-f]{12,16} ${ETCD_VERBS}`)
-const HASHICORP_MESSAGE =
-  /\b(?:Node at \S+ \[\w+\] )?(?:entering \w+ state|election won|initial configuration|heartbeat timeout (?:from \S+ )?reached|election timeout reached|pre-vote successful|vote granted|failed to contact)/i
-const HASHICORP_LEVEL = /\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] +[\w.-]+: /
+const HASHICORP_VERBS = anyOf(
+  raw`entering \w+ state|election won|initial configuration|failed to contact`,
+  raw`(?:heartbeat|election) timeout (?:from \S+ )?reached`,
+  'pre-vote successful|vote granted',
+)
+const HASHICORP_MESSAGE = new RegExp(
+  raw`\b(?:Node at \S+ \[\w+\] )?${HASHICORP_VERBS}`,
+  'i',
+)
+const LEVEL = raw`\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] `
+const HASHICORP_LEVEL = new RegExp(raw`${LEVEL} *[\w.-]+: `)
 
 const DATE = raw`\d{4}[-/]\d\d[-/]\d\d[T ][\d:.]+(?:Z|[+-][\d:]+)?`
-/** The headers that the formats' parsers know: capnslog, raft's own, zap's and hclog's. */
+/** The headers that the parsers know: capnslog's, raft's own, zap's and hclog's. */
 const ETCD_HEADER = raw`(?:raft ?)?${DATE}(?: [A-Z] \| | [A-Z]+: |\t[a-zA-Z]+\t)`
-const HASHICORP_HEADER = raw`\s{0,9}(?:\[[a-z_-]+\] )?(?:${DATE} )?\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] `
+const HASHICORP_HEADER = raw`\s{0,9}(?:\[[a-z_-]+\] )?(?:${DATE} )?${LEVEL}`
 const HEADER = new RegExp(`^(?:${ETCD_HEADER}|${HASHICORP_HEADER})`)
 const INNER_HEADER = new RegExp(raw`${ETCD_HEADER}|${DATE} \[[A-Z]{3,5}\] `)
 
@@ -70,7 +85,7 @@ export function looksLikeFormat(
   )
 }
 
-/** Returns null if the line needs no change, which is quick to tell for the usual loggers. */
+/** Returns null if the line needs no change, which is quick for the usual loggers. */
 export function findMessage(
   format: LogFormat,
   text: string,
@@ -78,7 +93,10 @@ export function findMessage(
 ): Message | null {
   if (format !== etcd && format !== hashicorp) return null
   if (fields) return isUsualJson(format, fields) ? null : fromFields(format, fields)
-  if (HEADER.test(text) && (format === hashicorp || !text.includes('\t'))) return null
+  if (HEADER.test(text)) {
+    // The columns of zap's console output vary from program to program.
+    return format === etcd && text.includes('\t') ? fromText(format, text) : null
+  }
   const start = text.slice(0, SEARCHED_CHARACTERS)
   const brace = start.indexOf('{"')
   const json = brace === -1 ? '' : text.slice(brace).trimEnd()

@@ -166,7 +166,8 @@ export const PREFIXES: readonly Prefix[] = [
     // grep -H, whose files have a digit, a directory or an extension; not a Go caller.
     kind: 'file',
     pattern: regex(
-      raw`(?![ \[]|[^:]{0,300}(?:\.go|\.rs|\.py|[ T]\d\d):)(?=[^:]{0,300}[\d./]|syslog|messages)`,
+      raw`(?![ \[]|[^:]{0,300}(?:\.go|\.rs|\.py|[ T]\d\d):)`,
+      raw`(?=[^:]{0,300}[\d./]|syslog|messages)`,
       raw`(?<path>(?:[A-Z]:\\)?[^:"{\t=]{1,300}): ?`,
     ),
     needsProof: 'per source',

@@ -40,7 +40,7 @@ export class Unwrapper {
   private bareStart: Buffer | null = null
   private readonly fragments = new Map<string, Fragments>()
   private isNewestFirst = false
-  /** Streams in which several processes write at once, such as three members on a host. */
+  /** Streams in which several processes write at once, such as members on one host. */
   private readonly crowded = new Set<string>()
 
   constructor(matchesPattern: (text: string) => boolean) {

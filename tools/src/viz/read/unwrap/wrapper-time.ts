@@ -59,7 +59,7 @@ export function parseSyslogTime(
   return { time, timeResolutionMs: timeOfDay.timeResolutionMs, hasZone: false }
 }
 
-/** Puts the lines of one stream on one clock, whether or not they have their own time. */
+/** Puts a stream's lines on one clock, whether or not they have their own time. */
 export class WrapperClock {
   /** What to add to a wrapper's time; unknown until a line has both times. */
   offsetMs: number | undefined
