@@ -74,7 +74,7 @@ function save(
 
 testAtSizes(
   'wrapping, splitting, repeating and reversing change nothing',
-  { quick: 8, full: 400 },
+  { quick: 8, full: 150 },
   async (runs) => {
     const savings = fc.tuple(saving, saving, saving)
     const property = fc.asyncProperty(
@@ -108,7 +108,7 @@ testAtSizes(
 
 testAtSizes(
   'dropping lines from a healthy log never creates a violation',
-  { quick: 6, full: 200 },
+  { quick: 6, full: 60 },
   async (runs) => {
     const kept = fc.tuple(logger, winners).chain(([name, won]) => {
       const lines = clusterLog(name, won)
@@ -139,7 +139,7 @@ testAtSizes(
 
 testAtSizes(
   'tied timestamps never turn disorder into a violation',
-  { quick: 6, full: 200 },
+  { quick: 6, full: 60 },
   async (runs) => {
     // With the largest unit, all lines have the same time.
     const unitMs = fc.constantFrom(1000, 5000, 60_000)

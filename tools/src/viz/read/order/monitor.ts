@@ -114,7 +114,8 @@ export class OrderMonitor {
     this.isPrecise ||= timeResolutionMs <= 1
     if (time < this.start) this.start = time
     if (time > this.end) this.end = time
-    let hash = bytes.length + 257 * (record.term ?? 0)
+    // Lines often differ only in the term at their end, before any closing `"}`.
+    let hash = bytes.length + 257 * (bytes[bytes.length - 1] ?? 0)
     for (let i = bytes.length - 3; i >= 0; i -= HASH_STRIDE)
       hash = (hash * 31 + (bytes[i] ?? 0)) | 0
     const fingerprint =

@@ -38,6 +38,8 @@ const HASHICORP_MESSAGE = new RegExp(
   raw`\b(?:Node at \S+ \[\w+\] )?${HASHICORP_VERBS}`,
   'i',
 )
+const HASHICORP_SIGNATURE =
+  /starting election\W+(?:last-leader|term=\d+ tally=)|election won\W+term=\d+ tally=/
 const LEVEL = raw`\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] `
 const HASHICORP_LEVEL = new RegExp(raw`${LEVEL} *[\w.-]+: `)
 
@@ -81,7 +83,8 @@ export function looksLikeFormat(
 ): boolean {
   return (
     format.recognizes(text, fields, options) ||
-    (format === etcd && ETCD_SIGNATURE.test(text))
+    (format === etcd && ETCD_SIGNATURE.test(text)) ||
+    (format === hashicorp && HASHICORP_SIGNATURE.test(text))
   )
 }
 
