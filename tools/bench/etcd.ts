@@ -53,7 +53,7 @@ export async function startEtcd(
   }
   const children = names.map((_, i) => launch(i))
   const addresses = names.map((_, i) => address(3 + i))
-  const kill = async (i: number, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL') => {
+  const kill = async (i: number, signal: NodeJS.Signals = 'SIGKILL') => {
     children[i]?.kill(signal)
     await children[i]
   }

@@ -4,7 +4,7 @@
  */
 import type { TestLogLine } from '../testlog/event.ts'
 import type { Fault, LoggedEntry, RunEvent, State } from './shared/event.ts'
-import { kindEndedBy } from './write/faults.ts'
+import { kindEndedBy } from './shared/fault-kinds.ts'
 import { encodeRun } from './write/page.ts'
 import { RunBuilder } from './write/run.ts'
 

@@ -117,12 +117,11 @@ function stopAndRestart(signal: 'SIGKILL' | 'SIGTERM'): Fault {
 
 async function freeze(cluster: KvCluster, leader: string): Promise<void> {
   // `kill` sends any signal, but resolves only when the process exits.
-  const send = cluster.kill as (address: string, signal: string) => Promise<void>
-  void send(leader, 'SIGSTOP')
+  void cluster.kill(leader, 'SIGSTOP')
   await waitForLeader(cluster, leader)
   // The default logger has whole seconds, so a shorter wait could look like none.
   await sleep(2500)
-  void send(leader, 'SIGCONT')
+  void cluster.kill(leader, 'SIGCONT')
   await eventually(
     'the leader did not step down',
     { everyMs: 50, forMs: 60_000 },

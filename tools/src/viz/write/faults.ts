@@ -1,4 +1,5 @@
 import type { Fault } from '../shared/event.ts'
+import { kindEndedBy } from '../shared/fault-kinds.ts'
 import type { FaultSpan } from '../shared/page-format.ts'
 
 /** What a fault affects: a server ID, or the whole network. */
@@ -91,31 +92,9 @@ export class FaultSpans {
   }
 }
 
-/** The kind of fault that this event ends, or null if it starts one. */
-export function kindEndedBy(fault: Fault): string | null {
-  return ENDED_KINDS.get(fault.kind) ?? (marksEnd(fault) ? fault.kind : null)
-}
-
 function faultTarget({ peer, from }: Fault): FaultTarget {
   return peer ?? from ?? 'network'
 }
-
-function marksEnd({ kind, rate, over }: Fault): boolean {
-  return over === true || (kind === 'clock' && rate === 1)
-}
-
-/** Maps each recovery event to the kind of fault it ends on the same target. */
-const ENDED_KINDS: ReadonlyMap<string, string> = new Map([
-  ['reconnect', 'disconnect'],
-  ['restart', 'crash'],
-  ['resume', 'pause'],
-  ['keep-calls', 'drop-calls'],
-  ['mend', 'cut'],
-  ['reliable', 'unreliable'],
-  ['fast-link', 'slow-link'],
-  ['fast-machine', 'slow-machine'],
-  ['fast-disk', 'slow-disk'],
-])
 
 /** Describes a fault event with the affected server and the marker's label. */
 export function faultText(fault: Fault): string {
