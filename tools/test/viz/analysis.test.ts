@@ -108,21 +108,21 @@ test.each<[string, string, Line[], number[]]>([
     [1, 2],
   ],
   ['Election Safety', 'before a restore', [leader(0, 1), leader(1, 1), RESTORE], [1, 2]],
-  ['Monotonic Commit', 'another term', [...COMMITTED, append(1, 2, 'a')], [2, 3]],
+  ['State Machine Safety', 'another term', [...COMMITTED, append(1, 2, 'a')], [2, 3]],
   [
-    'Monotonic Commit',
+    'State Machine Safety',
     'another command',
     [...COMMITTED, truncate(1), append(1, 1, 'b')],
     [2, 4],
   ],
   [
-    'Monotonic Commit',
+    'State Machine Safety',
     'a partial rewrite',
     [...COMMITTED, apply(0, 2, 'b'), truncate(1), append(1, 1, 'a')],
     [3, 4],
   ],
   [
-    'Monotonic Commit',
+    'State Machine Safety',
     'in a restored cluster',
     [
       append(2e14, 1, 'a'),
@@ -131,7 +131,7 @@ test.each<[string, string, Line[], number[]]>([
     ],
     [2, 3],
   ],
-  ['Monotonic Commit', 'truncation', [...COMMITTED, truncate(1)], [2, 3]],
+  ['State Machine Safety', 'truncation', [...COMMITTED, truncate(1)], [2, 3]],
 ])('violates %s: %s', (invariant, _name, lines, numbers) => {
   const evidence = numbers.map((line) => ({
     file: 'a.log',

@@ -315,6 +315,6 @@ describe('our own format', () => {
       return (await summarize({ a: logOf(...lines) })).violations
     }
     expect(await check({})).toEqual([])
-    expect(await check({ index: 1 })).toEqual(['Monotonic Commit'])
+    expect(await check({ index: 1 })).toEqual(['State Machine Safety'])
   })
 })

@@ -94,6 +94,39 @@ test.each<[object[], string]>([
   expect(text).toContain(expected)
 })
 
+describe('the log analyzer uses the simulator’s names', () => {
+  const own = { server: 0, term: 1, role: 'Leader', msg: '' }
+  const commit = (commitIndex: number, role = 'Leader') => ({
+    ...own,
+    event: 'commit',
+    role,
+    state: { commitIndex },
+  })
+  const restart = { ...own, event: 'start', role: 'Follower' }
+  test.each<[string, object[], string[], string[]]>([
+    ['a commit index that rises', [commit(3)], [], []],
+    ['that falls on a leader', [commit(1)], ['Monotonic Commit'], []],
+    [
+      'that falls where a restart may be missing',
+      [commit(1, 'Follower')],
+      [],
+      ['Monotonic Commit'],
+    ],
+    ['that falls after a restart', [restart, commit(1, 'Follower')], [], []],
+    [
+      'a committed entry that is removed',
+      [{ ...own, event: 'truncate', index: 2 }],
+      ['State Machine Safety'],
+      [],
+    ],
+  ])('%s', async (_, lines, violated, warned) => {
+    expect(await reports(logOf(start, commit(2), ...lines, PASS))).toMatchObject({
+      violated,
+      warned,
+    })
+  })
+})
+
 test('the index shows a violation as such, and names it once', async () => {
   const run = (name: string, ...lines: object[]) =>
     logOf(...[start, ...lines].map((line) => ({ ...line, test: name })))

@@ -1,5 +1,5 @@
 import type { Evidence } from '../shared/analysis.ts'
-import type { LoggedEntry } from '../shared/event.ts'
+import type { LoggedEntry, RunEvent } from '../shared/event.ts'
 import { shorten } from '../shared/text.ts'
 import { type Findings, type LogLine, toEvidence } from './findings.ts'
 
@@ -48,7 +48,10 @@ interface Truncation {
   readonly line: LogLine
 }
 
-/** Monotonic Commit: a running server never replaces an entry it knows is committed. */
+/**
+ * A running server never lowers its commit index (Monotonic Commit), and never removes
+ * or replaces an entry below it (State Machine Safety).
+ */
 export class CommitCheck {
   private readonly id: number
   private readonly findings: Findings
@@ -58,6 +61,8 @@ export class CommitCheck {
   private origin = 0
   private commitIndex = 0
   private commitLine: LogLine | null = null
+  /** The last line that stated the commit index, and didn't merely imply it. */
+  private stated: { commitIndex: number; line: LogLine } | null = null
   /** Harmless if later appends write the same entries again. */
   private truncation: Truncation | null = null
 
@@ -83,13 +88,14 @@ export class CommitCheck {
         this.entries[index - this.origin] = undefined
       }
     }
+    const stated = state?.commitIndex ?? (event === 'commit' ? index : undefined)
+    if (stated !== undefined) this.checkMonotonic(stated, line)
     // Last, because a line shows the commit index after its own changes to the log.
     const isCommitted = event === 'commit' || event === 'apply'
     const commitIndex = state?.commitIndex ?? (isCommitted ? index : undefined) ?? 0
     if (commitIndex <= this.commitIndex) return
     this.commitIndex = commitIndex
     this.commitLine = line
-    if (this.entries.length > 0) this.findings.checked.add('Monotonic Commit')
   }
 
   /** Ends the server's incarnation: it may come back with another disk. */
@@ -99,6 +105,25 @@ export class CommitCheck {
     this.entries = []
     this.commitIndex = 0
     this.commitLine = null
+    this.stated = null
+  }
+
+  private checkMonotonic(commitIndex: number, line: LogLine): void {
+    const { line: before, commitIndex: previous = 0 } = this.stated ?? {}
+    this.stated = { commitIndex, line }
+    if (commitIndex > 0 && (previous > 0 || this.entries.length > 0))
+      this.findings.checked.add('Monotonic Commit')
+    if (!before || commitIndex >= previous) return
+    // A restart resets the index, and its line may be missing. It also ends a leadership.
+    const isWarning = !isSameLeadership(before.event, line.event)
+    this.findings.add({
+      invariant: 'Monotonic Commit',
+      isWarning,
+      evidence: [toEvidence(before), toEvidence(line)],
+      describe: (name) =>
+        `server ${name(this.id)}’s commit index decreased from ${previous} to ` +
+        `${commitIndex}${isWarning ? '; the log shows no restart' : ''}`,
+    })
   }
 
   private truncate(index: number, line: LogLine): void {
@@ -134,11 +159,17 @@ export class CommitCheck {
 
   private report(verb: string, { index, commit, line }: Truncation): void {
     this.findings.add({
-      invariant: 'Monotonic Commit',
+      invariant: 'State Machine Safety',
       evidence: [toEvidence(commit), toEvidence(line)],
       describe: (name) => `server ${name(this.id)} ${verb} committed entry ${index}`,
     })
   }
+}
+
+function isSameLeadership(a: RunEvent, b: RunEvent): boolean {
+  const leads = ({ role, term, isTermInferred }: RunEvent) =>
+    role === 'Leader' && term !== undefined && !isTermInferred
+  return leads(a) && leads(b) && a.term === b.term
 }
 
 /** Key order is irrelevant, and a command that wasn't logged matches any other. */
