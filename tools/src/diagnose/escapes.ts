@@ -21,12 +21,17 @@ const SUSPECT =
 /** @param folder a part or an exercise. */
 export async function findEscapes(folder: string): Promise<Escape[]> {
   const raft = importedFrom(folder, RAFT)
-  const suspects = [...new Map([...raft, ...importedFrom(folder, SERVICE)])].filter(
-    ([, text]) => SUSPECT.test(text.replaceAll(COMMENT_LINE, '')),
+  const suspects = [...simulatedSources(folder)].filter(([, text]) =>
+    SUSPECT.test(text.replaceAll(COMMENT_LINE, '')),
   )
   if (suspects.length === 0) return []
   const { escapesIn } = await import('./escape-rules.ts')
   return suspects.flatMap(([file, text]) => escapesIn(text, file, !raft.has(file)))
+}
+
+/** The text of the server's modules, by file. */
+export function simulatedSources(folder: string): Map<string, string> {
+  return importedFrom(folder, SERVICE, importedFrom(folder, RAFT))
 }
 
 /** The text of a module and of the simulated modules that it imports, by file. */

@@ -1,6 +1,6 @@
 /** What dotest.sh, the explorer and the grader say about the code that they ran. */
 import { type Diagnosis, formatDiagnoses, type LearnerCode } from './diagnosis.ts'
-import { findEscapes } from './escapes.ts'
+import { findEscapes, simulatedSources } from './escapes.ts'
 import { findTypeErrors } from './type-errors.ts'
 
 /**
@@ -16,21 +16,29 @@ export async function diagnose(
 ): Promise<string[]> {
   const escapes = await findEscapes(code.folder)
   if (!hasFailed) return formatDiagnoses('warning', escapes, code)
-  const typeErrors = typeErrorsBesides(escapes, code.folder, tests)
   return [
-    ...formatDiagnoses('type error', typeErrors, code),
+    ...(await describeSuspects(code, escapes, tests)),
     ...formatDiagnoses('error', escapes, code),
   ]
 }
 
-/** A real timer's ID may have the wrong type too, but its own message says more. */
-export function typeErrorsBesides(
+/** Type errors and pitfalls. Finding them takes a second, so it waits for a failure. */
+export async function describeSuspects(
+  code: LearnerCode,
   escapes: readonly Diagnosis[],
-  folder: string,
   tests: readonly string[] = [],
-): Diagnosis[] {
-  return findTypeErrors(folder, tests).filter(
+): Promise<string[]> {
+  // A real timer's ID may have the wrong type too, but its own message says more.
+  const typeErrors = findTypeErrors(code.folder, tests).filter(
     ({ file, line }) =>
       !escapes.some((each) => each.file === file && each.line === line),
   )
+  const { pitfallsIn } = await import('./pitfalls.ts')
+  const pitfalls = [...simulatedSources(code.folder)].flatMap(([file, text]) =>
+    pitfallsIn(text, file),
+  )
+  return [
+    ...formatDiagnoses('type error', typeErrors, code),
+    ...formatDiagnoses('warning', pitfalls, code),
+  ]
 }

@@ -32,6 +32,8 @@ interface SavedFinding {
   readonly timeline: string
   /** A diagram of the client history, if that caused the violation. */
   readonly picture: string | null
+  /** The part's methods that were running when it threw, innermost first. */
+  readonly thrownIn: readonly string[]
 }
 
 /** Shrinks a case, saves it, and writes its timeline. */
@@ -59,14 +61,17 @@ async function saveWithTimeline(
   replay: string,
   name: string,
   outDir: string,
-): Promise<Pick<SavedFinding, 'file' | 'timeline' | 'picture'>> {
+): Promise<Pick<SavedFinding, 'file' | 'timeline' | 'picture' | 'thrownIn'>> {
   const file = join(outDir, `${name}.json`)
   await saveCase(file, failingCase)
   const log = join(outDir, `${name}.log`)
-  const { seen } = await logCase(part, failingCase, log, replay)
+  const { seen, stack = '' } = await logCase(part, failingCase, log, replay)
   const timeline = await writeTimeline(log, outDir)
   const picture = seen && (await writeHistoryDiagram(name, seen, outDir))
-  return { file, timeline, picture }
+  // The part is loaded from a data URL, so its frames have names but no useful lines.
+  const frames = stack.matchAll(/^ +at (?:\w+\.)?(#?\w+) \(data:/gm)
+  const thrownIn = [...new Set([...frames].map(([, method = '']) => method))]
+  return { file, timeline, picture, thrownIn }
 }
 
 /** Prints a model checker counterexample, and opens its timeline. */
@@ -106,6 +111,8 @@ export async function showFinding(
   showSchedule(shrunk.schedule)
   const { message, atMs } = shrunk.violation
   printLine(`  at ${formatMs(atMs)} ${message}\n`)
+  if (pages.thrownIn.length > 0)
+    printLine(`Thrown in: ${pages.thrownIn.join(', called from ')}`)
   printLine(`Replay: ${replayCaseCommand(file)}`)
   printLine(`Timeline: ${pages.timeline}`)
   if (pages.picture) printLine(`Client history: ${pages.picture}`)

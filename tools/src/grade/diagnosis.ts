@@ -1,5 +1,7 @@
 /** Adds what reading the student's code reveals, which beats any hint from a symptom. */
+import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { ROOT } from '../cli/root.ts'
 import {
   codeFrame,
   type Escape,
@@ -7,7 +9,8 @@ import {
   type LearnerCode,
 } from '../diagnose/diagnosis.ts'
 import { findEscapes } from '../diagnose/escapes.ts'
-import { typeErrorsBesides } from '../diagnose/index.ts'
+import { describeSuspects } from '../diagnose/index.ts'
+import { basePartName } from '../parts/find.ts'
 import type { GradeFailure } from './failure.ts'
 
 interface Diagnosed {
@@ -25,14 +28,26 @@ export async function diagnoseSubmission(
   const cause = hasRun ? findCause(failure, escapes) : undefined
   // The failure lists the lines that have the same fix.
   const others = escapes.filter(({ fix }) => fix !== cause?.fix)
-  const typeErrors = hasRun ? typeErrorsBesides(escapes, code.folder) : []
   return {
     failure: failure && cause ? blame(failure, cause, escapes, code) : failure,
     diagnoses: [
-      ...formatDiagnoses('type error', typeErrors, code),
+      ...(hasRun ? await describeSuspects(code, escapes) : []),
+      ...(hasRun ? warnIfSolutionIsEdited(basePartName(code.name)) : []),
       ...formatDiagnoses('warning', others, code),
     ],
   }
+}
+
+/** The chapters' experiments edit the part, whose methods stand in for the student's. */
+function warnIfSolutionIsEdited(part: string): string[] {
+  const { status } = spawnSync('git', ['diff', '--quiet', '--', `${part}/src`], {
+    cwd: ROOT,
+  })
+  if (status !== 1) return []
+  return [
+    `warning: ${part}/src has been edited, and the grader compares your code with it.\n` +
+      `  If that was an experiment, undo it with: git restore ${part}/src`,
+  ]
 }
 
 /** The real time may serve only for logging, so it needs other evidence against it. */

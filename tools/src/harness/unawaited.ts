@@ -68,6 +68,15 @@ export class AwaitChecker {
   }
 }
 
+/** Each call in such a callback has its `await`, but nothing awaits the callback. */
+export function findAsyncForEach(body: object): Error | null {
+  if (!/^(?!.*\bvoid\s)(?!\s*\/\/).*\.forEach\(\s*async\b/m.test(`${body}`)) return null
+  return new Error(
+    'forEach does not await an async callback, so the scenario runs ahead of it; ' +
+      'write "for (const id of ids) { await … }"',
+  )
+}
+
 function isForgotten({ method, error, isMisread }: Call, hasFailed: boolean): boolean {
   const line = sourceLine(error)
   if (/\bvoid\s/.test(line)) return false

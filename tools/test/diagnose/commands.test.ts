@@ -107,3 +107,15 @@ test('a mistyped test name gets the nearest matches', async () => {
   expect(output).toContain('matches are\n  a new cluster elects one leader and keeps it')
   expect(exitCode).toBe(2)
 })
+
+test('a vague failure lists the rules that the code breaks', async () => {
+  insert('if (this.id >= 0) return')
+  const { output } = await run(DOTEST)
+  expect(output).toMatch(/no single leader.*tests fail too.*needs a majority of votes/s)
+})
+
+test.each([DOTEST, EXPLORE])('%s says who called a crashing method', async (command) => {
+  insert('[].length = -1')
+  const { output } = await run(command)
+  expect(output).toMatch(/Invalid array length.*becomeLeader.*called from countVotes/s)
+})

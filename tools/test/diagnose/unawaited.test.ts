@@ -1,6 +1,6 @@
 /** A scenario's missing `await` is reported, and every way of awaiting is accepted. */
 import { expect, test } from 'vitest'
-import { AwaitChecker } from '../../src/harness/unawaited.ts'
+import { AwaitChecker, findAsyncForEach } from '../../src/harness/unawaited.ts'
 
 class Harness {
   #id = 1
@@ -59,4 +59,11 @@ test('awaiting later, indirectly or never on purpose is accepted', async () => {
   const awaits = new AwaitChecker()
   expect(await body(awaits.watch(new Harness()))).toEqual({ id: 1 })
   expect(awaits.finish(false)).toBeNull()
+})
+
+test('an async callback is reported in forEach, but not in an awaited map', () => {
+  const body = 'async (h) => {\n  h.ids.forEach(async (id) => h.crashPeer(id))\n}'
+  expect(findAsyncForEach(Object(body))?.message).toContain('forEach does not await')
+  const mapped = (h: Harness) => Promise.all([1].map(async () => h.leader()))
+  expect(findAsyncForEach(mapped)).toBeNull()
 })

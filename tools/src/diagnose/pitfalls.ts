@@ -1,0 +1,119 @@
+/** JavaScript's classic pitfalls. They pass the type checker, and fail somewhere else. */
+import type { Node } from 'oxc-parser'
+import type { Diagnosis } from './diagnosis.ts'
+import { nameOf, type Visit, walk } from './syntax-tree.ts'
+
+type Advice = Pick<Diagnosis, 'problem' | 'fix'>
+type Check = (visit: Visit, all: readonly Visit[]) => Advice | null
+
+export function pitfallsIn(text: string, file: string): Diagnosis[] {
+  const all = walk(text, file)
+  return all.flatMap((visit) =>
+    CHECKS.flatMap((check) => check(visit, all) ?? []).map(({ problem, fix = '' }) => {
+      const { method, line } = visit.site()
+      return { file, line, problem: `${method} ${problem}`, fix }
+    }),
+  )
+}
+
+const unboundMethod: Check = ({ node, parent }, all) => {
+  if (node.type !== 'MemberExpression' || node.object.type !== 'ThisExpression')
+    return null
+  const call = parent?.node
+  // A later argument `this` binds it, as in forEach.
+  if (call?.type !== 'CallExpression' || !call.arguments.includes(node)) return null
+  if (call.arguments.at(-1)?.type === 'ThisExpression') return null
+  const name = nameOf(node.property)
+  const method = all.find(
+    ({ node }) =>
+      node.type === 'MethodDefinition' &&
+      node.kind === 'method' &&
+      nameOf(node.key) === name,
+  )?.node
+  const isInside = ({ node }: Visit) =>
+    method &&
+    node.type === 'ThisExpression' &&
+    method.start < node.start &&
+    node.end < method.end
+  if (!all.some(isInside)) return null
+  return {
+    problem: `passes this.${name} as a callback, so it runs without its "this"`,
+    fix: `Wrap it in an arrow function: (…) => this.${name}(…)`,
+  }
+}
+
+const defaultSort: Check = ({ node }, all) => {
+  if (node.type !== 'CallExpression' || node.arguments.length > 0) return null
+  if (!['sort', 'toSorted'].includes(methodCalled(node))) return null
+  // Typed arrays do sort as numbers.
+  if (all.some(({ node }) => /\d+Array$/.test(nameOf(node) ?? ''))) return null
+  return {
+    problem:
+      'sorts without a comparator, which compares numbers as text: 10 comes before 9',
+    fix: 'For numbers, write .sort((a, b) => a - b)',
+  }
+}
+
+const noEffect: Check = ({ node }) => {
+  if (node.type !== 'ExpressionStatement') return null
+  const problem = 'has a statement that does nothing'
+  if (node.expression.type === 'MemberExpression') {
+    return { problem, fix: 'To call a method, add parentheses.' }
+  }
+  const isComparison = node.expression.type === 'BinaryExpression'
+  return isComparison ? { problem, fix: 'To change a value, assign it with =.' } : null
+}
+
+const assignmentAsCondition: Check = (visit) => {
+  const { node, parent } = visit
+  if (node.type !== 'AssignmentExpression' || node.operator !== '=') return null
+  // A second pair of parentheses shows that it is intended.
+  if (parent?.node.type === 'ParenthesizedExpression' || !isCondition(visit)) return null
+  return { problem: 'assigns in a condition', fix: 'To compare, write ===.' }
+}
+
+const positionAsCondition: Check = (visit, all) => {
+  if (!isCondition(visit)) return null
+  const name = nameOf(visit.node)
+  const declaration = all.findLast(
+    ({ node }) =>
+      node.type === 'VariableDeclarator' &&
+      node.end < visit.node.start &&
+      nameOf(node.id) === name,
+  )
+  const isLocal = name && declaration?.site().method === visit.site().method
+  const value =
+    isLocal && declaration.node.type === 'VariableDeclarator'
+      ? declaration.node.init
+      : visit.node
+  const search = methodCalled(value)
+  if (!/^(find(Last)?Index|(lastI|i)ndexOf)$/.test(search)) return null
+  return {
+    problem: `tests the result of ${search} for truth, but 0 is a position and -1 is true`,
+    fix: 'Compare it with -1, which means "not found".',
+  }
+}
+
+const CHECKS = [
+  unboundMethod,
+  defaultSort,
+  noEffect,
+  assignmentAsCondition,
+  positionAsCondition,
+]
+
+function isCondition({ node, parent }: Visit): boolean {
+  if (!parent) return false
+  const outer = parent.node
+  if (outer.type === 'UnaryExpression') return outer.operator === '!'
+  if (outer.type === 'LogicalExpression')
+    return outer.operator !== '??' && isCondition(parent)
+  return outer.type !== 'SwitchCase' && 'test' in outer && outer.test === node
+}
+
+/** The name of the method that the node calls; empty for any other node. */
+function methodCalled(node: Node | null): string {
+  if (node?.type !== 'CallExpression' || node.callee.type !== 'MemberExpression')
+    return ''
+  return nameOf(node.callee.property) ?? ''
+}

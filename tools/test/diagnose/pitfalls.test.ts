@@ -1,0 +1,42 @@
+/** JavaScript's pitfalls are found, and the idioms that resemble them are not. */
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { simulatedSources } from '../../src/diagnose/escapes.ts'
+import { pitfallsIn } from '../../src/diagnose/pitfalls.ts'
+import { listParts } from '../../src/parts/find.ts'
+
+const MEMBERS = `beat() { this.n++ } pure() {} arrow = () => this.n
+  get size() { return this.n } other() { const far = a.indexOf(1) }`
+
+const inMethod = (code: string) =>
+  pitfallsIn(`class A {\n${MEMBERS}\ntick(far) {\n${code}\n}\n}`, 'src/raft.ts')
+
+test.each([
+  ['clock.setTimeout(this.beat, 5)', 'passes this.beat as a callback'],
+  ['const sorted = matches.toSorted().reverse()', 'sorts without a comparator'],
+  ['this.storage.flush', 'has a statement that does nothing'],
+  ["this.role === 'Leader'", 'has a statement that does nothing'],
+  ["if (this.role = 'Leader') f()", 'assigns in a condition'],
+  ['const at = log.findIndex(f); if (!at) return', 'tests the result of findIndex'],
+  ['if (ok && votes.indexOf(id)) return', 'tests the result of indexOf'],
+])('%s is reported', (code, problem) => {
+  expect(inMethod(code)).toMatchObject([
+    { line: 5, problem: expect.stringContaining(`tick ${problem}`) },
+  ])
+})
+
+test.each([
+  'f(this.pure, this.arrow, this.size, this.beat.bind(this), () => this.beat())',
+  'peers.forEach(this.beat, this)',
+  'matches.sort((a, b) => a - b); ok && f(); this.timer?.cancel()',
+  'while ((next = queue.pop())) f(next)',
+  'const at = log.findIndex(f); if (at === -1 || far) return',
+])('%s is accepted', (code) => {
+  expect(inMethod(code)).toEqual([])
+})
+
+test.each(listParts(ROOT))('%s has none', { tags: 'slow' }, (part) => {
+  const sources = [...simulatedSources(join(ROOT, part))]
+  expect(sources.flatMap(([file, text]) => pitfallsIn(text, file))).toEqual([])
+})
