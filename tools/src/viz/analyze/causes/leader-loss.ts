@@ -200,8 +200,11 @@ function steppedDown(change: Change): Loss | undefined {
   if (!end || term === undefined) return undefined
   const start = startAt(end)
   if (end.kind === 'stopped') return { text: 'leader stopped', marks: [end], start }
-  if (end.kind === 'follower' && end.term === term)
-    return { text: 'leader stepped down', marks: [end], start }
+  if (end.kind === 'follower' && end.term === term) {
+    // After the election, this is likelier the first line of a new process.
+    const isCause = end.time <= election.time
+    return isCause ? { text: 'leader stepped down', marks: [end], start } : undefined
+  }
   const rivals = search.attempts.filter((m) => m.server !== leader && m.row < end.row)
   const isAlone = rivals.every(({ server }) => server === rivals[0]?.server)
   const news = ofKind([...reign.marks, ...change.aftermath], 'higherTerm').find(

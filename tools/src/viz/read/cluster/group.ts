@@ -154,10 +154,22 @@ function areConsecutive(earlier: Group, later: Group): boolean {
   if (isNearby && shared.some(isRotated) && later.start <= earlier.end + MAX_SKEW_MS)
     return true
   // After a gap, a second election in the same term means that the cluster was recreated.
+  const recent = sinceLastRestore(earlier.tracks)
   return !later.tracks.some((b) =>
-    earlier.tracks.some(
+    recent.some(
       (a) => (a.server !== b.server || b.hasStart) && intersects(a.termsLed, b.termsLed),
     ),
+  )
+}
+
+/** A restored member starts in term 1 or below, and the terms before it are used again. */
+function sinceLastRestore(tracks: readonly Track[]): readonly Track[] {
+  const restored = tracks.findLast(
+    ({ hasStart, firstTerm = Infinity }) => hasStart && firstTerm <= 1,
+  )
+  return tracks.filter(
+    ({ endTime, lastTerm }) =>
+      !restored || endTime >= restored.startTime || lastTerm <= restored.lastTerm,
   )
 }
 

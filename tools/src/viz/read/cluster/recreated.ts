@@ -1,7 +1,7 @@
 /** Finds the points at which a cluster was wiped or restored, but kept its log files. */
 import { MAX_SKEW_MS } from './causality.ts'
 import { groupBy } from './group-by.ts'
-import type { LeaderSighting, Segment, Track } from './track.ts'
+import { type LeaderSighting, type Segment, Track } from './track.ts'
 
 /** A running server notices a missing peer well within this time, and says so. */
 const QUIET_MS = 30_000
@@ -17,7 +17,10 @@ export function splitRecreated(segments: readonly Segment[]): (readonly Segment[
   const [first] = segments
   if (!first || first.test !== undefined) return [segments]
   const tracks = segments.flatMap((segment) => segment.tracks)
-  const servers = [...groupBy(tracks, ({ server }) => server).values()]
+  const parts = new Map<Track, Track[]>()
+  const servers = [...groupBy(tracks, ({ server }) => server).values()].map((own) =>
+    joinRotated(own, parts),
+  )
   const cut = servers
     .flatMap((own) => own.filter((track, i) => mayStartOver(own[i - 1], track)))
     .map(({ startTime }) => startTime)
@@ -32,7 +35,11 @@ export function splitRecreated(segments: readonly Segment[]): (readonly Segment[
       return isRecreated(time + MAX_SKEW_MS, sides) || isRestored(time, sides)
     })
   if (cut === undefined) return [segments]
-  const old = new Set(servers.flatMap((own) => oldTracks(own, cut)))
+  const old = new Set(
+    servers
+      .flatMap((own) => oldTracks(own, cut))
+      .flatMap((track) => parts.get(track) ?? []),
+  )
   const select = (isOld: boolean) =>
     segments
       .map((segment) => ({
@@ -41,6 +48,31 @@ export function splitRecreated(segments: readonly Segment[]): (readonly Segment[
       }))
       .filter((segment) => segment.tracks.length > 0)
   return [select(true), ...splitRecreated(select(false))]
+}
+
+/**
+ * Summarizes each process in one track, although its log may span several files.
+ *
+ * @param parts receives the original tracks of each summary.
+ */
+function joinRotated(own: readonly Track[], parts: Map<Track, Track[]>): Track[] {
+  const processes: Track[] = []
+  for (const track of own) {
+    const last = processes.at(-1)
+    const isRotated =
+      last && !track.hasStart && (track.firstTerm ?? Infinity) >= last.lastTerm
+    if (isRotated) {
+      last.extendSummary(track)
+      parts.get(last)?.push(track)
+    } else {
+      const summary = Object.assign(new Track(), track, {
+        termsLed: new Set(track.termsLed),
+      })
+      processes.push(summary)
+      parts.set(summary, [track])
+    }
+  }
+  return processes
 }
 
 /** A server stays in the old history for as long as it restarts with its old term. */

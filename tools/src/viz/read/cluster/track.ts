@@ -74,6 +74,20 @@ export class Track {
     this.addPeer(record.knownLeader)
   }
 
+  /** Accounts for the same process's lines in the next file, without taking them. */
+  extendSummary(next: Track): void {
+    this.hasShutdown ||= next.hasShutdown
+    this.startsFrom ??= next.startsFrom
+    this.lastRaftTime = Math.max(this.lastRaftTime, next.lastRaftTime)
+    this.firstLeader ??= next.firstLeader
+    this.lastLeader = next.lastLeader ?? this.lastLeader
+    for (const term of next.termsLed) this.termsLed.add(term)
+    if (next.firstTerm === undefined) return
+    this.firstTerm ??= next.firstTerm
+    this.lastTerm = next.lastTerm
+    this.lastTermTime = next.lastTermTime
+  }
+
   /** Replaces the IDs of this server and of its peers, in all lines. */
   rename(server: string, peerAt: (id: string, time: number) => string): void {
     const { server: old, startTime } = this

@@ -30,6 +30,8 @@ const LEGACY_WORDING = /\] entering |[ -]leader=/
 const LAST_LEADER = /(?:last-leader(?:-addr)?=|timeout from )"?([^\s"]+)/
 const TARGET =
   /(?:\{Voter \S+ |(?:target|peer)=(?!")|heartbeat to (?=\S+: ))([^\s}]+?)(?:\}|:? |$)/
+const NO_LEADER = /\bleader(?:-address)?=(?:"")?(?: |$)/
+const MAX_WIN_TO_LEADER_MS = 100
 const STARTS_FROM: readonly (readonly [RegExp, Facts['startsFrom']])[] = [
   [/^(?:found peers\.json|raft recovery initiated)/i, 'recovery'],
   [/^(?:security barrier not initialized|attempting to join possible raft)/i, 'nothing'],
@@ -139,8 +141,11 @@ class HashicorpParser implements StreamParser {
   #expectsStart = false
   #followsStart = false
   #mayPreVote = true
-  #hasLeaderWithoutTerm = false
+  #hasLeaderWithInferredTerm = false
+  #hasLeaderWithNoTerm = false
   #hasJustWon = false
+  /** In a shared stream: the latest "election won", which doesn't say who won. */
+  #anonymousWin: { readonly term: number; readonly time: number } | undefined
 
   parse(text: string, fields: Fields | null): LogRecord {
     const header = fields === null ? HEADER.exec(text) : null
@@ -155,8 +160,12 @@ class HashicorpParser implements StreamParser {
     const rule = RULES.find(({ pattern }) => pattern.test(msg))
     const isAnonymous = this.#names.isShared && facts.server === undefined
     if (rule === undefined) this.#readAgentLine(msg, facts)
-    else if (isAnonymous) facts.event = 'note'
-    else {
+    else if (isAnonymous) {
+      facts.event = 'note'
+      const term = rule.facts.role === 'Leader' && TERM.exec(msg)?.[1]
+      if (term)
+        this.#anonymousWin = { term: Number(term), time: facts.time ?? Number.NaN }
+    } else {
       Object.assign(facts, { event: 'note' }, rule.facts)
       this.#readStart(msg, facts)
       this.#readTerm(msg, rule, facts)
@@ -167,10 +176,12 @@ class HashicorpParser implements StreamParser {
   }
 
   notes(): string[] {
-    if (!this.#hasLeaderWithoutTerm) return []
     return [
-      "a leader's term is inferred from earlier lines, and may be too low if some are missing",
-    ]
+      this.#hasLeaderWithInferredTerm &&
+        "a leader's term is inferred from earlier lines, and may be too low if some are missing",
+      this.#hasLeaderWithNoTerm &&
+        'a line says "entering leader state", but that leader is left out because no line gives its term; keep the "entering candidate state" and "election won" lines',
+    ].filter((note) => note !== false)
   }
 
   #readAgentLine(msg: string, facts: Facts): void {
@@ -212,7 +223,14 @@ class HashicorpParser implements StreamParser {
     }
     if (facts.role !== undefined)
       this.#names.nameRole(facts, this.#followsStart && facts.role === 'Follower')
-    if (facts.role !== undefined && this.#expectsStart) facts.event = 'start'
+    // In a shared stream, this is the first line of a start to say whose it is.
+    const isFirstRole =
+      this.#names.isShared &&
+      this.#followsStart &&
+      facts.role === 'Follower' &&
+      NO_LEADER.test(msg)
+    if (facts.role !== undefined && (this.#expectsStart || isFirstRole))
+      facts.event = 'start'
     if (facts.event !== 'start') return
     if (this.#startsFrom) facts.startsFrom = this.#startsFrom
     if (this.#startsFrom === 'recovery') facts.clue = { kind: 'forced' }
@@ -220,6 +238,16 @@ class HashicorpParser implements StreamParser {
     this.#expectsStart = false
     this.#names.expectOwnJoin()
     this.#mayPreVote = true
+  }
+
+  /** The winner enters the leader state at once, in the term that it campaigned for. */
+  #claimsWin(campaignTerm: number | undefined, facts: Facts): boolean {
+    const { term, time = Number.NaN } = this.#anonymousWin ?? {}
+    this.#anonymousWin = undefined
+    const isPrompt = Math.abs((facts.time ?? Number.NaN) - time) <= MAX_WIN_TO_LEADER_MS
+    if (term === undefined || term !== campaignTerm || !isPrompt) return false
+    facts.term = term
+    return true
   }
 
   #readTerm(msg: string, rule: Rule, facts: Facts): void {
@@ -234,11 +262,14 @@ class HashicorpParser implements StreamParser {
       this.#mayPreVote = false
     }
     const stated = rule.term && TERM.exec(msg)?.[1]
-    if (facts.role === 'Leader' && !stated && !this.#hasJustWon)
-      this.#hasLeaderWithoutTerm = true
-    if (facts.role !== undefined) this.#hasJustWon = facts.role === 'Leader' && !!stated
     const inferred =
       facts.role === 'Leader' ? this.#electionTerms.get(this.#names.address) : undefined
+    if (facts.role === 'Leader' && this.#claimsWin(inferred, facts)) return
+    if (facts.role === 'Leader' && !stated && !this.#hasJustWon) {
+      if (inferred === undefined) this.#hasLeaderWithNoTerm = true
+      else this.#hasLeaderWithInferredTerm = true
+    }
+    if (facts.role !== undefined) this.#hasJustWon = facts.role === 'Leader' && !!stated
     const term = stated ? Number(stated) : inferred
     if (term === undefined) return
     facts.term = term

@@ -2,6 +2,8 @@
 import type { ServerLog } from '../cluster/format-reader.ts'
 import { serverIds } from '../cluster/track.ts'
 
+const MIN_SHARED_LINES = 10
+
 /** Returns every log in exactly one group, in input order. */
 export function groupExcerpts(logs: readonly ServerLog[]): ServerLog[][] {
   const servers = new Map(
@@ -53,7 +55,15 @@ function overlap(
     (x, y) => x.length - y.length,
   )
   const known = new Set(more)
-  if (!fewer.some((line) => known.has(line))) return false
+  const shared = fewer.filter((line) => known.has(line)).length
+  if (shared === 0) return false
+  // Lines without a time of their own get different ones from different wrappers.
+  if (
+    isSameServer &&
+    isReliable &&
+    shared >= Math.max(MIN_SHARED_LINES, fewer.length / 2)
+  )
+    return true
   // An excerpt may begin or end among the lines of one timestamp.
   return fewer.every((line) => known.has(line) || line < start + 1 || line >= end)
 }

@@ -17,6 +17,7 @@ export type Run = Entry[]
 
 export function splitRuns(...excerpts: (readonly ParsedLine[])[]): Run[] {
   const runs = excerpts.flatMap(splitExcerpt)
+  nameSwappedServers(runs.flat())
   assignServers(runs)
   return runs
 }
@@ -38,6 +39,22 @@ function splitExcerpt(lines: readonly ParsedLine[]): Run[] {
   for (const entry of untimed)
     runs.at(-1)?.push(Object.assign(entry, { time: previous?.record.time ?? 0 }))
   return runs
+}
+
+/** Where servers took over each other's addresses, their names tell them apart. */
+function nameSwappedServers(entries: readonly Entry[]): void {
+  const named = entries.filter(({ server, line }) => server && line.record.serverName)
+  const hasSwapped = [...groupBy(named, ({ server }) => server).values()].some((own) =>
+    own.some(({ line }) => line.record.serverName !== own[0]?.line.record.serverName),
+  )
+  if (!hasSwapped) return
+  const names = new Map<string, string>()
+  for (const entry of entries) {
+    const { server, serverName } = entry.line.record
+    if (server === undefined) continue
+    if (serverName !== undefined) names.set(server, serverName)
+    entry.server = names.get(server) ?? server
+  }
 }
 
 /** IDs that never overlap in time are one server's, across restores or new addresses. */
@@ -91,7 +108,7 @@ export function dropRepeats(runs: readonly Run[]): Run[] {
 function withoutRepeats(run: Run, isRepeat: boolean[], isDoubled: boolean): Run {
   // A line without a time goes wherever the next line goes.
   for (let i = run.length - 2; i >= 0; i -= 1) {
-    if (run[i]?.line.record.time === undefined) isRepeat[i] ||= isRepeat[i + 1] ?? false
+    if (run[i]?.line.record.time === undefined) isRepeat[i] = isRepeat[i + 1] ?? false
   }
   // Excerpts share stretches of lines. A lone match among new lines is a coincidence.
   return run.filter(

@@ -16,6 +16,9 @@ export interface Message {
 
 const { raw } = String
 
+/** A date in a line such as "Build Date: …" doesn't tell when it was logged. */
+const BANNER_FIELD = /^\s*[A-Z][a-z][\w ]{0,40}: /
+
 const anyOf = (...patterns: string[]): string => `(?:${patterns.join('|')})`
 
 const ETCD_VERBS = anyOf(
@@ -150,6 +153,7 @@ function fromText(format: LogFormat, text: string): Message | null {
       : (HASHICORP_LEVEL.exec(start)?.index ??
         afterModule(start) ??
         HASHICORP_MESSAGE.exec(start)?.index)
+  if (index === undefined && BANNER_FIELD.test(start)) return null
   const time = findTime(start.slice(0, index))
   if (index === undefined)
     return time && !HEADER.test(text) ? { text, fields: null, time } : null
