@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
-import { expect, test } from 'vitest'
+import { expect } from 'vitest'
+import { pageTest as test } from '../../browser/page-test.ts'
 import { logOf } from '../logs.ts'
 import { open, textOf, usePageFixture, writeTimelinePage } from './page-fixture.ts'
 
