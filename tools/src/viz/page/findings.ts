@@ -12,8 +12,10 @@ type Select = (row: number) => void
 
 /** The first violation in full, and the rest behind a disclosure. */
 export function violationBox(
-  [first, ...rest]: readonly Violation[],
-  omitted: number,
+  {
+    violations: [first, ...rest],
+    omitted = 0,
+  }: Pick<Analysis, 'violations' | 'omitted'>,
   select: Select,
 ): HTMLElement | null {
   if (!first) return null
@@ -89,7 +91,10 @@ function evidenceLine({ file, line, row, text }: Evidence, select: Select): HTML
 /** Which invariants were violated, which were not, and which the log cannot decide. */
 export function coverage(
   { violations, warnings, checked, unchecked }: Analysis,
-  { status, failure }: TimelineHeader,
+  { status, failure }: Pick<TimelineHeader, 'status' | 'failure'> = {
+    status: 'log',
+    failure: null,
+  },
 ): HTMLElement {
   const end = interruption(status)
   const isClean = end === null && violations.length === 0

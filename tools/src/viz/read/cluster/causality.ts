@@ -31,6 +31,8 @@ export class ServerIndex {
   }
 }
 
+const ANY_CLUSTER = new ServerIndex()
+
 function fact(term: number, kind: number, server = 0, voter = 0): Fact {
   return (((term % TERMS) * 4 + kind) * SERVERS + server) * SERVERS + voter
 }
@@ -55,7 +57,7 @@ export class DependencyScanner {
   private role: string | undefined
   private votedFor: string | undefined
 
-  constructor(server: string, numbers: ServerIndex) {
+  constructor(server: string, numbers = ANY_CLUSTER) {
     this.numbers = numbers
     this.self = numbers.of(server)
     this.server = server
