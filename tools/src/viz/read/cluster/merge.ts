@@ -1,6 +1,5 @@
 /** Merges a cluster's logs by time, except that no effect comes before its cause. */
 
-import type { MergedRecord } from '../order/collector.ts'
 import {
   type Dependencies,
   DependencyScanner,
@@ -9,7 +8,7 @@ import {
   ServerIndex,
 } from './causality.ts'
 import { groupBy } from './group-by.ts'
-import type { ParsedLine } from './record-buffer.ts'
+import type { MergedRecord, ParsedLine } from './record-buffer.ts'
 import { earliestStart, type Segment, serverIds, type Track } from './track.ts'
 
 /** Per server. Bounds memory when a log is very dense or has no timestamps. */

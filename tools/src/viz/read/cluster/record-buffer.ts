@@ -7,6 +7,11 @@ export interface ClusterRecord extends LogRecord {
   readonly original?: RunEvent
 }
 
+export interface MergedRecord extends ClusterRecord {
+  /** Set if the line comes from another excerpt than the rest of its segment. */
+  readonly file?: string
+}
+
 export interface ParsedLine {
   readonly record: ClusterRecord
   readonly bytes: Buffer

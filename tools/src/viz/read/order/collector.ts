@@ -6,18 +6,13 @@ import {
 } from '../cluster/format-reader.ts'
 import { groupBy } from '../cluster/group-by.ts'
 import { identifyByHost } from '../cluster/hosts.ts'
-import type { ClusterRecord, ParsedLine } from '../cluster/record-buffer.ts'
+import { OrderMonitor } from '../cluster/order-monitor.ts'
+import type { MergedRecord, ParsedLine } from '../cluster/record-buffer.ts'
 import type { LogOrigin, Segment } from '../cluster/track.ts'
 import { text } from '../formats/text.ts'
 import { logStem } from '../unwrap/layer.ts'
-import { OrderMonitor } from './monitor.ts'
 import { groupExcerpts } from './overlaps.ts'
 import { mergeExcerpts, type Restored, restoreOrder } from './restore.ts'
-
-export interface MergedRecord extends ClusterRecord {
-  /** Set if the line comes from another excerpt than the rest of its segment. */
-  readonly file?: string
-}
 
 /** Why the order of a file's line is unknown, by the number of the line. */
 export type OrderDoubts = Map<string, Map<number, string>>

@@ -4,8 +4,8 @@
  * the two: they only grow, so the right order is the one that contradicts them least.
  */
 import { groupBy } from '../cluster/group-by.ts'
+import { compareTimes, MAX_JITTER_MS } from '../cluster/order-monitor.ts'
 import type { ParsedLine } from '../cluster/record-buffer.ts'
-import { compareTimes, MAX_JITTER_MS } from './monitor.ts'
 import { dropRepeats, type Entry, type Run, splitRuns } from './runs.ts'
 
 export interface Restored {

@@ -1,6 +1,7 @@
 /** Watches a stream for signs of disorder, at little cost to the logs that have none. */
-import type { ParsedLine } from '../cluster/record-buffer.ts'
+
 import type { LogRecord } from '../formats/format.ts'
+import type { ParsedLine } from './record-buffer.ts'
 
 /** Threads take their timestamps before they get to write, so small steps are normal. */
 export const MAX_JITTER_MS = 1000
