@@ -176,7 +176,17 @@ async function withRuleTests<T>(
     const loaded = await rules.load()
     const reply =
       loaded.kind === 'loaded' && (await rules.findFailures(loaded.names, given, 1))
-    return await use(rules, reply && reply.kind === 'ran' ? reply.failures : [])
+    const failures = reply && reply.kind === 'ran' ? reply.failures : []
+    // Later rules build on earlier ones, so the first one broken is the likeliest cause.
+    const listed = plansUpTo(root, part)
+      .toReversed()
+      .flatMap(({ plan }) => plan.stages.flatMap(({ tests = [] }) => tests))
+    const rank = ({ name }: TestFailure) =>
+      listed.includes(name) ? listed.indexOf(name) : listed.length
+    return await use(
+      rules,
+      failures.toSorted((a, b) => rank(a) - rank(b)),
+    )
   } finally {
     rules.close()
   }
