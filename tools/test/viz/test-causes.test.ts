@@ -105,3 +105,14 @@ test('a fault that is over, or on another link, is not the cause', async () => {
   })
   expect(terms[1]?.cause).toMatch(/^the link from L to F was cut at 800 ms, and/)
 })
+
+test('a line printed in the middle of a role change leaves the causes alone', async () => {
+  const log = realLog({ test: 'causes' }, (world) => world.advance(400))
+  const printed = log.replace(/^.*"event":"timer".*$/m, (line) => {
+    const print = { ...JSON.parse(line), event: 'console', role: 'Candidate' }
+    return `${line}\n${JSON.stringify(print)}`
+  })
+  expect(printed).not.toBe(log)
+  const { pages } = await write(printed)
+  expect(pages[0]?.analysis.terms[0]?.cause).toContain('timed out')
+})

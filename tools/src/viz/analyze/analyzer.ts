@@ -12,6 +12,16 @@ import { TermTable } from './terms.ts'
 /** Far more than any Raft cluster has; bounds the work per line. */
 const MAX_SERVERS = 1000
 
+/** A learner may print in the middle of a change, with the new role but the old term. */
+const PRINTED: ReadonlySet<string> = new Set([
+  'console',
+  'trace',
+  'debug',
+  'info',
+  'warn',
+  'error',
+])
+
 interface Server {
   readonly id: number
   readonly termAndVote: TermAndVoteCheck
@@ -44,6 +54,7 @@ export class Analyzer {
 
   add(line: LogLine): void {
     const { event } = line
+    if (this.source === 'raft' && PRINTED.has(event.event)) return
     if (event.fault) this.addFault(event.fault)
     const server = this.server(event.server)
     if (server || event.server === undefined) this.table.add(line)
