@@ -385,7 +385,8 @@ scenario(
         },
       ),
     )
-    await h.sleepMs(900)
+    // Requests time out after 1 s, and in real time, sending them takes part of that.
+    await h.sleepMs(h.run.network === 'grpc' ? 300 : 900)
     expect(h.report(id).isLeader).toBe(true)
     expect(h.report(id).lastLogIndex).toBeGreaterThan(lastLogIndex)
     expect(h.report(id).commitIndex).toBeLessThanOrEqual(lastLogIndex)
