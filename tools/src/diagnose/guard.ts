@@ -17,6 +17,8 @@ const LOOP_CPU_LIMIT_MS = 3_000
 const KNOWN_LOOP_CPU_LIMIT_MS = 300
 /** Measuring costs more than a short loop does, so it starts only after this. */
 const UNMEASURED_MS = 5
+/** A longer gap between two checks is a breakpoint, or else one of several gaps. */
+const MAX_GAP_MS = 1_000
 /** A loop that grows the heap this much is named if memory then runs out. */
 const SUSPICIOUS_BYTES = 64 * 2 ** 20
 const MAX_LOOP_BYTES = 256 * 2 ** 20
@@ -42,6 +44,9 @@ class LoopGuard {
   private readonly startMs = performance.now()
   private baseline: { cpu: NodeJS.CpuUsage; heap: number } | null = null
   private isReported = false
+  /** The time at the last check, and how much of it the loop may have spent paused. */
+  private checkedAtMs = 0
+  private pausedMs = 0
 
   constructor(site: SiteKey, suspends: boolean) {
     this.site = site
@@ -62,6 +67,8 @@ class LoopGuard {
 
   private checkResources(): void {
     const elapsedMs = performance.now() - this.startMs
+    this.pausedMs += Math.max(0, elapsedMs - this.checkedAtMs - MAX_GAP_MS)
+    this.checkedAtMs = elapsedMs
     if (elapsedMs < UNMEASURED_MS) return
     const heap = getHeapStatistics().used_heap_size
     this.baseline ??= { cpu: process.cpuUsage(), heap }
@@ -77,7 +84,8 @@ class LoopGuard {
     const limitMs = knownLoops.has(this.site)
       ? KNOWN_LOOP_CPU_LIMIT_MS
       : LOOP_CPU_LIMIT_MS
-    if (Math.min(elapsedMs, (user + system) / 1000) > limitMs) abort(this.site, STUCK)
+    if (Math.min(elapsedMs - this.pausedMs, (user + system) / 1000) > limitMs)
+      abort(this.site, STUCK)
   }
 }
 
