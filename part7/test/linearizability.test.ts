@@ -387,7 +387,7 @@ scenario(
       ),
     )
     // Requests time out after 1 s, and in real time, sending them takes part of that.
-    await h.sleepMs(h.run.network === 'grpc' ? 300 : 900)
+    await h.sleepMs(h.run.network === 'grpc' ? 700 : 900)
     expect(h.report(id).isLeader).toBe(false)
     expect(h.report(id).lastLogIndex).toBeGreaterThan(lastLogIndex)
     expect(h.report(id).commitIndex).toBeLessThanOrEqual(lastLogIndex)
