@@ -1,8 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
+import { PackedStrings } from '../../src/viz/page/string-table.ts'
 import type { RunEvent } from '../../src/viz/shared/event.ts'
-import { Column } from '../../src/viz/write/columns.ts'
+import { Column, EncodedTextColumn } from '../../src/viz/write/columns.ts'
 import { summarizeEvent } from '../../src/viz/write/event-summary.ts'
 import { RowTexts } from '../../src/viz/write/row-texts.ts'
 import { shortLabel } from '../../src/viz/write/short-labels.ts'
@@ -37,6 +38,20 @@ const rows = fc.record({
   prefix: fc.constantFrom('', '', '[9] '),
 })
 
+function readBack({ numbers, texts }: EncodedTextColumn): string[] {
+  const strings = new PackedStrings(Buffer.concat(texts.parts), texts.lengths.toArray())
+  return Array.from(numbers.toArray(), (number) => strings.get(number))
+}
+
+test('a text column keeps more strings than it remembers, and stores a run once', () => {
+  const texts = Array.from({ length: 3000 }, (_, i) => '€'.repeat(i % 7) + (i % 1500))
+  const rows = texts.flatMap((text) => [text, '', text])
+  const column = new EncodedTextColumn()
+  for (const text of rows) column.push(text)
+  expect(readBack(column)).toEqual(rows)
+  expect(column.texts.lengths.length).toBe(1 + texts.length)
+})
+
 test('a row has the same texts whatever came before it', () => {
   const context = { changeAt: () => null, tellsSaved: false }
   const property = fc.property(fc.array(rows, { minLength: 100 }), (all) => {
@@ -48,9 +63,8 @@ test('a row has the same texts whatever came before it', () => {
       const label = prefix + shortLabel(event, context)
       return [label, summarizeEvent(event), prefix + event.msg, JSON.stringify(state)]
     })
-    const actual = all.map((_, row) =>
-      [short, gist, message, states].map((column) => column.at(row)),
-    )
+    const columns = [short, gist, message, states].map(readBack)
+    const actual = all.map((_, row) => columns.map((column) => column[row]))
     expect(actual).toEqual(expected)
   })
   fc.assert(property, seeded(20))

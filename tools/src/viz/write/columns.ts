@@ -9,6 +9,9 @@ import {
 /** Small, because a run has twenty columns and a log can have ten thousand runs. */
 const INITIAL_CAPACITY = 16
 const OTHER = 'other'
+const MAX_BUFFER_BYTES = 1024 * 1024
+/** Few enough for the strings to die young, which makes them cheap to collect. */
+const MAX_RECENT_STRINGS = 1000
 
 /** A growable array of 32-bit integers. Zeros at its end take no memory. */
 export class Column {
@@ -78,6 +81,57 @@ export class TextColumn {
   }
 }
 
+/** Strings in UTF-8, where they cost the garbage collector nothing. */
+class EncodedStrings {
+  readonly lengths = new Column()
+  private readonly full: Buffer[] = []
+  private buffer = Buffer.alloc(0)
+  private used = 0
+
+  /** @returns the string's index. */
+  append(text: string): number {
+    // A UTF-16 code unit takes at most three bytes.
+    if (this.used + 3 * text.length > this.buffer.length) {
+      const size = Math.min(2 * this.buffer.length, MAX_BUFFER_BYTES)
+      this.full.push(this.buffer.subarray(0, this.used))
+      this.buffer = Buffer.allocUnsafe(Math.max(size, 3 * text.length))
+      this.used = 0
+    }
+    const length = this.buffer.write(text, this.used)
+    this.used += length
+    this.lengths.push(length)
+    return this.lengths.length - 1
+  }
+
+  get parts(): Buffer[] {
+    return [...this.full, this.buffer.subarray(0, this.used)]
+  }
+}
+
+/** A write-only `TextColumn`. It stores a string again if its last use was long ago. */
+export class EncodedTextColumn {
+  readonly numbers = new Column()
+  readonly texts = new EncodedStrings()
+  private readonly recent = new Map<string, number>()
+
+  constructor() {
+    this.texts.append('')
+  }
+
+  push(text: string): void {
+    this.numbers.push(this.numberOf(text))
+  }
+
+  numberOf(text: string): number {
+    let number = text === '' ? 0 : this.recent.get(text)
+    if (number !== undefined) return number
+    if (this.recent.size === MAX_RECENT_STRINGS) this.recent.clear()
+    number = this.texts.append(text)
+    this.recent.set(text, number)
+    return number
+  }
+}
+
 export interface PackedColumns {
   readonly columns: ColumnSpec[]
   readonly tables: TableSpec[]
@@ -87,38 +141,30 @@ export interface PackedColumns {
 /** Serializes the columns in the given order, followed by their string tables. */
 export function packColumns(
   numbers: Readonly<Record<string, Int32Array>>,
-  texts: Readonly<Record<string, TextColumn>>,
+  texts: Readonly<Record<string, TextColumn | EncodedTextColumn>>,
 ): PackedColumns {
   const packed: PackedColumns = { columns: [], tables: [], parts: [] }
   for (const [name, values] of Object.entries(numbers)) addColumn(packed, name, values)
   const tables: Buffer[] = []
   for (const [name, column] of Object.entries(texts)) {
-    const { lengths, bytes } = encodeStrings(column.texts.strings)
-    addColumn(packed, name, column.numbers.toArray())
-    addColumn(packed, lengthsColumnName(name), lengths)
-    packed.tables.push({ name, bytes: bytes.length })
-    tables.push(bytes)
+    const encoded = column instanceof TextColumn ? encodeColumn(column) : column
+    const { lengths, parts } = encoded.texts
+    addColumn(packed, name, encoded.numbers.toArray())
+    addColumn(packed, lengthsColumnName(name), lengths.toArray())
+    packed.tables.push({
+      name,
+      bytes: parts.reduce((sum, { length }) => sum + length, 0),
+    })
+    tables.push(...parts)
   }
   packed.parts.push(...tables)
   return packed
 }
 
-function encodeStrings(strings: readonly string[]): {
-  lengths: Int32Array
-  bytes: Buffer
-} {
-  const lengths = new Int32Array(strings.length)
-  let size = 0
-  for (let i = 0; i < strings.length; i += 1) {
-    const length = Buffer.byteLength(strings[i] ?? '')
-    lengths[i] = length
-    size += length
-  }
-  const bytes = Buffer.allocUnsafe(size)
-  let offset = 0
-  // One at a time, so that lone surrogates can't combine into one character.
-  for (const text of strings) offset += bytes.write(text, offset)
-  return { lengths, bytes }
+function encodeColumn({ numbers, texts }: TextColumn) {
+  const encoded = new EncodedStrings()
+  for (const text of texts.strings) encoded.append(text)
+  return { numbers, texts: encoded }
 }
 
 function addColumn(packed: PackedColumns, name: string, values: Int32Array): void {

@@ -1,5 +1,5 @@
 import type { Rpc, RunEvent, State } from '../shared/event.ts'
-import { TextColumn } from './columns.ts'
+import { EncodedTextColumn } from './columns.ts'
 import { type MembershipChangeLookup, summarizeEvent } from './event-summary.ts'
 import { Fields } from './fields.ts'
 import { shortLabel } from './short-labels.ts'
@@ -21,10 +21,10 @@ const RECENT_STATES = 3
  * page, so a message or a state that repeats a recent one reuses its texts.
  */
 export class RowTexts {
-  readonly short = new TextColumn()
-  readonly gist = new TextColumn()
-  readonly message = new TextColumn()
-  readonly state = new TextColumn()
+  readonly short = new EncodedTextColumn()
+  readonly gist = new EncodedTextColumn()
+  readonly message = new EncodedTextColumn()
+  readonly state = new EncodedTextColumn()
   private readonly isOurs: boolean
   private readonly context: { changeAt: MembershipChangeLookup; tellsSaved: boolean }
   private lastRequest: KnownRpc | null = null
@@ -68,8 +68,8 @@ export class RowTexts {
     const { msg } = event
     let row = rows.get(link)
     if (row?.msg !== msg) {
-      const short = this.short.texts.add(this.label(event, ''))
-      row = { short, msg, message: this.message.texts.add(msg) }
+      const short = this.short.numberOf(this.label(event, ''))
+      row = { short, msg, message: this.message.numberOf(msg) }
       rows.set(link, row)
     }
     this.short.numbers.push(row.short)
@@ -80,7 +80,7 @@ export class RowTexts {
   private knownRpc(event: RunEvent, { kind, method, args }: Rpc): KnownRpc {
     const last = kind === 'request' ? this.lastRequest : this.lastReply
     if (last?.method === method && last.args.matches(args)) return last
-    const gist = this.gist.texts.add(summarizeEvent(event, this.context.changeAt))
+    const gist = this.gist.numberOf(summarizeEvent(event, this.context.changeAt))
     const known = { method, args: new Fields(args), gist, rows: new Map() }
     if (kind === 'request') this.lastRequest = known
     else this.lastReply = known
@@ -90,7 +90,7 @@ export class RowTexts {
   private stateNumber(state: State): number {
     for (const { fields, number } of this.states)
       if (fields.matches(state)) return number
-    const number = this.state.texts.add(JSON.stringify(state))
+    const number = this.state.numberOf(JSON.stringify(state))
     this.states.unshift({ fields: new Fields(state), number })
     if (this.states.length > RECENT_STATES) this.states.pop()
     return number

@@ -1,4 +1,5 @@
 import type { Rpc, RunEvent } from '../../shared/event.ts'
+import type { AllFields } from '../formats/blank-record.ts'
 import type { LogRecord } from '../formats/format.ts'
 import type { MergedLine } from './merge.ts'
 import type { ServerNumbers } from './names.ts'
@@ -10,8 +11,6 @@ const MAX_IN_FLIGHT = 100
 
 /** Many sends have no logged receive, and would otherwise accumulate. */
 const MAX_UNMATCHED_LINKS = 5000
-
-type Draft = { -readonly [Field in keyof RunEvent]: RunEvent[Field] }
 
 /** Converts merged lines to timeline events, and pairs the two ends of each message. */
 export class EventConverter {
@@ -28,49 +27,47 @@ export class EventConverter {
   }
 
   convert(line: MergedLine, time: number): RunEvent {
-    const { record, server } = line
+    const { record, server: id } = line
     if (record.original) return { ...record.original, time }
-    const event: Draft = { time, test: this.test, event: record.event, msg: record.msg }
-    if (record.status) event.status = record.status
-    if (record.status === 'fail') event.error = { message: record.msg }
-    if (
-      server === undefined ||
-      record.event === 'test-start' ||
-      record.event === 'test-end'
-    )
-      return event
-    event.server = this.numbers.get(server)
-    this.copyElection(record, event)
-    if (record.commitIndex !== undefined)
-      event.state = { ...event.state, commitIndex: record.commitIndex }
-    if (record.index !== undefined) event.index = record.index
-    if (record.command !== undefined) event.command = record.command
-    if (record.entries) event.entries = record.entries
-    if (record.isIndexInferred) event.isIndexInferred = true
-    if (record.isProse) event.isProse = true
-    if (record.rpc) {
-      event.rpc = this.createRpc(line, record.rpc, event.server)
-      event.isGuess = true
+    const { test, numbers } = this
+    const { event, msg, status, votedFor, commitIndex, clue, rpc } = record
+    if (id === undefined || event === 'test-start' || event === 'test-end') {
+      const error = status === 'fail' && { error: { message: msg } }
+      return { time, test, event, msg, ...(status && { status }), ...error }
     }
-    return event
+    const server = numbers.get(id)
+    const voted =
+      votedFor === undefined ? undefined : { votedFor: numbers.get(votedFor) }
+    // Every field is listed, so that all events have one shape; see blankRecord.
+    const converted: Partial<AllFields<RunEvent>> = {
+      time,
+      test,
+      event,
+      msg,
+      server,
+      term: record.term,
+      role: record.role,
+      state: commitIndex === undefined ? voted : { ...voted, commitIndex },
+      knownLeader: this.numberOf(record.knownLeader),
+      voteFrom: this.numberOf(record.voteFrom),
+      // A clue may name a server that has no lines, and that isn't a column.
+      clue: clue && { ...clue, peer: this.numberOf(clue.peer || undefined) },
+      electionCause: record.electionCause,
+      index: record.index,
+      command: record.command,
+      entries: record.entries,
+      rpc: rpc && this.createRpc(line, rpc, server),
+      isGuess: rpc && true,
+      isProse: record.isProse,
+      isTermInferred: record.isTermInferred,
+      isIndexInferred: record.isIndexInferred,
+      isTimeCoarse: record.timeResolutionMs === 1000 || undefined,
+    }
+    return converted as RunEvent
   }
 
-  private copyElection(record: LogRecord, event: Draft): void {
-    const { numbers } = this
-    const { term, role, votedFor, knownLeader, voteFrom, electionCause } = record
-    if (term !== undefined) event.term = term
-    if (role) event.role = role
-    if (record.isTermInferred) event.isTermInferred = true
-    if (votedFor !== undefined) event.state = { votedFor: numbers.get(votedFor) }
-    if (knownLeader !== undefined) event.knownLeader = numbers.get(knownLeader)
-    if (voteFrom !== undefined) event.voteFrom = numbers.get(voteFrom)
-    if (electionCause) event.electionCause = electionCause
-    if (record.timeResolutionMs === 1000) event.isTimeCoarse = true
-    if (record.clue) {
-      const { kind, peer, stallMs } = record.clue
-      // A clue may name a server that has no lines, and that isn't a column.
-      event.clue = { kind, stallMs, peer: peer ? numbers.get(peer) : undefined }
-    }
+  private numberOf(id: string | undefined): number | undefined {
+    return id === undefined ? undefined : this.numbers.get(id)
   }
 
   private createRpc(

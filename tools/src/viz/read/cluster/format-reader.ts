@@ -41,10 +41,15 @@ export interface ServerLog {
   readonly host?: string | undefined
 }
 
-export function decodeLine(bytes: Buffer): { text: string; fields: Fields | null } {
-  const raw = bytes.toString('utf8')
+export function decodeLine(
+  bytes: Buffer,
+  format?: LogFormat,
+): { text: string; fields: Fields | null } {
+  const raw = bytes.toString()
   const text = plainText(raw)
-  return { text, fields: parseObject(text === raw ? bytes : Buffer.from(text), text) }
+  const fields =
+    format?.skim?.(text) ?? parseObject(text === raw ? bytes : Buffer.from(text), text)
+  return { text, fields }
 }
 
 /** Parses the lines of one stream, under whichever logger they were written. */
@@ -58,7 +63,7 @@ export class LineParser {
   }
 
   parse(bytes: Buffer): LogRecord {
-    const { text, fields } = decodeLine(bytes)
+    const { text, fields } = decodeLine(bytes, this.format)
     const found = findMessage(this.format, text, fields)
     if (!found) return this.parser.parse(text, fields)
     const record = this.parser.parse(found.text, found.fields)

@@ -1,5 +1,6 @@
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib'
 import type { RunEvent } from '../../shared/event.ts'
+import { blankRecord } from '../formats/blank-record.ts'
 import type { LogRecord } from '../formats/format.ts'
 
 export interface ClusterRecord extends LogRecord {
@@ -18,17 +19,22 @@ export interface ParsedLine {
   readonly number: number
 }
 
-const BLOCK_BYTES = 96 * 1024
-const FASTEST = { params: { [constants.BROTLI_PARAM_QUALITY]: 0 } }
-/** Per line: its number, its length, its time, and the position of its record. */
-const COLUMNS = 4
+const BLOCK_BYTES = 512 * 1024
+const FASTEST = {
+  params: { [constants.BROTLI_PARAM_QUALITY]: 0, [constants.BROTLI_PARAM_LGWIN]: 18 },
+}
+/** Before each line: its number and its time as doubles, its record and its length. */
+const [NUMBER, TIME, RECORD, LENGTH, HEADER_BYTES] = [0, 8, 16, 20, 24]
+/** Ends a record's fields. */
+const END = -1
 
 interface Block {
-  /** The columns, the raw lines and the records in JSON, compressed together. */
+  /** The lines, followed by the records in JSON, compressed together. */
   readonly data: Buffer
-  readonly count: number
-  readonly rawSize: number
+  readonly linesSize: number
   readonly size: number
+  /** The names of the records' fields. */
+  readonly names: readonly string[]
 }
 
 /** Stores lines compactly until all inputs are read. */
@@ -36,82 +42,130 @@ export class RecordBuffer {
   /** Applied to each record as it is drained. */
   transform: ((record: ClusterRecord) => ClusterRecord) | undefined
   private readonly blocks: Block[] = []
-  private lines: ParsedLine[] = []
-  private rawSize = 0
+  private writer: BlockWriter | undefined
 
   push(line: ParsedLine): void {
-    this.lines.push(line)
-    this.rawSize += line.bytes.length
-    if (this.rawSize >= BLOCK_BYTES) this.compress()
+    this.writer ??= new BlockWriter()
+    this.writer.add(line)
+    if (this.writer.size >= BLOCK_BYTES) this.blocks.push(this.writer.finish())
   }
 
   compress(): void {
-    if (this.lines.length > 0) this.blocks.push(encode(this.lines, this.rawSize))
-    this.lines = []
-    this.rawSize = 0
+    if (this.writer?.size) this.blocks.push(this.writer.finish())
+    this.writer = undefined
   }
 
   /** Yields the lines in order and releases them. */
   *drain(): Generator<ParsedLine, void> {
+    this.compress()
     for (let block = this.blocks.shift(); block; block = this.blocks.shift()) {
-      yield* this.transformed(decode(block))
+      const { data, linesSize, size, names } = block
+      const bytes = brotliDecompressSync(data, {
+        chunkSize: size + constants.Z_MIN_CHUNK,
+      })
+      const view = new DataView(bytes.buffer, bytes.byteOffset)
+      const values: unknown[] = JSON.parse(bytes.toString('utf8', linesSize))
+      for (let at = 0; at < linesSize; ) {
+        const time = view.getFloat64(at + TIME)
+        const record = toRecord(values, view.getInt32(at + RECORD), names, time)
+        const number = view.getFloat64(at + NUMBER)
+        const start = at + HEADER_BYTES
+        at = start + view.getInt32(at + LENGTH)
+        yield {
+          record: this.transform?.(record) ?? record,
+          bytes: bytes.subarray(start, at),
+          number,
+        }
+      }
     }
-    yield* this.transformed(this.lines.splice(0))
-  }
-
-  private transformed(lines: ParsedLine[]): ParsedLine[] {
-    const { transform } = this
-    if (!transform) return lines
-    return lines.map((line) => ({ ...line, record: transform(line.record) }))
   }
 }
 
-/** Most lines of a real log have only a time and a recurring message, and share a record. */
-function isPlain(record: ClusterRecord): boolean {
-  const { event, time, timeResolutionMs } = record
-  if (event !== 'other' || time === undefined || timeResolutionMs === undefined)
-    return false
-  return Object.keys(record).length === 4
+class BlockWriter {
+  size = 0
+  private bytes = Buffer.allocUnsafeSlow(0)
+  private view = new DataView(this.bytes.buffer)
+  private readonly names = new Map<string, number>()
+  /** Each field's name, as a number, and its value. JSON is faster without objects. */
+  private readonly values: unknown[] = []
+  /** Most lines of a real log have only a time and a recurring message. */
+  private readonly plain = new Map<string, { at: number; resolutionMs: unknown }>()
+
+  add({ record, bytes, number }: ParsedLine): void {
+    const at = this.reserve(HEADER_BYTES + bytes.length)
+    const { view } = this
+    view.setFloat64(at + NUMBER, number)
+    view.setFloat64(at + TIME, record.time ?? Number.NaN)
+    view.setInt32(at + RECORD, this.positionOf(record))
+    view.setInt32(at + LENGTH, bytes.length)
+    this.bytes.set(bytes, at + HEADER_BYTES)
+  }
+
+  /** The next block reuses the buffer, since touching new memory is slow. */
+  finish(): Block {
+    const json = JSON.stringify(this.values.splice(0))
+    const linesSize = this.reserve(Buffer.byteLength(json))
+    const { bytes, size } = this
+    bytes.write(json, linesSize)
+    // The copy releases the rest of zlib's output buffer.
+    const data = Buffer.from(brotliCompressSync(bytes.subarray(0, size), FASTEST))
+    this.size = 0
+    this.plain.clear()
+    return { data, linesSize, size, names: [...this.names.keys()] }
+  }
+
+  private positionOf(record: ClusterRecord): number {
+    const { event, msg, time, timeResolutionMs: resolutionMs } = record
+    const isTimed = time !== undefined && resolutionMs !== undefined
+    if (event !== 'other' || !isTimed || Object.keys(record).length > 4)
+      return this.addRecord(record)
+    const known = this.plain.get(msg)
+    if (known?.resolutionMs === resolutionMs) return known.at
+    const at = this.values.push(msg, resolutionMs) - 2
+    this.plain.set(msg, { at, resolutionMs })
+    return at
+  }
+
+  private addRecord(record: ClusterRecord): number {
+    const { names, values } = this
+    const at = values.length
+    for (const name in record) {
+      const value = record[name as keyof ClusterRecord]
+      if (value === undefined || name === 'time') continue
+      if (!names.has(name)) names.set(name, names.size)
+      values.push(names.get(name), value)
+    }
+    values.push(END)
+    return at
+  }
+
+  /** @returns where the new bytes go. */
+  private reserve(length: number): number {
+    const at = this.size
+    this.size += length
+    if (this.size > this.bytes.length) {
+      const grown = Buffer.allocUnsafeSlow(2 * this.size)
+      this.bytes.copy(grown, 0, 0, at)
+      this.bytes = grown
+      this.view = new DataView(grown.buffer)
+    }
+    return at
+  }
 }
 
-function encode(lines: readonly ParsedLine[], rawSize: number): Block {
-  const columns = new Float64Array(lines.length * COLUMNS)
-  const parts: Buffer[] = [Buffer.from(columns.buffer)]
-  const records: ClusterRecord[] = []
-  const shared = new Map<string, number>()
-  let at = 0
-  for (const { record, bytes, number } of lines) {
-    const canShare = isPlain(record)
-    const known = canShare ? shared.get(record.msg) : undefined
-    const isRepeat =
-      known !== undefined && records[known]?.timeResolutionMs === record.timeResolutionMs
-    if (canShare && !isRepeat) shared.set(record.msg, records.length)
-    columns[at++] = number
-    columns[at++] = bytes.length
-    columns[at++] = isRepeat ? (record.time ?? 0) : Number.NaN
-    columns[at++] = isRepeat ? known : records.push(record) - 1
-    parts.push(bytes)
-  }
-  parts.push(Buffer.from(JSON.stringify(records)))
-  const block = Buffer.concat(parts)
-  // The copy releases the rest of zlib's output buffer.
-  const data = Buffer.from(brotliCompressSync(block, FASTEST))
-  return { data, count: lines.length, rawSize, size: block.length }
-}
-
-function decode({ data, count, rawSize, size }: Block): ParsedLine[] {
-  const block = brotliDecompressSync(data, { chunkSize: size + constants.Z_MIN_CHUNK })
-  const columns = new Float64Array(count * COLUMNS)
-  let start = block.copy(Buffer.from(columns.buffer))
-  const records: ClusterRecord[] = JSON.parse(block.toString('utf8', start + rawSize))
-  const lines: ParsedLine[] = []
-  for (let at = 0; at < columns.length; at += COLUMNS) {
-    const end = start + (columns[at + 1] ?? 0)
-    const time = columns[at + 2] ?? Number.NaN
-    const stored = records[columns[at + 3] ?? 0] as ClusterRecord
-    const record = Number.isNaN(time) ? stored : { ...stored, time }
-    lines.push({ record, bytes: block.subarray(start, end), number: columns[at] ?? 0 })
-    start = end
-  }
-  return lines
+/** @param time NaN if the line has none. */
+function toRecord(
+  values: readonly unknown[],
+  start: number,
+  names: readonly string[],
+  time: number,
+): ClusterRecord {
+  const msg = values[start]
+  if (typeof msg === 'string')
+    return { event: 'other', time, timeResolutionMs: values[start + 1] as number, msg }
+  const record: Record<string, unknown> = blankRecord()
+  for (let at = start; values[at] !== END; at += 2)
+    record[names[values[at] as number] as string] = values[at + 1]
+  if (!Number.isNaN(time)) record.time = time
+  return record as unknown as ClusterRecord
 }

@@ -61,4 +61,6 @@ export interface LogFormat {
   /** Whether this line, without its container prefix, identifies the format. */
   recognizes(text: string, fields: Fields | null, options: FormatOptions): boolean
   createParser(options: FormatOptions): StreamParser
+  /** The few fields that the parser needs from a JSON line, or null if it needs all. */
+  skim?(text: string): Fields | null
 }

@@ -1,5 +1,5 @@
 /** Finds a Raft library's message in a line that another program's logger wrote. */
-import { etcd } from '../formats/etcd.ts'
+import { ETCD_CALLER, etcd } from '../formats/etcd.ts'
 import type { LogFormat } from '../formats/format.ts'
 import { hashicorp } from '../formats/hashicorp.ts'
 import { parseTimestamp } from '../formats/timestamp.ts'
@@ -118,9 +118,8 @@ function isUsualJson(format: LogFormat, fields: Fields): boolean {
   if (format === hashicorp) return typeof fields['@message'] === 'string'
   const { ts, msg, caller } = fields
   if (ts === undefined || typeof msg !== 'string') return false
-  // These are the files of etcd and of the library.
   return (
-    (typeof caller === 'string' && /^(?:raft|etcd|v3@)/.test(caller)) ||
+    (typeof caller === 'string' && ETCD_CALLER.test(caller)) ||
     (ETCD_MESSAGE.exec(msg)?.index ?? 0) === 0
   )
 }

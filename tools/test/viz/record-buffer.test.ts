@@ -1,0 +1,39 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
+import { RecordBuffer } from '../../src/viz/read/cluster/record-buffer.ts'
+
+const records = fc.record(
+  {
+    event: fc.constantFrom('other', 'other', 'role'),
+    msg: fc.constantFrom('', 'a', '€'),
+    time: fc.constantFrom(0, 1.5, 1e12),
+    timeResolutionMs: fc.constantFrom(1, 1000),
+    server: fc.constant('a'),
+    command: fc.constantFrom<unknown>(-1, null, { a: [1] }),
+  },
+  { requiredKeys: ['event', 'msg'], noNullPrototype: true },
+)
+const lines = fc.record({
+  record: records,
+  // The long lines fill a block.
+  bytes: fc.constantFrom(
+    ...[0, 1, 9, 9, 200_000].map((size) => Buffer.alloc(size, 'ab')),
+  ),
+  number: fc.maxSafeNat(),
+})
+
+test('a record buffer returns the lines that it was given', () => {
+  const property = fc.property(fc.array(lines, { minLength: 30 }), (all) => {
+    const buffer = new RecordBuffer()
+    for (const line of all) buffer.push(line)
+    const drained = [...buffer.drain()]
+    const withText = ({ bytes, ...rest }: (typeof drained)[number]) => ({
+      ...rest,
+      text: bytes.toString(),
+    })
+    expect(drained.map(withText)).toEqual(all.map((line) => withText(line)))
+    expect([...buffer.drain()]).toEqual([])
+  })
+  fc.assert(property, seeded(15))
+})

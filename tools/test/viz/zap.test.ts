@@ -1,0 +1,51 @@
+import fc from 'fast-check'
+import { expect, test } from 'vitest'
+import { seeded } from '../../src/harness/seeded.ts'
+import { readZapBasics } from '../../src/viz/read/formats/zap.ts'
+
+const plain = fc.constantFrom('"a"', '""', '"€ {,}"')
+const odd = fc.constantFrom(
+  ...[
+    '"a\\"b"',
+    '"\\\\"',
+    '"\\u0041"',
+    '"\\x"',
+    '"\t"',
+    '"a"b"',
+    '"\\",\\"msg\\":\\"b"',
+  ],
+  ...['0', '12', '01', '1.5', 'true', 'nul', '{"msg":"b"}', ''],
+)
+const value = fc.oneof({ arbitrary: plain, weight: 4 }, odd)
+const name = fc.constantFrom('took', 'a-b', 'msgs', 'msg', 'ts', 'caller', 'error')
+const others = fc
+  .array(fc.tuple(name, fc.oneof(plain, odd)), { maxLength: 1 })
+  .map((fields) => fields.map(([key, text]) => `,"${key}":${text}`).join(''))
+const lines = fc
+  .tuple(
+    value,
+    others,
+    value,
+    others,
+    value,
+    others,
+    fc.constantFrom('}', '}', '', '}}'),
+  )
+  .map(
+    ([ts, a, caller, b, msg, c, end]) =>
+      `{"level":"info","ts":${ts}${a},"caller":${caller}${b},"msg":${msg}${c}${end}`,
+  )
+
+test('a zap line is either read as JSON.parse reads it, or left to it', () => {
+  let read = 0
+  const property = fc.property(lines, (line) => {
+    const basics = readZapBasics(line)
+    if (!basics) return
+    read += 1
+    const { ts, caller, msg, error } = JSON.parse(line)
+    expect(basics).toEqual({ ts, caller, msg })
+    expect(error).toBeUndefined()
+  })
+  fc.assert(property, seeded(3000))
+  expect(read).toBeGreaterThan(100)
+})
