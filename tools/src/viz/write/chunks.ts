@@ -12,8 +12,8 @@ const SLICE_BYTES = 1024 * 1024
 const MAX_PENDING = 8
 
 /** Past this much input, compress three times as fast, for up to a third more output. */
-const THOROUGH_BYTES = 16 * 1024 * 1024
-const FAST_LEVEL = 2
+const THOROUGH_BYTES = 4 * 1024 * 1024
+const FAST_LEVEL = 1
 
 const NO_BYTES = Buffer.alloc(0)
 
@@ -22,11 +22,14 @@ export class Compressor {
   private readonly pending = new Set<Promise<Buffer>>()
   private total = 0
 
-  pack(bytes: Buffer): Promise<Buffer> {
-    this.total += bytes.length
+  /** Compresses the buffers as one, without copying large ones. */
+  pack(...parts: Buffer[]): Promise<Buffer> {
+    const size = parts.reduce((sum, { length }) => sum + length, 0)
+    this.total += size
     const level =
       this.total > THOROUGH_BYTES ? FAST_LEVEL : constants.Z_DEFAULT_COMPRESSION
-    const packed = deflateAll(bytes, level)
+    const isSmall = parts.length > 1 && size <= THOROUGH_BYTES
+    const packed = deflateAll(isSmall ? [Buffer.concat(parts)] : parts, level)
     this.pending.add(packed)
     const done = () => this.pending.delete(packed)
     packed.then(done, done)
@@ -39,15 +42,19 @@ export class Compressor {
   }
 }
 
-/** Splits a large buffer, so that several threads compress it into one stream. */
-async function deflateAll(bytes: Buffer, level: number): Promise<Buffer> {
-  const slices: Promise<Buffer>[] = []
-  for (let start = 0; start === 0 || start < bytes.length; start += SLICE_BYTES) {
-    const end = start + SLICE_BYTES
-    const finishFlush = end < bytes.length ? constants.Z_SYNC_FLUSH : constants.Z_FINISH
-    slices.push(deflate(bytes.subarray(start, end), { finishFlush, level }))
+/** Splits large buffers, so that several threads compress them into one stream. */
+async function deflateAll(parts: readonly Buffer[], level: number): Promise<Buffer> {
+  const slices: Buffer[] = []
+  for (const bytes of parts) {
+    for (let start = 0; start === 0 || start < bytes.length; start += SLICE_BYTES)
+      slices.push(bytes.subarray(start, start + SLICE_BYTES))
   }
-  return Buffer.concat(await Promise.all(slices))
+  const packed = slices.map((slice, i) => {
+    const isLast = i === slices.length - 1
+    const finishFlush = isLast ? constants.Z_FINISH : constants.Z_SYNC_FLUSH
+    return deflate(slice, { finishFlush, level })
+  })
+  return Buffer.concat(await Promise.all(packed))
 }
 
 /** Compresses a buffer, which the caller may reuse once the promise settles. */

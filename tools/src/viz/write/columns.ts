@@ -193,7 +193,8 @@ function narrowestType(values: Int32Array): NumberType {
 function splitBytePlanes(values: Int32Array, width: number): Buffer {
   const { length } = values
   const bytes = Buffer.allocUnsafe(length * width)
-  for (let plane = 0; plane < width; plane += 1) {
+  bytes.set(values)
+  for (let plane = 1; plane < width; plane += 1) {
     const start = plane * length
     const shift = 8 * plane
     for (let i = 0; i < length; i += 1) bytes[start + i] = (values[i] ?? 0) >> shift

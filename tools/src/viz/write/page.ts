@@ -29,8 +29,8 @@ export interface PageOptions {
 /** Writes a run's page. @returns the header embedded in it. */
 export async function writePage(options: PageOptions): Promise<TimelineHeader> {
   const { run, file, packer } = options
-  const { header, data: unpacked } = encodeRun(run)
-  const data = packer.pack(unpacked)
+  const { header, packed } = run.finish()
+  const data = packer.pack(...withHeader(header, packed.parts))
   const [before, after] = await renderShell(header, options)
   const chunks = async function* () {
     yield before
@@ -55,14 +55,14 @@ export function encodeRun(run: RunBuilder): {
   readonly data: Buffer
 } {
   const { header, packed } = run.finish()
-  return { header, data: withHeader(header, packed.parts) }
+  return { header, data: Buffer.concat(withHeader(header, packed.parts)) }
 }
 
-function withHeader(header: TimelineHeader, parts: readonly Buffer[]): Buffer {
+function withHeader(header: TimelineHeader, parts: readonly Buffer[]): Buffer[] {
   const text = Buffer.from(JSON.stringify(header), 'utf8')
   const length = Buffer.alloc(4)
   length.writeUInt32LE(text.length)
-  return Buffer.concat([length, text, ...parts])
+  return [length, text, ...parts]
 }
 
 /**

@@ -64,7 +64,8 @@ export function* mergeSegments(
     (hasFacts(line) && !causes.awaitsMessage(line.dependencies))
   for (let first = earliest(queues); first?.head; first = earliest(queues)) {
     const horizon = first.head.time + MAX_SKEW_MS
-    for (const queue of queues) queue.readUntil(horizon)
+    // Only a line with dependencies can have to wait.
+    if (first.head.dependencies) for (const queue of queues) queue.readUntil(horizon)
     // Missing lines can create a cycle. Message pairs are the least certain part of it.
     const queue = isReady(first.head)
       ? first

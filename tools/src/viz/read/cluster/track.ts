@@ -41,7 +41,8 @@ export class Track {
   add(line: ParsedLine): void {
     const { record } = line
     this.lines.push(line)
-    this.server ??= record.server
+    // A copy, since a slice of a line is slow to compare.
+    this.server ??= record.server && structuredClone(record.server)
     this.serverName = record.serverName ?? this.serverName
     this.clusterId ??= record.clusterId
     this.hasStart ||= record.event === 'start'

@@ -51,7 +51,8 @@ function parseInCachedMinute(text: string): Timestamp | null {
     text[text.length - 1] !== 'Z'
   )
     return null
-  if (!text.startsWith(minute)) return null
+  // Faster than startsWith, if the text is a slice of its line.
+  if (text.indexOf(minute) !== 0) return null
   const seconds = parseDigits(text, start, 2)
   const fraction = parseDigits(text, start + 3, digits)
   if (!(seconds < 60 && fraction >= 0)) return null
