@@ -25,6 +25,7 @@ const ENCODINGS: readonly (readonly [string, Buffer])[] = [
   ['UTF-8', Buffer.from(TEXT)],
   ['UTF-8 with a byte-order mark', Buffer.from(BOM + TEXT)],
   ['CRLF line endings', Buffer.from(TEXT.replaceAll('\n', '\r\n'))],
+  ['CR line endings', Buffer.from(TEXT.replaceAll('\n', '\r'))],
   ['UTF-16', Buffer.from(BOM + TEXT, 'utf16le')],
   ['big-endian UTF-16', utf16be(BOM + TEXT)],
   ['gzip', gzipSync(TEXT)],

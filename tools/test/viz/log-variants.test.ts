@@ -51,6 +51,7 @@ const VARIANTS: readonly (readonly [string, (log: string) => string])[] = [
   ['colors', eachLine((line) => `\u001b[1;36m${line}\u001b[0m`)],
   ['trailing spaces', eachLine((line) => `${line}   `)],
   ['Windows line endings', (log) => log.replaceAll('\n', '\r\n')],
+  ['carriage returns as line endings', (log) => log.replaceAll('\n', '\r')],
   ['GitHub Actions timestamps', eachLine((line, i) => `${at(i)} ${line}`)],
   ['gh run view prefixes', eachLine((line, i) => `test\tRun tests\t${at(i)} ${line}`)],
   ['Jenkins timestamps', eachLine((line, i) => `[${at(i)}] ${line}`)],
