@@ -28,6 +28,7 @@ export class SegmentBuilder {
     if (record.event === 'test-end') this.test ??= record.test
     this.current = this.trackFor(record)
     this.current.add(line)
+    if (record.event === 'test-end') this.current.lines.compress()
   }
 
   finish(): Segment[] {
