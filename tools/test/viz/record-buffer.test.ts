@@ -14,8 +14,15 @@ const records = fc.record(
   },
   { requiredKeys: ['event', 'msg'], noNullPrototype: true },
 )
+/** Such lines share a record, but only within a block. */
+const plainRecords = fc.record({
+  event: fc.constant('other'),
+  msg: fc.constantFrom('a', 'b'),
+  time: fc.nat(),
+  timeResolutionMs: fc.constantFrom(1, 1000),
+})
 const lines = fc.record({
-  record: records,
+  record: fc.oneof(records, plainRecords),
   // The long lines fill a block.
   bytes: fc.constantFrom(
     ...[0, 1, 9, 9, 200_000].map((size) => Buffer.alloc(size, 'ab')),
