@@ -17,7 +17,7 @@ const LOOP_CPU_LIMIT_MS = 3_000
 const KNOWN_LOOP_CPU_LIMIT_MS = 300
 /** Measuring costs more than a short loop does, so it starts only after this. */
 const UNMEASURED_MS = 5
-/** A longer gap between two checks is a breakpoint, or else one of several gaps. */
+/** A gap between two checks counts for at most this, since it may be a breakpoint. */
 const MAX_GAP_MS = 1_000
 /** A loop that grows the heap this much is named if memory then runs out. */
 const SUSPICIOUS_BYTES = 64 * 2 ** 20

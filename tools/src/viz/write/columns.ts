@@ -108,7 +108,7 @@ class EncodedStrings {
   }
 }
 
-/** A write-only `TextColumn`. It stores a string again if its last use was long ago. */
+/** A write-only `TextColumn`. It remembers only recent strings, so some repeat. */
 export class EncodedTextColumn {
   readonly numbers = new Column()
   readonly texts = new EncodedStrings()
@@ -161,7 +161,10 @@ export function packColumns(
   return packed
 }
 
-function encodeColumn({ numbers, texts }: TextColumn) {
+function encodeColumn({ numbers, texts }: TextColumn): {
+  numbers: Column
+  texts: EncodedStrings
+} {
   const encoded = new EncodedStrings()
   for (const text of texts.strings) encoded.append(text)
   return { numbers, texts: encoded }
