@@ -1,8 +1,8 @@
 import type { Operation, StaleRead } from './history.ts'
 
-/** A consistency violation that the linearizability search does not cover. */
+/** A consistency violation that was found outside the linearizability search. */
 export interface Anomaly<T extends Operation = Operation | StaleRead> {
-  readonly rule: 'Stale Reads' | 'Versions'
+  readonly rule: 'Stale Reads' | 'Versions' | 'Linearizability'
   /** A full sentence, for display. */
   readonly reason: string
   readonly operation: T

@@ -16,9 +16,9 @@ export interface Model<State> {
   tell(state: State): string
   /**
    * Whether a `write` with an unknown outcome, which produced the state `after`, could
-   * be needed to explain the response to `completed`. Some of the `others` with unknown
-   * outcomes may come in between, but none that overwrites it, since the write would
-   * then be unobservable.
+   * be needed to explain the response to `completed`. Operations like the `others`,
+   * whose outcomes are unknown too, may come in between, but none that overwrites it,
+   * since the write would then be unobservable.
    */
   mayLead(
     write: Operation,
@@ -43,8 +43,13 @@ export const registerModel: Model<unknown> = {
   },
   textOf: (state) => JSON.stringify(state),
   tell: (state) => (state === null ? 'nothing' : JSON.stringify(state)),
-  // A pending compare-and-swap may depend on the written value, so never prune.
-  mayLead: () => true,
+  mayLead(_write, after, completed, others) {
+    if (completed.f === 'write' && completed.answer?.previous === undefined) return false
+    const swaps = others.filter(({ f }) => f === 'cas')
+    return [completed, ...swaps].some(
+      (next) => registerModel.step(after, next) !== undefined,
+    )
+  },
 }
 
 /** A cas with an unknown outcome matters only if it matched, so assume that it did. */
@@ -146,9 +151,13 @@ export function acknowledgedVersions(
 }
 
 /** The version that a successful write reported, or null. */
-export function writtenVersion({ f, answer }: Operation): number | null {
-  const isRead = f === 'get' || f === 'list'
-  return isRead || answer?.held === false ? null : (answer?.version ?? null)
+export function writtenVersion(operation: Operation): number | null {
+  return isReadOnly(operation) ? null : (operation.answer?.version ?? null)
+}
+
+/** Whether an operation is a read, or a write whose condition failed. */
+export function isReadOnly({ f, answer }: Pick<Operation, 'f' | 'answer'>): boolean {
+  return f === 'get' || f === 'read' || f === 'list' || answer?.held === false
 }
 
 /** Refines the state using the condition's result; undefined if they contradict. */

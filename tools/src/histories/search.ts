@@ -2,15 +2,15 @@
  * The Wing and Gong linearizability search with Lowe's memoization ("Testing and
  * verifying concurrent objects", 1993; "Testing for linearizability", 2017).
  *
- * It walks the events in time order. At an invocation, it tries to linearize the
- * operation there. At the return of an operation that isn't linearized yet, it
- * backtracks.
+ * It extends an order one operation at a time. The candidates are the operations invoked
+ * before the earliest return that is still outstanding. When none fits, it backtracks.
  *
- * An operation with an unknown outcome can take effect at any later time, or never, so a
- * few of them make the search space explode. Such an operation matters only if some
+ * A pending operation, whose outcome is unknown, can take effect at any later time or
+ * never, so a few of them make the search space explode. It matters only if some
  * response would be wrong without it. We therefore try it last, and only if the model
  * says that it could explain one of the responses that can come next.
  */
+import { EventList } from './event-list.ts'
 import type { Operation } from './history.ts'
 import type { Model } from './model.ts'
 import { VisitedSet } from './visited-set.ts'
@@ -34,7 +34,17 @@ export interface LinearizationLimits {
   readonly maxSteps: number
 }
 
-const STEPS_PER_CLOCK_CHECK = 4096
+/** Facts about a model that let the search skip orders. */
+export interface Shortcuts<State> {
+  /** Equal for operations that behave alike in every state. */
+  signatureOf(operation: Operation): string
+  /** Whether an operation, if it fits in this state, can go next at no loss. */
+  isHarmless(operation: Operation, state: State): boolean
+}
+
+const STEPS_PER_CLOCK_CHECK = 1024
+/** How many of the latest pending operations in an order `isRedundant` looks at. */
+const MAX_REDUNDANCY_CHECKS = 16
 
 /** Searches for a linearization of `operations`, which must be sorted by invocation. */
 export function searchLinearization<State>(
@@ -42,25 +52,42 @@ export function searchLinearization<State>(
   initial: unknown,
   operations: readonly Operation[],
   limits: LinearizationLimits,
+  shortcuts?: Shortcuts<State>,
 ): LinearizationResult {
-  return new Search(model, initial, operations, limits).run()
+  return new Search(model, initial, operations, limits, shortcuts).run()
+}
+
+/** A position in the search. */
+interface Frame {
+  readonly state: number
+  /** The operations that have yet to be tried from here. */
+  readonly moves: Iterator<number, void>
 }
 
 class Search<State> {
-  private readonly count: number
   private readonly operations: readonly Operation[]
   private readonly model: Model<State>
   private readonly limits: LinearizationLimits
+  private readonly shortcuts: Shortcuts<State> | undefined
   private readonly states: TransitionCache<State>
   private readonly events: EventList
-  private readonly hashes: Uint32Array
   private readonly visited: VisitedSet
-  private readonly hasUnobservedVersions: boolean
+  private readonly signatures: string[]
+  private hasUnobservedVersions: boolean | undefined
 
-  /** The operations linearized so far, and the state before each. */
+  /** The operations linearized so far, and the pending ones among them. */
   private readonly order: number[] = []
-  private readonly previousStates: number[] = []
-  private longest: number[] = []
+  private readonly usedPending: number[] = []
+  /** Two random words per operation. Their XOR over `order` is `low` and `high`. */
+  private readonly hashes: Uint32Array
+  private low = 0
+  private high = 0
+
+  /** The order with the most completed operations, and their number. */
+  private readonly longest: number[] = []
+  private progress = -1
+  /** How many operations `order` and `longest` are known to start with in common. */
+  private commonLength = 0
   private readonly stuckAt = new Set<number>()
 
   constructor(
@@ -68,124 +95,163 @@ class Search<State> {
     initial: unknown,
     operations: readonly Operation[],
     limits: LinearizationLimits,
+    shortcuts: Shortcuts<State> | undefined,
   ) {
-    this.count = operations.length
     this.operations = operations
     this.model = model
     this.limits = limits
+    this.shortcuts = shortcuts
     this.states = new TransitionCache(model, model.initial(initial), operations)
+    this.signatures = new Array(operations.length)
     this.events = new EventList(operations)
-    this.hashes = Uint32Array.from({ length: 2 * this.count }, () =>
-      Math.floor(Math.random() * 2 ** 32),
+    this.hashes = new Uint32Array(2 * operations.length).map(
+      () => Math.random() * 2 ** 32,
     )
     this.visited = new VisitedSet(limits.maxSteps)
-    this.hasUnobservedVersions = hasUnobservedVersions(operations)
   }
 
   run(): LinearizationResult {
-    const { events, states, hashes, visited } = this
-    let [low, high] = [0, 0]
-    let state = 0
-    let steps = 0
-    let cursor = events.first
-    /** The index of the first pending operation not yet tried at this depth. */
-    let untried = 0
-    // The list is empty once every completed operation has been linearized.
-    while (cursor !== END) {
-      steps += 1
-      if (
-        steps % STEPS_PER_CLOCK_CHECK === 0 &&
-        performance.now() > this.limits.deadline
-      ) {
+    const { events, states, visited, limits } = this
+    const stack: Frame[] = [{ state: 0, moves: this.movesFrom(0) }]
+    for (let steps = 1; !events.isEmpty; steps += 1) {
+      if (steps % STEPS_PER_CLOCK_CHECK === 0 && performance.now() > limits.deadline)
         return this.result('unknown', 'time')
-      }
       if (visited.isFull) return this.result('unknown', 'memory')
-      const isInvocation = events.isInvocation(cursor)
-      const operation = isInvocation
-        ? events.operationOf(cursor)
-        : this.unanswered(untried, cursor, state)
-      if (operation !== NONE) {
-        const next = states.after(state, operation)
-        const nextLow = low ^ (hashes[2 * operation] as number)
-        const nextHigh = high ^ (hashes[2 * operation + 1] as number)
-        if (next === IMPOSSIBLE || !visited.add(nextLow, nextHigh, next)) {
-          if (isInvocation) cursor = events.after(cursor)
-          else untried = events.pendingIndex(operation) + 1
-          continue
-        }
-        this.order.push(operation)
-        this.previousStates.push(state)
-        ;[state, low, high] = [next, nextLow, nextHigh]
-        events.remove(operation)
-        cursor = events.first
-        untried = 0
-      } else {
-        this.recordDeadEnd(events.operationOf(cursor))
-        const last = this.order.pop()
-        if (last === undefined) return this.result('not linearizable', null)
-        state = this.previousStates.pop() as number
-        low ^= hashes[2 * last] as number
-        high ^= hashes[2 * last + 1] as number
-        events.restore(last)
-        const isAnswered = events.isAnswered(last)
-        cursor = isAnswered
-          ? events.after(events.invocationOf(last))
-          : events.firstReturn
-        untried = isAnswered ? 0 : events.pendingIndex(last) + 1
+      const { state, moves } = stack.at(-1) as Frame
+      const { done, value: operation } = moves.next()
+      if (done) {
+        this.recordDeadEnd()
+        stack.pop()
+        if (stack.length === 0) return this.result('not linearizable', null)
+        this.undo()
+        continue
       }
-    }
-    this.longest = [...this.order]
-    return this.result('linearizable', null)
-  }
-
-  /** The next pending operation that could explain a later response, or NONE. */
-  private unanswered(from: number, firstReturn: number, state: number): number {
-    const { states, operations } = this
-    const candidates = this.events.unansweredBefore(firstReturn)
-    for (const operation of candidates) {
-      if (this.events.pendingIndex(operation) < from) continue
       const next = states.after(state, operation)
-      if (next === IMPOSSIBLE || next === state) continue
-      if (this.hasUnobservedVersions) return operation
-      const others = candidates
-        .filter((other) => other !== operation)
-        .map((other) => operations[other] as Operation)
-      const after = states.stateById(next)
-      const write = operations[operation] as Operation
-      const isUseful = this.nextCompleted(firstReturn).some((answered) => {
-        // A no-op whose response is already correct can be linearized first instead. An
-        // empty append is the exception: after a delete, it recreates the key.
-        const isAppend = operations[answered]?.f === 'append'
-        if (!isAppend && states.after(state, answered) === state) return false
-        return this.model.mayLead(
-          write,
-          after,
-          operations[answered] as Operation,
-          others,
-        )
-      })
-      if (isUseful) return operation
+      this.linearize(operation)
+      if (visited.add(this.low, this.high, next) && !this.isRedundant(next))
+        stack.push({ state: next, moves: this.movesFrom(next) })
+      else this.undo()
     }
-    return NONE
+    return { verdict: 'linearizable', reason: null, longest: this.order, stuckAt: [] }
   }
 
-  /** The completed operations that are candidates to be linearized next. */
-  private nextCompleted(firstReturn: number): number[] {
-    const found: number[] = []
-    for (let cursor = this.events.first; ; cursor = this.events.after(cursor)) {
-      found.push(this.events.operationOf(cursor))
-      if (cursor === firstReturn) return found
+  /** The operations that fit in this state and are worth trying, best first. */
+  private *movesFrom(state: number): Generator<number, void> {
+    const { events } = this
+    const completed = events.completedCandidates()
+    const harmless = completed.find((operation) => this.isHarmless(operation, state))
+    if (harmless !== undefined) {
+      yield harmless
+      return
+    }
+    // Of identical operations, the first to return can always go first.
+    const tried = new Set<string>()
+    for (const operation of completed.sort(events.byReturn))
+      if (this.fits(operation, state) && this.isFirst(operation, tried)) yield operation
+    const kinds = new Set<string>()
+    const pending = events.pendingCandidates().filter((one) => this.isFirst(one, kinds))
+    const others = pending.map((operation) => this.operationAt(operation))
+    for (const operation of pending) {
+      if (!this.fits(operation, state) || !this.isFirst(operation, tried)) continue
+      if (this.isUseful(operation, state, completed, others)) yield operation
     }
   }
 
-  /** Records that this completed operation cannot extend the current order. */
-  private recordDeadEnd(operation: number): void {
-    if (this.order.length < this.longest.length) return
-    if (this.order.length > this.longest.length) {
-      this.longest = [...this.order]
+  private fits(operation: number, state: number): boolean {
+    return this.states.after(state, operation) !== IMPOSSIBLE
+  }
+
+  /** Adds an operation's signature to a set, and returns whether it was missing. */
+  private isFirst(operation: number, signatures: Set<string>): boolean {
+    this.signatures[operation] ??=
+      this.shortcuts?.signatureOf(this.operationAt(operation)) ?? `${operation}`
+    return signatures.size < signatures.add(this.signatures[operation]).size
+  }
+
+  private isHarmless(operation: number, state: number): boolean {
+    const { states, shortcuts } = this
+    const before = states.stateById(state)
+    if (!shortcuts?.isHarmless(this.operationAt(operation), before)) return false
+    return this.fits(operation, state)
+  }
+
+  /** Whether a pending write could explain the response of a completed candidate. */
+  private isUseful(
+    write: number,
+    state: number,
+    completed: readonly number[],
+    others: readonly Operation[],
+  ): boolean {
+    const { states, model } = this
+    const next = states.after(state, write)
+    if (next === state) return false
+    this.hasUnobservedVersions ??= hasUnobservedVersions(this.operations)
+    if (this.hasUnobservedVersions) return true
+    const after = states.stateById(next)
+    return completed.some((index) => {
+      const operation = this.operationAt(index)
+      // A no-op whose response is already correct can be linearized first instead. An
+      // empty append is the exception: after a delete, it recreates the key.
+      if (operation.f !== 'append' && states.after(state, index) === state) return false
+      return model.mayLead(this.operationAt(write), after, operation, others)
+    })
+  }
+
+  /**
+   * Whether the search has been in the same position with one more pending operation to
+   * spare. Everything that is possible from here was possible from there.
+   */
+  private isRedundant(state: number): boolean {
+    const { hashes, visited, low, high } = this
+    return this.usedPending
+      .slice(-MAX_REDUNDANCY_CHECKS)
+      .some((operation) =>
+        visited.has(
+          low ^ (hashes[2 * operation] as number),
+          high ^ (hashes[2 * operation + 1] as number),
+          state,
+        ),
+      )
+  }
+
+  private linearize(operation: number): void {
+    this.order.push(operation)
+    if (this.events.isPending(operation)) this.usedPending.push(operation)
+    this.events.remove(operation)
+    this.toggleHash(operation)
+  }
+
+  private undo(): void {
+    const operation = this.order.pop() as number
+    if (this.events.isPending(operation)) this.usedPending.pop()
+    this.events.restore(operation)
+    this.toggleHash(operation)
+    this.commonLength = Math.min(this.commonLength, this.order.length)
+  }
+
+  private toggleHash(operation: number): void {
+    this.low ^= this.hashes[2 * operation] as number
+    this.high ^= this.hashes[2 * operation + 1] as number
+  }
+
+  /** Records that the next operation to return cannot extend the current order. */
+  private recordDeadEnd(): void {
+    const { order, longest } = this
+    const progress = order.length - this.usedPending.length
+    if (progress < this.progress) return
+    if (progress > this.progress) {
+      this.progress = progress
+      longest.length = this.commonLength
+      for (let i = this.commonLength; i < order.length; i += 1)
+        longest.push(order[i] as number)
+      this.commonLength = order.length
       this.stuckAt.clear()
     }
-    this.stuckAt.add(operation)
+    this.stuckAt.add(this.events.nextToReturn)
+  }
+
+  private operationAt(index: number): Operation {
+    return this.operations[index] as Operation
   }
 
   private result(
@@ -218,7 +284,6 @@ function hasUnobservedVersions(operations: readonly Operation[]): boolean {
 }
 
 const IMPOSSIBLE = -1
-const NONE = -1
 
 /** About a quarter of the most entries that a Map can hold. */
 const MAX_CACHED_TRANSITIONS = 4_000_000
@@ -262,138 +327,5 @@ class TransitionCache<State> {
     if (known !== undefined) return known
     this.ids.set(text, this.states.length)
     return this.states.push(state) - 1
-  }
-}
-
-/** The sentinel at both ends of the event list. */
-const START = 0
-const END = 0
-
-/**
- * The invocations and returns in time order, as a circular doubly linked list that
- * supports removing an operation and restoring it. Event 0 is the sentinel. Pending
- * operations, which never returned, are kept in a separate list sorted by invocation.
- */
-class EventList {
-  private readonly next: Int32Array
-  private readonly previous: Int32Array
-  private readonly operations: Int32Array
-  private readonly invocations: Int32Array
-  /** 0 for pending operations. */
-  private readonly returns: Int32Array
-  private readonly unanswered: readonly number[]
-  /** Each pending operation's index in `unanswered`. */
-  private readonly positions: Int32Array
-  private readonly removed: Uint8Array
-
-  constructor(operations: readonly Operation[]) {
-    const events: { time: number; operation: number; isReturn: boolean }[] = []
-    operations.forEach(({ invokedAt, returnedAt }, operation) => {
-      events.push({ time: invokedAt, operation, isReturn: false })
-      if (returnedAt === Number.POSITIVE_INFINITY) return
-      events.push({ time: returnedAt, operation, isReturn: true })
-    })
-    events.sort((a, b) => a.time - b.time)
-    const count = events.length + 1
-    this.next = new Int32Array(count)
-    this.previous = new Int32Array(count)
-    this.operations = new Int32Array(count)
-    this.invocations = new Int32Array(operations.length)
-    this.returns = new Int32Array(operations.length)
-    this.positions = new Int32Array(operations.length)
-    this.removed = new Uint8Array(operations.length)
-    events.forEach(({ operation, isReturn }, i) => {
-      this.operations[i + 1] = operation
-      const positions = isReturn ? this.returns : this.invocations
-      positions[operation] = i + 1
-    })
-    const unanswered: number[] = []
-    let last = START
-    for (let event = 1; event < count; event += 1) {
-      const operation = this.operationOf(event)
-      if (this.isAnswered(operation)) {
-        this.next[last] = event
-        this.previous[event] = last
-        last = event
-      } else this.positions[operation] = unanswered.push(operation) - 1
-    }
-    this.next[last] = END
-    this.previous[END] = last
-    this.unanswered = unanswered
-  }
-
-  get first(): number {
-    return this.next[START] as number
-  }
-
-  get firstReturn(): number {
-    let cursor = this.first
-    while (this.isInvocation(cursor)) cursor = this.after(cursor)
-    return cursor
-  }
-
-  after(event: number): number {
-    return this.next[event] as number
-  }
-
-  operationOf(event: number): number {
-    return this.operations[event] as number
-  }
-
-  invocationOf(operation: number): number {
-    return this.invocations[operation] as number
-  }
-
-  isInvocation(event: number): boolean {
-    return this.invocationOf(this.operationOf(event)) === event
-  }
-
-  isAnswered(operation: number): boolean {
-    return this.returns[operation] !== 0
-  }
-
-  /** The pending operations invoked before `event` that aren't linearized yet. */
-  unansweredBefore(event: number): number[] {
-    const found: number[] = []
-    for (const operation of this.unanswered) {
-      if (this.invocationOf(operation) > event) break
-      if (this.removed[operation] === 0) found.push(operation)
-    }
-    return found
-  }
-
-  pendingIndex(operation: number): number {
-    return this.positions[operation] as number
-  }
-
-  remove(operation: number): void {
-    this.removed[operation] = 1
-    if (!this.isAnswered(operation)) return
-    this.unlink(this.invocations[operation] as number)
-    this.unlink(this.returns[operation] as number)
-  }
-
-  /** Undoes the most recent `remove`. */
-  restore(operation: number): void {
-    this.removed[operation] = 0
-    if (!this.isAnswered(operation)) return
-    this.link(this.returns[operation] as number)
-    this.link(this.invocations[operation] as number)
-  }
-
-  private unlink(event: number): void {
-    const [previous, next] = this.neighbors(event)
-    this.next[previous] = next
-    this.previous[next] = previous
-  }
-
-  private link(event: number): void {
-    const [previous, next] = this.neighbors(event)
-    this.next[previous] = event
-    this.previous[next] = event
-  }
-
-  private neighbors(event: number): [previous: number, next: number] {
-    return [this.previous[event] as number, this.next[event] as number]
   }
 }

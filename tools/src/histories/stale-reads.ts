@@ -7,6 +7,7 @@
  * writes, and each valid state corresponds to a prefix of that order.
  */
 import { type Anomaly, invocationsAndReturns } from './anomaly.ts'
+import { bisect } from './collections.ts'
 import type { History, ListItem, Operation, StaleRead } from './history.ts'
 import { isSame } from './values.ts'
 
@@ -177,15 +178,9 @@ class VersionHistory {
   }
 }
 
-/** Counts the writes whose version is at most `index`, by binary search. */
+/** Counts the writes whose version is at most `index`. */
 function countUpTo(writes: readonly KnownWrite[], index: number): number {
-  let [low, high] = [0, writes.length]
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2)
-    if ((writes[middle] as KnownWrite).version <= index) low = middle + 1
-    else high = middle
-  }
-  return low
+  return bisect(0, writes.length, (i) => (writes[i] as KnownWrite).version > index)
 }
 
 function valueAfter({ f, value, answer }: Operation): unknown {

@@ -22,7 +22,9 @@ interface VersionFloor {
 
 /** @returns the violation by the earliest operation to return, if any. */
 export function findVersionAnomaly({ operations }: History): Anomaly | null {
-  const completed = operations.filter(({ answer }) => answer !== null)
+  const completed = operations.filter(
+    ({ f, answer }) => answer !== null && (f === 'list' || answer.version != null),
+  )
   const floors = new Map<Operation, VersionFloor>()
   const tracker = new VersionTracker()
   for (const { operation, isReturn } of invocationsAndReturns(completed)) {

@@ -28,24 +28,31 @@ export class VisitedSet {
     return isNew
   }
 
+  has(low: number, high: number, state: number): boolean {
+    return this.table[this.offsetOf(low >>> 0, high >>> 0, state + 1) + 2] !== 0
+  }
+
   private put(low: number, high: number, stateTag: number): boolean {
-    const { table, slots } = this
-    let slot =
-      (Math.imul(low ^ Math.imul(stateTag, HASH_MULTIPLIER), HASH_MULTIPLIER) >>> 0) %
-      slots
-    for (;;) {
-      const offset = 3 * slot
-      if (table[offset + 2] === 0) break
-      if (
-        table[offset] === low &&
-        table[offset + 1] === high &&
-        table[offset + 2] === stateTag
-      )
-        return false
-      slot = slot + 1 === slots ? 0 : slot + 1
-    }
-    table.set([low, high, stateTag], 3 * slot)
+    const { table } = this
+    const offset = this.offsetOf(low, high, stateTag)
+    if (table[offset + 2] !== 0) return false
+    table[offset] = low
+    table[offset + 1] = high
+    table[offset + 2] = stateTag
     return true
+  }
+
+  /** Where the entry is, or else the empty slot where it belongs. */
+  private offsetOf(low: number, high: number, stateTag: number): number {
+    const { table, slots } = this
+    const hash = Math.imul(low ^ Math.imul(stateTag, HASH_MULTIPLIER), HASH_MULTIPLIER)
+    for (let slot = (hash >>> 0) % slots; ; slot = (slot + 1) % slots) {
+      const offset = 3 * slot
+      const tag = table[offset + 2]
+      if (tag === 0) return offset
+      if (tag === stateTag && table[offset] === low && table[offset + 1] === high)
+        return offset
+    }
   }
 
   private grow(): void {

@@ -433,9 +433,16 @@ test('a violation reports the longest valid order and the blocked operation', ()
   expect(found.key).toBe('x')
 })
 
+/** Concurrent puts, then two reads that disagree. The cas keeps the key from being plain. */
+const intractable = (count: number): OperationSpec[] => [
+  ...Array.from({ length: count }, (_, i) => put([i, 100 + i], `${i}`)),
+  get([200, 201], '0'),
+  get([202, 203], '1'),
+  { at: [204, null], f: 'cas', value: ['0', '1'] },
+]
+
 test('the verdict is unknown when the search runs out of memory or time', () => {
-  const specs = Array.from({ length: 12 }, (_, i) => put([i, 100 + i], `${i}`))
-  const history = buildHistory([...specs, get([200, 201], 'none of them')])
+  const history = buildHistory(intractable(12))
   const options = { model: 'kv', split: true } as const
   const memory = { deadline: Number.POSITIVE_INFINITY, maxSteps: 100 }
   expect(checkLinearizability(history, { ...options, limits: memory })).toMatchObject({
@@ -456,22 +463,20 @@ test('the verdict is unknown when the search runs out of memory or time', () => 
 })
 
 test('an intractable key does not hide a violation in another', () => {
-  // The clock advances by 1 per read, and the search reads it every few thousand steps.
+  // The clock advances by 1 per read, and the search reads it every thousand steps.
   const clock = vi.spyOn(performance, 'now')
   let now = 0
   clock.mockImplementation(() => (now += 1))
-  const hard = Array.from({ length: 40 }, (_, i) => put([i, 100 + i], `${i}`))
   const wrong = [put([300, 301], 'a'), get([302, 303], 'b')]
   const history = buildHistory([
-    ...hard,
-    get([200, 201], 'none of them'),
+    ...intractable(40),
     ...wrong.map((specs) => ({ ...specs, key: 'wrong' })),
   ])
-  const limits = { deadline: 100, maxSteps: 16_000_000 }
+  const limits = { deadline: 1000, maxSteps: 16_000_000 }
   const found = checkLinearizability(history, { model: 'kv', split: true, limits })
   expect(found).toMatchObject({ verdict: 'not linearizable', key: 'wrong' })
   // The deadline was not reached.
-  expect(now).toBeLessThan(50)
+  expect(now).toBeLessThan(500)
   clock.mockRestore()
 })
 
@@ -578,6 +583,10 @@ testAtSizes(
         for (const split of [true, false]) {
           const options = { model: 'kv', split, limits: LIMITS } as const
           expect(checkLinearizability(generated, options).verdict).toBe(expected)
+          // Without room to search, only an impossible read can decide.
+          const limits = { ...LIMITS, maxSteps: 1 }
+          const { verdict } = checkLinearizability(generated, { ...options, limits })
+          expect([expected, 'unknown']).toContain(verdict)
         }
       }),
       seeded(runs),

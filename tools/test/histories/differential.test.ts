@@ -2,6 +2,16 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
+import {
+  checkLinearizability,
+  type HistoryCheckResult,
+  MODELS,
+  type ModelName,
+} from '../../src/histories/check.ts'
+import type { Operation } from '../../src/histories/history.ts'
+import { historyFromRows } from '../../src/histories/rows.ts'
+import { contendedHistories, toRows } from './contended.ts'
+import { GOALS, inspectHistory, watchSearches } from './goals.ts'
 import { apply, type Call, isLinearizable } from './oracle.ts'
 import { verdictOf } from './verdict.ts'
 
@@ -174,3 +184,70 @@ test(NAME, () => compareWithOracle(40))
 test(`${NAME}, at full size`, { tags: 'slow', timeout: RUNS * 120 }, () =>
   compareWithOracle(RUNS),
 )
+
+/** The order must be valid without any shortcuts, and a violation must really end it. */
+function expectValidOrder(
+  result: HistoryCheckResult,
+  name: ModelName,
+  initial: unknown,
+) {
+  const { operations, longest, stuckAt, verdict } = result
+  const model = MODELS[name](operations)
+  const remaining = new Set(operations)
+  let state = model.initial(initial)
+  for (const operation of longest.map((index) => operations[index] as Operation)) {
+    expect(remaining.delete(operation)).toBe(true)
+    expect([...remaining].filter((o) => o.returnedAt < operation.invokedAt)).toEqual([])
+    state = model.step(state, operation)
+    expect(state).toBeDefined()
+  }
+  if (verdict === 'linearizable')
+    expect([...remaining].filter((o) => o.answer)).toEqual([])
+  else
+    expect(
+      model.step(state, operations[stuckAt[0] as number] as Operation),
+    ).toBeUndefined()
+}
+
+/** @returns how many histories reached each goal. */
+function compareShortcutsWithOracle(runs: number): Map<string, number> {
+  const counts = new Map<string, number>()
+  const reached = new Set<string>()
+  watchSearches((goal) => reached.add(goal))
+  const property = fc.property(contendedHistories, ({ calls, initial, model }) => {
+    const history = { ...historyFromRows(toRows(calls, model === 'kv')), initial }
+    const check = (split: boolean, maxSteps: number) =>
+      checkLinearizability(history, {
+        model,
+        split,
+        limits: { deadline: Infinity, maxSteps },
+      })
+    const expected = isLinearizable(calls, initial) ? 'linearizable' : 'not linearizable'
+    reached.clear()
+    const result = check(true, 100_000)
+    expect(result.verdict).toBe(expected)
+    expectValidOrder(result, model, initial)
+    expect(check(false, 100_000).verdict).toBe(expected)
+    // Without room to search, only an impossible read can decide.
+    const { verdict, fault } = check(true, 1)
+    expect([expected, 'unknown']).toContain(verdict)
+    inspectHistory(history, (goal) => reached.add(goal))
+    const violation = fault ? 'an impossible read' : 'a violation that takes a search'
+    for (const goal of expected === 'linearizable' ? reached : [violation])
+      counts.set(goal, (counts.get(goal) ?? 0) + 1)
+  })
+  fc.assert(property, seeded(runs))
+  return counts
+}
+
+const SHORTCUTS = 'the shortcuts change no verdict'
+test(SHORTCUTS, () => void compareShortcutsWithOracle(60))
+test(`${SHORTCUTS}, at full size`, {
+  tags: 'slow',
+  timeout: 300_000 + RUNS * 20,
+}, () => {
+  const counts = compareShortcutsWithOracle(Math.max(RUNS, 10_000))
+  if (process.env.HISTORIES) console.table(Object.fromEntries(counts))
+  const goals = [...GOALS, 'an impossible read', 'a violation that takes a search']
+  expect(goals.filter((goal) => !counts.has(goal))).toEqual([])
+})

@@ -1,0 +1,187 @@
+/**
+ * Works out which writes can have produced each value that a response reveals. A value
+ * is a base, which is the initial value or a write that replaces it, followed by any
+ * number of appends. Values may repeat, so there can be several candidates for each.
+ */
+import { groupBy } from './collections.ts'
+import type { Operation } from './history.ts'
+import { isReadOnly } from './model.ts'
+import { type Segment, type Write, WriteDictionary } from './write-dictionary.ts'
+
+/** Errs on the side of too many candidates, and too few certainties. */
+export interface Provenance {
+  readonly read: Operation
+  /** Empty if the read is impossible. */
+  readonly bases: readonly Write[]
+  /** The appends that may be part of the value, grouped by their text. */
+  readonly appends: readonly (readonly Write[])[]
+  /** Whether the value needs an append from every group. */
+  readonly isOnlySpelling: boolean
+}
+
+/** Stands for the initial value, as a write that precedes the whole history. */
+export const INITIAL_WRITE: Write = {
+  f: 'put',
+  value: undefined,
+  invokedAt: -Infinity,
+  returnedAt: -Infinity,
+}
+
+/** The first of one key's operations that saw a value which no writes can explain. */
+export function findImpossibleRead(
+  operations: readonly Operation[],
+  initial: unknown,
+): Operation | null {
+  const possible = withoutFutileSwaps(operations, initial)
+  for (const { read, bases } of traceReads(possible, initial, -Infinity))
+    if (bases.length === 0) return read
+  return null
+}
+
+/** Drops each pending compare-and-swap that expects a value the key can never have. */
+function withoutFutileSwaps(
+  operations: readonly Operation[],
+  initial: unknown,
+): readonly Operation[] {
+  if (operations.some(isAppend)) return operations
+  const reachable = new Set([toJson(initial)])
+  const swaps: Operation[] = []
+  for (const write of operations) {
+    if (write.f === 'cas' && write.answer === null) swaps.push(write)
+    else if (!isReadOnly(write)) reachable.add(toJson(writtenValue(write)))
+  }
+  const waiting = groupBy(swaps, ({ value }) => toJson((value as unknown[])[0]))
+  // The loop also visits the values that it adds.
+  for (const value of reachable) {
+    for (const swap of waiting.get(value) ?? [])
+      reachable.add(toJson(writtenValue(swap)))
+    waiting.delete(value)
+  }
+  const futile = new Set([...waiting.values()].flat())
+  return operations.filter((operation) => !futile.has(operation))
+}
+
+/**
+ * @param operations of one key, sorted by invocation.
+ * @param horizon reads that return before this time are assumed to be correct. If such
+ * reads have the same base, only the longest lists the appends, since it saw them all.
+ */
+export function* traceReads(
+  operations: readonly Operation[],
+  initial: unknown,
+  horizon: number,
+): Generator<Provenance, void> {
+  const sightings = findSightings(operations, initial)
+  const longest = new Map<Write | null, Sighting>()
+  for (const sighting of sightings) {
+    const { read, text, onlyBase } = sighting
+    const length = longest.get(onlyBase)?.text.length ?? -1
+    if (read.returnedAt < horizon && text.length > length)
+      longest.set(onlyBase, sighting)
+  }
+  // An empty append spells nothing.
+  const appends = new WriteDictionary(
+    operations.filter((write) => isAppend(write) && write.value !== ''),
+    ({ value }) => `${value}`,
+  )
+  for (const sighting of sightings) {
+    const { read, onlyBase } = sighting
+    if (onlyBase && read.returnedAt < horizon && longest.get(onlyBase) !== sighting)
+      yield { read, bases: [onlyBase], appends: [], isOnlySpelling: false }
+    else yield spell(sighting, appends)
+  }
+}
+
+/** A value that an operation saw, as text. */
+interface Sighting {
+  readonly read: Operation
+  readonly text: string
+  /** A write that returned before this time had certainly been overwritten. */
+  readonly since: number
+  /** The bases that the text starts with. */
+  readonly heads: readonly Segment[]
+  readonly onlyBase: Write | null
+}
+
+function findSightings(operations: readonly Operation[], initial: unknown): Sighting[] {
+  const textOf = operations.some(isAppend) ? toText : toJson
+  const replacements = operations.filter((o) => o.f !== 'append' && !isReadOnly(o))
+  const bases = new WriteDictionary([INITIAL_WRITE, ...replacements], (write) =>
+    textOf(write === INITIAL_WRITE ? initial : writtenValue(write)),
+  )
+  const unreturned = replacements.sort((a, b) => b.returnedAt - a.returnedAt)
+  const sightings: Sighting[] = []
+  let since = -Infinity
+  for (const read of operations) {
+    while ((unreturned.at(-1)?.returnedAt ?? Infinity) < read.invokedAt)
+      since = Math.max(since, (unreturned.pop() as Write).invokedAt)
+    const seen = seenValue(read)
+    if (seen === undefined) continue
+    const text = textOf(seen)
+    const heads = bases.segmentsAt(text, 0, read, since)
+    const writes = heads.length === 1 ? heads[0]?.writes : undefined
+    const onlyBase = writes?.length === 1 ? (writes[0] as Write) : null
+    sightings.push({ read, text, since, heads, onlyBase })
+  }
+  return sightings
+}
+
+/** Finds every way to spell a text as a base followed by appends. */
+function spell(
+  { read, text, since, heads }: Sighting,
+  appends: WriteDictionary,
+): Provenance {
+  // Go forward from the bases. The loop also visits the offsets that it adds.
+  const offsets = new Set(heads.map(({ end }) => end))
+  const segments: Segment[] = []
+  for (const start of offsets) {
+    if (start === text.length) continue
+    for (const segment of appends.segmentsAt(text, start, read, since)) {
+      segments.push(segment)
+      offsets.add(segment.end)
+    }
+  }
+  // Then go backward, keeping only what leads to the end.
+  const leadsToEnd = new Set([text.length])
+  const choices = new Set<readonly Write[]>()
+  let spelled = 0
+  for (const { start, end, writes } of segments.sort((a, b) => b.start - a.start)) {
+    if (!leadsToEnd.has(end)) continue
+    leadsToEnd.add(start)
+    choices.add(writes)
+    spelled += end - start
+  }
+  const usable = heads.filter(({ end }) => leadsToEnd.has(end))
+  const isOnlySpelling = usable.length === 1 && usable[0]?.end === text.length - spelled
+  return {
+    read,
+    bases: usable.flatMap(({ writes }) => writes),
+    appends: [...choices],
+    isOnlySpelling,
+  }
+}
+
+/** The value that an operation found in its key, if the response reveals it. */
+function seenValue({ f, value, answer }: Operation): unknown {
+  if (answer === null || answer.held === false || f === 'list') return undefined
+  if (f === 'cas') return (value as unknown[])[0]
+  return isReadOnly({ f, answer }) ? answer.value : answer.previous
+}
+
+function writtenValue({ f, value }: Write): unknown {
+  if (f === 'delete') return null
+  return f === 'cas' ? (value as unknown[])[1] : value
+}
+
+function isAppend(operation: Operation): boolean {
+  return operation.f === 'append' && !isReadOnly(operation)
+}
+
+/** What an append to this value starts from. */
+function toText(value: unknown): string {
+  return `${value ?? ''}`
+}
+
+function toJson(value: unknown): string {
+  return JSON.stringify(value ?? null)
+}

@@ -1,0 +1,59 @@
+/** Runs the search with the shortcuts that our own models allow. */
+import type { Operation } from './history.ts'
+import { isReadOnly, type Model, multiKeyModel } from './model.ts'
+import { isPlainKey, PrefixModel } from './prefix-model.ts'
+import {
+  type LinearizationLimits,
+  type LinearizationResult,
+  type Shortcuts,
+  searchLinearization,
+} from './search.ts'
+
+/** Searches the operations of all keys together. */
+export function searchStore(
+  keyModel: Model<unknown>,
+  initial: unknown,
+  operations: readonly Operation[],
+  limits: LinearizationLimits,
+): LinearizationResult {
+  const model = multiKeyModel(keyModel, initial)
+  return searchLinearization(model, initial, operations, limits, shortcutsOf(model))
+}
+
+/** Searches the operations of one key. */
+export function searchKey(
+  model: Model<unknown>,
+  initial: unknown,
+  operations: readonly Operation[],
+  limits: LinearizationLimits,
+): LinearizationResult {
+  if (!isPlainKey(operations, initial))
+    return searchLinearization(model, initial, operations, limits, shortcutsOf(model))
+  const searchWithin = (horizon: number) => {
+    const prefixes = new PrefixModel(operations, initial, horizon)
+    return searchLinearization(prefixes, initial, operations, limits, prefixes)
+  }
+  const result = searchWithin(Number.POSITIVE_INFINITY)
+  if (result.verdict !== 'not linearizable') return result
+  // The search may have stopped early for the sake of a later read. A counterexample
+  // should end at the response that is wrong, so go on from there without planning.
+  const times = result.stuckAt.map((index) => operations[index]?.returnedAt ?? 0)
+  const { reason, longest, stuckAt } = searchWithin(Math.min(...times))
+  const isWorse = reason !== null && longest.length < result.longest.length
+  return isWorse ? result : { ...result, longest, stuckAt }
+}
+
+function shortcutsOf<State>(model: Model<State>): Shortcuts<State> {
+  return {
+    signatureOf,
+    // A read changes the state if it reveals a version.
+    isHarmless: (operation, state) =>
+      isReadOnly(operation) && model.step(state, operation) === state,
+  }
+}
+
+/** A pending operation behaves like one that succeeded and reported nothing else. */
+function signatureOf({ f, key, value, condition, answer }: Operation): string {
+  const response = { ...answer, held: answer?.held ?? true }
+  return JSON.stringify({ f, key, value, condition, response })
+}

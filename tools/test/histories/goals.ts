@@ -1,0 +1,119 @@
+/** Recognizes where each of the checker's shortcuts applies, and where it almost does. */
+import { onTestFinished } from 'vitest'
+import type { History } from '../../src/histories/history.ts'
+import { isPlainKey, PrefixModel } from '../../src/histories/prefix-model.ts'
+import { traceReads } from '../../src/histories/provenance.ts'
+import { VisitedSet } from '../../src/histories/visited-set.ts'
+
+/** Each shortcut, and its near miss. All are counted in linearizable histories. */
+export const GOALS = [
+  ['a plain key', 'a key that only a cas keeps from being plain'],
+  ['a read with one base', 'a read with several bases'],
+  ['a required append', 'an append with a twin', 'a value with two spellings'],
+  ['a read covered by a longer one', 'a read that is traced itself'],
+  ['a write that nobody saw', 'a write that is seen only if it comes late'],
+  ['a write ruled out by a later read', 'a write that is allowed'],
+  ['a write placed at once', 'a write that has to wait'],
+  ['a read placed at once', 'a read that has to wait'],
+  ['identical pending writes', 'a pending write and its completed twin'],
+  ['identical completed writes', 'pending writes that differ'],
+  ['a pending write that was wasted', 'a pending write that was not'],
+  ['a pending cas that can never match', 'a pending cas that another one enables'],
+].flat()
+
+type Reach = (goal: string) => void
+
+/** Reports the goals that show in a search, until the test ends. */
+export function watchSearches(reach: Reach): void {
+  watch(PrefixModel.prototype, 'step', (after, [, { f }]) => {
+    if (f === 'get' || f === 'read')
+      reach(after ? 'a read placed at once' : 'a read that has to wait')
+    else reach(after ? 'a write that is allowed' : 'a write ruled out by a later read')
+  })
+  watch(PrefixModel.prototype, 'isHarmless', (isHarmless, [{ f }, { from, to }]) => {
+    if (f !== 'get' && f !== 'read' && from === to)
+      reach(isHarmless ? 'a write placed at once' : 'a write that has to wait')
+  })
+  watch(VisitedSet.prototype, 'has', (has) =>
+    reach(`a pending write that was ${has ? 'wasted' : 'not'}`),
+  )
+}
+
+/** Unlike a spy, this keeps no record of the millions of calls. */
+function watch<
+  Name extends string,
+  Target extends Record<Name, (...args: never[]) => unknown>,
+>(
+  target: Target,
+  name: Name,
+  onCall: (result: unknown, args: Parameters<Target[Name]>) => void,
+): void {
+  const original = target[name]
+  target[name] = function (this: Target, ...args: Parameters<Target[Name]>) {
+    const result = original.apply(this, args)
+    onCall(result, args)
+    return result
+  } as Target[Name]
+  onTestFinished(() => {
+    target[name] = original
+  })
+}
+
+/** Reports the goals that show in the history itself. */
+export function inspectHistory(history: History, reach: Reach): void {
+  const { operations, initial } = history
+  if (isPlainKey(operations, initial)) inspectReads(history, reach)
+  else reach('a key that only a cas keeps from being plain')
+  const writes = operations.filter(({ f }) => f !== 'get' && f !== 'read')
+  const results = writes.map(({ f, value }) =>
+    f === 'cas' ? (value as [0, 1])[1] : value,
+  )
+  for (const [i, one] of writes.entries()) {
+    for (const other of writes.slice(i + 1)) {
+      if (other.invokedAt > one.returnedAt || one.f !== other.f) continue
+      const pending = [one, other].filter(({ answer }) => !answer).length
+      if (`${one.value}` === `${other.value}`) reach(TWINS[pending] as string)
+      else if (pending === 2) reach('pending writes that differ')
+    }
+    if (one.f !== 'cas' || one.answer || writes.some(({ f }) => f === 'append')) continue
+    const [expected] = one.value as unknown[]
+    const sources = writes.filter((_, j) => j !== i && results[j] === expected)
+    if (expected === initial || sources.some(({ f, answer }) => answer || f !== 'cas'))
+      continue
+    reach(
+      `a pending cas that ${sources.length > 0 ? 'another one enables' : 'can never match'}`,
+    )
+  }
+}
+
+const TWINS = [
+  'identical completed writes',
+  'a pending write and its completed twin',
+  'identical pending writes',
+]
+
+function inspectReads({ operations, initial }: History, reach: Reach): void {
+  reach('a plain key')
+  const all = [...traceReads(operations, initial, -Infinity)]
+  const planned = [...traceReads(operations, initial, Infinity)]
+  for (const [i, { read, bases, appends, isOnlySpelling }] of all.entries()) {
+    reach(`a read with ${bases.length === 1 ? 'one base' : 'several bases'}`)
+    if (bases.some(({ invokedAt }) => invokedAt > read.invokedAt))
+      reach('a write that is seen only if it comes late')
+    for (const { length } of appends) {
+      if (!isOnlySpelling) reach('a value with two spellings')
+      else reach(length === 1 ? 'a required append' : 'an append with a twin')
+      const isCovered = planned[i]?.appends.length === 0
+      reach(
+        isCovered ? 'a read covered by a longer one' : 'a read that is traced itself',
+      )
+    }
+  }
+  const seen = all.flatMap(({ read, bases, appends }) => [
+    read,
+    ...bases,
+    ...appends.flat(),
+  ])
+  if (operations.some((operation) => !seen.includes(operation)))
+    reach('a write that nobody saw')
+}
