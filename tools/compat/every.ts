@@ -48,29 +48,14 @@ export {
   /** @deprecated */
   addBounds as sumOf,
   type Bounds,
-  /** @deprecated */
-  type ClusterState as Situation,
-  /** @deprecated */
-  ModelChecker as Search,
-  type SearchOptions,
-  /** @deprecated */
-  type SearchResult as Found,
-  /** @deprecated */
-  type Transition as Step,
 } from '../src/model-check/search.ts'
 export {
   /** @deprecated */
-  CopiedServer as SearchedServer,
-  /** @deprecated */
   cachedJson as jsonOf,
-  /** @deprecated */
-  type EventEffect as Effect,
   /** @deprecated */
   type InvariantState as History,
   /** @deprecated */
   type ModelEvent as Event,
-  /** @deprecated */
-  type ServerState as State,
 } from '../src/model-check/server-model.ts'
 export {
   /** @deprecated */
@@ -115,3 +100,4 @@ export {
   /** @deprecated */
   TracePlayer as Director,
 } from '../src/model-check/trace-player.ts'
+export * from './every-states.ts'

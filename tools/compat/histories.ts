@@ -83,8 +83,6 @@ export {
   type Verdict,
 } from '../src/histories/search.ts'
 export {
-  type Found,
-  type HistorySource,
   /** @deprecated */
   noSkippedLines as nothingLeftOut,
   noSkippedLines,
@@ -105,3 +103,5 @@ export {
   /** @deprecated */
   VisitedSet as Seen,
 } from '../src/histories/visited-set.ts'
+export type { Found } from './histories-jepsen.ts'
+export type { HistorySource } from './histories-readers.ts'

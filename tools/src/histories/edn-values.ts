@@ -20,6 +20,26 @@ export function parseEdn(text: string): unknown[] {
   }
 }
 
+/** A field's name; its string, keyword or number; and the end of the map, if it follows. */
+const FLAT_FIELD = /:([a-z-]+) (?:"([^"\\]*)"|:([a-z-]+)|(0|[1-9]\d*)|nil)(?:,? |(\}$))/y
+
+/**
+ * Parses a map of keywords, natural numbers, nils and strings without escapes, which is
+ * what most events are, several times faster than the library. Otherwise returns null.
+ */
+export function parseFlatMap(line: string): Record<string, unknown> | null {
+  if (!line.startsWith('{')) return null
+  const fields: Record<string, unknown> = {}
+  FLAT_FIELD.lastIndex = 1
+  for (let match = FLAT_FIELD.exec(line); match; match = FLAT_FIELD.exec(line)) {
+    const { 1: name = '', 2: text, 3: keyword, 4: number, 5: end } = match
+    if (keyword) fields[name] = { '#keyword': keyword }
+    else fields[name] = number ? Number(number) : (text ?? null)
+    if (end) return fields
+  }
+  return null
+}
+
 /** Types that JSON lacks become objects such as `{"#set": [1, 2]}`. */
 export function ednToJson(value: unknown): unknown {
   if (typeof value === 'bigint') {

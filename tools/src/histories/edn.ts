@@ -1,6 +1,5 @@
 /** Jepsen's history.edn: one map per line, or a vector of maps in any layout. */
-import { EDNListParser } from 'edn-data/dist/parse.js'
-import { createEdnParser, ednToJson, keywordName } from './edn-values.ts'
+import { createEdnParser, ednToJson, keywordName, parseFlatMap } from './edn-values.ts'
 import { HistoryError } from './events.ts'
 import {
   type HistorySource,
@@ -27,14 +26,20 @@ export class EdnSource implements HistorySource {
 
   take(line: string, number: number): void {
     this.lastLine = number
-    for (const value of this.valuesIn(`${line}\n`)) this.add(value, number)
+    const fields = this.isBetweenValues && parseFlatMap(line)
+    if (fields) this.addEvent(fields, number)
+    else for (const value of this.valuesIn(`${line}\n`)) this.add(value, number)
   }
 
   finish(): readonly RawEvent[] {
-    if (this.parser.stack.length > 0 || this.parser.mode !== 0) {
+    if (!this.isBetweenValues) {
       this.left.missing = `line ${this.lastLine} ends in the middle of an operation`
     }
     return this.events
+  }
+
+  private get isBetweenValues(): boolean {
+    return this.parser.stack.length === 0 && this.parser.mode === 0
   }
 
   /** The complete values, without waiting for the end of the vector around them. */
@@ -53,26 +58,14 @@ export class EdnSource implements HistorySource {
     }
     const fields = ednToJson(isRecord(value) && 'tag' in value ? value.val : value)
     if (!isRecord(fields)) throw new HistoryError('an event must be a map')
-    for (const name of ['type', 'process', 'f']) fields[name] = keywordName(fields[name])
+    this.addEvent(fields, line)
+  }
+
+  private addEvent(fields: Record<string, unknown>, line: number): void {
+    fields.type = keywordName(fields.type)
+    fields.process = keywordName(fields.process)
+    fields.f = keywordName(fields.f)
     if (typeof fields.time === 'number') fields.time /= NANOSECONDS_PER_MS
     this.events.push({ fields, line, format: 'edn' })
   }
-}
-
-/** @deprecated Use `parseEdn` in edn-values.ts, which tells keywords from strings. */
-export function firstValueIn(text: string): unknown {
-  const parser = new EDNListParser({
-    mapAs: 'object',
-    keywordAs: 'string',
-    listAs: 'array',
-  })
-  const unwrap = (value: unknown): unknown => {
-    if (typeof value === 'bigint') return `${value}`
-    if (Array.isArray(value)) return value.map(unwrap)
-    return isRecord(value) && 'tag' in value && 'val' in value
-      ? unwrap(value.val)
-      : value
-  }
-  const [first] = parser.next(`(${text} )`)
-  return parser.stack.length === 0 ? unwrap(first) : undefined
 }

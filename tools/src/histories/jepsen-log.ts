@@ -53,8 +53,3 @@ function parseLine(text: string, line: number): RawEvent | null {
   const fields = { process, type, f: keyword ?? vector, value, error }
   return { fields, line, format: isOld ? 'old log' : 'log' }
 }
-
-/** @deprecated Use `LOG_EVENT`. */
-export function holdsOperation(line: string): boolean {
-  return LOG_EVENT.test(line)
-}

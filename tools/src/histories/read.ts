@@ -10,7 +10,7 @@ import { AutoDetectSource } from './detect-format.ts'
 import { atLine } from './error-location.ts'
 import { HistoryError } from './events.ts'
 import { type NormalizedHistory, normalize } from './normalize.ts'
-import type { HistorySource, SkippedLines } from './source.ts'
+import type { SkippedLines } from './source.ts'
 
 export interface LoadedHistory extends NormalizedHistory {
   readonly left: SkippedLines
@@ -79,22 +79,9 @@ function checkResources(deadline: number): void {
 }
 
 function decode(line: Buffer): string {
+  if (line === OVERSIZED_LINE)
+    throw new HistoryError('this line is too long for a history')
   // Text copied from a terminal contains color codes.
-  if (line !== OVERSIZED_LINE) return stripVTControlCharacters(line.toString('utf8'))
-  throw new HistoryError('this line is too long for a history')
+  const text = line.toString()
+  return text.includes('\u001b') ? stripVTControlCharacters(text) : text
 }
-
-/** @deprecated Use `normalize` in normalize.ts. */
-export function historyFrom(
-  file: string,
-  source: HistorySource & { readonly left: SkippedLines },
-  model: ModelName | null,
-): LoadedHistory {
-  return { ...normalize(file, source.finish(), { model }), left: source.left }
-}
-
-/** @deprecated Import it from error-location.ts. */
-export { inFile } from './error-location.ts'
-
-/** @deprecated Names from earlier releases. */
-export type { LoadedHistory as Read }

@@ -1,5 +1,4 @@
 /** What the readers share. They handle syntax only; normalize.ts assigns the meaning. */
-import type { HistoryEvent } from './events.ts'
 
 /** One event as the file spells it, converted to JSON values. */
 export interface RawEvent {
@@ -36,10 +35,4 @@ export function skipLine(
   left.count += 1
   left.first ||= lineNumber
   if (isFragment) left.missing ??= `line ${lineNumber} has only part of an operation`
-}
-
-/** @deprecated Use `RawEvent`. */
-export interface Found {
-  readonly event: HistoryEvent
-  readonly place: string
 }

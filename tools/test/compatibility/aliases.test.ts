@@ -1,16 +1,13 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { Search, SearchedServer, State } from 'tools/every/server'
+import type { SymbolToWrite } from 'tools/exercise/plan'
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest'
 import type { KvResults } from '../../bench/kv.ts'
 import type { RoundSummary } from '../../src/chaos/shards.ts'
 import { ROOT } from '../../src/cli/root.ts'
 import type { Grade } from '../../src/grade/grade.ts'
-import { EdnSource, firstValueIn } from '../../src/histories/edn.ts'
-import { eventsOf } from '../../src/histories/jepsen.ts'
-import { holdsOperation, JepsenLogSource } from '../../src/histories/jepsen-log.ts'
-import { NdjsonSource } from '../../src/histories/ndjson.ts'
-import { historyFrom, inFile } from '../../src/histories/read.ts'
 import { findSource } from '../../src/parts/files.ts'
 import { runHere } from '../run-here.ts'
 
@@ -21,6 +18,9 @@ expectTypeOf<'round' | 'verdict' | 'faults' | 'servers' | 'problem'>().toExtend<
   keyof RoundSummary
 >()
 expectTypeOf<'done' | 'not done' | 'unknown'>().toExtend<keyof RoundSummary>()
+expectTypeOf<'life' | 'memory'>().toExtend<keyof Search['start']['servers'][0]>()
+expectTypeOf((server: SearchedServer): State => server.start()).toBeFunction()
+expectTypeOf<'ownWay'>().toExtend<keyof SymbolToWrite>()
 type KvRow = KvResults['rows'][0]
 expectTypeOf<'cluster' | 'operation' | 'connections' | 'rounds'>().toExtend<
   keyof KvRow
@@ -44,28 +44,4 @@ test.each([
 
 test('a forwarder is not a source to carry code into', () => {
   expect(findSource(join(ROOT, 'part5'), 'src/main.ts')).toBeNull()
-})
-
-test.each([
-  [EdnSource, '{:process 0 :type :invoke :f :write :value 1}'],
-  [JepsenLogSource, '0\t:invoke\t:write\t1'],
-  [NdjsonSource, '{"process": 0, "type": "invoke", "f": "write", "value": 1}'],
-])('historyFrom reads from %o', (Source, line) => {
-  const source = new Source()
-  source.take(line, 1)
-  expect(historyFrom('file', source, null)).toMatchObject({
-    history: { operations: [{ f: 'write', value: 1 }] },
-    model: 'register',
-    left: { count: 0 },
-  })
-})
-
-test('the deprecated history helpers keep their results', () => {
-  expect(firstValueIn('[:a (1 2N)] 3')).toEqual(['a', [1, '2']])
-  expect(firstValueIn('[[1')).toBeUndefined()
-  expect(['0 :ok :read 1', 'hello'].map(holdsOperation)).toEqual([true, false])
-  expect(() => inFile('file', ':7', () => JSON.parse('{'))).toThrow(/^file:7: /)
-  expect(
-    eventsOf([{ type: 'invoke', process: 0, f: 'write', value: ['k', 1], line: 3 }]),
-  ).toMatchObject([{ event: { key: 'k', value: 1 }, place: ':3' }])
 })

@@ -7,6 +7,7 @@ import fc from 'fast-check'
 import { afterAll, describe, expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
 import { checkLinearizability } from '../../src/histories/check.ts'
+import { parseEdn, parseFlatMap } from '../../src/histories/edn-values.ts'
 import { readHistory } from '../../src/histories/read.ts'
 import { testAtSizes } from '../sizes.ts'
 
@@ -210,3 +211,41 @@ testAtSizes(
     )
   },
 )
+
+const ednField = fc
+  .tuple(
+    fc.constantFrom(':f', ':value', ':a-b', ':constructor', ':f', ':a/b', '"f"'),
+    fc.constantFrom(' ', ' ', ' ', ' ', ' ', ''),
+    fc.oneof(
+      {
+        weight: 6,
+        arbitrary: fc.constantFrom('nil', '0', '12', ':ok', '""', '"a :b 1}"'),
+      },
+      fc.constantFrom('nils', '012', '-1', '1.5', '1N', ':a.b', '"a\\"b"', '[1]', '"'),
+    ),
+    fc.constantFrom(', ', ', ', ' ', ' ', ' ', ' ;', '} {'),
+  )
+  .map((parts) => parts.join(''))
+
+test('the fast path for flat maps agrees with the EDN library, or declines', () => {
+  const lines = fc
+    .array(ednField, { minLength: 1, maxLength: 3 })
+    .map((fields) => `{${fields.join('').replace(/,? $/, '}')}`)
+  const taken = new Set<boolean>()
+  const property = fc.property(lines, (line) => {
+    const fields = parseFlatMap(line)
+    taken.add(fields !== null)
+    const names = line.match(/:[a-z-]+ /g) ?? []
+    // EDN forbids duplicate keys.
+    if (fields && new Set(names).size === names.length)
+      expect([fields]).toEqual(parseEdn(line))
+  })
+  fc.assert(property, seeded(500))
+  expect(taken.size).toBe(2)
+})
+
+test('a map inside another value is not an event', async () => {
+  const text = '{:type :invoke, :f :write, :process 0, :value\n{:type :ok}\n}\n'
+  const { operations } = await checkText(text)
+  expect(operations).toMatchObject([{ value: { type: { '#keyword': 'ok' } } }])
+})

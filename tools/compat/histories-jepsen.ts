@@ -1,6 +1,12 @@
-/** A released converter for Jepsen operations. The checker itself uses normalize.ts. */
-import type { HistoryEvent } from './events.ts'
-import type { Found } from './source.ts'
+// Released names under `tools/histories/jepsen`; see docs/compatibility.md.
+import type { HistoryEvent } from '../src/histories/events.ts'
+
+/** @deprecated Use `RawEvent` in source.ts. */
+export interface Found {
+  readonly event: HistoryEvent
+  /** The text that follows the file's name in an error. */
+  readonly place: string
+}
 
 /** @deprecated Use `RawEvent` in source.ts. */
 export interface JepsenOperation {
