@@ -35,14 +35,16 @@ export function inferConventions(
     (hasTuples && isPair(value) ? value[0] : key) ?? ''
   // Both models have cas, so the first other operation decides.
   const first = calls.find(({ f }) => f !== 'cas')
-  const appends = calls.filter(({ f }) => f === 'append')
-  const fallback = isPorcupineStore(events, hasTuples) ? '' : null
+  const appendKeys = new Set(calls.filter(({ f }) => f === 'append').map(keyOf))
+  const name = model ?? (OPERATIONS.kv.includes(first?.f) ? 'kv' : 'register')
+  const isEdnStore = name === 'kv' && events[0]?.format === 'edn'
+  const fallback = isEdnStore && startsEmpty(events, hasTuples) ? '' : null
   return {
-    model: model ?? (OPERATIONS.kv.includes(first?.f) ? 'kv' : 'register'),
+    model: name,
     initial: initial === undefined ? fallback : canonical(initial),
     hasTuples,
     hasOnlyStringKeys: calls.every((call) => typeof keyOf(call) === 'string'),
-    appendKeys: new Set(appends.map((call) => JSON.stringify(canonical(keyOf(call))))),
+    appendKeys: new Set([...appendKeys].map((key) => JSON.stringify(canonical(key)))),
   }
 }
 
@@ -73,16 +75,32 @@ function usesTuples(calls: readonly Fields[], initial: unknown): boolean {
   )
 }
 
-/** In Porcupine's EDN histories, a missing key reads as "" and never as nil. */
-function isPorcupineStore(events: readonly RawEvent[], hasTuples: boolean): boolean {
-  let readsEmptyString = false
-  for (const { fields, format } of events) {
-    const { f, type, value } = fields
-    if (format !== 'edn' || (f !== 'get' && f !== 'put' && f !== 'append')) return false
-    if (f !== 'get' || type !== 'ok') continue
-    const result = hasTuples && isPair(value) ? value[1] : value
-    if (result === null) return false
-    readsEmptyString ||= result === ''
+/**
+ * Whether a missing key reads as "", as in Porcupine's histories. We assume so if an
+ * operation found a "" that nobody wrote, or may have found one while nothing depends on
+ * a key being absent.
+ */
+function startsEmpty(events: readonly RawEvent[], hasTuples: boolean): boolean {
+  let [findsEmpty, expectsEmpty, writesEmpty, needsAbsence] = [
+    false,
+    false,
+    false,
+    false,
+  ]
+  for (const { fields } of events) {
+    const { f, type, held, previous } = fields
+    if (f === 'list') return false
+    const value = hasTuples && isPair(fields.value) ? fields.value[1] : fields.value
+    const isCas = f === 'cas' && isPair(value)
+    needsAbsence ||= fields.if !== undefined || held === false || previous === null
+    if (type === 'invoke') {
+      writesEmpty ||= f !== 'get' && (isCas ? value[1] : value) === ''
+      expectsEmpty ||= isCas && value[0] === ''
+      needsAbsence ||= isCas && value[0] === null
+    } else if (type === 'ok' && held !== false) {
+      findsEmpty ||= isCas ? value[0] === '' : f === 'get' && value === ''
+      needsAbsence ||= f === 'get' && value == null
+    }
   }
-  return readsEmptyString
+  return needsAbsence ? findsEmpty && !writesEmpty : findsEmpty || expectsEmpty
 }

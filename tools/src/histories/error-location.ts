@@ -3,7 +3,11 @@ import { HistoryError } from './events.ts'
 
 /** Runs `read`, and adds the file and line to any error. */
 export function atLine<T>(file: string, line: number, read: () => T): T {
-  return inFile(file, `:${line}`, read)
+  try {
+    return read()
+  } catch (error) {
+    throw locate(error, `${file}:${line}`)
+  }
 }
 
 /** Like `atLine`, with any text after the file name. */
@@ -11,8 +15,12 @@ export function inFile<T>(file: string, location: string, read: () => T): T {
   try {
     return read()
   } catch (error) {
-    throw new HistoryError(`${file}${location}: ${describe(error as Error)}`)
+    throw locate(error, `${file}${location}`)
   }
+}
+
+function locate(error: unknown, location: string): HistoryError {
+  return new HistoryError(`${location}: ${describe(error as Error)}`)
 }
 
 function describe(error: Error): string {

@@ -1,6 +1,6 @@
 /** Gives the events of every format one meaning, as documented in docs/histories.md. */
 import type { ModelName } from './check.ts'
-import { type Conventions, inferConventions, isTuple } from './conventions.ts'
+import { type Conventions, inferConventions, isRead, isTuple } from './conventions.ts'
 import { atLine } from './error-location.ts'
 import { HistoryBuilder, HistoryError } from './events.ts'
 import type { History } from './history.ts'
@@ -8,9 +8,10 @@ import { type HistoryRow, rowToEvent } from './rows.ts'
 import type { RawEvent } from './source.ts'
 import {
   ALL_OPERATIONS,
-  eventSchema,
+  hasIgnoredResult,
   listSchema,
   validateAppendTarget,
+  validateFields,
   validateInvocation,
   validateResponse,
 } from './validate.ts'
@@ -34,10 +35,16 @@ export interface NormalizedHistory {
 
 const EVENTS_PER_POLL = 4096
 
-const MISMATCH_NOTE =
-  'in this old "jepsen.util -" log, a failed cas without an error also asserts a mismatch'
-const EMPTY_STRING_NOTE =
-  'missing keys are assumed to read as ""; override with --initial'
+const NOTES = {
+  mismatch:
+    'in this old "jepsen.util -" log, a failed cas without an error also asserts a mismatch',
+  emptyString: 'missing keys are assumed to read as ""; override with --initial',
+  noValue: 'a read that completes without a value is assumed to have found no key',
+  ignoredResult:
+    'the results of writes are ignored; to have them checked, report them in ' +
+    '"previous", "version" or "held"',
+  appendedText: 'values are appended as text, so appending 2 to 1 gives "12"',
+}
 
 /** @throws HistoryError with the file and line of an invalid or ambiguous event. */
 export function normalize(
@@ -57,72 +64,107 @@ export function normalize(
   )
   const builder = new HistoryBuilder()
   const calls = new Map<string, HistoryRow>()
+  const notes = new Set<string>()
   events.forEach((event, index) => {
     if (index % EVENTS_PER_POLL === 0) poll?.()
     atLine(file, event.line, () => {
-      const row = toRow(event, calls, conventions)
-      builder.add(rowToEvent(row))
-      if (row.type === 'invoke') calls.set(`${row.process}`, row)
-      else calls.delete(`${row.process}`)
+      const row = toRow(event, calls, conventions, notes)
+      const normalized = rowToEvent(row)
+      builder.add(normalized)
+      if (row.type === 'invoke') calls.set(normalized.process, row)
+      else calls.delete(normalized.process)
     })
   })
-  const notes = events.some(assertsMismatch) ? [MISMATCH_NOTE] : []
-  if (initial === undefined && conventions.initial === '') notes.push(EMPTY_STRING_NOTE)
+  if (initial === undefined && conventions.initial === '') notes.add(NOTES.emptyString)
   return {
     history: builder.finish(conventions.initial),
     model: conventions.model,
-    notes,
+    notes: [...notes],
   }
 }
 
 /** A nemesis injects faults. Under another name, its info events give it away. */
-function isNemesis({ fields: { process, type, f } }: RawEvent): boolean {
+export function isNemesis({ fields: { process, type, f } }: RawEvent): boolean {
   if (typeof process !== 'string' || /^\d+$/.test(process)) return false
   return /^:?nemesis$/.test(process) || (type === 'info' && !ALL_OPERATIONS.includes(f))
 }
 
 /** Old logs also put errors such as `:timed-out` in place of the value. */
-function assertsMismatch({ fields, format }: RawEvent): boolean {
-  const { type, f, value, error } = fields
-  const isFailedCas = type === 'fail' && f === 'cas'
-  const hasError = error !== undefined || (value !== null && !isPair(value))
-  return format === 'old log' && isFailedCas && !hasError
+export function assertsMismatch({ fields, format }: RawEvent): boolean {
+  if (format !== 'old log' || fields.type !== 'fail' || fields.f !== 'cas') return false
+  return fields.error === undefined && (fields.value === null || isPair(fields.value))
 }
 
-/** @param calls the pending invocation of each process. */
+/**
+ * @param calls the pending invocation of each process.
+ * @param notes collects the assumptions made.
+ */
 function toRow(
   event: RawEvent,
   calls: ReadonlyMap<string, HistoryRow>,
   conventions: Conventions,
+  notes: Set<string>,
 ): HistoryRow {
-  const { hasTuples, hasOnlyStringKeys, appendKeys, initial } = conventions
-  const parsed = eventSchema.parse(event.fields)
-  const { type, f, process } = parsed
+  const { hasTuples, hasOnlyStringKeys, initial } = conventions
+  const { fields } = event
+  validateFields(fields)
+  const { type, f, process } = fields
   const call = type === 'invoke' ? undefined : calls.get(`${process}`)
-  const [key, value] = keyAndValue(event, hasTuples)
-  const row = Object.assign(parsed, {
+  const { key, value } = keyAndValue(event, hasTuples)
+  const row = {
+    type,
+    process,
+    f,
     key: key == null ? (call?.key ?? '') : keyName(key, hasOnlyStringKeys),
     value: canonical(value),
-    previous: canonical(event.fields.previous),
-    stale: parsed.stale ?? call?.stale,
-  })
+    if: fields.if,
+    held: fields.held,
+    version: fields.version,
+    previous: canonical(fields.previous),
+    stale: fields.stale ?? call?.stale,
+    server: fields.server,
+    life: fields.life,
+    time: fields.time,
+  }
   if (type === 'invoke') validateInvocation(row, conventions)
-  if (type === 'ok' && call?.f === f) validateResponse(row, call)
-  if (appendKeys.has(hasOnlyStringKeys || !row.key ? JSON.stringify(row.key) : row.key))
+  if (type === 'ok' && call?.f === f) {
+    validateResponse(row, call)
+    if (hasIgnoredResult(row, call)) notes.add(NOTES.ignoredResult)
+  }
+  const isText = typeof value === 'string' && typeof (initial ?? '') === 'string'
+  if (!isText && isAppendedTo(row.key, conventions)) {
     validateAppendTarget(row, initial)
-  if (assertsMismatch(event)) return { ...row, type: 'ok', held: false }
+    if (type === 'invoke' && f === 'append' && typeof value !== 'string')
+      notes.add(NOTES.appendedText)
+  }
+  if (assertsMismatch(event)) {
+    notes.add(NOTES.mismatch)
+    return { ...row, type: 'ok', held: false }
+  }
+  // A get whose condition failed has no value either, but says nothing about the key.
+  if (type === 'ok' && isRead(f) && value === undefined && row.held !== false) {
+    notes.add(NOTES.noValue)
+    row.value = null
+  }
   if (type === 'ok' && f === 'cas') row.held ??= true
   if (type === 'ok' && f === 'list') row.value = listSchema.parse(row).value
   return row
 }
 
-function keyAndValue({ fields }: RawEvent, hasTuples: boolean): [unknown, unknown] {
+function isAppendedTo(
+  key: string,
+  { appendKeys, hasOnlyStringKeys }: Conventions,
+): boolean {
+  return appendKeys.has(hasOnlyStringKeys || !key ? JSON.stringify(key) : key)
+}
+
+function keyAndValue({ fields }: RawEvent, hasTuples: boolean): RawEvent['fields'] {
   const { type, key, value } = fields
   // The value of a fail or info event is arbitrary, and often an error.
-  if (type === 'fail' || type === 'info') return [key, undefined]
-  if (!hasTuples) return [key, value]
-  if (isPair(value) && isTuple(fields)) return value
-  if (type === 'ok') return [key, value]
+  if (type === 'fail' || type === 'info') return { key }
+  if (!hasTuples) return fields
+  if (isPair(value) && isTuple(fields)) return { key: value[0], value: value[1] }
+  if (type === 'ok') return fields
   throw new HistoryError(
     'other invocations have [key, value] tuples, but this one does not',
   )

@@ -5,6 +5,7 @@ import { keywordName } from './edn-values.ts'
 import { HistoryError } from './events.ts'
 import type { ListItem } from './history.ts'
 import type { HistoryRow } from './rows.ts'
+import type { RawEvent } from './source.ts'
 import { isPair, isSame } from './values.ts'
 
 export const ALL_OPERATIONS = [...new Set(Object.values(OPERATIONS).flat())]
@@ -26,6 +27,27 @@ export const eventSchema = z.object({
   life: z.int().optional(),
   time: z.number().optional(),
 })
+
+const TYPES: readonly unknown[] = eventSchema.shape.type.options
+
+/** Throws like `eventSchema.parse`, but is much faster without our own extra fields. */
+export function validateFields(
+  fields: RawEvent['fields'],
+): asserts fields is RawEvent['fields'] & z.infer<typeof eventSchema> {
+  const { type, process, f, time, version, held, stale, server, life } = fields
+  const isSimple =
+    TYPES.includes(type) &&
+    Number.isSafeInteger(process) &&
+    typeof f === 'string' &&
+    (time === undefined || Number.isFinite(time)) &&
+    fields.if === undefined &&
+    version === undefined &&
+    held === undefined &&
+    stale === undefined &&
+    server === undefined &&
+    life === undefined
+  if (!isSimple) eventSchema.parse(fields)
+}
 
 /** The result of a list, as tuples or as the objects that the service returns. */
 export const listSchema = z.object({
@@ -63,35 +85,40 @@ export function validateResponse(row: HistoryRow, call: HistoryRow): void {
   const { f, value, held } = row
   if (row.stale && f !== 'get' && f !== 'list') reject('only get and list can be stale')
   if (row.if && !isSame(row.if, call.if)) reject('"if" differs from the invocation')
-  if (isRead(f) && value === undefined && !(f === 'get' && held === false))
-    reject(`a successful ${f} must have a value; use null for a missing key`)
-  if (held !== undefined || !(isWrite(f) || f === 'cas')) return
-  if (isSame(value, call.value) || isAcknowledgment(value)) return
-  if (
-    f === 'cas' &&
-    isPair(call.value) &&
-    value !== false &&
-    isSame(value, call.value[1])
-  )
-    return
-  reject(
-    `this ${f} completes with a different value than it was invoked with; repeat or ` +
-      'omit the value, and report results in "previous" or "held"',
-  )
+  // Unless it is one of the two values, false most likely means that the cas failed.
+  const isVague = f === 'cas' && value === false && held === undefined
+  if (isVague && isPair(call.value) && !call.value.includes(false))
+    reject('this cas completes with false; if it did not match, report "held": false')
+}
+
+/** Whether an `ok` event has a result that the models don't look at. */
+export function hasIgnoredResult(
+  { f, value, held }: HistoryRow,
+  call: HistoryRow,
+): boolean {
+  if (isRead(f) || f === 'list' || isSame(value, call.value)) return false
+  if (isAcknowledgment(value) || value === held) return false
+  return !(f === 'cas' && value !== false && isSame(value, writtenBy(call)))
 }
 
 /** Checks an event on a key that is appended to. */
 export function validateAppendTarget(row: HistoryRow, initial: unknown): void {
   const { type, f, value } = row
-  const written = f === 'cas' && isPair(value) ? value[1] : f === 'put' ? value : null
   const isValid =
     type === 'invoke'
-      ? typeof (f === 'append' ? value : (written ?? '')) === 'string'
+      ? isScalar(f === 'append' ? value : (writtenBy(row) ?? ''))
       : !(type === 'ok' && f === 'get' && Array.isArray(value))
-  if (isValid && typeof (initial ?? '') === 'string') return
-  reject(
-    'append is implemented for strings only, and this key has another type of value',
-  )
+  if (isValid && isScalar(initial ?? '')) return
+  reject('append joins strings and numbers only, and this key has another type of value')
+}
+
+function writtenBy({ f, value }: HistoryRow): unknown {
+  if (f === 'cas') return isPair(value) ? value[1] : null
+  return f === 'put' ? value : null
+}
+
+function isScalar(value: unknown): boolean {
+  return value !== undefined && typeof value !== 'object'
 }
 
 function isWrite(f: string): boolean {

@@ -30,6 +30,8 @@ export interface Judgement {
   readonly verdict: 'linearizable' | 'not linearizable' | 'unknown'
   /** Lines that explain why the history is not linearizable; otherwise empty. */
   readonly explanation: readonly string[]
+  /** The assumptions that the verdict depends on, if there are any. */
+  readonly notes?: readonly string[]
 }
 
 /** Enough for long histories, and uses at most about 400 MB. */
@@ -54,7 +56,7 @@ export function checkHistory(
       source.take(JSON.stringify(row), i + 1)
     })
   })
-  const { history, model } = normalize('history', source.finish(), {
+  const { history, model, notes } = normalize('history', source.finish(), {
     initial: JSON.parse(toStrictJson(initial ?? null)),
   })
   const limits = { deadline: performance.now() + timeoutMs, maxSteps: MAX_STEPS }
@@ -64,7 +66,7 @@ export function checkHistory(
     found.verdict === 'not linearizable' ? explainCheckResult(found) : []
   const hint = initial === undefined && suggestInitial(history, found, checkOptions)
   if (hint) explanation.push(`it is linearizable with the option { initial: ${hint} }`)
-  return { verdict: found.verdict, explanation }
+  return { verdict: found.verdict, explanation, ...(notes.length > 0 && { notes }) }
 }
 
 /** Throws on values that JSON.stringify would make indistinguishable. */

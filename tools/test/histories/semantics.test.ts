@@ -24,12 +24,11 @@ test.each([
 })
 
 test.each([
-  ['must have a value', call('get', '')],
   ['must be invoked with a value', call('put', '', '1')],
-  ['different value', call('write', '1', '2')],
-  ['different value', call('cas', '[1 2]', 'false')],
+  ['completes with false', call('cas', '[1 2]', 'false')],
   ['does not implement append', call('write', '1') + call('append', '"a"')],
-  ['strings only', call('put', '1') + call('append', '"a"')],
+  ['strings and numbers only', call('put', '[1]') + call('append', '"a"')],
+  ['strings and numbers only', call('append', '1') + call('get', '', '[1]')],
   ['too large', call('write', '{:id 9007199254740993}')],
   ['tuples or plain arrays', call('write', '[1 2]') + call('read', '[1 2]')],
   ['but this one does not', call('write', '2') + call('read', '[1 nil]', '[1 2]')],
@@ -51,6 +50,78 @@ test('a missing EDN key reads as either nil or "", but not both', () => {
   expect(verdictOf(empty + nil)).toBe('not linearizable')
   expect(verdictOf(empty, null)).toBe('not linearizable')
 })
+
+const EMPTY = '""'
+
+test.each([
+  ['a get and a cas', call('get', '', EMPTY) + call('cas', '["" "a"]')],
+  ['a cas alone', call('cas', '["" "a"]') + call('get', '', '"a"')],
+  [
+    'a pending cas',
+    `{:process 1 :type :invoke :f :cas :value ["" "a"]}\n${call('get', '', '"a"')}`,
+  ],
+  [
+    'a get before a delete',
+    call('get', '', EMPTY) + call('delete', '') + call('get', '', 'nil'),
+  ],
+])('%s shows that a missing EDN key reads as ""', (_, text) => {
+  expect(verdictOf(text)).toBe('linearizable')
+  expect(verdictOf(text, null)).toBe('not linearizable')
+})
+
+test.each([
+  ['a get', call('get', '', 'nil')],
+  ['a cas', call('cas', '[nil "a"]')],
+])('%s shows that keys start out absent, although "" is read later', (_, first) => {
+  expect(verdictOf(first + call('put', EMPTY) + call('get', '', EMPTY))).toBe(
+    'linearizable',
+  )
+})
+
+function rows(f: string, value?: unknown, result?: unknown): HistoryRow[] {
+  return [
+    { type: 'invoke', process: 1, f, value },
+    { type: 'ok', process: 1, f, value: result },
+  ]
+}
+
+test.each([
+  ['without a value', [], undefined, rows('put', 'a')],
+  ['ignored', [...rows('put', 'a'), ...rows('put', 'b', 'a')], 'b', rows('put', 'c')],
+  ['ignored', rows('put', 'a', 7), 'a', rows('delete')],
+  [
+    'ignored',
+    [...rows('put', 'a'), ...rows('append', 'b', 'ab')],
+    'ab',
+    rows('append', 'c'),
+  ],
+  ['ignored', [...rows('put', 0), ...rows('cas', [0, 1], 0)], 1, rows('put', 0)],
+  [
+    'ignored',
+    [...rows('put', false), ...rows('cas', [false, 1], false)],
+    1,
+    rows('put', 0),
+  ],
+  ['as text', [...rows('put', 1), ...rows('append', 2, 2)], '12', rows('append', 3)],
+])(
+  'a lenient reading is noted as "%s", and still finds a lost write',
+  (note, before, value, lost) => {
+    const read = rows('get', undefined, value)
+    expect(checkHistory([...before, ...read])).toEqual({
+      verdict: 'linearizable',
+      explanation: [],
+      notes: [expect.stringContaining(note)],
+    })
+    expect(checkHistory([...before, ...lost, ...read]).verdict).toBe('not linearizable')
+  },
+)
+
+test.each(['a', null, undefined, true, 'OK'])(
+  'a put that returns %j needs no note',
+  (result) => {
+    expect(checkHistory(rows('put', 'a', result))).not.toHaveProperty('notes')
+  },
+)
 
 test.each([
   ['0', 0],
