@@ -70,6 +70,7 @@ test.each(['a tarball', 'a git URL'])(
       'npm',
       'install',
       '--no-audit',
+      '--allow-git=root',
       '--prefer-offline',
       sources[source] as string,
     )
