@@ -1,5 +1,5 @@
 /** Adds this checkout's public names to released/. Run it when making a release. */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { ROOT } from '../../src/cli/root.ts'
 import { fingerprintsIn, RELEASED_CODE } from '../../src/exercise/carry-folder.ts'
@@ -7,9 +7,17 @@ import { listParts } from '../../src/parts/find.ts'
 import { collectSurface, KINDS } from './collect.ts'
 import { formatSurface, readReleased, releasedFile } from './surface.ts'
 
+// A new export is public only if the docs name it.
+const docs = join(ROOT, 'docs')
+const pages = readdirSync(docs).filter((name) => name.endsWith('.md'))
+const text = pages.map((page) => readFileSync(join(docs, page), 'utf8')).join('\n')
+const documented = new Set(text.match(/(?<=`)\w+(?=[`(<.])/g))
+
 for (const kind of KINDS) {
-  const surface = [...readReleased(kind), ...(await collectSurface(kind, ROOT))]
-  writeFileSync(releasedFile(kind), formatSurface(surface))
+  const current = (await collectSurface(kind, ROOT)).filter(
+    (item) => kind !== 'exports' || documented.has(item.split(': ')[1] ?? ''),
+  )
+  writeFileSync(releasedFile(kind), formatSurface([...readReleased(kind), ...current]))
 }
 
 // Carry-over uses these to tell a learner's code from our own in an old exercise.
