@@ -9,6 +9,9 @@ import {
   searchLinearization,
 } from './search.ts'
 
+/** How far to look for the wrong response. Each such read has to be traced in full. */
+const MAX_UNPLANNED_READS = 200
+
 /** Searches the operations of all keys together. */
 export function searchStore(
   keyModel: Model<unknown>,
@@ -29,18 +32,30 @@ export function searchKey(
 ): LinearizationResult {
   if (!isPlainKey(operations, initial))
     return searchLinearization(model, initial, operations, limits, shortcutsOf(model))
-  const searchWithin = (horizon: number) => {
-    const prefixes = new PrefixModel(operations, initial, horizon)
-    return searchLinearization(prefixes, initial, operations, limits, prefixes)
-  }
-  const result = searchWithin(Number.POSITIVE_INFINITY)
+  const result = searchPrefixes(initial, operations, limits, Infinity)
   if (result.verdict !== 'not linearizable') return result
   // The search may have stopped early for the sake of a later read. A counterexample
   // should end at the response that is wrong, so go on from there without planning.
-  const times = result.stuckAt.map((index) => operations[index]?.returnedAt ?? 0)
-  const { reason, longest, stuckAt } = searchWithin(Math.min(...times))
+  const horizon = Math.min(...result.stuckAt.map((i) => operations[i]?.returnedAt ?? 0))
+  const nextReturns = operations
+    .filter((operation) => isReadOnly(operation) && operation.returnedAt >= horizon)
+    .slice(0, MAX_UNPLANNED_READS)
+    .map(({ returnedAt }) => returnedAt)
+  const end = Math.max(horizon, ...nextReturns)
+  const nearby = operations.filter(({ invokedAt }) => invokedAt <= end)
+  const { reason, longest, stuckAt } = searchPrefixes(initial, nearby, limits, horizon)
   const isWorse = reason !== null && longest.length < result.longest.length
-  return isWorse ? result : { ...result, longest, stuckAt }
+  return isWorse || stuckAt.length === 0 ? result : { ...result, longest, stuckAt }
+}
+
+function searchPrefixes(
+  initial: unknown,
+  operations: readonly Operation[],
+  limits: LinearizationLimits,
+  horizon: number,
+): LinearizationResult {
+  const model = new PrefixModel(operations, initial, horizon)
+  return searchLinearization(model, initial, operations, limits, model)
 }
 
 function shortcutsOf<State>(model: Model<State>): Shortcuts<State> {

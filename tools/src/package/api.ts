@@ -1,5 +1,6 @@
 /** The public API: timelines and linearizability checks for any Raft implementation. */
 import { checkLinearizability } from '../histories/check.ts'
+import { isRead } from '../histories/conventions.ts'
 import { atLine } from '../histories/error-location.ts'
 import { explainCheckResult } from '../histories/explain.ts'
 import { suggestInitial } from '../histories/initial-value.ts'
@@ -52,7 +53,10 @@ export function checkHistory(
   const source = new NdjsonSource()
   rows.forEach((row, i) => {
     atLine('history', i + 1, () => {
-      toStrictJson([row.key, row.value, row.previous])
+      // The result of a write is ignored, so it can be anything, such as `map.set`'s.
+      const isResult = row.type === 'ok' && (isRead(row.f) || row.f === 'list')
+      const value = row.type === 'invoke' || isResult ? row.value : null
+      toStrictJson([row.key, value, row.previous])
       source.take(JSON.stringify(row), i + 1)
     })
   })

@@ -89,6 +89,7 @@ test.each([
   ['without a value', [], undefined, rows('put', 'a')],
   ['ignored', [...rows('put', 'a'), ...rows('put', 'b', 'a')], 'b', rows('put', 'c')],
   ['ignored', rows('put', 'a', 7), 'a', rows('delete')],
+  ['ignored', rows('put', 'a', new Map()), 'a', rows('put', 'b')],
   [
     'ignored',
     [...rows('put', 'a'), ...rows('append', 'b', 'ab')],
