@@ -81,12 +81,10 @@ function usesTuples(calls: readonly Fields[], initial: unknown): boolean {
  * a key being absent.
  */
 function startsEmpty(events: readonly RawEvent[], hasTuples: boolean): boolean {
-  let [findsEmpty, expectsEmpty, writesEmpty, needsAbsence] = [
-    false,
-    false,
-    false,
-    false,
-  ]
+  let findsEmpty = false
+  let expectsEmpty = false
+  let writesEmpty = false
+  let needsAbsence = false
   for (const { fields } of events) {
     const { f, type, held, previous } = fields
     if (f === 'list') return false

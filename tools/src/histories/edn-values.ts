@@ -20,7 +20,7 @@ export function parseEdn(text: string): unknown[] {
   }
 }
 
-/** A field's name; its string, keyword or number; and the end of the map, if it follows. */
+/** Captures a field's name; its string, keyword or number; and a closing brace. */
 const FLAT_FIELD = /:([a-z-]+) (?:"([^"\\]*)"|:([a-z-]+)|(0|[1-9]\d*)|nil)(?:,? |(\}$))/y
 
 /**

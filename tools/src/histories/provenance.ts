@@ -177,9 +177,9 @@ function isAppend(operation: Operation): boolean {
   return operation.f === 'append' && !isReadOnly(operation)
 }
 
-/** What an append to this value starts from. */
+/** What an append to this value starts from. Nothing is appended to an object. */
 function toText(value: unknown): string {
-  return `${value ?? ''}`
+  return value instanceof Object ? toJson(value) : `${value ?? ''}`
 }
 
 function toJson(value: unknown): string {

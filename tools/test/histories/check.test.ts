@@ -433,7 +433,7 @@ test('a violation reports the longest valid order and the blocked operation', ()
   expect(found.key).toBe('x')
 })
 
-/** Concurrent puts, then two reads that disagree. The cas keeps the key from being plain. */
+/** Concurrent puts, then two reads that disagree. The cas turns off most shortcuts. */
 const intractable = (count: number): OperationSpec[] => [
   ...Array.from({ length: count }, (_, i) => put([i, 100 + i], `${i}`)),
   get([200, 201], '0'),
