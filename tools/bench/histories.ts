@@ -7,7 +7,7 @@ export interface Workload {
   readonly operations: number
   readonly clients: number
   readonly keys: number
-  /** Each operation is picked from this list, so repeat a name to make it more common. */
+  /** The operations to pick from. Repeat a name to make it more common. */
   readonly mix: readonly string[]
   /** How many different values the clients write. */
   readonly values: number

@@ -6,7 +6,7 @@
  *   so the order of the appends that lead there doesn't multiply the search.
  * - A write that no read can have seen leads to that state too.
  * - An append that some read has certainly seen must not lead there.
- * - Once a read's only possible base is written, the key stays on course until that read.
+ * - Once a read's only possible base is written, that read must remain possible.
  */
 import { bisect } from './collections.ts'
 import type { Operation } from './history.ts'
@@ -56,7 +56,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
   private readonly pinnedReads = new Set<Operation>()
   private readonly pinnedCounts = new Map<Write, number>()
 
-  /** @param horizon the search plans ahead for the reads that return before this time. */
+  /** @param horizon the search plans for the reads that return before this time. */
   constructor(operations: readonly Operation[], initial: unknown, horizon: number) {
     for (const provenance of traceReads(operations, initial, horizon)) {
       const { read, bases, appends, isOnlySpelling } = provenance

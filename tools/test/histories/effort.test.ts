@@ -1,4 +1,4 @@
-/** Histories that a search without shortcuts cannot finish, on a small budget of steps. */
+/** Histories that a search without shortcuts cannot finish in a few steps. */
 import { expect, test } from 'vitest'
 import { simulateHistory, type Workload } from '../../bench/histories.ts'
 import { checkLinearizability, type ModelName } from '../../src/histories/check.ts'

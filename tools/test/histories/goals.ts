@@ -1,4 +1,4 @@
-/** Recognizes where each of the checker's shortcuts applies, and where it almost does. */
+/** Recognizes where each shortcut applies, and where it almost does. */
 import { onTestFinished } from 'vitest'
 import type { History } from '../../src/histories/history.ts'
 import { isPlainKey, PrefixModel } from '../../src/histories/prefix-model.ts'
