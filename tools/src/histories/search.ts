@@ -144,7 +144,7 @@ class Search<State> {
       yield harmless
       return
     }
-    // Of identical operations, the first to return can always go first.
+    // Identical operations are symmetric, so try only the one that returns first.
     const tried = new Set<string>()
     for (const operation of completed.sort(events.byReturn))
       if (this.fits(operation, state) && this.isFirst(operation, tried)) yield operation
