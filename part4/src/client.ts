@@ -221,9 +221,9 @@ export class KeyValueClient {
   private async attempt(operation: Operation, options: SendOptions): Promise<Result> {
     const { transport, clock } = this.options
     const { signal } = options
-    const ask: Ask = (server, own) =>
-      transport.send(server, operation, { ...options, ...own })
-    const hedger = new Hedger(ask, clock, signal, isRead(operation))
+    const sendTo: SendTo = (server, overrides) =>
+      transport.send(server, operation, { ...options, ...overrides })
+    const hedger = new Hedger(sendTo, clock, signal, isRead(operation))
     let backoffMs = MIN_BACKOFF_MS
     let redirects = 0
     try {
@@ -236,7 +236,7 @@ export class KeyValueClient {
           return reply.result
         }
         const leader = reply.outcome === 'not done' ? reply.leader : null
-        if (leader === null) this.goOn(server)
+        if (leader === null) this.moveToBack(server)
         else this.follow(server, leader)
         if (signal.aborted || !mayRepeat(operation, reply)) throw failureFor(reply)
         // Back off if servers redirect in a loop, each naming another as the leader.
@@ -264,7 +264,7 @@ export class KeyValueClient {
   }
 
   /** Moves a server that is unreachable or not the leader to the end of the list. */
-  private goOn(server: string): void {
+  private moveToBack(server: string): void {
     if (this.servers[0] === server) this.servers = [...this.servers.slice(1), server]
   }
 
@@ -300,7 +300,7 @@ export class KeyValueClient {
 }
 
 /** Sends one attempt of an operation to a server. */
-type Ask = (
+type SendTo = (
   server: string,
   options: Required<Pick<SendOptions, 'signal' | 'onProgress'>>,
 ) => Promise<Reply>
@@ -311,7 +311,7 @@ type Ask = (
  * try other servers, and the first result wins. This is called hedging.
  */
 class Hedger {
-  private readonly ask: Ask
+  private readonly sendTo: SendTo
   private readonly clock: Clock
   private readonly deadline: AbortSignal
   private readonly isIdempotent: boolean
@@ -326,8 +326,13 @@ class Hedger {
   private timer: unknown = null
 
   /** @param isIdempotent if false, `next` waits for each reply until the deadline. */
-  constructor(ask: Ask, clock: Clock, deadline: AbortSignal, isIdempotent: boolean) {
-    this.ask = ask
+  constructor(
+    sendTo: SendTo,
+    clock: Clock,
+    deadline: AbortSignal,
+    isIdempotent: boolean,
+  ) {
+    this.sendTo = sendTo
     this.clock = clock
     this.deadline = deadline
     this.isIdempotent = isIdempotent
@@ -377,7 +382,7 @@ class Hedger {
       clock.clearTimeout(this.timer)
       this.timer = clock.setTimeout(() => this.wake?.(), HEDGE_AFTER_MS)
     }
-    const reply = this.ask(server, { signal, onProgress })
+    const reply = this.sendTo(server, { signal, onProgress })
     const onSettled = (isDone: boolean) => {
       this.open.delete(request)
       this.arrived[isDone ? 'unshift' : 'push']({ server, reply })

@@ -86,8 +86,8 @@ export class KeyValueService {
 
   private readonly store = new KeyValueStore()
   /** This leader's pending proposals, in log order. */
-  private taken: Proposal[] = []
-  private takenLength = 0
+  private proposalQueue: Proposal[] = []
+  private queuedLength = 0
   private clients = 0
 
   constructor(options: KeyValueServiceOptions) {
@@ -103,7 +103,11 @@ export class KeyValueService {
     readonly entries: number
     readonly keys: number
   } {
-    return { clients: this.clients, entries: this.taken.length, keys: this.store.size }
+    return {
+      clients: this.clients,
+      entries: this.proposalQueue.length,
+      keys: this.store.size,
+    }
   }
 
   /**
@@ -129,7 +133,7 @@ export class KeyValueService {
       onAnswer(notDone('this server is not the leader', leaderId))
       return () => {}
     }
-    const taken: Proposal = {
+    const proposal: Proposal = {
       index,
       operation,
       term,
@@ -137,14 +141,17 @@ export class KeyValueService {
       client: {
         onAnswer,
         timer: this.clock.setTimeout(() => {
-          this.answer(taken, unknown(`it was not committed within ${this.timeoutMs} ms`))
+          this.answer(
+            proposal,
+            unknown(`it was not committed within ${this.timeoutMs} ms`),
+          )
         }, this.timeoutMs),
       },
     }
     this.clients += 1
-    this.taken.push(taken)
-    this.takenLength += command.length
-    return () => this.forgetClient(taken)
+    this.proposalQueue.push(proposal)
+    this.queuedLength += command.length
+    return () => this.forgetClient(proposal)
   }
 
   /** Why this server cannot accept an operation, or null if it can. */
@@ -165,18 +172,19 @@ export class KeyValueService {
 
   /** The ConsensusModule's `apply` callback: applies a committed entry. */
   apply({ index, term, command }: AppliedEntry): void {
-    const taken = this.taken[0]?.index === index ? this.taken.shift() : undefined
+    const proposal =
+      this.proposalQueue[0]?.index === index ? this.proposalQueue.shift() : undefined
     // Compare terms as well as indexes, because another leader's entry may have replaced
     // ours.
-    const isOurs = taken?.term === term
-    const operation = isOurs ? taken.operation : toOperation(command)
+    const isOurs = proposal?.term === term
+    const operation = isOurs ? proposal.operation : toOperation(command)
     // A read changes nothing, so skip it unless a client is waiting here.
     const result =
-      isRead(operation) && !taken?.client ? null : this.store.apply(operation, index)
-    if (!taken) return
-    this.takenLength -= taken.length
-    if (!isOurs) this.answer(taken, notDone('another entry was applied at its index'))
-    else if (result) this.answer(taken, { outcome: 'done', result })
+      isRead(operation) && !proposal?.client ? null : this.store.apply(operation, index)
+    if (!proposal) return
+    this.queuedLength -= proposal.length
+    if (!isOurs) this.answer(proposal, notDone('another entry was applied at its index'))
+    else if (result) this.answer(proposal, { outcome: 'done', result })
   }
 
   /**
@@ -190,10 +198,10 @@ export class KeyValueService {
       role === 'Dead'
         ? 'this server is shutting down'
         : 'this server is no longer the leader'
-    const proposals = this.taken
-    this.taken = []
-    this.takenLength = 0
-    for (const taken of proposals) this.answer(taken, unknown(reason))
+    const proposals = this.proposalQueue
+    this.proposalQueue = []
+    this.queuedLength = 0
+    for (const proposal of proposals) this.answer(proposal, unknown(reason))
   }
 
   /**
@@ -201,19 +209,21 @@ export class KeyValueService {
    */
   private hasRoomFor(command: Command): boolean {
     const { entries, length } = this.limits
-    return this.taken.length < entries && this.takenLength + command.length <= length
+    return (
+      this.proposalQueue.length < entries && this.queuedLength + command.length <= length
+    )
   }
 
-  private answer(taken: Proposal, answer: Answer): void {
-    const { client } = taken
-    this.forgetClient(taken)
+  private answer(proposal: Proposal, answer: Answer): void {
+    const { client } = proposal
+    this.forgetClient(proposal)
     client?.onAnswer(answer)
   }
 
-  private forgetClient(taken: Proposal): void {
-    if (!taken.client) return
-    this.clock.clearTimeout(taken.client.timer)
-    taken.client = null
+  private forgetClient(proposal: Proposal): void {
+    if (!proposal.client) return
+    this.clock.clearTimeout(proposal.client.timer)
+    proposal.client = null
     this.clients -= 1
   }
 }

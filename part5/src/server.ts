@@ -221,8 +221,8 @@ export class Server {
     const duplex = link.client.Open(metadata)
     duplex.on('error', () => {}) // The status event carries the reason.
     duplex.on('status', ({ details }) => this.onStreamEnd(link, details))
-    const stream = new MessageStream(duplex, this.clock, (parcel) =>
-      this.onReply(link, parcel),
+    const stream = new MessageStream(duplex, this.clock, (message) =>
+      this.onReply(link, message),
     )
     link.connection = { stream, cancel: () => duplex.cancel() }
     return link.connection
@@ -284,16 +284,16 @@ export class Server {
     // The peer is back. Open our own stream now, so that it's ready for an election.
     const returningPeer = this.links.find((link) => link.id === from)
     if (returningPeer) this.openSoon(returningPeer)
-    const stream = new MessageStream(duplex, this.clock, (parcel) =>
-      this.onRequest(stream, from, parcel),
+    const stream = new MessageStream(duplex, this.clock, (message) =>
+      this.onRequest(stream, from, message),
     )
   }
 
-  private onRequest(stream: MessageStream, from: number, parcel: EncodedMessage): void {
-    const { id } = parcel
-    const method = parcel.method as RpcMethod
+  private onRequest(stream: MessageStream, from: number, message: EncodedMessage): void {
+    const { id } = message
+    const method = message.method as RpcMethod
     const args = this.peers.some((peer) => peer.id === from)
-      ? decodeMessage(method, 'request', parcel.bytes)
+      ? decodeMessage(method, 'request', message.bytes)
       : `server ${this.id} has no peer ${from}`
     if (typeof args === 'string') {
       this.consensus.trace('note', `rejects a message from ${from}: ${args}`)

@@ -106,8 +106,8 @@ export class KeyValueService {
   private readonly machine: Sessions
   private lastApplied = 0
   /** This leader's pending proposals, in log order. */
-  private taken: Proposal[] = []
-  private takenLength = 0
+  private proposalQueue: Proposal[] = []
+  private queuedLength = 0
   private readonly reads = new Set<WaitingRead>()
   /** Confirmed reads, keyed by the index they are waiting for. */
   private readonly readsAt = new Map<number, Set<WaitingRead>>()
@@ -139,7 +139,7 @@ export class KeyValueService {
     const { sessions, bytes: answerBytes } = this.machine.gauge()
     return {
       clients: this.clients,
-      entries: this.taken.length,
+      entries: this.proposalQueue.length,
       reads: this.reads.size,
       keys: this.machine.store.size,
       sessions,
@@ -173,18 +173,21 @@ export class KeyValueService {
       return () => {}
     }
     if (hasTimestamp) this.nextTimestampAt = elapsed + TIMESTAMP_INTERVAL_MS
-    const taken: Proposal = {
+    const proposal: Proposal = {
       index,
       entry,
       term,
       length: command.length,
       client: this.clientOf(onAnswer, () => {
-        this.answer(taken, unknown(`it was not committed within ${this.timeoutMs} ms`))
+        this.answer(
+          proposal,
+          unknown(`it was not committed within ${this.timeoutMs} ms`),
+        )
       }),
     }
-    this.taken.push(taken)
-    this.takenLength += command.length
-    return () => this.forgetClient(taken)
+    this.proposalQueue.push(proposal)
+    this.queuedLength += command.length
+    return () => this.forgetClient(proposal)
   }
 
   /**
@@ -235,18 +238,19 @@ export class KeyValueService {
 
   /** The ConsensusModule's `apply` callback: applies a committed entry. */
   apply({ index, term, command }: AppliedEntry): void {
-    const taken = this.taken[0]?.index === index ? this.taken.shift() : undefined
+    const proposal =
+      this.proposalQueue[0]?.index === index ? this.proposalQueue.shift() : undefined
     // Compare terms as well as indexes, because another leader's entry may have replaced
     // ours.
-    const isOurs = taken?.term === term
-    const entry = isOurs ? taken.entry : toEntryOrNull(command)
+    const isOurs = proposal?.term === term
+    const entry = isOurs ? proposal.entry : toEntryOrNull(command)
     const result = entry && this.machine.apply(entry, index, term)
     this.lastApplied = index
     this.answerReadsAt(index)
-    if (!taken) return
-    this.takenLength -= taken.length
-    if (!isOurs) this.answer(taken, notDone('another entry was applied at its index'))
-    else if (result) this.answer(taken, { outcome: 'done', result })
+    if (!proposal) return
+    this.queuedLength -= proposal.length
+    if (!isOurs) this.answer(proposal, notDone('another entry was applied at its index'))
+    else if (result) this.answer(proposal, { outcome: 'done', result })
   }
 
   /**
@@ -269,10 +273,10 @@ export class KeyValueService {
       role === 'Dead'
         ? 'this server is shutting down'
         : 'this server is no longer the leader'
-    const proposals = this.taken
-    this.taken = []
-    this.takenLength = 0
-    for (const taken of proposals) this.answer(taken, unknown(reason))
+    const proposals = this.proposalQueue
+    this.proposalQueue = []
+    this.queuedLength = 0
+    for (const proposal of proposals) this.answer(proposal, unknown(reason))
   }
 
   /**
@@ -280,7 +284,9 @@ export class KeyValueService {
    */
   private hasRoomFor(command: Command): boolean {
     const { entries, length } = this.limits
-    return this.taken.length < entries && this.takenLength + command.length <= length
+    return (
+      this.proposalQueue.length < entries && this.queuedLength + command.length <= length
+    )
   }
 
   /** Why this server cannot serve a read right now, or null if it can. */
@@ -331,9 +337,9 @@ export class KeyValueService {
     return { onAnswer, timer: this.clock.setTimeout(onTimeout, this.timeoutMs) }
   }
 
-  private answer(taken: Proposal, answer: Answer): void {
-    const { client } = taken
-    this.forgetClient(taken)
+  private answer(proposal: Proposal, answer: Answer): void {
+    const { client } = proposal
+    this.forgetClient(proposal)
     client?.onAnswer(answer)
   }
 

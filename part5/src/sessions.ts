@@ -14,11 +14,11 @@
  */
 import { Node, Yallist } from 'yallist'
 import {
-  faultOf as faultOfOperation,
   isRead,
   KeyValueStore,
   type Operation,
   type Result as StoreResult,
+  faultOf as validateOperation,
 } from './kv.ts'
 import {
   type Change,
@@ -85,7 +85,7 @@ export class Sessions {
   readonly store = new KeyValueStore()
   private readonly limits: SessionLimits
   /** Each client's node in the LRU list. */
-  private readonly places = new Map<number, Node<Session>>()
+  private readonly lruNodes = new Map<number, Node<Session>>()
   /**
    * The LRU list, with the most recently used session last. A Map kept in this order
    * would be rehashed constantly, and an iterator parked at its start would retain every
@@ -104,7 +104,7 @@ export class Sessions {
 
   /** Metrics: the number of sessions, and the size of their cached responses. */
   gauge(): { readonly sessions: number; readonly bytes: number } {
-    return { sessions: this.places.size, bytes: this.bytes }
+    return { sessions: this.lruNodes.size, bytes: this.bytes }
   }
 
   /**
@@ -115,7 +115,7 @@ export class Sessions {
   apply(entry: Entry, index: number, term: number): Result {
     this.advanceTime(term, entry.elapsed)
     this.expire()
-    const result = this.carryOut(entry, index)
+    const result = this.executeEntry(entry, index)
     this.evictOverLimit()
     return result
   }
@@ -127,7 +127,7 @@ export class Sessions {
     return JSON.stringify({ time: this.time, sessions, pairs })
   }
 
-  private carryOut(entry: Entry, index: number): Result {
+  private executeEntry(entry: Entry, index: number): Result {
     if (entry.op === 'register') {
       const node = new Node<Session>({
         client: index,
@@ -136,7 +136,7 @@ export class Sessions {
         answers: [],
         bytes: 0,
       })
-      this.places.set(index, node)
+      this.lruNodes.set(index, node)
       this.lruList.pushNode(node)
       return { kind: 'registered', client: index }
     }
@@ -167,7 +167,7 @@ export class Sessions {
   }
 
   private use(client: number): Session | undefined {
-    const node = this.places.get(client)
+    const node = this.lruNodes.get(client)
     if (!node) return undefined
     node.value.usedAt = this.time
     this.lruList.pushNode(node)
@@ -214,14 +214,14 @@ export class Sessions {
    */
   private evictOverLimit(): void {
     const { sessions, bytes } = this.limits
-    while (this.places.size > sessions || this.bytes > bytes) {
+    while (this.lruNodes.size > sessions || this.bytes > bytes) {
       this.remove(this.lruList.head as Node<Session>)
     }
   }
 
   private remove(node: Node<Session>): void {
     this.lruList.removeNode(node)
-    this.places.delete(node.value.client)
+    this.lruNodes.delete(node.value.client)
     this.bytes -= node.value.bytes
   }
 }
@@ -235,7 +235,7 @@ function responseBytes(result: StoreResult): number {
 /** Validates a request without looking at the state. @returns the error, or null. */
 export function faultOf(request: Request | Operation): string | null {
   if (request.op === 'register' || request.op === 'keep') return null
-  const problem = faultOfOperation(request)
+  const problem = validateOperation(request)
   if (problem || isRead(request) || !('session' in request) || !request.session)
     return problem
   const [, serial, acknowledged] = request.session

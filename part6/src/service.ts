@@ -110,13 +110,13 @@ export class KeyValueService {
   private readonly timeoutMs: number
   private readonly limits: Limits
   private readonly sessionLimits: SessionLimits | undefined
-  private readonly pieceLength: number
+  private readonly chunkLength: number
 
   private machine: Sessions
   private lastApplied = 0
   /** This leader's pending proposals, in log order. */
-  private taken: Proposal[] = []
-  private takenLength = 0
+  private proposalQueue: Proposal[] = []
+  private queuedLength = 0
   private readonly reads = new Set<WaitingRead>()
   /** Confirmed reads, keyed by the index they are waiting for. */
   private readonly readsAt = new Map<number, Set<WaitingRead>>()
@@ -132,7 +132,7 @@ export class KeyValueService {
     this.timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
     this.limits = options.limits ?? DEFAULT_LIMITS
     this.sessionLimits = options.sessionLimits
-    this.pieceLength = options.pieceLength ?? DEFAULT_CHUNK_LENGTH
+    this.chunkLength = options.pieceLength ?? DEFAULT_CHUNK_LENGTH
     this.machine = new Sessions(this.sessionLimits)
   }
 
@@ -150,7 +150,7 @@ export class KeyValueService {
     const { sessions, bytes: answerBytes } = this.machine.gauge()
     return {
       clients: this.clients,
-      entries: this.taken.length,
+      entries: this.proposalQueue.length,
       reads: this.reads.size,
       keys: this.machine.store.size,
       sessions,
@@ -184,18 +184,21 @@ export class KeyValueService {
       return () => {}
     }
     if (hasTimestamp) this.nextTimestampAt = elapsed + TIMESTAMP_INTERVAL_MS
-    const taken: Proposal = {
+    const proposal: Proposal = {
       index,
       entry,
       term,
       length: command.length,
       client: this.clientOf(onAnswer, () => {
-        this.answer(taken, unknown(`it was not committed within ${this.timeoutMs} ms`))
+        this.answer(
+          proposal,
+          unknown(`it was not committed within ${this.timeoutMs} ms`),
+        )
       }),
     }
-    this.taken.push(taken)
-    this.takenLength += command.length
-    return () => this.forgetClient(taken)
+    this.proposalQueue.push(proposal)
+    this.queuedLength += command.length
+    return () => this.forgetClient(proposal)
   }
 
   /**
@@ -247,7 +250,7 @@ export class KeyValueService {
   /** Implements `StateMachine.snapshot`. */
   snapshot(): Iterator<string> {
     const now = () => this.clock.now()
-    return this.machine.snapshot(this.pieceLength, now)[Symbol.iterator]()
+    return this.machine.snapshot(this.chunkLength, now)[Symbol.iterator]()
   }
 
   /** Implements `StateMachine.restore`: builds a new state alongside the current one. */
@@ -267,18 +270,19 @@ export class KeyValueService {
 
   /** The ConsensusModule's `apply` callback: applies a committed entry. */
   apply({ index, term, command }: AppliedEntry): void {
-    const taken = this.taken[0]?.index === index ? this.taken.shift() : undefined
+    const proposal =
+      this.proposalQueue[0]?.index === index ? this.proposalQueue.shift() : undefined
     // Compare terms as well as indexes, because another leader's entry may have replaced
     // ours.
-    const isOurs = taken?.term === term
-    const entry = isOurs ? taken.entry : toEntryOrNull(command)
+    const isOurs = proposal?.term === term
+    const entry = isOurs ? proposal.entry : toEntryOrNull(command)
     const result = entry && this.machine.apply(entry, index, term)
     this.lastApplied = index
     this.answerReadsAt(index)
-    if (!taken) return
-    this.takenLength -= taken.length
-    if (!isOurs) this.answer(taken, notDone('another entry was applied at its index'))
-    else if (result) this.answer(taken, { outcome: 'done', result })
+    if (!proposal) return
+    this.queuedLength -= proposal.length
+    if (!isOurs) this.answer(proposal, notDone('another entry was applied at its index'))
+    else if (result) this.answer(proposal, { outcome: 'done', result })
   }
 
   /**
@@ -301,10 +305,10 @@ export class KeyValueService {
       role === 'Dead'
         ? 'this server is shutting down'
         : 'this server is no longer the leader'
-    const proposals = this.taken
-    this.taken = []
-    this.takenLength = 0
-    for (const taken of proposals) this.answer(taken, unknown(reason))
+    const proposals = this.proposalQueue
+    this.proposalQueue = []
+    this.queuedLength = 0
+    for (const proposal of proposals) this.answer(proposal, unknown(reason))
   }
 
   /**
@@ -312,7 +316,9 @@ export class KeyValueService {
    */
   private hasRoomFor(command: Command): boolean {
     const { entries, length } = this.limits
-    return this.taken.length < entries && this.takenLength + command.length <= length
+    return (
+      this.proposalQueue.length < entries && this.queuedLength + command.length <= length
+    )
   }
 
   /** Why this server cannot serve a read right now, or null if it can. */
@@ -363,9 +369,9 @@ export class KeyValueService {
     return { onAnswer, timer: this.clock.setTimeout(onTimeout, this.timeoutMs) }
   }
 
-  private answer(taken: Proposal, answer: Answer): void {
-    const { client } = taken
-    this.forgetClient(taken)
+  private answer(proposal: Proposal, answer: Answer): void {
+    const { client } = proposal
+    this.forgetClient(proposal)
     client?.onAnswer(answer)
   }
 

@@ -14,11 +14,11 @@
  */
 import { Node, Yallist } from 'yallist'
 import {
-  faultOf as faultOfOperation,
   isRead,
   KeyValueStore,
   type Operation,
   type Result as StoreResult,
+  faultOf as validateOperation,
 } from './kv.ts'
 import {
   type Change,
@@ -78,7 +78,7 @@ export class Sessions {
   readonly store = new KeyValueStore()
   private readonly limits: SessionLimits
   /** Each client's node in the LRU list. */
-  private readonly places = new Map<number, Node<Session>>()
+  private readonly lruNodes = new Map<number, Node<Session>>()
   /**
    * The LRU list, with the most recently used session last. A Map kept in this order
    * would be rehashed constantly, and an iterator parked at its start would retain every
@@ -94,7 +94,7 @@ export class Sessions {
 
   /** Metrics: the number of sessions, and the size of their cached responses. */
   gauge(): { readonly sessions: number; readonly bytes: number } {
-    return { sessions: this.places.size, bytes: this.bytes }
+    return { sessions: this.lruNodes.size, bytes: this.bytes }
   }
 
   /**
@@ -105,7 +105,7 @@ export class Sessions {
   apply(entry: Entry, index: number, term: number): Result {
     this.advanceTime(term, entry.elapsed)
     this.expire()
-    const result = this.carryOut(entry, index)
+    const result = this.executeEntry(entry, index)
     this.evictOverLimit()
     return result
   }
@@ -138,26 +138,26 @@ export class Sessions {
     if ('time' in line) this.time = line.time
     else if ('pair' in line) this.store.restore(decodePair(line.pair), oldSessions.store)
     else if ('session' in line) {
-      this.keep({ ...line.session, answers: [] })
+      this.save({ ...line.session, answers: [] })
     } else {
       const [client, serial, result, print] = line.answer
       const session = this.sessionOf(client) as Session
       const answers = [...session.answers]
       // JSON has null in place of undefined.
       answers[serial - session.acknowledged - 1] = { result, print: print ?? undefined }
-      this.keep({ ...session, answers })
+      this.save({ ...session, answers })
     }
   }
 
-  private carryOut(entry: Entry, index: number): Result {
+  private executeEntry(entry: Entry, index: number): Result {
     if (entry.op === 'register') {
-      this.keep({ client: index, usedAt: this.time.now, acknowledged: 0, answers: [] })
+      this.save({ client: index, usedAt: this.time.now, acknowledged: 0, answers: [] })
       return { kind: 'registered', client: index }
     }
     if (entry.op === 'keep') {
       const found = this.sessionOf(entry.client)
       if (!found) return { kind: 'no session' }
-      this.keep({ ...found, usedAt: this.time.now })
+      this.save({ ...found, usedAt: this.time.now })
       return { kind: 'kept' }
     }
     if (!entry.session) return this.store.apply(entry, index)
@@ -182,7 +182,7 @@ export class Sessions {
         print: requestFingerprint,
       }
     }
-    this.keep({ client, usedAt: this.time.now, acknowledged, answers })
+    this.save({ client, usedAt: this.time.now, acknowledged, answers })
     const cached = answers[position]
     if (!cached) return { kind: 'too old' }
     const { result, print = requestFingerprint } = cached
@@ -190,18 +190,18 @@ export class Sessions {
   }
 
   private sessionOf(client: number): Session | undefined {
-    return this.places.get(client)?.value
+    return this.lruNodes.get(client)?.value
   }
 
   /** Stores a session and marks it as the most recently used. */
-  private keep(session: Session): void {
-    let node = this.places.get(session.client)
+  private save(session: Session): void {
+    let node = this.lruNodes.get(session.client)
     if (node) {
       this.bytes -= bytesOf(node.value)
       node.value = session
     } else {
       node = new Node(session)
-      this.places.set(session.client, node)
+      this.lruNodes.set(session.client, node)
     }
     this.lruList.pushNode(node)
     this.bytes += bytesOf(session)
@@ -230,14 +230,14 @@ export class Sessions {
    */
   private evictOverLimit(): void {
     const { sessions, bytes } = this.limits
-    while (this.places.size > sessions || this.bytes > bytes) {
+    while (this.lruNodes.size > sessions || this.bytes > bytes) {
       this.remove(this.lruList.head as Node<Session>)
     }
   }
 
   private remove(node: Node<Session>): void {
     this.lruList.removeNode(node)
-    this.places.delete(node.value.client)
+    this.lruNodes.delete(node.value.client)
     this.bytes -= bytesOf(node.value)
   }
 }
@@ -245,9 +245,9 @@ export class Sessions {
 /** Estimates two bytes per character, because an exact count would be slow. */
 function bytesOf({ answers }: Session): number {
   let bytes = 0
-  for (const kept of answers) {
-    if (!kept) continue
-    const value = kept.result.kind === 'changed' ? kept.result.previous : null
+  for (const cached of answers) {
+    if (!cached) continue
+    const value = cached.result.kind === 'changed' ? cached.result.previous : null
     bytes += RESPONSE_OVERHEAD_BYTES + 2 * (value?.length ?? 0)
   }
   return bytes
@@ -256,7 +256,7 @@ function bytesOf({ answers }: Session): number {
 /** Validates a request without looking at the state. @returns the error, or null. */
 export function faultOf(request: Request | Operation): string | null {
   if (request.op === 'register' || request.op === 'keep') return null
-  const problem = faultOfOperation(request)
+  const problem = validateOperation(request)
   if (problem || isRead(request) || !('session' in request) || !request.session)
     return problem
   const [, serial, acknowledged] = request.session

@@ -55,7 +55,7 @@ export interface Transport {
    * unreachable, and "unknown" if the connection broke before the response. The promise
    * never rejects, and it resolves soon after the signal is aborted.
    */
-  send(server: string, asked: Asked, options: SendOptions): Promise<Reply>
+  send(server: string, request: Asked, options: SendOptions): Promise<Reply>
   /** Asks a server for the addresses of all the servers it knows. */
   servers?(server: string): Promise<readonly string[]>
 }
@@ -168,7 +168,7 @@ class Session {
    * response, or until the caller aborts.
    */
   async begin(signal: AbortSignal): Promise<number> {
-    if (this.room > 0 || signal.aborted) return this.next()
+    if (this.freeSlots > 0 || signal.aborted) return this.next()
     return new Promise((resolve) => {
       const begin = () => {
         signal.removeEventListener('abort', begin)
@@ -183,7 +183,7 @@ class Session {
   end(serial: number): void {
     this.open.delete(serial)
     for (const begin of this.waiting) {
-      if (this.room <= 0) return
+      if (this.freeSlots <= 0) return
       begin()
     }
   }
@@ -200,7 +200,7 @@ class Session {
   }
 
   /** How many more operations may be in flight. */
-  private get room(): number {
+  private get freeSlots(): number {
     return WINDOW - (this.last - this.acknowledged)
   }
 
@@ -280,13 +280,13 @@ export class KeyValueClient {
 
   /** Keeps this client's session from expiring. */
   async keepAlive(options: CallOptions = {}): Promise<void> {
-    const asked = this.session
-    if (!asked) return
-    const { client } = await asked
+    const registration = this.session
+    if (!registration) return
+    const { client } = await registration
     const result = await this.within(options, (signal) =>
       this.send(() => ({ op: 'keep', client }), { signal, ...LINEARIZABLE }),
     )
-    if (result.kind === 'no session') this.forget(asked)
+    if (result.kind === 'no session') this.forget(registration)
   }
 
   /** Runs `work` with a signal that fires on timeout or when the caller aborts. */
@@ -329,11 +329,11 @@ export class KeyValueClient {
     for (;;) {
       const isFirst = this.session === null
       this.session ??= this.register(options)
-      const asked = this.session
+      const registration = this.session
       const session = isFirst
-        ? await asked
+        ? await registration
         : await raceWithAbort(
-            asked.catch(() => null),
+            registration.catch(() => null),
             options.signal,
           )
       // Another caller's registration failed, perhaps on a shorter deadline.
@@ -345,7 +345,7 @@ export class KeyValueClient {
         session.end(serial)
       })
       if (result.kind !== 'no session' && result.kind !== 'too old') return result
-      this.forget(asked)
+      this.forget(registration)
       // An earlier attempt may have executed, and the servers no longer remember it.
       if (attempts.unknown > 0) throw new UnknownOutcome('its session has expired')
     }
@@ -370,13 +370,13 @@ export class KeyValueClient {
   }
 
   private send(
-    ask: () => Asked,
+    buildRequest: () => Asked,
     options: SendOptions,
     attempts?: { unknown: number },
   ): Promise<Result> {
     const { transport } = this.options
-    const send: Ask<Result> = (server, own) =>
-      transport.send(server, ask(), { ...options, ...own })
+    const send: SendTo<Result> = (server, overrides) =>
+      transport.send(server, buildRequest(), { ...options, ...overrides })
     return this.attempt(send, options.signal, attempts, true)
   }
 
@@ -388,16 +388,16 @@ export class KeyValueClient {
    * @throws NotDone @throws UnknownOutcome
    */
   async attempt<T>(
-    ask: Ask<T>,
+    sendTo: SendTo<T>,
     signal: AbortSignal,
     attempts = { unknown: 0 },
     isIdempotent = false,
   ): Promise<T> {
     if (signal.aborted) throw new NotDone('it timed out before it was sent')
     // Every attempt counts as unknown until its reply says otherwise.
-    const counted: Ask<T> = (server, own) => {
+    const counted: SendTo<T> = (server, overrides) => {
       attempts.unknown += 1
-      return ask(server, own)
+      return sendTo(server, overrides)
     }
     const hedger = new Hedger(counted, this.options.clock, signal, isIdempotent)
     let backoffMs = MIN_BACKOFF_MS
@@ -413,7 +413,7 @@ export class KeyValueClient {
           return reply.result
         }
         const leader = reply.outcome === 'not done' ? reply.leader : null
-        if (leader === null) this.goOn(server)
+        if (leader === null) this.moveToBack(server)
         else this.follow(server, leader)
         if (signal.aborted || reply.isFinal) throw failureFor(reply, attempts.unknown)
         // Back off if servers redirect in a loop, each naming another as the leader.
@@ -441,7 +441,7 @@ export class KeyValueClient {
   }
 
   /** Moves a server that is unreachable or not the leader to the end of the list. */
-  private goOn(server: string): void {
+  private moveToBack(server: string): void {
     if (this.servers[0] === server) this.servers = [...this.servers.slice(1), server]
   }
 
@@ -484,7 +484,7 @@ export class KeyValueClient {
 }
 
 /** Sends one attempt of an operation to a server. */
-type Ask<T> = (
+type SendTo<T> = (
   server: string,
   options: Required<Pick<SendOptions, 'signal' | 'onProgress'>>,
 ) => Promise<Reply<T>>
@@ -495,7 +495,7 @@ type Ask<T> = (
  * try other servers, and the first result wins. This is called hedging.
  */
 class Hedger<T> {
-  private readonly ask: Ask<T>
+  private readonly sendTo: SendTo<T>
   private readonly clock: Clock
   private readonly deadline: AbortSignal
   private readonly isIdempotent: boolean
@@ -510,8 +510,13 @@ class Hedger<T> {
   private timer: unknown = null
 
   /** @param isIdempotent if false, `next` waits for each reply until the deadline. */
-  constructor(ask: Ask<T>, clock: Clock, deadline: AbortSignal, isIdempotent: boolean) {
-    this.ask = ask
+  constructor(
+    sendTo: SendTo<T>,
+    clock: Clock,
+    deadline: AbortSignal,
+    isIdempotent: boolean,
+  ) {
+    this.sendTo = sendTo
     this.clock = clock
     this.deadline = deadline
     this.isIdempotent = isIdempotent
@@ -561,7 +566,7 @@ class Hedger<T> {
       clock.clearTimeout(this.timer)
       this.timer = clock.setTimeout(() => this.wake?.(), HEDGE_AFTER_MS)
     }
-    const reply = this.ask(server, { signal, onProgress })
+    const reply = this.sendTo(server, { signal, onProgress })
     const onSettled = (isDone: boolean) => {
       this.open.delete(request)
       this.arrived[isDone ? 'unshift' : 'push']({ server, reply })

@@ -82,7 +82,7 @@ class MemorySnapshot implements SnapshotWriter, SnapshotReader {
   length = 0
   private readonly onEnd: (snapshot: MemorySnapshot) => void
   /** The chunks, keyed by their starting offset. */
-  private readonly pieces = new Map<number, string>()
+  private readonly chunks = new Map<number, string>()
 
   constructor(last: SnapshotPosition, onEnd: (snapshot: MemorySnapshot) => void) {
     this.last = last
@@ -91,7 +91,7 @@ class MemorySnapshot implements SnapshotWriter, SnapshotReader {
 
   write(chunk: string): void {
     orStorageError('cannot write the snapshot', () => assertEncodable(chunk))
-    this.pieces.set(this.length, chunk)
+    this.chunks.set(this.length, chunk)
     this.length += chunk.length
   }
 
@@ -100,14 +100,14 @@ class MemorySnapshot implements SnapshotWriter, SnapshotReader {
   }
 
   discard(): void {
-    this.pieces.clear()
+    this.chunks.clear()
   }
 
   read(offset: number): SnapshotPiece {
     let data = ''
     // Like FileStorage, never return part of a line.
     for (;;) {
-      const chunk = this.pieces.get(offset + data.length) ?? ''
+      const chunk = this.chunks.get(offset + data.length) ?? ''
       data += chunk
       if (chunk === '' || chunk.endsWith('\n')) break
     }

@@ -15,7 +15,7 @@ export const FORMAT = 2
 const FORMAT_1 = /^[0-9a-f]{8} \{/
 /** The unit that a disk writes atomically. */
 const SECTOR_BYTES = 512
-const PIECE_BYTES = 2 ** 20
+const BUFFER_BYTES = 2 ** 20
 
 export function format(record: object, offset: number, synced: number): string {
   const json = JSON.stringify(record)
@@ -48,7 +48,7 @@ const TRUNCATED_HEADER: RecordHeader = {
 export class RecordReader {
   readonly size: number
   private readonly fd: number
-  private piece = Buffer.alloc(0)
+  private buffer = Buffer.alloc(0)
   private bufferStart = 0
 
   constructor(fd: number) {
@@ -62,7 +62,7 @@ export class RecordReader {
     if (!header || header.end > this.size) return null
     this.fill(offset, header.end - offset)
     const start = offset - this.bufferStart
-    const line = this.piece.toString('utf8', start, header.end - this.bufferStart)
+    const line = this.buffer.toString('utf8', start, header.end - this.bufferStart)
     const isComplete = line.endsWith('\n')
     const text = line.slice(CHECKSUM_LENGTH + 1, -1)
     if (!isComplete || Number.parseInt(line, 16) !== checksum(text, offset)) return null
@@ -105,7 +105,7 @@ export class RecordReader {
   private headerAt(offset: number): RecordHeader | null {
     this.fill(offset, MAX_HEADER_LENGTH)
     const start = offset - this.bufferStart
-    const text = this.piece.toString('latin1', start, start + MAX_HEADER_LENGTH)
+    const text = this.buffer.toString('latin1', start, start + MAX_HEADER_LENGTH)
     const [header, length, synced] = HEADER_PATTERN.exec(text) ?? []
     if (header) {
       const end = offset + header.length + Number(length) + 1
@@ -121,9 +121,9 @@ export class RecordReader {
 
   /** The offset of the first byte at or after `offset` that matches the pattern. */
   private find(pattern: RegExp, offset: number): number {
-    for (let at = offset; at < this.size; at = this.bufferStart + this.piece.length) {
+    for (let at = offset; at < this.size; at = this.bufferStart + this.buffer.length) {
       this.fill(at, 1)
-      const found = this.piece.toString('latin1', at - this.bufferStart).search(pattern)
+      const found = this.buffer.toString('latin1', at - this.bufferStart).search(pattern)
       if (found !== -1) return at + found
     }
     return this.size
@@ -139,7 +139,7 @@ export class RecordReader {
 
   private byteAt(offset: number): number | undefined {
     this.fill(offset, 1)
-    return this.piece[offset - this.bufferStart]
+    return this.buffer[offset - this.bufferStart]
   }
 
   /**
@@ -148,15 +148,15 @@ export class RecordReader {
    */
   private fill(offset: number, length: number): void {
     const end = Math.min(offset + length, this.size)
-    if (end <= this.bufferStart + this.piece.length) return
-    const bytes = Math.min(Math.max(length, PIECE_BYTES), this.size - offset)
-    const piece = Buffer.allocUnsafe(bytes)
+    if (end <= this.bufferStart + this.buffer.length) return
+    const bytes = Math.min(Math.max(length, BUFFER_BYTES), this.size - offset)
+    const buffer = Buffer.allocUnsafe(bytes)
     for (let at = 0; at < bytes; ) {
-      const count = fs.readSync(this.fd, piece, at, bytes - at, offset + at)
+      const count = fs.readSync(this.fd, buffer, at, bytes - at, offset + at)
       if (count === 0) throw new Error(`it ends at byte ${offset + at}`)
       at += count
     }
-    this.piece = piece
+    this.buffer = buffer
     this.bufferStart = offset
   }
 }

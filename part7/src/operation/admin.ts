@@ -90,7 +90,7 @@ export class Admin {
     canRetry = true,
   ): Promise<MembershipView> {
     const waitingFor = new Set<string>()
-    const ask = async (server: string, { signal }: { signal: AbortSignal }) => {
+    const sendTo = async (server: string, { signal }: { signal: AbortSignal }) => {
       // A change may take long, but a read that has to be sent again is worth reporting.
       if (waitingFor.has(server) && request.method === 'GET')
         this.reportRetry(`${server} did not respond in time`)
@@ -104,7 +104,7 @@ export class Admin {
       if (!isRedirect) this.reportRetry(reply.reason)
       return reply
     }
-    return this.client.attempt(ask, this.options.signal, { unknown: 0 }, canRetry)
+    return this.client.attempt(sendTo, this.options.signal, { unknown: 0 }, canRetry)
   }
 
   private reportRetry(reason: string): void {

@@ -54,8 +54,8 @@ export function addBackupCommands(program: Command): void {
           throw new UsageError(`the cluster has no server ${id}; give its --address`)
         const { restore } = await import('./restore.ts')
         const folder = data ?? defaultDataDirectory(listed as Member)
-        const said = hasExplicitAddress ? listed : undefined
-        const restored = restore({ id, said, listed }, folder, file ?? null)
+        const explicit = hasExplicitAddress ? listed : undefined
+        const restored = restore({ id, said: explicit, listed }, folder, file ?? null)
         const { cluster, lastIndex } = restored
         printLine(
           options.json

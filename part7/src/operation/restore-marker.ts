@@ -54,9 +54,9 @@ export class RestoreMarker {
   /** @throws StartError */
   mustBeAbsent(): void {
     if (!this.isSet) return
-    const how = this.source === 'backup' ? 'with the backup file' : 'without a file'
+    const hint = this.source === 'backup' ? 'with the backup file' : 'without a file'
     throw new StartError(
-      `${this.directory} holds an unfinished restore; run restore again, ${how}`,
+      `${this.directory} holds an unfinished restore; run restore again, ${hint}`,
     )
   }
 }

@@ -190,8 +190,8 @@ function resolveAddress(
   { id, said, listed }: SeedServer,
   { members }: Configuration,
 ): Member {
-  const known = members.find((member) => member.id === id)
-  const own = said ?? (known ? fromRaftMember(known) : listed)
+  const logged = members.find((member) => member.id === id)
+  const own = said ?? (logged ? fromRaftMember(logged) : listed)
   if (own) return own
   throw new UsageError(`the cluster has no server ${id}; give its --address`)
 }
@@ -259,13 +259,13 @@ function deleteRemains(directory: string, marker: RestoreMarker): void {
     )
   }
   // That restore may still be running.
-  const held = lock(join(directory, LOG_FILE))
+  const lockHandle = lock(join(directory, LOG_FILE))
   try {
     for (const name of readdirSync(directory)) {
       const isData = name.startsWith(LOG_FILE) && !name.endsWith('.pid')
       if (isData) rmSync(join(directory, name))
     }
   } finally {
-    release(held)
+    release(lockHandle)
   }
 }

@@ -1,6 +1,7 @@
 /** Creates and applies diffs, and encodes them for links. */
 import { applyPatch, createTwoFilesPatch } from 'diff'
 import { pendingRenames, replaceIdentifiers } from 'tools/parts/renamed-identifiers'
+import { pendingWords, RAFT_WORDS, replaceWords } from 'tools/parts/renamed-words'
 import { LinkError } from '../sim/link.ts'
 import { applyIgnoringComments } from './code-patch.ts'
 
@@ -61,9 +62,15 @@ export function withDifference(before: string, difference: string): string {
 }
 
 function tryApplyDiff(before: string, difference: string): string | false {
+  // A word is outdated only if this part has its successor.
+  const words = pendingWords(difference, RAFT_WORDS).filter(([, to]) =>
+    before.includes(to),
+  )
+  const apply = (diff: string) =>
+    applyPatch(before, diff) || applyIgnoringComments(before, diff)
   try {
     const upgraded = replaceIdentifiers(difference, pendingRenames(difference))
-    return applyPatch(before, upgraded) || applyIgnoringComments(before, upgraded)
+    return apply(replaceWords(upgraded, words)) || apply(upgraded)
   } catch {
     return false
   }

@@ -1,7 +1,7 @@
 /**
  * Identifiers in the parts' sources that changed after a release. Old exercise folders and
  * playground links still use the old ones. An entry's names must be distinctive, because
- * they are replaced as whole words.
+ * they are replaced as whole words. For ordinary words, see renamed-words.ts.
  */
 export type IdentifierMap = ReadonlyMap<string, string>
 
@@ -33,6 +33,7 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     OnKey: 'KeyedOperation',
     PATIENCE: 'MAX_WAIT_TIMEOUTS',
     PIECES_IN_WINDOW: 'CHUNKS_PER_WINDOW',
+    PIECE_BYTES: 'BUFFER_BYTES',
     PIECE_MS: 'CHUNK_BUDGET_MS',
     PRIME: 'FNV_PRIME',
     Parcel: 'EncodedMessage',
@@ -57,6 +58,7 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     byUse: 'lruList',
     bytesFor: 'responseBytes',
     callsMade: 'rpcCount',
+    carryOut: 'executeEntry',
     carryOutOnce: 'executeOnce',
     checksumOf: 'chunkChecksum',
     clientFor: 'createClient',
