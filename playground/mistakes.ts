@@ -10,6 +10,7 @@ import type { FailingCase } from 'tools/explore/case'
 import { describeSchedule, describeScheduleSize } from 'tools/explore/describe'
 import { isPartSource } from 'tools/parts/find'
 import { applyBug, findGalleryBug, readGallery } from 'tools/parts/gallery-bugs'
+import { withoutDeprecated } from 'tools/parts/moved'
 import { explainPuzzle } from 'tools/puzzle/explanation'
 import { type Puzzle, readPuzzles } from 'tools/puzzle/puzzles'
 import { hintsFor, solutionForBug } from 'tools/puzzle/solution'
@@ -150,7 +151,8 @@ function puzzleModule(puzzles: readonly Puzzle[], number: number): string {
   const hints = hintsFor(riddle, bug)
   const explanation = explainPuzzle(bug, riddle)
   const run = shortestRunLink(bug.name) ?? readRuns()[bug.name]
-  const puzzle = { ...riddle, hints, explanation, run }
+  const text = withoutDeprecated(riddle.text)
+  const puzzle = { ...riddle, text, hints, explanation, run }
   return `export const puzzle = ${JSON.stringify(puzzle)}`
 }
 

@@ -6,7 +6,6 @@ import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
 import { renderFence } from './code-blocks.ts'
 import { addGeneratedLinks, type State } from './generated-links.ts'
 import { GeneratedPages } from './generated-pages.ts'
-import { addLineLinks, type Markdown } from './lines.ts'
 import { sharedFiles } from './shared-files.ts'
 import { DOCS, searchSections, sourcePageFor } from './source-pages.ts'
 import { withoutNode } from './without-node.ts'
@@ -80,7 +79,6 @@ export default defineConfig({
       md.core.ruler.push('generated-links', (state) => {
         addGeneratedLinks(state as unknown as State, generatedPages)
       })
-      addLineLinks(md as unknown as Markdown)
     },
   },
   themeConfig: {
@@ -178,7 +176,7 @@ function linkToSource({ tokens }: { tokens: Token[] }): void {
     if (token.type !== 'link_open') continue
     const href = token.attrGet('href') ?? ''
     const page = sourcePageFor(href)
-    const line = /#L\d+$/.exec(href)?.[0] ?? ''
+    const line = /#L\d+/.exec(href)?.[0] ?? ''
     if (page) token.attrSet('href', `/source/${page.slug}${line}`)
   }
 }

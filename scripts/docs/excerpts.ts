@@ -9,12 +9,13 @@
  *
  *     <!-- excerpt: part1/src/raft.ts#ConsensusModule from "votedFor:" to "votesReceived" -->
  *
- * `npm run excerpts` fills the blocks; with `--check` it changes nothing and fails if one
- * differs from the source. To refer to a test, put its name in single quotes.
+ * `npm run excerpts` fills the blocks, and puts a caption that links to the source below
+ * each. With `--check` it changes nothing and fails if one is out of date. To refer to a
+ * test, put its name in single quotes.
  */
 import { isUtf8 } from 'node:buffer'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
-import { join, relative } from 'node:path'
+import { dirname, join, posix, relative } from 'node:path'
 import { createProgram } from '../../tools/src/cli/command.ts'
 import { runMain } from '../../tools/src/cli/exit.ts'
 import { printLine } from '../../tools/src/cli/print.ts'
@@ -27,8 +28,8 @@ import {
 } from '../../tools/src/markdown/read.ts'
 import { findDefinitions } from '../../tools/src/source/definitions.ts'
 
-/** About as much as a reader can take in without scrolling. */
-const MAX_LINES = 15
+/** Enough for a whole method, and still readable without scrolling. */
+const MAX_LINES = 20
 
 /** A problem with an excerpt. The message is printed after its file and line. */
 export class ExcerptError extends Error {}
@@ -42,10 +43,24 @@ export interface FillResult {
   readonly problems: readonly string[]
 }
 
-/** Updates a chapter's code blocks from the source. */
+interface Excerpt {
+  readonly file: string
+  readonly symbol: string
+  readonly firstLine: number
+  readonly lines: readonly string[]
+}
+
+const CAPTION = /^ *<sub>\[.*\]\(.*#L\d+.*\)<\/sub>$/
+
+/**
+ * Updates a chapter's code blocks and their captions from the source.
+ *
+ * @param pathToRoot leads from the chapter's folder to the top of the repository.
+ */
 export function fillExcerpts(
   text: string,
   readSource: (file: string) => string,
+  pathToRoot = '..',
 ): FillResult {
   const lines = text.split('\n')
   const problems = findMarkerProblems(text)
@@ -54,13 +69,20 @@ export function fillExcerpts(
   for (const block of parseCodeBlocks(text).reverse()) {
     if (!block.marker.startsWith('excerpt:')) continue
     try {
-      const expected = excerptFor(block.marker, readSource)
-      if (expected.join('\n') === block.lines.join('\n')) continue
+      const excerpt = excerptFor(block.marker, readSource)
+      const start = block.firstLine - 1
+      const fence = start + block.lines.length
+      const hasCaption = lines[fence + 1] === '' && CAPTION.test(lines[fence + 2] ?? '')
+      const end = fence + (hasCaption ? 3 : 1)
+      const caption = captionFor(excerpt, pathToRoot)
+      const expected = [...excerpt.lines, lines[fence]?.trim(), '', caption].map(
+        (line) => (line ? block.indentation + line : ''),
+      )
+      if (expected.join('\n') === lines.slice(start, end).join('\n')) continue
       differences.unshift(
         `${block.firstLine}: differs from ${markerAddress(block.marker)}`,
       )
-      const indented = expected.map((line) => line && block.indentation + line)
-      lines.splice(block.firstLine - 1, block.lines.length, ...indented)
+      lines.splice(start, end - start, ...expected)
     } catch (error) {
       if (!(error instanceof ExcerptError)) throw error
       problems.unshift(`${block.firstLine - 2}: ${error.message}`)
@@ -103,7 +125,16 @@ function markerAddress(marker: string): string {
 const ADDRESS =
   /^(?<file>\S+?)#(?<symbol>'.+'|\S+?)(?: from "(?<from>.+?)")?(?: to "(?<to>.+?)")?$/
 
-function excerptFor(marker: string, readSource: (file: string) => string): string[] {
+/** Markdown, so that it shows on a code host as well as on the site. */
+function captionFor(
+  { file, symbol, firstLine, lines }: Excerpt,
+  pathToRoot: string,
+): string {
+  const href = `${posix.join(pathToRoot, file)}#L${firstLine}-L${firstLine + lines.length - 1}`
+  return `<sub>[\`${symbol}\` in ${file}](${href})</sub>`
+}
+
+function excerptFor(marker: string, readSource: (file: string) => string): Excerpt {
   const address = markerAddress(marker)
   const { file, symbol, from, to } = ADDRESS.exec(address)?.groups ?? {}
   if (!file || !symbol) {
@@ -111,8 +142,9 @@ function excerptFor(marker: string, readSource: (file: string) => string): strin
       `"${address}" is not an address of an excerpt like part1/src/messages.ts#Role`,
     )
   }
-  let lines = definitionLines(readSource(file), symbol, file)
-  if (from) lines = lines.slice(findUniqueLine(lines, from, address))
+  const definition = wholeDefinition(readSource(file), symbol, file)
+  const skipped = from ? findUniqueLine(definition.lines, from, address) : 0
+  let lines = definition.lines.slice(skipped)
   if (to) lines = lines.slice(0, findFirstLine(lines, to, address) + 1)
   if (lines.length > MAX_LINES) {
     throw new ExcerptError(
@@ -120,7 +152,12 @@ function excerptFor(marker: string, readSource: (file: string) => string): strin
         'show a part of it, with from "…" and to "…"',
     )
   }
-  return dedent(lines)
+  return {
+    file,
+    symbol,
+    firstLine: definition.firstLine + skipped,
+    lines: dedent(lines),
+  }
 }
 
 /** Finds the line that contains `text`, and rejects an ambiguous match. */
@@ -142,14 +179,20 @@ function findFirstLine(lines: readonly string[], text: string, address: string):
 }
 
 /** The lines that define `Name`, `Class.member` or a named test. */
-function definitionLines(source: string, symbol: string, file: string): string[] {
+function wholeDefinition(source: string, symbol: string, file: string): Excerpt {
   const found = findDefinitions(source, file).filter(({ name }) => name === symbol)
   const [match] = found
   if (!match || found.length > 1) {
     const count = match ? `${found.length} definitions of` : 'no'
     throw new ExcerptError(`${file} has ${count} ${symbol}`)
   }
-  return source.split('\n').slice(match.firstLine - 1, match.lastLine)
+  const { firstLine, lastLine } = match
+  return {
+    file,
+    symbol,
+    firstLine,
+    lines: source.split('\n').slice(firstLine - 1, lastLine),
+  }
 }
 
 function dedent(lines: readonly string[]): string[] {
@@ -178,7 +221,9 @@ export function main(root: string, isCheck: boolean): number {
 function fillFile(root: string, file: string): FillResult {
   const bytes = readFileSync(join(root, file))
   const text = bytes.toString('utf8')
-  if (isUtf8(bytes)) return fillExcerpts(text, (source) => readSource(root, source))
+  const pathToRoot = relative(dirname(file), '.')
+  if (isUtf8(bytes))
+    return fillExcerpts(text, (source) => readSource(root, source), pathToRoot)
   const line = text.slice(0, text.indexOf('\ufffd')).split('\n').length
   const problems = [`${line}: is not UTF-8; save the file in that encoding`]
   return { text, differences: [], problems }
