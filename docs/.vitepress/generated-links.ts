@@ -39,8 +39,8 @@ export function addGeneratedLinks(state: State, pages: GeneratedPages): void {
     const [start, end] = token.map
     const inBlock = examples.filter(({ line }) => start < line && line <= end)
     const links = inBlock.map((example, i) => {
-      const which = inBlock.length > 1 ? ` (${i + 1} of ${inBlock.length})` : ''
-      return linkParagraph(state, 'timeline-link', example.path, label(example) + which)
+      const suffix = inBlock.length > 1 ? ` (${i + 1} of ${inBlock.length})` : ''
+      return linkParagraph(state, 'timeline-link', example.path, label(example) + suffix)
     })
     return [token, ...links]
   })

@@ -18,13 +18,13 @@ const NO_TIMELINE = 'This test does not start a cluster, so it has no timeline.'
 
 export class GeneratedPages {
   /** Null in the dev server, which generates each page when it is first opened. */
-  private built: PageList | null = null
+  private pageList: PageList | null = null
   private building: Promise<void> | null = null
 
   /** Whether to link to a page. The dev server can't know yet, so it links to all. */
   has(path: string): boolean {
-    if (!this.built) return true
-    const page = this.built.pages.find((page) => page.path === path)
+    if (!this.pageList) return true
+    const page = this.pageList.pages.find((page) => page.path === path)
     return page !== undefined && existsSync(join(page.cached, 'index.html'))
   }
 
@@ -39,7 +39,7 @@ export class GeneratedPages {
       // Only the top-level pages wait, so the rest of the build runs in the meantime.
       transform: async (_code, id) => {
         if (!isBuild || dirname(id) !== DOCS || extname(id) !== '.md') return
-        this.built ??= listPages()
+        this.pageList ??= listPages()
         this.building ??= generate([])
         await this.building
       },
@@ -56,8 +56,8 @@ export class GeneratedPages {
   }
 
   copyTo(outDir: string): void {
-    if (!this.built) return
-    const { pages, assets } = this.built
+    if (!this.pageList) return
+    const { pages, assets } = this.pageList
     const linked = pages.filter(({ path }) => this.has(path))
     for (const { path, cached } of [...linked, { path: ASSETS_PATH, cached: assets }]) {
       // Created here, because a copy would inherit the cache's private permissions.

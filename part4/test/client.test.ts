@@ -19,23 +19,23 @@ import {
 import type { Operation, Result } from '../src/kv.ts'
 import { classifyRequestError, HttpTransport } from '../src/operation/transport.ts'
 
-interface Sent {
+interface SentRequest {
   readonly server: string
   readonly operation: Operation
   readonly options: SendOptions
   readonly atMs: number
 }
 
-type Script = (sent: Sent, count: number) => Reply | 'silence'
+type Script = (sent: SentRequest, count: number) => Reply | 'silence'
 
 /** Scripted servers that run in virtual time. */
 class ScriptedTransport implements Transport {
   readonly clock = new VirtualClock()
-  readonly sent: Sent[] = []
+  readonly sent: SentRequest[] = []
   readonly redirects: string[] = []
   readonly client: KeyValueClient
   private readonly script: Script
-  private readonly all: readonly string[]
+  private readonly allServers: readonly string[]
 
   constructor(
     script: Script,
@@ -43,7 +43,7 @@ class ScriptedTransport implements Transport {
     servers: readonly string[] = [],
   ) {
     this.script = script
-    this.all = servers
+    this.allServers = servers
     this.client = new KeyValueClient({
       servers: ['a', 'b', 'c'],
       transport: this,
@@ -67,23 +67,23 @@ class ScriptedTransport implements Transport {
   }
 
   async servers(): Promise<readonly string[]> {
-    return this.all
+    return this.allServers
   }
 
-  get asked(): string[] {
+  get contacted(): string[] {
     return this.sent.map(({ server }) => server)
   }
 
   /** Advances the clock until the call settles. */
-  async until<T>(call: Promise<T>): Promise<T> {
-    let isOver = false
-    const over = () => {
-      isOver = true
+  async runUntil<T>(call: Promise<T>): Promise<T> {
+    let isSettled = false
+    const onSettled = () => {
+      isSettled = true
     }
-    call.then(over, over)
-    for (let turns = 0; !isOver && turns < 10_000; turns += 1) {
+    call.then(onSettled, onSettled)
+    for (let turns = 0; !isSettled && turns < 10_000; turns += 1) {
       await turn()
-      if (!isOver) this.clock.advance(1)
+      if (!isSettled) this.clock.advance(1)
     }
     return call
   }
@@ -107,10 +107,10 @@ test('each call returns the result of its operation', async () => {
     delete: { kind: 'absent' },
     list: { kind: 'listed', pairs: [{ key: 'x', value: '1', version: 7 }] },
   }
-  const stage = new ScriptedTransport(({ operation }) =>
+  const fixture = new ScriptedTransport(({ operation }) =>
     done(results[operation.op] as Result),
   )
-  const { client } = stage
+  const { client } = fixture
   expect(await client.get('x')).toEqual({ value: '1', version: 7 })
   expect(await client.put('x', '2', { if: { version: 7 } })).toEqual({
     held: true,
@@ -126,7 +126,7 @@ test('each call returns the result of its operation', async () => {
   expect(await client.list('x', { limit: 2 })).toEqual([
     { key: 'x', value: '1', version: 7 },
   ])
-  expect(stage.sent.map(({ operation }) => operation)).toEqual([
+  expect(fixture.sent.map(({ operation }) => operation)).toEqual([
     { op: 'get', key: 'x' },
     { op: 'put', key: 'x', value: '2', if: { version: 7 } },
     { op: 'append', key: 'x', value: '2' },
@@ -141,33 +141,33 @@ test('getting a missing key returns null', async () => {
 })
 
 test('a client follows a redirect immediately and remembers the leader', async () => {
-  const stage = new ScriptedTransport(({ server }) =>
+  const fixture = new ScriptedTransport(({ server }) =>
     server === 'b' ? CHANGED : notDone('b'),
   )
-  await stage.until(stage.client.put('x', '1'))
-  await stage.until(stage.client.put('x', '2'))
-  expect(stage.asked).toEqual(['a', 'b', 'b'])
-  expect(stage.sent[1]?.atMs).toBe(0)
-  expect(stage.redirects).toEqual(['a → b'])
+  await fixture.runUntil(fixture.client.put('x', '1'))
+  await fixture.runUntil(fixture.client.put('x', '2'))
+  expect(fixture.contacted).toEqual(['a', 'b', 'b'])
+  expect(fixture.sent[1]?.atMs).toBe(0)
+  expect(fixture.redirects).toEqual(['a → b'])
 })
 
 test('a client tries the next server after a not-done response', async () => {
-  const stage = new ScriptedTransport(({ server }) =>
+  const fixture = new ScriptedTransport(({ server }) =>
     server === 'c' ? CHANGED : notDone(),
   )
-  await stage.until(stage.client.put('x', '1'))
-  await stage.until(stage.client.put('x', '2'))
-  expect(stage.asked).toEqual(['a', 'b', 'c', 'c'])
+  await fixture.runUntil(fixture.client.put('x', '1'))
+  await fixture.runUntil(fixture.client.put('x', '2'))
+  expect(fixture.contacted).toEqual(['a', 'b', 'c', 'c'])
 })
 
 test('a client backs off exponentially between attempts, up to half a second', async () => {
   const pausesWith = async (random: number) => {
-    const stage = new ScriptedTransport(() => notDone(), {
+    const fixture = new ScriptedTransport(() => notDone(), {
       random: () => random,
       timeoutMs: 4_000,
     })
-    await expect(stage.until(stage.client.put('x', '1'))).rejects.toThrow(NotDone)
-    const times = stage.sent.map(({ atMs }) => atMs)
+    await expect(fixture.runUntil(fixture.client.put('x', '1'))).rejects.toThrow(NotDone)
+    const times = fixture.sent.map(({ atMs }) => atMs)
     const gaps = times.slice(1).map((ms, i) => ms - (times[i] as number))
     // A client may try each of the three servers before it pauses.
     const pauses = gaps.filter((ms) => ms > 0)
@@ -188,124 +188,130 @@ test('a client backs off exponentially between attempts, up to half a second', a
 
 test('a redirect to a dead leader does not keep the client from trying other servers', async () => {
   const replies: Record<string, Reply> = { a: notDone('b'), b: notDone(), c: CHANGED }
-  const stage = new ScriptedTransport(({ server }) => replies[server] as Reply)
-  await stage.until(stage.client.put('x', '1'))
-  expect(stage.asked).toEqual(['a', 'b', 'c'])
+  const fixture = new ScriptedTransport(({ server }) => replies[server] as Reply)
+  await fixture.runUntil(fixture.client.put('x', '1'))
+  expect(fixture.contacted).toEqual(['a', 'b', 'c'])
 })
 
 test('a client backs off when two servers redirect to each other', async () => {
-  const stage = new ScriptedTransport(({ server }, count) => {
+  const fixture = new ScriptedTransport(({ server }, count) => {
     // Ends the loop of a client that never pauses, and so never reaches its deadline.
     if (count >= 200) return CHANGED
     return notDone(server === 'a' ? 'b' : 'a')
   })
-  const call = stage.client.put('x', '1', { timeoutMs: 1_000 })
-  const outcome = await stage.until(call).catch((error: Error) => error)
-  expect(stage.sent.length, 'requests in one second').toBeLessThan(200)
+  const call = fixture.client.put('x', '1', { timeoutMs: 1_000 })
+  const outcome = await fixture.runUntil(call).catch((error: Error) => error)
+  expect(fixture.sent.length, 'requests in one second').toBeLessThan(200)
   expect(outcome).toBeInstanceOf(NotDone)
-  expect(stage.clock.now(), 'it retries until the deadline').toBeGreaterThan(500)
+  expect(fixture.clock.now(), 'it retries until the deadline').toBeGreaterThan(500)
 })
 
 test('a write with an unknown outcome is not retried', async () => {
   for (const op of ['put', 'append', 'delete'] as const) {
-    const stage = new ScriptedTransport(() => UNKNOWN)
-    const call = op === 'delete' ? stage.client.delete('x') : stage.client[op]('x', '1')
-    await expect(stage.until(call)).rejects.toThrow(UnknownOutcome)
+    const fixture = new ScriptedTransport(() => UNKNOWN)
+    const call =
+      op === 'delete' ? fixture.client.delete('x') : fixture.client[op]('x', '1')
+    await expect(fixture.runUntil(call)).rejects.toThrow(UnknownOutcome)
     await expect(call).rejects.toThrow(wording('unknown: cut off'))
-    expect(stage.sent).toHaveLength(1)
+    expect(fixture.sent).toHaveLength(1)
   }
 })
 
 test('after an unknown outcome, the client tries a different server first', async () => {
-  const stage = new ScriptedTransport((_sent, count) =>
+  const fixture = new ScriptedTransport((_sent, count) =>
     count === 1 ? UNKNOWN : CHANGED,
   )
-  await expect(stage.client.put('x', '1')).rejects.toThrow(UnknownOutcome)
-  await stage.client.put('x', '2')
-  expect(stage.asked).toEqual(['a', 'b'])
+  await expect(fixture.client.put('x', '1')).rejects.toThrow(UnknownOutcome)
+  await fixture.client.put('x', '2')
+  expect(fixture.contacted).toEqual(['a', 'b'])
 })
 
 test('a read is retried whatever its outcome', async () => {
-  const stage = new ScriptedTransport((_sent, count) => (count < 4 ? UNKNOWN : FOUND))
-  expect(await stage.until(stage.client.get('x'))).toEqual({ value: '1', version: 7 })
-  expect(stage.asked).toEqual(['a', 'b', 'c', 'a'])
+  const fixture = new ScriptedTransport((_sent, count) => (count < 4 ? UNKNOWN : FOUND))
+  expect(await fixture.runUntil(fixture.client.get('x'))).toEqual({
+    value: '1',
+    version: 7,
+  })
+  expect(fixture.contacted).toEqual(['a', 'b', 'c', 'a'])
 })
 
 test('an invalid operation is not retried', async () => {
-  const refused: Reply = { ...notDone(), reason: 'too long', isFinal: true } as Reply
-  const stage = new ScriptedTransport(() => refused)
-  const call = stage.client.put('x', '1')
+  const rejection: Reply = { ...notDone(), reason: 'too long', isFinal: true } as Reply
+  const fixture = new ScriptedTransport(() => rejection)
+  const call = fixture.client.put('x', '1')
   await expect(call).rejects.toThrow(NotDone)
   await expect(call).rejects.toThrow(wording('not done: too long'))
-  expect(stage.sent).toHaveLength(1)
+  expect(fixture.sent).toHaveLength(1)
 })
 
 test('an append that would make a value too long is not done', async () => {
-  const stage = new ScriptedTransport(() => done({ kind: 'too long', bytes: 300_000 }))
-  await expect(stage.client.append('x', '1')).rejects.toThrow(NotDone)
-  expect(stage.sent).toHaveLength(1)
+  const fixture = new ScriptedTransport(() => done({ kind: 'too long', bytes: 300_000 }))
+  await expect(fixture.client.append('x', '1')).rejects.toThrow(NotDone)
+  expect(fixture.sent).toHaveLength(1)
 })
 
 test('at the deadline, a write still in flight is unknown', async () => {
-  const stage = new ScriptedTransport(() => 'silence', { timeoutMs: 100 })
-  await expect(stage.until(stage.client.put('x', '1'))).rejects.toThrow(UnknownOutcome)
-  expect(stage.clock.now()).toBeGreaterThanOrEqual(100)
-  expect(stage.clock.now()).toBeLessThan(120)
+  const fixture = new ScriptedTransport(() => 'silence', { timeoutMs: 100 })
+  await expect(fixture.runUntil(fixture.client.put('x', '1'))).rejects.toThrow(
+    UnknownOutcome,
+  )
+  expect(fixture.clock.now()).toBeGreaterThanOrEqual(100)
+  expect(fixture.clock.now()).toBeLessThan(120)
 })
 
 test('at the deadline, a write that no server accepted is not done', async () => {
-  const stage = new ScriptedTransport(() => notDone())
-  const call = stage.client.put('x', '1', { timeoutMs: 200 })
-  await expect(stage.until(call)).rejects.toThrow(NotDone)
+  const fixture = new ScriptedTransport(() => notDone())
+  const call = fixture.client.put('x', '1', { timeoutMs: 200 })
+  await expect(fixture.runUntil(call)).rejects.toThrow(NotDone)
   await expect(call).rejects.toThrow(wording('not done: not the leader'))
-  expect(stage.clock.now()).toBeLessThan(220)
-  for (const { atMs } of stage.sent) expect(atMs).toBeLessThan(200)
+  expect(fixture.clock.now()).toBeLessThan(220)
+  for (const { atMs } of fixture.sent) expect(atMs).toBeLessThan(200)
 })
 
 test('aborting a write in flight makes its outcome unknown', async () => {
-  const stage = new ScriptedTransport(() => 'silence')
-  const user = new AbortController()
-  const call = stage.client.put('x', '1', { signal: user.signal })
+  const fixture = new ScriptedTransport(() => 'silence')
+  const controller = new AbortController()
+  const call = fixture.client.put('x', '1', { signal: controller.signal })
   await turn()
-  user.abort()
-  await expect(stage.until(call)).rejects.toThrow(UnknownOutcome)
-  expect(stage.clock.now()).toBeLessThan(10)
+  controller.abort()
+  await expect(fixture.runUntil(call)).rejects.toThrow(UnknownOutcome)
+  expect(fixture.clock.now()).toBeLessThan(10)
 })
 
 test('aborting a read does not wait for another attempt', async () => {
-  const stage = new ScriptedTransport(() => 'silence')
-  const user = new AbortController()
-  const call = stage.client.get('x', { signal: user.signal })
+  const fixture = new ScriptedTransport(() => 'silence')
+  const controller = new AbortController()
+  const call = fixture.client.get('x', { signal: controller.signal })
   await turn()
-  user.abort()
-  await expect(stage.until(call)).rejects.toThrow(UnknownOutcome)
-  expect(stage.clock.now()).toBeLessThan(10)
+  controller.abort()
+  await expect(fixture.runUntil(call)).rejects.toThrow(UnknownOutcome)
+  expect(fixture.clock.now()).toBeLessThan(10)
 })
 
 test('an operation that is already aborted is never sent', async () => {
-  const stage = new ScriptedTransport(() => CHANGED)
-  const call = stage.client.put('x', '1', { signal: AbortSignal.abort() })
+  const fixture = new ScriptedTransport(() => CHANGED)
+  const call = fixture.client.put('x', '1', { signal: AbortSignal.abort() })
   await expect(call).rejects.toThrow(wording('abort'))
-  expect(stage.sent).toHaveLength(0)
+  expect(fixture.sent).toHaveLength(0)
 })
 
 test('a client that knows one address discovers the others', async () => {
-  const stage = new ScriptedTransport(
+  const fixture = new ScriptedTransport(
     ({ server }, count) => (server === 'a' && count > 1 ? notDone() : FOUND),
     { servers: ['a'] },
     ['a', 'b'],
   )
-  await stage.until(stage.client.get('x'))
+  await fixture.runUntil(fixture.client.get('x'))
   await turn()
-  await stage.until(stage.client.get('x'))
-  expect(stage.asked).toEqual(['a', 'a', 'b'])
+  await fixture.runUntil(fixture.client.get('x'))
+  expect(fixture.contacted).toEqual(['a', 'a', 'b'])
 })
 
 test('a stale read is sent with the stale option', async () => {
-  const stage = new ScriptedTransport(() => FOUND)
-  await stage.client.get('x', { stale: true })
-  await stage.client.get('x')
-  expect(stage.sent.map(({ options }) => options.stale)).toEqual([true, false])
+  const fixture = new ScriptedTransport(() => FOUND)
+  await fixture.client.get('x', { stale: true })
+  await fixture.client.get('x')
+  expect(fixture.sent.map(({ options }) => options.stale)).toEqual([true, false])
 })
 
 test('only a failure to connect proves that nothing was sent', () => {
@@ -342,11 +348,11 @@ async function sendOverHttp(server: HttpServer, operation: Operation): Promise<R
 }
 
 test('a client leaves no timer behind', async () => {
-  const stage = new ScriptedTransport((_sent, count) =>
+  const fixture = new ScriptedTransport((_sent, count) =>
     count === 1 ? notDone() : CHANGED,
   )
-  await stage.until(stage.client.put('x', '1'))
-  expect(stage.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
+  await fixture.runUntil(fixture.client.put('x', '1'))
+  expect(fixture.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
 test('a client requires at least one server address', () => {

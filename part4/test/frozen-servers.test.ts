@@ -35,15 +35,18 @@ const redirectTo = (leader: string): Reply => ({
 })
 
 /** Scripted servers that run in virtual time. */
-class Stage implements Transport {
+class ScriptedTransport implements Transport {
   readonly clock = new VirtualClock()
   readonly client: KeyValueClient
-  readonly asked: string[] = []
+  readonly contacted: string[] = []
   /** The number of requests that are neither answered nor canceled. */
-  open = 0
-  private readonly script: (server: string, stage: Stage) => Behavior
+  openRequests = 0
+  private readonly script: (server: string, fixture: ScriptedTransport) => Behavior
 
-  constructor(script: Stage['script'], options: Partial<ClientOptions> = {}) {
+  constructor(
+    script: ScriptedTransport['script'],
+    options: Partial<ClientOptions> = {},
+  ) {
     this.script = script
     this.client = new KeyValueClient({
       servers: ['a', 'b', 'c'],
@@ -57,16 +60,16 @@ class Stage implements Transport {
   send(server: string, { op }: { op: string }, options: SendOptions): Promise<Reply> {
     const { clock } = this
     const { signal, onProgress } = options
-    this.asked.push(server)
+    this.contacted.push(server)
     const { reply, afterMs = 0, streamsForMs = 0 } = this.script(server, this)
-    this.open += 1
+    this.openRequests += 1
     return new Promise((resolve) => {
       const timers: unknown[] = []
-      const end = (last: Reply) => {
+      const end = (finalReply: Reply) => {
         for (const timer of timers) clock.clearTimeout(timer)
         signal.removeEventListener('abort', cancel)
-        this.open -= 1
-        resolve(last)
+        this.openRequests -= 1
+        resolve(finalReply)
       }
       const cancel = () => end({ outcome: 'unknown', reason: `${op} was canceled` })
       signal.addEventListener('abort', cancel)
@@ -84,7 +87,7 @@ class Stage implements Transport {
       .then((outcome) => ({ outcome, atMs: this.clock.now() }))
     do await turn()
     while (this.clock.step(Number.POSITIVE_INFINITY))
-    expect(this.open, 'requests left open').toBe(0)
+    expect(this.openRequests, 'requests left open').toBe(0)
     expect(this.clock.now(), 'the last timer').toBe((await settled).atMs)
     return settled
   }
@@ -93,16 +96,18 @@ class Stage implements Transport {
 const VALUE = { value: '1', version: 7 }
 
 test('a read moves on from a frozen server, and the next one avoids it', async () => {
-  const stage = new Stage((server) => (server === 'a' ? FROZEN : { reply: FOUND }))
-  const { outcome, atMs } = await stage.run(stage.client.get('x'))
+  const fixture = new ScriptedTransport((server) =>
+    server === 'a' ? FROZEN : { reply: FOUND },
+  )
+  const { outcome, atMs } = await fixture.run(fixture.client.get('x'))
   expect(outcome).toEqual(VALUE)
   expect(atMs).toBeLessThan(1_100)
-  await stage.run(stage.client.get('x'))
-  expect(stage.asked).toEqual(['a', 'b', 'b'])
+  await fixture.run(fixture.client.get('x'))
+  expect(fixture.contacted).toEqual(['a', 'b', 'b'])
 })
 
 test('redirects to two frozen servers of five cost no further waiting', async () => {
-  const stage = new Stage(
+  const fixture = new ScriptedTransport(
     (server, { clock }) => {
       if (server === 'a' || server === 'b') return FROZEN
       if (clock.now() < 2_300) return { reply: redirectTo('a') }
@@ -110,10 +115,10 @@ test('redirects to two frozen servers of five cost no further waiting', async ()
     },
     { servers: ['a', 'b', 'c', 'd', 'e'] },
   )
-  const { outcome, atMs } = await stage.run(stage.client.get('x'))
+  const { outcome, atMs } = await fixture.run(fixture.client.get('x'))
   expect(outcome).toEqual(VALUE)
   expect(atMs).toBeLessThan(3_000)
-  expect(stage.asked.filter((server) => server === 'a')).toHaveLength(1)
+  expect(fixture.contacted.filter((server) => server === 'a')).toHaveLength(1)
 })
 
 test.each([
@@ -124,75 +129,83 @@ test.each([
 ])(
   'a slow leader can use all the time there is: %o',
   async ({ afterMs, ...options }) => {
-    const stage = new Stage(
+    const fixture = new ScriptedTransport(
       (server) =>
         server === 'a' ? { reply: FOUND, afterMs } : { reply: redirectTo('a') },
       options,
     )
-    expect(await stage.run(stage.client.get('x'))).toEqual({
+    expect(await fixture.run(fixture.client.get('x'))).toEqual({
       outcome: VALUE,
       atMs: afterMs,
     })
-    expect(stage.asked.filter((server) => server === 'a').length).toBeLessThan(4)
+    expect(fixture.contacted.filter((server) => server === 'a').length).toBeLessThan(4)
   },
 )
 
 test('a late redirect is followed, and a late result reveals the leader', async () => {
-  const stage = new Stage(
+  const fixture = new ScriptedTransport(
     (server) => ({ reply: server === 'e' ? FOUND : redirectTo('e'), afterMs: 2_500 }),
     { servers: ['a', 'b', 'c', 'd'] },
   )
-  const { outcome, atMs } = await stage.run(stage.client.get('x'))
+  const { outcome, atMs } = await fixture.run(fixture.client.get('x'))
   expect(outcome).toEqual(VALUE)
   expect(atMs).toBe(5_000)
-  stage.asked.length = 0
-  await stage.run(stage.client.get('x'))
-  expect(stage.asked[0]).toBe('e')
+  fixture.contacted.length = 0
+  await fixture.run(fixture.client.get('x'))
+  expect(fixture.contacted[0]).toBe('e')
 })
 
 test('a lost request is sent to the same server again', async () => {
-  const stage = new Stage(
-    (_, { asked }) => (asked.length === 1 ? FROZEN : { reply: FOUND }),
+  const fixture = new ScriptedTransport(
+    (_, { contacted }) => (contacted.length === 1 ? FROZEN : { reply: FOUND }),
     {
       servers: ['a'],
     },
   )
-  expect((await stage.run(stage.client.get('x'))).outcome).toEqual(VALUE)
+  expect((await fixture.run(fixture.client.get('x'))).outcome).toEqual(VALUE)
 })
 
 test('a long response that keeps arriving is requested only once', async () => {
-  const stage = new Stage(() => ({ reply: FOUND, afterMs: 8_000, streamsForMs: 8_000 }))
-  expect((await stage.run(stage.client.get('x'))).outcome).toEqual(VALUE)
-  expect(stage.asked).toEqual(['a'])
+  const fixture = new ScriptedTransport(() => ({
+    reply: FOUND,
+    afterMs: 8_000,
+    streamsForMs: 8_000,
+  }))
+  expect((await fixture.run(fixture.client.get('x'))).outcome).toEqual(VALUE)
+  expect(fixture.contacted).toEqual(['a'])
 })
 
 test('a read moves on from a server that freezes in mid-response', async () => {
-  const stage = new Stage((server) =>
+  const fixture = new ScriptedTransport((server) =>
     server === 'a' ? { ...FROZEN, streamsForMs: 2_000 } : { reply: FOUND },
   )
-  const { outcome, atMs } = await stage.run(stage.client.get('x'))
+  const { outcome, atMs } = await fixture.run(fixture.client.get('x'))
   expect(outcome).toEqual(VALUE)
   expect(atMs).toBeLessThan(3_100)
 })
 
 test('an error thrown by the transport reaches the caller', async () => {
   const send = () => Promise.reject(new RangeError('not Unicode'))
-  const stage = new Stage(() => FROZEN, { transport: { send } })
-  expect((await stage.run(stage.client.get('x'))).outcome).toBeInstanceOf(RangeError)
+  const fixture = new ScriptedTransport(() => FROZEN, { transport: { send } })
+  expect((await fixture.run(fixture.client.get('x'))).outcome).toBeInstanceOf(RangeError)
 })
 
 test('a write to a frozen server is unknown, and is never sent again', async () => {
-  const stage = new Stage((server) => (server === 'a' ? FROZEN : { reply: FOUND }))
-  const { outcome, atMs } = await stage.run(stage.client.put('x', '1'))
+  const fixture = new ScriptedTransport((server) =>
+    server === 'a' ? FROZEN : { reply: FOUND },
+  )
+  const { outcome, atMs } = await fixture.run(fixture.client.put('x', '1'))
   expect(outcome).toBeInstanceOf(UnknownOutcome)
   expect(atMs).toBe(10_000)
-  expect(stage.asked).toEqual(['a'])
+  expect(fixture.contacted).toEqual(['a'])
 })
 
 test('a write that a slow server rejects is not done', async () => {
   const reply = { ...redirectTo('b'), leader: null, isFinal: true } as const
-  const stage = new Stage(() => ({ reply, afterMs: 2_000 }))
-  expect((await stage.run(stage.client.put('x', '1'))).outcome).toBeInstanceOf(NotDone)
+  const fixture = new ScriptedTransport(() => ({ reply, afterMs: 2_000 }))
+  expect((await fixture.run(fixture.client.put('x', '1'))).outcome).toBeInstanceOf(
+    NotDone,
+  )
 })
 
 scenario('a client is answered while a minority stays frozen', 5, async (h) => {

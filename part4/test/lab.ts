@@ -78,33 +78,33 @@ export class KeyValueNode {
 
   serve(
     { operation, stale }: KeyValueRequest,
-    answer: (reply: Answer | { readonly outcome: 'refused'; reason: string }) => void,
+    respond: (reply: Answer | { readonly outcome: 'refused'; reason: string }) => void,
   ): void {
     const problem = faultOf(operation)
-    if (problem) answer({ outcome: 'refused', reason: problem })
+    if (problem) respond({ outcome: 'refused', reason: problem })
     else if (stale && isRead(operation)) {
-      answer({ outcome: 'done', result: this.service.readStale(operation) })
-    } else this.request(operation, answer)
+      respond({ outcome: 'done', result: this.service.readStale(operation) })
+    } else this.request(operation, respond)
   }
 
   /** Tracks the request's log entry, so the simulator can check a "not done" reply. */
-  private request(operation: Operation, answer: (reply: Answer) => void): void {
+  private request(operation: Operation, respond: (reply: Answer) => void): void {
     const { lastLogIndex } = this.consensus.report()
     let index = 0
     let term = 0
-    let isDenied = false
+    let isNotDone = false
     this.waiting += 1
     this.service.request(operation, (reply) => {
       this.waiting -= 1
-      isDenied = reply.outcome === 'not done'
-      if (isDenied && index > 0) this.denied(index, term)
-      answer(reply)
+      isNotDone = reply.outcome === 'not done'
+      if (isNotDone && index > 0) this.denied(index, term)
+      respond(reply)
     })
     const after = this.consensus.report()
     if (after.lastLogIndex === lastLogIndex) return
     index = after.lastLogIndex
     term = after.term
-    if (isDenied) this.denied(index, term)
+    if (isNotDone) this.denied(index, term)
   }
 
   /** Returns null for the plain commands that the Raft tests submit. */

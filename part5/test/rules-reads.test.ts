@@ -70,13 +70,13 @@ function startRead({ server }: { server: ConsensusModule }): number[] {
 /** A leader with no requests in flight. */
 function idleLeaderOf(size: number, options: ServerOptions = {}) {
   const leader = leaderOf(size, options)
-  const answerAll = (reply: Partial<AppendEntriesReply> = {}) => {
+  const replyAll = (reply: Partial<AppendEntriesReply> = {}) => {
     for (const { reply: send } of leader.appends.splice(0)) {
       send({ term: 1, success: true, ...reply })
     }
   }
-  answerAll()
-  return { ...leader, answerAll }
+  replyAll()
+  return { ...leader, answerAll: replyAll }
 }
 
 test('a read waits for a majority to acknowledge a later heartbeat (thesis, 6.4)', () => {
@@ -98,18 +98,19 @@ test('a rejected AppendEntries still confirms leadership (thesis, 6.4)', () => {
   const leader = idleLeaderOf(3)
   const indexes = startRead(leader)
   leader.clock.advance(0)
-  const refusal = { success: false, conflictTerm: 0, conflictIndex: 1 }
-  leader.answerAll(refusal)
+  const rejection = { success: false, conflictTerm: 0, conflictIndex: 1 }
+  leader.answerAll(rejection)
   expect(indexes).toEqual([leader.last])
 })
 
 test('an isolated leader queues a bounded number of reads', () => {
   const leader = idleLeaderOf(3)
-  let answers = 0
-  for (let i = 0; i < 100_001; i += 1) leader.server.readIndex(() => (answers += 1))
+  let confirmedCount = 0
+  for (let i = 0; i < 100_001; i += 1)
+    leader.server.readIndex(() => (confirmedCount += 1))
   leader.clock.advance(0)
   leader.answerAll()
-  expect(answers).toBe(100_000)
+  expect(confirmedCount).toBe(100_000)
 })
 
 test('a heartbeat sent before a read does not confirm it (thesis, 6.4)', () => {
@@ -144,8 +145,8 @@ test('a duplicated reply counts once toward a read (thesis, 6.4)', () => {
   const leader = idleLeaderOf(5)
   const indexes = startRead(leader)
   leader.clock.advance(0)
-  const [answer] = leader.appends
-  for (let i = 0; i < 4; i += 1) answer?.reply({ term: 1, success: true })
+  const [request] = leader.appends
+  for (let i = 0; i < 4; i += 1) request?.reply({ term: 1, success: true })
   expect(indexes).toEqual([])
 })
 
@@ -179,19 +180,19 @@ test('a reelected leader ignores reads and replies from its earlier term', () =>
 
 test('reads that arrive during a round share the next one (thesis, 6.4)', () => {
   const leader = idleLeaderOf(3)
-  const { clock, appends, last, answerAll } = leader
+  const { clock, appends, last, answerAll: replyAll } = leader
   const first = startRead(leader)
   clock.advance(0)
   expect(appends).toHaveLength(2)
   const others = [startRead(leader), startRead(leader), startRead(leader)]
   clock.advance(0)
   expect(appends).toHaveLength(2)
-  answerAll()
+  replyAll()
   expect(first).toEqual([last])
   expect(others).toEqual([[], [], []])
   clock.advance(0)
   expect(appends).toHaveLength(2)
-  answerAll()
+  replyAll()
   expect(others).toEqual([[last], [last], [last]])
   // With no reads waiting, no new round starts.
   clock.advance(0)
@@ -209,27 +210,27 @@ test('reads that arrive in one turn share one round', () => {
 
 test('a read whose round is lost is confirmed by a heartbeat', () => {
   const leader = idleLeaderOf(3)
-  const { clock, appends, last, answerAll } = leader
+  const { clock, appends, last, answerAll: replyAll } = leader
   const indexes = startRead(leader)
   clock.advance(0)
   appends.length = 0
   clock.advance(HEARTBEAT_MS)
-  answerAll()
+  replyAll()
   expect(indexes).toEqual([last])
 })
 
 test('the read index is the commit index when the read arrived (thesis, 6.4)', () => {
   const leader = idleLeaderOf(3)
-  const { server, clock, last, answerAll } = leader
+  const { server, clock, last, answerAll: replyAll } = leader
   server.submit('x')
   clock.advance(0)
-  answerAll()
+  replyAll()
   expect(server.commitIndex).toBe(last + 1)
   server.submit('y')
   const indexes = startRead(leader)
   clock.advance(0)
   server.submit('z')
-  answerAll()
+  replyAll()
   expect(indexes).toEqual([last + 1])
 })
 
@@ -257,11 +258,11 @@ test('a cluster of one confirms its reads by itself', () => {
 
 test('a read writes nothing to the log or the disk', () => {
   const leader = idleLeaderOf(3)
-  const { server, clock, storage, last, answerAll } = leader
+  const { server, clock, storage, last, answerAll: replyAll } = leader
   const sync = vi.spyOn(storage, 'sync')
   const indexes = startRead(leader)
   clock.advance(0)
-  answerAll()
+  replyAll()
   expect(indexes).toEqual([last])
   expect(server.log).toHaveLength(last)
   expect(sync).not.toHaveBeenCalled()
@@ -280,30 +281,30 @@ test('a follower asks the leader for a read index (thesis, 6.4)', () => {
 })
 
 test('only a leader answers a ReadIndex request, and only after confirming it', () => {
-  const answers: ReadIndexReply[] = []
+  const replies: ReadIndexReply[] = []
   const follower = oneServerOf(3)
   follower.server.appendEntries(heartbeat(1, 1))
-  follower.server.onReadIndex({ term: 1 }, (reply) => answers.push(reply))
+  follower.server.onReadIndex({ term: 1 }, (reply) => replies.push(reply))
   expect(follower.reads).toEqual([])
 
   const leader = idleLeaderOf(3)
-  leader.server.onReadIndex({ term: 1 }, (reply) => answers.push(reply))
+  leader.server.onReadIndex({ term: 1 }, (reply) => replies.push(reply))
   leader.clock.advance(0)
-  expect(answers).toEqual([])
+  expect(replies).toEqual([])
   leader.answerAll()
-  expect(answers).toEqual([{ index: leader.last }])
+  expect(replies).toEqual([{ index: leader.last }])
 
   // The sender may know of a later term.
-  leader.server.onReadIndex({ term: 2 }, (reply) => answers.push(reply))
+  leader.server.onReadIndex({ term: 2 }, (reply) => replies.push(reply))
   leader.clock.advance(0)
   expect(leader.server.report()).toMatchObject({ role: 'Follower', term: 2 })
-  expect(answers).toHaveLength(1)
+  expect(replies).toHaveLength(1)
 
   const stopped = oneServerOf(3)
   stopped.server.stop()
-  stopped.server.onReadIndex({ term: 9 }, (reply) => answers.push(reply))
+  stopped.server.onReadIndex({ term: 9 }, (reply) => replies.push(reply))
   expect(stopped.server.report().term).toBe(0)
-  expect(answers).toHaveLength(1)
+  expect(replies).toHaveLength(1)
 })
 
 const LEASE = { lease: true }
@@ -352,12 +353,12 @@ test('with leases, a server ignores vote requests right after it starts (4.2.3)'
 })
 
 test('with leases, a leader with a quorum ignores vote requests', () => {
-  const { server, clock, answerAll } = idleLeaderOf(3, LEASE)
+  const { server, clock, answerAll: replyAll } = idleLeaderOf(3, LEASE)
   // The acknowledged heartbeat was sent at the current clock time.
   clock.advance(TIMEOUT_MS - 1)
   expect(server.requestVote(vote(2, 1))).toBeNull()
   expect(server.report()).toMatchObject({ role: 'Leader', term: 1 })
-  answerAll()
+  replyAll()
   clock.advance(TIMEOUT_MS)
   // Nobody has replied since, so the others may have elected a new leader.
   expect(server.requestVote(vote(2, 1))).toMatchObject({ term: 2 })
@@ -442,8 +443,8 @@ test('with leases, a short election timeout does not shorten the promise (6.4.1)
 
 test('with leases, a short election timeout is delayed but stays random (6.4.1)', () => {
   if (predatesFixedPromise()) return
-  const waits = [0, 0.5].map((luck) => {
-    const options = { ...LEASE, ...SHORT_TIMEOUT, random: () => luck }
+  const waits = [0, 0.5].map((fraction) => {
+    const options = { ...LEASE, ...SHORT_TIMEOUT, random: () => fraction }
     const { server, clock } = oneServerOf(3, new MemoryStorage(), options)
     return timeOut(server, clock, TIMEOUT_MS + 20)
   })

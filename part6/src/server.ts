@@ -257,12 +257,15 @@ export class Server {
     }
   }
 
-  private onReply(link: PeerConnection, { id, bytes, refusal }: EncodedMessage): void {
+  private onReply(
+    link: PeerConnection,
+    { id, bytes, refusal: rejection }: EncodedMessage,
+  ): void {
     const request = link.pending.get(id)
     if (!request) return
     link.pending.delete(id)
     const { method, from, to } = request.rpc
-    const reply = refusal || decodeMessage(method, 'response', bytes)
+    const reply = rejection || decodeMessage(method, 'response', bytes)
     if (typeof reply === 'string') {
       const text = `${method} to ${to} failed: ${reply}`
       this.consensus.trace('drop', text, { rpc: request.rpc, reason: reply })

@@ -20,7 +20,7 @@ const RELAXED_TIMING: HarnessOptions =
     : {}
 
 /** Checks after `ms` of virtual time, or in real time polls until `check` passes. */
-async function within(h: Harness, ms: number, check: () => void): Promise<void> {
+async function checkWithin(h: Harness, ms: number, check: () => void): Promise<void> {
   if (isVirtual(h)) await h.sleepMs(ms)
   else await vi.waitFor(check, { timeout: REAL_TIME_MS, interval: 1 })
   check()
@@ -53,8 +53,8 @@ function largestMessageBytes(messages: readonly AppendEntriesArgs[]): number {
 }
 
 /** Submits all the commands in one turn of the event loop. */
-function submitMany(h: Harness, id: number, count: number, name: string): void {
-  for (let i = 1; i <= count; i += 1) h.consensus(id).submit(`${name}-${i}`)
+function submitMany(h: Harness, id: number, count: number, prefix: string): void {
+  for (let i = 1; i <= count; i += 1) h.consensus(id).submit(`${prefix}-${i}`)
 }
 
 /** Reconnecting can trigger an election, so this also commits a new command. */
@@ -67,7 +67,7 @@ async function reconnectAndCatchUp(
   const leader = await h.checkSingleLeader()
   h.submitToServer(leader.id, 'the last')
   // Long enough for a leader that retries only with its heartbeats.
-  await within(h, 3 * HEARTBEATS_MS, () => {
+  await checkWithin(h, 3 * HEARTBEATS_MS, () => {
     expect(h.report(id).lastApplied).toBeGreaterThanOrEqual(lastIndex + 1)
   })
 }
@@ -79,7 +79,7 @@ scenario(
     const { id } = await h.checkSingleLeader()
     for (const command of [1, 2, 3, 4, 5]) {
       h.submitToServer(id, command)
-      await within(h, ROUND_TRIP_MS, () => {
+      await checkWithin(h, ROUND_TRIP_MS, () => {
         expect(h.commandsOf(id).at(-1)).toBe(`${command}`)
       })
     }
@@ -100,7 +100,7 @@ scenario(
     const { lastLogIndex: last } = h.report(id)
     writeHookCalls.clear()
     submitMany(h, id, 1_000, 'command')
-    await within(h, ROUND_TRIP_MS, () => {
+    await checkWithin(h, ROUND_TRIP_MS, () => {
       expect(h.report(id).commitIndex).toBe(last + 1_000)
     })
     if (!isVirtual(h)) return
@@ -134,7 +134,7 @@ for (const { count, tags } of [
       submitMany(h, old.id, count, 'lost')
       const next = await h.checkSingleLeader()
       submitMany(h, next.id, count, 'kept')
-      await within(h, HEARTBEATS_MS, () => h.checkCommittedN(`kept-${count}`, 2))
+      await checkWithin(h, HEARTBEATS_MS, () => h.checkCommittedN(`kept-${count}`, 2))
       // Force an election, so that the leader must backtrack from the end of a long log.
       await h.crashPeer(next.id)
       await h.restartPeer(next.id)
@@ -161,7 +161,7 @@ scenario(
     h.pausePeer(slow)
     for (let i = 1; i <= 50; i += 1) {
       h.submitToServer(id, i)
-      await within(h, ROUND_TRIP_MS, () => {
+      await checkWithin(h, ROUND_TRIP_MS, () => {
         expect(h.commandsOf(id).at(-1)).toBe(`${i}`)
       })
     }
@@ -171,7 +171,7 @@ scenario(
     // follower's election timer expired meanwhile, there is an election first.
     const next = await h.checkSingleLeader()
     h.submitToServer(next.id, 51)
-    await within(h, HEARTBEATS_MS, () => h.checkCommittedN(51, 3))
+    await checkWithin(h, HEARTBEATS_MS, () => h.checkCommittedN(51, 3))
     if (isVirtual(h)) expect(batchSizes(messages).length).toBeLessThanOrEqual(4)
   },
   RELAXED_TIMING,
@@ -183,13 +183,15 @@ scenario(
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
-    const behind = (id + 1) % 3
-    h.disconnectPeer(behind)
+    const lagging = (id + 1) % 3
+    h.disconnectPeer(lagging)
     const last = h.report(id).lastLogIndex + 2_500
     submitMany(h, id, 2_500, 'x'.repeat(2_000))
-    await within(h, HEARTBEATS_MS, () => expect(h.report(id).commitIndex).toBe(last))
-    const messages = watchMessagesTo(h, behind)
-    await reconnectAndCatchUp(h, behind, last)
+    await checkWithin(h, HEARTBEATS_MS, () =>
+      expect(h.report(id).commitIndex).toBe(last),
+    )
+    const messages = watchMessagesTo(h, lagging)
+    await reconnectAndCatchUp(h, lagging, last)
     expect(largestMessageBytes(messages)).toBeLessThan(GRPC_LIMIT)
     // Five million characters at about a million per message, plus any no-op entries.
     if (isVirtual(h)) expect(batchSizes(messages).length).toBeLessThanOrEqual(10)
@@ -207,14 +209,14 @@ for (const [kind, letter] of Object.entries({
     3,
     async (h) => {
       const { id } = await h.checkSingleLeader()
-      const behind = (id + 1) % 3
-      h.disconnectPeer(behind)
+      const lagging = (id + 1) % 3
+      h.disconnectPeer(lagging)
       const longest = letter.repeat(1_000_000 / letter.length)
       for (const command of ['1', longest, '2', '3', longest, longest, '4']) {
         h.submitToServer(id, command)
       }
-      const messages = watchMessagesTo(h, behind)
-      await reconnectAndCatchUp(h, behind, 7)
+      const messages = watchMessagesTo(h, lagging)
+      await reconnectAndCatchUp(h, lagging, 7)
       expect(largestMessageBytes(messages)).toBeLessThan(GRPC_LIMIT)
     },
     RELAXED_TIMING,

@@ -167,23 +167,33 @@ scenario('concurrent appends execute once on an unreliable network', 3, async (h
 
 scenario('appends execute once across repeated leader crashes', 5, async (h) => {
   const clients = Array.from({ length: 3 }, () => h.client())
-  let isOver = false
-  const work = Promise.all(clients.map((client) => appendWhile(client, () => !isOver)))
+  let isStopped = false
+  const work = Promise.all(
+    clients.map((client) => appendWhile(client, () => !isStopped)),
+  )
   const waitForAppends = () => {
-    const rows = h.history().length
-    return waitUntil(h, 'more appends complete', () => h.history().length > rows + 12)
+    const rowsBefore = h.history().length
+    return waitUntil(
+      h,
+      'more appends complete',
+      () => h.history().length > rowsBefore + 12,
+    )
   }
   await waitForAppends()
   for (let round = 0; round < 4; round += 1) {
     const { id, term } = await waitForLeader(h)
-    const failed = failedAttempts(clients)
+    const failedBefore = failedAttempts(clients)
     await h.crashPeer(id)
     await waitForLeader(h, term)
     await h.restartPeer(id)
-    await waitUntil(h, 'an append is retried', () => failedAttempts(clients) > failed)
+    await waitUntil(
+      h,
+      'an append is retried',
+      () => failedAttempts(clients) > failedBefore,
+    )
     await waitForAppends()
   }
-  isOver = true
+  isStopped = true
   await expectEachOnce(h, await work)
 })
 
@@ -449,9 +459,9 @@ test('a lease read can be stale if clocks drift beyond the bound', async () => {
   await reader.get('x')
   h.cause({ kind: 'clock', server: id, rate: 0.1 })
   isolateFromPeers(h, id)
-  const elected = () => others(h, id).find((other) => h.report(other).isLeader)
-  while (elected() === undefined) await h.sleepMs(1)
-  await h.client({ servers: [`${elected()}`] }).put('x', 'new')
+  const newLeaderId = () => others(h, id).find((other) => h.report(other).isLeader)
+  while (newLeaderId() === undefined) await h.sleepMs(1)
+  await h.client({ servers: [`${newLeaderId()}`] }).put('x', 'new')
   // The old leader’s clock is so slow that its lease outlasts even a split vote.
   expect(await reader.get('x')).toMatchObject({ value: 'old' })
   await expect(h.shutdown()).rejects.toThrow('Linearizability')
@@ -462,12 +472,12 @@ scenario(
   3,
   async (h) => {
     const { id, term } = await h.checkSingleLeader()
-    const [cutOffFollower] = others(h, id) as [number]
-    const writer = h.client({ servers: [`${cutOffFollower}`] })
+    const [partitioned] = others(h, id) as [number]
+    const writer = h.client({ servers: [`${partitioned}`] })
     const reader = h.client({ servers: [`${id}`] })
     await writer.put('x', 'old')
-    h.cutLink(id, cutOffFollower)
-    h.cutLink(cutOffFollower, id)
+    h.cutLink(id, partitioned)
+    h.cutLink(partitioned, id)
     // It keeps timing out, but the third server still hears the leader.
     for (let i = 0; i < 30; i += 1) {
       const put = writer.put('x', `${i}`)
@@ -475,7 +485,7 @@ scenario(
       await reader.get('x')
       await put
     }
-    expect(h.report(cutOffFollower).leaderId).toBeNull()
+    expect(h.report(partitioned).leaderId).toBeNull()
     expect(h.report(id)).toMatchObject({ isLeader: true, term })
   },
   LEASE,

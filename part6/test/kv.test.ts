@@ -150,10 +150,10 @@ test('a list is sorted by code unit after any inserts and deletes', () => {
   const prefixes = fc.string({ unit, maxLength: 2 })
   const limits = fc.integer({ min: 1, max: 100 })
   fc.assert(
-    fc.property(changes, prefixes, limits, (all, prefix, limit) => {
+    fc.property(changes, prefixes, limits, (writes, prefix, limit) => {
       const store = new KeyValueStore()
       const keys = new Set<string>()
-      for (const [i, { op, key }] of all.entries()) {
+      for (const [i, { op, key }] of writes.entries()) {
         store.apply(op === 'put' ? put(key, '') : { op: 'delete', key }, i + 1)
         if (op === 'put') keys.add(key)
         else keys.delete(key)
@@ -169,15 +169,15 @@ test('a list is sorted by code unit after any inserts and deletes', () => {
 })
 
 test('an append that would make a value too long changes nothing', () => {
-  const almost = 'x'.repeat(MAX_VALUE_BYTES - 1)
+  const almostFull = 'x'.repeat(MAX_VALUE_BYTES - 1)
   const append = (value: string): Operation => ({ op: 'append', key: 'x', value })
-  expect(run(put('x', almost), append('y')).last).toMatchObject({ kind: 'changed' })
+  expect(run(put('x', almostFull), append('y')).last).toMatchObject({ kind: 'changed' })
   // One character, two bytes.
-  const { store, last } = run(put('x', almost), append('ä'))
+  const { store, last } = run(put('x', almostFull), append('ä'))
   expect(last).toEqual({ kind: 'too long', bytes: MAX_VALUE_BYTES + 1 })
-  expect(store.apply({ op: 'get', key: 'x' }, 3)).toMatchObject({ value: almost })
+  expect(store.apply({ op: 'get', key: 'x' }, 3)).toMatchObject({ value: almostFull })
   // The limit also applies across many short appends.
-  const many = run(put('x', almost), append('y'), append('z'))
+  const many = run(put('x', almostFull), append('y'), append('z'))
   expect(many.last).toEqual({ kind: 'too long', bytes: MAX_VALUE_BYTES + 1 })
 })
 
@@ -199,9 +199,9 @@ test('UTF-8 lengths are counted exactly', () => {
     fc.property(text, (value) => {
       const bytes = Buffer.byteLength(value)
       // Pad the value to exactly the limit.
-      const rest = 'x'.repeat(MAX_VALUE_BYTES - bytes)
-      expect(faultOf(put('x', value + rest))).toBeNull()
-      expect(faultOf(put('x', `${value + rest}x`))).toMatch(wording('value too long'))
+      const padding = 'x'.repeat(MAX_VALUE_BYTES - bytes)
+      expect(faultOf(put('x', value + padding))).toBeNull()
+      expect(faultOf(put('x', `${value + padding}x`))).toMatch(wording('value too long'))
     }),
     seeded(50),
   )

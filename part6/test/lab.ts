@@ -1,6 +1,7 @@
 /**
  * The adapter between this part and the simulator, which knows nothing else about it.
  */
+
 import type {
   AppliedEntry,
   ClientEnvironment,
@@ -9,6 +10,7 @@ import type {
   ServerDependencies,
   ServerView,
 } from 'tools/simulator'
+import { DEFINITIONS } from 'tools/testlog/invariants'
 import type { Asked, Consistency } from '../src/client.ts'
 import type { Read } from '../src/kv.ts'
 import type {
@@ -131,45 +133,45 @@ export class KeyValueNode {
 
   serve(
     { asked, consistency }: KeyValueRequest,
-    answer: (reply: Answer | { readonly outcome: 'refused'; reason: string }) => void,
+    respond: (reply: Answer | { readonly outcome: 'refused'; reason: string }) => void,
   ): void {
     const problem = faultOf(asked)
-    if (problem) answer({ outcome: 'refused', reason: problem })
-    else if (asked.op !== 'get' && asked.op !== 'list') this.request(asked, answer)
-    else if (consistency !== 'stale') this.read(asked, consistency, answer)
-    else answer({ outcome: 'done', result: this.service.readStale(asked).result })
+    if (problem) respond({ outcome: 'refused', reason: problem })
+    else if (asked.op !== 'get' && asked.op !== 'list') this.request(asked, respond)
+    else if (consistency !== 'stale') this.read(asked, consistency, respond)
+    else respond({ outcome: 'done', result: this.service.readStale(asked).result })
   }
 
   private read(
     operation: Read,
     consistency: 'linearizable' | 'follower',
-    answer: (reply: Answer) => void,
+    respond: (reply: Answer) => void,
   ): void {
     this.waiting += 1
     this.service.read(operation, consistency, (reply) => {
       this.waiting -= 1
-      answer(reply)
+      respond(reply)
     })
   }
 
   /** Tracks the request's log entry, so the simulator can check a "not done" reply. */
-  private request(request: Request, answer: (reply: Answer) => void): void {
+  private request(request: Request, respond: (reply: Answer) => void): void {
     const { lastLogIndex } = this.consensus.report()
     let index = 0
     let term = 0
-    let isDenied = false
+    let isNotDone = false
     this.waiting += 1
     this.service.request(request, (reply) => {
       this.waiting -= 1
-      isDenied = reply.outcome === 'not done'
-      if (isDenied && index > 0) this.denied(index, term)
-      answer(reply)
+      isNotDone = reply.outcome === 'not done'
+      if (isNotDone && index > 0) this.denied(index, term)
+      respond(reply)
     })
     const after = this.consensus.report()
     if (after.lastLogIndex === lastLogIndex) return
     index = after.lastLogIndex
     term = after.term
-    if (isDenied) this.denied(index, term)
+    if (isNotDone) this.denied(index, term)
   }
 
   private apply(entry: AppliedEntry): void {
@@ -248,26 +250,26 @@ class NodeView implements ServerView {
 }
 
 /** An operation is identified by client ID and sequence number, not by log index. */
-const carriedOutOnce: Invariant = {
+const executedOnce: Invariant = {
   name: 'Carried Out Once',
-  text: 'an operation with a sequence number executes once, however often it is retried',
+  text: DEFINITIONS['Carried Out Once'],
   section: '8; thesis 6.3',
   ofLogs: true,
   watch() {
     /** The log index at which each operation was executed. */
-    const known = new Map<string, number>()
+    const executedAt = new Map<string, number>()
     return {
       applied({ id, now }, index, { command }) {
         const request = typeof command === 'string' ? parseRequest(command) : null
         if (!request || !('value' in request) || !request.session) return
         // A key's version is the index of the entry that last changed it.
         if ((now as NodeView).versionOf(request.key) !== index) return
-        const [client, serial] = request.session
-        const first = known.get(`${client}:${serial}`) ?? index
-        known.set(`${client}:${serial}`, first)
+        const [client, sequence] = request.session
+        const first = executedAt.get(`${client}:${sequence}`) ?? index
+        executedAt.set(`${client}:${sequence}`, first)
         if (first === index) return
         return (
-          `server ${id} executed operation ${serial} of client ${client} ` +
+          `server ${id} executed operation ${sequence} of client ${client} ` +
           `at entry ${index}, but it was already executed at entry ${first}`
         )
       },
@@ -310,7 +312,7 @@ export const part: Part<KeyValueNode> = {
   view: (server) => new NodeView(server),
   submit: (server, command) => server.consensus.submit(command),
   takeSnapshot: (server) => server.consensus.takeSnapshot(),
-  rules: [carriedOutOnce],
+  rules: [executedOnce],
   clients: {
     rpcs: {
       Get: 'serve',

@@ -179,14 +179,14 @@ scenario('committed entries survive rolling crashes and restarts', 5, async (h) 
 
 scenario('an entry survives if one of its two replicas restarts', 3, async (h) => {
   const { id: leader } = await h.checkSingleLeader()
-  const [follower, behind] = others(h, leader) as [number, number]
+  const [follower, lagging] = others(h, leader) as [number, number]
   await commit(h, 101, 3)
 
-  h.disconnectPeer(behind)
+  h.disconnectPeer(lagging)
   await commit(h, 102, 2)
   await h.crashPeer(leader)
   await h.crashPeer(follower)
-  h.reconnectPeer(behind)
+  h.reconnectPeer(lagging)
   await h.restartPeer(leader)
   await commit(h, 103, 2)
 
@@ -256,13 +256,13 @@ for (const victim of ['leader', 'follower'] as const) {
   const name = `a ${victim} loses nothing when power fails at any point in a write`
   scenario(name, 3, (h) => tryEveryCrashPoint(h, victim, power), {
     network: 'simulated',
-    onWrite: power.instant,
+    onWrite: power.onCrashPoint,
   })
 
   // Real files are slow, so this runs with a single seed.
   const fileTestName = `the log file of a ${victim} keeps acknowledged writes across power failures`
   test(fileTestName, { timeout: REAL_DISK_MS }, async () => {
-    await withFiles(power.instant, async (openStorage) => {
+    await withFiles(power.onCrashPoint, async (openStorage) => {
       const h = await Harness.create(3, { network: 'simulated', openStorage })
       await tryEveryCrashPoint(h, victim, power)
     })
@@ -276,14 +276,14 @@ function powerSupply() {
   let victim: number | null = null
   let crashPointsLeft = 0
   return {
-    failAt(instant: number, id: number): void {
+    failAt(crashPoint: number, id: number): void {
       victim = id
-      crashPointsLeft = instant
+      crashPointsLeft = crashPoint
     },
-    hold(): void {
+    disarm(): void {
       victim = null
     },
-    instant(id: number): void {
+    onCrashPoint(id: number): void {
       if (id !== victim) return
       crashPointsLeft -= 1
       if (crashPointsLeft === 0) throw new PowerFailure()
@@ -300,56 +300,58 @@ async function tryEveryCrashPoint(
   victim: 'leader' | 'follower',
   power: PowerSupply,
 ): Promise<void> {
-  let failed = true
-  for (let instant = 1; failed; instant += 1) {
+  let crashed = true
+  for (let crashPoint = 1; crashed; crashPoint += 1) {
     const { id: leader } = await h.checkSingleLeader()
-    power.failAt(instant, victim === 'leader' ? leader : (leader + 1) % 3)
-    h.submitToServer(leader, `a ${instant}`)
-    failed = await runAndRestartCrashed(h, 20)
+    power.failAt(crashPoint, victim === 'leader' ? leader : (leader + 1) % 3)
+    h.submitToServer(leader, `a ${crashPoint}`)
+    crashed = await runAndRestartCrashed(h, 20)
     h.disconnectPeer(leader)
-    h.submitToServer(leader, `lost ${instant}`)
-    failed = (await runAndRestartCrashed(h, ELECTION_MS)) || failed
-    submitToLeaders(h, instant)
-    failed = (await runAndRestartCrashed(h, 20)) || failed
+    h.submitToServer(leader, `lost ${crashPoint}`)
+    crashed = (await runAndRestartCrashed(h, ELECTION_MS)) || crashed
+    submitToLeaders(h, crashPoint)
+    crashed = (await runAndRestartCrashed(h, 20)) || crashed
     h.reconnectPeer(leader)
-    failed = (await runAndRestartCrashed(h, ELECTION_MS)) || failed
-    if (instant === 1) expect(failed, 'the power failed').toBe(true)
-    expect(instant).toBeLessThan(300)
+    crashed = (await runAndRestartCrashed(h, ELECTION_MS)) || crashed
+    if (crashPoint === 1) expect(crashed, 'the power failed').toBe(true)
+    expect(crashPoint).toBeLessThan(300)
   }
-  power.hold()
+  power.disarm()
   await expectAgreement(h)
 }
 
 /** Advances time, restarting crashed servers at once. @returns whether any crashed. */
 async function runAndRestartCrashed(h: Harness, ms: number): Promise<boolean> {
-  let failed = false
+  let crashed = false
   for (let waited = 0; waited < ms; waited += 5) {
     await h.sleepMs(5)
     for (const id of h.ids.filter((id) => !h.isAlive(id))) {
       await h.restartPeer(id)
-      failed = true
+      crashed = true
     }
   }
-  return failed
+  return crashed
 }
 
 /** Runs `body` with real files in place of the simulated disks. */
 async function withFiles(
-  instant: (id: number) => void,
+  onCrashPoint: (id: number) => void,
   body: (openStorage: (id: number) => Storage) => Promise<void>,
 ): Promise<void> {
   // Prefer a RAM disk if there is one, because fsync is slow on a real disk.
-  const inMemory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
-  const directory = mkdtempSync(join(inMemory, 'raft-'))
+  const tempRoot = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
+  const directory = mkdtempSync(join(tempRoot, 'raft-'))
   const files = new Map<number, FileStorage>()
   const openStorage = (id: number) => {
     files.get(id)?.close()
-    const file = new TornWriteStorage(join(directory, `${id}.log`), () => instant(id))
+    const file = new TornWriteStorage(join(directory, `${id}.log`), () =>
+      onCrashPoint(id),
+    )
     files.set(id, file)
     return withWriteHooks(
       file,
-      () => instant(id),
-      () => instant(id),
+      () => onCrashPoint(id),
+      () => onCrashPoint(id),
     )
   }
   try {

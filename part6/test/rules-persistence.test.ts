@@ -159,9 +159,9 @@ test('a leader syncs the entries that a snapshot covers before taking it (10.2.1
   const { server, clock, appends, storage, last } = leaderOf(3)
   appends.length = 0
   server.submit('x')
-  const answer = () => {
+  const replyWhenSent = () => {
     const sent = appends.filter(({ args }) => args.entries.length > 0)
-    if (sent.length === 0) return clock.setTimeout(answer, 0)
+    if (sent.length === 0) return clock.setTimeout(replyWhenSent, 0)
     for (const { reply } of sent) reply({ term: 1, success: true })
     // The followers have committed the entry, but the leader hasn't synced it yet.
     server.takeSnapshot()
@@ -169,7 +169,7 @@ test('a leader syncs the entries that a snapshot covers before taking it (10.2.1
     return null
   }
   let persisted: LogEntry | undefined
-  answer()
+  replyWhenSent()
   clock.advance(0)
   expect(server.lastApplied).toBe(last + 1)
   expect(persisted).toEqual({ command: 'x', term: 1 })

@@ -37,7 +37,7 @@ function startServer(storage: MemoryStorage, minSnapshotLength = 0) {
   const clock = new VirtualClock()
   const votes: Sent<RequestVoteArgs, RequestVoteReply>[] = []
   const appends: Sent<AppendEntriesArgs, AppendEntriesReply>[] = []
-  const pieces: Sent<InstallSnapshotArgs, InstallSnapshotReply>[] = []
+  const chunks: Sent<InstallSnapshotArgs, InstallSnapshotReply>[] = []
   let state: string[] = []
   const applied: number[] = []
   const server = new ConsensusModule({
@@ -47,7 +47,7 @@ function startServer(storage: MemoryStorage, minSnapshotLength = 0) {
       requestVote: (args, reply) => votes.push({ to, args, reply }),
       appendEntries: (args, reply) => appends.push({ to, args, reply }),
       readIndex() {},
-      installSnapshot: (args, reply) => pieces.push({ to, args, reply }),
+      installSnapshot: (args, reply) => chunks.push({ to, args, reply }),
     })),
     clock,
     random: () => 0,
@@ -78,7 +78,7 @@ function startServer(storage: MemoryStorage, minSnapshotLength = 0) {
     storage,
     votes,
     appends,
-    pieces,
+    chunks,
     applied,
     state: () => state.join(''),
   }
@@ -228,12 +228,12 @@ test('an empty log hints at the index after the snapshot (5.3)', () => {
 
 test('a voter with an empty log compares against its snapshot (5.4.1)', () => {
   const { server } = serverAfterSnapshot()
-  const ask = (term: number, lastLogIndex: number, lastLogTerm: number) =>
+  const grantsVote = (term: number, lastLogIndex: number, lastLogTerm: number) =>
     server.requestVote({ term, candidateId: 1, lastLogIndex, lastLogTerm })?.voteGranted
-  expect(ask(4, 9, 1)).toBe(false)
-  expect(ask(5, 4, 2)).toBe(false)
-  expect(ask(6, 5, 2)).toBe(true)
-  expect(ask(7, 1, 3)).toBe(true)
+  expect(grantsVote(4, 9, 1)).toBe(false)
+  expect(grantsVote(5, 4, 2)).toBe(false)
+  expect(grantsVote(6, 5, 2)).toBe(true)
+  expect(grantsVote(7, 1, 3)).toBe(true)
 })
 
 test('a candidate with an empty log sends the last index and term of its snapshot', () => {
@@ -274,31 +274,31 @@ function leaderAfterRejection(conflictTerm: number, conflictIndex: number) {
 }
 
 test('a follower whose log reaches the end of the snapshot gets only entries', () => {
-  const { appends, pieces } = leaderAfterRejection(0, 6)
+  const { appends, chunks } = leaderAfterRejection(0, 6)
   expect(appends.at(-1)?.args).toMatchObject({ prevLogIndex: 5, prevLogTerm: 2 })
   expect(appends.at(-1)?.args.entries).toHaveLength(2)
-  expect(pieces).toEqual([])
+  expect(chunks).toEqual([])
 })
 
 test('a follower that lacks the last entry of the snapshot gets the snapshot', () => {
-  const { server, appends, pieces } = leaderAfterRejection(0, 5)
+  const { server, appends, chunks } = leaderAfterRejection(0, 5)
   expect(appends).toEqual([])
-  const [first] = pieces
+  const [first] = chunks
   expect(first?.args).toEqual({ ...chunk(4, SNAPSHOT, 0, 'five\n', false), leaderId: 0 })
   first?.reply({ term: 4, installed: false, received: 5 })
-  expect(pieces[1]?.args).toMatchObject({ offset: 5, data: 'entries\n', done: true })
+  expect(chunks[1]?.args).toMatchObject({ offset: 5, data: 'entries\n', done: true })
   expect(server.nextIndex.get(1)).toBe(6)
 })
 
 test('a conflict in the last term of the snapshot is retried at its last index (5.3)', () => {
-  const { appends, pieces } = leaderAfterRejection(2, 3)
+  const { appends, chunks } = leaderAfterRejection(2, 3)
   expect(appends.at(-1)?.args).toMatchObject({ prevLogIndex: 5, prevLogTerm: 2 })
-  expect(pieces).toEqual([])
+  expect(chunks).toEqual([])
 })
 
 test('a conflict in an earlier term requires the snapshot', () => {
-  const { pieces } = leaderAfterRejection(1, 2)
-  expect(pieces[0]?.args).toMatchObject({ lastIncludedIndex: 5, lastIncludedTerm: 2 })
+  const { chunks } = leaderAfterRejection(1, 2)
+  expect(chunks[0]?.args).toMatchObject({ lastIncludedIndex: 5, lastIncludedTerm: 2 })
 })
 
 test('heartbeats use prevLogIndex 0 while a snapshot is in flight', () => {
@@ -309,68 +309,68 @@ test('heartbeats use prevLogIndex 0 while a snapshot is in flight', () => {
 })
 
 test('replication resumes after the snapshot is installed', () => {
-  const { server, appends, pieces } = leaderAfterRejection(0, 1)
-  pieces[0]?.reply({ term: 4, installed: true, received: 0 })
+  const { server, appends, chunks } = leaderAfterRejection(0, 1)
+  chunks[0]?.reply({ term: 4, installed: true, received: 0 })
   expect(server.matchIndex.get(1)).toBe(5)
   expect(appends.at(-1)?.args).toMatchObject({ prevLogIndex: 5, prevLogTerm: 2 })
 })
 
 test('the next chunk starts at the offset the follower reports, even if already sent', () => {
-  const { pieces } = leaderAfterRejection(0, 1)
+  const { chunks } = leaderAfterRejection(0, 1)
   for (const received of [5, 0, 5]) {
-    pieces.at(-1)?.reply({ term: 4, installed: false, received })
-    expect(pieces.at(-1)?.args.offset).toBe(received)
+    chunks.at(-1)?.reply({ term: 4, installed: false, received })
+    expect(chunks.at(-1)?.args.offset).toBe(received)
   }
-  expect(pieces).toHaveLength(4)
+  expect(chunks).toHaveLength(4)
 })
 
 test('a snapshot transfer finishes even if the leader takes a newer snapshot', () => {
-  const { server, clock, pieces, entriesToOther } = leaderAfterRejection(0, 1)
+  const { server, clock, chunks, entriesToOther } = leaderAfterRejection(0, 1)
   // The other follower's reply commits the entries and triggers a new snapshot.
   entriesToOther?.reply({ term: 4, success: true })
   clock.advance(SNAPSHOT_MS)
   expect(server.report()).toMatchObject({ snapshotIndex: 7, firstLogIndex: 8 })
-  pieces[0]?.reply({ term: 4, installed: false, received: 5 })
-  expect(pieces[1]?.args).toMatchObject({ lastIncludedIndex: 5, data: 'entries\n' })
+  chunks[0]?.reply({ term: 4, installed: false, received: 5 })
+  expect(chunks[1]?.args).toMatchObject({ lastIncludedIndex: 5, data: 'entries\n' })
   // The entries after it have been compacted, so the newer snapshot goes next.
-  pieces[1]?.reply({ term: 4, installed: true, received: 0 })
+  chunks[1]?.reply({ term: 4, installed: true, received: 0 })
   expect(server.matchIndex.get(1)).toBe(5)
-  expect(pieces[2]?.args).toMatchObject({ lastIncludedIndex: 7, offset: 0 })
+  expect(chunks[2]?.args).toMatchObject({ lastIncludedIndex: 7, offset: 0 })
 })
 
 test('a late or duplicated reply to a chunk sends nothing', () => {
-  const { pieces, appends } = leaderAfterRejection(0, 1)
-  const lost = { term: 4, installed: false, received: 0 }
-  pieces[0]?.reply(lost)
-  pieces[0]?.reply(lost)
-  pieces[0]?.reply({ ...lost, installed: true })
-  expect(pieces).toHaveLength(2)
+  const { chunks, appends } = leaderAfterRejection(0, 1)
+  const noProgress = { term: 4, installed: false, received: 0 }
+  chunks[0]?.reply(noProgress)
+  chunks[0]?.reply(noProgress)
+  chunks[0]?.reply({ ...noProgress, installed: true })
+  expect(chunks).toHaveLength(2)
   expect(appends).toEqual([])
 })
 
 test('a deposed leader sends no more chunks', () => {
-  const { server, pieces } = leaderAfterRejection(0, 1)
+  const { server, chunks } = leaderAfterRejection(0, 1)
   server.appendEntries(append(5, 0, 0))
-  pieces[0]?.reply({ term: 4, installed: false, received: 0 })
-  expect(pieces).toHaveLength(1)
+  chunks[0]?.reply({ term: 4, installed: false, received: 0 })
+  expect(chunks).toHaveLength(1)
   expect(server.snapshots.isSending).toBe(false)
 })
 
 test('a higher term in the reply to a chunk deposes the leader (5.1)', () => {
-  const { server, pieces } = leaderAfterRejection(0, 1)
-  pieces[0]?.reply({ term: 9, installed: false, received: 0 })
+  const { server, chunks } = leaderAfterRejection(0, 1)
+  chunks[0]?.reply({ term: 9, installed: false, received: 0 })
   expect(server.report()).toMatchObject({ role: 'Follower', term: 9 })
-  expect(pieces).toHaveLength(1)
+  expect(chunks).toHaveLength(1)
 })
 
 test('a leader probes when a heartbeat is acknowledged but the chunk is not', () => {
-  const { clock, appends, pieces } = leaderAfterRejection(0, 1)
+  const { clock, appends, chunks } = leaderAfterRejection(0, 1)
   clock.advance(50)
   appends.find(({ to }) => to === 1)?.reply({ term: 4, success: true })
-  expect(pieces[1]?.args).toMatchObject({ offset: 0, data: '', done: false })
+  expect(chunks[1]?.args).toMatchObject({ offset: 0, data: '', done: false })
   // The reply to the probe shows whether the chunk arrived.
-  pieces[1]?.reply({ term: 4, installed: false, received: 0 })
-  expect(pieces[2]?.args).toMatchObject({ data: 'five\n', offset: 0 })
+  chunks[1]?.reply({ term: 4, installed: false, received: 0 })
+  expect(chunks[2]?.args).toMatchObject({ data: 'five\n', offset: 0 })
 })
 
 test('a snapshot replaces a log that ends before it (Figure 13, step 7)', () => {
@@ -554,10 +554,10 @@ test.each([
 ])('chunks from two leaders are never mixed: the follower %s', (_, isCandidate) => {
   const { server, clock, state } = followerWithTwoChunks()
   if (isCandidate) clock.advance(TIMEOUT_MS)
-  const next = (offset: number, data: string, done: boolean) =>
+  const receive = (offset: number, data: string, done: boolean) =>
     server.installSnapshot(chunk(2, SNAPSHOT, offset, data, done))
-  expect(next(4, 'c\n', true)).toMatchObject({ installed: false, received: 0 })
-  expect(next(0, 'all of it\n', true)).toMatchObject({ installed: true })
+  expect(receive(4, 'c\n', true)).toMatchObject({ installed: false, received: 0 })
+  expect(receive(0, 'all of it\n', true)).toMatchObject({ installed: true })
   expect(state()).toBe('all of it\n')
 })
 
@@ -693,11 +693,11 @@ test('a stopped server neither starts nor finishes a snapshot', () => {
 test('a snapshot starts exactly when the applied entries reach the threshold', () => {
   const { server } = startServer(new MemoryStorage(), MANUAL_THRESHOLD)
   const entryLength = 150 + '1 of 1'.length
-  const enough = Math.ceil(MANUAL_THRESHOLD / entryLength)
-  const entries = append(1, 0, 0, ...Array(enough).fill(1))
-  server.appendEntries({ ...entries, leaderCommit: enough - 1 })
+  const entryCount = Math.ceil(MANUAL_THRESHOLD / entryLength)
+  const entries = append(1, 0, 0, ...Array(entryCount).fill(1))
+  server.appendEntries({ ...entries, leaderCommit: entryCount - 1 })
   expect(server.snapshots.isTaking).toBe(false)
-  server.appendEntries({ ...entries, leaderCommit: enough })
+  server.appendEntries({ ...entries, leaderCommit: entryCount })
   expect(server.snapshots.isTaking).toBe(true)
 })
 

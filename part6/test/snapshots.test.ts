@@ -44,7 +44,7 @@ async function runSnapshotRounds(
   for (let round = 0; round < rounds; round += 1) {
     const { id: leader } = await h.checkSingleLeader()
     const follower = (leader + 1) % h.ids.length
-    const end = await fault(h, follower)
+    const repair = await fault(h, follower)
     for (let i = 0; i < COMMANDS_PER_SNAPSHOT; i += 1)
       await client.put(`key-${i}`, `${round}`)
     for (const id of h.ids) if (h.isAlive(id)) await h.snapshot(id)
@@ -52,10 +52,10 @@ async function runSnapshotRounds(
     for (const id of h.ids) {
       if (h.isAlive(id)) expect(logLength(h, id)).toBeLessThan(MAX_LOG_LENGTH)
     }
-    await end()
-    const missing = expectNeedsSnapshot(h, follower)
+    await repair()
+    const missingIndex = expectNeedsSnapshot(h, follower)
     await waitUntilAllApplied(h, leader)
-    expect(h.report(follower).snapshotIndex).toBeGreaterThanOrEqual(missing)
+    expect(h.report(follower).snapshotIndex).toBeGreaterThanOrEqual(missingIndex)
   }
   expect(await client.get('last')).toMatchObject({ value: `${rounds - 1}` })
 }
@@ -72,11 +72,11 @@ function logLength(h: Harness, id: number): number {
  * @returns the index of that entry.
  */
 function expectNeedsSnapshot(h: Harness, follower: number): number {
-  const missing = h.logBounds(follower).last + 1
+  const missingIndex = h.logBounds(follower).last + 1
   for (const id of h.ids) {
-    if (id !== follower) expect(h.logBounds(id).first).toBeGreaterThan(missing)
+    if (id !== follower) expect(h.logBounds(id).first).toBeGreaterThan(missingIndex)
   }
-  return missing
+  return missingIndex
 }
 
 /** Whether a server has received some chunks of a snapshot, but not all. */
@@ -260,12 +260,12 @@ scenario(
     for (const each of h.ids) await h.crashPeer(each)
     await expectPending(append)
     for (const each of h.ids) await h.restartPeer(each)
-    const restored = Math.min(...h.ids.map((each) => h.report(each).snapshotIndex))
+    const restoredIndex = Math.min(...h.ids.map((each) => h.report(each).snapshotIndex))
     h.mendLink(id, client.id)
     const { previous, version } = await append
     expect(previous).toBe('')
     // The first attempt is in every snapshot, so no server replayed it from its log.
-    expect(version).toBeLessThanOrEqual(restored)
+    expect(version).toBeLessThanOrEqual(restoredIndex)
     expect(await client.get('x')).toMatchObject({ value: 'once ' })
   },
   MANUAL_SNAPSHOTS,
@@ -413,11 +413,11 @@ scenario(
     await expectPending(append)
     h.reconnectPeer(follower)
     await waitUntilAllApplied(h, leader)
-    const installed = h.report(follower).snapshotIndex
-    const { id: last } = await h.checkSingleLeader()
-    await waitUntilAllApplied(h, last)
+    const installedIndex = h.report(follower).snapshotIndex
+    const { id: lastLeader } = await h.checkSingleLeader()
+    await waitUntilAllApplied(h, lastLeader)
     await h.sleepMs(100)
-    if (last !== follower) await h.crashPeer(last)
+    if (lastLeader !== follower) await h.crashPeer(lastLeader)
     // Drop the others' requests, so that only this follower can win an election.
     for (const id of others) h.peerDropCallsAfterN(id, 0)
     for (let i = 0; i < 200 && !h.report(follower).isLeader; i += 1) await h.sleepMs(100)
@@ -425,7 +425,7 @@ scenario(
     const { previous, version } = await append
     expect(previous).toBe('')
     // It knows the first attempt only from the snapshot.
-    expect(version).toBeLessThanOrEqual(installed)
+    expect(version).toBeLessThanOrEqual(installedIndex)
     expect(await client.get('x')).toMatchObject({ value: 'once ' })
   },
   SIMULATED_CHUNKS,
@@ -438,13 +438,13 @@ scenario(
     const { leader, follower } = await startTransfer(h)
     const reader = h.client({ servers: [String(follower)] })
     const followerRead = reader.list('key-', { consistency: 'follower' })
-    let lists = 0
+    let listCount = 0
     while (h.report(follower).snapshotIndex === 0) {
       const staleResult = await reader.list('key-', { consistency: 'stale' })
       if (h.report(follower).snapshotIndex === 0) expect(staleResult).toEqual([])
-      lists += 1
+      listCount += 1
     }
-    expect(lists).toBeGreaterThan(1)
+    expect(listCount).toBeGreaterThan(1)
     // The follower read waited for the snapshot to be installed.
     expect(await followerRead).toHaveLength(50)
     await waitUntilAllApplied(h, leader)
@@ -500,9 +500,9 @@ test('a follower on a slow link installs 20 MB without stalling the cluster', {
   await waitForFirstChunk(h, follower)
   const client = h.client()
   for (let i = 0; i < 20; i += 1) {
-    const askedAt = h.nowMs()
+    const sentAt = h.nowMs()
     await client.put('meanwhile', `${i}`)
-    expect(h.nowMs() - askedAt).toBeLessThan(100)
+    expect(h.nowMs() - sentAt).toBeLessThan(100)
     await h.sleepMs(400)
   }
   expect(h.report(follower).snapshotIndex).toBe(0)
@@ -587,20 +587,20 @@ scenario(
     const client = h.client()
     await client.put('a', 'A')
     const { id } = await h.checkSingleLeader()
-    const [next = 0, missing = 0] = h.ids.filter((each) => each !== id)
-    h.partition([[id, next], [missing]])
+    const [next = 0, lagging = 0] = h.ids.filter((each) => each !== id)
+    h.partition([[id, next], [lagging]])
     for (let i = 0; i < 50; i += 1) await client.put(`${i}`, `${i}`)
     await client.put('b', 'B')
     for (const each of [id, next]) {
       const { threshold } = h.consensus(each).snapshots
       expect(logLength(h, each)).toBeLessThanOrEqual(2 * threshold)
     }
-    expectNeedsSnapshot(h, missing)
-    h.partition([[id, missing], [next]])
+    expectNeedsSnapshot(h, lagging)
+    h.partition([[id, lagging], [next]])
     await client.put('c', 'C')
     expect(await client.get('a')).toMatchObject({ value: 'A' })
     expect(await client.get('49')).toMatchObject({ value: '49' })
-    expect(h.report(missing).snapshotIndex).toBeGreaterThan(10)
+    expect(h.report(lagging).snapshotIndex).toBeGreaterThan(10)
     h.heal()
     await client.put('d', 'D')
     expect(await client.get('c')).toMatchObject({ value: 'C' })
@@ -637,9 +637,9 @@ for (const [clients, servers, keys, operations, faults] of [
   [15, 7, 8, 100, ['power failures', 'an unreliable network', 'partitions']],
 ] as const) {
   const has = (fault: string) => (faults as readonly string[]).includes(fault)
-  const who = clients === 1 ? 'one client' : `${clients} clients`
+  const clientLabel = clients === 1 ? 'one client' : `${clients} clients`
   scenario(
-    `frequent snapshots: ${who}, ${servers} servers, ${faults.join(', ')}`,
+    `frequent snapshots: ${clientLabel}, ${servers} servers, ${faults.join(', ')}`,
     servers,
     async (h) => {
       h.setReliable(!has('an unreliable network'))

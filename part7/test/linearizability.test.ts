@@ -90,8 +90,8 @@ scenario('exactly one of twenty concurrent compare-and-swaps succeeds', 3, async
   const changes = clients.map((client, i) =>
     client.put('x', `${i}`, { if: { version: version as number } }),
   )
-  const held = (await Promise.all(changes)).filter((change) => change.held)
-  expect(held).toHaveLength(1)
+  const succeeded = (await Promise.all(changes)).filter((change) => change.held)
+  expect(succeeded).toHaveLength(1)
 })
 
 for (const size of [3, 5]) {
@@ -260,21 +260,22 @@ scenario('a minority serves no requests while the majority continues', 5, async 
   h.partition([minority, majority])
   const { lastLogIndex } = h.report(id)
   const options = { servers: minority.map(String), timeoutMs: 10_000 }
-  const waiting = [
+  const requests = [
     h.client(options).put('x', 'of the minority').catch(ignore),
     h.client(options).get('x'),
   ]
-  let answers = 0
-  for (const answer of waiting) answer.finally(() => (answers += 1)).catch(ignore)
+  let settledCount = 0
+  for (const request of requests)
+    request.finally(() => (settledCount += 1)).catch(ignore)
   await h.sleepMs(900)
   // The old leader accepted a request, but can't commit it.
   expect(h.report(id).lastLogIndex).toBeGreaterThan(lastLogIndex)
-  expect(answers).toBe(0)
+  expect(settledCount).toBe(0)
   await h.client({ servers: majority.map(String) }).put('x', 'of the majority')
 
   h.heal()
   const healedAtMs = h.nowMs()
-  await Promise.all(waiting)
+  await Promise.all(requests)
   expectWithin(h, healedAtMs, 3_000)
 })
 
@@ -289,9 +290,9 @@ async function repartition(h: Harness): Promise<void> {
 }
 
 for (const count of [1, 5]) {
-  const who = count === 1 ? 'one client' : `${count} clients`
+  const clientsLabel = count === 1 ? 'one client' : `${count} clients`
   scenario(
-    `histories stay linearizable under repeated partitions with ${who}`,
+    `histories stay linearizable under repeated partitions with ${clientsLabel}`,
     5,
     async (h) => {
       const load = new Load(h, { clients: count })
@@ -311,7 +312,7 @@ async function crashAll(h: Harness): Promise<void> {
   for (const id of h.ids) await h.restartPeer(id)
 }
 
-for (const [count, reliable, split] of [
+for (const [count, reliable, partitioned] of [
   [1, true, false],
   [5, true, false],
   [5, false, false],
@@ -319,22 +320,22 @@ for (const [count, reliable, split] of [
   [5, false, true],
 ] as const) {
   const network = reliable ? '' : ', over an unreliable network'
-  const partitions = split ? ', between partitions' : ''
-  const who = count === 1 ? 'one client' : `${count} clients`
+  const partitions = partitioned ? ', between partitions' : ''
+  const clientsLabel = count === 1 ? 'one client' : `${count} clients`
   scenario(
-    `power failures lose no writes with ${who}${network}${partitions}`,
+    `power failures lose no writes with ${clientsLabel}${network}${partitions}`,
     5,
     async (h) => {
       h.setReliable(reliable)
       const load = new Load(h, { clients: count, keys: 5 })
       for (let i = 0; i < 3; i += 1) {
-        if (split) await load.survive(() => repartition(h))
+        if (partitioned) await load.survive(() => repartition(h))
         await load.survive(() => crashAll(h))
       }
       h.setReliable(true)
       await load.end()
     },
-    split ? { tags: 'slow' } : {},
+    partitioned ? { tags: 'slow' } : {},
   )
 }
 
@@ -378,7 +379,7 @@ scenario(
     // Entries already in its log may still commit, but new ones can't.
     const { lastLogIndex } = h.report(id)
     let [done, unknown] = [0, 0]
-    const all = Array.from({ length: 100 }, (_, i) =>
+    const puts = Array.from({ length: 100 }, (_, i) =>
       client.put(`key ${i}`, 'x').then(
         () => (done += 1),
         (error) => {
@@ -394,7 +395,7 @@ scenario(
     expect([done, unknown]).toEqual([0, 0])
 
     h.heal()
-    await Promise.all(all)
+    await Promise.all(puts)
     expect(done + unknown).toBe(100)
   },
 )

@@ -55,8 +55,8 @@ async function waitForMembers(
   members: readonly number[],
 ): Promise<void> {
   for (let i = 0; i < 100; i += 1) {
-    const all = ids.map((id) => membersAt(h, id).join())
-    if (all.every((each) => each === members.join())) return
+    const memberLists = ids.map((id) => membersAt(h, id).join())
+    if (memberLists.every((each) => each === members.join())) return
     await h.sleepMs(50)
   }
   const found = ids.map((id) => `server ${id} has ${membersAt(h, id).join()}`).join('; ')
@@ -230,8 +230,8 @@ scenario('an unreachable server is not added and blocks no writes', 3, async (h)
     await h.sleepMs(100)
   }
   await expectPending(change)
-  const busy = await h.tryChange(leader, { remove: others(h, leader)[0] as number })
-  expect(busy).toEqual({
+  const rejection = await h.tryChange(leader, { remove: others(h, leader)[0] as number })
+  expect(rejection).toEqual({
     outcome: 'not done',
     reason: expect.stringMatching(wording('another membership change is in progress')),
   })
@@ -275,8 +275,8 @@ scenario(
     const id = await h.newServer()
     let outcome = ''
     let crashes = 0
-    const change = h.tryChange(leader, adding(id)).then((answer) => {
-      outcome = answer.outcome
+    const change = h.tryChange(leader, adding(id)).then((result) => {
+      outcome = result.outcome
     })
     const end = h.nowMs() + 20 * GIVE_UP_MS
     while (outcome === '' && h.nowMs() < end) {
@@ -427,9 +427,9 @@ scenario('a removed server that restarts with its old disk stays out', 3, async 
   expect(preVotes()).toBeGreaterThan(1)
   expect(await h.checkSingleLeader()).toEqual({ id, term })
 
-  const again = await h.tryChange(id, adding(removed))
-  expect(again.outcome).toBe('not done')
-  expect(again.reason).toMatch(
+  const readdition = await h.tryChange(id, adding(removed))
+  expect(readdition.outcome).toBe('not done')
+  expect(readdition.reason).toMatch(
     wording(`server ${removed} was removed. IDs are never reused`),
   )
   // It can rejoin only with a new ID and an empty disk.
@@ -463,11 +463,11 @@ async function interruptChange(
   const after = membersAfter(membersAt(h, leader), change)
   // The entry can spread, but without replies the leader can't finish before the crash.
   for (const id of others(h, leader)) h.cutLink(id, leader)
-  const asked = h.tryChange(leader, change)
+  const pending = h.tryChange(leader, change)
   await h.sleepMs(h.chance() * 25)
-  await expectPending(asked)
+  await expectPending(pending)
   for (const id of victims) await h.crashPeer(id)
-  expect((await asked).outcome).not.toBe('done')
+  expect((await pending).outcome).not.toBe('done')
   h.heal()
   if (victims.length === 1) await h.checkSingleLeader()
   for (const id of victims) await h.restartPeer(id)
@@ -501,13 +501,13 @@ scenario('a new leader rolls back an uncommitted change', 3, async (h) => {
   const old = await establishedLeader(h)
   const [one] = others(h, old.id) as [number]
   h.disconnectPeer(old.id)
-  const asked = h.tryChange(old.id, { remove: one })
+  const pending = h.tryChange(old.id, { remove: one })
   await h.sleepMs(50)
   // The change takes effect only on servers that have its entry.
   expect(membersAt(h, old.id)).not.toContain(one)
   const next = await h.checkSingleLeader()
   expect(membersAt(h, next.id)).toEqual([0, 1, 2])
-  expect(await asked).toMatchObject({ outcome: 'unknown' })
+  expect(await pending).toMatchObject({ outcome: 'unknown' })
 
   h.reconnectPeer(old.id)
   await waitForMembers(h, h.ids, [0, 1, 2])
@@ -518,13 +518,13 @@ scenario('a server whose addition is rolled back can be added again', 3, async (
   const old = await establishedLeader(h)
   const id = await h.newServer()
   h.partition([[old.id, id], others(h, old.id)])
-  const asked = h.tryChange(old.id, adding(id))
+  const pending = h.tryChange(old.id, adding(id))
   await h.sleepMs(200)
   expect(membersAt(h, id)).toEqual([0, 1, 2, id])
   // Two of four can neither commit the change nor elect a leader.
   const next = await h.checkSingleLeader()
   expect(next.id).not.toBe(old.id)
-  expect(await asked).toMatchObject({ outcome: 'unknown' })
+  expect(await pending).toMatchObject({ outcome: 'unknown' })
   await h.sleepMs(ELECTION_MS)
 
   h.heal()
@@ -560,17 +560,17 @@ scenario(
 // leader must commit an entry from its own term before it starts a change.
 
 /** The old and the next leader of a four-server cluster, each with one ally. */
-interface Rivals {
+interface RivalLeaders {
   readonly old: number
   readonly next: number
   /** Votes for the next leader, but receives none of its entries. */
-  readonly withOld: number
+  readonly swingVoter: number
 }
 
 /** The isolated old leader starts `first`; the next leader attempts `second`. */
 interface TwoChanges {
-  readonly first: (h: Harness, all: Rivals) => Promise<Change>
-  readonly second: (h: Harness, all: Rivals) => Promise<Change>
+  readonly first: (h: Harness, rivals: RivalLeaders) => Promise<Change>
+  readonly second: (h: Harness, rivals: RivalLeaders) => Promise<Change>
 }
 
 const TWO_CHANGES: Record<string, TwoChanges> = {
@@ -599,25 +599,25 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
     4,
     async (h) => {
       const { id: old } = await establishedLeader(h)
-      const [next, ally, withOld] = others(h, old) as [number, number, number]
-      const all = { old, next, withOld }
-      const firstChange = await first(h, all)
-      const secondChange = await second(h, all)
+      const [next, ally, swingVoter] = others(h, old) as [number, number, number]
+      const rivals = { old, next, swingVoter }
+      const firstChange = await first(h, rivals)
+      const secondChange = await second(h, rivals)
 
       // The old leader has its change in its log, and cannot commit it.
       const nextSide = [next, ally, ...addedIds(secondChange)]
       const oldSide = [old, ...addedIds(firstChange)]
-      h.partition([[...nextSide, withOld], oldSide])
+      h.partition([[...nextSide, swingVoter], oldSide])
       const firstPending = h.tryChange(old, firstChange)
       await h.sleepMs(100)
       expect(membersAt(h, old)).toEqual(membersAfter([0, 1, 2, 3], firstChange))
 
       // Elect the next leader, but keep its no-op from one voter so it can't commit.
       h.timeoutNow(next)
-      while (h.consensus(withOld).votedFor !== next) await h.sleepMs(0.25)
-      h.cutLink(next, withOld)
+      while (h.consensus(swingVoter).votedFor !== next) await h.sleepMs(0.25)
+      h.cutLink(next, swingVoter)
       while (!h.report(next).isLeader) await h.sleepMs(0.25)
-      h.partition([nextSide, [...oldSide, withOld]])
+      h.partition([nextSide, [...oldSide, swingVoter]])
       const reason = expect.stringMatching(wording('the leader has just been elected'))
       const rejected = { outcome: 'not done', reason }
       expect(await h.tryChange(next, secondChange)).toEqual(rejected)
@@ -626,7 +626,7 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
 
       // The old leader's side has a majority of its new configuration, and wins.
       await h.sleepMs(4 * ELECTION_MS)
-      const winners = [...oldSide, withOld].filter((id) => h.report(id).isLeader)
+      const winners = [...oldSide, swingVoter].filter((id) => h.report(id).isLeader)
       expect(winners).toHaveLength(1)
       expect(h.report(next).isLeader).toBe(false)
       await firstPending
@@ -668,10 +668,10 @@ scenario('leadership is transferred to the requested server', 3, async (h) => {
 scenario('repeated leadership transfers lose no client operations', 3, async (h) => {
   const client = h.client()
   let done = 0
-  let isOver = false
+  let isStopped = false
   const work = (async () => {
     // An append throws if it fails or its outcome is unknown.
-    for (; !isOver; done += 1) await client.append('x', `${done + 1} `)
+    for (; !isStopped; done += 1) await client.append('x', `${done + 1} `)
   })()
   for (let i = 0; i < 6; i += 1) {
     const { id } = await h.checkSingleLeader()
@@ -683,7 +683,7 @@ scenario('repeated leadership transfers lose no client operations', 3, async (h)
     for (let ms = 0; ms < 5_000 && done === before; ms += 10) await h.sleepMs(10)
     expect(done).toBeGreaterThan(before)
   }
-  isOver = true
+  isStopped = true
   await work
   const value = Array.from({ length: done }, (_, i) => `${i + 1} `).join('')
   expect(await client.get('x')).toMatchObject({ value })

@@ -42,7 +42,7 @@ function copyDisk<T extends Storage>(from: Storage, to: T): T {
 }
 
 /** The state that a disk's snapshot and all of its entries add up to. */
-function stateOn(disk: Storage): KeyValueService {
+function replayDisk(disk: Storage): KeyValueService {
   const service = new KeyValueService({ clock: { now: () => 0 } } as never)
   const { base, log } = disk.load()
   new Snapshots(disk, service).recover()
@@ -62,14 +62,14 @@ type Restore = (d: Deployment, disk: MemoryStorage) => MemoryStorage
 /** Runs the real `restore`, on the disk's snapshot file or on the whole directory. */
 function restoreFrom(source: 'backup' | 'survivor'): Restore {
   return ({ h }, disk) => {
-    const old = mkdtempSync(join(tmpdir(), 'raft-old-'))
+    const oldDirectory = mkdtempSync(join(tmpdir(), 'raft-old-'))
     try {
-      copyDisk(disk, new FileStorage(join(old, 'raft.log'))).close()
-      writeFileSync(join(old, 'id'), `${RESTORED}\n`)
+      copyDisk(disk, new FileStorage(join(oldDirectory, 'raft.log'))).close()
+      writeFileSync(join(oldDirectory, 'id'), `${RESTORED}\n`)
       const { base, log } = disk.load()
       const backup =
-        source === 'backup' ? `${old}/raft.log.snapshot-${base.index}` : null
-      const directory = backup ? join(old, 'new') : old
+        source === 'backup' ? `${oldDirectory}/raft.log.snapshot-${base.index}` : null
+      const directory = backup ? join(oldDirectory, 'new') : oldDirectory
       const seed = { id: RESTORED, said: RESTORED_MEMBER, listed: undefined }
       const { lastIndex } = restore(seed, directory, backup, () => h.nowMs())
       expect(lastIndex).toBe(base.index + log.length)
@@ -78,7 +78,7 @@ function restoreFrom(source: 'backup' | 'survivor'): Restore {
       storage.close()
       return restored
     } finally {
-      rmSync(old, { recursive: true })
+      rmSync(oldDirectory, { recursive: true })
     }
   }
 }
@@ -101,11 +101,11 @@ const restoreAsEarlierReleases: Restore = (d, disk) => {
 
 /** The old cluster's life. On some seeds, it removes an ID that the new one will use. */
 async function runOldCluster(d: Deployment): Promise<void> {
-  await d.operate()
+  await d.runWithFaults()
   if (d.h.chance() < 0.5) {
     await d.change({ remove: 2 })
     await d.stop(2)
-    await d.operate()
+    await d.runWithFaults()
   }
 }
 
@@ -113,10 +113,10 @@ async function runOldCluster(d: Deployment): Promise<void> {
 async function takeBackup(d: Deployment, id: number): Promise<MemoryStorage> {
   const { h } = d
   const { commitIndex } = h.report(d.leader() ?? id)
-  const isTaken = () => h.report(id).snapshotIndex >= Math.max(commitIndex, 1)
+  const hasSnapshot = () => h.report(id).snapshotIndex >= Math.max(commitIndex, 1)
   await d.until('the snapshot is durable', () => {
-    if (!isTaken() && h.isAlive(id)) h.snapshot(id).catch(() => {})
-    return isTaken()
+    if (!hasSnapshot() && h.isAlive(id)) h.snapshot(id).catch(() => {})
+    return hasSnapshot()
   })
   const backup = copyDisk(d.disks[id] as MemoryStorage, new MemoryStorage())
   backup.startLog(backup.load().base, [])
@@ -132,15 +132,15 @@ async function recover(d: Deployment, restoreDisk: Restore, backup?: MemoryStora
   await h.sleepMs(200)
 
   const disk = backup ?? (d.disks[RESTORED] as MemoryStorage)
-  const state = stateOn(disk)
+  const state = replayDisk(disk)
   d.splitHistory(pairsOf(state))
   for (const id of h.ids) d.disks[id] = new MemoryStorage()
   d.disks[RESTORED] = restoreDisk(d, disk)
-  expect(stateOn(d.disks[RESTORED]).digest()).toBe(state.digest())
+  expect(replayDisk(d.disks[RESTORED]).digest()).toBe(state.digest())
   for (const id of h.ids) await d.start(id)
 
   await joinAll(d)
-  await d.operate()
+  await d.runWithFaults()
   await d.expectHealthy(h.ids)
 }
 
@@ -179,12 +179,12 @@ async function takeLostLock(d: Deployment): Promise<() => Promise<void>> {
     version = changed.version as number
   })
   await d.until('the lock is taken', () => version > 0)
-  await d.operate()
+  await d.runWithFaults()
   return async () => {
     expect(await holder.get('lock')).toBeNull()
-    const { version: taken } = await d.h.client().put('lock', 'new')
+    const { version: newVersion } = await d.h.client().put('lock', 'new')
     const swap = await holder.put('lock', 'stolen', { if: { version } })
-    expect(swap).toMatchObject({ held: false, version: taken })
+    expect(swap).toMatchObject({ held: false, version: newVersion })
     // No version is issued twice. A session's ID is a log index too.
     const writes = d.h.history().filter(({ held }) => held)
     const versions = writes.map((row) => row.version)
@@ -204,7 +204,7 @@ describe('a restore starts a new cluster', () => {
   procedure('from a survivor that ran on alone', 3, async (d) => {
     await runOldCluster(d)
     if (d.h.chance() < 0.7) await takeBackup(d, RESTORED)
-    await d.operate()
+    await d.runWithFaults()
     // If it leads, it appends entries that never commit.
     for (const id of [1, 2]) await d.stop(id)
     await d.h.sleepMs(400 * d.h.chance())
@@ -212,9 +212,9 @@ describe('a restore starts a new cluster', () => {
   })
 
   procedure('from a survivor that had fallen behind', 3, async (d) => {
-    await d.operate()
+    await d.runWithFaults()
     await takeBackup(d, RESTORED)
-    await d.operate()
+    await d.runWithFaults()
     await d.stop(RESTORED)
     const expectLockLost = await takeLostLock(d)
     await recover(d, restoreFrom('survivor'))
@@ -227,7 +227,7 @@ describe('a restore starts a new cluster', () => {
     async (d) => {
       await runOldCluster(d)
       await takeBackup(d, RESTORED)
-      await d.operate()
+      await d.runWithFaults()
       await recover(d, restoreAsEarlierReleases)
     },
     // Such a log changes all members in one entry.
@@ -237,48 +237,48 @@ describe('a restore starts a new cluster', () => {
 
 describe('a machine is replaced', () => {
   procedure('after it has failed', 3, async (d) => {
-    await d.operate()
+    await d.runWithFaults()
     const failed = d.pick(d.inService)
     await d.stop(failed)
     await d.change({ remove: failed })
     const added = await d.provision()
     await d.change(adding(added))
-    await d.operate()
+    await d.runWithFaults()
     await d.expectHealthy([...d.inService])
   })
 
   procedure('while it still works', 3, async (d) => {
-    await d.operate()
+    await d.runWithFaults()
     const retired = d.pick(d.inService)
     await d.change(adding(await d.provision()))
     await d.change({ remove: retired })
     await d.stop(retired)
-    await d.operate()
+    await d.runWithFaults()
     await d.expectHealthy([...d.inService])
   })
 })
 
-const SHORT: Timing['electionTimeout'] = [150, 300]
-const LONG: Timing['electionTimeout'] = [1_000, 2_000]
+const SHORT_TIMEOUT: Timing['electionTimeout'] = [150, 300]
+const LONG_TIMEOUT: Timing['electionTimeout'] = [1_000, 2_000]
 
 describe('the election timeout is changed one server at a time', () => {
   for (const [direction, from, to] of [
-    ['down', LONG, SHORT],
-    ['up', SHORT, LONG],
+    ['down', LONG_TIMEOUT, SHORT_TIMEOUT],
+    ['up', SHORT_TIMEOUT, LONG_TIMEOUT],
   ] as const) {
     procedure(
       `${direction}, with leases`,
       3,
       async (d) => {
         const { h } = d
-        await d.operate()
+        await d.runWithFaults()
         // As usual, the leader goes last.
         const order = h.ids.toSorted((a, b) => +(a === d.leader()) - +(b === d.leader()))
         for (const id of order) {
           await d.stop(id)
           await d.start(id, to)
           await d.until(`server ${id} is ready`, () => h.report(id).lastApplied > 0)
-          await d.operate()
+          await d.runWithFaults()
         }
         await d.expectHealthy(h.ids)
       },

@@ -120,11 +120,11 @@ test('pre-votes from different rounds are not combined (9.6)', () => {
 })
 
 test('pre-vote replies are ignored after a heartbeat, a vote or a stop', () => {
-  const heard = oneServerOf([0, 1, 2])
-  heard.clock.advance(TIMEOUT_MS)
-  heard.server.appendEntries(heartbeat(0, 1))
-  heard.answer(1, 2)
-  expect(heard.server.report()).toMatchObject({ role: 'Follower', term: 0 })
+  const withLeader = oneServerOf([0, 1, 2])
+  withLeader.clock.advance(TIMEOUT_MS)
+  withLeader.server.appendEntries(heartbeat(0, 1))
+  withLeader.answer(1, 2)
+  expect(withLeader.server.report()).toMatchObject({ role: 'Follower', term: 0 })
 
   const voted = oneServerOf([0, 1, 2])
   voted.clock.advance(TIMEOUT_MS)
@@ -256,15 +256,15 @@ test('a transfer is not done if another server becomes leader (3.10)', () => {
 test('a transfer aborts after an election timeout, and commands resume (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
   const { server, clock, pass, elections } = leader
-  const asked = requestTransfer(leader, 1)
+  const outcomes = requestTransfer(leader, 1)
   pass(MAX_TIMEOUT_MS - HEARTBEAT_MS, 1, 2)
   clock.advance(HEARTBEAT_MS - 1)
   expect(server.submit('x')).toBeNull()
-  expect(asked).toEqual([])
+  expect(outcomes).toEqual([])
   clock.advance(1)
   const reason = 'server 1 did not become leader in time'
   // The target was sent TimeoutNow, so it may still start an election.
-  expect(asked).toEqual([{ outcome: 'unknown', reason }])
+  expect(outcomes).toEqual([{ outcome: 'unknown', reason }])
   leader.answer(2)
   expect(server.submit('x')).toBe(2)
   elections.length = 0

@@ -57,8 +57,8 @@ test('an overwritten configuration is rolled back (4.1)', () => {
   const { server, clock, preVotes, membersNow } = followerWith(
     entry(1, configurationOf([0, 1, 2, 3])),
   )
-  const after = { ...heartbeat(2, 2), prevLogIndex: 1, prevLogTerm: 1 }
-  server.appendEntries({ ...after, entries: [entry(2)] })
+  const appendArgs = { ...heartbeat(2, 2), prevLogIndex: 1, prevLogTerm: 1 }
+  server.appendEntries({ ...appendArgs, entries: [entry(2)] })
   expect(membersNow()).toEqual([0, 1, 2])
   clock.advance(TIMEOUT_MS)
   expect(preVotes.map(({ to }) => to)).toEqual([1, 2])
@@ -67,8 +67,8 @@ test('an overwritten configuration is rolled back (4.1)', () => {
 test('a configuration stays when only later entries are overwritten (4.1)', () => {
   const changed = entry(1, configurationOf([0, 1, 2, 3]))
   const { server, membersNow } = followerWith(changed, entry(1))
-  const after = { ...heartbeat(2, 2), prevLogIndex: 1, prevLogTerm: 1 }
-  server.appendEntries({ ...after, entries: [changed, entry(2)] })
+  const appendArgs = { ...heartbeat(2, 2), prevLogIndex: 1, prevLogTerm: 1 }
+  server.appendEntries({ ...appendArgs, entries: [changed, entry(2)] })
   expect(membersNow()).toEqual([0, 1, 2, 3])
 })
 
@@ -77,8 +77,8 @@ test('a configuration survives a restart, committed or not (4.1)', () => {
   const next = oneServerOf([], { storage: afterCrash(storage) })
   expect(next.membersNow()).toEqual([0, 1, 2, 3])
   // So does the previous one, which applies again after a rollback.
-  const after = { ...heartbeat(2, 2), prevLogIndex: 1, prevLogTerm: 1 }
-  next.server.appendEntries({ ...after, entries: [entry(2)] })
+  const appendArgs = { ...heartbeat(2, 2), prevLogIndex: 1, prevLogTerm: 1 }
+  next.server.appendEntries({ ...appendArgs, entries: [entry(2)] })
   expect(next.membersNow()).toEqual([0, 1, 2])
 })
 
@@ -91,8 +91,13 @@ test('a configuration in the log overrides the initial members', () => {
 test('a snapshot has the configuration as of its last entry (4.4)', () => {
   const uncommitted = entry(1, configurationOf([0, 1, 2, 3]))
   const { server, clock, storage } = followerWith(entry(1), uncommitted)
-  const seen = { ...heartbeat(1, 1), prevLogIndex: 3, prevLogTerm: 1, leaderCommit: 2 }
-  server.appendEntries(seen)
+  const commitArgs = {
+    ...heartbeat(1, 1),
+    prevLogIndex: 3,
+    prevLogTerm: 1,
+    leaderCommit: 2,
+  }
+  server.appendEntries(commitArgs)
   server.takeSnapshot()
   clock.advance(HEARTBEAT_MS)
   const placed = { index: 1, configuration: configurationOf([0, 1, 2]) }
@@ -101,8 +106,8 @@ test('a snapshot has the configuration as of its last entry (4.4)', () => {
   // The later configuration in the log still applies until it is overwritten.
   const next = oneServerOf([], { storage: afterCrash(storage) })
   expect(next.membersNow()).toEqual([0, 1, 2, 3])
-  const after = { ...heartbeat(2, 2), prevLogIndex: 2, prevLogTerm: 1 }
-  next.server.appendEntries({ ...after, entries: [entry(2)] })
+  const appendArgs = { ...heartbeat(2, 2), prevLogIndex: 2, prevLogTerm: 1 }
+  next.server.appendEntries({ ...appendArgs, entries: [entry(2)] })
   expect(next.membersNow()).toEqual([0, 1, 2])
 })
 
@@ -156,9 +161,14 @@ test('a server that was never a member starts no election', () => {
   clock.advance(10 * TIMEOUT_MS)
   expect(sentTo()).toEqual([])
   // Once its log makes it a member it may have to, since the leader could crash.
-  const after = { ...heartbeat(1, 1), prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 1 }
+  const appendArgs = {
+    ...heartbeat(1, 1),
+    prevLogIndex: 2,
+    prevLogTerm: 1,
+    leaderCommit: 1,
+  }
   const added = [entry(1, configurationOf([0, 1, 2, 3]))]
-  server.appendEntries({ ...after, entries: added })
+  server.appendEntries({ ...appendArgs, entries: added })
   clock.advance(TIMEOUT_MS)
   expect(sentTo()).toEqual([1, 2, 3])
 })
@@ -188,8 +198,13 @@ test('a server can start an election until it knows its removal committed (4.2.2
 
 test('a server that knows its removal committed starts no election (4.2.2)', () => {
   const { server, clock, sentTo } = followerWith(entry(1, configurationOf([1, 2], [0])))
-  const seen = { ...heartbeat(1, 1), prevLogIndex: 2, prevLogTerm: 1, leaderCommit: 2 }
-  server.appendEntries(seen)
+  const commitArgs = {
+    ...heartbeat(1, 1),
+    prevLogIndex: 2,
+    prevLogTerm: 1,
+    leaderCommit: 2,
+  }
+  server.appendEntries(commitArgs)
   clock.advance(10 * TIMEOUT_MS)
   expect(sentTo()).toEqual([])
   expect(server.report()).toMatchObject({ role: 'Follower', term: 1 })
@@ -368,7 +383,7 @@ function leaderWithLearner() {
   const rejection = { success: false, conflictTerm: 0, conflictIndex: 1 }
   takeRequestsTo(appends, [3])[0]?.reply({ term: 1, ...rejection })
   /** The learner takes `ms` to store its batch, while the log keeps growing. */
-  const learn = (ms: number) => {
+  const runRound = (ms: number) => {
     server.submit('x')
     pass(ms, 1, 2)
     const withEntries = takeRequestsTo(appends, [3]).filter(
@@ -377,15 +392,15 @@ function leaderWithLearner() {
     expect(withEntries).toHaveLength(1)
     withEntries[0]?.reply({ term: 1, success: true })
   }
-  return { ...leader, outcomes, learn }
+  return { ...leader, outcomes, learn: runRound }
 }
 
 test('a catch-up round that takes an election timeout is followed by another (4.2.1)', () => {
-  const { learn, pass, membersNow, outcomes } = leaderWithLearner()
-  learn(MAX_TIMEOUT_MS)
-  learn(MAX_TIMEOUT_MS)
+  const { learn: runRound, pass, membersNow, outcomes } = leaderWithLearner()
+  runRound(MAX_TIMEOUT_MS)
+  runRound(MAX_TIMEOUT_MS)
   expect(membersNow()).toEqual([0, 1, 2])
-  learn(MAX_TIMEOUT_MS - HEARTBEAT_MS)
+  runRound(MAX_TIMEOUT_MS - HEARTBEAT_MS)
   expect(membersNow()).toEqual([0, 1, 2, 3])
   pass(HEARTBEAT_MS, 1, 2, 3)
   expect(outcomes).toEqual(DONE)
@@ -407,10 +422,10 @@ test('a catch-up round covers only the entries that existed at its start (4.2.1)
 })
 
 test('a leader gives up on a learner that is too slow in every round (4.2.1)', () => {
-  const { learn, pass, membersNow, outcomes } = leaderWithLearner()
+  const { learn: runRound, pass, membersNow, outcomes } = leaderWithLearner()
   for (let round = 0; round < 10; round += 1) {
     expect(outcomes).toEqual([])
-    learn(MAX_TIMEOUT_MS)
+    runRound(MAX_TIMEOUT_MS)
     expect(membersNow()).toEqual([0, 1, 2])
   }
   pass(HEARTBEAT_MS, 1, 2)
@@ -460,7 +475,7 @@ test('receiving snapshot chunks counts as learner progress (4.2.1)', () => {
     snapshot: () => Array(40).fill(chunk).values(),
   }
   const leader = leaderOf([0, 1, 2], { storage, stateMachine })
-  const { server, clock, appends, pieces, pass } = leader
+  const { server, clock, appends, chunks, pass } = leader
   for (let i = 0; i < 10; i += 1) server.submit('x'.repeat(500_000))
   pass(HEARTBEAT_MS, 1, 2)
   server.takeSnapshot()
@@ -472,7 +487,7 @@ test('receiving snapshot chunks counts as learner progress (4.2.1)', () => {
   first?.reply({ term: 1, success: false, conflictTerm: 0, conflictIndex: 1 })
   // Slow but steady progress: the learner is neither dropped nor promoted.
   const receive = (received: number) => {
-    takeRequestsTo(pieces, [3])[0]?.reply({ term: 1, installed: false, received })
+    takeRequestsTo(chunks, [3])[0]?.reply({ term: 1, installed: false, received })
   }
   for (let i = 1; i <= 12; i += 1) {
     pass(8 * MAX_TIMEOUT_MS, 1, 2)
@@ -510,8 +525,8 @@ test('a late reply from an abandoned learner does not promote it', () => {
 
 test('an abandoned learner can be added again with an empty log (4.2.1)', () => {
   const leader = leaderWithLearner()
-  const { server, appends, learn, pass } = leader
-  learn(MAX_TIMEOUT_MS)
+  const { server, appends, learn: runRound, pass } = leader
+  runRound(MAX_TIMEOUT_MS)
   expect(server.matchIndex.get(3)).toBe(1)
   pass(10 * MAX_TIMEOUT_MS, 1, 2)
   expect(leader.outcomes).toHaveLength(1)

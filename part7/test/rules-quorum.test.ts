@@ -18,10 +18,12 @@ function createCluster(size: number, roundTripMs = () => 2) {
     }
     return {
       id,
-      preVote: ({ term }, on) => reply(() => on({ term: term - 1, voteGranted: true })),
-      requestVote: ({ term }, on) => reply(() => on({ term, voteGranted: true })),
-      appendEntries: ({ term }, on) =>
-        reply(() => on({ term, success: !wiped.has(id) }), roundTripMs()),
+      preVote: ({ term }, onReply) =>
+        reply(() => onReply({ term: term - 1, voteGranted: true })),
+      requestVote: ({ term }, onReply) =>
+        reply(() => onReply({ term, voteGranted: true })),
+      appendEntries: ({ term }, onReply) =>
+        reply(() => onReply({ term, success: !wiped.has(id) }), roundTripMs()),
       readIndex() {},
       installSnapshot() {},
       timeoutNow() {},

@@ -21,9 +21,9 @@ class ScriptedLeader {
   readonly clock = new VirtualClock()
   readonly submitted: string[] = []
   readonly service: KeyValueService
-  readonly answers: Answer[] = []
+  readonly responses: Answer[] = []
   /** Pending ReadIndex callbacks, which the test answers on the leader's behalf. */
-  readonly confirm: ((index: number) => void)[] = []
+  readonly readCallbacks: ((index: number) => void)[] = []
   role: Report['role'] = 'Leader'
   term = 3
   leaderId: number | null = 0
@@ -41,7 +41,7 @@ class ScriptedLeader {
   }
 
   readIndex(onIndex: (index: number) => void): void {
-    this.confirm.push(onIndex)
+    this.readCallbacks.push(onIndex)
   }
 
   report(): Report {
@@ -56,17 +56,17 @@ class ScriptedLeader {
     return { id: 0, term, role, isLeader: role === 'Leader', leaderId, ...indexes }
   }
 
-  ask(request: Request): () => void {
-    return this.service.request(request, (answer) => this.answers.push(answer))
+  send(request: Request): () => void {
+    return this.service.request(request, (response) => this.responses.push(response))
   }
 
   read(consistency: Consistency = 'linearizable', operation = GET): () => void {
-    return this.service.read(operation, consistency, (answer) => {
-      this.answers.push(answer)
+    return this.service.read(operation, consistency, (response) => {
+      this.responses.push(response)
     })
   }
 
-  becomes(role: Report['role'], term: number, leaderId: number | null = null): void {
+  changeRole(role: Report['role'], term: number, leaderId: number | null = null): void {
     Object.assign(this, { role, term, leaderId })
     this.service.onChange(this.report())
   }
@@ -80,18 +80,18 @@ class ScriptedLeader {
 // Not as in part4: the leader's no-op entry comes first.
 test('a client is answered when its command is applied, and not before', () => {
   const { service, consensus, clock } = new SingleServer().elect()
-  const answers: Answer[] = []
-  service.request(PUT, (answer) => answers.push(answer))
+  const responses: Answer[] = []
+  service.request(PUT, (response) => responses.push(response))
   expect(consensus.report()).toMatchObject({ lastLogIndex: 2, lastApplied: 1 })
-  expect(answers).toEqual([])
+  expect(responses).toEqual([])
   clock.advance(10)
   const result = { kind: 'changed', version: 2, previous: null }
-  expect(answers).toEqual([{ outcome: 'done', result }])
+  expect(responses).toEqual([{ outcome: 'done', result }])
 })
 
 test('an answered request leaves no timer behind', () => {
   const leader = new ScriptedLeader()
-  leader.ask(PUT)
+  leader.send(PUT)
   leader.apply(1, 3, PUT)
   expect(leader.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
@@ -101,11 +101,11 @@ test('a read bypasses the log and sees all earlier writes', () => {
   service.request(PUT, () => {})
   clock.advance(10)
   const { syncs } = storage
-  const answers: Answer[] = []
-  service.read(GET, 'linearizable', (answer) => answers.push(answer))
+  const responses: Answer[] = []
+  service.read(GET, 'linearizable', (response) => responses.push(response))
   clock.advance(10)
   const result = { kind: 'found', value: '1', version: 2 }
-  expect(answers).toEqual([{ outcome: 'done', result }])
+  expect(responses).toEqual([{ outcome: 'done', result }])
   expect(consensus.report().lastLogIndex).toBe(2)
   expect(storage.syncs).toBe(syncs)
 })
@@ -114,28 +114,28 @@ test('a read waits for its read index, and for that index to be applied', () => 
   const leader = new ScriptedLeader()
   leader.read()
   leader.apply(1, 3, PUT)
-  expect(leader.answers).toEqual([])
-  leader.confirm[0]?.(2)
-  expect(leader.answers).toEqual([])
+  expect(leader.responses).toEqual([])
+  leader.readCallbacks[0]?.(2)
+  expect(leader.responses).toEqual([])
   leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
   const result = { kind: 'found', value: '2', version: 2 }
-  expect(leader.answers).toEqual([{ outcome: 'done', result }])
+  expect(leader.responses).toEqual([{ outcome: 'done', result }])
   // The ReadIndex reply may be duplicated.
-  leader.confirm[0]?.(2)
-  leader.confirm[0]?.(3)
+  leader.readCallbacks[0]?.(2)
+  leader.readCallbacks[0]?.(3)
   leader.apply(3, 3, null)
-  expect(leader.answers).toHaveLength(1)
+  expect(leader.responses).toHaveLength(1)
   expect(leader.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
 test('a follower serves a read once the leader has sent the read index', () => {
   const follower = new ScriptedLeader()
-  follower.becomes('Follower', 3, 1)
+  follower.changeRole('Follower', 3, 1)
   follower.apply(1, 3, PUT)
   follower.read()
   follower.read('follower')
-  follower.confirm[0]?.(1)
-  expect(follower.answers).toEqual([
+  follower.readCallbacks[0]?.(1)
+  expect(follower.responses).toEqual([
     {
       outcome: 'not done',
       reason: expect.stringMatching(wording('this server is not the leader')),
@@ -143,27 +143,27 @@ test('a follower serves a read once the leader has sent the read index', () => {
     },
     { outcome: 'done', result: { kind: 'found', value: '1', version: 1 } },
   ])
-  follower.becomes('Follower', 4, null)
+  follower.changeRole('Follower', 4, null)
   follower.read('follower')
-  expect(follower.answers[2]).toMatchObject({ outcome: 'not done', leaderId: null })
+  expect(follower.responses[2]).toMatchObject({ outcome: 'not done', leaderId: null })
 })
 
 test('an unconfirmed read is not done when leadership changes', () => {
   const leader = new ScriptedLeader()
   leader.read()
   leader.read()
-  leader.confirm[1]?.(1)
-  leader.becomes('Follower', 4, 1)
+  leader.readCallbacks[1]?.(1)
+  leader.changeRole('Follower', 4, 1)
   const notDone = {
     outcome: 'not done',
     reason: expect.stringMatching(wording('leadership has changed')),
     leaderId: null,
   }
-  expect(leader.answers).toEqual([notDone])
+  expect(leader.responses).toEqual([notDone])
   // A late confirmation is ignored, but one that arrived in time still counts.
-  leader.confirm[0]?.(1)
+  leader.readCallbacks[0]?.(1)
   leader.apply(1, 4, PUT)
-  expect(leader.answers.slice(1)).toMatchObject([{ outcome: 'done' }])
+  expect(leader.responses.slice(1)).toMatchObject([{ outcome: 'done' }])
 })
 
 test('an unconfirmed read is not done at the deadline', () => {
@@ -171,40 +171,40 @@ test('an unconfirmed read is not done at the deadline', () => {
   leader.read()
   leader.clock.advance(5_000)
   const reason = expect.stringMatching(wording('no leader confirmed it within 5000 ms'))
-  expect(leader.answers).toEqual([{ outcome: 'not done', reason, leaderId: null }])
+  expect(leader.responses).toEqual([{ outcome: 'not done', reason, leaderId: null }])
   expect(leader.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
 })
 
 test('pending reads are limited, and a client that disconnects frees its slot', () => {
   const leader = new ScriptedLeader({ reads: 1 })
-  const hangUp = leader.read()
+  const disconnect = leader.read()
   leader.read()
   const reason = expect.stringMatching(wording('too many reads are waiting'))
-  expect(leader.answers).toEqual([{ outcome: 'not done', reason, leaderId: null }])
-  hangUp()
+  expect(leader.responses).toEqual([{ outcome: 'not done', reason, leaderId: null }])
+  disconnect()
   expect(leader.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
-  leader.confirm[0]?.(0)
-  expect(leader.answers).toHaveLength(1)
+  leader.readCallbacks[0]?.(0)
+  expect(leader.responses).toHaveLength(1)
 })
 
 test('session time adds up each leader’s time since its election', () => {
   const leader = new ScriptedLeader()
   leader.clock.advance(100)
-  leader.becomes('Leader', 4)
+  leader.changeRole('Leader', 4)
   leader.clock.advance(2_500)
-  leader.ask(PUT)
+  leader.send(PUT)
   expect(JSON.parse(leader.submitted[0] as string)).toEqual({ ...PUT, elapsed: 2_500 })
 })
 
 test('a leader timestamps its first entry, and then one every 100 ms', () => {
   const leader = new ScriptedLeader()
   for (const term of [4, 5]) {
-    leader.becomes('Leader', term)
+    leader.changeRole('Leader', term)
     for (const ms of [99, 1, 250]) {
-      leader.ask(PUT)
+      leader.send(PUT)
       leader.clock.advance(ms)
     }
-    leader.ask(PUT)
+    leader.send(PUT)
   }
   const times = leader.submitted.map((command) => JSON.parse(command as string).elapsed)
   expect(times).toEqual([0, undefined, 100, 350, 0, undefined, 100, 350])
@@ -212,116 +212,116 @@ test('a leader timestamps its first entry, and then one every 100 ms', () => {
 
 test('a follower rejects a request and names the leader', () => {
   const leader = new ScriptedLeader()
-  leader.becomes('Follower', 4, 2)
-  leader.ask(PUT)
+  leader.changeRole('Follower', 4, 2)
+  leader.send(PUT)
   const reason = expect.stringMatching(wording('this server is not the leader'))
-  expect(leader.answers).toEqual([{ outcome: 'not done', reason, leaderId: 2 }])
-  leader.becomes('Candidate', 5)
-  leader.ask(PUT)
-  expect(leader.answers[1]).toEqual({ outcome: 'not done', reason, leaderId: null })
+  expect(leader.responses).toEqual([{ outcome: 'not done', reason, leaderId: 2 }])
+  leader.changeRole('Candidate', 5)
+  leader.send(PUT)
+  expect(leader.responses[1]).toEqual({ outcome: 'not done', reason, leaderId: null })
   expect(leader.submitted).toEqual([])
 })
 
 // Not as in part4: reads are handled separately.
 test('a deposed leader reports its pending writes as unknown', () => {
   const leader = new ScriptedLeader()
-  leader.ask(PUT)
-  leader.ask(PUT)
-  leader.becomes('Follower', 4)
+  leader.send(PUT)
+  leader.send(PUT)
+  leader.changeRole('Follower', 4)
   const reason = expect.stringMatching(wording('this server is no longer the leader'))
-  expect(leader.answers).toEqual([
+  expect(leader.responses).toEqual([
     { outcome: 'unknown', reason },
     { outcome: 'unknown', reason },
   ])
   // The entry commits anyway (Figure 8), and no client gets a second response.
   leader.apply(1, 3, PUT)
-  expect(leader.answers).toHaveLength(2)
+  expect(leader.responses).toHaveLength(2)
   expect(leader.service.readStale(GET).result).toMatchObject({ value: '1' })
 })
 
 test('a server that stops answers all waiting clients', () => {
   const { service, consensus } = new SingleServer().elect()
-  const answers: Answer[] = []
-  for (let i = 0; i < 100; i += 1) service.request(PUT, (a) => answers.push(a))
+  const responses: Answer[] = []
+  for (let i = 0; i < 100; i += 1) service.request(PUT, (a) => responses.push(a))
   consensus.stop()
-  expect(answers).toHaveLength(100)
+  expect(responses).toHaveLength(100)
   const unknown = {
     outcome: 'unknown',
     reason: expect.stringMatching(wording('this server is shutting down')),
   }
-  for (const answer of answers) expect(answer).toEqual(unknown)
+  for (const response of responses) expect(response).toEqual(unknown)
   expect(service.gauge()).toMatchObject({ clients: 0, entries: 0 })
   // It also rejects new requests.
-  service.request(PUT, (a) => answers.push(a))
-  expect(answers[100]).toMatchObject({ outcome: 'not done', leaderId: null })
+  service.request(PUT, (a) => responses.push(a))
+  expect(responses[100]).toMatchObject({ outcome: 'not done', leaderId: null })
 })
 
 // Not as in part4: a stale read also returns lastApplied.
 test('a write is not reported done when another term’s entry takes its index', () => {
   const leader = new ScriptedLeader()
-  leader.ask(PUT)
+  leader.send(PUT)
   leader.apply(1, 4, { op: 'put', key: 'x', value: 'of another' })
   const reason = expect.stringMatching(wording('another entry was applied at its index'))
   // "Not done" is certain here, but "unknown" is never wrong.
   const outcome = expect.stringMatching(/^(not done|unknown)$/)
-  expect(leader.answers).toMatchObject([{ outcome, reason }])
+  expect(leader.responses).toMatchObject([{ outcome, reason }])
   expect(leader.service.readStale(GET).result).toMatchObject({ value: 'of another' })
 })
 
 test('an entry that takes the index after the leader is deposed answers no client', () => {
   const leader = new ScriptedLeader()
-  leader.ask(PUT)
-  leader.becomes('Follower', 4)
-  leader.becomes('Leader', 5)
+  leader.send(PUT)
+  leader.changeRole('Follower', 4)
+  leader.changeRole('Leader', 5)
   leader.submitted.length = 0
-  leader.ask({ op: 'put', key: 'x', value: '2' })
+  leader.send({ op: 'put', key: 'x', value: '2' })
   leader.apply(1, 5, { op: 'put', key: 'x', value: '2' })
-  expect(leader.answers.map(({ outcome }) => outcome)).toEqual(['unknown', 'done'])
+  expect(leader.responses.map(({ outcome }) => outcome)).toEqual(['unknown', 'done'])
 })
 
 test('the outcome is unknown at the deadline, and a late commit sends no second response', () => {
   const leader = new ScriptedLeader()
-  leader.ask(PUT)
+  leader.send(PUT)
   leader.clock.advance(4_999)
-  expect(leader.answers).toEqual([])
+  expect(leader.responses).toEqual([])
   leader.clock.advance(1)
   const reason = expect.stringMatching(wording('it was not committed within 5000 ms'))
-  expect(leader.answers).toEqual([{ outcome: 'unknown', reason }])
+  expect(leader.responses).toEqual([{ outcome: 'unknown', reason }])
   leader.apply(1, 3, PUT)
-  expect(leader.answers).toHaveLength(1)
+  expect(leader.responses).toHaveLength(1)
   expect(leader.service.gauge()).toMatchObject({ clients: 0, entries: 0, keys: 1 })
 })
 
 // Not as in part4: there is more state that could leak.
 test('a client that disconnects leaks nothing', () => {
   const leader = new ScriptedLeader()
-  const hangUp = leader.ask(PUT)
+  const disconnect = leader.send(PUT)
   expect(leader.service.gauge()).toMatchObject({ clients: 1, entries: 1 })
-  hangUp()
+  disconnect()
   expect(leader.service.gauge().clients).toBe(0)
   // Its command stays in the log, because a proposal cannot be withdrawn.
   leader.apply(1, 3, PUT)
   leader.clock.advance(10_000)
-  expect(leader.answers).toEqual([])
+  expect(leader.responses).toEqual([])
   expect(leader.service.gauge()).toMatchObject({ clients: 0, entries: 0, keys: 1 })
   // Later clients are unaffected.
-  hangUp()
-  leader.ask(PUT)
+  disconnect()
+  leader.send(PUT)
   expect(leader.service.gauge().clients).toBe(1)
   leader.apply(2, 3, PUT)
-  expect(leader.answers).toMatchObject([{ outcome: 'done' }])
+  expect(leader.responses).toMatchObject([{ outcome: 'done' }])
 })
 
 test('the number of unapplied entries is limited, even if their clients have left', () => {
   const leader = new ScriptedLeader({ entries: 3, length: 1_000 })
-  const hangUps = [leader.ask(PUT), leader.ask(PUT), leader.ask(PUT)]
-  for (const hangUp of hangUps) hangUp()
-  leader.ask(PUT)
+  const disconnects = [leader.send(PUT), leader.send(PUT), leader.send(PUT)]
+  for (const disconnect of disconnects) disconnect()
+  leader.send(PUT)
   const reason = expect.stringMatching(wording('too many operations are waiting'))
-  expect(leader.answers).toEqual([{ outcome: 'not done', reason, leaderId: null }])
+  expect(leader.responses).toEqual([{ outcome: 'not done', reason, leaderId: null }])
   expect(leader.submitted).toHaveLength(3)
   leader.apply(1, 3, PUT)
-  leader.ask(PUT)
+  leader.send(PUT)
   expect(leader.submitted).toHaveLength(4)
 })
 
@@ -329,34 +329,34 @@ test('the number of unapplied entries is limited, even if their clients have lef
 test('the total length of unapplied entries is limited', () => {
   const { length } = toCommand({ ...PUT, elapsed: 0 })
   const leader = new ScriptedLeader({ entries: 100, length: 2 * length })
-  leader.ask(PUT)
-  leader.ask(PUT)
-  leader.ask(PUT)
-  expect(leader.answers).toMatchObject([{ outcome: 'not done' }])
+  leader.send(PUT)
+  leader.send(PUT)
+  leader.send(PUT)
+  expect(leader.responses).toMatchObject([{ outcome: 'not done' }])
   leader.apply(1, 3, PUT)
-  leader.ask(PUT)
+  leader.send(PUT)
   expect(leader.submitted).toHaveLength(3)
   // The count resets in a new term.
-  leader.becomes('Follower', 4)
-  leader.becomes('Leader', 5)
+  leader.changeRole('Follower', 4)
+  leader.changeRole('Leader', 5)
   leader.submitted.length = 0
-  leader.ask(PUT)
-  leader.ask(PUT)
+  leader.send(PUT)
+  leader.send(PUT)
   expect(leader.submitted).toHaveLength(2)
 })
 
 test('a full server that is not the leader still redirects', () => {
   const leader = new ScriptedLeader({ entries: 0, length: 0 })
-  leader.becomes('Follower', 4, 1)
-  leader.ask(PUT)
-  expect(leader.answers).toMatchObject([{ outcome: 'not done', leaderId: 1 }])
+  leader.changeRole('Follower', 4, 1)
+  leader.send(PUT)
+  expect(leader.responses).toMatchObject([{ outcome: 'not done', leaderId: 1 }])
 })
 
 // Not as in part4: reads have their own method.
 test('an invalid operation is rejected before it reaches the log', () => {
   const leader = new ScriptedLeader()
   const put: Request = { op: 'put', key: '', value: '' }
-  expect(() => leader.ask(put)).toThrow(wording('a key must not be empty'))
+  expect(() => leader.send(put)).toThrow(wording('a key must not be empty'))
   const get: Read = { op: 'get', key: '' }
   expect(() => leader.read('linearizable', get)).toThrow(
     wording('a key must not be empty'),
@@ -370,7 +370,7 @@ test('an invalid operation is rejected before it reaches the log', () => {
 // Not as in part4: the result includes lastApplied.
 test('a stale read needs no leader and returns this server’s applied state', () => {
   const follower = new ScriptedLeader()
-  follower.becomes('Follower', 4)
+  follower.changeRole('Follower', 4)
   expect(follower.service.readStale(GET)).toEqual({
     result: { kind: 'absent' },
     lastApplied: 0,
@@ -389,10 +389,10 @@ test('a stale read needs no leader and returns this server’s applied state', (
 test('commands submitted in one tick share one fsync', () => {
   const { service, storage, clock } = new SingleServer().elect()
   const before = storage.syncs
-  const answers: Answer[] = []
-  for (let i = 0; i < 50; i += 1) service.request(PUT, (a) => answers.push(a))
+  const responses: Answer[] = []
+  for (let i = 0; i < 50; i += 1) service.request(PUT, (a) => responses.push(a))
   clock.advance(1)
-  expect(answers).toHaveLength(50)
+  expect(responses).toHaveLength(50)
   expect(storage.syncs - before).toBe(1)
 })
 
@@ -401,20 +401,20 @@ test('a pending read is served when a snapshot covers its read index', () => {
   leader.apply(1, 3, PUT)
   leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
   const follower = new ScriptedLeader()
-  follower.becomes('Follower', 3, 1)
+  follower.changeRole('Follower', 3, 1)
   for (const index of [1, 2, 3]) {
     follower.read('follower')
-    follower.confirm[index - 1]?.(index)
+    follower.readCallbacks[index - 1]?.(index)
   }
   const state = follower.service.restore()
-  for (const piece of snapshotChunks(leader)) state.add(piece)
-  expect(follower.answers).toEqual([])
+  for (const chunk of snapshotChunks(leader)) state.add(chunk)
+  expect(follower.responses).toEqual([])
   state.end(2)
   const found = { outcome: 'done', result: { kind: 'found', value: '2', version: 2 } }
-  expect(follower.answers).toEqual([found, found])
+  expect(follower.responses).toEqual([found, found])
   expect(follower.service.readStale(GET).lastApplied).toBe(2)
   follower.apply(3, 3, null)
-  expect(follower.answers).toEqual([found, found, found])
+  expect(follower.responses).toEqual([found, found, found])
   expect(follower.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
 })
 
@@ -425,7 +425,7 @@ test('a partially restored snapshot is not visible', () => {
   const follower = new ScriptedLeader()
   follower.apply(1, 3, PUT)
   const state = follower.service.restore()
-  for (const piece of snapshotChunks(leader)) state.add(piece)
+  for (const chunk of snapshotChunks(leader)) state.add(chunk)
   const before = { result: { value: '1', version: 1 }, lastApplied: 1 }
   expect(follower.service.readStale(GET)).toMatchObject(before)
   state.end(2)
@@ -438,9 +438,9 @@ test('a server that restarts from a snapshot recovers its state', async () => {
   const single = new SingleServer().elect()
   single.service.request(PUT, () => {})
   single.clock.advance(10)
-  const taken = single.takeSnapshot()
+  const pendingSnapshot = single.takeSnapshot()
   single.clock.advance(10)
-  expect(await taken).toBe(2)
+  expect(await pendingSnapshot).toBe(2)
   const { storage } = single
   const restarted = new SingleServer({}, storage)
   // This is before it hears from any other server.
@@ -450,10 +450,10 @@ test('a server that restarts from a snapshot recovers its state', async () => {
 })
 
 function snapshotChunks({ service }: ScriptedLeader): string[] {
-  const pieces: string[] = []
+  const chunks: string[] = []
   const snapshot = service.snapshot()
   for (let next = snapshot.next(); !next.done; next = snapshot.next()) {
-    pieces.push(next.value)
+    chunks.push(next.value)
   }
-  return pieces
+  return chunks
 }

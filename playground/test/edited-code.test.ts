@@ -36,19 +36,24 @@ function inProcessPort(): WorkerPort {
   return port
 }
 
-async function editedPart(part: number, from: string, to: string, open = inProcessPort) {
+async function editedPart(
+  part: number,
+  from: string,
+  to: string,
+  openPort = inProcessPort,
+) {
   const file = `part${part}/src/raft.ts`
   const text = originalSource(part).replace(from, to)
   const texts = { ...(await loadSources(part)), [file]: text }
-  const worker = new WorkerClient(part, texts, open)
+  const worker = new WorkerClient(part, texts, openPort)
   const original = loadedPart(part)
   const edited: RemotePart = {
     ...original,
-    difference: 'as changed',
+    variantLabel: 'as changed',
     begin: (setup) => new RemoteRun(setup, edited, worker),
     close: () => worker.close(),
   }
-  return { own: edited, workshop: worker }
+  return { edited, worker }
 }
 
 const RUN = { servers: 4, seed: 7, actions: [] }
@@ -56,7 +61,7 @@ const RUN = { servers: 4, seed: 7, actions: [] }
 testEachPart(
   'the worker produces the same events as the page',
   async ({ number: part }) => {
-    const { own: edited, workshop: worker } = await editedPart(part, '', '')
+    const { edited, worker } = await editedPart(part, '', '')
     expect(await worker.check()).toBeNull()
     const actions = [
       { do: 'timeout', at: 100, server: 1 },
@@ -70,27 +75,27 @@ testEachPart(
     const playback = new Playback({ ...RUN, part, actions }, edited)
     for (let i = 0; i < 5; i += 1) await playback.step()
     await playback.goTo(4_000)
-    const { simulation, twin } = playback
-    expect(twin?.violation).toBeNull()
-    expect(twin?.events).toEqual(structuredClone(simulation.events))
+    const { simulation, modifiedRun } = playback
+    expect(modifiedRun?.violation).toBeNull()
+    expect(modifiedRun?.events).toEqual(structuredClone(simulation.events))
     for (const id of simulation.ids) {
-      const { entryAt, ...view } = twin?.view(id) ?? simulation.view(id)
+      const { entryAt, ...view } = modifiedRun?.view(id) ?? simulation.view(id)
       expect(simulation.view(id)).toMatchObject(view)
       expect(entryAt(1)).toEqual(simulation.view(id).entryAt(1))
-      expect(twin?.condition(id)).toEqual(simulation.condition(id))
-      expect(twin?.buttonsAt(id)).toEqual(simulation.buttonsAt(id))
-      expect(twin?.canTakeSnapshot(id)).toBe(simulation.canTakeSnapshot(id))
-      expect(twin?.changesAt(id)).toEqual(simulation.changesAt(id))
-      expect(twin?.standing(id)).toBe(simulation.standing(id))
+      expect(modifiedRun?.condition(id)).toEqual(simulation.condition(id))
+      expect(modifiedRun?.buttonsAt(id)).toEqual(simulation.buttonsAt(id))
+      expect(modifiedRun?.canTakeSnapshot(id)).toBe(simulation.canTakeSnapshot(id))
+      expect(modifiedRun?.changesAt(id)).toEqual(simulation.changesAt(id))
+      expect(modifiedRun?.nonMemberStatus(id)).toBe(simulation.nonMemberStatus(id))
     }
-    expect(twin?.requests).toEqual(simulation.requests)
-    expect(twin?.leader).toBe(simulation.leader)
-    expect(twin?.members).toEqual(simulation.members)
+    expect(modifiedRun?.requests).toEqual(simulation.requests)
+    expect(modifiedRun?.leader).toBe(simulation.leader)
+    expect(modifiedRun?.members).toEqual(simulation.members)
   },
 )
 
 test('the worker reports violations the same way as the page', async () => {
-  const { own: edited } = await editedPart(
+  const { edited } = await editedPart(
     1,
     'Math.floor(servers / 2) + 1',
     'Math.ceil(servers / 2)',
@@ -98,10 +103,10 @@ test('the worker reports violations the same way as the page', async () => {
   const actions = [0, 1].map((server) => ({ do: 'timeout', at: 100, server }) as const)
   const playback = new Playback({ ...RUN, part: 1, actions }, edited)
   await playback.runToViolation()
-  expect(playback.twin?.violation?.message).toMatch(
+  expect(playback.modifiedRun?.violation?.message).toMatch(
     /^Election Safety: servers . and . were both elected leader of term 1$/,
   )
-  expect(playback.twin?.now).toBe(playback.simulation.now)
+  expect(playback.modifiedRun?.now).toBe(playback.simulation.now)
 })
 
 test.each([
@@ -130,7 +135,7 @@ test.each([
     true,
   ],
 ])('a load error is reported with its line: %s', async (from, to, text, hasLine) => {
-  const { workshop: worker } = await editedPart(1, from, to)
+  const { worker } = await editedPart(1, from, to)
   const before = originalSource(1).split('\n')
   const line = before.findIndex((line) => line.includes(from)) + 1
   expect(line).toBeGreaterThan(0)
@@ -140,7 +145,7 @@ test.each([
 })
 
 test('an exception is reported with its line', async () => {
-  const { own: edited } = await editedPart(
+  const { edited } = await editedPart(
     1,
     'private majority(): number {',
     'private majority(): number { throw new Error("oh")',
@@ -150,7 +155,7 @@ test('an exception is reported with its line', async () => {
   const line = originalSource(1)
     .split('\n')
     .findIndex((line) => line.includes('private majority()'))
-  expect(playback.twin?.violation?.message).toMatch(
+  expect(playback.modifiedRun?.violation?.message).toMatch(
     new RegExp(`a server threw oh, at part1/src/raft\\.ts:${line + 1}$`),
   )
 })
@@ -159,7 +164,7 @@ test('an infinite loop is stopped, and the next run gets a new worker', async ()
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
   onTestFinished(() => void vi.useRealTimers())
   let opened = 0
-  const open = () => {
+  const openPort = () => {
     opened += 1
     const port = inProcessPort()
     const send = port.postMessage
@@ -172,16 +177,16 @@ test('an infinite loop is stopped, and the next run gets a new worker', async ()
     }
     return port
   }
-  const { own: edited } = await editedPart(1, '', '', open)
+  const { edited } = await editedPart(1, '', '', openPort)
   const playback = new Playback({ ...RUN, part: 1 }, edited)
   await playback.goTo(50)
   await playback.goTo(200)
-  expect(playback.twin?.violation?.message).toMatch(
+  expect(playback.modifiedRun?.violation?.message).toMatch(
     /^Comes to an End: the code is still running after 5 s, and was stopped$/,
   )
   await playback.goTo(0)
   await playback.goTo(1_000)
-  expect(playback.twin?.violation).toBeNull()
+  expect(playback.modifiedRun?.violation).toBeNull()
   expect(opened).toBe(2)
 })
 
@@ -229,7 +234,7 @@ test.each(Object.entries(SKELETONS))(
 )
 
 test('calling an unimplemented method reports its name', async () => {
-  const { own: edited } = await editedPart(1, originalSource(1), SKELETONS[1] ?? '')
+  const { edited } = await editedPart(1, originalSource(1), SKELETONS[1] ?? '')
   const run = edited.begin({ part: 1, ...RUN })
   await run.runTo(1_000)
   expect(run.violation?.message).toMatch(/^No Exceptions: .*not yet: resetElectionTimer/)

@@ -1,4 +1,4 @@
-import type { Simulation as World } from 'tools/simulator/simulation'
+import type { Simulation as Simulator } from 'tools/simulator/simulation'
 import { expect, onTestFinished, test, vi } from 'vitest'
 
 test('adding buttons to the fault table adds them to the UI and to links', async () => {
@@ -7,8 +7,8 @@ test('adding buttons to the fault table adds them to the UI and to links', async
   onTestFinished(() => void vi.resetModules())
   const { FAULTS } = await import('tools/simulator/faults/index')
   Object.assign(FAULTS.clock, {
-    canEnd: (world: World, { server }: { server: number }) =>
-      world.machine(server).clock.now() > world.clock.now(),
+    canEnd: (simulation: Simulator, { server }: { server: number }) =>
+      simulation.machine(server).clock.now() > simulation.clock.now(),
     buttons: {
       begin: { word: 'hurry', text: 'Hurry' },
       end: { word: 'calm', text: 'Calm down' },

@@ -18,22 +18,22 @@ const SETTLE_MS = 6_000
 
 interface FailingRun {
   readonly run: string
-  readonly told: string
+  readonly summary: string
 }
 
 /** @param timeoutMs how long to search, in real time, if no run is known. */
 export async function findRun(
   bug: GalleryBug,
-  known: string | undefined,
+  savedRun: string | undefined,
   timeoutMs: number,
 ): Promise<FailingRun | null> {
   if (NONDETERMINISTIC_BUGS.includes(bug.name)) return null
   const part = await withMistake(bug)
-  if (known !== undefined) {
-    const target = fromHash(known)
-    const found = target && 'recording' in target ? target.recording : null
-    const failure = found && (await findViolation(part, found))
-    if (failure) return { run: known, told: failure.text }
+  if (savedRun !== undefined) {
+    const target = fromHash(savedRun)
+    const recording = target && 'recording' in target ? target.recording : null
+    const failure = recording && (await findViolation(part, recording))
+    if (failure) return { run: savedRun, summary: failure.text }
   }
   const deadline = Date.now() + timeoutMs
   for (let seed = 1; Date.now() < deadline; seed += 1) {
@@ -52,9 +52,9 @@ export async function findViolation(
   const playback = new Playback(recording, part)
   const last = Math.max(0, ...recording.actions.map(({ at }) => at))
   await playback.goTo(last + SETTLE_MS)
-  const { simulation, twin } = playback
-  if (simulation.violation || !twin?.violation) return null
-  return { text: twin.violation.message, at: twin.now }
+  const { simulation, modifiedRun } = playback
+  if (simulation.violation || !modifiedRun?.violation) return null
+  return { text: modifiedRun.violation.message, at: modifiedRun.now }
 }
 
 async function generateRun(
@@ -64,10 +64,11 @@ async function generateRun(
 ): Promise<Recording | null> {
   const next = randomStreams(seed)
   const random = next()
-  const pick = <T>(from: readonly T[]) => from[Math.floor(random() * from.length)] as T
+  const pick = <T>(items: readonly T[]) =>
+    items[Math.floor(random() * items.length)] as T
   const servers = pick(SIZES)
-  const reads = lease ? { lease: 'yes' as const } : {}
-  const setup = { part: number, servers, seed, mistake: name, ...reads }
+  const leaseOption = lease ? { lease: 'yes' as const } : {}
+  const setup = { part: number, servers, seed, mistake: name, ...leaseOption }
   const simulation = new PlaygroundSimulation(setup, part)
   const actions: Action[] = []
   const count = 2 + Math.floor(random() * 14)
@@ -95,7 +96,7 @@ function randomAction(
   simulation: PlaygroundSimulation,
   part: Part,
   random: () => number,
-  pick: <T>(from: readonly T[]) => T,
+  pick: <T>(items: readonly T[]) => T,
   i: number,
   seed: number,
 ): UntimedAction | null {
@@ -146,14 +147,22 @@ function randomAction(
     generators.push(() => ({ do: 'lead', server }))
   }
   if (asks) {
-    const ask = (): UntimedAction => ({
+    const clientRequest = (): UntimedAction => ({
       do: 'ask',
       what: pick(Object.keys(asks)),
       key: pick(KEYS),
       value: String(i),
     })
-    generators.push(ask, ask, ask, ask, ask)
-    generators.push(() => ({ do: simulation.answersHeld === null ? 'hold' : 'release' }))
+    generators.push(
+      clientRequest,
+      clientRequest,
+      clientRequest,
+      clientRequest,
+      clientRequest,
+    )
+    generators.push(() => ({
+      do: simulation.heldResponses === null ? 'hold' : 'release',
+    }))
   }
   return pick(generators)()
 }
@@ -170,6 +179,8 @@ async function shrink(part: Part, generated: Recording): Promise<FailingRun | nu
       progressed = true
     }
   }
-  const end = await findViolation(part, best)
-  return end && { run: toHash(best, 0), told: `${end.text} (${end.at} ms)` }
+  const failure = await findViolation(part, best)
+  return (
+    failure && { run: toHash(best, 0), summary: `${failure.text} (${failure.at} ms)` }
+  )
 }

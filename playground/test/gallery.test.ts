@@ -44,7 +44,7 @@ test('the playground includes every gallery bug', () => {
 })
 
 test('every bug has either a playground run or an explorer case', () => {
-  const isShown = ({ run, told }: GalleryBug) => (run === null) === told.length > 0
+  const isShown = ({ run, steps }: GalleryBug) => (run === null) === steps.length > 0
   expect(GALLERY.filter((bug) => !isShown(bug))).toEqual([])
 })
 
@@ -52,7 +52,7 @@ async function expectStoredRunsToFail(name: string): Promise<void> {
   const bug = findBug(name)
   // One esbuild bundle is far cheaper than the page's copy of every file in the part.
   const lab = await loadPart(await compileWithBug(findGalleryBug(name)))
-  const buggy = { ...loadedPart(bug.part), lab, difference: 'with the bug' }
+  const buggy = { ...loadedPart(bug.part), lab, variantLabel: 'with the bug' }
   if (bug.run) expect(await findViolation(buggy, failingRecording(bug))).not.toBeNull()
   if (EXPLORER_CASES[name]) await replayInExplorer(buggy, EXPLORER_CASES[name])
   if (SHORTEST_CASES[name]) {
@@ -72,13 +72,13 @@ async function replayInExplorer(buggy: Part, { schedule, violation }: FailingCas
 
 async function replayTraceOnPage(buggy: Part, { schedule, violation }: FailingCase) {
   const { servers } = schedule
-  const story = encodeTrace(schedule.story as TraceEvent[])
-  expect(decodeTrace(story, servers)).toEqual(schedule.story)
-  const recording = { part: buggy.number, servers, seed: 1, story, actions: [] }
+  const trace = encodeTrace(schedule.story as TraceEvent[])
+  expect(decodeTrace(trace, servers)).toEqual(schedule.story)
+  const recording = { part: buggy.number, servers, seed: 1, story: trace, actions: [] }
   expect(fromHash(toHash(recording, 0))).toEqual({ recording, time: 0 })
   const playback = new Playback(recording, buggy)
   await playback.runToViolation()
-  expect(playback.twin?.violation?.invariant).toBe(violation.invariant)
+  expect(playback.modifiedRun?.violation?.invariant).toBe(violation.invariant)
   expect(playback.time).toBeCloseTo(violation.atMs)
   await playback.goTo(QUIET_PERIOD_MS + 1)
   expect(playback.simulation.violation).toBeNull()
@@ -112,17 +112,17 @@ test('playback stops at a violation, and the original can continue', async () =>
   const bug = findBug('half-is-enough')
   const playback = new Playback(failingRecording(bug), await withMistake(bug))
   await playback.runToViolation()
-  const { simulation, twin } = playback
-  expect(twin?.violation?.message).toContain('were both elected leader of term 1')
-  expect(simulation.now).toBe(twin?.now)
+  const { simulation, modifiedRun } = playback
+  expect(modifiedRun?.violation?.message).toContain('were both elected leader of term 1')
+  expect(simulation.now).toBe(modifiedRun?.now)
   const failedAt = simulation.now
   playback.play()
   await playback.tick(50)
   expect(simulation.now).toBeGreaterThan(failedAt)
-  expect(twin?.now).toBe(failedAt)
+  expect(modifiedRun?.now).toBe(failedAt)
   await playback.back()
   await playback.back()
-  expect(playback.twin?.violation).toBeNull()
+  expect(playback.modifiedRun?.violation).toBeNull()
 })
 
 test('without a violation, playback stops at the time limit', {
@@ -132,6 +132,6 @@ test('without a violation, playback stops at the time limit', {
   const recording = { part: 3, servers: 3, seed: 1, actions: [], mistake: bug.name }
   const playback = new Playback(recording, await withMistake(bug))
   await playback.runToViolation()
-  expect(playback.twin?.violation).toBeNull()
+  expect(playback.modifiedRun?.violation).toBeNull()
   expect(playback.time).toBe(30_000)
 })

@@ -34,9 +34,9 @@ test('a link never rounds its time down', () => {
   const actions = [{ do: 'crash', at: 908.9, server: 1 } as const]
   for (const time of [908.9, 908.8123, 1.1, 0.3]) {
     const target = fromHash(toHash({ ...RUN, actions }, time))
-    const shown = target && 'time' in target ? target.time : 0
-    expect(shown).toBeGreaterThanOrEqual(time)
-    expect(shown).toBeLessThan(time + 0.1)
+    const restoredTime = target && 'time' in target ? target.time : 0
+    expect(restoredTime).toBeGreaterThanOrEqual(time)
+    expect(restoredTime).toBeLessThan(time + 0.1)
   }
 })
 

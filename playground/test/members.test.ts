@@ -32,7 +32,7 @@ test('an added server catches up and becomes a member', async () => {
   const simulation = await clusterWithLeader()
   await act(simulation, { do: 'add' }, 10)
   expect(simulation.ids).toEqual([0, 1, 2, 3])
-  expect(simulation.standing(3)).toBe('new')
+  expect(simulation.nonMemberStatus(3)).toBe('new')
   expect(simulation.changesAt(3)).toEqual({
     canAdd: true,
     canRemove: false,
@@ -40,7 +40,7 @@ test('an added server catches up and becomes a member', async () => {
   })
   await simulation.runTo(simulation.now + 2000)
   expect(simulation.members).toEqual([0, 1, 2, 3])
-  expect(simulation.standing(3)).toBeNull()
+  expect(simulation.nonMemberStatus(3)).toBeNull()
   expect(simulation.changesAt(3)?.canLead).toBe(true)
 })
 
@@ -48,7 +48,7 @@ test('a removed server leaves, and the cluster stays live without it', async () 
   const simulation = await clusterWithLeader()
   await act(simulation, { do: 'remove', server: 0 }, 3000)
   expect(simulation.members).toEqual([1, 2])
-  expect(simulation.standing(0)).toBe('gone')
+  expect(simulation.nonMemberStatus(0)).toBe('gone')
   await simulation.runTo(simulation.now + 12_000)
   expect(simulation.violation).toBeNull()
 })

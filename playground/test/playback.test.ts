@@ -14,29 +14,29 @@ function visibleState({ simulation, time }: Playback) {
     const condition = simulation.condition(id)
     return { role, term, votedFor, log, commitIndex, condition }
   })
-  const { flights, events, violation } = simulation
-  return structuredClone({ time, servers, flights, events, violation })
+  const { inFlight, events, violation } = simulation
+  return structuredClone({ time, servers, flights: inFlight, events, violation })
 }
 
 /** A run with a bit of everything. */
 async function eventfulRun(): Promise<Playback> {
   const playback = new Playback(FIVE_SERVERS)
   playback.play()
-  const watch = async (frames: number) => {
+  const playFrames = async (frames: number) => {
     for (let frame = 0; frame < frames; frame += 1) await playback.tick(16.7)
   }
   await playback.act({ do: 'timeout', server: 2 })
-  await watch(100)
+  await playFrames(100)
   await playback.act({ do: 'submit', server: 2, command: 'x=1' })
   await playback.act({ do: 'cut', server: 2, other: 4 })
-  await watch(90)
+  await playFrames(90)
   await playback.act({ do: 'pause', server: 1 })
-  await watch(90)
+  await playFrames(90)
   await playback.act({ do: 'crash', server: 2 })
   await playback.act({ do: 'resume', server: 1 })
-  await watch(300)
+  await playFrames(300)
   await playback.act({ do: 'restart', server: 2 })
-  await watch(200)
+  await playFrames(200)
   return playback
 }
 
@@ -153,7 +153,7 @@ test('a forced timeout makes a server a candidate immediately', async () => {
   const server = playback.simulation.view(4)
   expect(server.role).toBe('Candidate')
   expect(playback.simulation.condition(4).votes).toEqual([4])
-  expect(playback.simulation.flights).toHaveLength(4)
+  expect(playback.simulation.inFlight).toHaveLength(4)
   await playback.goTo(100)
   expect(server.role).toBe('Leader')
   expect(playback.simulation.leader).toBe(4)
@@ -191,10 +191,10 @@ test('a service’s timer is not mistaken for an election timer', async () => {
 })
 
 test('the frame rate does not affect client requests', async () => {
-  const asks = [700, 700.5, 900, 1300].map((at) => {
+  const requests = [700, 700.5, 900, 1300].map((at) => {
     return { do: 'ask', at, what: 'append', key: 'x', value: `${at}` } as const
   })
-  const run: Recording = { part: 4, servers: 3, seed: 3, actions: asks }
+  const run: Recording = { part: 4, servers: 3, seed: 3, actions: requests }
   const oneJump = new Playback(run)
   await oneJump.goTo(2000)
   const manyFrames = new Playback(run)

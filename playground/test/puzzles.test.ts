@@ -28,15 +28,16 @@ function storageWith(text: string | null): Storage {
 
 test('the page’s puzzles have the same numbers and order as the CLI’s', () => {
   const numbers = readPuzzles().map(({ number }) => number)
-  const shown = PUZZLES.map(({ number }) => number)
-  expect(shown.length).toBeGreaterThan((numbers.length * 2) / 3)
-  expect(numbers.filter((number) => shown.includes(number))).toEqual(shown)
+  const pageNumbers = PUZZLES.map(({ number }) => number)
+  expect(pageNumbers.length).toBeGreaterThan((numbers.length * 2) / 3)
+  expect(numbers.filter((number) => pageNumbers.includes(number))).toEqual(pageNumbers)
 })
 
 test('the page can show the buggy file of every puzzle', async () => {
-  for (const { number, mistake } of readPuzzles()) {
-    const shown = PUZZLES.find((puzzle) => puzzle.number === number)
-    if (shown) expect(Object.keys(await loadSources(shown.part))).toContain(mistake.path)
+  for (const { number, mistake: bug } of readPuzzles()) {
+    const pagePuzzle = PUZZLES.find((puzzle) => puzzle.number === number)
+    if (pagePuzzle)
+      expect(Object.keys(await loadSources(pagePuzzle.part))).toContain(bug.path)
   }
 })
 
@@ -57,15 +58,15 @@ test.each(SAMPLE)(
     expect(texts[`part${part}/${file}`]).not.toBe(text)
     expect(hints).toHaveLength(3)
     for (const line of lines) expect(checkGuess(puzzle, file, line)).toBe('right')
-    const { mistake } = readPuzzles().find((entry) => entry.number === number) ?? {}
-    expect(explanation.title).toBe(mistake?.title)
+    const { mistake: bug } = readPuzzles().find((entry) => entry.number === number) ?? {}
+    expect(explanation.title).toBe(bug?.title)
     const target = fromHash(puzzle.run)
     if (!target || !('recording' in target)) throw new Error('no run')
     const { recording } = target
     const playback = new Playback(recording)
     await playback.loadAlone(recording, { ...loadedPart(part), lab })
     await playback.runToViolation()
-    expect(playback.twin).toBeNull()
+    expect(playback.modifiedRun).toBeNull()
     expect(playback.subject.violation).not.toBeNull()
   },
 )

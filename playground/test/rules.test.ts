@@ -15,10 +15,10 @@ import { PARTS } from './parts.ts'
 interface TracedEvent {
   readonly event: PlayEvent
   /** The part's stack frames when the event was logged. */
-  readonly lines: readonly Line[]
+  readonly lines: readonly StackFrame[]
 }
 
-interface Line {
+interface StackFrame {
   readonly file: string
   readonly line: number
 }
@@ -114,9 +114,9 @@ const tracedEvents = new Map<Part, Promise<TracedEvent[]>>()
 
 /** Every event from the recordings and scenes, run with this part's code. */
 function traceEvents(part: Part): Promise<TracedEvent[]> {
-  const known = tracedEvents.get(part) ?? traceAllRecordings(part)
-  tracedEvents.set(part, known)
-  return known
+  const events = tracedEvents.get(part) ?? traceAllRecordings(part)
+  tracedEvents.set(part, events)
+  return events
 }
 
 async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
@@ -128,9 +128,9 @@ async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
     MEMBERSHIP_CHANGES,
     ...SCENES.map(({ recording }) => recording),
   ]
-  const played = recordings.filter((recording) => recording.part <= part.number)
+  const supported = recordings.filter((recording) => recording.part <= part.number)
   const all: TracedEvent[] = []
-  for (const recording of played) {
+  for (const recording of supported) {
     all.push(...(await play({ ...recording, part: part.number })))
   }
   return all
@@ -138,11 +138,11 @@ async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
 
 async function play(recording: Recording): Promise<TracedEvent[]> {
   const module = Object.getPrototypeOf(consensusModule(new Playback(recording)))
-  const stacks: Line[][] = []
+  const stacks: StackFrame[][] = []
   const { trace } = module
-  module.trace = function (...logged: unknown[]) {
+  module.trace = function (...args: unknown[]) {
     stacks.push(currentStack())
-    trace.apply(this, logged)
+    trace.apply(this, args)
   }
   const playback = new Playback(recording)
   try {
@@ -160,10 +160,10 @@ async function play(recording: Recording): Promise<TracedEvent[]> {
   })
 }
 
-const knownStacks = new Map<string, Line[]>()
+const knownStacks = new Map<string, StackFrame[]>()
 
 /** Applying source maps is slow, so it's done once per distinct stack. */
-function currentStack(): Line[] {
+function currentStack(): StackFrame[] {
   const { prepareStackTrace, stackTraceLimit } = Error
   Error.stackTraceLimit = STACK_DEPTH
   Error.prepareStackTrace = (error, frames) => {
@@ -174,7 +174,7 @@ function currentStack(): Line[] {
     knownStacks.set(key, lines)
     return lines
   }
-  const lines = new Error().stack as unknown as Line[]
+  const lines = new Error().stack as unknown as StackFrame[]
   Object.assign(Error, { prepareStackTrace, stackTraceLimit })
   return lines
 }
@@ -200,7 +200,7 @@ function consensusModule({ simulation }: Playback): object {
   return 'consensus' in server ? (server.consensus as object) : server
 }
 
-function parseStack(stack: string): Line[] {
+function parseStack(stack: string): StackFrame[] {
   const frames = stack.matchAll(/(part\d+\/src\/(?:raft|service)\.ts):(\d+)/g)
   return [...frames].map(([, file = '', line]) => ({ file, line: Number(line) }))
 }
@@ -216,8 +216,8 @@ testEachPart('each explanation shows the code that logged the event', async (par
     const isOnStack = lines.some(({ file, line }) => {
       return file === excerpt.file && line >= excerpt.firstLine && line < end
     })
-    const where = `${event.msg} (${lines.map(({ line }) => line).join(', ')})`
-    expect(isOnStack, `${where}: “${title}” is in ${excerpt.symbol}`).toBe(true)
+    const context = `${event.msg} (${lines.map(({ line }) => line).join(', ')})`
+    expect(isOnStack, `${context}: “${title}” is in ${excerpt.symbol}`).toBe(true)
   }
 })
 
@@ -255,11 +255,11 @@ test('every rule fires, and only for the expected kinds of event', {
       shapes.set(name, (shapes.get(name) ?? new Set()).add(eventShape(event)))
     }
   }
-  const found = RULE_NAMES.map((name) => [
+  const shapesByRule = RULE_NAMES.map((name) => [
     name,
     [...(shapes.get(name) ?? [])].join(', '),
   ])
-  expect(Object.fromEntries(found)).toEqual({
+  expect(Object.fromEntries(shapesByRule)).toEqual({
     start: 'start',
     timeout: 'timer',
     timeoutAgain: 'timer',
@@ -374,7 +374,7 @@ test('an event with no rule is explained by its fields and the code that logs it
 })
 
 test('an unknown RPC is explained by its call site and its handler', () => {
-  const logged = (event: string, kind: 'request' | 'reply') => {
+  const explainRpc = (event: string, kind: 'request' | 'reply') => {
     const args = { term: 2, upTo: 7 }
     const rpc = { id: '1', method: 'WakeUp', kind, from: 0, to: 1, args }
     const { title, text, excerpt } = explain(
@@ -383,14 +383,14 @@ test('an unknown RPC is explained by its call site and its handler', () => {
     )
     return `${title}: ${text}, ${excerpt?.symbol}`
   }
-  const rest = 'term 2, upTo 7'
-  expect([logged('send', 'request'), logged('receive', 'request')]).toEqual([
-    `WakeUp is sent: ${rest}, handOver`,
-    `WakeUp arrives: ${rest}, wakeUp`,
+  const fields = 'term 2, upTo 7'
+  expect([explainRpc('send', 'request'), explainRpc('receive', 'request')]).toEqual([
+    `WakeUp is sent: ${fields}, handOver`,
+    `WakeUp arrives: ${fields}, wakeUp`,
   ])
-  expect([logged('send', 'reply'), logged('receive', 'reply')]).toEqual([
-    `The WakeUp reply is sent: ${rest}, wakeUp`,
-    `The WakeUp reply arrives: ${rest}, handOver`,
+  expect([explainRpc('send', 'reply'), explainRpc('receive', 'reply')]).toEqual([
+    `The WakeUp reply is sent: ${fields}, wakeUp`,
+    `The WakeUp reply arrives: ${fields}, handOver`,
   ])
 })
 

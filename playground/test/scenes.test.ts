@@ -113,12 +113,12 @@ test('the most significant of several simultaneous events is chosen', async () =
 test('delayed response: the append is logged twice but applied once', async () => {
   const { playback, at } = openScene('a-late-answer')
   await at(890)
-  expect(playback.simulation.answersHeld).toBe(0)
+  expect(playback.simulation.heldResponses).toBe(0)
   await at(1000)
   expect(playback.simulation.view(0)).toMatchObject({ commitIndex: 4 })
   await at(2290)
   expect(playback.simulation.view(0)).toMatchObject({ commitIndex: 5 })
-  expect(playback.simulation.answersHeld).toBe(2)
+  expect(playback.simulation.heldResponses).toBe(2)
   expect(playback.simulation.requests.at(-1)?.outcome).toBeNull()
   await at(2500)
   const { answer, outcome } = playback.simulation.requests.at(-1) ?? {}

@@ -53,8 +53,8 @@ async function renderPage(): Promise<string> {
     if (file && hasHelp(file)) tools.push({ name: `npm run ${name}`, file })
     // A retired script only prints its new name.
     else if (!script.startsWith("sh -c 'echo")) {
-      const runs = script.replace('sh scripts/run.sh ', '').replaceAll('|', '\\|')
-      others.push(`| \`npm run ${name}\` | \`${runs}\` |`)
+      const command = script.replace('sh scripts/run.sh ', '').replaceAll('|', '\\|')
+      others.push(`| \`npm run ${name}\` | \`${command}\` |`)
     }
   }
   const sections: string[] = []
@@ -80,10 +80,10 @@ function hasHelp(file: string): boolean {
 async function renderTool({ name, file }: Tool): Promise<string[]> {
   const { text, subcommands } = await readHelp(file)
   const blocks = [`## \`${name}\``, fenced(text)]
-  for (const verb of subcommands) {
+  for (const subcommand of subcommands) {
     const separator = name.startsWith('npm') ? ' -- ' : ' '
-    const help = await readHelp(file, verb)
-    blocks.push(`### \`${name}${separator}${verb}\``, fenced(help.text))
+    const help = await readHelp(file, subcommand)
+    blocks.push(`### \`${name}${separator}${subcommand}\``, fenced(help.text))
   }
   return blocks
 }
@@ -94,7 +94,9 @@ async function readHelp(file: string, ...args: string[]): Promise<Help> {
   let subcommands: string[] = []
   Command.prototype.helpInformation = function (context) {
     const visible = this.createHelp().visibleCommands(this)
-    subcommands = visible.map((verb) => verb.name()).filter((name) => name !== 'help')
+    subcommands = visible
+      .map((subcommand) => subcommand.name())
+      .filter((name) => name !== 'help')
     this.configureOutput({ getOutHelpWidth: () => 88, getOutHasColors: () => false })
     return helpInformation.call(this, context)
   }

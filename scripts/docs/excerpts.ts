@@ -29,7 +29,7 @@ import {
 import { findDefinitions } from '../../tools/src/source/definitions.ts'
 
 /** Enough for a whole method, and still readable without scrolling. */
-const MAX_LINES = 20
+const MAX_LINES = 22
 
 /** A problem with an excerpt. The message is printed after its file and line. */
 export class ExcerptError extends Error {}

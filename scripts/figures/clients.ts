@@ -26,11 +26,11 @@ function sessions(): string[] {
     ['append', 'client 2, operation 2'],
     ['append', 'client 2, operation 2'],
   ] as const
-  entries.forEach(([command, number], i) => {
+  entries.forEach(([command, caption], i) => {
     const x = 24 + i * 168
     out.push(label(x + 84, 50, `${i + 2}`, 'small'))
     out.push(box(x, 58, 168, 48, i < 2 ? 't1' : 't3'))
-    out.push(label(x + 84, 78, command, 'code'), label(x + 84, 96, number, 'small'))
+    out.push(label(x + 84, 78, command, 'code'), label(x + 84, 96, caption, 'small'))
   })
   out.push(label(24, 158, 'the session table', 'strong', 'start'))
   const rows = [
@@ -47,8 +47,8 @@ function sessions(): string[] {
     const y = 146 + i * 36
     columns.forEach(([x, width], at) => {
       if (i > 0) out.push(box(x, y, width, 36, i === 1 ? 'none' : 't2'))
-      const look = i === 2 && at === 2 ? 'strong' : 'small'
-      out.push(label(x + width / 2, y + (i === 0 ? 29 : 23), row[at] ?? '', look))
+      const cssClass = i === 2 && at === 2 ? 'strong' : 'small'
+      out.push(label(x + width / 2, y + (i === 0 ? 29 : 23), row[at] ?? '', cssClass))
     })
   })
   return [

@@ -120,10 +120,10 @@ function terms(): string[] {
     ['term 3', 440, 56, 0],
     ['term 4', 504, 44, 140],
   ]
-  for (const [name, x, election, leading] of spans) {
-    out.push(box(x, 60, election, 48, 'candidate'))
-    if (leading > 0) out.push(box(x + election, 60, leading, 48, 'leader'))
-    out.push(label(x + (election + leading) / 2, 130, name))
+  for (const [name, x, electionWidth, leaderWidth] of spans) {
+    out.push(box(x, 60, electionWidth, 48, 'candidate'))
+    if (leaderWidth > 0) out.push(box(x + electionWidth, 60, leaderWidth, 48, 'leader'))
+    out.push(label(x + (electionWidth + leaderWidth) / 2, 130, name))
   }
   out.push(label(468, 152, 'split vote:', 'note'), label(468, 168, 'no leader', 'note'))
   out.push(

@@ -46,38 +46,38 @@ function configurationOverlap(): string[] {
  * The 2015 membership bug in three steps, and its fix. Entries are `[term, command]`.
  */
 function concurrentChangesBug(): string[] {
-  const start: [number, string] = [1, 'no-op']
-  const next: [number, string] = [2, 'no-op']
-  const old: [number, string][] = [start, [1, '−0']]
-  const removed: [number, string][] = [start, next, [2, '−1']]
-  const waits: [number, string][] = [start, next]
+  const firstNoOp: [number, string] = [1, 'no-op']
+  const secondNoOp: [number, string] = [2, 'no-op']
+  const staleLog: [number, string][] = [firstNoOp, [1, '−0']]
+  const removalLog: [number, string][] = [firstNoOp, secondNoOp, [2, '−1']]
+  const noOpLog: [number, string][] = [firstNoOp, secondNoOp]
   const steps: [string, string[], number, [number, string][][], string[]][] = [
     [
       '1: term 1',
       ['Server 1, isolated,', 'removes server 0.'],
       1,
-      [[start], old, [start], [start]],
+      [[firstNoOp], staleLog, [firstNoOp], [firstNoOp]],
       ['1 needs', 'two of {1, 2, 3}'],
     ],
     [
       '2: term 2',
       ['Server 0 leads now,', 'and removes server 1.'],
       0,
-      [removed, old, removed, [start]],
+      [removalLog, staleLog, removalLog, [firstNoOp]],
       ['0 and 2 commit −1:', 'two of {0, 2, 3}'],
     ],
     [
       '3: term 3',
       ['Server 3 votes for 1:', 'its own log is behind.'],
       1,
-      [removed, old, removed, [start]],
+      [removalLog, staleLog, removalLog, [firstNoOp]],
       ['1 and 3 elect 1,', 'which lacks −1'],
     ],
     [
       'the fix',
       ['First the no-op must', 'reach three of four.'],
       0,
-      [waits, old, waits, waits],
+      [noOpLog, staleLog, noOpLog, noOpLog],
       ['3 has term 2 now,', 'and rejects server 1'],
     ],
   ]

@@ -149,10 +149,10 @@ function logRecords(): string[] {
     offset += checksum.length + text.length + 2
     // The vote was synced on its own, while both entries belong to one write.
     if (i === 0) synced = offset
-    const [length, before] = text.split(' ', 2)
+    const [length, syncedField] = text.split(' ', 2)
     out.push(box(24, y, 92, 34, 't1'), label(70, y + 22, checksum, 'code'))
     out.push(box(116, y, 48, 34, 't3'), label(140, y + 22, `${length}`, 'code'))
-    out.push(box(164, y, 48, 34, 't4'), label(188, y + 22, `${before}`, 'code'))
+    out.push(box(164, y, 48, 34, 't4'), label(188, y + 22, `${syncedField}`, 'code'))
     out.push(box(212, y, isTorn ? 170 : 330, 34, 'box'))
     out.push(label(222, y + 22, isTorn ? json.slice(0, 18) : json, 'code', 'start'))
     if (isTorn) return
@@ -191,7 +191,7 @@ function snapshot(): string[] {
     [3, 'y=7'],
   ]
   const [left, width] = [120, 76]
-  const behind = left + 5 * width
+  const snapshotEnd = left + 5 * width
   const out = [label(24, 36, 'index', 'small', 'start')]
   log.forEach((_, i) => {
     out.push(label(left + (i + 0.5) * width, 36, `${i + 1}`, 'small'))
@@ -209,7 +209,7 @@ function snapshot(): string[] {
   out.push(box(left, 130, 5 * width - 6, 46, 'box'))
   out.push(label(left + 2.5 * width, 149, 'snapshot up to entry 5 of term 2', 'small'))
   out.push(label(left + 2.5 * width, 168, 'x=4  y=5', 'code'))
-  out.push(...cells(behind, 135, log.slice(5), width))
+  out.push(...cells(snapshotEnd, 135, log.slice(5), width))
   out.push(
     label(
       24,

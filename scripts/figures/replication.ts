@@ -233,7 +233,7 @@ function conflictBacktracking(): string[] {
   for (let i = 1; i <= 10; i += 1) out.push(label(125 + i * 50, 36, `${i}`, 'small'))
   out.push(label(24, 70, 'leader', 'strong', 'start'), ...row(48, leader))
   out.push(label(24, 124, 'follower', 'strong', 'start'), ...row(102, follower))
-  const ask = (from: number, y: number, text: string, note: string) => {
+  const probe = (from: number, y: number, text: string, note: string) => {
     const x = 125 + from * 50
     out.push(
       arrow([
@@ -246,10 +246,10 @@ function conflictBacktracking(): string[] {
       label(x + (from > 7 ? -10 : 10), y + 4, note, 'small', from > 7 ? 'end' : 'start'),
     )
   }
-  ask(10, 176, 'prevLogIndex 10', 'conflictTerm 3, conflictIndex 7')
+  probe(10, 176, 'prevLogIndex 10', 'conflictTerm 3, conflictIndex 7')
 
-  ask(6, 222, 'prevLogIndex 6', 'conflictTerm 2, conflictIndex 4')
-  ask(
+  probe(6, 222, 'prevLogIndex 6', 'conflictTerm 2, conflictIndex 4')
+  probe(
     3,
     262,
     'prevLogIndex 3',
@@ -290,14 +290,14 @@ function lostEntry(): string[] {
     path(`M ${leader} 52 V 386`, 'none'),
     path(`M ${follower} 52 V 386`, 'none'),
   ]
-  steps.forEach(([name, then, request, reply, has], i) => {
+  steps.forEach(([name, detail, request, reply, followerState], i) => {
     const y = 92 + i * 80
     const end = reply === null ? follower - 36 : follower - 3
     out.push(
       circle(36, y + 8, 13, 'box'),
       label(36, y + 13, `${i + 1}`, 'strong'),
       label(60, y + 4, name, 'strong', 'start'),
-      label(60, y + 23, then, 'small', 'start'),
+      label(60, y + 23, detail, 'small', 'start'),
       label((leader + follower) / 2, y - 8, request, 'code'),
       arrow([
         [leader + 3, y],
@@ -315,7 +315,7 @@ function lostEntry(): string[] {
         [follower - 3, y + 28],
         [leader + 3, y + 28],
       ]),
-      label(follower + 16, y + 4, has, 'small', 'start'),
+      label(follower + 16, y + 4, followerState, 'small', 'start'),
     )
   })
   return out

@@ -36,8 +36,8 @@ export function label(
   anchor = 'middle',
 ): string {
   const escaped = text.replace(/&/g, '&amp;').replace(/</g, '&lt;')
-  const look = kind ? ` class="${kind}"` : ''
-  return `<text${look} x="${x}" y="${y}" text-anchor="${anchor}">${escaped}</text>`
+  const classAttr = kind ? ` class="${kind}"` : ''
+  return `<text${classAttr} x="${x}" y="${y}" text-anchor="${anchor}">${escaped}</text>`
 }
 
 export function path(d: string, kind: string): string {

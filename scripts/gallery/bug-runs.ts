@@ -49,21 +49,18 @@ try {
     string,
     FailingCase
   >
-  for (const mistake of GALLERY) {
-    const { name } = mistake as { readonly name: string }
+  for (const bug of GALLERY) {
+    const { name } = bug as { readonly name: string }
     if (requestedNames.length > 0 && !requestedNames.includes(name)) continue
-    const found: { readonly run: string; readonly told: string } | null = await findRun(
-      mistake,
-      runs[name],
-      1_000 * Number(values.seconds),
-    )
+    const found: { readonly run: string; readonly summary: string } | null =
+      await findRun(bug, runs[name], 1_000 * Number(values.seconds))
     if (found) runs[name] = found.run
     else delete runs[name]
     if (found) delete cases[name]
     else cases[name] = await findExplorerCase(name)
-    const told =
-      found?.told ?? `no playground run found; ${cases[name]?.violation.message}`
-    process.stdout.write(`${name}: ${told}\n`)
+    const summary =
+      found?.summary ?? `no playground run found; ${cases[name]?.violation.message}`
+    process.stdout.write(`${name}: ${summary}\n`)
     writeFileSync(RUNS_FILE, `${JSON.stringify(sortByKey(runs), null, 2)}\n`)
     writeFileSync(CASES_FILE, `${JSON.stringify(sortByKey(cases), null, 2)}\n`)
   }
@@ -73,16 +70,10 @@ try {
 
 /** The counterexample that the bug's puzzle uses. */
 async function findExplorerCase(name: string): Promise<FailingCase> {
-  const mistake = findGalleryBug(name)
-  const part = await loadPart(await compileWithBug(mistake))
-  const from = readPuzzleSeeds()[name]?.seed ?? 1
-  const found = await findCase(
-    part,
-    mistake.part,
-    from,
-    mistake.lease,
-    mistake.mixedTimeouts,
-  )
+  const bug = findGalleryBug(name)
+  const part = await loadPart(await compileWithBug(bug))
+  const firstSeed = readPuzzleSeeds()[name]?.seed ?? 1
+  const found = await findCase(part, bug.part, firstSeed, bug.lease, bug.mixedTimeouts)
   if (!found) throw new Error(`the explorer found no failing run for ${name}`)
   return { ...found, mistake: name }
 }

@@ -22,20 +22,18 @@ import {
   SEEDS_FILE,
 } from '../../tools/src/puzzle/puzzles.ts'
 
-const { mistakes } = readGallery()
+const { mistakes: bugs } = readGallery()
 const requestedNames = process.argv.slice(2)
 const savedSeeds = readPuzzleSeeds()
 const seedsByBug = new Map<string, PuzzleSeedEntry>(
-  Object.entries(savedSeeds).filter(([name]) =>
-    mistakes.some((one) => one.name === name),
-  ),
+  Object.entries(savedSeeds).filter(([name]) => bugs.some((bug) => bug.name === name)),
 )
 
-for (const mistake of shuffled(mistakes)) {
-  const { name } = mistake
+for (const bug of shuffled(bugs)) {
+  const { name } = bug
   if (requestedNames.length > 0 ? !requestedNames.includes(name) : seedsByBug.has(name))
     continue
-  const row = await findPuzzleRun(mistake)
+  const row = await findPuzzleRun(bug)
   if (row) seedsByBug.set(name, row)
   else seedsByBug.delete(name)
   process.stdout.write(`${name}: ${row ? JSON.stringify(row) : 'none found'}\n`)
@@ -44,25 +42,19 @@ for (const mistake of shuffled(mistakes)) {
   writeFileSync(SEEDS_FILE, `{\n${lines.join(',\n')}\n}\n`)
 }
 
-async function findPuzzleRun(mistake: GalleryBug): Promise<PuzzleSeedEntry | null> {
-  const part = await loadPart(await compileWithBug(mistake))
-  const found = await findFailingRun(
-    part,
-    mistake.part,
-    1,
-    mistake.lease,
-    mistake.mixedTimeouts,
-  )
+async function findPuzzleRun(bug: GalleryBug): Promise<PuzzleSeedEntry | null> {
+  const part = await loadPart(await compileWithBug(bug))
+  const found = await findFailingRun(part, bug.part, 1, bug.lease, bug.mixedTimeouts)
   if (!found) return null
   const { events } = await runSchedule(part, found.schedule)
-  const number = seedsByBug.get(mistake.name)?.number ?? nextNumber()
+  const number = seedsByBug.get(bug.name)?.number ?? nextNumber()
   return { number, seed: found.foundWithSeed, events }
 }
 
 /** A stable shuffle, so that puzzle numbers don't give away a bug's group or name. */
-function shuffled(mistakes: readonly GalleryBug[]): GalleryBug[] {
+function shuffled(bugs: readonly GalleryBug[]): GalleryBug[] {
   const key = ({ name }: GalleryBug) => createHash('sha256').update(name).digest('hex')
-  return mistakes.toSorted((a, b) => key(a).localeCompare(key(b), 'en'))
+  return bugs.toSorted((a, b) => key(a).localeCompare(key(b), 'en'))
 }
 
 function nextNumber(): number {

@@ -212,7 +212,7 @@ async function findTestFiles(
       }
     })
   const allStrings = files.flatMap(({ strings }) => strings)
-  const wanted = new Map<Example, string[]>()
+  const filesByExample = new Map<Example, string[]>()
   for (const example of examples) {
     // Numbers in a test's name are often interpolated.
     const pattern = parseCommand(example).pattern.replace(/\d+/g, '')
@@ -223,15 +223,15 @@ async function findTestFiles(
         // An edit may add the test itself.
         example.changes.some(({ file }) => file === `${example.part}/${path}`),
     )
-    if (matching.length === 0) wanted.set(example, ['test/**/*.test.ts'])
+    if (matching.length === 0) filesByExample.set(example, ['test/**/*.test.ts'])
     else if (!matching.every(({ isStorageOnly }) => isStorageOnly)) {
-      wanted.set(
+      filesByExample.set(
         example,
         matching.map(({ path }) => path),
       )
     }
   }
-  return wanted
+  return filesByExample
 }
 
 function describe(failures: readonly TestFailure[]): string {

@@ -44,12 +44,13 @@ export function allExamples(markdown: string): Example[] {
 
 function toExample(step: DocCommand): Example | null {
   const { changes, exitCode, line } = step
-  const [, typed, part, pattern = ''] = DOTEST.exec(step.command) ?? []
-  if (!typed || !part || exitCode > 1 || INTERACTIVE.test(typed)) return null
+  const [, rawCommand, part, pattern = ''] = DOTEST.exec(step.command) ?? []
+  if (!rawCommand || !part || exitCode > 1 || INTERACTIVE.test(rawCommand)) return null
   // A whole part that passes writes no log, and an all-caps pattern is a placeholder.
   if (exitCode === 0 && !/[a-z]/.test(pattern)) return null
-  const seed = SEEDS.test(typed) ? representativeSeed(step) : null
-  const seeded = seed === null ? typed : typed.replace(SEEDS, ` --seed ${seed}`)
+  const seed = SEEDS.test(rawCommand) ? representativeSeed(step) : null
+  const seeded =
+    seed === null ? rawCommand : rawCommand.replace(SEEDS, ` --seed ${seed}`)
   const command = seeded.replace(/ --(no-open|verbose|seed 1)\b/g, '')
   const identity = JSON.stringify([command, changes, exitCode])
   const hash = createHash('sha256').update(identity).digest('hex').slice(0, 8)

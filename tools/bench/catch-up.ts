@@ -20,26 +20,30 @@ export class ThrottledLinks {
   private readonly routes = new Map<string, Promise<string>>()
 
   /** The address that `from` should use to reach `to`. */
-  readonly way = async (from: number, to: number, address: string): Promise<string> => {
+  readonly route = async (
+    from: number,
+    to: number,
+    address: string,
+  ): Promise<string> => {
     const link = this.links[Math.min(from, to)]
     if (from === to || Math.max(from, to) !== FAR_SERVER || !link) return address
-    const way =
+    const route =
       this.routes.get(`${from}-${to}`) ?? link.listen(to === FAR_SERVER, address)
-    this.routes.set(`${from}-${to}`, way)
-    return way
+    this.routes.set(`${from}-${to}`, route)
+    return route
   }
 
   limit(bytesPerSecond: number): void {
     for (const link of this.links) link.limit(bytesPerSecond)
   }
 
-  silence(): void {
-    for (const link of this.links) link.silence()
+  blackHole(): void {
+    for (const link of this.links) link.blackHole()
   }
 
   /** The number of bytes sent to the far server. */
   get sentBytes(): number {
-    return this.links.reduce((sum, { there }) => sum + there.bytes, 0)
+    return this.links.reduce((sum, { forward }) => sum + forward.bytes, 0)
   }
 
   close(): void {
@@ -54,9 +58,9 @@ export interface CatchUpCluster {
   /** Commits one background command. @returns whether it succeeded. */
   commit(): Promise<boolean>
   /** Makes the far server fall behind. */
-  miss(): Promise<void>
+  fallBehind(): Promise<void>
   /** Brings it online. @returns whether it caught up with every committed entry. */
-  come(): Promise<boolean>
+  rejoin(): Promise<boolean>
 }
 
 export type CatchUpResult = Awaited<ReturnType<typeof measureCatchUpUnderLoad>>
@@ -68,12 +72,12 @@ export async function measureCatchUpUnderLoad(
   const { links } = cluster
   const loadBefore = await startLoad(cluster).until(sleep(LOAD_MS))
   const term = await cluster.term()
-  await cluster.miss()
+  await cluster.fallBehind()
   links.limit(bytesPerSecond)
   const startedAt = performance.now()
   const bytesBefore = links.sentBytes
   const backgroundLoad = startLoad(cluster)
-  const caughtUp = cluster.come().then((didCatchUp) => ({
+  const caughtUp = cluster.rejoin().then((didCatchUp) => ({
     tookMs: didCatchUp ? performance.now() - startedAt : null,
     sentBytes: links.sentBytes - bytesBefore,
     /** How many background commands had been submitted by then. */
@@ -81,8 +85,14 @@ export async function measureCatchUpUnderLoad(
   }))
   const load = await backgroundLoad.until(Promise.all([caughtUp, sleep(LOAD_MS)]))
   /** How far the term advanced. */
-  const depositions = (await cluster.term()) - term
-  return { bytesPerSecond, ...(await caughtUp), depositions, loadBefore, load }
+  const termChanges = (await cluster.term()) - term
+  return {
+    bytesPerSecond,
+    ...(await caughtUp),
+    depositions: termChanges,
+    loadBefore,
+    load,
+  }
 }
 
 /** An open-loop load: commands go out on schedule, however slow earlier ones are. */
@@ -116,7 +126,7 @@ function startLoad({ commit }: CatchUpCluster) {
 /** @param heading the titles of the leading columns, which the caller fills. */
 export function formatLoadTable(
   heading: readonly string[],
-  rows: readonly (readonly [cells: readonly string[], passage: CatchUpResult])[],
+  rows: readonly (readonly [cells: readonly string[], result: CatchUpResult])[],
 ): string {
   return [
     `Background load of ${1000 / INTERVAL_MS} commands/s (in parentheses: before throttling):`,

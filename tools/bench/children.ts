@@ -18,7 +18,7 @@ export async function startChild(name: string) {
   return {
     hello,
     /** Sends a message and waits for the reply. */
-    async ask<Reply>(message: object): Promise<Reply> {
+    async request<Reply>(message: object): Promise<Reply> {
       const [reply] = await Promise.all([
         child.getOneMessage(),
         child.sendMessage({ ...message }),
@@ -65,7 +65,7 @@ export async function measureKvLoad(
   load: KvLoad,
 ): Promise<LoadReport> {
   const clients = await startClients(cluster, load)
-  return clients.ask().finally(clients.end)
+  return clients.run().finally(clients.end)
 }
 
 /** Starts a load generator that runs this load against the leader on demand. */
@@ -88,6 +88,6 @@ export async function startClients(cluster: KvCluster, load: KvLoad) {
   }
   const child = await startChild('load.ts')
   // Warm up the generator too, or its JIT would take CPU from the servers.
-  if (rate === null) await child.ask({ ...message, durationMs: LOAD_WARM_UP_MS })
-  return { ask: () => child.ask<LoadReport>(message), end: child.end }
+  if (rate === null) await child.request({ ...message, durationMs: LOAD_WARM_UP_MS })
+  return { run: () => child.request<LoadReport>(message), end: child.end }
 }

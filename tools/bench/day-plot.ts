@@ -58,7 +58,7 @@ function renderChart(
   const max = Math.max(...values, 1e-9)
   const bottom = top + HEIGHT
   const toY = (value: number) => bottom - (HEIGHT * value) / max
-  const drawn = Object.entries(lines).map(([name, points], i) => {
+  const polylines = Object.entries(lines).map(([name, points], i) => {
     const coordinates = points.map(
       ([x, y]) => `${toX(x).toFixed(1)},${toY(y).toFixed(1)}`,
     )
@@ -70,5 +70,5 @@ function renderChart(
 <line x1="${LEFT}" x2="${LEFT + WIDTH}" y1="${bottom}" y2="${bottom}"/>
 <text x="${LEFT - 8}" y="${top + 10}" text-anchor="end">${text(max)}</text>
 <text x="${LEFT - 8}" y="${bottom}" text-anchor="end">0</text>
-${drawn.join('\n')}`
+${polylines.join('\n')}`
 }

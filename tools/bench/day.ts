@@ -66,13 +66,13 @@ Examples:
     const { part } = findServerProgram(undefined)
     const cluster = await startPart(part)
     try {
-      const full = await measurePeakThroughput(cluster, onStep)
-      const rate = share * full
+      const peakRate = await measurePeakThroughput(cluster, onStep)
+      const rate = share * peakRate
       const load = await startLoad(cluster, rate)
       const phases = await runPhases(cluster, load, minutes, onStep).finally(load.end)
-      const day = { part, full, rate, minutes, phases }
+      const results = { part, full: peakRate, rate, minutes, phases }
       await writeFileAtomic(plot, [plotPhases(part, phases)])
-      return day
+      return results
     } finally {
       await cluster.stop()
     }
@@ -111,15 +111,15 @@ Examples:
 })
 
 function parseFraction(text: string): number {
-  const share = Number(text)
-  if (/^[\d.]+$/.test(text) && share > 0 && share <= 1) return share
+  const fraction = Number(text)
+  if (/^[\d.]+$/.test(text) && fraction > 0 && fraction <= 1) return fraction
   throw new InvalidArgumentError('It must be greater than 0 and at most 1.')
 }
 
 async function startLoad(cluster: KvCluster, rate: number | null): Promise<BenchChild> {
   const load = await startChild('day-load.ts')
   const config: SoakConfig = { servers: cluster.addresses, clients: CLIENTS, rate }
-  await load.ask(config)
+  await load.request(config)
   return load
 }
 
@@ -132,9 +132,9 @@ async function measurePeakThroughput(
   try {
     // Let the JIT warm up first.
     await sleep(CALIBRATION_MS / 2)
-    await load.ask({})
+    await load.request({})
     await sleep(CALIBRATION_MS / 2)
-    return (await load.ask<SoakReport>({})).perSecond
+    return (await load.request<SoakReport>({})).perSecond
   } finally {
     await load.end()
   }
@@ -150,11 +150,11 @@ async function runPhases(
   const startedAt = performance.now()
   const hours = () => (performance.now() - startedAt) / 3_600_000
   let samples: Sample[] = []
-  const takeSample = async (what: string) => {
-    const done = await load.ask<SoakReport>({})
+  const takeSample = async (label: string) => {
+    const report = await load.request<SoakReport>({})
     const usage = cluster.addresses.map((address) => resourceUsage(cluster, address))
-    samples.push({ hours: hours(), load: done, servers: await Promise.all(usage) })
-    onStep(what, SAMPLE_MS / 1000)
+    samples.push({ hours: hours(), load: report, servers: await Promise.all(usage) })
+    onStep(label, SAMPLE_MS / 1000)
   }
   const workUntil = async (end: number) => {
     while (60 * hours() < end) {
@@ -172,7 +172,11 @@ async function runPhases(
   }
   const phase = async (name: Phase['name'], work: Promise<void>): Promise<Phase> => {
     await work
-    const phase = { name, load: await load.ask<SoakReport>({ endPhase: true }), samples }
+    const phase = {
+      name,
+      load: await load.request<SoakReport>({ endPhase: true }),
+      samples,
+    }
     samples = []
     return phase
   }
@@ -227,8 +231,8 @@ function formatTrend(
 
 /** A least-squares fit. */
 function linearFit(points: readonly Point[]): { slope: number; mean: number } {
-  const sum = (of: (point: Point) => number) =>
-    points.reduce((before, point) => before + of(point), 0)
+  const sum = (getValue: (point: Point) => number) =>
+    points.reduce((total, point) => total + getValue(point), 0)
   const meanX = sum(([x]) => x) / points.length
   const mean = sum(([, y]) => y) / points.length
   const spread = sum(([x]) => (x - meanX) ** 2)

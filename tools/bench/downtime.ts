@@ -22,21 +22,23 @@ interface Options {
  */
 const HEARTBEAT_MS = 50
 const ELECTION_MS = 250
-const LONGEST_MS = 2 * ELECTION_MS - HEARTBEAT_MS
+const MAX_TIMEOUT_MS = 2 * ELECTION_MS - HEARTBEAT_MS
 /** The first tick is already partly over, so etcd's real minimum is one tick less. */
-const SHORTEST_MS = ELECTION_MS - HEARTBEAT_MS
-const TIMEOUT_RANGES = [ELECTION_MS, SHORTEST_MS].map(
-  (shortest) => `${shortest}-${LONGEST_MS}`,
+const MIN_TIMEOUT_MS = ELECTION_MS - HEARTBEAT_MS
+const TIMEOUT_RANGES = [ELECTION_MS, MIN_TIMEOUT_MS].map(
+  (shortest) => `${shortest}-${MAX_TIMEOUT_MS}`,
 )
 const ETCD_ARGS = [
-  ...['--heartbeat-interval', `${HEARTBEAT_MS}`],
-  ...['--election-timeout', `${ELECTION_MS}`],
+  '--heartbeat-interval',
+  `${HEARTBEAT_MS}`,
+  '--election-timeout',
+  `${ELECTION_MS}`,
 ]
 
 export const run = benchmark({
   help: `
 Each cluster has three servers, a ${HEARTBEAT_MS} ms heartbeat and a ${ELECTION_MS} ms election timeout. With
-those settings etcd waits five to nine ticks, the first of them partial, or ${SHORTEST_MS} to ${LONGEST_MS}
+those settings etcd waits five to nine ticks, the first of them partial, or ${MIN_TIMEOUT_MS} to ${MAX_TIMEOUT_MS}
 ms. The part is therefore measured with both etcd's nominal range and its effective one.
 
 Clients send puts to every server. Downtime runs from kill -9 of the leader until a put
@@ -83,16 +85,16 @@ Examples:
       await Promise.all(clusters.map((cluster) => cluster.stop()))
     }
   },
-  describe(all, { kills, etcd }) {
-    const stats = (result: (typeof all)[number]) => [
+  describe(results, { kills, etcd }) {
+    const stats = (result: (typeof results)[number]) => [
       result.medianMs,
       result.p90Ms,
       result.worstMs,
     ]
-    const rows = all.map((result) => [result.cluster, ...stats(result).map(ms)])
-    const etcdResult = all.find(({ cluster }) => cluster === 'etcd')
+    const rows = results.map((result) => [result.cluster, ...stats(result).map(ms)])
+    const etcdResult = results.find(({ cluster }) => cluster === 'etcd')
     if (etcdResult) {
-      for (const result of all.slice(0, -1)) {
+      for (const result of results.slice(0, -1)) {
         const ratios = stats(result).map((time, i) => time / (stats(etcdResult)[i] ?? 0))
         rows.push([
           `${result.cluster} / etcd`,

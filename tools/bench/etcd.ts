@@ -37,14 +37,19 @@ export async function startEtcd(
   const ports = await freePorts(6)
   const address = (i: number) => `127.0.0.1:${ports[i]}`
   const names = ['0', '1', '2']
-  const list = names.map((name, i) => `${name}=http://${address(i)}`).join(',')
+  const initialCluster = names.map((name, i) => `${name}=http://${address(i)}`).join(',')
   const launch = (i: number) => {
     const peer = `http://${address(i)}`
     const client = `http://${address(3 + i)}`
     const memberArgs = ['--name', `${i}`, '--data-dir', join(folder, `${i}`)]
     memberArgs.push('--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer)
     memberArgs.push('--listen-client-urls', client, '--advertise-client-urls', client)
-    memberArgs.push('--initial-cluster', list, '--initial-cluster-state', 'new')
+    memberArgs.push(
+      '--initial-cluster',
+      initialCluster,
+      '--initial-cluster-state',
+      'new',
+    )
     const file = logFiles[i]
     return execa('etcd', [...memberArgs, '--log-level', 'error', ...args], {
       stdio: ['ignore', 'ignore', file ? { file, append: true } : 'ignore'],
@@ -118,7 +123,7 @@ export async function fetchEtcdStatus(address: string) {
 
 /** The gateway expects keys and values in base64. */
 function toGatewayJson(value: Readonly<Record<string, string>>): string {
-  return JSON.stringify(value, (_, part) =>
-    typeof part === 'string' ? Buffer.from(part).toString('base64') : part,
+  return JSON.stringify(value, (_, field) =>
+    typeof field === 'string' ? Buffer.from(field).toString('base64') : field,
   )
 }

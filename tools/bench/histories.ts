@@ -23,8 +23,8 @@ interface Client {
 }
 
 export function simulateHistory(workload: Workload, random: Random): HistoryRow[] {
-  const below = (limit: number) => Math.floor(random() * limit)
-  const newValue = () => `${below(workload.values)};`
+  const randomInt = (limit: number) => Math.floor(random() * limit)
+  const newValue = () => `${randomInt(workload.values)};`
   const clients = Array.from(
     { length: workload.clients },
     (_, i): Client => ({ process: i }),
@@ -55,7 +55,7 @@ export function simulateHistory(workload: Workload, random: Random): HistoryRow[
         type: 'invoke',
         process,
         f,
-        key: `k${below(workload.keys)}`,
+        key: `k${randomInt(workload.keys)}`,
         value,
       }
       rows.push(client.request)

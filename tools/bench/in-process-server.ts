@@ -29,7 +29,7 @@ export class InProcessServer {
 
   constructor({
     folder = mkdtempSync(join(tmpdir(), 'server-')),
-    isLeader: leads = true,
+    isLeader = true,
     minSnapshotLength = Number.MAX_SAFE_INTEGER,
   }: ServerOptions = {}) {
     this.folder = folder
@@ -41,11 +41,11 @@ export class InProcessServer {
     const leader = { id: 0, requestVote() {}, appendEntries() {}, readIndex() {} }
     this.consensus = new ConsensusModule({
       id: 1,
-      peers: leads ? [] : [{ ...leader, installSnapshot() {} }],
+      peers: isLeader ? [] : [{ ...leader, installSnapshot() {} }],
       clock: realClock,
       random: Math.random,
       logger: silentLogger,
-      timing: { electionTimeout: leads ? [1, 1] : [60_000, 60_000] },
+      timing: { electionTimeout: isLeader ? [1, 1] : [60_000, 60_000] },
       storage: this.storage,
       apply: (entry) => this.service.apply(entry),
       stateMachine: this.service,
@@ -55,7 +55,7 @@ export class InProcessServer {
   }
 
   /** Starts the server and waits until it is leader and has applied its whole log. */
-  async lead(): Promise<this> {
+  async startAsLeader(): Promise<this> {
     this.consensus.start()
     while (this.consensus.commitIndex < this.consensus.report().lastLogIndex)
       await nextTurn()
@@ -102,11 +102,11 @@ export class InProcessServer {
   /** Installs a snapshot one chunk per turn, as if it arrived over the network. */
   async install(snapshot: SnapshotReader): Promise<void> {
     const { index: lastIncludedIndex, term } = snapshot.last
-    const last = { term, leaderId: 0, lastIncludedIndex, lastIncludedTerm: term }
+    const commonArgs = { term, leaderId: 0, lastIncludedIndex, lastIncludedTerm: term }
     for (let offset = 0; offset < snapshot.length; ) {
       const { data, end } = snapshot.read(offset)
       const done = end === snapshot.length
-      this.consensus.installSnapshot({ ...last, offset, data, done })
+      this.consensus.installSnapshot({ ...commonArgs, offset, data, done })
       offset = end
       await nextTurn()
     }

@@ -56,7 +56,7 @@ export async function measureJoin(part: string, size: number, bytesPerSecond: nu
 
 /** Starts two servers, loads them with data, and sets up the links to a third. */
 async function startTrial(part: string, size: number) {
-  const { CliProcess: Program } = await loadProcessCluster(part)
+  const { CliProcess } = await loadProcessCluster(part)
   const folder = mkdtempSync(join(tmpdir(), 'arrival-'))
   const ports = await freePorts(2 * IDS.length)
   const addresses = IDS.map((id) => `127.0.0.1:${ports[IDS.length + id]}`)
@@ -64,7 +64,7 @@ async function startTrial(part: string, size: number) {
   const launch = async (self: number) => {
     // This server may reach its peers through throttled links.
     const members = IDS.map(async (id) => {
-      const route = await links.way(self, id, `127.0.0.1:${ports[id]}`)
+      const route = await links.route(self, id, `127.0.0.1:${ports[id]}`)
       return `${id}=${route}/${ports[IDS.length + id]}`
     })
     const args = [
@@ -75,7 +75,7 @@ async function startTrial(part: string, size: number) {
       (await Promise.all(members)).join(),
     ]
     args.push('--data', join(folder, `${self}`), '--election-timeout', ELECTION_TIMEOUT)
-    return new Program(args)
+    return new CliProcess(args)
   }
   const programs = [await launch(0), await launch(1)]
   const leader = () =>
@@ -102,8 +102,8 @@ async function startTrial(part: string, size: number) {
         () => false,
       ),
     /** The third server is new, so it is already missing everything. */
-    async miss() {},
-    async come() {
+    async fallBehind() {},
+    async rejoin() {
       const { commitIndex } = await leader()
       programs.push(await launch(FAR_SERVER))
       return eventually('the new server did not catch up', POLLING, async () => {
@@ -134,7 +134,7 @@ export async function measureRestart(cluster: KvCluster, puts: number, samples: 
   const clients = await startClients(cluster, { ...load, inSessions: false })
   let done = 0
   try {
-    while (done < puts) done += (await clients.ask()).statuses[200] ?? 0
+    while (done < puts) done += (await clients.run()).statuses[200] ?? 0
   } finally {
     await clients.end()
   }
@@ -164,14 +164,14 @@ async function restartFollower(cluster: KvCluster): Promise<number> {
   return performance.now() - startedAt
 }
 
-export function formatJoins(arrivals: readonly JoinResult[], size: number): string {
+export function formatJoins(joins: readonly JoinResult[], size: number): string {
   return [
     `An empty server joins two that hold ${size} MB of values, each ` +
       `written ${PUTS_PER_KEY} times. Part 5 sends its log; later parts send a snapshot.`,
     '',
     formatTable([
       ['', 'link', 'sent', 'ideal', 'took', 'term changes'],
-      ...arrivals.map((result) => [
+      ...joins.map((result) => [
         result.part,
         formatBandwidth(result),
         megabytes(result.sentBytes),
@@ -183,15 +183,13 @@ export function formatJoins(arrivals: readonly JoinResult[], size: number): stri
     '',
     formatLoadTable(
       ['', 'link'],
-      arrivals.map(
-        (result) => [[result.part, formatBandwidth(result)], result] as const,
-      ),
+      joins.map((result) => [[result.part, formatBandwidth(result)], result] as const),
     ),
   ].join('\n')
 }
 
-export function formatRestarts(returns: readonly RestartResult[]): string {
-  const rows = returns.map(({ cluster, puts, diskBytes, timesMs, emptyTimesMs }) => [
+export function formatRestarts(restarts: readonly RestartResult[]): string {
+  const rows = restarts.map(({ cluster, puts, diskBytes, timesMs, emptyTimesMs }) => [
     cluster,
     formatInteger(puts),
     megabytes(diskBytes),

@@ -30,7 +30,7 @@ interface WorkloadKey {
 }
 
 /** Reports are in round order, so they can be compared across clusters. */
-type Measured = WorkloadKey & { readonly reports: LoadReport[] }
+type Measurement = WorkloadKey & { readonly reports: LoadReport[] }
 
 /** A leader's log length, heap and disk usage around a workload. */
 interface Growth {
@@ -102,7 +102,7 @@ Examples:
     if (options.puts !== undefined) {
       return measureLogGrowth(parts[0] as string, options.puts, options, onStep)
     }
-    const measured: Measured[] = []
+    const measured: Measurement[] = []
     let growth: LogGrowth = { growth: [], growthByGets: [] }
     for (let start = 0; start < options.starts; start += 1) {
       const order = start % 2 === 0 ? parts : parts.toReversed()
@@ -118,7 +118,7 @@ Examples:
 async function measureOnce(
   parts: readonly string[],
   options: Options,
-  measured: Measured[],
+  measured: Measurement[],
   onStep: OnStep,
 ): Promise<LogGrowth> {
   const clusters: KvCluster[] = []
@@ -152,21 +152,21 @@ async function measureLoad(
   clusters: readonly KvCluster[],
   load: KvLoad,
   times: number,
-  measured: Measured[],
+  measured: Measurement[],
   onStep: OnStep,
 ): Promise<void> {
   const { operation, connections } = load
   const clients = await Promise.all(clusters.map((one) => startClients(one, load)))
   try {
-    const rounds = await measureInterleaved(clients, times, ({ ask }) => {
+    const rounds = await measureInterleaved(clients, times, ({ run }) => {
       onStep(`${operation}, ${connections} connections`, 1 / clients.length)
-      return ask()
+      return run()
     })
     for (const [i, { name }] of clusters.entries()) {
       const reports = rounds[i] ?? []
       const key = { cluster: name, operation, connections }
-      const before = findByKey(measured, key)
-      if (before) before.reports.push(...reports)
+      const existing = findByKey(measured, key)
+      if (existing) existing.reports.push(...reports)
       else measured.push({ ...key, reports })
     }
   } finally {
@@ -186,7 +186,7 @@ function findByKey<Item extends WorkloadKey>(
 type Row = ReturnType<typeof summarize>
 
 /** Takes medians over the rounds, and keeps each round's throughput and latency. */
-function summarize({ reports, ...key }: Measured) {
+function summarize({ reports, ...key }: Measurement) {
   const { perSecond, p50Ms, p99Ms } = medians(
     reports.map(({ statuses, ...numbers }) => numbers),
   )
@@ -214,7 +214,7 @@ function describe(rows: readonly Row[], { etcd }: Options): string {
   const parts = names.filter((name) => name !== 'etcd')
   // Show ratios to the first part and to etcd, when there is something to compare.
   const baselineNames = [...(parts.length > 1 ? parts.slice(0, 1) : []), 'etcd']
-  const shown = baselineNames.filter((name) => names.includes(name))
+  const baselines = baselineNames.filter((name) => names.includes(name))
   const columns = ['connections', 'ops/s', 'p50', 'p99', 'failures']
   const lines = rows.map((row) => [
     `${row.operation}, ${row.cluster}`,
@@ -223,12 +223,12 @@ function describe(rows: readonly Row[], { etcd }: Options): string {
     ms(row.p50Ms),
     ms(row.p99Ms),
     `${row.failures}`,
-    ...shown.map((cluster) => ratio(row, findByKey(rows, { ...row, cluster }))),
+    ...baselines.map((cluster) => ratio(row, findByKey(rows, { ...row, cluster }))),
   ])
   return [
     `${parts.join(', ')}: three processes each, ${MACHINE_SUMMARY}${etcd ? `; ${etcdVersionNote()}` : ''}`,
     '',
-    formatTable([['', ...columns, ...shown.map((name) => `× ${name}`)], ...lines]),
+    formatTable([['', ...columns, ...baselines.map((name) => `× ${name}`)], ...lines]),
   ].join('\n')
 }
 
@@ -297,11 +297,11 @@ async function leaderMemory(cluster: KvCluster) {
 /** The set of keys is fixed, so all growth comes from the log. */
 function formatGrowth({ cluster, before, after }: Growth): string {
   const entries = after.entries - before.entries
-  const grown = (bytes: number) =>
+  const formatIncrease = (bytes: number) =>
     `${mebibytes(bytes)} (${formatInteger(bytes / entries)} bytes per entry)`
   return (
     `With ${formatInteger(entries)} more entries over the same ${formatInteger(KEYS)} keys, the heap of ` +
-    `${cluster}’s leader grew by ${grown(after.heapBytes - before.heapBytes)}, its file by ` +
-    `${grown(after.fileBytes - before.fileBytes)}: both hold the whole log.`
+    `${cluster}’s leader grew by ${formatIncrease(after.heapBytes - before.heapBytes)}, its file by ` +
+    `${formatIncrease(after.fileBytes - before.fileBytes)}: both hold the whole log.`
   )
 }

@@ -19,14 +19,14 @@ import { formatMedianAndRange, formatTable, MACHINE_SUMMARY } from './report.ts'
 const LIMIT_S = 5
 const MAX_STEPS = 16_000_000
 
-const UNIQUE = 1e9
+const UNIQUE_VALUES = 1e9
 
 const APPENDS: Workload = {
   operations: 2000,
   clients: 50,
   keys: 5,
   mix: ['put', ...Array(10).fill(['get', 'append']).flat()],
-  values: UNIQUE,
+  values: UNIQUE_VALUES,
   timeouts: 0,
 }
 

@@ -80,7 +80,7 @@ Examples:
       }
     }
     onStep('a black-holed link')
-    const silenceMs = await measureSilence()
+    const silenceMs = await measureBlackHole()
     onStep(`a burst of ${formatInteger(flood)} commands`)
     return { ...machine, catchUps, silenceMs, flood: await measureFlood(flood) }
   },
@@ -134,20 +134,20 @@ async function measureCatchUp(bytesPerSecond: number, commandLength: number) {
   const catchUp = await measureCatchUpUnderLoad(trial, bytesPerSecond).finally(
     trial.close,
   )
-  const lacked = trial.lacked * (commandLength + ENTRY_OVERHEAD)
+  const backlogBytes = trial.lacked * (commandLength + ENTRY_OVERHEAD)
   // A lower bound that includes the commands submitted during the catch-up.
-  const lackedBytes = lacked + catchUp.taken * (COMMAND_LENGTH + ENTRY_OVERHEAD)
+  const lackedBytes = backlogBytes + catchUp.taken * (COMMAND_LENGTH + ENTRY_OVERHEAD)
   const idealMs = (lackedBytes / bytesPerSecond) * 1000
   return { ...catchUp, commandLength, lackedBytes, idealMs }
 }
 
 /** Times recovery from black-holed connections. Null if the follower never recovers. */
-async function measureSilence(): Promise<number | null> {
+async function measureBlackHole(): Promise<number | null> {
   const trial = await startTrial(0)
   try {
     await sleep(RECONNECT_WAIT_MS)
     const startedAt = performance.now()
-    trial.links.silence()
+    trial.links.blackHole()
     await trial.submit(['what it cannot hear of'])
     return (await trial.caughtUp()) ? performance.now() - startedAt : null
   } finally {
@@ -163,7 +163,7 @@ async function measureFlood(commands: number) {
     const term = await highestTerm(cluster)
     const startedAt = performance.now()
     const tookMs = await Promise.race([
-      leader.ask('flood', commands),
+      leader.call('flood', commands),
       sleep(TIMEOUT_MS, null, { ref: false }),
     ])
     if (tookMs !== null) await cluster.converged()
@@ -174,31 +174,31 @@ async function measureFlood(commands: number) {
 }
 
 async function highestTerm(cluster: ProcessCluster): Promise<number> {
-  const reports = cluster.ids.map((id) => cluster.server(id).ask('report'))
+  const reports = cluster.ids.map((id) => cluster.server(id).call('report'))
   return Math.max(...(await Promise.all(reports)).map((report) => report?.term ?? 0))
 }
 
 /** Starts three servers with default timeouts, with a leader other than the far one. */
 async function startTrial(commandLength: number) {
   const links = new ThrottledLinks()
-  const cluster = await ProcessCluster.start(3, { route: links.way })
+  const cluster = await ProcessCluster.start(3, { route: links.route })
   while ((await cluster.leader()) === FAR_SERVER) {
     await cluster.kill(FAR_SERVER)
     await cluster.restart(FAR_SERVER)
   }
   const leader = cluster.server(await cluster.leader())
   /** How many commands the far server misses. */
-  const lacked = Math.ceil(BACKLOG_CHARACTERS / commandLength)
+  const missedCount = Math.ceil(BACKLOG_CHARACTERS / commandLength)
   const submit = async (commands: readonly string[]) => {
-    const index = await leader.ask('submit', commands)
+    const index = await leader.call('submit', commands)
     if (index === null) throw new ServerProcessError('the leader was deposed')
   }
   /** Waits for the follower to catch up. @returns false if it doesn't in time. */
   const caughtUp = async () => {
     const deadline = performance.now() + TIMEOUT_MS
     while (performance.now() < deadline) {
-      const leaderReport = await leader.ask('report')
-      const follower = await cluster.server(FAR_SERVER).ask('report')
+      const leaderReport = await leader.call('report')
+      const follower = await cluster.server(FAR_SERVER).call('report')
       if (!leaderReport || !follower) return false
       if (follower.lastLogIndex >= leaderReport.commitIndex) return true
       await sleep(POLL_MS)
@@ -207,21 +207,21 @@ async function startTrial(commandLength: number) {
   }
   return {
     links,
-    lacked,
+    lacked: missedCount,
     submit,
     caughtUp,
     term: () => highestTerm(cluster),
     commit: async () =>
-      (await leader.ask('submit', ['y'.repeat(COMMAND_LENGTH)])) !== null,
+      (await leader.call('submit', ['y'.repeat(COMMAND_LENGTH)])) !== null,
     /** Kills the follower and commits commands while it is down. */
-    async miss() {
+    async fallBehind() {
       await cluster.kill(FAR_SERVER)
       const command = 'x'.repeat(commandLength)
-      await submit(Array.from({ length: lacked }, () => command))
+      await submit(Array.from({ length: missedCount }, () => command))
       await cluster.listen(FAR_SERVER)
       await sleep(RECONNECT_WAIT_MS)
     },
-    async come() {
+    async rejoin() {
       await cluster.begin(FAR_SERVER)
       return caughtUp()
     },

@@ -47,7 +47,7 @@ async function openClient({ address, session, requests }: LoadConfig) {
   let sequence = 0
   return {
     connection,
-    ask(request: string): Promise<string | null> {
+    send(request: string): Promise<string | null> {
       if (!client) return connection.send(request)
       sequence += 1
       const key = `${client}:${sequence};acknowledged=${sequence - 1}`
@@ -72,7 +72,7 @@ async function run(config: LoadConfig): Promise<LoadReport> {
   const sendNext = async (client: Client): Promise<boolean> => {
     sent += 1
     const sentAt = performance.now()
-    const response = await client.ask(requests[sent % requests.length] as string)
+    const response = await client.send(requests[sent % requests.length] as string)
     if (response === null) return false
     const status = parseStatusCode(response)
     statuses[status] = (statuses[status] ?? 0) + 1

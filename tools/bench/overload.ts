@@ -92,8 +92,10 @@ Examples:
     const maxConnections = idle + OTHER_CONNECTIONS
     checkOpenFileLimit(maxConnections + OTHER_FILES)
     const cluster = await startPart(findServerProgram(undefined).part, [
-      ...['--election-timeout', electionTimeout],
-      ...['--max-connections', `${maxConnections}`],
+      '--election-timeout',
+      electionTimeout,
+      '--max-connections',
+      `${maxConnections}`,
     ])
     try {
       const best = await findPeakLoad(cluster, seconds, onStep)
@@ -102,11 +104,11 @@ Examples:
       const listed = Array.from({ length: keys }, (_, i) => `listed-${i}`)
       await preloadKeys(await cluster.leader(), listed, 'x'.repeat(VALUE_LENGTH))
       const scenarios = buildScenarios(best, idle)
-      const all = await measureInterleaved(scenarios, rounds, (scenario) => {
+      const allRounds = await measureInterleaved(scenarios, rounds, (scenario) => {
         onStep(scenario.name)
         return runScenario(cluster, scenario)
       })
-      const results = scenarios.map(({ name }, i) => summarize(name, all[i] ?? []))
+      const results = scenarios.map(({ name }, i) => summarize(name, allRounds[i] ?? []))
       const { connections } = best
       return { part: cluster.name, connections, electionTimeout, results }
     } finally {
@@ -114,21 +116,32 @@ Examples:
     }
   },
   describe({ part, connections, electionTimeout, results }) {
-    const alone = results[0]?.perSecond ?? 0
+    const baseline = results[0]?.perSecond ?? 0
     return [
       `${part}, three processes, election timeout ${electionTimeout} ms, ${MACHINE_SUMMARY}; ` +
         `throughput peaked at ${connections} connections`,
       '',
       formatTable([
         [
-          ...['', 'sent/s', 'done/s', 'ratio', 'rejected', 'redirected', 'unknown'],
-          ...['p99', 'heap', 'RSS', 'max lag', 'still open', 'term changes'],
+          '',
+          'sent/s',
+          'done/s',
+          'ratio',
+          'rejected',
+          'redirected',
+          'unknown',
+          'p99',
+          'heap',
+          'RSS',
+          'max lag',
+          'still open',
+          'term changes',
         ],
         ...results.map((result) => [
           result.name,
           formatInteger(result.askedPerSecond),
           formatInteger(result.perSecond),
-          (result.perSecond / alone).toFixed(2),
+          (result.perSecond / baseline).toFixed(2),
           ...[REJECTED, REDIRECTED, UNKNOWN].map((status) =>
             formatStatusShare(status, result),
           ),
@@ -186,19 +199,19 @@ function buildScenarios(
   idle: number,
 ): Scenario[] {
   const get = (path: string) => `GET ${path} HTTP/1.1\r\nHost: x\r\n\r\n`
-  const all = get('/kv?consistency=stale')
+  const listRequest = get('/kv?consistency=stale')
   const partialRequest = 'PUT /kv/x HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n'
   const withCrowd = (
-    what: string,
+    label: string,
     connections: number,
     request: string,
     behavior: Pick<CrowdConfig, 'reads' | 'comesAgain'> = {},
-  ) => ({ name: `with ${what}`, load, crowd: { connections, request, ...behavior } })
+  ) => ({ name: `with ${label}`, load, crowd: { connections, request, ...behavior } })
   const eachSecond = { reads: 'each second' } as const
-  const more = { ...load, connections: OVERLOAD_FACTOR * load.connections }
+  const crowdedLoad = { ...load, connections: OVERLOAD_FACTOR * load.connections }
   return [
     { name: 'peak load alone', load },
-    { name: `${OVERLOAD_FACTOR} times as many connections`, load: more },
+    { name: `${OVERLOAD_FACTOR} times as many connections`, load: crowdedLoad },
     {
       name: `${OVERLOAD_FACTOR} times as many puts`,
       load: { ...load, rate: OVERLOAD_FACTOR * perSecond },
@@ -220,7 +233,7 @@ function buildScenarios(
         comesAgain: true,
       },
     ),
-    withCrowd('a full listing every second', 1, all, eachSecond),
+    withCrowd('a full listing every second', 1, listRequest, eachSecond),
     withCrowd(
       `${PIPELINED_SCRAPES} pipelined GET /metrics every second`,
       1,
@@ -230,7 +243,7 @@ function buildScenarios(
     withCrowd(
       `${LISTERS * PIPELINED_LISTS} unread listings`,
       LISTERS,
-      all.repeat(PIPELINED_LISTS),
+      listRequest.repeat(PIPELINED_LISTS),
     ),
   ]
 }
@@ -240,14 +253,14 @@ type Round = Awaited<ReturnType<typeof runScenario>>
 async function runScenario(cluster: KvCluster, { load, crowd }: Scenario) {
   const address = await cluster.leader()
   const child = crowd && (await startChild('crowd.ts'))
-  await child?.ask({ ...crowd, address })
+  await child?.request({ ...crowd, address })
   const termBefore = await highestTerm(cluster)
   try {
     const running = measureKvLoad(cluster, load)
     const [peaks, report] = await Promise.all([watchLeader(address, running), running])
-    const depositions = (await highestTerm(cluster)) - termBefore
-    const { open = 0 } = (await child?.ask<CrowdReport>({})) ?? {}
-    return { ...report, ...peaks, depositions, crowd: open }
+    const termChanges = (await highestTerm(cluster)) - termBefore
+    const { open = 0 } = (await child?.request<CrowdReport>({})) ?? {}
+    return { ...report, ...peaks, depositions: termChanges, crowd: open }
   } finally {
     await child?.end()
     await sleep(SETTLE_MS)
@@ -265,7 +278,7 @@ async function watchLeader(address: string, until: Promise<unknown>) {
   const end = () => {
     isOver = true
   }
-  const over = until.then(end, end)
+  const finished = until.then(end, end)
   let [heapBytes, rssBytes, longestTurnMs] = [0, 0, 0]
   while (!isOver) {
     const metric = await scrapeMetrics(address)
@@ -274,7 +287,7 @@ async function watchLeader(address: string, until: Promise<unknown>) {
     // The maximum since the previous scrape.
     const lagMs = 1000 * metric('nodejs_eventloop_lag_max_seconds')
     longestTurnMs = Math.max(longestTurnMs, lagMs)
-    await Promise.race([over, sleep(SAMPLE_MS)])
+    await Promise.race([finished, sleep(SAMPLE_MS)])
   }
   return { heapBytes, rssBytes, longestTurnMs }
 }
@@ -287,14 +300,14 @@ const UNKNOWN = 504
 /** Medians over the rounds, and sums of counters. */
 function summarize(name: string, rounds: readonly Round[]) {
   const sum = (value: (round: Round) => number) =>
-    rounds.reduce((before, round) => before + value(round), 0)
-  const figures = medians(rounds.map(({ statuses, ...others }) => others))
+    rounds.reduce((total, round) => total + value(round), 0)
+  const medianRound = medians(rounds.map(({ statuses, ...others }) => others))
   const statuses = [200, REDIRECTED, REJECTED, UNKNOWN].map((status) => {
     return [status, sum((round) => round.statuses[status] ?? 0)]
   })
   return {
     name,
-    ...figures,
+    ...medianRound,
     failures: sum(({ failures }) => failures),
     depositions: sum(({ depositions }) => depositions),
     statuses: Object.fromEntries(statuses),
@@ -306,6 +319,6 @@ function formatStatusShare(
   status: number,
   { statuses }: Pick<Round, 'statuses'>,
 ): string {
-  const all = Object.values(statuses).reduce((sum, count) => sum + count, 0)
-  return `${((100 * (statuses[status] ?? 0)) / all).toFixed(1)}%`
+  const total = Object.values(statuses).reduce((sum, count) => sum + count, 0)
+  return `${((100 * (statuses[status] ?? 0)) / total).toFixed(1)}%`
 }

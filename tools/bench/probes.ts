@@ -38,7 +38,7 @@ export class AvailabilityProbes {
   async firstSuccess(since: number): Promise<number> {
     this.successes = []
     while (performance.now() < since + RECOVERY_TIMEOUT_MS) {
-      const first = this.successes.find(({ startedAt: begunAt }) => begunAt >= since)
+      const first = this.successes.find(({ startedAt }) => startedAt >= since)
       if (first) return first.completedAt
       await sleep(POLL_MS)
     }
@@ -59,12 +59,12 @@ export class AvailabilityProbes {
   }
 
   /** Follows redirects. A rejected put isn't retried, since the next is in flight. */
-  private async put(address: string, begunAt: number): Promise<void> {
+  private async put(address: string, startedAt: number): Promise<void> {
     const response = await this.send(address).catch(() => null)
     const redirect = /^location: http:\/\/([^/]+)/im.exec(response ?? '')?.[1]
-    if (redirect) return this.put(redirect, begunAt)
+    if (redirect) return this.put(redirect, startedAt)
     if (response && parseStatusCode(response) === 200) {
-      this.successes.push({ startedAt: begunAt, completedAt: performance.now() })
+      this.successes.push({ startedAt, completedAt: performance.now() })
     }
   }
 

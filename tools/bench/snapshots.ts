@@ -148,24 +148,30 @@ async function measure(options: Options, onStep: OnStep) {
   }
   if (has('replay')) onStep('restarts')
   const restarts = has('replay') ? await measureRestarts(options.entries) : null
-  const levels = has('growth') ? await measureGrowth(options.puts, onStep) : []
-  const arrivals: JoinResult[] = []
+  const growthSamples = has('growth') ? await measureGrowth(options.puts, onStep) : []
+  const joins: JoinResult[] = []
   for (const rate of has('join') ? options.rates : []) {
     for (const part of parts) {
       onStep(`${part}, joining over a ${rate} MB/s link`)
-      arrivals.push(await measureJoin(part, options.megabytes, rate * 1e6))
+      joins.push(await measureJoin(part, options.megabytes, rate * 1e6))
     }
   }
-  const returns = has('restart')
+  const processRestarts = has('restart')
     ? await measureProcessRestarts(parts, options, onStep)
     : []
-  return { sizes, restarts, levels, arrivals, returns }
+  return {
+    sizes,
+    restarts,
+    levels: growthSamples,
+    arrivals: joins,
+    returns: processRestarts,
+  }
 }
 
 function formatSizes(sizes: readonly SizeResult[]): string {
   const rows = sizes.flatMap((size) => {
-    const row = (what: string, stats: EventLoopStats, heap?: number) => [
-      `${formatInteger(size.keys)} keys${what}`,
+    const row = (label: string, stats: EventLoopStats, heap?: number) => [
+      `${formatInteger(size.keys)} keys${label}`,
       stats === size.taking ? formatInteger(size.bytes) : '',
       stats === size.without ? '' : ms(stats.tookMs),
       stats.putsPerSecond === 0 ? '' : formatInteger(stats.putsPerSecond),
@@ -196,24 +202,30 @@ function formatReplay(result: ReplayResult, entries: number): string {
 
 async function measureSize(keys: number) {
   const { snapshot, ...leaderResults } = await measureLeader(keys)
-  const arriving = await onFollower((follower) => follower.install(snapshot))
+  const installStats = await onFollower((follower) => follower.install(snapshot))
   snapshot.close()
-  const byLog = await onFollower((follower) => follower.append(keys))
-  return { keys, bytes: snapshot.length, ...leaderResults, arriving, byLog }
+  const appendStats = await onFollower((follower) => follower.append(keys))
+  return {
+    keys,
+    bytes: snapshot.length,
+    ...leaderResults,
+    arriving: installStats,
+    byLog: appendStats,
+  }
 }
 
 /** @returns the results, and the leader's last snapshot. */
 async function measureLeader(keys: number) {
   const leader = new InProcessServer()
   leader.fill(keys)
-  await leader.lead()
+  await leader.startAsLeader()
   // The measured snapshot replaces an older one, as most do.
   await leader.takeSnapshot()
   collectGarbage()
   const heapBefore = process.memoryUsage().heapUsed
   const take = () => leader.takeSnapshot()
-  const without = await underLoad(leader, keys, () => sleep(BASELINE_MS))
-  const taking = await underLoad(leader, keys, take)
+  const baselineStats = await underLoad(leader, keys, () => sleep(BASELINE_MS))
+  const snapshotStats = await underLoad(leader, keys, take)
   // Measure the heap during a separate snapshot, since forced GC blocks the loop.
   const { consensus } = leader
   const before = consensus.lastApplied
@@ -226,7 +238,7 @@ async function measureLeader(keys: number) {
   const memory = { taking: heapTaking / heapBefore, without: heapWithout / heapBefore }
   const snapshot = leader.storage.openSnapshot() as SnapshotReader
   await leader.close()
-  return { without, taking, memory, snapshot }
+  return { without: baselineStats, taking: snapshotStats, memory, snapshot }
 }
 
 /** Keeps `IN_FLIGHT` puts going until the work is done. */
@@ -299,7 +311,7 @@ async function measureRestarts(entries: number) {
     work?: (server: InProcessServer) => Promise<void>,
   ) => {
     const startedAt = performance.now()
-    const server = await new InProcessServer(folder ? { folder } : {}).lead()
+    const server = await new InProcessServer(folder ? { folder } : {}).startAsLeader()
     const tookMs = performance.now() - startedAt
     await work?.(server)
     await server.close()
@@ -308,25 +320,27 @@ async function measureRestarts(entries: number) {
   const { folder, tookMs: emptyMs } = await restart(undefined, (server) => {
     return server.putMany(entries, GROWTH_KEYS)
   })
-  const without = await restart(folder, (server) => server.takeSnapshot())
+  const noSnapshot = await restart(folder, (server) => server.takeSnapshot())
   const withSnapshot = await restart(folder)
-  return { emptyMs, withSnapshotMs: withSnapshot.tookMs, withoutMs: without.tookMs }
+  return { emptyMs, withSnapshotMs: withSnapshot.tookMs, withoutMs: noSnapshot.tookMs }
 }
 
 /** Samples disk and heap usage as puts accumulate. */
 async function measureGrowth(puts: number, onStep: OnStep) {
-  const server = await new InProcessServer({ minSnapshotLength: 8_000_000 }).lead()
-  const levels: { puts: number; diskBytes: number; heapBytes: number }[] = []
+  const server = await new InProcessServer({
+    minSnapshotLength: 8_000_000,
+  }).startAsLeader()
+  const samples: { puts: number; diskBytes: number; heapBytes: number }[] = []
   for (let i = 1; i <= GROWTH_SAMPLES; i += 1) {
     const done = (puts / GROWTH_SAMPLES) * i
     onStep(`${formatInteger(done)} puts on the same keys`)
     await server.putMany(puts / GROWTH_SAMPLES, GROWTH_KEYS)
     collectGarbage()
     const diskBytes = directorySize(server.folder)
-    levels.push({ puts: done, diskBytes, heapBytes: process.memoryUsage().heapUsed })
+    samples.push({ puts: done, diskBytes, heapBytes: process.memoryUsage().heapUsed })
   }
   await server.close()
-  return levels
+  return samples
 }
 
 async function measureProcessRestarts(
@@ -336,15 +350,15 @@ async function measureProcessRestarts(
 ): Promise<RestartResult[]> {
   const starts = parts.map((part) => () => startPart(part))
   if (etcd && etcdVersion()) starts.push(() => startEtcd())
-  const returns: RestartResult[] = []
+  const results: RestartResult[] = []
   for (const start of starts) {
     const cluster = await start()
     onStep(`restarting a server of ${cluster.name}`)
-    returns.push(
+    results.push(
       await measureRestart(cluster, PUTS_BEFORE_RESTART, restarts).finally(() =>
         cluster.stop(),
       ),
     )
   }
-  return returns
+  return results
 }

@@ -71,7 +71,7 @@ async function measure(part: string, seeds: number): Promise<boolean> {
   printLine(`${part}: all tests took ${all.text}`)
   const manySeeds = await runTests(part, virtual, { RAFT_SEEDS: `${seeds}` })
   printLine(`${part}: virtual-time tests with ${seeds} seeds took ${manySeeds.text}`)
-  return suite.isGood && all.isGood && manySeeds.isGood
+  return suite.succeeded && all.succeeded && manySeeds.succeeded
 }
 
 async function runTests(
@@ -94,6 +94,6 @@ async function runTests(
   return {
     text: `${seconds} s (${passed} passed, ${failed} failed)`,
     // A file that fails to load reports no failed tests.
-    isGood: exitCode === 0 && passed > 0,
+    succeeded: exitCode === 0 && passed > 0,
   }
 }

@@ -13,7 +13,7 @@ import {
 import { integerOption } from '../src/cli/command.ts'
 import { atLeastOne, BenchError, benchmark, type OnStep } from './benchmark.ts'
 import { withBusyCore } from './children.ts'
-import { type FloorGauge, type LatencyFloor, openFloorGauge } from './floor.ts'
+import { type FloorGauge, type LatencyFloor, openFloorGauge } from './latency-floor.ts'
 import { formatInteger, formatTable, MACHINE_SUMMARY, machine, ms } from './report.ts'
 import { latencies, median, medians } from './statistics.ts'
 
@@ -128,7 +128,7 @@ async function withServers<T>(
 ): Promise<T> {
   onStep('starting three servers')
   const gauge = await openFloorGauge()
-  const cluster = await ProcessCluster.start(3, { patience: TIMEOUT_FACTOR })
+  const cluster = await ProcessCluster.start(3, { timeoutScale: TIMEOUT_FACTOR })
   try {
     return await work(new BenchCluster(cluster, gauge, options, onStep))
   } finally {
@@ -228,7 +228,7 @@ class BenchCluster {
     )
     for (const command of commands) this.submitted.push(command)
     const leader = this.cluster.server(await this.cluster.leader())
-    const measured = await leader.ask('measure', { commands, batch, inFlight })
+    const measured = await leader.call('measure', { commands, batch, inFlight })
     if (!measured) {
       throw new BenchError(
         'the leader was deposed during the measurement; try again on a quieter machine',
@@ -269,9 +269,9 @@ async function startOnce(file: string, entries: number): Promise<number> {
   const startedAt = performance.now()
   const boot = { id: 0, file, address: '127.0.0.1:0', patience: TIMEOUT_FACTOR }
   const server = new ServerProcess(boot)
-  await server.ask('start', [await server.address()])
+  await server.call('start', [await server.address()])
   const durationMs = performance.now() - startedAt
-  const report = await server.ask('report')
+  const report = await server.call('report')
   await server.kill()
   if (report?.lastLogIndex === entries) return durationMs
   throw new BenchError(`a server has ${report?.lastLogIndex} entries, not ${entries}`)

@@ -35,7 +35,7 @@ export const run: BenchmarkMain = async (command, args) => {
   for (const lines of [100_000, 1_000_000]) {
     const folder = createTempDir('bench-viz-')
     const log = join(folder, 'test.log')
-    const chunks = new SyntheticLog(`${lines} lines`).pieces(lines)
+    const chunks = new SyntheticLog(`${lines} lines`).chunks(lines)
     await pipeline(Readable.from(chunks), createWriteStream(log))
     printLine(`\n${formatInteger(lines)} lines, ${await formatFileSize(log)}`)
     await measureCost([log], folder)

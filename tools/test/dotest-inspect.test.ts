@@ -52,7 +52,7 @@ async function debug(part: string, name: string) {
   const inbox: Message[] = []
   socket.addEventListener('message', ({ data }) => inbox.push(JSON.parse(data)))
   await once(socket, 'open')
-  const take = (matches: (message: Message) => boolean) =>
+  const waitForMessage = (matches: (message: Message) => boolean) =>
     vi.waitUntil(
       () => {
         const index = inbox.findIndex(matches)
@@ -64,15 +64,15 @@ async function debug(part: string, name: string) {
   const send = async (method: string, params = {}) => {
     const id = ++lastId
     socket.send(JSON.stringify({ id, method, params }))
-    const { result, error } = await take((message) => message.id === id)
+    const { result, error } = await waitForMessage((message) => message.id === id)
     expect(error).toBeUndefined()
     return result
   }
-  const paused = () => take(({ method }) => method === 'Debugger.paused')
+  const waitForPause = () => waitForMessage(({ method }) => method === 'Debugger.paused')
   await send('Debugger.enable')
   await send('Runtime.runIfWaitingForDebugger')
-  await paused()
-  return { child, socket, take, send, paused }
+  await waitForPause()
+  return { child, socket, take: waitForMessage, send, paused: waitForPause }
 }
 
 /** Runs to the first line of a file that contains a text. Returns an evaluator. */
@@ -97,11 +97,14 @@ async function runTo(
       const entry = map.findEntry(generated, Number.MAX_SAFE_INTEGER)
       return 'originalLine' in entry && entry.originalLine === line
     })
-  const set = await client.send('Debugger.setBreakpointByUrl', { url, lineNumber })
+  const breakpoint = await client.send('Debugger.setBreakpointByUrl', {
+    url,
+    lineNumber,
+  })
   await client.send('Debugger.resume')
   const { params } = await client.paused()
-  expect(params?.hitBreakpoints).toEqual([set?.breakpointId])
-  await client.send('Debugger.removeBreakpoint', set)
+  expect(params?.hitBreakpoints).toEqual([breakpoint?.breakpointId])
+  await client.send('Debugger.removeBreakpoint', breakpoint)
   const callFrameId = params?.callFrames?.[0]?.callFrameId
   return async (expression: string) => {
     const params = { callFrameId, expression, returnByValue: true }
@@ -123,7 +126,7 @@ test('a breakpoint in a part is hit, and the test still passes', async () => {
   await expectToPass(client)
 })
 
-const IMPATIENT_TEST = `import { expect, test } from 'vitest'
+const SHORT_TIMEOUT_TEST = `import { expect, test } from 'vitest'
 import { silentLogger, VirtualClock } from 'tools/simulator'
 import { ConsensusModule } from '../src/raft.ts'
 
@@ -161,13 +164,17 @@ function newExercise(): string {
 test('an exercise has breakpoints, source names and no timeouts', async () => {
   const exercise = newExercise()
   const file = `${exercise}/test/impatient.test.ts`
-  writeFileSync(join(ROOT, file), IMPATIENT_TEST)
+  writeFileSync(join(ROOT, file), SHORT_TIMEOUT_TEST)
   const client = await debug(exercise, 'an impatient test')
-  const inTest = await runTo(client, file, 'return { index')
-  expect(await inTest('index')).toBe(2)
+  const evaluateInTest = await runTo(client, file, 'return { index')
+  expect(await evaluateInTest('index')).toBe(2)
   await sleep(10)
-  const inRaft = await runTo(client, `${exercise}/src/raft.ts`, 'this.currentTerm += 1')
-  expect(await inRaft('[this.role, this.currentTerm]')).toEqual(['Candidate', 0])
+  const evaluateInRaft = await runTo(
+    client,
+    `${exercise}/src/raft.ts`,
+    'this.currentTerm += 1',
+  )
+  expect(await evaluateInRaft('[this.role, this.currentTerm]')).toEqual(['Candidate', 0])
   await expectToPass(client)
 })
 

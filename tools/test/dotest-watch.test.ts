@@ -16,16 +16,16 @@ import {
 } from './viz/browser/page-fixture.ts'
 
 /** Enough to start processes on a busy machine. */
-const LONG = { timeout: 120_000, interval: 100 }
+const LONG_WAIT = { timeout: 120_000, interval: 100 }
 
 let scratch: ScratchRepo
-let raft = ''
+let raftFile = ''
 let source = ''
 
 beforeAll(() => {
   scratch = new ScratchRepo(ROOT)
-  raft = join(scratch.folder, 'part1/src/raft.ts')
-  source = readFileSync(raft, 'utf8')
+  raftFile = join(scratch.folder, 'part1/src/raft.ts')
+  source = readFileSync(raftFile, 'utf8')
 })
 afterAll(() => scratch.remove())
 
@@ -48,19 +48,19 @@ async function watch(...args: readonly string[]) {
   onTestFinished(async () => {
     command.kill('SIGINT')
     await command
-    writeFileSync(raft, source)
+    writeFileSync(raftFile, source)
   })
   const runs = () => output.split('Watching part1 for changes').length - 1
-  const untilRuns = (count: number) => vi.waitUntil(() => runs() >= count, LONG)
-  await untilRuns(1)
+  const waitForRuns = (count: number) => vi.waitUntil(() => runs() >= count, LONG_WAIT)
+  await waitForRuns(1)
   const address = /^live +(http:.*)$/m.exec(output)?.[1] ?? ''
-  return { command, address, untilRuns, runs, output: () => output }
+  return { command, address, untilRuns: waitForRuns, runs, output: () => output }
 }
 
 /** Saves by renaming a new file over the old one, as some editors do. */
 function replaceFile(text: string): void {
-  writeFileSync(`${raft}.new`, text)
-  renameSync(`${raft}.new`, raft)
+  writeFileSync(`${raftFile}.new`, text)
+  renameSync(`${raftFile}.new`, raftFile)
 }
 
 /** The process groups that have a live member. Some systems also list zombies. */
@@ -77,35 +77,39 @@ function withLine(line: string, role = 'Candidate'): string {
 
 const withTraceMessage = (text: string) => withLine(`this.trace('note', '${text}')`)
 
-test('reruns on every save, and Ctrl-C leaves no processes behind', LONG, async () => {
-  const { command, output, untilRuns } = await watch('comes back')
-  writeFileSync(raft, withTraceMessage('written in place'))
-  await untilRuns(2)
-  expect(output()).toContain('written in place')
-  replaceFile(withTraceMessage('replaced'))
-  await untilRuns(3)
-  expect(output()).toContain('replaced')
-  command.kill('SIGINT')
-  await command
-  expect(output().match(/was saved/g)).toHaveLength(2)
-  // Its children are in its process group, and exit after it does.
-  const isGone = async () => !(await runningGroups()).includes(`${command.pid}`)
-  await expect.poll(isGone, LONG).toBe(true)
-})
+test(
+  'reruns on every save, and Ctrl-C leaves no processes behind',
+  LONG_WAIT,
+  async () => {
+    const { command, output, untilRuns: waitForRuns } = await watch('comes back')
+    writeFileSync(raftFile, withTraceMessage('written in place'))
+    await waitForRuns(2)
+    expect(output()).toContain('written in place')
+    replaceFile(withTraceMessage('replaced'))
+    await waitForRuns(3)
+    expect(output()).toContain('replaced')
+    command.kill('SIGINT')
+    await command
+    expect(output().match(/was saved/g)).toHaveLength(2)
+    // Its children are in its process group, and exit after it does.
+    const hasExited = async () => !(await runningGroups()).includes(`${command.pid}`)
+    await expect.poll(hasExited, LONG_WAIT).toBe(true)
+  },
+)
 
-test('a save cancels a run that is stuck in a loop', LONG, async () => {
-  const { output, untilRuns } = await watch('comes back')
-  writeFileSync(raft, withLine('while (true) {}', 'Leader'))
+test('a save cancels a run that is stuck in a loop', LONG_WAIT, async () => {
+  const { output, untilRuns: waitForRuns } = await watch('comes back')
+  writeFileSync(raftFile, withLine('while (true) {}', 'Leader'))
   const isLooping = () => output().split('becomes Candidate in term 1').length > 2
-  await vi.waitUntil(isLooping, LONG)
-  writeFileSync(raft, source)
-  await untilRuns(3)
+  await vi.waitUntil(isLooping, LONG_WAIT)
+  writeFileSync(raftFile, source)
+  await waitForRuns(3)
   expect(output().match(/^(?:PASS|FAIL) /gm)).toEqual(['PASS ', 'PASS '])
 })
 
 test(
   'serves the timeline only with the token, and never cross-origin',
-  LONG,
+  LONG_WAIT,
   async () => {
     const { address, output } = await watch('comes back')
     const { origin, pathname } = new URL(address)
@@ -125,16 +129,20 @@ test(
   },
 )
 
-test('rejects a pattern that matches several tests, and --seeds', LONG, async () => {
-  const { output, exitCode } = await scratch.run("./dotest.sh part1 'leader' --watch")
-  expect(output).toMatch(
-    /^error: --watch repeats one test; .*:\n {2}a new cluster elects/,
-  )
-  expect(exitCode).toBe(2)
-  const seeds = await scratch.run("./dotest.sh part1 'comes back' --watch --seeds 9")
-  expect(seeds.output).toMatch(/^error: .*'--watch' cannot be used with .*\n?$/)
-  expect(seeds.exitCode).toBe(2)
-})
+test(
+  'rejects a pattern that matches several tests, and --seeds',
+  LONG_WAIT,
+  async () => {
+    const { output, exitCode } = await scratch.run("./dotest.sh part1 'leader' --watch")
+    expect(output).toMatch(
+      /^error: --watch repeats one test; .*:\n {2}a new cluster elects/,
+    )
+    expect(exitCode).toBe(2)
+    const seeds = await scratch.run("./dotest.sh part1 'comes back' --watch --seeds 9")
+    expect(seeds.output).toMatch(/^error: .*'--watch' cannot be used with .*\n?$/)
+    expect(seeds.exitCode).toBe(2)
+  },
+)
 
 describe('the open timeline', () => {
   usePageFixture()
@@ -151,20 +159,20 @@ describe('the open timeline', () => {
     const selected = await textOf(selectedRow(page))
     expect(selected).toMatch(/L4\s.*becomes Leader$/s)
 
-    writeFileSync(raft, withTraceMessage('one more event'))
-    await page.locator('.row', { hasText: 'one more event' }).first().waitFor(LONG)
+    writeFileSync(raftFile, withTraceMessage('one more event'))
+    await page.locator('.row', { hasText: 'one more event' }).first().waitFor(LONG_WAIT)
     expect(await textOf(selectedRow(page))).toBe(selected)
 
     replaceFile(withLine("throw new Error('too <b>bad')", 'Leader'))
-    await page.locator('.failure', { hasText: 'too <b>bad' }).first().waitFor(LONG)
+    await page.locator('.failure', { hasText: 'too <b>bad' }).first().waitFor(LONG_WAIT)
 
     // Code that fails to load leaves the page as it was.
-    writeFileSync(raft, `${source}\n}`)
-    await vi.waitUntil(() => output().includes('cannot be loaded'), LONG)
+    writeFileSync(raftFile, `${source}\n}`)
+    await vi.waitUntil(() => output().includes('cannot be loaded'), LONG_WAIT)
     expect(await page.locator('.failure').count()).toBeGreaterThan(0)
 
-    writeFileSync(raft, source)
-    await page.locator('.status.pass').waitFor(LONG)
+    writeFileSync(raftFile, source)
+    await page.locator('.status.pass').waitFor(LONG_WAIT)
     // The selected event was missing from the failed run, and is now restored.
     expect(await textOf(selectedRow(page))).toBe(selected)
   })

@@ -22,8 +22,8 @@ const PROGRAM = `
 `
 
 function run(...args: string[]) {
-  const options = ['--import', 'tsx', '--input-type=module', '-e', PROGRAM, ...args]
-  return execa(process.execPath, options, { cwd: ROOT, reject: false })
+  const nodeArgs = ['--import', 'tsx', '--input-type=module', '-e', PROGRAM, ...args]
+  return execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
 }
 
 const SLOW = { timeout: 120_000 }
@@ -72,8 +72,8 @@ test.each(['part4', 'part5', 'part6', 'part7'])(
     const [raft, http] = await freePorts(2)
     const identity = ['--id', '0', '--cluster', `0=127.0.0.1:${raft}/${http}`]
     const serve = ['serve', ...identity, '--data', folder]
-    const start = ['tools/bin/start.js', `${part}/src/operation/main.ts`, ...serve]
-    const child = execa(process.execPath, start, { cwd: ROOT, reject: false })
+    const nodeArgs = ['tools/bin/start.js', `${part}/src/operation/main.ts`, ...serve]
+    const child = execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
     await vi.waitFor(() => fetch(`http://127.0.0.1:${http}/status`), SLOW)
     child.stderr.destroy()
     child.kill('SIGTERM')

@@ -52,7 +52,7 @@ const ENTRY_MODULES: Readonly<Record<string, string>> = {
 /** Escapes that set a title, clear the screen, and write from right to left. */
 const ESCAPES = '\u001b]0;owned\u0007\u001b[2J\u009b31m\u202e'
 
-const HOSTILE: Readonly<Record<string, string>> = {
+const HOSTILE_ARGS: Readonly<Record<string, string>> = {
   'an unknown option': `--${ESCAPES}`,
   'an unknown name': `../__proto__/${ESCAPES}\n${'x'.repeat(10_000)}`,
 }
@@ -77,8 +77,8 @@ function run(
     env: { ...process.env, CI: '1', NO_COLOR: '1', FORCE_COLOR: undefined },
     stdio: ['ignore', file ?? 'pipe', 'pipe'],
   }
-  const all = ['--import', 'tsx', join(ROOT, program), ...subcommand, ...args]
-  const child = spawn(process.execPath, all, options)
+  const nodeArgs = ['--import', 'tsx', join(ROOT, program), ...subcommand, ...args]
+  const child = spawn(process.execPath, nodeArgs, options)
   if (file !== null) closeSync(file)
   const output = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) {
@@ -92,11 +92,11 @@ function run(
   })
 }
 
-const STACK = /\n\s+at /
-const CONTROLS = /(?!\n)[\p{Cc}\u202a-\u202e]/u
+const STACK_TRACE = /\n\s+at /
+const CONTROL_CHARS = /(?!\n)[\p{Cc}\u202a-\u202e]/u
 
 describe.each(COMMANDS)('%s', SLOW, (command, exitCode = 2) => {
-  test.each(Object.entries(HOSTILE))(
+  test.each(Object.entries(HOSTILE_ARGS))(
     'rejects %s with a clean error',
     async (_what, text) => {
       const [program = '', ...subcommand] = command.split(' ')
@@ -107,8 +107,8 @@ describe.each(COMMANDS)('%s', SLOW, (command, exitCode = 2) => {
       )
       expect(result).toMatchObject({ exitCode, stdout: '' })
       expect(result.stderr).toMatch(/^\S.* .*/)
-      expect(result.stderr).not.toMatch(STACK)
-      expect(result.stderr).not.toMatch(CONTROLS)
+      expect(result.stderr).not.toMatch(STACK_TRACE)
+      expect(result.stderr).not.toMatch(CONTROL_CHARS)
     },
   )
 })

@@ -23,8 +23,15 @@ export async function startHttpCluster(
   }))
   for (const { id } of members) {
     const server = await startServer({
-      ...{ id, members, join: [], folder: join(folder, `${id}`), timeoutMs: 5_000 },
-      ...{ allowOrigins: [], maxConnections: 10, insecure: false, lease: false },
+      id,
+      members,
+      join: [],
+      folder: join(folder, `${id}`),
+      timeoutMs: 5_000,
+      allowOrigins: [],
+      maxConnections: 10,
+      insecure: false,
+      lease: false,
       logger: pino({ level: 'silent' }),
       ...options,
     })
@@ -40,11 +47,11 @@ export async function startHttpCluster(
         }),
       )
       const leader = statuses.find(({ role }) => role === 'Leader')
-      if (!leader || statuses.some((each) => each.leader === null))
+      if (!leader || statuses.some((status) => status.leader === null))
         throw new Error('no leader yet')
       return {
         leader: leader.http,
-        follower: statuses.find((one) => one !== leader)?.http,
+        follower: statuses.find((status) => status !== leader)?.http,
       }
     },
     { timeout: 60_000 },

@@ -43,11 +43,11 @@ function partProblems(files: FileContents, settings = {}): Promise<string[]> {
     `part4/src/${file}`,
     text,
   ])
-  const all = {
+  const allFiles = {
     'part4/package.json': JSON.stringify(settings),
     ...Object.fromEntries(sources),
   }
-  return problemsIn(all, (root) => checkPartImports(root, ['part4']))
+  return problemsIn(allFiles, (root) => checkPartImports(root, ['part4']))
 }
 
 test('an allowed import passes', async () => {

@@ -156,11 +156,11 @@ test('run.sh runs nothing if the install fails', () => {
 
 test('every npm script installs what is missing first', () => {
   const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'))
-  const others = Object.entries<string>(scripts).filter(([, script]) => {
+  const unwrappedScripts = Object.entries<string>(scripts).filter(([, script]) => {
     return !/^([A-Z_]+=\S+ )*sh scripts\/run\.sh /.test(script)
   })
   // `lab` only prints its replacement, and `prepare` runs during an install.
-  expect(others.map(([name]) => name).sort()).toEqual(['lab', 'prepare'])
+  expect(unwrappedScripts.map(([name]) => name).sort()).toEqual(['lab', 'prepare'])
 })
 
 test('pnpm is pinned to the same version everywhere', () => {

@@ -11,9 +11,9 @@ async function read(bytes: Buffer, size = 64 * 1024): Promise<string[]> {
     for (let offset = 0; offset < bytes.length; offset += size)
       yield bytes.subarray(offset, offset + size)
   })()
-  const found: string[] = []
-  for await (const lines of readLines(chunks)) found.push(...lines.map(String))
-  return found
+  const allLines: string[] = []
+  for await (const lines of readLines(chunks)) allLines.push(...lines.map(String))
+  return allLines
 }
 
 const TEXT = 'first line\nnaïve → ü\n\nlast'
@@ -52,9 +52,9 @@ describe('the line reader', () => {
   })
 
   test('reports corrupt gzip data', async () => {
-    const whole = gzipSync(TEXT.repeat(100))
-    const changed = Buffer.from(whole).fill(0xff, 20, 30)
-    for (const bytes of [whole.subarray(0, -12), changed, whole.subarray(0, 5)]) {
+    const intact = gzipSync(TEXT.repeat(100))
+    const corrupt = Buffer.from(intact).fill(0xff, 20, 30)
+    for (const bytes of [intact.subarray(0, -12), corrupt, intact.subarray(0, 5)]) {
       await expect(read(bytes)).rejects.toThrow('its gzip data is corrupt or truncated')
     }
   })

@@ -9,19 +9,19 @@ const { spawn } = childProcess
 afterEach(() => vi.restoreAllMocks())
 
 /** Calls `openInBrowser` with `launcher` in place of xdg-open or its equivalent. */
-async function showWith(launcher: string, address: string) {
-  const spawned = vi
+async function openWith(launcher: string, address: string) {
+  const spawnSpy = vi
     .spyOn(childProcess, 'spawn')
     .mockImplementation(() => spawn(launcher, ['--version'], { stdio: 'ignore' }))
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   await openInBrowser(address)
-  return { args: spawned.mock.lastCall?.[1], stderr: write.mock.calls.join('') }
+  return { args: spawnSpy.mock.lastCall?.[1], stderr: write.mock.calls.join('') }
 }
 
 test('a file URL is opened as a path, which WSL can translate', async () => {
-  const fromPath = await showWith(process.execPath, PAGE)
+  const fromPath = await openWith(process.execPath, PAGE)
   expect(fromPath).toEqual({ args: expect.any(Array), stderr: '' })
-  expect(await showWith(process.execPath, pathToFileURL(PAGE).href)).toEqual(fromPath)
+  expect(await openWith(process.execPath, pathToFileURL(PAGE).href)).toEqual(fromPath)
 })
 
 test.each([
@@ -29,7 +29,7 @@ test.each([
   [pathToFileURL(PAGE).href, PAGE],
   ['http://127.0.0.1:8000/?a=%20#b', 'http://127.0.0.1:8000/?a=%20#b'],
 ])('without a launcher, opening %s prints its location', async (address, printed) => {
-  const { stderr } = await showWith('/missing/xdg-open', address)
+  const { stderr } = await openWith('/missing/xdg-open', address)
   expect(stderr).toBe(`Could not start a browser. Open this page yourself: ${printed}\n`)
 })
 

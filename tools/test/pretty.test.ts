@@ -36,22 +36,27 @@ test('a line shows the time, server, role, term and message', () => {
 })
 
 test.each([
-  ...['no JSON', '7', 'null', '[]', '{}', '{"time":1}', '{"time":"1","msg":"m"}'],
-  ...[
-    '{"time":1,"msg":"m","rpc":{}}',
-    '{"time":1,"msg":"m","rpc":{"method":"a","args":null}}',
-  ],
+  'no JSON',
+  '7',
+  'null',
+  '[]',
+  '{}',
+  '{"time":1}',
+  '{"time":"1","msg":"m"}',
+
+  '{"time":1,"msg":"m","rpc":{}}',
+  '{"time":1,"msg":"m","rpc":{"method":"a","args":null}}',
   '{"time":1,"msg":"m","rpc":7}',
 ])('an invalid line is printed verbatim: %s', (text) => {
-  const written = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
+  const stdoutSpy = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   try {
     for (const isVerbose of [true, false]) linePrinter(isVerbose)(text)
-    expect(written.mock.calls.map(([chunk]) => chunk)).toEqual([
+    expect(stdoutSpy.mock.calls.map(([chunk]) => chunk)).toEqual([
       `${text}\n`,
       `${text}\n`,
     ])
   } finally {
-    written.mockRestore()
+    stdoutSpy.mockRestore()
   }
 })
 

@@ -76,10 +76,10 @@ test('a conflict gets markers, and a second run leaves them alone', () => {
   edit('part1/src/raft.ts', 'a', 'A1')
   const result = { merged: ['part2/src/raft.ts'], conflicts: ['part3/src/raft.ts'] }
   expect(propagate(root, 'HEAD', PARTS)).toEqual(result)
-  const marked = read('part3/src/raft.ts')
-  expect(marked).toMatch(/^<{7} part3.*\nA3\n[^>]*A1\n>{7} part2/)
+  const conflictedText = read('part3/src/raft.ts')
+  expect(conflictedText).toMatch(/^<{7} part3.*\nA3\n[^>]*A1\n>{7} part2/)
   expect(propagate(root, 'HEAD', PARTS)).toEqual(result)
-  expect(read('part3/src/raft.ts')).toBe(marked)
+  expect(read('part3/src/raft.ts')).toBe(conflictedText)
 })
 
 test('a patch whose context changed is rebased', () => {

@@ -11,14 +11,14 @@ function sendRaw(address: string, request: string) {
   const [host, port] = address.split(':')
   const socket = connect(Number(port), host)
   socket.write(request)
-  return { socket, heard: text(socket) }
+  return { socket, response: text(socket) }
 }
 
 describe.each(['part4', 'part5', 'part6', 'part7'])('%s', { tags: 'slow' }, (part) => {
   test('bytes beyond Content-Length are rejected as a separate request', async () => {
     const { leader } = await startHttpCluster(part, 1)
     const head = `PUT /kv/x HTTP/1.1\r\nHost: ${leader}\r\nContent-Length: 3\r\n\r\n`
-    const { heard: response } = sendRaw(leader, `${head}abcdef\r\n\r\n`)
+    const { response } = sendRaw(leader, `${head}abcdef\r\n\r\n`)
     expect((await response).match(/HTTP\/1\.1 \d+/g)).toEqual([
       'HTTP/1.1 200',
       'HTTP/1.1 400',
@@ -31,10 +31,10 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', { tags: 'slow' }, (par
     const head = (host: string) =>
       `PUT /kv/x HTTP/1.1\r\nHost: ${host}\r\nExpect: 100-continue\r\n` +
       'Connection: close\r\nContent-Length: 3\r\n\r\n'
-    const redirect = await sendRaw(follower, head(follower)).heard
+    const redirect = await sendRaw(follower, head(follower)).response
     expect(redirect).toMatch(/^HTTP\/1\.1 307 /)
     expect(redirect).toContain(`Location: http://${leader}/kv/x`)
-    const { socket, heard: response } = sendRaw(leader, head(leader))
+    const { socket, response } = sendRaw(leader, head(leader))
     socket.once('data', () => socket.write('abc'))
     expect(await response).toMatch(/^HTTP\/1\.1 100 Continue\r\n\r\nHTTP\/1\.1 200 /)
   })
@@ -54,8 +54,10 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', { tags: 'slow' }, (par
     socket.write(`${put('/none', 3)}abc${put('/kv/x', 1e6)}`)
     await vi.waitFor(() => expect(response).toContain('1000000 bytes'))
     expect(response.match(/HTTP\/1\.1 \d+|Connection: .*/g)).toEqual([
-      ...['HTTP/1.1 404', 'Connection: keep-alive'],
-      ...['HTTP/1.1 413', 'Connection: close'],
+      'HTTP/1.1 404',
+      'Connection: keep-alive',
+      'HTTP/1.1 413',
+      'Connection: close',
     ])
     // Requests after the final response are not executed.
     socket.write(`${'x'.repeat(1e6)}${put('/kv/y', 1)}y${put('/kv/x', 1e12)}`)
@@ -71,7 +73,7 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', { tags: 'slow' }, (par
       sendRaw(
         leader,
         `GET /status HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`,
-      ).heard
+      ).response
     expect(await requestAs('raft.EXAMPLE:8000')).toMatch(/^HTTP\/1\.1 200 /)
     expect(await requestAs('other.example')).toMatch(/^HTTP\/1\.1 403 /)
   })

@@ -45,9 +45,9 @@ test.each([
   ['RAFT_SEED', ' 7', 'a whole number'],
   ['RAFT_SEEDS', '0', 'a whole number from 1 to 4294967295'],
   ['RAFT_NETWORK', 'tcp', '"simulated" or "grpc"'],
-])('%s=%s is rejected with the valid values', (name, value, what) => {
+])('%s=%s is rejected with the valid values', (name, value, expected) => {
   expect(() => readSettings({ [name]: value })).toThrow(
     `${name} is "${value}"; it must be`,
   )
-  expect(() => readSettings({ [name]: value })).toThrow(what)
+  expect(() => readSettings({ [name]: value })).toThrow(expected)
 })

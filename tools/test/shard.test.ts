@@ -58,7 +58,7 @@ test.each([
     /are shards of different jobs/,
   ],
   ['the shard counts differ', [{ index: 1 }, { index: 2, count: 3 }], /different jobs/],
-])('merging fails when %s', async (_what, shards, message) => {
+])('merging fails when %s', async (_name, shards, message) => {
   const paths = await write(...shards)
   expect(() => mergeShards('chaos', paths)).toThrow(message)
 })
@@ -92,7 +92,9 @@ test('a failure in any shard fails the merged result', async () => {
   const resultWith = (exitCode: number) => ({ seed: 1, rows: [], exitCode })
   const mergedExitCode = async (...codes: readonly number[]) => {
     const shards = codes.map((code, i) => ({
-      ...{ index: i + 1, count: codes.length, asked: { part: 'part7' } },
+      index: i + 1,
+      count: codes.length,
+      asked: { part: 'part7' },
       found: resultWith(code),
     }))
     return mergeShardResults(await write(...shards), true)

@@ -8,10 +8,10 @@ export function fixSearchAccessibility(): void {
   onMounted(() => {
     const observer = new MutationObserver(() => {
       const box = document.querySelector<HTMLElement>(
-        '.VPLocalSearchBox:not([data-mended])',
+        '.VPLocalSearchBox:not([data-fixed])',
       )
       if (!box) return
-      box.dataset.mended = ''
+      box.dataset.fixed = ''
       fixAriaRoles(box)
       new MutationObserver(() => fixAriaRoles(box)).observe(box, {
         attributeFilter: ['aria-owns', 'aria-selected'],

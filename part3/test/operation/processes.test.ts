@@ -69,7 +69,7 @@ class Clients {
     if (this.isStopped) return false
     const command = `command ${this.sent}`
     this.sent += 1
-    const index = await this.cluster.server(id).ask('submit', [command])
+    const index = await this.cluster.server(id).call('submit', [command])
     if (index === null) return false
     this.acknowledged.push(command)
     return true
@@ -113,7 +113,7 @@ test(
     const file = join(directory, 'server-0.log')
     const launchOptions = { id: 0, file, address: '127.0.0.1:0' }
     const server = new ServerProcess({ ...launchOptions, fileLimitKiB: 64 })
-    await server.ask('start', [await server.address()])
+    await server.call('start', [await server.address()])
 
     const acknowledged: string[] = []
     let isRunning = true
@@ -122,7 +122,8 @@ test(
     })
     for (let i = 0; isRunning; i += 1) {
       const commands = Array.from({ length: 10 }, (_, k) => `command ${i}-${k}`)
-      if ((await server.ask('submit', commands)) !== null) acknowledged.push(...commands)
+      if ((await server.call('submit', commands)) !== null)
+        acknowledged.push(...commands)
     }
 
     const { code, errors } = await ended
@@ -140,10 +141,10 @@ test(
 test(
   'a large burst of commands in one event loop turn is committed',
   async () => {
-    const cluster = await ProcessCluster.start(3, { patience: 10 })
+    const cluster = await ProcessCluster.start(3, { timeoutScale: 10 })
     onTestFinished(() => cluster.remove())
     const leader = cluster.server(await cluster.leader())
-    expect(await leader.ask('flood', 60_000)).not.toBeNull()
+    expect(await leader.call('flood', 60_000)).not.toBeNull()
     for (const applied of await cluster.converged()) {
       // `converged` adds one more command.
       expect(applied).toHaveLength(60_000 + 1)

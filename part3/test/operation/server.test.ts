@@ -78,27 +78,29 @@ test('peer connections ignore an HTTP proxy', async () => {
 test('a restarted peer is reconnected', async () => {
   const { servers, addresses } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
-  const gone = servers.findIndex((server) => !isLeader(server))
-  await servers[gone]?.stop()
+  const followerId = servers.findIndex((server) => !isLeader(server))
+  await servers[followerId]?.stop()
 
-  const again = newServer(gone)
-  await again.listen(addresses[gone])
-  connectAll(again, gone, addresses)
-  again.start()
+  const restarted = newServer(followerId)
+  await restarted.listen(addresses[followerId])
+  connectAll(restarted, followerId, addresses)
+  restarted.start()
   await eventually(() => {
-    const terms = [again, servers[1 - gone] as Server].map(
+    const terms = [restarted, servers[1 - followerId] as Server].map(
       (s) => s.consensus.currentTerm,
     )
     expect(new Set(terms).size).toBe(1)
-    expect([again, servers[1 - gone] as Server].filter(isLeader)).toHaveLength(1)
+    expect([restarted, servers[1 - followerId] as Server].filter(isLeader)).toHaveLength(
+      1,
+    )
   })
 })
 
 test('streams are opened eagerly, including to a restarted peer', async () => {
   const streams = vi.spyOn(Server.prototype as unknown as { serve: () => void }, 'serve')
   onTestFinished(() => streams.mockRestore())
-  const never = 2 * TIMEOUT_MS
-  const timing = { electionTimeout: [never, never] as const }
+  const neverMs = 2 * TIMEOUT_MS
+  const timing = { electionTimeout: [neverMs, neverMs] as const }
   const addresses = [await freeAddress(), await freeAddress()]
   const start = async (id: number) => {
     const server = newServer(id, { timing })
@@ -135,26 +137,26 @@ test('a term too large to increment is rejected with a clear message', async () 
   const { servers } = await startCluster(2, { logger }, ([hostile]) => {
     if (hostile) hostile.consensus.currentTerm = 2 ** 53
   })
-  const refusal = 'term is too large: 9007199254740992 (limit 4503599627370496)'
-  await eventually(() => expect(messages.join()).toContain(`from 0: ${refusal}`))
-  await eventually(() => expect(messages.join()).toContain(`to 0 failed: ${refusal}`))
+  const rejection = 'term is too large: 9007199254740992 (limit 4503599627370496)'
+  await eventually(() => expect(messages.join()).toContain(`from 0: ${rejection}`))
+  await eventually(() => expect(messages.join()).toContain(`to 0 failed: ${rejection}`))
   expect(servers[1]?.consensus.currentTerm).toBeLessThan(1_000)
 })
 
 test('the carry hook can isolate a server in both directions', async () => {
-  let cutOff: number | null = null
+  let isolated: number | null = null
   const carry: Carry = ({ from, to }, arrive) => {
-    if (from !== cutOff && to !== cutOff) arrive()
+    if (from !== isolated && to !== isolated) arrive()
   }
   const { servers } = await startCluster(3, { carry })
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const old = servers.findIndex(isLeader)
   const { term } = servers[old]?.consensus.report() ?? {}
-  cutOff = old
+  isolated = old
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(2))
   // It never hears of the new leader, not even through replies to its own requests.
   expect(servers[old]?.consensus.report()).toMatchObject({ isLeader: true, term })
-  cutOff = null
+  isolated = null
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
 })
 
@@ -190,12 +192,12 @@ test('a command that takes two seconds to send does not trigger an election', {
   submit(command)
   await eventually(() => expect(loggedCommands(follower)).toContain(command))
   expect(roles).not.toContain('Candidate')
-  expect(link.there.bytes).toBeLessThan(1_300_000)
+  expect(link.forward.bytes).toBeLessThan(1_300_000)
 })
 
 test('a silent connection is dropped and replaced', { tags: 'slow' }, async () => {
   const { follower, link, submit } = await startFollowerBehindLink(60_000)
-  link.silence()
+  link.blackHole()
   submit('x')
   await eventually(() => expect(loggedCommands(follower)).toContain('x'))
 })

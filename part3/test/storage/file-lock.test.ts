@@ -21,19 +21,19 @@ test('a process holds the lock until it exits, however it exits', SLOW, async ()
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const file = join(folder, 'server-0.log')
   const holder = startOn(file)
-  await holder.ask('start', [await holder.address()])
-  await eventually('a leader', () => holder.ask('submit', ['kept']))
+  await holder.call('start', [await holder.address()])
+  await eventually('a leader', () => holder.call('submit', ['kept']))
   const pid = Number(readFileSync(`${file}.pid`, 'utf8'))
-  const refusal = `${file} is in use by process ${pid}. Two servers sharing a log`
+  const lockError = `${file} is in use by process ${pid}. Two servers sharing a log`
   const before = readFileSync(file)
 
   const second = await startOn(file).ended
-  expect(second).toMatchObject({ code: 1, errors: expect.stringContaining(refusal) })
+  expect(second).toMatchObject({ code: 1, errors: expect.stringContaining(lockError) })
   expect(() => new FileStorage(file)).toThrow(StorageError)
 
   // A paused process may resume at any time and assume that it still owns the file.
   process.kill(pid, 'SIGSTOP')
-  expect(() => new FileStorage(file)).toThrow(refusal)
+  expect(() => new FileStorage(file)).toThrow(lockError)
   expect(readFileSync(file)).toEqual(before)
 
   await holder.kill()

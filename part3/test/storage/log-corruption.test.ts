@@ -16,26 +16,26 @@ import { FileStorage, MemoryStorage, StorageError } from '../../src/storage.ts'
 const SECTOR_BYTES = 512
 
 // Use a RAM disk if there is one, because a shared disk is slow.
-const inMemory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
+const tempRoot = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
 let folder: string
 /** All cases share one open file. Each load rereads it from the start. */
 let file: string
 const { fsyncSync, fdatasyncSync } = fs
-let opened: FileStorage
+let fileStorage: FileStorage
 let fd: number
 
 // These tests simulate power failures themselves, so real fsyncs are unnecessary.
 beforeAll(() => {
-  folder = mkdtempSync(join(inMemory, 'raft-damage-'))
+  folder = mkdtempSync(join(tempRoot, 'raft-damage-'))
   file = join(folder, 'case.log')
   stubFsync({ fsyncSync: () => {}, fdatasyncSync: () => {} })
-  opened = new FileStorage(file)
+  fileStorage = new FileStorage(file)
   fd = fs.openSync(file, 'r+')
 })
 
 afterAll(() => {
   fs.closeSync(fd)
-  opened.close()
+  fileStorage.close()
   stubFsync({ fsyncSync, fdatasyncSync })
   rmSync(folder, { recursive: true })
 })
@@ -47,9 +47,9 @@ function stubFsync(syncs: Partial<typeof fs>): void {
 
 /** The records of one fsync: a vote in the next term, or entries. */
 interface Write {
-  readonly votes: boolean
+  readonly isVote: boolean
   /** How many existing entries these overwrite. */
-  readonly back: number
+  readonly overwrites: number
   readonly commands: readonly string[]
 }
 
@@ -67,10 +67,10 @@ const command = fc.oneof(
   { weight: 3, arbitrary: fc.string({ unit, maxLength: 40 }) },
   { weight: 1, arbitrary: fc.nat(3_000).map((length) => 'long ☃ '.repeat(length / 7)) },
 )
-const lives = fc.array(
+const histories = fc.array(
   fc.record<Write>({
-    votes: fc.boolean(),
-    back: fc.nat(2),
+    isVote: fc.boolean(),
+    overwrites: fc.nat(2),
     commands: fc.array(command, { minLength: 1, maxLength: 8 }),
   }),
   { minLength: 1, maxLength: 8 },
@@ -89,15 +89,15 @@ function writeLog(writes: readonly Write[]): WrittenLog {
   load(Buffer.alloc(0))
   const states: object[] = [{ ...memory.load() }]
   const syncs = [0]
-  writes.forEach(({ votes, back, commands }, i) => {
-    if (votes) {
-      for (const storage of [opened, memory]) storage.saveTermAndVote(i + 1, i % 5)
+  writes.forEach(({ isVote, overwrites, commands }, i) => {
+    if (isVote) {
+      for (const storage of [fileStorage, memory]) storage.saveTermAndVote(i + 1, i % 5)
       states.push({ ...memory.load() })
     } else {
-      const first = Math.max(1, memory.load().log.length + 1 - back)
+      const first = Math.max(1, memory.load().log.length + 1 - overwrites)
       const entries = commands.map((text) => ({ command: text, term: i }))
-      opened.saveEntries(first, entries)
-      opened.sync()
+      fileStorage.saveEntries(first, entries)
+      fileStorage.sync()
       entries.forEach((entry, k) => {
         memory.saveEntries(first + k, [entry])
         memory.sync()
@@ -116,16 +116,16 @@ function writeLog(writes: readonly Write[]): WrittenLog {
 }
 
 /** A log that has every kind of record, but is short enough to test every byte. */
-const SHORT_LIFE: readonly Write[] = Array.from({ length: 12 }, (_, i) => ({
-  votes: i % 4 === 3,
-  back: i % 3,
+const SHORT_HISTORY: readonly Write[] = Array.from({ length: 12 }, (_, i) => ({
+  isVote: i % 4 === 3,
+  overwrites: i % 3,
   commands: ['', 'x=1', 'not ASCII ☃, "quoted"\n', `a longer one ${i}`].slice(i % 3),
 }))
 
 /** A single write that spans several sectors. */
 const ONE_WRITE: Write = {
-  votes: false,
-  back: 0,
+  isVote: false,
+  overwrites: 0,
   commands: Array(30).fill('of one write'),
 }
 
@@ -133,7 +133,7 @@ const ONE_WRITE: Write = {
 function load(bytes: Buffer): object {
   fs.writeSync(fd, bytes, 0, bytes.length, 0)
   if (fs.fstatSync(fd).size > bytes.length) fs.ftruncateSync(fd, bytes.length)
-  return { ...opened.load() }
+  return { ...fileStorage.load() }
 }
 
 /**
@@ -147,11 +147,11 @@ function expectCorruptionError(bytes: Buffer, offset?: number): void {
   } catch (thrown) {
     error = thrown
   }
-  const place = offset === undefined ? '' : `${offset}: expected`
-  const expectedMessage = `StorageError: ${file} is corrupt at byte ${place}`
-  const isRefused =
+  const location = offset === undefined ? '' : `${offset}: expected`
+  const expectedMessage = `StorageError: ${file} is corrupt at byte ${location}`
+  const isRejected =
     error instanceof StorageError && `${error}`.startsWith(expectedMessage)
-  if (isRefused && fileEquals(bytes)) return
+  if (isRejected && fileEquals(bytes)) return
   throw new Error(
     `expected "${expectedMessage}" and an unchanged file, but got: ${error}`,
   )
@@ -180,17 +180,17 @@ function withLostSectors(
   bytesPerSector: number,
   isLost: (sector: number) => boolean,
 ): Buffer {
-  const rest = Buffer.from(bytes)
+  const torn = Buffer.from(bytes)
   const first = Math.floor(synced / bytesPerSector)
   for (let sector = first; sector * bytesPerSector < bytes.length; sector += 1) {
     const from = Math.max(synced, sector * bytesPerSector)
-    if (isLost(sector)) rest.subarray(from, (sector + 1) * bytesPerSector).fill(0)
+    if (isLost(sector)) torn.subarray(from, (sector + 1) * bytesPerSector).fill(0)
   }
-  return rest
+  return torn
 }
 
 test('a file truncated at any byte is read up to its last complete record', () => {
-  const { bytes, states } = writeLog(SHORT_LIFE)
+  const { bytes, states } = writeLog(SHORT_HISTORY)
   let end = 0
   for (let length = 0; length <= bytes.length; length += 1) {
     if (states.has(length)) end = length
@@ -210,12 +210,12 @@ test('any single bit flip is detected', { tags: 'slow' }, () => {
 })
 
 function expectFlipsDetected(bitsToFlip: (at: number) => number[]): void {
-  const life = writeLog(SHORT_LIFE)
-  for (let at = 0; at < life.bytes.length; at += 1) {
+  const log = writeLog(SHORT_HISTORY)
+  for (let at = 0; at < log.bytes.length; at += 1) {
     for (const bit of bitsToFlip(at)) {
-      const corrupt = Buffer.from(life.bytes)
+      const corrupt = Buffer.from(log.bytes)
       corrupt[at] = (corrupt[at] as number) ^ (1 << bit)
-      expectCorruptionError(corrupt, recordStart(life, at))
+      expectCorruptionError(corrupt, recordStart(log, at))
     }
   }
 }
@@ -227,20 +227,20 @@ function propertyTest(name: string, check: (runs: number) => void): void {
 }
 
 propertyTest('any overwritten bytes are detected', (runs) => {
-  const anywhere = fc.record({
+  const corruptions = fc.record({
     at: fc.double({ min: 0, max: 0.999, noNaN: true }),
     others: fc.array(fc.integer({ min: 1, max: 255 }), { minLength: 1, maxLength: 600 }),
   })
   fc.assert(
-    fc.property(lives, anywhere, (writes, { at, others }) => {
-      const life = writeLog(writes)
-      const start = Math.floor(at * life.bytes.length)
-      const damaged = Buffer.from(life.bytes)
-      others.slice(0, damaged.length - start).forEach((byte, i) => {
-        damaged[start + i] = byte
+    fc.property(histories, corruptions, (writes, { at, others: newBytes }) => {
+      const log = writeLog(writes)
+      const start = Math.floor(at * log.bytes.length)
+      const corrupt = Buffer.from(log.bytes)
+      newBytes.slice(0, corrupt.length - start).forEach((byte, i) => {
+        corrupt[start + i] = byte
       })
-      fc.pre(!damaged.equals(life.bytes))
-      expectCorruptionError(damaged)
+      fc.pre(!corrupt.equals(log.bytes))
+      expectCorruptionError(corrupt)
     }),
     seeded(runs),
   )
@@ -256,20 +256,20 @@ for (const bytesPerSector of [SECTOR_BYTES, 4_096]) {
         length: fc.option(fc.double({ min: 0, max: 1, noNaN: true })),
       })
       fc.assert(
-        fc.property(lives, losses, (writes, { seed, length }) => {
+        fc.property(histories, losses, (writes, { seed: pattern, length }) => {
           const { bytes, states, syncs } = writeLog(writes)
           const synced = syncs.at(-2) as number
           const end = Math.round(synced + (length ?? 1) * (bytes.length - synced))
-          const isLost = (sector: number) => seed[sector % seed.length] as boolean
-          const rest = withLostSectors(bytes, synced, bytesPerSector, isLost)
-          const state = load(rest.subarray(0, end))
-          const kept = statSync(file).size
-          expect(kept).toBeGreaterThanOrEqual(synced)
-          expectState(state, states.get(kept))
+          const isLost = (sector: number) => pattern[sector % pattern.length] as boolean
+          const torn = withLostSectors(bytes, synced, bytesPerSector, isLost)
+          const state = load(torn.subarray(0, end))
+          const keptBytes = statSync(file).size
+          expect(keptBytes).toBeGreaterThanOrEqual(synced)
+          expectState(state, states.get(keptBytes))
           // The recovered file is still usable.
-          opened.saveTermAndVote(99, 3)
+          fileStorage.saveTermAndVote(99, 3)
           const next = { ...state, currentTerm: 99, votedFor: 3 }
-          expectState({ ...opened.load() }, next)
+          expectState({ ...fileStorage.load() }, next)
         }),
         seeded(runs),
       )
@@ -282,16 +282,16 @@ propertyTest(
   (runs) => {
     const losses = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 })
     fc.assert(
-      fc.property(lives, losses, (writes, lost) => {
+      fc.property(histories, losses, (writes, lost) => {
         const { bytes, syncs } = writeLog(writes)
         const synced = syncs.at(-2) as number
         // The last write starts in a surviving sector, so its header reveals the loss.
         const firstKept = Math.floor(synced / SECTOR_BYTES)
         const isLost = (sector: number) =>
           sector < firstKept && (lost[sector % lost.length] as boolean)
-        const rest = withLostSectors(bytes, 0, SECTOR_BYTES, isLost)
-        fc.pre(!rest.equals(bytes))
-        expectCorruptionError(rest)
+        const torn = withLostSectors(bytes, 0, SECTOR_BYTES, isLost)
+        fc.pre(!torn.equals(bytes))
+        expectCorruptionError(torn)
       }),
       seeded(runs),
     )
@@ -299,46 +299,46 @@ propertyTest(
 )
 
 test('zeros that do not fill whole sectors are reported as corruption', () => {
-  const life = writeLog([ONE_WRITE])
+  const log = writeLog([ONE_WRITE])
   const [from, to] = [SECTOR_BYTES, 2 * SECTOR_BYTES]
   for (let at = from + 1; at < to; at += 1) {
-    const beginsLate = Buffer.from(life.bytes).fill(0, at, to)
+    const beginsLate = Buffer.from(log.bytes).fill(0, at, to)
     // A write may start in the middle of a sector.
-    if (!life.states.has(at)) expectCorruptionError(beginsLate, recordStart(life, at))
-    const endsEarly = Buffer.from(life.bytes).fill(0, from, at)
-    expectCorruptionError(endsEarly, recordStart(life, from))
+    if (!log.states.has(at)) expectCorruptionError(beginsLate, recordStart(log, at))
+    const endsEarly = Buffer.from(log.bytes).fill(0, from, at)
+    expectCorruptionError(endsEarly, recordStart(log, from))
   }
 })
 
 test('corruption in any record after lost sectors is detected', () => {
-  const life = writeLog([ONE_WRITE])
-  const torn = withLostSectors(life.bytes, 0, SECTOR_BYTES, (sector) => sector === 1)
-  const whole = torn.indexOf('\n', 2 * SECTOR_BYTES) + 1
-  for (let at = whole; at < torn.length; at += 1) {
-    const damaged = Buffer.from(torn)
-    damaged[at] = (damaged[at] as number) ^ 1
-    expectCorruptionError(damaged, recordStart(life, SECTOR_BYTES))
+  const log = writeLog([ONE_WRITE])
+  const torn = withLostSectors(log.bytes, 0, SECTOR_BYTES, (sector) => sector === 1)
+  const intactStart = torn.indexOf('\n', 2 * SECTOR_BYTES) + 1
+  for (let at = intactStart; at < torn.length; at += 1) {
+    const corrupt = Buffer.from(torn)
+    corrupt[at] = (corrupt[at] as number) ^ 1
+    expectCorruptionError(corrupt, recordStart(log, SECTOR_BYTES))
   }
 })
 
 test('recovers when sectors are lost after a megabyte of intact data', () => {
-  const long: Write = { votes: false, back: 0, commands: ['x'.repeat(1_200_000)] }
-  const life = writeLog([long, ONE_WRITE])
-  const first = Math.ceil((life.syncs[1] as number) / SECTOR_BYTES)
+  const long: Write = { isVote: false, overwrites: 0, commands: ['x'.repeat(1_200_000)] }
+  const log = writeLog([long, ONE_WRITE])
+  const first = Math.ceil((log.syncs[1] as number) / SECTOR_BYTES)
   for (const lost of [first, first + 1, first + 2]) {
-    load(withLostSectors(life.bytes, 0, SECTOR_BYTES, (sector) => sector === lost))
-    expect(statSync(file).size).toBe(recordStart(life, lost * SECTOR_BYTES))
+    load(withLostSectors(log.bytes, 0, SECTOR_BYTES, (sector) => sector === lost))
+    expect(statSync(file).size).toBe(recordStart(log, lost * SECTOR_BYTES))
   }
 })
 
 test('a file that is not a log is rejected', () => {
-  const others = fc.oneof(
+  const nonLogs = fc.oneof(
     fc.uint8Array({ minLength: 1, maxLength: 2_000 }).map((bytes) => Buffer.from(bytes)),
     fc.string({ unit, minLength: 1 }).map((text) => Buffer.from(text)),
     fc.json().map((text) => Buffer.from(text)),
   )
   fc.assert(
-    fc.property(others, (bytes) => {
+    fc.property(nonLogs, (bytes) => {
       // A torn first write can leave a few hex digits or a sector of zeros.
       fc.pre(!/^[0-9a-f]{1,8}$|^\0+$/.test(bytes.toString('latin1')))
       expectCorruptionError(bytes, 0)
@@ -355,30 +355,38 @@ test.each(['0', '00000000 ', '00000000', '00000000 0 0 ', '\r'])(
   'the line %j is rejected',
   (line) => {
     expectCorruptionError(Buffer.from(`${line}\n`), 0)
-    const { bytes } = writeLog(SHORT_LIFE)
+    const { bytes } = writeLog(SHORT_HISTORY)
     expectCorruptionError(Buffer.concat([bytes, Buffer.from(`${line}\n`)]), bytes.length)
   },
 )
 
 test('a truncated record after a stray byte is rejected', () => {
-  const { bytes } = writeLog(SHORT_LIFE)
-  const cut = Buffer.from(' 00000000 30 0 {"term":1')
-  expectCorruptionError(Buffer.concat([bytes, cut]), bytes.length)
+  const { bytes } = writeLog(SHORT_HISTORY)
+  const truncated = Buffer.from(' 00000000 30 0 {"term":1')
+  expectCorruptionError(Buffer.concat([bytes, truncated]), bytes.length)
 })
 
 test('lost fsynced data is detected even if only the end of a later write survives', () => {
   const { bytes, syncs } = writeLog([
-    { votes: false, back: 0, commands: Array(20).fill('in the first write'.repeat(5)) },
-    { votes: false, back: 0, commands: Array(20).fill('in the second one'.repeat(5)) },
+    {
+      isVote: false,
+      overwrites: 0,
+      commands: Array(20).fill('in the first write'.repeat(5)),
+    },
+    {
+      isVote: false,
+      overwrites: 0,
+      commands: Array(20).fill('in the second one'.repeat(5)),
+    },
   ])
   const boundary = syncs[1] as number
-  const lost = (sector: number) => Math.abs(sector * SECTOR_BYTES - boundary) < 1_000
-  const rest = withLostSectors(bytes, 0, SECTOR_BYTES, lost)
-  expect(rest.subarray(boundary - 10, boundary + 10)).toEqual(Buffer.alloc(20))
-  expectCorruptionError(rest)
+  const isLost = (sector: number) => Math.abs(sector * SECTOR_BYTES - boundary) < 1_000
+  const torn = withLostSectors(bytes, 0, SECTOR_BYTES, isLost)
+  expect(torn.subarray(boundary - 10, boundary + 10)).toEqual(Buffer.alloc(20))
+  expectCorruptionError(torn)
 })
 
 test('truncation of fsynced records at the end of the file is undetectable', () => {
-  const { bytes, states, syncs } = writeLog(SHORT_LIFE)
+  const { bytes, states, syncs } = writeLog(SHORT_HISTORY)
   expect(load(bytes.subarray(0, syncs[3]))).toEqual(states.get(syncs[3] as number))
 })

@@ -12,7 +12,9 @@ import type { IpcRequest, IpcResponse, ProcessMethods, ReadyMessage } from './pr
 const PROGRAM = fileURLToPath(new URL('process.ts', import.meta.url))
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 /** Bundles the program into one file, which more than halves its startup time. */
-const NODE_ARGS = fileURLToPath(new URL('../../../tools/bin/start.js', import.meta.url))
+const START_SCRIPT = fileURLToPath(
+  new URL('../../../tools/bin/start.js', import.meta.url),
+)
 
 /** How often and for how long `eventually` polls. */
 const POLL_INTERVAL_MS = 5
@@ -37,7 +39,7 @@ export async function eventually<T>(
 
 export interface ProcessOptions {
   /** Multiplies the election timeouts. */
-  readonly patience?: number
+  readonly timeoutScale?: number
   /** The maximum size of any file that it writes. */
   readonly fileLimitKiB?: number
   /** Flags for Node, such as --cpu-prof. */
@@ -68,7 +70,7 @@ export class ServerProcess {
   readonly ended: Promise<ExitResult>
   private readonly child: ChildProcess
   private readonly listening: Promise<string>
-  private readonly waiting = new Map<number, (answer: unknown) => void>()
+  private readonly pending = new Map<number, (answer: unknown) => void>()
   private nextRequestId = 0
   private hasEnded = false
 
@@ -86,7 +88,7 @@ export class ServerProcess {
     })
     this.ended = once(this.child, 'close').then(([code, signal]) => {
       this.hasEnded = true
-      for (const number of this.waiting.keys()) this.settle(number, null)
+      for (const requestId of this.pending.keys()) this.settle(requestId, null)
       return { code, signal, errors }
     })
   }
@@ -100,17 +102,20 @@ export class ServerProcess {
   }
 
   /** Calls a method in the process. Returns null if it exits before replying. */
-  ask<Method extends keyof ProcessMethods>(
+  call<Method extends keyof ProcessMethods>(
     method: Method,
     ...args: Parameters<ProcessMethods[Method]>
   ): Promise<Awaited<ReturnType<ProcessMethods[Method]>> | null> {
     if (this.hasEnded || !this.child.connected) return Promise.resolve(null)
-    const number = this.nextRequestId
+    const requestId = this.nextRequestId
     this.nextRequestId += 1
     return new Promise((resolve) => {
-      this.waiting.set(number, (answer) => resolve(answer as never))
+      this.pending.set(requestId, (result) => resolve(result as never))
       // Ignore send errors. The exit that follows settles the call.
-      this.child.send({ number, method, args } satisfies IpcRequest<Method>, () => {})
+      this.child.send(
+        { number: requestId, method, args } satisfies IpcRequest<Method>,
+        () => {},
+      )
     })
   }
 
@@ -120,9 +125,9 @@ export class ServerProcess {
     return this.ended
   }
 
-  private settle(number: number, answer: unknown): void {
-    this.waiting.get(number)?.(answer)
-    this.waiting.delete(number)
+  private settle(requestId: number, result: unknown): void {
+    this.pending.get(requestId)?.(result)
+    this.pending.delete(requestId)
   }
 }
 
@@ -131,18 +136,22 @@ function launch(launchOptions: LaunchOptions): ChildProcess {
     id,
     file,
     address,
-    patience = 1,
+    timeoutScale = 1,
     fileLimitKiB,
     nodeOptions = [],
   } = launchOptions
-  const args = [PROGRAM, String(id), file, address, String(patience)]
+  const args = [PROGRAM, String(id), file, address, String(timeoutScale)]
   if (fileLimitKiB === undefined) {
-    return fork(NODE_ARGS, args, { cwd: ROOT, execArgv: [...nodeOptions], silent: true })
+    return fork(START_SCRIPT, args, {
+      cwd: ROOT,
+      execArgv: [...nodeOptions],
+      silent: true,
+    })
   }
   // The limit would truncate the files in tsx's cache.
   const env = { ...process.env, TSX_DISABLE_CACHE: '1' }
   const command = `ulimit -f ${fileLimitKiB}; exec "$0" "$@"`
-  const node = [process.execPath, ...nodeOptions, NODE_ARGS, ...args]
+  const node = [process.execPath, ...nodeOptions, START_SCRIPT, ...args]
   return spawn('bash', ['-c', command, ...node], {
     cwd: ROOT,
     env,
@@ -214,7 +223,7 @@ export class ProcessCluster {
   /** The second half of a restart: the server starts participating. */
   async begin(id: number): Promise<void> {
     const routes = this.addresses.map((address, to) => this.route(id, to, address))
-    await this.server(id).ask('start', await Promise.all(routes))
+    await this.server(id).call('start', await Promise.all(routes))
   }
 
   /** Waits for a leader in the highest term, and returns its ID. */
@@ -232,7 +241,7 @@ export class ProcessCluster {
     await this.commitOne()
     await eventually('the servers did not converge', async () => {
       const reports = await Promise.all(
-        this.ids.map((id) => this.server(id).ask('report')),
+        this.ids.map((id) => this.server(id).call('report')),
       )
       const [first] = reports
       const isConverged = reports.every(
@@ -242,7 +251,7 @@ export class ProcessCluster {
       )
       return isConverged || null
     })
-    const applied = this.ids.map((id) => this.server(id).ask('applied'))
+    const applied = this.ids.map((id) => this.server(id).call('applied'))
     return (await Promise.all(applied)).map((entries) => entries ?? [])
   }
 
@@ -254,7 +263,7 @@ export class ProcessCluster {
 
   /** Reports from the running servers. */
   private async reports(): Promise<Report[]> {
-    const reports = this.ids.map((id) => this.server(id).ask('report'))
+    const reports = this.ids.map((id) => this.server(id).call('report'))
     return (await Promise.all(reports)).filter((report) => report !== null)
   }
 
@@ -263,7 +272,7 @@ export class ProcessCluster {
    */
   private async commitOne(): Promise<void> {
     await eventually('nothing could be committed', async () =>
-      this.server(await this.leader()).ask('submit', ['the last']),
+      this.server(await this.leader()).call('submit', ['the last']),
     )
   }
 

@@ -75,7 +75,7 @@ const electionTimeout = [150 * Number(timeoutScale), 300 * Number(timeoutScale)]
 
 const applied: AppliedEntry[] = []
 /** Entries submitted here, keyed by index, with their terms and callbacks. */
-const waiting = new Map<number, { term: number; onDecided: OnDecided }>()
+const pending = new Map<number, { term: number; onDecided: OnDecided }>()
 
 const server = new Server({
   id: Number(id),
@@ -86,9 +86,9 @@ const server = new Server({
   storage: new FileStorage(file),
   apply(entry) {
     applied.push(entry)
-    const waiter = waiting.get(entry.index)
+    const waiter = pending.get(entry.index)
     if (!waiter) return
-    waiting.delete(entry.index)
+    pending.delete(entry.index)
     // A different term means that our entry was overwritten.
     waiter.onDecided(waiter.term === entry.term ? entry.index : null)
   },
@@ -98,9 +98,9 @@ const { consensus } = server
 /** A deposed leader can't tell what will happen to its entries, so stop waiting. */
 setInterval(() => {
   const { isLeader, term } = consensus.report()
-  for (const [index, waiter] of waiting) {
+  for (const [index, waiter] of pending) {
     if (isLeader && waiter.term === term) return
-    waiting.delete(index)
+    pending.delete(index)
     waiter.onDecided(null)
   }
 }, POLL_INTERVAL_MS)
@@ -114,9 +114,9 @@ function submit(commands: readonly Command[]): Promise<number | null> {
   for (const command of commands) last = consensus.submit(command)
   if (last === null) return Promise.resolve(null)
   const index = last
-  waiting.get(index)?.onDecided(null)
+  pending.get(index)?.onDecided(null)
   return new Promise((onDecided) => {
-    waiting.set(index, { term: consensus.currentTerm, onDecided })
+    pending.set(index, { term: consensus.currentTerm, onDecided })
   })
 }
 

@@ -165,9 +165,9 @@ export function playFollower({ clock, appends }: Cluster, log: LogEntry[]) {
         log.push(...entries.slice(log.length - prevLogIndex))
       }
       const hint = { conflictTerm: 0, conflictIndex: log.length + 1 }
-      const answer = { term, success, ...(!success && hint) }
-      received.push({ args, reply, answer })
-      reply(answer)
+      const response = { term, success, ...(!success && hint) }
+      received.push({ args, reply, answer: response })
+      reply(response)
     }
     clock.advance(5)
   }

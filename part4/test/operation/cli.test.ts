@@ -110,9 +110,9 @@ test(
       errors: 'not done: condition failed: the key does not exist\n',
     })
     expect((await runOnLeader('put', 'cond', 'v', '--if-absent')).code).toBe(0)
-    const again = await runOnLeader('put', 'cond', 'v', '--if-absent', '--json')
-    expect(again.code).toBe(1)
-    expect(JSON.parse(again.output)).toMatchObject({ held: false })
+    const secondPut = await runOnLeader('put', 'cond', 'v', '--if-absent', '--json')
+    expect(secondPut.code).toBe(1)
+    expect(JSON.parse(secondPut.output)).toMatchObject({ held: false })
   },
   TIMEOUT_MS,
 )
@@ -135,11 +135,11 @@ test(
     )
     const block = await run('block', '--server', '127.0.0.1:1')
     expect(block).toMatchObject({ code: 1, errors: unreachable.errors })
-    const refused = await run('put', 'x', 'v', '--server', await startFakeServer(413))
-    expect(refused).toMatchObject({ code: 1, errors: 'not done: some reason\n' })
-    const other = await startFakeServer(200, '<!doctype html>')
-    const status = await run('status', '--server', other)
-    const message = `unexpected response from ${other}; is it a server of this part?`
+    const rejected = await run('put', 'x', 'v', '--server', await startFakeServer(413))
+    expect(rejected).toMatchObject({ code: 1, errors: 'not done: some reason\n' })
+    const foreignServer = await startFakeServer(200, '<!doctype html>')
+    const status = await run('status', '--server', foreignServer)
+    const message = `unexpected response from ${foreignServer}; is it a server of this part?`
     expect(status).toMatchObject({ code: 1, errors: `not done: ${message}\n` })
   },
   TIMEOUT_MS,
@@ -166,7 +166,7 @@ test(
 test(
   'invalid usage exits with 2 and a one-line explanation',
   async () => {
-    const all = [
+    const cases = [
       [['put'], "missing required argument 'key'"],
       [['put', 'x', 'v', '--if-version', '1', '--if-absent'], 'not both'],
       [['get', 'x', '--timeout', '0'], 'a number of seconds'],
@@ -176,7 +176,7 @@ test(
       [['serve', '--id', '1', '--cluster', '0=127.0.0.1:1/2'], 'has no server 1'],
       [['serve', '--id', '0', '--election-timeout', '20-40'], 'It must start at 100'],
     ] as const
-    for (const [args, message] of all) {
+    for (const [args, message] of cases) {
       const { code, output, errors } = await run(...args)
       expect(errors).toContain(message)
       expect(errors.trimEnd().split('\n')).toHaveLength(1)
@@ -228,7 +228,7 @@ test(
     expect((await put.ended).code).toBe(0)
     expect((await runOnLeader('get', 'fed')).output).toBe('line 1\nline 2\n\n')
     // A byte order mark is ordinary text.
-    const marked = new CliProcess([
+    const bomAppend = new CliProcess([
       'append',
       'fed',
       '--server',
@@ -236,14 +236,14 @@ test(
       '--timeout',
       '30',
     ])
-    marked.writeStdin('\ufeffline 3')
-    expect((await marked.ended).code).toBe(0)
+    bomAppend.writeStdin('\ufeffline 3')
+    expect((await bomAppend.ended).code).toBe(0)
     expect((await runOnLeader('get', 'fed')).output).toBe(
       'line 1\nline 2\n\ufeffline 3\n',
     )
-    const other = new CliProcess(['put', 'fed', '--server', server])
-    other.writeStdin(Buffer.from([0xff, 0xfe]))
-    expect(await other.ended).toMatchObject({
+    const invalidPut = new CliProcess(['put', 'fed', '--server', server])
+    invalidPut.writeStdin(Buffer.from([0xff, 0xfe]))
+    expect(await invalidPut.ended).toMatchObject({
       code: 2,
       errors: 'error: the value on stdin is not valid UTF-8\n',
     })
@@ -292,16 +292,16 @@ test(
       absent: `not done: key not found: ${key}9\n`,
     })
     setTerminal(true)
-    const shown = 'wild/␛[2J␊9'
+    const escapedKey = 'wild/␛[2J␊9'
     expect(await printed()).toEqual({
       put: expect.stringContaining('previous: "\\u009b2J\\t\\n\\u007f"\n'),
       // The value is the only output, so its newlines can stay.
       get: '\\u009b2J\t\n\\u007f\n',
       raw: value,
       json: expect.stringContaining('"value":"\\u009b2J\\t\\n\\u007f"'),
-      list: `${shown}\t\\u009b2J␉␊\\u007f\n`,
-      print: expect.stringContaining(` put ${shown} "\\u009b2J\\t\\n\\u007f"\n`),
-      absent: `not done: key not found: ${shown}9\n`,
+      list: `${escapedKey}\t\\u009b2J␉␊\\u007f\n`,
+      print: expect.stringContaining(` put ${escapedKey} "\\u009b2J\\t\\n\\u007f"\n`),
+      absent: `not done: key not found: ${escapedKey}9\n`,
     })
   },
   TIMEOUT_MS,
@@ -328,8 +328,8 @@ test(
       expect(`${lines.join('\n')}\n`).toBe(print.output)
     }
     expect(printed.size).toBe(1)
-    const all = await run('count', '--json', '--server', cluster.address(0))
-    expect(JSON.parse(all.output).count).toBeGreaterThanOrEqual(3)
+    const total = await run('count', '--json', '--server', cluster.address(0))
+    expect(JSON.parse(total.output).count).toBeGreaterThanOrEqual(3)
   },
   TIMEOUT_MS,
 )
@@ -361,8 +361,8 @@ test(
     expect((await run('block', '--server', server)).code).toBe(0)
     await runOnLeader('put', 'x', 'while it is away')
     expect(await cluster.status(id)).toMatchObject({ blocked: true })
-    const behind = await run('get', 'x', '--stale', '--server', server)
-    expect(behind.output).not.toBe('while it is away\n')
+    const staleRead = await run('get', 'x', '--stale', '--server', server)
+    expect(staleRead.output).not.toBe('while it is away\n')
     expect((await run('unblock', '--server', server)).code).toBe(0)
     await eventually('the server did not catch up', async () => {
       const { output } = await run('get', 'x', '--stale', '--server', server)
@@ -375,14 +375,14 @@ test(
 test(
   "two servers can't share a data directory or an address",
   async () => {
-    const other = ['serve', '--id', '0', '--cluster', '0=127.0.0.1:1/2']
-    const directory = await run(...other, '--data', cluster.data(0))
-    expect(directory.code).toBe(1)
-    expect(directory.errors).toMatch(/^error: .* is in use by process \d+/)
-    const address = await cluster.launchDuplicate(0).ended
-    expect(address.code).toBe(1)
-    expect(address.errors).toMatch(/^error: cannot listen at 127\.0\.0\.1:\d+/)
-    expect(address.errors).not.toContain('    at ')
+    const serveArgs = ['serve', '--id', '0', '--cluster', '0=127.0.0.1:1/2']
+    const sameDirectory = await run(...serveArgs, '--data', cluster.dataDir(0))
+    expect(sameDirectory.code).toBe(1)
+    expect(sameDirectory.errors).toMatch(/^error: .* is in use by process \d+/)
+    const sameAddress = await cluster.launchDuplicate(0).ended
+    expect(sameAddress.code).toBe(1)
+    expect(sameAddress.errors).toMatch(/^error: cannot listen at 127\.0\.0\.1:\d+/)
+    expect(sameAddress.errors).not.toContain('    at ')
   },
   TIMEOUT_MS,
 )
@@ -404,16 +404,16 @@ test(
   'invalid HTTP gets a JSON error',
   async () => {
     const [host, port] = cluster.address(0).split(':')
-    for (const [sent, status] of [
+    for (const [rawRequest, status] of [
       ['GARBAGE\r\n\r\n', '400 Bad Request'],
       [`GET /status HTTP/1.1\r\nLong: ${'x'.repeat(20_000)}\r\n\r\n`, '431 '],
       ['GET /status HTTP/1.1\r\nHost: no host\r\n\r\n', '400 Bad Request'],
     ] as const) {
       const socket = connect(Number(port), host)
-      socket.end(sent)
-      const answer = await text(socket)
-      expect(answer).toContain(`HTTP/1.1 ${status}`)
-      expect(answer).toContain('{"error":"')
+      socket.end(rawRequest)
+      const response = await text(socket)
+      expect(response).toContain(`HTTP/1.1 ${status}`)
+      expect(response).toContain('{"error":"')
     }
   },
   TIMEOUT_MS,

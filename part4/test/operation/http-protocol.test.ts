@@ -44,10 +44,10 @@ test('an overloaded server responds 503 immediately', async () => {
 
 test('an unknown outcome is 504', async () => {
   const server = new HttpFixture()
-  const waiting = server.send('PUT', '/kv/x', { body: 'a' })
+  const pending = server.send('PUT', '/kv/x', { body: 'a' })
   await turn()
   server.single.consensus.stop()
-  const response = await waiting
+  const response = await pending
   expect(response.status).toBe(504)
   expect(await response.json()).toEqual({
     error: 'this server is shutting down',
@@ -59,10 +59,10 @@ test('a truncated body is not stored', async () => {
   const server = new HttpFixture()
   const incoming = Object.assign(new PassThrough(), createRequestHead('PUT', '/kv/x'))
   incoming.write('half of i')
-  const asked = server.app(incoming, new EventEmitter())
+  const pending = server.app(incoming, new EventEmitter())
   await turn()
   incoming.destroy()
-  expect((await asked).status).toBe(400)
+  expect((await pending).status).toBe(400)
   expect(server.entriesAdded).toBe(0)
 })
 

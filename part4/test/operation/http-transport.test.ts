@@ -1,12 +1,12 @@
 // @module-tag real-time
-/** How the client's transport reads a response that arrives in pieces. */
+/** How the client's transport reads a response that arrives in chunks. */
 import { once } from 'node:events'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
 import { HttpTransport } from '../../src/operation/transport.ts'
 
-test('a list is parsed as it arrives, and each piece is reported as progress', async () => {
+test('a list is parsed as it arrives, and each chunk is reported as progress', async () => {
   const pairs = ['é', '€\n'].map((value, i) => ({ key: `${i}`, value, version: i + 1 }))
   const bytes = [
     ...Buffer.from(pairs.map((pair) => `${JSON.stringify(pair)}\n`).join('')),

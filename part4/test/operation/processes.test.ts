@@ -95,8 +95,8 @@ class Load {
   private randomOperation(random: Random, lastVersion: number): Operation {
     const name = KEYS[Math.floor(random() * KEYS.length)] as string
     const chance = random()
-    const past = Math.ceil(random() * this.period)
-    const key = `${name}${chance < 0.35 ? past : this.period}`
+    const pastPeriod = Math.ceil(random() * this.period)
+    const key = `${name}${chance < 0.35 ? pastPeriod : this.period}`
     this.valueCounter += 1
     const value = `${this.valueCounter}.`
     if (chance < 0.35) return { op: 'get', key }
@@ -140,18 +140,18 @@ async function expectReplicasEqual(cluster: ProcessCluster): Promise<void> {
 }
 
 /** Shared by tests that use default options and leave every server running. */
-let shared: ProcessCluster
+let sharedCluster: ProcessCluster
 
 beforeAll(async () => {
-  shared = await ProcessCluster.start(3)
+  sharedCluster = await ProcessCluster.start(3)
 }, TIMEOUT_MS)
 
-afterAll(() => shared.remove())
+afterAll(() => sharedCluster.remove())
 
 test(
   'the history is linearizable when the leader is killed with SIGKILL 20 times',
   async () => {
-    const cluster = shared
+    const cluster = sharedCluster
     const load = new Load(cluster.addresses, CLIENTS)
     for (let kill = 0; kill < KILLS; kill += 1) {
       await load.waitForOperations(OPERATIONS_PER_KILL)
@@ -168,7 +168,9 @@ test(
 
     await expectReplicasEqual(cluster)
     expect(load.done).toBeGreaterThan(KILLS * OPERATIONS_PER_KILL)
-    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.dataDir(0)}.ndjson`)).toBe(
+      'linearizable',
+    )
   },
   TIMEOUT_MS,
 )
@@ -176,7 +178,7 @@ test(
 test(
   'completed writes survive a restart of every server',
   async () => {
-    const cluster = shared
+    const cluster = sharedCluster
     const client = newClient(cluster.addresses)
     for (let i = 0; i < 20; i += 1)
       await retryUntilDone(() => client.put(`kept ${i}`, `${i}`))
@@ -215,18 +217,18 @@ test(
 test(
   'on SIGTERM a server replies to waiting clients, closes, and releases its data',
   async () => {
-    const cluster = shared
+    const cluster = sharedCluster
     const leader = await cluster.leader()
     const address = cluster.address(leader)
     await request(`http://${address}/block`, { method: 'POST' })
-    const waiting = request(`http://${address}/kv/x`, { method: 'PUT', body: '1' })
+    const pendingPut = request(`http://${address}/kv/x`, { method: 'PUT', body: '1' })
     await eventually('the request did not arrive', async () =>
       (await cluster.status(leader))?.clients === 1 ? true : null,
     )
     const log = await request(`http://${address}/log`)
     const logClosed = log.body.text().catch(() => 'cut off')
     const exited = cluster.program(leader).kill('SIGTERM')
-    const { statusCode, body } = await waiting
+    const { statusCode, body } = await pendingPut
     expect(statusCode).toBe(504)
     expect(await body.json()).toEqual({
       error: 'this server is shutting down',
@@ -248,7 +250,7 @@ function launchOnSmallDisk(cluster: ProcessCluster, id: number): CliProcess {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) {
     return cluster.launch(id, SMALL_DISK_KIB)
   }
-  const directory = cluster.data(id)
+  const directory = cluster.dataDir(id)
   const options = ['-t', 'tmpfs', '-o', `size=${SMALL_DISK_KIB}k`]
   execFileSync('mount', [...options, 'tmpfs', directory])
   onTestFinished(() => {
@@ -274,7 +276,9 @@ test(
     // The others continue without it.
     await load.waitForOperations(OPERATIONS_PER_KILL)
     await load.stop()
-    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.dataDir(0)}.ndjson`)).toBe(
+      'linearizable',
+    )
   },
   TIMEOUT_MS,
 )
@@ -282,7 +286,7 @@ test(
 test(
   'a paused leader is replaced, and a write sent to it has an unknown outcome',
   async () => {
-    const cluster = shared
+    const cluster = sharedCluster
     const leader = await cluster.leader()
     process.kill(cluster.program(leader).pid, 'SIGSTOP')
     const client = newClient([cluster.address(leader), ...cluster.addresses], 500)

@@ -18,37 +18,37 @@ function createLink(bytesPerMs: number) {
   const clock = new VirtualClock()
   const sent: Piece[] = []
   const arrived: EncodedMessage[] = []
-  const here = end()
-  const there = end()
+  const sender = createEndpoint()
+  const receiver = createEndpoint()
   let longestWaitMs = 0
 
-  function end() {
-    const listeners: ((piece: Piece) => void)[] = []
+  function createEndpoint() {
+    const listeners: ((chunk: Piece) => void)[] = []
     return {
       listeners,
-      on: (_event: 'data', listener: (piece: Piece) => void) => listeners.push(listener),
-      write: (_piece: Piece) => true,
+      on: (_event: 'data', listener: (chunk: Piece) => void) => listeners.push(listener),
+      write: (_chunk: Piece) => true,
     }
   }
 
-  function connect(from: typeof here, to: typeof here) {
+  function connect(from: typeof sender, to: typeof sender) {
     let freeAtMs = 0
-    from.write = (piece) => {
-      if (from === here) sent.push(piece)
-      freeAtMs = Math.max(freeAtMs, clock.now()) + piece.bytes.length / bytesPerMs
+    from.write = (chunk) => {
+      if (from === sender) sent.push(chunk)
+      freeAtMs = Math.max(freeAtMs, clock.now()) + chunk.bytes.length / bytesPerMs
       const waitMs = freeAtMs - clock.now() + LATENCY_MS
       longestWaitMs = Math.max(longestWaitMs, waitMs)
       clock.setTimeout(() => {
-        for (const listener of to.listeners) listener(piece)
+        for (const listener of to.listeners) listener(chunk)
       }, waitMs)
       return true
     }
   }
 
-  connect(here, there)
-  connect(there, here)
-  const stream = new MessageStream(here, clock, () => {})
-  new MessageStream(there, clock, (makeMessage) => arrived.push(makeMessage))
+  connect(sender, receiver)
+  connect(receiver, sender)
+  const stream = new MessageStream(sender, clock, () => {})
+  new MessageStream(receiver, clock, (message) => arrived.push(message))
   return { clock, stream, sent, arrived, longestWaitMs: () => longestWaitMs }
 }
 
@@ -61,12 +61,12 @@ function makeMessage(id: string, length: number): EncodedMessage {
 test('messages of any length arrive complete and in order', () => {
   const { clock, stream, arrived } = createLink(10_000)
   const lengths = [0, 1, 16_383, 16_384, 16_385, 3_000_000, 8_192, 500_000]
-  const parcels = lengths.map((length, i) => makeMessage(`${i}`, length))
-  for (const each of parcels) stream.send(each)
+  const messages = lengths.map((length, i) => makeMessage(`${i}`, length))
+  for (const each of messages) stream.send(each)
   clock.advance(10_000)
-  expect(arrived.map(({ id }) => id)).toEqual(parcels.map(({ id }) => id))
+  expect(arrived.map(({ id }) => id)).toEqual(messages.map(({ id }) => id))
   for (const [i, { bytes }] of arrived.entries()) {
-    expect(Buffer.compare(bytes, parcels[i]?.bytes ?? new Uint8Array())).toBe(0)
+    expect(Buffer.compare(bytes, messages[i]?.bytes ?? new Uint8Array())).toBe(0)
   }
 })
 

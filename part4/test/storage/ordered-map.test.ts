@@ -33,11 +33,11 @@ test('a clone and its original are independent', () => {
 test('iterating over a clone is unaffected by concurrent writes', () => {
   const map = createOrderedMap<string>()
   for (let i = 0; i < 1_000; i += 1) map.set(`${i}`, 'before')
-  const walked: string[] = []
+  const visited: string[] = []
   for (const value of map.clone().values()) {
-    walked.push(value)
-    map.set(`${walked.length}`, 'after')
-    map.delete(`${1_000 - walked.length}`)
+    visited.push(value)
+    map.set(`${visited.length}`, 'after')
+    map.delete(`${1_000 - visited.length}`)
   }
-  expect(walked).toEqual(Array.from({ length: 1_000 }, () => 'before'))
+  expect(visited).toEqual(Array.from({ length: 1_000 }, () => 'before'))
 })

@@ -20,7 +20,7 @@ import {
 import type { Condition, Operation, Result } from '../../src/kv.ts'
 import type { Answer } from '../../src/service.ts'
 import type { KeyValueRequest } from '../lab.ts'
-import { answeredIn, askedIn } from './recorder.ts'
+import { toRequestFields, toResponseFields } from './recorder.ts'
 
 /** A request with no response for this long is considered lost. */
 export const REQUEST_TIMEOUT_MS = 1_000
@@ -44,7 +44,7 @@ class SimulatedTransport implements Transport {
   ): Promise<Reply> {
     const { clock, lifeOf } = this.context
     const id = Number(server)
-    const life = lifeOf(id)
+    const incarnation = lifeOf(id)
     return new Promise((resolve) => {
       const end = (reply: Reply) => {
         clock.clearTimeout(timer)
@@ -55,11 +55,14 @@ class SimulatedTransport implements Transport {
       const timer = this.hasTimeout ? clock.setTimeout(giveUp, REQUEST_TIMEOUT_MS) : null
       signal.addEventListener('abort', giveUp)
       const request: KeyValueRequest = { operation, stale }
-      this.context.send(id, METHODS[operation.op], { ...request }, (answer) => {
-        const reply = toReply(answer as ServerResponse)
+      this.context.send(id, METHODS[operation.op], { ...request }, (response) => {
+        const reply = toReply(response as ServerResponse)
         if (reply.outcome === 'done') {
           // We know which incarnation replied only if there was no restart meanwhile.
-          const source = lifeOf(id) === life ? { server: id, life } : { server: id }
+          const source =
+            lifeOf(id) === incarnation
+              ? { server: id, life: incarnation }
+              : { server: id }
           this.sources.set(reply.result, source)
         }
         end(reply)
@@ -90,12 +93,12 @@ const METHODS = {
   list: 'List',
 } as const
 
-function toReply(answer: ServerResponse): Reply {
-  if (answer.outcome === 'refused') {
-    return { ...answer, outcome: 'not done', leader: null, isFinal: true }
+function toReply(response: ServerResponse): Reply {
+  if (response.outcome === 'refused') {
+    return { ...response, outcome: 'not done', leader: null, isFinal: true }
   }
-  if (answer.outcome !== 'not done') return answer
-  const { leaderId, ...rest } = answer
+  if (response.outcome !== 'not done') return response
+  const { leaderId, ...rest } = response
   return { ...rest, leader: leaderId === null ? null : `${leaderId}` }
 }
 
@@ -110,13 +113,13 @@ export class RecordedClient extends KeyValueClient {
 
   constructor(context: ClientEnvironment, options: Partial<ClientOptions> = {}) {
     const transport = new SimulatedTransport(context)
-    const chosen = options.transport ?? transport
+    const baseTransport = options.transport ?? transport
     super({
       servers: context.servers.map(String),
       clock: context.clock,
       random: context.random,
       ...options,
-      transport: { send: (...args) => this.count(chosen.send(...args)) },
+      transport: { send: (...args) => this.count(baseTransport.send(...args)) },
     })
     this.context = context
     this.transport = transport
@@ -134,20 +137,20 @@ export class RecordedClient extends KeyValueClient {
   ): Promise<Result> {
     const { history, now } = this.context
     const stale = options.stale && { stale: true as const }
-    const asked = { ...askedIn(operation), ...stale }
-    const end = history.invoke(this.id, now(), asked)
-    this.trace('invoke', asked)
+    const request = { ...toRequestFields(operation), ...stale }
+    const end = history.invoke(this.id, now(), request)
+    this.trace('invoke', request)
     try {
       const result = await this.context.until(super.execute(operation, options))
       const source = stale && this.transport.sourceOf(result)
-      const answered = { ...answeredIn(result), ...stale, ...source }
-      end('ok', now(), answered)
-      this.trace('return', { ...asked, outcome: 'done', answer: answered })
+      const response = { ...toResponseFields(result), ...stale, ...source }
+      end('ok', now(), response)
+      this.trace('return', { ...request, outcome: 'done', answer: response })
       return result
     } catch (error) {
       const isNotDone = error instanceof NotDone
       end(isNotDone ? 'fail' : 'info', now(), { ...stale })
-      this.trace('return', { ...asked, outcome: isNotDone ? 'not done' : 'unknown' })
+      this.trace('return', { ...request, outcome: isNotDone ? 'not done' : 'unknown' })
       throw error
     }
   }
@@ -229,14 +232,14 @@ export function createWorkloadClient(
 ): (operation: object) => Promise<void> {
   const client = new RecordedClient(context, { timeoutMs: CLIENT_TIMEOUT_MS })
   const seenVersions = new Map<string, number>()
-  const ask = async (operation: Operation) => {
+  const execute = async (operation: Operation) => {
     const result = await client.execute(withSeenVersion(operation, seenVersions))
     if (operation.op !== 'list' && 'version' in result && result.version !== null) {
       seenVersions.set(operation.key, result.version)
     }
   }
   const read = async ({ operation, staleFrom }: ReadBurst) => {
-    if (staleFrom === null) return ask(operation)
+    if (staleFrom === null) return execute(operation)
     // Query only this server.
     const server = context.servers[staleFrom % context.servers.length] ?? 0
     const reader = new RecordedClient(context, {
@@ -248,7 +251,7 @@ export function createWorkloadClient(
   return async (generated) => {
     try {
       if ('staleFrom' in generated) await read(generated as ReadBurst)
-      else await ask(generated as Operation)
+      else await execute(generated as Operation)
     } catch (error) {
       if (!(error instanceof NotDone || error instanceof UnknownOutcome)) throw error
     }

@@ -125,7 +125,7 @@ export async function eventually<T>(
 export class ProcessCluster {
   readonly members: readonly Member[]
   /** The value of `--cluster`. */
-  readonly list: string
+  readonly memberList: string
   private readonly directory = mkdtempSync(join(tmpdir(), 'raft-part4-'))
   private readonly programs = new Map<number, CliProcess>()
   private readonly args: readonly string[]
@@ -157,7 +157,7 @@ export class ProcessCluster {
   private constructor(members: readonly Member[], args: readonly string[]) {
     this.members = members
     this.args = args
-    this.list = members
+    this.memberList = members
       .map(({ id, raft, http }) => `${id}=${raft}/${http.split(':')[1]}`)
       .join(',')
   }
@@ -174,7 +174,7 @@ export class ProcessCluster {
     return this.members[id]?.http as string
   }
 
-  data(id: number): string {
+  dataDir(id: number): string {
     return join(this.directory, `server-${id}`)
   }
 
@@ -184,8 +184,8 @@ export class ProcessCluster {
 
   /** Starts or restarts a server from its data directory. */
   launch(id: number, fileLimitKiB?: number): CliProcess {
-    const own = ['serve', '--id', `${id}`, '--cluster', this.list]
-    const args = [...own, '--data', this.data(id), ...this.args]
+    const serveArgs = ['serve', '--id', `${id}`, '--cluster', this.memberList]
+    const args = [...serveArgs, '--data', this.dataDir(id), ...this.args]
     const program = new CliProcess(args, fileLimitKiB)
     this.programs.set(id, program)
     return program
@@ -193,8 +193,8 @@ export class ProcessCluster {
 
   /** Starts a second server at the same addresses, with its own data directory. */
   launchDuplicate(id: number): CliProcess {
-    const own = ['serve', '--id', `${id}`, '--cluster', this.list]
-    return new CliProcess([...own, '--data', `${this.data(id)}-twin`])
+    const serveArgs = ['serve', '--id', `${id}`, '--cluster', this.memberList]
+    return new CliProcess([...serveArgs, '--data', `${this.dataDir(id)}-twin`])
   }
 
   /** Null if the server isn't running. */

@@ -45,17 +45,17 @@ test('a stale read reports how stale it may be', async () => {
 test('a follower serves a follower read once the leader confirms the read index', async () => {
   const server = new HttpFixture({ leaderId: 2 })
   server.apply(1, 'old')
-  let answer: Response | null = null
+  let received: Response | null = null
   const pending = server.send('GET', '/kv/x?consistency=follower').then((response) => {
-    answer = response
+    received = response
   })
   await turn()
   server.readIndexCallbacks[0]?.(2)
   await turn()
-  expect(answer).toBeNull()
+  expect(received).toBeNull()
   server.apply(2, 'new')
   await pending
-  const response = answer as unknown as Response
+  const response = received as unknown as Response
   expect(response.status).toBe(200)
   expect(await response.text()).toBe('new')
   expect(response.headers.get('age')).toBeNull()
@@ -67,19 +67,19 @@ test('a follower serves a follower read once the leader confirms the read index'
 })
 
 test('a follower read is 503 when the leader is unreachable', async () => {
-  const knowsOne = await new HttpFixture({ leaderId: 2 }).request(
+  const withLeader = await new HttpFixture({ leaderId: 2 }).request(
     'GET',
     '/kv/x?consistency=follower',
   )
-  expect(knowsOne.status).toBe(503)
-  expect(knowsOne.headers.get('retry-after')).toBe('1')
-  expect(await knowsOne.json()).toMatchObject({ outcome: 'not done' })
-  const knowsNone = await new HttpFixture({ leaderId: null }).send(
+  expect(withLeader.status).toBe(503)
+  expect(withLeader.headers.get('retry-after')).toBe('1')
+  expect(await withLeader.json()).toMatchObject({ outcome: 'not done' })
+  const withoutLeader = await new HttpFixture({ leaderId: null }).send(
     'GET',
     '/kv/x?consistency=follower',
   )
-  expect(knowsNone.status).toBe(503)
-  expect(await readError(knowsNone)).toBe('this server knows no leader')
+  expect(withoutLeader.status).toBe(503)
+  expect(await readError(withoutLeader)).toBe('this server knows no leader')
 })
 
 test('a read neither appends to the log nor syncs', async () => {

@@ -82,16 +82,16 @@ export class HttpFixture {
     path: string,
     init: RequestInit = {},
   ): Promise<Response> {
-    let answer: Response | null = null
-    const asked = this.send(method, path, init).then((response) => {
-      answer = response
+    let result: Response | null = null
+    const pending = this.send(method, path, init).then((response) => {
+      result = response
     })
-    for (let turns = 0; answer === null && turns < 2_000; turns += 1) {
+    for (let turns = 0; result === null && turns < 2_000; turns += 1) {
       await turn()
       this.single.clock.advance(5)
     }
-    await asked
-    return answer as unknown as Response
+    await pending
+    return result as unknown as Response
   }
 
   /** Sends a request without advancing the clock. `outgoing` signals a disconnect. */

@@ -84,7 +84,7 @@ export class Load {
   }
 
   /** Only checked in virtual time. In real time, throughput depends on the machine. */
-  mustHaveDone(minimum: number): void {
+  expectProgress(minimum: number): void {
     if (this.h.run.network === 'simulated') expect(this.done).toBeGreaterThan(minimum)
   }
 

@@ -118,13 +118,13 @@ test('pipelining clients get backpressure instead of rejections', {
     await once(socket, 'close')
     return responses.match(/^HTTP.*$/gm)
   }
-  const all = await Promise.all([
+  const results = await Promise.all([
     pipelineRequests(),
     pipelineRequests(),
     pipelineRequests(),
   ])
   server.close()
-  for (const responses of all) {
+  for (const responses of results) {
     expect(responses?.length).toBe(requestsPerClient)
     expect(new Set(responses)).toEqual(new Set(['HTTP/1.1 200 OK']))
   }

@@ -103,8 +103,8 @@ test('POST /snapshot takes a snapshot and returns its last index', async () => {
   expect(await one.json()).toEqual({ lastIncludedIndex: 7 })
   expect(await other.json()).toEqual({ lastIncludedIndex: 7 })
   // Nothing has been applied since.
-  const again = await server.request('POST', '/snapshot')
-  expect(await again.json()).toEqual({ lastIncludedIndex: 7 })
+  const repeated = await server.request('POST', '/snapshot')
+  expect(await repeated.json()).toEqual({ lastIncludedIndex: 7 })
   expect((await server.request('PUT', '/snapshot')).status).toBe(405)
   // The log retains a quarter of what was applied since the previous snapshot.
   const metrics = await (await server.request('GET', '/metrics')).text()
@@ -116,10 +116,10 @@ test('POST /snapshot takes a snapshot and returns its last index', async () => {
 test('a pending snapshot request fails when the server stops', async () => {
   const server = new HttpFixture()
   await server.request('PUT', '/kv/x', { body: 'x' })
-  const waiting = server.send('POST', '/snapshot')
+  const pending = server.send('POST', '/snapshot')
   await turn()
   server.single.consensus.stop()
-  const response = await waiting
+  const response = await pending
   expect(response.status).toBe(503)
   expect(await response.json()).toEqual({ error: 'this server is shutting down' })
 })

@@ -61,7 +61,7 @@ test(
     await request(`http://${cluster.address(leader)}/kv/x`, { method: 'PUT', body: '1' })
     await cluster.converged()
     await cluster.program(follower).kill()
-    const log = join(cluster.data(follower), 'raft.log')
+    const log = join(cluster.dataDir(follower), 'raft.log')
     const lines = readFileSync(log, 'utf8').split(/(?<=\n)/)
     writeFileSync(log, lines.slice(0, -1).join(''))
     cluster.launch(follower)

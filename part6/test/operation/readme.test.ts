@@ -22,14 +22,14 @@ const STABLE_LEADER = '--election-timeout 1500-3000'
 const TIMEOUT_MS = 120_000
 
 /** Splits console blocks into commands and expected output. */
-function readBlocks(): { typed: string[]; printed: string[] } {
+function readBlocks(): { commands: string[]; printed: string[] } {
   const blocks = [
     ...readFileSync(README, 'utf8').replaceAll('part4', PART).matchAll(BLOCK),
   ]
   const lines = blocks.flatMap(([, block = '']) => block.trimEnd().split('\n'))
-  const typed = lines.filter((line) => line.startsWith('$ '))
+  const commands = lines.filter((line) => line.startsWith('$ '))
   const printed = lines.filter((line) => !line.startsWith('$ '))
-  return { typed: typed.map((line) => line.slice(2)), printed }
+  return { commands: commands.map((line) => line.slice(2)), printed }
 }
 
 /** Rewrites the commands to use free ports, since the default ones may be taken. */
@@ -68,12 +68,16 @@ test(
   "the README's commands start a cluster that loses nothing when its leader is killed",
   async () => {
     const directory = mkdtempSync(join(tmpdir(), 'raft readme '))
-    const { typed, printed } = readBlocks()
-    const shell = spawn('bash', ['-c', `${await remapPorts(typed)}\nkill $(jobs -p)`], {
-      cwd: directory,
-      detached: true,
-      stdio: ['ignore', 'pipe', 'ignore'],
-    })
+    const { commands, printed } = readBlocks()
+    const shell = spawn(
+      'bash',
+      ['-c', `${await remapPorts(commands)}\nkill $(jobs -p)`],
+      {
+        cwd: directory,
+        detached: true,
+        stdio: ['ignore', 'pipe', 'ignore'],
+      },
+    )
     onTestFinished(() => {
       try {
         // Kill the whole process group, however the test ended.

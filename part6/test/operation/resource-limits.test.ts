@@ -65,10 +65,10 @@ test(
   async () => {
     const { address } = await start(1, '--max-connections', '6')
     const rawRequest = 'GET /kv/x?consistency=stale HTTP/1.1\r\nHost: localhost\r\n\r\n'
-    const all: Awaited<ReturnType<typeof open>>[] = []
+    const connections: Awaited<ReturnType<typeof open>>[] = []
     // This test's earlier requests have left one connection open.
-    while (all.length < 20) all.push(await open(address))
-    const stillOpen = () => all.filter(({ socket }) => !socket.destroyed)
+    while (connections.length < 20) connections.push(await open(address))
+    const stillOpen = () => connections.filter(({ socket }) => !socket.destroyed)
     await expect
       .poll(() => stillOpen().length, { timeout: 20_000 })
       .toBeLessThanOrEqual(6)
@@ -156,9 +156,9 @@ const mutatedRequests = fc
   })
   .map(({ method, path, header, body, cutAt, noiseAt, noise }) => {
     const head = `${method} ${path} HTTP/1.1\r\nHost: localhost\r\n${header}\r\n`
-    const whole = Buffer.from(`${head}Content-Length: ${body.length}\r\n\r\n${body}`)
-    whole.set(noise, Math.min(noiseAt, whole.length - noise.length))
-    return whole.subarray(0, cutAt)
+    const message = Buffer.from(`${head}Content-Length: ${body.length}\r\n\r\n${body}`)
+    message.set(noise, Math.min(noiseAt, message.length - noise.length))
+    return message.subarray(0, cutAt)
   })
 
 /** The preface of HTTP/2, which gRPC uses. Frames follow it. */
@@ -174,10 +174,10 @@ const frames = fc
     }),
     { maxLength: 8 },
   )
-  .map((all) =>
+  .map((specs) =>
     Buffer.concat([
       PREFACE,
-      ...all.map(({ length, type, flags, stream, payload }) => {
+      ...specs.map(({ length, type, flags, stream, payload }) => {
         const head = Buffer.alloc(9)
         head.writeUIntBE(flags % 2 ? payload.length : length, 0, 3)
         head.set([type, flags, 0, 0, 0, stream], 3)
@@ -196,8 +196,8 @@ test(
       body: 'this',
     })
     const raft = cluster.members[0]?.raft as string
-    const sendBytes = async (where: string, bytes: Buffer) => {
-      const { socket, ended } = await open(where)
+    const sendBytes = async (target: string, bytes: Buffer) => {
+      const { socket, ended } = await open(target)
       socket.end(bytes)
       socket.resume()
       await Promise.race([ended, sleep(50)])
@@ -214,8 +214,8 @@ test(
       ),
       seeded(150),
     )
-    const kept = await request(`http://${address}/kv/keep?consistency=follower`)
-    expect([200, 503]).toContain(kept.statusCode)
+    const followerRead = await request(`http://${address}/kv/keep?consistency=follower`)
+    expect([200, 503]).toContain(followerRead.statusCode)
     for (const id of cluster.ids) {
       const { body } = await request(
         `http://${cluster.address(id)}/kv/keep?consistency=stale`,

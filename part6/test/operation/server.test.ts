@@ -98,27 +98,29 @@ test('peer connections ignore an HTTP proxy', async () => {
 test('a restarted peer is reconnected', async () => {
   const { servers, addresses } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
-  const gone = servers.findIndex((server) => !isLeader(server))
-  await servers[gone]?.stop()
+  const followerId = servers.findIndex((server) => !isLeader(server))
+  await servers[followerId]?.stop()
 
-  const again = newServer(gone)
-  await again.listen(addresses[gone])
-  connectAll(again, gone, addresses)
-  again.start()
+  const restarted = newServer(followerId)
+  await restarted.listen(addresses[followerId])
+  connectAll(restarted, followerId, addresses)
+  restarted.start()
   await eventually(() => {
-    const terms = [again, servers[1 - gone] as Server].map(
+    const terms = [restarted, servers[1 - followerId] as Server].map(
       (s) => s.consensus.currentTerm,
     )
     expect(new Set(terms).size).toBe(1)
-    expect([again, servers[1 - gone] as Server].filter(isLeader)).toHaveLength(1)
+    expect([restarted, servers[1 - followerId] as Server].filter(isLeader)).toHaveLength(
+      1,
+    )
   })
 })
 
 test('streams are opened eagerly, including to a restarted peer', async () => {
   const streams = vi.spyOn(Server.prototype as unknown as { serve: () => void }, 'serve')
   onTestFinished(() => streams.mockRestore())
-  const never = 2 * TIMEOUT_MS
-  const timing = { electionTimeout: [never, never] as const }
+  const neverMs = 2 * TIMEOUT_MS
+  const timing = { electionTimeout: [neverMs, neverMs] as const }
   const addresses = [await freeAddress(), await freeAddress()]
   const start = async (id: number) => {
     const server = newServer(id, { timing })
@@ -155,9 +157,9 @@ test('a term too large to increment is rejected with a clear message', async () 
   const { servers } = await startCluster(2, { logger }, ([hostile]) => {
     if (hostile) hostile.consensus.currentTerm = 2 ** 53
   })
-  const refusal = 'term is too large: 9007199254740992 (limit 4503599627370496)'
-  await eventually(() => expect(messages.join()).toContain(`from 0: ${refusal}`))
-  await eventually(() => expect(messages.join()).toContain(`to 0 failed: ${refusal}`))
+  const rejection = 'term is too large: 9007199254740992 (limit 4503599627370496)'
+  await eventually(() => expect(messages.join()).toContain(`from 0: ${rejection}`))
+  await eventually(() => expect(messages.join()).toContain(`to 0 failed: ${rejection}`))
   expect(servers[1]?.consensus.currentTerm).toBeLessThan(1_000)
 })
 
@@ -166,16 +168,16 @@ async function startLaggingFollower(
   chunks: readonly string[],
   options: Partial<ServerOptions>,
 ) {
-  const brought: string[] = []
+  const receivedChunks: string[] = []
   const stateMachine = {
     snapshot: () => chunks.values(),
-    restore: () => ({ add: (piece: string) => brought.push(piece), end() {} }),
+    restore: () => ({ add: (chunk: string) => receivedChunks.push(chunk), end() {} }),
   }
-  const all = [0, 1, 2].map((id) => newServer(id, { ...options, stateMachine }))
+  const servers = [0, 1, 2].map((id) => newServer(id, { ...options, stateMachine }))
   const addresses: string[] = []
-  for (const server of all) addresses.push(await server.listen())
-  for (const server of all) connectAll(server, all.indexOf(server), addresses)
-  const [latecomer, ...others] = all as [Server, ...Server[]]
+  for (const server of servers) addresses.push(await server.listen())
+  for (const server of servers) connectAll(server, servers.indexOf(server), addresses)
+  const [latecomer, ...others] = servers as [Server, ...Server[]]
   for (const server of others) server.start()
   await eventually(() => expect(others.some(isLeader)).toBe(true))
   for (const { consensus } of others) {
@@ -184,16 +186,16 @@ async function startLaggingFollower(
     await eventually(() => expect(consensus.base.index).toBeGreaterThan(0))
   }
   latecomer.start()
-  return { latecomer, brought }
+  return { latecomer, brought: receivedChunks }
 }
 
 test('a snapshot arrives intact over the wire', async () => {
   const chunks = ['not ASCII: ☃ 😀\n', '\u0000\r\n', '\ufeffmark\n']
-  const { latecomer, brought } = await startLaggingFollower(chunks, {
+  const { latecomer, brought: receivedChunks } = await startLaggingFollower(chunks, {
     minSnapshotLength: 0,
   })
   await eventually(() => expect(latecomer.consensus.commitIndex).toBeGreaterThan(0))
-  expect(brought.join('')).toBe(chunks.join(''))
+  expect(receivedChunks.join('')).toBe(chunks.join(''))
 })
 
 test('a chunk with a bad checksum is rejected and resent', async () => {
@@ -209,29 +211,32 @@ test('a chunk with a bad checksum is rejected and resent', async () => {
   zlib.crc32 = () => next++
   syncBuiltinESMExports()
   const options = { logger, minSnapshotLength: 0 }
-  const { latecomer, brought } = await startLaggingFollower(['a piece\n'], options)
-  const refusal = 'its data does not match its checksum'
-  await eventually(() => expect(messages.join()).toContain(refusal))
-  expect(brought).toEqual([])
+  const { latecomer, brought: receivedChunks } = await startLaggingFollower(
+    ['a chunk\n'],
+    options,
+  )
+  const rejection = 'its data does not match its checksum'
+  await eventually(() => expect(messages.join()).toContain(rejection))
+  expect(receivedChunks).toEqual([])
   restore()
   await eventually(() => expect(latecomer.consensus.commitIndex).toBeGreaterThan(0))
-  expect(brought).toEqual(['a piece\n'])
+  expect(receivedChunks).toEqual(['a chunk\n'])
 })
 
 test('the carry hook can isolate a server in both directions', async () => {
-  let cutOff: number | null = null
+  let isolated: number | null = null
   const carry: Carry = ({ from, to }, arrive) => {
-    if (from !== cutOff && to !== cutOff) arrive()
+    if (from !== isolated && to !== isolated) arrive()
   }
   const { servers } = await startCluster(3, { carry })
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const old = servers.findIndex(isLeader)
   const { term } = servers[old]?.consensus.report() ?? {}
-  cutOff = old
+  isolated = old
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(2))
   // It never hears of the new leader, not even through replies to its own requests.
   expect(servers[old]?.consensus.report()).toMatchObject({ isLeader: true, term })
-  cutOff = null
+  isolated = null
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
 })
 
@@ -267,36 +272,36 @@ test('a command that takes two seconds to send does not trigger an election', {
   submit(command)
   await eventually(() => expect(loggedCommands(follower)).toContain(command))
   expect(roles).not.toContain('Candidate')
-  expect(link.there.bytes).toBeLessThan(1_300_000)
+  expect(link.forward.bytes).toBeLessThan(1_300_000)
 })
 
 test('a silent connection is dropped and replaced', { tags: 'slow' }, async () => {
   const { follower, link, submit } = await startFollowerBehindLink(60_000)
-  link.silence()
+  link.blackHole()
   submit('x')
   await eventually(() => expect(loggedCommands(follower)).toContain('x'))
 })
 
 test('all reads pending at a follower are answered', { tags: 'slow' }, async () => {
   // The first server campaigns early and stays leader, however busy the machine is.
-  const drawn = [0]
+  const randomValues = [0]
   const { servers } = await startCluster(3, {
     timing: { electionTimeout: [200, 60_000] },
-    random: () => drawn.pop() ?? 1,
+    random: () => randomValues.pop() ?? 1,
   })
-  const follows = ({ consensus }: Server) => {
+  const isSyncedFollower = ({ consensus }: Server) => {
     const { leaderId, isLeader, commitIndex } = consensus.report()
     return leaderId !== null && !isLeader && commitIndex > 0
   }
-  await eventually(() => expect(servers.some(follows)).toBe(true))
-  const follower = servers.find(follows) as Server
-  let answered = 0
+  await eventually(() => expect(servers.some(isSyncedFollower)).toBe(true))
+  const follower = servers.find(isSyncedFollower) as Server
+  let replies = 0
   for (let i = 0; i < 3_000; i += 1) {
     follower.consensus.readIndex(() => {
-      answered += 1
+      replies += 1
     })
   }
-  await eventually(() => expect(answered).toBe(3_000))
+  await eventually(() => expect(replies).toBe(3_000))
 })
 
 test('a stopped server releases its port', async () => {

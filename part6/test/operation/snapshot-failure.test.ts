@@ -14,12 +14,12 @@ test(
   async () => {
     const cluster = await ProcessCluster.start(1)
     onTestFinished(() => cluster.remove())
-    const at = (path: string) => `http://${cluster.address(0)}${path}`
-    const put = await request(at('/kv/x'), { method: 'PUT', body: '1' })
+    const url = (path: string) => `http://${cluster.address(0)}${path}`
+    const put = await request(url('/kv/x'), { method: 'PUT', body: '1' })
     expect(put.statusCode).toBe(200)
-    rmSync(cluster.data(0), { recursive: true })
+    rmSync(cluster.dataDir(0), { recursive: true })
 
-    const { statusCode, body } = await request(at('/snapshot'), { method: 'POST' })
+    const { statusCode, body } = await request(url('/snapshot'), { method: 'POST' })
     expect(statusCode).toBe(500)
     expect(await body.json()).toEqual({ error: expect.stringContaining('cannot write') })
     const { code, errors } = await cluster.program(0).ended

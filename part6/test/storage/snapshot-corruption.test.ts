@@ -23,14 +23,14 @@ import { SnapshotFileReader } from '../../src/snapshot-file.ts'
 import { FileStorage, type PersistentState, StorageError } from '../../src/storage.ts'
 
 // Use a RAM disk if there is one, because a shared disk is slow.
-const inMemory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
+const tempRoot = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
 const { fsyncSync, fdatasyncSync } = fs
 const EARLIER: Position = { index: 3, term: 1 }
 const LATEST: Position = { index: 6, term: 2 }
 
 let folder: string
 let file: string
-let latest: string
+let latestFile: string
 
 // Real fsyncs are unnecessary here.
 beforeAll(() => stubFsync({ fsyncSync: () => {}, fdatasyncSync: () => {} }))
@@ -42,9 +42,9 @@ afterAll(() => {
 /** Each test starts with a snapshot up to entry 6 and a log that continues from it. */
 beforeEach(() => {
   if (folder) rmSync(folder, { recursive: true })
-  folder = mkdtempSync(join(inMemory, 'raft-snapshot-'))
+  folder = mkdtempSync(join(tempRoot, 'raft-snapshot-'))
   file = join(folder, 'raft.log')
-  latest = `${file}.snapshot-6`
+  latestFile = `${file}.snapshot-6`
 })
 
 function stubFsync(syncs: Partial<typeof fs>): void {
@@ -72,13 +72,14 @@ function writeSnapshots(keeps: 'the earlier one, too' | 'the latest'): void {
   takeSnapshot(storage, EARLIER)
   storage.saveEntries(4, entriesAfter(3, 1, 2, 2))
   storage.sync()
-  const kept = readdirSync(folder).filter((name) => !name.endsWith('.pid'))
-  for (const name of kept) copyFileSync(join(folder, name), join(folder, `kept-${name}`))
+  const savedFiles = readdirSync(folder).filter((name) => !name.endsWith('.pid'))
+  for (const name of savedFiles)
+    copyFileSync(join(folder, name), join(folder, `kept-${name}`))
   takeSnapshot(storage, LATEST)
   storage.saveEntries(7, entriesAfter(6, 2))
   storage.sync()
   storage.close()
-  for (const name of kept) {
+  for (const name of savedFiles) {
     const copy = join(folder, `kept-${name}`)
     // As if the server crashed before deleting the obsolete files.
     if (keeps !== 'the latest') copyFileSync(copy, join(folder, name))
@@ -123,15 +124,15 @@ function expectStartupError(): string {
 }
 
 function flip(bytes: Buffer, at: number, bit: number): Buffer {
-  const damaged = Buffer.from(bytes)
-  damaged[at] = (damaged[at] as number) ^ (1 << bit)
-  return damaged
+  const corrupt = Buffer.from(bytes)
+  corrupt[at] = (corrupt[at] as number) ^ (1 << bit)
+  return corrupt
 }
 
 /** @throws Error if the snapshot is corrupt. */
 function read(bytes: Buffer): void {
-  writeFileSync(latest, bytes)
-  const reader = new SnapshotFileReader(latest)
+  writeFileSync(latestFile, bytes)
+  const reader = new SnapshotFileReader(latestFile)
   try {
     reader.check()
   } finally {
@@ -153,30 +154,30 @@ test('a server recovers the snapshot that it wrote', () => {
 
 test('any single bit flip in a snapshot is detected', () => {
   writeSnapshots('the latest')
-  const whole = readFileSync(latest)
-  expect(() => read(whole)).not.toThrow()
-  for (let at = 0; at < whole.length; at += 1) {
+  const intact = readFileSync(latestFile)
+  expect(() => read(intact)).not.toThrow()
+  for (let at = 0; at < intact.length; at += 1) {
     for (let bit = 0; bit < 8; bit += 1) {
-      const damaged = flip(whole, at, bit)
-      expect(() => read(damaged), `bit ${bit} of byte ${at}`).toThrow(/^it /)
+      const corrupt = flip(intact, at, bit)
+      expect(() => read(corrupt), `bit ${bit} of byte ${at}`).toThrow(/^it /)
     }
   }
 })
 
 test('a snapshot that is truncated at any byte, or has extra bytes, is rejected', () => {
   writeSnapshots('the latest')
-  const whole = readFileSync(latest)
-  for (let length = 0; length < whole.length; length += 1) {
-    const cut = whole.subarray(0, length)
-    expect(() => read(cut), `of ${length} bytes`).toThrow(/^it /)
+  const intact = readFileSync(latestFile)
+  for (let length = 0; length < intact.length; length += 1) {
+    const truncated = intact.subarray(0, length)
+    expect(() => read(truncated), `of ${length} bytes`).toThrow(/^it /)
   }
-  for (const more of ['\0', '\n', ' ', '{}\n', whole.toString()]) {
-    expect(() => read(Buffer.concat([whole, Buffer.from(more)]))).toThrow(/^it /)
+  for (const extra of ['\0', '\n', ' ', '{}\n', intact.toString()]) {
+    expect(() => read(Buffer.concat([intact, Buffer.from(extra)]))).toThrow(/^it /)
   }
 })
 
 /** A corruption: some bytes are overwritten, or the file is truncated. */
-const damages = fc.oneof(
+const corruptions = fc.oneof(
   fc.record({ at: fc.nat(), bit: fc.nat(7) }).map(
     ({ at, bit }) =>
       (bytes: Buffer) =>
@@ -193,11 +194,11 @@ const damages = fc.oneof(
 
 test('a server does not start if its only snapshot is corrupt', () => {
   writeSnapshots('the latest')
-  const whole = readFileSync(latest)
+  const intact = readFileSync(latestFile)
   fc.assert(
-    fc.property(damages, (damage) => {
-      writeFileSync(latest, damage(whole))
-      expect(expectStartupError()).toContain(`${latest} cannot be used: it `)
+    fc.property(corruptions, (corruption) => {
+      writeFileSync(latestFile, corruption(intact))
+      expect(expectStartupError()).toContain(`${latestFile} cannot be used: it `)
     }),
     seeded(100),
   )
@@ -206,16 +207,16 @@ test('a server does not start if its only snapshot is corrupt', () => {
 test('a server falls back to an older intact snapshot and the log after it', () => {
   writeSnapshots('the earlier one, too')
   const before = contents()
-  const whole = readFileSync(latest)
+  const intact = readFileSync(latestFile)
   fc.assert(
-    fc.property(damages, (damage) => {
+    fc.property(corruptions, (corruption) => {
       for (const [name, bytes] of Object.entries(before)) {
         writeFileSync(join(folder, name), Buffer.from(bytes, 'hex'))
       }
-      const damaged = damage(whole)
-      writeFileSync(latest, damaged)
+      const corrupt = corruption(intact)
+      writeFileSync(latestFile, corrupt)
       const { remark, ...found } = load()
-      expect(remark).toContain(`${latest} cannot be used: it `)
+      expect(remark).toContain(`${latestFile} cannot be used: it `)
       expect(found).toMatchObject({
         currentTerm: 2,
         votedFor: 1,
@@ -224,7 +225,7 @@ test('a server falls back to an older intact snapshot and the log after it', () 
         snapshot: '{"x":"☃ up to 3"}\n{"y":""}\n',
       })
       // The corrupt file is kept for inspection.
-      expect(readFileSync(latest).equals(damaged)).toBe(true)
+      expect(readFileSync(latestFile).equals(corrupt)).toBe(true)
     }),
     seeded(50),
   )
@@ -233,9 +234,9 @@ test('a server falls back to an older intact snapshot and the log after it', () 
 test('a server cannot fall back to an older snapshot if the log after it is gone', () => {
   writeSnapshots('the earlier one, too')
   rmSync(`${file}.1`)
-  writeFileSync(latest, flip(readFileSync(latest), 80, 0))
+  writeFileSync(latestFile, flip(readFileSync(latestFile), 80, 0))
   const message = expectStartupError()
-  expect(message).toContain(`${latest} cannot be used: it is corrupt`)
+  expect(message).toContain(`${latestFile} cannot be used: it is corrupt`)
   expect(message).toContain(
     `${file}.2 depends on a snapshot that is missing, or is out of date`,
   )
@@ -244,15 +245,15 @@ test('a server cannot fall back to an older snapshot if the log after it is gone
 test('a server does not start if both snapshots are corrupt', () => {
   writeSnapshots('the earlier one, too')
   for (const index of [EARLIER.index, LATEST.index]) {
-    const one = `${file}.snapshot-${index}`
-    writeFileSync(one, flip(readFileSync(one), 80, 0))
+    const path = `${file}.snapshot-${index}`
+    writeFileSync(path, flip(readFileSync(path), 80, 0))
   }
-  expect(expectStartupError()).toContain(`${latest} cannot be used: it is corrupt`)
+  expect(expectStartupError()).toContain(`${latestFile} cannot be used: it is corrupt`)
 })
 
 test('a server does not start without the snapshot that its log depends on', () => {
   writeSnapshots('the latest')
-  rmSync(latest)
+  rmSync(latestFile)
   expect(expectStartupError()).toContain('depends on a snapshot that is missing')
 })
 
@@ -266,7 +267,7 @@ test('a server does not start with a snapshot but no log', () => {
 
 /** An intact snapshot with a different header. */
 function withHeader(header: object): Buffer {
-  const [, ...lines] = readFileSync(latest, 'utf8').split('\n')
+  const [, ...lines] = readFileSync(latestFile, 'utf8').split('\n')
   const text = [JSON.stringify(header), ...lines.slice(0, -2), ''].join('\n')
   const checksum = crc32(text).toString(16).padStart(8, '0')
   const bytes = Buffer.byteLength(lines.slice(0, -2).join('\n')) + 1
@@ -292,6 +293,6 @@ test.each([
 ])('a snapshot %s is rejected with a clear message', (_, header, message) => {
   writeSnapshots('the latest')
   expect(() => read(withHeader(HEADER))).not.toThrow()
-  writeFileSync(latest, withHeader(header))
-  expect(expectStartupError()).toContain(`${latest} cannot be used: it ${message}`)
+  writeFileSync(latestFile, withHeader(header))
+  expect(expectStartupError()).toContain(`${latestFile} cannot be used: it ${message}`)
 })

@@ -140,7 +140,7 @@ describe('a snapshot that is corrupted after startup', () => {
     writeFileSync(`${file}.snapshot-1`, bytes)
   }
 
-  function expectContained(leader: Replica, follower: Replica): void {
+  function expectTransferFails(leader: Replica, follower: Replica): void {
     expect(() => leader.sendSnapshot(follower)).toThrow(StorageError)
     expect(text.startsWith(follower.chunks.join(''))).toBe(true)
     expect(follower.restart()).toEqual(LOG)
@@ -159,7 +159,7 @@ describe('a snapshot that is corrupted after startup', () => {
           leader.takeSnapshot([text])
           if (restarts) leader.restart()
           flipBit(leader, at, bit)
-          expectContained(leader, new Replica('FileStorage'))
+          expectTransferFails(leader, new Replica('FileStorage'))
         },
       )
       fc.assert(property.afterEach(removeReplicas), seeded(60))
@@ -172,6 +172,6 @@ describe('a snapshot that is corrupted after startup', () => {
     leader.takeSnapshot([text])
     leader.sendChunk(follower)
     flipBit(leader, 100_000, 0)
-    expectContained(leader, follower)
+    expectTransferFails(leader, follower)
   })
 })

@@ -39,7 +39,7 @@ function newFile(): string {
 const entry = (term: number, command: string) => ({ term, command })
 
 /** A short history of terms, votes, entries and overwritten entries. */
-const LIFE: readonly ((storage: Storage) => void)[] = [
+const SAMPLE_WRITES: readonly ((storage: Storage) => void)[] = [
   (storage) => storage.saveTermAndVote(1, 0),
   (storage) => storage.saveEntries(1, [entry(1, 'a'), entry(1, 'b'), entry(1, 'c')]),
   (storage) => storage.sync(),
@@ -78,7 +78,7 @@ function writeSampleLog(): string {
   const file = newFile()
   const storage = new FileStorage(file)
   storage.load()
-  for (const act of LIFE) act(storage)
+  for (const action of SAMPLE_WRITES) action(storage)
   storage.close()
   return file
 }
@@ -98,7 +98,7 @@ test('FileStorage loads what was saved', () => {
 
 test('MemoryStorage loads what was saved', () => {
   const storage = new MemoryStorage()
-  for (const act of LIFE) act(storage)
+  for (const action of SAMPLE_WRITES) action(storage)
   expect(storage.load()).toEqual(FINAL_STATE)
 })
 
@@ -125,12 +125,12 @@ test('records saved after dropping a torn write are recovered', () => {
 test('a missing or duplicated line is detected', () => {
   const lines = readFileSync(writeSampleLog(), 'utf8').split(/(?<=\n)/)
   const file = newFile()
-  const second = lines[0]?.length
+  const secondOffset = lines[0]?.length
   for (const changed of [lines.toSpliced(1, 1), lines.toSpliced(1, 0, lines[0] ?? '')]) {
     writeFileSync(file, changed.join(''))
     expectStorageError(
       () => loadFile(file),
-      `is corrupt at byte ${second}: expected a record`,
+      `is corrupt at byte ${secondOffset}: expected a record`,
     )
   }
 })
@@ -140,14 +140,14 @@ test.each([
   ['entry 0', (storage: Storage) => storage.saveEntries(0, [entry(1, 'x')])],
   ['a gap', (storage: Storage) => storage.saveEntries(3, [entry(1, 'x')])],
   ['an old term', (storage: Storage) => storage.saveTermAndVote(4, null)],
-])('%s is rejected', (_name, act) => {
+])('%s is rejected', (_name, action) => {
   const file = newFile()
   const storage = new FileStorage(file)
   storage.saveTermAndVote(5, null)
   storage.saveEntries(1, [entry(5, 'a')])
   storage.sync()
   const { size } = statSync(file)
-  act(storage)
+  action(storage)
   storage.sync()
   storage.close()
   expectStorageError(
@@ -170,8 +170,8 @@ test('recovery fsyncs unsynced data before relying on it', () => {
   killed.close()
   const synced: number[] = []
   const storage = new FileStorage(file)
-  const noteSize = (fd: number) => synced.push(fs.fstatSync(fd).size)
-  withFsync(noteSize, () => {
+  const recordSize = (fd: number) => synced.push(fs.fstatSync(fd).size)
+  withFsync(recordSize, () => {
     expect(storage.load().log).toEqual([entry(1, 'a')])
   })
   storage.close()
@@ -199,48 +199,54 @@ test('recovery reads the file only once', () => {
   const file = writeSampleLog()
   expect(bytesReadFrom(file)).toBe(statSync(file).size)
 
-  const long = newFile()
-  const storage = new FileStorage(long)
+  const longFile = newFile()
+  const storage = new FileStorage(longFile)
   const entries = Array.from({ length: 220 }, () => entry(1, 'x'.repeat(10_000)))
   storage.saveEntries(1, entries)
   storage.sync()
   storage.close()
   // A record that spans two chunks is read twice.
-  const { size } = statSync(long)
-  expect(bytesReadFrom(long)).toBeLessThan(1.02 * size)
+  const { size } = statSync(longFile)
+  expect(bytesReadFrom(longFile)).toBeLessThan(1.02 * size)
 })
 
 function bytesReadFrom(file: string): number {
   const { readSync } = fs
-  let read = 0
+  let totalBytes = 0
   withFs(
     {
       readSync: (...args: Parameters<typeof readSync>) => {
         const count = readSync(...args)
-        read += count
+        totalBytes += count
         return count
       },
     },
     () => loadFile(file),
   )
-  return read
+  return totalBytes
 }
 
 test('recovery handles short reads', () => {
   const file = writeSampleLog()
   const { readSync } = fs
-  const few = (fd: number, into: Buffer, at: number, length: number, from: number) => {
+  const shortRead = (
+    fd: number,
+    into: Buffer,
+    at: number,
+    length: number,
+    from: number,
+  ) => {
     if (at + length > into.length) throw new Error('the read overflows the buffer')
     return readSync(fd, into, at, Math.min(length, 7), from)
   }
-  withFs({ readSync: few }, () => expect(loadFile(file)).toEqual(FINAL_STATE))
+  withFs({ readSync: shortRead }, () => expect(loadFile(file)).toEqual(FINAL_STATE))
   // Another program truncates the file during the read.
   const { size } = statSync(file)
-  const lessAndLess = (...args: Parameters<typeof few>) => {
+  const truncatingRead = (...args: Parameters<typeof shortRead>) => {
     truncateSync(file, size - 10)
-    return few(...args)
+    return shortRead(...args)
   }
-  withFs({ readSync: lessAndLess }, () => {
+  withFs({ readSync: truncatingRead }, () => {
     expectStorageError(
       () => loadFile(file),
       `cannot read ${file}: it ends at byte ${size - 10}`,
@@ -271,9 +277,9 @@ test('an append writes only the new entries', () => {
     sizes.push(statSync(file).size)
   }
   storage.close()
-  const grown = sizes.slice(1).map((size, i) => size - (sizes[i] as number))
+  const growth = sizes.slice(1).map((size, i) => size - (sizes[i] as number))
   // The sizes differ only by the number of digits.
-  expect((grown[2] as number) - (grown[0] as number)).toBeLessThan(10_000)
+  expect((growth[2] as number) - (growth[0] as number)).toBeLessThan(10_000)
 })
 
 test('the log is human-readable', () => {
@@ -312,7 +318,7 @@ test('the directory is fsynced too, and no descriptors leak', () => {
   const open = new Map<number, fs.PathLike>()
   const synced: unknown[] = []
   const { openSync, closeSync } = fs
-  const noted = {
+  const spies = {
     openSync: (...args: Parameters<typeof openSync>) => {
       const fd = openSync(...args)
       open.set(fd, args[0])
@@ -324,7 +330,7 @@ test('the directory is fsynced too, and no descriptors leak', () => {
     },
     fsyncSync: (fd: number) => synced.push(open.get(fd)),
   }
-  withFs(noted, () => {
+  withFs(spies, () => {
     const storage = new FileStorage(file)
     expect(synced).toEqual([folder])
     expect([...open.values()]).toEqual([`${file}.pid`, file])
@@ -340,16 +346,16 @@ test('a second opener is told which process holds the lock', () => {
   const file = newFile()
   const storage = new FileStorage(file)
   const open = () => new FileStorage(file)
-  const refusalBy = (who: string) =>
-    `${file} is in use by ${who}. Two servers sharing a log could vote ` +
+  const lockError = (holder: string) =>
+    `${file} is in use by ${holder}. Two servers sharing a log could vote ` +
     'twice: stop the other process first'
-  expectStorageError(open, refusalBy(`process ${process.pid}`))
+  expectStorageError(open, lockError(`process ${process.pid}`))
   for (const text of ['', '12', '12\n3', 'a12\n', 'other\n']) {
     writeFileSync(`${file}.pid`, text)
-    expectStorageError(open, refusalBy('another process'))
+    expectStorageError(open, lockError('another process'))
   }
   rmSync(`${file}.pid`)
-  expectStorageError(open, refusalBy('another process'))
+  expectStorageError(open, lockError('another process'))
   storage.close()
   new FileStorage(file).close()
 })
@@ -373,17 +379,17 @@ test('preallocated zeros at the end of the file are dropped', () => {
   expect(loadFile(file)).toEqual(FINAL_STATE)
 })
 
-function catchError(act: () => void): Error | null {
+function catchError(action: () => void): Error | null {
   try {
-    act()
+    action()
     return null
   } catch (error) {
     return error as Error
   }
 }
 
-function expectStorageError(act: () => unknown, message: string): void {
-  const error = catchError(act)
+function expectStorageError(action: () => unknown, message: string): void {
+  const error = catchError(action)
   expect(error).toBeInstanceOf(StorageError)
   expect(error?.message).toMatch(wording(message))
 }
@@ -395,21 +401,21 @@ function fail(message: string): () => never {
 }
 
 /** Stubs fsync and fdatasync while `act` runs. */
-function withFsync(sync: (fd: number) => unknown, act: () => void): void {
-  withFs({ fsyncSync: sync, fdatasyncSync: sync }, act)
+function withFsync(sync: (fd: number) => unknown, action: () => void): void {
+  withFs({ fsyncSync: sync, fdatasyncSync: sync }, action)
 }
 
 /** Stubs the given node:fs functions while `act` runs. */
 function withFs(
   functions: Partial<Record<keyof typeof fs, unknown>>,
-  act: () => void,
+  action: () => void,
 ): void {
   const names = Object.keys(functions) as (keyof typeof fs)[]
   const real = Object.fromEntries(names.map((name) => [name, fs[name]]))
   Object.assign(fs, functions)
   syncBuiltinESMExports()
   try {
-    act()
+    action()
   } finally {
     Object.assign(fs, real)
     syncBuiltinESMExports()

@@ -38,7 +38,7 @@ export function oneServerOf(
     reply: (reply: AppendEntriesReply) => void
   }[] = []
   const reads: { args: ReadIndexArgs; reply: (reply: ReadIndexReply) => void }[] = []
-  const pieces: {
+  const chunks: {
     args: InstallSnapshotArgs
     reply: (reply: InstallSnapshotReply) => void
   }[] = []
@@ -62,7 +62,7 @@ export function oneServerOf(
       args: InstallSnapshotArgs,
       reply: (reply: InstallSnapshotReply) => void,
     ) => {
-      pieces.push({ args, reply })
+      chunks.push({ args, reply })
     },
   }))
   const server = new ConsensusModule({
@@ -89,7 +89,7 @@ export function oneServerOf(
     votes,
     appends,
     reads,
-    pieces,
+    chunks,
     applied,
     onApply,
     changes,
@@ -208,9 +208,9 @@ export function playFollower({ clock, appends }: Cluster, log: LogEntry[]) {
         log.push(...entries.slice(log.length - prevLogIndex))
       }
       const hint = { conflictTerm: 0, conflictIndex: log.length + 1 }
-      const answer = { term, success, ...(!success && hint) }
-      received.push({ args, reply, answer })
-      reply(answer)
+      const response = { term, success, ...(!success && hint) }
+      received.push({ args, reply, answer: response })
+      reply(response)
     }
     clock.advance(5)
   }

@@ -64,19 +64,19 @@ export class HttpFrontend {
 /** Real HTTP, subject to the faults of the test's network. */
 export class FaultyHttpTransport implements Transport {
   private readonly http = new HttpTransport()
-  private readonly place: ClientEnvironment
+  private readonly environment: ClientEnvironment
   private readonly idOf: (address: string) => number
   private isClosed = false
 
-  constructor(place: ClientEnvironment, idOf: (address: string) => number) {
-    this.place = place
+  constructor(environment: ClientEnvironment, idOf: (address: string) => number) {
+    this.environment = environment
     this.idOf = idOf
   }
 
   send(server: string, operation: Asked, options: SendOptions): Promise<Reply> {
     // The run is over, so leave the caller suspended forever.
     if (this.isClosed) return new Promise(() => {})
-    const { carry, clock } = this.place
+    const { carry, clock } = this.environment
     const to = this.idOf(server)
     return new Promise((resolve) => {
       const finish = (reply: Reply) => {

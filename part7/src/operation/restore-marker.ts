@@ -1,6 +1,6 @@
 /**
  * A restore changes several files, so it can't be atomic. While it runs, a marker file
- * tells `serve` to refuse the directory, and tells a retry what it is looking at.
+ * tells `serve` to reject the directory, and tells a retry what it is looking at.
  */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

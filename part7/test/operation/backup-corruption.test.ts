@@ -18,8 +18,10 @@ test(
     const download = async () => (await request(`${url}/snapshot`)).body.text()
     await request(`${url}/kv/balance`, { method: 'PUT', body: '1000' })
     const healthy = await download()
-    const name = readdirSync(cluster.data(0)).find((each) => each.includes('.snapshot-'))
-    const file = join(cluster.data(0), name as string)
+    const name = readdirSync(cluster.dataDir(0)).find((each) =>
+      each.includes('.snapshot-'),
+    )
+    const file = join(cluster.dataDir(0), name as string)
     writeFileSync(file, healthy.replace('balance=1000', 'balance=9000'))
 
     await expect(download()).rejects.toThrow()

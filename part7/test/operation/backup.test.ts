@@ -67,12 +67,12 @@ test(
     expect(backup.output).toMatch(/backup with entries up to \d+\n$/)
     expect(readFileSync(file, 'utf8')).toContain('"color=blue"')
     // An existing file is never overwritten.
-    const again = await run('backup', file, '--server', follower)
-    expect(again).toMatchObject({ code: 2 })
-    expect(again.errors).toContain('backup already exists')
+    const secondBackup = await run('backup', file, '--server', follower)
+    expect(secondBackup).toMatchObject({ code: 2 })
+    expect(secondBackup.errors).toContain('backup already exists')
 
-    const before = await fetchClusterId(first)
-    expect(before).toMatch(/^[0-9a-f]{16}$/)
+    const oldClusterId = await fetchClusterId(first)
+    expect(oldClusterId).toMatch(/^[0-9a-f]{16}$/)
     await run('put', 'color', 'lost', '--server', first)
     for (const id of cluster.ids) await cluster.program(id).kill()
     const args = [0, 1, 2].map((id) => serverArgs(cluster, id, directory))
@@ -85,23 +85,25 @@ test(
     await eventually('the server did not join', async () => {
       return (await get('color', address)) === 'blue' || null
     })
-    const after = await fetchClusterId(first)
-    expect(after).toMatch(/^[0-9a-f]{16}$/)
-    expect(after).not.toBe(before)
+    const newClusterId = await fetchClusterId(first)
+    expect(newClusterId).toMatch(/^[0-9a-f]{16}$/)
+    expect(newClusterId).not.toBe(oldClusterId)
 
     // Start a server of the old cluster with its old data.
     const old = cluster.launch(2)
     await eventually('the old server was not rejected', async () => {
       return (
-        old.stderr.includes(`to cluster ${after}, but server 2 to ${before}`) || null
+        old.stderr.includes(
+          `to cluster ${newClusterId}, but server 2 to ${oldClusterId}`,
+        ) || null
       )
     })
-    const rejection = `rejects a message from 2: server 1 belongs to cluster ${after}`
+    const rejection = `rejects a message from 2: server 1 belongs to cluster ${newClusterId}`
     await eventually('the rejection was not logged', async () => {
       return server.stderr.includes(rejection) || null
     })
     await old.kill()
-    const oldDataArgs = ['--data', cluster.data(2), '--join', first]
+    const oldDataArgs = ['--data', cluster.dataDir(2), '--join', first]
     const joinAttempt = await run('serve', ...addressArgs(cluster, 2), ...oldDataArgs)
     expect(joinAttempt).toMatchObject({ code: 1 })
     expect(joinAttempt.errors).toContain(
@@ -130,7 +132,7 @@ test(
     for (const id of cluster.ids) await cluster.program(id).kill()
     // Without a restore, it would wait forever for a quorum. Its address comes from its
     // data directory.
-    const survivorArgs = ['--id', '2', '--data', cluster.data(2)]
+    const survivorArgs = ['--id', '2', '--data', cluster.dataDir(2)]
     const restored = await run('restore', ...survivorArgs)
     expect(restored).toMatchObject({ code: 0, errors: '' })
     expect(restored.output).toContain('restored server 2 as new cluster')
@@ -143,14 +145,14 @@ test(
 
 test("a removed server can start a new cluster from its old cluster's backup", () => {
   const member = (id: number) => ({ id, address: `server-${id}` })
-  const before = { members: [member(0)], removed: [3] }
-  const own = { term: 2, command: null }
+  const oldConfig = { members: [member(0)], removed: [3] }
+  const noOpEntry = { term: 2, command: null }
   const configurations = new Configurations([])
-  const placed = { index: 5, configuration: before }
+  const placed = { index: 5, configuration: oldConfig }
   configurations.begin({ index: 9, term: 1, placed }, [])
   expect(configurations.isRemoved(3, 9)).toBe(true)
   configurations.begin({ index: 9, term: 1, placed }, [
-    { ...own, configuration: { members: [member(3)], removed: [] } },
+    { ...noOpEntry, configuration: { members: [member(3)], removed: [] } },
   ])
   expect(configurations.isRemoved(3, 9)).toBe(false)
   expect(configurations.mayCampaign(3, 9)).toBe(true)

@@ -116,9 +116,9 @@ test(
       errors: 'not done: condition failed: the key does not exist\n',
     })
     expect((await runOnLeader('put', 'cond', 'v', '--if-absent')).code).toBe(0)
-    const again = await runOnLeader('put', 'cond', 'v', '--if-absent', '--json')
-    expect(again.code).toBe(1)
-    expect(JSON.parse(again.output)).toMatchObject({ held: false })
+    const secondPut = await runOnLeader('put', 'cond', 'v', '--if-absent', '--json')
+    expect(secondPut.code).toBe(1)
+    expect(JSON.parse(secondPut.output)).toMatchObject({ held: false })
   },
   TIMEOUT_MS,
 )
@@ -141,11 +141,11 @@ test(
     )
     const block = await run('block', '--server', '127.0.0.1:1')
     expect(block).toMatchObject({ code: 1, errors: unreachable.errors })
-    const refused = await run('put', 'x', 'v', '--server', await startFakeServer(413))
-    expect(refused).toMatchObject({ code: 1, errors: 'not done: some reason\n' })
-    const other = await startFakeServer(200, '<!doctype html>')
-    const status = await run('status', '--server', other)
-    const message = `unexpected response from ${other}; is it a server of this part?`
+    const rejected = await run('put', 'x', 'v', '--server', await startFakeServer(413))
+    expect(rejected).toMatchObject({ code: 1, errors: 'not done: some reason\n' })
+    const foreignServer = await startFakeServer(200, '<!doctype html>')
+    const status = await run('status', '--server', foreignServer)
+    const message = `unexpected response from ${foreignServer}; is it a server of this part?`
     expect(status).toMatchObject({ code: 1, errors: `not done: ${message}\n` })
   },
   TIMEOUT_MS,
@@ -163,8 +163,8 @@ test(
     expect(dropped.errors).toMatch(
       /^unknown: .* (dropped the connection .*|did not respond in time)\n$/,
     )
-    const at504 = ['--server', await startFakeServer(504)]
-    const unknown = await run('append', 'x', 'v', ...at504, ...shortTimeout)
+    const server504Args = ['--server', await startFakeServer(504)]
+    const unknown = await run('append', 'x', 'v', ...server504Args, ...shortTimeout)
     expect(unknown.code).toBe(3)
     expect(unknown.errors).toMatch(
       /^unknown: (some reason|.* did not respond in time)\n$/,
@@ -183,7 +183,7 @@ test(
 test(
   'invalid usage exits with 2 and a one-line explanation',
   async () => {
-    const all = [
+    const cases = [
       [['put'], "missing required argument 'key'"],
       [['put', 'x', 'v', '--if-version', '1', '--if-absent'], 'not both'],
       [['get', 'x', '--timeout', '0'], 'a number of seconds'],
@@ -198,7 +198,7 @@ test(
       [['remove-server', 'x'], 'invalid server ID: x'],
       [['transfer', '--to', 'x'], 'a whole number'],
     ] as const
-    for (const [args, message] of all) {
+    for (const [args, message] of cases) {
       const { code, output, errors } = await run(...args)
       expect(errors).toContain(message)
       expect(errors.trimEnd().split('\n')).toHaveLength(1)
@@ -250,7 +250,7 @@ test(
     expect((await put.ended).code).toBe(0)
     expect((await runOnLeader('get', 'fed')).output).toBe('line 1\nline 2\n\n')
     // A byte order mark is ordinary text.
-    const marked = new CliProcess([
+    const bomAppend = new CliProcess([
       'append',
       'fed',
       '--server',
@@ -258,14 +258,14 @@ test(
       '--timeout',
       '30',
     ])
-    marked.writeStdin('\ufeffline 3')
-    expect((await marked.ended).code).toBe(0)
+    bomAppend.writeStdin('\ufeffline 3')
+    expect((await bomAppend.ended).code).toBe(0)
     expect((await runOnLeader('get', 'fed')).output).toBe(
       'line 1\nline 2\n\ufeffline 3\n',
     )
-    const other = new CliProcess(['put', 'fed', '--server', server])
-    other.writeStdin(Buffer.from([0xff, 0xfe]))
-    expect(await other.ended).toMatchObject({
+    const invalidPut = new CliProcess(['put', 'fed', '--server', server])
+    invalidPut.writeStdin(Buffer.from([0xff, 0xfe]))
+    expect(await invalidPut.ended).toMatchObject({
       code: 2,
       errors: 'error: the value on stdin is not valid UTF-8\n',
     })
@@ -314,16 +314,16 @@ test(
       absent: `not done: key not found: ${key}9\n`,
     })
     setTerminal(true)
-    const shown = 'wild/␛[2J␊9'
+    const escapedKey = 'wild/␛[2J␊9'
     expect(await printed()).toEqual({
       put: expect.stringContaining('previous: "\\u009b2J\\t\\n\\u007f"\n'),
       // The value is the only output, so its newlines can stay.
       get: '\\u009b2J\t\n\\u007f\n',
       raw: value,
       json: expect.stringContaining('"value":"\\u009b2J\\t\\n\\u007f"'),
-      list: `${shown}\t\\u009b2J␉␊\\u007f\n`,
-      print: expect.stringContaining(` put ${shown} "\\u009b2J\\t\\n\\u007f"\n`),
-      absent: `not done: key not found: ${shown}9\n`,
+      list: `${escapedKey}\t\\u009b2J␉␊\\u007f\n`,
+      print: expect.stringContaining(` put ${escapedKey} "\\u009b2J\\t\\n\\u007f"\n`),
+      absent: `not done: key not found: ${escapedKey}9\n`,
     })
   },
   TIMEOUT_MS,
@@ -350,8 +350,8 @@ test(
       expect(`${lines.join('\n')}\n`).toBe(print.output)
     }
     expect(printed.size).toBe(1)
-    const all = await run('count', '--json', '--server', cluster.address(0))
-    expect(JSON.parse(all.output).count).toBeGreaterThanOrEqual(3)
+    const total = await run('count', '--json', '--server', cluster.address(0))
+    expect(JSON.parse(total.output).count).toBeGreaterThanOrEqual(3)
   },
   TIMEOUT_MS,
 )
@@ -390,10 +390,10 @@ test(
     expect(code).toBe(0)
     expect(output).toMatch(/ has a snapshot up to entry \d+\n$/)
     const last = Number(output.split(' ').at(-1))
-    const again = await run('snapshot', '--server', server, '--json')
-    expect(JSON.parse(again.output)).toEqual({ lastIncludedIndex: last })
-    const taken = await cluster.status(id)
-    expect(taken).toMatchObject({ snapshotIndex: last, log: { first: last } })
+    const repeated = await run('snapshot', '--server', server, '--json')
+    expect(JSON.parse(repeated.output)).toEqual({ lastIncludedIndex: last })
+    const snapshotStatus = await cluster.status(id)
+    expect(snapshotStatus).toMatchObject({ snapshotIndex: last, log: { first: last } })
 
     await cluster.program(id).kill()
     cluster.launch(id)
@@ -416,8 +416,8 @@ test(
     expect((await run('block', '--server', server)).code).toBe(0)
     await runOnLeader('put', 'x', 'while it is away')
     expect(await cluster.status(id)).toMatchObject({ blocked: true })
-    const behind = await run('get', 'x', '--stale', '--server', server)
-    expect(behind.output).not.toBe('while it is away\n')
+    const staleRead = await run('get', 'x', '--stale', '--server', server)
+    expect(staleRead.output).not.toBe('while it is away\n')
     expect((await run('unblock', '--server', server)).code).toBe(0)
     await eventually('the server did not catch up', async () => {
       const { output } = await run('get', 'x', '--stale', '--server', server)
@@ -428,14 +428,14 @@ test(
 )
 
 /** A line of `members` output, without the leader's marker. */
-const line = ({ id, raft, http }: Member) => `${id}=${raft}/${http.split(':')[1]}`
+const memberLine = ({ id, raft, http }: Member) => `${id}=${raft}/${http.split(':')[1]}`
 
 test(
   'members lists the cluster, and transfer changes the leader',
   async () => {
     const before = await cluster.leader()
     const members = await runOnLeader('members')
-    const lines = cluster.members.map(line)
+    const lines = cluster.members.map(memberLine)
     lines[before] += ' (leader)'
     expect(members).toMatchObject({ code: 0, output: `${lines.join('\n')}\n` })
 
@@ -444,10 +444,10 @@ test(
     expect(transfer).toMatchObject({ code: 0, output: `server ${to} is the leader\n` })
     expect(await cluster.leader()).toBe(to)
     // Transferring to the current leader is a no-op.
-    const again = await runOnLeader('transfer', '--to', `${to}`, '--json')
-    expect(JSON.parse(again.output)).toMatchObject({ leader: to, removed: [] })
-    const nowhere = await runOnLeader('transfer', '--to', '7')
-    expect(nowhere).toMatchObject({
+    const repeated = await runOnLeader('transfer', '--to', `${to}`, '--json')
+    expect(JSON.parse(repeated.output)).toMatchObject({ leader: to, removed: [] })
+    const unknownTarget = await runOnLeader('transfer', '--to', '7')
+    expect(unknownTarget).toMatchObject({
       code: 1,
       errors: 'not done: there is no other member with that ID\n',
     })
@@ -460,33 +460,35 @@ test(
   async () => {
     const member = await cluster.reserveMember()
     const { id } = member
-    const text = line(member)
+    const text = memberLine(member)
     const address = text.replace(/^.*=/, '')
     const serve = [
       'serve',
       '--id',
       `${id}`,
       '--data',
-      cluster.data(id),
+      cluster.dataDir(id),
       ...STABLE_LEADER,
     ]
-    const waiting = new CliProcess([...serve, '--address', address])
+    const joiner = new CliProcess([...serve, '--address', address])
     await eventually('the server did not start', () => cluster.status(id))
     const add = await runOnLeader('add-server', text)
     expect(add.code).toBe(0)
     expect(add.output).toContain(`${text}\n`)
     expect((await runOnLeader('add-server', text)).output).toBe(add.output)
-    const taken = await runOnLeader('add-server', text.replace(/^\d+/, '9'))
-    expect(taken.code).toBe(1)
-    expect(taken.errors).toContain(`not done: server ${id} already uses ${member.raft}`)
+    const conflict = await runOnLeader('add-server', text.replace(/^\d+/, '9'))
+    expect(conflict.code).toBe(1)
+    expect(conflict.errors).toContain(
+      `not done: server ${id} already uses ${member.raft}`,
+    )
 
     // Its address now comes from its log, and --cluster is ignored.
-    expect((await waiting.kill('SIGTERM')).errors).toContain('waiting to be added')
-    const again = new CliProcess([...serve, '--cluster', '0=127.0.0.1:1/2'])
+    expect((await joiner.kill('SIGTERM')).errors).toContain('waiting to be added')
+    const restarted = new CliProcess([...serve, '--cluster', '0=127.0.0.1:1/2'])
     await eventually('the server did not restart', () => cluster.status(id))
-    const other = await cluster.status(id)
-    expect(other?.members).toEqual(cluster.members)
-    const { code, errors } = await again.kill('SIGTERM')
+    const newStatus = await cluster.status(id)
+    expect(newStatus?.members).toEqual(cluster.members)
+    const { code, errors } = await restarted.kill('SIGTERM')
     expect(errors).toContain('ignoring --cluster')
     expect(code).toBe(0)
 
@@ -508,30 +510,36 @@ test(
     cluster.forget(id)
     const removed = await runOnLeader('remove-server', `${id}`, '--json')
     expect(JSON.parse(removed.output)).toMatchObject({ removed: [id] })
-    const { code: end, errors: stderr } = await moved.ended
+    const { code: exitCode, errors: stderr } = await moved.ended
     expect(stderr).toContain('removed from the cluster; shutting down')
-    expect(end).toBe(0)
-    const fresh = [
+    expect(exitCode).toBe(0)
+    const freshArgs = [
       '--data',
-      `${cluster.data(id)}-fresh`,
+      `${cluster.dataDir(id)}-fresh`,
       '--address',
       newAddress,
       ...join,
     ]
-    const back = await run('serve', '--id', `${id}`, ...fresh)
-    expect(back.code).toBe(1)
-    expect(back.errors).toContain('IDs are never reused')
-    const used = ['--data', cluster.data(id), '--address', newAddress, ...join]
-    const wrongId = await run('serve', '--id', '9', ...used)
+    const rejoin = await run('serve', '--id', `${id}`, ...freshArgs)
+    expect(rejoin.code).toBe(1)
+    expect(rejoin.errors).toContain('IDs are never reused')
+    const usedDataArgs = [
+      '--data',
+      cluster.dataDir(id),
+      '--address',
+      newAddress,
+      ...join,
+    ]
+    const wrongId = await run('serve', '--id', '9', ...usedDataArgs)
     expect(wrongId.code).toBe(1)
     expect(wrongId.errors).toContain(`belongs to server ${id}, not server 9`)
     expect((await runOnLeader('remove-server', `${id}`)).code).toBe(0)
     const readded = await runOnLeader('add-server', text)
     expect(readded.code).toBe(1)
     expect(readded.errors).toContain('IDs are never reused')
-    const none = await runOnLeader('remove-server', '77')
+    const unknownId = await runOnLeader('remove-server', '77')
     const message = 'not done: there is no server 77 in the cluster\n'
-    expect(none).toMatchObject({ code: 1, errors: message })
+    expect(unknownId).toMatchObject({ code: 1, errors: message })
   },
   TIMEOUT_MS,
 )
@@ -539,7 +547,7 @@ test(
 test(
   'a data directory from part 4 is rejected with an explanation',
   async () => {
-    const directory = join(cluster.data(0), 'of part 4')
+    const directory = join(cluster.dataDir(0), 'of part 4')
     mkdirSync(directory)
     const storage = new FileStorage(join(directory, 'raft.log'))
     storage.load()
@@ -559,7 +567,7 @@ test(
 test(
   "a log that follows a snapshot isn't mistaken for part 4's",
   async () => {
-    const directory = join(cluster.data(0), 'after a snapshot')
+    const directory = join(cluster.dataDir(0), 'after a snapshot')
     mkdirSync(directory)
     const storage = new FileStorage(join(directory, 'raft.log'))
     storage.load()
@@ -588,14 +596,14 @@ test(
 test(
   "two servers can't share a data directory or an address",
   async () => {
-    const other = ['serve', '--id', '0', '--cluster', '0=127.0.0.1:1/2']
-    const directory = await run(...other, '--data', cluster.data(0))
-    expect(directory.code).toBe(1)
-    expect(directory.errors).toMatch(/^error: .* is in use by process \d+/)
-    const address = await cluster.launchDuplicate(0).ended
-    expect(address.code).toBe(1)
-    expect(address.errors).toMatch(/^error: cannot listen at 127\.0\.0\.1:\d+/)
-    expect(address.errors).not.toContain('    at ')
+    const serveArgs = ['serve', '--id', '0', '--cluster', '0=127.0.0.1:1/2']
+    const sameDirectory = await run(...serveArgs, '--data', cluster.dataDir(0))
+    expect(sameDirectory.code).toBe(1)
+    expect(sameDirectory.errors).toMatch(/^error: .* is in use by process \d+/)
+    const sameAddress = await cluster.launchDuplicate(0).ended
+    expect(sameAddress.code).toBe(1)
+    expect(sameAddress.errors).toMatch(/^error: cannot listen at 127\.0\.0\.1:\d+/)
+    expect(sameAddress.errors).not.toContain('    at ')
   },
   TIMEOUT_MS,
 )
@@ -617,16 +625,16 @@ test(
   'invalid HTTP gets a JSON error',
   async () => {
     const [host, port] = cluster.address(0).split(':')
-    for (const [sent, status] of [
+    for (const [rawRequest, status] of [
       ['GARBAGE\r\n\r\n', '400 Bad Request'],
       [`GET /status HTTP/1.1\r\nLong: ${'x'.repeat(20_000)}\r\n\r\n`, '431 '],
       ['GET /status HTTP/1.1\r\nHost: no host\r\n\r\n', '400 Bad Request'],
     ] as const) {
       const socket = connect(Number(port), host)
-      socket.end(sent)
-      const answer = await text(socket)
-      expect(answer).toContain(`HTTP/1.1 ${status}`)
-      expect(answer).toContain('{"error":"')
+      socket.end(rawRequest)
+      const response = await text(socket)
+      expect(response).toContain(`HTTP/1.1 ${status}`)
+      expect(response).toContain('{"error":"')
     }
   },
   TIMEOUT_MS,

@@ -80,9 +80,18 @@ test('a server learns of its removal although a member is frozen', {
   )
   const onRemoved = vi.fn()
   const server = await startServer({
-    ...{ id: 2, said: members, members, join: [], folder: tempDirectory(), onRemoved },
-    ...{ logger: pino({ level: 'silent' }), insecure: false, lease: false },
-    ...{ timeoutMs: 20_000, allowOrigins: [], maxConnections: 100 },
+    id: 2,
+    said: members,
+    members,
+    join: [],
+    folder: tempDirectory(),
+    onRemoved,
+    logger: pino({ level: 'silent' }),
+    insecure: false,
+    lease: false,
+    timeoutMs: 20_000,
+    allowOrigins: [],
+    maxConnections: 100,
   })
   try {
     await vi.waitFor(() => expect(onRemoved).toHaveBeenCalled(), 20_000)

@@ -105,8 +105,8 @@ test('POST /snapshot takes a snapshot and returns its last index', async () => {
   expect(await one.json()).toEqual({ lastIncludedIndex: 7 })
   expect(await other.json()).toEqual({ lastIncludedIndex: 7 })
   // Nothing has been applied since.
-  const again = await server.request('POST', '/snapshot')
-  expect(await again.json()).toEqual({ lastIncludedIndex: 7 })
+  const repeated = await server.request('POST', '/snapshot')
+  expect(await repeated.json()).toEqual({ lastIncludedIndex: 7 })
   expect((await server.request('PUT', '/snapshot')).status).toBe(405)
   // The log retains a quarter of what was applied since the previous snapshot.
   const metrics = await (await server.request('GET', '/metrics')).text()
@@ -118,10 +118,10 @@ test('POST /snapshot takes a snapshot and returns its last index', async () => {
 test('a pending snapshot request fails when the server stops', async () => {
   const server = new HttpFixture()
   await server.request('PUT', '/kv/x', { body: 'x' })
-  const waiting = server.send('POST', '/snapshot')
+  const pending = server.send('POST', '/snapshot')
   await turn()
   server.single.consensus.stop()
-  const response = await waiting
+  const response = await pending
   expect(response.status).toBe(503)
   expect(await response.json()).toEqual({ error: 'this server is shutting down' })
 })
@@ -139,13 +139,13 @@ test('GET /snapshot downloads a file with every earlier write', async () => {
 
 test('GET /snapshot on a follower waits for the read index', async () => {
   const server = new HttpFixture({ leaderId: 1 })
-  let isAnswered = false
-  const waiting = server.send('GET', '/snapshot').then((response) => {
-    isAnswered = true
+  let hasResponded = false
+  const pending = server.send('GET', '/snapshot').then((response) => {
+    hasResponded = true
     return response
   })
   await turn()
-  expect(isAnswered).toBe(false)
+  expect(hasResponded).toBe(false)
   server.readIndexCallbacks[0]?.(0)
-  expect((await waiting).status).toBe(200)
+  expect((await pending).status).toBe(200)
 })

@@ -96,10 +96,10 @@ test('an invalid value is rejected with an explanation', async () => {
   }
   const zipped = { body: 'a', ...headers(['content-encoding', 'gzip']) }
   expect((await server.request('PUT', '/kv/x', zipped)).status).toBe(415)
-  const twice = { body: 'a', ...headers(['transfer-encoding', 'gzip, chunked']) }
-  expect((await server.request('PUT', '/kv/x', twice)).status).toBe(501)
-  const part = { body: 'a', ...headers(['content-range', 'bytes 0-0/2']) }
-  expect((await server.request('PUT', '/kv/x', part)).status).toBe(400)
+  const doubleEncoded = { body: 'a', ...headers(['transfer-encoding', 'gzip, chunked']) }
+  expect((await server.request('PUT', '/kv/x', doubleEncoded)).status).toBe(501)
+  const partial = { body: 'a', ...headers(['content-range', 'bytes 0-0/2']) }
+  expect((await server.request('PUT', '/kv/x', partial)).status).toBe(400)
   expect(server.entriesAdded).toBe(0)
   const plain = { body: 'a', ...headers(['content-encoding', 'Identity']) }
   expect((await server.request('PUT', '/kv/x', plain)).status).toBe(200)
@@ -121,27 +121,27 @@ test('values are limited to 256 KiB, including after an append', async () => {
 // Not as in part4: a leader starts with a no-op entry, and reads skip the log.
 test('a conditional write succeeds if its condition holds, and is 412 otherwise', async () => {
   const server = new HttpFixture()
-  const change = (name: string, value: string) =>
+  const putWith = (name: string, value: string) =>
     server.request('PUT', '/kv/x', { body: 'a', ...headers([name, value]) })
-  expect((await change('If-Match', '*')).status).toBe(412)
-  expect((await change('If-None-Match', '*')).status).toBe(200)
+  expect((await putWith('If-Match', '*')).status).toBe(412)
+  expect((await putWith('If-None-Match', '*')).status).toBe(200)
   expect(server.single.consensus.log[2]?.command).toContain('"if":{"absent":true}')
-  expect((await change('If-None-Match', '*')).status).toBe(412)
-  expect((await change('If-Match', '"3"')).status).toBe(200)
-  const old = await change('If-Match', '"3"')
-  expect(old.status).toBe(412)
-  expect(await old.json()).toEqual({
+  expect((await putWith('If-None-Match', '*')).status).toBe(412)
+  expect((await putWith('If-Match', '"3"')).status).toBe(200)
+  const staleMatch = await putWith('If-Match', '"3"')
+  expect(staleMatch.status).toBe(412)
+  expect(await staleMatch.json()).toEqual({
     error: 'condition failed: its version is 5',
     version: 5,
   })
-  expect((await change('If-Match', '*')).status).toBe(200)
+  expect((await putWith('If-Match', '*')).status).toBe(200)
   // A list matches if any tag does. Weak and foreign tags never match (§13.1.1).
-  expect((await change('If-Match', '"a,b", , "7"')).status).toBe(200)
-  expect((await change('If-Match', 'W/"8"')).status).toBe(412)
-  expect((await change('If-Match', '"abc"')).status).toBe(412)
+  expect((await putWith('If-Match', '"a,b", , "7"')).status).toBe(200)
+  expect((await putWith('If-Match', 'W/"8"')).status).toBe(412)
+  expect((await putWith('If-Match', '"abc"')).status).toBe(412)
   // Matches any version except the listed ones.
-  expect((await change('If-None-Match', '"8"')).status).toBe(412)
-  expect((await change('If-None-Match', '"1", "2"')).status).toBe(200)
+  expect((await putWith('If-None-Match', '"8"')).status).toBe(412)
+  expect((await putWith('If-None-Match', '"1", "2"')).status).toBe(200)
 })
 
 test('POST and DELETE can have conditions', async () => {

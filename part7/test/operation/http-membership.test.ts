@@ -67,16 +67,16 @@ test('POST /members adds a server and returns the new members', async () => {
 
 test('an invalid member is rejected with an explanation', async () => {
   const server = new HttpFixture()
-  const at = '127.0.0.1:7003/8003'
+  const address = '127.0.0.1:7003/8003'
   for (const [init, message] of [
     [{}, 'not a JSON object'],
     [{ body: '3' }, 'not a JSON object'],
     [{ body: '{' }, 'not a JSON object'],
     [{ body: '[]' }, 'not a JSON object'],
-    [addRequest(at, '3'), 'id must be a number'],
-    [addRequest(at, -1), 'is not a valid server'],
-    [addRequest(at, 0.5), 'is not a valid server'],
-    [addRequest(at, 1e9), 'is not a valid server'],
+    [addRequest(address, '3'), 'id must be a number'],
+    [addRequest(address, -1), 'is not a valid server'],
+    [addRequest(address, 0.5), 'is not a valid server'],
+    [addRequest(address, 1e9), 'is not a valid server'],
     [addRequest(undefined), 'expected {'],
     [addRequest('127.0.0.1:7003'), '3=127.0.0.1:7003 is not a valid server'],
     [addRequest('127.0.0.1:7003/7003'), 'twice'],
@@ -119,20 +119,20 @@ test.each([
 })
 
 test("a new member can't reuse an address, or have one that the server objects to", async () => {
-  const taken = await new HttpFixture().request(
+  const conflict = await new HttpFixture().request(
     'POST',
     '/members',
     addRequest('127.0.0.1:7003/8001'),
   )
-  expect(taken.status).toBe(409)
-  expect(await readError(taken)).toBe('server 1 already uses 127.0.0.1:8001')
-  const far = await new HttpFixture().request(
+  expect(conflict.status).toBe(409)
+  expect(await readError(conflict)).toBe('server 1 already uses 127.0.0.1:8001')
+  const nonLoopback = await new HttpFixture().request(
     'POST',
     '/members',
     addRequest('8.8.8.8:7003/8003'),
   )
-  expect(far.status).toBe(409)
-  expect(await readError(far)).toBe('not on loopback')
+  expect(nonLoopback.status).toBe(409)
+  expect(await readError(nonLoopback)).toBe('not on loopback')
   // A member may reuse its own address when it moves.
   const server = new HttpFixture()
   server.send('POST', '/members', addRequest('127.0.0.1:9001/8001', 1))
@@ -185,26 +185,26 @@ test('a failed change is 307, 503, 409 or 504, depending on how it can be retrie
   ] as const) {
     const reason = 'some reason'
     const notDone: Outcome = { outcome: 'not done', reason }
-    const elsewhere = await responseForOutcome(method, path, init, notDone, {
+    const redirect = await responseForOutcome(method, path, init, notDone, {
       leaderId: 2,
     })
-    expect(elsewhere.status).toBe(307)
-    expect(elsewhere.headers.get('location')).toBe(`http://127.0.0.1:8002${path}`)
-    const nowhere = await responseForOutcome(method, path, init, notDone, {
+    expect(redirect.status).toBe(307)
+    expect(redirect.headers.get('location')).toBe(`http://127.0.0.1:8002${path}`)
+    const noLeader = await responseForOutcome(method, path, init, notDone, {
       leaderId: null,
     })
-    const later = await responseForOutcome(method, path, init, notDone)
-    for (const response of [nowhere, later]) {
+    const retryable = await responseForOutcome(method, path, init, notDone)
+    for (const response of [noLeader, retryable]) {
       expect(response.status).toBe(503)
       expect(response.headers.get('retry-after')).toBe('1')
     }
-    expect(await later.json()).toEqual({ error: reason, outcome: 'not done' })
-    const never = await responseForOutcome(method, path, init, {
+    expect(await retryable.json()).toEqual({ error: reason, outcome: 'not done' })
+    const permanent = await responseForOutcome(method, path, init, {
       ...notDone,
       isFinal: true,
     })
-    expect(never.status).toBe(409)
-    expect(await never.json()).toEqual({ error: reason, outcome: 'not done' })
+    expect(permanent.status).toBe(409)
+    expect(await permanent.json()).toEqual({ error: reason, outcome: 'not done' })
     const unknown = await responseForOutcome(method, path, init, {
       outcome: 'unknown',
       reason,
@@ -216,21 +216,21 @@ test('a failed change is 307, 503, 409 or 504, depending on how it can be retrie
 
 test('a change times out as usual, except while a learner is catching up', async () => {
   const server = new HttpFixture()
-  let answer: Response | null = null
+  let received: Response | null = null
   server.send('POST', '/members', addRequest('127.0.0.1:7003/8003')).then((response) => {
-    answer = response
+    received = response
   })
   await turn()
   await turn()
   server.cluster.learner = { id: 3, address: '127.0.0.1:7003/8003' }
   server.single.clock.advance(60_000)
   await turn()
-  expect(answer).toBeNull()
+  expect(received).toBeNull()
   // Now the configuration entry is in the log, but not committed.
   server.cluster.learner = null
   server.single.clock.advance(5_000)
   await turn()
-  expect((answer as unknown as Response).status).toBe(504)
+  expect((received as unknown as Response).status).toBe(504)
 })
 
 test('identical requests share one change, and disconnected clients are dropped', async () => {
@@ -268,9 +268,9 @@ test('POST /transfer takes an optional target, and is a no-op for the current le
     expect((await pending).status).toBe(200)
   }
   const server = new HttpFixture()
-  const itself = await server.request('POST', '/transfer', { body: '{"to":0}' })
-  expect(itself.status).toBe(200)
-  expect(await itself.json()).toMatchObject({ leader: 0 })
+  const toSelf = await server.request('POST', '/transfer', { body: '{"to":0}' })
+  expect(toSelf.status).toBe(200)
+  expect(await toSelf.json()).toMatchObject({ leader: 0 })
   expect(server.cluster.requests).toEqual([])
 })
 
@@ -304,7 +304,7 @@ test("a leader that is transferring leadership doesn't redirect to itself", asyn
 })
 
 test("a lone server can't be removed, and gives up on a learner that never starts", async () => {
-  const server = new HttpFixture({ isAlone: true })
+  const server = new HttpFixture({ isSingleServer: true })
   for (const [method, path, init, message] of [
     ['DELETE', '/members/0', {}, 'the last server cannot be removed'],
     ['DELETE', '/members/7', {}, 'there is no server 7 in the cluster'],
@@ -315,9 +315,9 @@ test("a lone server can't be removed, and gives up on a learner that never start
     expect(await readError(response)).toBe(message)
   }
   const init = addRequest('127.0.0.1:7003/8003')
-  let answer: Response | null = null
+  let received: Response | null = null
   const pending = server.send('POST', '/members', init).then((response) => {
-    answer = response
+    received = response
   })
   await turn()
   await turn()
@@ -328,7 +328,7 @@ test("a lone server can't be removed, and gives up on a learner that never start
   expect(await readError(other)).toBe('another membership change is in progress')
   for (let i = 0; i < 400; i += 1) server.single.clock.advance(10)
   await pending
-  const response = answer as unknown as Response
+  const response = received as unknown as Response
   expect(response.status).toBe(503)
   expect(await readError(response)).toMatch(
     /^server 3 has made no progress for 3\d{3} ms$/,

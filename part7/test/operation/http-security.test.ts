@@ -92,32 +92,32 @@ test('other sites may link to the server, but not embed it as an image or frame'
 
 test('authentication comes before the Host check, and allowed origins see the 401', async () => {
   const server = new HttpFixture({ tokens: ['a-token-for-tests'] })
-  const known: [string, string] = ['authorization', 'Bearer a-token-for-tests']
-  const elsewhere: [string, string] = ['host', 'evil.example']
-  const page: [string, string] = ['origin', 'http://page.example:1']
-  const stranger = await server.request('GET', '/status', headers(elsewhere))
-  expect(stranger.status).toBe(401)
-  expect(await readError(stranger)).not.toContain('Node-0')
-  const ready = await server.request('GET', '/ready', headers(elsewhere))
+  const validToken: [string, string] = ['authorization', 'Bearer a-token-for-tests']
+  const unknownHost: [string, string] = ['host', 'evil.example']
+  const pageOrigin: [string, string] = ['origin', 'http://page.example:1']
+  const anonymous = await server.request('GET', '/status', headers(unknownHost))
+  expect(anonymous.status).toBe(401)
+  expect(await readError(anonymous)).not.toContain('Node-0')
+  const ready = await server.request('GET', '/ready', headers(unknownHost))
   expect(ready.status).toBe(403)
   expect(await readError(ready)).not.toContain('Node-0')
   expect(
-    (await server.request('GET', '/status', headers(elsewhere, known))).status,
+    (await server.request('GET', '/status', headers(unknownHost, validToken))).status,
   ).toBe(403)
 
-  const preflightHeaders = headers(page, ['access-control-request-method', 'PUT'])
+  const preflightHeaders = headers(pageOrigin, ['access-control-request-method', 'PUT'])
   const preflight = await server.request('OPTIONS', '/kv/x', preflightHeaders)
   expect(preflight.status).toBe(204)
   expect(preflight.headers.get('access-control-allow-headers')).toContain(
     'Authorization',
   )
   for (const [pairs, status] of [
-    [[page], 401],
-    [[page, known], 200],
+    [[pageOrigin], 401],
+    [[pageOrigin, validToken], 200],
   ] as const) {
     const response = await server.request('PUT', '/kv/x', headers(...pairs))
     expect(response.status).toBe(status)
-    expect(response.headers.get('access-control-allow-origin')).toBe(page[1])
+    expect(response.headers.get('access-control-allow-origin')).toBe(pageOrigin[1])
   }
   const evil = await server.request(
     'PUT',

@@ -11,20 +11,20 @@ test('POST /sessions opens a session, which the client can keep alive', async ()
   expect(await registered.json()).toEqual({ client: 2 })
   expect(await (await server.request('POST', '/sessions')).json()).toEqual({ client: 3 })
 
-  const kept = await server.request('POST', '/sessions/2')
-  expect(kept.status).toBe(200)
-  expect(await kept.json()).toEqual({ kept: true })
+  const keepAlive = await server.request('POST', '/sessions/2')
+  expect(keepAlive.status).toBe(200)
+  expect(await keepAlive.json()).toEqual({ kept: true })
   const unknown = await server.request('POST', '/sessions/9')
   expect(unknown.status).toBe(410)
   expect(await readError(unknown)).toContain('unknown or expired session')
 
-  const { entriesAdded: taken } = server
+  const { entriesAdded: entriesBefore } = server
   for (const client of ['0', '-1', 'x', '1.5', '1e3', '9'.repeat(16)]) {
-    const refused = await server.request('POST', `/sessions/${client}`)
-    expect(refused.status).toBe(400)
-    expect(await readError(refused)).toContain(`not ${client}`)
+    const rejected = await server.request('POST', `/sessions/${client}`)
+    expect(rejected.status).toBe(400)
+    expect(await readError(rejected)).toContain(`not ${client}`)
   }
-  expect(server.entriesAdded).toBe(taken)
+  expect(server.entriesAdded).toBe(entriesBefore)
   for (const path of ['/sessions', '/sessions/2']) {
     expect((await server.request('OPTIONS', path)).headers.get('allow')).toBe(
       'POST, OPTIONS',
@@ -39,24 +39,24 @@ const idempotencyKey = (key: string) => headers(['Idempotency-Key', key])
 test('a retry with the same Idempotency-Key runs once and gets the same response', async () => {
   const server = new HttpFixture()
   await server.request('POST', '/sessions')
-  for (const [serial, method, status] of [
+  for (const [sequence, method, status] of [
     [1, 'PUT', 200],
     [2, 'POST', 200],
     [3, 'DELETE', 200],
     // Failures are cached too, even if the operation would succeed by now.
     [4, 'DELETE', 404],
   ] as const) {
-    const init = { body: 'a', ...idempotencyKey(`2:${serial}`) }
+    const init = { body: 'a', ...idempotencyKey(`2:${sequence}`) }
     const first = await server.request(method, '/kv/x', init)
-    const again = await server.request(method, '/kv/x', init)
+    const retry = await server.request(method, '/kv/x', init)
     expect(first.status).toBe(status)
-    expect(again.status).toBe(status)
-    expect(again.headers.get('etag')).toBe(first.headers.get('etag'))
-    expect(await again.text()).toBe(await first.text())
+    expect(retry.status).toBe(status)
+    expect(retry.headers.get('etag')).toBe(first.headers.get('etag'))
+    expect(await retry.text()).toBe(await first.text())
   }
   expect((await server.request('GET', '/kv/x')).status).toBe(404)
-  const onlyIfThere = headers(['Idempotency-Key', '2:5'], ['If-Match', '*'])
-  const put = () => server.request('PUT', '/kv/x', { body: 'a', ...onlyIfThere })
+  const ifExists = headers(['Idempotency-Key', '2:5'], ['If-Match', '*'])
+  const put = () => server.request('PUT', '/kv/x', { body: 'a', ...ifExists })
   expect((await put()).status).toBe(412)
   await server.request('PUT', '/kv/x', { body: 'b' })
   expect((await put()).status).toBe(412)

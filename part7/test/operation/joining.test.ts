@@ -39,18 +39,22 @@ async function twoMembers(): Promise<{ folder: string; one: Member; two: Member 
 
 async function start(
   directory: string,
-  own: Member,
+  self: Member,
   membership: Pick<ServeOptions, 'members' | 'join' | 'timing'>,
   log: string[] = [],
 ): Promise<KeyValueServer> {
   const server = await startServer({
-    ...{ id: own.id, own, ...membership, folder: join(directory, `${own.id}`) },
-    ...{
-      logger: pino({}, { write: (line) => log.push(line) }),
-      insecure: false,
-      lease: false,
-    },
-    ...{ timeoutMs: 20_000, allowOrigins: [], maxConnections: 100 },
+    id: self.id,
+    own: self,
+    ...membership,
+    folder: join(directory, `${self.id}`),
+
+    logger: pino({}, { write: (line) => log.push(line) }),
+    insecure: false,
+    lease: false,
+    timeoutMs: 20_000,
+    allowOrigins: [],
+    maxConnections: 100,
   })
   onTestFinished(() => server.stop())
   return server
@@ -66,18 +70,22 @@ function writeConfigurations(
   { id }: Member,
   cluster: string,
   configurations: readonly (readonly Member[])[],
-  inLog = cluster,
+  logCluster = cluster,
 ) {
   mkdirSync(join(directory, `${id}`))
-  const own = (name: string) => join(directory, `${id}`, name)
-  writeFileSync(own('id'), `${id}\n`)
-  writeFileSync(own('cluster'), `${cluster}\n`)
+  const pathTo = (name: string) => join(directory, `${id}`, name)
+  writeFileSync(pathTo('id'), `${id}\n`)
+  writeFileSync(pathTo('cluster'), `${cluster}\n`)
   const entries = configurations.map((members) => ({
     term: 1,
     command: null,
-    configuration: { cluster: inLog, members: members.map(toRaftMember), removed: [] },
+    configuration: {
+      cluster: logCluster,
+      members: members.map(toRaftMember),
+      removed: [],
+    },
   }))
-  const storage = new FileStorage(own('raft.log'))
+  const storage = new FileStorage(pathTo('raft.log'))
   storage.load()
   storage.saveTermAndVote(1, null)
   storage.saveEntries(1, entries)
@@ -157,15 +165,15 @@ test("a server doesn't campaign under a configuration of the cluster before a re
 
 /** Counts only this directory, because other tests share the process. */
 function countOpenSnapshots(directory: string): number {
-  const all = readdirSync('/proc/self/fd').map((fd) => `/proc/self/fd/${fd}`)
-  const open = all.filter((fd) => existsSync(fd)).map((fd) => readlinkSync(fd))
+  const fdPaths = readdirSync('/proc/self/fd').map((fd) => `/proc/self/fd/${fd}`)
+  const open = fdPaths.filter((fd) => existsSync(fd)).map((fd) => readlinkSync(fd))
   return open.filter((path) => path.startsWith(directory) && path.includes('.snapshot-'))
     .length
 }
 
-const onLinux = test.skipIf(process.platform !== 'linux')
+const testOnLinux = test.skipIf(process.platform !== 'linux')
 
-onLinux('HEAD /snapshot leaves no file open', async () => {
+testOnLinux('HEAD /snapshot leaves no file open', async () => {
   const { folder: directory, one } = await twoMembers()
   await start(directory, one, { members: [one], join: [] })
   await vi.waitFor(

@@ -48,7 +48,7 @@ class FuzzTarget {
     stateMachine: this.service,
     timing: { electionTimeout: [2 * TIMEOUT_MS, 2 * TIMEOUT_MS] },
   })
-  private readonly waiting = new Map<string, () => void>()
+  private readonly pending = new Map<string, () => void>()
   private stream: MessageStream | null = null
   private client: grpc.Client | null = null
   private sent = 0
@@ -64,9 +64,9 @@ class FuzzTarget {
     duplex.on('error', () => {})
     this.client = client
     this.stream = new MessageStream(duplex, realClock, ({ id }) =>
-      this.waiting.get(id)?.(),
+      this.pending.get(id)?.(),
     )
-    await this.ask('AppendEntries', {
+    await this.request('AppendEntries', {
       ...HEARTBEAT,
       entries: COMMITTED_ENTRIES,
       leaderCommit: 3,
@@ -82,9 +82,9 @@ class FuzzTarget {
   }
 
   /** Sends a message and waits for any reply. */
-  ask(method: string, args: object): Promise<void> {
+  request(method: string, args: object): Promise<void> {
     const id = this.send(method, args)
-    return new Promise((resolve) => this.waiting.set(id, resolve))
+    return new Promise((resolve) => this.pending.set(id, resolve))
   }
 
   async close(): Promise<void> {
@@ -118,7 +118,7 @@ const configuration = fc.record({
   members: fc.array(fc.record({ id: number, address }), { maxLength: 3 }),
   removed: fc.array(number, { maxLength: 3 }),
 })
-const placed = fc.record({ index: number, configuration }, { requiredKeys: [] })
+const placedConfig = fc.record({ index: number, configuration }, { requiredKeys: [] })
 const text = fc.oneof(fc.string(), fc.constantFrom('', '{"pair":{}}\n', '{'))
 /** Always well-formed. Applying an unparsable command is fatal by design. */
 const command = fc
@@ -147,7 +147,7 @@ const install = fc
       leaderId: sender,
       lastIncludedIndex: number,
       lastIncludedTerm: number,
-      placed,
+      placed: placedConfig,
       offset: number,
       data: text,
       done: fc.boolean(),
@@ -183,7 +183,7 @@ async function fuzzServer(runs: number): Promise<void> {
         try {
           await target.open()
           for (const [method, args] of messages) target.send(method, args)
-          await target.ask('AppendEntries', HEARTBEAT)
+          await target.request('AppendEntries', HEARTBEAT)
           const { consensus } = target.server
           expect(consensus.role).not.toBe('Dead')
           expect(consensus.currentTerm).toBeLessThan(2 ** 53)
@@ -216,11 +216,11 @@ test('requests that no correct leader could send are rejected with a reason', ()
   const append = (...entries: LogEntry[]) => ({ ...HEARTBEAT, term: 3, entries })
   const appendConfiguration = (configuration: Configuration) =>
     append({ ...entry, configuration })
-  const placed = (configuration: Configuration) => ({
+  const snapshotWith = (configuration: Configuration) => ({
     lastIncludedIndex: 1,
     placed: { index: 1, configuration },
   })
-  const faults = [
+  const problems = [
     { ...append(), leaderId: 2 },
     append(entry, entry, other),
     append(entry, other),
@@ -234,10 +234,10 @@ test('requests that no correct leader could send are rejected with a reason', ()
     appendConfiguration(configurationWith({ ...first, address: '/8000' })),
     appendConfiguration(configurationWith(first, { ...second, address: 'server\n1' })),
     { lastIncludedIndex: 1 },
-    placed(configurationWith()),
-    placed(configurationWith(first)),
+    snapshotWith(configurationWith()),
+    snapshotWith(configurationWith(first)),
   ].map((args) => validateRpcRequest(args, 1, localState))
-  expect(faults).toEqual([
+  expect(problems).toEqual([
     'it claims to come from server 2',
     null,
     'its entry 2 has term 2, but the committed one has 1',

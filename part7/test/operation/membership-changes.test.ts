@@ -88,7 +88,9 @@ test(
     expect(cluster.ids).toHaveLength(3)
     await expectReplicasEqual(cluster)
     expect(load.lost).toBe(0)
-    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.dataDir(0)}.ndjson`)).toBe(
+      'linearizable',
+    )
   },
   TIMEOUT_MS,
 )
@@ -122,7 +124,9 @@ test(
     process.stdout.write(`rolling restart: ${load.done} done, longest gap ${gap} ms\n`)
     await expectReplicasEqual(cluster)
     expect(load.lost).toBe(0)
-    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.dataDir(0)}.ndjson`)).toBe(
+      'linearizable',
+    )
   },
   TIMEOUT_MS,
 )
@@ -152,7 +156,9 @@ test(
     const { output } = await runCli(cluster, 'members', '--json')
     expect(JSON.parse(output)).toMatchObject({ removed: [0, 1, 2], learner: null })
     expect(await newClient(cluster.addresses).get('none')).toBeNull()
-    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.dataDir(0)}.ndjson`)).toBe(
+      'linearizable',
+    )
   },
   TIMEOUT_MS,
 )

@@ -29,18 +29,18 @@ const CLIENTS = 8
 const TIMEOUT_MS = 240_000
 
 /** Shared by tests that use default options and leave every server running. */
-let shared: ProcessCluster
+let sharedCluster: ProcessCluster
 
 beforeAll(async () => {
-  shared = await ProcessCluster.start(3)
+  sharedCluster = await ProcessCluster.start(3)
 }, TIMEOUT_MS)
 
-afterAll(() => shared.remove())
+afterAll(() => sharedCluster.remove())
 
 test(
   'the history is linearizable when the leader is killed with SIGKILL 20 times',
   async () => {
-    const cluster = shared
+    const cluster = sharedCluster
     const load = new Load(cluster.addresses, CLIENTS)
     for (let kill = 0; kill < KILLS; kill += 1) {
       await load.waitForOperations(OPERATIONS_PER_KILL)
@@ -57,7 +57,9 @@ test(
 
     await expectReplicasEqual(cluster)
     expect(load.done).toBeGreaterThan(KILLS * OPERATIONS_PER_KILL)
-    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.dataDir(0)}.ndjson`)).toBe(
+      'linearizable',
+    )
   },
   TIMEOUT_MS,
 )
@@ -65,7 +67,7 @@ test(
 test(
   'completed writes survive a restart of every server',
   async () => {
-    const cluster = shared
+    const cluster = sharedCluster
     const client = newClient(cluster.addresses)
     for (let i = 0; i < 20; i += 1)
       await retryUntilDone(() => client.put(`kept ${i}`, `${i}`))
@@ -121,7 +123,7 @@ test(
     const leader = await cluster.leader()
     const address = cluster.address(leader)
     await request(`http://${address}/block`, { method: 'POST' })
-    const waiting = request(`http://${address}/kv/x`, { method: 'PUT', body: '1' })
+    const pendingPut = request(`http://${address}/kv/x`, { method: 'PUT', body: '1' })
     await eventually('the request did not arrive', async () =>
       (await cluster.status(leader))?.clients === 1 ? true : null,
     )
@@ -136,7 +138,7 @@ test(
     const log = await request(`http://${address}/log`)
     const logClosed = log.body.text().catch(() => 'cut off')
     const exited = cluster.program(leader).kill('SIGTERM')
-    const { statusCode, body } = await waiting
+    const { statusCode, body } = await pendingPut
     expect(statusCode).toBe(504)
     expect(await body.json()).toEqual({
       error: 'this server is shutting down',
@@ -158,7 +160,7 @@ function launchOnSmallDisk(cluster: ProcessCluster, id: number): CliProcess {
   if (process.platform !== 'linux' || process.getuid?.() !== 0) {
     return cluster.launch(id, SMALL_DISK_KIB)
   }
-  const directory = cluster.data(id)
+  const directory = cluster.dataDir(id)
   const options = ['-t', 'tmpfs', '-o', `size=${SMALL_DISK_KIB}k`]
   execFileSync('mount', [...options, 'tmpfs', directory])
   onTestFinished(() => {
@@ -184,7 +186,9 @@ test(
     // The others continue without it.
     await load.waitForOperations(OPERATIONS_PER_KILL)
     await load.stop()
-    expect(await verifyHistory(load, `${cluster.data(0)}.ndjson`)).toBe('linearizable')
+    expect(await verifyHistory(load, `${cluster.dataDir(0)}.ndjson`)).toBe(
+      'linearizable',
+    )
   },
   TIMEOUT_MS,
 )
@@ -193,7 +197,7 @@ test(
 test(
   'a paused leader is replaced, and a write sent to it has an unknown outcome',
   async () => {
-    const cluster = shared
+    const cluster = sharedCluster
     const leader = await cluster.leader()
     const client = newClient([cluster.address(leader), ...cluster.addresses], 500)
     await retryUntilDone(() => client.put('y', 'a session'))

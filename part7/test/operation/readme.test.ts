@@ -28,12 +28,15 @@ function extractBlocks(file: string): string[] {
 }
 
 /** Splits console blocks into commands and expected output. */
-function readBlocks(blocks: readonly string[]): { typed: string[]; printed: string[] } {
+function readBlocks(blocks: readonly string[]): {
+  commands: string[]
+  printed: string[]
+} {
   const lines = blocks.flatMap((block) => block.trimEnd().split('\n'))
   // Indented lines continue the command above them.
-  const isTyped = (line: string) => /^(\$| ) /.test(line)
-  const typed = lines.filter(isTyped).map((line) => line.slice(2))
-  return { typed, printed: lines.filter((line) => !isTyped(line)) }
+  const isCommand = (line: string) => /^(\$| ) /.test(line)
+  const commands = lines.filter(isCommand).map((line) => line.slice(2))
+  return { commands, printed: lines.filter((line) => !isCommand(line)) }
 }
 
 /** Rewrites the commands to use free ports, since the default ones may be taken. */
@@ -68,8 +71,8 @@ async function runTranscript(text: readonly string[]): Promise<void> {
   const blocks = readBlocks(text)
   const ports = await freePorts(8)
   const printed = remapPorts(blocks.printed, ports)
-  const typed = remapPorts(blocks.typed, ports).join('\n')
-  const shell = spawn('bash', ['-c', `${typed}\nkill $(jobs -p)`], {
+  const commands = remapPorts(blocks.commands, ports).join('\n')
+  const shell = spawn('bash', ['-c', `${commands}\nkill $(jobs -p)`], {
     cwd: directory,
     detached: true,
     stdio: ['ignore', 'pipe', 'ignore'],

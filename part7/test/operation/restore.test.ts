@@ -20,10 +20,10 @@ import { startServer } from '../../src/operation/serve.ts'
 import { Sessions, toCommand } from '../../src/sessions.ts'
 import { FileStorage } from '../../src/storage.ts'
 
-const OWN = parseMember('0=127.0.0.1:7000/8000')
-const SEED = { id: 0, said: undefined, listed: undefined }
+const SELF = parseMember('0=127.0.0.1:7000/8000')
+const SEED_SERVER = { id: 0, said: undefined, listed: undefined }
 const NOW = Date.UTC(2030, 0)
-const OLD = { cluster: 'old', members: [toRaftMember(OWN)], removed: [2] }
+const OLD = { cluster: 'old', members: [toRaftMember(SELF)], removed: [2] }
 
 let root: string
 let count = 0
@@ -88,7 +88,7 @@ function serve(folder: string) {
 }
 
 /** Calls `onCall` before each file system call that `work` makes. */
-function watchingFs(onCall: () => void, work: () => unknown): void {
+function withFsHook(onCall: () => void, work: () => unknown): void {
   const real = { ...fs }
   let isNested = false
   for (const call of ['open', 'write', 'fsync', 'fdatasync', 'rename', 'rm'] as const) {
@@ -127,24 +127,24 @@ describe.each([
     return { directory, file: snapshotIn(survivor) }
   }
 
-  /** The server must refuse the directory if it has changed, and a retry must work. */
+  /** The server must reject the directory if it has changed, and a retry must work. */
   async function expectRetryWorks(directory: string, file: string | null) {
     const isMarked = readdirSync(directory).some((name) => name.startsWith('restoring'))
     if (isMarked) {
       await expect(serve(directory)).rejects.toThrow('holds an unfinished restore')
       // The other kind of restore would lose data, or take part of it for the whole.
       const other = file ? null : snapshotIn(writeSurvivor())
-      expect(() => restore(SEED, directory, other)).toThrow(StartError)
+      expect(() => restore(SEED_SERVER, directory, other)).toThrow(StartError)
     } else if (file) expect(readdirSync(directory)).toEqual([])
     else expect(readDirectory(directory)).toMatchObject({ index: 2, log: [{ term: 1 }] })
-    expect(restore(SEED, directory, file)).toMatchObject({ lastIndex })
+    expect(restore(SEED_SERVER, directory, file)).toMatchObject({ lastIndex })
     expect(readDirectory(directory)).toMatchObject({ pairs, log: [] })
     return isMarked
   }
 
   test('keeps the keys and their versions, and nothing of the old cluster', () => {
     const { directory, file } = prepare()
-    const result = restore(SEED, directory, file, () => NOW)
+    const result = restore(SEED_SERVER, directory, file, () => NOW)
     expect(result.lastIndex).toBe(lastIndex)
     const configuration = { ...OLD, cluster: result.cluster, removed: [] }
     const index = NOW * 100
@@ -159,18 +159,18 @@ describe.each([
 
   test('can be retried after a kill at any point', { tags: 'slow' }, async () => {
     const { directory, file } = prepare()
-    const remains: string[] = []
-    const keepRemains = () => {
-      remains.push(newPath())
-      cpSync(directory, remains.at(-1) as string, { recursive: true })
+    const crashStates: string[] = []
+    const saveCrashState = () => {
+      crashStates.push(newPath())
+      cpSync(directory, crashStates.at(-1) as string, { recursive: true })
     }
-    watchingFs(keepRemains, () => restore(SEED, directory, file))
+    withFsHook(saveCrashState, () => restore(SEED_SERVER, directory, file))
     // The last two calls only fsync the directory of a finished restore.
-    for (const finished of remains.splice(-2))
+    for (const finished of crashStates.splice(-2))
       expect(readDirectory(finished)).toMatchObject({ pairs, log: [] })
-    let refused = 0
-    for (const each of remains) if (await expectRetryWorks(each, file)) refused += 1
-    expect(refused).toBeGreaterThan(20)
+    let rejected = 0
+    for (const each of crashStates) if (await expectRetryWorks(each, file)) rejected += 1
+    expect(rejected).toBeGreaterThan(20)
   })
 
   test('can be retried after a failure at any point', { tags: 'slow' }, async () => {
@@ -183,7 +183,7 @@ describe.each([
         if (++calls === failAt) throw new Error('EIO: i/o error')
       }
       try {
-        watchingFs(fail, () => restore(SEED, directory, file))
+        withFsHook(fail, () => restore(SEED_SERVER, directory, file))
       } catch (thrown) {
         error = thrown
       }
@@ -200,14 +200,16 @@ describe.each([
 
 test('a finished restore is not overwritten by another', () => {
   const [directory, file] = [newPath(), snapshotIn(writeSurvivor())]
-  restore(SEED, directory, file)
-  expect(() => restore(SEED, directory, file)).toThrow("already has a server's data")
+  restore(SEED_SERVER, directory, file)
+  expect(() => restore(SEED_SERVER, directory, file)).toThrow(
+    "already has a server's data",
+  )
 })
 
 describe('the first index of a restored cluster', () => {
   function restoreAt(file: string, nowMs: number) {
     const directory = newPath()
-    restore(SEED, directory, file, () => nowMs)
+    restore(SEED_SERVER, directory, file, () => nowMs)
     return { file: snapshotIn(directory), index: readDirectory(directory).index ?? 0 }
   }
 
@@ -233,7 +235,9 @@ describe('the first index of a restored cluster', () => {
   test('must leave room for 15-digit session IDs, or nothing is changed', () => {
     const directory = writeSurvivor()
     const farFuture = () => Date.UTC(2300, 0)
-    expect(() => restore(SEED, directory, null, farFuture)).toThrow("machine's clock")
+    expect(() => restore(SEED_SERVER, directory, null, farFuture)).toThrow(
+      "machine's clock",
+    )
     expect(readDirectory(directory)).toMatchObject({ index: 2 })
     expect(readdirSync(directory).join()).not.toContain('restoring')
   })

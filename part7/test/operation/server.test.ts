@@ -98,18 +98,20 @@ test('peer connections ignore an HTTP proxy', async () => {
 test('a restarted peer is reconnected', async () => {
   const { servers, addresses } = await startCluster(2)
   await eventually(() => expect(servers.some(isLeader)).toBe(true))
-  const gone = servers.findIndex((server) => !isLeader(server))
-  await servers[gone]?.stop()
+  const followerId = servers.findIndex((server) => !isLeader(server))
+  await servers[followerId]?.stop()
 
-  const again = newServer(gone, { members: createMembers(2) })
-  await again.listen(addresses[gone])
-  again.start()
+  const restarted = newServer(followerId, { members: createMembers(2) })
+  await restarted.listen(addresses[followerId])
+  restarted.start()
   await eventually(() => {
-    const terms = [again, servers[1 - gone] as Server].map(
+    const terms = [restarted, servers[1 - followerId] as Server].map(
       (s) => s.consensus.currentTerm,
     )
     expect(new Set(terms).size).toBe(1)
-    expect([again, servers[1 - gone] as Server].filter(isLeader)).toHaveLength(1)
+    expect([restarted, servers[1 - followerId] as Server].filter(isLeader)).toHaveLength(
+      1,
+    )
   })
 })
 
@@ -117,8 +119,8 @@ test('a restarted peer is reconnected', async () => {
 test('streams are opened eagerly, including to a restarted peer', async () => {
   const streams = vi.spyOn(Server.prototype as unknown as { serve: () => void }, 'serve')
   onTestFinished(() => streams.mockRestore())
-  const never = 2 * TIMEOUT_MS
-  const timing = { electionTimeout: [never, never] as const }
+  const neverMs = 2 * TIMEOUT_MS
+  const timing = { electionTimeout: [neverMs, neverMs] as const }
   addresses.push(await freeAddress(), await freeAddress())
   const start = async (id: number) => {
     const server = newServer(id, { members: createMembers(2), timing })
@@ -154,16 +156,16 @@ test('a term too large to increment is rejected with a clear message', async () 
   const { servers } = await startCluster(2, { logger }, ([hostile]) => {
     if (hostile) hostile.consensus.currentTerm = 2 ** 53
   })
-  const refusal = 'term is too large: 9007199254740992 (limit 4503599627370496)'
-  await eventually(() => expect(messages.join()).toContain(`from 0: ${refusal}`))
-  await eventually(() => expect(messages.join()).toContain(`to 0 failed: ${refusal}`))
+  const rejection = 'term is too large: 9007199254740992 (limit 4503599627370496)'
+  await eventually(() => expect(messages.join()).toContain(`from 0: ${rejection}`))
+  await eventually(() => expect(messages.join()).toContain(`to 0 failed: ${rejection}`))
   expect(servers[1]?.consensus.currentTerm).toBeLessThan(1_000)
 })
 
 test('a server from another cluster is rejected and told why', async () => {
-  const refusals: string[] = []
+  const rejections: string[] = []
   const options = {
-    onRefusal: (text: string) => refusals.push(text),
+    onRefusal: (text: string) => rejections.push(text),
     members: createMembers(2),
   }
   const ours = makeIdentity('ours')
@@ -175,16 +177,16 @@ test('a server from another cluster is rejected and told why', async () => {
   for (const server of servers) server.start()
   const reason = 'server 0 belongs to cluster ours, but server 1 to theirs'
   await eventually(() => {
-    expect(refusals).toContain(`rejects a message from 1: ${reason}`)
-    expect(refusals).toContain(`PreVote to 0 failed: ${reason}`)
+    expect(rejections).toContain(`rejects a message from 1: ${reason}`)
+    expect(rejections).toContain(`PreVote to 0 failed: ${reason}`)
   })
   expect(servers.filter(isLeader)).toEqual([])
 })
 
 test('a message addressed to a different server ID is rejected with the reason', async () => {
-  const refusals: string[] = []
+  const rejections: string[] = []
   const options = {
-    onRefusal: (text: string) => refusals.push(text),
+    onRefusal: (text: string) => rejections.push(text),
     members: createMembers(2),
   }
   // Both addresses point to the same server.
@@ -194,7 +196,7 @@ test('a message addressed to a different server ID is rejected with the reason',
   for (const server of servers) server.start()
   const reason = 'it is addressed to server 1, but this is server 0'
   await eventually(() => {
-    expect(refusals).toContain(`PreVote to 1 failed: ${reason}`)
+    expect(rejections).toContain(`PreVote to 1 failed: ${reason}`)
   })
   expect(servers.filter(isLeader)).toEqual([])
 })
@@ -241,14 +243,14 @@ async function startLaggingFollower(
   chunks: readonly string[],
   options: Partial<ServerOptions>,
 ) {
-  const brought: string[] = []
+  const receivedChunks: string[] = []
   const stateMachine = {
     snapshot: () => chunks.values(),
-    restore: () => ({ add: (piece: string) => brought.push(piece), end() {} }),
+    restore: () => ({ add: (chunk: string) => receivedChunks.push(chunk), end() {} }),
   }
-  const all = [0, 1, 2].map((id) => newServer(id, { ...options, stateMachine }))
-  for (const server of all) addresses.push(await server.listen())
-  const [latecomer, ...others] = all as [Server, ...Server[]]
+  const servers = [0, 1, 2].map((id) => newServer(id, { ...options, stateMachine }))
+  for (const server of servers) addresses.push(await server.listen())
+  const [latecomer, ...others] = servers as [Server, ...Server[]]
   for (const server of others) server.start()
   await eventually(() => expect(others.some(isLeader)).toBe(true))
   for (const { consensus } of others) {
@@ -257,16 +259,16 @@ async function startLaggingFollower(
     await eventually(() => expect(consensus.base.index).toBeGreaterThan(0))
   }
   latecomer.start()
-  return { latecomer, brought }
+  return { latecomer, brought: receivedChunks }
 }
 
 test('a snapshot arrives intact over the wire', async () => {
   const chunks = ['not ASCII: ☃ 😀\n', '\u0000\r\n', '\ufeffmark\n']
-  const { latecomer, brought } = await startLaggingFollower(chunks, {
+  const { latecomer, brought: receivedChunks } = await startLaggingFollower(chunks, {
     minSnapshotLength: 0,
   })
   await eventually(() => expect(latecomer.consensus.commitIndex).toBeGreaterThan(0))
-  expect(brought.join('')).toBe(chunks.join(''))
+  expect(receivedChunks.join('')).toBe(chunks.join(''))
 })
 
 test('a chunk with a bad checksum is rejected and resent', async () => {
@@ -282,32 +284,35 @@ test('a chunk with a bad checksum is rejected and resent', async () => {
   zlib.crc32 = () => next++
   syncBuiltinESMExports()
   const options = { logger, minSnapshotLength: 0 }
-  const { latecomer, brought } = await startLaggingFollower(['a piece\n'], options)
-  const refusal = 'its data does not match its checksum'
-  await eventually(() => expect(messages.join()).toContain(refusal))
-  expect(brought).toEqual([])
+  const { latecomer, brought: receivedChunks } = await startLaggingFollower(
+    ['a chunk\n'],
+    options,
+  )
+  const rejection = 'its data does not match its checksum'
+  await eventually(() => expect(messages.join()).toContain(rejection))
+  expect(receivedChunks).toEqual([])
   restore()
   await eventually(() => expect(latecomer.consensus.commitIndex).toBeGreaterThan(0))
-  expect(brought).toEqual(['a piece\n'])
+  expect(receivedChunks).toEqual(['a chunk\n'])
 })
 
 // Not as in part6: an isolated leader steps down (CheckQuorum).
 test('the carry hook can isolate a server in both directions', async () => {
-  let cutOff: number | null = null
+  let isolated: number | null = null
   const carry: Carry = ({ from, to }, arrive) => {
-    if (from !== cutOff && to !== cutOff) arrive()
+    if (from !== isolated && to !== isolated) arrive()
   }
   const { servers } = await startCluster(3, { carry })
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const old = servers.findIndex(isLeader)
   const { term } = servers[old]?.consensus.report() ?? {}
-  cutOff = old
+  isolated = old
   await eventually(() => expect(servers.findIndex(isLeader)).not.toBe(old))
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   // It never hears of the new leader, not even through replies to its own requests.
   expect(servers[old]?.consensus.report()).toMatchObject({ leaderId: null, term })
   const next = servers.findIndex(isLeader)
-  cutOff = null
+  isolated = null
   await eventually(() => {
     expect(servers[old]?.consensus.report()).toMatchObject({ leaderId: next })
   })
@@ -343,12 +348,12 @@ test('a command that takes two seconds to send does not trigger an election', {
   submit(command)
   await eventually(() => expect(loggedCommands(follower)).toContain(command))
   expect(roles).not.toContain('Candidate')
-  expect(link.there.bytes).toBeLessThan(1_300_000)
+  expect(link.forward.bytes).toBeLessThan(1_300_000)
 })
 
 test('a silent connection is dropped and replaced', { tags: 'slow' }, async () => {
   const { follower, link, submit } = await startFollowerBehindLink(60_000)
-  link.silence()
+  link.blackHole()
   submit('x')
   await eventually(() => expect(loggedCommands(follower)).toContain('x'))
 })
@@ -357,34 +362,34 @@ test('nothing is sent to a removed peer', async () => {
   const { servers } = await startCluster(3)
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const { consensus } = servers.find(isLeader) as Server
-  const [gone] = consensus.peers as [Peer]
+  const [removedPeer] = consensus.peers as [Peer]
   await eventually(() => {
-    consensus.changes.request({ remove: gone.id }, () => {})
-    expect(consensus.peers).not.toContain(gone)
+    consensus.changes.request({ remove: removedPeer.id }, () => {})
+    expect(consensus.peers).not.toContain(removedPeer)
   })
-  expect(() => gone.timeoutNow({ term: 0 }, () => {})).not.toThrow()
+  expect(() => removedPeer.timeoutNow({ term: 0 }, () => {})).not.toThrow()
 })
 
 test('all reads pending at a follower are answered', { tags: 'slow' }, async () => {
   // The first server campaigns early and stays leader, however busy the machine is.
-  const drawn = [0]
+  const randomValues = [0]
   const { servers } = await startCluster(3, {
     timing: { electionTimeout: [200, 60_000] },
-    random: () => drawn.pop() ?? 1,
+    random: () => randomValues.pop() ?? 1,
   })
-  const follows = ({ consensus }: Server) => {
+  const isSyncedFollower = ({ consensus }: Server) => {
     const { leaderId, isLeader, commitIndex } = consensus.report()
     return leaderId !== null && !isLeader && commitIndex > 0
   }
-  await eventually(() => expect(servers.some(follows)).toBe(true))
-  const follower = servers.find(follows) as Server
-  let answered = 0
+  await eventually(() => expect(servers.some(isSyncedFollower)).toBe(true))
+  const follower = servers.find(isSyncedFollower) as Server
+  let replies = 0
   for (let i = 0; i < 3_000; i += 1) {
     follower.consensus.readIndex(() => {
-      answered += 1
+      replies += 1
     })
   }
-  await eventually(() => expect(answered).toBe(3_000))
+  await eventually(() => expect(replies).toBe(3_000))
 })
 
 test('a stopped server releases its port', async () => {

@@ -40,7 +40,7 @@ let ca: CertificateAuthority
 let otherCa: CertificateAuthority
 let rsaCa: CertificateAuthority
 /** Each server's certificate files, by ID. */
-let own: TlsFiles[]
+let serverCerts: TlsFiles[]
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'raft-tls-'))
@@ -49,7 +49,7 @@ beforeAll(async () => {
   ca = await CertificateAuthority.create(folder, 'ca')
   otherCa = await CertificateAuthority.create(folder, 'other-ca')
   rsaCa = await CertificateAuthority.create(folder, 'rsa-ca', 'rsa')
-  own = await Promise.all([0, 1, 2].map((id) => ca.issue(`raft-server-${id}`)))
+  serverCerts = await Promise.all([0, 1, 2].map((id) => ca.issue(`raft-server-${id}`)))
   return () => rmSync(folder, { recursive: true })
 })
 
@@ -99,15 +99,15 @@ class Cluster {
   async grow(tls: TlsFiles): Promise<void> {
     const id = this.members.length
     const [raft, http] = await freePorts(2)
-    const own = { id, raft: `127.0.0.1:${raft}`, http: `127.0.0.1:${http}` }
-    await this.launch(id, tls, { members: [], own, join: [this.http(0)] })
+    const self = { id, raft: `127.0.0.1:${raft}`, http: `127.0.0.1:${http}` }
+    await this.launch(id, tls, { members: [], own: self, join: [this.http(0)] })
     await this.servers[id]?.join()
   }
 
   private async launch(
     id: number,
     tls: TlsFiles,
-    others: Pick<ServeOptions, 'members'> & Partial<ServeOptions>,
+    overrides: Pick<ServeOptions, 'members'> & Partial<ServeOptions>,
   ): Promise<void> {
     const log = new LogCapture()
     const server = await startServer({
@@ -122,7 +122,7 @@ class Cluster {
       allowOrigins: [],
       maxConnections: 100,
       lease: false,
-      ...others,
+      ...overrides,
     })
     this.servers.push(server)
     this.logs.push(log)
@@ -157,7 +157,7 @@ function createClient(cluster: Cluster, files: TlsFiles): KeyValueClient {
 test(
   'three servers with certificates elect a leader and accept a put over HTTPS',
   async () => {
-    const cluster = await Cluster.start(3, own)
+    const cluster = await Cluster.start(3, serverCerts)
     const tokenClient = createClient(cluster, { tlsCa: ca.file, tokenFile })
     expect(await tokenClient.put('x', 'a')).toMatchObject({ held: true })
     const certificateClient = createClient(cluster, await ca.issue('client'))
@@ -171,8 +171,8 @@ test(
 test(
   'a joining server authenticates with its certificate',
   async () => {
-    const cluster = await Cluster.start(1, own)
-    await cluster.grow(own[1] as TlsFiles)
+    const cluster = await Cluster.start(1, serverCerts)
+    await cluster.grow(serverCerts[1] as TlsFiles)
     expect(cluster.logs[1]?.text).toContain('joined the cluster; its members are 0, 1')
   },
   TIMEOUT_MS,
@@ -181,7 +181,7 @@ test(
 test(
   'a follower redirects to an https address',
   async () => {
-    const cluster = await Cluster.start(3, own)
+    const cluster = await Cluster.start(3, serverCerts)
     const client = createClient(cluster, { tlsCa: ca.file, tokenFile })
     await client.put('x', 'a')
     const transport = transportWith({ tlsCa: ca.file, tokenFile })
@@ -203,17 +203,17 @@ test(
 test(
   'a client with neither a trusted certificate nor a token gets 401',
   async () => {
-    const cluster = await Cluster.start(1, own)
-    const wrong = join(folder, 'wrong-token')
-    writeFileSync(wrong, 'not-a-token-of-the-servers')
-    const stranger = await otherCa.issue('stranger')
-    const known = createClient(cluster, { tlsCa: ca.file, tokenFile })
-    const { version } = await known.put('x', 'a')
+    const cluster = await Cluster.start(1, serverCerts)
+    const wrongTokenFile = join(folder, 'wrong-token')
+    writeFileSync(wrongTokenFile, 'not-a-token-of-the-servers')
+    const foreignCert = await otherCa.issue('stranger')
+    const validClient = createClient(cluster, { tlsCa: ca.file, tokenFile })
+    const { version } = await validClient.put('x', 'a')
     for (const files of [
       { tlsCa: ca.file },
-      { tlsCa: ca.file, tokenFile: wrong },
+      { tlsCa: ca.file, tokenFile: wrongTokenFile },
       // This client trusts the server, but its own certificate is from another CA.
-      { ...stranger, tlsCa: writeCaBundle(join(folder, 'trusted-by-client.pem')) },
+      { ...foreignCert, tlsCa: writeCaBundle(join(folder, 'trusted-by-client.pem')) },
     ]) {
       const transport = transportWith(files)
       for (const [method, path] of [
@@ -226,10 +226,10 @@ test(
         ['GET', '/log'],
         ['GET', '/none'],
       ] as const) {
-        const answer = await transport.request(cluster.http(0), { method, path })
-        expect([path, answer.statusCode]).toEqual([path, 401])
-        expect(answer.headers['www-authenticate']).toBe('Bearer')
-        expect(await answer.body.json()).toEqual({
+        const response = await transport.request(cluster.http(0), { method, path })
+        expect([path, response.statusCode]).toEqual([path, 401])
+        expect(response.headers['www-authenticate']).toBe('Bearer')
+        expect(await response.body.json()).toEqual({
           error: expect.stringMatching(/^authentication required; present a/),
         })
       }
@@ -238,7 +238,7 @@ test(
       expect(statusCode).toBe(200)
       await body.dump()
     }
-    expect(await known.get('x')).toEqual({ value: 'a', version })
+    expect(await validClient.get('x')).toEqual({ value: 'a', version })
   },
   TIMEOUT_MS,
 )
@@ -260,16 +260,16 @@ async function requestWithoutCertificate(address: string, session?: Buffer) {
   })
   await once(socket, 'secureConnect')
   socket.write(`GET /kv/x HTTP/1.1\r\nHost: ${host}\r\n\r\n`)
-  const [answer] = await once(socket, 'data')
+  const [response] = await once(socket, 'data')
   const isReused = socket.isSessionReused()
   socket.destroy()
-  return { answer: String(answer), session: latestSession, isReused }
+  return { answer: String(response), session: latestSession, isReused }
 }
 
 test(
   "resuming a TLS session that had no certificate doesn't authenticate",
   async () => {
-    const cluster = await Cluster.start(1, own)
+    const cluster = await Cluster.start(1, serverCerts)
     const first = await requestWithoutCertificate(cluster.http(0))
     expect(first).toMatchObject({
       isReused: false,
@@ -321,15 +321,15 @@ test(
   'a peer with a certificate from another CA is rejected with a reason',
   async () => {
     const log = new LogCapture()
-    const certified = await otherCa.issue('raft-server-1', 'stranger-1')
+    const foreignCert = await otherCa.issue('raft-server-1', 'stranger-1')
     // It trusts our CA, so only our side rejects the connection.
-    const stranger = {
-      ...certified,
+    const peerFiles = {
+      ...foreignCert,
       tlsCa: writeCaBundle(join(folder, 'trusted-by-one.pem')),
     }
     const [server] = await startPair(
-      createTls(0, own[0] as TlsFiles, log),
-      createTls(1, stranger),
+      createTls(0, serverCerts[0] as TlsFiles, log),
+      createTls(1, peerFiles),
     )
     await eventually(() => {
       // Both incoming and outgoing connections are rejected.
@@ -345,16 +345,18 @@ test(
   "a peer with another server's certificate is rejected with a reason",
   async () => {
     const log = new LogCapture()
-    const files = own[2] as TlsFiles
+    const files = serverCerts[2] as TlsFiles
     const [server] = await startPair(
-      createTls(0, own[0] as TlsFiles, log),
+      createTls(0, serverCerts[0] as TlsFiles, log),
       createTls(2, files),
     )
     const names = 'DNS:raft-server-2, IP Address:127.0.0.1'
-    const fault = `its certificate is not valid for raft-server-1; its names are ${names}`
+    const reason = `its certificate is not valid for raft-server-1; its names are ${names}`
     await eventually(() => {
-      expect(log.messages).toContain(`rejected a peer claiming to be server 1: ${fault}`)
-      expect(log.messages).toContain(`rejected server 1: ${fault}`)
+      expect(log.messages).toContain(
+        `rejected a peer claiming to be server 1: ${reason}`,
+      )
+      expect(log.messages).toContain(`rejected server 1: ${reason}`)
     })
     expect(server?.consensus.report()).toMatchObject({ term: 0, leaderId: null })
   },
@@ -364,13 +366,13 @@ test(
 test(
   'a peer that is no longer trusted is disconnected when certificates are reloaded',
   async () => {
-    const trusted = writeCaBundle(join(folder, 'trusted-for-now.pem'))
+    const caBundle = writeCaBundle(join(folder, 'trusted-for-now.pem'))
     const first = await otherCa.issue('raft-server-0', 'for-now')
     const second = {
-      ...own[1],
+      ...serverCerts[1],
       tlsCa: writeCaBundle(join(folder, 'trusted-for-long.pem')),
     }
-    const cluster = await Cluster.start(2, [{ ...first, tlsCa: trusted }, second])
+    const cluster = await Cluster.start(2, [{ ...first, tlsCa: caBundle }, second])
     const admin = new Admin({
       servers: cluster.members.map(({ http }) => http),
       transport: transportWith({ tlsCa: second.tlsCa, tokenFile }),
@@ -381,7 +383,7 @@ test(
     const [log] = cluster.logs as [LogCapture]
     expect(log.text).not.toContain('rejected')
 
-    writeFileSync(trusted, otherCa.text)
+    writeFileSync(caBundle, otherCa.text)
     cluster.servers[0]?.renewSecrets()
     await eventually(() => {
       expect(log.text).toMatch(/^rejected 127.0.0.1: no trusted certificate/m)
@@ -395,7 +397,7 @@ test(
   'a peer without TLS is rejected with a reason',
   async () => {
     const log = new LogCapture()
-    const [server] = await startPair(createTls(0, own[0] as TlsFiles, log), null)
+    const [server] = await startPair(createTls(0, serverCerts[0] as TlsFiles, log), null)
     await eventually(() => {
       expect(log.text).toMatch(/^rejected a connection: the TLS handshake failed/m)
     })
@@ -407,7 +409,7 @@ test(
 test(
   'a connection that never starts its handshake is closed, on both ports',
   async () => {
-    const cluster = await Cluster.start(1, own)
+    const cluster = await Cluster.start(1, serverCerts)
     const { raft, http } = cluster.members[0] as Member
     const closed = [raft, http].map(async (address) => {
       const [host = '', port] = address.split(':')
@@ -422,7 +424,7 @@ test(
 test(
   "shutdown doesn't wait for a connection that never starts its handshake",
   async () => {
-    const cluster = await Cluster.start(1, own)
+    const cluster = await Cluster.start(1, serverCerts)
     const [host = '', port] = cluster.http(0).split(':')
     const socket = connectSocket(Number(port), host).on('error', () => {})
     await once(socket, 'connect')
@@ -439,25 +441,25 @@ test(
   async () => {
     const old = await CertificateAuthority.create(folder, 'old-ca')
     const next = await CertificateAuthority.create(folder, 'next-ca')
-    const trusted = join(folder, 'trusted.pem')
-    const certifyAll = (authority: CertificateAuthority) =>
+    const caBundle = join(folder, 'trusted.pem')
+    const issueAll = (authority: CertificateAuthority) =>
       Promise.all(
         [0, 1, 2].map(async (id) => {
           const files = await authority.issue(`raft-server-${id}`, `changing-${id}`)
-          return { ...files, tlsCa: trusted }
+          return { ...files, tlsCa: caBundle }
         }),
       )
-    writeFileSync(trusted, old.text)
-    const cluster = await Cluster.start(3, await certifyAll(old))
+    writeFileSync(caBundle, old.text)
+    const cluster = await Cluster.start(3, await issueAll(old))
     const put = async (value: string) => {
-      const client = createClient(cluster, { tlsCa: trusted, tokenFile })
+      const client = createClient(cluster, { tlsCa: caBundle, tokenFile })
       expect(await client.put('x', value)).toMatchObject({ held: true })
     }
     await put('with the old')
     for (const change of [
-      async () => writeFileSync(trusted, old.text + next.text),
-      () => certifyAll(next),
-      async () => writeFileSync(trusted, next.text),
+      async () => writeFileSync(caBundle, old.text + next.text),
+      () => issueAll(next),
+      async () => writeFileSync(caBundle, next.text),
     ]) {
       await change()
       for (const server of cluster.servers) {
@@ -481,7 +483,7 @@ test("repeated rejections don't flood the log", () => {
     vi.useRealTimers()
   })
   const log = new LogCapture()
-  const tls = createTls(0, own[0] as TlsFiles, log)
+  const tls = createTls(0, serverCerts[0] as TlsFiles, log)
   for (let i = 0; i < 10; i += 1) tls.turnAway('10.0.0.9', 'it has no certificate')
   expect(log.messages).toEqual(['rejected 10.0.0.9: it has no certificate'])
   for (let i = 0; i < 1_000; i += 1) tls.turnAway(`host ${i}`, 'it has no certificate')
@@ -510,19 +512,25 @@ test(
     writeFileSync(tokens, `${TOKEN}\n`)
     const files = await rsaCa.issue('raft-server-0', 'hup')
     const program = new CliProcess([
-      ...['serve', '--id', '0', '--cluster', `0=127.0.0.1:${raft}/${http}`],
-      ...['--data', join(folder, 'hup'), ...toCliFlags({ ...files, tokenFile: tokens })],
+      'serve',
+      '--id',
+      '0',
+      '--cluster',
+      `0=127.0.0.1:${raft}/${http}`,
+      '--data',
+      join(folder, 'hup'),
+      ...toCliFlags({ ...files, tokenFile: tokens }),
     ])
     onTestFinished(() => void program.kill())
-    const text = () => readFileSync(files.tlsCert, 'utf8').trim()
-    const first = text()
+    const readCert = () => readFileSync(files.tlsCert, 'utf8').trim()
+    const first = readCert()
     await eventually(async () =>
       expect((await fetchCertificate(address)).trim()).toBe(first),
     )
 
     writeFileSync(tokens, 'another-token-0123456789\n')
     await rsaCa.issue('raft-server-0', 'hup')
-    const second = text()
+    const second = readCert()
     process.kill(program.pid, 'SIGHUP')
     await eventually(async () =>
       expect((await fetchCertificate(address)).trim()).toBe(second),
@@ -538,10 +546,10 @@ test(
 
     writeFileSync(files.tlsKey, 'no key')
     process.kill(program.pid, 'SIGHUP')
-    const fault = `${files.tlsKey} contains no unencrypted PEM private key`
+    const reason = `${files.tlsKey} contains no unencrypted PEM private key`
     await eventually(() => {
       expect(program.stderr).toContain(
-        `keeping the current certificates and tokens: ${fault}`,
+        `keeping the current certificates and tokens: ${reason}`,
       )
     })
     await rsaCa.issue('raft-server-0', 'hup', undefined, WEAK_KEY_BITS)
@@ -567,19 +575,19 @@ function toCliFlags({ tlsCert, tlsKey, tlsCa, tokenFile }: TlsFiles): string[] {
 }
 
 test('an invalid TLS file is named in the error', async () => {
-  const [good] = own as [TlsFiles]
+  const [good] = serverCerts as [TlsFiles]
   const yesterday = new Date(Date.now() - 86_400_000)
   const nextWeek = new Date(Date.now() + 604_800_000)
   const garbage = join(folder, 'garbage')
-  const none = join(folder, 'none')
+  const missing = join(folder, 'none')
   writeFileSync(garbage, '-----BEGIN CERTIFICATE-----\n?\n-----END CERTIFICATE-----\n')
   const expired = await ca.issue('raft-server-0', 'late', yesterday)
   const notYetValid = await ca.issue('raft-server-0', 'early', nextWeek)
   const foreign = await otherCa.issue('raft-server-0', 'foreign')
   const weak = await rsaCa.issue('raft-server-0', 'weak', undefined, WEAK_KEY_BITS)
   for (const [files, message] of [
-    [{ ...good, tlsCert: none }, `${none} cannot be read: ENOENT`],
-    [{ ...good, tlsCa: none }, `${none} cannot be read: ENOENT`],
+    [{ ...good, tlsCert: missing }, `${missing} cannot be read: ENOENT`],
+    [{ ...good, tlsCa: missing }, `${missing} cannot be read: ENOENT`],
     [{ ...good, tlsCert: garbage }, `${garbage} contains no PEM certificate`],
     [{ ...good, tlsCa: good.tlsKey }, `${good.tlsKey} contains no PEM certificate`],
     [
@@ -587,8 +595,8 @@ test('an invalid TLS file is named in the error', async () => {
       `${good.tlsCert} contains no unencrypted PEM private key`,
     ],
     [
-      { ...good, tlsKey: own[1]?.tlsKey },
-      `the key in ${own[1]?.tlsKey} does not match ${good.tlsCert}`,
+      { ...good, tlsKey: serverCerts[1]?.tlsKey },
+      `the key in ${serverCerts[1]?.tlsKey} does not match ${good.tlsCert}`,
     ],
     [expired, `${expired.tlsCert} has expired: it was valid until`],
     [notYetValid, `${notYetValid.tlsCert} is not valid until`],
@@ -598,8 +606,8 @@ test('an invalid TLS file is named in the error', async () => {
     ],
     [weak, `${weak.tlsCert} with ${weak.tlsKey} cannot be used: `],
     [
-      own[1],
-      `${own[1]?.tlsCert} is not valid for raft-server-0: its names are DNS:raft`,
+      serverCerts[1],
+      `${serverCerts[1]?.tlsCert} is not valid for raft-server-0: its names are DNS:raft`,
     ],
     [{ ...good, tlsCa: undefined }, '--token-file require --tls-ca'],
     [{ ...good, tlsKey: undefined }, '--tls-cert and --tls-key must be given together'],
@@ -616,13 +624,13 @@ test(
     const data = join(folder, 'not-made')
     const serve = (...args: readonly string[]) =>
       run('serve', '--id', '0', '--data', data, ...args)
-    const { tlsCert = '', tlsKey = '' } = own[1] ?? {}
-    const other = { ...own[0], tlsKey }
+    const { tlsCert = '', tlsKey = '' } = serverCerts[1] ?? {}
+    const other = { ...serverCerts[0], tlsKey }
     expect(await serve(...toCliFlags(other))).toMatchObject({
       code: 2,
-      errors: `error: the key in ${tlsKey} does not match ${own[0]?.tlsCert}\n`,
+      errors: `error: the key in ${tlsKey} does not match ${serverCerts[0]?.tlsCert}\n`,
     })
-    expect(await serve(...toCliFlags(own[1] as TlsFiles))).toMatchObject({
+    expect(await serve(...toCliFlags(serverCerts[1] as TlsFiles))).toMatchObject({
       code: 2,
       errors: expect.stringMatching(
         `^error: ${tlsCert} is not valid for raft-server-0.*\n$`,
@@ -636,30 +644,30 @@ test(
 test(
   'the CLI speaks TLS, and explains authentication failures',
   async () => {
-    const cluster = await Cluster.start(1, own)
+    const cluster = await Cluster.start(1, serverCerts)
     const http = cluster.http(0)
-    const ask = (command: readonly string[], files: TlsFiles, timeoutS = 20) => {
-      const at = ['--server', `https://${http}`, '--timeout', `${timeoutS}`]
-      return run(...command, ...at, ...toCliFlags(files))
+    const runCli = (command: readonly string[], files: TlsFiles, timeoutS = 20) => {
+      const serverArgs = ['--server', `https://${http}`, '--timeout', `${timeoutS}`]
+      return run(...command, ...serverArgs, ...toCliFlags(files))
     }
-    const known = { tlsCa: ca.file, tokenFile }
-    expect(await ask(['put', 'x', 'a'], known)).toMatchObject({ code: 0 })
+    const validFiles = { tlsCa: ca.file, tokenFile }
+    expect(await runCli(['put', 'x', 'a'], validFiles)).toMatchObject({ code: 0 })
     const client = await ca.issue('client')
-    expect(await ask(['get', 'x'], client)).toMatchObject({ code: 0, output: 'a\n' })
-    expect(await ask(['members'], known)).toMatchObject({ code: 0 })
-    const refused = 'not done: authentication required; present a certificate'
+    expect(await runCli(['get', 'x'], client)).toMatchObject({ code: 0, output: 'a\n' })
+    expect(await runCli(['members'], validFiles)).toMatchObject({ code: 0 })
+    const rejection = 'not done: authentication required; present a certificate'
     for (const command of [['put', 'x', 'b'], ['members']]) {
-      expect(await ask(command, { tlsCa: ca.file })).toMatchObject({
+      expect(await runCli(command, { tlsCa: ca.file })).toMatchObject({
         code: 1,
-        errors: expect.stringContaining(refused),
+        errors: expect.stringContaining(rejection),
       })
     }
-    const untrusting = { ...known, tlsCa: otherCa.file }
-    expect(await ask(['get', 'x'], untrusting, 1)).toMatchObject({
+    const untrusting = { ...validFiles, tlsCa: otherCa.file }
+    expect(await runCli(['get', 'x'], untrusting, 1)).toMatchObject({
       code: 1,
       errors: expect.stringContaining(`not done: ${http} cannot be trusted (`),
     })
-    expect(await ask(['get', 'x'], { tokenFile })).toMatchObject({
+    expect(await runCli(['get', 'x'], { tokenFile })).toMatchObject({
       code: 2,
       errors: 'error: --tls-cert, --tls-key and --token-file require --tls-ca\n',
     })
@@ -670,7 +678,7 @@ test(
 test(
   "followers proxy a page's request over mutual TLS, once it is authenticated",
   async () => {
-    const cluster = await Cluster.start(3, own)
+    const cluster = await Cluster.start(3, serverCerts)
     const put = (id: number, files: TlsFiles) =>
       new Promise((resolve, reject) => {
         const { ca, cert, key } = readSecrets(files) ?? {}

@@ -36,7 +36,7 @@ test.each([
   ],
 ])(
   'recovers from a crash between installing a snapshot and starting its segment, if the old log %s',
-  (name, entries, kept) => {
+  (name, entries, keptEntries) => {
     const file = join(folder, `${name}.log`)
     const first = new FileStorage(file)
     first.load()
@@ -50,13 +50,18 @@ test.each([
     first.close()
 
     const second = new FileStorage(file)
-    expect(second.load()).toMatchObject({ base: last, log: kept })
-    second.saveEntries(last.index + kept.length + 1, [LATER])
+    expect(second.load()).toMatchObject({ base: last, log: keptEntries })
+    second.saveEntries(last.index + keptEntries.length + 1, [LATER])
     second.sync()
     second.close()
 
     const third = new FileStorage(file)
-    const state = { currentTerm: 2, votedFor: 1, base: last, log: [...kept, LATER] }
+    const state = {
+      currentTerm: 2,
+      votedFor: 1,
+      base: last,
+      log: [...keptEntries, LATER],
+    }
     expect(third.load()).toMatchObject(state)
     third.close()
   },
@@ -72,21 +77,21 @@ const LOGS = [
 test.each(LOGS)(
   'installing a snapshot survives a power failure at every step, if the log %s',
   { tags: 'slow' },
-  (_, more, snapshot) => {
+  (_, extraEntries, snapshot) => {
     const steps: DirectoryStep[] = [
       { kind: 'vote', votedFor: 0 },
       { kind: 'entries', count: 8, back: 0 },
       { kind: 'take', behind: 3, meanwhile: 3 },
       { kind: 'vote', votedFor: null },
-      { kind: 'entries', count: more, back: 0 },
+      { kind: 'entries', count: extraEntries, back: 0 },
       { kind: 'install', ...snapshot },
       { kind: 'entries', count: 2, back: 0 },
       { kind: 'vote', votedFor: 1 },
     ]
     const openFolder = part.storage?.openFolder as OpenDirectory
     for (let count = 0; count <= steps.length; count += 1) {
-      const story = { steps: steps.slice(0, count), failsAfter: 0 }
-      while (!runDirectoryScenario(openFolder, story)) story.failsAfter += 1
+      const scenario = { steps: steps.slice(0, count), failsAfter: 0 }
+      while (!runDirectoryScenario(openFolder, scenario)) scenario.failsAfter += 1
     }
   },
 )
@@ -95,10 +100,11 @@ test.each(LOGS)(
 test('a large obsolete segment is deleted in steps, resuming after a restart', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const lives = mkdtempSync(join(folder, 'long-'))
-  const file = join(lives, 'raft.log')
-  const unneeded = () => readdirSync(lives).filter((name) => name.endsWith('.unneeded'))
-  const sizeLeft = () => statSync(join(lives, unneeded()[0] as string)).size
+  const directory = mkdtempSync(join(folder, 'long-'))
+  const file = join(directory, 'raft.log')
+  const obsoleteFiles = () =>
+    readdirSync(directory).filter((name) => name.endsWith('.unneeded'))
+  const sizeLeft = () => statSync(join(directory, obsoleteFiles()[0] as string)).size
 
   const first = new FileStorage(file)
   first.load()
@@ -117,7 +123,7 @@ test('a large obsolete segment is deleted in steps, resuming after a restart', (
   const second = new FileStorage(file)
   expect(second.load()).toMatchObject({ base: last, log: [] })
   vi.runAllTimers()
-  expect(unneeded()).toEqual([])
+  expect(obsoleteFiles()).toEqual([])
   second.close()
 })
 
@@ -125,12 +131,13 @@ test('a large obsolete segment is deleted in steps, resuming after a restart', (
 test('a reader can finish a snapshot that a newer one has replaced', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
-  const lives = mkdtempSync(join(folder, 'read-'))
-  const snapshots = () => readdirSync(lives).filter((name) => name.includes('snapshot'))
-  const storage = new FileStorage(join(lives, 'raft.log'))
+  const directory = mkdtempSync(join(folder, 'read-'))
+  const snapshots = () =>
+    readdirSync(directory).filter((name) => name.includes('snapshot'))
+  const storage = new FileStorage(join(directory, 'raft.log'))
   storage.load()
   storage.saveEntries(1, makeEntries(0, 2))
-  const take = (index: number) => {
+  const takeSnapshot = (index: number) => {
     const snapshot = storage.beginSnapshot({
       index,
       term: 0,
@@ -139,9 +146,9 @@ test('a reader can finish a snapshot that a newer one has replaced', () => {
     for (let i = 0; i < 10; i += 1) snapshot.write(`${'x'.repeat(999_999)}\n`)
     snapshot.end()
   }
-  take(1)
+  takeSnapshot(1)
   const readers = [storage.openSnapshot(), storage.openSnapshot()]
-  take(2)
+  takeSnapshot(2)
   vi.runAllTimers()
   for (const reader of readers) {
     expect(reader?.read(9_000_000).data).toHaveLength(1_000_000)

@@ -24,7 +24,7 @@ import type { Condition, Operation } from '../../src/kv.ts'
 import type { Answer } from '../../src/service.ts'
 import type { Result } from '../../src/sessions.ts'
 import type { KeyValueRequest } from '../lab.ts'
-import { answeredIn, askedIn } from './recorder.ts'
+import { toRequestFields, toResponseFields } from './recorder.ts'
 
 /** A request with no response for this long is considered lost. */
 export const REQUEST_TIMEOUT_MS = 1_000
@@ -43,12 +43,12 @@ class SimulatedTransport implements Transport {
 
   send(
     server: string,
-    asked: AskedOfServer,
+    operation: AskedOfServer,
     { signal, consistency }: SendOptions,
   ): Promise<Reply> {
     const { clock, lifeOf } = this.context
     const id = Number(server)
-    const life = lifeOf(id)
+    const incarnation = lifeOf(id)
     return new Promise((resolve) => {
       const end = (reply: Reply) => {
         clock.clearTimeout(timer)
@@ -58,12 +58,15 @@ class SimulatedTransport implements Transport {
       const giveUp = () => end({ outcome: 'unknown', reason: 'there was no answer' })
       const timer = this.hasTimeout ? clock.setTimeout(giveUp, REQUEST_TIMEOUT_MS) : null
       signal.addEventListener('abort', giveUp)
-      const request: KeyValueRequest = { asked, consistency }
-      this.context.send(id, METHODS[asked.op], { ...request }, (answer) => {
-        const reply = toReply(answer as ServerResponse)
+      const request: KeyValueRequest = { asked: operation, consistency }
+      this.context.send(id, METHODS[operation.op], { ...request }, (response) => {
+        const reply = toReply(response as ServerResponse)
         if (reply.outcome === 'done') {
           // We know which incarnation replied only if there was no restart meanwhile.
-          const source = lifeOf(id) === life ? { server: id, life } : { server: id }
+          const source =
+            lifeOf(id) === incarnation
+              ? { server: id, life: incarnation }
+              : { server: id }
           this.sources.set(reply.result, source)
         }
         end(reply)
@@ -96,12 +99,12 @@ const METHODS = {
   keep: 'Keep',
 } as const
 
-function toReply(answer: ServerResponse): Reply {
-  if (answer.outcome === 'refused') {
-    return { ...answer, outcome: 'not done', leader: null, isFinal: true }
+function toReply(response: ServerResponse): Reply {
+  if (response.outcome === 'refused') {
+    return { ...response, outcome: 'not done', leader: null, isFinal: true }
   }
-  if (answer.outcome !== 'not done') return answer
-  const { leaderId, ...rest } = answer
+  if (response.outcome !== 'not done') return response
+  const { leaderId, ...rest } = response
   return { ...rest, leader: leaderId === null ? null : `${leaderId}` }
 }
 
@@ -116,13 +119,13 @@ export class RecordedClient extends KeyValueClient {
 
   constructor(context: ClientEnvironment, options: Partial<ClientOptions> = {}) {
     const transport = new SimulatedTransport(context)
-    const chosen = options.transport ?? transport
+    const baseTransport = options.transport ?? transport
     super({
       servers: context.servers.map(String),
       clock: context.clock,
       random: context.random,
       ...options,
-      transport: { send: (...args) => this.count(chosen.send(...args)) },
+      transport: { send: (...args) => this.count(baseTransport.send(...args)) },
     })
     this.context = context
     this.transport = transport
@@ -140,20 +143,20 @@ export class RecordedClient extends KeyValueClient {
   ): Promise<Result> {
     const { history, now } = this.context
     const stale = options.consistency === 'stale' && { stale: true as const }
-    const asked = { ...askedIn(operation), ...stale }
-    const end = history.invoke(this.id, now(), asked)
-    this.trace('invoke', asked)
+    const request = { ...toRequestFields(operation), ...stale }
+    const end = history.invoke(this.id, now(), request)
+    this.trace('invoke', request)
     try {
       const result = await this.context.until(super.execute(operation, options))
       const source = stale && this.transport.sourceOf(result)
-      const answered = { ...answeredIn(result), ...stale, ...source }
-      end('ok', now(), answered)
-      this.trace('return', { ...asked, outcome: 'done', answer: answered })
+      const response = { ...toResponseFields(result), ...stale, ...source }
+      end('ok', now(), response)
+      this.trace('return', { ...request, outcome: 'done', answer: response })
       return result
     } catch (error) {
       const isNotDone = error instanceof NotDone
       end(isNotDone ? 'fail' : 'info', now(), { ...stale })
-      this.trace('return', { ...asked, outcome: isNotDone ? 'not done' : 'unknown' })
+      this.trace('return', { ...request, outcome: isNotDone ? 'not done' : 'unknown' })
       throw error
     }
   }
@@ -248,12 +251,12 @@ export function randomRead(random: Random, key: string, servers: number): ReadBu
   const prefixes = ['', key.slice(0, 1), key]
   const prefix = prefixes[Math.floor(random() * prefixes.length)] ?? ''
   const isList = random() < 0.3
-  const isAnywhere = isList && random() < 0.5
-  const generated = CONSISTENCIES[Math.floor(random() * CONSISTENCIES.length)]
+  const isAnyServer = isList && random() < 0.5
+  const level = CONSISTENCIES[Math.floor(random() * CONSISTENCIES.length)]
   return {
     operation: isList ? { op: 'list', prefix } : { op: 'get', key },
-    at: isAnywhere ? null : Math.floor(random() * servers),
-    consistency: (!isAnywhere && generated) || 'linearizable',
+    at: isAnyServer ? null : Math.floor(random() * servers),
+    consistency: (!isAnyServer && level) || 'linearizable',
     times: 1 + Math.floor(random() * random() * MAX_BURST_LENGTH),
   }
 }
@@ -279,7 +282,7 @@ export function createWorkloadClient(
   }
   const regularClient = clientStartingAt(0)
   const seenVersions = new Map<string, number>()
-  const ask = async ({
+  const execute = async ({
     consistency = 'linearizable',
     startsAt,
     ...operation
@@ -293,7 +296,7 @@ export function createWorkloadClient(
     }
   }
   const read = async ({ operation, at, consistency, times }: ReadBurst) => {
-    if (at === null) return ask(operation)
+    if (at === null) return execute(operation)
     // The reader starts with only this server, and learns of others by redirect.
     const [server = ''] = rotated(servers, at)
     const options = { servers: [server], timeoutMs: REQUEST_TIMEOUT_MS }
@@ -303,7 +306,7 @@ export function createWorkloadClient(
   return async (generated) => {
     try {
       if ('times' in generated) await read(generated as ReadBurst)
-      else await ask(generated as WorkloadOperation)
+      else await execute(generated as WorkloadOperation)
     } catch (error) {
       if (!(error instanceof NotDone || error instanceof UnknownOutcome)) throw error
     }

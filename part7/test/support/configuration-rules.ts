@@ -1,6 +1,8 @@
 /** Invariants and coverage goals for membership changes. */
+
 import type { Entry, Invariant, ServerView } from 'tools/simulator'
 import { coverageGoal } from 'tools/simulator/coverage'
+import { DEFINITIONS } from 'tools/testlog/invariants'
 import type { Configuration } from '../../src/messages.ts'
 import type { LogEntry } from '../../src/raft.ts'
 
@@ -19,8 +21,8 @@ const supportsMembership = (part: { readonly members?: unknown }) =>
   part.members !== undefined
 const goalReached = (name: string) => coverageGoal(name, supportsMembership)
 
-const added = goalReached('a server becomes a member')
-const removed = goalReached('a member is removed')
+const markAdded = goalReached('a server becomes a member')
+const markRemoved = goalReached('a member is removed')
 const configurationRolledBack = goalReached(
   'a configuration is undone, since it is overwritten',
 )
@@ -37,9 +39,9 @@ export const markLeadershipTransfer = goalReached(
 )
 
 /** Consecutive configurations differ by at most one server, or by an address. */
-const majoritiesMeet: Invariant = {
+const majoritiesOverlap: Invariant = {
   name: 'Majorities Meet',
-  text: 'any majority of a configuration overlaps any majority of the next one',
+  text: DEFINITIONS['Majorities Meet'],
   section: '6; thesis 4.1',
   ofLogs: true,
   watch: () => ({
@@ -50,8 +52,8 @@ const majoritiesMeet: Invariant = {
       if (!last) return
       const joining = next.members.filter((each) => !hasMember(last, each.id))
       const leaving = last.members.filter((each) => !hasMember(next, each.id))
-      if (joining.length > 0) added()
-      if (leaving.length > 0) removed()
+      if (joining.length > 0) markAdded()
+      if (leaving.length > 0) markRemoved()
       if (joining.length + leaving.length > 1) {
         return (
           `entry ${index} on server ${id} changes the members from ${formatMembers(last)} ` +
@@ -73,7 +75,7 @@ const majoritiesMeet: Invariant = {
 
 const oneChangeAtATime: Invariant = {
   name: 'One Change at a Time',
-  text: 'a leader’s log has at most one uncommitted configuration',
+  text: DEFINITIONS['One Change at a Time'],
   section: '6; thesis 4.1',
   ofLogs: true,
   watch: () => ({
@@ -88,7 +90,7 @@ const oneChangeAtATime: Invariant = {
 /** Until then, an earlier leader's change may be in logs that it doesn't know about. */
 const ownTermFirst: Invariant = {
   name: 'Own Term First',
-  text: 'a leader changes the membership only after committing an entry in its own term',
+  text: DEFINITIONS['Own Term First'],
   section: 'thesis 4.1, as corrected in 2015',
   ofLogs: true,
   watch: () => ({
@@ -97,26 +99,28 @@ const ownTermFirst: Invariant = {
       if (role !== 'Leader' || !configurationOf(entry)) return
       // The initial configuration is part of the term's first entry, so it's exempt.
       if (now.entryAt(index - 1)?.term !== term) return
-      const isKnown = commitIndex >= now.firstIndex
-      if (!isKnown || now.entryAt(commitIndex)?.term === term) return
+      const isInLog = commitIndex >= now.firstIndex
+      if (!isInLog || now.entryAt(commitIndex)?.term === term) return
       return `leader ${id} changed the members before committing anything in term ${term}`
     },
   }),
 }
 
 /** If the log has no configuration, the last one committed before its start applies. */
-const theLatestIsInForce: Invariant = {
+const latestConfigApplies: Invariant = {
   name: 'The Latest Is in Force',
-  text: 'a server uses the latest configuration in its log',
+  text: DEFINITIONS['The Latest Is in Force'],
   section: '6; thesis 4.1',
   ofLogs: true,
   watch() {
     const committed = new Map<number, Configuration>()
     const expectedConfiguration = (view: ServerView) => {
-      const own = latestBefore(view, view.lastIndex + 1)
-      if (own) return own
-      const known = [...committed.keys()].filter((index) => index < view.firstIndex)
-      return committed.get(Math.max(...known))
+      const fromLog = latestBefore(view, view.lastIndex + 1)
+      if (fromLog) return fromLog
+      const compactedIndexes = [...committed.keys()].filter(
+        (index) => index < view.firstIndex,
+      )
+      return committed.get(Math.max(...compactedIndexes))
     }
     const compare = ({ id, now }: { readonly id: number; readonly now: ServerView }) => {
       const { members } = now as MembersView
@@ -143,7 +147,7 @@ const theLatestIsInForce: Invariant = {
 /** Learners, removed servers and other non-members never count toward a quorum. */
 const onlyMembersCount: Invariant = {
   name: 'Only Members Count',
-  text: 'elections and commits require a majority of the current configuration',
+  text: DEFINITIONS['Only Members Count'],
   section: '6; thesis 4.1, 4.2.1',
   ofLogs: true,
   watch: (servers) => ({
@@ -184,16 +188,16 @@ const onlyMembersCount: Invariant = {
 /** A pre-vote only proposes a term, so nobody may adopt it (thesis §9.6). */
 const termsBeginWithCandidates: Invariant = {
   name: 'Terms Begin with Candidates',
-  text: 'a term exists only if some server has been a candidate in it',
+  text: DEFINITIONS['Terms Begin with Candidates'],
   section: 'thesis 9.6',
   ofLogs: false,
   watch() {
-    const begun = new Set([0])
+    const startedTerms = new Set([0])
     return {
       changed({ id, now: { term, votedFor }, before }) {
         // A restarting server may load a term from before the checks began.
-        if (votedFor === id || before.role === 'Dead') begun.add(term)
-        if (begun.has(term)) return
+        if (votedFor === id || before.role === 'Dead') startedTerms.add(term)
+        if (startedTerms.has(term)) return
         return `server ${id} is in term ${term}, but no server has been a candidate in it`
       },
     }
@@ -203,7 +207,7 @@ const termsBeginWithCandidates: Invariant = {
 /** Limits what a server may do after its removal or during a leadership transfer. */
 const leavingServersStepAside: Invariant = {
   name: 'Who Leaves Lets Go',
-  text: 'a removed server stops leading; a leader accepts no commands during a transfer',
+  text: DEFINITIONS['Who Leaves Lets Go'],
   section: 'thesis 3.10, 4.2.2',
   ofLogs: true,
   watch: () => ({
@@ -227,7 +231,7 @@ const leavingServersStepAside: Invariant = {
 /** Within a term, a leader steps down only for CheckQuorum or its own removal. */
 const leaderStability: Invariant = {
   name: 'Leader Stability',
-  text: 'CheckQuorum never deposes a leader that a quorum has recently answered',
+  text: DEFINITIONS['Leader Stability'],
   section: 'thesis 6.2',
   ofLogs: false,
   watch: () => ({
@@ -275,10 +279,10 @@ const membershipCoverage: Invariant = {
 }
 
 export const membershipInvariants: readonly Invariant[] = [
-  majoritiesMeet,
+  majoritiesOverlap,
   oneChangeAtATime,
   ownTermFirst,
-  theLatestIsInForce,
+  latestConfigApplies,
   onlyMembersCount,
   termsBeginWithCandidates,
   leavingServersStepAside,

@@ -32,7 +32,7 @@ export class Deployment {
   /** Servers read this when they start. */
   private readonly timing: { electionTimeout?: Timing['electionTimeout'] }
   private readonly timeouts = new Map<number, Timing['electionTimeout']>()
-  private active: { readonly endsAt: number; readonly end: () => unknown }[] = []
+  private activeFaults: { readonly endsAt: number; readonly end: () => unknown }[] = []
 
   static async create(size: number, options: HarnessOptions): Promise<Deployment> {
     const disks: MemoryStorage[] = []
@@ -41,8 +41,13 @@ export class Deployment {
       disks[id] ??= new MemoryStorage()
       return disks[id]
     }
-    const all = { ...options, network: 'simulated', timing, openStorage } as const
-    return new Deployment(await Harness.create(size, all), disks, timing)
+    const harnessOptions = {
+      ...options,
+      network: 'simulated',
+      timing,
+      openStorage,
+    } as const
+    return new Deployment(await Harness.create(size, harnessOptions), disks, timing)
   }
 
   private constructor(h: Harness, disks: MemoryStorage[], timing: Partial<Timing>) {
@@ -76,11 +81,15 @@ export class Deployment {
   }
 
   /** Lets time pass, with random faults, until the condition holds. */
-  async until(what: string, condition: () => boolean, pollMs = 10): Promise<void> {
+  async until(
+    description: string,
+    condition: () => boolean,
+    pollMs = 10,
+  ): Promise<void> {
     const { h } = this
     const deadline = h.nowMs() + STEP_TIMEOUT_MS
     while (!condition()) {
-      if (h.nowMs() > deadline) throw new Error(`timed out waiting until ${what}`)
+      if (h.nowMs() > deadline) throw new Error(`timed out waiting until ${description}`)
       await this.endFaults(h.nowMs())
       if (h.chance() < pollMs / FAULT_INTERVAL_MS) await this.injectRandomFault()
       await h.sleepMs(pollMs)
@@ -88,10 +97,10 @@ export class Deployment {
   }
 
   /** Waits for a fault, for some client operations, and for a random time after them. */
-  async operate(): Promise<void> {
+  async runWithFaults(): Promise<void> {
     const { faults, load, h } = this
-    const done = load.done + 5
-    await this.until('clients make progress', () => load.done >= done)
+    const target = load.done + 5
+    await this.until('clients make progress', () => load.done >= target)
     await this.until('a fault strikes', () => this.faults > faults)
     const endsAt = h.nowMs() + 100 * h.chance()
     await this.until('some time has passed', () => h.nowMs() >= endsAt)
@@ -157,9 +166,9 @@ export class Deployment {
     }
   }
 
-  async endFaults(by = Number.POSITIVE_INFINITY): Promise<void> {
-    const due = this.active.filter(({ endsAt }) => endsAt <= by)
-    this.active = this.active.filter((fault) => !due.includes(fault))
+  async endFaults(cutoffMs = Number.POSITIVE_INFINITY): Promise<void> {
+    const due = this.activeFaults.filter(({ endsAt }) => endsAt <= cutoffMs)
+    this.activeFaults = this.activeFaults.filter((fault) => !due.includes(fault))
     for (const { end } of due) await end()
   }
 
@@ -219,7 +228,7 @@ export class Deployment {
 
   private schedule(end: () => unknown, ms: number): void {
     this.faults += 1
-    this.active.push({ endsAt: this.h.nowMs() + ms, end })
+    this.activeFaults.push({ endsAt: this.h.nowMs() + ms, end })
   }
 }
 

@@ -22,7 +22,7 @@ export interface HttpFixtureOptions {
   /** The server is the leader, but rejects commands during a leadership transfer. */
   readonly isHandingOver?: boolean
   /** Uses the real single-server cluster for membership changes, instead of a fake. */
-  readonly isAlone?: boolean
+  readonly isSingleServer?: boolean
 }
 
 /** A fake cluster that lets the test decide the outcome of each membership change. */
@@ -41,12 +41,12 @@ class FakeCluster {
   }
 
   get changes() {
-    const ask = (what: unknown, onOutcome: OnOutcome, force = false) => {
+    const recordRequest = (what: unknown, onOutcome: OnOutcome, force = false) => {
       this.requests.push({ what, onOutcome })
       this.wasForced = force
     }
     const { learner } = this
-    return { learner, handover: null, request: ask, handOver: ask }
+    return { learner, handover: null, request: recordRequest, handOver: recordRequest }
   }
 
   report() {
@@ -85,7 +85,7 @@ export class HttpFixture {
     leaderId,
     limits,
     isHandingOver = false,
-    isAlone = false,
+    isSingleServer = false,
     tokens,
   }: HttpFixtureOptions = {}) {
     this.single = new SingleServer({
@@ -127,7 +127,7 @@ export class HttpFixture {
     this.cluster = new FakeCluster(leaderId)
     this.membership = new Membership({
       clock,
-      consensus: () => (isAlone ? this.single.consensus : this.cluster),
+      consensus: () => (isSingleServer ? this.single.consensus : this.cluster),
       objection: ({ raft }) => (raft.startsWith('8.8.8.8') ? 'not on loopback' : null),
     })
     this.app = createApp({
@@ -162,16 +162,16 @@ export class HttpFixture {
     path: string,
     init: RequestInit = {},
   ): Promise<Response> {
-    let answer: Response | null = null
-    const asked = this.send(method, path, init).then((response) => {
-      answer = response
+    let result: Response | null = null
+    const pending = this.send(method, path, init).then((response) => {
+      result = response
     })
-    for (let turns = 0; answer === null && turns < 2_000; turns += 1) {
+    for (let turns = 0; result === null && turns < 2_000; turns += 1) {
       await turn()
       this.single.clock.advance(5)
     }
-    await asked
-    return answer as unknown as Response
+    await pending
+    return result as unknown as Response
   }
 
   /** Sends a request without advancing the clock. `outgoing` signals a disconnect. */

@@ -59,15 +59,15 @@ export function oneServerOf(
   const preVotes: Sent<RequestVoteArgs, RequestVoteReply>[] = []
   const votes: Sent<RequestVoteArgs, RequestVoteReply>[] = []
   const appends: Sent<AppendEntriesArgs, AppendEntriesReply>[] = []
-  const pieces: Sent<InstallSnapshotArgs, InstallSnapshotReply>[] = []
-  const elections: Sent<TimeoutNowArgs, TimeoutNowReply>[] = []
+  const chunks: Sent<InstallSnapshotArgs, InstallSnapshotReply>[] = []
+  const timeoutNows: Sent<TimeoutNowArgs, TimeoutNowReply>[] = []
   const peerTo = ({ id: to }: Member): Peer => ({
     id: to,
     preVote: (args, reply) => preVotes.push({ to, args, reply }),
     requestVote: (args, reply) => votes.push({ to, args, reply }),
     appendEntries: (args, reply) => appends.push({ to, args, reply }),
-    installSnapshot: (args, reply) => pieces.push({ to, args, reply }),
-    timeoutNow: (args, reply) => elections.push({ to, args, reply }),
+    installSnapshot: (args, reply) => chunks.push({ to, args, reply }),
+    timeoutNow: (args, reply) => timeoutNows.push({ to, args, reply }),
     readIndex: () => {},
   })
   const server = new ConsensusModule({
@@ -85,20 +85,20 @@ export function oneServerOf(
   server.start()
 
   /** These peers reply to all their requests, granting votes and accepting entries. */
-  const answer = (...from: number[]) => {
-    elect(...from)
+  const replyFrom = (...from: number[]) => {
+    grantVotes(...from)
     for (const { args, reply } of takeRequestsTo(appends, from))
       reply({ term: args.term, success: true })
-    for (const { args, reply } of takeRequestsTo(pieces, from)) {
+    for (const { args, reply } of takeRequestsTo(chunks, from)) {
       const received = args.offset + args.data.length
       reply({ term: args.term, installed: args.done, received })
     }
-    const open = [...preVotes, ...votes, ...appends, ...pieces]
-    if (open.some(({ to }) => from.includes(to))) answer(...from)
+    const pending = [...preVotes, ...votes, ...appends, ...chunks]
+    if (pending.some(({ to }) => from.includes(to))) replyFrom(...from)
   }
 
   /** These peers grant their pending pre-votes and votes. */
-  const elect = (...from: number[]) => {
+  const grantVotes = (...from: number[]) => {
     for (const { args, reply } of takeRequestsTo(preVotes, from))
       reply({ term: args.term - 1, voteGranted: true })
     for (const { args, reply } of takeRequestsTo(votes, from))
@@ -106,33 +106,43 @@ export function oneServerOf(
   }
 
   /** Advances time one heartbeat at a time, with these peers replying. */
-  const pass = (ms: number, ...from: number[]) => {
+  const advance = (ms: number, ...from: number[]) => {
     for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += HEARTBEAT_MS) {
       clock.advance(HEARTBEAT_MS)
-      answer(...from)
+      replyFrom(...from)
     }
   }
 
   /** The peers that have unanswered requests. Clears those requests. */
   const sentTo = () => {
-    const open = [...preVotes, ...votes, ...appends, ...pieces]
-    for (const each of [preVotes, votes, appends, pieces]) each.length = 0
-    return [...new Set(open.map(({ to }) => to))].sort()
+    const pending = [...preVotes, ...votes, ...appends, ...chunks]
+    for (const each of [preVotes, votes, appends, chunks]) each.length = 0
+    return [...new Set(pending.map(({ to }) => to))].sort()
   }
 
   const membersNow = () => server.configurations.members.map(({ id }) => id)
 
-  const sent = { preVotes, votes, appends, pieces, elections }
-  return { server, clock, storage, ...sent, elect, answer, pass, sentTo, membersNow }
+  const sent = { preVotes, votes, appends, chunks, elections: timeoutNows }
+  return {
+    server,
+    clock,
+    storage,
+    ...sent,
+    elect: grantVotes,
+    answer: replyFrom,
+    pass: advance,
+    sentTo,
+    membersNow,
+  }
 }
 
 export function takeRequestsTo<T extends { readonly to: number }>(
   all: T[],
   from: readonly number[],
 ): T[] {
-  const taken = all.filter(({ to }) => from.includes(to))
+  const requests = all.filter(({ to }) => from.includes(to))
   all.splice(0, all.length, ...all.filter(({ to }) => !from.includes(to)))
-  return taken
+  return requests
 }
 
 /** A leader of term 1 whose first entry, with the configuration, is on every server. */
@@ -141,11 +151,11 @@ export function leaderOf(
   options: Partial<ConsensusModuleOptions> = {},
 ) {
   const cluster = oneServerOf(ids, options)
-  const { server, clock, answer, pass } = cluster
+  const { server, clock, answer: replyFrom, pass: advance } = cluster
   const others = ids.filter((id) => id !== 0)
   clock.advance(TIMEOUT_MS)
-  answer(...others)
-  pass(HEARTBEAT_MS, ...others)
+  replyFrom(...others)
+  advance(HEARTBEAT_MS, ...others)
   expect(server.report()).toMatchObject({ role: 'Leader', term: 1, commitIndex: 1 })
   return cluster
 }

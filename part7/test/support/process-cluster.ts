@@ -135,7 +135,7 @@ export class ProcessCluster {
   /** The expected members. */
   members: readonly Member[]
   /** The value of `--cluster`. */
-  readonly list: string
+  readonly memberList: string
   private readonly directory = mkdtempSync(join(tmpdir(), 'raft-part7-'))
   private readonly programs = new Map<number, CliProcess>()
   /** Servers that joined later, keyed by ID. */
@@ -169,7 +169,7 @@ export class ProcessCluster {
   private constructor(members: readonly Member[], args: readonly string[]) {
     this.members = members
     this.args = args
-    this.list = members.map(formatMember).join(',')
+    this.memberList = members.map(formatMember).join(',')
   }
 
   get ids(): readonly number[] {
@@ -184,7 +184,7 @@ export class ProcessCluster {
     return this.members.find((member) => member.id === id)?.http as string
   }
 
-  data(id: number): string {
+  dataDir(id: number): string {
     return join(this.directory, `server-${id}`)
   }
 
@@ -194,7 +194,7 @@ export class ProcessCluster {
 
   /** Starts or restarts a server from its data directory. */
   launch(id: number, fileLimitKiB?: number): CliProcess {
-    const args = [...this.own(id), '--data', this.data(id), ...this.args]
+    const args = [...this.serveArgs(id), '--data', this.dataDir(id), ...this.args]
     const program = new CliProcess(args, fileLimitKiB)
     this.programs.set(id, program)
     return program
@@ -216,9 +216,9 @@ export class ProcessCluster {
   }
 
   /** Initial members get `--cluster`, and later ones `--address` and `--join`. */
-  private own(id: number): string[] {
+  private serveArgs(id: number): string[] {
     const joined = this.joined.get(id)
-    if (!joined) return ['serve', '--id', `${id}`, '--cluster', this.list]
+    if (!joined) return ['serve', '--id', `${id}`, '--cluster', this.memberList]
     const address = formatMember(joined).replace(/^.*=/, '')
     const others = this.members.filter((member) => member.id !== id)
     const join = others.flatMap(({ http }) => ['--join', http])
@@ -227,8 +227,8 @@ export class ProcessCluster {
 
   /** Starts a second server at the same addresses, with its own data directory. */
   launchDuplicate(id: number): CliProcess {
-    const own = ['serve', '--id', `${id}`, '--cluster', this.list]
-    return new CliProcess([...own, '--data', `${this.data(id)}-twin`])
+    const serveArgs = ['serve', '--id', `${id}`, '--cluster', this.memberList]
+    return new CliProcess([...serveArgs, '--data', `${this.dataDir(id)}-twin`])
   }
 
   /** Null if the server isn't running. */

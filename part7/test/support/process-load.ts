@@ -89,12 +89,12 @@ export class Load {
         continue
       }
       this.done += 1
-      this.noteDone(realClock.now())
+      this.recordDone(realClock.now())
       if ('version' in result && result.version !== null) lastVersion = result.version
     }
   }
 
-  private noteDone(now: number): void {
+  private recordDone(now: number): void {
     this.longestGapMs = Math.max(this.longestGapMs, now - this.doneAt)
     this.doneAt = now
   }
@@ -103,8 +103,8 @@ export class Load {
   private randomOperation(random: Random, lastVersion: number): Operation {
     const name = KEYS[Math.floor(random() * KEYS.length)] as string
     const chance = random()
-    const past = Math.ceil(random() * this.period)
-    const key = `${name}${chance < 0.35 ? past : this.period}`
+    const pastPeriod = Math.ceil(random() * this.period)
+    const key = `${name}${chance < 0.35 ? pastPeriod : this.period}`
     this.valueCounter += 1
     const value = `${this.valueCounter}.`
     if (chance < 0.35) return { op: 'get', key }

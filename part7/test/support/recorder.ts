@@ -20,10 +20,10 @@ export class Recorder {
     client: KeyValueClient,
     operation: Operation,
   ): Promise<Result | null> {
-    const end = this.history.invoke(id, this.now(), askedIn(operation))
+    const end = this.history.invoke(id, this.now(), toRequestFields(operation))
     try {
       const result = await client.execute(operation)
-      end('ok', this.now(), answeredIn(result))
+      end('ok', this.now(), toResponseFields(result))
       return result
     } catch (error) {
       if (!(error instanceof NotDone || error instanceof UnknownOutcome)) throw error
@@ -37,7 +37,7 @@ export class Recorder {
   }
 }
 
-export function askedIn(operation: Operation): RequestFields {
+export function toRequestFields(operation: Operation): RequestFields {
   const { op: f } = operation
   if (f === 'list') return { f, key: operation.prefix, value: operation.limit }
   return {
@@ -48,7 +48,7 @@ export function askedIn(operation: Operation): RequestFields {
   }
 }
 
-export function answeredIn(result: Result): ResponseFields {
+export function toResponseFields(result: Result): ResponseFields {
   switch (result.kind) {
     case 'found':
       return { value: result.value, version: result.version }

@@ -38,7 +38,7 @@ export function oneServerOf(
     reply: (reply: AppendEntriesReply) => void
   }[] = []
   const reads: { args: ReadIndexArgs; reply: (reply: ReadIndexReply) => void }[] = []
-  const pieces: {
+  const chunks: {
     args: InstallSnapshotArgs
     reply: (reply: InstallSnapshotReply) => void
   }[] = []
@@ -66,7 +66,7 @@ export function oneServerOf(
       args: InstallSnapshotArgs,
       reply: (reply: InstallSnapshotReply) => void,
     ) => {
-      pieces.push({ args, reply })
+      chunks.push({ args, reply })
     },
     timeoutNow: () => {},
   }))
@@ -93,7 +93,7 @@ export function oneServerOf(
     votes,
     appends,
     reads,
-    pieces,
+    chunks,
     applied,
     onApply,
     changes,
@@ -220,9 +220,9 @@ export function playFollower({ clock, appends }: Cluster, log: LogEntry[]) {
         log.push(...entries.slice(log.length - prevLogIndex))
       }
       const hint = { conflictTerm: 0, conflictIndex: log.length + 1 }
-      const answer = { term, success, ...(!success && hint) }
-      received.push({ args, reply, answer })
-      reply(answer)
+      const response = { term, success, ...(!success && hint) }
+      received.push({ args, reply, answer: response })
+      reply(response)
     }
     clock.advance(5)
   }

@@ -45,18 +45,18 @@ const files = {
     length = data.length - offset,
     position?: number,
   ): number {
-    const to = openFiles.get(fd) as OpenFile
+    const openFile = openFiles.get(fd) as OpenFile
     const file = fileForDescriptor(fd)
     const bytes =
       typeof data === 'string'
         ? Buffer.from(data)
         : data.subarray(offset, offset + length)
-    const at = position ?? (to.appends ? file.bytes.length : to.at)
+    const at = position ?? (openFile.appends ? file.bytes.length : openFile.at)
     const grown = Buffer.alloc(Math.max(file.bytes.length, at + bytes.length))
     grown.set(file.bytes)
     grown.set(bytes, at)
     file.bytes = grown
-    to.at = at + bytes.length
+    openFile.at = at + bytes.length
     return bytes.length
   },
   readSync(fd: number, buffer: Buffer, offset: number, length: number, at: number) {

@@ -42,8 +42,8 @@ export function loadPart(
   const load = (file: string): Module['exports'] => {
     const cached = modules.get(file)
     if (cached) return cached.exports
-    const built = PREBUILT[`../../../${file}`]
-    if (built) return built
+    const prebuilt = PREBUILT[`../../../${file}`]
+    if (prebuilt) return prebuilt
     const text = texts[file]
     if (text === undefined)
       throw new LoadError({ text: `there is no ${file}`, line: null })
@@ -60,7 +60,7 @@ export function loadPart(
     // Line numbers are preserved, so that errors point at the original source.
     const wrapped = `(function (require, exports, module) {${compile(text, file)}\n})`
     const run = evaluate(`${wrapped}\n//# sourceURL=${file}`) as (
-      ...of: [typeof requireModule, Module['exports'], Module]
+      ...args: [typeof requireModule, Module['exports'], Module]
     ) => void
     run(requireModule, module.exports, module)
     return module.exports
@@ -88,9 +88,9 @@ function compile(text: string, file: string): string {
     const { message } = error as Error
     const [, line] = /\((\d+):\d+\)$/.exec(message) ?? []
     const reason = message.replace(/^Error transforming [^:]*: /, '')
-    const where = file.endsWith('/raft.ts') ? '' : `${file}: `
+    const location = file.endsWith('/raft.ts') ? '' : `${file}: `
     throw new LoadError({
-      text: where + reason.replace(/ \(\d+:\d+\)$/, ''),
+      text: location + reason.replace(/ \(\d+:\d+\)$/, ''),
       line: line === undefined ? null : Number(line),
     })
   }
@@ -101,7 +101,7 @@ function resolveImport(specifier: string, file: string): string {
   return new URL(specifier, `file:///${file}`).pathname.slice(1)
 }
 
-function findImportLine(text: string, word: string): number | null {
-  const at = text.split('\n').findIndex((line) => line.includes(`'${word}'`))
+function findImportLine(text: string, specifier: string): number | null {
+  const at = text.split('\n').findIndex((line) => line.includes(`'${specifier}'`))
   return at === -1 ? null : at + 1
 }

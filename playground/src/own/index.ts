@@ -62,7 +62,7 @@ export async function createEditedPart(change: CodeChange): Promise<EditedPart> 
   const edited: EditedPart = {
     ...original,
     sources: original.sources.map((source) => (source.file === file ? change : source)),
-    difference: 'with your change',
+    variantLabel: 'with your change',
     begin: (setup) => new RemoteRun(setup, edited, worker),
     check: () => worker.check(),
     close: () => worker.close(),

@@ -43,13 +43,13 @@ export interface RunState {
   readonly now: number
   /** The events since the last reply. */
   readonly events: readonly PlayEvent[]
-  readonly flights: MessageInFlight[]
+  readonly inFlight: MessageInFlight[]
   readonly requests: Asked[]
   readonly servers: readonly ServerState[]
   readonly members: readonly number[]
   readonly isReliable: boolean
   readonly clientId: number | null
-  readonly answersHeld: number | null
+  readonly heldResponses: number | null
   readonly violation: { readonly invariant: string; readonly text: string } | null
 }
 
@@ -61,7 +61,7 @@ export interface ServerState {
   readonly buttons: ReturnType<Run['buttonsAt']>
   readonly canTakeSnapshot: ReturnType<Run['canTakeSnapshot']>
   readonly changes: ReturnType<Run['changesAt']>
-  readonly standing: ReturnType<Run['standing']>
+  readonly nonMemberStatus: ReturnType<Run['nonMemberStatus']>
   /** The servers that it has a link to. */
   readonly linkedTo: readonly number[]
 }

@@ -51,20 +51,20 @@ export class WorkerClient {
   /** @returns the load error, or null if the code loads. */
   async check(): Promise<LoadProblem | null> {
     const { part, texts } = this
-    const result = await this.ask({ do: 'load', part, texts })
+    const result = await this.call({ do: 'load', part, texts })
     if (result.kind === 'loaded') return result.problem
     return { text: result.kind === 'failed' ? result.text : TIMEOUT_MESSAGE, line: null }
   }
 
   /** Runs the model checker; call `check` first. @returns the report or an error. */
   async search(task: ModelCheckTask): Promise<ModelCheckReport | string> {
-    const result = await this.ask({ do: 'search', task })
+    const result = await this.call({ do: 'search', task })
     if (result.kind === 'searched') return result.report
     return result.kind === 'failed' ? result.text : TIMEOUT_MESSAGE
   }
 
   /** Sends one request at a time. The promise never rejects. */
-  ask(request: WorkerRequest): Promise<WorkerResult> {
+  call(request: WorkerRequest): Promise<WorkerResult> {
     const result = this.queueTail.then(() => this.sendWithReload(request))
     this.queueTail = result
     return result
@@ -108,18 +108,26 @@ export class WorkerClient {
 /** A placeholder until the worker's first report arrives. */
 const INITIAL_SERVER_STATE: ServerState = {
   view: {
-    ...{ term: 0, votedFor: null, role: 'Follower' },
-    ...{ commitIndex: 0, lastApplied: 0, firstIndex: 1, lastIndex: 0 },
+    term: 0,
+    votedFor: null,
+    role: 'Follower',
+    commitIndex: 0,
+    lastApplied: 0,
+    firstIndex: 1,
+    lastIndex: 0,
   },
   entries: [],
   condition: {
-    ...{ isCrashed: false, isPaused: false, isConnected: true },
-    ...{ electionTimer: null, votes: [] },
+    isCrashed: false,
+    isPaused: false,
+    isConnected: true,
+    electionTimer: null,
+    votes: [],
   },
   buttons: [],
   canTakeSnapshot: null,
   changes: null,
-  standing: null,
+  nonMemberStatus: null,
   linkedTo: [],
 }
 
@@ -128,11 +136,11 @@ export class RemoteRun implements Run {
   readonly setup: ClusterSetup
   readonly part: Part
   readonly events: PlayEvent[] = []
-  flights: MessageInFlight[] = []
+  inFlight: MessageInFlight[] = []
   requests: Asked[] = []
   violation: InvariantViolation | null = null
   clientId: number | null = null
-  answersHeld: number | null = null
+  heldResponses: number | null = null
   isReliable = true
   now = 0
   members: readonly number[]
@@ -145,7 +153,7 @@ export class RemoteRun implements Run {
     this.part = part
     this.worker = worker
     this.members = this.ids
-    this.pending = this.ask({ do: 'begin', setup })
+    this.pending = this.call({ do: 'begin', setup })
   }
 
   get ids(): number[] {
@@ -185,8 +193,8 @@ export class RemoteRun implements Run {
     return this.server(id).changes
   }
 
-  standing(id: number): ReturnType<Run['standing']> {
-    return this.server(id).standing
+  nonMemberStatus(id: number): ReturnType<Run['nonMemberStatus']> {
+    return this.server(id).nonMemberStatus
   }
 
   hasLink(from: number, to: number): boolean {
@@ -195,17 +203,17 @@ export class RemoteRun implements Run {
 
   async runTo(time: number): Promise<void> {
     await this.pending
-    await this.ask({ do: 'runTo', time })
+    await this.call({ do: 'runTo', time })
   }
 
   async step(end: number): Promise<boolean> {
     await this.pending
-    return this.ask({ do: 'step', end })
+    return this.call({ do: 'step', end })
   }
 
   perform(action: Action): void {
     // The next request waits for this one, and its reply reflects both.
-    this.pending = this.ask({ do: 'perform', action })
+    this.pending = this.call({ do: 'perform', action })
   }
 
   private server(id: number): ServerState {
@@ -213,12 +221,12 @@ export class RemoteRun implements Run {
   }
 
   /** @returns whether anything visible has happened. */
-  private async ask(request: WorkerRequest): Promise<boolean> {
+  private async call(request: WorkerRequest): Promise<boolean> {
     if (this.violation) return false
-    const result = await this.worker.ask(request)
-    if (result.kind === 'stopped') this.end('Comes to an End', TIMEOUT_MESSAGE)
+    const result = await this.worker.call(request)
+    if (result.kind === 'stopped') this.fail('Comes to an End', TIMEOUT_MESSAGE)
     else if (result.kind === 'failed') {
-      this.end('No Exceptions', `a server threw ${result.text}`)
+      this.fail('No Exceptions', `a server threw ${result.text}`)
     } else if (result.kind === 'state') {
       const { events, servers, violation, ...rest } = result.state
       this.events.push(...events)
@@ -232,7 +240,7 @@ export class RemoteRun implements Run {
     return false
   }
 
-  private end(invariant: string, text: string): void {
+  private fail(invariant: string, text: string): void {
     this.violation = new InvariantViolation(invariant, text)
     const { message: msg } = this.violation
     const event = { time: this.now, event: 'check', msg, invariant }

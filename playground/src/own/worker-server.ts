@@ -10,7 +10,7 @@ const KEEPALIVE_INTERVAL_MS = 250
 export class WorkerServer {
   private readonly reply: (reply: WorkerReply) => void
   private readonly evaluate: (code: string) => unknown
-  private lab: ReturnType<typeof loadPart> | null = null
+  private adapter: ReturnType<typeof loadPart> | null = null
   private reload: (() => ReturnType<typeof loadPart>) | null = null
   private source = ''
   private run: PlaygroundSimulation | null = null
@@ -55,7 +55,7 @@ export class WorkerServer {
 
   private load({ part, texts }: WorkerRequest & { do: 'load' }) {
     try {
-      this.lab = loadPart(part, texts, this.evaluate)
+      this.adapter = loadPart(part, texts, this.evaluate)
       this.source = Object.values(texts).join('\n')
       this.reload = () => loadPart(part, texts, this.evaluate)
       return null
@@ -78,11 +78,14 @@ export class WorkerServer {
   }
 
   private begin(setup: PlaygroundSimulation['setup']): void {
-    if (!this.lab) throw new Error('no part is loaded')
+    if (!this.adapter) throw new Error('no part is loaded')
     this.sentEventCount = 0
     this.run = new PlaygroundSimulation(setup, {
-      ...{ number: setup.part, sources: [], lab: this.lab, difference: null },
-      hasLog: this.lab.submit !== undefined,
+      number: setup.part,
+      sources: [],
+      lab: this.adapter,
+      variantLabel: null,
+      hasLog: this.adapter.submit !== undefined,
     })
   }
 
@@ -112,9 +115,14 @@ export class WorkerServer {
 }
 
 function captureRunState(run: PlaygroundSimulation, sentEventCount: number): RunState {
-  const { now, flights, requests, isReliable, clientId, answersHeld, violation } = run
+  const { now, inFlight, requests, isReliable, clientId, heldResponses, violation } = run
   return {
-    ...{ now, flights, requests, isReliable, clientId, answersHeld },
+    now,
+    inFlight,
+    requests,
+    isReliable,
+    clientId,
+    heldResponses,
     events: run.events.slice(sentEventCount),
     servers: run.ids.map((id) => captureServerState(run, id)),
     members: [...run.members],
@@ -133,7 +141,13 @@ function captureServerState(run: PlaygroundSimulation, id: number): ServerState 
   const count = Math.max(0, lastIndex - firstIndex + 1)
   return {
     view: {
-      ...{ term, votedFor, role, commitIndex, lastApplied, firstIndex, lastIndex },
+      term,
+      votedFor,
+      role,
+      commitIndex,
+      lastApplied,
+      firstIndex,
+      lastIndex,
       ...(waiting !== undefined && { waiting }),
       ...(members && { members: [...members] }),
       ...(snapshots && { snapshots }),
@@ -143,7 +157,7 @@ function captureServerState(run: PlaygroundSimulation, id: number): ServerState 
     buttons: run.buttonsAt(id),
     canTakeSnapshot: run.canTakeSnapshot(id),
     changes: run.changesAt(id),
-    standing: run.standing(id),
+    nonMemberStatus: run.nonMemberStatus(id),
     linkedTo: run.ids.filter((to) => to !== id && run.hasLink(id, to)),
   }
 }

@@ -12,11 +12,29 @@ const evaluate = scope.eval
 
 /** Globals that give access to the network, other contexts or stored data. */
 const BLOCKED_GLOBALS = [
-  ...['fetch', 'XMLHttpRequest', 'WebSocket', 'WebSocketStream', 'EventSource'],
-  ...['WebTransport', 'Worker', 'SharedWorker', 'importScripts', 'RTCPeerConnection'],
-  ...['BroadcastChannel', 'indexedDB', 'caches', 'cookieStore', 'navigator'],
-  ...['postMessage', 'FontFace', 'fonts', 'Notification', 'eval', 'Function'],
-  ...['webkitRequestFileSystem', 'webkitRequestFileSystemSync'],
+  'fetch',
+  'XMLHttpRequest',
+  'WebSocket',
+  'WebSocketStream',
+  'EventSource',
+  'WebTransport',
+  'Worker',
+  'SharedWorker',
+  'importScripts',
+  'RTCPeerConnection',
+  'BroadcastChannel',
+  'indexedDB',
+  'caches',
+  'cookieStore',
+  'navigator',
+  'postMessage',
+  'FontFace',
+  'fonts',
+  'Notification',
+  'eval',
+  'Function',
+  'webkitRequestFileSystem',
+  'webkitRequestFileSystemSync',
 ]
 for (const name of BLOCKED_GLOBALS) disable(scope, name)
 

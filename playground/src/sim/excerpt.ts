@@ -23,13 +23,13 @@ const MEMBER = /^ {2}(?:(?:private|async) )*(\w+)(?:<.*>)?\(/
 export function methodExcerpt(
   { file, text }: PartSourceFile,
   symbol: string,
-  marked?: string,
+  markedText?: string,
 ): Excerpt | null {
   const lines = text.split('\n')
   const start = methodStartLines(lines).find(
     (start) => methodNameAt(lines, start) === symbol,
   )
-  return start === undefined ? null : { file, ...excerptFrom(lines, start, marked) }
+  return start === undefined ? null : { file, ...excerptFrom(lines, start, markedText) }
 }
 
 /** Extracts the method containing `text`. @returns null unless the match is unique. */
@@ -55,11 +55,12 @@ function methodNameAt(lines: readonly string[], start: number): string {
 function excerptFrom(
   lines: readonly string[],
   start: number,
-  marked: string | undefined,
+  markedText: string | undefined,
 ): Omit<Excerpt, 'file'> {
   const length = lines.slice(start).indexOf(`${INDENT}}`) + 1
   const body = lines.slice(start, start + length)
-  const at = marked === undefined ? -1 : body.findIndex((line) => line.includes(marked))
+  const at =
+    markedText === undefined ? -1 : body.findIndex((line) => line.includes(markedText))
   return {
     symbol: methodNameAt(lines, start),
     lines: body.map((line) => line.slice(INDENT.length)),

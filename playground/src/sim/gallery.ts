@@ -1,6 +1,6 @@
 /**
  * A placeholder for the bugs in tools/gallery, which load on demand. At build time,
- * ../../mistakes.ts replaces this module and compiles a patched copy of the part for
+ * ../../gallery-plugin.ts replaces this module and compiles a patched copy of the part for
  * each bug.
  */
 import type { Part as SimulatorPart } from 'tools/simulator/part'
@@ -20,7 +20,7 @@ export interface GalleryBug {
   /** A link to a run that violates an invariant; null if the playground has none. */
   readonly run: string | null
   /** If there is no such run, the steps of the explorer's counterexample. */
-  readonly told: readonly string[]
+  readonly steps: readonly string[]
   readonly load: () => Promise<{
     readonly part: SimulatorPart
     readonly changed: PartSourceFile

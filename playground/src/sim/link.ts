@@ -38,13 +38,13 @@ const STRING_FIELDS: readonly string[] = ['command', 'what', 'key', 'value']
  *     part=5&servers=3&seed=7&mistake=lease-without-promise&lease=yes&t=0
  */
 export function toHash(
-  { part, servers, seed, mistake, change, lease, story, actions }: Recording,
+  { part, servers, seed, mistake, change, lease, story: trace, actions }: Recording,
   time: number,
 ): string {
   const bugParam = mistake === undefined ? '' : `&mistake=${mistake}`
   const leaseParam = lease === undefined ? '' : `&lease=${lease}`
   const cluster = `part=${part}&servers=${servers}&seed=${seed}${bugParam}${leaseParam}`
-  const traceParam = story === undefined ? '' : `&story=${story}`
+  const traceParam = trace === undefined ? '' : `&story=${trace}`
   const base = `${cluster}${traceParam}&t=${ceilToTenth(time)}`
   const encodedActions = actions.map(encodeAction).join(';')
   const withActions = encodedActions === '' ? base : `${base}&do=${encodedActions}`
@@ -140,10 +140,10 @@ function validateServerIds({ servers, actions }: Recording): void {
   }
 }
 
-function validateTrace({ part, servers, story }: ClusterSetup): void {
-  if (story === undefined) return
+function validateTrace({ part, servers, story: trace }: ClusterSetup): void {
+  if (trace === undefined) return
   if (!canModelCheck(`part${part}`))
     throw new LinkError(`part ${part} cannot replay traces`)
-  if (!decodeTrace(story, servers))
+  if (!decodeTrace(trace, servers))
     throw new LinkError('its trace is truncated or corrupt')
 }

@@ -107,7 +107,7 @@ function checkConvergence(servers: readonly HealthyServer[]): string | null {
   if (!leader) return null
   const { lastIndex, term } = leader
   const last = leader.entryAt(lastIndex)
-  const behind = servers.find(({ view }) => {
+  const diverged = servers.find(({ view }) => {
     const entry = view.entryAt(lastIndex)
     // Compacted entries can't be compared.
     const differs = entry && last && entry.term !== last.term
@@ -115,11 +115,11 @@ function checkConvergence(servers: readonly HealthyServer[]): string | null {
     const isTooLong = view.lastIndex > lastIndex && last?.term === term
     return view.lastIndex < lastIndex || isTooLong || differs
   })
-  if (behind) return `server ${behind.id}’s log differs from the leader’s`
+  if (diverged) return `server ${diverged.id}’s log differs from the leader’s`
   // Entries from earlier terms commit only with one from the current term (§5.4.2).
   if (last?.term !== term) return null
-  const late = servers.find(({ view }) => view.lastApplied !== lastIndex)
-  return late ? `server ${late.id} has not applied entry ${lastIndex}` : null
+  const lagging = servers.find(({ view }) => view.lastApplied !== lastIndex)
+  return lagging ? `server ${lagging.id} has not applied entry ${lastIndex}` : null
 }
 
 function checkPendingRequests(servers: readonly HealthyServer[]): string | null {

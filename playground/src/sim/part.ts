@@ -13,7 +13,7 @@ export interface Part {
   readonly lab: SimulatorPart
   readonly hasLog: boolean
   /** How it differs from the original, as a label such as `with the bug`. */
-  readonly difference: string | null
+  readonly variantLabel: string | null
 }
 
 // No type arguments here: they stop Vitest from seeing the dependency on these files.
@@ -61,7 +61,7 @@ export async function withMistake(bug: GalleryBug): Promise<Part> {
     ...original,
     lab,
     sources: isNew ? [...sources, changed] : sources,
-    difference: 'with the bug',
+    variantLabel: 'with the bug',
   }
 }
 
@@ -77,14 +77,14 @@ async function load(number: number): Promise<Part> {
   const partFiles = Object.entries(sourceLoaders).filter(([path]) =>
     path.includes(`/part${number}/`),
   )
-  const sources = partFiles.map(async ([path, text]) => {
-    return { file: path.replaceAll('../', ''), text: (await text()) as string }
+  const sources = partFiles.map(async ([path, loadText]) => {
+    return { file: path.replaceAll('../', ''), text: (await loadText()) as string }
   })
   return {
     number,
     sources: await Promise.all(sources),
     lab,
     hasLog: lab.submit !== undefined,
-    difference: null,
+    variantLabel: null,
   }
 }

@@ -29,15 +29,15 @@ const MAX_FRAME_MS = 100
 export class Playback {
   simulation: Run
   /** The same cluster, running the modified code. */
-  twin: Run | null = null
+  modifiedRun: Run | null = null
   isPlaying = false
   /** The latest time reached so far. */
-  furthest = 0
+  furthestTime = 0
   private modifiedPart: Part | RemotePart | null = null
   /** A modified part that runs in place of the original. */
   private soloPart: Part | null = null
   private speedIndex = DEFAULT_SPEED_INDEX
-  private recorded: Action[]
+  private recordedActions: Action[]
   /** How many recorded actions have been performed. */
   private performedCount = 0
   /** Playback pauses at these times, so that captions can be read. */
@@ -45,13 +45,13 @@ export class Playback {
 
   /** The recording's part must already be loaded with `fetchPart`. */
   constructor(recording: Recording, modifiedPart: Part | RemotePart | null = null) {
-    this.recorded = sortByTime(recording.actions)
+    this.recordedActions = sortByTime(recording.actions)
     this.modifiedPart = modifiedPart
     this.simulation = new PlaygroundSimulation(
       extractSetup(recording),
       loadedPart(recording.part),
     )
-    this.twin = modifiedPart && startRun(extractSetup(recording), modifiedPart)
+    this.modifiedRun = modifiedPart && startRun(extractSetup(recording), modifiedPart)
   }
 
   /** Runs a modified part by itself, without the original beside it. */
@@ -68,9 +68,9 @@ export class Playback {
   ): Promise<void> {
     await fetchPart(recording.part)
     this.isPlaying = false
-    this.recorded = sortByTime(recording.actions)
+    this.recordedActions = sortByTime(recording.actions)
     this.stops = stops
-    this.furthest = 0
+    this.furthestTime = 0
     this.modifiedPart = modifiedPart
     this.restart(recording)
     await this.goTo(0)
@@ -78,7 +78,7 @@ export class Playback {
 
   /** The run whose events are shown: the modified one, if any. */
   get subject(): Run {
-    return this.twin ?? this.simulation
+    return this.modifiedRun ?? this.simulation
   }
 
   get time(): number {
@@ -86,11 +86,11 @@ export class Playback {
   }
 
   get recording(): Recording {
-    return { ...this.simulation.setup, actions: this.recorded }
+    return { ...this.simulation.setup, actions: this.recordedActions }
   }
 
   get actionsAhead(): number {
-    return this.recorded.length - this.performedCount
+    return this.recordedActions.length - this.performedCount
   }
 
   /** Simulated ms per real second. */
@@ -136,16 +136,16 @@ export class Playback {
   /** Advances to the next event. */
   async step(): Promise<void> {
     this.pause()
-    const next = this.recorded[this.performedCount]
-    const ahead = this.twin?.violation ? this.simulation : this.subject
-    const happened = await ahead.step(next?.at ?? MAX_TIME_MS)
-    await this.advanceTo(happened || !next ? ahead.now : next.at)
+    const next = this.recordedActions[this.performedCount]
+    const steppedRun = this.modifiedRun?.violation ? this.simulation : this.subject
+    const happened = await steppedRun.step(next?.at ?? MAX_TIME_MS)
+    await this.advanceTo(happened || !next ? steppedRun.now : next.at)
   }
 
   /** Rewinds to the previous event. */
   async back(): Promise<void> {
     this.pause()
-    const events = [...this.simulation.events, ...(this.twin?.events ?? [])]
+    const events = [...this.simulation.events, ...(this.modifiedRun?.events ?? [])]
     const times = events.map(({ time }) => time).filter((time) => time < this.time)
     await this.goTo(times.reduce((latest, time) => Math.max(latest, time), 0))
   }
@@ -168,32 +168,32 @@ export class Playback {
     if (this.actionsBlockedReason !== null) return
     const at = ceilToTenth(this.time)
     this.discardFutureActions()
-    this.recorded.push({ ...action, at })
-    this.furthest = at
+    this.recordedActions.push({ ...action, at })
+    this.furthestTime = at
     await this.advanceTo(at)
   }
 
   discardFutureActions(): void {
-    this.recorded.length = this.performedCount
+    this.recordedActions.length = this.performedCount
     this.stops = []
-    this.furthest = this.time
+    this.furthestTime = this.time
   }
 
   private restart(recording: ClusterSetup): void {
     const setup = extractSetup(recording)
     this.simulation = startRun(setup, this.soloPart ?? loadedPart(setup.part))
-    this.twin = this.modifiedPart && startRun(setup, this.modifiedPart)
+    this.modifiedRun = this.modifiedPart && startRun(setup, this.modifiedPart)
     this.performedCount = 0
   }
 
   /** Runs to `time`, performing the recorded actions along the way. */
   private async advanceTo(time: number, stopOnViolation = false): Promise<void> {
     for (;;) {
-      const next = this.recorded[this.performedCount]
+      const next = this.recordedActions[this.performedCount]
       if (!next || next.at > time) break
       if (await this.runTo(next.at, stopOnViolation)) return
       this.simulation.perform(next)
-      this.twin?.perform(next)
+      this.modifiedRun?.perform(next)
       this.performedCount += 1
     }
     await this.runTo(time, stopOnViolation)
@@ -201,12 +201,14 @@ export class Playback {
 
   /** Runs both clusters to `time`. @returns whether a violation stopped them early. */
   private async runTo(time: number, stopOnViolation: boolean): Promise<boolean> {
-    const { simulation, twin } = this
-    const wasPassing = twin?.violation === null
-    await twin?.runTo(time)
-    const stoppedEarly = stopOnViolation && wasPassing && twin?.violation !== null
-    await simulation.runTo(stoppedEarly ? Math.max(twin.now, simulation.now) : time)
-    this.furthest = Math.max(this.furthest, this.time)
+    const { simulation, modifiedRun } = this
+    const wasPassing = modifiedRun?.violation === null
+    await modifiedRun?.runTo(time)
+    const stoppedEarly = stopOnViolation && wasPassing && modifiedRun?.violation !== null
+    await simulation.runTo(
+      stoppedEarly ? Math.max(modifiedRun.now, simulation.now) : time,
+    )
+    this.furthestTime = Math.max(this.furthestTime, this.time)
     return stoppedEarly
   }
 }
@@ -221,7 +223,9 @@ function extractSetup({
   story,
 }: ClusterSetup): ClusterSetup {
   return {
-    ...{ part, servers, seed },
+    part,
+    servers,
+    seed,
     ...(mistake !== undefined && { mistake }),
     ...(change !== undefined && { change }),
     ...(lease !== undefined && { lease }),

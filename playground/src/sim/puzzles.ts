@@ -1,6 +1,6 @@
 /**
  * A placeholder for the puzzles: the gallery bugs that have a playground run. At build
- * time, ../../mistakes.ts replaces this module. Each puzzle loads when it is opened.
+ * time, ../../gallery-plugin.ts replaces this module. Each puzzle loads when it is opened.
  */
 
 import type { PuzzleExplanation, PuzzleSolution } from 'tools/puzzle/judge'

@@ -11,7 +11,7 @@ interface CodeAnchor {
   /** A substring of the line. */
   readonly line: string
   /** The fallback for earlier parts that lack this method. */
-  readonly before?: CodeAnchor
+  readonly fallback?: CodeAnchor
 }
 
 /** Null for events outside the servers' code. */
@@ -23,7 +23,7 @@ const ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   askVote: {
     symbol: 'askForVotes',
     line: 'peer[method](args',
-    before: { symbol: 'startElection', line: 'peer.requestVote(args' },
+    fallback: { symbol: 'startElection', line: 'peer.requestVote(args' },
   },
   hearVoteRequest: { symbol: 'requestVote', line: 'this.observeTerm(args.term)' },
   vote: { symbol: 'requestVote', line: 'this.votedFor = args.candidateId' },
@@ -44,7 +44,7 @@ const ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   hearLeader: {
     symbol: 'hearLeader',
     line: 'this.resetElectionTimer()',
-    before: { symbol: 'appendEntries', line: 'this.resetElectionTimer()' },
+    fallback: { symbol: 'appendEntries', line: 'this.resetElectionTimer()' },
   },
   acceptEntries: { symbol: 'appendEntries', line: 'success: true' },
   refuseEntries: { symbol: 'appendEntries', line: 'success: false' },
@@ -58,7 +58,7 @@ const ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   giveUp: {
     symbol: 'hearLeader',
     line: 'this.becomeFollower(',
-    before: { symbol: 'appendEntries', line: 'this.becomeFollower(' },
+    fallback: { symbol: 'appendEntries', line: 'this.becomeFollower(' },
   },
   stepDown: { symbol: 'sendHeartbeats', line: 'this.becomeFollower(' },
   leaveLead: { symbol: 'commitUpTo', line: 'this.becomeFollower(' },

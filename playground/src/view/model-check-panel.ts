@@ -49,12 +49,12 @@ export class ModelCheckPanel {
       const report = await worker.search(task)
       if (typeof report === 'string') throw new Error(report)
       const summary = summarizeModelCheck(task, report).replaceAll('\n', ', ')
-      const { story, violation } = report
-      if (story && violation) {
+      const { story: trace, violation } = report
+      if (trace && violation) {
         const label = report.isShortest
           ? 'Play the shortest run'
           : 'Play the counterexample'
-        return this.showCounterexample(story, violation.message, summary, label)
+        return this.showCounterexample(trace, violation.message, summary, label)
       }
       summaries.push(summary)
       if (report.inconclusive) reasons.push(report.inconclusive)

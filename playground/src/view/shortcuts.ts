@@ -6,7 +6,7 @@ import type { ShortcutKey } from './keys.ts'
 
 export interface ShortcutActions extends ControlActions {
   /** Performs several actions in order, at the same instant. */
-  readonly act: (...repairs: readonly UntimedAction[]) => void
+  readonly act: (...actions: readonly UntimedAction[]) => void
   readonly command: () => void
   readonly showError: (text: string) => void
 }

@@ -10,7 +10,7 @@ export interface Variant {
   /** The link parameters that identify it. */
   readonly linkParams: { readonly mistake?: string; readonly change?: string }
   readonly title: string
-  readonly story: string
+  readonly description: string
   readonly note: string
   readonly difference: string
   /** A link to a run that violates an invariant; null if none is known. */
@@ -48,13 +48,17 @@ const EXPLORER_NOTE =
   'clock skew. The explorer can, with these steps:'
 
 export function variantForBug(bug: GalleryBug): Variant {
-  const { part, name, title, story, breaks, diff, run, told, lease } = bug
+  const { part, name, title, story, breaks, diff, run, steps, lease } = bug
   const explorerCase = {
-    steps: told,
+    steps,
     run: async () => (await import('../explorer/run.ts')).runCase(bug),
   }
   return {
-    ...{ part, title, story, run, text: null },
+    part,
+    title,
+    description: story,
+    run,
+    text: null,
     ...(run === null && { explorerCase }),
     linkParams: { mistake: name },
     note: `Violates ${breaks}.${lease ? LEASE_NOTE : ''}${run === null ? EXPLORER_NOTE : ''}`,

@@ -1,6 +1,7 @@
 /**
  * Injects faults into a real cluster, round by round, and saves any round that fails.
  */
+
 import { createWriteStream, rmSync, type WriteStream } from 'node:fs'
 import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -15,6 +16,7 @@ import type { PortOptions } from '../processes/port-options.ts'
 import type { ServerProgram } from '../processes/program.ts'
 import { loadClients } from '../processes/recorded-client.ts'
 import { randomStreams } from '../simulator/random.ts'
+import { withDescription } from './faults.ts'
 import { type RoundResult, runRound } from './round.ts'
 import {
   EXIT_UNKNOWN,
@@ -54,12 +56,12 @@ export class ChaosRun {
   readonly rows: RoundSummary[] = []
 
   constructor(
-    part: ServerProgram,
+    program: ServerProgram,
     folder: string,
     options: ChaosOptions,
     namespaces: Namespaces | null,
   ) {
-    this.program = part
+    this.program = program
     this.namespaces = namespaces
     this.folder = folder
     this.options = options
@@ -97,7 +99,14 @@ export class ChaosRun {
   }
 
   private get command(): string {
-    const { minutes, seed, servers, clients, mistake, electionTimeout } = this.options
+    const {
+      minutes,
+      seed,
+      servers,
+      clients,
+      mistake: bugName,
+      electionTimeout,
+    } = this.options
     const { raftPort, httpPort } = this.options
     const network = this.namespaces ? 'namespaces' : 'relays'
     const options = [`--minutes ${minutes}`, `--seed ${seed}`, `--servers ${servers}`]
@@ -106,7 +115,7 @@ export class ChaosRun {
       `--network ${network}`,
       ...(raftPort ? [`--raft-port ${raftPort}`] : []),
       ...(httpPort ? [`--http-port ${httpPort}`] : []),
-      ...(mistake ? [`--mistake ${mistake}`] : []),
+      ...(bugName ? [`--mistake ${bugName}`] : []),
       ...(electionTimeout ? [`--election-timeout ${electionTimeout}`] : []),
     )
     return `npm run chaos -- ${this.program.part} ${options.join(' ')}`
@@ -178,14 +187,17 @@ export class ChaosRun {
     const name = `round-${round.number}`
     const history = join(folder, `${name}-history.ndjson`)
     await this.write(`${name}-history.ndjson`, toNdjson(round.rows))
-    await this.write(`${name}-faults.ndjson`, toNdjson(round.faults))
+    await this.write(
+      `${name}-faults.ndjson`,
+      toNdjson(round.faults.map(withDescription)),
+    )
     await new Promise((resolve) => this.log?.end(resolve))
     const { found } = round
     // Loaded lazily, since most runs pass.
     const { HistoryPages } = await import('../viz/history-pages.ts')
     const { writeTimelines } = await import('../viz/index.ts')
     const checked = { history: round.history, model: 'kv', found } as const
-    const picture = await new HistoryPages(folder).draw(name, checked)
+    const diagram = await new HistoryPages(folder).draw(name, checked)
     const { pages } = await writeTimelines({
       inputs: [this.logPath(round.number)],
       outDir: folder,
@@ -199,13 +211,13 @@ export class ChaosRun {
       printLine(`  no verdict: the checker ran out of ${found.reason}`)
     if (found.verdict === 'not linearizable')
       for (const line of explainCheckResult(found)) printLine(`  ${line}`)
-    printLine(`\nhistory diagram   ${picture}`)
+    printLine(`\nhistory diagram   ${diagram}`)
     for (const { file } of pages)
       printLine(`timeline          ${pathToFileURL(file).href}`)
     printLine(`history           ${relative('', history)}`)
     printLine(`all files         ${folder}`)
     printLine(`rerun with        ${this.command}`)
-    if (options.open) await openPage(picture)
+    if (options.open) await openPage(diagram)
   }
 
   private logPath(number: number): string {

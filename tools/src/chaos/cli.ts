@@ -25,11 +25,11 @@ interface Options extends ChaosOptions, ShardOptions {
 
 const HELP = `
 Clients send random operations while faults are injected: kill -9 and restart of one or
-all servers, pauses (SIGSTOP), isolation, one-way cuts, slow links, partitions and forced
-snapshots. Parts with membership changes also get joins, removals and leadership
+all servers, pauses (SIGSTOP), isolation, one-way partitions, slow links, partitions and
+forced snapshots. Parts with membership changes also get joins, removals and leadership
 transfers. As root on Linux, with iproute2 and nftables, each server runs in a network
-namespace, which adds unplugged cables, packet loss, throttling and full disks, plus
-clock jumps if libfaketime is installed.
+namespace, which adds network outages, throttling, full disks, and lost, delayed,
+duplicated and reordered packets, plus clock jumps if libfaketime is installed.
 
 After each round of about 20 seconds, the cluster is healed and every key is read. All
 servers must then have the same data, and the history must be linearizable. The seed
@@ -105,8 +105,8 @@ async function main(): Promise<number> {
   // A browser launched inside the namespaces would be killed when we exit.
   const runOptions = sandboxDir === null ? options : { ...options, open: false }
   // Loaded lazily: the outer process only re-executes itself in namespaces.
-  const { ChaosRun: Chaos } = await import('./chaos.ts')
-  const chaosRun = new Chaos(serverProgram, folder, runOptions, namespaces)
+  const { ChaosRun } = await import('./chaos.ts')
+  const chaosRun = new ChaosRun(serverProgram, folder, runOptions, namespaces)
   const exitCode = await chaosRun.run()
   const { seed } = options
   await saveShardResult(part.part, requested, { seed, rows: chaosRun.rows, exitCode })

@@ -29,6 +29,8 @@ type FaultTarget = Pick<ScheduledFault, 'server' | 'peer' | 'delayMs' | 'degree'
 type Capability = 'peers' | 'machines' | 'clocks' | 'netem' | 'members'
 
 interface FaultType {
+  /** For people. The kind's own name is stored data, so it can't change. */
+  readonly description: string
   /** Relative probability. */
   readonly weight: number
   readonly needs?: Capability
@@ -38,11 +40,13 @@ interface FaultType {
 
 const FAULTS = {
   kill: {
+    description: 'kill a server with SIGKILL, then restart it',
     weight: 4,
     begin: (cluster, { server }) => cluster.kill(server),
     end: (cluster, { server }) => cluster.launch(server),
   },
   'kill all': {
+    description: 'kill every server with SIGKILL, then restart them',
     weight: 1,
     begin: (cluster) => Promise.all(cluster.ids.map((id) => cluster.kill(id))),
     end: (cluster) => {
@@ -50,16 +54,19 @@ const FAULTS = {
     },
   },
   'stand still': {
+    description: 'pause a server with SIGSTOP, then resume it',
     weight: 3,
     begin: (cluster, { server }) => cluster.pause(server),
     end: (cluster, { server }) => cluster.resume(server),
   },
   'cut off': {
+    description: 'isolate a server from its peers',
     weight: 3,
     begin: (cluster, { server }) => cluster.faults.block(server),
     end: (cluster, { server }) => cluster.faults.unblock(server),
   },
   'is not heard': {
+    description: 'one-way partition: a server can receive but not send',
     weight: 2,
     needs: 'peers',
     begin: (cluster, { server }) => {
@@ -70,6 +77,7 @@ const FAULTS = {
     },
   },
   'one link': {
+    description: 'drop the messages on one link, in one direction',
     weight: 2,
     needs: 'peers',
     begin: (cluster, { server, peer }) => cluster.faults.cut({ from: server, to: peer }),
@@ -77,6 +85,7 @@ const FAULTS = {
       cluster.faults.restore({ from: server, to: peer }),
   },
   'slow link': {
+    description: 'delay the messages on one link',
     weight: 2,
     needs: 'peers',
     begin: (cluster, { server, peer, delayMs }) => {
@@ -86,6 +95,7 @@ const FAULTS = {
       cluster.faults.delay({ from: server, to: peer }, 0),
   },
   partition: {
+    description: 'partition the network into two groups',
     weight: 2,
     needs: 'peers',
     begin: (cluster, target) => {
@@ -96,17 +106,20 @@ const FAULTS = {
     },
   },
   snapshot: {
+    description: 'force a snapshot',
     weight: 2,
     begin: (cluster, { server }) => cluster.admin.takeSnapshot(server),
     end: () => {},
   },
   'hand over': {
+    description: 'transfer leadership',
     weight: 2,
     needs: 'members',
     begin: (cluster, { server }) => void cluster.admin.transferLeadership(server),
     end: () => {},
   },
   'add server': {
+    description: 'add a server to the cluster',
     weight: 3,
     needs: 'members',
     begin: async (cluster) => {
@@ -117,6 +130,7 @@ const FAULTS = {
     end: () => {},
   },
   'remove server': {
+    description: 'remove a server from the cluster',
     weight: 3,
     needs: 'members',
     begin: async (cluster, { server }) => {
@@ -127,22 +141,24 @@ const FAULTS = {
     end: () => {},
   },
   'no cable': {
+    description: 'take the network interface of a server down',
     weight: 2,
     needs: 'machines',
     begin: (cluster, { server }) => {
       const text = `unplug the cable of server ${server}`
-      cluster.faults.onMachine(server, text, 'pull-cable', (namespaces) =>
+      cluster.faults.machineFault(server, text, 'pull-cable', (namespaces) =>
         namespaces.setCable(server, false),
       )
     },
     end: (cluster, { server }) => {
       const text = `plug server ${server} back in`
-      cluster.faults.onMachine(server, text, 'put-cable', (namespaces) =>
+      cluster.faults.machineFault(server, text, 'put-cable', (namespaces) =>
         namespaces.setCable(server, true),
       )
     },
   },
   loss: {
+    description: 'drop some of the packets to a server',
     weight: 2,
     needs: 'machines',
     begin: (cluster, { server, degree }) => {
@@ -150,59 +166,63 @@ const FAULTS = {
         MIN_LOSS_PERCENT + degree * (MAX_LOSS_PERCENT - MIN_LOSS_PERCENT),
       )
       const text = `drop ${percent}% of peer packets to server ${server}`
-      cluster.faults.onMachine(server, text, 'loss', (namespaces) =>
+      cluster.faults.machineFault(server, text, 'loss', (namespaces) =>
         namespaces.setLoss(server, percent),
       )
     },
     end: (cluster, { server }) => {
       const text = `stop dropping packets to server ${server}`
-      cluster.faults.onMachine(server, text, 'no-loss', (namespaces) =>
+      cluster.faults.machineFault(server, text, 'no-loss', (namespaces) =>
         namespaces.setLoss(server, 0),
       )
     },
   },
   'narrow cable': {
+    description: 'limit the bandwidth of a server',
     weight: 1,
     needs: 'machines',
     begin: (cluster, { server, degree }) => {
       const kbits = Math.round(MIN_KBITS * (MAX_KBITS / MIN_KBITS) ** degree)
       const text = `throttle server ${server} to ${kbits} kbit/s`
-      cluster.faults.onMachine(server, text, 'narrow-cable', (namespaces) =>
+      cluster.faults.machineFault(server, text, 'narrow-cable', (namespaces) =>
         namespaces.setRate(server, kbits),
       )
     },
     end: clearTrafficShaping,
   },
   'unruly cable': {
+    description: 'delay, duplicate and reorder the packets from a server',
     weight: 2,
     needs: 'netem',
     begin: (cluster, { server, delayMs }) => {
       const text = `delay, duplicate and reorder packets from server ${server}`
-      cluster.faults.onMachine(server, text, 'unruly-cable', (namespaces) =>
+      cluster.faults.machineFault(server, text, 'unruly-cable', (namespaces) =>
         namespaces.setNetem(server, delayMs),
       )
     },
     end: clearTrafficShaping,
   },
   'full disk': {
+    description: 'fill the disk of a server',
     weight: 2,
     needs: 'machines',
     begin: (cluster, { server }) => cluster.faults.fillDisk(server),
     end: (cluster, { server }) => cluster.faults.freeDisk(server),
   },
   'wrong clock': {
+    description: 'skew the clock of a server',
     weight: 1,
     needs: 'clocks',
     begin: (cluster, { server, degree }) => {
       const seconds = Math.round((2 * degree - 1) * MAX_CLOCK_SKEW_S)
       const text = `shift the clock of server ${server} by ${seconds} s`
-      cluster.faults.onMachine(server, text, 'clock-jump', (namespaces) =>
+      cluster.faults.machineFault(server, text, 'clock-jump', (namespaces) =>
         namespaces.setClock(server, seconds),
       )
     },
     end: (cluster, { server }) => {
       const text = `reset the clock of server ${server}`
-      cluster.faults.onMachine(server, text, 'clock-right', (namespaces) =>
+      cluster.faults.machineFault(server, text, 'clock-right', (namespaces) =>
         namespaces.setClock(server, 0),
       )
     },
@@ -265,14 +285,14 @@ export function generateFaultSchedule(
   capabilities: ClusterCapabilities,
   ms: number,
 ): ScheduledFault[] {
-  const planned: ScheduledFault[] = []
+  const schedule: ScheduledFault[] = []
   const { servers } = capabilities
   const kinds = weightedKinds(capabilities)
   let atMs = uniform(random, MIN_GAP_MS, MAX_GAP_MS)
   while (atMs < ms) {
     const server = Math.floor(random() * servers)
     const others = Math.max(servers - 1, 1)
-    planned.push({
+    schedule.push({
       atMs: Math.round(atMs),
       forMs: Math.round(logUniform(random, MIN_DURATION_MS, MAX_DURATION_MS)),
       kind: pick(random, kinds),
@@ -284,26 +304,31 @@ export function generateFaultSchedule(
     })
     atMs += uniform(random, MIN_GAP_MS, MAX_GAP_MS)
   }
-  return planned
+  return schedule
+}
+
+/** A fault as it is saved with a failed round. */
+export function withDescription(fault: ScheduledFault): object {
+  return { description: FAULTS[fault.kind].description, ...fault }
 }
 
 /** Injects a fault. @returns a function that heals it. */
 export async function injectFault(
   cluster: Cluster,
-  planned: ScheduledFault,
+  scheduled: ScheduledFault,
 ): Promise<() => Promise<void>> {
-  const fault: FaultType = FAULTS[planned.kind]
-  const leader = planned.fromLeader ? await cluster.admin.leader() : null
+  const fault: FaultType = FAULTS[scheduled.kind]
+  const leader = scheduled.fromLeader ? await cluster.admin.leader() : null
   const { ids } = cluster
   const first = Math.max(ids.indexOf(leader ?? 0), 0)
   const serverAt = (offset: number) => ids[(first + offset) % ids.length] as number
-  const { delayMs, degree } = planned
-  const server = serverAt(planned.server)
+  const { delayMs, degree } = scheduled
+  const server = serverAt(scheduled.server)
   // The cluster may have shrunk since the schedule was generated.
   const peer =
-    serverAt(planned.peer) === server
-      ? serverAt(planned.server + 1)
-      : serverAt(planned.peer)
+    serverAt(scheduled.peer) === server
+      ? serverAt(scheduled.server + 1)
+      : serverAt(scheduled.peer)
   const target = { server, peer, delayMs, degree }
   await fault.begin(cluster, target)
   return async () => {
@@ -326,7 +351,7 @@ function linksAcross(
 
 function clearTrafficShaping(cluster: Cluster, { server }: FaultTarget): void {
   const text = `restore the network of server ${server}`
-  cluster.faults.onMachine(server, text, 'good-cable', (namespaces) =>
+  cluster.faults.machineFault(server, text, 'good-cable', (namespaces) =>
     namespaces.setRate(server, null),
   )
 }

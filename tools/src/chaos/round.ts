@@ -102,8 +102,17 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const { rows } = history
   const parsed = historyFromRows(rows)
   const { ids: servers } = cluster
-  const found = verifyHistory(parsed)
-  return { number, faults, servers, counts, rows, history: parsed, found, problem }
+  const checkResult = verifyHistory(parsed)
+  return {
+    number,
+    faults,
+    servers,
+    counts,
+    rows,
+    history: parsed,
+    found: checkResult,
+    problem,
+  }
 }
 
 function verifyHistory(history: History): HistoryCheckResult {
@@ -150,7 +159,11 @@ async function runWorkload(
   const lastVersions = new Map<string, number>()
   for (let count = 1; !signal.aborted; count += 1) {
     const key = keys[Math.floor(random() * keys.length)] as string
-    const generated = options.clients.draw(random, key, `${client.id}.${count} `)
+    const generated = options.clients.randomOperation(
+      random,
+      key,
+      `${client.id}.${count} `,
+    )
     const { consistency, startsAt, ...operation } = generated
     const sendOptions = {
       ...(consistency !== undefined && { consistency }),

@@ -48,14 +48,21 @@ export function optionsForShard<
 export function saveShardResult(
   part: string,
   options: ShardOptions & Omit<RunParameters, 'part'>,
-  found: ChaosShardResult,
+  result: ChaosShardResult,
 ): Promise<void> {
   const { minutes, seed, servers, clients, mistake } = options
-  const asked = { part, minutes, seed, servers, clients, ...(mistake && { mistake }) }
+  const parameters = {
+    part,
+    minutes,
+    seed,
+    servers,
+    clients,
+    ...(mistake && { mistake }),
+  }
   return saveShard<RunParameters, ChaosShardResult>(options, {
     of: COMMAND,
-    asked,
-    found,
+    asked: parameters,
+    found: result,
   })
 }
 

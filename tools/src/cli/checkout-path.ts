@@ -14,10 +14,10 @@ export function assertPathSupported(
   path: string,
 ): void {
   for (const name of path.split(sep)) {
-    const [found] = UNSUPPORTED_CHARACTERS[tool].exec(name) ?? []
-    if (found === undefined) continue
+    const [match] = UNSUPPORTED_CHARACTERS[tool].exec(name) ?? []
+    if (match === undefined) continue
     throw new UsageError(
-      `the folder name "${name}" contains "${found}", which ${tool} does not support ` +
+      `the folder name "${name}" contains "${match}", which ${tool} does not support ` +
         'in a path; rename that folder or move the checkout',
     )
   }

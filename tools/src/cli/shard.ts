@@ -38,7 +38,7 @@ export function withShardOptions(
   conflictingOptions: readonly string[],
 ): Command {
   return command
-    .option('--shard <i/n>', 'run only shard i of n', shard)
+    .option('--shard <i/n>', 'run only shard i of n', parseShard)
     .option('--out <file>', 'also save the results to a file, for --merge')
     .addOption(
       new Option(
@@ -62,10 +62,10 @@ export function shardRange(
 /** Saves the shard's results if --out was given. */
 export async function saveShard<Task, Result>(
   { out, shard = { index: 1, count: 1 } }: ShardOptions,
-  share: Omit<ShardFile<Task, Result>, 'shard'>,
+  shardFile: Omit<ShardFile<Task, Result>, 'shard'>,
 ): Promise<void> {
   if (out === undefined) return
-  await writeFileAtomic(out, [toVersionedJson({ ...share, shard })])
+  await writeFileAtomic(out, [toVersionedJson({ ...shardFile, shard })])
 }
 
 /**
@@ -74,23 +74,23 @@ export async function saveShard<Task, Result>(
  * @throws UsageError if a shard is missing, duplicated, or from a different job.
  */
 export function mergeShards<Task, Result>(
-  of: string,
+  commandName: string,
   files: readonly string[],
 ): { readonly asked: Task; readonly found: readonly Result[] } {
-  const byIndex = new Map<number, { file: string; share: ShardFile<Task, Result> }>()
+  const byIndex = new Map<number, { file: string; shardFile: ShardFile<Task, Result> }>()
   const [firstFile = ''] = files
-  const first = readShardFile<Task, Result>(of, firstFile)
+  const first = readShardFile<Task, Result>(commandName, firstFile)
   for (const file of files) {
-    const share = readShardFile<Task, Result>(of, file)
+    const shardFile = readShardFile<Task, Result>(commandName, file)
     const isSameJob =
-      isDeepStrictEqual(share.asked, first.asked) &&
-      share.shard.count === first.shard.count
+      isDeepStrictEqual(shardFile.asked, first.asked) &&
+      shardFile.shard.count === first.shard.count
     if (!isSameJob)
       throw new UsageError(`${file} and ${firstFile} are shards of different jobs`)
-    const duplicate = byIndex.get(share.shard.index)
+    const duplicate = byIndex.get(shardFile.shard.index)
     if (duplicate)
       throw new UsageError(`${duplicate.file} and ${file} are the same shard`)
-    byIndex.set(share.shard.index, { file, share })
+    byIndex.set(shardFile.shard.index, { file, shardFile })
   }
   const { count } = first.shard
   const indexes = Array.from({ length: count }, (_, i) => i + 1)
@@ -101,8 +101,8 @@ export function mergeShards<Task, Result>(
     )
     throw new UsageError(`some shards are missing: ${names.join(', ')}`)
   }
-  const shares = indexes.flatMap((index) => byIndex.get(index)?.share ?? [])
-  return { asked: first.asked, found: shares.map(({ found }) => found) }
+  const shardFiles = indexes.flatMap((index) => byIndex.get(index)?.shardFile ?? [])
+  return { asked: first.asked, found: shardFiles.map(({ found }) => found) }
 }
 
 /** Groups sorted numbers into inclusive ranges. */
@@ -116,11 +116,14 @@ function consecutiveRanges(numbers: readonly number[]): [first: number, last: nu
   return runs
 }
 
-function readShardFile<Task, Result>(of: string, file: string): ShardFile<Task, Result> {
-  const share = parse(readOrThrow(file), file) as ShardFile<Task, Result> | null
-  const isWhole = share?.shard && share.asked && share.found !== undefined
-  if (isWhole && share.of === of) return share
-  throw new UsageError(`${file} was not written by ${of} --out`)
+function readShardFile<Task, Result>(
+  commandName: string,
+  file: string,
+): ShardFile<Task, Result> {
+  const shardFile = parse(readOrThrow(file), file) as ShardFile<Task, Result> | null
+  const isValid = shardFile?.shard && shardFile.asked && shardFile.found !== undefined
+  if (isValid && shardFile.of === commandName) return shardFile
+  throw new UsageError(`${file} was not written by ${commandName} --out`)
 }
 
 function readOrThrow(file: string): string {
@@ -140,7 +143,7 @@ function parse(text: string, file: string): unknown {
   }
 }
 
-function shard(text: string): Shard {
+function parseShard(text: string): Shard {
   const [, index, count] = /^(\d+)\/(\d+)$/.exec(text) ?? []
   const value = { index: Number(index), count: Number(count) }
   if (value.index >= 1 && value.index <= value.count) return value

@@ -16,10 +16,10 @@ export function latestMembership(
   statuses: Iterable<ServerStatus | null>,
 ): MembershipView | null {
   // Skip new servers, whose logs don't contain a configuration yet.
-  const known = [...statuses].filter(
+  const configured = [...statuses].filter(
     (status) => status?.members?.length,
   ) as ServerStatus[]
-  const [freshest] = known.sort((a, b) => freshness(b) - freshness(a))
+  const [freshest] = configured.sort((a, b) => freshness(b) - freshness(a))
   // Parts with fixed membership don't report `removed`.
   if (!freshest?.removed) return null
   const { members = [], learner, removed } = freshest

@@ -12,7 +12,7 @@ export interface MeterSample {
 interface Counters {
   readonly outcomes: Readonly<Record<string, number>>
   /** Cumulative histogram counts, keyed by each bucket's upper bound in seconds. */
-  readonly within: ReadonlyMap<number, number>
+  readonly buckets: ReadonlyMap<number, number>
 }
 
 const OUTCOMES = /^kv_operations_total\{[^}]*outcome="([^"]+)"[^}]*\} (\d+)$/gm
@@ -22,7 +22,7 @@ const BUCKETS =
 const MAX_SAMPLES = 60
 
 export class Meter {
-  readonly seconds: MeterSample[] = []
+  readonly samples: MeterSample[] = []
   private readonly last = new Map<number, Counters>()
 
   /** @param texts each server's response to GET /metrics. */
@@ -38,18 +38,18 @@ export class Meter {
       if (!before) continue
       done += counterIncrease(now.outcomes.done, before.outcomes.done)
       unknown += counterIncrease(now.outcomes.unknown, before.outcomes.unknown)
-      for (const [limit, count] of now.within) {
-        const added = counterIncrease(count, before.within.get(limit))
+      for (const [limit, count] of now.buckets) {
+        const added = counterIncrease(count, before.buckets.get(limit))
         cumulative.set(limit, (cumulative.get(limit) ?? 0) + added)
       }
     }
-    this.seconds.push({
+    this.samples.push({
       done,
       unknown,
       median: quantile(cumulative, 0.5),
       p99: quantile(cumulative, 0.99),
     })
-    if (this.seconds.length > MAX_SAMPLES) this.seconds.shift()
+    if (this.samples.length > MAX_SAMPLES) this.samples.shift()
   }
 }
 
@@ -63,7 +63,7 @@ function parseCounters(text: string): Counters {
     const seconds = limit === '+Inf' ? Number.POSITIVE_INFINITY : Number(limit)
     cumulative.set(seconds, (cumulative.get(seconds) ?? 0) + Number(count))
   }
-  return { outcomes, within: cumulative }
+  return { outcomes, buckets: cumulative }
 }
 
 /** Counters reset to 0 when a server restarts. */
@@ -80,14 +80,14 @@ function quantile(
   const total = buckets.at(-1)?.[1] ?? 0
   if (total === 0) return null
   const rank = fraction * total
-  let [low, below] = [0, 0]
+  let [low, lowCount] = [0, 0]
   for (const [limit, count] of buckets) {
     if (count >= rank) {
       if (limit === Number.POSITIVE_INFINITY) return 1000 * low
-      const part = (rank - below) / Math.max(count - below, 1)
-      return 1000 * (low + part * (limit - low))
+      const position = (rank - lowCount) / Math.max(count - lowCount, 1)
+      return 1000 * (low + position * (limit - low))
     }
-    ;[low, below] = [limit, count]
+    ;[low, lowCount] = [limit, count]
   }
   return null
 }

@@ -89,7 +89,7 @@ export class ClusterMonitor {
   foundViolation = false
 
   static async start(options: MonitorOptions): Promise<ClusterMonitor> {
-    const { program, servers, folder, ports = {}, onNotice: onNews } = options
+    const { program, servers, folder, ports = {}, onNotice } = options
     const clients = await loadClients(program)
     mkdirSync(folder, { recursive: true })
     const window = new LogWindow(program.part, servers, WINDOW_EVENTS)
@@ -105,11 +105,10 @@ export class ClusterMonitor {
         window.add(event, bytes)
         log.add(bytes)
         const { server, role, term } = event
-        if (event.event === 'role') onNews({ event: 'role', server, role, term })
-        if (event.event === 'fault') onNews({ event: 'fault', text: event.msg })
+        if (event.event === 'role') onNotice({ event: 'role', server, role, term })
+        if (event.event === 'fault') onNotice({ event: 'fault', text: event.msg })
       },
-      onUnexpectedExit: (id, ending) =>
-        onNews({ event: 'death', server: id, ...ending }),
+      onUnexpectedExit: (id, exit) => onNotice({ event: 'death', server: id, ...exit }),
     })
     return new ClusterMonitor(options, { cluster, window, log, clients })
   }
@@ -151,7 +150,7 @@ export class ClusterMonitor {
       part: cluster.part,
       hasMembers: this.hasMembers,
       servers: cluster.allIds.map((id) => this.serverView(id)),
-      seconds: meter.seconds,
+      seconds: meter.samples,
       events: window.total,
       isChaos: this.chaos !== null,
       rounds,
@@ -229,18 +228,18 @@ export class ClusterMonitor {
 
   private serverView(id: number): ServerView {
     const { cluster } = this
-    const to = cluster.links.filter(({ from }) => from === id)
+    const outgoing = cluster.links.filter(({ from }) => from === id)
     const idOf = (link: { to: number }) => link.to
     return {
       id,
       address: cluster.address(id),
       pid: cluster.pid(id),
-      condition: cluster.condition(id),
+      condition: cluster.processState(id),
       ending: cluster.lastExit(id),
       isBlocked: cluster.faults.isBlocked(id),
       standing: this.membership && membershipState(this.membership, id),
-      cutTo: to.filter((link) => cluster.network.isCut(link)).map(idOf),
-      slowTo: to.filter((link) => cluster.network.delayMs(link) > 0).map(idOf),
+      cutTo: outgoing.filter((link) => cluster.network.isCut(link)).map(idOf),
+      slowTo: outgoing.filter((link) => cluster.network.delayMs(link) > 0).map(idOf),
       status: this.statuses.get(id) ?? null,
     }
   }
@@ -260,7 +259,7 @@ export class ClusterMonitor {
     const texts = new Map<number, string>()
     const { cluster } = this
     const scrape = async (id: number) => {
-      if (cluster.condition(id) !== 'runs') return
+      if (cluster.processState(id) !== 'runs') return
       const text = await fetchText(cluster.address(id), 'GET', '/metrics')
       if (text !== null) texts.set(id, text)
     }
@@ -295,7 +294,7 @@ export class ClusterMonitor {
     counts,
     faults,
     problem,
-    ...more
+    ...rest
   }: RoundResult) {
     const verdict = problem ?? found.verdict
     this.rounds.push({ number, verdict, counts, faults: faults.length })
@@ -307,11 +306,11 @@ export class ClusterMonitor {
     const name = `round-${number}`
     await writeFileAtomic(
       join(this.options.folder, `${name}.ndjson`),
-      toNdjson(more.rows),
+      toNdjson(rest.rows),
     )
-    const checked = { history: more.history, model: 'kv', found } as const
-    const picture = await new HistoryPages(this.options.folder).draw(name, checked)
-    this.options.onNotice({ event: 'picture', round: number, picture })
+    const checked = { history: rest.history, model: 'kv', found } as const
+    const diagram = await new HistoryPages(this.options.folder).draw(name, checked)
+    this.options.onNotice({ event: 'picture', round: number, picture: diagram })
   }
 
   /** Skips directories left by earlier runs. */
@@ -338,9 +337,9 @@ export class ClusterMonitor {
 
 function describeResult({ result, reason }: OperationReport): string {
   if (result === null) return reason ?? ''
-  const { kind, ...more } = result
+  const { kind, ...rest } = result
   if (kind === 'absent') return 'key not found'
-  const { value, version, previous } = more as Record<string, unknown>
+  const { value, version, previous } = rest as Record<string, unknown>
   if (kind === 'found') return `${JSON.stringify(value)}, version ${version}`
   if (kind !== 'changed') return kind
   return `version ${version}, previous value: ${previous === null ? 'none' : JSON.stringify(previous)}`

@@ -28,23 +28,27 @@ const MAX_BODY_BYTES = 1024 * 1024
 /** Applies to keys and values. The service enforces lower limits of its own. */
 const MAX_STRING_LENGTH = 512 * 1024
 
-const server = z.number().int().min(0)
-const act = z.discriminatedUnion('act', [
-  z.object({ act: z.enum(['kill', 'restart', 'stop', 'continue']), server }),
-  z.object({ act: z.enum(['block', 'unblock']), server }),
+const serverId = z.number().int().min(0)
+const actionSchema = z.discriminatedUnion('act', [
+  z.object({ act: z.enum(['kill', 'restart', 'stop', 'continue']), server: serverId }),
+  z.object({ act: z.enum(['block', 'unblock']), server: serverId }),
   z.object({ act: z.literal('add') }),
-  z.object({ act: z.enum(['remove', 'lead']), server }),
-  z.object({ act: z.enum(['cut', 'mend', 'slow', 'fast']), from: server, to: server }),
+  z.object({ act: z.enum(['remove', 'lead']), server: serverId }),
+  z.object({
+    act: z.enum(['cut', 'mend', 'slow', 'fast']),
+    from: serverId,
+    to: serverId,
+  }),
   z.object({ act: z.literal('heal') }),
   z.object({ act: z.literal('chaos'), on: z.boolean() }),
 ])
-type Action = z.infer<typeof act>
+type Action = z.infer<typeof actionSchema>
 
 const operationSchema = z.object({
   op: z.enum(['get', 'put', 'append', 'delete']),
   key: z.string().max(MAX_STRING_LENGTH),
   value: z.string().max(MAX_STRING_LENGTH).optional(),
-  server: server.nullable(),
+  server: serverId.nullable(),
 })
 
 const SLOW_LINK_DELAY_MS = 200
@@ -73,7 +77,7 @@ export function startClusterWeb(
   )
   app.get('/:token/timeline', () => timelineResponse(monitor))
   app.post('/:token/act', async (c) => {
-    const request = act.safeParse(await readJsonBody(c))
+    const request = actionSchema.safeParse(await readJsonBody(c))
     if (!request.success) return c.json({ error: 'unknown action' }, 400)
     const problem = await performAction(monitor, request.data)
     return problem === null ? c.json({}) : c.json({ error: problem }, 409)

@@ -29,7 +29,7 @@ const CLEAR: Rule = {
   fix: 'Use the injected clock: this.clock.clearTimeout(timer)',
   isDeferring: true,
 }
-const LATER: Rule = {
+const DEFERRED: Rule = {
   why: 'which runs its callback outside the simulated event',
   fix: 'Use the injected clock: this.clock.setTimeout(() => { … }, 0)',
   isDeferring: true,
@@ -60,9 +60,9 @@ const GLOBALS: ReadonlyMap<string, Rule> = new Map([
   ['setInterval', INTERVAL],
   ['clearTimeout', CLEAR],
   ['clearInterval', CLEAR],
-  ['setImmediate', LATER],
-  ['queueMicrotask', LATER],
-  ['process.nextTick', LATER],
+  ['setImmediate', DEFERRED],
+  ['queueMicrotask', DEFERRED],
+  ['process.nextTick', DEFERRED],
   ['Date.now', TIME],
   ['new Date', TIME],
   ['performance.now', TIME],
@@ -77,7 +77,7 @@ const GLOBALS: ReadonlyMap<string, Rule> = new Map([
 export function escapesIn(text: string, file: string, mayAwait: boolean): Escape[] {
   const visits = walk(text, file)
   const shadowed = new Set(visits.flatMap(declaredName))
-  const found = visits.flatMap((visit) => {
+  const escapes = visits.flatMap((visit) => {
     const promise = mayAwait ? null : promiseUse(visit.node)
     const name = promise ?? globalUse(visit, shadowed)
     const rule = promise ? AWAIT : GLOBALS.get(name ?? '')
@@ -89,7 +89,7 @@ export function escapesIn(text: string, file: string, mayAwait: boolean): Escape
     return [{ ...site, ...advice, problem, heading }]
   })
   // One line may use the same thing twice.
-  return [...new Map(found.map((each) => [each.line + each.problem, each])).values()]
+  return [...new Map(escapes.map((each) => [each.line + each.problem, each])).values()]
 }
 
 function promiseUse(node: Node): string | null {
@@ -105,11 +105,11 @@ function globalUse(
   shadowed: ReadonlySet<string>,
 ): string | null {
   if (!parent || !isEvaluated(node, parent.node)) return null
-  const isNow = node.type === 'NewExpression' && node.arguments.length === 0
-  const path = dottedName(isNow ? node.callee : node)
+  const isNoArgNew = node.type === 'NewExpression' && node.arguments.length === 0
+  const path = dottedName(isNoArgNew ? node.callee : node)
   if (path === null || shadowed.has(path.split('.')[0] ?? '')) return null
   const name = path.replace(/^(globalThis|global|window|timers)\./, '')
-  return isNow ? `new ${name}` : name
+  return isNoArgNew ? `new ${name}` : name
 }
 
 /** False for keys, types and imports, and for a default that the simulator overrides. */

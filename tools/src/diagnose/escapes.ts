@@ -10,7 +10,7 @@ import type { Escape } from './diagnosis.ts'
 const RAFT = 'src/raft.ts'
 const SERVICE = 'src/service.ts'
 /** These run on real machines only. A client may also `await`. */
-const REAL_WORLD = /^src\/(operation\/|(server|client|platform|storage[\w-]*)\.ts$)/
+const UNSIMULATED = /^src\/(operation\/|(server|client|platform|storage[\w-]*)\.ts$)/
 
 const VALUE_IMPORT = /^(?:import|export) (?!type\b)[^'"]*['"](\.[^'"]+\.ts)['"]/gm
 const COMMENT_LINE = /^\s*(\/\/|\/?\*).*/gm
@@ -20,32 +20,34 @@ const SUSPECT =
 
 /** @param folder a part or an exercise. */
 export async function findEscapes(folder: string): Promise<Escape[]> {
-  const raft = importedFrom(folder, RAFT)
+  const raftModules = collectModules(folder, RAFT)
   const suspects = [...simulatedSources(folder)].filter(([, text]) =>
     SUSPECT.test(text.replaceAll(COMMENT_LINE, '')),
   )
   if (suspects.length === 0) return []
   const { escapesIn } = await import('./escape-rules.ts')
-  return suspects.flatMap(([file, text]) => escapesIn(text, file, !raft.has(file)))
+  return suspects.flatMap(([file, text]) =>
+    escapesIn(text, file, !raftModules.has(file)),
+  )
 }
 
 /** The text of the server's modules, by file. */
 export function simulatedSources(folder: string): Map<string, string> {
-  return importedFrom(folder, SERVICE, importedFrom(folder, RAFT))
+  return collectModules(folder, SERVICE, collectModules(folder, RAFT))
 }
 
 /** The text of a module and of the simulated modules that it imports, by file. */
-function importedFrom(
+function collectModules(
   folder: string,
   file: string,
   texts = new Map<string, string>(),
 ): Map<string, string> {
   const path = join(folder, file)
-  if (texts.has(file) || REAL_WORLD.test(file) || !existsSync(path)) return texts
+  if (texts.has(file) || UNSIMULATED.test(file) || !existsSync(path)) return texts
   const text = readFileSync(path, 'utf8')
   texts.set(file, text)
   for (const [, specifier = ''] of text.matchAll(VALUE_IMPORT)) {
-    importedFrom(folder, posix.join(posix.dirname(file), specifier), texts)
+    collectModules(folder, posix.join(posix.dirname(file), specifier), texts)
   }
   return texts
 }

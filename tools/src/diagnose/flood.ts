@@ -7,10 +7,10 @@ import type { DestinationStream } from 'pino'
 export const MAX_LINES_PER_INSTANT = 500
 
 /** Buffers, because the heap's growth counts against the loop. */
-let held: { readonly to: DestinationStream; readonly line: Buffer }[] = []
+let buffered: { readonly to: DestinationStream; readonly line: Buffer }[] = []
 let linesThisInstant = 0
 
-export function holdingFloods(
+export function withFloodBuffer(
   to: DestinationStream,
   clock: { now(): number } = { now: () => 0 },
 ): DestinationStream {
@@ -21,17 +21,18 @@ export function holdingFloods(
       instant = clock.now()
       linesThisInstant += 1
       if (linesThisInstant <= MAX_LINES_PER_INSTANT) to.write(line)
-      else if (held.push({ to, line: Buffer.from(line) }) === 1) queueMicrotask(flush)
+      else if (buffered.push({ to, line: Buffer.from(line) }) === 1)
+        queueMicrotask(flush)
     },
   }
 }
 
 function flush(): void {
-  for (const { to, line } of held) to.write(line.toString())
+  for (const { to, line } of buffered) to.write(line.toString())
   discardFlood()
 }
 
 export function discardFlood(): void {
-  held = []
+  buffered = []
   linesThisInstant = 0
 }

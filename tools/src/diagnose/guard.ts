@@ -56,9 +56,9 @@ class LoopGuard {
   /** @returns the iteration at which to check again. @throws RunawayError */
   check(iterations: number): number {
     // The code may have caught the error, only to start the loop over.
-    if (tests?.error) throw tests.error
-    if (tests && iterations > LONG_LOOP_ITERATIONS && !this.suspends)
-      tests.longLoop = this.site
+    if (testState?.error) throw testState.error
+    if (testState && iterations > LONG_LOOP_ITERATIONS && !this.suspends)
+      testState.longLoop = this.site
     const limit = this.suspends ? MAX_SUSPENDING_ITERATIONS : MAX_ITERATIONS
     if (iterations > limit) abort(this.site, STUCK)
     if (!this.suspends) this.checkResources()
@@ -90,7 +90,7 @@ class LoopGuard {
 }
 
 /** Null in the explorer, where the Bounded Work invariant limits timers and RPCs. */
-let tests: {
+let testState: {
   burstStartMs: number
   readonly counts: Map<SiteKey, number>
   longLoop: SiteKey | null
@@ -105,33 +105,33 @@ export function installGuard(): void {
 
 /** Call this before each test. */
 export function resetBurst(startMs = 0): void {
-  tests ??= { burstStartMs: 0, counts: new Map(), longLoop: null, error: null }
-  tests.burstStartMs = startMs
-  tests.counts.clear()
-  tests.longLoop = null
+  testState ??= { burstStartMs: 0, counts: new Map(), longLoop: null, error: null }
+  testState.burstStartMs = startMs
+  testState.counts.clear()
+  testState.longLoop = null
 }
 
 /** Call this before each event. */
 export function noteVirtualTime(nowMs: number): void {
-  if (!tests) return
-  const startMs = tests.burstStartMs
-  tests.longLoop = null
+  if (!testState) return
+  const startMs = testState.burstStartMs
+  testState.longLoop = null
   // Time goes back when a scenario starts over with its next seed.
   if (nowMs < startMs || nowMs > startMs + BURST_MS) resetBurst(nowMs)
 }
 
 /** The error that stopped a test in this thread, if any. */
 export function runawayInTests(): RunawayError | null {
-  return tests?.error ?? null
+  return testState?.error ?? null
 }
 
 /** Counts a timer or an RPC. @returns the call's first argument, which it wraps. */
 function countEvent<T>(site: SiteKey, kind: 'timers' | 'RPCs', argument: T): T {
-  if (!tests) return argument
-  const count = (tests.counts.get(site) ?? 0) + 1
-  tests.counts.set(site, count)
+  if (!testState) return argument
+  const count = (testState.counts.get(site) ?? 0) + 1
+  testState.counts.set(site, count)
   if (count > MAX_BURST) {
-    if (tests.longLoop) abort(tests.longLoop, STUCK)
+    if (testState.longLoop) abort(testState.longLoop, STUCK)
     const rate = `${MAX_BURST.toLocaleString('en')} within ${BURST_MS} ms of virtual time`
     abort(site, `is part of an endless chain of ${kind}: it started over ${rate}`)
   }
@@ -142,11 +142,11 @@ function abort(site: SiteKey, problem: string): never {
   const runaway = describe(site, problem)
   const isGraded = writeRunaway(runaway)
   // The grader needs no timeline, and would run into the loop in every further request.
-  if (tests && isGraded) process.kill(process.pid, 'SIGKILL')
+  if (testState && isGraded) process.kill(process.pid, 'SIGKILL')
   knownLoops.add(site)
   discardFlood()
   const error = new RunawayError(runaway)
-  if (tests) tests.error ??= error
+  if (testState) testState.error ??= error
   throw error
 }
 

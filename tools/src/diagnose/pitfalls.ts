@@ -4,19 +4,21 @@ import type { Diagnosis } from './diagnosis.ts'
 import { nameOf, type Visit, walk } from './syntax-tree.ts'
 
 type Advice = Pick<Diagnosis, 'problem' | 'fix'>
-type Check = (visit: Visit, all: readonly Visit[]) => Advice | null
+type Check = (visit: Visit, visits: readonly Visit[]) => Advice | null
 
 export function pitfallsIn(text: string, file: string): Diagnosis[] {
-  const all = walk(text, file)
-  return all.flatMap((visit) =>
-    CHECKS.flatMap((check) => check(visit, all) ?? []).map(({ problem, fix = '' }) => {
-      const { method, line } = visit.site()
-      return { file, line, problem: `${method} ${problem}`, fix }
-    }),
+  const visits = walk(text, file)
+  return visits.flatMap((visit) =>
+    CHECKS.flatMap((check) => check(visit, visits) ?? []).map(
+      ({ problem, fix = '' }) => {
+        const { method, line } = visit.site()
+        return { file, line, problem: `${method} ${problem}`, fix }
+      },
+    ),
   )
 }
 
-const unboundMethod: Check = ({ node, parent }, all) => {
+const unboundMethod: Check = ({ node, parent }, visits) => {
   if (node.type !== 'MemberExpression' || node.object.type !== 'ThisExpression')
     return null
   const call = parent?.node
@@ -24,7 +26,7 @@ const unboundMethod: Check = ({ node, parent }, all) => {
   if (call?.type !== 'CallExpression' || !call.arguments.includes(node)) return null
   if (call.arguments.at(-1)?.type === 'ThisExpression') return null
   const name = nameOf(node.property)
-  const method = all.find(
+  const method = visits.find(
     ({ node }) =>
       node.type === 'MethodDefinition' &&
       node.kind === 'method' &&
@@ -35,18 +37,18 @@ const unboundMethod: Check = ({ node, parent }, all) => {
     node.type === 'ThisExpression' &&
     method.start < node.start &&
     node.end < method.end
-  if (!all.some(isInside)) return null
+  if (!visits.some(isInside)) return null
   return {
     problem: `passes this.${name} as a callback, so it runs without its "this"`,
     fix: `Wrap it in an arrow function: (…) => this.${name}(…)`,
   }
 }
 
-const defaultSort: Check = ({ node }, all) => {
+const defaultSort: Check = ({ node }, visits) => {
   if (node.type !== 'CallExpression' || node.arguments.length > 0) return null
   if (!['sort', 'toSorted'].includes(methodCalled(node))) return null
   // Typed arrays do sort as numbers.
-  if (all.some(({ node }) => /\d+Array$/.test(nameOf(node) ?? ''))) return null
+  if (visits.some(({ node }) => /\d+Array$/.test(nameOf(node) ?? ''))) return null
   return {
     problem:
       'sorts without a comparator, which compares numbers as text: 10 comes before 9',
@@ -72,10 +74,10 @@ const assignmentAsCondition: Check = (visit) => {
   return { problem: 'assigns in a condition', fix: 'To compare, write ===.' }
 }
 
-const positionAsCondition: Check = (visit, all) => {
+const positionAsCondition: Check = (visit, visits) => {
   if (!isCondition(visit)) return null
   const name = nameOf(visit.node)
-  const declaration = all.findLast(
+  const declaration = visits.findLast(
     ({ node }) =>
       node.type === 'VariableDeclarator' &&
       node.end < visit.node.start &&
@@ -86,10 +88,10 @@ const positionAsCondition: Check = (visit, all) => {
     isLocal && declaration.node.type === 'VariableDeclarator'
       ? declaration.node.init
       : visit.node
-  const search = methodCalled(value)
-  if (!/^(find(Last)?Index|(lastI|i)ndexOf)$/.test(search)) return null
+  const searchMethod = methodCalled(value)
+  if (!/^(find(Last)?Index|(lastI|i)ndexOf)$/.test(searchMethod)) return null
   return {
-    problem: `tests the result of ${search} for truth, but 0 is a position and -1 is true`,
+    problem: `tests the result of ${searchMethod} for truth, but 0 is a position and -1 is true`,
     fix: 'Compare it with -1, which means "not found".',
   }
 }

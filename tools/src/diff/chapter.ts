@@ -44,8 +44,8 @@ export function readChapterPassages(
 /** A part's source files, in the order that its chapter mentions them. */
 export function sourcesInChapterOrder(root: string, part: string): string[] {
   const text = readIfExists(join(root, 'docs', `${part}.md`))
-  const named = text.matchAll(new RegExp(`\\b${part}/(src/[\\w./-]+\\.ts)\\b`, 'g'))
-  return [...new Set([...named].map(([, path = '']) => path))]
+  const mentions = text.matchAll(new RegExp(`\\b${part}/(src/[\\w./-]+\\.ts)\\b`, 'g'))
+  return [...new Set([...mentions].map(([, path = '']) => path))]
 }
 
 /** A range of lines, from 1, that a passage explains. */
@@ -64,11 +64,11 @@ export function explainedRanges(
   path: string,
   passages: readonly ChapterPassage[],
 ): ExplainedRange[] {
-  const onFile = passages.filter((passage) => passage.path === path)
-  if (onFile.length === 0) return []
+  const filePassages = passages.filter((passage) => passage.path === path)
+  if (filePassages.length === 0) return []
   const definitions = findDefinitions(text, path)
   const lines = text.split('\n').map((line) => line.trim())
-  return onFile.flatMap((passage) => {
+  return filePassages.flatMap((passage) => {
     const { symbol } = passage
     const isMember = symbol.includes('.')
     const definition = definitions.find(({ name }) => name === symbol)
@@ -78,12 +78,12 @@ export function explainedRanges(
 }
 
 /** Finds consecutive lines in others, ignoring the indentation of both. */
-function findLineRange(wanted: readonly string[], lines: readonly string[]) {
+function findLineRange(excerpt: readonly string[], lines: readonly string[]) {
   const start = lines.findIndex((_, at) =>
-    wanted.every((line, i) => lines[at + i] === line.trim()),
+    excerpt.every((line, i) => lines[at + i] === line.trim()),
   )
-  if (start === -1 || wanted.length === 0) return null
-  return { firstLine: start + 1, lastLine: start + wanted.length }
+  if (start === -1 || excerpt.length === 0) return null
+  return { firstLine: start + 1, lastLine: start + excerpt.length }
 }
 
 function readIfExists(file: string): string {

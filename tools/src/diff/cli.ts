@@ -18,7 +18,7 @@ import {
   filterComparison,
   type PartComparison,
   SKIP_REASON,
-  splitOperation,
+  splitOperational,
 } from './compare.ts'
 import { readChangeNote } from './note.ts'
 import { renderDiffPage, summarizeComparison } from './page.ts'
@@ -53,17 +53,19 @@ async function main(): Promise<number> {
   const { file, out, open, solution } = command.opts<Options>()
   if (basePartName(from) === basePartName(to) && !solution)
     await confirmShowSolution(basePartName(from))
-  const all = compareParts(ROOT, from, to)
+  const unfiltered = compareParts(ROOT, from, to)
   const comparison =
-    file === undefined ? all : filterComparison(all, [findFile(all, file)])
+    file === undefined
+      ? unfiltered
+      : filterComparison(unfiltered, [findFile(unfiltered, file)])
   const name = `${from}-${to}`.replaceAll('/', '-')
   const page = resolve(out ?? join(writableFolder('timelines'), 'diff', `${name}.html`))
   const docs = relative(dirname(page), join(ROOT, 'docs')).split(sep).join('/')
-  const later = partsBetween(from, to)
-  const notes = later
+  const laterParts = partsBetween(from, to)
+  const notes = laterParts
     .map((part) => readChangeNote(ROOT, part))
     .filter((note) => note !== null)
-  const passages = later.flatMap((part) => readChapterPassages(ROOT, part, docs))
+  const passages = laterParts.flatMap((part) => readChapterPassages(ROOT, part, docs))
   await write(page, renderDiffPage(comparison, notes, passages))
   report(comparison)
   const url = pathToFileURL(page).href
@@ -138,14 +140,14 @@ async function write(file: string, page: string): Promise<void> {
 
 function report(comparison: PartComparison): void {
   const { from, to, leftOut } = comparison
-  const [lesson, operation] = splitOperation(comparison)
-  const isFolded = lesson.paths.length > 0 && operation.paths.length > 0
+  const [lesson, operational] = splitOperational(comparison)
+  const isFolded = lesson.paths.length > 0 && operational.paths.length > 0
   const lines = [
     `${from} → ${to}: ${summarizeComparison(comparison)}`,
     ...fileSummaryLines(isFolded ? lesson : comparison),
     ...leftOut.map((path) => `  left out   ${path}  ${SKIP_REASON}`),
     ...(isFolded
-      ? [`  operation  ${summarizeComparison(operation)}; see the page`]
+      ? [`  operation  ${summarizeComparison(operational)}; see the page`]
       : []),
   ]
   printLine(lines.join('\n'))

@@ -50,7 +50,7 @@ export function foldSides(
   diff: DiffFile,
   colors: readonly [before: HighlightedLine[], after: HighlightedLine[]],
   id: string,
-  { definitionAt: placeOf, chapterLinks: chaptersOn }: LineAnnotations,
+  { definitionAt, chapterLinks }: LineAnnotations,
 ): [string, string] {
   const [before = '', after = ''] = html([diff], {
     outputFormat: 'side-by-side',
@@ -62,25 +62,31 @@ export function foldSides(
   const rows = [parseRows(before, colors[0]), parseRows(after, colors[1])] as const
   const isChange = rows[1].map((row, i) => row.isChange || rows[0][i]?.isChange === true)
   const ranges = splitIntoRanges(isChange)
-  const write = (side: 0 | 1) =>
+  const renderSide = (side: 0 | 1) =>
     ranges
       .map(({ from, to, isFolded }, i) => {
-        const part = rows[side].slice(from, to)
+        const rangeRows = rows[side].slice(from, to)
         const target = side === 1 ? `${id}-change-${i}` : null
         if (!isFolded) {
-          const changed = part.flatMap((_, at) =>
+          const changed = rangeRows.flatMap((_, at) =>
             isChange[from + at] ? [lineAt(rows[1], from + at)] : [],
           )
-          const chapters = chaptersOn(changed)
-          const above = chapters && infoRow(side === 1 ? chapters : '&nbsp;')
-          return renderVisible(above, part, isChange.indexOf(true, from) - from, target)
+          const chapters = chapterLinks(changed)
+          const headerRow = chapters && infoRow(side === 1 ? chapters : '&nbsp;')
+          return renderVisible(
+            headerRow,
+            rangeRows,
+            isChange.indexOf(true, from) - from,
+            target,
+          )
         }
         const next = isChange.indexOf(true, to)
-        const place = side === 0 || next === -1 ? '' : placeOf(lineAt(rows[1], next))
-        return renderFolded(part, `${id}-fold-${i}`, place)
+        const definition =
+          side === 0 || next === -1 ? '' : definitionAt(lineAt(rows[1], next))
+        return renderFolded(rangeRows, `${id}-fold-${i}`, definition)
       })
       .join('')
-  return [write(0), write(1)]
+  return [renderSide(0), renderSide(1)]
 }
 
 function parseRows(side: string, colors: readonly HighlightedLine[]): Row[] {
@@ -127,9 +133,9 @@ function lineAt(rows: readonly Row[], at: number): number {
   return 1
 }
 
-function renderFolded(rows: readonly Row[], id: string, place: string): string {
+function renderFolded(rows: readonly Row[], id: string, definition: string): string {
   const button = `<button type="button" data-fold="${id}">${rows.length} lines unchanged</button>`
-  const text = `${button} ${Handlebars.escapeExpression(place)}`
+  const text = `${button} ${Handlebars.escapeExpression(definition)}`
   return (
     `<tbody class="fold">${infoRow(text)}</tbody>` +
     `<tbody data-folded="${id}" hidden>${rows.map((row) => renderRow(row)).join('')}</tbody>`
@@ -141,13 +147,13 @@ function infoRow(html: string): string {
 }
 
 function renderVisible(
-  above: string,
+  headerRow: string,
   rows: readonly Row[],
   firstChange: number,
   id: string | null,
 ): string {
   const marked = rows.map((row, i) => renderRow(row, i === firstChange ? id : null))
-  return `<tbody>${above}${marked.join('')}</tbody>`
+  return `<tbody>${headerRow}${marked.join('')}</tbody>`
 }
 
 /** Omits the optional end tags, since a page has tens of thousands of rows. */

@@ -59,8 +59,10 @@ export function highlight(name: string, text: string): HighlightedLine[] {
     if (Array.isArray(token)) {
       for (const child of token) visit(child, style)
     } else if (typeof token !== 'string') {
-      const own = [token.type, token.alias].flat().find((type) => STYLES.has(type))
-      visit(token.content, STYLES.get(own ?? '') ?? style)
+      const styledType = [token.type, token.alias]
+        .flat()
+        .find((type) => STYLES.has(type))
+      visit(token.content, STYLES.get(styledType ?? '') ?? style)
     } else {
       for (const [i, { length }] of token.split('\n').entries()) {
         if (i > 0) {
@@ -98,7 +100,7 @@ export function highlightHtml(html: string, line: HighlightedLine): string {
   let at = 0
   for (const { length, style } of line) {
     let start = at
-    for (let left = length; left > 0 && at < html.length; ) {
+    for (let remaining = length; remaining > 0 && at < html.length; ) {
       if (html[at] === '<') {
         result += colored(html.slice(start, at), style)
         start = html.indexOf('>', at) + 1
@@ -106,7 +108,7 @@ export function highlightHtml(html: string, line: HighlightedLine): string {
         at = start
       } else {
         at = html[at] === '&' ? html.indexOf(';', at) + 1 : at + 1
-        left -= 1
+        remaining -= 1
       }
     }
     result += colored(html.slice(start, at), style)

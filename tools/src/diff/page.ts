@@ -6,7 +6,7 @@ import {
   type ChangedFile,
   enclosingDefinitionFinder,
   type PartComparison,
-  splitOperation,
+  splitOperational,
   type UnpairedFile,
 } from './compare.ts'
 import { foldSides } from './fold.ts'
@@ -20,16 +20,16 @@ export function renderDiffPage(
   passages: readonly ChapterPassage[] = [],
 ): string {
   const { from, to } = comparison
-  const [lesson, operation] = splitOperation(comparison)
+  const [lesson, operational] = splitOperational(comparison)
   return Handlebars.compile(readAsset('page.hbs'))({
     from,
     to,
     notes,
     lesson: { ...lesson, files: renderFiles(lesson, passages) },
-    operation: operation.paths.length > 0 && {
-      ...operation,
-      files: renderFiles(operation, passages),
-      summary: summarizeComparison(operation),
+    operation: operational.paths.length > 0 && {
+      ...operational,
+      files: renderFiles(operational, passages),
+      summary: summarizeComparison(operational),
       isOpen: lesson.paths.length === 0,
     },
     summary: summarizeComparison(comparison),
@@ -78,13 +78,13 @@ function sideBySide(
   const colors = [highlight(path, before), highlight(path, after)] as const
   const sides = foldSides(diff, colors, anchorId(path), {
     definitionAt: enclosingDefinitionFinder(after, path),
-    chapterLinks: (lines) => chaptersOn(explained, lines),
+    chapterLinks: (lines) => chapterLinksFor(explained, lines),
   })
   return sides.map((html, i) => ({ label: `${path} in ${i === 0 ? from : to}`, html }))
 }
 
 /** Links to the passages that explain lines. */
-function chaptersOn(
+function chapterLinksFor(
   explained: readonly ExplainedRange[],
   lines: readonly number[],
 ): string {
@@ -93,8 +93,8 @@ function chaptersOn(
       lines.some((line) => firstLine <= line && line <= lastLine),
     )
     .map(({ passage: { href, heading } }) => {
-      const [address, text] = [href, heading].map(Handlebars.escapeExpression)
-      return `<a href="${address}">${text}</a>`
+      const [url, text] = [href, heading].map(Handlebars.escapeExpression)
+      return `<a href="${url}">${text}</a>`
     })
   return links.length > 0 ? `Chapter: ${[...new Set(links)].join(', ')}` : ''
 }

@@ -13,20 +13,20 @@ import { CancelledError, LoadError, PartTests } from './tests.ts'
 process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
-  const request = parseDotestOptions(process.argv, listParts(ROOT))
+  const options = parseDotestOptions(process.argv, listParts(ROOT))
   redirectTempDir('raft-dotest-')
-  const tests = await openTests(request)
+  const tests = await openTests(options)
   try {
     const open = async (url: string) => {
-      if (request.open) await openPage(url)
+      if (options.open) await openPage(url)
     }
-    if (!request.watch) return await run(request, tests, open)
+    if (!options.watch) return await run(options, tests, open)
     // Loaded lazily: the web server takes longer to load than most tests take to run.
-    const { rerunOnSave: repeat } = await import('./watch.ts')
-    return await repeat({
+    const { rerunOnSave } = await import('./watch.ts')
+    return await rerunOnSave({
       root: ROOT,
-      part: request.part,
-      run: (show) => run(request, tests, show),
+      part: options.part,
+      run: (show) => run(options, tests, show),
       open,
       onSave: (paths) => tests.invalidate(paths),
     })
@@ -42,16 +42,16 @@ async function openTests({ part, inspect }: DotestOptions): Promise<PartTests> {
 }
 
 async function run(
-  request: DotestOptions,
+  options: DotestOptions,
   tests: PartTests,
   show: (url: string) => Promise<void>,
 ): Promise<number> {
   try {
-    return await new DotestSession(ROOT, request, tests, show).run()
+    return await new DotestSession(ROOT, options, tests, show).run()
   } catch (error) {
     if (error instanceof CancelledError) return 1
     if (!(error instanceof LoadError)) throw error
-    printLine(`The tests of ${request.part} cannot be loaded:`)
+    printLine(`The tests of ${options.part} cannot be loaded:`)
     // Every test file that imports a broken module reports the same error.
     const causes = new Map(error.errors.map((cause) => [cause.message, cause]))
     for (const cause of causes.values()) printTestError(ROOT, cause)

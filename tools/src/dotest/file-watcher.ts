@@ -19,24 +19,24 @@ type FileStamps = ReadonlyMap<string, string>
  */
 export class FileWatcher {
   private readonly part: string
-  private reported: FileStamps
+  private reportedStamps: FileStamps
   private isClosed = false
 
   /** @param part the path of its folder. */
   constructor(part: string) {
     this.part = part
-    this.reported = this.look()
+    this.reportedStamps = this.scan()
   }
 
   /** Waits for files to be saved, and returns their paths; empty once closed. */
   async next(): Promise<string[]> {
-    for (let before = this.reported; !this.isClosed; ) {
-      const now = this.look()
-      const saved = changedPaths(now, this.reported)
+    for (let before = this.reportedStamps; !this.isClosed; ) {
+      const now = this.scan()
+      const saved = changedPaths(now, this.reportedStamps)
       const isBeingWritten = changedPaths(now, before).length > 0
       before = now
       if (saved.length > 0 && !isBeingWritten) {
-        this.reported = now
+        this.reportedStamps = now
         return saved
       }
       await sleep(saved.length > 0 ? SETTLE_MS : POLL_MS)
@@ -49,24 +49,26 @@ export class FileWatcher {
     this.isClosed = true
   }
 
-  private look(): FileStamps {
-    const look = new Map<string, string>()
+  private scan(): FileStamps {
+    const stamps = new Map<string, string>()
     for (const path of this.paths()) {
       if (!SOURCE.test(basename(path))) continue
       const stats = statSync(path, { throwIfNoEntry: false })
       // During a save, a file can briefly be missing or empty.
-      if (stats?.size) look.set(path, `${stats.mtimeMs} ${stats.size}`)
+      if (stats?.size) stamps.set(path, `${stats.mtimeMs} ${stats.size}`)
     }
-    return look
+    return stamps
   }
 
   /** The part's top-level files, and everything under `src` and `test`. */
   private paths(): string[] {
-    const below = FOLDERS.flatMap((folder) => {
+    const nestedPaths = FOLDERS.flatMap((folder) => {
       const names = readdirSync(join(this.part, folder), { recursive: true })
       return names.map((name) => join(folder, String(name)))
     })
-    return [...readdirSync(this.part), ...below].map((name) => join(this.part, name))
+    return [...readdirSync(this.part), ...nestedPaths].map((name) =>
+      join(this.part, name),
+    )
   }
 }
 

@@ -22,16 +22,16 @@ export interface WatchOptions {
 export async function rerunOnSave(options: WatchOptions): Promise<number> {
   const { root, part, run, open, onSave } = options
   const watcher = new FileWatcher(join(root, part))
-  let page: string | null = null
-  let web: Awaited<ReturnType<typeof startTimelineServer>> | null = null
+  let openedUrl: string | null = null
+  let server: Awaited<ReturnType<typeof startTimelineServer>> | null = null
   const show = async (timeline: string) => {
-    web ??= await startTimelineServer(root)
-    web.notifyNewRun()
-    const address = web.urlFor(fileURLToPath(timeline))
+    server ??= await startTimelineServer(root)
+    server.notifyNewRun()
+    const address = server.urlFor(fileURLToPath(timeline))
     printLine(`live      ${address}`)
     // A page that is already open reloads itself.
-    if (page !== address) await open(address)
-    page = address
+    if (openedUrl !== address) await open(address)
+    openedUrl = address
   }
   for (let isFirst = true; ; isFirst = false) {
     const nextSave = watcher.next().then(async (paths) => {

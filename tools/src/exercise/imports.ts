@@ -3,7 +3,7 @@ import { type ImportDeclaration, parseSync } from 'oxc-parser'
 import { parseDeclarations } from './declarations.ts'
 
 /** Adds the imports of `own` that `text` uses and doesn't have. */
-export function withOwnImports(text: string, own: string, file: string): string {
+export function withOwnImports(text: string, studentText: string, file: string): string {
   const existing = importsOf(text, file)
   const { members } = parseDeclarations(text, file)
   const declared = new Set([
@@ -11,15 +11,16 @@ export function withOwnImports(text: string, own: string, file: string): string 
     ...members.map(({ name }) => name),
   ])
   const words = new Set(members.flatMap(({ text }) => text.match(/[\w$]+/g) ?? []))
-  const added = importsOf(own, file).flatMap((node) => {
+  const added = importsOf(studentText, file).flatMap((node) => {
     const { specifiers, source, importKind } = node
     const needed = specifiers.filter(
       ({ local }) => words.has(local.name) && !declared.has(local.name),
     )
-    if (needed.length === specifiers.length) return [own.slice(node.start, node.end)]
+    if (needed.length === specifiers.length)
+      return [studentText.slice(node.start, node.end)]
     const keyword = importKind === 'type' ? 'import type' : 'import'
     return needed.map(({ type, start, end }) => {
-      const name = own.slice(start, end)
+      const name = studentText.slice(start, end)
       const clause = type === 'ImportSpecifier' ? `{ ${name} }` : name
       return `${keyword} ${clause} from '${source.value}'`
     })

@@ -36,17 +36,21 @@ export function rename(text: string, file: string, renames: Renames): string {
 }
 
 /** Our version of a file, adapted to the members that a student has made `#private`. */
-export function withPrivateNames(ours: string, own: string, file: string): string {
-  if (!own.includes('this.#')) return ours
+export function withPrivateNames(
+  solution: string,
+  student: string,
+  file: string,
+): string {
+  if (!student.includes('this.#')) return solution
   const parse = (text: string) => parseDeclarations(text, file)
-  return rename(ours, file, privateRenames(parse(own), parse(ours)))
+  return rename(solution, file, privateRenames(parse(student), parse(solution)))
 }
 
 /** Our members that a student has turned into `#private` ones. */
-function privateRenames(own: Block, ours: Block): Renames {
-  const names = new Set(leafDeclarations(own).map(({ name }) => name))
+function privateRenames(student: Block, solution: Block): Renames {
+  const names = new Set(leafDeclarations(student).map(({ name }) => name))
   return new Map(
-    leafDeclarations(ours)
+    leafDeclarations(solution)
       .filter(({ name }) => !names.has(name) && names.has(name.replace('.', '.#')))
       .map(({ name }) => [name, `#${memberName(name)}`]),
   )

@@ -31,12 +31,12 @@ const id = z
   .max(MAX_SERVERS - 1)
 /** A number of entries or file operations. */
 const smallCount = z.int().min(0).max(MAX_STEPS)
-const share = z.number().min(0).max(1)
+const fraction = z.number().min(0).max(1)
 
 const FIELDS: Readonly<Record<FieldKind, z.ZodType>> = {
   server: id,
   groups: z.array(z.array(id).max(MAX_SERVERS)).max(MAX_SERVERS),
-  chance: share,
+  chance: fraction,
   ms: ms.min(1),
   'clock rate': z
     .number()
@@ -59,10 +59,14 @@ function toZodShape(fields: FaultFields): z.ZodRawShape {
   return Object.fromEntries(shapes)
 }
 
-const timed = { atMs: ms, forMs: ms.optional(), fromLeader: z.boolean().optional() }
+const timingFields = {
+  atMs: ms,
+  forMs: ms.optional(),
+  fromLeader: z.boolean().optional(),
+}
 
 const faults = Object.entries(FAULTS).map(([kind, { fields }]) =>
-  z.strictObject({ kind: z.literal(kind), ...timed, ...toZodShape(fields) }),
+  z.strictObject({ kind: z.literal(kind), ...timingFields, ...toZodShape(fields) }),
 )
 type OneOrMore = [(typeof faults)[number], ...typeof faults]
 const fault = z.discriminatedUnion('kind', faults as OneOrMore)
@@ -73,9 +77,12 @@ const step = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('sync') }),
 ])
 
-const trouble = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.enum(['torn', 'damage', 'zeros']), share }),
-  z.strictObject({ kind: z.literal('sectors'), shares: z.array(share).max(MAX_STEPS) }),
+const walFault = z.discriminatedUnion('kind', [
+  z.strictObject({ kind: z.enum(['torn', 'damage', 'zeros']), share: fraction }),
+  z.strictObject({
+    kind: z.literal('sectors'),
+    shares: z.array(fraction).max(MAX_STEPS),
+  }),
   z.strictObject({ kind: z.enum(['power', 'killed', 'failure', 'second']) }),
 ])
 
@@ -90,7 +97,7 @@ const directoryStep = z.discriminatedUnion('kind', [
   }),
 ])
 
-const folder = z.strictObject({
+const directoryScenario = z.strictObject({
   steps: z.array(directoryStep).max(MAX_DIRECTORY_STEPS),
   failsAfter: smallCount,
 })
@@ -103,32 +110,30 @@ const client = z.strictObject({
 })
 
 const traceEvent = { atMs: ms, server: id }
-const crash = z.strictObject({ moment: smallCount, written: share })
-const story = z
+const crash = z.strictObject({ moment: smallCount, written: fraction })
+const trace = z
   .array(
     z.discriminatedUnion('do', [
       z.strictObject({
-        ...{
-          ...traceEvent,
-          do: z.literal('timer'),
-          nth: smallCount,
-          crash: crash.optional(),
-        },
+        ...traceEvent,
+        do: z.literal('timer'),
+        nth: smallCount,
+        crash: crash.optional(),
         timer: z.enum(['election', 'heartbeat', 'turn']),
       }),
       z.strictObject({
-        ...{
-          ...traceEvent,
-          do: z.literal('receive'),
-          from: id,
-          nth: smallCount,
-          crash: crash.optional(),
-        },
+        ...traceEvent,
+        do: z.literal('receive'),
+        from: id,
+        nth: smallCount,
+        crash: crash.optional(),
         method: z.string().max(MAX_NAME_LENGTH),
         kind: z.enum(['request', 'reply']),
       }),
       z.strictObject({
-        ...{ ...traceEvent, do: z.literal('submit'), crash: crash.optional() },
+        ...traceEvent,
+        do: z.literal('submit'),
+        crash: crash.optional(),
         command: z.string().max(MAX_NAME_LENGTH),
       }),
       z.strictObject({ ...traceEvent, do: z.literal('crash'), crash }),
@@ -157,9 +162,11 @@ const schedule = z
     lease: z.boolean().optional(),
     freezes: z.enum(['leader', 'followers']).nullish(),
     forgets: z.boolean().optional(),
-    story: story.optional(),
-    file: z.strictObject({ steps: z.array(step).max(MAX_STEPS), trouble }).nullable(),
-    folder: folder.nullish(),
+    story: trace.optional(),
+    file: z
+      .strictObject({ steps: z.array(step).max(MAX_STEPS), trouble: walFault })
+      .nullable(),
+    folder: directoryScenario.nullish(),
   })
   .superRefine(
     ({ servers, faults, commandsAtMs, commandLength = 0, story }, context) => {
@@ -173,9 +180,9 @@ const schedule = z
       const message = `server IDs must be from 0 to ${servers - 1}`
       if (faultIndex !== -1)
         context.addIssue({ code: 'custom', message, path: ['faults', faultIndex] })
-      const traceEvent = story?.findIndex((item) => item.server >= servers) ?? -1
-      if (traceEvent !== -1)
-        context.addIssue({ code: 'custom', message, path: ['story', traceEvent] })
+      const eventIndex = story?.findIndex((item) => item.server >= servers) ?? -1
+      if (eventIndex !== -1)
+        context.addIssue({ code: 'custom', message, path: ['story', eventIndex] })
     },
   )
 

@@ -71,17 +71,17 @@ export function withOtherReads(
 /** The clients of a run. */
 export class ClientWorkload {
   private readonly running: Promise<void>[] = []
-  private readonly world: Simulation
+  private readonly simulation: Simulation
   private isStopped = false
 
-  constructor(world: Simulation) {
-    this.world = world
+  constructor(simulation: Simulation) {
+    this.simulation = simulation
   }
 
   start({ gapMs, operations }: ClientPlan): void {
-    const { clients } = this.world.part
+    const { clients } = this.simulation.part
     if (!clients) return
-    const environment = this.world.join()
+    const environment = this.simulation.join()
     const execute = clients.join(environment)
     const { clock } = environment
     const pause = () => new Promise<void>((resolve) => clock.setTimeout(resolve, gapMs))
@@ -107,39 +107,39 @@ export class ClientWorkload {
    */
   async end(): Promise<void> {
     if (this.running.length === 0) return
-    await this.world.until(Promise.all(this.running))
+    await this.simulation.until(Promise.all(this.running))
     await this.assertNoPendingRequests()
     await this.assertAvailable()
   }
 
   /** No request may stay pending forever, even if its client has given up. */
   private async assertNoPendingRequests(): Promise<void> {
-    const { world } = this
-    const pendingAt = (id: number) => world.view(id).waiting ?? 0
-    const deadline = world.clock.now() + RESPONSE_DEADLINE_MS
+    const { simulation } = this
+    const pendingAt = (id: number) => simulation.view(id).waiting ?? 0
+    const deadline = simulation.clock.now() + RESPONSE_DEADLINE_MS
     for (;;) {
-      const id = world.ids.find((id) => pendingAt(id) > 0)
+      const id = simulation.ids.find((id) => pendingAt(id) > 0)
       if (id === undefined) return
-      if (world.clock.now() >= deadline) {
+      if (simulation.clock.now() >= deadline) {
         throw new InvariantViolation(
           'Every Request Is Answered',
           `the cluster has been healthy for ${RESPONSE_DEADLINE_MS / 1000} s, ` +
             `but server ${id} still has ${pendingAt(id)} pending client request(s)`,
         )
       }
-      await world.sleep(POLL_MS)
+      await simulation.sleep(POLL_MS)
     }
   }
 
   /** A client that joins now must be served. */
   private async assertAvailable(): Promise<void> {
-    const { world } = this
-    const { clients } = world.part
+    const { simulation } = this
+    const { clients } = simulation.part
     if (!clients) return
-    const environment = world.join()
+    const environment = simulation.join()
     const operation = clients.draw(environment.random, 'last', 'last')
-    await world.until(clients.join(environment)(operation))
-    if (world.history.clients.rows.at(-1)?.type === 'ok') return
+    await simulation.until(clients.join(environment)(operation))
+    if (simulation.history.clients.rows.at(-1)?.type === 'ok') return
     throw new InvariantViolation(
       'Availability',
       'all servers and links are healthy, but a client request failed: ' +

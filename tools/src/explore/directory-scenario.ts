@@ -47,19 +47,22 @@ const ENTRY_LENGTH = 90
 const CHUNK_LENGTH = 600
 
 export function generateDirectoryScenario(random: Random): DirectoryScenario {
-  const count = (max: number) => Math.floor(random() * (max + 1))
-  const before = Array.from({ length: count(MAX_STEPS - 1) }, () => randomStep(count))
-  const steps = [...before, randomStep(count, random() < 0.2 ? 0 : 5)]
-  return { steps, failsAfter: count(MAX_OPERATIONS) }
+  const randomInt = (max: number) => Math.floor(random() * (max + 1))
+  const before = Array.from({ length: randomInt(MAX_STEPS - 1) }, () =>
+    randomStep(randomInt),
+  )
+  const steps = [...before, randomStep(randomInt, random() < 0.2 ? 0 : 5)]
+  return { steps, failsAfter: randomInt(MAX_OPERATIONS) }
 }
 
 /** @param minRoll 0 for any step, or 5 for a snapshot step. */
-function randomStep(count: (max: number) => number, minRoll = 0): DirectoryStep {
-  const kind = minRoll + count(9 - minRoll)
-  if (kind < 2) return { kind: 'vote', votedFor: count(1) === 0 ? null : count(4) }
-  if (kind < 5) return { kind: 'entries', count: 1 + count(7), back: count(3) }
-  if (kind < 8) return { kind: 'take', behind: count(3), meanwhile: count(3) }
-  return { kind: 'install', ahead: count(12) - 6, isOther: count(1) === 1 }
+function randomStep(randomInt: (max: number) => number, minRoll = 0): DirectoryStep {
+  const roll = minRoll + randomInt(9 - minRoll)
+  if (roll < 2)
+    return { kind: 'vote', votedFor: randomInt(1) === 0 ? null : randomInt(4) }
+  if (roll < 5) return { kind: 'entries', count: 1 + randomInt(7), back: randomInt(3) }
+  if (roll < 8) return { kind: 'take', behind: randomInt(3), meanwhile: randomInt(3) }
+  return { kind: 'install', ahead: randomInt(12) - 6, isOther: randomInt(1) === 1 }
 }
 
 /**
@@ -87,7 +90,7 @@ export function runDirectoryScenario(
       }
     })
     if (disk.failedBefore === 'rmSync') coverCrashBeforeCompaction()
-    for (const files of disk.survivors()) {
+    for (const files of disk.survivingStates()) {
       withFsOverrides({ fsyncSync: () => {}, fdatasyncSync: () => {} }, () => {
         inTempDirectory((copy) => runner.assertRecoverable(copy, files, openDirectory))
       })
@@ -121,8 +124,8 @@ class DirectoryScenarioRunner {
         this.vote(step.votedFor)
         return
       case 'entries': {
-        const hasOlder = (this.log.at(-1)?.term ?? this.term) < this.term
-        const end = this.log.length - (hasOlder ? step.back : 0)
+        const hasOlderTerm = (this.log.at(-1)?.term ?? this.term) < this.term
+        const end = this.log.length - (hasOlderTerm ? step.back : 0)
         this.save(Math.max(end, this.snapshot.index) + 1, step.count)
         return
       }
@@ -156,32 +159,32 @@ class DirectoryScenarioRunner {
   }
 
   /** As in raft.ts, new entries arrive while the chunks are being written. */
-  private takeSnapshot(last: Position, meanwhile: number): void {
+  private takeSnapshot(last: Position, appendCount: number): void {
     const storage = this.storage as SnapshotStorage
     storage.startLog(last, this.log.slice(last.index).map(toEntry))
     const snapshot = storage.beginSnapshot(last)
     const [first, ...others] = snapshotChunks(last)
     snapshot.write(first as string)
-    this.save(this.log.length + 1, meanwhile)
+    this.save(this.log.length + 1, appendCount)
     for (const chunk of others) snapshot.write(chunk)
     snapshot.end()
     this.snapshot = last
   }
 
-  private install(index: number, isOther: boolean): void {
+  private install(index: number, conflicts: boolean): void {
     const storage = this.storage as SnapshotStorage
-    const own = this.log[index - 1]
-    if (!own || isOther) this.vote(null)
-    const last = own && !isOther ? own : { index, term: this.term }
-    const kept = own === last ? this.log.slice(index) : []
+    const localEntry = this.log[index - 1]
+    if (!localEntry || conflicts) this.vote(null)
+    const last = localEntry && !conflicts ? localEntry : { index, term: this.term }
+    const retained = localEntry === last ? this.log.slice(index) : []
     const snapshot = storage.beginSnapshot(last)
     for (const chunk of snapshotChunks(last)) snapshot.write(chunk)
-    this.forgetFrom(index + kept.length + 1)
+    this.forgetFrom(index + retained.length + 1)
     snapshot.end()
     this.snapshot = last
-    storage.startLog(last, kept.map(toEntry))
+    storage.startLog(last, retained.map(toEntry))
     const before = Array.from({ length: index }, (_, i) => ({ ...last, index: i + 1 }))
-    this.log = [...before, ...kept]
+    this.log = [...before, ...retained]
   }
 
   /** From here on, these entries may or may not survive. */
@@ -199,21 +202,21 @@ class DirectoryScenarioRunner {
     const listing = [...files].map(([name, bytes]) => `${name} (${bytes.length} bytes)`)
     for (const [name, bytes] of files) fs.writeFileSync(join(directory, name), bytes)
     const fileList = `files on disk: ${listing.join(', ')}`
-    const orViolation = <T>(when: string, work: () => T): T => {
+    const orViolation = <T>(phase: string, work: () => T): T => {
       try {
         return work()
       } catch (error) {
         const reason = (error as Error).message.replaceAll(directory, '…')
-        throw durabilityViolation(`${when} failed: ${reason}; ${fileList}`)
+        throw durabilityViolation(`${phase} failed: ${reason}; ${fileList}`)
       }
     }
     const restart = <T>(
-      when: string,
+      phase: string,
       work: (storage: SnapshotStorage, recovered: RecoveredState) => T,
     ) => {
-      const storage = orViolation(when, () => openDirectory(join(directory, 'log')))
+      const storage = orViolation(phase, () => openDirectory(join(directory, 'log')))
       try {
-        const recovered = orViolation(when, () => storage.load())
+        const recovered = orViolation(phase, () => storage.load())
         return work(storage, recovered)
       } finally {
         storage.close()
@@ -275,8 +278,8 @@ function toEntry({ index, term }: Position): { term: number; command: string } {
 }
 
 function snapshotChunks({ index, term }: Position): string[] {
-  const pieces = [`up to entry ${index}`, `of term ${term}`]
-  return pieces.map((text) => `${text.padEnd(CHUNK_LENGTH, '.')}\n`)
+  const chunks = [`up to entry ${index}`, `of term ${term}`]
+  return chunks.map((text) => `${text.padEnd(CHUNK_LENGTH, '.')}\n`)
 }
 
 function readSnapshot(

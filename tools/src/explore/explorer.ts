@@ -12,7 +12,7 @@ export interface SeedSearch {
   readonly code: string
   readonly from: number
   readonly seeds: number
-  readonly draw: GeneratorOptions
+  readonly generatorOptions: GeneratorOptions
   /** Whether to continue after a violation. */
   readonly keepGoing: boolean
 }
@@ -100,7 +100,7 @@ export class Explorer {
       next = Math.min(from + BATCH_SEEDS, end)
       return { from, end: next }
     }
-    const work = async () => {
+    const runBatches = async () => {
       for (let range = nextRange(); range; range = nextRange()) {
         const { result, stuckAt } = await this.run(search, range)
         tally = addTallies(tally, result)
@@ -117,14 +117,14 @@ export class Explorer {
         onProgress?.(tally)
       }
     }
-    await Promise.all(Array.from({ length: this.jobs }, work))
+    await Promise.all(Array.from({ length: this.jobs }, runBatches))
     return mergeTallies([tally], keepGoing)
   }
 
   /** Runs one schedule. @returns the violation, or null. */
   async runSchedule(code: string, schedule: Schedule): Promise<Violation | null> {
     const { seed } = schedule
-    const search = { code, keepGoing: false, draw: UNUSED_OPTIONS, schedule }
+    const search = { code, keepGoing: false, generatorOptions: UNUSED_OPTIONS, schedule }
     const { result } = await this.run(search, { from: seed, end: seed + 1 })
     return result.found[0]?.violation ?? null
   }
@@ -135,15 +135,24 @@ export class Explorer {
     { from, end }: SeedRange,
   ): Promise<{ result: Tally; stuckAt: number | null }> {
     if (from >= end) return { result: EMPTY_TALLY, stuckAt: null }
-    const at = new Float64Array(new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT))
-    at[0] = NOT_STARTED
-    const { code, draw, keepGoing, schedule } = search
+    const currentSeed = new Float64Array(
+      new SharedArrayBuffer(Float64Array.BYTES_PER_ELEMENT),
+    )
+    currentSeed[0] = NOT_STARTED
+    const { code, generatorOptions, keepGoing, schedule } = search
     const batch: Batch = {
-      ...{ code, from, count: end - from, draw, keepGoing, at },
+      code,
+      from,
+      count: end - from,
+      generatorOptions,
+      keepGoing,
+      at: currentSeed,
       ...(schedule && { schedule }),
     }
     const controller = new AbortController()
-    const stop = watchForStall(at, this.limits.seconds * 1000, () => controller.abort())
+    const stop = watchForStall(currentSeed, this.limits.seconds * 1000, () =>
+      controller.abort(),
+    )
     try {
       const result: Tally | SystemFailure = await this.pool.run(batch, {
         signal: controller.signal,
@@ -154,7 +163,7 @@ export class Explorer {
       const isOutOfMemory =
         (error as NodeJS.ErrnoException).code === 'ERR_WORKER_OUT_OF_MEMORY'
       if (!controller.signal.aborted && !isOutOfMemory) throw error
-      const stuckAt = Math.max(at[0] ?? from, from)
+      const stuckAt = Math.max(currentSeed[0] ?? from, from)
       const reason = isOutOfMemory
         ? `the run used more than ${this.limits.megabytes} MB of memory`
         : `the run had not finished after ${this.limits.seconds} s of real time`
@@ -183,7 +192,7 @@ const UNUSED_OPTIONS: GeneratorOptions = {
   servers: null,
   kinds: [],
   hasCommands: false,
-  bearsSlowness: false,
+  toleratesSlowness: false,
 }
 
 /** Calls `onStall` if a value is unchanged for `limitMs`. @returns a stop function. */

@@ -16,7 +16,7 @@ const LEADER_BIAS = 0.7
 const PERMANENT_CHANCE = 0.7
 
 /** The probability of dropping all other faults, so that a slow leader stays leader. */
-const CALM_CHANCE = 0.5
+const SLOW_ONLY_CHANCE = 0.5
 /** The probability that all commands arrive in one burst, in the second half. */
 const BURST_CHANCE = 0.5
 
@@ -36,18 +36,20 @@ export function withSlowness(
   random: Random,
   options: GeneratorOptions,
 ): Schedule {
-  const possible = SLOW_KINDS.filter((kind) => options.kinds.includes(kind))
-  const kinds = possible.filter((kind) => kind !== 'slow-link' || schedule.servers > 1)
-  if (random() >= effectiveChance(possible, options) || kinds.length === 0)
+  const allowedKinds = SLOW_KINDS.filter((kind) => options.kinds.includes(kind))
+  const kinds = allowedKinds.filter(
+    (kind) => kind !== 'slow-link' || schedule.servers > 1,
+  )
+  if (random() >= effectiveChance(allowedKinds, options) || kinds.length === 0)
     return schedule
   const commandLength = Math.round(logUniform(random, ...COMMAND_LENGTH))
   const length = options.hasCommands ? commandLength : MESSAGE_LENGTH
   const bytes = length * Math.max(schedule.commandsAtMs.length, 1)
   const sampler = new FaultSampler(random, schedule.servers, bytes)
   // Most of them outlast the other faults, if the part must tolerate that.
-  const slow = randomFaults(kinds, sampler, options, options.bearsSlowness)
-  const others = random() < CALM_CHANCE ? [] : schedule.faults
-  const faults = sortByTime([...others, ...slow])
+  const slowFaults = randomFaults(kinds, sampler, options, options.toleratesSlowness)
+  const others = random() < SLOW_ONLY_CHANCE ? [] : schedule.faults
+  const faults = sortByTime([...others, ...slowFaults])
   if (!options.hasCommands) return { ...schedule, faults }
   const burstAtMs = Math.round(schedule.durationMs * uniform(random, 0.5, 1))
   const isBurst = random() < BURST_CHANCE

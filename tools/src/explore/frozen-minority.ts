@@ -34,21 +34,25 @@ export function withFrozenMinority(
  * @throws InvariantViolation if a client that tries those servers first gets no answer.
  */
 export async function checkFrozenMinority(
-  world: Simulation,
+  simulation: Simulation,
   freezes: NonNullable<Schedule['freezes']>,
 ): Promise<void> {
-  const leader = world.leader()
-  const { clients } = world.part
+  const leader = simulation.leader()
+  const { clients } = simulation.part
   if (leader === null || !clients?.probe) return
-  const { members = world.ids } = world.view(leader)
+  const { members = simulation.ids } = simulation.view(leader)
   const followers = members.filter((id) => id !== leader)
   const servers = freezes === 'leader' ? [leader, ...followers] : [...followers, leader]
   const frozen = servers.slice(0, Math.floor((servers.length - 1) / 2))
   if (frozen.length === 0) return
-  const resumes = frozen.map((server) => injectFault(world, { kind: 'pause', server }))
-  const { rows } = world.history.clients
+  const resumes = frozen.map((server) =>
+    injectFault(simulation, { kind: 'pause', server }),
+  )
+  const { rows } = simulation.history.clients
   const rowsBefore = rows.length
-  await world.until(clients.probe({ ...world.join(), servers }, CLIENT_TIMEOUT_MS))
+  await simulation.until(
+    clients.probe({ ...simulation.join(), servers }, CLIENT_TIMEOUT_MS),
+  )
   const failed = rows.slice(rowsBefore).find(({ type }) => /fail|info/.test(type))
   if (failed) {
     throw new InvariantViolation(

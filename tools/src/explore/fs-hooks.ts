@@ -15,9 +15,12 @@ let overrides: Partial<FsFunctions> = {}
 let isInstalled = false
 
 /** Overrides `fs` functions in this thread while `work` runs. */
-export function withFsOverrides<T>(calls: Partial<FsFunctions>, work: () => T): T {
+export function withFsOverrides<T>(
+  replacements: Partial<FsFunctions>,
+  work: () => T,
+): T {
   installHooks()
-  overrides = calls
+  overrides = replacements
   try {
     return work()
   } finally {

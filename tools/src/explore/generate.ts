@@ -36,7 +36,7 @@ import { generateWalScenario } from './wal-scenario.ts'
 const CLUSTER_SIZES = [1, 2, 2, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7] as const
 
 /** The number of distinct election timeouts; 0 means no limit. */
-const TIMEOUTS = [0, 0, 0, 1, 2, 5] as const
+const TIMEOUT_COUNTS = [0, 0, 0, 1, 2, 5] as const
 
 /** The parameters shared by all faults in one schedule. */
 interface FaultProfile {
@@ -51,7 +51,12 @@ interface FaultProfile {
 }
 
 /** Faults that depose a leader if they last for an election timeout. */
-const DEPOSING: readonly FaultName[] = ['crash', 'pause', 'disconnect', 'partition']
+const DEPOSING_KINDS: readonly FaultName[] = [
+  'crash',
+  'pause',
+  'disconnect',
+  'partition',
+]
 
 /** Faults that occasionally never end. */
 const SOMETIMES_PERMANENT: readonly FaultName[] = ['crash', 'clock']
@@ -95,7 +100,7 @@ export function generateSchedule(
     seed: Math.floor(random() * 2 ** 32),
     servers,
     durationMs,
-    timeouts: pick(random, TIMEOUTS),
+    timeouts: pick(random, TIMEOUT_COUNTS),
     faults: [...faults, ...lingering].sort((a, b) => a.atMs - b.atMs),
     commandsAtMs: options.hasCommands ? commandsAtMs : [],
     file: hasFile ? generateWalScenario(random) : null,
@@ -108,13 +113,15 @@ export function generateSchedule(
     withLoad,
   )
   const leased = withLeases(withChanges, nextStream(), options)
-  const stored = part?.takeSnapshot ? withSnapshots(leased, nextStream, options) : leased
-  const changing = withLeadershipTransfers(stored, nextStream())
-  const forgetting = withLostEntry(changing, nextStream(), options)
-  const diverging = withDivergence(forgetting, nextStream(), options)
-  const reading = withSlowReads(diverging, nextStream(), options, part)
-  const mixed = withMixedTimeouts(reading, nextStream(), options)
-  return withFrozenMinority(mixed, nextStream(), options, part?.clients)
+  const withStorage = part?.takeSnapshot
+    ? withSnapshots(leased, nextStream, options)
+    : leased
+  const withTransfers = withLeadershipTransfers(withStorage, nextStream())
+  const withEntryLoss = withLostEntry(withTransfers, nextStream(), options)
+  const withConflicts = withDivergence(withEntryLoss, nextStream(), options)
+  const withReads = withSlowReads(withConflicts, nextStream(), options, part)
+  const withTimeouts = withMixedTimeouts(withReads, nextStream(), options)
+  return withFrozenMinority(withTimeouts, nextStream(), options, part?.clients)
 }
 
 /** Adds crashes at snapshots, and power-loss scenarios for the data directory. */
@@ -139,10 +146,10 @@ function withWorkload(
   clients: Part['clients'],
 ): Schedule {
   if (!clients) return schedule
-  const loaded = withClients(schedule, nextStream(), clients.draw)
+  const withLoad = withClients(schedule, nextStream(), clients.draw)
   return clients.drawRead
-    ? withOtherReads(loaded, nextStream(), clients.drawRead)
-    : loaded
+    ? withOtherReads(withLoad, nextStream(), clients.drawRead)
+    : withLoad
 }
 
 /** Mixes kinds of faults, favoring a few kinds over many. */
@@ -161,8 +168,8 @@ function mixedProfile(random: Random, kinds: readonly FaultName[]): FaultProfile
 
 /** Isolates each new leader for a while, often with some followers, as in Figure 8. */
 function leaderChaseProfile(random: Random, kinds: readonly FaultName[]): FaultProfile {
-  const deposing = kinds.filter((kind) => DEPOSING.includes(kind))
-  const others = kinds.filter((kind) => !DEPOSING.includes(kind))
+  const deposing = kinds.filter((kind) => DEPOSING_KINDS.includes(kind))
+  const others = kinds.filter((kind) => !DEPOSING_KINDS.includes(kind))
   return {
     kinds: [
       ...randomSubset(random, deposing, 1 + Math.floor(random() * deposing.length)),

@@ -62,19 +62,19 @@ function leaseAttack(
   const forMs = Math.round(uniform(random, ...ISOLATION_MS))
   const laterMs = Math.round(atMs + uniform(random, ...ELECTION_MS))
   const isSimultaneous = random() < 0.5
-  const timed = { atMs, forMs, fromLeader: true }
+  const timing = { atMs, forMs, fromLeader: true }
   const cuts = others.flatMap((other): ScheduledFault[] => {
-    const at = { ...timed, atMs: isSimultaneous || other === 1 ? atMs : laterMs }
+    const cutTiming = { ...timing, atMs: isSimultaneous || other === 1 ? atMs : laterMs }
     return [
-      { kind: 'cut', ...at, from: 0, to: other },
-      { kind: 'cut', ...at, from: other, to: 0 },
+      { kind: 'cut', ...cutTiming, from: 0, to: other },
+      { kind: 'cut', ...cutTiming, from: other, to: 0 },
     ]
   })
   const clocks = [0, ...others].map((server): ScheduledFault => {
-    return { kind: 'clock', ...timed, server, rate: server === 0 ? slow : fast }
+    return { kind: 'clock', ...timing, server, rate: server === 0 ? slow : fast }
   })
   const restarts = others.slice(1).map((server): ScheduledFault => {
-    return { kind: 'crash', ...timed, atMs: laterMs, forMs: RESTART_MS, server }
+    return { kind: 'crash', ...timing, atMs: laterMs, forMs: RESTART_MS, server }
   })
   const [hasClocks, hasRestarts] = [random() < 0.5, random() < 0.5]
   return [...cuts, ...(hasClocks ? clocks : []), ...(hasRestarts ? restarts : [])]

@@ -30,34 +30,34 @@ export function withLostEntry(
 }
 
 /**
- * @param sent returns the number of requests sent so far.
+ * @param totalSent returns the number of requests sent so far.
  * @throws InvariantViolation
  */
 export async function checkLostEntry(
-  world: Simulation,
-  sent: () => number,
+  simulation: Simulation,
+  totalSent: () => number,
 ): Promise<void> {
-  const leader = world.leader()
+  const leader = simulation.leader()
   if (leader === null) return
   // A removed server could lose the entry that removed it, and would rightly campaign.
-  const { members = world.ids } = world.view(leader)
-  const follower = world.ids.find(
-    (id) => id !== leader && members.includes(id) && world.machine(id).isUp,
+  const { members = simulation.ids } = simulation.view(leader)
+  const follower = simulation.ids.find(
+    (id) => id !== leader && members.includes(id) && simulation.machine(id).isUp,
   )
   if (follower === undefined) return
   const countSent = async () => {
-    const before = sent()
-    await world.sleep(WINDOW_MS)
-    return sent() - before
+    const before = totalSent()
+    await simulation.sleep(WINDOW_MS)
+    return totalSent() - before
   }
   const baseline = await countSent()
-  world.crash(follower)
-  const hasLost = world.loseLastEntry(follower)
-  world.reboot(follower)
-  world.run(follower)
+  simulation.crash(follower)
+  const hasLost = simulation.loseLastEntry(follower)
+  simulation.reboot(follower)
+  simulation.run(follower)
   if (!hasLost) return
   // Without a command after the lost entry, the follower would be sent nothing.
-  world.submit(leader, 'after that')
+  simulation.submit(leader, 'after that')
   const count = await countSent()
   if (count <= MAX_GROWTH_FACTOR * baseline) return
   throw new InvariantViolation(

@@ -31,9 +31,12 @@ export function withMixedTimeouts(
   const isRolling = random() < ROLLING_CHANCE && kinds.includes('crash')
   if (!mayMixTimeouts || random() >= CHANCE) return schedule
   if (!isRolling) {
-    const draw = () =>
+    const randomRanges = () =>
       Array.from({ length: schedule.servers }, () => pick(random, RANGES))
-    return { ...schedule, electionTimeouts: { first: draw(), restarted: draw() } }
+    return {
+      ...schedule,
+      electionTimeouts: { first: randomRanges(), restarted: randomRanges() },
+    }
   }
   const from = pick(random, RANGES)
   const to = pick(
@@ -60,17 +63,17 @@ function rollingChange(
 ): ScheduledFault[] {
   const startMs = durationMs * uniform(random, 0.15, 0.5)
   const stepMs = uniform(random, ...STEP_MS)
-  const at = (step: number) => ({
+  const timingAt = (step: number) => ({
     atMs: Math.round(startMs + step * stepMs),
     fromLeader: true,
   })
   const restarts = Array.from({ length: servers - 1 }, (_, i): ScheduledFault => {
-    return { kind: 'crash', ...at(i), forMs: RESTART_MS, server: i + 1 }
+    return { kind: 'crash', ...timingAt(i), forMs: RESTART_MS, server: i + 1 }
   })
   const forMs = Math.round(uniform(random, ...ISOLATION_MS))
   const isolation: ScheduledFault = {
     kind: 'disconnect',
-    ...at(servers),
+    ...timingAt(servers),
     forMs,
     server: 0,
   }

@@ -29,15 +29,18 @@ interface Leadership {
  */
 export class Recovery {
   hasBegun = false
-  private readonly world: Simulation
+  private readonly simulation: Simulation
   private readonly activeFaults: ReadonlyMap<ScheduledFault, () => void>
-  private commands = 0
+  private commandCount = 0
   /** Set while a leader catches up its followers over a lossless network. */
   private catchUp: CatchUpChecker | null = null
 
   /** `activeFaults` maps each fault to a function that ends it, oldest first. */
-  constructor(world: Simulation, activeFaults: ReadonlyMap<ScheduledFault, () => void>) {
-    this.world = world
+  constructor(
+    simulation: Simulation,
+    activeFaults: ReadonlyMap<ScheduledFault, () => void>,
+  ) {
+    this.simulation = simulation
     this.activeFaults = activeFaults
   }
 
@@ -53,12 +56,12 @@ export class Recovery {
    */
   async run(commandsSoFar: number): Promise<void> {
     this.hasBegun = true
-    this.commands = commandsSoFar
-    this.world.crashes.disarm()
+    this.commandCount = commandsSoFar
+    this.simulation.crashes.disarm()
     for (const [fault, undo] of this.activeFaults) if (!outlastsFaultPhase(fault)) undo()
     this.restoreMajority()
-    const { ids, operator } = this.world
-    const areAllUp = this.members().length === ids.length
+    const { ids, operator } = this.simulation
+    const areAllUp = this.reachableMembers().length === ids.length
     // After a membership change, a majority may need the servers that are down.
     const mustProgressDegraded =
       !operator.hasBegun && (!areAllUp || this.activeFaults.size > 0)
@@ -76,16 +79,16 @@ export class Recovery {
   private async awaitStability(): Promise<void> {
     for (let attempt = 0; attempt < STABILITY_ATTEMPTS; attempt += 1) {
       const leadership = await this.awaitProgress()
-      await this.world.sleep(HEARTBEAT_WAIT_MS)
+      await this.simulation.sleep(HEARTBEAT_WAIT_MS)
       if (!this.stillLeads(leadership)) continue
-      await this.world.sleep(STABLE_MS)
+      await this.simulation.sleep(STABLE_MS)
       if (this.stillLeads(leadership)) return
       const { leader, term } = leadership
-      const now = this.world.view(leader)
+      const view = this.simulation.view(leader)
       throw new InvariantViolation(
         'Availability',
         `server ${leader} was leader of term ${term} in a healthy cluster, ` +
-          `but within ${STABLE_MS} ms it is ${now.role} in term ${now.term}`,
+          `but within ${STABLE_MS} ms it is ${view.role} in term ${view.term}`,
       )
     }
     throw new InvariantViolation(
@@ -96,12 +99,12 @@ export class Recovery {
   }
 
   private stillLeads({ leader, term }: Leadership): boolean {
-    const now = this.world.view(leader)
-    return now.role === 'Leader' && now.term === term
+    const view = this.simulation.view(leader)
+    return view.role === 'Leader' && view.term === term
   }
 
   private restoreMajority(): void {
-    const { ids, lost, network } = this.world
+    const { ids, lost, network } = this.simulation
     let allowedDown = Math.floor((ids.length - 1) / 2)
     for (const id of ids) {
       const isDown = lost.has(id) || !network.isConnected(id)
@@ -111,19 +114,21 @@ export class Recovery {
   }
 
   private restoreServer(server: number): void {
-    const { network } = this.world
+    const { network } = this.simulation
     if (!network.isConnected(server))
-      endFault(this.world, { kind: 'disconnect', server })
-    if (this.world.machine(server).crashed)
-      endFault(this.world, { kind: 'crash', server })
+      endFault(this.simulation, { kind: 'disconnect', server })
+    if (this.simulation.machine(server).crashed)
+      endFault(this.simulation, { kind: 'crash', server })
   }
 
   /** The cluster members that are running and connected. */
-  private members(): number[] {
-    const { ids, network } = this.world
-    const leader = this.world.leader()
-    const all = (leader !== null && this.world.view(leader).members) || ids
-    return all.filter((id) => this.world.machine(id).isUp && network.isConnected(id))
+  private reachableMembers(): number[] {
+    const { ids, network } = this.simulation
+    const leader = this.simulation.leader()
+    const configured = (leader !== null && this.simulation.view(leader).members) || ids
+    return configured.filter(
+      (id) => this.simulation.machine(id).isUp && network.isConnected(id),
+    )
   }
 
   /**
@@ -133,25 +138,25 @@ export class Recovery {
    * @throws InvariantViolation if that takes too long.
    */
   private async awaitProgress(): Promise<Leadership> {
-    const { world } = this
-    const logLengths = world.ids.map((id) => world.view(id).lastIndex)
+    const { simulation } = this
+    const logLengths = simulation.ids.map((id) => simulation.view(id).lastIndex)
     const limitMs = RECOVERY_MS + RECOVERY_MS_PER_ENTRY * Math.max(...logLengths)
-    let deadline = world.clock.now() + limitMs
+    let deadline = simulation.clock.now() + limitMs
     let probe = { leader: -1, term: -1, command: '' }
-    while (world.clock.now() < deadline) {
-      await world.sleep(POLL_MS)
-      const members = this.members()
+    while (simulation.clock.now() < deadline) {
+      await simulation.sleep(POLL_MS)
+      const members = this.reachableMembers()
       const leader = this.soleLeader(members)
       if (leader === null) continue
-      const { term } = world.view(leader)
+      const { term } = simulation.view(leader)
       if (probe.leader !== leader || probe.term !== term) {
-        this.commands += 1
-        probe = { leader, term, command: `last ${this.commands}` }
-        if (world.part.transport === 'stream') {
-          this.catchUp = new CatchUpChecker(world, leader, members)
+        this.commandCount += 1
+        probe = { leader, term, command: `last ${this.commandCount}` }
+        if (simulation.part.transport === 'stream') {
+          this.catchUp = new CatchUpChecker(simulation, leader, members)
           deadline = Math.max(deadline, this.catchUp.endsAt + POLL_MS)
         }
-        world.submit(leader, probe.command)
+        simulation.submit(leader, probe.command)
       }
       this.catchUp?.check()
       if (members.every((id) => this.hasApplied(id, probe))) {
@@ -161,17 +166,17 @@ export class Recovery {
     }
     throw new InvariantViolation(
       'Availability',
-      this.describeStall(this.members(), limitMs),
+      this.describeStall(this.reachableMembers(), limitMs),
     )
   }
 
   /** The server that leads all `members`, if there is one. */
   private soleLeader(members: readonly number[]): number | null {
-    const views = members.map((id) => this.world.view(id))
+    const views = members.map((id) => this.simulation.view(id))
     const leaders = members.filter((_, i) => views[i]?.role === 'Leader')
     const [leader] = leaders
     if (leader === undefined || leaders.length > 1) return null
-    const { term } = this.world.view(leader)
+    const { term } = this.simulation.view(leader)
     const areFollowing = views.every(
       (view) =>
         view.term === term && (view.role === 'Leader' || view.role === 'Follower'),
@@ -184,20 +189,20 @@ export class Recovery {
     id: number,
     probe: { readonly leader: number; readonly command: string; readonly term: number },
   ): boolean {
-    const { part, history } = this.world
+    const { part, history } = this.simulation
     if (!part.submit) return true
     // Clients may still finish requests that they began before the faults stopped.
     const entry = history
       .appliedBy(probe.leader)
       .findLast(({ command, term }) => command === probe.command || term < probe.term)
     const isCommitted = entry?.command === probe.command
-    return isCommitted && this.world.view(id).lastApplied >= entry.index
+    return isCommitted && this.simulation.view(id).lastApplied >= entry.index
   }
 
   private describeStall(members: readonly number[], limitMs: number): string {
-    const hasLog = this.world.part.submit !== undefined
+    const hasLog = this.simulation.part.submit !== undefined
     const states = members.map((id) => {
-      const { role, term, commitIndex, lastIndex } = this.world.view(id)
+      const { role, term, commitIndex, lastIndex } = this.simulation.view(id)
       const progress = `, committed ${commitIndex} of ${lastIndex} entries`
       return `server ${id} is ${role} in term ${term}${hasLog ? progress : ''}`
     })

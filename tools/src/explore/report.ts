@@ -3,6 +3,7 @@ import { openPage } from '../cli/open.ts'
 import { printLine } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import type { Part } from '../simulator/index.ts'
+import { defineInvariant } from '../testlog/invariants.ts'
 import { type FailingCase, saveCase } from './case.ts'
 import { describeSchedule, describeScheduleSize } from './describe.ts'
 import { hadToBeKilled, TERMINATION_INVARIANT } from './explorer.ts'
@@ -80,9 +81,11 @@ export async function showCounterexample(
   failingCase: FailingCase,
   { outDir, open }: ShowOptions,
 ): Promise<void> {
-  const { message, atMs } = failingCase.violation
+  const { invariant, message, atMs } = failingCase.violation
   showSchedule(failingCase.schedule)
-  printLine(`  at ${formatMs(atMs)} ${message}\n`)
+  printLine(`  at ${formatMs(atMs)} ${message}`)
+  showDefinition(invariant)
+  printLine('')
   const name = caseFileName(failingCase)
   const replay = replayCaseCommand(join(outDir, `${name}.json`))
   const { timeline } = await saveWithTimeline(part, failingCase, replay, name, outDir)
@@ -100,23 +103,25 @@ export async function showFinding(
   const isHanging = hadToBeKilled(violation)
   const when = isHanging ? '' : ` after ${formatMs(violation.atMs)}`
   printLine(`\nSeed ${foundWithSeed} breaks ${part}${when}:\n`)
-  printLine(`  ${violation.message}\n`)
+  printLine(`  ${violation.message}`)
+  showDefinition(violation.invariant)
+  printLine('')
   printLine(`Replay: ${replay}`)
   // Shrinking it or writing its log would hang too.
   if (isHanging) return
   if (violation.invariant === TERMINATION_INVARIANT) return showLoop(finding, options)
-  const { shrunk, tries, file, ...pages } = await shrinkAndSave(finding, options.outDir)
+  const { shrunk, tries, file, ...saved } = await shrinkAndSave(finding, options.outDir)
   printLine(`\nShrunk in ${tries} attempts from ${describeScheduleSize(schedule)}`)
   printLine(`to ${describeScheduleSize(shrunk.schedule)}:\n`)
   showSchedule(shrunk.schedule)
   const { message, atMs } = shrunk.violation
   printLine(`  at ${formatMs(atMs)} ${message}\n`)
-  if (pages.thrownIn.length > 0)
-    printLine(`Thrown in: ${pages.thrownIn.join(', called from ')}`)
+  if (saved.thrownIn.length > 0)
+    printLine(`Thrown in: ${saved.thrownIn.join(', called from ')}`)
   printLine(`Replay: ${replayCaseCommand(file)}`)
-  printLine(`Timeline: ${pages.timeline}`)
-  if (pages.picture) printLine(`Client history: ${pages.picture}`)
-  if (options.open) await openPage(pages.picture ?? pages.timeline)
+  printLine(`Timeline: ${saved.timeline}`)
+  if (saved.picture) printLine(`Client history: ${saved.picture}`)
+  if (options.open) await openPage(saved.picture ?? saved.timeline)
 }
 
 /** The command that replays a saved case. npm runs it in the repository's root. */
@@ -124,8 +129,10 @@ export function replayCaseCommand(file: string): string {
   const path = resolve(file).startsWith(ROOT + sep)
     ? relative(ROOT, file)
     : resolve(file)
-  const word = /^[\w./-]+$/.test(path) ? path : `'${path.replaceAll("'", "'\\''")}'`
-  return `npm run explore -- --replay ${word}`
+  const quotedPath = /^[\w./-]+$/.test(path)
+    ? path
+    : `'${path.replaceAll("'", "'\\''")}'`
+  return `npm run explore -- --replay ${quotedPath}`
 }
 
 /** Opens the timeline up to an infinite loop. Shrinking would run into it many times. */
@@ -140,6 +147,11 @@ async function showLoop(finding: Finding, { outDir, open }: ShowOptions): Promis
 
 export function showSchedule(schedule: Schedule): void {
   for (const line of describeSchedule(schedule)) printLine(`  ${line}`)
+}
+
+export function showDefinition(invariant: string): void {
+  const definition = defineInvariant(invariant)
+  if (definition) printLine(`  ${definition}`)
 }
 
 export function formatMs(ms: number): string {

@@ -40,7 +40,7 @@ export interface GeneratorOptions {
   readonly kinds: readonly ExplorerFaultName[]
   readonly hasCommands: boolean
   /** Whether the part must make progress despite a permanent slowdown. */
-  readonly bearsSlowness: boolean
+  readonly toleratesSlowness: boolean
   /** Whether a follower may restart without its last entry; true by default. */
   readonly mayForget?: boolean
   /** Whether servers may have different election timeouts; true by default. */

@@ -19,10 +19,10 @@ export function generatorOptionsFor(
     kind === 'file' ? part.storage : (FAULTS[kind].appliesTo?.(part) ?? true),
   )
   const unsupported = options.faults?.filter((kind) => !supported.includes(kind)) ?? []
-  const changes = unsupported.filter((kind) => MEMBERSHIP_KINDS.includes(kind))
-  if (changes.length > 0) {
+  const membershipKinds = unsupported.filter((kind) => MEMBERSHIP_KINDS.includes(kind))
+  if (membershipKinds.length > 0) {
     throw new UsageError(
-      `this part has no membership changes; remove ${changes.join(',')} from ` +
+      `this part has no membership changes; remove ${membershipKinds.join(',')} from ` +
         '--faults, or use part7',
     )
   }
@@ -38,7 +38,7 @@ export function generatorOptionsFor(
     servers: options.servers ?? null,
     kinds: options.faults ?? supported,
     hasCommands: part.submit !== undefined,
-    bearsSlowness: part.transport === 'stream',
+    toleratesSlowness: part.transport === 'stream',
     ...(options.lease && part.leases && { leases: part.leases }),
   }
 }
@@ -53,17 +53,23 @@ export function assertScheduleSupported(
 ): void {
   const { faults, file, folder, lease } = schedule
   if (lease && !part.leases) throw new UsageError(NO_LEASES)
-  const kinds = faults.filter(({ kind }) => FAULTS[kind].appliesTo?.(part) === false)
-  const files = (file && !part.storage) || (folder && !part.storage?.openFolder)
-  const [what = files ? 'files' : null] = kinds.map(({ kind }) => kind)
-  if (what === null) return
-  throw new UsageError(`${name} does not support a fault in this schedule: ${what}`)
+  const unsupportedFaults = faults.filter(
+    ({ kind }) => FAULTS[kind].appliesTo?.(part) === false,
+  )
+  const lacksStorage = (file && !part.storage) || (folder && !part.storage?.openFolder)
+  const [unsupportedKind = lacksStorage ? 'files' : null] = unsupportedFaults.map(
+    ({ kind }) => kind,
+  )
+  if (unsupportedKind === null) return
+  throw new UsageError(
+    `${name} does not support a fault in this schedule: ${unsupportedKind}`,
+  )
 }
 
 /** Shows the progress of a search. */
-export function showSearchProgress(what: string, seeds: number): Promise<Progress> {
+export function showSearchProgress(label: string, seeds: number): Promise<Progress> {
   const counts = '{value} of {total} seeds, {rate}/s, {eta_formatted} left'
-  return showProgress(`${what} {bar} ${counts}`, seeds)
+  return showProgress(`${label} {bar} ${counts}`, seeds)
 }
 
 /** A search's throughput, in wall-clock time and CPU time. */

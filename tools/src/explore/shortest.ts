@@ -24,19 +24,23 @@ export function readShortestCases(): Readonly<Record<string, FailingCase>> {
 export async function findShortestCase(bug: GalleryBug): Promise<FailingCase | null> {
   const { name, part: partName } = bug
   const code = await compileWithBug(bug)
-  let found: FailingCase | null = null
+  let shortest: FailingCase | null = null
   for (const task of presetTasks(partName, LIMIT_MS)) {
-    const run = caseFromReport(partName, task, await runModelCheck(name, code, task))
-    if (!run) continue
-    found = run
+    const failingCase = caseFromReport(
+      partName,
+      task,
+      await runModelCheck(name, code, task),
+    )
+    if (!failingCase) continue
+    shortest = failingCase
     break
   }
   const others = Object.entries(readShortestCases()).filter(([other]) => other !== name)
-  const all = found ? [...others, [name, found] as const] : others
+  const all = shortest ? [...others, [name, shortest] as const] : others
   const rows = all.sort(([a], [b]) => (a < b ? -1 : 1))
   const lines = rows.map(
-    ([key, run]) => `  ${JSON.stringify(key)}: ${JSON.stringify(run)}`,
+    ([key, failingCase]) => `  ${JSON.stringify(key)}: ${JSON.stringify(failingCase)}`,
   )
   await writeFileAtomic(FILE, [`{\n${lines.join(',\n')}\n}\n`])
-  return found
+  return shortest
 }

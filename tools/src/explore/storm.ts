@@ -14,16 +14,16 @@ const MAX_REQUESTS = 30
  * peer, so duplicates must not multiply its requests.
  */
 export class StormGuard {
-  private readonly world: Simulation
+  private readonly simulation: Simulation
   private readonly requests = new Map<string, number>()
   private windowEndsAt = 0
 
-  constructor(world: Simulation) {
-    this.world = world
+  constructor(simulation: Simulation) {
+    this.simulation = simulation
   }
 
   noteSent({ kind, from, to }: Rpc): void {
-    const { network, clock, part } = this.world
+    const { network, clock, part } = this.simulation
     if (network.faults.duplication === 0) return
     if (kind !== 'request' || part.transport !== 'calls') return
     if (clock.now() >= this.windowEndsAt) {

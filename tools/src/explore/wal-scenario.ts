@@ -54,8 +54,8 @@ export function generateWalScenario(random: Random): WalScenario {
       const votedFor = random() < 0.5 ? null : Math.floor(random() * 5)
       steps.push({ kind: 'vote', term, votedFor })
     } else if (roll < 0.7) {
-      const back = random() < 0.2 ? Math.floor(random() * length) : 0
-      length += 1 - back
+      const overwriteCount = random() < 0.2 ? Math.floor(random() * length) : 0
+      length += 1 - overwriteCount
       steps.push({ kind: 'entry', index: length, term })
     } else {
       steps.push({ kind: 'sync' })
@@ -67,11 +67,16 @@ export function generateWalScenario(random: Random): WalScenario {
 function randomFault(random: Random): WalFault {
   const roll = random()
   // The end of the file is where most can go wrong.
-  const share = () => (random() < 0.2 ? 0.999 : Math.floor(random() * 1000) / 1000)
-  if (roll < 0.25) return { kind: 'torn', share: share() }
-  if (roll < 0.35) return { kind: 'sectors', shares: [share(), share(), share()] }
-  if (roll < 0.65) return { kind: 'damage', share: share() }
-  if (roll < 0.75) return { kind: 'zeros', share: share() }
+  const randomFraction = () =>
+    random() < 0.2 ? 0.999 : Math.floor(random() * 1000) / 1000
+  if (roll < 0.25) return { kind: 'torn', share: randomFraction() }
+  if (roll < 0.35)
+    return {
+      kind: 'sectors',
+      shares: [randomFraction(), randomFraction(), randomFraction()],
+    }
+  if (roll < 0.65) return { kind: 'damage', share: randomFraction() }
+  if (roll < 0.75) return { kind: 'zeros', share: randomFraction() }
   if (roll < 0.85) return { kind: 'power' }
   if (roll < 0.9) return { kind: 'killed' }
   return { kind: roll < 0.95 ? 'failure' : 'second' }
@@ -187,40 +192,40 @@ class WalScenarioRunner {
     }
   }
 
-  private injectFault(trouble: WalFault): void {
-    if (trouble.kind === 'failure') this.failToSync()
-    else if (trouble.kind === 'killed') this.kill()
-    else this.injectFaultAfterSync(trouble)
+  private injectFault(fault: WalFault): void {
+    if (fault.kind === 'failure') this.failToSync()
+    else if (fault.kind === 'killed') this.kill()
+    else this.injectFaultAfterSync(fault)
   }
 
-  private injectFaultAfterSync(trouble: WalFault): void {
+  private injectFaultAfterSync(fault: WalFault): void {
     const before = fs.statSync(this.file).size
     this.storage?.sync()
     const after = fs.statSync(this.file).size
-    const offsetAt = (share: number) => Math.floor(share * after)
-    switch (trouble.kind) {
+    const offsetAt = (fraction: number) => Math.floor(fraction * after)
+    switch (fault.kind) {
       case 'power':
         fs.truncateSync(this.file, this.durableBytes)
-        this.expect(this.recover('after a power failure'), this.states.slice(-1))
+        this.expectState(this.recover('after a power failure'), this.states.slice(-1))
         return
       case 'torn': {
-        const written = Math.floor(trouble.share * (after - before))
+        const written = Math.floor(fault.share * (after - before))
         if (written > 0) coverTornTail()
         fs.truncateSync(this.file, before + written)
-        this.expect(this.recover('after a torn write'), this.states)
+        this.expectState(this.recover('after a torn write'), this.states)
         this.checkStillUsable()
         return
       }
       case 'sectors':
-        for (const share of trouble.shares) this.zeroSector(offsetAt(share), before)
-        this.expect(this.recover('after a write with missing sectors'), this.states)
+        for (const fraction of fault.shares) this.zeroSector(offsetAt(fraction), before)
+        this.expectState(this.recover('after a write with missing sectors'), this.states)
         this.checkStillUsable()
         return
       case 'damage':
-        if (after > 0) this.flipBit(offsetAt(trouble.share))
+        if (after > 0) this.flipBit(offsetAt(fault.share))
         return
       case 'zeros':
-        this.zeroSyncedSector(offsetAt(trouble.share), before, after)
+        this.zeroSyncedSector(offsetAt(fault.share), before, after)
         return
       case 'second':
         this.openTwice()
@@ -263,9 +268,9 @@ class WalScenarioRunner {
     this.fails(() => this.storage?.sync())
     this.isFailing = false
     const recovered = this.recover('after its process was killed')
-    this.expect(recovered, this.states)
+    this.expectState(recovered, this.states)
     fs.truncateSync(this.file, this.durableBytes)
-    this.expect(this.recover('after a power failure'), [recovered])
+    this.expectState(this.recover('after a power failure'), [recovered])
   }
 
   private flipBit(offset: number): void {
@@ -319,7 +324,7 @@ class WalScenarioRunner {
     const { currentTerm, log } = this.states[0] as SavedState
     this.runStep({ kind: 'entry', index: log.length + 1, term: currentTerm })
     this.runStep({ kind: 'vote', term: currentTerm + 1, votedFor: 0 })
-    this.expect(this.recover('after a second restart'), this.states)
+    this.expectState(this.recover('after a second restart'), this.states)
   }
 
   private recover(when: string): SavedState {
@@ -333,7 +338,7 @@ class WalScenarioRunner {
     }
   }
 
-  private expect(recovered: SavedState, allowed: readonly SavedState[]): void {
+  private expectState(recovered: SavedState, allowed: readonly SavedState[]): void {
     const text = describeState(recovered)
     const match = allowed.find((state) => describeState(state) === text)
     if (!match) {

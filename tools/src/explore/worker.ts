@@ -14,7 +14,7 @@ export interface Batch {
   readonly code: string
   readonly from: number
   readonly count: number
-  readonly draw: GeneratorOptions
+  readonly generatorOptions: GeneratorOptions
   readonly keepGoing: boolean
   /** If set, runs this instead of generating a schedule from the seed. */
   readonly schedule?: Schedule
@@ -70,7 +70,8 @@ async function runSeeds(batch: Batch): Promise<Tally> {
   while (seeds < batch.count && (batch.keepGoing || found.length === 0)) {
     const seed = batch.from + seeds
     batch.at[0] = seed
-    const schedule = batch.schedule ?? generateSchedule(seed, batch.draw, part)
+    const schedule =
+      batch.schedule ?? generateSchedule(seed, batch.generatorOptions, part)
     const outcome = await runSchedule(part, schedule)
     seeds += 1
     simulatedMs += outcome.simulatedMs

@@ -125,8 +125,8 @@ function reportProblems(problems: readonly string[]): number {
   return problems.length > 0 ? EXIT_USAGE : 0
 }
 
-function printBug({ title, breaks, seen, story, diff }: GalleryBug): void {
-  printLine(`${colorize('bold', title)}\n\n${story}\n`)
+function printBug({ title, breaks, seen, story: description, diff }: GalleryBug): void {
+  printLine(`${colorize('bold', title)}\n\n${description}\n`)
   printLine(`Violates  ${breaks}`)
   printLine(`Seen      ${seen}\n`)
   printLine(colorizeDiff(diff))
@@ -172,12 +172,14 @@ async function runOne(
 
 /** The explorer's run is one of many, so also show the shortest known one, if any. */
 async function printShortestRun({ name }: GalleryBug, outDir: string): Promise<void> {
-  const known = readShortestCases()[name]
-  if (!known) return
-  printLine(`\nThe shortest known run, with ${describeScheduleSize(known.schedule)}:\n`)
+  const shortest = readShortestCases()[name]
+  if (!shortest) return
+  printLine(
+    `\nThe shortest known run, with ${describeScheduleSize(shortest.schedule)}:\n`,
+  )
   await showCounterexample(
     await loadPart(await compileWithBug(findGalleryBug(name))),
-    { ...known, mistake: name },
+    { ...shortest, mistake: name },
     { outDir, open: false },
   )
 }
@@ -207,15 +209,21 @@ async function runAll(explorer: Explorer, options: RunOptions): Promise<number> 
 async function searchForBug(
   explorer: Explorer,
   bug: GalleryBug,
-  requested: RunOptions,
+  baseOptions: RunOptions,
 ): Promise<{ row: ResultRow; finding: Finding | null }> {
   const { name, lease } = bug
-  const options = { ...requested, ...(lease && { lease }) }
+  const options = { ...baseOptions, ...(lease && { lease }) }
   const code = await compileWithBug(bug)
   const part = await loadPart(code)
   const scheduleOptions = generatorOptionsFor(part, options)
   const { from, seeds } = options
-  const search = { code, from, seeds, draw: scheduleOptions, keepGoing: false }
+  const search = {
+    code,
+    from,
+    seeds,
+    generatorOptions: scheduleOptions,
+    keepGoing: false,
+  }
   const progress = await showSearchProgress(name, seeds)
   const tally = await explorer.search(search, (soFar) => progress.update(soFar.seeds))
   progress.stop()

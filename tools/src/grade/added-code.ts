@@ -34,21 +34,25 @@ const COMMENT = /\/\/.*|\/\*[\s\S]*?\*\//g
 const FUNCTION_VALUE = /^[^=]*= *(async )?(function\b|(<[^>]*>)?\(|\w+ *=>)/
 
 /** The added code that drops out of use when this method is replaced with ours. */
-export function addedCodeBehind(
+export function addedCodeUsedBy(
   { root, part, folder }: ExerciseLocation,
   symbol: string,
 ): AddedCode {
-  const own = declarationsIn(folder, translatorFor(folder).upgrade)
-  const ours = new Set(declarationsIn(join(root, part)).map(({ name }) => name))
-  const added = own.filter(({ name }) => !ours.has(name.replace('#', '')))
-  const reached = new Set(own.filter(({ name }) => name === parseSymbol(symbol).name))
-  for (const code of reached) {
+  const studentCode = declarationsIn(folder, translatorFor(folder).upgrade)
+  const solutionNames = new Set(declarationsIn(join(root, part)).map(({ name }) => name))
+  const added = studentCode.filter(
+    ({ name }) => !solutionNames.has(name.replace('#', '')),
+  )
+  const reachable = new Set(
+    studentCode.filter(({ name }) => name === parseSymbol(symbol).name),
+  )
+  for (const code of reachable) {
     const users = isField(code) ? added.filter((each) => uses(each, code)) : []
-    const sources = isField(code) ? [code, ...initializersOf(code, own)] : [code]
+    const sources = isField(code) ? [code, ...initializersOf(code, studentCode)] : [code]
     const used = added.filter((each) => sources.some((source) => uses(source, each)))
-    for (const next of [...used, ...users]) reached.add(next)
+    for (const next of [...used, ...users]) reachable.add(next)
   }
-  const found = [...reached].filter((code) => added.includes(code))
+  const found = [...reachable].filter((code) => added.includes(code))
   const names = found.filter(isFunction).map(({ name }) => memberName(name))
   return {
     helpers: names.filter((name) => name !== 'constructor'),

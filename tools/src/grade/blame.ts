@@ -13,10 +13,10 @@ export interface Blame {
   /** Those that may have the bug. The others merely don't fit our versions of these. */
   readonly suspects: readonly string[]
   /** The methods that were already replaced when the failure occurred. */
-  readonly given: readonly string[]
+  readonly fromSolution: readonly string[]
 }
 
-export const NOBODY: Blame = { replaced: [], suspects: [], given: [] }
+export const NO_BLAME: Blame = { replaced: [], suspects: [], fromSolution: [] }
 
 /** Runs with these methods replaced. @returns what went wrong, or null if nothing did. */
 type Trial = (replaced: readonly string[]) => Promise<string | null>
@@ -29,11 +29,11 @@ const RULE_TESTS = /^test\/rules\b/
 export function blameTest(
   trials: Trials,
   failure: TestFailure,
-  given: readonly string[],
+  fromSolution: readonly string[],
   seeds: number,
 ): Promise<Blame> {
   const trial = testTrial(trials, failure.name, seeds)
-  return blame(trials, given, signatureOf(failure), trial)
+  return blame(trials, fromSolution, signatureOf(failure), trial)
 }
 
 export function blameViolation(trials: Trials, found: FailingSeed): Promise<Blame> {
@@ -44,20 +44,24 @@ export function blameViolation(trials: Trials, found: FailingSeed): Promise<Blam
 export async function blameStop(
   trials: Trials,
   { test, runaway }: RunnerStopped,
-  given: readonly string[],
+  fromSolution: readonly string[],
   seeds: number,
 ): Promise<Blame> {
   // A loop's own location is known, but RPCs are often sent on another method's behalf.
-  if (test === null || (runaway && !runaway.problem.includes('RPCs'))) return NOBODY
+  if (test === null || (runaway && !runaway.problem.includes('RPCs'))) return NO_BLAME
   const trial = testTrial(trials, test, seeds)
   // Every trial that doesn't finish is slow, so first ask a test that fails at once.
-  const quick = await withRuleTests(trials, given, async (rules, [failure]) =>
-    failure ? blameTest(rules, failure, given, 1) : NOBODY,
+  const quickBlame = await withRuleTests(
+    trials,
+    fromSolution,
+    async (ruleTrials, [failure]) =>
+      failure ? blameTest(ruleTrials, failure, fromSolution, 1) : NO_BLAME,
   )
   const isCause =
-    quick.replaced.length > 0 && (await trial([...given, ...quick.replaced])) === null
-  if (isCause) return quick
-  return runaway ? NOBODY : blame(trials, given, STOPPED, trial)
+    quickBlame.replaced.length > 0 &&
+    (await trial([...fromSolution, ...quickBlame.replaced])) === null
+  if (isCause) return quickBlame
+  return runaway ? NO_BLAME : blame(trials, fromSolution, STOPPED, trial)
 }
 
 /**
@@ -66,23 +70,23 @@ export async function blameStop(
  */
 export async function hintFor(
   trials: Trials,
-  { replaced, suspects, given }: Blame,
+  { replaced, suspects, fromSolution }: Blame,
   symptom: Symptom,
   isVague: boolean,
 ): Promise<BugHint | null> {
-  const direct = findHint(trials.home, suspects, symptom)
-  if (!direct || (direct.description !== null && !isVague)) return direct
-  return withRuleTests(trials, given, async (rules, failures) => {
-    if (failures.length === 0) return direct
+  const directHint = findHint(trials.location, suspects, symptom)
+  if (!directHint || (directHint.description !== null && !isVague)) return directHint
+  return withRuleTests(trials, fromSolution, async (ruleTrials, failures) => {
+    if (failures.length === 0) return directHint
     const names = failures.map(({ name }) => name)
-    const fixed = await rules.runTests(names, [...given, ...replaced], 1)
-    if (fixed.kind === 'stopped') return direct
+    const fixed = await ruleTrials.runTests(names, [...fromSolution, ...replaced], 1)
+    if (fixed.kind === 'stopped') return directHint
     const hints = failures
       .filter(({ name }) => !fixed.failures.some((each) => each.name === name))
       .map(({ name, errors: [error] }) =>
-        findHint(trials.home, suspects, { name, error }),
+        findHint(trials.location, suspects, { name, error }),
       )
-    return hints.find((hint) => hint?.description) ?? direct
+    return hints.find((hint) => hint?.description) ?? directHint
   })
 }
 
@@ -98,7 +102,7 @@ export async function findCounterexample(
   const reply = await trials.explore(seeds, [], true)
   const found = reply.kind === 'explored' ? reply.found : null
   if (!found?.terminates) return null
-  const failingCase = caseOf(found, trials.home.exercise)
+  const failingCase = caseOf(found, trials.location.exercise)
   const texts = trials.textsWith(replaced)
   const fixed = await trials.send<'replayed'>({ kind: 'replay', failingCase, texts })
   if (fixed.kind === 'stopped' || fixed.violation) return null
@@ -110,7 +114,7 @@ export async function findCounterexample(
 /** @param outcome what `trial` returns if nothing more is replaced. */
 async function blame(
   trials: Trials,
-  given: readonly string[],
+  fromSolution: readonly string[],
   outcome: string,
   trial: Trial,
 ): Promise<Blame> {
@@ -118,23 +122,27 @@ async function blame(
     ['', Promise.resolve(outcome)],
   ])
   const outcomeWith: Trial = (methods) => {
-    const known = outcomes.get(methods.join()) ?? trial([...given, ...methods])
-    outcomes.set(methods.join(), known)
-    return known
+    const cached = outcomes.get(methods.join()) ?? trial([...fromSolution, ...methods])
+    outcomes.set(methods.join(), cached)
+    return cached
   }
-  const methods = trials.written.filter((method) => !given.includes(method))
+  const methods = trials.written.filter((method) => !fromSolution.includes(method))
   const replaced = await bisectMethods(
     methods,
-    async (some) => (await outcomeWith(some)) === null,
+    async (subset) => (await outcomeWith(subset)) === null,
   )
   // Methods that share added state can only be replaced together. Keeping the buggy one
   // brings back the same failure, whereas keeping a correct one causes a different one.
-  const alike: string[] = []
-  for (const kept of replaced) {
-    const others = replaced.filter((method) => method !== kept)
-    if ((await outcomeWith(others)) === outcome) alike.push(kept)
+  const sameFailure: string[] = []
+  for (const candidate of replaced) {
+    const others = replaced.filter((method) => method !== candidate)
+    if ((await outcomeWith(others)) === outcome) sameFailure.push(candidate)
   }
-  return { replaced, suspects: alike.length > 0 ? alike : replaced, given }
+  return {
+    replaced,
+    suspects: sameFailure.length > 0 ? sameFailure : replaced,
+    fromSolution,
+  }
 }
 
 function testTrial(trials: Trials, test: string, seeds: number): Trial {
@@ -166,16 +174,19 @@ function signatureOf({ errors: [error] }: TestFailure): string {
 /** Runs the rule tests of this exercise and the earlier ones. They affect no score. */
 async function withRuleTests<T>(
   trials: Trials,
-  given: readonly string[],
-  use: (rules: Trials, failures: readonly TestFailure[]) => Promise<T>,
+  fromSolution: readonly string[],
+  use: (ruleTrials: Trials, failures: readonly TestFailure[]) => Promise<T>,
 ): Promise<T> {
-  const { root, part } = trials.home
+  const { root, part } = trials.location
   const files = plansUpTo(root, part).flatMap(({ plan }) => plan.files)
-  const rules = trials.withFiles([...new Set(files)].filter((f) => RULE_TESTS.test(f)))
+  const ruleTrials = trials.withFiles(
+    [...new Set(files)].filter((f) => RULE_TESTS.test(f)),
+  )
   try {
-    const loaded = await rules.load()
+    const loaded = await ruleTrials.load()
     const reply =
-      loaded.kind === 'loaded' && (await rules.findFailures(loaded.names, given, 1))
+      loaded.kind === 'loaded' &&
+      (await ruleTrials.findFailures(loaded.names, fromSolution, 1))
     const failures = reply && reply.kind === 'ran' ? reply.failures : []
     // Later rules build on earlier ones, so the first one broken is the likeliest cause.
     const listed = plansUpTo(root, part)
@@ -184,10 +195,10 @@ async function withRuleTests<T>(
     const rank = ({ name }: TestFailure) =>
       listed.includes(name) ? listed.indexOf(name) : listed.length
     return await use(
-      rules,
+      ruleTrials,
       failures.toSorted((a, b) => rank(a) - rank(b)),
     )
   } finally {
-    rules.close()
+    ruleTrials.close()
   }
 }

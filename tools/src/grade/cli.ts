@@ -79,22 +79,27 @@ async function main(): Promise<number> {
 async function gradeOnce(
   name: string,
   options: Options,
-  bench?: SubmissionRunner,
+  runner?: SubmissionRunner,
 ): Promise<Grade> {
   const folder = join(ROOT, name)
   linkPackages(ROOT, folder)
   const outDir = join(writableFolder('timelines'), name, 'grade')
   const seedCounts = { seeds: options.seeds, scenarioSeeds: SCENARIO_SEEDS }
-  const showSeeds = options.watch ? WATCH_SEEDS : COUNTEREXAMPLE_SEEDS
+  const counterexampleSeeds = options.watch ? WATCH_SEEDS : COUNTEREXAMPLE_SEEDS
   const graded = await grade({
-    ...{ root: ROOT, name, folder, ...seedCounts, outDir, showSeeds },
-    ...(bench && { bench }),
+    root: ROOT,
+    name,
+    folder,
+    ...seedCounts,
+    outDir,
+    counterexampleSeeds,
+    ...(runner && { runner }),
     ...(!options.json && {
       onMissing: (message) => printError(`${message}; testing what you have so far …`),
       onGrade: (graded) => {
         printGrade(graded)
-        const { mistake, kind } = graded.failure ?? {}
-        if (mistake && !kind) printError('\nsearching for a counterexample …')
+        const { mistake: suspect, kind } = graded.failure ?? {}
+        if (suspect && !kind) printError('\nsearching for a counterexample …')
       },
     }),
   })

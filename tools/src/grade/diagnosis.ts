@@ -29,7 +29,7 @@ export async function diagnoseSubmission(
   // The failure lists the lines that have the same fix.
   const others = escapes.filter(({ fix }) => fix !== cause?.fix)
   return {
-    failure: failure && cause ? blame(failure, cause, escapes, code) : failure,
+    failure: failure && cause ? blameEscape(failure, cause, escapes, code) : failure,
     diagnoses: [
       ...(hasRun ? await describeSuspects(code, escapes) : []),
       ...(hasRun ? warnIfSolutionIsEdited(basePartName(code.name)) : []),
@@ -51,27 +51,27 @@ function warnIfSolutionIsEdited(part: string): string[] {
 }
 
 /** The real time may serve only for logging, so it needs other evidence against it. */
-function findCause({ mistake }: GradeFailure, escapes: readonly Escape[]) {
-  const suspects = mistake?.split(/[ ,()]+/)
+function findCause({ mistake: suspect }: GradeFailure, escapes: readonly Escape[]) {
+  const suspects = suspect?.split(/[ ,()]+/)
   return (
     escapes.find(({ isDeferring }) => isDeferring) ??
     escapes.find(({ method }) => suspects?.includes(method) ?? true)
   )
 }
 
-function blame(
+function blameEscape(
   failure: GradeFailure,
   cause: Escape,
   escapes: readonly Escape[],
   { folder, name }: LearnerCode,
 ): GradeFailure {
   const { file, line, method, problem, fix, heading } = cause
-  const alike = escapes.filter((each) => each !== cause && each.fix === fix)
-  const places = alike.map((each) => `${each.file}:${each.line}`).join(', ')
+  const sameFix = escapes.filter((each) => each !== cause && each.fix === fix)
+  const locations = sameFix.map((each) => `${each.file}:${each.line}`).join(', ')
   const details = [
     codeFrame(join(folder, file), line),
     fix,
-    places && `The same goes for ${places}.`,
+    locations && `The same goes for ${locations}.`,
     failure.test && `The first test to fail is “${failure.test}”.`,
   ]
   return {

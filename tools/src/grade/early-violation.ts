@@ -14,11 +14,11 @@ const MAX_SEEDS = 500
 /** The first seed that violates an invariant before the cutoff. */
 export async function findEarlyViolation(
   part: Part,
-  draw: GeneratorOptions,
+  options: GeneratorOptions,
 ): Promise<FailingSeed | null> {
-  let spent = 0
-  for (let seed = 1; seed <= MAX_SEEDS && spent < MAX_EVENTS; seed += 1) {
-    const schedule = generateSchedule(seed, draw, part)
+  let totalEvents = 0
+  for (let seed = 1; seed <= MAX_SEEDS && totalEvents < MAX_EVENTS; seed += 1) {
+    const schedule = generateSchedule(seed, options, part)
     const { violation, events } = await runSchedule(part, schedule, (clock) => {
       clock.setTimeout(() => {
         throw new Error('the run is past its cutoff')
@@ -26,7 +26,7 @@ export async function findEarlyViolation(
       return silentLogger
     })
     if (violation && violation.atMs < CUTOFF_MS) return { seed, violation }
-    spent += events
+    totalEvents += events
   }
   return null
 }

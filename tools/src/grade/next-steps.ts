@@ -33,11 +33,13 @@ async function writeSolutionDiff(
   outDir: string,
 ): Promise<string> {
   // These are slow to load, and only a full score needs them.
-  const [{ compareParts }, { renderDiffPage: pageOf }] = await Promise.all([
+  const [{ compareParts }, { renderDiffPage }] = await Promise.all([
     import('../diff/compare.ts'),
     import('../diff/page.ts'),
   ])
   const file = join(outDir, 'beside.html')
-  await writeFileAtomic(file, [pageOf(compareParts(root, part, exercise), [], [])])
+  await writeFileAtomic(file, [
+    renderDiffPage(compareParts(root, part, exercise), [], []),
+  ])
   return pathToFileURL(file).href
 }

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { colorize, printLine } from '../cli/print.ts'
+import { defineInvariant } from '../testlog/invariants.ts'
 import type { GradeFailure } from './failure.ts'
 import type { Grade, GradeStep } from './grade.ts'
 
@@ -9,8 +10,8 @@ export function printGrade(grade: Grade): void {
   const width = Math.max(...steps.map(({ title }) => title.length))
   for (const [i, { title, state, extent }] of steps.entries()) {
     const number = `${i + 1}`.padStart(2)
-    const rest = extent === '' ? '' : `  ${' '.repeat(width - title.length)}${extent}`
-    printLine(`${statusLabel(state)}  ${number}  ${title}${colorize('dim', rest)}`)
+    const suffix = extent === '' ? '' : `  ${' '.repeat(width - title.length)}${extent}`
+    printLine(`${statusLabel(state)}  ${number}  ${title}${colorize('dim', suffix)}`)
   }
   for (const paragraph of diagnoses) printLine(`\n${paragraph}`)
   if (failure) printFailure(failure)
@@ -26,23 +27,33 @@ export function printCounterexample({ run }: GradeFailure): void {
     printLine('\nThe search found no short cluster run that fails because of this bug.')
     return
   }
-  const { servers, story, what, atMs, timeline } = run
+  const { servers, story: steps, what, atMs, timeline } = run
   const size = servers === 1 ? '1 server' : `${servers} servers`
   printLine(
     `\n${colorize('bold', 'How this bug breaks a cluster')} (${size} running your code):\n`,
   )
-  for (const line of story) printLine(`  ${line}`)
+  for (const line of steps) printLine(`  ${line}`)
   printLine(`  at ${Math.round(atMs)} ms ${colorize('red', what)}\n`)
   printLine(`timeline    ${timeline}`)
 }
 
 function printFailure(failure: GradeFailure): void {
-  const { why, details, command, read, timeline, mistake, reason, readWithoutCode } =
-    failure
+  const {
+    why,
+    details,
+    command,
+    read,
+    timeline,
+    mistake: suspect,
+    reason,
+    readWithoutCode,
+  } = failure
   printLine(`\n${colorize(['red', 'bold'], why)}`)
   if (details !== '') printLine(details.replaceAll(/^(?=.)/gm, '  '))
   printLine('')
-  if (mistake) printLine(`look at     ${mistake}`)
+  const definition = defineInvariant(failure.rule ?? '')
+  if (definition) printLine(`invariant   ${definition}`)
+  if (suspect) printLine(`look at     ${suspect}`)
   if (command) printLine(`reproduce   ${command}`)
   printLine(`review      ${read}`)
   if (readWithoutCode) printLine(`            without the solution: ${readWithoutCode}`)
@@ -60,12 +71,12 @@ export async function formatJUnit({ exercise, steps, failure }: Grade): Promise<
   // Loaded lazily, so that other runs don't pay for it.
   const { default: Handlebars } = await import('handlebars')
   const template = readFileSync(new URL('report.hbs', import.meta.url), 'utf8')
-  const number = (state: GradeStep['state']) =>
+  const countSteps = (state: GradeStep['state']) =>
     steps.filter((s) => s.state === state).length
   return Handlebars.compile(template)({
     exercise,
-    failures: number('fails'),
-    skipped: number('not reached'),
+    failures: countSteps('fails'),
+    skipped: countSteps('not reached'),
     steps: steps.map(({ title, state }) => ({
       title,
       failure: state === 'fails' && failure,

@@ -25,15 +25,15 @@ export async function explainScoreDrop(
 ): Promise<string | null> {
   // No test ran, so the next grade should be compared with the last real one.
   if (failure?.kind === 'unloadable') return null
-  const now: SavedGrade = { percent, methods: hashMethods(folder) }
+  const current: SavedGrade = { percent, methods: hashMethods(folder) }
   const before = readSavedGrade(file)
-  await writeFileAtomic(file, [JSON.stringify(now)])
+  await writeFileAtomic(file, [JSON.stringify(current)])
   if (!before || before.percent <= percent) return null
   // A stub or a hang is not something that a correct change exposes.
   if (failure?.kind) return null
   const failedStage = steps.find(({ state }) => state !== 'holds')?.title
-  const names = Object.keys(now.methods).filter(
-    (name) => before.methods[name] !== now.methods[name],
+  const names = Object.keys(current.methods).filter(
+    (name) => before.methods[name] !== current.methods[name],
   )
   const changed = names.map((name) => shortName(name)).join(', ')
   const previous = `The previous score was ${before.percent}%, and “${failedStage}” passed.`

@@ -46,8 +46,8 @@ export function hideSolutionBlocks(text: string, methods: ReadonlySet<string>): 
   // From the end, so that the positions of earlier blocks stay valid.
   for (const block of parseCodeBlocks(text).toReversed()) {
     const { marker, firstLine, indentation } = block
-    const [kind, address = ''] = marker.split(': ')
-    const [symbol = ''] = address.split(' ')
+    const [kind, target = ''] = marker.split(': ')
+    const [symbol = ''] = target.split(' ')
     const isHidden = kind === 'change' || (kind === 'excerpt' && methods.has(symbol))
     if (!isHidden) continue
     const placeholder =
@@ -71,12 +71,12 @@ function hideSolutionQuotes(text: string, solution: string): string {
 /** The bodies of all methods that a part's exercise asks for. */
 function readSolution(root: string, part: string): string {
   const { stages } = readPlan(root, part)
-  const places = stages.flatMap(({ write }) =>
+  const symbols = stages.flatMap(({ write }) =>
     write.map(({ symbol }) => parseSymbol(symbol)),
   )
-  const bodies = [...new Set(places.map(({ file }) => file))].flatMap((file) => {
+  const bodies = [...new Set(symbols.map(({ file }) => file))].flatMap((file) => {
     const all = bodyTexts(readFileSync(join(root, part, file), 'utf8'), file)
-    return places.map(({ name }) => all.get(name) ?? '')
+    return symbols.map(({ name }) => all.get(name) ?? '')
   })
   return bodies.join('\n')
 }

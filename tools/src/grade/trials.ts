@@ -11,17 +11,26 @@ type Reply<Kind> = Extract<RunnerResponse, { kind: Kind }> | RunnerStopped
 const RETRY_CPU_LIMIT_S = 8
 
 export class Trials {
-  readonly home: ExerciseLocation & { readonly outDir: string }
+  readonly location: ExerciseLocation & { readonly outDir: string }
   private readonly plan: ExercisePlan
   private readonly patcher: SolutionPatcher | null
   private runner: SubmissionRunner | null
   private loaded: Reply<'loaded' | 'unloadable'> | null = null
   private cpuLimitS: number | undefined
 
-  constructor(home: Trials['home'], plan: ExercisePlan, runner?: SubmissionRunner) {
-    this.home = home
+  constructor(
+    location: Trials['location'],
+    plan: ExercisePlan,
+    runner?: SubmissionRunner,
+  ) {
+    this.location = location
     this.plan = plan
-    this.patcher = SolutionPatcher.of(home.root, home.part, home.folder, plan)
+    this.patcher = SolutionPatcher.of(
+      location.root,
+      location.part,
+      location.folder,
+      plan,
+    )
     this.runner = runner ?? null
   }
 
@@ -37,16 +46,16 @@ export class Trials {
   /** The same code with other test files, in a process of its own. */
   withFiles(files: string[]): Trials {
     const runner = new SubmissionRunner(this.cpuLimitS)
-    return new Trials(this.home, { ...this.plan, files }, runner)
+    return new Trials(this.location, { ...this.plan, files }, runner)
   }
 
   /** The student's files, using the solution for stubs and the `given` methods. */
-  textsWith(given: readonly string[]): FileOverride[] {
-    return this.patcher?.with(given) ?? []
+  textsWith(fromSolution: readonly string[]): FileOverride[] {
+    return this.patcher?.with(fromSolution) ?? []
   }
 
   async load(): Promise<Reply<'loaded' | 'unloadable'>> {
-    const { part, exercise: name, folder } = this.home
+    const { part, exercise: name, folder } = this.location
     const sources = { part, name, folder, files: this.plan.files }
     this.runner ??= new SubmissionRunner(this.cpuLimitS)
     this.loaded ??= (await this.runner.send({
@@ -58,10 +67,15 @@ export class Trials {
 
   runTests(
     names: readonly string[],
-    given: readonly string[],
+    fromSolution: readonly string[],
     seeds: number,
   ): Promise<Reply<'ran'>> {
-    return this.send({ kind: 'tests', names, seeds, texts: this.textsWith(given) })
+    return this.send({
+      kind: 'tests',
+      names,
+      seeds,
+      texts: this.textsWith(fromSolution),
+    })
   }
 
   /**
@@ -70,10 +84,10 @@ export class Trials {
    */
   async findFailures(
     names: readonly string[],
-    given: readonly string[],
+    fromSolution: readonly string[],
     seeds: number,
   ): Promise<Reply<'ran'> & { readonly isPartial?: boolean }> {
-    const texts = this.textsWith(given)
+    const texts = this.textsWith(fromSolution)
     const reply = await this.send<'ran'>({
       kind: 'tests',
       names,
@@ -82,21 +96,26 @@ export class Trials {
       mayStopEarly: true,
     })
     if (reply.kind === 'ran' || reply.runaway || reply.failed.length === 0) return reply
-    const again = await this.runTests(reply.failed, given, seeds)
+    const rerun = await this.runTests(reply.failed, fromSolution, seeds)
     // Code that isn't deterministic may pass this time.
-    const isRepeated = again.kind === 'ran' && again.failures.length > 0
-    return isRepeated
-      ? { ...again, isPartial: true }
-      : this.runTests(names, given, seeds)
+    const isReproduced = rerun.kind === 'ran' && rerun.failures.length > 0
+    return isReproduced
+      ? { ...rerun, isPartial: true }
+      : this.runTests(names, fromSolution, seeds)
   }
 
-  /** @param small whether to shrink the failing schedule. */
+  /** @param shouldShrink whether to shrink the failing schedule. */
   explore(
     seeds: number,
-    given: readonly string[],
-    small = false,
+    fromSolution: readonly string[],
+    shouldShrink = false,
   ): Promise<Reply<'explored'>> {
-    return this.send({ kind: 'explore', seeds, small, texts: this.textsWith(given) })
+    return this.send({
+      kind: 'explore',
+      seeds,
+      shouldShrink,
+      texts: this.textsWith(fromSolution),
+    })
   }
 
   /** If the code stops the process, the next request starts a new one. */

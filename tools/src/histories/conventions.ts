@@ -64,10 +64,13 @@ function usesTuples(calls: readonly Fields[], initial: unknown): boolean {
   if (reads.some((read) => isTuple(read) && item(read, 1) === null)) return true
   if (!calls.every(isTuple)) return false
   // Each of these is either a key or the value that a cas expects.
-  const heads = calls.filter(({ f }) => f === 'cas').map((cas) => item(cas, 0))
-  if (heads.length === 0 && reads.length === 0) return true
-  if (heads.some(isPair)) return false
-  if (heads.length > 0 && !heads.some((head) => isSame(canonical(head), initial)))
+  const firstItems = calls.filter(({ f }) => f === 'cas').map((cas) => item(cas, 0))
+  if (firstItems.length === 0 && reads.length === 0) return true
+  if (firstItems.some(isPair)) return false
+  if (
+    firstItems.length > 0 &&
+    !firstItems.some((head) => isSame(canonical(head), initial))
+  )
     return true
   throw new HistoryError(
     'the values could be [key, value] tuples or plain arrays; add a key field, ' +

@@ -20,8 +20,8 @@ export class EdnSource implements HistorySource {
   private readonly events: RawEvent[] = []
   private lastLine = 0
 
-  constructor(left: SkippedLines = noSkippedLines()) {
-    this.left = left
+  constructor(skipped: SkippedLines = noSkippedLines()) {
+    this.left = skipped
   }
 
   take(line: string, number: number): void {

@@ -64,12 +64,12 @@ export class EventList {
   private candidatesIn(list: LinkedList): number[] {
     const { nextToReturn } = this
     const { returnedAt } = this.at(nextToReturn)
-    const found: number[] = []
+    const candidates: number[] = []
     for (let index = list.first; index !== list.end; index = list.after(index)) {
       if (index > nextToReturn && this.at(index).invokedAt >= returnedAt) break
-      found.push(index)
+      candidates.push(index)
     }
-    return found
+    return candidates
   }
 
   readonly byReturn = (a: number, b: number): number =>

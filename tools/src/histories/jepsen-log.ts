@@ -23,8 +23,8 @@ export class JepsenLogSource implements HistorySource {
   readonly left: SkippedLines
   private readonly events: RawEvent[] = []
 
-  constructor(left: SkippedLines = noSkippedLines()) {
-    this.left = left
+  constructor(skipped: SkippedLines = noSkippedLines()) {
+    this.left = skipped
   }
 
   take(line: string, number: number): void {

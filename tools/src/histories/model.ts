@@ -55,12 +55,13 @@ export const registerModel: Model<unknown> = {
 /** A cas with an unknown outcome matters only if it matched, so assume that it did. */
 function isCasConsistent(
   pair: unknown,
-  answer: OperationResponse | null,
+  response: OperationResponse | null,
   current: unknown,
 ): boolean {
   const matches = isSame((pair as unknown[])[0], current)
   return (
-    matches === (answer?.held ?? true) && matchesIfReported(answer?.previous, current)
+    matches === (response?.held ?? true) &&
+    matchesIfReported(response?.previous, current)
   )
 }
 
@@ -109,9 +110,9 @@ export const keyValueModel = (knownVersions: ReadonlySet<unknown>): Model<KeySta
   textOf: ({ value, version, above }) =>
     `${version ?? `>${above}`}:${JSON.stringify(value)}`,
   tell: ({ value }) => (value === null ? 'nothing' : JSON.stringify(value)),
-  mayLead(_change, after, { f, condition, answer }, others) {
+  mayLead(_write, after, { f, condition, answer }, others) {
     if (f === 'cas' || others.some((other) => other.f === 'cas')) return true
-    const { value: found, previous, version, held } = answer ?? {}
+    const { value: readValue, previous, version, held } = answer ?? {}
     const isAbsent = after.value === null
     // This delete may be what lets another pending write meet its condition.
     const requiresAbsence = ({ condition }: Operation) =>
@@ -126,19 +127,19 @@ export const keyValueModel = (knownVersions: ReadonlySet<unknown>): Model<KeySta
       return 'version' in condition || !isAbsent || appends.length > 0
     }
     if (condition && 'absent' in condition && !isAbsent) return false
-    if (f === 'get' && found !== null && knownVersions.has(version)) return false
-    const seen = f === 'get' ? found : previous
-    if (seen === undefined) {
+    if (f === 'get' && readValue !== null && knownVersions.has(version)) return false
+    const observed = f === 'get' ? readValue : previous
+    if (observed === undefined) {
       // The previous value was not reported, but a later read may still reveal it.
       return (
         f === 'append' || condition !== null || (f === 'get' && version !== undefined)
       )
     }
-    if (isSame(after.value, seen)) return true
+    if (isSame(after.value, observed)) return true
     const prefix = after.value ?? ''
-    if (typeof seen !== 'string' || typeof prefix !== 'string') return false
-    if (!seen.startsWith(prefix)) return false
-    const rest = seen.slice(prefix.length)
+    if (typeof observed !== 'string' || typeof prefix !== 'string') return false
+    if (!observed.startsWith(prefix)) return false
+    const rest = observed.slice(prefix.length)
     return appends.some(({ value }) => rest.startsWith(`${value}`))
   },
 })
@@ -164,20 +165,20 @@ export function isReadOnly({ f, answer }: Pick<Operation, 'f' | 'answer'>): bool
 function applyCondition(
   before: KeyState,
   condition: Condition,
-  answer: OperationResponse | null,
+  response: OperationResponse | null,
   knownVersions: ReadonlySet<unknown>,
 ): KeyState | undefined {
   // A pending write whose condition failed is a no-op, so assume that it was met.
-  const held = answer?.held ?? true
-  const keyState = held ? before : withVersion(before, answer?.version, knownVersions)
+  const isMet = response?.held ?? true
+  const keyState = isMet ? before : withVersion(before, response?.version, knownVersions)
   if (keyState === undefined) return undefined
   const isAbsent = keyState.value === null
-  if ('absent' in condition) return isAbsent === held ? keyState : undefined
-  if (isAbsent) return held ? undefined : keyState
+  if ('absent' in condition) return isAbsent === isMet ? keyState : undefined
+  if (isAbsent) return isMet ? undefined : keyState
   if (keyState.version === null && !knownVersions.has(condition.version)) {
-    return held ? pinVersion(condition.version, keyState) : keyState
+    return isMet ? pinVersion(condition.version, keyState) : keyState
   }
-  return (keyState.version === condition.version) === held ? keyState : undefined
+  return (keyState.version === condition.version) === isMet ? keyState : undefined
 }
 
 function afterGet(
@@ -235,8 +236,8 @@ export function multiKeyModel<State>(
 ): Model<StoreState<State>> {
   const initialKeyState = model.initial(initial)
   // A register can hold null, so `??` would wrongly restore its initial value.
-  const lookup = (all: StoreState<State>, key: string): State =>
-    all.has(key) ? (all.get(key) as State) : initialKeyState
+  const lookup = (store: StoreState<State>, key: string): State =>
+    store.has(key) ? (store.get(key) as State) : initialKeyState
   return {
     name: model.name,
     operations: [...model.operations, 'list'],
@@ -262,10 +263,10 @@ export function multiKeyModel<State>(
       return keys.map((key) => `${key}=${model.textOf(lookup(state, key))}`).join(' ')
     },
     tell(state) {
-      const cells = [...state].map(
+      const entries = [...state].map(
         ([key, keyState]) => [key, model.tell(keyState)] as const,
       )
-      const present = cells.filter(([, text]) => text !== 'nothing').sort()
+      const present = entries.filter(([, text]) => text !== 'nothing').sort()
       return present.map(([key, text]) => `${key} = ${text}`).join(', ') || 'nothing'
     },
   }

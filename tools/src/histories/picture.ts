@@ -84,10 +84,10 @@ export function buildHistoryPicture(
   title: string,
   { history, model, found }: CheckedHistory,
 ): HistoryPicture {
-  const shown = combineKeys(history, model, found)
-  const { operations, key, stuckAt, fault, verdict } = shown
-  const steps = replaySteps(history, model, shown)
-  const unordered = unorderedOperations(history, shown)
+  const result = combineKeys(history, model, found)
+  const { operations, key, stuckAt, fault, verdict } = result
+  const steps = replaySteps(history, model, result)
+  const unordered = unorderedOperations(history, result)
   const offending = fault
     ? [fault.operation]
     : stuckAt.map((at) => operations[at] as Operation)
@@ -100,7 +100,7 @@ export function buildHistoryPicture(
   return {
     title,
     verdict,
-    summary: summarize(history, shown, all.length - visible.length),
+    summary: summarize(history, result, all.length - visible.length),
     lanes: lanes.sort((a, b) => Number(a) - Number(b)),
     bars: visible.map((operation) => toBar(operation, key, lanes, history)),
     steps: steps
@@ -118,23 +118,23 @@ export function buildHistoryPicture(
 function combineKeys(
   history: History,
   model: ModelName,
-  found: HistoryCheckResult,
+  result: HistoryCheckResult,
 ): HistoryCheckResult {
   const isSmall = history.operations.length <= MAX_COMBINED_OPERATIONS
-  const isLinearized = found.verdict === 'linearizable' || found.fault !== null
-  if (found.key === null || !isLinearized) return found
+  const isLinearized = result.verdict === 'linearizable' || result.fault !== null
+  if (result.key === null || !isLinearized) return result
   const limits = { deadline: Number.POSITIVE_INFINITY, maxSteps: MAX_COMBINED_STEPS }
-  const together =
+  const combined =
     isSmall && checkLinearizability(history, { model, split: false, limits })
-  if (together && together.verdict !== 'unknown') return together
-  if (found.fault?.rule !== 'Versions') return found
+  if (combined && combined.verdict !== 'unknown') return combined
+  if (result.fault?.rule !== 'Versions') return result
   // A version anomaly can span keys, so show every operation, with no linearization.
-  return { ...found, key: null, operations: history.operations, longest: [] }
+  return { ...result, key: null, operations: history.operations, longest: [] }
 }
 
 /** Replays the linearization to recover the state before and after each step. */
-function replaySteps(history: History, name: ModelName, found: HistoryCheckResult) {
-  const { operations, longest, key } = found
+function replaySteps(history: History, name: ModelName, result: HistoryCheckResult) {
+  const { operations, longest, key } = result
   const keyModel = MODELS[name](history.operations)
   const model = key === null ? multiKeyModel(keyModel, history.initial) : keyModel
   let state = model.initial(history.initial)
@@ -152,8 +152,9 @@ function unorderedOperations(
   { key, fault }: HistoryCheckResult,
 ): Operation[] {
   const matchesKey = (operation: Operation) => key === null || operation.key === key
-  const life = fault && 'life' in fault.operation ? fault.operation.life : null
-  const matchesIncarnation = (read: StaleRead) => life !== null && read.life === life
+  const incarnation = fault && 'life' in fault.operation ? fault.operation.life : null
+  const matchesIncarnation = (read: StaleRead) =>
+    incarnation !== null && read.life === incarnation
   return [
     ...others.filter(matchesKey),
     ...staleReads.filter((read) => matchesIncarnation(read) || matchesKey(read)),
@@ -173,16 +174,16 @@ function windowAround(
 
 function summarize(
   history: History,
-  found: HistoryCheckResult,
+  result: HistoryCheckResult,
   hiddenCount: number,
 ): string {
-  const { verdict, key, fault, operations, longest, reason } = found
+  const { verdict, key, fault, operations, longest, reason } = result
   const keySuffix = key === null ? '' : ` on key ${JSON.stringify(key)}`
   const count = `${operations.length} operations${keySuffix}`
   const rest = history.operations.length - operations.length
-  const more = rest > 0 ? `, ${rest} on other keys` : ''
+  const otherKeysNote = rest > 0 ? `, ${rest} on other keys` : ''
   const hiddenNote = hiddenCount > 0 ? ` ${hiddenCount} operations are not shown.` : ''
-  return `${count}${more}. ${describeVerdict()}${hiddenNote}`
+  return `${count}${otherKeysNote}. ${describeVerdict()}${hiddenNote}`
 
   function describeVerdict(): string {
     if (fault) return fault.reason
@@ -224,7 +225,8 @@ function toBar(
         : describeResponse(operation, answer, BAR_VALUE_LENGTH),
     detail: describeInFull(operation, outcome),
     outcome,
-    ...{ from: invokedAt, to },
+    from: invokedAt,
+    to,
     fromMs: times[invokedAt] ?? null,
     toMs: to === null ? null : (times[to] ?? null),
   }
@@ -252,23 +254,23 @@ function describeRequest(
 
 function describeResponse(
   { f }: Operation,
-  answer: OperationResponse | null,
+  response: OperationResponse | null,
   length: number,
 ): string {
-  if (answer === null) return '?'
-  if (answer.held === false) return 'condition failed'
+  if (response === null) return '?'
+  if (response.held === false) return 'condition failed'
   if (f === 'list') {
-    const pairs = (answer.value ?? []) as readonly ListItem[]
+    const pairs = (response.value ?? []) as readonly ListItem[]
     const texts = pairs.map(([key, value]) => `${key} = ${formatValue(value, length)}`)
     return texts.join(', ') || 'nothing'
   }
-  return f === 'get' || f === 'read' ? formatValue(answer.value, length) : 'done'
+  return f === 'get' || f === 'read' ? formatValue(response.value, length) : 'done'
 }
 
 function describeInFull(operation: Operation | StaleRead, outcome: Outcome): string {
   const { process, answer } = operation
-  const asks = describeRequest(operation, null, DETAIL_VALUE_LENGTH)
-  const heading = `process ${process}: ${asks}`
+  const request = describeRequest(operation, null, DETAIL_VALUE_LENGTH)
+  const heading = `process ${process}: ${request}`
   if (outcome === 'not done') return `${heading}. It was definitely not done.`
   if (outcome === 'unknown') return `${heading}. Its outcome is unknown.`
   const { version, previous } = answer ?? {}
@@ -279,10 +281,11 @@ function describeInFull(operation: Operation | StaleRead, outcome: Outcome): str
       ? []
       : [`previous value ${formatValue(previous, DETAIL_VALUE_LENGTH)}`]),
   ]
-  const [server, life] = 'life' in operation ? (operation.life?.split('.') ?? []) : []
-  const from =
-    server === undefined ? '' : `, from server ${server} (incarnation ${life})`
-  return `${heading} → ${facts.join(', ')}${outcome === 'stale' ? `, stale${from}` : ''}`
+  const [server, incarnation] =
+    'life' in operation ? (operation.life?.split('.') ?? []) : []
+  const serverNote =
+    server === undefined ? '' : `, from server ${server} (incarnation ${incarnation})`
+  return `${heading} → ${facts.join(', ')}${outcome === 'stale' ? `, stale${serverNote}` : ''}`
 }
 
 /** Keeps the end of a long string, since the latest append is the most informative. */

@@ -50,14 +50,14 @@ function withoutFutileSwaps(
     if (write.f === 'cas' && write.answer === null) swaps.push(write)
     else if (!isReadOnly(write)) reachable.add(toJson(writtenValue(write)))
   }
-  const waiting = groupBy(swaps, ({ value }) => toJson((value as unknown[])[0]))
+  const swapsByExpected = groupBy(swaps, ({ value }) => toJson((value as unknown[])[0]))
   // The loop also visits the values that it adds.
   for (const value of reachable) {
-    for (const swap of waiting.get(value) ?? [])
+    for (const swap of swapsByExpected.get(value) ?? [])
       reachable.add(toJson(writtenValue(swap)))
-    waiting.delete(value)
+    swapsByExpected.delete(value)
   }
-  const futile = new Set([...waiting.values()].flat())
+  const futile = new Set([...swapsByExpected.values()].flat())
   return operations.filter((operation) => !futile.has(operation))
 }
 
@@ -71,72 +71,75 @@ export function* traceReads(
   initial: unknown,
   horizon: number,
 ): Generator<Provenance, void> {
-  const sightings = findSightings(operations, initial)
-  const longest = new Map<Write | null, Sighting>()
-  for (const sighting of sightings) {
-    const { read, text, onlyBase } = sighting
+  const observations = findObservations(operations, initial)
+  const longest = new Map<Write | null, Observation>()
+  for (const observation of observations) {
+    const { read, text, onlyBase } = observation
     const length = longest.get(onlyBase)?.text.length ?? -1
     if (read.returnedAt < horizon && text.length > length)
-      longest.set(onlyBase, sighting)
+      longest.set(onlyBase, observation)
   }
   // An empty append spells nothing.
   const appends = new WriteDictionary(
     operations.filter((write) => isAppend(write) && write.value !== ''),
     ({ value }) => `${value}`,
   )
-  for (const sighting of sightings) {
-    const { read, onlyBase } = sighting
-    if (onlyBase && read.returnedAt < horizon && longest.get(onlyBase) !== sighting)
+  for (const observation of observations) {
+    const { read, onlyBase } = observation
+    if (onlyBase && read.returnedAt < horizon && longest.get(onlyBase) !== observation)
       yield { read, bases: [onlyBase], appends: [], isOnlySpelling: false }
-    else yield spell(sighting, appends)
+    else yield decompose(observation, appends)
   }
 }
 
 /** A value that an operation saw, as text. */
-interface Sighting {
+interface Observation {
   readonly read: Operation
   readonly text: string
   /** A write that returned before this time had certainly been overwritten. */
-  readonly since: number
+  readonly cutoff: number
   /** The bases that the text starts with. */
-  readonly heads: readonly Segment[]
+  readonly baseSegments: readonly Segment[]
   readonly onlyBase: Write | null
 }
 
-function findSightings(operations: readonly Operation[], initial: unknown): Sighting[] {
+function findObservations(
+  operations: readonly Operation[],
+  initial: unknown,
+): Observation[] {
   const textOf = operations.some(isAppend) ? toText : toJson
   const replacements = operations.filter((o) => o.f !== 'append' && !isReadOnly(o))
   const bases = new WriteDictionary([INITIAL_WRITE, ...replacements], (write) =>
     textOf(write === INITIAL_WRITE ? initial : writtenValue(write)),
   )
   const unreturned = replacements.sort((a, b) => b.returnedAt - a.returnedAt)
-  const sightings: Sighting[] = []
-  let since = -Infinity
+  const observations: Observation[] = []
+  let cutoff = -Infinity
   for (const read of operations) {
     while ((unreturned.at(-1)?.returnedAt ?? Infinity) < read.invokedAt)
-      since = Math.max(since, (unreturned.pop() as Write).invokedAt)
-    const seen = seenValue(read)
-    if (seen === undefined) continue
-    const text = textOf(seen)
-    const heads = bases.segmentsAt(text, 0, read, since)
-    const writes = heads.length === 1 ? heads[0]?.writes : undefined
+      cutoff = Math.max(cutoff, (unreturned.pop() as Write).invokedAt)
+    const observed = observedValue(read)
+    if (observed === undefined) continue
+    const text = textOf(observed)
+    const baseSegments = bases.segmentsAt(text, 0, read, cutoff)
+    const writes = baseSegments.length === 1 ? baseSegments[0]?.writes : undefined
     const onlyBase = writes?.length === 1 ? (writes[0] as Write) : null
-    sightings.push({ read, text, since, heads, onlyBase })
+    observations.push({ read, text, cutoff, baseSegments, onlyBase })
   }
-  return sightings
+  return observations
 }
 
 /** Finds every way to spell a text as a base followed by appends. */
-function spell(
-  { read, text, since, heads }: Sighting,
+function decompose(
+  { read, text, cutoff, baseSegments }: Observation,
   appends: WriteDictionary,
 ): Provenance {
   // Go forward from the bases. The loop also visits the offsets that it adds.
-  const offsets = new Set(heads.map(({ end }) => end))
+  const offsets = new Set(baseSegments.map(({ end }) => end))
   const segments: Segment[] = []
   for (const start of offsets) {
     if (start === text.length) continue
-    for (const segment of appends.segmentsAt(text, start, read, since)) {
+    for (const segment of appends.segmentsAt(text, start, read, cutoff)) {
       segments.push(segment)
       offsets.add(segment.end)
     }
@@ -144,15 +147,16 @@ function spell(
   // Then go backward, keeping only what leads to the end.
   const leadsToEnd = new Set([text.length])
   const choices = new Set<readonly Write[]>()
-  let spelled = 0
+  let appendedLength = 0
   for (const { start, end, writes } of segments.sort((a, b) => b.start - a.start)) {
     if (!leadsToEnd.has(end)) continue
     leadsToEnd.add(start)
     choices.add(writes)
-    spelled += end - start
+    appendedLength += end - start
   }
-  const usable = heads.filter(({ end }) => leadsToEnd.has(end))
-  const isOnlySpelling = usable.length === 1 && usable[0]?.end === text.length - spelled
+  const usable = baseSegments.filter(({ end }) => leadsToEnd.has(end))
+  const isOnlySpelling =
+    usable.length === 1 && usable[0]?.end === text.length - appendedLength
   return {
     read,
     bases: usable.flatMap(({ writes }) => writes),
@@ -162,7 +166,7 @@ function spell(
 }
 
 /** The value that an operation found in its key, if the response reveals it. */
-function seenValue({ f, value, answer }: Operation): unknown {
+function observedValue({ f, value, answer }: Operation): unknown {
   if (answer === null || answer.held === false || f === 'list') return undefined
   if (f === 'cas') return (value as unknown[])[0]
   return isReadOnly({ f, answer }) ? answer.value : answer.previous

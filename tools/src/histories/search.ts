@@ -80,12 +80,12 @@ class Search<State> {
   private readonly usedPending: number[] = []
   /** Two random words per operation. Their XOR over `order` is `low` and `high`. */
   private readonly hashes: Uint32Array
-  private low = 0
-  private high = 0
+  private hashLow = 0
+  private hashHigh = 0
 
   /** The order with the most completed operations, and their number. */
   private readonly longest: number[] = []
-  private progress = -1
+  private bestProgress = -1
   /** How many operations `order` and `longest` are known to start with in common. */
   private commonLength = 0
   private readonly stuckAt = new Set<number>()
@@ -128,7 +128,7 @@ class Search<State> {
       }
       const next = states.after(state, operation)
       this.linearize(operation)
-      if (visited.add(this.low, this.high, next) && !this.isRedundant(next))
+      if (visited.add(this.hashLow, this.hashHigh, next) && !this.isRedundant(next))
         stack.push({ state: next, moves: this.movesFrom(next) })
       else this.undo()
     }
@@ -147,12 +147,14 @@ class Search<State> {
     // Identical operations are symmetric, so try only the one that returns first.
     const tried = new Set<string>()
     for (const operation of completed.sort(events.byReturn))
-      if (this.fits(operation, state) && this.isFirst(operation, tried)) yield operation
-    const kinds = new Set<string>()
-    const pending = events.pendingCandidates().filter((one) => this.isFirst(one, kinds))
+      if (this.fits(operation, state) && this.addIfNew(operation, tried)) yield operation
+    const seenPending = new Set<string>()
+    const pending = events
+      .pendingCandidates()
+      .filter((one) => this.addIfNew(one, seenPending))
     const others = pending.map((operation) => this.operationAt(operation))
     for (const operation of pending) {
-      if (!this.fits(operation, state) || !this.isFirst(operation, tried)) continue
+      if (!this.fits(operation, state) || !this.addIfNew(operation, tried)) continue
       if (this.isUseful(operation, state, completed, others)) yield operation
     }
   }
@@ -162,7 +164,7 @@ class Search<State> {
   }
 
   /** Adds an operation's signature to a set, and returns whether it was missing. */
-  private isFirst(operation: number, signatures: Set<string>): boolean {
+  private addIfNew(operation: number, signatures: Set<string>): boolean {
     this.signatures[operation] ??=
       this.shortcuts?.signatureOf(this.operationAt(operation)) ?? `${operation}`
     return signatures.size < signatures.add(this.signatures[operation]).size
@@ -202,13 +204,13 @@ class Search<State> {
    * spare. Everything that is possible from here was possible from there.
    */
   private isRedundant(state: number): boolean {
-    const { hashes, visited, low, high } = this
+    const { hashes, visited, hashLow, hashHigh } = this
     return this.usedPending
       .slice(-MAX_REDUNDANCY_CHECKS)
       .some((operation) =>
         visited.has(
-          low ^ (hashes[2 * operation] as number),
-          high ^ (hashes[2 * operation + 1] as number),
+          hashLow ^ (hashes[2 * operation] as number),
+          hashHigh ^ (hashes[2 * operation + 1] as number),
           state,
         ),
       )
@@ -230,17 +232,17 @@ class Search<State> {
   }
 
   private toggleHash(operation: number): void {
-    this.low ^= this.hashes[2 * operation] as number
-    this.high ^= this.hashes[2 * operation + 1] as number
+    this.hashLow ^= this.hashes[2 * operation] as number
+    this.hashHigh ^= this.hashes[2 * operation + 1] as number
   }
 
   /** Records that the next operation to return cannot extend the current order. */
   private recordDeadEnd(): void {
     const { order, longest } = this
     const progress = order.length - this.usedPending.length
-    if (progress < this.progress) return
-    if (progress > this.progress) {
-      this.progress = progress
+    if (progress < this.bestProgress) return
+    if (progress > this.bestProgress) {
+      this.bestProgress = progress
       longest.length = this.commonLength
       for (let i = this.commonLength; i < order.length; i += 1)
         longest.push(order[i] as number)
@@ -268,18 +270,18 @@ class Search<State> {
  * explains no response, so pruning would be unsound.
  */
 function hasUnobservedVersions(operations: readonly Operation[]): boolean {
-  const name = (key: string, version: unknown) => `${version} of ${key}`
+  const versionKey = (key: string, version: unknown) => `${version} of ${key}`
   const observed = new Set(
     operations
       .filter(({ answer }) => answer?.held !== false)
-      .map(({ key, answer }) => name(key, answer?.version)),
+      .map(({ key, answer }) => versionKey(key, answer?.version)),
   )
   return operations.some(
     ({ key, answer, condition }) =>
       answer === null &&
       condition !== null &&
       'version' in condition &&
-      !observed.has(name(key, condition.version)),
+      !observed.has(versionKey(key, condition.version)),
   )
 }
 
@@ -294,7 +296,7 @@ class TransitionCache<State> {
   private readonly operations: readonly Operation[]
   private readonly states: State[]
   private readonly ids = new Map<string, number>()
-  private readonly known = new Map<number, number>()
+  private readonly transitions = new Map<number, number>()
 
   constructor(model: Model<State>, initial: State, operations: readonly Operation[]) {
     this.model = model
@@ -305,26 +307,26 @@ class TransitionCache<State> {
 
   after(state: number, operation: number): number {
     const cacheKey = state * this.operations.length + operation
-    const known = this.known.get(cacheKey)
-    if (known !== undefined) return known
+    const cached = this.transitions.get(cacheKey)
+    if (cached !== undefined) return cached
     const next = this.model.step(
       this.states[state] as State,
       this.operations[operation] as Operation,
     )
-    const number = next === undefined ? IMPOSSIBLE : this.intern(next)
-    if (this.known.size === MAX_CACHED_TRANSITIONS) this.known.clear()
-    this.known.set(cacheKey, number)
-    return number
+    const nextId = next === undefined ? IMPOSSIBLE : this.intern(next)
+    if (this.transitions.size === MAX_CACHED_TRANSITIONS) this.transitions.clear()
+    this.transitions.set(cacheKey, nextId)
+    return nextId
   }
 
-  stateById(number: number): State {
-    return this.states[number] as State
+  stateById(id: number): State {
+    return this.states[id] as State
   }
 
   private intern(state: State): number {
     const text = this.model.textOf(state)
-    const known = this.ids.get(text)
-    if (known !== undefined) return known
+    const existingId = this.ids.get(text)
+    if (existingId !== undefined) return existingId
     this.ids.set(text, this.states.length)
     return this.states.push(state) - 1
   }

@@ -28,11 +28,11 @@ export function noSkippedLines(): SkippedLines {
 }
 
 export function skipLine(
-  left: SkippedLines,
+  skipped: SkippedLines,
   lineNumber: number,
   isFragment: boolean,
 ): void {
-  left.count += 1
-  left.first ||= lineNumber
-  if (isFragment) left.missing ??= `line ${lineNumber} has only part of an operation`
+  skipped.count += 1
+  skipped.first ||= lineNumber
+  if (isFragment) skipped.missing ??= `line ${lineNumber} has only part of an operation`
 }

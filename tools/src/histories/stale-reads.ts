@@ -22,11 +22,11 @@ export function findStaleReadAnomaly(
   const { staleReads } = history
   if (staleReads.length === 0) return null
   const versionHistory = new VersionHistory(history)
-  const observed = new Map<string, ReadPosition>()
+  const newestReads = new Map<string, ReadPosition>()
   const floors = new Map<StaleRead, ReadPosition>()
   for (const { operation: read, isReturn } of invocationsAndReturns(staleReads)) {
     const { life } = read
-    const newest = (life !== null && observed.get(life)) || START
+    const newest = (life !== null && newestReads.get(life)) || START
     if (!isReturn) {
       floors.set(read, newest)
       continue
@@ -44,7 +44,7 @@ export function findStaleReadAnomaly(
         before,
       }
     }
-    if (life !== null && index > newest.index) observed.set(life, { index, read })
+    if (life !== null && index > newest.index) newestReads.set(life, { index, read })
   }
   return null
 }
@@ -152,8 +152,8 @@ class VersionHistory {
     const absent = all.filter(
       (name) => name.startsWith(key) && (last === undefined || name <= last),
     )
-    const found = pairs.map(([name, value]) => [name, value] as const)
-    return new Map([...absent.map((name) => [name, null] as const), ...found])
+    const present = pairs.map(([name, value]) => [name, value] as const)
+    return new Map([...absent.map((name) => [name, null] as const), ...present])
   }
 
   /** Whether the key could have had this value after all writes up to `index`. */
@@ -191,8 +191,9 @@ function valueAfter({ f, value, answer }: Operation): unknown {
 }
 
 /** Whether a write could have produced the observed value. */
-function couldProduce({ f, value }: Operation, found: unknown): boolean {
-  if (f === 'delete') return found === null
-  if (f === 'append') return typeof found === 'string' && found.endsWith(`${value}`)
-  return isSame(found, f === 'cas' ? (value as unknown[])[1] : value)
+function couldProduce({ f, value }: Operation, observed: unknown): boolean {
+  if (f === 'delete') return observed === null
+  if (f === 'append')
+    return typeof observed === 'string' && observed.endsWith(`${value}`)
+  return isSame(observed, f === 'cas' ? (value as unknown[])[1] : value)
 }

@@ -86,8 +86,8 @@ export function validateResponse(row: HistoryRow, call: HistoryRow): void {
   if (row.stale && f !== 'get' && f !== 'list') reject('only get and list can be stale')
   if (row.if && !isSame(row.if, call.if)) reject('"if" differs from the invocation')
   // Unless it is one of the two values, false most likely means that the cas failed.
-  const isVague = f === 'cas' && value === false && held === undefined
-  if (isVague && isPair(call.value) && !call.value.includes(false))
+  const isAmbiguous = f === 'cas' && value === false && held === undefined
+  if (isAmbiguous && isPair(call.value) && !call.value.includes(false))
     reject('this cas completes with false; if it did not match, report "held": false')
 }
 
@@ -98,7 +98,7 @@ export function hasIgnoredResult(
 ): boolean {
   if (isRead(f) || f === 'list' || isSame(value, call.value)) return false
   if (isAcknowledgment(value) || value === held) return false
-  return !(f === 'cas' && value !== false && isSame(value, writtenBy(call)))
+  return !(f === 'cas' && value !== false && isSame(value, writtenValue(call)))
 }
 
 /** Checks an event on a key that is appended to. */
@@ -106,13 +106,13 @@ export function validateAppendTarget(row: HistoryRow, initial: unknown): void {
   const { type, f, value } = row
   const isValid =
     type === 'invoke'
-      ? isScalar(f === 'append' ? value : (writtenBy(row) ?? ''))
+      ? isScalar(f === 'append' ? value : (writtenValue(row) ?? ''))
       : !(type === 'ok' && f === 'get' && Array.isArray(value))
   if (isValid && isScalar(initial ?? '')) return
   reject('append joins strings and numbers only, and this key has another type of value')
 }
 
-function writtenBy({ f, value }: HistoryRow): unknown {
+function writtenValue({ f, value }: HistoryRow): unknown {
   if (f === 'cas') return isPair(value) ? value[1] : null
   return f === 'put' ? value : null
 }

@@ -16,7 +16,7 @@ interface Observation {
 
 /** The highest versions observed before an operation began, overall and per key. */
 interface VersionFloor {
-  readonly all: Observation | undefined
+  readonly overall: Observation | undefined
   readonly ofKey: (key: string) => Observation | undefined
 }
 
@@ -33,8 +33,8 @@ export function findVersionAnomaly({ operations }: History): Anomaly | null {
       continue
     }
     for (const observation of observationsIn(operation)) {
-      const fault = tracker.observe(observation, floors.get(operation) as VersionFloor)
-      if (fault) return fault
+      const anomaly = tracker.observe(observation, floors.get(operation) as VersionFloor)
+      if (anomaly) return anomaly
     }
     floors.delete(operation)
   }
@@ -42,38 +42,38 @@ export function findVersionAnomaly({ operations }: History): Anomaly | null {
 }
 
 class VersionTracker {
-  private readonly first = new Map<number, Observation>()
+  private readonly firstByVersion = new Map<number, Observation>()
   private readonly writes = new Map<number, Observation>()
   private readonly highestByKey = new Map<string, Observation>()
   private highest: Observation | undefined
 
   floorAtInvocation({ f, key }: Operation): VersionFloor {
-    const all = this.highest
+    const overall = this.highest
     if (f === 'list') {
       const highestByKey = new Map(this.highestByKey)
-      return { all, ofKey: (name) => highestByKey.get(name) }
+      return { overall, ofKey: (name) => highestByKey.get(name) }
     }
     const highest = this.highestByKey.get(key)
-    return { all, ofKey: () => highest }
+    return { overall, ofKey: () => highest }
   }
 
   /** Returns the violation that an observation reveals, or else records it. */
   observe(observation: Observation, floor: VersionFloor): Anomaly | null {
     const { operation, key, version } = observation
-    const first = this.first.get(version) ?? observation
+    const first = this.firstByVersion.get(version) ?? observation
     if (first.key !== key)
-      return fault('Two keys have the same version.', observation, first)
+      return versionAnomaly('Two keys have the same version.', observation, first)
     const isWrite = writtenVersion(operation) !== null
     const duplicate = this.writes.get(version)
     if (isWrite && duplicate)
-      return fault('Two writes have the same version.', observation, duplicate)
-    const { all, ofKey } = floor
-    if (isWrite && all && all.version >= version)
-      return fault(VERSION_NOT_INCREASED, observation, all)
+      return versionAnomaly('Two writes have the same version.', observation, duplicate)
+    const { overall, ofKey } = floor
+    if (isWrite && overall && overall.version >= version)
+      return versionAnomaly(VERSION_NOT_INCREASED, observation, overall)
     const last = ofKey(key)
     if (last && last.version > version)
-      return fault(VERSION_DECREASED, observation, last)
-    this.first.set(version, first)
+      return versionAnomaly(VERSION_DECREASED, observation, last)
+    this.firstByVersion.set(version, first)
     if (isWrite) this.writes.set(version, observation)
     if (version > (this.highestByKey.get(key)?.version ?? -1))
       this.highestByKey.set(key, observation)
@@ -86,7 +86,7 @@ const VERSION_NOT_INCREASED =
   'A write has a version no higher than one observed before it began.'
 const VERSION_DECREASED = 'A key has a lower version than it had before.'
 
-function fault(
+function versionAnomaly(
   reason: string,
   { operation }: Observation,
   before: Observation,

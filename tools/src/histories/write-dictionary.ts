@@ -38,7 +38,7 @@ export class WriteDictionary {
   }
 
   /** The ways to continue `text` at `start` with a write that `read` can have seen. */
-  segmentsAt(text: string, start: number, read: Operation, since: number): Segment[] {
+  segmentsAt(text: string, start: number, read: Operation, cutoff: number): Segment[] {
     const { words } = this
     const rest = text.slice(start)
     // Every word that `rest` starts with is a prefix of the last word up to `rest`.
@@ -46,7 +46,7 @@ export class WriteDictionary {
     const segments: Segment[] = []
     for (let word = words[count - 1]; word; word = word.prefix) {
       if (!rest.startsWith(word.text)) continue
-      if (word.read !== read) word.visible = visibleWrites(word.writes, read, since)
+      if (word.read !== read) word.visible = visibleWrites(word.writes, read, cutoff)
       word.read = read
       if (word.visible.length === 0) continue
       segments.push({ start, end: start + word.text.length, writes: word.visible })
@@ -56,11 +56,11 @@ export class WriteDictionary {
 }
 
 /** Also drops the overwritten writes, which no later read can see either. */
-function visibleWrites(writes: Write[], read: Operation, since: number): Write[] {
+function visibleWrites(writes: Write[], read: Operation, cutoff: number): Write[] {
   const visible: Write[] = []
   while ((writes.at(-1)?.invokedAt ?? Infinity) <= read.returnedAt) {
     const write = writes.pop() as Write
-    if (write.returnedAt >= since) visible.push(write)
+    if (write.returnedAt >= cutoff) visible.push(write)
   }
   for (const write of visible.toReversed()) writes.push(write)
   return visible.filter((write) => write !== read)

@@ -139,19 +139,19 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
   const startedAt = performance.now()
   try {
     const deadline = startedAt + options.timeout * 1000
-    const read = await readHistory(file, options.model ?? null, {
+    const loaded = await readHistory(file, options.model ?? null, {
       initial: options.initial?.value,
       limits: options,
       deadline,
     })
-    const { history, model, left } = read
+    const { history, model, left } = loaded
     if (left.count > 0) printError(`${file}: ${describeSkippedLines(left)}`)
     const limits = { deadline, maxSteps: MAX_STEPS }
     const checkOptions = { model, split: options.split, limits }
     const result =
       left.missing === null ? checkLinearizability(history, checkOptions) : UNCHECKED
     const suggestion = !options.initial && suggestInitial(history, result, checkOptions)
-    const notes = suggestion ? [...read.notes, initialHint(suggestion)] : read.notes
+    const notes = suggestion ? [...loaded.notes, initialHint(suggestion)] : loaded.notes
     const ms = Math.round(performance.now() - startedAt)
     const reason = left.missing ?? (result.reason && `not enough ${result.reason}`)
     const row: ResultRow = {

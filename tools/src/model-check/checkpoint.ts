@@ -52,7 +52,7 @@ export function serializeCheckpoint(
   serializeReference: (value: object) => string,
 ): string {
   const { object, keys, values, inner } = saved
-  const name = (value: unknown) => {
+  const serialize = (value: unknown) => {
     if (typeof value === 'function') return ''
     if (typeof value !== 'object' || value === null) return String(value)
     const nested = inner.find((child) => child.object === value)
@@ -60,14 +60,14 @@ export function serializeCheckpoint(
       ? serializeCheckpoint(nested, serializeReference)
       : serializeReference(value)
   }
-  if (keys) return `{${values.map(name).join(';')}}`
-  const names = values.map(name)
-  if (Array.isArray(object)) return `[${names.join(';')}]`
+  if (keys) return `{${values.map(serialize).join(';')}}`
+  const serialized = values.map(serialize)
+  if (Array.isArray(object)) return `[${serialized.join(';')}]`
   // Ignore the iteration order of maps and sets.
   const pairs =
     object instanceof Map
-      ? names.map((key, i) => (i % 2 === 0 ? `${key}:${names[i + 1]}` : ''))
-      : names
+      ? serialized.map((key, i) => (i % 2 === 0 ? `${key}:${serialized[i + 1]}` : ''))
+      : serialized
   return `<${pairs.sort().join(';')}>`
 }
 

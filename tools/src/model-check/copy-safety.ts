@@ -39,8 +39,15 @@ function isReviewed(server: object): boolean {
 /** A server for inspection. It is never started. */
 export function buildServer(part: Part): object {
   const disk = part.storage?.newDisk() ?? null
-  const draft = () => new EffectRecorder('', null)
-  const context = { part, id: 0, ids: [0, 1, 2], disk, names: new Interner(), draft }
+  const getRecorder = () => new EffectRecorder('', null)
+  const context = {
+    part,
+    id: 0,
+    ids: [0, 1, 2],
+    disk,
+    names: new Interner(),
+    draft: getRecorder,
+  }
   return new Incarnation(context, 0).server
 }
 

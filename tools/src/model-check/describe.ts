@@ -30,8 +30,8 @@ function describeEvent(event: TraceEvent): string {
       return 'loses power and restarts'
     case 'receive': {
       const { method, kind, from } = event
-      const what = kind === 'request' ? method : `${method} reply`
-      return `receives ${what} from ${from}`
+      const label = kind === 'request' ? method : `${method} reply`
+      return `receives ${label} from ${from}`
     }
   }
 }

@@ -166,9 +166,18 @@ export class Incarnation {
       args: Rpc['args'],
       onReply: OnReply,
     ) => {
-      const held = this.heldFor(to)
-      const life = this.number
-      const request = { method, kind: 'request', from, to, args, onReply, life, held }
+      const peerObjects = this.heldFor(to)
+      const incarnation = this.number
+      const request = {
+        method,
+        kind: 'request',
+        from,
+        to,
+        args,
+        onReply,
+        life: incarnation,
+        held: peerObjects,
+      }
       this.send(request as Omit<ModelMessage, 'name'>, `${onReply}`)
     }
     const Peer = getPeerClass(part.rpcs)

@@ -37,7 +37,7 @@ export class ReplayedServer implements ServerModel {
   private readonly monitor: NondeterminismMonitor
   private readonly changeDetector = new InvariantChecker([])
   private readonly canCompareDisks: boolean
-  private readonly held: ServerState['held']
+  private readonly peerObjects: ServerState['held']
 
   constructor(
     context: Omit<ServerContext, 'draft' | 'disk'>,
@@ -45,7 +45,7 @@ export class ReplayedServer implements ServerModel {
   ) {
     this.context = { ...context, onClockRead: () => monitor.note('clock') }
     this.monitor = monitor
-    this.held = context.ids.map(() => [])
+    this.peerObjects = context.ids.map(() => [])
     const disk = context.part.storage?.newDisk()
     this.canCompareDisks = disk !== undefined && isDiskCopySafe(disk)
   }
@@ -75,8 +75,8 @@ export class ReplayedServer implements ServerModel {
     const distinct = new Map<string, CrashOutcome>()
     const moments = event.do === 'crash' ? 1 : uninterrupted.moments
     for (let moment = 0; moment < moments; moment += 1) {
-      for (const luck of FLUSHED_FRACTIONS.keys()) {
-        const crash = { moment, luck }
+      for (const fractionIndex of FLUSHED_FRACTIONS.keys()) {
+        const crash = { moment, luck: fractionIndex }
         const effect = this.execute(state, event, crash)
         const key = `${effect.state.name} ${effect.sent.length} ${effect.applied.length}`
         if (!distinct.has(key)) distinct.set(key, { crash, effect })
@@ -123,17 +123,17 @@ export class ReplayedServer implements ServerModel {
     detector.goOnFrom(before.seen)
     if (hasRestarted) detector.restarted(id)
     for (const entry of applied) detector.applied(id, view, entry)
-    const isNews =
+    const hasChanges =
       hasRestarted || applied.length > 0 || !detector.hasNothingNew(id, view)
 
     // A restarted server's only input is its disk.
     const identity =
       hasRestarted && this.canCompareDisks
         ? JSON.stringify(replica.context.disk)
-        : `${before.name} ${describe({ event, timerIndex, crash })}`
+        : `${before.name} ${inputKey({ event, timerIndex, crash })}`
     const state = this.record(replica, view, inputs, identity)
     this.checkDeterminism(inputs)
-    return { ...output, state, isNews, verdicts: new Map(), crashes: null }
+    return { ...output, state, isNews: hasChanges, verdicts: new Map(), crashes: null }
   }
 
   private checkDeterminism(inputs: readonly RecordedInput[]): void {
@@ -144,7 +144,7 @@ export class ReplayedServer implements ServerModel {
   }
 
   private record(
-    { incarnation: life }: Replica,
+    { incarnation }: Replica,
     view: ServerView,
     inputs: readonly RecordedInput[],
     identity: string,
@@ -153,10 +153,10 @@ export class ReplayedServer implements ServerModel {
     this.changeDetector.observe(id, view)
     const seen = this.changeDetector.lastSeen(id)
     const name = names.of(`server ${id} ${seen.before.lastApplied} ${identity}`)
-    const timers = life.timers.map(
+    const timers = incarnation.timers.map(
       ({ kind, name }) => new ModelTimer(kind, placeholder, name),
     )
-    return { name, seen, timers, inputs, held: this.held, effects: new Map() }
+    return { name, seen, timers, inputs, held: this.peerObjects, effects: new Map() }
   }
 }
 
@@ -166,7 +166,7 @@ function reproduces(replica: Replica, inputs: readonly RecordedInput[]): boolean
   )
 }
 
-function describe({ event, timerIndex, crash }: ReplicaInput): string {
+function inputKey({ event, timerIndex, crash }: ReplicaInput): string {
   const crashKey = crash ? `${crash.moment} ${crash.luck}` : ''
   if (event.do === 'timer') return `timer ${timerIndex} ${crashKey}`
   return `${event.do} ${event.do === 'message' ? event.what.name : event.what} ${crashKey}`

@@ -128,7 +128,9 @@ export class ModelChecker {
       servers: this.servers.map((server) => server.start()),
       messages: [],
       history: this.checkpointInvariants(),
-      ...{ spent: ZERO_BOUNDS, before: null, step: null },
+      spent: ZERO_BOUNDS,
+      before: null,
+      step: null,
     }
   }
 
@@ -152,8 +154,8 @@ export class ModelChecker {
         for (const step of this.stepsFrom(cluster, bounds)) {
           const { after: end, violation } = this.take(cluster, step)
           if (violation) return { ...defaults, states, depth: depth + 1, end, violation }
-          const known = seen.size
-          if (seen.add(this.nameOf(end)).size === known) continue
+          const sizeBefore = seen.size
+          if (seen.add(this.nameOf(end)).size === sizeBefore) continue
           if (isGoal?.(end)) return { ...defaults, states, depth: depth + 1, end }
           next.push(end)
         }
@@ -167,11 +169,11 @@ export class ModelChecker {
   /** Replays a trace with the servers interleaved, which exposes state that they share. */
   private checkIsolation(end: ClusterState): void {
     if (!this.replayed) return
-    const followers = this.replayed.map((server) => server.follow())
+    const replayers = this.replayed.map((server) => server.follow())
     const steps: Transition[] = []
     for (let at: ClusterState | null = end; at?.step; at = at.before)
       steps.unshift(at.step)
-    for (const { server, effect } of steps) followers[server]?.(effect.state)
+    for (const { server, effect } of steps) replayers[server]?.(effect.state)
   }
 
   /** Lists all enabled transitions. */
@@ -179,9 +181,9 @@ export class ModelChecker {
     const { servers, messages, spent } = cluster
     const steps: Transition[] = []
     // An event loop turn takes no time, so other servers wait until it ends.
-    const busy = servers.findIndex(({ timers }) => timers.some(isZeroDelay))
+    const busyId = servers.findIndex(({ timers }) => timers.some(isZeroDelay))
     const add = (server: number, event: ModelEvent) => {
-      if (busy !== -1 && busy !== server) return
+      if (busyId !== -1 && busyId !== server) return
       const state = servers[server] as ServerState
       const model = this.servers[server] as ServerModel
       const effect = model.effectOf(state, event)
@@ -266,8 +268,8 @@ export class ModelChecker {
     const names = before.servers.map(({ name }) => name)
     names.push(before.history.name)
     const key = stateKey(names)
-    const known = effect.verdicts.get(key)
-    if (known) return known
+    const cached = effect.verdicts.get(key)
+    if (cached) return cached
     const verdict = this.checkInvariants(before, id, effect)
     effect.verdicts.set(key, verdict)
     return verdict
@@ -301,9 +303,9 @@ export class ModelChecker {
   private checkpointInvariants(): InvariantState {
     const memory = checkpoint({ ...this.checker.memories }, () => false)
     const name = this.names.of(serializeCheckpoint(memory, cachedJson))
-    const known = this.histories.get(name) ?? { name, memory }
-    this.histories.set(name, known)
-    return known
+    const interned = this.histories.get(name) ?? { name, memory }
+    this.histories.set(name, interned)
+    return interned
   }
 
   /** A crashed server's requests can still arrive, but it no longer awaits replies. */
@@ -311,12 +313,12 @@ export class ModelChecker {
     const { kind, from, to } = message
     if (kind === 'reply') return to === crashed ? null : message
     if (from !== crashed) return message
-    const known = this.orphans.get(message)
-    if (known) return known
+    const cached = this.orphans.get(message)
+    if (cached) return cached
     const text = `${from}>${to} ${message.method} ${JSON.stringify(message.args)}`
     const name = this.names.of(text)
-    const before = message.before ?? message
-    const orphan = { ...message, onReply: null, before, held: [], name }
+    const original = message.before ?? message
+    const orphan = { ...message, onReply: null, before: original, held: [], name }
     this.orphans.set(message, orphan)
     return orphan
   }
@@ -349,8 +351,8 @@ export class ModelChecker {
       held.every((object, i) => object === current[i])
     )
       return name
-    const known = this.staleIds.get(message)
-    if (known !== undefined) return known
+    const cached = this.staleIds.get(message)
+    if (cached !== undefined) return cached
     const stale = this.names.of(`stale ${name} ${held.map(cachedJson)}`)
     this.staleIds.set(message, stale)
     return stale

@@ -95,12 +95,12 @@ export class CopiedServer implements ServerModel {
   private readonly changeDetector = new InvariantChecker([])
   /** The state that the live objects are in; null during an event. */
   private current: ServerState | null = null
-  private draft = new EffectRecorder('', null)
+  private recorder = new EffectRecorder('', null)
   private incarnations = 0
 
   constructor(context: Omit<ServerContext, 'draft' | 'disk'>, memoize: boolean) {
     const disk = context.part.storage?.newDisk() ?? null
-    this.context = { ...context, disk, draft: () => this.draft }
+    this.context = { ...context, disk, draft: () => this.recorder }
     this.memoize = memoize
   }
 
@@ -117,8 +117,8 @@ export class CopiedServer implements ServerModel {
   }
 
   effectOf(state: CopiedState, event: ModelEvent): EventEffect {
-    const known = state.effects.get(event.what)
-    if (known) return known
+    const cached = state.effects.get(event.what)
+    if (cached) return cached
     const effect = this.execute(state, event, null)
     if (this.memoize) state.effects.set(event.what, effect)
     return effect
@@ -130,8 +130,8 @@ export class CopiedServer implements ServerModel {
     if (uninterrupted.crashes) return uninterrupted.crashes
     const crashes: CrashOutcome[] = []
     for (let moment = 0; moment < Math.max(uninterrupted.moments, 1); moment += 1) {
-      for (const luck of FLUSHED_FRACTIONS.keys()) {
-        const crash = { moment, luck }
+      for (const fractionIndex of FLUSHED_FRACTIONS.keys()) {
+        const crash = { moment, luck: fractionIndex }
         const effect = this.execute(state, event, crash)
         const isNew = !crashes.some((other) => isSameEffect(other.effect, effect))
         if (isNew) crashes.push({ crash, effect })
@@ -151,31 +151,33 @@ export class CopiedServer implements ServerModel {
     this.bring(state)
     this.current = null
     changeDetector.goOnFrom(state.seen)
-    const draft = new EffectRecorder(eventKey(event), crash)
-    this.draft = draft
-    let { life } = state
+    const recorder = new EffectRecorder(eventKey(event), crash)
+    this.recorder = recorder
+    let incarnation = state.life
     let error: unknown = null
     try {
-      life = this.runOrRestart(life, event)
+      incarnation = this.runOrRestart(incarnation, event)
     } catch (thrown) {
       error = thrown ?? 'nothing'
     }
-    const hasRestarted = life !== state.life
+    const hasRestarted = incarnation !== state.life
     if (hasRestarted) changeDetector.restarted(id)
-    const { applied, moments } = draft
-    for (const entry of applied) changeDetector.applied(id, life.view, entry)
-    const isNews =
-      hasRestarted || applied.length > 0 || !changeDetector.hasNothingNew(id, life.view)
-    const after = this.captureState(life, hasRestarted)
+    const { applied, moments } = recorder
+    for (const entry of applied) changeDetector.applied(id, incarnation.view, entry)
+    const hasChanges =
+      hasRestarted ||
+      applied.length > 0 ||
+      !changeDetector.hasNothingNew(id, incarnation.view)
+    const after = this.captureState(incarnation, hasRestarted)
     const sent = this.memoize
-      ? draft.sent.map((message) => this.known(message))
-      : draft.sent
+      ? recorder.sent.map((message) => this.intern(message))
+      : recorder.sent
     const verdicts = new Map()
     return {
       state: after,
       sent,
       applied,
-      isNews,
+      isNews: hasChanges,
       hasRestarted,
       error,
       moments,
@@ -185,13 +187,13 @@ export class CopiedServer implements ServerModel {
   }
 
   /** @returns the incarnation after the event, which is a new one if power was lost. */
-  private runOrRestart(life: Incarnation, event: ModelEvent): Incarnation {
+  private runOrRestart(incarnation: Incarnation, event: ModelEvent): Incarnation {
     try {
-      applyEvent(life, event, this.context)
-      return life
+      applyEvent(incarnation, event, this.context)
+      return incarnation
     } catch (thrown) {
       if (!(thrown instanceof PowerFailure)) throw thrown
-      const flushedFraction = FLUSHED_FRACTIONS[this.draft.crash?.luck ?? 0] ?? 0
+      const flushedFraction = FLUSHED_FRACTIONS[this.recorder.crash?.luck ?? 0] ?? 0
       this.context.disk?.crash(() => flushedFraction)
       return this.boot()
     }
@@ -199,64 +201,72 @@ export class CopiedServer implements ServerModel {
 
   private boot(): Incarnation {
     this.incarnations += 1
-    const life = new Incarnation(this.context, this.incarnations)
-    life.server.start()
-    return life
+    const incarnation = new Incarnation(this.context, this.incarnations)
+    incarnation.server.start()
+    return incarnation
   }
 
   /** Captures the current state of the live objects. */
-  private captureState(life: Incarnation, isNew: boolean): ServerState {
+  private captureState(incarnation: Incarnation, isNew: boolean): ServerState {
     const { changeDetector } = this
     const { id, ids, names } = this.context
-    changeDetector.observe(id, life.view)
+    changeDetector.observe(id, incarnation.view)
     const seen = changeDetector.lastSeen(id)
-    const memory = checkpoint(life.all, (value) => life.isConstant(value))
+    const memory = checkpoint(incarnation.all, (value) => incarnation.isConstant(value))
     // Some code compares entries and similar objects by reference.
     const objects: number[] = []
     const text = serializeCheckpoint(memory, (value) => {
       if (value instanceof ModelTimer)
-        return life.timers.includes(value) ? `@${value.name}` : '-'
-      if (life.isConstant(value)) return ''
+        return incarnation.timers.includes(value) ? `@${value.name}` : '-'
+      if (incarnation.isConstant(value)) return ''
       objects.push(objectId(value))
       return cachedJson(value)
     })
     this.current = null
     const name = names.of(`${id} ${seen.before.lastApplied} ${text}`)
     // Nothing refers to a new incarnation yet, so an identical one can stand in for it.
-    const isFresh = isNew && this.draft.sent.length === 0
-    const key = `${isFresh ? '' : life.number} ${name} ${objects}`
-    const known = this.memoize ? this.states.get(key) : undefined
-    if (known) return known
-    const held = ids.map((peer) => life.heldFor(peer))
-    const timers = life.timers.slice()
-    const state = { life, timers, seen, name, held, memory, effects: new Map() }
+    const isFresh = isNew && this.recorder.sent.length === 0
+    const key = `${isFresh ? '' : incarnation.number} ${name} ${objects}`
+    const cached = this.memoize ? this.states.get(key) : undefined
+    if (cached) return cached
+    const peerObjects = ids.map((peer) => incarnation.heldFor(peer))
+    const timers = incarnation.timers.slice()
+    const state = {
+      life: incarnation,
+      timers,
+      seen,
+      name,
+      held: peerObjects,
+      memory,
+      effects: new Map(),
+    }
     if (this.memoize) this.states.set(key, state)
     return state
   }
 
-  private known(message: ModelMessage): ModelMessage {
+  private intern(message: ModelMessage): ModelMessage {
     const key = `${message.name} ${message.life} ${message.held.map(objectId)}`
-    const known = this.messages.get(key) ?? message
-    this.messages.set(key, known)
-    return known
+    const interned = this.messages.get(key) ?? message
+    this.messages.set(key, interned)
+    return interned
   }
 }
 
 export function applyEvent(
-  life: Incarnation,
+  incarnation: Incarnation,
   event: ModelEvent,
   { part }: ServerContext,
 ): void {
   switch (event.do) {
     case 'message':
-      life.take(event.what)
+      incarnation.take(event.what)
       return
     case 'timer':
-      life.timers.splice(life.timers.indexOf(event.what), 1)
+      incarnation.timers.splice(incarnation.timers.indexOf(event.what), 1)
       event.what.callback()
       return
     case 'submit':
-      part.submit?.(life.server, event.what)
+      part.submit?.(incarnation.server, event.what)
       return
     case 'crash':
       throw new PowerFailure()
@@ -282,8 +292,8 @@ let lastObjectId = 0
 
 /** Returns a unique number for an object's identity. */
 function objectId(object: object): number {
-  const known = objectIds.get(object)
-  if (known !== undefined) return known
+  const cached = objectIds.get(object)
+  if (cached !== undefined) return cached
   lastObjectId += 1
   objectIds.set(object, lastObjectId)
   return lastObjectId

@@ -16,9 +16,9 @@ export const START_STATES: Readonly<Record<string, StatePredicate>> = {
       const { before } = server.seen
       const { lastIndex } = before
       const last = before.entryAt(lastIndex)
-      const isOwn = isLeader(server, term) && last?.term === term
+      const isOwnEntry = isLeader(server, term) && last?.term === term
       return (
-        isOwn &&
+        isOwnEntry &&
         servers.every((other) => other === server || !hasEntry(other, lastIndex, term))
       )
     }),
@@ -54,12 +54,12 @@ export function parseStartState(
   description: string,
 ): ((cluster: ClusterState) => boolean) | null {
   const withoutNumbers = (text: string) => text.trim().replace(NUMBERS, '#')
-  const known = Object.keys(START_STATES).find(
+  const template = Object.keys(START_STATES).find(
     (other) => withoutNumbers(other) === withoutNumbers(description),
   )
-  if (known === undefined) return null
+  if (template === undefined) return null
   const numbers = [...description.matchAll(NUMBERS)].map(Number)
-  return ({ servers }) => START_STATES[known]?.(servers, numbers) ?? false
+  return ({ servers }) => START_STATES[template]?.(servers, numbers) ?? false
 }
 
 const NUMBERS = /\d+/g

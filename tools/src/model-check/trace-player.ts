@@ -25,17 +25,17 @@ export function playTrace(
   logger: (clock: Clock) => Logger,
 ): PlaybackResult {
   const player = new TracePlayer(part, trace)
-  const world = new Simulation({ ...player.options, logger, seed: 1 })
+  const simulation = new Simulation({ ...player.options, logger, seed: 1 })
   try {
-    world.startAll()
-    player.direct(world)
-    world.advance(player.endsAt)
-    world.audit()
-    return { violation: null, atMs: world.clock.now() }
+    simulation.startAll()
+    player.direct(simulation)
+    simulation.advance(player.endsAt)
+    simulation.audit()
+    return { violation: null, atMs: simulation.clock.now() }
   } catch (error) {
     const { invariant, message } = asViolation(error)
-    if (!world.violation) world.note('check', message, { invariant })
-    const atMs = world.clock.now()
+    if (!simulation.violation) simulation.note('check', message, { invariant })
+    const atMs = simulation.clock.now()
     return { violation: { invariant, message, atMs }, atMs }
   }
 }
@@ -46,7 +46,7 @@ interface PlaybackTimer {
   readonly callback: () => void
   readonly ms: number
   /** The underlying timer. Null until the trace ends and the timer starts running. */
-  running: unknown
+  handle: unknown
 }
 
 /**
@@ -60,8 +60,8 @@ export class TracePlayer {
       'part' | 'size' | 'timing' | 'build' | 'luck' | 'delaysOf' | 'onWrite'
     >
   >
-  private readonly scenes: readonly TraceEvent[]
-  private world: Simulation | null = null
+  private readonly events: readonly TraceEvent[]
+  private simulation: Simulation | null = null
   private isFinished = false
   /** Keyed by server ID. */
   private readonly clocks = new Map<number, PlaybackClock>()
@@ -73,7 +73,7 @@ export class TracePlayer {
   private flushedFraction = 0
 
   constructor(part: Part, { servers, scenes }: Trace) {
-    this.scenes = scenes
+    this.events = scenes
     this.endsAt = (scenes.at(-1)?.atMs ?? 0) + 1
     this.options = {
       part: this.withScriptedDisks(part),
@@ -91,19 +91,19 @@ export class TracePlayer {
   }
 
   /** Schedules the trace's events. Call it once all servers have started. */
-  direct(world: Simulation): void {
-    this.world = world
-    const at = (ms: number, action: () => void) => {
-      world.clock.setTimeout(() => {
+  direct(simulation: Simulation): void {
+    this.simulation = simulation
+    const scheduleAt = (ms: number, action: () => void) => {
+      simulation.clock.setTimeout(() => {
         if (!this.isFinished) action()
-      }, ms - world.clock.now())
+      }, ms - simulation.clock.now())
     }
-    for (const event of this.scenes) {
+    for (const event of this.events) {
       const { atMs, crash } = event
-      if (crash) at(atMs - CRASH_MARGIN_MS, () => this.prepareCrash(event))
-      at(atMs, () => this.perform(event, world))
+      if (crash) scheduleAt(atMs - CRASH_MARGIN_MS, () => this.prepareCrash(event))
+      scheduleAt(atMs, () => this.perform(event, simulation))
     }
-    at(this.endsAt, () => this.end())
+    scheduleAt(this.endsAt, () => this.end())
   }
 
   /** Skips the remaining events, and returns to normal timers and randomness. */
@@ -112,23 +112,27 @@ export class TracePlayer {
     for (const clock of this.clocks.values()) clock.resume()
   }
 
-  private perform(event: TraceEvent, world: Simulation): void {
+  private perform(event: TraceEvent, simulation: Simulation): void {
     const { server, crash } = event
-    if (crash) world.clock.setTimeout(() => this.restart(server, world), CRASH_MARGIN_MS)
-    if (event.do === 'submit') world.submit(server, event.command)
-    if (event.do === 'crash') world.crash(server)
+    if (crash)
+      simulation.clock.setTimeout(
+        () => this.restart(server, simulation),
+        CRASH_MARGIN_MS,
+      )
+    if (event.do === 'submit') simulation.submit(server, event.command)
+    if (event.do === 'crash') simulation.crash(server)
     // Messages need no action here, because their delay was set when they were sent.
     if (event.do !== 'timer') return
     const callback = this.clocks.get(server)?.take(event.timer, event.nth)
-    if (callback) world.machine(server).run(callback)
+    if (callback) simulation.machine(server).run(callback)
   }
 
-  private restart(server: number, world: Simulation): void {
+  private restart(server: number, simulation: Simulation): void {
     // If the code has changed since the search, it may write less and miss its crash.
-    if (!world.machine(server).crashed) world.crash(server)
+    if (!simulation.machine(server).crashed) simulation.crash(server)
     this.pendingCrash = null
-    world.reboot(server)
-    world.run(server)
+    simulation.reboot(server)
+    simulation.run(server)
   }
 
   private prepareCrash({ server, crash, do: action }: TraceEvent): void {
@@ -150,11 +154,11 @@ export class TracePlayer {
     const link = channelKey(rpc)
     const nth = (this.sent.get(link) ?? 0) + 1
     this.sent.set(link, nth)
-    const arrivals = this.scenes.filter((event) => {
+    const arrivals = this.events.filter((event) => {
       if (event.do !== 'receive' || event.nth !== nth) return false
       return channelKey({ ...event, to: event.server }) === link
     })
-    const delays = arrivals.map(({ atMs }) => atMs - (this.world?.clock.now() ?? 0))
+    const delays = arrivals.map(({ atMs }) => atMs - (this.simulation?.clock.now() ?? 0))
     // Changed code may send a message after its scheduled arrival. If so, drop it.
     return delays.filter((ms) => ms > 0)
   }
@@ -196,8 +200,8 @@ class PlaybackClock {
 
   setTimeout(callback: () => void, ms: number): PlaybackTimer {
     const kind = classifyTimer(ms, TIMING.heartbeatInterval)
-    const timer: PlaybackTimer = { kind, callback, ms, running: null }
-    if (this.isFinished()) timer.running = this.clock.setTimeout(callback, ms)
+    const timer: PlaybackTimer = { kind, callback, ms, handle: null }
+    if (this.isFinished()) timer.handle = this.clock.setTimeout(callback, ms)
     else this.suspended.add(timer)
     return timer
   }
@@ -205,7 +209,7 @@ class PlaybackClock {
   clearTimeout(timer: unknown): void {
     if (!timer) return
     this.suspended.delete(timer as PlaybackTimer)
-    this.clock.clearTimeout((timer as PlaybackTimer).running)
+    this.clock.clearTimeout((timer as PlaybackTimer).handle)
   }
 
   /** Removes the nth pending timer of this kind (from 0) and returns its callback. */
@@ -218,7 +222,7 @@ class PlaybackClock {
   /** Starts all suspended timers once the trace has ended. */
   resume(): void {
     for (const timer of this.suspended) {
-      timer.running = this.clock.setTimeout(timer.callback, timer.ms)
+      timer.handle = this.clock.setTimeout(timer.callback, timer.ms)
     }
     this.suspended.clear()
   }

@@ -60,7 +60,7 @@ export function buildTrace(end: ClusterState): Trace {
   const tracker = new MessageTracker()
   const lastAt = end.servers.map(() => 0)
   let now = 0
-  const scenes = steps.map((step, i): TraceEvent => {
+  const events = steps.map((step, i): TraceEvent => {
     const { server, event, crash, effect } = step
     const state = states[i]?.servers[server] as ServerState
     const last = lastAt[server] ?? 0
@@ -83,11 +83,13 @@ export function buildTrace(end: ClusterState): Trace {
     now = Math.round(atMs * 10) / 10
     lastAt[server] = now
     tracker.send(effect.sent, now)
-    const written = FLUSHED_FRACTIONS[crash?.luck ?? 0] ?? 0
-    const crashField = crash && { crash: { moment: crash.moment, written } }
+    const flushedFraction = FLUSHED_FRACTIONS[crash?.luck ?? 0] ?? 0
+    const crashField = crash && {
+      crash: { moment: crash.moment, written: flushedFraction },
+    }
     return { atMs: now, server, ...action, ...crashField }
   })
-  return { servers: end.servers.length, scenes }
+  return { servers: end.servers.length, scenes: events }
 }
 
 type DistributiveOmit<T, K extends PropertyKey> = T extends unknown ? Omit<T, K> : never
@@ -115,9 +117,9 @@ class MessageTracker {
 
   take(message: ModelMessage, arrivesAgain: boolean): SentMessage {
     const original = message.before ?? message
-    const cursor = this.inFlight.findIndex((sent) => sent.message === original)
-    const sent = this.inFlight[cursor] as SentMessage
-    if (!arrivesAgain) this.inFlight.splice(cursor, 1)
+    const index = this.inFlight.findIndex((sent) => sent.message === original)
+    const sent = this.inFlight[index] as SentMessage
+    if (!arrivesAgain) this.inFlight.splice(index, 1)
     return sent
   }
 }

@@ -57,9 +57,9 @@ function describeStaleEntry(
   mutants: readonly Mutant[],
 ): string {
   const { symbol, from, to } = entry
-  const isNoticed = mutants.some((mutant) => matchesEntry(entry, mutant))
-  const what = isNoticed ? 'a test kills it' : 'it no longer matches any mutant'
-  return `${EQUIVALENTS_FILE} lists "${from}" → "${to}" in ${symbol} of ${file}, but ${what}; remove it`
+  const isKilled = mutants.some((mutant) => matchesEntry(entry, mutant))
+  const problem = isKilled ? 'a test kills it' : 'it no longer matches any mutant'
+  return `${EQUIVALENTS_FILE} lists "${from}" → "${to}" in ${symbol} of ${file}, but ${problem}; remove it`
 }
 
 function matchesEntry({ symbol, from, to }: EquivalentMutant, mutant: Mutant): boolean {

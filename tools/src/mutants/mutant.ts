@@ -58,8 +58,8 @@ function diffOf(before: string, after: string): string {
 
 /** The innermost definition that contains a line, counted from 1. */
 export function symbolAt(text: string, line: number): string {
-  const around = findDefinitions(text, 'a.ts').filter(
+  const enclosing = findDefinitions(text, 'a.ts').filter(
     ({ firstLine, lastLine }) => firstLine <= line && line <= lastLine,
   )
-  return around.at(-1)?.name ?? ''
+  return enclosing.at(-1)?.name ?? ''
 }

@@ -21,13 +21,13 @@ export function linesOfShard(
   const ranges = files.flatMap((file) => splitAtDefinitions(file, readSource(file)))
   const total = ranges.reduce((sum, { first, last }) => sum + last - first + 1, 0)
   const { first: from, end } = shardRange(total, shard)
-  let at = 0
-  const share = ranges.filter(({ first, last }) => {
-    const isInShard = from <= at && at < end
-    at += last - first + 1
+  let offset = 0
+  const selected = ranges.filter(({ first, last }) => {
+    const isInShard = from <= offset && offset < end
+    offset += last - first + 1
     return isInShard
   })
-  return share.map(({ file, first, last }) => `${file}:${first}-${last}`)
+  return selected.map(({ file, first, last }) => `${file}:${first}-${last}`)
 }
 
 /** Splits a file at the start of each function, class member or other definition. */
@@ -37,10 +37,10 @@ function splitAtDefinitions(file: string, text: string): LineRange[] {
     !all.some((other) => other.name.startsWith(`${name}.`))
   const cuts = all.filter(({ name }) => isLeaf(name)).map(({ firstLine }) => firstLine)
   const startLines = [...new Set([1, ...cuts])].sort((a, b) => a - b)
-  const lines = text.split('\n').length
+  const lineCount = text.split('\n').length
   return startLines.map((first, i) => ({
     file,
     first,
-    last: (startLines[i + 1] ?? lines + 1) - 1,
+    last: (startLines[i + 1] ?? lineCount + 1) - 1,
   }))
 }

@@ -65,12 +65,12 @@ export function checkHistory(
   })
   const limits = { deadline: performance.now() + timeoutMs, maxSteps: MAX_STEPS }
   const checkOptions = { model, split: true, limits }
-  const found = checkLinearizability(history, checkOptions)
+  const result = checkLinearizability(history, checkOptions)
   const explanation =
-    found.verdict === 'not linearizable' ? explainCheckResult(found) : []
-  const hint = initial === undefined && suggestInitial(history, found, checkOptions)
+    result.verdict === 'not linearizable' ? explainCheckResult(result) : []
+  const hint = initial === undefined && suggestInitial(history, result, checkOptions)
   if (hint) explanation.push(`it is linearizable with the option { initial: ${hint} }`)
-  return { verdict: found.verdict, explanation, ...(notes.length > 0 && { notes }) }
+  return { verdict: result.verdict, explanation, ...(notes.length > 0 && { notes }) }
 }
 
 /** Throws on values that JSON.stringify would make indistinguishable. */

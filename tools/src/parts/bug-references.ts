@@ -38,10 +38,12 @@ const OTHER_SOURCES: Readonly<Record<string, string>> = {
 /** The URLs of the sources that a bug's `seen` field mentions. */
 export function bugReferenceUrls(seen: string): string[] {
   const issues = Object.entries(REPOSITORIES).flatMap(([system, repository]) => {
-    const found = [
+    const matches = [
       ...seen.matchAll(new RegExp(`${system}, (?:after )?issue (\\d+)`, 'g')),
     ]
-    return found.map(([, number]) => `https://github.com/${repository}/issues/${number}`)
+    return matches.map(
+      ([, number]) => `https://github.com/${repository}/issues/${number}`,
+    )
   })
   const otherSources = Object.entries(OTHER_SOURCES).filter(([words]) =>
     seen.includes(words),

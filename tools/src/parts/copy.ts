@@ -10,12 +10,12 @@ export function fixTestImports(root: string, folder: string): void {
   )) {
     const file = join(folder, test)
     const text = readFileSync(file, 'utf8')
-    const before = '../'.repeat(test.split('/').length)
+    const oldPrefix = '../'.repeat(test.split('/').length)
     const relativePath = relative(realpathSync(dirname(file)), root).replaceAll(
       '\\',
       '/',
     )
-    const updated = text.replaceAll(`'${before}`, `'${relativePath}/`)
+    const updated = text.replaceAll(`'${oldPrefix}`, `'${relativePath}/`)
     if (updated !== text) writeFileSync(file, updated)
   }
 }

@@ -47,20 +47,20 @@ export interface Gallery {
 
 /** Reads all bugs, sorted by group and name. */
 export function readGallery(folder = GALLERY_DIR): Gallery {
-  const mistakes: GalleryBug[] = []
+  const bugs: GalleryBug[] = []
   const problems: string[] = []
   for (const name of listBugNames(folder)) {
     try {
-      mistakes.push(readBug(folder, name))
+      bugs.push(readBug(folder, name))
     } catch (error) {
       if (!(error instanceof UsageError)) throw error
       problems.push(error.message)
     }
   }
-  mistakes.sort(
+  bugs.sort(
     (a, b) => groupIndex(a) - groupIndex(b) || a.name.localeCompare(b.name, 'en'),
   )
-  return { mistakes, problems }
+  return { mistakes: bugs, problems }
 }
 
 /** @throws UsageError if the gallery has no such bug. */
@@ -114,7 +114,7 @@ function readBug(folder: string, name: string): GalleryBug {
   const invalid = (problem: string) =>
     new UsageError(`tools/gallery/${name}.diff ${problem}`)
   const start = text.indexOf('\n--- ') + 1
-  const [head = '', story = ''] = text.slice(0, start).split('\n\n')
+  const [head = '', description = ''] = text.slice(0, start).split('\n\n')
   const diff = text.slice(start)
   const path = patchedPath(diff)
   if (path === null)
@@ -136,7 +136,7 @@ function readBug(folder: string, name: string): GalleryBug {
     group,
     breaks: field('breaks'),
     seen: field('seen'),
-    story: story.replaceAll('\n', ' ').trim(),
+    story: description.replaceAll('\n', ' ').trim(),
     lease: fields.get('lease') === 'yes',
     mixedTimeouts: fields.get('timeouts') === 'mixed',
     part: path.split('/')[0] ?? '',

@@ -45,7 +45,7 @@ const SAVED_MEMBERS_FILE = 'servers.json'
 
 export class AddressBook {
   private readonly options: AddressOptions
-  private readonly first: readonly Member[]
+  private readonly initialMembers: readonly Member[]
   private readonly members: Map<number, Member>
   /** The highest ID seen so far. IDs are never reused. */
   private lastId: number
@@ -54,13 +54,16 @@ export class AddressBook {
   static async open(options: AddressOptions): Promise<AddressBook> {
     const ids = Array.from({ length: options.servers }, (_, id) => id)
     const saved = options.persistAddresses ? await loadSavedMembers(options) : null
-    const first = saved?.first ?? (await allocatePorts(options, ids))
-    return new AddressBook(options, { first, joined: saved?.joined ?? [] })
+    const initialMembers = saved?.first ?? (await allocatePorts(options, ids))
+    return new AddressBook(options, {
+      first: initialMembers,
+      joined: saved?.joined ?? [],
+    })
   }
 
   private constructor(options: AddressOptions, { first, joined }: SavedMembers) {
     this.options = options
-    this.first = first
+    this.initialMembers = first
     const members = [...first, ...joined]
     this.members = new Map(members.map((member) => [member.id, member]))
     this.lastId = members.at(-1)?.id ?? 0
@@ -90,7 +93,7 @@ export class AddressBook {
   /** Finds ports for a server that is about to join. */
   async allocate(id: number): Promise<void> {
     // If another cluster has the default ports, it may soon want the next ones too.
-    const useDefaultPorts = this.first[0]?.httpPort === DEFAULT_HTTP_PORT
+    const useDefaultPorts = this.initialMembers[0]?.httpPort === DEFAULT_HTTP_PORT
     const options = { ...this.options, useDefaultPorts }
     const [member] = await allocatePorts(options, [id], [...this.members.values()])
     this.members.set(id, member as Member)
@@ -98,8 +101,8 @@ export class AddressBook {
 
   /** The `serve` flags that give a server its initial cluster, or servers to join. */
   clusterFlags(id: number, currentIds: readonly number[]): string[] {
-    if (this.first.some((member) => member.id === id)) {
-      return ['--cluster', formatClusterFlag(this.first)]
+    if (this.initialMembers.some((member) => member.id === id)) {
+      return ['--cluster', formatClusterFlag(this.initialMembers)]
     }
     const peers = currentIds.filter((other) => other !== id)
     const joinFlags = peers.flatMap((peer) => ['--join', httpAddress(this.member(peer))])
@@ -107,7 +110,7 @@ export class AddressBook {
   }
 
   save(): void {
-    const { first, options } = this
+    const { initialMembers: first, options } = this
     if (!options.persistAddresses) return
     const joined = [...this.members.values()].filter((member) => !first.includes(member))
     writeFileSync(

@@ -11,7 +11,7 @@ export interface ClusterHandle {
   readonly network: RelayNetwork
   readonly namespaces: Namespaces | null
   address(id: number): string
-  condition(id: number): ProcessState
+  processState(id: number): ProcessState
   status(id: number): Promise<ServerStatus | null>
   launch(id: number): void
   resume(id: number): void

@@ -42,16 +42,16 @@ export class Cluster implements ClusterHandle {
   private readonly removed = new Set<number>()
   private readonly options: ClusterOptions
   private readonly incarnations = new Map<number, Incarnation>()
-  private readonly conditions = new Map<number, ProcessState>()
+  private readonly processStates = new Map<number, ProcessState>()
   private readonly lastExits = new Map<number, string>()
-  private readonly merge: LogMerger
+  private readonly merger: LogMerger
   private readonly timer: NodeJS.Timeout
   private readonly closing = new AbortController()
 
   static async start(options: ClusterOptions): Promise<Cluster> {
     await checkPlatformFor(options.program, options.folder)
     const cluster = new Cluster(options, await AddressBook.open(options))
-    await cluster.begin()
+    await cluster.launchAll()
     return cluster
   }
 
@@ -59,8 +59,8 @@ export class Cluster implements ClusterHandle {
     this.options = options
     this.addressBook = addressBook
     this.network = new RelayNetwork(options.namespaces)
-    this.merge = new LogMerger(options.onLine)
-    this.timer = setInterval(() => this.merge.flush(now()), FLUSH_MS)
+    this.merger = new LogMerger(options.onLine)
+    this.timer = setInterval(() => this.merger.flush(now()), FLUSH_MS)
   }
 
   get folder(): string {
@@ -77,7 +77,7 @@ export class Cluster implements ClusterHandle {
   }
 
   get ids(): readonly number[] {
-    return this.allIds.filter((id) => this.condition(id) !== 'is gone')
+    return this.allIds.filter((id) => this.processState(id) !== 'is gone')
   }
 
   get addresses(): readonly string[] {
@@ -95,8 +95,8 @@ export class Cluster implements ClusterHandle {
     return httpAddress(this.addressBook.member(id))
   }
 
-  condition(id: number): ProcessState {
-    return this.conditions.get(id) ?? 'is down'
+  processState(id: number): ProcessState {
+    return this.processStates.get(id) ?? 'is down'
   }
 
   /** How the server last exited, or null if it never has. */
@@ -125,7 +125,7 @@ export class Cluster implements ClusterHandle {
 
   /** Starts a server from its data directory, unless it is already running. */
   launch(id: number): void {
-    if (this.condition(id) !== 'is down') return
+    if (this.processState(id) !== 'is down') return
     const isFirst = !this.incarnations.has(id)
     // Namespace addresses aren't loopback, but they never leave this machine.
     const { serveArgs = [] } = this.options
@@ -150,7 +150,7 @@ export class Cluster implements ClusterHandle {
       this.network.proxyEnvironment(id),
     )
     this.incarnations.set(id, incarnation)
-    this.conditions.set(id, 'runs')
+    this.processStates.set(id, 'runs')
     void incarnation.exited.then((exitStatus) =>
       this.onExit(id, incarnation, exitStatus),
     )
@@ -169,15 +169,15 @@ export class Cluster implements ClusterHandle {
   }
 
   pause(id: number): void {
-    if (this.condition(id) !== 'runs') return
-    this.conditions.set(id, 'stands still')
+    if (this.processState(id) !== 'runs') return
+    this.processStates.set(id, 'stands still')
     this.incarnations.get(id)?.pause()
     this.logFault(`pause server ${id} (SIGSTOP)`, { kind: 'pause', peer: id })
   }
 
   resume(id: number): void {
-    if (this.condition(id) !== 'stands still') return
-    this.conditions.set(id, 'runs')
+    if (this.processState(id) !== 'stands still') return
+    this.processStates.set(id, 'runs')
     this.incarnations.get(id)?.resume()
     this.logFault(`resume server ${id} (SIGCONT)`, { kind: 'resume', peer: id })
   }
@@ -195,7 +195,7 @@ export class Cluster implements ClusterHandle {
 
   /** Null if the server doesn't respond. */
   async status(id: number): Promise<ServerStatus | null> {
-    if (this.condition(id) !== 'runs') return null
+    if (this.processState(id) !== 'runs') return null
     const status = await fetchStatus(this.address(id))
     const { members = [], removed = [] } = status ?? {}
     this.markRemoved(removed)
@@ -206,7 +206,7 @@ export class Cluster implements ClusterHandle {
   /** Adds a line to the test log. */
   log(fields: Omit<TestLogLine, 'time' | 'test'>): void {
     const line = { time: now(), test: this.part, ...fields }
-    this.merge.add('cluster', Buffer.from(JSON.stringify(line)), now())
+    this.merger.add('cluster', Buffer.from(JSON.stringify(line)), now())
   }
 
   logFault(msg: string, fault: Fault): void {
@@ -217,7 +217,7 @@ export class Cluster implements ClusterHandle {
   markRemoved(ids: readonly number[]): void {
     for (const id of ids) this.removed.add(id)
     for (const id of this.removed) {
-      if (this.condition(id) === 'is down') this.conditions.set(id, 'is gone')
+      if (this.processState(id) === 'is down') this.processStates.set(id, 'is gone')
     }
   }
 
@@ -241,12 +241,12 @@ export class Cluster implements ClusterHandle {
     clearInterval(this.timer)
     const incarnations = [...this.incarnations.values()]
     for (const incarnation of incarnations) incarnation.kill()
-    await Promise.all(incarnations.map(({ exited: ended }) => ended))
+    await Promise.all(incarnations.map(({ exited }) => exited))
     this.network.close()
-    this.merge.flush(Number.POSITIVE_INFINITY)
+    this.merger.flush(Number.POSITIVE_INFINITY)
   }
 
-  private async begin(): Promise<void> {
+  private async launchAll(): Promise<void> {
     const { part, ids } = this
     const message = `${ids.length} servers of ${part}, one process each`
     this.log({ event: 'test-start', msg: message, part, servers: ids.length })
@@ -267,9 +267,9 @@ export class Cluster implements ClusterHandle {
 
   private streamLog(id: number): Promise<void> {
     const { signal } = this.closing
-    const hasNext = () => this.condition(id) !== 'is gone'
-    const onLine = (bytes: Buffer) => this.merge.add(`server ${id}`, bytes, now())
-    return followServerLog(this.address(id), onLine, { signal, mayRestart: hasNext })
+    const mayRestart = () => this.processState(id) !== 'is gone'
+    const onLine = (bytes: Buffer) => this.merger.add(`server ${id}`, bytes, now())
+    return followServerLog(this.address(id), onLine, { signal, mayRestart })
   }
 
   private async onExit(
@@ -280,7 +280,7 @@ export class Cluster implements ClusterHandle {
     const { code, signal } = exitStatus
     const exitReason = signal ?? `exit code ${code}`
     this.lastExits.set(id, exitReason)
-    if (this.incarnations.get(id) === incarnation) this.conditions.set(id, 'is down')
+    if (this.incarnations.get(id) === incarnation) this.processStates.set(id, 'is down')
     this.markRemoved([])
     if (incarnation.isKilled || this.closing.signal.aborted) return
     this.faults.forgetBlock(id)
@@ -303,7 +303,7 @@ export class Cluster implements ClusterHandle {
   }
 
   private hasExited(id: number): boolean {
-    return this.condition(id) === 'is down' || this.condition(id) === 'is gone'
+    return this.processState(id) === 'is down' || this.processState(id) === 'is gone'
   }
 }
 

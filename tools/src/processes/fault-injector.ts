@@ -27,7 +27,7 @@ export class FaultInjector {
   async block(id: number): Promise<boolean> {
     const { cluster } = this
     if (this.blocked.has(id)) return true
-    if (cluster.condition(id) === 'is down') return false
+    if (cluster.processState(id) === 'is down') return false
     // Record it first: even if the response is lost, the server may need unblocking.
     this.blocked.add(id)
     cluster.logFault(`isolate server ${id}`, { kind: 'disconnect', peer: id })
@@ -84,7 +84,7 @@ export class FaultInjector {
   }
 
   /** Injects or heals a machine-level fault. Does nothing without namespaces. */
-  onMachine(
+  machineFault(
     id: number,
     msg: string,
     kind: string,
@@ -99,14 +99,18 @@ export class FaultInjector {
   fillDisk(id: number): void {
     this.mayExitUntil.set(id, Number.POSITIVE_INFINITY)
     const text = `fill the disk of server ${id}`
-    this.onMachine(id, text, 'full-disk', (machines) => machines.setDiskFull(id, true))
+    this.machineFault(id, text, 'full-disk', (namespaces) =>
+      namespaces.setDiskFull(id, true),
+    )
   }
 
   /** Also restarts the server if the full disk made it exit. */
   freeDisk(id: number): void {
     if (!this.isDiskFull(id)) return
     const text = `free up the disk of server ${id}`
-    this.onMachine(id, text, 'empty-disk', (machines) => machines.setDiskFull(id, false))
+    this.machineFault(id, text, 'empty-disk', (namespaces) =>
+      namespaces.setDiskFull(id, false),
+    )
     // A write may have failed a moment ago, in which case the server is about to exit.
     this.mayExitUntil.set(id, performance.now() + EXIT_GRACE_MS)
     this.cluster.launch(id)

@@ -18,10 +18,10 @@ export async function followServerLog(
   onLine: (line: Buffer) => void,
   {
     signal,
-    mayRestart: hasNext,
+    mayRestart,
   }: { readonly signal: AbortSignal; readonly mayRestart: () => boolean },
 ): Promise<void> {
-  while (!signal.aborted && hasNext()) {
+  while (!signal.aborted && mayRestart()) {
     try {
       const { body } = await agent.request({
         origin: `http://${address}`,

@@ -36,7 +36,7 @@ export class LogMerger {
     const line = { event, bytes, arrivedAt: now }
     if (queue) queue.push(line)
     else this.queues.set(source, [line])
-    if (event.event === 'send') this.count(event, 1)
+    if (event.event === 'send') this.adjustSendCount(event, 1)
   }
 
   /** Emits the lines that have been buffered long enough. */
@@ -45,11 +45,11 @@ export class LogMerger {
     for (;;) {
       const next = heads.first((line) => !this.precedesItsSend(line))
       if (!next || next.line.arrivedAt > now - HOLD_MS) break
-      heads.take(next.source)
-      if (next.line.event.event === 'send') this.count(next.line.event, -1)
+      heads.advance(next.source)
+      if (next.line.event.event === 'send') this.adjustSendCount(next.line.event, -1)
       this.onLine(next.line)
     }
-    heads.dropTaken()
+    heads.dropConsumed()
   }
 
   private precedesItsSend({ event }: MergedLine): boolean {
@@ -58,7 +58,7 @@ export class LogMerger {
     )
   }
 
-  private count(event: RunEvent, delta: number): void {
+  private adjustSendCount(event: RunEvent, delta: number): void {
     const message = messageKey(event)
     const count = (this.bufferedSends.get(message) ?? 0) + delta
     if (count > 0) this.bufferedSends.set(message, count)
@@ -73,7 +73,7 @@ function messageKey({ rpc }: RunEvent): string {
 /** A cursor into each queue, which avoids shifting the array for every line. */
 class QueueHeads {
   private readonly queues: Map<string, BufferedLine[]>
-  private readonly taken = new Map<string, number>()
+  private readonly offsets = new Map<string, number>()
 
   constructor(queues: Map<string, BufferedLine[]>) {
     this.queues = queues
@@ -86,7 +86,7 @@ class QueueHeads {
     let earliestReady: { source: string; line: BufferedLine } | null = null
     let earliest: { source: string; line: BufferedLine } | null = null
     for (const [source, queue] of this.queues) {
-      const line = queue[this.taken.get(source) ?? 0]
+      const line = queue[this.offsets.get(source) ?? 0]
       if (!line) continue
       if (!earliest || line.event.time < earliest.line.event.time) {
         earliest = { source, line }
@@ -97,11 +97,11 @@ class QueueHeads {
     return earliestReady ?? earliest
   }
 
-  take(source: string): void {
-    this.taken.set(source, (this.taken.get(source) ?? 0) + 1)
+  advance(source: string): void {
+    this.offsets.set(source, (this.offsets.get(source) ?? 0) + 1)
   }
 
-  dropTaken(): void {
-    for (const [source, count] of this.taken) this.queues.get(source)?.splice(0, count)
+  dropConsumed(): void {
+    for (const [source, count] of this.offsets) this.queues.get(source)?.splice(0, count)
   }
 }

@@ -49,12 +49,12 @@ export class RelayNetwork {
   }
 
   /** Starts a relay for a server whose Raft port is at this endpoint. */
-  async add(id: number, end: Endpoint): Promise<void> {
+  async add(id: number, endpoint: Endpoint): Promise<void> {
     const relay = new Relay(this.underlay?.proxyHost(id) ?? LOOPBACK, (address) =>
       this.route(id, address),
     )
     await relay.listen()
-    this.endpoints.set(id, end)
+    this.endpoints.set(id, endpoint)
     this.relays.set(id, relay)
   }
 
@@ -63,7 +63,7 @@ export class RelayNetwork {
     const relay = this.relays.get(id)
     if (!relay) throw new Error(`server ${id} has no relay`)
     // The user's environment may exempt localhost from proxies, so clear that.
-    const grpc_proxy = `http://${formatEndpoint(relay.end)}`
+    const grpc_proxy = `http://${formatEndpoint(relay.endpoint)}`
     // Servers ignore proxies unless RAFT_RELAY is set.
     return { RAFT_RELAY: '1', grpc_proxy, no_grpc_proxy: '', no_proxy: '' }
   }
@@ -92,17 +92,19 @@ export class RelayNetwork {
 
   /** Null if no server is at this address. */
   private route(from: number, address: string): Route | null {
-    const found = [...this.endpoints].find(([, end]) => formatEndpoint(end) === address)
+    const found = [...this.endpoints].find(
+      ([, endpoint]) => formatEndpoint(endpoint) === address,
+    )
     if (!found) return null
-    const [to, end] = found
+    const [to, endpoint] = found
     const link = { from, to }
     // Replies on this connection travel over the reverse link.
-    const back = { from: to, to: from }
+    const reverse = { from: to, to: from }
     return {
-      end,
+      endpoint,
       host: this.underlay?.relayHost(link) ?? LOOPBACK,
       forward: () => this.relayState(link),
-      back: () => this.relayState(back),
+      reverse: () => this.relayState(reverse),
     }
   }
 
@@ -133,11 +135,11 @@ function formatEndpoint({ host, port }: Endpoint): string {
 
 /** A connection's target, and the state of the link in each direction. */
 interface Route {
-  readonly end: Endpoint
+  readonly endpoint: Endpoint
   /** The relay's source address. */
   readonly host: string
   readonly forward: () => LinkState
-  readonly back: () => LinkState
+  readonly reverse: () => LinkState
 }
 
 /** Accepts one server's outgoing connections and forwards each to its target. */
@@ -159,7 +161,7 @@ class Relay {
     })
   }
 
-  get end(): Endpoint {
+  get endpoint(): Endpoint {
     return { host: this.host, port: (this.server.address() as AddressInfo).port }
   }
 
@@ -177,10 +179,13 @@ class Relay {
     for (const socket of this.sockets) socket.destroy()
   }
 
-  private accept(client: Socket, { end, host, forward: there, back }: Route): void {
-    const upstream = connect({ ...end, localAddress: host })
+  private accept(client: Socket, { endpoint, host, forward, reverse }: Route): void {
+    const upstream = connect({ ...endpoint, localAddress: host })
     upstream.once('connect', () => client.write(CONNECTED))
-    const pipes = [new Pipe(client, upstream, there), new Pipe(upstream, client, back)]
+    const pipes = [
+      new Pipe(client, upstream, forward),
+      new Pipe(upstream, client, reverse),
+    ]
     for (const pipe of pipes) this.pipes.add(pipe)
     const closeBoth = () => {
       client.destroy()

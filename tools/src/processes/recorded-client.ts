@@ -80,7 +80,7 @@ export interface PartClients {
   readonly clock: object
   readonly recorder: RecorderModule
   /** Generates a random operation for the workload. */
-  readonly draw: SimulatorModule['part']['clients']['draw']
+  readonly randomOperation: SimulatorModule['part']['clients']['draw']
   /** Whether the part supports membership changes and leadership transfer. */
   readonly hasMembers: boolean
 }
@@ -93,7 +93,14 @@ export async function loadClients({ folder }: ServerProgram): Promise<PartClient
   const { part } = (await load('test/lab.ts')) as SimulatorModule
   const { draw } = part.clients
   const hasMembers = part.members !== undefined
-  return { client, transport, clock: transport.realClock, recorder, draw, hasMembers }
+  return {
+    client,
+    transport,
+    clock: transport.realClock,
+    recorder,
+    randomOperation: draw,
+    hasMembers,
+  }
 }
 
 export interface RecordedClientOptions {
@@ -126,28 +133,29 @@ export class RecordedClient {
     operation: KvOperation,
     sendOptions: SendOptions = {},
   ): Promise<OperationReport> {
-    const { id, clients, history, cluster, onComplete: onTold } = this.options
+    const { id, clients, history, cluster, onComplete } = this.options
     const { consistency, startsAt } = sendOptions
     const client =
       startsAt === undefined ? this.defaultClient : this.clientStartingAt(startsAt)
-    const asked = clients.recorder.askedIn(operation)
+    const request = clients.recorder.askedIn(operation)
     cluster.log({
       event: 'invoke',
       client: id,
-      msg: `invokes ${describeOperation(asked)}`,
-      ...asked,
+      msg: `invokes ${describeOperation(request)}`,
+      ...request,
     })
     const startedAt = performance.now()
-    const end = history.invoke(id, startedAt, asked)
+    const complete = history.invoke(id, startedAt, request)
     const report = await this.attempt(client, operation, {
       ...(consistency && { consistency }),
     })
     const { outcome, result } = report
-    const answer = result ? clients.recorder.answeredIn(result) : {}
-    end(HISTORY_TYPES[outcome], performance.now(), answer)
-    const msg = `${describeOperation(asked)}: ${outcome}`
-    cluster.log({ event: 'return', client: id, msg, ...asked, outcome, ...{ answer } })
-    onTold?.(report)
+    const response = result ? clients.recorder.answeredIn(result) : {}
+    complete(HISTORY_TYPES[outcome], performance.now(), response)
+    const msg = `${describeOperation(request)}: ${outcome}`
+    const returned = { ...request, outcome, answer: response }
+    cluster.log({ event: 'return', client: id, msg, ...returned })
+    onComplete?.(report)
     return report
   }
 

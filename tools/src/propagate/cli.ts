@@ -53,8 +53,9 @@ function main(): number {
   // After a conflict, the first part's own diff has changed too.
   const resolved = command.args[0] === undefined ? [] : editsIn(ROOT, base, first)
   recordDiffs(ROOT, parts, [...edits.merged, ...resolved.map((f) => `${first}/${f}`)])
-  const next = (path: string) => `npm run propagate -- ${path.split('/')[0]}`
-  if (!report(edits, (path) => `resolve the conflict, then run ${next(path)}`)) return 1
+  const resumeCommand = (path: string) => `npm run propagate -- ${path.split('/')[0]}`
+  if (!report(edits, (path) => `resolve the conflict, then run ${resumeCommand(path)}`))
+    return 1
   const patchesApply = report(
     rebasePatches(ROOT, base),
     () =>

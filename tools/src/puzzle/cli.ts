@@ -48,17 +48,17 @@ interface CurrentPuzzle {
   readonly attempt: Attempt
 }
 
-/** @param asked the number of a puzzle opened earlier, to use instead. */
-function currentPuzzle(asked?: number): CurrentPuzzle {
+/** @param requested the number of a puzzle opened earlier, to use instead. */
+function currentPuzzle(requested?: number): CurrentPuzzle {
   const { attempts, ...progress } = readProgress()
-  const current = asked ?? progress.current
+  const current = requested ?? progress.current
   const attempt = attempts[String(current)]
   const puzzle = readPuzzles().find(({ number }) => number === current)
   if (!puzzle || !attempt) {
     throw new UsageError(
-      asked === undefined
+      requested === undefined
         ? 'no puzzle is open; npm run puzzle opens the next one'
-        : `puzzle ${asked} has not been opened; omit --again to open it`,
+        : `puzzle ${requested} has not been opened; omit --again to open it`,
     )
   }
   return { puzzle, solution: solutionForBug(puzzle.mistake), attempt }
@@ -129,18 +129,18 @@ function toJson(
   { puzzle, solution, attempt }: CurrentPuzzle,
   artifacts: PuzzleArtifacts,
 ): object {
-  const { number, difficulty, mistake } = puzzle
+  const { number, difficulty, mistake: bug } = puzzle
   const { log, timeline, picture } = artifacts
   const { schedule, violation } = artifacts.case
   const { state, seed, tries, hints } = attempt
   return {
     puzzle: number,
-    part: mistake.part,
+    part: bug.part,
     difficulty,
     state,
     seed,
     tries,
-    hints: hintsFor(solution, mistake).slice(0, hints),
+    hints: hintsFor(solution, bug).slice(0, hints),
     folder: repoRelativePath(puzzleCodeDir(puzzle)),
     log,
     timeline,
@@ -220,9 +220,9 @@ function list({ json, part, difficulty }: PuzzleOptions): number {
   const progress = readProgress()
   const puzzles = readPuzzles()
   const rows = puzzles
-    .map(({ number, mistake, difficulty }): PuzzleListRow => {
+    .map(({ number, mistake: bug, difficulty }): PuzzleListRow => {
       const state = progress.attempts[number]?.state ?? null
-      return { puzzle: number, part: mistake.part, difficulty, state }
+      return { puzzle: number, part: bug.part, difficulty, state }
     })
     .filter((row) => part === undefined || row.part === part)
     .filter((row) => difficulty === undefined || row.difficulty === difficulty)

@@ -71,7 +71,7 @@ export function puzzleCommand(): Command {
         DIFFICULTIES,
       ),
     )
-    .option('--part <part>', 'only puzzles from this part', part)
+    .option('--part <part>', 'only puzzles from this part', parsePart)
     .addOption(
       new Option(
         '--seed <n>',
@@ -93,10 +93,10 @@ function conflictingOptions(name: (typeof ACTIONS)[number]): string[] {
   const allowsSelectors = name === 'next' || name === 'list'
   const filters = name === 'again' ? ['difficulty', 'part'] : SELECTORS
   const selectors = allowsSelectors ? [] : filters
-  return [...ACTIONS.filter((actionOption) => actionOption !== name), ...selectors]
+  return [...ACTIONS.filter((action) => action !== name), ...selectors]
 }
 
-function part(text: string): string {
+function parsePart(text: string): string {
   if (/^(part)?\d+$/.test(text)) return `part${text.replace('part', '')}`
   throw new InvalidArgumentError('Expected a part such as part2.')
 }

@@ -1,7 +1,7 @@
 /** Prints puzzles, hints and answers. */
 import { colorize, colorizeDiff, printLine } from '../cli/print.ts'
 import { describeSchedule, describeScheduleSize } from '../explore/describe.ts'
-import { formatMs } from '../explore/report.ts'
+import { formatMs, showDefinition } from '../explore/report.ts'
 import { puzzleCodeDir, repoRelativePath } from './folder.ts'
 import type { GuessVerdict, PuzzleExplanation } from './judge.ts'
 import type { Attempt, Progress } from './progress.ts'
@@ -13,16 +13,18 @@ export function printPuzzle(
   artifacts: PuzzleArtifacts,
   solvedCount: string,
 ): void {
-  const { mistake, difficulty, number } = puzzle
+  const { mistake: bug, difficulty, number } = puzzle
   const { schedule, violation } = artifacts.case
   printLine(
-    `${colorize('bold', `Puzzle ${number}`)}: ${mistake.part}, ${difficulty} (${solvedCount})\n`,
+    `${colorize('bold', `Puzzle ${number}`)}: ${bug.part}, ${difficulty} (${solvedCount})\n`,
   )
   printLine('This code has one bug, which violates an invariant in the following run')
   printLine(`with ${describeScheduleSize(schedule)}:\n`)
   for (const line of describeSchedule(schedule)) printLine(`  ${line}`)
   const message = violation.message.replaceAll('\n', '\n    ')
-  printLine(`  at ${formatMs(violation.atMs)} ${message}\n`)
+  printLine(`  at ${formatMs(violation.atMs)} ${message}`)
+  showDefinition(violation.invariant)
+  printLine('')
   printLine(`code      ${repoRelativePath(puzzleCodeDir(puzzle))}/src`)
   printLine(`test log  ${artifacts.log}`)
   printLine(`timeline  ${artifacts.timeline}`)
@@ -61,13 +63,21 @@ export function printGuessVerdict(
 }
 
 export function printExplanation(explanation: PuzzleExplanation): void {
-  const { mistake, title, story, breaks, seen, sources, diff } = explanation
-  printLine(`${colorize('bold', title)}\n\n${story}\n`)
+  const {
+    mistake: bugName,
+    title,
+    story: description,
+    breaks,
+    seen,
+    sources,
+    diff,
+  } = explanation
+  printLine(`${colorize('bold', title)}\n\n${description}\n`)
   printLine(`Violates  ${breaks}`)
   printLine(`Seen      ${seen}`)
   for (const url of sources) printLine(`          ${url}`)
   printLine(`\n${colorizeDiff(diff)}\n`)
-  printLine(`More runs with this bug: npm run gallery -- run ${mistake}`)
+  printLine(`More runs with this bug: npm run gallery -- run ${bugName}`)
   printLine('Next puzzle: npm run puzzle')
 }
 

@@ -12,24 +12,24 @@ import { parseVersionedJson, toVersionedJson } from '../cli/versioned-json.ts'
 export const PUZZLES_FOLDER = join(ROOT, 'puzzles')
 const PROGRESS_FILE = join(PUZZLES_FOLDER, 'progress.json')
 
-const count = z.int().min(0)
+const countSchema = z.int().min(0)
 
-const attempt = z.strictObject({
+const attemptSchema = z.strictObject({
   state: z.enum(['open', 'solved', 'given up']),
   /** The seed at which the search for a failing run started. */
-  seed: count,
-  hints: count,
-  tries: count,
+  seed: countSchema,
+  hints: countSchema,
+  tries: countSchema,
 })
 
 const progressSchema = z.strictObject({
   /** The number of the current puzzle. */
-  current: count.nullable(),
+  current: countSchema.nullable(),
   /** Keyed by puzzle number. */
-  attempts: z.record(z.string().regex(/^\d+$/), attempt),
+  attempts: z.record(z.string().regex(/^\d+$/), attemptSchema),
 })
 
-export type Attempt = Readonly<z.infer<typeof attempt>>
+export type Attempt = Readonly<z.infer<typeof attemptSchema>>
 
 export interface Progress {
   readonly current: number | null

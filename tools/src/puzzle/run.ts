@@ -45,20 +45,25 @@ export async function preparePuzzle(
 ): Promise<PuzzleArtifacts> {
   createPuzzleDir(puzzle, solution)
   const file = caseFile(puzzle, seed)
-  const { name: mistake, part: name, path, lease, mixedTimeouts } = puzzle.mistake
+  const { name: bugName, part: partName, path, lease, mixedTimeouts } = puzzle.mistake
   // A short run teaches best, but a reader who passes a seed wants a different one.
-  const shortest = seed === puzzle.seed ? readShortestCases()[mistake] : undefined
-  const part = await loadPart(await compilePart(name, { path, text: solution.text }))
+  const shortest = seed === puzzle.seed ? readShortestCases()[bugName] : undefined
+  const part = await loadPart(await compilePart(partName, { path, text: solution.text }))
   const failingCase = existsSync(file)
     ? await readCase(file)
-    : (shortest ?? (await findFailingRun(part, name, seed, lease, mixedTimeouts)))
+    : (shortest ?? (await findFailingRun(part, partName, seed, lease, mixedTimeouts)))
   if (!failingCase) {
     throw new UsageError(
       `found no failing run for puzzle ${puzzle.number} starting at seed ${seed}`,
     )
   }
   await saveCase(file, failingCase)
-  return writeArtifacts(part, failingCase, puzzleRunsDir(puzzle), command(puzzle, seed))
+  return writeArtifacts(
+    part,
+    failingCase,
+    puzzleRunsDir(puzzle),
+    replayCommand(puzzle, seed),
+  )
 }
 
 /** Replays the same schedule against the reader's edited copy. */
@@ -72,7 +77,7 @@ export async function rerunPuzzle(
   const file = caseFile(puzzle, seed)
   if (!existsSync(file)) {
     throw new UsageError(
-      `there is no run to repeat yet; first run ${command(puzzle, seed)}`,
+      `there is no run to repeat yet; first run ${replayCommand(puzzle, seed)}`,
     )
   }
   const failingCase = await readCase(file)
@@ -83,12 +88,12 @@ export async function rerunPuzzle(
   await explorer.close()
   if (violation?.invariant === TERMINATION_INVARIANT) return { violation, shown: null }
   const outDir = join(puzzleRunsDir(puzzle), 'again')
-  const replay = `${command(puzzle, seed)} --again`
+  const replay = `${replayCommand(puzzle, seed)} --again`
   return { violation, shown: await writeArtifacts(part, failingCase, outDir, replay) }
 }
 
 /** Names the puzzle and the seed, since the reader may have opened others by then. */
-function command({ number }: Puzzle, seed: number): string {
+function replayCommand({ number }: Puzzle, seed: number): string {
   return `npm run puzzle -- --puzzle ${number} --seed ${seed}`
 }
 

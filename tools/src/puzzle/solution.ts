@@ -35,10 +35,11 @@ export function hintsFor(
   { breaks }: GalleryBug,
 ): readonly string[] {
   const names = solution.functions.map(({ name }) => name)
-  const where = names.length > 0 ? `in ${names.join(' and ')}` : 'outside any function'
+  const location =
+    names.length > 0 ? `in ${names.join(' and ')}` : 'outside any function'
   return [
     `The bug violates ${breaks}.`,
-    `It is ${where}, in ${solution.file}.`,
+    `It is ${location}, in ${solution.file}.`,
     `It is among these lines of ${solution.file}:\n${excerpts(solution).join('\n   …\n')}`,
   ]
 }

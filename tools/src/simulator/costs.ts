@@ -69,7 +69,7 @@ export class SlowLink {
 
   carry(message: OutgoingMessage): void {
     const queue = this.mayOvertake(message.rpc) ? this.urgent : this.waiting
-    queue.push({ ...message, since: this.clock.now() })
+    queue.push({ ...message, queuedAt: this.clock.now() })
     if (this.timer === null) this.sendChunk()
   }
 
@@ -121,9 +121,9 @@ export class SlowLink {
 
   private dropExpired(): void {
     const cutoff = this.clock.now() - CALL_DEADLINE_MS
-    const expired = this.waiting.filter(({ since }) => since < cutoff)
+    const expired = this.waiting.filter(({ queuedAt }) => queuedAt < cutoff)
     if (expired.length === 0) return
-    this.waiting = this.waiting.filter(({ since }) => since >= cutoff)
+    this.waiting = this.waiting.filter(({ queuedAt }) => queuedAt >= cutoff)
     for (const { giveUp } of expired) giveUp('deadline exceeded')
   }
 }
@@ -135,7 +135,7 @@ function isSnapshotChunk(args: Rpc['args']): boolean {
 
 interface QueuedMessage extends OutgoingMessage {
   /** When the message was queued, in ms. */
-  readonly since: number
+  readonly queuedAt: number
 }
 
 /** A machine's processing speed. Work is instantaneous if its rate is omitted. */

@@ -12,9 +12,9 @@ export type CrashTrigger =
 
 /** A crash that is waiting for its trigger. */
 interface ArmedCrash {
-  readonly moment: CrashTrigger
+  readonly trigger: CrashTrigger
   /** Called after the crash. */
-  readonly onStrike: () => void
+  readonly onCrash: () => void
   /** The server's state when the crash was armed. */
   readonly term: number
   readonly vote: number | null
@@ -41,12 +41,12 @@ export class CrashTriggers {
   }
 
   /** Arms a crash, replacing any that is already armed for this server. */
-  arm(id: number, view: ServerView, moment: CrashTrigger, onStrike: () => void): void {
+  arm(id: number, view: ServerView, trigger: CrashTrigger, onCrash: () => void): void {
     const { term, votedFor: vote } = view
     const lastEntry = view.entryAt(view.lastIndex)
-    const writesLeft = moment.on === 'write' ? moment.count : 0
-    this.armed.set(id, { moment, onStrike, term, vote, lastEntry, writesLeft })
-    if (moment.on === 'time') this.crash(id)
+    const writesLeft = trigger.on === 'write' ? trigger.count : 0
+    this.armed.set(id, { trigger, onCrash, term, vote, lastEntry, writesLeft })
+    if (trigger.on === 'time') this.crash(id)
   }
 
   /** Cancels all armed crashes. */
@@ -78,22 +78,22 @@ export class CrashTriggers {
   struck(id: number): void {
     const armed = this.armed.get(id)
     this.armed.delete(id)
-    armed?.onStrike()
+    armed?.onCrash()
   }
 }
 
 function firesAtWrite(armed: ArmedCrash, completedWrite: string | null): boolean {
-  if (armed.moment.on === 'snapshot') return completedWrite === 'end'
-  if (armed.moment.on !== 'write') return false
+  if (armed.trigger.on === 'snapshot') return completedWrite === 'end'
+  if (armed.trigger.on !== 'write') return false
   armed.writesLeft -= 1
   return armed.writesLeft < 0
 }
 
 function firesAfterEvent(
-  { moment, term, vote, lastEntry }: ArmedCrash,
+  { trigger, term, vote, lastEntry }: ArmedCrash,
   view: ServerView,
 ): boolean {
-  if (moment.on === 'append') return view.entryAt(view.lastIndex) !== lastEntry
-  if (moment.on !== 'vote' || view.votedFor === null) return false
+  if (trigger.on === 'append') return view.entryAt(view.lastIndex) !== lastEntry
+  if (trigger.on !== 'vote' || view.votedFor === null) return false
   return view.votedFor !== vote || view.term !== term
 }

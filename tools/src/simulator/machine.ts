@@ -6,7 +6,7 @@ export class PowerFailure extends Error {}
 
 interface MachineTimer {
   callback: (() => void) | null
-  worldTimer: unknown
+  globalTimer: unknown
 }
 
 /**
@@ -25,7 +25,7 @@ export class Machine {
   private busyUntil = 0
   private clockRate = 1
   /** When the clock rate last changed, in global and in local time. */
-  private rateSince = { world: 0, own: 0 }
+  private rateChangedAt = { global: 0, local: 0 }
 
   private readonly globalClock: Clock
   private readonly afterEvent: () => void
@@ -47,21 +47,21 @@ export class Machine {
   /** The server's local clock. Its timers don't fire while the machine is paused. */
   readonly clock: Clock = {
     now: () => {
-      const { world, own } = this.rateSince
-      return own + (this.globalClock.now() - world) * this.clockRate
+      const { global, local } = this.rateChangedAt
+      return local + (this.globalClock.now() - global) * this.clockRate
     },
     setTimeout: (callback, ms) => {
       // A timer that comes due during a pause can still be cleared.
-      const timer: MachineTimer = { callback, worldTimer: null }
+      const timer: MachineTimer = { callback, globalTimer: null }
       const fire = () => this.run(() => timer.callback?.())
-      timer.worldTimer = this.globalClock.setTimeout(fire, ms / this.clockRate)
+      timer.globalTimer = this.globalClock.setTimeout(fire, ms / this.clockRate)
       return timer
     },
     clearTimeout: (timer) => {
       if (!timer) return
-      const { worldTimer } = timer as MachineTimer
+      const { globalTimer } = timer as MachineTimer
       ;(timer as MachineTimer).callback = null
-      this.globalClock.clearTimeout(worldTimer)
+      this.globalClock.clearTimeout(globalTimer)
     },
   }
 
@@ -90,7 +90,7 @@ export class Machine {
 
   /** Sets the local clock's speed: at 2, it runs twice as fast as global time. */
   setClockRate(rate: number): void {
-    this.rateSince = { world: this.globalClock.now(), own: this.clock.now() }
+    this.rateChangedAt = { global: this.globalClock.now(), local: this.clock.now() }
     this.clockRate = rate
   }
 

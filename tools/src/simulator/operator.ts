@@ -26,12 +26,12 @@ export class Operator {
   /** Whether any change was ever requested. */
   hasBegun = false
 
-  private readonly world: OperatedCluster
+  private readonly simulation: OperatedCluster
   private readonly pendingChanges: MembershipChangeRequest[] = []
   private isBusy = false
 
-  constructor(world: OperatedCluster) {
-    this.world = world
+  constructor(simulation: OperatedCluster) {
+    this.simulation = simulation
   }
 
   ask(change: MembershipChangeRequest): void {
@@ -44,21 +44,21 @@ export class Operator {
 
   /** Requests a leadership transfer once. If it fails, the old leader simply stays. */
   handOver(to: number): void {
-    this.runOnLeader((server) => this.world.part.members?.handOver(server, to))
+    this.runOnLeader((server) => this.simulation.part.members?.handOver(server, to))
   }
 
   /** Waits for all changes. @throws InvariantViolation if one is still pending. */
   async end(limitMs: number): Promise<void> {
-    const deadline = this.world.clock.now() + limitMs
+    const deadline = this.simulation.clock.now() + limitMs
     while (this.isBusy) {
-      if (this.world.clock.now() >= deadline) {
+      if (this.simulation.clock.now() >= deadline) {
         throw new InvariantViolation(
           'Availability',
           `all servers and links have been healthy for ${limitMs / 1000} s, but this ` +
             `membership change is still pending: ${JSON.stringify(this.pendingChanges[0])}`,
         )
       }
-      await this.world.sleep(RETRY_MS)
+      await this.simulation.sleep(RETRY_MS)
     }
   }
 
@@ -68,7 +68,7 @@ export class Operator {
       this.isBusy = false
       return
     }
-    const { clock, part } = this.world
+    const { clock, part } = this.simulation
     let isFinished = false
     const finishAttempt = (isSettled: boolean) => {
       if (isFinished) return
@@ -84,8 +84,8 @@ export class Operator {
   }
 
   private runOnLeader(work: (server: Server) => void): void {
-    const id = this.world.leader()
-    if (id === null || !this.world.machine(id).isUp) return
-    this.world.machine(id).run(() => work(this.world.server(id)))
+    const id = this.simulation.leader()
+    if (id === null || !this.simulation.machine(id).isUp) return
+    this.simulation.machine(id).run(() => work(this.simulation.server(id)))
   }
 }

@@ -35,7 +35,7 @@ export class RpcRouter {
   private readonly node: (id: number) => NetworkNode
   private readonly onSend: (rpc: Rpc) => void
   private readonly onPromise: () => void
-  private readonly isOnce: (rpc: Rpc) => boolean
+  private readonly isDeduplicated: (rpc: Rpc) => boolean
   private sent = 0
 
   constructor(options: {
@@ -55,7 +55,7 @@ export class RpcRouter {
     this.node = options.node
     this.onSend = options.onSend ?? (() => {})
     this.onPromise = options.onPromise
-    this.isOnce = options.isOnce
+    this.isDeduplicated = options.isOnce
   }
 
   /** Sends a request. `onReply` is called later, possibly more than once or never. */
@@ -66,22 +66,22 @@ export class RpcRouter {
     this.trace(from, 'send', request)
     let hasArrived = false
     this.carry(request, (args) => {
-      if (hasArrived && this.isOnce(request)) return
+      if (hasArrived && this.isDeduplicated(request)) return
       hasArrived = true
       this.trace(to, 'receive', request)
       const node = this.node(to)
-      const reply = (answer: unknown) => {
-        if (answer && !node.machine.crashed) {
-          this.answer(request, answer as Args, machine, onReply)
+      const reply = (result: unknown) => {
+        if (result && !node.machine.crashed) {
+          this.sendReply(request, result as Args, machine, onReply)
         }
       }
-      const answer = node.take(method, args, reply)
-      if (answer instanceof Promise) void this.replyWhenResolved(node, answer, reply)
-      else reply(answer)
+      const result = node.take(method, args, reply)
+      if (result instanceof Promise) void this.replyWhenResolved(node, result, reply)
+      else reply(result)
     })
   }
 
-  private answer(request: Rpc, args: Args, caller: Machine, onReply: OnReply): void {
+  private sendReply(request: Rpc, args: Args, caller: Machine, onReply: OnReply): void {
     const { id, method, from: to, to: from } = request
     const response: Rpc = { id, method, kind: 'reply', from, to, args }
     this.trace(from, 'send', response)
@@ -134,9 +134,9 @@ export class RpcRouter {
   ) {
     node.promised += 1
     this.onPromise()
-    const answer = await promise
+    const result = await promise
     node.promised -= 1
-    node.machine.run(() => reply(answer))
+    node.machine.run(() => reply(result))
   }
 
   /** Logs a message event at the node where it happens. */
@@ -151,9 +151,9 @@ type MessageEvent = 'send' | 'receive' | 'drop'
 
 function describe(event: MessageEvent, rpc: Rpc, reason = ''): string {
   const { method, kind, from, to } = rpc
-  const what = kind === 'request' ? method : `${method} reply`
-  if (event === 'receive') return `receives ${what} from ${from}`
-  if (event === 'drop') return `${what} to ${to} is lost: ${reason}`
+  const label = kind === 'request' ? method : `${method} reply`
+  if (event === 'receive') return `receives ${label} from ${from}`
+  if (event === 'drop') return `${label} to ${to} is lost: ${reason}`
   return kind === 'request'
     ? `sends ${method} to ${to}`
     : `replies to ${method} from ${to}`

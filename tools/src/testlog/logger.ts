@@ -11,10 +11,10 @@ export function testLogger(
   destination: DestinationStream,
   test: string,
   clock: { now(): number },
-  more: LoggerOptions = {},
+  extraOptions: LoggerOptions = {},
 ): Logger {
   const options = {
-    ...more,
+    ...extraOptions,
     base: { test },
     timestamp: () => `,"time":${clock.now()}`,
   }

@@ -204,9 +204,9 @@ async function parseTestPattern(
 ): Promise<string | ((test: string) => boolean) | undefined> {
   const [, expression] = /^\/(.*)\/$/.exec(text ?? '') ?? []
   if (expression === undefined) return text
-  const { compileSafeRegex: matcher } = await import('../cli/pattern.ts')
+  const { compileSafeRegex } = await import('../cli/pattern.ts')
   try {
-    return matcher(expression)
+    return compileSafeRegex(expression)
   } catch {
     throw new InputError(`${text} is not a valid regular expression`)
   }

@@ -18,20 +18,20 @@ export interface DifferenceSide {
 
 /** Returns the first difference in each aspect, most detailed aspect first. */
 export function findDifferences(a: Timeline, b: Timeline): Difference[] {
-  const kinds: [what: string, of: (run: Timeline) => Fact[]][] = [
+  const aspects: [what: string, of: (run: Timeline) => Fact[]][] = [
     ['First differing event', eventFacts],
     ['Leaders', leaderFacts],
     ['Applied entries', appliedFacts],
     ['Result', resultFacts],
   ]
-  return kinds.flatMap(([what, extractFacts]) => {
+  return aspects.flatMap(([aspect, extractFacts]) => {
     const pair = firstDifference(extractFacts(a), extractFacts(b))
     if (!pair) return []
     const side = (fact: Fact | undefined, run: Timeline) =>
       fact
         ? { text: fact.text, row: fact.row }
         : { text: 'no more events', row: run.rows - 1 }
-    return [{ what, a: side(pair[0], a), b: side(pair[1], b) }]
+    return [{ what: aspect, a: side(pair[0], a), b: side(pair[1], b) }]
   })
 }
 

@@ -31,7 +31,7 @@ export class LogWindow {
   private readonly test: string
   private readonly servers: number
   private readonly capacity: number
-  private kept: BufferedLine[] = []
+  private buffered: BufferedLine[] = []
   private dropped = 0
   private readonly initialStates = new Map<number, InitialServerState>()
   /** The line that started each active fault, keyed by kind and target. */
@@ -46,28 +46,28 @@ export class LogWindow {
 
   /** The number of events ever added. */
   get total(): number {
-    return this.dropped + this.kept.length
+    return this.dropped + this.buffered.length
   }
 
   add(event: RunEvent, bytes: Buffer): void {
-    this.kept.push({ event, bytes })
-    if (this.kept.length < 2 * this.capacity) return
-    for (const kept of this.kept.splice(0, this.capacity)) this.drop(kept)
+    this.buffered.push({ event, bytes })
+    if (this.buffered.length < 2 * this.capacity) return
+    for (const line of this.buffered.splice(0, this.capacity)) this.drop(line)
   }
 
   /** Returns the encoded timeline and the concatenated raw lines. */
   data(): { readonly data: Buffer; readonly lines: Buffer } {
     const run = new RunBuilder(this.test, 'raft', NO_COMPRESSION)
-    const all = [...this.preamble(), ...this.kept]
+    const all = [...this.preamble(), ...this.buffered]
     for (const { event, bytes } of all) run.add(event, bytes)
     const lines = Buffer.concat(all.map(({ bytes }) => bytes))
     return { data: encodeRun(run).data, lines }
   }
 
-  private drop(kept: BufferedLine): void {
+  private drop(line: BufferedLine): void {
     this.dropped += 1
-    const { event } = kept
-    if (event.fault) this.trackFault(event.fault, kept)
+    const { event } = line
+    if (event.fault) this.trackFault(event.fault, line)
     if (event.server !== undefined) this.trackServer(event.server, event)
   }
 
@@ -89,22 +89,22 @@ export class LogWindow {
     const [first] = entries ?? []
     const from = first?.index ?? (event.event === 'truncate' ? index : undefined)
     if (from === undefined) return
-    const kept = server.entries.filter((entry) => entry.index < from)
-    server.entries = [...kept, ...(entries ?? [])].slice(-MAX_ENTRIES)
+    const retained = server.entries.filter((entry) => entry.index < from)
+    server.entries = [...retained, ...(entries ?? [])].slice(-MAX_ENTRIES)
   }
 
-  private trackFault(fault: Fault, kept: BufferedLine): void {
+  private trackFault(fault: Fault, line: BufferedLine): void {
     const { kind, peer, from, to } = fault
     const ended = kindEndedBy(fault)
     const key = `${ended ?? kind} ${peer ?? from} ${to}`
-    if (ended === null) this.faults.set(key, kept)
+    if (ended === null) this.faults.set(key, line)
     else this.faults.delete(key)
   }
 
   /** Synthesizes lines that stand in for the dropped events. */
   private preamble(): BufferedLine[] {
     if (this.dropped === 0) return []
-    const time = this.kept[0]?.event.time ?? 0
+    const time = this.buffered[0]?.event.time ?? 0
     const line = (fields: Omit<TestLogLine, 'time' | 'test'>): BufferedLine => {
       const event = { time, test: this.test, ...fields }
       return { event, bytes: Buffer.from(JSON.stringify(event)) }

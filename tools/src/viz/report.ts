@@ -1,6 +1,8 @@
 /** Formats the visualizer's results as terminal text or JSON. */
+
 import { pathToFileURL } from 'node:url'
 import { colorize } from '../cli/print.ts'
+import { defineInvariant } from '../testlog/invariants.ts'
 import type { WrittenTimelines } from './index.ts'
 import type { Analysis, TermSummary, Violation } from './shared/analysis.ts'
 import type { RunStatus } from './shared/page-format.ts'
@@ -109,18 +111,20 @@ function findingLines({ violations, warnings, omitted }: Analysis): string[] {
     `${label} ${invariant}: ${singleLine(message)}`,
     ...evidence.map(({ file, line, text }) => singleLine(`  ${file}:${line}: ${text}`)),
   ]
+  const violated = new Set(violations.map(({ invariant }) => invariant))
   return [
-    ...violations.flatMap((found) => format(colorize('red', 'VIOLATION'), found)),
-    ...warnings.flatMap((found) => format(colorize('yellow', 'warning'), found)),
+    ...violations.flatMap((finding) => format(colorize('red', 'VIOLATION'), finding)),
+    ...warnings.flatMap((finding) => format(colorize('yellow', 'warning'), finding)),
     ...(omitted ? [`… and ${omitted} more for the same invariants`] : []),
+    ...[...violated].flatMap((name) => defineInvariant(name) ?? []),
   ]
 }
 
 function coverageLines({ status, analysis }: TimelinePage): string[] {
   const { checked, unchecked, violations } = analysis
-  const end = interruption(status)
-  const complete = violations.length > 0 ? 'Checked' : 'Checked, no violations'
-  const label = end === null ? complete : `Checked until ${end}`
+  const stopReason = interruption(status)
+  const fullLabel = violations.length > 0 ? 'Checked' : 'Checked, no violations'
+  const label = stopReason === null ? fullLabel : `Checked until ${stopReason}`
   return [
     ...(checked.length > 0 ? [`${label}: ${checked.join(', ')}`] : []),
     ...(unchecked.length > 0 ? [`Could not check: ${unchecked.join(', ')}`] : []),

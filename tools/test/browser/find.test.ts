@@ -15,7 +15,7 @@ import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest'
 vi.setConfig({ testTimeout: 120_000 })
 
 const TOOLS = join(import.meta.dirname, '../..')
-const FIND = pathToFileURL(join(TOOLS, 'src/browser/find.ts')).href
+const FIND_MODULE = pathToFileURL(join(TOOLS, 'src/browser/find.ts')).href
 /**
  * Searches for a browser each time it receives an environment. One process serves all
  * the tests, since its imports are slower than the search. It always pretends not to be
@@ -23,7 +23,7 @@ const FIND = pathToFileURL(join(TOOLS, 'src/browser/find.ts')).href
  */
 const PROGRAM = `
   process.getuid = () => 1000
-  const { findBrowser } = await import(${JSON.stringify(FIND)})
+  const { findBrowser } = await import(${JSON.stringify(FIND_MODULE)})
   process.on('message', async (env) => {
     for (const name of Object.keys(process.env)) delete process.env[name]
     Object.assign(process.env, env)
@@ -82,13 +82,13 @@ function fakeCommand(name: string, script: string): string {
 /** Returns the browser's path or the error message, and the lines printed to stderr. */
 async function find(env: NodeJS.ProcessEnv = {}) {
   const { port } = downloads.address() as AddressInfo
-  const machine = {
+  const baseEnv = {
     PATH: bin,
     HOME: bin,
     PLAYWRIGHT_BROWSERS_PATH: bin,
     PLAYWRIGHT_DOWNLOAD_HOST: `http://127.0.0.1:${port}`,
   }
-  finder.send({ ...machine, ...env })
+  finder.send({ ...baseEnv, ...env })
   const [reply] = await once(finder, 'message')
   return reply as { found: string; said: string[] }
 }

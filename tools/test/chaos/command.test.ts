@@ -15,8 +15,8 @@ vi.setConfig({ testTimeout: 240_000 })
 const noNamespaces = whyNoNamespaces()
 
 function start(file: string, ...args: readonly string[]) {
-  const options = ['--import', 'tsx', join(ROOT, 'tools', file), ...args]
-  const command = execa(process.execPath, options, { cwd: ROOT, reject: false })
+  const nodeArgs = ['--import', 'tsx', join(ROOT, 'tools', file), ...args]
+  const command = execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
   onTestFinished(async () => {
     command.kill('SIGKILL')
     await command
@@ -45,8 +45,8 @@ function readCommandLine(pid: string): string {
 }
 
 test('a short run over relays is linearizable', async () => {
-  const short = ['--minutes', '0.1', '--network', 'relays', '--seed', '901']
-  const { exitCode, stdout, stderr } = await chaos('part6', ...short)
+  const shortRun = ['--minutes', '0.1', '--network', 'relays', '--seed', '901']
+  const { exitCode, stdout, stderr } = await chaos('part6', ...shortRun)
   expect(stderr).toBe('')
   const { done, ...round } = JSON.parse(stdout)
   expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
@@ -56,8 +56,8 @@ test('a short run over relays is linearizable', async () => {
 
 test('a short run with membership changes is linearizable', async () => {
   // This seed's schedule both adds and removes servers.
-  const short = ['--minutes', '0.2', '--network', 'relays', '--seed', '907']
-  const { exitCode, stdout } = await chaos('part7', ...short)
+  const shortRun = ['--minutes', '0.2', '--network', 'relays', '--seed', '907']
+  const { exitCode, stdout } = await chaos('part7', ...shortRun)
   const { servers, ...round } = JSON.parse(stdout)
   expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
   expect(Math.max(...servers)).toBeGreaterThan(2)
@@ -86,8 +86,8 @@ describe.skipIf(noNamespaces !== null)(
   'with a network namespace for each server (needs root)',
   () => {
     test('a short run is linearizable', async () => {
-      const short = ['--minutes', '0.1', '--network', 'namespaces', '--seed', '902']
-      const { exitCode, stdout } = await chaos('part6', ...short)
+      const shortRun = ['--minutes', '0.1', '--network', 'namespaces', '--seed', '902']
+      const { exitCode, stdout } = await chaos('part6', ...shortRun)
       const { done, ...round } = JSON.parse(stdout)
       expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
       expect(done).toBeGreaterThan(0)
@@ -98,8 +98,8 @@ describe.skipIf(noNamespaces !== null)(
       const { exitCode, stdout, stderr } = await start('test/chaos/machines.ts')
       expect(stderr).toBe('')
       expect(exitCode).toBe(0)
-      const { hoursAhead = 2, ...seen } = JSON.parse(stdout)
-      expect(seen).toEqual({
+      const { hoursAhead = 2, ...observed } = JSON.parse(stdout)
+      expect(observed).toEqual({
         isSilentWithoutCable: true,
         isHeardAgain: true,
         hearsOverTheCutLink: false,
@@ -121,12 +121,17 @@ describe.skipIf(noNamespaces !== null)(
       const command = chaos('part6', '--seed', '903', '--out-dir', folder)
       const mounts = () => readFileSync('/proc/mounts', 'utf8').includes('/run/disk-')
       // The servers, plus the command inside the namespaces.
-      const all = () => [...processesWith('/run/disk-'), ...processesWith(folder)]
-      await expect.poll(() => all().length, { timeout: 60_000 }).toBeGreaterThan(4)
+      const runningPids = () => [
+        ...processesWith('/run/disk-'),
+        ...processesWith(folder),
+      ]
+      await expect
+        .poll(() => runningPids().length, { timeout: 60_000 })
+        .toBeGreaterThan(4)
       expect(mounts()).toBe(false)
       command.kill('SIGKILL')
       await command
-      await expect.poll(all, { timeout: 30_000 }).toEqual([])
+      await expect.poll(runningPids, { timeout: 30_000 }).toEqual([])
       expect(mounts()).toBe(false)
     })
   },

@@ -35,7 +35,7 @@ async function observe(): Promise<number> {
   const observed: Record<string, unknown> = {}
   const first = await cluster.admin.waitForLeader()
 
-  cluster.faults.onMachine(first, 'no cable', 'x', (machines) =>
+  cluster.faults.machineFault(first, 'no cable', 'x', (machines) =>
     machines.setCable(first, false),
   )
   const newLeader = async () => {
@@ -44,7 +44,7 @@ async function observe(): Promise<number> {
   }
   await pollUntil(newLeader)
   observed.isSilentWithoutCable = (await cluster.status(first)) === null
-  cluster.faults.onMachine(first, 'cable', 'x', (machines) =>
+  cluster.faults.machineFault(first, 'cable', 'x', (machines) =>
     machines.setCable(first, true),
   )
   observed.isHeardAgain = (await pollUntil(() => cluster.status(first))) !== null
@@ -62,7 +62,7 @@ async function observe(): Promise<number> {
     const options = { method: 'PUT', body: value } as const
     const urls = cluster.ids.map((id) => `http://${cluster.address(id)}/kv/key`)
     await Promise.all(urls.map((url) => request(url, options).catch(() => {})))
-    return cluster.condition(victim) === 'is down' || null
+    return cluster.processState(victim) === 'is down' || null
   }
   observed.exitsOnFullDisk = await pollUntil(() => put('x'.repeat(8_192)))
   cluster.faults.freeDisk(victim)
@@ -109,11 +109,11 @@ async function receivesPacket(
     setTimeout(() => process.exit(1), 2_000)`
   const inNamespace = (id: number) => ['netns', 'exec', `server-${id}`]
   const listener = spawn('ip', [...inNamespace(to), process.execPath, '-e', script])
-  const ended = once(listener, 'exit')
+  const exited = once(listener, 'exit')
   await once(listener.stdout, 'data')
   const sendCommand = `echo word >/dev/udp/${namespaces.serverHost(to)}/99`
   spawnSync('ip', [...inNamespace(from), 'bash', '-c', sendCommand])
-  const [code] = await ended
+  const [code] = await exited
   return code === 0
 }
 

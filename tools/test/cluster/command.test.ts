@@ -10,7 +10,7 @@ import { runHere } from '../run-here.ts'
 import { isProcessRunning, startClusterCommand } from './command.ts'
 
 /** Long enough for processes to start and exit on a busy machine. */
-const LONG = { timeout: 60_000 }
+const LONG_WAIT = { timeout: 60_000 }
 vi.setConfig({ testTimeout: 240_000 })
 
 test("accepts requests only from the page's origin and with its token", async () => {
@@ -31,7 +31,7 @@ test("accepts requests only from the page's origin and with its token", async ()
   expect(ready.servers.every(({ pid }) => isProcessRunning(pid))).toBe(true)
   expect(await status(page, { origin })).toBe(200)
   await expect
-    .poll(() => ready.servers.some(({ pid }) => isProcessRunning(pid)), LONG)
+    .poll(() => ready.servers.some(({ pid }) => isProcessRunning(pid)), LONG_WAIT)
     .toBe(false)
 })
 
@@ -66,7 +66,7 @@ test('kill -9 leaves no server running, not even a paused one', async () => {
   command.kill('SIGKILL')
   await command
   await expect
-    .poll(() => ready.servers.filter(({ pid }) => isProcessRunning(pid)), LONG)
+    .poll(() => ready.servers.filter(({ pid }) => isProcessRunning(pid)), LONG_WAIT)
     .toEqual([])
 })
 
@@ -75,7 +75,7 @@ test('Ctrl-C exits with 0 and removes the temporary files', async () => {
   // There is nothing to save until the first event arrives.
   const save = async () =>
     (await request(`${ready.page}save`, { method: 'POST' })).statusCode
-  await expect.poll(save, LONG).toBe(200)
+  await expect.poll(save, LONG_WAIT).toBe(200)
   const saved = events.find(({ event }) => event === 'saved')
   const folder = dirname(saved?.folder as string)
   expect(existsSync(folder)).toBe(true)
@@ -83,7 +83,7 @@ test('Ctrl-C exits with 0 and removes the temporary files', async () => {
   expect((await command).exitCode).toBe(0)
   expect(existsSync(folder)).toBe(false)
   await expect
-    .poll(() => ready.servers.filter(({ pid }) => isProcessRunning(pid)), LONG)
+    .poll(() => ready.servers.filter(({ pid }) => isProcessRunning(pid)), LONG_WAIT)
     .toEqual([])
 })
 
@@ -94,32 +94,34 @@ test('with --data, the store and saved runs survive kill -9', async () => {
   const { command, ready } = await startClusterCommand(...args)
   expect(ready.part).toBe('part4')
   expect(ready.servers).toHaveLength(5)
-  const key = (address = '') => `http://${address}/kv/color`
+  const keyUrl = (address = '') => `http://${address}/kv/color`
   const putOptions = { method: 'PUT', body: 'blue' } as const
   const put = async () => {
-    const to = ready.servers.map(({ address }) => request(key(address), putOptions))
-    return (await Promise.allSettled(to)).some(
+    const requests = ready.servers.map(({ address }) =>
+      request(keyUrl(address), putOptions),
+    )
+    return (await Promise.allSettled(requests)).some(
       (response) => response.status === 'fulfilled' && response.value.statusCode === 200,
     )
   }
-  await expect.poll(put, LONG).toBe(true)
+  await expect.poll(put, LONG_WAIT).toBe(true)
   const save = async (page: string) =>
     (await request(`${page}save`, { method: 'POST' })).body.json()
   expect(await save(ready.page)).toMatchObject({ folder: 'saved-1' })
   command.kill('SIGKILL')
   await command
   await expect
-    .poll(() => ready.servers.some(({ pid }) => isProcessRunning(pid)), LONG)
+    .poll(() => ready.servers.some(({ pid }) => isProcessRunning(pid)), LONG_WAIT)
     .toBe(false)
 
   const restarted = await startClusterCommand(...args)
-  const ask = { op: 'get', key: 'color', server: null }
+  const operation = { op: 'get', key: 'color', server: null }
   const get = async () => {
-    const options = { method: 'POST', body: JSON.stringify(ask) } as const
+    const options = { method: 'POST', body: JSON.stringify(operation) } as const
     const { body } = await request(`${restarted.ready.page}ask`, options)
     return ((await body.json()) as { text: string }).text
   }
-  await expect.poll(get, LONG).toContain('"blue"')
+  await expect.poll(get, LONG_WAIT).toContain('"blue"')
   expect(await save(restarted.ready.page)).toMatchObject({ folder: 'saved-2' })
 })
 
@@ -135,30 +137,32 @@ test('membership changes survive a restart with the same --data', async () => {
     expect.objectContaining({ event: 'members', members })
   expect(await act({ act: 'add' })).toBe(200)
   expect(events).toContainEqual(expect.objectContaining({ event: 'added', server: 3 }))
-  await expect.poll(() => events, LONG).toContainEqual(membersEvent([0, 1, 2, 3]))
-  await expect.poll(() => act({ act: 'remove', server: 0 }), LONG).toBe(200)
-  const end = 'server 0 was removed and has exited (exit code 0)'
-  const ended = expect.objectContaining({ text: end })
-  await expect.poll(() => events, LONG).toContainEqual(ended)
+  await expect.poll(() => events, LONG_WAIT).toContainEqual(membersEvent([0, 1, 2, 3]))
+  await expect.poll(() => act({ act: 'remove', server: 0 }), LONG_WAIT).toBe(200)
+  const exitMessage = 'server 0 was removed and has exited (exit code 0)'
+  const exitEvent = expect.objectContaining({ text: exitMessage })
+  await expect.poll(() => events, LONG_WAIT).toContainEqual(exitEvent)
   expect(isProcessRunning(ready.servers[0]?.pid as number)).toBe(false)
   expect(await act({ act: 'remove', server: 0 })).toBe(409)
   command.kill('SIGKILL')
   await command
 
   const restarted = await startClusterCommand('--data', folder)
-  await expect.poll(() => restarted.events, LONG).toContainEqual(membersEvent([1, 2, 3]))
-  await expect.poll(() => restarted.events, LONG).toContainEqual(ended)
+  await expect
+    .poll(() => restarted.events, LONG_WAIT)
+    .toContainEqual(membersEvent([1, 2, 3]))
+  await expect.poll(() => restarted.events, LONG_WAIT).toContainEqual(exitEvent)
 })
 
 test('--chaos injects faults until Ctrl-C', async () => {
   const { command, events, ready } = await startClusterCommand('--chaos')
   const faults = () => events.filter(({ event }) => event === 'fault').length
-  await expect.poll(faults, LONG).toBeGreaterThan(2)
+  await expect.poll(faults, LONG_WAIT).toBeGreaterThan(2)
   expect(events).toContainEqual(expect.objectContaining({ event: 'chaos', isOn: true }))
   command.kill('SIGINT')
   expect((await command).exitCode).toBe(0)
   await expect
-    .poll(() => ready.servers.some(({ pid }) => isProcessRunning(pid)), LONG)
+    .poll(() => ready.servers.some(({ pid }) => isProcessRunning(pid)), LONG_WAIT)
     .toBe(false)
 })
 

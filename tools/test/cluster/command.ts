@@ -28,8 +28,8 @@ export interface ReadyEvent {
 /** Starts the command and waits until its servers are running. */
 export async function startClusterCommand(...args: readonly string[]) {
   const cli = join(ROOT, 'tools/src/cluster/cli.ts')
-  const options = ['--import', 'tsx', cli, '--json', '--no-open', ...args]
-  const command = execa(process.execPath, options, { cwd: ROOT, reject: false })
+  const nodeArgs = ['--import', 'tsx', cli, '--json', '--no-open', ...args]
+  const command = execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
   const events: Record<string, unknown>[] = []
   const lines = createInterface({ input: command.stdout })
   const ready = await new Promise<ReadyEvent>((resolve) => {

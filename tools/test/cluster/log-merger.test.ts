@@ -5,13 +5,13 @@ import { LogMerger } from '../../src/processes/log-merger.ts'
 const FLUSH_AT_MS = 1_000
 
 /** Merges lines given in arrival order, and returns their messages in output order. */
-function merged(...lines: readonly (readonly [source: string, fields: object])[]) {
+function mergeLines(...lines: readonly (readonly [source: string, fields: object])[]) {
   const out: string[] = []
-  const merge = new LogMerger(({ event }) => out.push(event.msg))
+  const merger = new LogMerger(({ event }) => out.push(event.msg))
   for (const [source, fields] of lines) {
-    merge.add(source, Buffer.from(JSON.stringify({ test: 'a', ...fields })), 0)
+    merger.add(source, Buffer.from(JSON.stringify({ test: 'a', ...fields })), 0)
   }
-  merge.flush(FLUSH_AT_MS)
+  merger.flush(FLUSH_AT_MS)
   return out
 }
 
@@ -21,7 +21,7 @@ function message(event: string, msg: string, time: number, kind = 'request') {
 }
 
 test('orders lines from several processes by timestamp', () => {
-  const out = merged(
+  const out = mergeLines(
     ['0', { time: 1, msg: 'a' }],
     ['0', { time: 4, msg: 'd' }],
     ['1', { time: 2, msg: 'b' }],
@@ -31,7 +31,7 @@ test('orders lines from several processes by timestamp', () => {
 })
 
 test('puts a send before its receive even if the clocks disagree', () => {
-  const out = merged(
+  const out = mergeLines(
     ['1', message('receive', 'arrives', 5)],
     ['1', { time: 6, msg: 'then' }],
     ['0', { time: 7, msg: 'before' }],
@@ -41,7 +41,7 @@ test('puts a send before its receive even if the clocks disagree', () => {
 })
 
 test('orders a request and its reply independently', () => {
-  const out = merged(
+  const out = mergeLines(
     ['0', message('send', 'asks', 1)],
     ['0', message('receive', 'hears', 2, 'reply')],
     ['1', message('receive', 'is asked', 3)],
@@ -51,20 +51,20 @@ test('orders a request and its reply independently', () => {
 })
 
 test('emits a receive that has no matching send', () => {
-  expect(merged(['1', message('receive', 'arrives', 1)])).toEqual(['arrives'])
+  expect(mergeLines(['1', message('receive', 'arrives', 1)])).toEqual(['arrives'])
 })
 
 test('buffers a line in case an earlier one arrives late', () => {
   const out: string[] = []
-  const merge = new LogMerger(({ event }) => out.push(event.msg))
+  const merger = new LogMerger(({ event }) => out.push(event.msg))
   const add = (source: string, time: number, now: number) => {
     const line = JSON.stringify({ test: 'a', time, msg: String(time) })
-    merge.add(source, Buffer.from(line), now)
+    merger.add(source, Buffer.from(line), now)
   }
   add('0', 2, 100)
-  merge.flush(150)
+  merger.flush(150)
   expect(out).toEqual([])
   add('1', 1, 160)
-  merge.flush(300)
+  merger.flush(300)
   expect(out).toEqual(['1', '2'])
 })

@@ -7,16 +7,17 @@ const withIds = (...ids: readonly number[]) => ids.map((id) => ({ id }))
 
 function status(fields: Partial<ServerStatus>): ServerStatus {
   return {
-    ...{
-      id: 0,
-      term: 1,
-      role: 'Follower',
-      leader: null,
-      commitIndex: 0,
-      lastApplied: 0,
-    },
-    ...{ log: { first: 1, last: 0 }, blocked: false },
-    ...{ members: withIds(0, 1, 2), learner: null, removed: [] },
+    id: 0,
+    term: 1,
+    role: 'Follower',
+    leader: null,
+    commitIndex: 0,
+    lastApplied: 0,
+    log: { first: 1, last: 0 },
+    blocked: false,
+    members: withIds(0, 1, 2),
+    learner: null,
+    removed: [],
     ...fields,
   }
 }
@@ -43,6 +44,6 @@ test('returns null for a part with fixed membership', () => {
 
 test('distinguishes members, learners, removed and joining servers', () => {
   const view = { members: [1, 2], learner: 3, removed: [0] }
-  const all = [0, 1, 3, 4].map((id) => membershipState(view, id))
-  expect(all).toEqual(['removed', 'member', 'learns', 'no member yet'])
+  const states = [0, 1, 3, 4].map((id) => membershipState(view, id))
+  expect(states).toEqual(['removed', 'member', 'learns', 'no member yet'])
 })

@@ -17,7 +17,7 @@ function metrics(done: number, fast: number): string {
 function lastSampleAfter(...texts: readonly string[]) {
   const meter = new Meter()
   for (const text of texts) meter.add(new Map([[0, text]]))
-  return meter.seconds.at(-1)
+  return meter.samples.at(-1)
 }
 
 test('the first scrape is only a baseline', () => {

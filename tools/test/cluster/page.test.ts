@@ -9,7 +9,7 @@ import { browser, usePageFixture } from '../viz/browser/page-fixture.ts'
 import { isProcessRunning, startClusterCommand } from './command.ts'
 
 /** Long enough for elections on a busy machine. */
-const LONG = { timeout: 60_000 }
+const LONG_WAIT = { timeout: 60_000 }
 vi.setConfig({ testTimeout: 240_000 })
 usePageFixture()
 
@@ -22,7 +22,7 @@ async function openCluster(...args: readonly string[]) {
     if (line.type() === 'error') errors.push(line.text())
   })
   await page.goto(started.ready.page)
-  await page.waitForSelector('.row', LONG)
+  await page.waitForSelector('.row', LONG_WAIT)
   return { ...started, page, errors }
 }
 
@@ -46,30 +46,33 @@ async function clickUntil(page: Page, { id, name, until }: RetryOptions): Promis
   const serverCard = card(page, id)
   const isDone = async () => {
     if (until.test((await serverCard.textContent()) ?? '')) return true
-    const pressed = serverCard.getByRole('button', { name, exact: true })
-    await pressed.click({ timeout: 1_000 }).catch(() => {})
+    const button = serverCard.getByRole('button', { name, exact: true })
+    await button.click({ timeout: 1_000 }).catch(() => {})
     return false
   }
-  await expect.poll(isDone, { ...LONG, interval: 1_000 }).toBe(true)
+  await expect.poll(isDone, { ...LONG_WAIT, interval: 1_000 }).toBe(true)
 }
 
 const membershipLabel = (page: Page, id: number) =>
   card(page, id).locator('.standing').textContent()
 
 /** The leader according to the page, ignoring server `other`. */
-async function leader(page: Page, other: number | null = null): Promise<number> {
-  const found = () =>
+async function leader(page: Page, excluded: number | null = null): Promise<number> {
+  const leaderIds = () =>
     page
       .locator('.card.role-leader')
       .evaluateAll((cards) =>
-        cards.map((one) =>
-          Number((one as unknown as { dataset: { server: string } }).dataset.server),
+        cards.map((element) =>
+          Number((element as unknown as { dataset: { server: string } }).dataset.server),
         ),
       )
   await expect
-    .poll(async () => (await found()).filter((id) => id !== other).length, LONG)
+    .poll(
+      async () => (await leaderIds()).filter((id) => id !== excluded).length,
+      LONG_WAIT,
+    )
     .toBe(1)
-  return (await found()).find((id) => id !== other) as number
+  return (await leaderIds()).find((id) => id !== excluded) as number
 }
 
 interface ConsoleRequest {
@@ -77,7 +80,7 @@ interface ConsoleRequest {
   readonly key: string
   readonly value?: string
   /** The server to try first. */
-  readonly of: number
+  readonly serverId: number
 }
 
 /**
@@ -92,22 +95,22 @@ async function sendUntilDone(page: Page, request: ConsoleRequest): Promise<strin
     response = await sendOnce(page, request)
     return response
   }
-  await expect.poll(attempt, LONG).toMatch(/^done/)
+  await expect.poll(attempt, LONG_WAIT).toMatch(/^done/)
   return response
 }
 
 async function sendOnce(
   page: Page,
-  { op, key, value, of }: ConsoleRequest,
+  { op, key, value, serverId }: ConsoleRequest,
 ): Promise<string> {
   const form = page.locator('.console')
   await form.getByLabel('Operation').selectOption(op)
   await form.getByLabel('Key').fill(key)
   if (value) await form.getByLabel('Value').fill(value)
-  await form.getByLabel('Server to try first').selectOption(String(of))
+  await form.getByLabel('Server to try first').selectOption(String(serverId))
   await form.getByRole('button', { name: 'Send' }).click()
   const first = page.locator('.answers li').first()
-  await expect.poll(() => first.textContent(), LONG).not.toContain('pending')
+  await expect.poll(() => first.textContent(), LONG_WAIT).not.toContain('pending')
   return (await first.textContent()) ?? ''
 }
 
@@ -117,37 +120,47 @@ pageTest(
     const { page, errors, ready, command } = await openCluster()
     const first = await leader(page)
     expect(
-      await sendUntilDone(page, { op: 'put', key: 'color', value: 'blue', of: first }),
+      await sendUntilDone(page, {
+        op: 'put',
+        key: 'color',
+        value: 'blue',
+        serverId: first,
+      }),
     ).toMatch(/^doneput color blueversion \d+/)
 
     await press(page, first, 'Isolate')
     const second = await leader(page, first)
-    await expect.poll(() => card(page, first).textContent(), LONG).toContain('isolated')
-    expect(await sendUntilDone(page, { op: 'get', key: 'color', of: second })).toMatch(
-      /^doneget color"blue"/,
-    )
+    await expect
+      .poll(() => card(page, first).textContent(), LONG_WAIT)
+      .toContain('isolated')
+    expect(
+      await sendUntilDone(page, { op: 'get', key: 'color', serverId: second }),
+    ).toMatch(/^doneget color"blue"/)
 
     await press(page, first, 'Reconnect')
     await press(page, second, 'Kill −9')
-    await expect.poll(() => card(page, second).textContent(), LONG).toContain('is down')
+    await expect
+      .poll(() => card(page, second).textContent(), LONG_WAIT)
+      .toContain('is down')
     const third = await leader(page, second)
-    expect(await sendUntilDone(page, { op: 'get', key: 'color', of: third })).toContain(
-      '"blue"',
-    )
-    await sendUntilDone(page, { op: 'put', key: 'color', value: 'red', of: third })
+    expect(
+      await sendUntilDone(page, { op: 'get', key: 'color', serverId: third }),
+    ).toContain('"blue"')
+    await sendUntilDone(page, { op: 'put', key: 'color', value: 'red', serverId: third })
 
     await press(page, second, 'Restart')
     // The restarted server catches up.
     const distinctLastIndexes = async () => {
       const cards = [0, 1, 2].map((id) => card(page, id).locator('dd').first())
-      return new Set(await Promise.all(cards.map((one) => one.textContent()))).size
+      return new Set(await Promise.all(cards.map((element) => element.textContent())))
+        .size
     }
-    await expect.poll(distinctLastIndexes, LONG).toBe(1)
+    await expect.poll(distinctLastIndexes, LONG_WAIT).toBe(1)
 
     // The faults appear in the timeline, which stays live until one is selected.
     const faults = page.locator('.jump', { hasText: 'fault' })
     const count = async () => Number(await faults.locator('small').textContent())
-    await expect.poll(count, LONG).toBeGreaterThanOrEqual(4)
+    await expect.poll(count, LONG_WAIT).toBeGreaterThanOrEqual(4)
     await faults.getByRole('button', { name: 'Previous fault' }).click()
     await expect.poll(() => page.locator('.livebar').textContent()).toContain('Paused')
     expect(await page.locator('.telling h2').textContent()).toContain(
@@ -155,8 +168,10 @@ pageTest(
     )
     // The button keeps the focus while more events arrive.
     await page.getByRole('button', { name: 'Resume live view' }).focus()
-    const held = await page.locator('.livebar').textContent()
-    await expect.poll(() => page.locator('.livebar').textContent(), LONG).not.toBe(held)
+    const pausedText = await page.locator('.livebar').textContent()
+    await expect
+      .poll(() => page.locator('.livebar').textContent(), LONG_WAIT)
+      .not.toBe(pausedText)
     await page.keyboard.press('Enter')
     await expect.poll(() => page.locator('.livebar').textContent()).toContain('Live')
 
@@ -174,16 +189,17 @@ pageTest(
   async () => {
     const { page, errors, events, ready } = await openCluster()
     const first = await leader(page)
-    const put = (value: string, of: number) =>
-      sendUntilDone(page, { op: 'put', key: 'color', value, of })
-    const get = (of: number) => sendUntilDone(page, { op: 'get', key: 'color', of })
+    const put = (value: string, serverId: number) =>
+      sendUntilDone(page, { op: 'put', key: 'color', value, serverId })
+    const get = (serverId: number) =>
+      sendUntilDone(page, { op: 'get', key: 'color', serverId })
     await put('blue', first)
 
     await page.getByRole('button', { name: 'Add a server' }).click()
-    await expect.poll(() => membershipLabel(page, 3), LONG).toBe('member')
+    await expect.poll(() => membershipLabel(page, 3), LONG_WAIT).toBe('member')
     // The new server gets a column partway through the timeline.
     const column = page.getByRole('columnheader', { name: 'Server 3' })
-    await expect.poll(() => column.count(), LONG).toBeGreaterThan(0)
+    await expect.poll(() => column.count(), LONG_WAIT).toBeGreaterThan(0)
     expect(events).toContainEqual(
       expect.objectContaining({ event: 'members', members: [0, 1, 2, 3] }),
     )
@@ -202,14 +218,14 @@ pageTest(
       })
       return Math.min(...(await Promise.all(silences)))
     }
-    await expect.poll(minSilenceMs, LONG).toBeGreaterThan(1_000)
+    await expect.poll(minSilenceMs, LONG_WAIT).toBeGreaterThan(1_000)
     await page.getByRole('button', { name: 'Heal all' }).click()
 
-    const gone = /exited \(exit code 0\)/
-    await clickUntil(page, { id: first, name: 'Remove', until: gone })
+    const exitPattern = /exited \(exit code 0\)/
+    await clickUntil(page, { id: first, name: 'Remove', until: exitPattern })
     expect(await membershipLabel(page, first)).toBe('removed')
-    const end = `server ${first} was removed and has exited (exit code 0)`
-    expect(events).toContainEqual(expect.objectContaining({ text: end }))
+    const exitMessage = `server ${first} was removed and has exited (exit code 0)`
+    expect(events).toContainEqual(expect.objectContaining({ text: exitMessage }))
     expect(events.filter(({ event }) => event === 'death')).toEqual([])
     expect(isProcessRunning(ready.servers[first]?.pid as number)).toBe(false)
     expect(await page.locator('.desk .state').textContent()).toContain(
@@ -247,30 +263,30 @@ pageTest('cuts a link one way, then saves the run and opens it', async () => {
   await expect
     .poll(
       () => events.some(({ text }) => text === `cut the link ${id} → ${other}`),
-      LONG,
+      LONG_WAIT,
     )
     .toBe(true)
   await page.getByRole('button', { name: 'Heal all' }).click()
   await expect
     .poll(
       () => events.some(({ text }) => text === `restore the link ${id} → ${other}`),
-      LONG,
+      LONG_WAIT,
     )
     .toBe(true)
-  await sendUntilDone(page, { op: 'put', key: 'a', value: '1', of: id })
+  await sendUntilDone(page, { op: 'put', key: 'a', value: '1', serverId: id })
   await page.getByRole('button', { name: 'Save' }).click()
   const [timeline, history] = await Promise.all(
     ['timeline', 'history'].map((name) =>
-      page.locator('.said').getByRole('link', { name }).getAttribute('href', LONG),
+      page.locator('.said').getByRole('link', { name }).getAttribute('href', LONG_WAIT),
     ),
   )
-  for (const [href, ready] of [
+  for (const [href, selector] of [
     [timeline, 'body[data-ready]'],
     [history, '#history svg, #history table, #history > *'],
   ]) {
     const saved = await browser.newPage()
     await saved.goto(new URL(href ?? '', page.url()).href)
-    await saved.waitForSelector(ready ?? '', LONG)
+    await saved.waitForSelector(selector ?? '', LONG_WAIT)
     await saved.close()
   }
   expect(errors).toEqual([])

@@ -61,8 +61,8 @@ test("remembers a server's state after its events are evicted", async () => {
     timeline.rows - 1,
   )
   expect([term, role, state.commitIndex]).toEqual([4, 3, 2])
-  const kept = timeline.entries(log, 1, 9).map(({ command }) => command)
-  expect(kept).toEqual(['c1', 'c2'])
+  const commands = timeline.entries(log, 1, 9).map(({ command }) => command)
+  expect(commands).toEqual(['c1', 'c2'])
 })
 
 test('an unhealed fault stays active after its event is evicted', async () => {

@@ -30,8 +30,8 @@ export async function commandSurface(root: string): Promise<Surface> {
     // A script without a command line would ignore --help and do its work.
     if (!file || !/\/(command|options)\.ts'/.test(read(file))) continue
     // Without a first argument, bench lists the benchmarks instead of its flags.
-    const first = name === 'bench' ? '--json' : verb
-    items.push(...(await inspect(name, join(root, file), first ? [first] : [])))
+    const firstArg = name === 'bench' ? '--json' : verb
+    items.push(...(await inspect(name, join(root, file), firstArg ? [firstArg] : [])))
   }
   return items
 }

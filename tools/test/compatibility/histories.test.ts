@@ -45,24 +45,26 @@ test('historyFrom reads from a source that has only raw events', () => {
 })
 
 test('historyFrom uses the events and the initial value of a caller’s source', () => {
-  const ours = new NdjsonSource()
-  ours.take(WRITE, 1)
-  const edited = (change: object): HistorySource => ({
+  const source = new NdjsonSource()
+  source.take(WRITE, 1)
+  const editedSource = (change: object): HistorySource => ({
     take() {},
     finish: () =>
-      ours.finish().map((found) => ({ ...found, event: { ...found.event, ...change } })),
+      source
+        .finish()
+        .map((record) => ({ ...record, event: { ...record.event, ...change } })),
     initial: (model) => model,
     left: nothingLeftOut(),
   })
-  expect(historyFrom('file', edited({ f: 'put' }), null)).toMatchObject({
+  expect(historyFrom('file', editedSource({ f: 'put' }), null)).toMatchObject({
     history: { operations: [{ f: 'put', value: 1 }], initial: 'kv' },
     model: 'kv',
   })
-  expect(() => historyFrom('file', edited({ f: 'frob' }), null)).toThrow(
+  expect(() => historyFrom('file', editedSource({ f: 'frob' }), null)).toThrow(
     'file:1: f is frob',
   )
-  ours.initial = () => 7
-  expect(historyFrom('file', ours, null).history.initial).toBe(7)
+  source.initial = () => 7
+  expect(historyFrom('file', source, null).history.initial).toBe(7)
 })
 
 test('a log’s events omit the nemesis, split tuples and mark a mismatch', () => {

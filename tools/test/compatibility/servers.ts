@@ -8,28 +8,50 @@ import { entryPoint, SERVER_PARTS } from './commands.ts'
 import { fieldsOf, itemsOf, type Surface } from './surface.ts'
 
 const PATHS = [
-  ...['/kv', '/kv/a', '/sessions', '/sessions/1', '/snapshot', '/members', '/members/1'],
-  ...[
-    '/transfer',
-    '/status',
-    '/ready',
-    '/applied',
-    '/log',
-    '/metrics',
-    '/block',
-    '/unblock',
-  ],
+  '/kv',
+  '/kv/a',
+  '/sessions',
+  '/sessions/1',
+  '/snapshot',
+  '/members',
+  '/members/1',
+
+  '/transfer',
+  '/status',
+  '/ready',
+  '/applied',
+  '/log',
+  '/metrics',
+  '/block',
+  '/unblock',
 ]
 
 const REQUESTS = [
-  ...['PUT /kv/a', 'POST /kv/a', 'GET /kv', 'GET /applied', 'DELETE /kv/a'],
-  ...['POST /sessions', 'POST /snapshot', 'GET /members', 'GET /status', 'GET /ready'],
-  ...['POST /block', 'POST /unblock'],
+  'PUT /kv/a',
+  'POST /kv/a',
+  'GET /kv',
+  'GET /applied',
+  'DELETE /kv/a',
+  'POST /sessions',
+  'POST /snapshot',
+  'GET /members',
+  'GET /status',
+  'GET /ready',
+  'POST /block',
+  'POST /unblock',
 ]
 
 const VERBS = [
-  ...['put a 1', 'append a 2', 'get a', 'list', 'count', 'print', 'delete a'],
-  ...['members', 'snapshot', 'backup FILE'],
+  'put a 1',
+  'append a 2',
+  'get a',
+  'list',
+  'count',
+  'print',
+  'delete a',
+  'members',
+  'snapshot',
+  'backup FILE',
 ]
 
 /** Only some log entries carry the leader's clock. */

@@ -21,7 +21,7 @@ export function readReleased(kind: string): Surface {
     const [owner = '', names = ''] = line.split(': ')
     const [, digits, rest] = /^part\[(\d+)\](.*)/.exec(owner) ?? []
     const owners = digits ? [...digits].map((digit) => `part${digit}${rest}`) : [owner]
-    return owners.flatMap((each) => itemsOf(each, names.split(' ')))
+    return owners.flatMap((expandedOwner) => itemsOf(expandedOwner, names.split(' ')))
   })
 }
 

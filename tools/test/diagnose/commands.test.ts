@@ -10,7 +10,7 @@ import { ScratchRepo } from '../docs/scratch.ts'
 const RAFT = 'part1/src/raft.ts'
 const METHOD = '  private becomeLeader(): void {'
 const LINE = readFileSync(join(ROOT, RAFT), 'utf8').split('\n').indexOf(METHOD) + 2
-const PLACE = `${RAFT}:${LINE}`
+const LOCATION = `${RAFT}:${LINE}`
 const DOTEST = "./dotest.sh part1 'elects one leader' --no-open"
 const EXPLORE = 'npm run -s explore -- part1 --seeds 1 --no-open'
 
@@ -35,7 +35,7 @@ function readPage(output: string) {
 test.each([DOTEST, EXPLORE])('%s names a loop, and shows the run', async (command) => {
   insert('for (;;) for (const p of this.peers) console.log(this.sendAppendEntries(p))')
   const { output, exitCode } = await run(command)
-  expect(output).toContain(`becomeLeader is stuck in an infinite loop, at ${PLACE}`)
+  expect(output).toContain(`becomeLeader is stuck in an infinite loop, at ${LOCATION}`)
   expect(output.split('\n').length).toBeLessThan(2_000)
   expect(readPage(output)).toContain('data-status="fail"')
   expect(exitCode).toBe(1)
@@ -44,7 +44,7 @@ test.each([DOTEST, EXPLORE])('%s names a loop, and shows the run', async (comman
 test('a whole part stops at the first loop, even if the code catches it', async () => {
   insert('try { while (this.role); } catch {}')
   const { output, exitCode } = await run('./dotest.sh part1 --no-open')
-  expect(output).toContain(`becomeLeader is stuck in an infinite loop, at ${PLACE}`)
+  expect(output).toContain(`becomeLeader is stuck in an infinite loop, at ${LOCATION}`)
   expect(output).toContain('Any remaining tests were skipped')
   expect(output.match(/^FAIL/gm)?.length).toBeLessThanOrEqual(2)
   expect(exitCode).toBe(1)
@@ -53,7 +53,7 @@ test('a whole part stops at the first loop, even if the code catches it', async 
 test('the explorer ends, although a real timer would keep it alive', async () => {
   insert("if (this.id >= 0) return void setInterval(() => this.trace('a', 'b'), 1)")
   const { output, exitCode } = await run(EXPLORE)
-  expect(output).toContain(`error: ${PLACE}: becomeLeader uses setInterval,`)
+  expect(output).toContain(`error: ${LOCATION}: becomeLeader uses setInterval,`)
   expect(output).not.toContain('node_modules')
   expect(exitCode).toBe(1)
 })
@@ -61,14 +61,16 @@ test('the explorer ends, although a real timer would keep it alive', async () =>
 test.each([DOTEST, EXPLORE])('%s only warns if it passes anyway', async (command) => {
   insert('Math.random()')
   const { output, exitCode } = await run(command)
-  expect(output).toContain(`warning: ${PLACE}: becomeLeader uses Math.random,`)
+  expect(output).toContain(`warning: ${LOCATION}: becomeLeader uses Math.random,`)
   expect(exitCode).toBe(0)
 })
 
 test.each([DOTEST, EXPLORE])('%s shows a type error first', async (command) => {
   insert('this.votesRecieved.clear()')
   const { output } = await run(command)
-  const [, after = ''] = output.split(`type error: ${PLACE}: Property 'votesRecieved'`)
+  const [, after = ''] = output.split(
+    `type error: ${LOCATION}: Property 'votesRecieved'`,
+  )
   expect(after).toContain("Cannot read properties of undefined (reading 'clear')")
   expect(after).not.toContain('tools/')
 })
@@ -76,7 +78,7 @@ test.each([DOTEST, EXPLORE])('%s shows a type error first', async (command) => {
 test('a syntax error is printed once, with its line', async () => {
   insert('this.stop(;')
   const { output, exitCode } = await run('./dotest.sh part1')
-  expect(output.split(PLACE)).toHaveLength(2)
+  expect(output.split(LOCATION)).toHaveLength(2)
   expect(output).toContain(`${LINE} | this.stop(;`)
   expect(exitCode).toBe(1)
 })

@@ -17,7 +17,7 @@ function folderWith(files: Record<string, string>) {
   return folder
 }
 
-const inMethod = (code: string, head = '') =>
+const escapesInMethod = (code: string, head = '') =>
   findEscapes(
     folderWith({ 'raft.ts': `${head}\nclass A {\n  tick() {\n    ${code}\n  }\n}` }),
   )
@@ -36,7 +36,7 @@ test.each([
   ['peers.map(async (peer) => peer.id)', 'async', '(reply) => { … }'],
   ['call(peer).then(f)', 'then', '(reply) => { … }'],
 ])('%s is reported, with its replacement', async (code, name, replacement) => {
-  expect(await inMethod(code)).toMatchObject([
+  expect(await escapesInMethod(code)).toMatchObject([
     {
       file: 'src/raft.ts',
       line: 4,
@@ -48,7 +48,7 @@ test.each([
 
 test('a timer imported from Node is a real one', async () => {
   const head = "import { setTimeout } from 'node:timers'"
-  expect(await inMethod('setTimeout(f, 5)', head)).toMatchObject([{ line: 4 }])
+  expect(await escapesInMethod('setTimeout(f, 5)', head)).toMatchObject([{ line: 4 }])
 })
 
 test.each([
@@ -61,17 +61,20 @@ test.each([
   ['let timer: ReturnType<typeof setTimeout>; f({ setTimeout: 1, await: 2 })'],
   ['new Date(this.clock.now())'],
 ])('%s is accepted', async (code, head = '') => {
-  expect(await inMethod(code, head)).toEqual([])
+  expect(await escapesInMethod(code, head)).toEqual([])
 })
 
 test('only the code that the simulator runs is checked', async () => {
-  const everything = 'export async function f() { await setTimeout(g) }'
+  const escapingCode = 'export async function f() { await setTimeout(g) }'
   const folder = folderWith({
     'raft.ts':
       "import {\n  f,\n} from './lib/util.ts'\nimport { g } from './storage.ts'",
-    'lib/util.ts': everything,
-    'service.ts': everything,
-    ...{ 'storage.ts': everything, 'client.ts': everything, 'unused.ts': everything },
+    'lib/util.ts': escapingCode,
+    'service.ts': escapingCode,
+
+    'storage.ts': escapingCode,
+    'client.ts': escapingCode,
+    'unused.ts': escapingCode,
   })
   const found = await findEscapes(folder)
   expect(found.map(({ file, problem }) => `${file}: ${problem.split(',')[0]}`)).toEqual([

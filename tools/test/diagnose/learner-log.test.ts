@@ -19,7 +19,9 @@ function setUp() {
     lines.push(prettyLine(JSON.parse(text)).trim().replace(/ +/g, ' '))
   const root = learnerLogger({ write }, 'a test', clock)
   const machine = new Machine({
-    ...{ clock, afterEvent() {}, onPowerFailure() {} },
+    clock,
+    afterEvent() {},
+    onPowerFailure() {},
     describe: () => ({ server: 2, term: 7, role: 'Leader' }),
   })
   captureConsole(root)

@@ -9,7 +9,7 @@ import { listParts } from '../../src/parts/find.ts'
 const MEMBERS = `beat() { this.n++ } pure() {} arrow = () => this.n
   get size() { return this.n } other() { const far = a.indexOf(1) }`
 
-const inMethod = (code: string) =>
+const pitfallsInMethod = (code: string) =>
   pitfallsIn(`class A {\n${MEMBERS}\ntick(far) {\n${code}\n}\n}`, 'src/raft.ts')
 
 test.each([
@@ -21,7 +21,7 @@ test.each([
   ['const at = log.findIndex(f); if (!at) return', 'tests the result of findIndex'],
   ['if (ok && votes.indexOf(id)) return', 'tests the result of indexOf'],
 ])('%s is reported', (code, problem) => {
-  expect(inMethod(code)).toMatchObject([
+  expect(pitfallsInMethod(code)).toMatchObject([
     { line: 5, problem: expect.stringContaining(`tick ${problem}`) },
   ])
 })
@@ -33,7 +33,7 @@ test.each([
   'while ((next = queue.pop())) f(next)',
   'const at = log.findIndex(f); if (at === -1 || far) return',
 ])('%s is accepted', (code) => {
-  expect(inMethod(code)).toEqual([])
+  expect(pitfallsInMethod(code)).toEqual([])
 })
 
 test.each(listParts(ROOT))('%s has none', { tags: 'slow' }, (part) => {

@@ -40,19 +40,19 @@ test('it explains the failure that it causes', async () => {
 
 test('it is not blamed for a failure on the way to its await', async () => {
   const body = async (h: Harness) => {
-    const later = h.leader()
+    const pending = h.leader()
     expect(1).toBe(2)
-    await later
+    await pending
   }
   expect(await check(body)).toBeNull()
 })
 
 test('awaiting later, indirectly or never on purpose is accepted', async () => {
   const body = async (h: Harness) => {
-    const later = h.leader()
+    const pending = h.leader()
     void h.leader()
     h.leader().catch(() => {})
-    await Promise.all([h.leader(), later])
+    await Promise.all([h.leader(), pending])
     await expect(h.leader()).resolves.toEqual({ id: 1 })
     return h.leader()
   }

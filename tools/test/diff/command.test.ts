@@ -37,8 +37,8 @@ afterAll(async () => {
 
 /** Runs the command in this process. @param out the page's file name. */
 async function partsDiff(out: string, ...args: string[]) {
-  const to = ['--out', join(folder, out)]
-  const run = await runHere('tools/src/diff/cli.ts', ...to, ...args)
+  const outArgs = ['--out', join(folder, out)]
+  const run = await runHere('tools/src/diff/cli.ts', ...outArgs, ...args)
   return { exitCode: run.exitCode, output: run.stdout + run.stderr }
 }
 
@@ -61,8 +61,8 @@ pageTest('a page shows what part 2 changes', { timeout: TIMEOUT_MS }, async () =
       all.map((side) => side.scrollHeight),
     )
     expect(heights[0]).toBe(heights[1])
-    const width = 'document.documentElement.scrollWidth - window.innerWidth'
-    expect(await page.evaluate<number>(width)).toBeLessThanOrEqual(0)
+    const overflowScript = 'document.documentElement.scrollWidth - window.innerWidth'
+    expect(await page.evaluate<number>(overflowScript)).toBeLessThanOrEqual(0)
   }
   await page.close()
 })
@@ -78,14 +78,14 @@ pageTest(
     const page = await browser.newPage()
     await page.goto(pathToFileURL(join(folder, 'raft.html')).href)
     const count = page.locator('output')
-    const inFocus = () => page.evaluate<string>('document.activeElement.id')
+    const focusedId = () => page.evaluate<string>('document.activeElement.id')
     await page.keyboard.press('n')
-    const first = await inFocus()
+    const first = await focusedId()
     expect(await count.textContent()).toMatch(/^1 of \d+ changes$/)
     await page.keyboard.press('n')
-    expect(await inFocus()).not.toBe(first)
+    expect(await focusedId()).not.toBe(first)
     await page.keyboard.press('p')
-    expect(await inFocus()).toBe(first)
+    expect(await focusedId()).toBe(first)
 
     const lines = page.locator('[data-folded]:visible')
     expect(await lines.count()).toBe(0)

@@ -77,7 +77,7 @@ export function firstMismatch(
   output: string,
 ): string | null {
   const lines = output.trimEnd().split('\n')
-  let at = 0
+  let position = 0
   let canSkip = false
   for (const line of expected) {
     if (line === '…') {
@@ -85,21 +85,25 @@ export function firstMismatch(
       continue
     }
     const pattern = lineToRegExp(line)
-    let found = at
-    while (canSkip && found < lines.length && !pattern.test(lines[found] as string)) {
-      found += 1
+    let matchAt = position
+    while (
+      canSkip &&
+      matchAt < lines.length &&
+      !pattern.test(lines[matchAt] as string)
+    ) {
+      matchAt += 1
     }
-    if (!pattern.test(lines[found] ?? '\0')) return line
-    at = found + 1
+    if (!pattern.test(lines[matchAt] ?? '\0')) return line
+    position = matchAt + 1
     canSkip = false
   }
-  if (canSkip || at >= lines.length || expected.length === 0) return null
-  return `unexpected extra output: ${lines[at]}`
+  if (canSkip || position >= lines.length || expected.length === 0) return null
+  return `unexpected extra output: ${lines[position]}`
 }
 
 function lineToRegExp(line: string): RegExp {
-  const pieces = line.trimEnd().split('…').map(escapeRegExp)
-  return new RegExp(`^${pieces.join('.*')}\\s*$`)
+  const literals = line.trimEnd().split('…').map(escapeRegExp)
+  return new RegExp(`^${literals.join('.*')}\\s*$`)
 }
 
 function escapeRegExp(text: string): string {

@@ -33,10 +33,13 @@ for (const file of markdownFiles(ROOT)) {
         }
         const { output, exitCode } = await scratch.run(step.command)
         scratch.undo()
-        const where = `${file}:${step.line}: ${step.command}`
-        const end = output.slice(-MAX_SHOWN_LENGTH)
-        expect(firstMismatch(step.output, output), `${where}\n${end}`).toBeNull()
-        expect(exitCode, `exit code of ${where}\n${end}`).toBe(step.exitCode)
+        const location = `${file}:${step.line}: ${step.command}`
+        const outputTail = output.slice(-MAX_SHOWN_LENGTH)
+        expect(
+          firstMismatch(step.output, output),
+          `${location}\n${outputTail}`,
+        ).toBeNull()
+        expect(exitCode, `exit code of ${location}\n${outputTail}`).toBe(step.exitCode)
       }
     } finally {
       scratch.undo()
@@ -93,6 +96,6 @@ test.each([
   [['a (… ms)'], 'a (12 ms)\n', null],
   [['a+ … b'], 'aa x b\n', 'a+ … b'],
   [[], 'whatever\n', null],
-])('matching %j against %j gives %j', (expected, output, missing) => {
-  expect(firstMismatch(expected, output)).toBe(missing)
+])('matching %j against %j gives %j', (expected, output, mismatch) => {
+  expect(firstMismatch(expected, output)).toBe(mismatch)
 })

@@ -106,18 +106,18 @@ test('an address without a block below it is an error', () => {
   expect(fill(text).problems).toEqual(['3: no block of code follows this'])
 })
 
-const MARKS_NOTHING = 'this comment marks nothing; '
+const INVALID_MARKER = 'this comment marks nothing; '
 
 test.each([
-  ['a misspelled word', '<!-- excerp: a.ts#LIMIT -->', MARKS_NOTHING],
-  ['no colon', '<!-- excerpt a.ts#LIMIT -->', MARKS_NOTHING],
-  ['no address', '<!-- excerpt: -->', MARKS_NOTHING],
-  ['no spaces', '<!--excerpt: a.ts#LIMIT-->', MARKS_NOTHING],
-  ['words before it', 'See <!-- excerpt: a.ts#LIMIT -->', MARKS_NOTHING],
-  ['words after it', '<!-- excerpt: a.ts#LIMIT --> see', MARKS_NOTHING],
-  ['enough indentation to be code', '    <!-- excerpt: a.ts -->', MARKS_NOTHING],
-  ['two lines', '<!-- excerpt:\na.ts#LIMIT -->', MARKS_NOTHING],
-  ['a misspelled run', '<!-- run exit -->', MARKS_NOTHING],
+  ['a misspelled word', '<!-- excerp: a.ts#LIMIT -->', INVALID_MARKER],
+  ['no colon', '<!-- excerpt a.ts#LIMIT -->', INVALID_MARKER],
+  ['no address', '<!-- excerpt: -->', INVALID_MARKER],
+  ['no spaces', '<!--excerpt: a.ts#LIMIT-->', INVALID_MARKER],
+  ['words before it', 'See <!-- excerpt: a.ts#LIMIT -->', INVALID_MARKER],
+  ['words after it', '<!-- excerpt: a.ts#LIMIT --> see', INVALID_MARKER],
+  ['enough indentation to be code', '    <!-- excerpt: a.ts -->', INVALID_MARKER],
+  ['two lines', '<!-- excerpt:\na.ts#LIMIT -->', INVALID_MARKER],
+  ['a misspelled run', '<!-- run exit -->', INVALID_MARKER],
   ['a Windows line ending', '<!-- excerpt: a.ts#LIMIT -->\r', 'has a Windows line end'],
 ])('a marker with %s is an error, and changes nothing', (_what, marker, problem) => {
   const text = `Text.\n\n${marker}\n${fence}ts\nas it was\n${fence}\n`
@@ -178,11 +178,11 @@ test('every symbol in the parts is found with the right boundaries', {
       const path = `${part}/src/${file}`
       const source = readFileSync(join(ROOT, path), 'utf8')
       const lines = source.split('\n')
-      const found = findDefinitions(source, path)
-      expect(found.map(({ name }) => name)).toEqual(
+      const definitions = findDefinitions(source, path)
+      expect(definitions.map(({ name }) => name)).toEqual(
         expect.arrayContaining(symbolsOf(source)),
       )
-      for (const { name, firstLine, lastLine } of found) {
+      for (const { name, firstLine, lastLine } of definitions) {
         const text = lines.slice(firstLine - 1, lastLine).join('\n')
         // Wrong boundaries would produce a syntax error.
         const code = name.includes('.') ? `class Whole {\n${text}\n}` : text
@@ -192,16 +192,16 @@ test('every symbol in the parts is found with the right boundaries', {
   }
 })
 
-const TOP = /^(?:export )?(?:class|function|interface|type|const) (\w+)/
+const TOP_LEVEL = /^(?:export )?(?:class|function|interface|type|const) (\w+)/
 const MEMBER = /^ {2}(?:private |readonly )*(\w+)(?:[(:]| =)/
 
 function symbolsOf(source: string): string[] {
-  let outer = ''
+  let className = ''
   return source.split('\n').flatMap((line) => {
-    const top = TOP.exec(line)?.[1]
-    if (top) outer = /class/.test(line) ? top : ''
-    const member = outer && MEMBER.exec(line)?.[1]
+    const top = TOP_LEVEL.exec(line)?.[1]
+    if (top) className = /class/.test(line) ? top : ''
+    const member = className && MEMBER.exec(line)?.[1]
     if (top) return [top]
-    return member ? [`${outer}.${member}`] : []
+    return member ? [`${className}.${member}`] : []
   })
 }

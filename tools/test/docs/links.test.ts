@@ -24,16 +24,17 @@ function checkLink(file: string, target: string): string | null {
   const base = path.startsWith('/')
     ? join(ROOT, 'docs', path)
     : join(dirname(file), path)
-  const full = path === '' ? file : base
-  const found = [
-    full,
-    `${full}.md`,
-    join(dirname(full), 'public', relative(dirname(full), full)),
+  const fullPath = path === '' ? file : base
+  const targetFile = [
+    fullPath,
+    `${fullPath}.md`,
+    join(dirname(fullPath), 'public', relative(dirname(fullPath), fullPath)),
   ].find((candidate) => existsSync(candidate))
-  if (found === undefined) return 'points to a missing file'
+  if (targetFile === undefined) return 'points to a missing file'
   // A fragment with "=" holds a page's initial state, not a heading.
-  if (anchor === undefined || anchor.includes('=') || !found.endsWith('.md')) return null
-  const hasAnchor = anchorsIn(readFileSync(found, 'utf8')).includes(anchor)
+  if (anchor === undefined || anchor.includes('=') || !targetFile.endsWith('.md'))
+    return null
+  const hasAnchor = anchorsIn(readFileSync(targetFile, 'utf8')).includes(anchor)
   return hasAnchor ? null : `points to a missing heading "${anchor}"`
 }
 

@@ -28,7 +28,7 @@ function hasTest(part: string, pattern: string): boolean {
 
 /** Returns a message with a line number for each mention that doesn't resolve. */
 function findStaleMentions(text: string): string[] {
-  return text.split('\n').flatMap((line, at) => {
+  return text.split('\n').flatMap((line, index) => {
     const missing: string[] = []
     for (const [, script = ''] of line.matchAll(/npm run ([a-z][a-z:-]*)/g)) {
       if (!(script in scripts)) missing.push(`npm run ${script}`)
@@ -47,7 +47,7 @@ function findStaleMentions(text: string): string[] {
     for (const [, name = ''] of bugs) {
       if (!existsSync(join(ROOT, 'tools/gallery', `${name}.diff`))) missing.push(name)
     }
-    return missing.map((what) => `${at + 1}: there is no ${what}`)
+    return missing.map((mention) => `${index + 1}: there is no ${mention}`)
   })
 }
 

@@ -27,22 +27,22 @@ export interface ProgramInvocation {
   readonly program: string
   readonly args: readonly string[]
   /** The banner that npm prints before the program starts. */
-  readonly heading: string
+  readonly banner: string
 }
 
 export class ScratchRepo {
   readonly folder = mkdtempSync(join(tmpdir(), 'raft docs '))
-  private readonly changed = new Map<string, string>()
+  private readonly originals = new Map<string, string>()
   private readonly topLevelNames: ReadonlySet<string>
   /** The scripts in package.json. */
   private readonly scripts: Scripts
   /** Programs that have already been run once through a real shell. */
-  private readonly started = new Set<string>()
-  private warm: WarmProcess | null = null
+  private readonly startedPrograms = new Set<string>()
+  private warmProcess: WarmProcess | null = null
 
   constructor(root: string) {
-    const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard']
-    const files = execaSync('git', list, { cwd: root }).stdout.split('\0')
+    const gitArgs = ['ls-files', '-z', '--cached', '--others', '--exclude-standard']
+    const files = execaSync('git', gitArgs, { cwd: root }).stdout.split('\0')
     for (const file of files) {
       if (!file || !existsSync(join(root, file))) continue
       mkdirSync(dirname(join(this.folder, file)), { recursive: true })
@@ -71,7 +71,7 @@ export class ScratchRepo {
         `${file} matches the change in ${matchCount} places instead of one:\n${before}`,
       )
     }
-    if (!this.changed.has(file)) this.changed.set(file, source)
+    if (!this.originals.has(file)) this.originals.set(file, source)
     writeFileSync(
       path,
       source.replace(before, () => diffSide(diff, '+')),
@@ -83,10 +83,10 @@ export class ScratchRepo {
   }
 
   undo(): void {
-    for (const [file, source] of this.changed) {
+    for (const [file, source] of this.originals) {
       writeFileSync(join(this.folder, file), source)
     }
-    this.changed.clear()
+    this.originals.clear()
   }
 
   /** Removes the top-level files and folders that commands have created. */
@@ -102,12 +102,12 @@ export class ScratchRepo {
    * would. Later runs use `warm.ts`, which saves a second or two each.
    */
   async run(command: string): Promise<CommandResult> {
-    const line = parseInvocation(command, this.scripts)
-    if (line && this.started.has(line.program)) {
-      this.warm ??= new WarmProcess(this.folder)
-      return this.warm.run(line)
+    const invocation = parseInvocation(command, this.scripts)
+    if (invocation && this.startedPrograms.has(invocation.program)) {
+      this.warmProcess ??= new WarmProcess(this.folder)
+      return this.warmProcess.run(invocation)
     }
-    if (line) this.started.add(line.program)
+    if (invocation) this.startedPrograms.add(invocation.program)
     const result = await execa('bash', ['-c', `exec 2>&1\n${command}`], {
       ...userShellOptions(this.folder),
       timeout: COMMAND_TIMEOUT_MS,
@@ -119,7 +119,7 @@ export class ScratchRepo {
   }
 
   async remove(): Promise<void> {
-    await this.warm?.end()
+    await this.warmProcess?.end()
     rmSync(this.folder, { recursive: true })
   }
 }
@@ -147,11 +147,11 @@ function parseInvocation(command: string, scripts: Scripts): ProgramInvocation |
 function toInvocation(
   program?: string,
   words = '',
-  heading = '',
+  banner = '',
 ): ProgramInvocation | null {
   if (program === undefined) return null
   const args = words.match(/'[^']*'|[^ ]+/g) ?? []
-  return { program, args: args.map((word) => word.replaceAll("'", '')), heading }
+  return { program, args: args.map((word) => word.replaceAll("'", '')), banner }
 }
 
 /** The process of `warm.ts`, in a copy of the repository. */
@@ -163,10 +163,10 @@ export class WarmProcess {
   }
 
   /** Runs one command line at a time. */
-  async run(line: ProgramInvocation): Promise<CommandResult> {
+  async run(invocation: ProgramInvocation): Promise<CommandResult> {
     const [result] = await Promise.all([
       this.child.getOneMessage(),
-      this.child.sendMessage({ ...line }),
+      this.child.sendMessage({ ...invocation }),
     ])
     return result as unknown as CommandResult
   }
@@ -204,6 +204,6 @@ function isUserVariable(name: string): boolean {
 }
 
 function diffSide(diff: readonly string[], sign: '-' | '+'): string {
-  const kept = diff.filter((line) => line.startsWith(sign) || line.startsWith(' '))
-  return kept.map((line) => `${line.slice(1)}\n`).join('')
+  const lines = diff.filter((line) => line.startsWith(sign) || line.startsWith(' '))
+  return lines.map((line) => `${line.slice(1)}\n`).join('')
 }

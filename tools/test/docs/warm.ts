@@ -9,7 +9,7 @@ import { PartTests } from '../../src/dotest/tests.ts'
 import { listFilesRecursively } from '../../src/parts/files.ts'
 import type { CommandResult, ProgramInvocation } from './scratch.ts'
 
-const env = { ...process.env }
+const originalEnv = { ...process.env }
 const openParts = new Map<string, PartTests>()
 let runs = 0
 
@@ -42,11 +42,11 @@ process.exit()
 async function run({
   program,
   args,
-  heading,
+  banner,
 }: ProgramInvocation): Promise<CommandResult> {
   const streams = [process.stdout, process.stderr]
-  const writes = streams.map(({ write }) => write)
-  let output = heading
+  const originalWrites = streams.map(({ write }) => write)
+  let output = banner
   for (const stream of streams) {
     stream.write = (text) => {
       output += text
@@ -65,10 +65,10 @@ async function run({
   }
   const exitCode = Number(process.exitCode)
   for (const [i, stream] of streams.entries()) {
-    stream.write = writes[i] as typeof stream.write
+    stream.write = originalWrites[i] as typeof stream.write
     stream.removeAllListeners('error')
   }
   for (const name of Object.keys(process.env)) delete process.env[name]
-  Object.assign(process.env, env)
+  Object.assign(process.env, originalEnv)
   return { output, exitCode }
 }

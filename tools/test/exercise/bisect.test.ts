@@ -13,7 +13,7 @@ import {
 import { emptyFolder, replaceInFile } from './copy.ts'
 
 describe('bisecting a failure', () => {
-  const all = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
+  const methods = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
   test.each([
     { wrong: [] },
     { wrong: ['a'] },
@@ -21,15 +21,15 @@ describe('bisecting a failure', () => {
     { wrong: ['g'] },
     { wrong: ['b', 'f'] },
   ])('finds the buggy methods: %j', async ({ wrong: buggy }) => {
-    const found = await bisectMethods(all, async (given) =>
-      buggy.every((method) => given.includes(method)),
+    const found = await bisectMethods(methods, async (replaced) =>
+      buggy.every((method) => replaced.includes(method)),
     )
     // If the test always passes, the choice of method is arbitrary.
     expect(found).toEqual(buggy.length === 0 ? ['g'] : buggy)
   })
 
   test('finds nothing if the test fails with every method replaced', async () => {
-    expect(await bisectMethods(all, async () => false)).toEqual([])
+    expect(await bisectMethods(methods, async () => false)).toEqual([])
     expect(await bisectMethods([], async () => true)).toEqual([])
   })
 })
@@ -42,15 +42,15 @@ test('stubs are filled in from the solution without shifting line numbers', () =
   const method = (name: string) => `src/raft.ts#ConsensusModule.${name}`
   expect(patcher?.written).toEqual([method('majority')])
   expect(patcher?.missing).toContain(method('requestVote'))
-  const own = readFileSync(join(folder, 'src/raft.ts'), 'utf8').split('\n')
+  const studentLines = readFileSync(join(folder, 'src/raft.ts'), 'utf8').split('\n')
   const [patched] = patcher?.with([]) ?? []
   const lines = (patched?.text ?? '').split('\n')
   expect(patched?.text).not.toContain("'not yet: ")
-  expect(lines).toHaveLength(own.length)
-  const at = own.findIndex((line) => line.includes('+ 2 - 1'))
-  expect(lines[at]).toBe(own[at])
-  const [given] = patcher?.with([method('majority')]) ?? []
-  expect(given?.text).not.toContain('+ 2 - 1')
+  expect(lines).toHaveLength(studentLines.length)
+  const editedLine = studentLines.findIndex((line) => line.includes('+ 2 - 1'))
+  expect(lines[editedLine]).toBe(studentLines[editedLine])
+  const [replaced] = patcher?.with([method('majority')]) ?? []
+  expect(replaced?.text).not.toContain('+ 2 - 1')
 })
 
 test('the spoiler-free chapter hides the solution’s code', () => {

@@ -19,14 +19,22 @@ function solutionWith(part: string, ...edits: [from: string, to: string][]): str
   return folder
 }
 
-function gradeFolder(folder: string, showSeeds = 0, cpuLimitS?: number) {
-  const place = { root: ROOT, folder, outDir: join(folder, 'out') }
-  const seeds = { seeds: 5, scenarioSeeds: 1, showSeeds }
-  const bench = new SubmissionRunner(cpuLimitS)
-  return grade({ ...place, ...seeds, name: `exercises/${basename(folder)}`, bench })
+function gradeFolder(folder: string, counterexampleSeeds = 0, cpuLimitS?: number) {
+  const location = { root: ROOT, folder, outDir: join(folder, 'out') }
+  const seeds = { seeds: 5, scenarioSeeds: 1, counterexampleSeeds }
+  const runner = new SubmissionRunner(cpuLimitS)
+  return grade({
+    ...location,
+    ...seeds,
+    name: `exercises/${basename(folder)}`,
+    runner,
+  })
 }
 
-const HALF: [string, string] = ['Math.floor(servers / 2) + 1', 'Math.ceil(servers / 2)']
+const HALF_MAJORITY: [string, string] = [
+  'Math.floor(servers / 2) + 1',
+  'Math.ceil(servers / 2)',
+]
 
 test('a counterexample keeps the student’s constructor', SLOW, async () => {
   const folder = solutionWith(
@@ -34,7 +42,7 @@ test('a counterexample keeps the student’s constructor', SLOW, async () => {
     ['this.id = options.id', 'this.id = options.id\nthis.#all = () => this.peers'],
     ['private electionTimer: unknown', '$&\n#all: () => readonly Peer[]'],
     ['this.peers.length + 1', 'this.#all().length + 1'],
-    HALF,
+    HALF_MAJORITY,
   )
   const { failure } = await gradeFolder(folder, 300)
   expect(failure?.mistake).toMatch(/, majority$/)
@@ -79,8 +87,8 @@ const TICKER: [string, string][] = [
 test('a design that doesn’t fit our code for its stubs is no bug', SLOW, async () => {
   const folder = solutionWith('part1', ...TICKER)
   const file = join(folder, RAFT)
-  const later = readPlan(ROOT, 'part1').stages.slice(2)
-  const stubs = later.flatMap(({ write }) => write)
+  const laterStages = readPlan(ROOT, 'part1').stages.slice(2)
+  const stubs = laterStages.flatMap(({ write }) => write)
   writeFileSync(file, stubOutBodies(readFileSync(file, 'utf8'), RAFT, stubs))
   const { failure } = await gradeFolder(folder, 300)
   expect(failure?.why).toMatch(/^isStill is not written yet/)
@@ -105,7 +113,7 @@ test('methods that share a renamed field are blamed together', SLOW, async () =>
   expect(failure?.mistake).toMatch(/, onVoteReply \(also check .*countVotes/)
 })
 
-const MATCH = 'Math.max(known, args.prevLogIndex + args.entries.length)'
+const MATCH_INDEX_CODE = 'Math.max(known, args.prevLogIndex + args.entries.length)'
 
 test.each([
   ['part2', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
@@ -114,20 +122,22 @@ test.each([
   // Part 4 neither asks for this method nor grades its rule tests.
   ['part4', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
 ])('in %s, matchIndex = %s is explained', SLOW, async (part, expression) => {
-  const { failure } = await gradeFolder(solutionWith(part, [MATCH, expression]))
+  const { failure } = await gradeFolder(
+    solutionWith(part, [MATCH_INDEX_CODE, expression]),
+  )
   expect(failure?.why).toMatch(
     /^onAppendReply: .*set matchIndex .* never from nextIndex/,
   )
 })
 
 /** Backtracks practically forever, with no loop to guard. */
-const SPIN = "/(a+)+$/.test('a'.repeat(60) + '!')"
+const HANGING_REGEX = "/(a+)+$/.test('a'.repeat(60) + '!')"
 
 test('a test that doesn’t finish is traced to its method', SLOW, async () => {
   const start = 'private becomeLeader(): void {'
   const folder = solutionWith(
     'part1',
-    [start, `${start}\n${SPIN}`],
+    [start, `${start}\n${HANGING_REGEX}`],
     ['this.peers.length + 1', '1 + this.peers.length'],
   )
   const { failure } = await gradeFolder(folder, 0, 4)
@@ -138,7 +148,7 @@ test('a test that doesn’t finish is traced to its method', SLOW, async () => {
 test('a test that doesn’t finish hides no earlier failure', SLOW, async () => {
   const folder = solutionWith('part1', [
     'if (!reply.voteGranted) return',
-    `if (this.peers.length === 3) ${SPIN}`,
+    `if (this.peers.length === 3) ${HANGING_REGEX}`,
   ])
   const { failure } = await gradeFolder(folder)
   expect(failure?.test).toBe(

@@ -19,8 +19,15 @@ function carry(from: string, part: string) {
   mkdirSync(join(from, 'test'))
   writeFileSync(join(from, 'test/lab.ts'), '')
   const folder = emptyFolder(part)
-  const made = makeExercise({ root: ROOT, part, folder, stage: 1, force: false, from })
-  return { ...made, folder }
+  const exercise = makeExercise({
+    root: ROOT,
+    part,
+    folder,
+    stage: 1,
+    force: false,
+    from,
+  })
+  return { ...exercise, folder }
 }
 
 /** The errors with no TODO on the line above them or in their method. */
@@ -42,10 +49,10 @@ const variations = (process.env.EXERCISE_ALL ? variationNames() : ['votes-in-clo
 test.each(variations)(
   '$name has no unmarked type error in the next part',
   SLOW,
-  (each) => {
-    const from = copySolution(each.part)
-    for (const [file, text] of each.files) writeFileSync(join(from, file), text)
-    const next = each.part.replace(/\d+/, (n) => `${Number(n) + 1}`)
+  (variation) => {
+    const from = copySolution(variation.part)
+    for (const [file, text] of variation.files) writeFileSync(join(from, file), text)
+    const next = variation.part.replace(/\d+/, (n) => `${Number(n) + 1}`)
     const { folder, own, changed } = carry(from, next)
     const hasPrivateFields = readText(join(folder, 'src/raft.ts')).includes('this.#')
     expect(own.length + changed.length > 0 || hasPrivateFields).toBe(true)
@@ -70,8 +77,8 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
     'import type',
     "import { ballot } from './ballot.ts'\n$&",
   )
-  const mine = 'peer.requestVote(ballot(args.term, this.id) /* mine */'
-  replaceInFile(from, 'src/raft.ts', 'peer.requestVote(args', mine)
+  const studentCall = 'peer.requestVote(ballot(args.term, this.id) /* mine */'
+  replaceInFile(from, 'src/raft.ts', 'peer.requestVote(args', studentCall)
   const { folder, typeErrors } = carry(from, 'part2')
   expect(typeErrors).toBe(1)
   expect(readText(join(folder, 'src/ballot.ts'))).toMatch(
@@ -86,8 +93,12 @@ test('the grader asks for an update first, and --give can make it', SLOW, async 
   replaceInFile(from, 'src/raft.ts', 'this.currentTerm += 1', 'this.currentTerm++')
   const { folder } = carry(from, 'part2')
   const { percent, failure } = await grade({
-    ...{ root: ROOT, name: 'exercises/part2', folder, outDir: join(folder, 'out') },
-    ...{ seeds: 1, scenarioSeeds: 1 },
+    root: ROOT,
+    name: 'exercises/part2',
+    folder,
+    outDir: join(folder, 'out'),
+    seeds: 1,
+    scenarioSeeds: 1,
   })
   expect(percent).toBe(0)
   expect(failure?.why).toMatch(

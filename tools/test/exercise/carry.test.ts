@@ -26,13 +26,18 @@ export class Counter {
 }
 `
 const changed = before.replace('+= n\n', '+= n\n    this.save()\n')
-const mine = before.replace('this.total += n', 'this.total = n + this.total')
+const studentVersion = before.replace('this.total += n', 'this.total = n + this.total')
 
-function carry(own: string, after = before, more = {}) {
+function carry(studentCode: string, after = before, overrides = {}) {
   const parts = { from: 'part1', to: 'part2' }
   const carried = carryFile({
-    ...{ file: 'a.ts', own, before, after, exercise: after, parts },
-    ...more,
+    file: 'a.ts',
+    own: studentCode,
+    before,
+    after,
+    exercise: after,
+    parts,
+    ...overrides,
   })
   expect(findSyntaxError(carried.text, 'a.ts')).toBeNull()
   return carried
@@ -42,24 +47,27 @@ function withMember(text: string, member: string): string {
   return text.replace('  private double', `  ${member}\n\n  private double`)
 }
 
-function stubbed(text: string): string {
+function withStub(text: string): string {
   const symbol = { symbol: 'src/a.ts#Counter.add', sections: '1.2', rule: 'Save it.' }
   return stubOutBodies(text, 'a.ts', [symbol])
 }
 
 test('methods, fields, helpers and constants stay where the student put them', () => {
-  const own = withMember(mine, '/** Mine. */\n  get #one() { return ONE } // why')
+  const studentCode = withMember(
+    studentVersion,
+    '/** Mine. */\n  get #one() { return ONE } // why',
+  )
     .replace('private total = 0', 'private total: number = 1 - ONE')
     .replace('export class', 'const { ONE } = a\n\nexport class')
-  const carried = carry(own)
-  expect(carried.text).toBe(own)
+  const carried = carry(studentCode)
+  expect(carried.text).toBe(studentCode)
   expect(carried.own.map((name) => shortName(`a.ts#${name}`))).toEqual(
     expect.arrayContaining(['total', 'add', '#one']),
   )
 })
 
 test('a method that the next part changes is kept, and marked with that change', () => {
-  const carried = carry(mine, changed)
+  const carried = carry(studentVersion, changed)
   expect(carried).toMatchObject({ changed: ['Counter.add'], begun: [], dropped: [] })
   expect(carried.text).toMatch(
     /TODO\(part2\).*\n.*\n +\/\/ \+ +this\.save\(\)\n.*\n.*not yet: add.*\n.*Your version from part1:\n {4}this\.total = n \+ this\.total\n {2}\}/,
@@ -67,7 +75,7 @@ test('a method that the next part changes is kept, and marked with that change',
 })
 
 test('a method to write again gets the stub’s text, not the solution', () => {
-  const carried = carry(mine, changed, { exercise: stubbed(changed) })
+  const carried = carry(studentVersion, changed, { exercise: withStub(changed) })
   expect(carried.begun).toEqual(['Counter.add'])
   expect(carried.text).toMatch(/Save it\.\n.*not yet: add.*\n.*Your version.*\n.*= n \+/)
   expect(carried.text).not.toContain('this.save()')
@@ -75,14 +83,14 @@ test('a method to write again gets the stub’s text, not the solution', () => {
 
 test('our own code is never labeled as the student’s', () => {
   const formatted = before.replace('+= n', '+= n; // a note')
-  const carried = carry(formatted, changed, { exercise: stubbed(changed) })
+  const carried = carry(formatted, changed, { exercise: withStub(changed) })
   expect(carried).toMatchObject({ own: [], changed: [], begun: [] })
   expect(carried.text).toContain("The tutorial's version from part1")
   expect(carried.text).not.toContain('Your version')
 })
 
 test('our code from an earlier release is replaced by the current code', () => {
-  const old = withMember(mine, 'private gone(): void {}')
+  const old = withMember(studentVersion, 'private gone(): void {}')
   const fingerprints = leafDeclarations(parseDeclarations(old, 'a.ts')).map(
     (d) => d.fingerprint,
   )
@@ -90,11 +98,14 @@ test('our code from an earlier release is replaced by the current code', () => {
 })
 
 test('a helper is renamed when the next part uses its name', () => {
-  const own = withMember(mine, 'private save(): number { return 7 }').replace(
-    '2 * n',
-    'this.save() * n',
+  const studentCode = withMember(
+    studentVersion,
+    'private save(): number { return 7 }',
+  ).replace('2 * n', 'this.save() * n')
+  const { text, renamed } = carry(
+    studentCode,
+    withMember(before, 'private save(): void {}'),
   )
-  const { text, renamed } = carry(own, withMember(before, 'private save(): void {}'))
   expect(renamed).toEqual([['Counter.save', 'saveFromPart1']])
   expect(text).toContain('private saveFromPart1(): number { return 7 }')
   expect(text).toContain('return this.saveFromPart1() * n')
@@ -109,10 +120,10 @@ test('the next part’s code uses a field that the student made #private', () =>
 })
 
 test('a deleted method stays deleted unless the next part calls it', () => {
-  const own = before.replace(/\n {2}private double[^}]*\}\n/, '')
-  expect(carry(own).text).toBe(own)
+  const studentCode = before.replace(/\n {2}private double[^}]*\}\n/, '')
+  expect(carry(studentCode).text).toBe(studentCode)
   const after = before.replace('+= n', '+= this.double(n)')
-  expect(carry(own, after).text).toBe(after)
+  expect(carry(studentCode, after).text).toBe(after)
 })
 
 test('code that is not carried over is reported', () => {
@@ -120,30 +131,38 @@ test('code that is not carried over is reported', () => {
   expect(carry(before.replace('2 * n', 'n + n'), after).dropped).toEqual([
     'Counter.double',
   ])
-  const unfinished = carry(mine, changed).text
+  const unfinished = carry(studentVersion, changed).text
   expect(isWritten(unfinished)).toBe(false)
   expect(carry(unfinished).dropped).toEqual(['Counter.add'])
 })
 
 test('imports come along with the code that uses them', () => {
-  const own = before
+  const studentCode = before
     .replace("{ a } from 'a'", "{ a, b as c, unused } from 'a'\nimport d from 'd'")
     .replace('2 * n', 'c(d)')
-  expect(carry(own).text).toMatch(
+  expect(carry(studentCode).text).toMatch(
     /^import \{ b as c \} from 'a'\nimport d from 'd'\nimport \{ a \} from 'a'\n/,
   )
 })
 
 test('any mix of members is parsed and carried over without losing a character', () => {
   const member = fc.constantFrom(
-    ...['x$ = "ü🚢"; // }', '#y = () => {}', 'static {}', '/* } */ [a]() {}'],
-    ...['get z() { return 1 }', 'set z(v) {}', '// a\n  async *w() { /* b */ }'],
+    'x$ = "ü🚢"; // }',
+    '#y = () => {}',
+    'static {}',
+    '/* } */ [a]() {}',
+    'get z() { return 1 }',
+    'set z(v) {}',
+    '// a\n  async *w() { /* b */ }',
   )
   fc.assert(
     fc.property(fc.uniqueArray(member), (members) => {
-      const own = members.reduce((text, each) => withMember(text, `${each};`), mine)
-      expect(printBlock(parseDeclarations(own, 'a.ts'))).toBe(own)
-      expect(carry(own).text).toBe(own)
+      const studentCode = members.reduce(
+        (text, added) => withMember(text, `${added};`),
+        studentVersion,
+      )
+      expect(printBlock(parseDeclarations(studentCode, 'a.ts'))).toBe(studentCode)
+      expect(carry(studentCode).text).toBe(studentCode)
     }),
     seeded(50),
   )

@@ -12,7 +12,7 @@ export interface CommonBug {
   /** What the hint must say, for bugs whose opposite fails a similar test. */
   readonly hint?: RegExp
   /** Introduces the bug into a copy of the part. */
-  readonly make: (folder: string) => void
+  readonly inject: (folder: string) => void
 }
 
 const ELECTION_TIMEOUT_HEADING = 'Election timeouts'
@@ -48,7 +48,7 @@ const GALLERY_HEADINGS: Readonly<Record<string, readonly string[]>> = {
   'prev-term-unchecked': ['Accepting entries'],
 }
 
-function edit(
+function bugFromEdit(
   name: string,
   part: string,
   explainedIn: readonly string[],
@@ -57,84 +57,86 @@ function edit(
   hint?: RegExp,
 ): CommonBug {
   return {
-    ...{ name, part, explainedIn },
+    name,
+    part,
+    explainedIn,
     ...(hint && { hint }),
-    make: (folder) => replaceInFile(folder, RAFT, from, to),
+    inject: (folder) => replaceInFile(folder, RAFT, from, to),
   }
 }
 
 const HANDWRITTEN_BUGS = [
-  edit(
+  bugFromEdit(
     'a stale heartbeat resets the timer',
     ...(['part1', ['Heartbeats']] as const),
     '// A term has at most one leader',
     "if (this.role !== 'Leader') this.resetElectionTimer()\n// (5.2)",
     /reject a stale leader .* leave the election timer alone/,
   ),
-  edit(
+  bugFromEdit(
     'a heartbeat resets the timer before the role is checked',
     ...(['part1', ['Heartbeats']] as const),
     '// A term has at most one leader',
     'this.resetElectionTimer()\n// (5.2)',
     /reject a stale leader .* leave the election timer alone/,
   ),
-  edit(
+  bugFromEdit(
     'a granted vote does not reset the timer',
     ...(['part1', ['Granting a vote']] as const),
     '      this.resetElectionTimer()\n    }\n    return { term',
     '    }\n    return { term',
     /restart the election timer when you grant the vote, but never when you deny it/,
   ),
-  edit(
+  bugFromEdit(
     'the term of a late reply is ignored',
     ...(['part2', ['Handling replies']] as const),
     "this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
     "if (this.role === 'Leader') this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
     /term of every reply to observeTerm, even if the reply is late/,
   ),
-  edit(
+  bugFromEdit(
     'a candidate sets no new timer',
     ...(['part1', ['Asking for votes']] as const),
     'this.resetElectionTimer()\n    this.countVotes()',
     'this.countVotes()',
   ),
-  edit(
+  bugFromEdit(
     'a real timer is used',
     ...(['part1', [ELECTION_TIMEOUT_HEADING]] as const),
     'this.electionTimer = this.clock.setTimeout',
     'this.electionTimer = setTimeout',
   ),
-  edit(
+  bugFromEdit(
     'Math.random is used',
     ...(['part1', [ELECTION_TIMEOUT_HEADING]] as const),
     'this.random() * (max',
     'Math.random() * (max',
   ),
-  edit(
+  bugFromEdit(
     'a late reply wakes a stopped server',
     ...(['part1', ['votedFor is not reset in a new term']] as const),
     "term > this.currentTerm && this.role !== 'Dead'",
     'term > this.currentTerm',
   ),
-  edit(
+  bugFromEdit(
     'the old timer is not cleared',
     ...(['part1', [ELECTION_TIMEOUT_HEADING]] as const),
     'this.clock.clearTimeout(this.electionTimer)\n    this.electionTimer =',
     'this.electionTimer =',
   ),
-  edit(
+  bugFromEdit(
     'a vote that never comes back in a new term',
     ...(['part1', ['votedFor is not reset in a new term', 'Granting a vote']] as const),
     'this.votedFor = null\n      this.leaderId',
     'this.leaderId',
   ),
-  edit(
+  bugFromEdit(
     'the consistency check ignores the log length',
     ...(['part2', ['Accepting entries']] as const),
     'index <= this.lastLogIndex() && this.termAt(index) === term',
     'this.termAt(index) === term',
   ),
-  edit(
+  bugFromEdit(
     'nextIndex starts one too low',
     ...(['part2', ['Replication state', 'Sending entries']] as const),
     'const nextIndex = this.lastLogIndex() + 1',
@@ -142,16 +144,16 @@ const HANDWRITTEN_BUGS = [
   ),
 ]
 
-const { mistakes } = readGallery()
+const { mistakes: bugs } = readGallery()
 
 export const COMMON_BUGS: readonly CommonBug[] = [
   ...HANDWRITTEN_BUGS,
   ...Object.entries(GALLERY_HEADINGS).map(([name, explainedIn]) => {
-    const mistake = mistakes.find((each) => each.name === name)
-    if (!mistake) throw new Error(`the gallery has no ${name}`)
-    const { part, path } = mistake
-    const make = (folder: string) =>
-      writeFileSync(join(folder, path.slice(part.length)), applyBug(mistake))
-    return { name, part, explainedIn, make }
+    const bug = bugs.find((each) => each.name === name)
+    if (!bug) throw new Error(`the gallery has no ${name}`)
+    const { part, path } = bug
+    const inject = (folder: string) =>
+      writeFileSync(join(folder, path.slice(part.length)), applyBug(bug))
+    return { name, part, explainedIn, inject }
   }),
 ]

@@ -6,13 +6,18 @@ import { ROOT } from '../../src/cli/root.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { copySolution, replaceInFile, SLOW } from './copy.ts'
 
-const END = '  /** Logs and reports a change of role or term. */'
+const INSERTION_POINT = '  /** Logs and reports a change of role or term. */'
 
 function gradeWith(...edits: [from: string, to: string][]) {
   const folder = copySolution('part1')
   for (const [from, to] of edits) replaceInFile(folder, 'src/raft.ts', from, to)
   const options = { root: ROOT, name: 'exercises/part1', seeds: 20, scenarioSeeds: 1 }
-  return grade({ ...options, folder, outDir: join(folder, 'out'), showSeeds: 20 })
+  return grade({
+    ...options,
+    folder,
+    outDir: join(folder, 'out'),
+    counterexampleSeeds: 20,
+  })
 }
 
 test.each([
@@ -26,7 +31,7 @@ test.each([
   const head = `private ${name === 'await' ? 'async' : ''} after(f: () => void, ms: number)`
   const { failure } = await gradeWith(
     ['this.electionTimer = this.clock.setTimeout', 'this.electionTimer = this.after'],
-    [END, `${head} {\n${code}\n}\n${END}`],
+    [INSERTION_POINT, `${head} {\n${code}\n}\n${INSERTION_POINT}`],
   )
   expect(failure?.why).toContain(`after uses ${name},`)
   expect(failure?.mistake).toMatch(/^exercises\/part1\/src\/raft\.ts:\d+, after$/)

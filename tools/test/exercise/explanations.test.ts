@@ -17,23 +17,32 @@ const SAMPLE = [
   'figure-8',
   'a stale heartbeat resets the timer',
 ]
-const chosen = COMMON_BUGS.filter(({ name }) => runsAll || SAMPLE.includes(name))
+const selectedBugs = COMMON_BUGS.filter(({ name }) => runsAll || SAMPLE.includes(name))
 
-let explained = 0
-let shown = 0
+let explainedCount = 0
+let shownCount = 0
 
-describe.each(chosen)('$name', ({ name, part, make, explainedIn, hint }) => {
+describe.each(selectedBugs)('$name', ({ name, part, inject, explainedIn, hint }) => {
   test('gets an explanation and a counterexample', SLOW, async () => {
     const folder = copySolution(part)
-    make(folder)
+    inject(folder)
     const exercise = `exercises/${part}`
-    const seedCounts = { seeds: 1_000, scenarioSeeds: 3, showSeeds: hint ? 0 : 3_000 }
-    const location = { root: ROOT, name: exercise, folder, outDir: join(folder, 'out') }
+    const seedCounts = {
+      seeds: 1_000,
+      scenarioSeeds: 3,
+      counterexampleSeeds: hint ? 0 : 3_000,
+    }
+    const location = {
+      root: ROOT,
+      name: exercise,
+      folder,
+      outDir: join(folder, 'out'),
+    }
     const { failure } = await grade({ ...location, ...seedCounts })
     if (hint) expect(failure?.why).toMatch(hint)
     const isExplained = explainedIn.some((heading) => failure?.read.includes(heading))
-    if (isExplained) explained += 1
-    if (failure?.run) shown += 1
+    if (isExplained) explainedCount += 1
+    if (failure?.run) shownCount += 1
     if (runsAll) {
       const run = failure?.run ? `${failure.run.what}` : 'no run'
       console.log([name, failure?.why, failure?.read, run, isExplained].join('\n    '))
@@ -46,7 +55,9 @@ describe.each(chosen)('$name', ({ name, part, make, explainedIn, hint }) => {
 
 afterAll(() => {
   if (!runsAll) return
-  console.log(`${explained} of ${chosen.length} explained, ${shown} shown in a run`)
-  expect(explained).toBeGreaterThanOrEqual(30)
-  expect(shown).toBeGreaterThanOrEqual(20)
+  console.log(
+    `${explainedCount} of ${selectedBugs.length} explained, ${shownCount} shown in a run`,
+  )
+  expect(explainedCount).toBeGreaterThanOrEqual(30)
+  expect(shownCount).toBeGreaterThanOrEqual(20)
 })

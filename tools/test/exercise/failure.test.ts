@@ -7,13 +7,16 @@ import type { FailingSeed } from '../../src/grade/protocol.ts'
 import { formatJUnit } from '../../src/grade/report.ts'
 
 const context = {
-  ...{ root: ROOT, part: 'part1', exercise: 'exercises/part1', folder: '/student' },
+  root: ROOT,
+  part: 'part1',
+  exercise: 'exercises/part1',
+  folder: '/student',
   stage: readPlan(ROOT, 'part1').stages[0] as Stage,
   outDir: '/student/out',
 }
 
 /** A failed assertion in a test named x. */
-function failed(error: { message: string; diff?: string }) {
+function failedTest(error: { message: string; diff?: string }) {
   return { name: 'x', seed: null, errors: [{ name: 'AssertionError', ...error }] }
 }
 
@@ -72,7 +75,7 @@ describe('a failure report', () => {
     ['', 'original message'],
   ])('summarizes the diff %j', async (diff, summary) => {
     const { why } = await explainTestFailure(
-      failed({ message: 'original message', diff }),
+      failedTest({ message: 'original message', diff }),
       null,
       context,
     )
@@ -81,7 +84,11 @@ describe('a failure report', () => {
 
   test('omits the replay command that would run the solution', async () => {
     const message = 'wrong value\n  replay: ./dotest.sh part1 x --seed 1'
-    const { why, details } = await explainTestFailure(failed({ message }), null, context)
+    const { why, details } = await explainTestFailure(
+      failedTest({ message }),
+      null,
+      context,
+    )
     expect(why).toBe('“x” failed: wrong value')
     expect(details).toBe('')
   })
@@ -96,14 +103,16 @@ describe('a failure report', () => {
         { title: 'c', state: 'not reached', extent: '' },
       ],
       failure: {
-        ...{
-          stage: 'a < b',
-          why: '“x” & y',
-          details: 'expected <1>',
-          test: 'x',
-          seed: 1,
-        },
-        ...{ rule: null, atMs: 1, command: './dotest.sh', read: '5.2', timeline: null },
+        stage: 'a < b',
+        why: '“x” & y',
+        details: 'expected <1>',
+        test: 'x',
+        seed: 1,
+        rule: null,
+        atMs: 1,
+        command: './dotest.sh',
+        read: '5.2',
+        timeline: null,
       },
     })
     expect(xml).toContain('tests="2" failures="1" skipped="1"')

@@ -10,8 +10,10 @@ import { copySolution, replaceInFile, SLOW } from './copy.ts'
 import { readVariation, variationNames } from './variations.ts'
 
 /** EXERCISE_ALL=1 grades every variation, with the seeds of `npm run grade`. */
-const ALL = Boolean(process.env.EXERCISE_ALL)
-const SEEDS = ALL ? { seeds: 1_000, scenarioSeeds: 10 } : { seeds: 20, scenarioSeeds: 1 }
+const RUN_ALL = Boolean(process.env.EXERCISE_ALL)
+const SEEDS = RUN_ALL
+  ? { seeds: 1_000, scenarioSeeds: 10 }
+  : { seeds: 20, scenarioSeeds: 1 }
 const SAMPLE = ['timer-reset-twice', 'retry-immediately', 'timeout-from-maximum']
 
 function gradeCopy(part: string, folder: string): Promise<Grade> {
@@ -19,7 +21,7 @@ function gradeCopy(part: string, folder: string): Promise<Grade> {
   return grade({ root: ROOT, name: `exercises/${part}`, folder, outDir, ...SEEDS })
 }
 
-test.each(ALL ? variationNames() : SAMPLE)(
+test.each(RUN_ALL ? variationNames() : SAMPLE)(
   '%s gets a full score',
   SLOW,
   async (name) => {

@@ -35,9 +35,12 @@ function exerciseOf(part: string, stage?: number): string {
   return folder
 }
 
-async function failureOf(folder: string, showSeeds: number): Promise<GradeFailure> {
+async function failureOf(
+  folder: string,
+  counterexampleSeeds: number,
+): Promise<GradeFailure> {
   const name = relative(ROOT, folder)
-  const seeds = { seeds: 300, scenarioSeeds: 1, showSeeds }
+  const seeds = { seeds: 300, scenarioSeeds: 1, counterexampleSeeds }
   const outDir = join(folder, 'grade out')
   const { failure } = await grade({ root: ROOT, name, folder, outDir, ...seeds })
   return failure as GradeFailure
@@ -61,12 +64,14 @@ async function expectReplays(folder: string, page: 'failure' | 'run'): Promise<s
   const { stdout, exitCode } = await execa(replay + out, options)
   expect(exitCode, stdout).toBe(1)
   const pages = dirname(fileURLToPath(/file:\/\/\S+/.exec(stdout)?.[0] ?? ''))
-  const [replayed = ''] = listFilesRecursively(pages).filter((f) => f.endsWith('.log'))
-  const [shown, repeated] = [eventsOf(log), eventsOf(join(pages, replayed))]
-  expect(shown.length).toBeGreaterThan(5)
+  const [replayedLog = ''] = listFilesRecursively(pages).filter((f) =>
+    f.endsWith('.log'),
+  )
+  const [original, replayedEvents] = [eventsOf(log), eventsOf(join(pages, replayedLog))]
+  expect(original.length).toBeGreaterThan(5)
   // A diff of two whole logs would take minutes.
-  for (const [i, event] of shown.entries()) expect(repeated[i]).toBe(event)
-  expect(repeated.length).toBe(shown.length)
+  for (const [i, event] of original.entries()) expect(replayedEvents[i]).toBe(event)
+  expect(replayedEvents.length).toBe(original.length)
   return replay
 }
 

@@ -4,18 +4,18 @@ import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { findHint } from '../../src/grade/hint.ts'
 
-function lesson(
+function hintFor(
   part: string,
   methods: string[],
   name: string,
-  { error = undefined }: Extra = {},
+  { error = undefined }: HintOptions = {},
 ) {
-  const home = { root: ROOT, part, exercise: part, folder: join(ROOT, part) }
+  const location = { root: ROOT, part, exercise: part, folder: join(ROOT, part) }
   const symbols = methods.map((method) => `src/raft.ts#ConsensusModule.${method}`)
-  return findHint(home, symbols, { name, error })
+  return findHint(location, symbols, { name, error })
 }
 
-interface Extra {
+interface HintOptions {
   error?: { name: string; message: string }
 }
 
@@ -40,18 +40,18 @@ test.each([
   ['part5', 'resetElectionTimer', 'no election may start before', /wait one more/],
   ['part3', 'requestVote', 'Election Safety', /one vote per term, and persist/],
 ])('%s, %s: the hint for “%s”', (part, method, name, hint) => {
-  expect(lesson(part, [method], name)?.description).toMatch(hint)
+  expect(hintFor(part, [method], name)?.description).toMatch(hint)
 })
 
 test('a crash gets no hint about the subject of the test', () => {
   const name = 'a heartbeat resets the election timer (5.2)'
   const error = { name: 'TypeError', message: 'x is not a function' }
-  expect(lesson('part1', ['appendEntries'], name, { error })?.description).toBeNull()
+  expect(hintFor('part1', ['appendEntries'], name, { error })?.description).toBeNull()
 })
 
 test('of several suspects, the one with a hint leads, and the rest are listed', () => {
   const suspects = ['startElection', 'onVoteReply']
-  expect(lesson('part1', suspects, 'a duplicated vote counts once')).toMatchObject({
+  expect(hintFor('part1', suspects, 'a duplicated vote counts once')).toMatchObject({
     method: 'onVoteReply',
     related: ['startElection'],
   })

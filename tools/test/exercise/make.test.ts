@@ -36,8 +36,8 @@ describe.each(partsWithExercise(ROOT))('the plan for %s', (part) => {
     const chapter = readFileSync(join(ROOT, 'docs', `${part}.md`), 'utf8')
     const headings = parseHeadings(chapter).map(({ text }) => text)
     for (const stage of stages) expect(headings).toContain(stage.chapter)
-    const named = stages.flatMap(({ tests = [] }) => tests)
-    expect(new Set(named).size).toBe(named.length)
+    const testNames = stages.flatMap(({ tests = [] }) => tests)
+    expect(new Set(testNames).size).toBe(testNames.length)
     expect(stages.map(({ tests }) => tests === undefined)).toEqual(
       stages.map((_, i) => i === stages.length - 1),
     )
@@ -49,7 +49,8 @@ describe.each(partsWithExercise(ROOT))('the plan for %s', (part) => {
       const text = read(file)
       const definitions = findDefinitions(text, file)
       for (const { name, rule } of methodsIn(file)) {
-        const { firstLine = 0 } = definitions.find((found) => found.name === name) ?? {}
+        const { firstLine = 0 } =
+          definitions.find((definition) => definition.name === name) ?? {}
         const above = text.split('\n')[firstLine - 2] ?? ''
         const hasText = rule !== undefined || above.trimEnd().endsWith('*/')
         expect(hasText, `${file}#${name} is undocumented`).toBe(true)
@@ -86,33 +87,36 @@ test('provided lines are kept before or after the stub', () => {
     'check(a)\n    const b = a\n    return b + 1',
   )
   const symbol = { symbol: 'src/a.ts#A.sum', sections: '1.2' }
-  const take = (given: { from: string; to?: string }) =>
+  const stubExcept = (given: { from: string; to?: string }) =>
     stubOutBodies(long, 'src/a.ts', [{ ...symbol, given }])
-  expect(take({ from: 'check', to: 'const b' })).toMatch(
+  expect(stubExcept({ from: 'check', to: 'const b' })).toMatch(
     /check\(a\)\n +throw new .*\n {2}\}/,
   )
-  expect(take({ from: 'return' })).toMatch(/\{\n +throw new .*\n +return b \+ 1\n {2}\}/)
+  expect(stubExcept({ from: 'return' })).toMatch(
+    /\{\n +throw new .*\n +return b \+ 1\n {2}\}/,
+  )
 })
 
 test('a BOM and CRLF line endings do not affect carried-over code', {
   tags: 'slow',
 }, () => {
-  const made = [String, (text: string) => `\ufeff${text.replaceAll('\n', '\r\n')}`].map(
-    (saved) => {
-      const first = copySolution('part1')
-      const file = join(first, 'src/raft.ts')
-      const own = readFileSync(file, 'utf8').replace('/ 2) + 1', '/ 2) + 2 - 1')
-      writeFileSync(file, saved(own))
-      mkdirSync(join(first, 'test'))
-      writeFileSync(join(first, 'test/lab.ts'), '')
-      const folder = emptyFolder('part2')
-      const options = { root: ROOT, part: 'part2', folder, stage: 1, force: false }
-      const { own: names } = makeExercise({ ...options, from: first })
-      return { names, text: readFileSync(join(folder, 'src/raft.ts'), 'utf8') }
-    },
-  )
-  expect(made[0]?.names).toHaveLength(1)
-  expect(made[1]).toEqual(made[0])
+  const results = [
+    String,
+    (text: string) => `\ufeff${text.replaceAll('\n', '\r\n')}`,
+  ].map((encode) => {
+    const first = copySolution('part1')
+    const file = join(first, 'src/raft.ts')
+    const studentCode = readFileSync(file, 'utf8').replace('/ 2) + 1', '/ 2) + 2 - 1')
+    writeFileSync(file, encode(studentCode))
+    mkdirSync(join(first, 'test'))
+    writeFileSync(join(first, 'test/lab.ts'), '')
+    const folder = emptyFolder('part2')
+    const options = { root: ROOT, part: 'part2', folder, stage: 1, force: false }
+    const { own: names } = makeExercise({ ...options, from: first })
+    return { names, text: readFileSync(join(folder, 'src/raft.ts'), 'utf8') }
+  })
+  expect(results[0]?.names).toHaveLength(1)
+  expect(results[1]).toEqual(results[0])
 })
 
 test('a syntax error is rejected before the folder is created', () => {
@@ -171,11 +175,13 @@ describe('the command', () => {
     const give = (method: string) => giveMethod(ROOT, 'part1', folder, method)
     expect(give('majority')).toEqual({ file: 'src/raft.ts', kept: null })
     expect(readFileSync(file, 'utf8')).toContain('return Math.floor(servers / 2) + 1')
-    const own = readFileSync(file, 'utf8').replace('/ 2) + 1', '/ 2) // mine')
-    writeFileSync(file, own)
+    const studentCode = readFileSync(file, 'utf8').replace('/ 2) + 1', '/ 2) // mine')
+    writeFileSync(file, studentCode)
     const { kept } = give('majority')
-    expect(readFileSync(join(`${kept}`, 'src/raft.ts'), 'utf8')).toBe(own)
-    expect(readFileSync(file, 'utf8')).toBe(own.replace('/ 2) // mine', '/ 2) + 1'))
+    expect(readFileSync(join(`${kept}`, 'src/raft.ts'), 'utf8')).toBe(studentCode)
+    expect(readFileSync(file, 'utf8')).toBe(
+      studentCode.replace('/ 2) // mine', '/ 2) + 1'),
+    )
     expect(() => give('nosuch')).toThrow(
       'has no method nosuch; choose from resetElection',
     )

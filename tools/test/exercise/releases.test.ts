@@ -61,7 +61,7 @@ describe.each(RELEASES)('$commit with $messages messages', ({ commit, messages }
     (part) => {
       const from = extractSolution(commit, PARTS[PARTS.indexOf(part) - 1] ?? '')
       const folder = emptyFolder(part)
-      const made = makeExercise({
+      const exercise = makeExercise({
         root: ROOT,
         part,
         folder,
@@ -69,7 +69,7 @@ describe.each(RELEASES)('$commit with $messages messages', ({ commit, messages }
         force: false,
         from,
       })
-      expect(made).toMatchObject({ own: [], changed: [], dropped: [], renamed: [] })
+      expect(exercise).toMatchObject({ own: [], changed: [], dropped: [], renamed: [] })
     },
   )
 })

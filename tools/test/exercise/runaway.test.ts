@@ -23,26 +23,26 @@ async function gradeWith(from: string, to: string) {
 }
 
 test('a loop in a #private helper is named, with its callers', SLOW, async () => {
-  const { failure, place } = await gradeWith(
+  const { failure, place: location } = await gradeWith(
     COUNT_VOTES,
     `#spin(): void {\n/* here */ while (this.role) {} }\n${COUNT_VOTES} this.#spin()`,
   )
   expect(failure?.why).toBe('#spin is stuck in an infinite loop')
-  expect(failure?.mistake).toBe(`${place}, #spin`)
+  expect(failure?.mistake).toBe(`${location}, #spin`)
   expect(failure?.details).toContain('startElection → countVotes → #spin')
 })
 
 test('an endless chain of zero-delay timers is named', SLOW, async () => {
-  const { failure, place } = await gradeWith(
+  const { failure, place: location } = await gradeWith(
     COUNT_VOTES,
     `${COUNT_VOTES}\n/* here */ this.clock.setTimeout(() => this.countVotes(), 0)`,
   )
   expect(failure?.why).toMatch(/^countVotes is part of an endless chain of timers/)
-  expect(failure?.mistake).toBe(`${place}, countVotes`)
+  expect(failure?.mistake).toBe(`${location}, countVotes`)
 })
 
 test('an endless chain of RPCs is named', SLOW, async () => {
-  const { failure, place } = await gradeWith(
+  const { failure, place: location } = await gradeWith(
     'peer.appendEntries(args, (reply) => this.observeTerm(reply.term))',
     `/* here */ peer.appendEntries(args, (reply) => {
       this.observeTerm(reply.term)
@@ -50,19 +50,23 @@ test('an endless chain of RPCs is named', SLOW, async () => {
     })`,
   )
   expect(failure?.why).toMatch(/^sendAppendEntries is part of an endless chain of RPCs/)
-  expect(failure?.mistake).toBe(`${place}, sendAppendEntries`)
+  expect(failure?.mistake).toBe(`${location}, sendAppendEntries`)
 })
 
 test.each(['for (;;);', 'for (const a = []; ; ) a.push(Array(1e6).fill(0.5))'])(
   'the explorer names the loop %s',
   SLOW,
   async (loop) => {
-    const { failure, place, steps } = await gradeWith(
+    const {
+      failure,
+      place: location,
+      steps,
+    } = await gradeWith(
       COUNT_VOTES,
       `${COUNT_VOTES}\n${ONLY_IN_EXPLORER} /* here */ ${loop}`,
     )
     expect(failure?.why).toMatch(/^countVotes is stuck in .*loop.* \(explorer seed 1,/)
-    expect(failure?.mistake).toBe(`${place}, countVotes`)
+    expect(failure?.mistake).toBe(`${location}, countVotes`)
     expect(steps.at(-1)?.state).toBe('fails')
   },
 )

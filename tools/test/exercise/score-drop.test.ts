@@ -6,7 +6,7 @@ import type { Grade } from '../../src/grade/grade.ts'
 import { explainScoreDrop } from '../../src/grade/score-drop.ts'
 import { copySolution, replaceInFile } from './copy.ts'
 
-function graded(...states: Grade['steps'][number]['state'][]): Grade {
+function gradeOf(...states: Grade['steps'][number]['state'][]): Grade {
   const steps = states.map((state, i) => ({
     title: `stage ${i + 1}`,
     state,
@@ -21,27 +21,27 @@ test('a score drop names the stage that used to pass and the changed methods', a
   const folder = copySolution('part1')
   const file = join(folder, 'last.json')
   const compare = (grade: Grade) => explainScoreDrop(grade, folder, file)
-  expect(await compare(graded('holds', 'holds', 'fails'))).toBeNull()
+  expect(await compare(gradeOf('holds', 'holds', 'fails'))).toBeNull()
   replaceInFile(folder, 'src/raft.ts', '/ 2) + 1', '/ 2) + 2 - 1')
-  const note = await compare(graded('holds', 'fails', 'not reached'))
+  const note = await compare(gradeOf('holds', 'fails', 'not reached'))
   expect(note).toMatch(/^The previous score was 66%, and “stage 2” passed\./)
   expect(note).toContain('you have changed majority.')
-  expect(await compare(graded('holds', 'fails', 'not reached'))).toBeNull()
+  expect(await compare(gradeOf('holds', 'fails', 'not reached'))).toBeNull()
   writeFileSync(file, '{')
-  expect(await compare(graded('fails', 'fails', 'fails'))).toBeNull()
+  expect(await compare(gradeOf('fails', 'fails', 'fails'))).toBeNull()
 })
 
-function failing(kind: GradeFailure['kind']): Grade {
-  return { ...graded('fails', 'not reached'), failure: { kind } as GradeFailure }
+function failingGrade(kind: GradeFailure['kind']): Grade {
+  return { ...gradeOf('fails', 'not reached'), failure: { kind } as GradeFailure }
 }
 
 test('a syntax error gets no note, and the previous grade is remembered', async () => {
   const folder = copySolution('part1')
   const compare = (grade: Grade) => explainScoreDrop(grade, folder, join(folder, 'last'))
-  await compare(graded('holds', 'holds'))
-  expect(await compare(failing('unloadable'))).toBeNull()
+  await compare(gradeOf('holds', 'holds'))
+  expect(await compare(failingGrade('unloadable'))).toBeNull()
   // No method has changed, so there is nothing to say about correct changes.
-  expect(await compare(graded('holds', 'fails'))).toBe(
+  expect(await compare(gradeOf('holds', 'fails'))).toBe(
     'The previous score was 100%, and “stage 2” passed.',
   )
 })
@@ -49,6 +49,6 @@ test('a syntax error gets no note, and the previous grade is remembered', async 
 test.each(['unwritten', 'stopped'] as const)('%s code gets no note', async (kind) => {
   const folder = copySolution('part1')
   const compare = (grade: Grade) => explainScoreDrop(grade, folder, join(folder, 'last'))
-  await compare(graded('holds', 'holds'))
-  expect(await compare(failing(kind))).toBeNull()
+  await compare(gradeOf('holds', 'holds'))
+  expect(await compare(failingGrade(kind))).toBeNull()
 })

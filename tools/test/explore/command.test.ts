@@ -15,7 +15,7 @@ import { findFailingSeed, SLOW } from './helpers.ts'
 const directory = mkdtempSync(join(tmpdir(), 'raft-explore-'))
 afterAll(() => rmSync(directory, { recursive: true }))
 
-const EMPTY = {
+const EMPTY_SCHEDULE = {
   seed: 1,
   servers: 3,
   durationMs: 1000,
@@ -76,10 +76,10 @@ test.each([
 test('a saved case replays with the same violation', SLOW, async () => {
   const { schedule, seed, violation } = await findFailingSeed('half-is-enough', 100)
   const file = join(directory, 'case.json')
-  const mistake = 'half-is-enough'
+  const bugName = 'half-is-enough'
   await saveCase(file, {
     part: 'part1',
-    mistake,
+    mistake: bugName,
     foundWithSeed: seed,
     violation,
     schedule,
@@ -92,14 +92,17 @@ test('a saved case replays with the same violation', SLOW, async () => {
 
 test.each([
   ['is missing most fields', { part: 'part1', schedule: { seed: 1 } }],
-  ['would never end', { part: 'part1', schedule: { ...EMPTY, servers: 1e9 } }],
+  ['would never end', { part: 'part1', schedule: { ...EMPTY_SCHEDULE, servers: 1e9 } }],
   [
     'has an unknown fault kind',
-    { part: 'part1', schedule: { ...EMPTY, faults: [{ atMs: 1, kind: 'quake' }] } },
+    {
+      part: 'part1',
+      schedule: { ...EMPTY_SCHEDULE, faults: [{ atMs: 1, kind: 'quake' }] },
+    },
   ],
-])('a case that %s is rejected', SLOW, async (_what, found) => {
+])('a case that %s is rejected', SLOW, async (_what, savedCase) => {
   const file = join(directory, 'other.json')
-  writeFileSync(file, JSON.stringify(found))
+  writeFileSync(file, JSON.stringify(savedCase))
   const { exitCode, stderr } = await run('explore', '--replay', file)
   expect(exitCode).toBe(2)
   expect(stderr).toContain(`error: ${file} is not a valid explorer case: `)
@@ -126,7 +129,7 @@ test('gallery run fails if the bug is not found', SLOW, async () => {
 })
 
 test('gallery run --all reports every bug, and fails if it misses one', async () => {
-  const search = [
+  const searchArgs = [
     '--seeds',
     '1',
     '--duration',
@@ -136,13 +139,13 @@ test('gallery run --all reports every bug, and fails if it misses one', async ()
     '--jobs',
     '1',
   ]
-  const { exitCode, stdout } = await run('gallery', 'run', '--all', ...search)
-  const { mistakes } = readGallery()
+  const { exitCode, stdout } = await run('gallery', 'run', '--all', ...searchArgs)
+  const { mistakes: bugs } = readGallery()
   expect(exitCode).toBe(1)
-  for (const { name } of mistakes) expect(stdout).toContain(`\n${name} `)
+  for (const { name } of bugs) expect(stdout).toContain(`\n${name} `)
   expect(stdout).toMatch(/^heartbeats-once +1 {2}Availability$/m)
   expect(stdout).toMatch(/^figure-8 +1 {2}NOT FOUND$/m)
-  expect(stdout).toContain(` of ${mistakes.length} bugs found`)
+  expect(stdout).toContain(` of ${bugs.length} bugs found`)
 })
 
 test('gallery rejects an unknown bug name', SLOW, async () => {
@@ -154,14 +157,23 @@ test('gallery rejects an unknown bug name', SLOW, async () => {
 })
 
 test('merged shards report the same results as a single run', SLOW, async () => {
-  const asked = ['part2', '--seeds', '31', '--from', '7', '--servers', '3']
+  const searchArgs = ['part2', '--seeds', '31', '--from', '7', '--servers', '3']
   const shards = [1, 2, 3].map((i) => ({ i, file: join(directory, `share-${i}.json`) }))
   for (const { i, file } of shards) {
-    await run('explore', ...asked, '--jobs', '1', '--shard', `${i}/3`, '--out', file)
+    await run(
+      'explore',
+      ...searchArgs,
+      '--jobs',
+      '1',
+      '--shard',
+      `${i}/3`,
+      '--out',
+      file,
+    )
   }
   const files = shards.map(({ file }) => file)
   const merged = await run('explore', '--json', '--merge', ...files.toReversed())
-  const unsharded = await run('explore', ...asked, '--json')
+  const unsharded = await run('explore', ...searchArgs, '--json')
   const summary = ({ stdout }: { stdout: string }) => {
     const { part, seeds, events, simulatedSeconds, reached, violations } =
       JSON.parse(stdout)
@@ -172,11 +184,16 @@ test('merged shards report the same results as a single run', SLOW, async () => 
 })
 
 test('merging shards reports the lowest failing seed', SLOW, async () => {
-  const asked = {
-    ...{ part: 'part1', seeds: 40, from: 1, duration: 5 },
-    ...{ keepGoing: false, servers: null, faults: null },
+  const searchOptions = {
+    part: 'part1',
+    seeds: 40,
+    from: 1,
+    duration: 5,
+    keepGoing: false,
+    servers: null,
+    faults: null,
   }
-  const found = (seed: number) => {
+  const shardResult = (seed: number) => {
     const violation = { invariant: 'Election Safety', message: 'two lead', atMs: 1 }
     const tally = { seeds: 20, simulatedMs: 1000, events: 10, reached: {} }
     const times = { beganAt: 1000 * seed, seconds: 1, coreSeconds: 1 }
@@ -187,7 +204,12 @@ test('merging shards reports the lowest failing seed', SLOW, async () => {
     const shard = { index: i + 1, count: 2 }
     writeFileSync(
       file,
-      JSON.stringify({ of: 'explore', asked, shard, found: found(seed) }),
+      JSON.stringify({
+        of: 'explore',
+        asked: searchOptions,
+        shard,
+        found: shardResult(seed),
+      }),
     )
     return file
   })

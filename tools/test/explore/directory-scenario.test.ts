@@ -129,6 +129,6 @@ test('a directory scenario can be described and saved', () => {
     'then power is lost after 7 file operations of the last step, or when it ends',
   ])
   const violation = { invariant: 'an invariant', message: 'it broke', atMs: 1 }
-  const found = { part: 'part6', foundWithSeed: 1, violation, schedule }
-  expect(caseSchema.parse(found)).toEqual(found)
+  const savedCase = { part: 'part6', foundWithSeed: 1, violation, schedule }
+  expect(caseSchema.parse(savedCase)).toEqual(savedCase)
 })

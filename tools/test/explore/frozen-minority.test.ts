@@ -24,11 +24,11 @@ test.each(['part4', 'part5', 'part7'])(
   async (name) => {
     const part = await loadPart(await compilePart(name))
     const hedgeDelay = /(?<=const HEDGE_AFTER_MS = ).*/
-    const waiting = await loadEditedPart(name, 'client.ts', hedgeDelay, '1e6')
+    const unhedgedPart = await loadEditedPart(name, 'client.ts', hedgeDelay, '1e6')
     for (const freezes of ['leader', 'followers'] as const) {
       const schedule = { ...NO_FAULTS, freezes }
       expect((await runSchedule(part, schedule)).violation).toBeNull()
-      const { violation } = await runSchedule(waiting, schedule)
+      const { violation } = await runSchedule(unhedgedPart, schedule)
       expect(violation?.message).toMatch(/^Availability: only a minority is frozen/)
     }
   },
@@ -38,6 +38,6 @@ test('a schedule with a frozen minority can be described and saved', () => {
   const schedule = { ...NO_FAULTS, freezes: 'leader' } as const
   expect(describeSchedule(schedule).at(-1)).toContain('with the leader freezes')
   const violation = { invariant: 'an invariant', message: 'it broke', atMs: 1 }
-  const found = { part: 'part5', foundWithSeed: 1, violation, schedule }
-  expect(caseSchema.parse(found)).toEqual(found)
+  const savedCase = { part: 'part5', foundWithSeed: 1, violation, schedule }
+  expect(caseSchema.parse(savedCase)).toEqual(savedCase)
 })

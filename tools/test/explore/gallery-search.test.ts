@@ -21,9 +21,15 @@ afterAll(() => explorer.close())
 test.each(readGallery().mistakes)('the explorer finds $name', SLOW, async (bug) => {
   const code = await compileWithBug(bug)
   const part = await loadPart(code)
-  const draw = generatorOptionsFor(part, { duration: 5, lease: bug.lease })
+  const generatorOptions = generatorOptionsFor(part, { duration: 5, lease: bug.lease })
   const from = puzzleSeeds[bug.name]?.seed ?? 1
   const seeds = LAST_SEED - from + 1
-  const { found } = await explorer.search({ code, draw, from, seeds, keepGoing: false })
+  const { found } = await explorer.search({
+    code,
+    generatorOptions,
+    from,
+    seeds,
+    keepGoing: false,
+  })
   expect(found).toHaveLength(1)
 })

@@ -13,7 +13,12 @@ test('the gallery has bugs in every group', () => {
   expect(problems).toEqual([])
   expect(gallery.length).toBeGreaterThanOrEqual(25)
   expect([...groups]).toEqual([
-    ...['elections', 'log', 'persistence', 'liveness', 'service', 'snapshots'],
+    'elections',
+    'log',
+    'persistence',
+    'liveness',
+    'service',
+    'snapshots',
     'membership',
   ])
 })
@@ -31,7 +36,7 @@ test('invalid gallery files are reported, and the valid ones still load', () => 
   const write = (name: string, text: string) =>
     writeFileSync(join(directory, name), text)
   const { diff } = findGalleryBug('figure-8')
-  const head = 'title: a\ngroup: log\nbreaks: 5.4.2\nseen: often\n\nA story.\n\n'
+  const head = 'title: a\ngroup: log\nbreaks: 5.4.2\nseen: often\n\nA description.\n\n'
   try {
     write('good.diff', head + diff)
     write('empty.diff', '')
@@ -41,8 +46,8 @@ test('invalid gallery files are reported, and the valid ones still load', () => 
     write('title.diff', (head + diff).replace('title: a\n', ''))
     mkdirSync(join(directory, 'folder.diff'))
     makePipe(join(directory, 'pipe.diff'))
-    const { mistakes, problems } = readGallery(directory)
-    expect(mistakes.map(({ name }) => name)).toEqual(['good'])
+    const { mistakes: bugs, problems } = readGallery(directory)
+    expect(bugs.map(({ name }) => name)).toEqual(['good'])
     const noDiff = 'must contain a diff of exactly one file, such as part1/src/raft.ts'
     expect(problems.toSorted()).toEqual([
       `tools/gallery/empty.diff ${noDiff}`,

@@ -39,10 +39,16 @@ interface SearchOptions {
 async function exploreWithInjected(snippet: string, options: SearchOptions) {
   const { seeds, keepGoing = false, seconds = 60 } = options
   const code = await compileWithInjected(snippet)
-  const draw = generatorOptionsFor(await loadPart(code), { duration: 1 })
+  const generatorOptions = generatorOptionsFor(await loadPart(code), { duration: 1 })
   const explorer = await Explorer.create(2, { seconds, megabytes: 100 })
   try {
-    return await explorer.search({ code, from: 1, seeds, draw, keepGoing })
+    return await explorer.search({
+      code,
+      from: 1,
+      seeds,
+      generatorOptions,
+      keepGoing,
+    })
   } finally {
     await explorer.close()
   }
@@ -130,10 +136,10 @@ test(
   SLOW,
   async () => {
     const part = await loadPart(await compilePart('part3'))
-    const seeds = Array.from({ length: 50 }, (_, seed) =>
+    const schedules = Array.from({ length: 50 }, (_, seed) =>
       defaultSchedule(part, seed, 0.1),
     )
-    const schedule = seeds.find(({ file }) => file !== null)
+    const schedule = schedules.find(({ file }) => file !== null)
     expect(schedule).toBeDefined()
     vi.stubEnv('TMPDIR', join(directory, 'no such folder'))
     try {
@@ -147,8 +153,13 @@ test(
 )
 
 const SCHEDULE = {
-  ...{ seed: 1, servers: 3, durationMs: 1000, timeouts: 0, faults: [] },
-  ...{ commandsAtMs: [], file: null },
+  seed: 1,
+  servers: 3,
+  durationMs: 1000,
+  timeouts: 0,
+  faults: [],
+  commandsAtMs: [],
+  file: null,
 }
 const violation = { invariant: 'a', message: 'b', atMs: 1 }
 const CASE = { part: 'part3', foundWithSeed: 1, violation, schedule: SCHEDULE }
@@ -167,10 +178,10 @@ describe('a case', () => {
       const part = await loadPart(await compilePart(name))
       for (let seed = 1; seed <= 100; seed += 1) {
         const schedule = defaultSchedule(part, seed)
-        const found = { ...CASE, part: name, foundWithSeed: seed, schedule }
-        if (seed === 1) await saveCase(file, found)
-        else writeFileSync(file, JSON.stringify(found))
-        expect(await readCase(file)).toEqual(JSON.parse(JSON.stringify(found)))
+        const savedCase = { ...CASE, part: name, foundWithSeed: seed, schedule }
+        if (seed === 1) await saveCase(file, savedCase)
+        else writeFileSync(file, JSON.stringify(savedCase))
+        expect(await readCase(file)).toEqual(JSON.parse(JSON.stringify(savedCase)))
       }
     }
   })
@@ -232,8 +243,8 @@ describe('a case', () => {
       withSchedule({ file: { steps: [], trouble: { kind: 'rust' } } }),
       'schedule.file.trouble.kind: ',
     ],
-  ])('%s is rejected, naming the field', async (_what, found, fieldPath) => {
-    writeFileSync(file, JSON.stringify(found))
+  ])('%s is rejected, naming the field', async (_what, savedCase, fieldPath) => {
+    writeFileSync(file, JSON.stringify(savedCase))
     const failure = await readCase(file).catch((error: Error) => error)
     expect(failure).toMatchObject({ name: 'UsageError' })
     const { message } = failure as Error
@@ -259,7 +270,7 @@ test.each<[string, string | Buffer]>([
   ['with a byte-order mark', `\ufeff${JSON.stringify(CASE, null, 2)}`],
   ['in UTF-16', Buffer.from(JSON.stringify(CASE), 'utf16le')],
   ['with Windows line endings', JSON.stringify(CASE, null, 2).replace(/\n/g, '\r\n')],
-])('a case re-saved %s reads the same', async (_how, text) => {
+])('a case re-saved %s reads the same', async (_encoding, text) => {
   const path = join(directory, 'saved again')
   writeFileSync(path, text)
   expect(await readCase(path)).toEqual(CASE)

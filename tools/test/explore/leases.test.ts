@@ -26,8 +26,10 @@ test('with leases, clocks drift up to the tolerated limit and no further', () =>
   )
   expect(Math.min(...rates)).toBe(0.9)
   expect(Math.max(...rates)).toBe(1.1)
-  const others = seeds.flatMap((seed) => defaultSchedule(part5, seed).faults)
-  expect(others.some((fault) => fault.kind === 'clock' && fault.rate > 1.1)).toBe(true)
+  const defaultFaults = seeds.flatMap((seed) => defaultSchedule(part5, seed).faults)
+  expect(defaultFaults.some((fault) => fault.kind === 'clock' && fault.rate > 1.1)).toBe(
+    true,
+  )
 })
 
 test('no fault or client starts after the fault phase', () => {
@@ -54,8 +56,8 @@ test('a schedule with leases can be described and saved', () => {
   const schedule = leaseSchedule(1)
   expect(describeSchedule(schedule)).toContain('reads are served under a leader lease')
   const violation = { invariant: 'an invariant', message: 'it broke', atMs: 1 }
-  const found = { part: 'part5', foundWithSeed: 1, violation, schedule }
-  expect(caseSchema.parse(found)).toEqual(found)
+  const savedCase = { part: 'part5', foundWithSeed: 1, violation, schedule }
+  expect(caseSchema.parse(savedCase)).toEqual(savedCase)
 })
 
 test('lease options are rejected for a part without leases', () => {

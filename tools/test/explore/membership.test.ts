@@ -28,8 +28,8 @@ test('a leader that floods a follower is caught after a removal', SLOW, async ()
     file: null,
     forgets: true,
   }
-  const flooding = await loadPart(code.replace('args.prevLogIndex > known', 'true'))
-  const { violation } = await runSchedule(flooding, schedule)
+  const floodingPart = await loadPart(code.replace('args.prevLogIndex > known', 'true'))
+  const { violation } = await runSchedule(floodingPart, schedule)
   expect(violation?.message).toMatch(/^Bounded Work: server [1-3] has lost/)
   expect((await runSchedule(part7, schedule)).violation).toBeNull()
 })

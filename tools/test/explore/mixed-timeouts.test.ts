@@ -13,7 +13,7 @@ import { defaultSchedule, loadEditedPart, SLOW } from './helpers.ts'
 const part5 = await loadPart(await compilePart('part5'))
 const seeds = Array.from({ length: 100 }, (_, i) => i + 1)
 
-const RESTART: Schedule = {
+const RESTART_SCHEDULE: Schedule = {
   seed: 1,
   servers: 2,
   durationMs: 500,
@@ -36,32 +36,42 @@ test('each server gets its own election timeout, and another at a restart', asyn
     boots.push(`${dependencies.id}: ${dependencies.timing?.electionTimeout?.join('-')}`)
     return part5.build(dependencies)
   }
-  expect((await runSchedule({ ...part5, build }, RESTART)).violation).toBeNull()
+  expect((await runSchedule({ ...part5, build }, RESTART_SCHEDULE)).violation).toBeNull()
   expect(boots).toEqual(['0: 100-200', '1: 300-600', '1: 600-900'])
 })
 
 test('a seed without mixed timeouts has the schedule that grades and puzzles use', () => {
   const stable = { ...generatorOptionsFor(part5, { duration: 5 }), ...STABLE_SEEDS }
-  let mixed = 0
+  let mixedCount = 0
   for (const seed of seeds) {
     const { freezes, ...schedule } = defaultSchedule(part5, seed)
-    const before = generateSchedule(seed, stable, part5)
-    expect([before.electionTimeouts, before.freezes]).toEqual([undefined, undefined])
-    if (schedule.electionTimeouts) mixed += 1
-    else expect(schedule).toEqual(before)
+    const stableSchedule = generateSchedule(seed, stable, part5)
+    expect([stableSchedule.electionTimeouts, stableSchedule.freezes]).toEqual([
+      undefined,
+      undefined,
+    ])
+    if (schedule.electionTimeouts) mixedCount += 1
+    else expect(schedule).toEqual(stableSchedule)
   }
-  expect(mixed).toBeGreaterThan(5)
+  expect(mixedCount).toBeGreaterThan(5)
   expect(seeds.some((seed) => defaultSchedule(part5, seed).freezes)).toBe(true)
 })
 
 test('a schedule with mixed timeouts can be described and saved', () => {
-  expect(describeSchedule(RESTART)[0]).toContain('100-200, 300-600 ms, and 600-900 ms')
+  expect(describeSchedule(RESTART_SCHEDULE)[0]).toContain(
+    '100-200, 300-600 ms, and 600-900 ms',
+  )
   const violation = { invariant: 'an invariant', message: 'it broke', atMs: 1 }
-  const found = { part: 'part5', foundWithSeed: 1, violation, schedule: RESTART }
-  expect(caseSchema.parse(found)).toEqual(found)
+  const savedCase = {
+    part: 'part5',
+    foundWithSeed: 1,
+    violation,
+    schedule: RESTART_SCHEDULE,
+  }
+  expect(caseSchema.parse(savedCase)).toEqual(savedCase)
   const electionTimeouts = { first: [[300, 150]], restarted: [[150, 300]] }
-  const schedule = { ...RESTART, electionTimeouts }
-  expect(caseSchema.safeParse({ ...found, schedule }).success).toBe(false)
+  const schedule = { ...RESTART_SCHEDULE, electionTimeouts }
+  expect(caseSchema.safeParse({ ...savedCase, schedule }).success).toBe(false)
 })
 
 test('the explorer finds a follower whose short timeout breaks a lease', {

@@ -205,11 +205,11 @@ test('the write-ahead log handles every file fault', { tags: 'slow' }, () => {
     { kind: 'entry', index: 2, term: 1 },
     { kind: 'entry', index: 1, term: 1 },
   ]
-  for (let share = 0; share < 1; share += 0.01) {
-    runWalScenario(openFile, { steps, trouble: { kind: 'torn', share } })
-    runWalScenario(openFile, { steps, trouble: { kind: 'sectors', shares: [share] } })
-    runWalScenario(openFile, { steps, trouble: { kind: 'damage', share } })
-    runWalScenario(openFile, { steps, trouble: { kind: 'zeros', share } })
+  for (let fraction = 0; fraction < 1; fraction += 0.01) {
+    runWalScenario(openFile, { steps, trouble: { kind: 'torn', share: fraction } })
+    runWalScenario(openFile, { steps, trouble: { kind: 'sectors', shares: [fraction] } })
+    runWalScenario(openFile, { steps, trouble: { kind: 'damage', share: fraction } })
+    runWalScenario(openFile, { steps, trouble: { kind: 'zeros', share: fraction } })
   }
   for (const kind of ['power', 'killed', 'failure', 'second'] as const) {
     runWalScenario(openFile, { steps, trouble: { kind } })

@@ -37,9 +37,9 @@ test('the half-is-enough bug shrinks to two servers and no faults', SLOW, async 
 test('shrinking a minimal schedule changes nothing', SLOW, async () => {
   const { part, schedule, violation } = await findFailingSeed('half-is-enough', 100)
   const shrunk = await shrink(part, schedule, violation, MAX_EVENTS)
-  const again = await shrink(part, shrunk.schedule, shrunk.violation, MAX_EVENTS)
-  expect(again.schedule.faults).toEqual(shrunk.schedule.faults)
-  expect(again.schedule.servers).toBe(shrunk.schedule.servers)
+  const reshrunk = await shrink(part, shrunk.schedule, shrunk.violation, MAX_EVENTS)
+  expect(reshrunk.schedule.faults).toEqual(shrunk.schedule.faults)
+  expect(reshrunk.schedule.servers).toBe(shrunk.schedule.servers)
 })
 
 test('a schedule is described with one line per fault', () => {
@@ -71,9 +71,9 @@ test('a schedule is described with one line per fault', () => {
 })
 
 test('slowdown faults are described with their rates', () => {
-  const work = { bytesPerSecond: 90_000, entriesPerSecond: 1_000 }
-  const slow = { kind: 'slow-machine', speed: work }
-  const disk = { kind: 'slow-disk', speed: { bytesPerSecond: 50_000, syncMs: 9 } }
+  const machineSpeed = { bytesPerSecond: 90_000, entriesPerSecond: 1_000 }
+  const slowMachine = { kind: 'slow-machine', speed: machineSpeed }
+  const slowDisk = { kind: 'slow-disk', speed: { bytesPerSecond: 50_000, syncMs: 9 } }
   const schedule = {
     seed: 1,
     servers: 3,
@@ -88,8 +88,8 @@ test('slowdown faults are described with their rates', () => {
         fromLeader: true,
         atMs: 10,
       },
-      { ...slow, server: 1, atMs: 20, forMs: 300 },
-      { ...disk, server: 2, atMs: 30 },
+      { ...slowMachine, server: 1, atMs: 20, forMs: 300 },
+      { ...slowDisk, server: 2, atMs: 30 },
     ],
     commandsAtMs: [350],
     commandLength: 2000,

@@ -19,22 +19,22 @@ test('enabling slowdown faults does not change the schedules that get none', () 
   const { kinds } = generatorOptionsFor(part3, { duration: 5 })
   const faults = kinds.filter((kind) => !isSlow({ kind }))
   const options = generatorOptionsFor(part3, { duration: 5, faults })
-  const same = seeds.filter((seed) => {
+  const unchangedSeeds = seeds.filter((seed) => {
     const { commandLength, ...schedule } = defaultSchedule(part3, seed)
     if (commandLength !== undefined) return false
     expect(schedule).toEqual(generateSchedule(seed, options))
     return true
   })
-  expect(same.length).toBeGreaterThan(200)
+  expect(unchangedSeeds.length).toBeGreaterThan(200)
 })
 
 test('slowdowns can be permanent in part 3, but always end in part 2', () => {
-  const lasting = (part: typeof part2) =>
+  const permanentFaults = (part: typeof part2) =>
     seeds
       .flatMap((seed) => defaultSchedule(part, seed).faults)
       .filter((fault) => isSlow(fault) && fault.forMs === undefined)
-  expect(lasting(part3).length).toBeGreaterThan(10)
-  expect(lasting(part2)).toEqual([])
+  expect(permanentFaults(part3).length).toBeGreaterThan(10)
+  expect(permanentFaults(part2)).toEqual([])
 })
 
 test('every seed gets a slow link if that is the only fault allowed', () => {
@@ -84,7 +84,7 @@ function newCatchUp() {
   const entry = { term: 1, command: 'x'.repeat(77) }
   const log = Array.from({ length: 10 }, () => entry)
   const time = { ms: 0 }
-  const world = {
+  const simulation = {
     clock: { now: () => time.ms },
     view: (id: number) => ({
       firstIndex: 1,
@@ -97,7 +97,7 @@ function newCatchUp() {
     },
     costsOf: () => ({ ofHandling: () => 0, ofWriting: () => 0, ofSync: () => 100 }),
   } as unknown as Simulation
-  const catchUp = new CatchUpChecker(world, 0, [0, 1])
+  const catchUp = new CatchUpChecker(simulation, 0, [0, 1])
   const send = (entries: object[]) => {
     const rpc = { id: '1', method: 'AppendEntries', kind: 'request' } as const
     catchUp.noteSent({ ...rpc, from: 0, to: 1, args: { entries } })

@@ -5,7 +5,7 @@ import type { Schedule } from '../../src/explore/schedule.ts'
 import { compilePart } from '../../src/parts/compile.ts'
 import { readVariation } from '../exercise/variations.ts'
 
-const RETRYING = readVariation('retry-immediately').files.get('src/raft.ts') ?? ''
+const RETRYING_SOURCE = readVariation('retry-immediately').files.get('src/raft.ts') ?? ''
 
 /** A follower misses 40 entries, and returns while messages are duplicated. */
 const SCHEDULE: Schedule = {
@@ -27,15 +27,15 @@ async function violationOf(text: string) {
 }
 
 test('immediate retries multiplied by duplicates are not a violation', async () => {
-  expect(await violationOf(RETRYING)).toBeNull()
+  expect(await violationOf(RETRYING_SOURCE)).toBeNull()
 })
 
 test('a leader that sends again after every reply violates Bounded Work', {
   tags: 'slow',
 }, async () => {
-  const looping = RETRYING.replace(
+  const loopingSource = RETRYING_SOURCE.replace(
     'this.noteProgress(peer, matchIndex, matchIndex + 1)',
     '$&; this.sendAppendEntries(peer)',
   )
-  expect(await violationOf(looping)).toMatchObject({ invariant: 'Bounded Work' })
+  expect(await violationOf(loopingSource)).toMatchObject({ invariant: 'Bounded Work' })
 })

@@ -15,12 +15,15 @@ const folder = mkdtempSync(join(tmpdir(), 'raft-formats-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 test('a saved case loads with or without a format version', async () => {
-  const found = await readCase(sample('case.json'))
-  expect(found).toMatchObject({ mistake: 'removed-server-campaigns', foundWithSeed: 6 })
+  const savedCase = await readCase(sample('case.json'))
+  expect(savedCase).toMatchObject({
+    mistake: 'removed-server-campaigns',
+    foundWithSeed: 6,
+  })
   const file = join(folder, 'case.json')
-  await saveCase(file, found)
+  await saveCase(file, savedCase)
   expect(readFileSync(file, 'utf8')).toMatch(/^{\n {2}"format": 1,\n/)
-  expect(await readCase(file)).toEqual(found)
+  expect(await readCase(file)).toEqual(savedCase)
 })
 
 test('shards merge with or without a format version', async () => {

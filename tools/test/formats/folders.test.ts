@@ -13,8 +13,8 @@ import { freePorts } from '../../src/processes/ports.ts'
 import { runHere } from '../run-here.ts'
 
 const SAMPLES = join(import.meta.dirname, 'folders')
-const copies = mkdtempSync(join(tmpdir(), 'raft-formats-'))
-afterAll(() => rmSync(copies, { recursive: true }))
+const tempRoot = mkdtempSync(join(tmpdir(), 'raft-formats-'))
+afterAll(() => rmSync(tempRoot, { recursive: true }))
 
 /** For each writer, the parts that can open its directory. The others must reject it. */
 const COMPATIBLE_PARTS: Record<string, readonly string[]> = {
@@ -28,24 +28,31 @@ const combinations = Object.keys(COMPATIBLE_PARTS).flatMap((writer) =>
 )
 
 const copySample = (writer: string) => {
-  const folder = mkdtempSync(join(copies, `${writer}-`))
+  const folder = mkdtempSync(join(tempRoot, `${writer}-`))
   cpSync(join(SAMPLES, writer), folder, { recursive: true })
   rmSync(join(folder, 'list.txt'))
   return folder
 }
 
-async function start(part: string, folder: string, joins: string[] = []) {
+async function start(part: string, folder: string, joinAddresses: string[] = []) {
   const { startServer } = await import(join(ROOT, part, 'src/operation/serve.ts'))
   const [raft, http] = await freePorts(2)
-  const id = joins.length
-  const own = { id, raft: `127.0.0.1:${raft}`, http: `127.0.0.1:${http}` }
+  const id = joinAddresses.length
+  const self = { id, raft: `127.0.0.1:${raft}`, http: `127.0.0.1:${http}` }
   const server = await startServer({
-    ...{ id, own, folder, join: joins, members: joins.length === 0 ? [own] : [] },
+    id,
+    own: self,
+    folder,
+    join: joinAddresses,
+    members: joinAddresses.length === 0 ? [self] : [],
     logger: pino({ level: 'silent' }),
-    ...{ timeoutMs: 5_000, allowOrigins: [], maxConnections: 10, insecure: false },
+    timeoutMs: 5_000,
+    allowOrigins: [],
+    maxConnections: 10,
+    insecure: false,
     lease: false,
   })
-  return { server, address: own.http }
+  return { server, address: self.http }
 }
 
 const readContents = (folder: string) =>
@@ -93,7 +100,9 @@ test('a part 6 snapshot can bootstrap a server that joins part 7', {
   tags: 'slow',
 }, async () => {
   const first = await start('part7', copySample('part6'))
-  const second = await start('part7', mkdtempSync(join(copies, 'new-')), [first.address])
+  const second = await start('part7', mkdtempSync(join(tempRoot, 'new-')), [
+    first.address,
+  ])
   await second.server.join()
   const response = await fetch(`http://${second.address}/kv/list?consistency=stale`)
   expect(await response.text()).toBe('a,b')
@@ -106,7 +115,7 @@ test('a backup from part 6 or 7 restores to a new cluster', {
 }, async () => {
   for (const writer of ['part6', 'part7']) {
     const file = join(SAMPLES, writer, 'raft.log.snapshot-18')
-    const folder = join(mkdtempSync(join(copies, 'new-')), 'data')
+    const folder = join(mkdtempSync(join(tempRoot, 'new-')), 'data')
     const args = ['restore', file, '--id', '0', '--data', folder]
     const { exitCode, stdout } = await runHere('part7/src/operation/main.ts', ...args)
     expect({ exitCode, stdout }).toEqual({
@@ -119,7 +128,7 @@ test('a backup from part 6 or 7 restores to a new cluster', {
 test('earlier parts reject a directory that part 7 has just created', {
   tags: 'slow',
 }, async () => {
-  const folder = mkdtempSync(join(copies, 'new-'))
+  const folder = mkdtempSync(join(tempRoot, 'new-'))
   const { server } = await start('part7', folder)
   await server.stop()
   const before = readContents(folder)
@@ -134,18 +143,18 @@ test.each(Object.keys(COMPATIBLE_PARTS))(
   async (part) => {
     const { makeFolder } = await import(join(ROOT, part, 'src/operation/folder.ts'))
     const { openSync, fsyncSync } = fs
-    const names = new Map()
+    const pathsByFd = new Map()
     const synced = new Set()
     Object.assign(fs, {
       openSync: (file: string, flags: string) => {
         const fd = openSync(file, flags)
-        names.set(fd, file)
+        pathsByFd.set(fd, file)
         return fd
       },
-      fsyncSync: (fd: number) => synced.add(names.get(fd)),
+      fsyncSync: (fd: number) => synced.add(pathsByFd.get(fd)),
     })
     syncBuiltinESMExports()
-    const parent = mkdtempSync(join(copies, 'above-'))
+    const parent = mkdtempSync(join(tempRoot, 'above-'))
     try {
       makeFolder(join(parent, 'data/0'))
     } finally {

@@ -21,7 +21,11 @@ const CASE = {
   foundWithSeed: 1,
   violation: { invariant: 'Election Safety', message: 'two leaders', atMs: 12 },
   schedule: {
-    ...{ seed: 1, servers: 3, durationMs: 1000, timeouts: 0, commandsAtMs: [3, 4] },
+    seed: 1,
+    servers: 3,
+    durationMs: 1000,
+    timeouts: 0,
+    commandsAtMs: [3, 4],
     faults: [
       { kind: 'crash', atMs: 1, forMs: 5, server: 0, moment: { on: 'write', count: 2 } },
       { kind: 'partition', atMs: 1, groups: [[0], [1, 2]], fromLeader: true },
@@ -85,17 +89,23 @@ fuzz('a history is parsed or rejected', history, async (text) => {
 })
 
 const FRAGMENTS = [
-  ...['```', '````', '```ts', '<!-- excerpt: a.ts#X -->', '<!--', '-->', '\r', '\ufffd'],
-  ...[
-    '<!-- excerp: a.ts#X -->',
-    '<!-- run -->',
-    '    ',
-    '- ',
-    '> ',
-    'text',
-    '\n',
-    '\n\n',
-  ],
+  '```',
+  '````',
+  '```ts',
+  '<!-- excerpt: a.ts#X -->',
+  '<!--',
+  '-->',
+  '\r',
+  '\ufffd',
+
+  '<!-- excerp: a.ts#X -->',
+  '<!-- run -->',
+  '    ',
+  '- ',
+  '> ',
+  'text',
+  '\n',
+  '\n\n',
 ]
 const prose = fc
   .array(fc.oneof(fc.constantFrom(...FRAGMENTS), fc.string()))

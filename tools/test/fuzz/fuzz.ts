@@ -48,7 +48,7 @@ export async function runFuzz<T>(
   const deadline = performance.now() + fuzzSeconds(env) * 1000
   const counts = { accepted: 0, rejected: 0, trivial: 0 }
   let hasHung = false
-  const counted = fc.asyncProperty(input, async (value) => {
+  const countedProperty = fc.asyncProperty(input, async (value) => {
     // Don't shrink a hang: every attempt would cost another timeout.
     if (hasHung) return
     try {
@@ -61,7 +61,7 @@ export async function runFuzz<T>(
   })
   const parameters = seeded(batchSize, env)
   do {
-    await fc.assert(counted, parameters).catch((error: Error) => {
+    await fc.assert(countedProperty, parameters).catch((error: Error) => {
       const replay = `Replay: FUZZ_SEED=${parameters.seed} npm run fuzz -- 1`
       throw new Error(`${error.message}\n${replay}`, { cause: error.cause })
     })
@@ -88,17 +88,17 @@ async function withTimeout(
   run: () => Outcome | Promise<Outcome>,
   timeout: number,
 ): Promise<Outcome> {
-  const hang = () => new HangError(`The property did not finish in ${timeout} ms`)
+  const hangError = () => new HangError(`The property did not finish in ${timeout} ms`)
   let timer: NodeJS.Timeout | undefined
   const expired = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(hang()), timeout)
+    timer = setTimeout(() => reject(hangError()), timeout)
   })
   try {
     context.run = run
     return await Promise.race([runInContext('run()', context, { timeout }), expired])
   } catch (error) {
     const code = (error as NodeJS.ErrnoException | undefined)?.code
-    throw code === 'ERR_SCRIPT_EXECUTION_TIMEOUT' ? hang() : error
+    throw code === 'ERR_SCRIPT_EXECUTION_TIMEOUT' ? hangError() : error
   } finally {
     clearTimeout(timer)
   }
@@ -106,9 +106,7 @@ async function withTimeout(
 
 /** Any JSON value, biased toward edge cases. */
 const arbitraryJson: fc.Arbitrary<unknown> = fc.oneof(
-  fc.constantFrom<unknown>(
-    ...[null, true, -1, 0.5, 2 ** 31, 2 ** 53, 1e308, '', [], {}],
-  ),
+  fc.constantFrom<unknown>(null, true, -1, 0.5, 2 ** 31, 2 ** 53, 1e308, '', [], {}),
   // Throws when converted to a string or a number.
   fc.constant({ toString: 1, valueOf: 1 }),
   fc.constantFrom(

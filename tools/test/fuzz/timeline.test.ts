@@ -8,13 +8,23 @@ import { readPage, write } from '../viz/logs.ts'
 import { corrupted, fuzz } from './fuzz.ts'
 
 const rpc = {
-  ...{ id: '0-1', method: 'AppendEntries', kind: 'request', from: 0, to: 1 },
+  id: '0-1',
+  method: 'AppendEntries',
+  kind: 'request',
+  from: 0,
+  to: 1,
   args: { term: 1, leaderId: 0, entries: [{ term: 1, command: 'x' }], leaderCommit: 0 },
 }
 const state = {
-  ...{ votedFor: 0, commitIndex: 1, lastApplied: 1, firstLogIndex: 1 },
-  ...{ lastLogIndex: 1, lastLogTerm: 1, members: [0, 1, 2] },
-  ...{ nextIndex: { 1: 2 }, matchIndex: { 1: 1 } },
+  votedFor: 0,
+  commitIndex: 1,
+  lastApplied: 1,
+  firstLogIndex: 1,
+  lastLogIndex: 1,
+  lastLogTerm: 1,
+  members: [0, 1, 2],
+  nextIndex: { 1: 2 },
+  matchIndex: { 1: 1 },
 }
 const common = { level: 30, time: 1.5, msg: 'it happens' }
 
@@ -92,13 +102,13 @@ const log = fc.oneof(
 )
 
 fuzz('a log either produces renderable pages or is rejected', log, async (bytes) => {
-  const written = await write(bytes).catch((error) => error)
-  if (written instanceof Error) {
-    expect(written).toBeInstanceOf(InputError)
+  const result = await write(bytes).catch((error) => error)
+  if (result instanceof Error) {
+    expect(result).toBeInstanceOf(InputError)
     return 'rejected'
   }
-  for (const { file } of written.pages) await expectRenderable(file)
-  return written.pages.length > 0 ? 'accepted' : 'trivial'
+  for (const { file } of result.pages) await expectRenderable(file)
+  return result.pages.length > 0 ? 'accepted' : 'trivial'
 })
 
 /** Does what the page's script would do if the user selected each row. */

@@ -45,15 +45,15 @@ function buildHistory(specs: readonly OperationSpec[]): History {
 
 function verdict(specs: readonly OperationSpec[]): string {
   const options = { model: 'kv', limits: LIMITS } as const
-  const split = checkLinearizability(buildHistory(specs), {
+  const splitVerdict = checkLinearizability(buildHistory(specs), {
     ...options,
     split: true,
   }).verdict
   // Checking all keys together must give the same verdict.
   expect(
     checkLinearizability(buildHistory(specs), { ...options, split: false }).verdict,
-  ).toBe(split)
-  return split
+  ).toBe(splitVerdict)
+  return splitVerdict
 }
 
 const put = (
@@ -61,7 +61,9 @@ const put = (
   value: string,
   answer: OperationResponse = {},
 ): OperationSpec => ({
-  ...{ at, f: 'put', value },
+  at,
+  f: 'put',
+  value,
   answer: at[1] === null ? null : answer,
 })
 const append = (at: OperationSpec['at'], value: string): OperationSpec => ({
@@ -73,7 +75,9 @@ const get = (
   value: string | null,
   version?: number,
 ): OperationSpec => ({
-  ...{ at, f: 'get', answer: { value, version } },
+  at,
+  f: 'get',
+  answer: { value, version },
 })
 const onlyIf = (condition: Condition, specs: OperationSpec): OperationSpec => ({
   ...specs,
@@ -180,18 +184,26 @@ describe('a stale read', () => {
     { at: [7, 8], f: 'delete', answer: { version: 8, previous: 'b' } } as const,
     append([9, null], 'd'),
   ]
-  const stale = (specs: OperationSpec, life: string | null = 'server 0'): StaleRead => ({
+  const stale = (
+    specs: OperationSpec,
+    incarnation: string | null = 'server 0',
+  ): StaleRead => ({
     ...(buildHistory([specs]).operations[0] as Operation),
-    life,
+    life: incarnation,
   })
   const list = (at: OperationSpec['at'], value: unknown): OperationSpec => ({
-    ...{ at, f: 'list', key: '', answer: { value } },
+    at,
+    f: 'list',
+    key: '',
+    answer: { value },
   })
 
   function classify(staleReads: readonly StaleRead[]): string {
     const history = { ...buildHistory(writes), staleReads }
     const { fault, verdict } = checkLinearizability(history, {
-      ...{ model: 'kv', split: true, limits: LIMITS },
+      model: 'kv',
+      split: true,
+      limits: LIMITS,
     })
     expect(fault === null).toBe(verdict === 'linearizable')
     if (!fault) return 'valid'
@@ -286,18 +298,23 @@ describe('versions', () => {
   const mismatch = (at: OperationSpec['at'], version: number | null): OperationSpec =>
     onlyIf({ version: 7 }, put(at, 'b', { held: false, version }))
   const list = (at: OperationSpec['at'], version: number): OperationSpec => ({
-    ...{ at, f: 'list', key: '', answer: { value: [['x', 'a', version]] } },
+    at,
+    f: 'list',
+    key: '',
+    answer: { value: [['x', 'a', version]] },
   })
   const listBoth = (
     at: OperationSpec['at'],
-    ofX: number,
-    ofY: number,
+    versionX: number,
+    versionY: number,
   ): OperationSpec => ({
-    ...{ at, f: 'list', key: '' },
+    at,
+    f: 'list',
+    key: '',
     answer: {
       value: [
-        ['x', 'a', ofX],
-        ['y', 'a', ofY],
+        ['x', 'a', versionX],
+        ['y', 'a', versionY],
       ],
     },
   })
@@ -357,8 +374,10 @@ describe('versions', () => {
     [
       'pending writes to two keys share one',
       [
-        ...[put([1, null], 'a'), { ...put([2, null], 'a'), key: 'y' }],
-        ...[get([3, 4], 'a', 9), { ...get([5, 6], 'a', 9), key: 'y' }],
+        put([1, null], 'a'),
+        { ...put([2, null], 'a'), key: 'y' },
+        get([3, 4], 'a', 9),
+        { ...get([5, 6], 'a', 9), key: 'y' },
       ],
     ],
     [
@@ -379,8 +398,10 @@ describe('versions', () => {
     [
       'successive reads of a key see a decrease',
       [
-        ...[put([1, null], 'a'), put([2, null], 'b')],
-        ...[get([3, 4], 'a', 9), get([5, 6], 'b', 3)],
+        put([1, null], 'a'),
+        put([2, null], 'b'),
+        get([3, 4], 'a', 9),
+        get([5, 6], 'b', 3),
       ],
     ],
     [
@@ -427,10 +448,10 @@ test('a failed condition reveals nothing about the value', () => {
 test('a violation reports the longest valid order and the blocked operation', () => {
   const specs = [put([1, 2], 'a'), put([3, 4], 'b'), get([5, 6], 'a'), get([7, 8], 'b')]
   const options = { model: 'kv', split: true, limits: LIMITS } as const
-  const found = checkLinearizability(buildHistory(specs), options)
-  expect(found.longest).toEqual([0, 1])
-  expect(found.stuckAt).toEqual([2])
-  expect(found.key).toBe('x')
+  const result = checkLinearizability(buildHistory(specs), options)
+  expect(result.longest).toEqual([0, 1])
+  expect(result.stuckAt).toEqual([2])
+  expect(result.key).toBe('x')
 })
 
 /** Concurrent puts, then two reads that disagree. The cas turns off most shortcuts. */
@@ -444,21 +465,30 @@ const intractable = (count: number): OperationSpec[] => [
 test('the verdict is unknown when the search runs out of memory or time', () => {
   const history = buildHistory(intractable(12))
   const options = { model: 'kv', split: true } as const
-  const memory = { deadline: Number.POSITIVE_INFINITY, maxSteps: 100 }
-  expect(checkLinearizability(history, { ...options, limits: memory })).toMatchObject({
-    ...{ verdict: 'unknown', reason: 'memory' },
+  const memoryLimits = { deadline: Number.POSITIVE_INFINITY, maxSteps: 100 }
+  expect(
+    checkLinearizability(history, { ...options, limits: memoryLimits }),
+  ).toMatchObject({
+    verdict: 'unknown',
+    reason: 'memory',
   })
-  const time = { deadline: performance.now() - 1, maxSteps: 1_000_000 }
-  expect(checkLinearizability(history, { ...options, limits: time })).toMatchObject({
-    ...{ verdict: 'unknown', reason: 'time' },
+  const timeLimits = { deadline: performance.now() - 1, maxSteps: 1_000_000 }
+  expect(
+    checkLinearizability(history, { ...options, limits: timeLimits }),
+  ).toMatchObject({
+    verdict: 'unknown',
+    reason: 'time',
   })
   const stale = {
     ...(buildHistory([get([1, 2], null)]).operations[0] as Operation),
     life: null,
   }
   const onlyStale = { ...buildHistory([]), staleReads: [stale] }
-  expect(checkLinearizability(onlyStale, { ...options, limits: time })).toMatchObject({
-    ...{ verdict: 'unknown', reason: 'time' },
+  expect(
+    checkLinearizability(onlyStale, { ...options, limits: timeLimits }),
+  ).toMatchObject({
+    verdict: 'unknown',
+    reason: 'time',
   })
 })
 
@@ -467,14 +497,14 @@ test('an intractable key does not hide a violation in another', () => {
   const clock = vi.spyOn(performance, 'now')
   let now = 0
   clock.mockImplementation(() => (now += 1))
-  const wrong = [put([300, 301], 'a'), get([302, 303], 'b')]
+  const violating = [put([300, 301], 'a'), get([302, 303], 'b')]
   const history = buildHistory([
     ...intractable(40),
-    ...wrong.map((specs) => ({ ...specs, key: 'wrong' })),
+    ...violating.map((specs) => ({ ...specs, key: 'wrong' })),
   ])
   const limits = { deadline: 1000, maxSteps: 16_000_000 }
-  const found = checkLinearizability(history, { model: 'kv', split: true, limits })
-  expect(found).toMatchObject({ verdict: 'not linearizable', key: 'wrong' })
+  const result = checkLinearizability(history, { model: 'kv', split: true, limits })
+  expect(result).toMatchObject({ verdict: 'not linearizable', key: 'wrong' })
   // The deadline was not reached.
   expect(now).toBeLessThan(500)
   clock.mockRestore()
@@ -576,9 +606,9 @@ testAtSizes(
     let linearizableCount = 0
     fc.assert(
       fc.property(history(names), (generated) => {
-        const isRight =
+        const isValid =
           bruteForceVersionsValid(generated) && bruteForceLinearizable(generated)
-        const expected = isRight ? 'linearizable' : 'not linearizable'
+        const expected = isValid ? 'linearizable' : 'not linearizable'
         if (expected === 'linearizable') linearizableCount += 1
         for (const split of [true, false]) {
           const options = { model: 'kv', split, limits: LIMITS } as const
@@ -597,12 +627,17 @@ testAtSizes(
 )
 
 test('the register model supports compare-and-swap', () => {
-  const at = { process: '0', key: '', condition: null, invokedAt: 0, returnedAt: 1 }
-  const cas = { ...at, f: 'cas', value: [1, 2] }
+  const common = { process: '0', key: '', condition: null, invokedAt: 0, returnedAt: 1 }
+  const cas = { ...common, f: 'cas', value: [1, 2] }
   expect(registerModel.step(1, { ...cas, answer: { held: true } })).toBe(2)
   expect(registerModel.step(1, { ...cas, answer: { held: false } })).toBeUndefined()
   expect(registerModel.step(3, { ...cas, answer: { held: false } })).toBe(3)
   expect(
-    registerModel.step(null, { ...at, f: 'read', value: null, answer: { value: null } }),
+    registerModel.step(null, {
+      ...common,
+      f: 'read',
+      value: null,
+      answer: { value: null },
+    }),
   ).toBeNull()
 })

@@ -42,14 +42,14 @@ export const contendedHistories = fc
   })
   .map(({ steps, mix, pool, initial, timeouts }) => {
     const values: unknown[] = [initial]
-    const calls = steps.map(({ lag, luck, before, after, ...step }, i): Call => {
+    const calls = steps.map(({ lag, luck: roll, before, after, ...step }, i): Call => {
       const kind =
         i === steps.length - 1 ? 'read' : (mix[step.kind % mix.length] ?? 'read')
       const written = pool ? pool[step.value % pool.length] : `${i}`
       const current = values.at(-1)
       const seen = lag < 0 ? garble(current, lag) : (values.at(-1 - lag) ?? null)
-      const timesOut = kind !== 'read' && luck < timeouts
-      const isMismatch = kind === 'cas' && seen !== current && luck % 2 === 0
+      const timesOut = kind !== 'read' && roll < timeouts
+      const isMismatch = kind === 'cas' && seen !== current && roll % 2 === 0
       const call: Call = {
         kind,
         key: '',
@@ -59,16 +59,16 @@ export const contendedHistories = fc
         start: i * 1.01 - before - 0.1,
         end: i * 1.01 + after + 0.1,
       }
-      values.push(timesOut && luck % 3 === 0 ? current : apply(call, current))
+      values.push(timesOut && roll % 3 === 0 ? current : apply(call, current))
       return call
     })
     return { calls, initial, model: mix.includes('append') ? 'kv' : 'register' } as const
   })
 
 /** Duplicates the last append, or swaps it with the one before. */
-function garble(value: unknown, how: number): string {
+function garble(value: unknown, mode: number): string {
   const text = `${value ?? 'z'}`
-  return text.replace(/(.?)(.)$/, how === -1 ? '$1$2$2' : '$2$1')
+  return text.replace(/(.?)(.)$/, mode === -1 ? '$1$2$2' : '$2$1')
 }
 
 export function toRows(calls: readonly Call[], isStore: boolean): HistoryRow[] {

@@ -52,7 +52,7 @@ const step = fc.record({
   key: fc.constantFrom(1, 1, 1, '1'),
   value: fc.nat(3),
   expected: fc.nat(3),
-  isHonest: fc.constantFrom(true, true, false),
+  isAccurate: fc.constantFrom(true, true, false),
   before: fc.nat(2),
   after: fc.nat(2),
 })
@@ -80,7 +80,7 @@ function simulate({ steps, pool, keys, isStore }: Scenario, initial: unknown): C
     if (kind === 'delete' && !isStore) kind = 'write'
     const key = keys === 'none' ? 1 : step.key
     const current = store.has(key) ? store.get(key) : initial
-    const observed = step.isHonest ? current : pool[step.expected]
+    const observed = step.isAccurate ? current : pool[step.expected]
     const call: Call = {
       kind,
       key,
@@ -162,21 +162,21 @@ function render(calls: Call[], scenario: Scenario): [string, Call[]][] {
 }
 
 function compareWithOracle(runs: number): void {
-  let passing = 0
+  let linearizableCount = 0
   const property = fc.property(scenarios, (scenario) => {
     const initial = scenario.hasInitial ? scenario.pool[0] : null
     const calls = simulate(scenario, initial)
     const noise = scenario.hasNoise ? 'Starting jepsen\n{"level":"warn"}\n' : ''
-    if (isLinearizable(calls, initial)) passing += 1
-    for (const [text, expressed] of render(calls, scenario)) {
+    if (isLinearizable(calls, initial)) linearizableCount += 1
+    for (const [text, expressedCalls] of render(calls, scenario)) {
       expect(verdictOf(noise + text, initial, scenario.split), text).toBe(
-        isLinearizable(expressed, initial) ? 'linearizable' : 'not linearizable',
+        isLinearizable(expressedCalls, initial) ? 'linearizable' : 'not linearizable',
       )
     }
   })
   fc.assert(property, seeded(runs))
-  expect(passing / runs).toBeGreaterThan(0.2)
-  expect(passing / runs).toBeLessThan(0.8)
+  expect(linearizableCount / runs).toBeGreaterThan(0.2)
+  expect(linearizableCount / runs).toBeLessThan(0.8)
 }
 
 const NAME = 'every format gets the same verdict as the oracle'

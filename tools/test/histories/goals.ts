@@ -21,21 +21,22 @@ export const GOALS = [
   ['a pending cas that can never match', 'a pending cas that another one enables'],
 ].flat()
 
-type Reach = (goal: string) => void
+type GoalReporter = (goal: string) => void
 
 /** Reports the goals that show in a search, until the test ends. */
-export function watchSearches(reach: Reach): void {
+export function watchSearches(reportGoal: GoalReporter): void {
   watch(PrefixModel.prototype, 'step', (after, [, { f }]) => {
     if (f === 'get' || f === 'read')
-      reach(after ? 'a read placed at once' : 'a read that has to wait')
-    else reach(after ? 'a write that is allowed' : 'a write ruled out by a later read')
+      reportGoal(after ? 'a read placed at once' : 'a read that has to wait')
+    else
+      reportGoal(after ? 'a write that is allowed' : 'a write ruled out by a later read')
   })
   watch(PrefixModel.prototype, 'isHarmless', (isHarmless, [{ f }, { from, to }]) => {
     if (f !== 'get' && f !== 'read' && from === to)
-      reach(isHarmless ? 'a write placed at once' : 'a write that has to wait')
+      reportGoal(isHarmless ? 'a write placed at once' : 'a write that has to wait')
   })
   watch(VisitedSet.prototype, 'has', (has) =>
-    reach(`a pending write that was ${has ? 'wasted' : 'not'}`),
+    reportGoal(`a pending write that was ${has ? 'wasted' : 'not'}`),
   )
 }
 
@@ -60,10 +61,10 @@ function watch<
 }
 
 /** Reports the goals that show in the history itself. */
-export function inspectHistory(history: History, reach: Reach): void {
+export function inspectHistory(history: History, reportGoal: GoalReporter): void {
   const { operations, initial } = history
-  if (isPlainKey(operations, initial)) inspectReads(history, reach)
-  else reach('a key that only a cas keeps from being plain')
+  if (isPlainKey(operations, initial)) inspectReads(history, reportGoal)
+  else reportGoal('a key that only a cas keeps from being plain')
   const writes = operations.filter(({ f }) => f !== 'get' && f !== 'read')
   const results = writes.map(({ f, value }) =>
     f === 'cas' ? (value as [0, 1])[1] : value,
@@ -72,48 +73,49 @@ export function inspectHistory(history: History, reach: Reach): void {
     for (const other of writes.slice(i + 1)) {
       if (other.invokedAt > one.returnedAt || one.f !== other.f) continue
       const pending = [one, other].filter(({ answer }) => !answer).length
-      if (`${one.value}` === `${other.value}`) reach(TWINS[pending] as string)
-      else if (pending === 2) reach('pending writes that differ')
+      if (`${one.value}` === `${other.value}`)
+        reportGoal(DUPLICATE_WRITE_GOALS[pending] as string)
+      else if (pending === 2) reportGoal('pending writes that differ')
     }
     if (one.f !== 'cas' || one.answer || writes.some(({ f }) => f === 'append')) continue
     const [expected] = one.value as unknown[]
     const sources = writes.filter((_, j) => j !== i && results[j] === expected)
     if (expected === initial || sources.some(({ f, answer }) => answer || f !== 'cas'))
       continue
-    reach(
+    reportGoal(
       `a pending cas that ${sources.length > 0 ? 'another one enables' : 'can never match'}`,
     )
   }
 }
 
-const TWINS = [
+const DUPLICATE_WRITE_GOALS = [
   'identical completed writes',
   'a pending write and its completed twin',
   'identical pending writes',
 ]
 
-function inspectReads({ operations, initial }: History, reach: Reach): void {
-  reach('a plain key')
-  const all = [...traceReads(operations, initial, -Infinity)]
-  const planned = [...traceReads(operations, initial, Infinity)]
-  for (const [i, { read, bases, appends, isOnlySpelling }] of all.entries()) {
-    reach(`a read with ${bases.length === 1 ? 'one base' : 'several bases'}`)
+function inspectReads({ operations, initial }: History, reportGoal: GoalReporter): void {
+  reportGoal('a plain key')
+  const traces = [...traceReads(operations, initial, -Infinity)]
+  const plannedTraces = [...traceReads(operations, initial, Infinity)]
+  for (const [i, { read, bases, appends, isOnlySpelling }] of traces.entries()) {
+    reportGoal(`a read with ${bases.length === 1 ? 'one base' : 'several bases'}`)
     if (bases.some(({ invokedAt }) => invokedAt > read.invokedAt))
-      reach('a write that is seen only if it comes late')
+      reportGoal('a write that is seen only if it comes late')
     for (const { length } of appends) {
-      if (!isOnlySpelling) reach('a value with two spellings')
-      else reach(length === 1 ? 'a required append' : 'an append with a twin')
-      const isCovered = planned[i]?.appends.length === 0
-      reach(
+      if (!isOnlySpelling) reportGoal('a value with two spellings')
+      else reportGoal(length === 1 ? 'a required append' : 'an append with a twin')
+      const isCovered = plannedTraces[i]?.appends.length === 0
+      reportGoal(
         isCovered ? 'a read covered by a longer one' : 'a read that is traced itself',
       )
     }
   }
-  const seen = all.flatMap(({ read, bases, appends }) => [
+  const seen = traces.flatMap(({ read, bases, appends }) => [
     read,
     ...bases,
     ...appends.flat(),
   ])
   if (operations.some((operation) => !seen.includes(operation)))
-    reach('a write that nobody saw')
+    reportGoal('a write that nobody saw')
 }

@@ -231,17 +231,17 @@ test('the fast path for flat maps agrees with the EDN library, or declines', () 
   const lines = fc
     .array(ednField, { minLength: 1, maxLength: 3 })
     .map((fields) => `{${fields.join('').replace(/,? $/, '}')}`)
-  const taken = new Set<boolean>()
+  const fastPathOutcomes = new Set<boolean>()
   const property = fc.property(lines, (line) => {
     const fields = parseFlatMap(line)
-    taken.add(fields !== null)
+    fastPathOutcomes.add(fields !== null)
     const names = line.match(/:[a-z-]+ /g) ?? []
     // EDN forbids duplicate keys.
     if (fields && new Set(names).size === names.length)
       expect([fields]).toEqual(parseEdn(line))
   })
   fc.assert(property, seeded(500))
-  expect(taken.size).toBe(2)
+  expect(fastPathOutcomes.size).toBe(2)
 })
 
 test('a map inside another value is not an event', async () => {

@@ -51,8 +51,8 @@ test('a list result can contain tuples or objects', async () => {
   const put = invoke('"f":"put","key":"x","value":"1"')
   const list = invoke('"f":"list","key":""')
   for (const pair of ['["x","1"]', '{"key":"x","value":"1","version":3}']) {
-    const answered = `${list.slice(0, -2)},"value":[${pair}]}\n`
-    const rows = [put, put, list, answered].map((text, i) =>
+    const completion = `${list.slice(0, -2)},"value":[${pair}]}\n`
+    const rows = [put, put, list, completion].map((text, i) =>
       i % 2 === 0 ? text : text.replace('invoke', 'ok'),
     )
     const file = join(folder, 'list.ndjson')

@@ -41,7 +41,11 @@ test('the search is inconclusive when it hits its time limit', SLOW, async () =>
 test('--json prints a single object', SLOW, async () => {
   const { stdout } = await explore('part2', '--timeouts', '1', '--json')
   expect(JSON.parse(stdout)).toMatchObject({
-    ...{ part: 'part2', servers: 3, timeouts: 1, commands: 1, isAll: true },
+    part: 'part2',
+    servers: 3,
+    timeouts: 1,
+    commands: 1,
+    isAll: true,
     violation: null,
   })
 })
@@ -81,7 +85,11 @@ test(
     })
     expect((await readCase(file)).schedule).toEqual(found?.schedule)
     const { exitCode, stdout } = await explore(
-      ...['--replay', file, '--no-open', '--out-dir', directory],
+      '--replay',
+      file,
+      '--no-open',
+      '--out-dir',
+      directory,
     )
     expect(stdout).toContain(found?.violation.message)
     expect(exitCode).toBe(1)

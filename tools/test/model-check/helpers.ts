@@ -27,16 +27,16 @@ export function boundsWith(bounds: Partial<Bounds>): Bounds {
 
 /** Runs an exhaustive search. */
 export function searchAll(part: Part, bounds: Partial<Bounds>, servers = 3) {
-  const search = new ModelChecker(part, servers)
+  const checker = new ModelChecker(part, servers)
   const options = { bounds: boundsWith(bounds), isGoal: null, isOver: () => false }
-  return search.run(search.start, options)
+  return checker.run(checker.start, options)
 }
 
 /** Returns a state's successors, and their sorted keys or violation messages. */
-export function successors(search: ModelChecker, from: ClusterState, bounds: Bounds) {
-  const next = search.stepsFrom(from, bounds).map((step) => search.take(from, step))
-  const names = next.map(({ after, violation }) => {
-    return violation ? `! ${violation.message}` : search.nameOf(after)
+export function successors(checker: ModelChecker, from: ClusterState, bounds: Bounds) {
+  const next = checker.stepsFrom(from, bounds).map((step) => checker.take(from, step))
+  const keys = next.map(({ after, violation }) => {
+    return violation ? `! ${violation.message}` : checker.nameOf(after)
   })
-  return { next, names: [...new Set(names)].sort() }
+  return { next, names: [...new Set(keys)].sort() }
 }

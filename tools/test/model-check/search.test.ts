@@ -23,9 +23,9 @@ import {
 test('part 1 never elects two leaders in a term, with three servers and two timeouts', {
   tags: 'slow',
 }, async () => {
-  const found = searchAll(await loadNamedPart('part1'), { timeouts: 2 })
-  expect(found).toMatchObject({ isAll: true, violation: null })
-  expect(found.states).toBeGreaterThan(10_000)
+  const result = searchAll(await loadNamedPart('part1'), { timeouts: 2 })
+  expect(result).toMatchObject({ isAll: true, violation: null })
+  expect(result.states).toBeGreaterThan(10_000)
 })
 
 test.each([
@@ -38,22 +38,22 @@ test.each([
   'in %s with %j, states with equal keys have equal successors',
   { tags: 'slow' },
   async (name, bounds, after) => {
-    const pairs = comparePaths(
+    const comparison = comparePaths(
       await loadNamedPart(name),
       boundsWith(bounds),
       after,
       2_000,
     )
-    expect(pairs.compared).toBeGreaterThan(200)
-    expect(pairs.different).toEqual([])
+    expect(comparison.compared).toBeGreaterThan(200)
+    expect(comparison.different).toEqual([])
   },
 )
 
 test('states with equal keys have equal successors near the start', async () => {
   const bounds = boundsWith({ timeouts: 1, commands: 1, crashes: 1 })
-  const pairs = comparePaths(await loadNamedPart('part3'), bounds, null, 15)
-  expect(pairs.compared).toBeGreaterThan(5)
-  expect(pairs.different).toEqual([])
+  const comparison = comparePaths(await loadNamedPart('part3'), bounds, null, 15)
+  expect(comparison.compared).toBeGreaterThan(5)
+  expect(comparison.different).toEqual([])
 })
 
 /**
@@ -66,31 +66,31 @@ function comparePaths(
   after: string | null,
   maxStates: number,
 ) {
-  const search = new ModelChecker(part, 3, false)
+  const checker = new ModelChecker(part, 3, false)
   const isGoal = after === null ? null : parseStartState(after)
-  const goal = search.run(search.start, {
+  const goal = checker.run(checker.start, {
     bounds,
     isGoal,
     isOver: () => isGoal === null,
   })
-  const start = goal.end ? { ...goal.end, messages: [] } : search.start
-  const known = new Map<string, readonly string[]>()
+  const start = goal.end ? { ...goal.end, messages: [] } : checker.start
+  const successorsByKey = new Map<string, readonly string[]>()
   const different: string[][] = []
   let compared = 0
   let frontier: readonly ClusterState[] = [start]
-  while (frontier.length > 0 && known.size < maxStates) {
-    const found: ClusterState[] = []
+  while (frontier.length > 0 && successorsByKey.size < maxStates) {
+    const nextFrontier: ClusterState[] = []
     for (const cluster of frontier) {
-      const name = search.nameOf(cluster)
-      const { next, names } = successors(search, cluster, bounds)
-      const before = known.get(name)
-      known.set(name, names)
-      if (!before) found.push(...next.map(({ after }) => after))
+      const key = checker.nameOf(cluster)
+      const { next, names } = successors(checker, cluster, bounds)
+      const previous = successorsByKey.get(key)
+      successorsByKey.set(key, names)
+      if (!previous) nextFrontier.push(...next.map(({ after }) => after))
       else compared += 1
-      if (before && before.join() !== names.join())
-        different.push([...before, '≠', ...names])
+      if (previous && previous.join() !== names.join())
+        different.push([...previous, '≠', ...names])
     }
-    frontier = found
+    frontier = nextFrontier
   }
   return { compared, different }
 }
@@ -112,20 +112,20 @@ test.each([
 
 /** Maps each violation within `depth` events to the fewest events that cause it. */
 function violationsUpTo(part: Part, bounds: Bounds, depth: number, isMerging: boolean) {
-  const search = new ModelChecker(part, 3, isMerging)
+  const checker = new ModelChecker(part, 3, isMerging)
   const violations = new Map<string, number>()
   const seen = new Set<string>()
-  let frontier = [search.start]
+  let frontier = [checker.start]
   for (let events = 1; events <= depth; events += 1) {
-    const next = frontier.flatMap((from) => successors(search, from, bounds).next)
+    const next = frontier.flatMap((from) => successors(checker, from, bounds).next)
     for (const { violation } of next) {
       const message = violation?.message
       if (message && !violations.has(message)) violations.set(message, events)
     }
     frontier = next.flatMap(({ after, violation }) => {
-      const name = search.nameOf(after)
-      if (violation || (isMerging && seen.has(name))) return []
-      seen.add(name)
+      const key = checker.nameOf(after)
+      if (violation || (isMerging && seen.has(key))) return []
+      seen.add(key)
       return [after]
     })
   }
@@ -163,7 +163,11 @@ test('finds two leaders in a term even if the first has already stepped down', (
     transport: 'calls',
     build: (dependencies) => new TransientLeader(dependencies),
     view: (server) => ({
-      ...{ votedFor: null, commitIndex: 0, lastApplied: 0, firstIndex: 1, lastIndex: 0 },
+      votedFor: null,
+      commitIndex: 0,
+      lastApplied: 0,
+      firstIndex: 1,
+      lastIndex: 0,
       term: 1,
       get role() {
         return server.role
@@ -185,11 +189,11 @@ test.each([
   SLOW,
   async (name, bounds, servers, invariant) => {
     const part = await loadPartWithBug(name)
-    const found = searchAll(part, bounds, servers)
-    const trace = buildTrace(found.end as ClusterState)
+    const result = searchAll(part, bounds, servers)
+    const trace = buildTrace(result.end as ClusterState)
     const { violation } = playTrace(part, trace, () => silentLogger)
     expect(violation?.invariant).toBe(invariant)
-    expect(violation?.message).toBe(found.violation?.message)
+    expect(violation?.message).toBe(result.violation?.message)
   },
 )
 
@@ -199,16 +203,16 @@ test('different ID sequences have different keys, even for large IDs', () => {
 })
 
 test('a request can arrive after its sender has crashed twice', async () => {
-  const search = new ModelChecker(await loadNamedPart('part3'), 3)
-  const { end } = search.run(search.start, {
+  const checker = new ModelChecker(await loadNamedPart('part3'), 3)
+  const { end } = checker.run(checker.start, {
     bounds: boundsWith({ timeouts: 1 }),
     isGoal: ({ messages }) => messages.length > 0,
     isOver: () => false,
   })
   let cluster = end as ClusterState
   for (const action of ['crash', 'crash', 'message']) {
-    const steps = search.stepsFrom(cluster, boundsWith({ crashes: 2 }))
-    cluster = search.take(
+    const steps = checker.stepsFrom(cluster, boundsWith({ crashes: 2 }))
+    cluster = checker.take(
       cluster,
       steps.find(({ event }) => event.do === action) as Transition,
     ).after

@@ -29,7 +29,7 @@ import { boundsWith, loadNamedPart, loadPartWithBug, SLOW } from './helpers.ts'
 
 type Edit = readonly [from: string, to: string]
 
-async function edited(...edits: Edit[]): Promise<Part> {
+async function loadEditedPart(...edits: Edit[]): Promise<Part> {
   const path = 'part1/src/raft.ts'
   let text = readFileSync(join(ROOT, path), 'utf8')
   for (const [from, to] of edits) {
@@ -89,14 +89,14 @@ describe.each(
   }),
 )('with votes in %s', (_, edits) => {
   test('correct code passes', SLOW, async () => {
-    expect(check(await edited(...edits), 1)).toMatchObject({
+    expect(check(await loadEditedPart(...edits), 1)).toMatchObject({
       isAll: true,
       inconclusive: null,
     })
   })
 
   test('two leaders are found', SLOW, async () => {
-    const { violation } = check(await edited(...edits, GRANTS_ALL), 2)
+    const { violation } = check(await loadEditedPart(...edits, GRANTS_ALL), 2)
     expect(violation?.invariant).toBe('Election Safety')
   })
 })
@@ -116,7 +116,10 @@ test.each([
 ] as const)('an election that runs %s is inconclusive', SLOW, async (code, reason) => {
   const globals = () => [Date, Date.now, Math.random, Promise, setTimeout]
   const before = globals()
-  const report = check(await edited(inModule('let elections = 0'), inElection(code)), 1)
+  const report = check(
+    await loadEditedPart(inModule('let elections = 0'), inElection(code)),
+    1,
+  )
   expect(report).toMatchObject({
     isAll: false,
     violation: null,
@@ -126,7 +129,7 @@ test.each([
 })
 
 test('state that only another server disturbs is detected', SLOW, async () => {
-  const part = await edited(
+  const part = await loadEditedPart(
     inModule('let latest'),
     inElection('latest = this.id'),
     winsIf('latest === this.id'),
@@ -156,7 +159,7 @@ test.each(['part1', 'part2', 'part3'] as const)(
 )
 
 test('comments, messages and renames keep a part safe to copy', async () => {
-  const part = await edited(
+  const part = await loadEditedPart(
     inClass("/** It's new. */"),
     ['votesReceived', 'ballots'],
     ['peerId', 'voter'],
@@ -182,7 +185,7 @@ test.each([
   },
 )
 
-function visibleStates(search: ModelChecker, bounds: Partial<Bounds>): Set<string> {
+function visibleStates(checker: ModelChecker, bounds: Partial<Bounds>): Set<string> {
   const states = new Set<string>()
   const isGoal = ({ servers }: ClusterState) => {
     const views = servers.map(({ seen }) => seen.before)
@@ -191,7 +194,7 @@ function visibleStates(search: ModelChecker, bounds: Partial<Bounds>): Set<strin
     )
     return false
   }
-  const result = search.run(search.start, {
+  const result = checker.run(checker.start, {
     bounds: boundsWith(bounds),
     isGoal,
     isOver: () => false,

@@ -6,8 +6,8 @@ import { freePorts } from '../../src/processes/ports.ts'
 
 /** Commits the working tree, including uncommitted changes, to a new repository. */
 export function commitWorkingTree(repository: string): string {
-  const list = ['ls-files', '-z', '--cached', '--others', '--exclude-standard']
-  for (const file of execaSync('git', list, { cwd: ROOT }).stdout.split('\0')) {
+  const gitArgs = ['ls-files', '-z', '--cached', '--others', '--exclude-standard']
+  for (const file of execaSync('git', gitArgs, { cwd: ROOT }).stdout.split('\0')) {
     const source = join(ROOT, file)
     if (file && existsSync(source)) cpSync(source, join(repository, file))
   }
@@ -29,9 +29,9 @@ export async function putAndGet(
   const cluster = `0=127.0.0.1:${raft}/${http}`
   const server = run('serve', '--id', '0', '--cluster', cluster, '--data', 'data')
   try {
-    const to = ['--server', `127.0.0.1:${http}`, '--timeout', '60']
-    await Promise.race([server, run('put', 'key', value, ...to)])
-    return (await run('get', 'key', ...to)).stdout
+    const clientArgs = ['--server', `127.0.0.1:${http}`, '--timeout', '60']
+    await Promise.race([server, run('put', 'key', value, ...clientArgs)])
+    return (await run('get', 'key', ...clientArgs)).stdout
   } finally {
     server.kill()
     await Promise.allSettled([server])

@@ -82,11 +82,11 @@ test.each(['a tarball', 'a git URL'])(
     expect(readdirSync(join(home, 'pages'))).toHaveLength(1)
 
     writeFileSync(join(home, 'history.ndjson'), lines(HISTORY))
-    const checked = spawnSync(command('raft-linearizable'), ['history.ndjson'], {
+    const checkResult = spawnSync(command('raft-linearizable'), ['history.ndjson'], {
       cwd: home,
     })
-    expect(checked.status).toBe(1)
-    expect(String(checked.stdout)).toContain('not linearizable')
+    expect(checkResult.status).toBe(1)
+    expect(String(checkResult.stdout)).toContain('not linearizable')
     const help = run(home, command('raft-linearizable'), '--help')
     expect(help).toContain('Usage: raft-linearizable')
     expect(help).not.toContain('npm run')

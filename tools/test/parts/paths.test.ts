@@ -35,10 +35,10 @@ describe.each(['exercises/part1', 'puzzles/3/part1'])('node_modules in %s', (nam
   })
 
   test('is kept if the student installed packages there', () => {
-    const own = join(root, name, 'node_modules/own')
-    fs.mkdirSync(own, { recursive: true })
+    const studentPackage = join(root, name, 'node_modules/own')
+    fs.mkdirSync(studentPackage, { recursive: true })
     linkPackages(root, join(root, name))
-    expect(fs.existsSync(own)).toBe(true)
+    expect(fs.existsSync(studentPackage)).toBe(true)
   })
 })
 

@@ -41,9 +41,9 @@ test('solving a puzzle moves on to a different one', SLOW, async () => {
   expect(wrong.output).toMatch(/^No: /)
   const firstHint = await puzzle('--hint')
   expect(firstHint.output).toMatch(/^Hint 1 of 3 .*\n?$/)
-  const more = await puzzle('--hint --json')
-  expect(more.json()).toMatchObject({ puzzle: first.number, of: 3 })
-  expect(more.json().hints).toHaveLength(2)
+  const secondHint = await puzzle('--hint --json')
+  expect(secondHint.json()).toMatchObject({ puzzle: first.number, of: 3 })
+  expect(secondHint.json().hints).toHaveLength(2)
   const right = await puzzle(
     `--solve '${folder}/${solution.file}:${solution.lines[0]}:5'`,
   )
@@ -82,11 +82,11 @@ test('no file or page gives away the bug’s name', SLOW, async () => {
 
 test('the same puzzle and seed produce the same run', SLOW, async () => {
   const args = `--puzzle ${second.number} --seed 3 --json`
-  const once = await puzzle(args)
-  const log = () => readFileSync(join(scratch.folder, once.json().log), 'utf8')
+  const firstRun = await puzzle(args)
+  const log = () => readFileSync(join(scratch.folder, firstRun.json().log), 'utf8')
   const before = log()
   scratch.run(`rm -r puzzles/${second.number}`)
-  expect((await puzzle(args)).output).toBe(once.output)
+  expect((await puzzle(args)).output).toBe(firstRun.output)
   expect(log()).toBe(before)
 })
 
@@ -98,9 +98,9 @@ test('the part’s tests and the explorer run in a puzzle’s directory', {
   expect(name).toBe(`puzzles/${first.number}/${first.mistake.part}`)
   const listed = await scratch.run(`./dotest.sh ${name} nosuch`)
   expect(listed.output).toContain('half of an even cluster is not a majority')
-  const later = JSON.parse((await puzzle('--next --part part6 --json')).output)
-  const found = await scratch.run(`./dotest.sh ${later.folder} nosuch`)
-  expect(found.output).toContain('half of an even cluster is not a majority')
+  const laterPuzzle = JSON.parse((await puzzle('--next --part part6 --json')).output)
+  const laterListed = await scratch.run(`./dotest.sh ${laterPuzzle.folder} nosuch`)
+  expect(laterListed.output).toContain('half of an even cluster is not a majority')
   const run = await scratch.run(`./dotest.sh ${name} 'comes back' --no-open`)
   expect(run.output).toMatch(/^(PASS|FAIL) {2}/m)
   expect(run.output).toContain(`timelines/${name}`)
@@ -137,7 +137,14 @@ test('giving up reveals the bug, and the puzzle does not come back', SLOW, async
   const { explanation } = gaveUp.json()
   expect(gaveUp.exitCode).toBe(0)
   expect(Object.keys(explanation)).toEqual([
-    ...['mistake', 'title', 'story', 'breaks', 'seen', 'sources', 'file', 'lines'],
+    'mistake',
+    'title',
+    'story',
+    'breaks',
+    'seen',
+    'sources',
+    'file',
+    'lines',
     'diff',
   ])
   const next = (await puzzle('--difficulty hard --json')).json()

@@ -95,16 +95,16 @@ test('puzzles are sorted by difficulty, with enough at each level', () => {
 })
 
 test.each(readPuzzles())('puzzle $number has an answer and three hints', (puzzle) => {
-  const { mistake } = puzzle
-  const solution = solutionForBug(mistake)
+  const { mistake: bug } = puzzle
+  const solution = solutionForBug(bug)
   expect(solution.lines.length).toBeGreaterThan(0)
   expect(solution.functions.length).toBeGreaterThan(0)
   for (const line of solution.lines)
     expect(checkGuess(solution, solution.file, line)).toBe('right')
-  expect(solution.text).not.toContain(mistake.title)
-  for (const hint of hintsFor(solution, mistake)) {
-    expect(hint).not.toContain(mistake.name)
-    expect(hint).not.toContain(mistake.title)
+  expect(solution.text).not.toContain(bug.title)
+  for (const hint of hintsFor(solution, bug)) {
+    expect(hint).not.toContain(bug.name)
+    expect(hint).not.toContain(bug.title)
   }
 })
 

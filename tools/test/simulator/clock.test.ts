@@ -4,11 +4,11 @@ import { VirtualClock } from '../../src/simulator/clock.ts'
 test('timers fire in order, at their due times', () => {
   const clock = new VirtualClock()
   const fired: [string, number][] = []
-  const set = (name: string, ms: number) =>
+  const schedule = (name: string, ms: number) =>
     clock.setTimeout(() => fired.push([name, clock.now()]), ms)
-  set('last', 30)
-  set('first', 10)
-  set('middle', 20.5)
+  schedule('last', 30)
+  schedule('first', 10)
+  schedule('middle', 20.5)
   clock.advance(100)
   expect(fired).toEqual([
     ['first', 10],
@@ -41,11 +41,11 @@ test('a cleared timer never fires, even if another timer clears it', () => {
 test('a timer set by another timer fires in the same advance if it is due', () => {
   const clock = new VirtualClock()
   const fired: number[] = []
-  const again = () => {
+  const tick = () => {
     fired.push(clock.now())
-    clock.setTimeout(again, 10)
+    clock.setTimeout(tick, 10)
   }
-  clock.setTimeout(again, 0)
+  clock.setTimeout(tick, 0)
   clock.advance(25)
   expect(fired).toEqual([0, 10, 20])
   clock.advance(5)

@@ -23,8 +23,8 @@ function newLink(transport: 'calls' | 'stream') {
       to: 1,
       args: { prevLogIndex, entries },
     }
-    const record = (what: string) =>
-      departures.push(`${name} ${what} ${Math.round(clock.now())}`)
+    const record = (outcome: string) =>
+      departures.push(`${name} ${outcome} ${Math.round(clock.now())}`)
     link.carry({
       rpc,
       bytes,
@@ -32,11 +32,11 @@ function newLink(transport: 'calls' | 'stream') {
       giveUp: (reason) => record(reason),
     })
   }
-  return { clock, link, left: departures, send }
+  return { clock, link, departures, send }
 }
 
 test('on a stream, entries queue behind earlier bytes', () => {
-  const { clock, left: departures, send } = newLink('stream')
+  const { clock, departures, send } = newLink('stream')
   send('a', 300, ['entry'])
   send('b', 200, ['entry'])
   clock.advance(50)
@@ -46,7 +46,7 @@ test('on a stream, entries queue behind earlier bytes', () => {
 })
 
 test('on a stream, a heartbeat overtakes entries unless it depends on them', () => {
-  const { clock, link, left: departures, send } = newLink('stream')
+  const { clock, link, departures, send } = newLink('stream')
   send('entries', 300, ['entry'])
   clock.advance(105)
   expect(link.bytesWaiting).toBe(200)
@@ -58,7 +58,7 @@ test('on a stream, a heartbeat overtakes entries unless it depends on them', () 
 })
 
 test('calls share bandwidth, so the shortest finishes first', () => {
-  const { clock, left: departures, send } = newLink('calls')
+  const { clock, departures, send } = newLink('calls')
   send('a', 200, ['entry'])
   send('b', 200, ['entry'])
   send('heartbeat', 20)
@@ -67,7 +67,7 @@ test('calls share bandwidth, so the shortest finishes first', () => {
 })
 
 test('a call that misses its deadline is dropped and frees the link', () => {
-  const { clock, left: departures, send } = newLink('calls')
+  const { clock, departures, send } = newLink('calls')
   send('long', 600, ['entry'])
   clock.advance(400)
   send('other', 50, ['entry'])
@@ -78,7 +78,7 @@ test('a call that misses its deadline is dropped and frees the link', () => {
 })
 
 test('queued messages leave at once when a link is opened, and never if it is cleared', () => {
-  const { clock, link, left: departures, send } = newLink('stream')
+  const { clock, link, departures, send } = newLink('stream')
   send('a', 300, ['entry'])
   send('b', 300, ['entry'])
   clock.advance(100)
@@ -101,11 +101,11 @@ function newMachine() {
   })
   const record = (name: string) => () =>
     void events.push(`${name} at ${globalClock.now()}`)
-  return { world: globalClock, machine, happened: events, say: record }
+  return { globalClock, machine, events, record }
 }
 
 test('a busy machine defers incoming events and outgoing messages', () => {
-  const { world: globalClock, machine, happened: events, say: record } = newMachine()
+  const { globalClock, machine, events, record } = newMachine()
   machine.clock.setTimeout(record('timer'), 10)
   machine.run(() => {
     machine.afterWork(record('sent before'))
@@ -127,7 +127,7 @@ test('a busy machine defers incoming events and outgoing messages', () => {
 })
 
 test('a machine that crashes while busy sends nothing', () => {
-  const { world: globalClock, machine, happened: events, say: record } = newMachine()
+  const { globalClock, machine, events, record } = newMachine()
   machine.run(() => {
     machine.work(20)
     machine.afterWork(record('sent'))
@@ -139,7 +139,7 @@ test('a machine that crashes while busy sends nothing', () => {
 })
 
 test('a machine paused while busy continues once it is both resumed and idle', () => {
-  const { world: globalClock, machine, happened: events, say: record } = newMachine()
+  const { globalClock, machine, events, record } = newMachine()
   machine.run(() => machine.work(20))
   machine.pause()
   machine.run(record('message'))

@@ -80,11 +80,11 @@ test('a snapshot is taken while another arrives', () => {
 })
 
 test('a leader is deposed while sending a snapshot', () => {
-  const sends = view({ role: 'Leader', snapshots: { ...NONE, isSending: true } })
-  const follows = view({ term: 2 })
-  expect(goalsAfter(view({ role: 'Leader' }), follows)).toEqual([])
-  expect(goalsAfter(sends, view({ role: 'Leader' }), follows)).toEqual([])
-  expect(goalsAfter(sends, follows)).toEqual([
+  const sendingLeader = view({ role: 'Leader', snapshots: { ...NONE, isSending: true } })
+  const follower = view({ term: 2 })
+  expect(goalsAfter(view({ role: 'Leader' }), follower)).toEqual([])
+  expect(goalsAfter(sendingLeader, view({ role: 'Leader' }), follower)).toEqual([])
+  expect(goalsAfter(sendingLeader, follower)).toEqual([
     'a leader is deposed that sends a snapshot',
   ])
 })

@@ -12,32 +12,32 @@ async function testLogOf(seed: number): Promise<string> {
       text += line
     },
   }
-  const world = new Simulation({
+  const simulation = new Simulation({
     part,
     size: 5,
     seed,
     logger: (clock) => testLogger(destination, 'determinism', clock),
   })
-  world.startAll()
-  await world.sleep(1_000)
-  beginFault(world, { kind: 'unreliable' })
-  await world.sleep(5_000)
-  endFault(world, { kind: 'unreliable' })
+  simulation.startAll()
+  await simulation.sleep(1_000)
+  beginFault(simulation, { kind: 'unreliable' })
+  await simulation.sleep(5_000)
+  endFault(simulation, { kind: 'unreliable' })
   const groups = [
     [0, 1],
     [2, 3, 4],
   ]
-  beginFault(world, { kind: 'partition', groups })
-  beginFault(world, { kind: 'pause', server: 4 })
-  await world.sleep(1_000)
-  endFault(world, { kind: 'pause', server: 4 })
-  endFault(world, { kind: 'partition' })
-  beginFault(world, { kind: 'cut', from: 0, to: 2 })
-  beginFault(world, { kind: 'clock', server: 1, rate: 1.5 })
-  beginFault(world, { kind: 'crash', server: 3 })
-  beginFault(world, { kind: 'drop-calls', server: 2, after: 3 })
-  await world.sleep(2_000)
-  world.audit()
+  beginFault(simulation, { kind: 'partition', groups })
+  beginFault(simulation, { kind: 'pause', server: 4 })
+  await simulation.sleep(1_000)
+  endFault(simulation, { kind: 'pause', server: 4 })
+  endFault(simulation, { kind: 'partition' })
+  beginFault(simulation, { kind: 'cut', from: 0, to: 2 })
+  beginFault(simulation, { kind: 'clock', server: 1, rate: 1.5 })
+  beginFault(simulation, { kind: 'crash', server: 3 })
+  beginFault(simulation, { kind: 'drop-calls', server: 2, after: 3 })
+  await simulation.sleep(2_000)
+  simulation.audit()
   return text
 }
 

@@ -68,10 +68,10 @@ test('a healthy history violates no invariant', () => {
   observe(1, { term: 2, votedFor: 1, role: 'Leader', log: [A, C] })
   // The old leader steps down, and the new leader overwrites its log.
   observe(0, { term: 2, log: [A, B], commitIndex: 1, lastApplied: 1 })
-  const followed = { term: 2, log: [A, C], commitIndex: 2 }
-  observe(0, { ...followed, lastApplied: 1 })
+  const caughtUp = { term: 2, log: [A, C], commitIndex: 2 }
+  observe(0, { ...caughtUp, lastApplied: 1 })
   checker.applied(0, view({ term: 2 }), { ...C, index: 2 })
-  checker.audit(0, view({ ...followed, lastApplied: 2 }))
+  checker.audit(0, view({ ...caughtUp, lastApplied: 2 }))
 })
 
 test('Election Safety: two leaders in one term, even at different times', () => {
@@ -106,8 +106,10 @@ test('One Vote per Term: a vote is changed or forgotten, even across a crash', (
   const checker = new InvariantChecker(INVARIANTS)
   checker.observe(0, view(voted))
   checker.restarted(0)
-  const forgot = view({ ...voted, votedFor: null })
-  expect(violatedInvariant(() => checker.observe(0, forgot))).toBe('One Vote per Term')
+  const withoutVote = view({ ...voted, votedFor: null })
+  expect(violatedInvariant(() => checker.observe(0, withoutVote))).toBe(
+    'One Vote per Term',
+  )
 })
 
 test('Leader Append-Only: a leader removes or replaces one of its entries', () => {
@@ -198,7 +200,7 @@ test('State Machine Safety: a server removes a committed entry', () => {
 })
 
 test('State Machine Safety: all servers apply the same entries, once and in order', () => {
-  const applying = (...entries: [id: number, index: number, entry: Entry][]) => {
+  const violationOnApply = (...entries: [id: number, index: number, entry: Entry][]) => {
     const checker = new InvariantChecker(INVARIANTS)
     return violatedInvariant(() => {
       for (const [id, index, entry] of entries) {
@@ -206,10 +208,10 @@ test('State Machine Safety: all servers apply the same entries, once and in orde
       }
     })
   }
-  expect(applying([0, 1, A], [0, 2, B], [1, 1, A])).toBe(null)
-  expect(applying([0, 2, B])).toBe('State Machine Safety')
-  expect(applying([0, 1, A], [0, 1, A])).toBe('State Machine Safety')
-  expect(applying([0, 1, A], [1, 1, B])).toBe('State Machine Safety')
+  expect(violationOnApply([0, 1, A], [0, 2, B], [1, 1, A])).toBe(null)
+  expect(violationOnApply([0, 2, B])).toBe('State Machine Safety')
+  expect(violationOnApply([0, 1, A], [0, 1, A])).toBe('State Machine Safety')
+  expect(violationOnApply([0, 1, A], [1, 1, B])).toBe('State Machine Safety')
 })
 
 test('a compacted log is legal, and is still checked', () => {

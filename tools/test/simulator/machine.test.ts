@@ -15,11 +15,11 @@ function newMachine() {
     },
   })
   const record = (name: string) => () => events.push(name)
-  return { world: globalClock, machine, happened: events, happen: record }
+  return { globalClock, machine, events, record }
 }
 
 test('afterEvent runs after every event', () => {
-  const { world: globalClock, machine, happened: events, happen: record } = newMachine()
+  const { globalClock, machine, events, record } = newMachine()
   machine.run(record('message'))
   machine.clock.setTimeout(record('timer'), 10)
   globalClock.advance(10)
@@ -27,7 +27,7 @@ test('afterEvent runs after every event', () => {
 })
 
 test('a resumed machine handles deferred events in order', () => {
-  const { world: globalClock, machine, happened: events, happen: record } = newMachine()
+  const { globalClock, machine, events, record } = newMachine()
   machine.clock.setTimeout(record('timer at 20'), 20)
   machine.clock.setTimeout(record('timer at 10'), 10)
   machine.pause()
@@ -47,7 +47,7 @@ test('a resumed machine handles deferred events in order', () => {
 })
 
 test('an earlier deferred event can clear a timer that came due during a pause', () => {
-  const { world: globalClock, machine, happened: events, happen: record } = newMachine()
+  const { globalClock, machine, events, record } = newMachine()
   machine.pause()
   const timer = machine.clock.setTimeout(record('timer'), 10)
   machine.run(() => machine.clock.clearTimeout(timer))
@@ -57,7 +57,7 @@ test('an earlier deferred event can clear a timer that came due during a pause',
 })
 
 test('a machine that pauses again while catching up defers the remaining events', () => {
-  const { machine, happened: events, happen: record } = newMachine()
+  const { machine, events, record } = newMachine()
   machine.pause()
   machine.run(() => machine.pause())
   machine.run(record('second'))
@@ -69,7 +69,7 @@ test('a machine that pauses again while catching up defers the remaining events'
 })
 
 test('a crashed machine runs nothing, not even deferred events', () => {
-  const { world: globalClock, machine, happened: events, happen: record } = newMachine()
+  const { globalClock, machine, events, record } = newMachine()
   machine.clock.setTimeout(record('timer'), 10)
   machine.pause()
   machine.run(record('message'))
@@ -82,7 +82,7 @@ test('a crashed machine runs nothing, not even deferred events', () => {
 })
 
 test('a clock that runs twice as fast fires its timers in half the time', () => {
-  const { world: globalClock, machine, happened: events, happen: record } = newMachine()
+  const { globalClock, machine, events, record } = newMachine()
   machine.setClockRate(2)
   machine.clock.setTimeout(record('timer'), 100)
   globalClock.advance(49)
@@ -93,7 +93,7 @@ test('a clock that runs twice as fast fires its timers in half the time', () => 
 })
 
 test('a PowerFailure crashes the machine immediately, and other errors propagate', () => {
-  const { machine, happened: events, happen: record } = newMachine()
+  const { machine, events, record } = newMachine()
   machine.run(() => {
     events.push('before')
     throw new PowerFailure()

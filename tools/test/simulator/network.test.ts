@@ -35,7 +35,7 @@ function newNetwork({ seed = 1, faults = RELIABLE, simulated = true } = {}) {
     for (let i = 0; i < MESSAGES; i += 1) send(0, 1)
     clock.advance(10_000)
   }
-  const links = () => {
+  const workingLinks = () => {
     arrived.length = 0
     for (const [from, to] of [0, 1, 2].flatMap((a) => [0, 1, 2].map((b) => [a, b]))) {
       if (from !== to) send(from as number, to as number)
@@ -43,17 +43,17 @@ function newNetwork({ seed = 1, faults = RELIABLE, simulated = true } = {}) {
     clock.advance(10)
     return arrived.map(({ from, to }) => `${from}>${to}`).sort()
   }
-  return { network, clock, arrived, dropped, send, sendMany, links }
+  return { network, clock, arrived, dropped, send, sendMany, links: workingLinks }
 }
 
 const ALL_LINKS = ['0>1', '0>2', '1>0', '1>2', '2>0', '2>1']
-const numbers = (arrived: { args: Rpc['args'] }[]) =>
+const messageNumbers = (arrived: { args: Rpc['args'] }[]) =>
   arrived.map(({ args }) => args.number as number)
 
 test('a reliable network delivers every message once, after 1 to 5 ms', () => {
   const { arrived, dropped, sendMany } = newNetwork()
   sendMany(RELIABLE)
-  expect(new Set(numbers(arrived)).size).toBe(MESSAGES)
+  expect(new Set(messageNumbers(arrived)).size).toBe(MESSAGES)
   expect(arrived).toHaveLength(MESSAGES)
   expect(dropped).toEqual([])
   const delays = arrived.map(({ at }) => at)
@@ -66,7 +66,9 @@ test('a reliable network delivers every message once, after 1 to 5 ms', () => {
 test('messages can be reordered', () => {
   const { arrived, sendMany } = newNetwork()
   sendMany(RELIABLE)
-  expect(numbers(arrived)).not.toEqual(numbers(arrived).toSorted((a, b) => a - b))
+  expect(messageNumbers(arrived)).not.toEqual(
+    messageNumbers(arrived).toSorted((a, b) => a - b),
+  )
 })
 
 test('an unreliable network drops, duplicates and delays 10% of messages each', () => {
@@ -74,7 +76,7 @@ test('an unreliable network drops, duplicates and delays 10% of messages each', 
   sendMany(UNRELIABLE)
   const lost = dropped.filter((reason) => reason === 'lost').length
   expect(lost / MESSAGES).toBeCloseTo(0.1, 1)
-  expect(new Set(numbers(arrived)).size).toBe(MESSAGES - lost)
+  expect(new Set(messageNumbers(arrived)).size).toBe(MESSAGES - lost)
   expect((arrived.length - (MESSAGES - lost)) / MESSAGES).toBeCloseTo(0.1, 1)
   const late = arrived.filter(({ at }) => at > 5)
   expect(late.length / MESSAGES).toBeCloseTo(0.1, 1)
@@ -119,31 +121,31 @@ test('messages are copied, so later changes by the sender are not delivered', ()
 })
 
 test('cutting a link blocks only one direction', () => {
-  const { network, dropped, links } = newNetwork()
+  const { network, dropped, links: workingLinks } = newNetwork()
   network.cut(0, 1)
-  expect(links()).toEqual(ALL_LINKS.filter((link) => link !== '0>1'))
+  expect(workingLinks()).toEqual(ALL_LINKS.filter((link) => link !== '0>1'))
   expect(dropped).toEqual(['no link'])
   network.mend(0, 1)
-  expect(links()).toEqual(ALL_LINKS)
+  expect(workingLinks()).toEqual(ALL_LINKS)
 })
 
 test('partitioned servers reach only their own group until the partition heals', () => {
-  const { network, links } = newNetwork()
+  const { network, links: workingLinks } = newNetwork()
   network.partition([[0, 2], [1]])
   network.cut(2, 0)
-  expect(links()).toEqual(['0>2'])
+  expect(workingLinks()).toEqual(['0>2'])
   network.heal()
-  expect(links()).toEqual(ALL_LINKS)
+  expect(workingLinks()).toEqual(ALL_LINKS)
 })
 
 test('a disconnected server neither sends nor receives, even after healing', () => {
-  const { network, links } = newNetwork()
+  const { network, links: workingLinks } = newNetwork()
   network.disconnect(1)
   network.heal()
   expect(network.isConnected(1)).toBe(false)
-  expect(links()).toEqual(['0>2', '2>0'])
+  expect(workingLinks()).toEqual(['0>2', '2>0'])
   network.reconnect(1)
-  expect(links()).toEqual(ALL_LINKS)
+  expect(workingLinks()).toEqual(ALL_LINKS)
 })
 
 test('cutting a link drops the messages in flight on it', () => {
@@ -165,11 +167,11 @@ test('dropCallsAfter drops requests beyond the given count, but not replies', ()
   send(1, 0)
   clock.advance(10)
   expect(dropped).toEqual(['call dropped', 'call dropped'])
-  expect(numbers(arrived).toSorted()).toEqual([1, 2, 5, 6])
+  expect(messageNumbers(arrived).toSorted()).toEqual([1, 2, 5, 6])
   network.keepCalls(0)
   send(0, 1)
   clock.advance(10)
-  expect(numbers(arrived)).toContain(7)
+  expect(messageNumbers(arrived)).toContain(7)
 })
 
 test('requests are counted, but replies are not', () => {
@@ -181,9 +183,9 @@ test('requests are counted, but replies are not', () => {
 
 test('the same seed delivers the same messages at the same times', () => {
   const record = (seed: number) => {
-    const world = newNetwork({ seed })
-    world.sendMany(UNRELIABLE)
-    return world.arrived
+    const simulation = newNetwork({ seed })
+    simulation.sendMany(UNRELIABLE)
+    return simulation.arrived
   }
   expect(record(3)).toEqual(record(3))
   expect(record(3)).not.toEqual(record(4))

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest'
 import { type Random, randomStreams, uniform } from '../../src/simulator/random.ts'
 
-const draw = (random: Random, count: number) => Array.from({ length: count }, random)
+const sample = (random: Random, count: number) => Array.from({ length: count }, random)
 
 test('the seed determines the streams', () => {
   const streams = (seed: number) => {
     const next = randomStreams(seed)
-    return [draw(next(), 50), draw(next(), 50)]
+    return [sample(next(), 50), sample(next(), 50)]
   }
   expect(streams(7)).toEqual(streams(7))
   expect(streams(7)).not.toEqual(streams(8))
@@ -16,34 +16,34 @@ test('the seed determines the streams', () => {
 test('drawing from one stream does not affect the others', () => {
   const next = randomStreams(1)
   const [first, second] = [next(), next()]
-  draw(first, 1_000)
+  sample(first, 1_000)
 
   const other = randomStreams(1)
   other()
-  expect(draw(second, 50)).toEqual(draw(other(), 50))
+  expect(sample(second, 50)).toEqual(sample(other(), 50))
 })
 
 test('first draws differ across streams and across seeds', () => {
   const next = randomStreams(1)
-  const draws = Array.from({ length: 100 }, () => next()())
-  expect(new Set(draws).size).toBe(100)
-  const ofSeeds = Array.from({ length: 100 }, (_, seed) => randomStreams(seed)()())
-  expect(new Set(ofSeeds).size).toBe(100)
+  const samples = Array.from({ length: 100 }, () => next()())
+  expect(new Set(samples).size).toBe(100)
+  const samplesBySeed = Array.from({ length: 100 }, (_, seed) => randomStreams(seed)()())
+  expect(new Set(samplesBySeed).size).toBe(100)
 })
 
 test('draws are uniformly distributed in [0, 1)', () => {
-  const draws = draw(randomStreams(5)(), 10_000)
-  expect(Math.min(...draws)).toBeGreaterThanOrEqual(0)
-  expect(Math.max(...draws)).toBeLessThan(1)
-  const tenths = new Array(10).fill(0)
-  for (const value of draws) tenths[Math.floor(value * 10)] += 1
-  for (const count of tenths) expect(Math.abs(count - 1_000)).toBeLessThan(150)
+  const samples = sample(randomStreams(5)(), 10_000)
+  expect(Math.min(...samples)).toBeGreaterThanOrEqual(0)
+  expect(Math.max(...samples)).toBeLessThan(1)
+  const buckets = new Array(10).fill(0)
+  for (const value of samples) buckets[Math.floor(value * 10)] += 1
+  for (const count of buckets) expect(Math.abs(count - 1_000)).toBeLessThan(150)
 })
 
 test('a uniform draw stays within its range', () => {
   expect(uniform(() => 0, 10, 20)).toBe(10)
   expect(uniform(() => 0.5, 10, 20)).toBe(15)
   const random = randomStreams(1)()
-  const values = draw(() => uniform(random, 10, 20), 1_000)
+  const values = sample(() => uniform(random, 10, 20), 1_000)
   expect(values.every((value) => value >= 10 && value < 20)).toBe(true)
 })

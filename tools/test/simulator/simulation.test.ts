@@ -30,36 +30,36 @@ function slowReplySimulation(
     return Object.assign(server, { operate, stop })
   }
   const slowPart = { ...part, rpcs: { ...part.rpcs, Operate: 'operate' }, build }
-  const world = new Simulation({
+  const simulation = new Simulation({
     part: slowPart as typeof part,
     size: 3,
     seed,
     logger: () => silentLogger,
   })
-  world.startAll()
-  return world as unknown as Simulation
+  simulation.startAll()
+  return simulation as unknown as Simulation
 }
 
 function operate(
-  world: Simulation,
+  simulation: Simulation,
   client: ClientEnvironment,
   server: number,
 ): Promise<number> {
   return new Promise((resolve) =>
-    client.send(server, 'Operate', {}, () => resolve(world.clock.now())),
+    client.send(server, 'Operate', {}, () => resolve(simulation.clock.now())),
   )
 }
 
 /** Returns the arrival times of the replies to two sequential requests. */
 async function replyTimes(seed: number): Promise<number[]> {
-  const world = slowReplySimulation('by promise', seed)
-  const client = world.join()
+  const simulation = slowReplySimulation('by promise', seed)
+  const client = simulation.join()
   const times: number[] = []
   const sendRequests = async () => {
-    while (times.length < 2) times.push(await operate(world, client, 0))
+    while (times.length < 2) times.push(await operate(simulation, client, 0))
   }
   void sendRequests()
-  await world.sleep(1_000)
+  await simulation.sleep(1_000)
   return times
 }
 
@@ -75,9 +75,9 @@ test('async code runs deterministically in virtual time', async () => {
 test('a delayed reply arrives at the same time by promise or by callback', async () => {
   const [first, second] = await Promise.all(
     (['by promise', 'by callback'] as const).map(async (replyStyle) => {
-      const world = slowReplySimulation(replyStyle)
-      const client = world.join()
-      return world.until(operate(world, client, 0))
+      const simulation = slowReplySimulation(replyStyle)
+      const client = simulation.join()
+      return simulation.until(operate(simulation, client, 0))
     }),
   )
   expect(first).toBeGreaterThan(REPLY_DELAY_MS)
@@ -87,51 +87,55 @@ test('a delayed reply arrives at the same time by promise or by callback', async
 
 test('a crashed server never sends its pending replies', async () => {
   for (const replyStyle of ['by promise', 'by callback'] as const) {
-    const world = slowReplySimulation(replyStyle)
-    const reply = operate(world, world.join(), 0)
-    await world.sleep(REPLY_DELAY_MS / 2)
-    world.crash(0)
-    world.reboot(0)
-    await expect(world.until(reply, 500)).rejects.toThrow('still pending after 500 ms')
+    const simulation = slowReplySimulation(replyStyle)
+    const reply = operate(simulation, simulation.join(), 0)
+    await simulation.sleep(REPLY_DELAY_MS / 2)
+    simulation.crash(0)
+    simulation.reboot(0)
+    await expect(simulation.until(reply, 500)).rejects.toThrow(
+      'still pending after 500 ms',
+    )
   }
 })
 
 test('async code runs until it blocks before time advances', async () => {
-  const world = slowReplySimulation('by callback')
-  const client = world.join()
-  await world.sleep(1_000)
-  let answeredAtMs = 0
-  const askAtOnce = async () => {
+  const simulation = slowReplySimulation('by callback')
+  const client = simulation.join()
+  await simulation.sleep(1_000)
+  let repliedAtMs = 0
+  const sendRequest = async () => {
     await null
-    answeredAtMs = await operate(world, client, 0)
+    repliedAtMs = await operate(simulation, client, 0)
   }
-  const asked = world.until(askAtOnce())
-  await world.sleep(1_000)
-  await asked
-  expect(answeredAtMs).toBeGreaterThan(1_000)
-  expect(answeredAtMs).toBeLessThan(1_000 + 2 * REPLY_DELAY_MS)
+  const pendingRequest = simulation.until(sendRequest())
+  await simulation.sleep(1_000)
+  await pendingRequest
+  expect(repliedAtMs).toBeGreaterThan(1_000)
+  expect(repliedAtMs).toBeLessThan(1_000 + 2 * REPLY_DELAY_MS)
 })
 
 test('a client reaches both sides of a partition until it is disconnected', async () => {
-  const world = slowReplySimulation('by callback')
-  const client = world.join()
-  beginFault(world, { kind: 'partition', groups: [[0], [1, 2]] })
-  await world.until(Promise.all([0, 1].map((id) => operate(world, client, id))))
-  beginFault(world, { kind: 'disconnect', server: client.id })
-  await expect(world.until(operate(world, client, 0), 500)).rejects.toThrow(
+  const simulation = slowReplySimulation('by callback')
+  const client = simulation.join()
+  beginFault(simulation, { kind: 'partition', groups: [[0], [1, 2]] })
+  await simulation.until(
+    Promise.all([0, 1].map((id) => operate(simulation, client, id))),
+  )
+  beginFault(simulation, { kind: 'disconnect', server: client.id })
+  await expect(simulation.until(operate(simulation, client, 0), 500)).rejects.toThrow(
     'still pending',
   )
 })
 
 test('time stops when a run ends, even if a client is still waiting', async () => {
-  const world = slowReplySimulation('by callback')
-  const client = world.join()
-  const reply = world.until(operate(world, client, 0))
-  await world.sleep(1)
-  world.end()
-  const endedAtMs = world.clock.now()
+  const simulation = slowReplySimulation('by callback')
+  const client = simulation.join()
+  const reply = simulation.until(operate(simulation, client, 0))
+  await simulation.sleep(1)
+  simulation.end()
+  const endedAtMs = simulation.clock.now()
   await new Promise((resolve) => setImmediate(resolve))
   await new Promise((resolve) => setImmediate(resolve))
-  expect(world.clock.now()).toBe(endedAtMs)
+  expect(simulation.clock.now()).toBe(endedAtMs)
   void reply
 })

@@ -36,11 +36,11 @@ function withRecordedHooks(storage = new FakeStorage()) {
     (name, args) => calls.push(`before ${name}(${args})`),
     (name) => calls.push(`after ${name}`),
   )
-  return { wrapped, seen: calls }
+  return { wrapped, calls }
 }
 
 test('hooks run around every write, including writes to a file that the storage begins', () => {
-  const { wrapped, seen: calls } = withRecordedHooks()
+  const { wrapped, calls } = withRecordedHooks()
   const file = wrapped.beginFile()
   file.write(' dear')
   expect(wrapped.load()).toBe(1)

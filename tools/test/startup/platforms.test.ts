@@ -27,8 +27,8 @@ const NO_LOCK_ADDON = `{
 
 function preload(code: string): Record<string, string> {
   const file = join(tempDirectory(), 'preload.cjs')
-  const publish = "require('node:module').syncBuiltinESMExports()"
-  writeFileSync(file, `const fs = require('node:fs');${code};${publish}`)
+  const syncExports = "require('node:module').syncBuiltinESMExports()"
+  writeFileSync(file, `const fs = require('node:fs');${code};${syncExports}`)
   return { NODE_OPTIONS: `--require ${JSON.stringify(file)}` }
 }
 
@@ -39,11 +39,19 @@ describe.each([
 ])('on %s', { timeout: TIMEOUT_MS }, (_, code, message) => {
   test.each([...SERVER_PARTS.map((part) => [part, 'serve']), ['part7', 'restore']])(
     '%s %s prints one error and creates nothing',
-    async (part, verb) => {
+    async (part, subcommand) => {
       const parent = tempDirectory()
       const address = `127.0.0.1:${(await freePorts(2)).join('/')}`
-      const where = verb === 'serve' ? `--cluster=0=${address}` : `--address=${address}`
-      const args = [part, verb, '--id=0', where, '--data', join(parent, 'data')]
+      const addressFlag =
+        subcommand === 'serve' ? `--cluster=0=${address}` : `--address=${address}`
+      const args = [
+        part,
+        subcommand,
+        '--id=0',
+        addressFlag,
+        '--data',
+        join(parent, 'data'),
+      ]
       const { exitCode, stderr } = await run(['./raft.sh', ...args], preload(code))
       expect(stderr).toMatch(message)
       expect(exitCode).toBe(1)

@@ -132,8 +132,8 @@ test.each<[string, string, Line[], number[]]>([
     [2, 3],
   ],
   ['State Machine Safety', 'truncation', [...COMMITTED, truncate(1)], [2, 3]],
-])('violates %s: %s', (invariant, _name, lines, numbers) => {
-  const evidence = numbers.map((line) => ({
+])('violates %s: %s', (invariant, _name, lines, lineNumbers) => {
+  const evidence = lineNumbers.map((line) => ({
     file: 'a.log',
     line,
     text: JSON.stringify(lines[line - 1]),

@@ -15,10 +15,10 @@ let timeline: Timeline
 let raw: RawLines
 
 beforeEach(async () => {
-  timeline ??= await eventful()
+  timeline ??= await loadTimeline()
 })
 
-async function eventful(): Promise<Timeline> {
+async function loadTimeline(): Promise<Timeline> {
   const page = await pageOf(eventfulLog())
   raw = page.raw
   return page.timeline

@@ -31,10 +31,13 @@ test.each([
   ['a malformed --field', 1, 2, HEALTHY, ['--field', 'server']],
   ['a malformed --pattern', 1, 2, 'text\n', ['--pattern', '(']],
   ['a log without evidence', 0, 3, logOf(PASS), []],
-])('%s exits with %i, or %i with --check', async (_name, plain, checked, log, args) => {
-  expect((await viz(log, ...args)).exitCode).toBe(plain)
-  expect((await viz(log, ...args, '--check')).exitCode).toBe(checked)
-})
+])(
+  '%s exits with %i, or %i with --check',
+  async (_name, plainCode, checkCode, log, args) => {
+    expect((await viz(log, ...args)).exitCode).toBe(plainCode)
+    expect((await viz(log, ...args, '--check')).exitCode).toBe(checkCode)
+  },
+)
 
 test('the terminal and the index show a violation in a passing test', async () => {
   const { stdout, file, outDir } = await viz(SPLIT_BRAIN + logOf({ ...PASS, test: 'b' }))

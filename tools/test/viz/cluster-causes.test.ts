@@ -17,11 +17,11 @@ async function lastTerm(lines: readonly Line[], format: (line: Line) => string) 
 }
 
 describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () => {
-  const { say, losesStream, follows, starts } = etcd
+  const { line, losesStream, follows, starts } = etcd
   const FIRST = etcd.wins(1, 1, 2, 2, 3)
   const FAILOVER = [...FIRST, etcd.timesOut(2, 100, 2), ...etcd.wins(2, 100, 3, 3)]
   const SIGNAL = 'received signal; shutting down'
-  const late = (at: number, duration: string): Line => [
+  const lateHeartbeat = (at: number, duration: string): Line => [
     1,
     at,
     'leader failed to send out heartbeat on time',
@@ -40,7 +40,7 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
     ['leader was unresponsive: its peers', [losesStream(3, 103, 1, 'i/o timeout')], 10],
     [
       'leader was frozen or overloaded',
-      [late(103, '4s'), ...follows(1, 103, 3, 2)],
+      [lateHeartbeat(103, '4s'), ...follows(1, 103, 3, 2)],
       1010,
     ],
     [
@@ -52,7 +52,7 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
     ['leader was removed', [removal(1, 99, 1), losesStream(2, 99, 1, 'EOF')], 1010],
     [
       'leader lost its quorum',
-      [say(1, 99, 'stepped down to follower since quorum is not active')],
+      [line(1, 99, 'stepped down to follower since quorum is not active')],
       1010,
     ],
     ['leader went silent until its restart', starts(1, 130, 2), 10],
@@ -64,13 +64,13 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
 
   test.each<[string, Line[]]>([
     ['no other line', []],
-    ['a leader whose restart is missing', [say(1, 130, 'became follower at term 2')]],
+    ['a leader whose restart is missing', [line(1, 130, 'became follower at term 2')]],
     [
       'a pre-vote that was given up',
-      [etcd.timesOut(3, 90, 2), say(3, 90.1, 'became follower at term 2')],
+      [etcd.timesOut(3, 90, 2), line(3, 90.1, 'became follower at term 2')],
     ],
-    ['an old stall', [late(50, '4s')]],
-    ['a short stall', [late(100, '30ms')]],
+    ['an old stall', [lateHeartbeat(50, '4s')]],
+    ['a short stall', [lateHeartbeat(100, '30ms')]],
     ["a follower's slow disk", [[3, 102, 'slow fdatasync', { took: '3s' }]]],
     ["a follower's shutdown", [[3, 99, SIGNAL], losesStream(3, 99, 1, 'EOF')]],
     ["a follower's removal", [removal(1, 99, 3)]],
@@ -87,7 +87,7 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
     ],
     [
       'an aborted transfer',
-      [say(1, 97, '[term 2] starts to transfer leadership to 3a')],
+      [line(1, 97, '[term 2] starts to transfer leadership to 3a')],
     ],
   ])('does not blame %s', async (_, lines) => {
     expect(await lastTerm([...FAILOVER, ...lines], asZap)).toMatchObject({
@@ -107,7 +107,7 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
   test("a partitioned follower's campaigns are no outage, and have their own cause", async () => {
     const campaigns = [3, 4, 5].flatMap((term) => [
       etcd.timesOut(3, 80 + term * 3, term - 1),
-      say(3, 80 + term * 3, `became candidate at term ${term}`),
+      line(3, 80 + term * 3, `became candidate at term ${term}`),
     ])
     const failover = [etcd.timesOut(2, 100, 2), ...etcd.wins(2, 100, 6)]
     const lines = [...FIRST, ...campaigns, ...failover, ...starts(1, 130, 2)]
@@ -119,14 +119,18 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
   })
 
   test('a member that only hears of the winner cannot time the outage', async () => {
-    const lost = say(1, 99, 'stepped down to follower since quorum is not active')
-    const lines = [...etcd.wins(1, 1, 2), lost, ...follows(1, 160, 3, 2)]
+    const stepDown = line(1, 99, 'stepped down to follower since quorum is not active')
+    const lines = [...etcd.wins(1, 1, 2), stepDown, ...follows(1, 160, 3, 2)]
     expect(await lastTerm(lines, asZap)).toMatchObject({ leaderlessMs: null })
   })
 
   test('an excerpt without the old election still names the lost leader', async () => {
-    const lost = say(2, 100, `lost leader ${memberId(1)} at term 2`)
-    const lines = [losesStream(2, 99, 1, 'EOF'), lost, ...FAILOVER.slice(FIRST.length)]
+    const leaderLost = line(2, 100, `lost leader ${memberId(1)} at term 2`)
+    const lines = [
+      losesStream(2, 99, 1, 'EOF'),
+      leaderLost,
+      ...FAILOVER.slice(FIRST.length),
+    ]
     expect(await lastTerm(lines, asZap)).toMatchObject({
       cause: 'peers lost their connections to the leader',
       leaderlessMs: 1010,

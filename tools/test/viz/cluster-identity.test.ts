@@ -16,10 +16,10 @@ import {
 function leaders(pages: readonly Analysis[]): string {
   return pages
     .map(({ terms, violations }) => {
-      const won = terms.flatMap(({ term, leader }) =>
+      const winners = terms.flatMap(({ term, leader }) =>
         leader ? `${term}:${leader}` : [],
       )
-      return won.join(' ') + (violations.length > 0 ? '!' : '')
+      return winners.join(' ') + (violations.length > 0 ? '!' : '')
     })
     .join(' | ')
 }
@@ -142,7 +142,7 @@ describe('names', () => {
   ]
   type Naming = (server: number, at: number, start: Line[]) => Line[]
   /** After the restart, each server has its neighbor's address. */
-  const swapped = (name: Naming): Line[] => [
+  const swappedLog = (name: Naming): Line[] => [
     ...[1, 2, 3].flatMap((id) => name(id, id / 10, starts(id, id / 10, 1))),
     ...wins(1, 1, 2),
     ...wins(2, 10, 3),
@@ -161,7 +161,7 @@ describe('names', () => {
   test.each(NAMINGS)(
     'from %s follow pods that swap addresses',
     async (_, name, prefix) => {
-      expect(leaders(await summarize(swapped(name), asHclog))).toBe(
+      expect(leaders(await summarize(swappedLog(name), asHclog))).toBe(
         '2:#1 3:#2 4:#3 5:#1'.replaceAll('#', prefix),
       )
     },
@@ -171,7 +171,7 @@ describe('names', () => {
     tags: 'slow',
   }, async () => {
     const logs = fc.oneof(
-      ...NAMINGS.map(([, name]) => fc.subarray(swapped(name), { minLength: 15 })),
+      ...NAMINGS.map(([, name]) => fc.subarray(swappedLog(name), { minLength: 15 })),
     )
     const property = fc.asyncProperty(logs, async (lines) => {
       expect(leaders(await summarize(lines, asHclog))).not.toContain('!')
@@ -180,13 +180,13 @@ describe('names', () => {
   })
 
   test('from a banner survive the swap in a log that the pods share', async () => {
-    const lines = swapped((id, at, start) => [...banner(id, at), ...start])
+    const lines = swappedLog((id, at, start) => [...banner(id, at), ...start])
     const pages = await summarize(lines, asHclog, () => 'all.log')
     expect(leaders(pages)).toBe('2:n1 3:n2 4:n3 5:n1')
   })
 
   test('in a shared Consul log come from the servers that it discovers', async () => {
-    const added = (id: number): Line => [
+    const serverAdded = (id: number): Line => [
       id,
       3,
       `Adding LAN server: server="n${id} (Addr: tcp/10.0.0.${id}:8300)"`,
@@ -201,7 +201,7 @@ describe('names', () => {
     const leaderIn = async (all: Line[]) =>
       leaders(await summarize(all, asHclog, () => 'all.log'))
     expect(await leaderIn(lines)).toBe('2:10.0.0.2:8300')
-    expect(await leaderIn([...lines, added(1), added(2)])).toBe('2:n2')
+    expect(await leaderIn([...lines, serverAdded(1), serverAdded(2)])).toBe('2:n2')
   })
 
   test('in a shared etcd log come only from lines that also have the ID', async () => {

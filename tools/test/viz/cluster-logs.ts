@@ -49,21 +49,21 @@ export function summarize(
 }
 
 export const etcd = {
-  say: (server: number, at: number, text: string): Line => [
+  line: (server: number, at: number, text: string): Line => [
     server,
     at,
     `${memberId(server)} ${text}`,
   ],
   timesOut: (server: number, at: number, term: number): Line =>
-    etcd.say(server, at, `is starting a new election at term ${term}`),
+    etcd.line(server, at, `is starting a new election at term ${term}`),
   follows: (server: number, at: number, term: number, leader: number): Line[] => [
-    etcd.say(server, at, `became follower at term ${term}`),
-    etcd.say(server, at, `elected leader ${memberId(leader)} at term ${term}`),
+    etcd.line(server, at, `became follower at term ${term}`),
+    etcd.line(server, at, `elected leader ${memberId(leader)} at term ${term}`),
   ],
   /** The election ends 10 ms after it begins. */
   wins: (server: number, at: number, term: number, ...followers: number[]): Line[] => [
-    etcd.say(server, at, `became candidate at term ${term}`),
-    etcd.say(server, at + 0.01, `became leader at term ${term}`),
+    etcd.line(server, at, `became candidate at term ${term}`),
+    etcd.line(server, at + 0.01, `became leader at term ${term}`),
     ...followers.flatMap((id) => etcd.follows(id, at + 0.02, term, server)),
   ],
   starts: (server: number, at: number, term: number, verb = 'restarting'): Line[] => [

@@ -126,8 +126,8 @@ async function freeze(cluster: KvCluster, leader: string): Promise<void> {
     'the leader did not step down',
     { everyMs: 50, forMs: 60_000 },
     async () => {
-      const { id, leader: known } = await fetchEtcdStatus(leader)
-      return (known !== undefined && known !== id) || null
+      const { id, leader: knownLeader } = await fetchEtcdStatus(leader)
+      return (knownLeader !== undefined && knownLeader !== id) || null
     },
   )
 }
@@ -156,8 +156,13 @@ test.skipIf(etcdVersion() === null).each([
     const directory = folder()
     const files = ['a', 'b', 'c'].map((name) => join(directory, `${name}.log`))
     // Pre-votes and a long timeout keep a busy machine from causing its own elections.
-    const calm = ['--pre-vote', '--election-timeout', '2000']
-    const flags = ['--log-level', 'info', '--strict-reconfig-check=false', ...calm]
+    const stableFlags = ['--pre-vote', '--election-timeout', '2000']
+    const flags = [
+      '--log-level',
+      'info',
+      '--strict-reconfig-check=false',
+      ...stableFlags,
+    ]
     const cluster = await startEtcd([...flags, ...args], files)
     const victims: Leader[] = []
     try {

@@ -109,22 +109,26 @@ testAtSizes(
   async (runs) => {
     const prefixes = fc.array(fc.constantFrom('    a_test.go:3: ', '09:00:00 [0] ', ''))
     const verdicts = fc.constantFrom('PASS', 'SKIP', 'FAIL')
-    const property = fc.asyncProperty(prefixes, verdicts, async (chosen, verdict) => {
-      const lines = chosen.map((prefix, i) => `${prefix}line ${i}`)
-      const shown = await rows(
-        RUN,
-        ...lines,
-        EVENT,
-        '    a_test.go:9: last',
-        FAIL.replace('FAIL', verdict),
-      )
-      expect(shown.slice(0, -3).map(({ text }) => text)).toEqual(
-        lines.map((_, i) => expect.stringContaining(`line ${i}`)),
-      )
-      expect(shown.filter((row) => row.isFailure).map(({ text }) => text)).toEqual(
-        verdict === 'FAIL' ? ['a_test.go:9: last'] : [],
-      )
-    })
+    const property = fc.asyncProperty(
+      prefixes,
+      verdicts,
+      async (linePrefixes, verdict) => {
+        const lines = linePrefixes.map((prefix, i) => `${prefix}line ${i}`)
+        const shown = await rows(
+          RUN,
+          ...lines,
+          EVENT,
+          '    a_test.go:9: last',
+          FAIL.replace('FAIL', verdict),
+        )
+        expect(shown.slice(0, -3).map(({ text }) => text)).toEqual(
+          lines.map((_, i) => expect.stringContaining(`line ${i}`)),
+        )
+        expect(shown.filter((row) => row.isFailure).map(({ text }) => text)).toEqual(
+          verdict === 'FAIL' ? ['a_test.go:9: last'] : [],
+        )
+      },
+    )
     await fc.assert(property, seeded(runs))
   },
 )

@@ -26,7 +26,7 @@ function election(
   ]
 }
 
-function passing(name: string, ...lines: string[]): string[] {
+function passingTest(name: string, ...lines: string[]): string[] {
   return [`=== RUN   ${name}`, ...START, ...lines, `--- PASS: ${name} (1.00s)`]
 }
 
@@ -40,14 +40,14 @@ async function analyze(...lines: string[]) {
 }
 
 const CLEAN = { violations: [], warnings: [], problems: [] }
-const FIRST_TEST = passing('TestA', ...election(0, 1, 1), ...STOP)
+const FIRST_TEST = passingTest('TestA', ...election(0, 1, 1), ...STOP)
 
 test('leaders and voters are summarized despite stale timers and requests', async () => {
   const stale = [
     '[0] election timer started (200ms), term=0',
     '[0] sending AppendEntries to 2: ni=0, args={Term:1 LeaderId:0}',
   ]
-  const log = passing('TestB', ...election(0, 1, 1), ...election(1, 0, 2), ...stale)
+  const log = passingTest('TestB', ...election(0, 1, 1), ...election(1, 0, 2), ...stale)
   expect(await analyze(...FIRST_TEST, ...log)).toMatchObject({
     ...CLEAN,
     terms: [
@@ -60,7 +60,7 @@ test('leaders and voters are summarized despite stale timers and requests', asyn
 test('a real split brain is reported with its lines, also in a later test', async () => {
   const log = [
     ...FIRST_TEST,
-    ...passing('TestB', ...election(0, 1, 1), ...election(2, 1, 1, 1)),
+    ...passingTest('TestB', ...election(0, 1, 1), ...election(2, 1, 1, 1)),
   ]
   const { violations } = await analyze(...log)
   expect(violations.map(({ invariant }) => invariant)).toEqual([
@@ -80,14 +80,14 @@ test('a term that decreases is a violation, but only a warning across a restart'
   ]
   const restart = ['[TEST] Restart 0', '[0] listening at [::]:9000']
   const after = '[0] becomes Follower with term=1; log=[]'
-  const found = [{ invariant: 'Monotonic Term' }]
-  expect(await analyze(...passing('TestA', ...before, after))).toMatchObject({
+  const expected = [{ invariant: 'Monotonic Term' }]
+  expect(await analyze(...passingTest('TestA', ...before, after))).toMatchObject({
     ...CLEAN,
-    violations: found,
+    violations: expected,
   })
-  expect(await analyze(...passing('TestA', ...before, ...restart, after))).toMatchObject(
-    { ...CLEAN, warnings: found },
-  )
+  expect(
+    await analyze(...passingTest('TestA', ...before, ...restart, after)),
+  ).toMatchObject({ ...CLEAN, warnings: expected })
 })
 
 test('parallel tests get a warning instead of a verdict, unless they take turns', async () => {
@@ -110,7 +110,7 @@ test.each([
   ['a second cluster', [...election(0, 1, 1), ...STOP, ...START]],
   ['a server revived by a late reply', ['[1] becomes Follower with term=7; log=[]']],
 ])('%s gets a warning instead of a verdict', async (_name, lines) => {
-  const log = passing('TestB', ...lines, ...election(2, 1, 1))
+  const log = passingTest('TestB', ...lines, ...election(2, 1, 1))
   expect(await analyze(...FIRST_TEST, ...log)).toMatchObject({
     ...CLEAN,
     problems: [expect.stringContaining('(TestB)')],
@@ -124,10 +124,12 @@ testAtSizes(
     const turns = fc.array(fc.boolean(), { minLength: 28, maxLength: 28 })
     const property = fc.asyncProperty(fc.nat(10), turns, async (testEnd, choices) => {
       const leaked = [...election(0, 1, 1), ...election(1, 0, 2)]
-      const own = [...election(2, 1, 1), ...election(2, 1, 2)]
-      const first = passing('TestA', ...leaked.splice(0, testEnd))
-      const mixed = choices.flatMap((isOwn) => (isOwn ? own : leaked).splice(0, 1))
-      expect(await analyze(...first, ...passing('TestB', ...mixed))).toMatchObject({
+      const current = [...election(2, 1, 1), ...election(2, 1, 2)]
+      const first = passingTest('TestA', ...leaked.splice(0, testEnd))
+      const mixed = choices.flatMap((isCurrent) =>
+        (isCurrent ? current : leaked).splice(0, 1),
+      )
+      expect(await analyze(...first, ...passingTest('TestB', ...mixed))).toMatchObject({
         violations: [],
         warnings: [],
       })

@@ -42,8 +42,8 @@ describe('a log from the Go original', () => {
     const lane = timeline.laneOfServer(1)
     expect(timeline.snapshot(lane, leader - 1)).toMatchObject({ role: 2, term: 1 })
     expect(timeline.snapshot(lane, leader)).toMatchObject({ role: 3, term: 1 })
-    const asked = findRow(timeline, 'RequestVote: {')
-    expect(timeline.term[asked]).toBe(0)
+    const requestRow = findRow(timeline, 'RequestVote: {')
+    expect(timeline.term[requestRow]).toBe(0)
   })
 
   test('RPCs are matched by sender, receiver and contents, and marked as inferred', async () => {

@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { writeTimelines } from '../../src/viz/index.ts'
 import { folder, input, logOf } from './logs.ts'
-import { check, clusterLog, memberFiles } from './saved-logs.ts'
+import { analyzeLogs, clusterLog, memberFiles } from './saved-logs.ts'
 
 const lines = clusterLog('zap', [0, 1])
 const logs = memberFiles(lines)
@@ -33,7 +33,7 @@ describe('a directory', () => {
     symlinkSync(root, join(root, 'loop'))
     // The second run finds the first one's pages in the directory.
     for (const _ of [1, 2]) {
-      const result = await check({}, { inputs: [root], outDir: join(root, 'out') })
+      const result = await analyzeLogs({}, { inputs: [root], outDir: join(root, 'out') })
       expect(result).toMatchObject(HEALTHY)
       expect(result.notes).toMatch(/ignored: .*notes\.txt contains no/)
     }
@@ -43,7 +43,9 @@ describe('a directory', () => {
     [{}, 'contains no logs'],
     [{ 'a.txt': 'hello' }, 'a.txt contains no test log events'],
   ])('without logs is an error', async (files, message) => {
-    await expect(check({}, { inputs: [directoryOf(files)] })).rejects.toThrow(message)
+    await expect(analyzeLogs({}, { inputs: [directoryOf(files)] })).rejects.toThrow(
+      message,
+    )
   })
 })
 
@@ -55,7 +57,7 @@ test('a file that is given again, by any path or as a copy, is read once', async
     'old/m0.log.gz': gzipSync(first),
   })
   symlinkSync(join(root, 'm1.log'), join(root, 'zlink.log'))
-  const result = await check({}, { inputs: [root, `${root}/old/../m2.log`, root] })
+  const result = await analyzeLogs({}, { inputs: [root, `${root}/old/../m2.log`, root] })
   expect(result).toMatchObject(HEALTHY)
   expect(result.notes).toMatch(
     /m0 \(1\)\.log: skipped, because it is the same log as .*m0\.log/,
@@ -64,13 +66,16 @@ test('a file that is given again, by any path or as a copy, is read once', async
 
 test('files of equal size are not taken for copies', async () => {
   const root = directoryOf({ a: logOf({ test: 'x' }), b: logOf({ test: 'y' }) })
-  expect((await check({}, { inputs: [root] })).verdict.pages).toBe(2)
+  expect((await analyzeLogs({}, { inputs: [root] })).verdict.pages).toBe(2)
 })
 
 test('a rotated file may have no events, but an unrelated one is an error', async () => {
   const root = directoryOf({ ...logs, 'm0.log.1': 'hello\n', 'other.log': 'hello\n' })
   const read = (extra: string) =>
-    check({}, { inputs: [...Object.keys(logs), extra].map((name) => join(root, name)) })
+    analyzeLogs(
+      {},
+      { inputs: [...Object.keys(logs), extra].map((name) => join(root, name)) },
+    )
   expect(await read('m0.log.1')).toMatchObject(HEALTHY)
   await expect(read('other.log')).rejects.toThrow('other.log')
 })
@@ -79,11 +84,11 @@ describe('the limit on pages', () => {
   async function* endless(line: (i: number) => string) {
     for (let i = 0; ; i += 1) yield Buffer.from(line(i))
   }
-  const own = (i: number) => logOf({ test: `t${i}`, server: 0 })
+  const testLine = (i: number) => logOf({ test: `t${i}`, server: 0 })
 
   test.each([
-    ['a test log', own, []],
-    ['a test log with a sibling', own, [input(own(0))]],
+    ['a test log', testLine, []],
+    ['a test log with a sibling', testLine, [input(testLine(0))]],
     ['a Go test log', (i: number) => `=== RUN   Test${i}\n10:00:00.1 [TEST] a\n`, []],
     ["a student's log", (i: number) => `Test (3A): case ${i} ...\n`, []],
   ])('stops %s that never ends', async (_, line, siblings) => {
@@ -96,9 +101,9 @@ describe('the limit on pages', () => {
   })
 
   test('counts only the selected tests', async () => {
-    const files = { log: [1, 2, 10].map(own).join('') }
-    expect((await check(files, { maxPages: 2, testPattern: 't1' })).verdict.pages).toBe(
-      2,
-    )
+    const files = { log: [1, 2, 10].map(testLine).join('') }
+    expect(
+      (await analyzeLogs(files, { maxPages: 2, testPattern: 't1' })).verdict.pages,
+    ).toBe(2)
   })
 })

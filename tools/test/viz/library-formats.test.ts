@@ -205,8 +205,8 @@ describe('hashicorp', () => {
       'duplicate requestVote for same term: term=3',
     ]
     expect(provenTerms(read(...lines))).toEqual([3, 3, 3])
-    const property = fc.property(fc.subarray(lines), (kept) => {
-      const records = read(...kept)
+    const property = fc.property(fc.subarray(lines), (subset) => {
+      const records = read(...subset)
       expect(provenTerms(records).filter((term) => term !== 3)).toEqual([])
       expect(records.filter((record) => record.voteFrom ?? record.knownLeader)).toEqual(
         [],
@@ -303,9 +303,9 @@ describe('hashicorp', () => {
   test.each([
     ['election won: tally=2', 1],
     ['election won: term=2 tally=2', 0],
-  ])('after "%s", has %i notes about inferred terms', (won, count) => {
+  ])('after "%s", has %i notes about inferred terms', (winLine, count) => {
     const parser = hashicorp.createParser({})
-    for (const line of [won, enter('Leader')]) parser.parse(line, null)
+    for (const line of [winLine, enter('Leader')]) parser.parse(line, null)
     expect(parser.notes?.()).toHaveLength(count)
   })
 

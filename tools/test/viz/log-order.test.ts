@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import {
-  check,
+  analyzeLogs,
   clusterLog,
   type Line,
   linesOf,
@@ -11,9 +11,10 @@ import {
 
 const WINNERS = [0, 1, 0, 2, 0]
 const cluster = clusterLog('zap', WINNERS)
-const own = linesOf(cluster, 0)
-const [older, newer] = [own.slice(0, 11), own.slice(11)]
-const checkOne = (...parts: (readonly Line[])[]) => check({ log: toText(parts.flat()) })
+const memberLines = linesOf(cluster, 0)
+const [older, newer] = [memberLines.slice(0, 11), memberLines.slice(11)]
+const checkOne = (...parts: (readonly Line[])[]) =>
+  analyzeLogs({ log: toText(parts.flat()) })
 
 function withTime(
   lines: readonly Line[],
@@ -27,13 +28,21 @@ function withTime(
 }
 
 test.each<[string, Line[][], RegExp]>([
-  ['newest first', [own.toReversed()], /^log: its lines were newest first[^;]*$/],
+  [
+    'newest first',
+    [memberLines.toReversed()],
+    /^log: its lines were newest first[^;]*$/,
+  ],
   ['concatenated', [newer, older], /^log: its parts were out of order[^;]*$/],
-  ['overlapping', [own.slice(0, 15), newer], /^log: dropped 4 repeated lines$/],
-  ['doubled', own.map((line) => [line, line]), /^log: dropped \d+ repeated lines$/],
+  ['overlapping', [memberLines.slice(0, 15), newer], /^log: dropped 4 repeated lines$/],
+  [
+    'doubled',
+    memberLines.map((line) => [line, line]),
+    /^log: dropped \d+ repeated lines$/,
+  ],
   ['partly newest first', [older, newer.toReversed()], /order/],
 ])('a log that is %s is repaired, with a note', async (_, parts, note) => {
-  const { verdict, times, rows } = await checkOne(own)
+  const { verdict, times, rows } = await checkOne(memberLines)
   expect(await checkOne(...parts)).toMatchObject({
     verdict,
     times,
@@ -61,10 +70,13 @@ test("rotated files are sorted across a change of the server's address", async (
 })
 
 test('a descending sort may leave equal timestamps in their order', async () => {
-  const tied = withTime(own, (time) => time - (time % 5000))
-  const second = ({ time }: Line) => Math.floor(time / 5000)
-  const result = await checkOne(tied.toSorted((a, b) => second(b) - second(a)))
-  expect(result).toMatchObject({ verdict: (await checkOne(own)).verdict, warnings: [] })
+  const tied = withTime(memberLines, (time) => time - (time % 5000))
+  const timeBucket = ({ time }: Line) => Math.floor(time / 5000)
+  const result = await checkOne(tied.toSorted((a, b) => timeBucket(b) - timeBucket(a)))
+  expect(result).toMatchObject({
+    verdict: (await checkOne(memberLines)).verdict,
+    warnings: [],
+  })
 })
 
 test('overlapping files are one log, and each line keeps its file', async () => {
@@ -75,7 +87,7 @@ test('overlapping files are one log, and each line keeps its file', async () => 
     'm0.log': toText(first.slice(0, -5)),
     'later.txt': toText(wrap(first.slice(-7), 'CRI')),
   }
-  const { rows, evidence, notes } = await check(files)
+  const { rows, evidence, notes } = await analyzeLogs(files)
   expect(rows).toBe(lines.length)
   expect(evidence[0]).toMatchObject({ file: 'later.txt', line: 6 })
   expect(notes).toContain('m0.log, later.txt: merged these overlapping excerpts')
@@ -91,24 +103,27 @@ test("the members' files may be concatenated", async () => {
 })
 
 test('a line that was logged twice at once is kept', async () => {
-  const twice = older.flatMap((line) =>
+  const duplicated = older.flatMap((line) =>
     line.text.includes('sent') ? [line, line] : line,
   )
-  expect((await checkOne(newer, twice)).rows).toBe(newer.length + twice.length)
+  expect((await checkOne(newer, duplicated)).rows).toBe(newer.length + duplicated.length)
 })
 
 describe.each([1500, 4000, 3_600_000])('a clock that steps back by %i ms', (ms) => {
-  test.each([1, 4, 11, own.length - 1])('at line %i reorders nothing', async (at) => {
-    const result = await checkOne(
-      own.slice(0, at),
-      withTime(own.slice(at), (time) => time - ms),
-    )
-    expect(result).toMatchObject({
-      verdict: (await checkOne(own)).verdict,
-      warnings: [],
-    })
-    expect(result.notes).not.toMatch(/newest first|sorted|dropped/)
-  })
+  test.each([1, 4, 11, memberLines.length - 1])(
+    'at line %i reorders nothing',
+    async (at) => {
+      const result = await checkOne(
+        memberLines.slice(0, at),
+        withTime(memberLines.slice(at), (time) => time - ms),
+      )
+      expect(result).toMatchObject({
+        verdict: (await checkOne(memberLines)).verdict,
+        warnings: [],
+      })
+      expect(result.notes).not.toMatch(/newest first|sorted|dropped/)
+    },
+  )
 })
 
 describe('a term that falls', () => {
@@ -122,7 +137,9 @@ describe('a term that falls', () => {
     ['timestamps are tied', () => 1_750_000_000_000],
     ['have no timestamps', () => undefined],
   ])('is a warning if the lines %s', async (cause, time) => {
-    const { verdict, warnings, notes } = await checkOne(withTime(own.toReversed(), time))
+    const { verdict, warnings, notes } = await checkOne(
+      withTime(memberLines.toReversed(), time),
+    )
     expect(verdict.violations).toEqual([])
     expect(warnings[0]).toContain(cause)
     expect(notes).toMatch(new RegExp(`can't be determined, because .*${cause}`))
@@ -138,15 +155,15 @@ describe('JSON logs with several Raft groups', () => {
   })
 
   test('are checked for one region, whichever each file begins with', async () => {
-    const { verdict, notes } = await check(files('region_id'))
+    const { verdict, notes } = await analyzeLogs(files('region_id'))
     expect(verdict).toEqual({ pages: 1, leaders: ['6 11'], violations: [] })
     expect(notes).toContain('only group 1 was checked')
     expect(notes).not.toContain('--field cluster=')
   })
 
   test('suggest --field cluster= for an unknown field', async () => {
-    expect((await check(files('ring'))).notes).toContain('--field cluster=')
-    const { verdict } = await check(files('ring'), { fields: { cluster: 'ring' } })
+    expect((await analyzeLogs(files('ring'))).notes).toContain('--field cluster=')
+    const { verdict } = await analyzeLogs(files('ring'), { fields: { cluster: 'ring' } })
     expect(verdict.violations).toEqual([])
   })
 })

@@ -9,7 +9,7 @@ import { ROLES } from '../../src/viz/shared/page-format.ts'
 import { testAtSizes } from '../sizes.ts'
 import { folder, logOf, readPage, write } from './logs.ts'
 
-const GO = `=== RUN   TestVotes
+const GO_LOG = `=== RUN   TestVotes
 10:00:00.100000 [0] becomes Candidate (currentTerm=1); log=[]
 10:00:00.100100 [0] sending RequestVote to 1: {Term:1 CandidateId:0 LastLogIndex:-1 LastLogTerm:-1}
 10:00:00.200000 [1] RequestVote: {Term:1 CandidateId:0 LastLogIndex:-1 LastLogTerm:-1} [currentTerm=0, votedFor=-1, log index/term=(-1, -1)]
@@ -23,7 +23,7 @@ const GO = `=== RUN   TestVotes
 FAIL
 FAIL	example.org/votes	0.351s
 `
-const OURS = logOf(
+const NATIVE_LOG = logOf(
   { event: 'test-start', servers: 3, seed: 2, part: 'part1' },
   { event: 'role', server: 1, role: 'Leader', term: 1, msg: 'becomes " Leader, or: [}' },
   { event: 'test-end', status: 'pass', durationMs: 2 },
@@ -36,7 +36,9 @@ async function displayed(text: string | Buffer) {
   for (const { file, test, status, failure } of pages) {
     const { timeline } = await readPage(file)
     const rows = Array.from({ length: timeline.rows }, (_, row) => [
-      ...[timeline.message.at(row), timeline.lane[row], timeline.times[row]],
+      timeline.message.at(row),
+      timeline.lane[row],
+      timeline.times[row],
     ])
     runs.push({ test, status, failure, rows })
   }
@@ -45,19 +47,22 @@ async function displayed(text: string | Buffer) {
 
 const eachLine = (change: (line: string, i: number) => string) => (log: string) =>
   `${log.trimEnd().split('\n').map(change).join('\n')}\n`
-const at = (i: number) => `2026-03-04T05:06:${10 + i}.${1234567 + i}Z`
+const timestamp = (i: number) => `2026-03-04T05:06:${10 + i}.${1234567 + i}Z`
 
 const VARIANTS: readonly (readonly [string, (log: string) => string])[] = [
   ['colors', eachLine((line) => `\u001b[1;36m${line}\u001b[0m`)],
   ['trailing spaces', eachLine((line) => `${line}   `)],
   ['Windows line endings', (log) => log.replaceAll('\n', '\r\n')],
   ['carriage returns as line endings', (log) => log.replaceAll('\n', '\r')],
-  ['GitHub Actions timestamps', eachLine((line, i) => `${at(i)} ${line}`)],
-  ['gh run view prefixes', eachLine((line, i) => `test\tRun tests\t${at(i)} ${line}`)],
-  ['Jenkins timestamps', eachLine((line, i) => `[${at(i)}] ${line}`)],
+  ['GitHub Actions timestamps', eachLine((line, i) => `${timestamp(i)} ${line}`)],
+  [
+    'gh run view prefixes',
+    eachLine((line, i) => `test\tRun tests\t${timestamp(i)} ${line}`),
+  ],
+  ['Jenkins timestamps', eachLine((line, i) => `[${timestamp(i)}] ${line}`)],
   [
     'GitLab timestamps',
-    eachLine((line, i) => `${at(i)} 0${i % 2}${i % 3 ? 'O' : 'E'} ${line}`),
+    eachLine((line, i) => `${timestamp(i)} 0${i % 2}${i % 3 ? 'O' : 'E'} ${line}`),
   ],
   ['a container name', eachLine((line) => `raft-tests-1  | ${line}`)],
   ['grep line numbers', eachLine((line, i) => `${i + 1}:${line}`)],
@@ -68,9 +73,9 @@ const VARIANTS: readonly (readonly [string, (log: string) => string])[] = [
 ]
 
 describe.each([
-  ['from this project', OURS],
-  ['from the Go original', GO],
-])('a log %s', (_of, log) => {
+  ['from this project', NATIVE_LOG],
+  ['from the Go original', GO_LOG],
+])('a log %s', (_source, log) => {
   test.each(VARIANTS)('reads the same with %s', async (_form, change) => {
     expect(await displayed(change(log))).toEqual(await displayed(log))
   })
@@ -79,10 +84,11 @@ describe.each([
 test('text that only looks like a prefix is kept', async () => {
   const message = '    votes_test.go:8: at 10:00:00.5 [0] it was late'
   const log = `=== RUN   TestA\n${message}\n2026/01/02 10:00:00 [INFO] up\n`
-  for (const change of [String, eachLine((line, i) => `${at(i)} ${line}`)]) {
+  for (const change of [String, eachLine((line, i) => `${timestamp(i)} ${line}`)]) {
     const { runs } = await displayed(change(log))
     expect(runs[0]?.rows.map(([message]) => message)).toEqual([
-      ...[message.trim(), '2026/01/02 10:00:00 [INFO] up'],
+      message.trim(),
+      '2026/01/02 10:00:00 [INFO] up',
     ])
   }
 })
@@ -99,10 +105,12 @@ test('a corrupt gzip file is shown up to the corruption', async () => {
 })
 
 test('non-breaking spaces, as copied from a web page, read like spaces', async () => {
-  expect(await displayed(GO.replaceAll(' ', '\u00a0'))).toEqual(await displayed(GO))
+  expect(await displayed(GO_LOG.replaceAll(' ', '\u00a0'))).toEqual(
+    await displayed(GO_LOG),
+  )
 })
 
-const events = OURS.trimEnd()
+const events = NATIVE_LOG.trimEnd()
   .split('\n')
   .map((line) => JSON.parse(line))
 
@@ -111,7 +119,7 @@ test.each([
   ['an array over many lines', JSON.stringify(events, null, 2)],
   ['objects over many lines', events.map((e) => JSON.stringify(e, null, 4)).join('\n')],
 ])('%s reads like one event per line', async (_form, text) => {
-  expect(await displayed(text)).toEqual(await displayed(OURS))
+  expect(await displayed(text)).toEqual(await displayed(NATIVE_LOG))
 })
 
 /** Simulates `go test -json`, splitting a package's output at arbitrary points. */
@@ -124,22 +132,29 @@ function goJson(log: string, size: number, Package = 'example.org/votes'): strin
 describe('go test -json', () => {
   test('reads like go test -v, however the output is divided', async () => {
     for (const size of [7, 60, 1000]) {
-      expect(await displayed(goJson(GO, size).join('\n'))).toEqual(await displayed(GO))
+      expect(await displayed(goJson(GO_LOG, size).join('\n'))).toEqual(
+        await displayed(GO_LOG),
+      )
     }
   })
 
   test('reads like go test -v when the output has colors', async () => {
-    const colored = eachLine((line) => `\u001b[32m${line}\u001b[0m`)(GO)
-    expect(await displayed(goJson(colored, 50).join('\n'))).toEqual(await displayed(GO))
+    const colored = eachLine((line) => `\u001b[32m${line}\u001b[0m`)(GO_LOG)
+    expect(await displayed(goJson(colored, 50).join('\n'))).toEqual(
+      await displayed(GO_LOG),
+    )
   })
 
   test('keeps the lines of packages tested in parallel apart', async () => {
-    const a = goJson(GO, 50, 'example.org/a')
-    const b = goJson(GO.replaceAll('Test', 'TestOther'), 80, 'example.org/b')
+    const a = goJson(GO_LOG, 50, 'example.org/a')
+    const b = goJson(GO_LOG.replaceAll('Test', 'TestOther'), 80, 'example.org/b')
     const mixed = a.flatMap((line, i) => [line, b[i] ?? ''])
     const { runs } = await displayed(mixed.join('\n'))
     expect(runs.map(({ test, rows }) => `${test} ${rows.length}`).sort()).toEqual([
-      ...['TestOtherQuiet 2', 'TestOtherVotes 7', 'TestQuiet 2', 'TestVotes 7'],
+      'TestOtherQuiet 2',
+      'TestOtherVotes 7',
+      'TestQuiet 2',
+      'TestVotes 7',
     ])
   })
 
@@ -173,7 +188,7 @@ describe('results', () => {
   })
 
   test('are inferred as failures when a truncated log ends in one', async () => {
-    const go = GO.replace('--- FAIL: TestVotes (0.25s)\n', '')
+    const go = GO_LOG.replace('--- FAIL: TestVotes (0.25s)\n', '')
     expect((await write(go)).pages[0]).toMatchObject({
       status: 'fail',
       failure: 'votes_test.go:31: expected 1 leader,',
@@ -191,7 +206,7 @@ describe('lines wrapped by a terminal', () => {
     log.replaceAll(new RegExp(`[^\\n]{${width}}(?!\\n)`, 'g'), '$&\n')
 
   test.each([60, 80, 100])('are joined at a width of %i', async (width) => {
-    for (const log of [GO, OURS]) {
+    for (const log of [GO_LOG, NATIVE_LOG]) {
       const { problems, ...rest } = await displayed(wrapAt(width)(log))
       expect({ ...rest, problems: [] }).toEqual(await displayed(log))
       expect(problems).toEqual([
@@ -203,15 +218,15 @@ describe('lines wrapped by a terminal', () => {
   test('are joined with the trailing space that the terminal dropped', {
     tags: 'slow',
   }, async () => {
-    const { runs } = await displayed(GO)
+    const { runs } = await displayed(GO_LOG)
     for (let width = 50; width < 90; width += 1) {
-      const copied = wrapAt(width)(GO).replaceAll(/ +$/gm, '')
+      const copied = wrapAt(width)(GO_LOG).replaceAll(/ +$/gm, '')
       expect((await displayed(copied)).runs, `at ${width} characters`).toEqual(runs)
     }
   })
 
   test('at several widths cause a warning', async () => {
-    const { problems } = await displayed(wrapAt(80)(GO) + wrapAt(100)(GO))
+    const { problems } = await displayed(wrapAt(80)(GO_LOG) + wrapAt(100)(GO_LOG))
     expect(problems).toEqual([
       expect.stringContaining('had wrapped at 100 characters'),
       expect.stringContaining('save the output to a file'),
@@ -219,7 +234,7 @@ describe('lines wrapped by a terminal', () => {
   })
 
   test('are not detected just because text appears between events', async () => {
-    const log = eachLine((line) => `${line}\nsome text`)(GO)
+    const log = eachLine((line) => `${line}\nsome text`)(GO_LOG)
     const { runs, problems } = await displayed(log)
     expect(runs[0]?.rows.filter(([message]) => message === 'some text')).toHaveLength(8)
     expect(problems).toEqual([])
@@ -270,14 +285,16 @@ testAtSizes(
     const word = fc.stringMatching(/^[a-z.[(*+-]{0,8}$/)
     const parts = fc.tuple(word, fc.constantFrom(' ', '\t', ''), fc.nat(), word)
     const end = fc.constantFrom(' ', ': ', '| ', '\t', '> ')
-    const expected = await displayed(GO)
-    const same = async (
+    const expected = await displayed(GO_LOG)
+    const expectSame = async (
       [a, blank, first, b]: [string, string, number, string],
       e: string,
     ) => {
-      const prefixed = eachLine((line, i) => a + blank + (first + i) + b + e + line)(GO)
+      const prefixed = eachLine((line, i) => a + blank + (first + i) + b + e + line)(
+        GO_LOG,
+      )
       expect(await displayed(prefixed)).toEqual(expected)
     }
-    await fc.assert(fc.asyncProperty(parts, end, same), seeded(runs))
+    await fc.assert(fc.asyncProperty(parts, end, expectSame), seeded(runs))
   },
 )

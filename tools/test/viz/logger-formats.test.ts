@@ -223,16 +223,16 @@ describe('JSON loggers', () => {
 })
 
 test('serve output shows IDs, roles and restarts, even with a reused PID', () => {
-  const listens = { id: 2, msg: 'server 2 listens at http://127.0.0.1:1' }
+  const listenLine = { id: 2, msg: 'server 2 listens at http://127.0.0.1:1' }
   const lines = [
     { role: 'Follower', term: 0, msg: 'is a Follower in term 0' },
-    listens,
+    listenLine,
     { cluster: 'ab', msg: 'is of cluster ab' },
     { role: 'Leader', term: 3, msg: 'leads term 3' },
     { role: 'Follower', term: 0, msg: 'is a Follower in term 0' },
-    listens,
+    listenLine,
     { role: 'Dead', term: 3, msg: 'takes no part any more' },
-    listens,
+    listenLine,
   ].map((line) => ({ pid: 1, time: TIME, ...line }))
   expect(parse(serve, lines)).toMatchObject([
     { event: 'start', time: TIME },

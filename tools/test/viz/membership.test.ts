@@ -15,7 +15,7 @@ function line(server: number, event: string, ids: number[], extra: object = {}) 
 }
 
 /** A log line that appends a configuration entry with these IDs. */
-function appends(server: number, index: number, ids: number[], extra: object = {}) {
+function appendLine(server: number, index: number, ids: number[], extra: object = {}) {
   const entry = {
     index,
     term: 1,
@@ -29,12 +29,12 @@ function appends(server: number, index: number, ids: number[], extra: object = {
 const LOG = logOf(
   { event: 'test-start', servers: 2, msg: '' },
   line(0, 'start', [0, 1]),
-  appends(0, 1, [0, 1], { role: 'Leader' }),
+  appendLine(0, 1, [0, 1], { role: 'Leader' }),
   line(2, 'start', []),
-  appends(2, 1, [0, 1]),
-  appends(0, 2, [0, 1, 2], { role: 'Leader' }),
-  appends(2, 2, [0, 1, 2]),
-  appends(0, 3, [1, 2], { role: 'Leader' }),
+  appendLine(2, 1, [0, 1]),
+  appendLine(0, 2, [0, 1, 2], { role: 'Leader' }),
+  appendLine(2, 2, [0, 1, 2]),
+  appendLine(0, 3, [1, 2], { role: 'Leader' }),
   line(0, 'commit', [1, 2], {
     role: 'Leader',
     state: { commitIndex: 3, lastLogIndex: 3, matchIndex: { 1: 3, 2: 3 } },

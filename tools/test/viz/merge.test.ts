@@ -88,8 +88,8 @@ describe('merging', () => {
         winners,
         fc.tuple(skew, skew, skew),
         fc.constantFrom(asText, asZap),
-        async (won, skews, format) => {
-          const lines = elections(...won).flatMap((line) =>
+        async (winnerIds, skews, format) => {
+          const lines = elections(...winnerIds).flatMap((line) =>
             delay([line], skews[line.member] ?? 0),
           )
           const [rows = []] = await read(filesOf(lines, 'm#.log', format))
@@ -115,7 +115,7 @@ describe('merging', () => {
   test('missing lines lose no other line and reorder no file', async () => {
     const lines = fc.subarray(elections(0, 1, 2, 1), { minLength: 1 })
     await fc.assert(
-      fc.asyncProperty(lines, (some) => expectEveryLine(filesOf(some))),
+      fc.asyncProperty(lines, (subset) => expectEveryLine(filesOf(subset))),
       seeded(30),
     )
   })
@@ -132,9 +132,9 @@ describe('merging', () => {
   async function expectEveryLine(files: Files): Promise<void> {
     const rows = (await read(files)).flat()
     for (const [name, text] of Object.entries(files)) {
-      const own = rows.filter(({ file }) => file === name)
-      expect(own.map(({ raw }) => `${raw}\n`).join('')).toBe(text)
-      expect(own.map(({ line }) => line)).toEqual(own.map((_, i) => i + 1))
+      const fileRows = rows.filter(({ file }) => file === name)
+      expect(fileRows.map(({ raw }) => `${raw}\n`).join('')).toBe(text)
+      expect(fileRows.map(({ line }) => line)).toEqual(fileRows.map((_, i) => i + 1))
     }
   }
 })
@@ -149,8 +149,8 @@ describe('grouping', () => {
         winners,
         fc.tuple(cut, cut, cut),
         fc.constantFrom('m#.log', 'm#/etcd.log'),
-        async (won, cuts, name) => {
-          const lines = elections(...won)
+        async (winnerIds, cuts, name) => {
+          const lines = elections(...winnerIds)
           const old = lines.filter(({ member }, i) => i < (cuts[member] ?? 0))
           const recent = lines.filter((line) => !old.includes(line))
           const timelines = await read({

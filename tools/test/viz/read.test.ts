@@ -87,7 +87,7 @@ describe('a test log', () => {
   })
 
   const nested = (depth: number) => `${'['.repeat(depth)}${']'.repeat(depth)}`
-  const sent = { id: '1', method: 'Ping', kind: 'request', from: 0, to: 1 }
+  const request = { id: '1', method: 'Ping', kind: 'request', from: 0, to: 1 }
 
   test.each([
     ['is not JSON', '{"half":'],
@@ -112,8 +112,11 @@ describe('a test log', () => {
   })
 
   test.each([
-    ['entries that are none', { rpc: { ...sent, args: { entries: [null, 1, []] } } }],
-    ['brackets in brackets', { rpc: { ...sent, args: { x: JSON.parse(nested(400)) } } }],
+    ['entries that are none', { rpc: { ...request, args: { entries: [null, 1, []] } } }],
+    [
+      'brackets in brackets',
+      { rpc: { ...request, args: { x: JSON.parse(nested(400)) } } },
+    ],
     ['an index beyond 32 bits', { entries: [{ index: 2 ** 40, term: 1, command: 1 }] }],
     ['a server beyond 32 bits', { server: 2 ** 31 }],
     ['groups of no servers', { fault: { kind: 'partition', groups: [[null], ['x']] } }],
@@ -123,7 +126,7 @@ describe('a test log', () => {
       '200,000 fields',
       Object.fromEntries(Array.from({ length: 2e5 }, (_, i) => [i, 1])),
     ],
-  ])('a line with %s is shown', async (_what, fields) => {
+  ])('a line with %s is shown', async (_name, fields) => {
     const log = logOf(start, { event: 'send', server: 1, msg: 'here', ...fields }, end)
     const { timeline } = await pageOf(log)
     expect(timeline.rows).toBe(3)
@@ -132,13 +135,10 @@ describe('a test log', () => {
 
   test.each(['utf16le', 'a mark and utf16le', 'utf16be'])(
     'it may be in %s',
-    async (code) => {
-      const mark = code.startsWith('a mark') ? '\ufeff' : ''
-      const bytes = Buffer.from(
-        mark + logOf(start, { msg: 'naïve → ü' }, end),
-        'utf16le',
-      )
-      if (code === 'utf16be') bytes.swap16()
+    async (encoding) => {
+      const bom = encoding.startsWith('a mark') ? '\ufeff' : ''
+      const bytes = Buffer.from(bom + logOf(start, { msg: 'naïve → ü' }, end), 'utf16le')
+      if (encoding === 'utf16be') bytes.swap16()
       const { timeline } = await pageOf(bytes)
       expect(timeline.rows).toBe(3)
       expect(timeline.message.at(1)).toBe('naïve → ü')
@@ -170,8 +170,8 @@ describe('a test log', () => {
   })
 
   test('gives an undeclared server a column, but not thousands of them', async () => {
-    const strange = { server: 7, event: 'note', msg: 'late' }
-    const { timeline } = await pageOf(logOf(start, strange, end))
+    const undeclared = { server: 7, event: 'note', msg: 'late' }
+    const { timeline } = await pageOf(logOf(start, undeclared, end))
     expect(timeline.header.lanes.map(({ label }) => label)).toEqual([
       'TEST',
       '0',
@@ -183,9 +183,9 @@ describe('a test log', () => {
       server,
       msg: 'me, too',
     }))
-    const crowd = await pageOf(logOf(...many))
-    expect(crowd.timeline.header.lanes.length).toBeLessThan(100)
-    expect(crowd.timeline.rows).toBe(3000)
+    const crowdedPage = await pageOf(logOf(...many))
+    expect(crowdedPage.timeline.header.lanes.length).toBeLessThan(100)
+    expect(crowdedPage.timeline.rows).toBe(3000)
   })
 })
 
@@ -250,7 +250,10 @@ describe('files', () => {
     const log = logOf(...['one', 'two', 'three'].map((test) => ({ test, ...end })))
     await expect(write(log, { outDir })).rejects.toThrow(/two\.html cannot be written: /)
     expect(readdirSync(outDir).sort()).toEqual([
-      ...['index.html', 'one.html', 'three.html', 'two.html'],
+      'index.html',
+      'one.html',
+      'three.html',
+      'two.html',
     ])
   })
 

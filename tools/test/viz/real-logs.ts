@@ -16,7 +16,7 @@ export interface RealRun {
 /** Runs a scenario on real servers in the simulator, and returns its test log. */
 export function realLog(
   options: RealRun,
-  scenario: (world: Simulation) => void,
+  scenario: (simulation: Simulation) => void,
 ): string {
   const { test, servers = 3, seed = 1, error = null } = options
   const chunks: string[] = []
@@ -27,7 +27,7 @@ export function realLog(
     },
   })
   let logger = silentLogger
-  const world = new Simulation({
+  const simulation = new Simulation({
     part,
     size: servers,
     seed,
@@ -44,17 +44,17 @@ export function realLog(
       return logger
     },
   })
-  world.startAll()
-  scenario(world)
-  for (const id of world.ids) world.server(id).stop()
-  logTestEnd(logger, world.clock.now(), error)
+  simulation.startAll()
+  scenario(simulation)
+  for (const id of simulation.ids) simulation.server(id).stop()
+  logTestEnd(logger, simulation.clock.now(), error)
   return chunks.join('')
 }
 
 /** The leader with the highest term. */
-export function currentLeader(world: Simulation): number {
-  const leaders = world.ids.filter((id) => world.view(id).role === 'Leader')
-  leaders.sort((a, b) => world.view(a).term - world.view(b).term)
+export function currentLeader(simulation: Simulation): number {
+  const leaders = simulation.ids.filter((id) => simulation.view(id).role === 'Leader')
+  leaders.sort((a, b) => simulation.view(a).term - simulation.view(b).term)
   const last = leaders.at(-1)
   if (last === undefined) throw new Error('there is no leader')
   return last
@@ -64,37 +64,37 @@ export function currentLeader(world: Simulation): number {
  * A run with many kinds of fault: disconnect, crash, pause, partition and a cut link.
  */
 export function eventfulLog(test = 'an eventful run', error?: Error): string {
-  return realLog({ test, servers: 5, ...(error && { error }) }, (world) => {
-    world.advance(400)
-    const first = currentLeader(world)
-    world.submit(first, 'set x 1')
-    world.advance(150)
-    beginFault(world, { kind: 'disconnect', server: first })
-    world.submit(first, 'lost command')
-    world.advance(700)
-    const second = currentLeader(world)
-    world.submit(second, 'set y 2')
-    world.advance(100)
-    endFault(world, { kind: 'disconnect', server: first })
-    world.advance(200)
-    beginFault(world, { kind: 'crash', server: second })
-    world.advance(600)
-    endFault(world, { kind: 'crash', server: second })
-    world.advance(200)
-    const third = currentLeader(world)
-    const others = world.ids.filter((id) => id !== third)
-    beginFault(world, { kind: 'pause', server: third })
-    world.advance(500)
-    endFault(world, { kind: 'pause', server: third })
-    world.advance(200)
+  return realLog({ test, servers: 5, ...(error && { error }) }, (simulation) => {
+    simulation.advance(400)
+    const first = currentLeader(simulation)
+    simulation.submit(first, 'set x 1')
+    simulation.advance(150)
+    beginFault(simulation, { kind: 'disconnect', server: first })
+    simulation.submit(first, 'lost command')
+    simulation.advance(700)
+    const second = currentLeader(simulation)
+    simulation.submit(second, 'set y 2')
+    simulation.advance(100)
+    endFault(simulation, { kind: 'disconnect', server: first })
+    simulation.advance(200)
+    beginFault(simulation, { kind: 'crash', server: second })
+    simulation.advance(600)
+    endFault(simulation, { kind: 'crash', server: second })
+    simulation.advance(200)
+    const third = currentLeader(simulation)
+    const others = simulation.ids.filter((id) => id !== third)
+    beginFault(simulation, { kind: 'pause', server: third })
+    simulation.advance(500)
+    endFault(simulation, { kind: 'pause', server: third })
+    simulation.advance(200)
     const groups = [others.slice(0, 2), [third, ...others.slice(2)]]
-    beginFault(world, { kind: 'partition', groups })
-    world.advance(300)
-    endFault(world, { kind: 'partition' })
+    beginFault(simulation, { kind: 'partition', groups })
+    simulation.advance(300)
+    endFault(simulation, { kind: 'partition' })
     const [from = 0, to = 1] = others
-    beginFault(world, { kind: 'cut', from, to })
-    world.advance(200)
-    endFault(world, { kind: 'cut', from, to })
-    world.advance(300)
+    beginFault(simulation, { kind: 'cut', from, to })
+    simulation.advance(200)
+    endFault(simulation, { kind: 'cut', from, to })
+    simulation.advance(300)
   })
 }

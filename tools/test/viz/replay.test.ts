@@ -49,9 +49,9 @@ async function expectReplays(pages: readonly Page[]): Promise<Page[]> {
   const replayed: Page[] = []
   for (const { file, replay, events } of pages) {
     rmSync(file)
-    const again = (await pagesFrom(replay)).slice(0, 1)
-    expect(again[0]?.events, replay).toEqual(events)
-    replayed.push(...again)
+    const rerun = (await pagesFrom(replay)).slice(0, 1)
+    expect(rerun[0]?.events, replay).toEqual(events)
+    replayed.push(...rerun)
   }
   return replayed
 }

@@ -12,15 +12,16 @@ const lines = eventfulLog()
 /** @returns whether the shortcut applied. */
 function expectSameEvent(parser: RpcLineParser, text: string): boolean {
   const line = Buffer.from(text)
-  const quick = parser.parse(line, text)
-  if (quick) expect(quick).toEqual({ ...parseTestLogLine(line), level: undefined })
-  return quick !== null
+  const fastResult = parser.parse(line, text)
+  if (fastResult)
+    expect(fastResult).toEqual({ ...parseTestLogLine(line), level: undefined })
+  return fastResult !== null
 }
 
 test("the shortcut reads our logger's messages as the general path does", () => {
   const parser = new RpcLineParser()
-  const taken = lines.filter((line) => expectSameEvent(parser, line))
-  expect(taken.length).toBeGreaterThan(0.9 * lines.length)
+  const fastPathLines = lines.filter((line) => expectSameEvent(parser, line))
+  expect(fastPathLines.length).toBeGreaterThan(0.9 * lines.length)
 })
 
 test('the shortcut never misreads a changed line', () => {

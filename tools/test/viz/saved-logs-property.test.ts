@@ -4,7 +4,7 @@ import { expect } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
 import { testAtSizes } from '../sizes.ts'
 import {
-  check,
+  analyzeLogs,
   clusterLog,
   type Files,
   type Line,
@@ -34,22 +34,22 @@ const wrappers = fc.oneof(
 )
 
 /** How one log is cut up. A cut is a percentage, and an overlap is a number of lines. */
-const saving = fc.record({
+const saveOptions = fc.record({
   cuts: fc.array(fc.record({ at: fc.nat(100), overlap: fc.nat(6) }), { maxLength: 3 }),
   order: fc.array(fc.nat(9), { minLength: 4, maxLength: 4 }),
   isConcatenated: fc.boolean(),
   isNewestFirst: fc.boolean(),
   isCopied: fc.boolean(),
 })
-type Saving = typeof saving extends fc.Arbitrary<infer Value> ? Value : never
+type SaveOptions = typeof saveOptions extends fc.Arbitrary<infer Value> ? Value : never
 
 function save(
   name: string,
   lines: readonly Line[],
   layers: readonly WrapperName[],
-  how: Saving,
+  options: SaveOptions,
 ): Files {
-  const cuts = how.cuts
+  const cuts = options.cuts
     .map(({ at, overlap }) => ({ at: Math.floor((at * lines.length) / 100), overlap }))
     .sort((a, b) => a.at - b.at)
   const parts = [{ at: 0, overlap: 0 }, ...cuts]
@@ -57,16 +57,16 @@ function save(
       i,
       part: lines.slice(Math.max(0, at - overlap), cuts[i]?.at),
     }))
-    .sort((a, b) => (how.order[a.i] ?? 0) - (how.order[b.i] ?? 0))
+    .sort((a, b) => (options.order[a.i] ?? 0) - (options.order[b.i] ?? 0))
     .map(({ part }) => part)
     .filter((part) => part.length > 0)
-  const files = how.isConcatenated ? [parts.flat()] : parts
+  const files = options.isConcatenated ? [parts.flat()] : parts
   return Object.fromEntries(
-    [...files, ...(how.isCopied ? files.slice(0, 1) : [])].map((file, i) => {
+    [...files, ...(options.isCopied ? files.slice(0, 1) : [])].map((file, i) => {
       const wrapped = layers.reduce(wrap, file)
       return [
         i === 0 ? name : `${name}.${i}`,
-        toText(how.isNewestFirst ? wrapped.toReversed() : wrapped),
+        toText(options.isNewestFirst ? wrapped.toReversed() : wrapped),
       ]
     }),
   )
@@ -76,29 +76,29 @@ testAtSizes(
   'wrapping, splitting, repeating and reversing change nothing',
   { quick: 8, full: 150 },
   async (runs) => {
-    const savings = fc.tuple(saving, saving, saving)
+    const perMemberOptions = fc.tuple(saveOptions, saveOptions, saveOptions)
     const property = fc.asyncProperty(
       logger,
       winners,
       fc.boolean(),
       wrappers,
-      savings,
+      perMemberOptions,
       fc.boolean(),
-      async (name, won, isSplit, layers, hows, isCentral) => {
-        const lines = clusterLog(name, won, isSplit)
-        const clean = await check(memberFiles(lines))
-        expect(clean.verdict.leaders).toHaveLength(won.length + Number(isSplit))
+      async (name, winnerIds, isSplit, layers, memberOptions, isCentral) => {
+        const lines = clusterLog(name, winnerIds, isSplit)
+        const clean = await analyzeLogs(memberFiles(lines))
+        expect(clean.verdict.leaders).toHaveLength(winnerIds.length + Number(isSplit))
         expect(clean.verdict.violations).toEqual(isSplit ? ['Election Safety'] : [])
         const files: Files =
           isCentral && layers.some((layer) => layer in NAMING_WRAPPERS)
-            ? save('all.log', lines, layers, hows[0])
+            ? save('all.log', lines, layers, memberOptions[0])
             : Object.assign(
                 {},
-                ...hows.map((how, id) =>
-                  save(`m${id}.log`, linesOf(lines, id), layers, how),
+                ...memberOptions.map((options, id) =>
+                  save(`m${id}.log`, linesOf(lines, id), layers, options),
                 ),
               )
-        const { verdict, notes } = await check(files)
+        const { verdict, notes } = await analyzeLogs(files)
         expect(verdict, notes).toEqual(clean.verdict)
       },
     )
@@ -110,8 +110,8 @@ testAtSizes(
   'dropping lines from a healthy log never creates a violation',
   { quick: 6, full: 60 },
   async (runs) => {
-    const kept = fc.tuple(logger, winners).chain(([name, won]) => {
-      const lines = clusterLog(name, won)
+    const partialLogs = fc.tuple(logger, winners).chain(([name, winnerIds]) => {
+      const lines = clusterLog(name, winnerIds)
       // A file without any change of role may not be recognized at all.
       const roles = [0, 1, 2].map((id) =>
         linesOf(lines, id).find(({ text }) => /became|entering/.test(text)),
@@ -123,14 +123,16 @@ testAtSizes(
         )
     })
     const property = fc.asyncProperty(
-      kept,
+      partialLogs,
       wrappers,
-      saving,
-      async (lines, layers, how) => {
+      saveOptions,
+      async (lines, layers, options) => {
         const files = [0, 1, 2].map((id) =>
-          save(`m${id}.log`, linesOf(lines, id), layers, how),
+          save(`m${id}.log`, linesOf(lines, id), layers, options),
         )
-        expect((await check(Object.assign({}, ...files))).verdict.violations).toEqual([])
+        expect(
+          (await analyzeLogs(Object.assign({}, ...files))).verdict.violations,
+        ).toEqual([])
       },
     )
     await fc.assert(property, seeded(runs))
@@ -147,19 +149,22 @@ testAtSizes(
       winners,
       fc.boolean(),
       unitMs,
-      saving,
-      async (won, isSplit, unit, how) => {
-        const lines = clusterLog('zap', won, isSplit).map((line) => {
+      saveOptions,
+      async (winnerIds, isSplit, unit, options) => {
+        const lines = clusterLog('zap', winnerIds, isSplit).map((line) => {
           const ts = new Date(line.time - (line.time % unit))
             .toISOString()
             .replace('.000', '')
           return { ...line, text: JSON.stringify({ ...JSON.parse(line.text), ts }) }
         })
         const files = [0, 1, 2].map((id) =>
-          save(`m${id}.log`, linesOf(lines, id), [], { ...how, isConcatenated: true }),
+          save(`m${id}.log`, linesOf(lines, id), [], {
+            ...options,
+            isConcatenated: true,
+          }),
         )
-        const { verdict, warnings } = await check(Object.assign({}, ...files))
-        expect(verdict).toEqual((await check(memberFiles(lines))).verdict)
+        const { verdict, warnings } = await analyzeLogs(Object.assign({}, ...files))
+        expect(verdict).toEqual((await analyzeLogs(memberFiles(lines))).verdict)
         for (const warning of warnings) expect(warning).toContain('timestamps are tied')
       },
     )

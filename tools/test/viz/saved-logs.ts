@@ -14,8 +14,8 @@ export type Files = Record<string, string>
 
 const iso = (time: number) => new Date(time).toISOString()
 const nanos = (time: number) => iso(time).replace('Z', '000417Z')
-const slashed = (time: number) => iso(time).replaceAll('-', '/').replace('T', ' ')
-const spaced = (time: number) => iso(time).slice(0, -1).replace('T', ' ')
+const slashDate = (time: number) => iso(time).replaceAll('-', '/').replace('T', ' ')
+const spaceDate = (time: number) => iso(time).slice(0, -1).replace('T', ' ')
 const json = JSON.stringify
 
 function hashicorpElection(term: number, winner: number): Message[] {
@@ -58,7 +58,7 @@ export const LOGGERS = {
       json({ level: 'info', ts: iso(time), caller: 'raft/raft.go:7', msg }),
   ],
   'zap console': [election, ({ time, msg }) => `${iso(time)}\tINFO\traft\t${msg}`],
-  capnslog: [election, ({ time, msg }) => `${spaced(time)}000 I | raft: ${msg}`],
+  capnslog: [election, ({ time, msg }) => `${spaceDate(time)}000 I | raft: ${msg}`],
   logrus: [
     election,
     ({ time, msg }) => `time="${nanos(time)}" level=info msg=${json(msg)} module=raft`,
@@ -74,7 +74,7 @@ export const LOGGERS = {
   brackets: [
     election,
     ({ time, msg }) =>
-      `[${slashed(time).replace('Z', ' +00:00')}] [INFO] [raft.go:7] [${json(msg)}]`,
+      `[${slashDate(time).replace('Z', ' +00:00')}] [INFO] [raft.go:7] [${json(msg)}]`,
   ],
   hclog: [
     hashicorpElection,
@@ -121,7 +121,7 @@ export function clusterLog(
 
 const host = ({ member }: Line) => `m${member}`
 const syslogDate = ({ time }: Line) => `Jun  1 ${iso(time).slice(11, 19)}`
-const unit = (line: Line) => `${host(line)} raftd[812]: ${line.text}`
+const journalMessage = (line: Line) => `${host(line)} raftd[812]: ${line.text}`
 const journalFields = (line: Line) => ({
   __REALTIME_TIMESTAMP: `${line.time}000`,
   MESSAGE: line.text,
@@ -135,23 +135,25 @@ type Wrapper = (line: Line) => string | string[]
 
 /** Wrappers that name the member. */
 export const NAMING_WRAPPERS = {
-  journalctl: (line) => `${syslogDate(line)} ${unit(line)}`,
+  journalctl: (line) => `${syslogDate(line)} ${journalMessage(line)}`,
   'journalctl in German': (line) =>
-    `Jun 01 ${iso(line.time + 7_200_000).slice(11, 19)} ${unit(line)}`,
+    `Jun 01 ${iso(line.time + 7_200_000).slice(11, 19)} ${journalMessage(line)}`,
   'journalctl in Chinese': (line) =>
-    `6月 01 ${iso(line.time).slice(11, 19)} ${unit(line)}`,
-  'short-iso': (line) => `${iso(line.time).slice(0, 19)}+0000 ${unit(line)}`,
-  'short-precise': (line) => `Jun 01 ${iso(line.time).slice(11, -1)}000 ${unit(line)}`,
-  'short-full': (line) => `Sun ${spaced(line.time).slice(0, 19)} UTC ${unit(line)}`,
-  'short-unix': (line) => `${(line.time / 1000).toFixed(6)} ${unit(line)}`,
+    `6月 01 ${iso(line.time).slice(11, 19)} ${journalMessage(line)}`,
+  'short-iso': (line) => `${iso(line.time).slice(0, 19)}+0000 ${journalMessage(line)}`,
+  'short-precise': (line) =>
+    `Jun 01 ${iso(line.time).slice(11, -1)}000 ${journalMessage(line)}`,
+  'short-full': (line) =>
+    `Sun ${spaceDate(line.time).slice(0, 19)} UTC ${journalMessage(line)}`,
+  'short-unix': (line) => `${(line.time / 1000).toFixed(6)} ${journalMessage(line)}`,
   'short-monotonic': (line) =>
-    `[  ${((line.time % 1e6) / 1000).toFixed(6)}] ${unit(line)}`,
+    `[  ${((line.time % 1e6) / 1000).toFixed(6)}] ${journalMessage(line)}`,
   'journal JSON': (line) => json(journalFields(line)),
   'journal JSON with bytes': (line) =>
     json({ ...journalFields(line), MESSAGE: [...Buffer.from(`\u001b[1m${line.text}`)] }),
   'RFC 3164': (line) => `<30>${syslogDate(line)} ${host(line)} raftd: ${line.text}`,
   rsyslog: (line) =>
-    `${iso(line.time).replace('Z', '000+00:00')} ${unit(line).replaceAll('\t', '#011')}`,
+    `${iso(line.time).replace('Z', '000+00:00')} ${journalMessage(line).replaceAll('\t', '#011')}`,
   'RFC 5424': (line) =>
     `<30>1 ${iso(line.time)} ${host(line)} raftd 812 - [origin ip="a\\]b"] ${line.text}`,
   logcli: (line) =>
@@ -182,7 +184,7 @@ export const WRAPPERS = {
     docker(line.text.slice(0, 40), line),
     docker(`${line.text.slice(40)}\n`, line),
   ],
-  Grafana: ({ time, text }) => `${spaced(time)}\t${text}`,
+  Grafana: ({ time, text }) => `${spaceDate(time)}\t${text}`,
   'Grafana with epochs': ({ time, text }) => `${time}\t${iso(time)}\t${text}`,
   'grep -n': ({ time, text }) => `${time % 1000}:${text}`,
 } as const satisfies Record<string, Wrapper>
@@ -209,7 +211,7 @@ export function memberFiles(lines: readonly Line[]): Files {
   )
 }
 
-export async function check(files: Files, options: Partial<WriteOptions> = {}) {
+export async function analyzeLogs(files: Files, options: Partial<WriteOptions> = {}) {
   const inputs = Object.entries(files).map(([name, text]) => input(text, name))
   const { pages, problems } = await writeTimelines({
     inputs,

@@ -70,15 +70,17 @@ test('in a shared file, another server’s victory proves no term', async () => 
 })
 
 test('concatenated logs keep their names when the pods swapped addresses', async () => {
-  const life = (pod: number, at: number, host: number, term: number): Line[] => [
+  const incarnation = (pod: number, at: number, host: number, term: number): Line[] => [
     [pod, at, '==> Starting Consul agent...'],
     [pod, at, `==> Node name: 'pod-${pod}'`],
     hashicorp.enters(pod, at, 'follower', '', host),
     ...hashicorp.wins(pod, at + 10 * term, term, host),
   ]
   const lines = [
-    ...[...life(1, 0, 1, 2), ...life(1, 100, 2, 5)],
-    ...[...life(2, 0, 2, 3), ...life(2, 100, 1, 4)],
+    ...incarnation(1, 0, 1, 2),
+    ...incarnation(1, 100, 2, 5),
+    ...incarnation(2, 0, 2, 3),
+    ...incarnation(2, 100, 1, 4),
   ]
   const [page] = await summarizeFiles({ 'all.log': textOf(lines, asHclog) })
   const leaders = page?.terms.map(({ leader }) => leader)
@@ -103,7 +105,7 @@ test('a restart right after the election is not taken for a step-down', async ()
   const lines = [
     ...etcd.wins(1, 1, 2, 2),
     ...etcd.wins(2, 100, 3),
-    etcd.say(1, 100.5, 'became follower at term 2'),
+    etcd.line(1, 100.5, 'became follower at term 2'),
   ]
   const [page] = await summarize(lines, asZap)
   expect(page?.terms.at(-1)?.cause).toContain("the log doesn't show")

@@ -10,7 +10,10 @@ const entries = (first: number, last: number) =>
     return { index: first + i, term: 1, command: `${first + i}` }
   })
 const installed = {
-  ...{ event: 'snapshot', server: 1, term: 1, role: 'Follower' },
+  event: 'snapshot',
+  server: 1,
+  term: 1,
+  role: 'Follower',
   state: { firstLogIndex: 4, lastLogIndex: 3, lastLogTerm: 1 },
 }
 
@@ -51,8 +54,13 @@ test('a snapshot event without state leaves the log unchanged', async () => {
 })
 
 const chunk = {
-  ...{ term: 3, leaderId: 0, lastIncludedIndex: 52, lastIncludedTerm: 2 },
-  ...{ offset: 46, data: '{"x":"1"}', done: false },
+  term: 3,
+  leaderId: 0,
+  lastIncludedIndex: 52,
+  lastIncludedTerm: 2,
+  offset: 46,
+  data: '{"x":"1"}',
+  done: false,
 }
 const received = { term: 3, installed: false, received: 55 }
 
@@ -91,10 +99,17 @@ test('an incomplete snapshot message is summarized by its field names', () => {
 
 test('a chunk’s explanation says whether the snapshot has anything new', async () => {
   const arrival = {
-    ...{ event: 'receive', server: 1, term: 3, role: 'Follower' },
+    event: 'receive',
+    server: 1,
+    term: 3,
+    role: 'Follower',
     rpc: {
-      ...{ id: '0-1', method: 'InstallSnapshot', kind: 'request' },
-      ...{ from: 0, to: 1, args: chunk },
+      id: '0-1',
+      method: 'InstallSnapshot',
+      kind: 'request',
+      from: 0,
+      to: 1,
+      args: chunk,
     },
   }
   const explainAtCommit = async (commitIndex: number) => {
@@ -102,7 +117,10 @@ test('a chunk’s explanation says whether the snapshot has anything new', async
       logOf(
         start,
         {
-          ...{ event: 'start', server: 1, term: 3, role: 'Follower' },
+          event: 'start',
+          server: 1,
+          term: 3,
+          role: 'Follower',
           state: { commitIndex, votedFor: null },
         },
         arrival,

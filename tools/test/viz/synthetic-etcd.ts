@@ -54,7 +54,9 @@ const LINES_PER_TERM = 40
 export function* memberLog(member: number, total: number): Generator<string> {
   for (let term = 1; term <= total / LINES_PER_TERM; term += 1) {
     const lines = election(term, term % 3)
-    const own = lines.filter((line) => line.member === member).map((line) => asZap(line))
+    const memberLines = lines
+      .filter((line) => line.member === member)
+      .map((line) => asZap(line))
     for (let i = lines.length + member; i < LINES_PER_TERM; i += 3) {
       const line = {
         member,
@@ -62,7 +64,7 @@ export function* memberLog(member: number, total: number): Generator<string> {
         msg: 'apply request took too long',
       }
       const request = `key:"/registry/leases/${term * i}"`
-      own.push(
+      memberLines.push(
         asZap(line, {
           caller: 'etcdserver/util.go:163',
           took: `${100 + i}.${term}ms`,
@@ -70,6 +72,6 @@ export function* memberLog(member: number, total: number): Generator<string> {
         }),
       )
     }
-    yield own.join('')
+    yield memberLines.join('')
   }
 }

@@ -47,7 +47,7 @@ export class SyntheticLog {
   }
 
   /** Yields the log in chunks until it has `count` lines. */
-  *pieces(count: number): Generator<string> {
+  *chunks(count: number): Generator<string> {
     this.line({ event: 'test-start', ...START, servers: SERVERS, msg: '5 servers' })
     for (const server of this.servers)
       this.logEvent(server, 'role', 'starts as a follower')
@@ -60,7 +60,7 @@ export class SyntheticLog {
         this.replaceLeader()
         termStart = this.written + this.lines.length
       }
-      if (this.lines.length > 500) yield this.take(count)
+      if (this.lines.length > 500) yield this.flush(count)
     }
     this.lines.length = count - this.written - 1
     this.line({
@@ -69,10 +69,10 @@ export class SyntheticLog {
       durationMs: this.time,
       msg: 'passes',
     })
-    yield this.take(count)
+    yield this.flush(count)
   }
 
-  private take(count: number): string {
+  private flush(count: number): string {
     const lines = this.lines.slice(0, count - this.written)
     this.written += lines.length
     this.lines = []

@@ -11,14 +11,16 @@ interface Roles {
 }
 
 /** Runs a scenario from 400 ms on. In causes, the roles at that time replace the IDs. */
-async function termsOf(scenario: (world: Simulation, roles: Roles) => void) {
+async function termsOf(scenario: (simulation: Simulation, roles: Roles) => void) {
   let names: string[] = []
-  const log = realLog({ test: 'causes' }, (world) => {
-    world.advance(400)
-    const leader = currentLeader(world)
-    const [follower = 0, other = 0] = world.ids.filter((id) => id !== leader)
-    names = world.ids.map((id) => (id === leader ? 'L' : id === follower ? 'F' : 'O'))
-    scenario(world, { leader, follower, other })
+  const log = realLog({ test: 'causes' }, (simulation) => {
+    simulation.advance(400)
+    const leader = currentLeader(simulation)
+    const [follower = 0, other = 0] = simulation.ids.filter((id) => id !== leader)
+    names = simulation.ids.map((id) =>
+      id === leader ? 'L' : id === follower ? 'F' : 'O',
+    )
+    scenario(simulation, { leader, follower, other })
   })
   const lines = log.split('\n')
   const { pages } = await write(log)
@@ -30,11 +32,11 @@ async function termsOf(scenario: (world: Simulation, roles: Roles) => void) {
 }
 
 test('an isolated follower campaigns in vain, and then deposes the leader', async () => {
-  const terms = await termsOf((world, { follower }) => {
-    beginFault(world, { kind: 'disconnect', server: follower })
-    world.advance(650)
-    endFault(world, { kind: 'disconnect', server: follower })
-    world.advance(800)
+  const terms = await termsOf((simulation, { follower }) => {
+    beginFault(simulation, { kind: 'disconnect', server: follower })
+    simulation.advance(650)
+    endFault(simulation, { kind: 'disconnect', server: follower })
+    simulation.advance(800)
   })
   const [first, second] = terms
   expect(first?.leaderlessMs).toBe(Math.round(first?.time ?? 0))
@@ -65,9 +67,9 @@ test.each<[string, (roles: Roles) => Fault]>([
     }),
   ],
 ])('the outage begins when %s', async (text, fault) => {
-  const terms = await termsOf((world, roles) => {
-    beginFault(world, fault(roles))
-    world.advance(1000)
+  const terms = await termsOf((simulation, roles) => {
+    beginFault(simulation, fault(roles))
+    simulation.advance(1000)
   })
   const next = terms.filter(({ leader }) => leader !== null)[1]
   expect(next?.cause).toMatch(
@@ -86,28 +88,28 @@ test.each<[string, (roles: Roles) => Fault]>([
     ({ follower }) => ({ kind: 'clock', server: follower, rate: 10 }),
   ],
 ])('a follower times out after %s', async (text, fault) => {
-  const terms = await termsOf((world, roles) => {
-    beginFault(world, fault(roles))
-    world.advance(400)
+  const terms = await termsOf((simulation, roles) => {
+    beginFault(simulation, fault(roles))
+    simulation.advance(400)
   })
   expect(terms[1]?.cause).toContain(`${text} at 400 ms, and server F timed out`)
 })
 
 test('a fault that is over, or on another link, is not the cause', async () => {
-  const terms = await termsOf((world, { leader, follower, other }) => {
-    beginFault(world, { kind: 'disconnect', server: leader })
-    world.advance(20)
-    endFault(world, { kind: 'disconnect', server: leader })
-    beginFault(world, { kind: 'cut', from: other, to: leader })
-    world.advance(380)
-    beginFault(world, { kind: 'cut', from: leader, to: follower })
-    world.advance(400)
+  const terms = await termsOf((simulation, { leader, follower, other }) => {
+    beginFault(simulation, { kind: 'disconnect', server: leader })
+    simulation.advance(20)
+    endFault(simulation, { kind: 'disconnect', server: leader })
+    beginFault(simulation, { kind: 'cut', from: other, to: leader })
+    simulation.advance(380)
+    beginFault(simulation, { kind: 'cut', from: leader, to: follower })
+    simulation.advance(400)
   })
   expect(terms[1]?.cause).toMatch(/^the link from L to F was cut at 800 ms, and/)
 })
 
 test('a line printed in the middle of a role change leaves the causes alone', async () => {
-  const log = realLog({ test: 'causes' }, (world) => world.advance(400))
+  const log = realLog({ test: 'causes' }, (simulation) => simulation.advance(400))
   const printed = log.replace(/^.*"event":"timer".*$/m, (line) => {
     const print = { ...JSON.parse(line), event: 'console', role: 'Candidate' }
     return `${line}\n${JSON.stringify(print)}`

@@ -15,7 +15,11 @@ test('every notation of an instant gives the same time', () => {
       `${spaced} +0000 UTC m=+0.5`,
       spaced.replace('.', ','),
       spaced.replaceAll('-', '/'),
-      ...[time / 1e3, time, time * 1e3, time * 1e6, `${time}`],
+      time / 1e3,
+      time,
+      time * 1e3,
+      time * 1e6,
+      `${time}`,
     ]) {
       expect(parseTimestamp(value)?.time, `${value}`).toBeCloseTo(time, 2)
     }

@@ -18,8 +18,14 @@ function rowSummary(timeline: Timeline, row: number): string {
 
 describe('an unknown event kind', () => {
   const lease = {
-    ...{ event: 'lease', server: 1, term: 3, role: 'Leader', msg: 'takes one' },
-    ...{ lastIncludedIndex: 40, members: [0, 1], state: { votedFor: 1 } },
+    event: 'lease',
+    server: 1,
+    term: 3,
+    role: 'Leader',
+    msg: 'takes one',
+    lastIncludedIndex: 40,
+    members: [0, 1],
+    state: { votedFor: 1 },
   }
 
   test('is shown with its name, message and custom fields', async () => {
@@ -60,8 +66,13 @@ describe('an unknown event kind', () => {
 
   test('does not count as delivering an RPC that it mentions', async () => {
     const rpc = { id: 'a', method: 'Ping', kind: 'request', from: 0, to: 1, args: {} }
-    const about = (event: string, server: number) => ({ event, server, rpc })
-    const log = logOf(start, about('send', 0), about('held', 0), about('receive', 1))
+    const rpcEvent = (event: string, server: number) => ({ event, server, rpc })
+    const log = logOf(
+      start,
+      rpcEvent('send', 0),
+      rpcEvent('held', 0),
+      rpcEvent('receive', 1),
+    )
     const { timeline } = await pageOf(log)
     const arrows = messageArrows(timeline, [0, 1, 2, 3])
     expect(arrows.map((a) => `${a.fromRow}>${a.toRow} ${a.end}`)).toEqual([

@@ -95,14 +95,14 @@ test.each<[object[], string]>([
 })
 
 describe('the log analyzer uses the simulator’s names', () => {
-  const own = { server: 0, term: 1, role: 'Leader', msg: '' }
+  const leaderFields = { server: 0, term: 1, role: 'Leader', msg: '' }
   const commit = (commitIndex: number, role = 'Leader') => ({
-    ...own,
+    ...leaderFields,
     event: 'commit',
     role,
     state: { commitIndex },
   })
-  const restart = { ...own, event: 'start', role: 'Follower' }
+  const restart = { ...leaderFields, event: 'start', role: 'Follower' }
   test.each<[string, object[], string[], string[]]>([
     ['a commit index that rises', [commit(3)], [], []],
     ['that falls on a leader', [commit(1)], ['Monotonic Commit'], []],
@@ -115,7 +115,7 @@ describe('the log analyzer uses the simulator’s names', () => {
     ['that falls after a restart', [restart, commit(1, 'Follower')], [], []],
     [
       'a committed entry that is removed',
-      [{ ...own, event: 'truncate', index: 2 }],
+      [{ ...leaderFields, event: 'truncate', index: 2 }],
       ['State Machine Safety'],
       [],
     ],
@@ -136,6 +136,9 @@ test('the index shows a violation as such, and names it once', async () => {
   )
   const [, body = ''] = readFileSync(index, 'utf8').split('<tbody>')
   expect(body.match(/Log Matching|Availability|(?<=class="status fail">)\w+/g)).toEqual([
-    ...['Log Matching', 'violation', 'Availability', 'fail'],
+    'Log Matching',
+    'violation',
+    'Availability',
+    'fail',
   ])
 })

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { PROSE_NOTE } from '../../src/viz/read/formats/prose.ts'
 import {
-  check,
+  analyzeLogs,
   clusterLog,
   type Line,
   LOGGERS,
@@ -28,12 +28,12 @@ test.each(Object.keys(WRAPPERS) as WrapperName[])(
   'a split brain is found behind %s',
   async (wrapper) => {
     for (const logger of ['zap', 'hclog'] as const) {
-      const clean = await check(memberFiles(split(logger)))
+      const clean = await analyzeLogs(memberFiles(split(logger)))
       const lines = wrap(split(logger), wrapper)
       // The names and the separation of the members must come from the wrapper.
       const files =
         wrapper in NAMING_WRAPPERS ? { all: toText(lines) } : memberFiles(lines)
-      expect(await check(files)).toMatchObject({
+      expect(await analyzeLogs(files)).toMatchObject({
         verdict: SPLIT,
         times: clean.times,
         rows: clean.rows,
@@ -46,7 +46,7 @@ test.each(Object.keys(WRAPPERS) as WrapperName[])(
 test.each(Object.keys(LOGGERS) as LoggerName[])(
   'messages are found under %s',
   async (logger) => {
-    const { verdict, times } = await check(memberFiles(split(logger)))
+    const { verdict, times } = await analyzeLogs(memberFiles(split(logger)))
     expect(verdict).toEqual(SPLIT)
     expect(iso(times[0] ?? 0)).toMatch(/-06-01T12:00:03\.4\d\dZ/)
   },
@@ -129,7 +129,7 @@ describe('exports with records', () => {
       ),
     ],
   ])('%s', async (_, saved) => {
-    expect(await check({ all: saved.join('\n') })).toMatchObject({
+    expect(await analyzeLogs({ all: saved.join('\n') })).toMatchObject({
       verdict: SPLIT,
       rows: lines.length,
     })
@@ -138,7 +138,7 @@ describe('exports with records', () => {
 
 test('evidence points at the line in the saved file', async () => {
   const lines = wrap(split('zap'), 'journalctl')
-  const { evidence } = await check({ all: toText(lines) })
+  const { evidence } = await analyzeLogs({ all: toText(lines) })
   expect(evidence).toHaveLength(2)
   for (const { line, text } of evidence) expect(lines[line - 1]?.text).toContain(text)
 })
@@ -148,7 +148,7 @@ describe('times', () => {
   const elected = bare.find(({ msg }) => msg.includes('became leader'))?.time
 
   test("a line without a time gets the wrapper's", async () => {
-    expect((await check({ all: toText(wrap(bare, 'rsyslog')) })).times).toEqual([
+    expect((await analyzeLogs({ all: toText(wrap(bare, 'rsyslog')) })).times).toEqual([
       elected,
     ])
   })
@@ -159,7 +159,9 @@ describe('times', () => {
       line.time === elected || i === 0 ? line : (own[i] as Line),
     )
     const local = mixed.map((line) => ({ ...line, time: line.time + 7_200_000 }))
-    expect(await check({ all: toText(wrap(local, 'short-precise')) })).toMatchObject({
+    expect(
+      await analyzeLogs({ all: toText(wrap(local, 'short-precise')) }),
+    ).toMatchObject({
       times: [elected],
       notes: '',
     })
@@ -170,7 +172,7 @@ describe('times', () => {
       ...line,
       text: line.text.replace(' 12:', ' 14:'),
     }))
-    expect((await check(memberFiles(wrap(local, 'CRI')))).times).toEqual([elected])
+    expect((await analyzeLogs(memberFiles(wrap(local, 'CRI')))).times).toEqual([elected])
   })
 })
 
@@ -182,7 +184,7 @@ describe('a system log', () => {
       other('systemd[1]: Started.') +
       other('kubelet[9]: 12:00:03 node 4 is leader in term 9') +
       toText(wrap(split('hclog'), 'journalctl'))
-    const { verdict, notes } = await check({ log })
+    const { verdict, notes } = await analyzeLogs({ log })
     expect(verdict).toEqual(SPLIT)
     expect(notes).toContain('without Raft logs: m0 systemd, m0 kubelet')
   })
@@ -191,7 +193,7 @@ describe('a system log', () => {
     const lines = clusterLog('hclog', [0, 1, 2, 1], true).map(({ member, text }) =>
       other(`raftd[${member + 7}]: ${text}`),
     )
-    expect((await check({ log: lines.join('') })).verdict).toMatchObject({
+    expect((await analyzeLogs({ log: lines.join('') })).verdict).toMatchObject({
       leaders: [
         '2 m0 raftd[7]',
         '3 m0 raftd[8]',
@@ -208,14 +210,16 @@ describe('a system log', () => {
       ...line,
       text: other(`raftd[7]: ${line.text}`).trim(),
     }))
-    expect((await check(memberFiles(lines))).verdict).toEqual(SPLIT)
+    expect((await analyzeLogs(memberFiles(lines))).verdict).toEqual(SPLIT)
   })
 })
 
 test('a fragment continues on its own channel', async () => {
   const [first, ...rest] = wrap(linesOf(split('zap'), 0), 'CRI fragments')
   const noise = '2025-06-01T12:00:03.400000417Z stdout F hello\n'
-  const { rows, notes } = await check({ log: `${first?.text}\n${noise}${toText(rest)}` })
+  const { rows, notes } = await analyzeLogs({
+    log: `${first?.text}\n${noise}${toText(rest)}`,
+  })
   expect({ rows, notes }).toEqual({
     rows: linesOf(split('zap'), 0).length + 1,
     notes: '',
@@ -226,27 +230,27 @@ test('text that only looks like a wrapper is kept', async () => {
   const log = [1, 2]
     .map((id) => `Jun  1 12:00:0${id} node${id} raft[7]: became leader in term ${id}\n`)
     .join('')
-  expect((await check({ log })).notes).toBe(`log: ${PROSE_NOTE}`)
+  expect((await analyzeLogs({ log })).notes).toBe(`log: ${PROSE_NOTE}`)
 })
 
 test('--pattern sees the wrapper that it describes', async () => {
   const log = '2025-06-01T12:00:00.000000417Z stderr F leader 4\n'
   const pattern = String.raw`^\S+ (?<server>\w+) F (?<role>\w+) (?<term>\d+)`
-  expect((await check({ log }, { pattern })).verdict.leaders).toEqual(['4 stderr'])
+  expect((await analyzeLogs({ log }, { pattern })).verdict.leaders).toEqual(['4 stderr'])
 })
 
 describe('lines that look familiar but yield no events are quoted', () => {
   test('in a known format', async () => {
     const line =
       '{"ts":"2025-06-01T12:00:00Z","what":"8e9e05c52164694d became leader at term 2"}'
-    expect((await check({ log: `\n${line}\n` })).notes).toContain(
+    expect((await analyzeLogs({ log: `\n${line}\n` })).notes).toContain(
       `yield no events, such as line 2: ${line}`,
     )
   })
 
   test('in an unknown one', async () => {
     const line = '[INFO] ["became leader at term 6"]'
-    await expect(check({ log: `Welcome\n${line}\n` })).rejects.toThrow(
+    await expect(analyzeLogs({ log: `Welcome\n${line}\n` })).rejects.toThrow(
       `--pattern): ${line}`,
     )
   })

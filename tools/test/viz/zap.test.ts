@@ -4,22 +4,27 @@ import { seeded } from '../../src/harness/seeded.ts'
 import { readZapBasics } from '../../src/viz/read/formats/zap.ts'
 
 const plain = fc.constantFrom('"a"', '""', '"€ {,}"')
-const odd = fc.constantFrom(
-  ...[
-    '"a\\"b"',
-    '"\\\\"',
-    '"\\u0041"',
-    '"\\x"',
-    '"\t"',
-    '"a"b"',
-    '"\\",\\"msg\\":\\"b"',
-  ],
-  ...['0', '12', '01', '1.5', 'true', 'nul', '{"msg":"b"}', ''],
+const unusualValue = fc.constantFrom(
+  '"a\\"b"',
+  '"\\\\"',
+  '"\\u0041"',
+  '"\\x"',
+  '"\t"',
+  '"a"b"',
+  '"\\",\\"msg\\":\\"b"',
+  '0',
+  '12',
+  '01',
+  '1.5',
+  'true',
+  'nul',
+  '{"msg":"b"}',
+  '',
 )
-const value = fc.oneof({ arbitrary: plain, weight: 4 }, odd)
+const value = fc.oneof({ arbitrary: plain, weight: 4 }, unusualValue)
 const name = fc.constantFrom('took', 'a-b', 'msgs', 'msg', 'ts', 'caller', 'error')
 const others = fc
-  .array(fc.tuple(name, fc.oneof(plain, odd)), { maxLength: 1 })
+  .array(fc.tuple(name, fc.oneof(plain, unusualValue)), { maxLength: 1 })
   .map((fields) => fields.map(([key, text]) => `,"${key}":${text}`).join(''))
 const lines = fc
   .tuple(
@@ -37,15 +42,15 @@ const lines = fc
   )
 
 test('a zap line is either read as JSON.parse reads it, or left to it', () => {
-  let read = 0
+  let parsedCount = 0
   const property = fc.property(lines, (line) => {
     const basics = readZapBasics(line)
     if (!basics) return
-    read += 1
+    parsedCount += 1
     const { ts, caller, msg, error } = JSON.parse(line)
     expect(basics).toEqual({ ts, caller, msg })
     expect(error).toBeUndefined()
   })
   fc.assert(property, seeded(3000))
-  expect(read).toBeGreaterThan(100)
+  expect(parsedCount).toBeGreaterThan(100)
 })

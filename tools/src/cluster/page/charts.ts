@@ -23,21 +23,21 @@ export class Charts {
     )
   }
 
-  show(seconds: readonly MeterSample[]): void {
-    const latest = seconds.at(-1)
-    const max = Math.max(1, ...seconds.map(({ done, unknown }) => done + unknown))
+  show(samples: readonly MeterSample[]): void {
+    const latest = samples.at(-1)
+    const max = Math.max(1, ...samples.map(({ done, unknown }) => done + unknown))
     this.throughput.show(latest ? String(latest.done) : '–', `max ${max}`, [
-      bars(seconds, (s) => s.done + s.unknown, max, 'unknown'),
-      bars(seconds, (s) => s.done, max, 'done'),
+      bars(samples, (s) => s.done + s.unknown, max, 'unknown'),
+      bars(samples, (s) => s.done, max, 'done'),
     ])
-    const slowest = Math.max(1, ...seconds.map(({ p99 }) => p99 ?? 0))
+    const slowest = Math.max(1, ...samples.map(({ p99 }) => p99 ?? 0))
     const current = latest?.median ?? null
     this.latency.show(
       current === null ? '–' : durationText(current),
       `max ${durationText(slowest)}`,
       [
-        bars(seconds, (s) => s.p99 ?? 0, slowest, 'p99'),
-        bars(seconds, (s) => s.median ?? 0, slowest, 'median'),
+        bars(samples, (s) => s.p99 ?? 0, slowest, 'p99'),
+        bars(samples, (s) => s.median ?? 0, slowest, 'median'),
       ],
     )
   }
@@ -69,14 +69,14 @@ class Chart {
 
 /** One bar per second, with the latest on the right. */
 function bars(
-  seconds: readonly MeterSample[],
-  getValue: (second: MeterSample) => number,
+  samples: readonly MeterSample[],
+  getValue: (sample: MeterSample) => number,
   max: number,
   name: string,
 ): SVGElement {
-  const first = BAR_COUNT - seconds.length
-  const path = seconds.map((second, i) => {
-    const height = (HEIGHT * getValue(second)) / max
+  const first = BAR_COUNT - samples.length
+  const path = samples.map((sample, i) => {
+    const height = (HEIGHT * getValue(sample)) / max
     const x = (first + i) * BAR_WIDTH
     return height === 0 ? '' : `M${x} ${HEIGHT}v${-height}h${BAR_WIDTH - 1}v${height}z`
   })

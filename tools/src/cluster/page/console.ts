@@ -43,9 +43,9 @@ export class KvConsole {
 
   /** Updates the choices in the server menu. */
   setServers(ids: readonly number[]): void {
-    const [anyServer, ...offered] = this.server.options
-    const isSame = ids.every((id, i) => offered[i]?.value === String(id))
-    if (!anyServer || (isSame && ids.length === offered.length)) return
+    const [anyServer, ...serverOptions] = this.server.options
+    const isSame = ids.every((id, i) => serverOptions[i]?.value === String(id))
+    if (!anyServer || (isSame && ids.length === serverOptions.length)) return
     const chosen = this.server.value
     const options = ids.map((id) => h('option', { value: id }, `server ${id}`))
     this.server.replaceChildren(anyServer, ...options)
@@ -63,9 +63,9 @@ export class KvConsole {
     const [op, key, value] = [this.op.value, this.key.value, this.value.value]
     const server = this.server.selectedIndex === 0 ? null : Number(this.server.value)
     const summary = `${op} ${key}${this.value.hidden ? '' : ` ${value}`}`
-    const kind = h('b', { class: 'outcome' }, '…')
+    const badge = h('b', { class: 'outcome' }, '…')
     const text = h('span', {}, 'pending')
-    const row = h('li', {}, kind, h('code', {}, summary), text)
+    const row = h('li', {}, badge, h('code', {}, summary), text)
     this.responses.prepend(row)
     while (this.responses.childElementCount > MAX_RESPONSES)
       this.responses.lastChild?.remove()
@@ -76,8 +76,8 @@ export class KvConsole {
         ms,
         text: message,
       } = (await postJson('ask', request)) as ConsoleResponse
-      kind.textContent = outcome
-      kind.classList.add(`outcome-${outcome.replace(' ', '-')}`)
+      badge.textContent = outcome
+      badge.classList.add(`outcome-${outcome.replace(' ', '-')}`)
       // The outcome has its own badge, so don't repeat it.
       const rest = message.startsWith(`${outcome}: `)
         ? message.slice(outcome.length + 2)
@@ -85,7 +85,7 @@ export class KvConsole {
       // Keeps the duration on one line.
       text.textContent = `${rest} ·\u00a0${durationText(ms).replace(' ', '\u00a0')}`
     } catch (error) {
-      kind.textContent = 'not sent'
+      badge.textContent = 'not sent'
       text.textContent = (error as Error).message
     }
   }

@@ -26,19 +26,19 @@ export class LiveTimeline {
   private isBusy = false
   private nextRedrawAt = 0
   /** How many events exist, and how many of them have been drawn. */
-  private events = 0
-  private shown = 0
+  private eventCount = 0
+  private drawnCount = 0
 
   constructor(root: HTMLElement) {
     this.root = root
-    const hold = () => this.hold()
-    root.addEventListener('wheel', ({ deltaY }) => deltaY < 0 && hold(), {
+    const pause = () => this.pause()
+    root.addEventListener('wheel', ({ deltaY }) => deltaY < 0 && pause(), {
       passive: true,
     })
-    root.addEventListener('touchmove', hold, { passive: true })
+    root.addEventListener('touchmove', pause, { passive: true })
     // A press on the scrollbar targets the table itself.
     root.addEventListener('pointerdown', ({ target }) => {
-      if ((target as HTMLElement).classList.contains('table')) hold()
+      if ((target as HTMLElement).classList.contains('table')) pause()
     })
     this.bar.append(
       h('span', { class: 'lamp' }),
@@ -50,9 +50,9 @@ export class LiveTimeline {
   }
 
   setEventCount(events: number): void {
-    this.events = events
+    this.eventCount = events
     this.renderBar()
-    const isDue = performance.now() >= this.nextRedrawAt && events !== this.shown
+    const isDue = performance.now() >= this.nextRedrawAt && events !== this.drawnCount
     if (this.isFollowing && isDue && !this.isBusy && !document.hidden) void this.update()
   }
 
@@ -82,14 +82,14 @@ export class LiveTimeline {
     const lines = new PlainLines(timeline, bytes.subarray(4 + length))
     if (!this.app) {
       await document.fonts.load('12px Symbols', '★')
-      this.app = new App(timeline, lines, { onLook: () => this.hold() })
+      this.app = new App(timeline, lines, { onLook: () => this.pause() })
       this.app.mount(this.root)
     }
-    this.shown = this.events
+    this.drawnCount = this.eventCount
     await this.app.showLatest(timeline, lines)
   }
 
-  private hold(): void {
+  private pause(): void {
     if (!this.isFollowing || !this.app) return
     this.isFollowing = false
     this.app.hold()
@@ -105,8 +105,8 @@ export class LiveTimeline {
   private renderBar(): void {
     this.bar.dataset.live = String(this.isFollowing)
     this.statusText.textContent = this.isFollowing
-      ? `Live · ${formatCount(this.events)} events, newest at the bottom. `
-      : `Paused · ${formatCount(this.events - this.shown)} new events `
+      ? `Live · ${formatCount(this.eventCount)} events, newest at the bottom. `
+      : `Paused · ${formatCount(this.eventCount - this.drawnCount)} new events `
     this.hint.hidden = !this.isFollowing
     this.resumeButton.hidden = this.isFollowing
   }

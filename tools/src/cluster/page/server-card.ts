@@ -85,7 +85,7 @@ export class ServerCard {
     this.element.dataset.condition = isBlocked ? 'cut off' : condition
     this.badge.textContent = isDown ? '†' : (ROLE_LETTERS[role] ?? '·')
     this.role.textContent = describeState(server)
-    this.showStanding(standing)
+    this.showMembership(standing)
     this.location.textContent = `${address}${pid === null ? '' : ` · pid ${pid}`}`
     this.indexes.replaceChildren(
       ...definitionPair('last', status?.log.last),
@@ -99,11 +99,11 @@ export class ServerCard {
     this.block.disabled = condition !== 'runs'
     this.lead.disabled = standing !== 'member' || role === 'Leader'
     this.remove.disabled = standing !== 'member'
-    this.cuts.show(server.id, { others, on: server.cutTo, act: this.act })
-    this.delays.show(server.id, { others, on: server.slowTo, act: this.act })
+    this.cuts.show(server.id, { others, faultyPeers: server.cutTo, act: this.act })
+    this.delays.show(server.id, { others, faultyPeers: server.slowTo, act: this.act })
   }
 
-  private showStanding(standing: MembershipState | null): void {
+  private showMembership(standing: MembershipState | null): void {
     this.standing.textContent = standing && MEMBERSHIP_LABELS[standing]
     this.standing.hidden = standing === null
     this.standing.dataset.standing = standing ?? ''
@@ -113,7 +113,7 @@ export class ServerCard {
 interface LinkRowState {
   readonly others: readonly number[]
   /** The peers whose links currently have this row's fault. */
-  readonly on: readonly number[]
+  readonly faultyPeers: readonly number[]
   readonly act: SendAction
 }
 
@@ -130,7 +130,7 @@ class LinkRow {
     this.element = h('div', { class: 'link-row' }, h('span', {}, name))
   }
 
-  show(from: number, { others, on, act }: LinkRowState): void {
+  show(from: number, { others, faultyPeers, act }: LinkRowState): void {
     this.element.hidden = others.length === 0
     for (const [to, toggle] of this.toggles) {
       if (others.includes(to)) continue
@@ -139,7 +139,7 @@ class LinkRow {
     }
     for (const to of others) {
       const toggle = this.toggles.get(to) ?? this.add({ from, to }, act)
-      toggle.setAttribute('aria-pressed', String(on.includes(to)))
+      toggle.setAttribute('aria-pressed', String(faultyPeers.includes(to)))
     }
   }
 

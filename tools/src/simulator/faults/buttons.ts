@@ -27,31 +27,31 @@ export const FAULT_ACTIONS: readonly FaultAction[] = faultsWithButtons.flatMap(
 )
 
 /** A server's buttons: one for each fault that applies to this part. */
-export function listFaultButtons(world: Simulation, server: number) {
+export function listFaultButtons(simulation: Simulation, server: number) {
   const applicable = faultsWithButtons.filter(
-    ({ kind }) => getFaultKind({ kind }).appliesTo?.(world.part) ?? true,
+    ({ kind }) => getFaultKind({ kind }).appliesTo?.(simulation.part) ?? true,
   )
   return applicable.map(({ kind, buttons }) => {
     const { canBegin, canEnd } = getFaultKind({ kind })
     const fault = { kind, ...buttons.at(server) } as Fault
-    const isActive = canEnd?.(world, fault) ?? false
-    const isAble = isActive || (canBegin?.(world, fault) ?? true)
-    return { ...(isActive ? buttons.end : buttons.begin), isAble }
+    const isActive = canEnd?.(simulation, fault) ?? false
+    const isEnabled = isActive || (canBegin?.(simulation, fault) ?? true)
+    return { ...(isActive ? buttons.end : buttons.begin), isAble: isEnabled }
   })
 }
 
 /** Starts or ends a fault, if that is currently possible. */
 export function pressFaultButton(
-  world: Simulation,
-  word: FaultAction,
+  simulation: Simulation,
+  action: FaultAction,
   server: number,
 ): void {
   const match = faultsWithButtons.find(({ buttons: { begin, end } }) =>
-    [begin.word, end.word].includes(word),
+    [begin.word, end.word].includes(action),
   )
   if (!match) return
   const { kind, buttons } = match
   const fault = { kind, ...buttons.at(server) } as Fault
-  if (word === buttons.begin.word) injectFault(world, fault)
-  else if (getFaultKind(fault).canEnd?.(world, fault)) endFault(world, fault)
+  if (action === buttons.begin.word) injectFault(simulation, fault)
+  else if (getFaultKind(fault).canEnd?.(simulation, fault)) endFault(simulation, fault)
 }

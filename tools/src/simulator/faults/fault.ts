@@ -44,13 +44,13 @@ export interface FaultKind<F extends object, Action extends string = never> {
   /** Generates random values for the fields. */
   draw(sampler: FaultSampler): F
   /** Starts the fault and logs it. */
-  begin(world: Simulation, fault: F): void
+  begin(simulation: Simulation, fault: F): void
   /** Ends the fault at a location and logs it. */
-  end(world: Simulation, location: FaultLocation<F>): void
+  end(simulation: Simulation, location: FaultLocation<F>): void
   /** Whether it can start now. For example, the server may have to be running. */
-  canBegin?(world: Simulation, fault: F): boolean
+  canBegin?(simulation: Simulation, fault: F): boolean
   /** Whether it is currently active. */
-  canEnd?(world: Simulation, location: FaultLocation<F>): boolean
+  canEnd?(simulation: Simulation, location: FaultLocation<F>): boolean
   /** A crash ends it, because the server restarts on a fresh machine. */
   readonly endsWithCrash?: true
   /** It fires on its own trigger, and ends by itself some time later. */

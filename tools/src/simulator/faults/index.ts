@@ -52,15 +52,15 @@ export function getFaultKind(fault: {
 }
 
 /** Starts a fault of any kind, and writes it to the test log. */
-export function beginFault(world: Simulation, fault: Fault): void {
-  assertTargetsExist(world, fault)
-  getFaultKind(fault).begin(world, fault)
+export function beginFault(simulation: Simulation, fault: Fault): void {
+  assertTargetsExist(simulation, fault)
+  getFaultKind(fault).begin(simulation, fault)
 }
 
 /** Ends a fault, given its kind and location. */
-export function endFault(world: Simulation, ending: FaultEnding): void {
-  assertTargetsExist(world, ending)
-  getFaultKind(ending).end(world, ending)
+export function endFault(simulation: Simulation, ending: FaultEnding): void {
+  assertTargetsExist(simulation, ending)
+  getFaultKind(ending).end(simulation, ending)
 }
 
 /**
@@ -69,26 +69,26 @@ export function endFault(world: Simulation, ending: FaultEnding): void {
  * @returns a function that ends the fault if it is still active, or null if there is
  * nothing to end.
  */
-export function injectFault(world: Simulation, fault: Fault): (() => void) | null {
+export function injectFault(simulation: Simulation, fault: Fault): (() => void) | null {
   const kind = getFaultKind(fault)
-  if (kind.canBegin && !kind.canBegin(world, fault)) return null
+  if (kind.canBegin && !kind.canBegin(simulation, fault)) return null
   const machine =
-    kind.endsWithCrash && 'server' in fault ? world.machine(fault.server) : null
-  beginFault(world, fault)
+    kind.endsWithCrash && 'server' in fault ? simulation.machine(fault.server) : null
+  beginFault(simulation, fault)
   if (kind.endsByItself) return null
   return () => {
     if (machine?.crashed) return
-    if (kind.canEnd && !kind.canEnd(world, fault)) return
-    kind.end(world, fault)
+    if (kind.canEnd && !kind.canEnd(simulation, fault)) return
+    kind.end(simulation, fault)
   }
 }
 
 /** A scenario can pass `undefined` as an ID, which `faultTargets` would skip. */
-function assertTargetsExist(world: Simulation, fault: object): void {
+function assertTargetsExist(simulation: Simulation, fault: object): void {
   const missing = Object.entries(fault).filter(
     ([name, id]) => id === undefined && ['server', 'from', 'to'].includes(name),
   )
-  world.mustHave(...faultTargets(fault), ...missing.map(([, id]) => id))
+  simulation.mustHave(...faultTargets(fault), ...missing.map(([, id]) => id))
 }
 
 /** The IDs of the servers that a fault targets. */

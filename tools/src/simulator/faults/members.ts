@@ -22,16 +22,16 @@ export const addServer: FaultKind<JoiningServer> = {
   chance: 0.4,
   fields: { server: 'server?' },
   draw: (sampler) => (sampler.random() < 0.25 ? { server: sampler.server(0.4) } : {}),
-  canBegin: (world) => world.ids.length < MAX_SERVERS,
-  begin(world, { server: known }) {
-    const server = known ?? world.found()
+  canBegin: (simulation) => simulation.ids.length < MAX_SERVERS,
+  begin(simulation, { server: existingId }) {
+    const server = existingId ?? simulation.found()
     const text = `the operator asks to add server ${server}`
-    world.fault({ kind: 'add-server', peer: server, over: true }, text)
-    if (known === undefined) {
-      world.boot(server)
-      world.run(server)
+    simulation.fault({ kind: 'add-server', peer: server, over: true }, text)
+    if (existingId === undefined) {
+      simulation.boot(server)
+      simulation.run(server)
     }
-    world.operator.ask({ add: server })
+    simulation.operator.ask({ add: server })
   },
   endsByItself: true,
   end() {},
@@ -51,10 +51,10 @@ export const removeServer: FaultKind<AtServer> = {
   chance: 0.4,
   fields: { server: 'server' },
   draw: (sampler) => ({ server: sampler.server(0.4) }),
-  begin(world, { server }) {
+  begin(simulation, { server }) {
     const text = `the operator asks to remove server ${server}`
-    world.fault({ kind: 'remove-server', peer: server, over: true }, text)
-    world.operator.ask({ remove: server })
+    simulation.fault({ kind: 'remove-server', peer: server, over: true }, text)
+    simulation.operator.ask({ remove: server })
   },
   endsByItself: true,
   end() {},
@@ -68,10 +68,10 @@ export const transfer: FaultKind<AtServer> = {
   chance: 0.3,
   fields: { server: 'server' },
   draw: (sampler) => ({ server: sampler.server(0) }),
-  begin(world, { server }) {
+  begin(simulation, { server }) {
     const text = `the operator asks to transfer leadership to server ${server}`
-    world.fault({ kind: 'transfer', peer: server, over: true }, text)
-    world.operator.handOver(server)
+    simulation.fault({ kind: 'transfer', peer: server, over: true }, text)
+    simulation.operator.handOver(server)
   },
   endsByItself: true,
   end() {},

@@ -15,14 +15,14 @@ export const cut: FaultKind<Link> = {
   drawn: 'temper',
   fields: { from: 'server', to: 'server' },
   draw: (sampler) => ({ from: sampler.server(), to: sampler.server() }),
-  begin(world, { from, to }) {
-    world.network.cut(from, to)
-    world.fault({ kind: 'cut', from, to }, `the link from ${from} to ${to} is cut`)
+  begin(simulation, { from, to }) {
+    simulation.network.cut(from, to)
+    simulation.fault({ kind: 'cut', from, to }, `the link from ${from} to ${to} is cut`)
   },
-  end(world, { from, to }) {
-    world.network.mend(from, to)
+  end(simulation, { from, to }) {
+    simulation.network.mend(from, to)
     const text = `the link from ${from} to ${to} is restored`
-    world.fault({ kind: 'mend', from, to }, text)
+    simulation.fault({ kind: 'mend', from, to }, text)
   },
   sentence: ({ from, to }, serverName) =>
     `the link from ${serverName(from)} to ${serverName(to)} is cut`,
@@ -37,14 +37,17 @@ export const partition: FaultKind<Partition> = {
   drawn: 'temper',
   fields: { groups: 'groups' },
   draw: (sampler) => ({ groups: randomGroups(sampler) }),
-  begin(world, { groups }) {
-    world.network.partition(groups)
+  begin(simulation, { groups }) {
+    simulation.network.partition(groups)
     const text = groups.map((group) => `{${group.join(', ')}}`).join(' | ')
-    world.fault({ kind: 'partition', groups }, `the network is partitioned: ${text}`)
+    simulation.fault(
+      { kind: 'partition', groups },
+      `the network is partitioned: ${text}`,
+    )
   },
-  end(world) {
-    world.network.heal()
-    world.fault({ kind: 'heal' }, 'the partition heals')
+  end(simulation) {
+    simulation.network.heal()
+    simulation.fault({ kind: 'heal' }, 'the partition heals')
   },
   sentence({ groups }, serverName) {
     const names = groups.map((group) => group.map(serverName).join(', '))
@@ -80,31 +83,31 @@ function percent(chance: number): string {
 /** Defines a fault that degrades the network in one way, on top of any others. */
 function networkDegradation<F extends Probability>(
   fields: FaultKind<F>['fields'],
-  draw: (sampler: FaultSampler) => F,
+  generate: (sampler: FaultSampler) => F,
   degradation: (fault: F) => Partial<NetworkFaults>,
-  sentence: (fault: F) => string,
+  describe: (fault: F) => string,
 ): FaultKind<F> {
   return {
     drawn: 'temper',
     fields,
-    draw,
-    begin(world, fault) {
-      world.disturbances.set(fault, degradation(fault))
-      applyDegradations(world)
+    draw: generate,
+    begin(simulation, fault) {
+      simulation.disturbances.set(fault, degradation(fault))
+      applyDegradations(simulation)
     },
-    end(world, fault) {
-      world.disturbances.delete(fault)
-      applyDegradations(world)
+    end(simulation, fault) {
+      simulation.disturbances.delete(fault)
+      applyDegradations(simulation)
     },
-    sentence,
+    sentence: describe,
   }
 }
 
-function applyDegradations(world: Simulation): void {
+function applyDegradations(simulation: Simulation): void {
   let faults = RELIABLE
-  for (const degradation of world.disturbances.values())
+  for (const degradation of simulation.disturbances.values())
     faults = { ...faults, ...degradation }
-  world.setFaults(faults)
+  simulation.setFaults(faults)
 }
 
 export const loss = networkDegradation(
@@ -140,8 +143,8 @@ export const unreliable: FaultKind<object> = {
   drawn: 'never',
   fields: {},
   draw: () => ({}),
-  begin: (world) => world.setFaults(UNRELIABLE),
-  end: (world) => world.setFaults(RELIABLE),
+  begin: (simulation) => simulation.setFaults(UNRELIABLE),
+  end: (simulation) => simulation.setFaults(RELIABLE),
   sentence: () => 'the network is unreliable',
 }
 
@@ -156,15 +159,15 @@ export const dropCalls: FaultKind<DroppedCalls> = {
   drawn: 'never',
   fields: { server: 'server', after: 'count' },
   draw: (sampler) => ({ server: sampler.server(), after: 0 }),
-  begin(world, { server, after }) {
-    world.network.dropCallsAfter(server, after)
+  begin(simulation, { server, after }) {
+    simulation.network.dropCallsAfter(server, after)
     const text = `requests from server ${server} are dropped after the next ${after}`
-    world.fault({ kind: 'drop-calls', peer: server, after }, text)
+    simulation.fault({ kind: 'drop-calls', peer: server, after }, text)
   },
-  end(world, { server }) {
-    world.network.keepCalls(server)
+  end(simulation, { server }) {
+    simulation.network.keepCalls(server)
     const text = `requests from server ${server} are delivered again`
-    world.fault({ kind: 'keep-calls', peer: server }, text)
+    simulation.fault({ kind: 'keep-calls', peer: server }, text)
   },
   sentence: ({ server, after }, serverName) =>
     `requests from ${serverName(server)} are dropped after the next ${after}`,

@@ -22,19 +22,19 @@ export const crash: FaultKind<Crash, 'crash' | 'restart'> = {
     server: sampler.server(),
     moment: randomTrigger(sampler.random),
   }),
-  canBegin: (world, { server }) => !world.machine(server).crashed,
-  begin(world, { server, moment = { on: 'time' }, forMs }) {
-    world.crashes.arm(server, world.view(server), moment, () => {
+  canBegin: (simulation, { server }) => !simulation.machine(server).crashed,
+  begin(simulation, { server, moment = { on: 'time' }, forMs }) {
+    simulation.crashes.arm(server, simulation.view(server), moment, () => {
       if (forMs === undefined) return
-      world.lost.delete(server)
-      world.clock.setTimeout(() => {
-        if (world.machine(server).crashed) restartServer(world, server)
+      simulation.lost.delete(server)
+      simulation.clock.setTimeout(() => {
+        if (simulation.machine(server).crashed) restartServer(simulation, server)
       }, forMs)
     })
   },
   endsByItself: true,
-  end: (world, { server }) => restartServer(world, server),
-  canEnd: (world, { server }) => world.machine(server).crashed,
+  end: (simulation, { server }) => restartServer(simulation, server),
+  canEnd: (simulation, { server }) => simulation.machine(server).crashed,
   sentence: ({ server, moment }, serverName) =>
     `${serverName(server)} crashes${describeTrigger(moment)}`,
   buttons: {
@@ -44,9 +44,9 @@ export const crash: FaultKind<Crash, 'crash' | 'restart'> = {
   },
 }
 
-function restartServer(world: Simulation, server: number): void {
-  world.reboot(server)
-  world.run(server)
+function restartServer(simulation: Simulation, server: number): void {
+  simulation.reboot(server)
+  simulation.run(server)
 }
 
 function randomTrigger(random: () => number): CrashTrigger {
@@ -57,8 +57,8 @@ function randomTrigger(random: () => number): CrashTrigger {
   return { on: 'write', count: 1 + Math.floor(random() * 6) }
 }
 
-function describeTrigger(moment: CrashTrigger = { on: 'time' }): string {
-  switch (moment.on) {
+function describeTrigger(trigger: CrashTrigger = { on: 'time' }): string {
+  switch (trigger.on) {
     case 'time':
       return ''
     case 'vote':
@@ -68,7 +68,7 @@ function describeTrigger(moment: CrashTrigger = { on: 'time' }): string {
     case 'snapshot':
       return ' as soon as its next snapshot is durable'
     case 'write':
-      return ` at storage write ${moment.count}`
+      return ` at storage write ${trigger.count}`
   }
 }
 
@@ -76,17 +76,17 @@ export const pause: FaultKind<AtServer, 'pause' | 'resume'> = {
   drawn: 'temper',
   fields: { server: 'server' },
   draw: (sampler) => ({ server: sampler.server() }),
-  canBegin: (world, { server }) => world.machine(server).isUp,
-  begin(world, { server }) {
-    world.machine(server).pause()
-    world.fault({ kind: 'pause', peer: server }, `server ${server} is paused`)
+  canBegin: (simulation, { server }) => simulation.machine(server).isUp,
+  begin(simulation, { server }) {
+    simulation.machine(server).pause()
+    simulation.fault({ kind: 'pause', peer: server }, `server ${server} is paused`)
   },
   endsWithCrash: true,
-  end(world, { server }) {
-    world.fault({ kind: 'resume', peer: server }, `server ${server} resumes`)
-    world.machine(server).resume()
+  end(simulation, { server }) {
+    simulation.fault({ kind: 'resume', peer: server }, `server ${server} resumes`)
+    simulation.machine(server).resume()
   },
-  canEnd: (world, { server }) => world.machine(server).isPaused,
+  canEnd: (simulation, { server }) => simulation.machine(server).isPaused,
   sentence: ({ server }, serverName) => `${serverName(server)} is paused`,
   buttons: {
     begin: { word: 'pause', text: 'Pause server' },
@@ -100,20 +100,20 @@ export const disconnect: FaultKind<AtServer, 'disconnect' | 'reconnect'> = {
   mayStay: true,
   fields: { server: 'server' },
   draw: (sampler) => ({ server: sampler.server() }),
-  canBegin: (world, { server }) => world.network.isConnected(server),
-  begin(world, { server }) {
-    world.network.disconnect(server)
-    world.fault(
+  canBegin: (simulation, { server }) => simulation.network.isConnected(server),
+  begin(simulation, { server }) {
+    simulation.network.disconnect(server)
+    simulation.fault(
       { kind: 'disconnect', peer: server },
       `${nodeName(server)} is disconnected`,
     )
   },
-  end(world, { server }) {
-    world.network.reconnect(server)
+  end(simulation, { server }) {
+    simulation.network.reconnect(server)
     const text = `${nodeName(server)} is reconnected`
-    world.fault({ kind: 'reconnect', peer: server }, text)
+    simulation.fault({ kind: 'reconnect', peer: server }, text)
   },
-  canEnd: (world, { server }) => !world.network.isConnected(server),
+  canEnd: (simulation, { server }) => !simulation.network.isConnected(server),
   sentence: ({ server }, serverName) => `${serverName(server)} is disconnected`,
   buttons: {
     begin: { word: 'disconnect', text: 'Disconnect' },
@@ -139,17 +139,20 @@ export const clock: FaultKind<AtServer & { readonly rate: number }> = {
       rate: sampler.between(isSlow ? MIN_CLOCK_RATE : 1, isSlow ? 1 : MAX_CLOCK_RATE),
     }
   },
-  canBegin: (world, { server }) => !world.machine(server).crashed,
+  canBegin: (simulation, { server }) => !simulation.machine(server).crashed,
   begin: setRate,
   endsWithCrash: true,
-  end: (world, { server }) => setRate(world, { server, rate: 1 }),
+  end: (simulation, { server }) => setRate(simulation, { server, rate: 1 }),
   sentence: ({ server, rate }, serverName) =>
     `the clock on ${serverName(server)} runs at ${rate}x speed`,
 }
 
-function setRate(world: Simulation, fault: AtServer & { readonly rate: number }): void {
+function setRate(
+  simulation: Simulation,
+  fault: AtServer & { readonly rate: number },
+): void {
   const { server, rate } = fault
-  world.machine(server).setClockRate(rate)
+  simulation.machine(server).setClockRate(rate)
   const text = `the clock on server ${server} runs at ${rate}x speed`
-  world.fault({ kind: 'clock', peer: server, rate }, text)
+  simulation.fault({ kind: 'clock', peer: server, rate }, text)
 }

@@ -42,16 +42,16 @@ export const slowLink: FaultKind<SlowLink> = {
     const bytesPerSecond = randomRate(sampler, LINK_MS, MIN_BYTES_PER_SECOND.link)
     return { from, to, bytesPerSecond }
   },
-  begin(world, { from, to, bytesPerSecond }) {
-    validateSpeed(world, { bytesPerSecond })
-    world.network.slow(from, to, bytesPerSecond)
+  begin(simulation, { from, to, bytesPerSecond }) {
+    validateSpeed(simulation, { bytesPerSecond })
+    simulation.network.slow(from, to, bytesPerSecond)
     const text = `the link from ${from} to ${to} slows to ${bytesPerSecond} bytes/s`
-    world.fault({ kind: 'slow-link', from, to, bytesPerSecond }, text)
+    simulation.fault({ kind: 'slow-link', from, to, bytesPerSecond }, text)
   },
-  end(world, { from, to }) {
-    world.network.fast(from, to)
+  end(simulation, { from, to }) {
+    simulation.network.fast(from, to)
     const text = `the link from ${from} to ${to} is back to full speed`
-    world.fault({ kind: 'fast-link', from, to }, text)
+    simulation.fault({ kind: 'fast-link', from, to }, text)
   },
   sentence: ({ from, to, bytesPerSecond }, serverName) =>
     `the link from ${serverName(from)} to ${serverName(to)} slows to ${formatNumber(bytesPerSecond)} bytes/s`,
@@ -78,16 +78,16 @@ export const slowMachine: FaultKind<SlowMachine> = {
     const server = sampler.server(FIRST_SERVER_BIAS)
     return { server, speed: { bytesPerSecond, entriesPerSecond } }
   },
-  begin(world, { server, speed }) {
-    validateSpeed(world, speed)
-    world.costsOf(server).machine = speed
+  begin(simulation, { server, speed }) {
+    validateSpeed(simulation, speed)
+    simulation.costsOf(server).machine = speed
     const text = `server ${server} slows down: ${describeSpeed(speed)}`
-    world.fault({ kind: 'slow-machine', peer: server, ...speed }, text)
+    simulation.fault({ kind: 'slow-machine', peer: server, ...speed }, text)
   },
-  end(world, { server }) {
-    world.costsOf(server).machine = null
+  end(simulation, { server }) {
+    simulation.costsOf(server).machine = null
     const text = `server ${server} is back to full speed`
-    world.fault({ kind: 'fast-machine', peer: server }, text)
+    simulation.fault({ kind: 'fast-machine', peer: server }, text)
   },
   sentence: ({ server, speed }, serverName) =>
     `${serverName(server)} slows to ${formatNumber(speed.bytesPerSecond)} bytes/s ` +
@@ -113,16 +113,16 @@ export const slowDisk: FaultKind<SlowDisk> = {
       speed: { bytesPerSecond, syncMs },
     }
   },
-  begin(world, { server, speed }) {
-    validateSpeed(world, speed)
-    world.costsOf(server).disk = speed
+  begin(simulation, { server, speed }) {
+    validateSpeed(simulation, speed)
+    simulation.costsOf(server).disk = speed
     const text = `the disk on server ${server} slows down: ${describeSpeed(speed)}`
-    world.fault({ kind: 'slow-disk', peer: server, ...speed }, text)
+    simulation.fault({ kind: 'slow-disk', peer: server, ...speed }, text)
   },
-  end(world, { server }) {
-    world.costsOf(server).disk = null
+  end(simulation, { server }) {
+    simulation.costsOf(server).disk = null
     const text = `the disk on server ${server} is back to full speed`
-    world.fault({ kind: 'fast-disk', peer: server }, text)
+    simulation.fault({ kind: 'fast-disk', peer: server }, text)
   },
   sentence: ({ server, speed }, serverName) =>
     `the disk on ${serverName(server)} slows to ${formatNumber(speed.bytesPerSecond)} bytes/s ` +
@@ -143,8 +143,8 @@ function randomRate(
 
 type Speed = MachineSpeed & DiskSpeed
 
-function validateSpeed(world: Simulation, speed: Speed): void {
-  world.mustBeSimulated()
+function validateSpeed(simulation: Simulation, speed: Speed): void {
+  simulation.mustBeSimulated()
   for (const [field, value] of Object.entries(speed)) {
     if (value > 0 && value < Number.POSITIVE_INFINITY) continue
     throw new RangeError(`${field} is ${value}; it must be above 0`)

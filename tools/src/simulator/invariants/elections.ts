@@ -1,8 +1,9 @@
+import { DEFINITIONS } from '../../testlog/invariants.ts'
 import type { Invariant } from './invariant.ts'
 
 export const electionSafety: Invariant = {
   name: 'Election Safety',
-  text: 'at most one leader is elected per term',
+  text: DEFINITIONS['Election Safety'],
   section: 'Figure 3; 5.2',
   ofLogs: false,
   watch() {
@@ -22,7 +23,7 @@ export const electionSafety: Invariant = {
 
 export const oneVotePerTerm: Invariant = {
   name: 'One Vote per Term',
-  text: 'a server never changes its vote within a term',
+  text: DEFINITIONS['One Vote per Term'],
   section: 'Figure 2; 5.2',
   ofLogs: false,
   watch: () => ({
@@ -39,7 +40,7 @@ export const oneVotePerTerm: Invariant = {
 
 export const monotonicTerm: Invariant = {
   name: 'Monotonic Term',
-  text: 'a server’s term never decreases',
+  text: DEFINITIONS['Monotonic Term'],
   section: 'Figure 2; 5.1',
   ofLogs: false,
   watch: () => ({
@@ -55,7 +56,7 @@ export const monotonicTerm: Invariant = {
 
 export const leaseSafety: Invariant = {
   name: 'Lease Safety',
-  text: 'no new leader is elected while the old leader’s lease is valid',
+  text: DEFINITIONS['Lease Safety'],
   section: 'thesis 6.4.1',
   ofLogs: false,
   watch: (servers) => ({

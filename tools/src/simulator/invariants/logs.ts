@@ -1,9 +1,10 @@
+import { DEFINITIONS } from '../../testlog/invariants.ts'
 import type { Entry } from '../view.ts'
 import { formatEntry, type Invariant, isSameEntry } from './invariant.ts'
 
 export const leaderAppendOnly: Invariant = {
   name: 'Leader Append-Only',
-  text: 'a leader never overwrites or deletes its own entries',
+  text: DEFINITIONS['Leader Append-Only'],
   section: 'Figure 3; 5.3',
   ofLogs: true,
   watch: () => ({
@@ -21,7 +22,7 @@ export const leaderAppendOnly: Invariant = {
 /** By induction, logs are identical so far if each entry and its previous term match. */
 export const logMatching: Invariant = {
   name: 'Log Matching',
-  text: 'logs that share an entry are identical up to that entry',
+  text: DEFINITIONS['Log Matching'],
   section: 'Figure 3; 5.3',
   ofLogs: true,
   watch() {
@@ -53,7 +54,7 @@ export const logMatching: Invariant = {
 
 export const leaderCompleteness: Invariant = {
   name: 'Leader Completeness',
-  text: 'every later leader has all committed entries',
+  text: DEFINITIONS['Leader Completeness'],
   section: 'Figure 3; 5.4',
   ofLogs: true,
   watch(servers) {

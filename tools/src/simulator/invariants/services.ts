@@ -1,4 +1,5 @@
 /** Invariants on the state machines and responses of parts that serve clients. */
+import { DEFINITIONS } from '../../testlog/invariants.ts'
 import type { Entry } from '../view.ts'
 import type { Invariant, ObservedServer } from './invariant.ts'
 
@@ -12,7 +13,7 @@ function firstDifference(a: string, b: string): [string, string] {
 
 const equalStates: Invariant = {
   name: 'Equal States',
-  text: 'state machines are identical after applying the same entry',
+  text: DEFINITIONS['Equal States'],
   section: '2; 5.4.3',
   ofLogs: true,
   watch() {
@@ -23,8 +24,8 @@ const equalStates: Invariant = {
       const first = states.get(index)
       if (!first) states.set(index, { id, state })
       else if (first.state !== state) {
-        const [linesA, linesB] = firstDifference(state, first.state)
-        return `after entry ${index}, server ${id} has ${linesA} where server ${first.id} had ${linesB}`
+        const [lineA, lineB] = firstDifference(state, first.state)
+        return `after entry ${index}, server ${id} has ${lineA} where server ${first.id} had ${lineB}`
       }
       return
     }
@@ -40,9 +41,9 @@ const equalStates: Invariant = {
   },
 }
 
-const notDoneIsNever: Invariant = {
+const notDoneNeverApplied: Invariant = {
   name: 'Not Done Is Never',
-  text: 'an operation reported as not done is never applied',
+  text: DEFINITIONS['Not Done Is Never'],
   section: '8',
   ofLogs: true,
   watch() {
@@ -66,4 +67,7 @@ const notDoneIsNever: Invariant = {
   },
 }
 
-export const SERVICE_INVARIANTS: readonly Invariant[] = [equalStates, notDoneIsNever]
+export const SERVICE_INVARIANTS: readonly Invariant[] = [
+  equalStates,
+  notDoneNeverApplied,
+]

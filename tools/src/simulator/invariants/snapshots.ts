@@ -1,8 +1,9 @@
+import { DEFINITIONS } from '../../testlog/invariants.ts'
 import type { Invariant } from './invariant.ts'
 
 export const snapshotSafety: Invariant = {
   name: 'Snapshots Go On',
-  text: 'a snapshot covers only committed entries, and every compacted one',
+  text: DEFINITIONS['Snapshots Go On'],
   section: '7',
   ofLogs: true,
   watch() {

@@ -1,9 +1,10 @@
+import { DEFINITIONS } from '../../testlog/invariants.ts'
 import type { Entry } from '../view.ts'
 import { formatEntry, type Invariant, isSameEntry } from './invariant.ts'
 
 export const stateMachineSafety: Invariant = {
   name: 'State Machine Safety',
-  text: 'no two servers apply different commands at the same index',
+  text: DEFINITIONS['State Machine Safety'],
   section: 'Figure 3; 5.4.3',
   ofLogs: true,
   watch() {
@@ -37,7 +38,7 @@ export const stateMachineSafety: Invariant = {
 
 export const monotonicCommit: Invariant = {
   name: 'Monotonic Commit',
-  text: 'a committed entry stays committed',
+  text: DEFINITIONS['Monotonic Commit'],
   section: 'Figure 2; 5.3',
   ofLogs: true,
   watch: () => ({

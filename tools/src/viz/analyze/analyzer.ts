@@ -13,7 +13,7 @@ import { TermTable } from './terms.ts'
 const MAX_SERVERS = 1000
 
 /** A learner may print in the middle of a change, with the new role but the old term. */
-const PRINTED: ReadonlySet<string> = new Set([
+const CONSOLE_EVENTS: ReadonlySet<string> = new Set([
   'console',
   'trace',
   'debug',
@@ -54,7 +54,7 @@ export class Analyzer {
 
   add(line: LogLine): void {
     const { event } = line
-    if (this.source === 'raft' && PRINTED.has(event.event)) return
+    if (this.source === 'raft' && CONSOLE_EVENTS.has(event.event)) return
     if (event.fault) this.addFault(event.fault)
     const server = this.server(event.server)
     if (server || event.server === undefined) this.table.add(line)
@@ -111,11 +111,12 @@ export class Analyzer {
       this.addLeader(knownLeader, term, line, isProven)
     // Only the voter's own log can show whether it restarted between two votes.
     if (typeof voteFrom === 'number') this.table.addVote(voteFrom, server.id, term, line)
-    let candidate = voteFrom === server.id ? voteFrom : takeVote(server, event)
+    let candidate = voteFrom === server.id ? voteFrom : trackVote(server, event)
     if (rpc?.method === 'RequestVote' && this.grantsVote(rpc, term)) {
       this.table.addVote(rpc.from, rpc.to, term, line)
-      const isOwn = event.event === 'send' && rpc.from === server.id && !event.isGuess
-      if (isOwn) candidate ??= rpc.to
+      const isOwnVote =
+        event.event === 'send' && rpc.from === server.id && !event.isGuess
+      if (isOwnVote) candidate ??= rpc.to
     }
     if (candidate === null) return
     this.table.addVote(server.id, candidate, term, line)
@@ -189,7 +190,7 @@ function claimsTerm(server: Server, { event, rpc }: RunEvent): boolean {
 }
 
 /** The vote that a line casts. An unchanged `votedFor` may be left from an older term. */
-function takeVote(server: Server, { event, role, state }: RunEvent): number | null {
+function trackVote(server: Server, { event, role, state }: RunEvent): number | null {
   const votedFor = state?.votedFor
   if (votedFor === undefined) return null
   const isChanged = votedFor !== server.votedFor

@@ -62,7 +62,7 @@ export class CommitCheck {
   private commitIndex = 0
   private commitLine: LogLine | null = null
   /** The last line that stated the commit index, and didn't merely imply it. */
-  private stated: { commitIndex: number; line: LogLine } | null = null
+  private lastStated: { commitIndex: number; line: LogLine } | null = null
   /** Harmless if later appends write the same entries again. */
   private truncation: Truncation | null = null
 
@@ -88,8 +88,8 @@ export class CommitCheck {
         this.entries[index - this.origin] = undefined
       }
     }
-    const stated = state?.commitIndex ?? (event === 'commit' ? index : undefined)
-    if (stated !== undefined) this.checkMonotonic(stated, line)
+    const statedIndex = state?.commitIndex ?? (event === 'commit' ? index : undefined)
+    if (statedIndex !== undefined) this.checkMonotonic(statedIndex, line)
     // Last, because a line shows the commit index after its own changes to the log.
     const isCommitted = event === 'commit' || event === 'apply'
     const commitIndex = state?.commitIndex ?? (isCommitted ? index : undefined) ?? 0
@@ -105,12 +105,12 @@ export class CommitCheck {
     this.entries = []
     this.commitIndex = 0
     this.commitLine = null
-    this.stated = null
+    this.lastStated = null
   }
 
   private checkMonotonic(commitIndex: number, line: LogLine): void {
-    const { line: before, commitIndex: previous = 0 } = this.stated ?? {}
-    this.stated = { commitIndex, line }
+    const { line: before, commitIndex: previous = 0 } = this.lastStated ?? {}
+    this.lastStated = { commitIndex, line }
     if (commitIndex > 0 && (previous > 0 || this.entries.length > 0))
       this.findings.checked.add('Monotonic Commit')
     if (!before || commitIndex >= previous) return

@@ -86,20 +86,27 @@ export class TermTable {
     let next = 0
     return terms.flatMap(([term, facts]): TermSummary[] => {
       const { row, time, votes } = facts
-      const blank = { term, leader: null, row, time, voters: [], leaderlessMs: null }
+      const emptySummary = {
+        term,
+        leader: null,
+        row,
+        time,
+        voters: [],
+        leaderlessMs: null,
+      }
       const elections = electionsOf(facts)
-      if (elections.length === 0) return [{ ...blank, cause: null }]
+      if (elections.length === 0) return [{ ...emptySummary, cause: null }]
       return elections.map((election) => {
         const {
           cause,
           leaderlessMs = null,
           isLowerBound = false,
         } = explanations[next++] ?? {}
-        const why = {
+        const causeFields = {
           cause: cause?.text ?? NO_CAUSE,
           causeRows: [...new Set(cause?.rows)].sort((a, b) => a - b),
         }
-        if (!election.isWon) return { ...blank, ...why }
+        if (!election.isWon) return { ...emptySummary, ...causeFields }
         const voters = votes
           .filter(({ candidate }) => candidate === election.server)
           .map(({ voter }) => voter)
@@ -107,7 +114,16 @@ export class TermTable {
           .map(name)
         const { row, time, server } = election
         const leader = name(server)
-        return { term, leader, row, time, voters, leaderlessMs, isLowerBound, ...why }
+        return {
+          term,
+          leader,
+          row,
+          time,
+          voters,
+          leaderlessMs,
+          isLowerBound,
+          ...causeFields,
+        }
       })
     })
   }

@@ -23,7 +23,7 @@ export class ReportedViolations {
 
   /** Adds them to what the log's lines prove. Each invariant ends up with one result. */
   combine(analysis: Analysis): Analysis {
-    const reported = this.all([...analysis.checked, ...analysis.unchecked])
+    const reported = this.withFailure([...analysis.checked, ...analysis.unchecked])
     if (reported.size === 0) return analysis
     const proven = new Set(analysis.violations.map(({ invariant }) => invariant))
     const others = [...reported.values()].filter(
@@ -42,7 +42,7 @@ export class ReportedViolations {
   }
 
   /** A check that runs as the test ends leaves no line but the failure. */
-  private all(names: readonly string[]): Map<string, Violation> {
+  private withFailure(names: readonly string[]): Map<string, Violation> {
     const all = new Map(this.reported)
     if (!this.failure) return all
     const { message, evidence } = this.failure

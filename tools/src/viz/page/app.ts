@@ -35,7 +35,7 @@ export interface LiveOptions {
 /** The timeline page: owns the view state and handles user actions. */
 export class App {
   private timeline: Timeline
-  private raw: LineSource
+  private rawLines: LineSource
   /** Null when the run is over. */
   private readonly live: LiveOptions | null
   /** Whether the latest event is selected automatically. */
@@ -62,16 +62,20 @@ export class App {
     selectTerm: (row) => this.onTapped(row, true),
     togglePin: (row) => this.togglePin(row),
     copy: () => void this.copyRaw(),
-    line: (row) => this.raw.line(row),
+    line: (row) => this.rawLines.line(row),
     isPinned: (row) => this.pinned.has(row),
   })
   private readonly main = h('main')
   private readonly toast = h('p', { class: 'toast', role: 'status' })
   private readonly help: HTMLDialogElement
 
-  constructor(timeline: Timeline, raw: LineSource, live: LiveOptions | null = null) {
+  constructor(
+    timeline: Timeline,
+    rawLines: LineSource,
+    live: LiveOptions | null = null,
+  ) {
     this.timeline = timeline
-    this.raw = raw
+    this.rawLines = rawLines
     this.live = live
     this.filters = defaultFilters(timeline)
     this.layout = this.newLayout(0)
@@ -80,7 +84,7 @@ export class App {
       setFilters: (filters) => void this.setFilters(filters),
       setSpacing: (spacing) => this.setSpacing(spacing),
       setLook: (viewMode) => this.setViewMode(viewMode),
-      step: (direction) => this.step(direction),
+      step: (direction) => this.goToMatch(direction),
       go: (kind, direction) => this.jump(kind, direction),
       help: () => this.help.showModal(),
     })
@@ -101,15 +105,15 @@ export class App {
     root.append(this.toast, this.help)
     // A live run has no final result, and its view isn't stored in the URL.
     if (this.live) return
-    root.prepend(this.top())
+    root.prepend(this.renderHeader())
     void this.restore()
     window.addEventListener('hashchange', () => void this.restore())
   }
 
   /** Shows the current state of a live run, and scrolls to its latest event. */
-  async showLatest(timeline: Timeline, raw: LineSource): Promise<void> {
+  async showLatest(timeline: Timeline, rawLines: LineSource): Promise<void> {
     this.timeline = timeline
-    this.raw = raw
+    this.rawLines = rawLines
     this.isFollowing = true
     this.pinned.clear()
     this.overview.update(timeline)
@@ -127,7 +131,7 @@ export class App {
     this.renderSide()
   }
 
-  private top(): HTMLElement {
+  private renderHeader(): HTMLElement {
     const { chapter = null, index = null } = document.body.dataset
     const title = renderBanner(this.timeline, index, (row) => this.onTapped(row))
     title.append(
@@ -169,12 +173,12 @@ export class App {
   private async refilter(): Promise<void> {
     const { timeline, filters } = this
     this.searchCount += 1
-    const search = this.searchCount
+    const searchId = this.searchCount
     const query = fieldQuery(filters.text)
-    const found = query === null ? null : await this.raw.find(query)
+    const matches = query === null ? null : await this.rawLines.find(query)
     // A newer search has superseded this one.
-    if (search !== this.searchCount) return
-    this.filtered = applyFilters(timeline, filters, found)
+    if (searchId !== this.searchCount) return
+    this.filtered = applyFilters(timeline, filters, matches)
     this.table.fitLanesTo(this.filtered.rows)
     this.overview.setFound(this.filtered.found)
     this.relayout()
@@ -291,11 +295,11 @@ export class App {
   }
 
   /** Moves the selection by this many visible rows. */
-  private move(by: number): void {
+  private move(offset: number): void {
     const { layout } = this
     if (layout.count === 0) return
     const at = layout.positionOf(this.selected)
-    const position = Math.min(layout.count - 1, Math.max(0, at + by))
+    const position = Math.min(layout.count - 1, Math.max(0, at + offset))
     this.select(layout.rows[position] ?? 0)
   }
 
@@ -308,29 +312,29 @@ export class App {
   }
 
   /** Goes to the next or previous search match. */
-  private step(direction: 1 | -1): void {
+  private goToMatch(direction: 1 | -1): void {
     if (this.filters.text) this.jumpWithin(this.filtered.found, direction, 'match')
     else this.showToast('No active search. Press / to start one.')
   }
 
   private jumpWithin(rows: ArrayLike<number>, direction: 1 | -1, name: string): void {
     const at = floorIndex(rows, this.selected - (direction === 1 ? 0 : 1))
-    const found = rows[direction === 1 ? at + 1 : at]
-    if (found === undefined) {
+    const target = rows[direction === 1 ? at + 1 : at]
+    if (target === undefined) {
       this.showToast(
         `There is no ${name} ${direction === 1 ? 'after' : 'before'} this event.`,
       )
       return
     }
-    this.select(found)
-    const position = this.layout.positionOf(found)
-    if (this.layout.rows[position] !== found) {
+    this.select(target)
+    const position = this.layout.positionOf(target)
+    if (this.layout.rows[position] !== target) {
       this.showToast('This event is hidden by a filter, so only its details are shown.')
     }
   }
 
   /** Follows an event forward: from a send to its arrival, and then to its effects. */
-  private follow(): void {
+  private goToEffect(): void {
     const next = nextInChain(this.timeline, this.selected)
     if (next === NONE) this.showToast('The log shows no further effects of this event.')
     else this.select(next)
@@ -352,7 +356,7 @@ export class App {
   private async copyRaw(): Promise<void> {
     const pinned = [...this.pinned].sort((a, b) => a - b)
     const rows = pinned.length > 0 ? pinned : [this.selected]
-    const lines = await Promise.all(rows.map((row) => this.raw.line(row)))
+    const lines = await Promise.all(rows.map((row) => this.rawLines.line(row)))
     try {
       await navigator.clipboard.writeText(`${lines.join('\n')}\n`)
       this.showToast(`${countWithNoun(lines.length, 'raw line')} copied.`)
@@ -390,11 +394,11 @@ export class App {
   private commands(): KeyCommand[] {
     const command = (
       keys: string | string[],
-      does: string,
+      description: string,
       run: () => void,
     ): KeyCommand => ({
       keys: [keys].flat(),
-      does,
+      does: description,
       run,
     })
     const jump = (kind: MarkKind, direction: 1 | -1) => () => this.jump(kind, direction)
@@ -415,12 +419,12 @@ export class App {
       command('x', 'next failure', jump('failure', 1)),
       command('X', 'previous failure', jump('failure', -1)),
       command('m', 'follow a message to its arrival, then to its effects', () => {
-        this.follow()
+        this.goToEffect()
       }),
       command('M', 'go to the cause of this event', () => this.goToCause()),
       command('/', 'search', () => this.toolbar.search.focus()),
-      command('n', 'next match', () => this.step(1)),
-      command('N', 'previous match', () => this.step(-1)),
+      command('n', 'next match', () => this.goToMatch(1)),
+      command('N', 'previous match', () => this.goToMatch(-1)),
       command('b', 'show or hide heartbeats', () => {
         void this.setFilters({ hideHeartbeats: !this.filters.hideHeartbeats })
       }),

@@ -42,19 +42,19 @@ export function messageArrows(timeline: Timeline, rows: Iterable<number>): Arrow
   return arrows
 }
 
-function arrowFrom(timeline: Timeline, sent: number, arrival: number): Arrow {
-  const toLane = timeline.laneOfNode(timeline.peer[sent] ?? NONE)
-  const isLost = arrival !== NONE && timeline.event[arrival] === EVENT.drop
+function arrowFrom(timeline: Timeline, sendRow: number, arrivalRow: number): Arrow {
+  const toLane = timeline.laneOfNode(timeline.peer[sendRow] ?? NONE)
+  const isLost = arrivalRow !== NONE && timeline.event[arrivalRow] === EVENT.drop
   return {
-    fromLane: timeline.lane[sent] ?? 0,
+    fromLane: timeline.lane[sendRow] ?? 0,
     toLane,
-    fromRow: sent,
-    toRow: arrival === NONE ? sent : arrival,
-    method: timeline.header.methods[timeline.method[sent] ?? 0] ?? '',
-    isReply: timeline.has(sent, FLAG.reply),
-    isHeartbeat: timeline.has(sent, FLAG.heartbeat),
-    isGuess: arrival !== NONE && timeline.has(arrival, FLAG.guess),
-    end: arrival === NONE ? 'unknown' : isLost ? 'lost' : 'arrives',
-    rpc: timeline.rpc[sent] ?? 0,
+    fromRow: sendRow,
+    toRow: arrivalRow === NONE ? sendRow : arrivalRow,
+    method: timeline.header.methods[timeline.method[sendRow] ?? 0] ?? '',
+    isReply: timeline.has(sendRow, FLAG.reply),
+    isHeartbeat: timeline.has(sendRow, FLAG.heartbeat),
+    isGuess: arrivalRow !== NONE && timeline.has(arrivalRow, FLAG.guess),
+    end: arrivalRow === NONE ? 'unknown' : isLost ? 'lost' : 'arrives',
+    rpc: timeline.rpc[sendRow] ?? 0,
   }
 }

@@ -42,18 +42,18 @@ export function sheetHandle(main: HTMLElement): HTMLElement {
     onpointermove: (event) => {
       if (!handle.hasPointerCapture(event.pointerId)) return
       if (isTap(event)) return
-      const { bottom, height: all } = main.getBoundingClientRect()
-      setHeight((100 * (bottom - event.clientY)) / all)
+      const { bottom, height: totalHeight } = main.getBoundingClientRect()
+      setHeight((100 * (bottom - event.clientY)) / totalHeight)
     },
     onpointerup: (event) => {
       if (isTap(event)) setHeight(toggled(height))
     },
     onkeydown: (event) => {
-      const to = heightAfterKey(event.key, height)
-      if (to === null) return
+      const newHeight = heightAfterKey(event.key, height)
+      if (newHeight === null) return
       event.preventDefault()
       event.stopPropagation()
-      setHeight(to)
+      setHeight(newHeight)
     },
   })
   return handle

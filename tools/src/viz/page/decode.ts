@@ -54,8 +54,8 @@ export async function decodeTimeline(
   const texts: Record<string, TextColumn> = {}
   for (const { name, bytes: size } of header.tables) {
     const lengths = columns[lengthsColumnName(name)] ?? EMPTY_COLUMN
-    const all = new PackedStrings(await bytes.take(size), lengths)
-    texts[name] = new TextColumn(columns[name] ?? EMPTY_COLUMN, all)
+    const strings = new PackedStrings(await bytes.take(size), lengths)
+    texts[name] = new TextColumn(columns[name] ?? EMPTY_COLUMN, strings)
   }
   return { header, columns, texts }
 }
@@ -106,20 +106,20 @@ class ByteReader {
 
   /** A copy of the next `length` bytes. */
   async take(length: number): Promise<Uint8Array> {
-    const taken = new Uint8Array(length)
-    await this.each(length, (chunk, at) => taken.set(chunk, at))
-    return taken
+    const result = new Uint8Array(length)
+    await this.each(length, (chunk, at) => result.set(chunk, at))
+    return result
   }
 
   /** Passes the next `length` bytes to the callback in chunks, each with its offset. */
   async each(
     length: number,
-    use: (chunk: Uint8Array, at: number) => void,
+    onChunk: (chunk: Uint8Array, at: number) => void,
   ): Promise<void> {
     for (let at = 0; at < length; ) {
       if (this.rest.length === 0) this.rest = await this.next()
       const chunk = this.rest.subarray(0, length - at)
-      use(chunk, at)
+      onChunk(chunk, at)
       at += chunk.length
       this.rest = this.rest.subarray(chunk.length)
     }

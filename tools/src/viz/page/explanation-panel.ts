@@ -21,21 +21,21 @@ export function renderExplanation(
 ): HTMLElement {
   const [, gist, message] = rowText(timeline, row)
   const time = timeline.clock.label(row)
-  const rest = gist && !message.includes(gist) ? `: ${gist}` : ''
-  const why = h('div', { class: 'why' })
+  const suffix = gist && !message.includes(gist) ? `: ${gist}` : ''
+  const reasonBox = h('div', { class: 'why' })
   void loadExplanation(timeline, row, actions).then((explanation) => {
-    why.replaceChildren(...explanationParagraphs(explanation))
+    reasonBox.replaceChildren(...explanationParagraphs(explanation))
   })
   return h(
     'section',
     { class: 'telling', 'aria-label': 'What happened' },
-    h('h2', {}, ...rowSubject(timeline, row), `${message}${rest}`),
+    h('h2', {}, ...rowSubject(timeline, row), `${message}${suffix}`),
     h(
       'p',
       { class: 'muted' },
       `${timeline.eventName(row)}, event ${formatCount(row + 1)} at ${time}`,
     ),
-    why,
+    reasonBox,
     ...causalLinks(timeline, row, actions),
   )
 }
@@ -69,8 +69,8 @@ function explanationParagraphs({
 
 /** Draws the members, filling in those that make up the quorum. */
 function quorumDiagram(counted: EventExplanation['counted']): HTMLElement {
-  const number = counted.filter(({ isIn }) => isIn).length
-  const text = `${number} of ${counted.length}`
+  const count = counted.filter(({ isIn }) => isIn).length
+  const text = `${count} of ${counted.length}`
   const badges = counted.map(({ id, isIn }) =>
     h('span', { class: isIn ? 'in' : 'out' }, String(id)),
   )

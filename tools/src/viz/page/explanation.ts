@@ -83,12 +83,12 @@ export function explainEvent(
   if (timeline.isPartial) return explainPartial(timeline, row)
   const rpc = args && toRpc(timeline, row, args)
   const role = roleName(timeline.role[row] ?? 0)
-  const was = roleName(snapshotBefore(timeline, row).role)
+  const previousRole = roleName(snapshotBefore(timeline, row).role)
   const event = {
     event: timeline.eventName(row),
     ...(role !== 'Unknown' && { role: role as Role }),
     ...(rpc && { rpc }),
-    ...(was !== 'Unknown' && { was: was as Role }),
+    ...(previousRole !== 'Unknown' && { was: previousRole as Role }),
     ...(index !== undefined && { index }),
     server: laneId(timeline, timeline.lane[row] ?? 0),
     ...(state && { state }),
@@ -96,35 +96,35 @@ export function explainEvent(
     ...(snapshot !== undefined && { snapshot }),
   }
   const name = ruleNameForEvent(event, hasLog(timeline, row))
-  const knew = timeline.isServer(timeline.lane[row] ?? 0)
+  const priorFacts = timeline.isServer(timeline.lane[row] ?? 0)
     ? [
         describePriorState(timeline, row),
         ...describeDecision(timeline, row, { rpc, index, request }),
       ]
     : []
-  const counted = quorumAt(timeline, row)
+  const quorum = quorumAt(timeline, row)
   // A test's own assertion says nothing about the invariants of Figure 3.
   const isAssertion = name === 'broken' && invariant === undefined
   const rule = name === null || isAssertion ? null : getPaperRule(name)
-  return { rule, knew: knew.filter(Boolean), counted }
+  return { rule, knew: priorFacts.filter(Boolean), counted: quorum }
 }
 
 /** Sticks to what was logged: the cluster's size and most messages are unknown. */
 function explainPartial(timeline: Timeline, row: number): EventExplanation {
   const { role, term } = snapshotBefore(timeline, row)
-  const knew: string[] = []
+  const priorFacts: string[] = []
   if (role !== 0) {
     const server = laneName(timeline, timeline.lane[row] ?? 0)
     const inTerm = term > 0 ? ` in term ${term}` : ''
-    knew.push(
+    priorFacts.push(
       `Before this line, ${server} was last seen as ${ROLE_PHRASES[role]}${inTerm}.`,
     )
   }
   const election = timeline.header.analysis?.terms.find((summary) => summary.row === row)
   if (election?.voters.some((voter) => voter !== election.leader))
-    knew.push(`The log shows votes from ${election.voters.join(', ')}.`)
+    priorFacts.push(`The log shows votes from ${election.voters.join(', ')}.`)
   const name = partialRule(timeline, row)
-  return { rule: name && getPaperRule(name), knew, counted: [] }
+  return { rule: name && getPaperRule(name), knew: priorFacts, counted: [] }
 }
 
 /** Only rules that apply whatever the reason for the event was. */
@@ -212,11 +212,11 @@ function describeDecision(
 
 function compareTerms(timeline: Timeline, row: number, { term }: Args, method: string) {
   if (typeof term !== 'number') return ''
-  const { term: own } = snapshotBefore(timeline, row)
-  if (term > own)
+  const { term: ownTerm } = snapshotBefore(timeline, row)
+  if (term > ownTerm)
     return `The ${method} has term ${term}, which is higher than the server’s.`
-  if (term < own)
-    return `The ${method} has stale term ${term}; the server is in term ${own}.`
+  if (term < ownTerm)
+    return `The ${method} has stale term ${term}; the server is in term ${ownTerm}.`
   return `The ${method} has the same term.`
 }
 
@@ -225,12 +225,14 @@ function compareLogs(timeline: Timeline, row: number, args: Args): string {
   const { lastLogIndex: index, lastLogTerm: term } = args
   if (typeof index !== 'number' || typeof term !== 'number') return ''
   const { log } = snapshotBefore(timeline, row)
-  const own = log === 0 ? { index: timeline.first - 1, term: 0 } : timeline.entry(log)
-  const candidates = `The candidate’s log ends with entry ${index} of term ${term}`
-  const isBehind = term < own.term || (term === own.term && index < own.index)
-  if (isBehind) return `${candidates}, so the voter’s is more up to date.`
-  const isEqual = term === own.term && index === own.index
-  return `${candidates}, so it is ${isEqual ? 'as up to date as' : 'more up to date than'} the voter’s.`
+  const lastEntry =
+    log === 0 ? { index: timeline.first - 1, term: 0 } : timeline.entry(log)
+  const prefix = `The candidate’s log ends with entry ${index} of term ${term}`
+  const isBehind =
+    term < lastEntry.term || (term === lastEntry.term && index < lastEntry.index)
+  if (isBehind) return `${prefix}, so the voter’s is more up to date.`
+  const isEqual = term === lastEntry.term && index === lastEntry.index
+  return `${prefix}, so it is ${isEqual ? 'as up to date as' : 'more up to date than'} the voter’s.`
 }
 
 /** The consistency check (§5.3): does the server have the entry before the new ones? */
@@ -239,13 +241,13 @@ function describeConsistencyCheck(timeline: Timeline, row: number, args: Args): 
   if (typeof index !== 'number') return ''
   if (index < timeline.first) return 'The request starts at the beginning of the log.'
   const { log, state } = snapshotBefore(timeline, row)
-  const [own] = timeline.entries(log, index, index)
+  const [ownEntry] = timeline.entries(log, index, index)
   const prefix = `The request follows entry ${index} of term ${stringifyValue(term)}`
   if (index < (state.firstLogIndex ?? 0))
     return `${prefix}, which is in the server’s snapshot.`
-  if (!own) return `${prefix}, but the server’s log is shorter.`
-  if (own.term === term) return `${prefix}, which the server has.`
-  return `${prefix}, but the server’s entry there is from term ${own.term}.`
+  if (!ownEntry) return `${prefix}, but the server’s log is shorter.`
+  if (ownEntry.term === term) return `${prefix}, which the server has.`
+  return `${prefix}, but the server’s entry there is from term ${ownEntry.term}.`
 }
 
 /** Says whether the snapshot has entries that the server lacks (Figure 13). */
@@ -335,9 +337,9 @@ function listOtherMembers(
   row: number,
   ids: ReadonlySet<number>,
 ): string {
-  const own = laneId(timeline, timeline.lane[row] ?? 0)
+  const selfId = laneId(timeline, timeline.lane[row] ?? 0)
   const members = membersAt(timeline, row)
-  const others = members.filter((id) => id !== own && ids.has(id))
+  const others = members.filter((id) => id !== selfId && ids.has(id))
   return others
     .toSorted((a, b) => a - b)
     .map((id) => serverLabel(timeline, id))
@@ -351,17 +353,17 @@ function describeTally(
   timeline: Timeline,
   row: number,
   ids: ReadonlySet<number>,
-  own: string,
+  selfLabel: string,
 ): string {
   const members = membersAt(timeline, row)
-  const number = members.filter((id) => ids.has(id)).length
+  const count = members.filter((id) => ids.has(id)).length
   const isMember = members.includes(laneId(timeline, timeline.lane[row] ?? 0))
-  const itself = isMember
-    ? `counting ${own}`
-    : `not counting ${own} (it is not a member)`
+  const selfNote = isMember
+    ? `counting ${selfLabel}`
+    : `not counting ${selfLabel} (it is not a member)`
   const { state } = timeline.snapshot(timeline.lane[row] ?? 0, row)
-  const all = state.members ? 'members' : 'servers'
-  return `${number} of ${members.length} ${all}, ${itself}.`
+  const noun = state.members ? 'members' : 'servers'
+  return `${count} of ${members.length} ${noun}, ${selfNote}.`
 }
 
 /** The members and their part in this row's quorum, or nothing if it needed none. */

@@ -63,12 +63,12 @@ export function defaultFilters(timeline: Timeline): Filters {
   for (const flags of timeline.flags) if (flags & FLAG.heartbeat) heartbeats += 1
   const isNoisy =
     timeline.rows > NOISY_MIN_ROWS && heartbeats > NOISY_HEARTBEAT_RATIO * timeline.rows
-  const other = timeline.header.events.indexOf(UNRECOGNIZED)
+  const unrecognized = timeline.header.events.indexOf(UNRECOGNIZED)
   // If no server line was recognized, hiding them would leave the table empty.
   const hideOther =
-    other !== -1 &&
+    unrecognized !== -1 &&
     timeline.event.some(
-      (kind, row) => kind !== other && timeline.isServer(timeline.lane[row] ?? 0),
+      (kind, row) => kind !== unrecognized && timeline.isServer(timeline.lane[row] ?? 0),
     )
   return {
     ...NO_FILTERS,
@@ -98,8 +98,8 @@ export function applyFilters(
   const hidden = { heartbeats: 0, servers: 0, methods: 0, events: 0, text: 0 }
   const rows = new Int32Array(timeline.rows)
   const found = new Int32Array(hits ? timeline.rows : 0)
-  let shown = 0
-  let foundShown = 0
+  let shownCount = 0
+  let shownMatches = 0
   let totalMatches = 0
   for (let row = 0; row < timeline.rows; row += 1) {
     const isHit = hits?.[row] === 1
@@ -111,17 +111,17 @@ export function applyFilters(
     else if (eventHidden[timeline.event[row] ?? 0]) hidden.events += 1
     else if (filters.onlyFound && hits && !isHit) hidden.text += 1
     else {
-      rows[shown] = row
-      shown += 1
+      rows[shownCount] = row
+      shownCount += 1
       if (!isHit) continue
-      found[foundShown] = row
-      foundShown += 1
+      found[shownMatches] = row
+      shownMatches += 1
     }
   }
   return {
-    rows: rows.subarray(0, shown),
-    found: found.subarray(0, foundShown),
-    foundHidden: totalMatches - foundShown,
+    rows: rows.subarray(0, shownCount),
+    found: found.subarray(0, shownMatches),
+    foundHidden: totalMatches - shownMatches,
     hidden,
   }
 }

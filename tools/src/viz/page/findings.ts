@@ -1,4 +1,5 @@
 /** The results of the invariant checks: violations, warnings and coverage. */
+import { defineInvariant } from '../../testlog/invariants.ts'
 import type { Analysis, Evidence, Violation } from '../shared/analysis.ts'
 import type { TimelineHeader } from '../shared/page-format.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
@@ -22,7 +23,7 @@ export function violationBox(
   return h(
     'div',
     { class: 'findings violations', role: 'alert' },
-    finding(first, select),
+    renderFinding(first, select),
     rest.length > 0
       ? disclosure(countWithNoun(rest.length, 'more violation'), rest, select, omitted)
       : null,
@@ -38,7 +39,7 @@ export function warningBox({ warnings }: Analysis, select: Select): HTMLElement 
 
 function disclosure(
   title: string,
-  all: readonly Violation[],
+  findings: readonly Violation[],
   select: Select,
   omitted = 0,
 ): HTMLElement {
@@ -46,7 +47,7 @@ function disclosure(
   return listen(element, {
     ontoggle: () => {
       if (element.childElementCount > 1) return
-      element.append(...all.map((one) => finding(one, select)))
+      element.append(...findings.map((item) => renderFinding(item, select)))
       if (omitted > 0)
         element.append(
           h(
@@ -59,7 +60,7 @@ function disclosure(
   })
 }
 
-function finding(
+function renderFinding(
   { invariant, message, evidence }: Violation,
   select: Select,
 ): HTMLElement {
@@ -72,8 +73,13 @@ function finding(
       h('b', {}, `${escapeControlChars(invariant)}: `),
       escapeControlChars(message),
     ),
+    definitionLine(defineInvariant(invariant)),
     ...evidence.map((line) => evidenceLine(line, select)),
   )
+}
+
+export function definitionLine(definition: string | null): HTMLElement | null {
+  return definition === null ? null : h('p', { class: 'definition' }, definition)
 }
 
 function evidenceLine({ file, line, row, text }: Evidence, select: Select): HTMLElement {
@@ -96,8 +102,8 @@ export function coverage(
     failure: null,
   },
 ): HTMLElement {
-  const end = interruption(status)
-  const isClean = end === null && violations.length === 0
+  const stopReason = interruption(status)
+  const isClean = stopReason === null && violations.length === 0
   const [reason] =
     violations.length === 0 && failure ? failure.message.split('\n', 1) : []
   const violated = new Set(violations.map(({ invariant }) => invariant))
@@ -121,7 +127,7 @@ export function coverage(
     ...group('Violated', 'violated', [...violated]),
     ...group('Warning', 'suspect', [...suspect]),
     ...group(
-      end === null ? 'No violation found' : `Checked until ${end}`,
+      stopReason === null ? 'No violation found' : `Checked until ${stopReason}`,
       isClean ? 'clean' : 'muted',
       clean,
     ),

@@ -17,8 +17,8 @@ export function durationText(ms: number): string {
 /** "6 h 5 min", from an amount of the smaller unit. */
 function twoUnits(amount: number, ratio: number, large: string, small: string): string {
   const rounded = Math.round(amount)
-  const whole = `${formatCount(Math.floor(rounded / ratio))} ${large}`
-  return rounded % ratio === 0 ? whole : `${whole} ${rounded % ratio} ${small}`
+  const largePart = `${formatCount(Math.floor(rounded / ratio))} ${large}`
+  return rounded % ratio === 0 ? largePart : `${largePart} ${rounded % ratio} ${small}`
 }
 
 export function formatCount(value: number): string {

@@ -66,14 +66,14 @@ export function renderLegend(
   )
 }
 
-function cellLegend(hasClients: boolean, hasOutsiders: boolean): HTMLElement[] {
+function cellLegend(hasClients: boolean, hasNonMembers: boolean): HTMLElement[] {
   const cell = (className: string, content: HTMLElement, meaning: string) => [
     h('dt', {}, h('span', { class: `cell lane ${className} sample` }, content)),
     h('dd', {}, meaning),
   ]
   const chip = (text: string, className = '') =>
     h('span', { class: `chip ${className}` }, text)
-  const cut = h('span', { class: 'mark' }, 'cut')
+  const faultMark = h('span', { class: 'mark' }, 'cut')
   return [
     ...cell('role-follower on', chip('F1'), 'Follower: waits to hear from a leader.'),
     ...cell(
@@ -100,10 +100,10 @@ function cellLegend(hasClients: boolean, hasOutsiders: boolean): HTMLElement[] {
     ),
     ...cell(
       'role-follower broken',
-      cut,
+      faultMark,
       'Red: a fault, such as a partition or a crash.',
     ),
-    ...(hasOutsiders
+    ...(hasNonMembers
       ? cell(
           'role-follower on outsider',
           chip('F1'),

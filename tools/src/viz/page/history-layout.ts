@@ -42,7 +42,7 @@ export function layOutHistory(
   const { bars, steps } = picture
   const positions = [...new Set(bars.flatMap(({ from, to }) => [from, to ?? from]))]
   positions.sort((a, b) => a - b)
-  const ranks = new Map(positions.map((place, rank) => [place, rank]))
+  const ranks = new Map(positions.map((position, rank) => [position, rank]))
   const slots = assignSlots(bars, steps, ranks)
   const widthOfStep = ({ before, after }: LinearizationStep) =>
     before === after
@@ -68,13 +68,15 @@ export function layOutHistory(
     x += isEmpty ? GAP : 0
   }
   const open = bars.filter(({ to }) => to === null)
-  const widest = open.map((bar) => (xs[ranks.get(bar.from) ?? 0] ?? 0) + measureBar(bar))
+  const openEnds = open.map(
+    (bar) => (xs[ranks.get(bar.from) ?? 0] ?? 0) + measureBar(bar),
+  )
   const deadEnds = picture.deadEnds.map((bar) => {
     const left = xs[ranks.get(bars[bar]?.from ?? 0) ?? 0] ?? 0
     return Math.max((points.at(-1) ?? 0) + STEP_WIDTH, left + STEP_PAD)
   })
-  const widths = [x, ...widest, ...deadEnds.map((end) => end + STEP_WIDTH)]
-  const width = Math.max(...widths.map((one) => one + GAP), minWidth)
+  const widths = [x, ...openEnds, ...deadEnds.map((end) => end + STEP_WIDTH)]
+  const width = Math.max(...widths.map((edge) => edge + GAP), minWidth)
   const boxes = bars.map(({ from, to }) => {
     const left = xs[ranks.get(from) ?? 0] ?? 0
     const right = to === null ? width : (xs[ranks.get(to) ?? 0] ?? 0)
@@ -101,7 +103,7 @@ function chooseTicks(
   ranks: ReadonlyMap<number, number>,
   xs: readonly number[],
 ) {
-  const all = bars
+  const candidates = bars
     .flatMap(({ from, to, fromMs, toMs }) => [
       { place: from, ms: fromMs },
       { place: to, ms: toMs },
@@ -111,7 +113,7 @@ function chooseTicks(
     )
     .sort((a, b) => a.x - b.x)
   let last = Number.NEGATIVE_INFINITY
-  return all.filter(({ x }) => {
+  return candidates.filter(({ x }) => {
     if (x - last < MIN_TICK_SPACING) return false
     last = x
     return true

@@ -36,21 +36,21 @@ export class HistoryPage {
   constructor(picture: HistoryPicture, availableWidth: number) {
     this.picture = picture
     this.deadEnds = picture.fault === null ? picture.stuck : []
-    const ruler = document.createElement('canvas').getContext('2d')
+    const context = document.createElement('canvas').getContext('2d')
     const { fontFamily } = getComputedStyle(document.body)
-    const width = (text: string, weight: number) => {
-      if (!ruler) return 8 * text.length
-      ruler.font = `${weight} 13px ${fontFamily}`
-      return ruler.measureText(text).width
+    const textWidth = (text: string, weight: number) => {
+      if (!context) return 8 * text.length
+      context.font = `${weight} 13px ${fontFamily}`
+      return context.measureText(text).width
     }
     this.layout = layOutHistory(
       { ...picture, deadEnds: this.deadEnds },
       availableWidth,
-      ({ asks, told }) => width(asks, 400) + width(` → ${told}`, 650) + 24,
-      (state) => width(state, 400) + 18,
+      ({ asks, told }) => textWidth(asks, 400) + textWidth(` → ${told}`, 650) + 24,
+      (state) => textWidth(state, 400) + 18,
     )
     this.stepByBar = new Map(picture.steps.map(({ bar }, step) => [bar, step]))
-    this.buttons = picture.bars.map((bar, number) => this.barButton(bar, number))
+    this.buttons = picture.bars.map((bar, barIndex) => this.barButton(bar, barIndex))
     this.rows = picture.steps.map((step) => this.stepRow(step.bar))
   }
 
@@ -90,11 +90,11 @@ export class HistoryPage {
     const names = lanes.map((name) =>
       h('div', { class: 'lane-name' }, `process ${name}`),
     )
-    const field = h('div', { class: 'field' }, this.cursor, ...this.buttons)
-    field.style.width = `${width}px`
-    field.style.height = `${STATES_HEIGHT + lanes.length * LANE_HEIGHT}px`
-    field.prepend(...this.stateBoxes(), ...this.tickMarks(), ...stripes(lanes.length))
-    field.append(this.orderLine())
+    const plot = h('div', { class: 'field' }, this.cursor, ...this.buttons)
+    plot.style.width = `${width}px`
+    plot.style.height = `${STATES_HEIGHT + lanes.length * LANE_HEIGHT}px`
+    plot.prepend(...this.stateBoxes(), ...this.tickMarks(), ...stripes(lanes.length))
+    plot.append(this.orderLine())
     this.scroller.append(
       h(
         'div',
@@ -102,7 +102,7 @@ export class HistoryPage {
         h('div', { class: 'lane-name top' }, 'state'),
         ...names,
       ),
-      field,
+      plot,
     )
     this.scroller.setAttribute('tabindex', '-1')
     return h(
@@ -112,15 +112,15 @@ export class HistoryPage {
     )
   }
 
-  private barButton(bar: OperationBar, number: number): HTMLButtonElement {
-    const { left, width } = this.layout.bars[number] ?? { left: 0, width: 0 }
-    const isStuck = this.picture.stuck.includes(number)
-    const kinds = ['bar', OUTCOME_CLASSES[bar.outcome]]
-    if (isStuck) kinds.push('stuck')
-    if (number === this.picture.before) kinds.push('newer')
+  private barButton(bar: OperationBar, barIndex: number): HTMLButtonElement {
+    const { left, width } = this.layout.bars[barIndex] ?? { left: 0, width: 0 }
+    const isStuck = this.picture.stuck.includes(barIndex)
+    const classes = ['bar', OUTCOME_CLASSES[bar.outcome]]
+    if (isStuck) classes.push('stuck')
+    if (barIndex === this.picture.before) classes.push('newer')
     const button = h(
       'button',
-      { type: 'button', class: kinds.join(' ') },
+      { type: 'button', class: classes.join(' ') },
       h(
         'span',
         { class: 'words' },
@@ -131,20 +131,20 @@ export class HistoryPage {
     button.style.left = `${left}px`
     button.style.width = `${width}px`
     button.style.top = `${STATES_HEIGHT + bar.lane * LANE_HEIGHT + 3}px`
-    const select = () => this.select(number)
+    const select = () => this.select(barIndex)
     return listen(button, {
       onmouseenter: select,
       onfocus: select,
-      onkeydown: (event) => this.onArrowKey(event, number),
+      onkeydown: (event) => this.onArrowKey(event, barIndex),
     })
   }
 
   /** The left and right arrow keys step through the linearization. */
-  private onArrowKey(event: KeyboardEvent, number: number): void {
-    const by = { ArrowLeft: -1, ArrowRight: 1 }[event.key]
-    if (by === undefined) return
+  private onArrowKey(event: KeyboardEvent, barIndex: number): void {
+    const offset = { ArrowLeft: -1, ArrowRight: 1 }[event.key]
+    if (offset === undefined) return
     const order = [...this.picture.steps.map(({ bar }) => bar), ...this.deadEnds]
-    const next = order[order.indexOf(number) + by]
+    const next = order[order.indexOf(barIndex) + offset]
     if (next === undefined) return
     event.preventDefault()
     const button = this.buttons[next]
@@ -160,12 +160,12 @@ export class HistoryPage {
     const changes = steps.flatMap(({ before, after }, step) =>
       before === after ? [] : [{ x: points[step] ?? 0, state: after }],
     )
-    const all = [{ x: 0, state: steps[0]?.before ?? '' }, ...changes]
-    return all.map(({ x, state }, i) => {
+    const states = [{ x: 0, state: steps[0]?.before ?? '' }, ...changes]
+    return states.map(({ x, state }, i) => {
       const box = h('div', { class: 'state' }, h('span', {}, state))
       box.title = state
       box.style.left = `${x}px`
-      box.style.width = `${(all[i + 1]?.x ?? Math.max(end, x + 20)) - x}px`
+      box.style.width = `${(states[i + 1]?.x ?? Math.max(end, x + 20)) - x}px`
       return box
     })
   }
@@ -200,9 +200,9 @@ export class HistoryPage {
       const label = svgElement('text', { x, y: y + 4 })
       label.textContent = `${number}`
       const half = Math.max(POINT_RADIUS, 3.5 * label.textContent.length + 4)
-      const place = { x: x - half, y: y - POINT_RADIUS, rx: POINT_RADIUS }
+      const position = { x: x - half, y: y - POINT_RADIUS, rx: POINT_RADIUS }
       const size = { width: 2 * half, height: 2 * POINT_RADIUS }
-      svg.append(svgElement('rect', { ...place, ...size }), label)
+      svg.append(svgElement('rect', { ...position, ...size }), label)
     }
     return svg
   }
@@ -210,9 +210,13 @@ export class HistoryPage {
   private orderList(): HTMLElement {
     const isComplete = this.deadEnds.length === 0
     const title = isComplete ? 'Linearization' : 'Longest partial linearization'
-    const ends = this.deadEnds.map((bar) => this.stepRow(bar))
+    const deadEndRows = this.deadEnds.map((bar) => this.stepRow(bar))
     const heads = COLUMN_HEADINGS.map((text) => h('span', {}, text))
-    this.list.append(h('div', { class: 'step head' }, ...heads), ...this.rows, ...ends)
+    this.list.append(
+      h('div', { class: 'step head' }, ...heads),
+      ...this.rows,
+      ...deadEndRows,
+    )
     return h('section', { class: 'order' }, h('h2', {}, title), this.list)
   }
 
@@ -234,47 +238,47 @@ export class HistoryPage {
     return listen(row, { onclick: show, onfocus: () => this.select(bar) })
   }
 
-  private select(number: number): void {
+  private select(barIndex: number): void {
     for (const [i, button] of this.buttons.entries()) {
-      button.classList.toggle('selected', i === number)
+      button.classList.toggle('selected', i === barIndex)
     }
-    const step = this.stepByBar.get(number)
+    const step = this.stepByBar.get(barIndex)
     for (const [i, row] of this.rows.entries())
       row.classList.toggle('selected', i === step)
-    const dead = this.layout.deadEnds[this.deadEnds.indexOf(number)]
-    const x = step === undefined ? dead : this.layout.points[step]
+    const deadEndX = this.layout.deadEnds[this.deadEnds.indexOf(barIndex)]
+    const x = step === undefined ? deadEndX : this.layout.points[step]
     this.cursor.hidden = x === undefined
     this.cursor.style.left = `${x ?? 0}px`
-    this.details.replaceChildren(...this.renderDetails(number))
+    this.details.replaceChildren(...this.renderDetails(barIndex))
   }
 
-  private renderDetails(number: number): HTMLElement[] {
+  private renderDetails(barIndex: number): HTMLElement[] {
     const { bars, steps } = this.picture
-    const bar = bars[number] as OperationBar
-    const step = steps[this.stepByBar.get(number) ?? -1]
-    const isStuck = this.deadEnds.includes(number)
+    const bar = bars[barIndex] as OperationBar
+    const step = steps[this.stepByBar.get(barIndex) ?? -1]
+    const isStuck = this.deadEnds.includes(barIndex)
     const before = step?.before ?? (isStuck ? (steps.at(-1)?.after ?? 'nothing') : null)
     return [
       h('h2', {}, bar.detail),
       h('p', { class: 'muted' }, describeTimes(bar)),
       ...(before === null ? [] : [transition(before, bar, step?.after ?? null)]),
-      h('p', {}, this.explainPosition(number)),
+      h('p', {}, this.explainPosition(barIndex)),
     ]
   }
 
   /** Explains where the operation falls in the linearization. */
-  private explainPosition(number: number): string {
+  private explainPosition(barIndex: number): string {
     const { bars, steps, stuck, fault, before } = this.picture
-    const { outcome } = bars[number] as OperationBar
-    const step = steps[this.stepByBar.get(number) ?? -1]
-    if (stuck.includes(number)) {
+    const { outcome } = bars[barIndex] as OperationBar
+    const step = steps[this.stepByBar.get(barIndex) ?? -1]
+    if (stuck.includes(barIndex)) {
       return (
         fault ??
         'No linearization continues from here. The response is impossible in this state, ' +
           'and no operation that could come first changes that.'
       )
     }
-    if (number === before) return 'The flagged operation contradicts this one.'
+    if (barIndex === before) return 'The flagged operation contradicts this one.'
     if (step) return `Takes effect at step ${step.number} of the linearization.`
     switch (outcome) {
       case 'not done':

@@ -46,7 +46,7 @@ export class RowLayout {
         : PX_PER_MS
     let top = 0
     for (let i = 0; i < rows.length; i += 1) {
-      top += this.space(i)
+      top += this.spaceAbove(i)
       this.tops[i] = top
       top += this.rowHeight
     }
@@ -111,7 +111,7 @@ export class RowLayout {
     return (this.times[this.rows[position] ?? 0] ?? 0) - before
   }
 
-  private space(position: number): number {
+  private spaceAbove(position: number): number {
     if (this.spacing === 'even') return this.breakBefore(position) > 0 ? BREAK_HEIGHT : 0
     return Math.max(0, this.gap(position) * this.pxPerMs - this.rowHeight)
   }

@@ -7,8 +7,8 @@ import { Timeline } from './timeline.ts'
 /** One HTML comment holds the run's data, and one more holds each chunk of raw lines. */
 const packed = document.getElementById('packed')?.childNodes
 
-function packedBlock(number: number): string {
-  return packed?.[number]?.nodeValue ?? ''
+function packedBlock(index: number): string {
+  return packed?.[index]?.nodeValue ?? ''
 }
 
 function whenIdle(): Promise<void> {

@@ -24,9 +24,11 @@ export class MemberIds {
 
   /** Also drops the author's ID from the start, since the row already names the author. */
   toNames(message: string, author: string): string {
-    const own = this.idByName.get(author)
+    const authorId = this.idByName.get(author)
     let text =
-      own && message.startsWith(`${own} `) ? message.slice(own.length + 1) : message
+      authorId && message.startsWith(`${authorId} `)
+        ? message.slice(authorId.length + 1)
+        : message
     for (const [name, id] of this.idByName) text = text.replaceAll(id, () => name)
     return text
   }

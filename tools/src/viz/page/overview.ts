@@ -27,7 +27,7 @@ export class Overview {
   private scale: TimeScale
   private isCompressed: boolean
   private visibleRows: readonly [number, number] = [0, 0]
-  private found: Int32Array = new Int32Array()
+  private matchRows: Int32Array = new Int32Array()
   private drawnWidth = -1
   private readonly canvas = h('canvas', { 'aria-hidden': 'true' })
   private readonly frame = h('div', { class: 'frame' })
@@ -63,7 +63,7 @@ export class Overview {
   /** Switches to a newer window of a live run. */
   update(timeline: Timeline): void {
     this.timeline = timeline
-    this.found = new Int32Array()
+    this.matchRows = new Int32Array()
     this.scale = new TimeScale(timeline.times, this.isCompressed, timeline.isPartial)
     this.measure()
     this.setCompressed(this.isCompressed)
@@ -73,7 +73,7 @@ export class Overview {
   private measure(): void {
     this.strip.style.height = `${this.height}px`
     this.strip.setAttribute('aria-valuemax', String(Math.max(this.timeline.rows, 1)))
-    this.element.replaceChildren(this.names(), this.strip)
+    this.element.replaceChildren(this.rowLabels(), this.strip)
   }
 
   setCompressed(compress: boolean): void {
@@ -87,8 +87,8 @@ export class Overview {
 
   /** Marks the search matches across the whole run. */
   setFound(rows: Int32Array): void {
-    if (rows.length === 0 && this.found.length === 0) return
-    this.found = rows
+    if (rows.length === 0 && this.matchRows.length === 0) return
+    this.matchRows = rows
     this.draw()
   }
 
@@ -102,8 +102,8 @@ export class Overview {
     this.frame.style.width = `max(6px, ${Math.max(0, right - left)}%)`
     this.strip.setAttribute('aria-valuenow', String(first + 1))
     const time = this.timeline.clock.label(first)
-    const where = `event ${formatCount(first + 1)} of ${formatCount(this.timeline.rows)}, ${time}`
-    this.strip.setAttribute('aria-valuetext', where)
+    const valueText = `event ${formatCount(first + 1)} of ${formatCount(this.timeline.rows)}, ${time}`
+    this.strip.setAttribute('aria-valuetext', valueText)
   }
 
   private get serverLanes(): number[] {
@@ -118,7 +118,7 @@ export class Overview {
   }
 
   /** The row labels to the left of the strip. */
-  private names(): HTMLElement {
+  private rowLabels(): HTMLElement {
     const name = (text: string, height: number) => {
       const element = h('div', {}, text)
       element.style.height = `${height}px`
@@ -174,8 +174,8 @@ export class Overview {
       event.preventDefault()
       event.stopPropagation()
       const { rows } = this.timeline
-      const by = Math.sign(step) * Math.max(1, Math.abs(step) * rows)
-      const row = Math.round(this.visibleRows[0] + by)
+      const offset = Math.sign(step) * Math.max(1, Math.abs(step) * rows)
+      const row = Math.round(this.visibleRows[0] + offset)
       this.actions.goTo(Math.min(rows - 1, Math.max(0, row)))
     })
   }
@@ -205,7 +205,7 @@ export class Overview {
     this.drawBreaks(context, width)
     this.drawTermNames(context, width)
     this.drawMarks(context, width)
-    this.drawFound(context, width)
+    this.drawMatches(context, width)
   }
 
   private color(name: string): string {
@@ -294,13 +294,13 @@ export class Overview {
     context.strokeStyle = this.color('--ink-lost')
     context.lineWidth = 1.5
     for (const { lane, fromRow, toRow } of this.timeline.header.faults) {
-      const at = this.serverLanes.indexOf(lane)
+      const laneIndex = this.serverLanes.indexOf(lane)
       const x0 = this.rowFraction(fromRow) * width
       const x1 = toRow >= this.timeline.rows ? width : this.rowFraction(toRow) * width
       const y =
-        at === NONE
+        laneIndex === NONE
           ? TERMS_HEIGHT + 1
-          : TERMS_HEIGHT + GAP + at * LANE_HEIGHT + LANE_HEIGHT - 1.5
+          : TERMS_HEIGHT + GAP + laneIndex * LANE_HEIGHT + LANE_HEIGHT - 1.5
       context.setLineDash([3, 2])
       context.beginPath()
       context.moveTo(x0, y)
@@ -314,14 +314,14 @@ export class Overview {
     const y = this.height - MARKS_HEIGHT / 2
     const { election, leader, fault, failure } = this.timeline.marks
     // Icons never overlap, so draw the most important ones first.
-    const taken = new Uint8Array(Math.ceil(width) + 1)
+    const occupied = new Uint8Array(Math.ceil(width) + 1)
     const draw = (rows: readonly number[], color: string, icon: string) => {
       context.fillStyle = color
       for (const row of rows) {
         const x = Math.min(Math.max(this.rowFraction(row) * width, 5), width - 5)
-        if (taken[Math.round(x)] === 1) continue
+        if (occupied[Math.round(x)] === 1) continue
         context.fillText(icon, x, y)
-        taken.fill(
+        occupied.fill(
           1,
           Math.max(0, Math.round(x) - MARK_WIDTH),
           Math.round(x) + MARK_WIDTH,
@@ -340,11 +340,11 @@ export class Overview {
   }
 
   /** Draws a vertical line at each search match, at most one per pixel. */
-  private drawFound(context: CanvasRenderingContext2D, width: number): void {
+  private drawMatches(context: CanvasRenderingContext2D, width: number): void {
     context.fillStyle = this.color('--found')
     let last = -1
     let lines = 0
-    for (const row of this.found) {
+    for (const row of this.matchRows) {
       const x = Math.min(Math.round(this.rowFraction(row) * width), width - 1)
       if (x === last) continue
       context.fillRect(x, TERMS_HEIGHT, 1.5, this.height - TERMS_HEIGHT)

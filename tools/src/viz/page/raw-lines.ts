@@ -41,8 +41,12 @@ export class RawLines implements LineSource {
     const chunk = floorIndex(this.firstRows, row)
     const bytes = await this.chunk(chunk)
     let start = 0
-    for (let before = this.firstRows[chunk] ?? 0; before < row; before += 1) {
-      start += this.timeline.rawLength[before] ?? 0
+    for (
+      let earlierRow = this.firstRows[chunk] ?? 0;
+      earlierRow < row;
+      earlierRow += 1
+    ) {
+      start += this.timeline.rawLength[earlierRow] ?? 0
     }
     return utf8.decode(
       bytes.subarray(start, start + (this.timeline.rawLength[row] ?? 0)),
@@ -52,8 +56,8 @@ export class RawLines implements LineSource {
   async find(text: string): Promise<Uint8Array> {
     const found = new Uint8Array(this.timeline.rows)
     for (const [chunk, first] of this.firstRows.entries()) {
-      const all = this.searchable.get(chunk) ?? (await this.searchableChunk(chunk))
-      markMatches(all, this.timeline.rawLength, text, found, first)
+      const haystack = this.searchable.get(chunk) ?? (await this.searchableChunk(chunk))
+      markMatches(haystack, this.timeline.rawLength, text, found, first)
     }
     return found
   }
@@ -76,11 +80,11 @@ export class RawLines implements LineSource {
     return toSearchable(await readAll(inflateBase64(this.source(chunk))))
   }
 
-  private chunk(number: number): Promise<Uint8Array> {
-    let bytes = this.cache.get(number)
-    if (bytes) this.cache.delete(number)
-    else bytes = readAll(inflateBase64(this.source(number)))
-    this.cache.set(number, bytes)
+  private chunk(index: number): Promise<Uint8Array> {
+    let bytes = this.cache.get(index)
+    if (bytes) this.cache.delete(index)
+    else bytes = readAll(inflateBase64(this.source(index)))
+    this.cache.set(index, bytes)
     const [oldest] = this.cache.keys()
     if (this.cache.size > MAX_CACHED_CHUNKS && oldest !== undefined)
       this.cache.delete(oldest)

@@ -21,7 +21,7 @@ const TERM_COLORS = 6
 
 /** The state of each server after a row: role, term, vote, commit index, and its log. */
 export function renderStatePanel(timeline: Timeline, row: number): HTMLElement {
-  const lanes = timeline.header.lanes.flatMap((lane, i) =>
+  const servers = timeline.header.lanes.flatMap((lane, i) =>
     lane.kind === 'server' && !timeline.isToCome(i, row)
       ? [
           {
@@ -45,10 +45,10 @@ export function renderStatePanel(timeline: Timeline, row: number): HTMLElement {
         `${timeline.isPartial ? ' as last logged,' : ''} after event ${formatCount(row + 1)}`,
       ),
     ),
-    serverTable(timeline, lanes, row),
-    ...configurations(timeline, lanes),
+    serverTable(timeline, servers, row),
+    ...configurations(timeline, servers),
     ...deposedNotes(timeline, row),
-    timeline.hasLogs ? logTable(timeline, lanes) : null,
+    timeline.hasLogs ? logTable(timeline, servers) : null,
   )
 }
 
@@ -63,16 +63,16 @@ function deposedNotes(timeline: Timeline, row: number): HTMLElement[] {
   return timeline.header.lanes.flatMap((_, lane) => {
     const deposed = timeline.deposedAt(lane, row)
     if (!deposed) return []
-    const by = laneName(timeline, deposed.by)
+    const successor = laneName(timeline, deposed.by)
     if (timeline.isPartial) {
       const note =
-        `${by} was elected in term ${deposed.term}, but ${laneName(timeline, lane)} has ` +
+        `${successor} was elected in term ${deposed.term}, but ${laneName(timeline, lane)} has ` +
         'not logged stepping down. It may be down, paused or partitioned.'
       return [h('p', { class: 'deposed-note' }, note)]
     }
     const text =
       `${laneName(timeline, lane)} still thinks it is the leader. It was deposed ` +
-      `at event ${formatCount(deposed.fromRow + 1)}, when ${by} won term ${deposed.term}. A ` +
+      `at event ${formatCount(deposed.fromRow + 1)}, when ${successor} won term ${deposed.term}. A ` +
       'majority has moved to that term and will reject its entries. It will step down ' +
       'as soon as it sees the higher term (§5.1).'
     return [h('p', { class: 'deposed-note' }, text)]
@@ -81,17 +81,17 @@ function deposedNotes(timeline: Timeline, row: number): HTMLElement[] {
 
 /** Lists the latest configuration in each server's log. They can differ. */
 function configurations(timeline: Timeline, servers: readonly Server[]): HTMLElement[] {
-  const at = new Map<string, string[]>()
+  const serversByConfig = new Map<string, string[]>()
   for (const { label, now } of servers) {
     const { members } = now.state
     if (!Array.isArray(members)) continue
     const names = members.map((id) => serverLabel(timeline, id)).join(', ') || 'none'
-    at.set(names, [...(at.get(names) ?? []), label])
+    serversByConfig.set(names, [...(serversByConfig.get(names) ?? []), label])
   }
-  if (at.size === 0) return []
-  const list = [...at].map(([names, ids]) => {
-    const where = at.size === 1 ? '' : ` according to ${ids.join(', ')}`
-    return h('li', {}, h('b', {}, names), h('small', {}, where))
+  if (serversByConfig.size === 0) return []
+  const list = [...serversByConfig].map(([names, ids]) => {
+    const suffix = serversByConfig.size === 1 ? '' : ` according to ${ids.join(', ')}`
+    return h('li', {}, h('b', {}, names), h('small', {}, suffix))
   })
   const title = 'A configuration takes effect as soon as it is in a server’s log'
   return [h('div', { class: 'members', title }, 'Members: ', h('ul', {}, ...list))]
@@ -283,12 +283,12 @@ function mostCommonNodes(
       counts.set(index, nodes)
     }
   }
-  const agreed = new Map<number, number>()
+  const commonNodes = new Map<number, number>()
   for (const [index, nodes] of counts) {
-    const [most] = [...nodes].sort(([, a], [, b]) => b - a)
-    if (most) agreed.set(index, most[0])
+    const [mostCommon] = [...nodes].sort(([, a], [, b]) => b - a)
+    if (mostCommon) commonNodes.set(index, mostCommon[0])
   }
-  return agreed
+  return commonNodes
 }
 
 interface LogMarkers {
@@ -303,8 +303,8 @@ interface LogMarkers {
 /** A compacted entry. Its contents may be known from earlier rows or other logs. */
 function snapshotCell(index: number, entry: LogEntry | null): HTMLElement {
   const box = h('div', { class: 'entry folded' }, h('b', {}, '⛁'))
-  const what = entry ? ` (term ${entry.term}: ${entry.command})` : ''
-  box.title = `entry ${index} is in its snapshot${what}`
+  const detail = entry ? ` (term ${entry.term}: ${entry.command})` : ''
+  box.title = `entry ${index} is in its snapshot${detail}`
   return h('td', {}, box)
 }
 
@@ -334,15 +334,15 @@ function entryCell(
     h('b', {}, `t${entry.term}${isApplied ? ' ✓' : ''}`),
     h('span', {}, abbreviateChange(entry.command)),
   )
-  const words = [`entry ${entry.index}, term ${entry.term}: ${entry.command}`]
+  const titleParts = [`entry ${entry.index}, term ${entry.term}: ${entry.command}`]
   if (entry.index <= commit) {
     box.classList.add('committed')
-    words.push(isApplied ? '(committed and applied)' : '(committed)')
+    titleParts.push(isApplied ? '(committed and applied)' : '(committed)')
   }
   if (!isSame) {
     box.classList.add('differs')
-    words.push(`(differs from ${reference})`)
+    titleParts.push(`(differs from ${reference})`)
   }
-  box.title = words.join(' ')
+  box.title = titleParts.join(' ')
   return h('td', {}, box)
 }

@@ -2,28 +2,28 @@ import type { IntArray } from '../shared/page-format.ts'
 
 /** One optional string per row. */
 export class TextColumn {
-  private readonly numbers: IntArray
+  private readonly indexes: IntArray
   private readonly texts: PackedStrings
 
-  constructor(numbers: IntArray, texts: PackedStrings) {
-    this.numbers = numbers
+  constructor(indexes: IntArray, texts: PackedStrings) {
+    this.indexes = indexes
     this.texts = texts
   }
 
   at(row: number): string {
-    return this.texts.get(this.numbers[row] ?? 0)
+    return this.texts.get(this.indexes[row] ?? 0)
   }
 
   /** The index of a row's string. Equal indexes mean equal strings, and 0 means none. */
   numberAt(row: number): number {
-    return this.numbers[row] ?? 0
+    return this.indexes[row] ?? 0
   }
 
   /** Sets a 1 in `found` for each row whose text contains `text`. */
   find(text: string, found: Uint8Array): void {
     const hits = this.texts.find(text)
-    for (let row = 0; row < this.numbers.length; row += 1) {
-      if (hits[this.numbers[row] ?? 0] === 1) found[row] = 1
+    for (let row = 0; row < this.indexes.length; row += 1) {
+      if (hits[this.indexes[row] ?? 0] === 1) found[row] = 1
     }
   }
 }
@@ -45,8 +45,8 @@ export class PackedStrings {
     }
   }
 
-  get(number: number): string {
-    return utf8.decode(this.bytes.subarray(this.starts[number], this.starts[number + 1]))
+  get(index: number): string {
+    return utf8.decode(this.bytes.subarray(this.starts[index], this.starts[index + 1]))
   }
 
   /** A 1 for each string that contains `text`; ASCII letters match in any case. */
@@ -71,28 +71,28 @@ export function toSearchable(bytes: Uint8Array): string {
 
 /**
  * Sets a 1 in `found` for each string that contains `text`.
- * @param all the concatenated strings, from `toSearchable`.
+ * @param haystack the concatenated strings, from `toSearchable`.
  * @param lengths each string's length in bytes, read starting at index `first`.
  */
 export function markMatches(
-  all: string,
+  haystack: string,
   lengths: ArrayLike<number>,
   text: string,
   found: Uint8Array,
   first = 0,
 ): void {
-  const wanted = toSearchable(new TextEncoder().encode(text))
-  let number = first
-  let end = lengths[number] ?? 0
-  let at = all.indexOf(wanted)
+  const needle = toSearchable(new TextEncoder().encode(text))
+  let index = first
+  let end = lengths[index] ?? 0
+  let at = haystack.indexOf(needle)
   while (at !== -1) {
     while (end <= at) {
-      number += 1
-      end += lengths[number] ?? 0
+      index += 1
+      end += lengths[index] ?? 0
     }
     // A match that spans two strings doesn't count. Resume from the next character.
-    const isHit = at + wanted.length <= end
-    if (isHit) found[number] = 1
-    at = all.indexOf(wanted, isHit ? end : at + 1)
+    const isHit = at + needle.length <= end
+    if (isHit) found[index] = 1
+    at = haystack.indexOf(needle, isHit ? end : at + 1)
   }
 }

@@ -35,14 +35,19 @@ export class TermList {
   constructor(timeline: Timeline, select: (row: number) => void) {
     this.timeline = timeline
     this.select = select
-    const all = timeline.header.analysis?.terms ?? []
-    const controls = h('div', { class: 'term-controls' }, this.pages, this.filter(all))
+    const allTerms = timeline.header.analysis?.terms ?? []
+    const controls = h(
+      'div',
+      { class: 'term-controls' },
+      this.pages,
+      this.leaderFilter(allTerms),
+    )
     this.element = h('div', {}, controls, this.list)
     listen(this.pages, {
       onchange: () => this.moveTo(this.pages.selectedIndex * PAGE_SIZE),
     })
     listen(this.list, { onkeydown: (event) => this.onKey(event) })
-    this.setTerms(all)
+    this.setTerms(allTerms)
   }
 
   /** Highlights the latest election at or before a row of the timeline. */
@@ -65,11 +70,12 @@ export class TermList {
     this.moveTo(this.cursor)?.focus()
   }
 
-  private filter(all: readonly TermSummary[]): HTMLElement | null {
-    const won = all.filter(({ leader }) => leader !== null)
-    if (all.length < MIN_TERMS_TO_FILTER || won.length === all.length) return null
+  private leaderFilter(allTerms: readonly TermSummary[]): HTMLElement | null {
+    const withLeader = allTerms.filter(({ leader }) => leader !== null)
+    if (allTerms.length < MIN_TERMS_TO_FILTER || withLeader.length === allTerms.length)
+      return null
     const box = h('input', { type: 'checkbox' })
-    listen(box, { onchange: () => this.setTerms(box.checked ? won : all) })
+    listen(box, { onchange: () => this.setTerms(box.checked ? withLeader : allTerms) })
     return h('label', {}, box, ' Only terms with a leader')
   }
 

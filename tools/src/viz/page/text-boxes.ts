@@ -12,7 +12,7 @@ export function textBoxes(
   context: CanvasRenderingContext2D,
 ): DOMRect[] {
   const boxes: DOMRect[] = []
-  for (const cell of rows.querySelectorAll(CELLS)) boxes.push(...linesOf(cell))
+  for (const cell of rows.querySelectorAll(CELLS)) boxes.push(...lineBoxes(cell))
   context.font = `${BREAK.font} ${getComputedStyle(rows).fontFamily}`
   for (const row of rows.querySelectorAll<HTMLElement>('[data-break]')) {
     const label = row.dataset.break ?? ''
@@ -27,7 +27,7 @@ export function textBoxes(
 }
 
 /** Joins texts that sit side by side: bits of arrow between them look like dashes. */
-function linesOf(cell: Element): DOMRect[] {
+function lineBoxes(cell: Element): DOMRect[] {
   const lines: DOMRect[] = []
   const range = document.createRange()
   for (const element of cell.querySelectorAll(TEXTS)) {

@@ -11,8 +11,8 @@ const SPARSE_FACTOR = 100
 export class TimeScale {
   readonly breaks: readonly { readonly at: number; readonly ms: number }[]
   readonly length: number
-  private readonly from: number[] = [0]
-  private readonly to: number[] = [0]
+  private readonly realMs: number[] = [0]
+  private readonly axisMs: number[] = [0]
 
   constructor(times: Float64Array, compress: boolean, isSparse = false) {
     const factor = isSparse ? SPARSE_FACTOR : 1
@@ -37,17 +37,17 @@ export class TimeScale {
 
   /** Converts a time in ms to a fraction of the axis. */
   place(time: number): number {
-    return interpolate(this.from, this.to, time) / this.length
+    return interpolate(this.realMs, this.axisMs, time) / this.length
   }
 
   /** Converts a fraction of the axis back to ms. */
-  time(place: number): number {
-    return interpolate(this.to, this.from, place * this.length)
+  time(fraction: number): number {
+    return interpolate(this.axisMs, this.realMs, fraction * this.length)
   }
 
   private add(from: number, to: number): void {
-    this.from.push(from)
-    this.to.push(to)
+    this.realMs.push(from)
+    this.axisMs.push(to)
   }
 }
 

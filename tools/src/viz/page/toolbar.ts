@@ -46,8 +46,8 @@ export class Toolbar {
   private timeline: Timeline
   private readonly actions: ToolbarActions
   private readonly onlyFound: HTMLInputElement
-  private readonly hits: HTMLElement
-  private readonly found = h('span', { role: 'status' })
+  private readonly searchControls: HTMLElement
+  private readonly matchStatus = h('span', { role: 'status' })
   private readonly heartbeats: HTMLInputElement
   private readonly toScale: HTMLInputElement
   private readonly inLanes: HTMLInputElement
@@ -83,11 +83,11 @@ export class Toolbar {
     this.onlyFound = this.checkbox(() => {
       actions.setFilters({ onlyFound: this.onlyFound.checked })
     })
-    this.hits = h(
+    this.searchControls = h(
       'span',
       { class: 'hits jump', role: 'group', 'aria-label': 'Search results' },
       button('‹', () => actions.step(-1), { 'aria-label': 'Previous match' }),
-      this.found,
+      this.matchStatus,
       button('›', () => actions.step(1), { 'aria-label': 'Next match' }),
       label(this.onlyFound, 'Only these'),
     )
@@ -104,7 +104,7 @@ export class Toolbar {
       'div',
       { class: 'toolbar', role: 'toolbar', 'aria-label': 'Filters and jumps' },
       this.search,
-      this.hits,
+      this.searchControls,
       this.menus,
       timeline.header.events.includes(UNRECOGNIZED)
         ? label(this.otherLines, 'Show other lines')
@@ -150,7 +150,7 @@ export class Toolbar {
     this.filters = filters
     this.otherLines.checked = !filters.events.includes(UNRECOGNIZED)
     this.onlyFound.checked = filters.onlyFound
-    this.hits.hidden = filters.text === ''
+    this.searchControls.hidden = filters.text === ''
     this.heartbeats.checked = filters.hideHeartbeats
     this.toScale.checked = spacing === 'time'
     this.inLanes.checked = look === 'lanes'
@@ -175,9 +175,9 @@ export class Toolbar {
   /** Shows the selected event's position among the search matches. */
   showFound({ found, foundHidden }: FilterResult, selected: number): void {
     const at = found.indexOf(selected)
-    const which = at === -1 ? '' : `${formatCount(at + 1)} of `
+    const position = at === -1 ? '' : `${formatCount(at + 1)} of `
     const more = foundHidden > 0 ? `, ${formatCount(foundHidden)} hidden` : ''
-    this.found.textContent = `${which}${formatCount(found.length)} found${more}`
+    this.matchStatus.textContent = `${position}${formatCount(found.length)} found${more}`
   }
 
   closeMenus(): void {
@@ -221,11 +221,11 @@ export class Toolbar {
     const isHidden = (value: T) => (filters: Filters) =>
       (filters[key] as readonly (string | number)[]).includes(value)
     const boxes = values.map((value) => {
-      const box = this.checkbox(() => change())
+      const box = this.checkbox(() => onChange())
       this.boxes.push({ box, isHidden: isHidden(value) })
       return { box, value }
     })
-    const change = () => {
+    const onChange = () => {
       const hidden = boxes.filter(({ box }) => !box.checked).map(({ value }) => value)
       this.actions.setFilters({ [key]: hidden })
     }
@@ -241,18 +241,18 @@ export class Toolbar {
   private jumpButtons(): HTMLElement[] {
     const groups = JUMPS.filter(([kind]) => this.timeline.marks[kind].length > 0)
     return groups.map(([kind, name]) => {
-      const go = (direction: 1 | -1) => () => this.actions.go(kind, direction)
+      const jump = (direction: 1 | -1) => () => this.actions.go(kind, direction)
       return h(
         'span',
         { class: 'jump', role: 'group', 'aria-label': `Jump to ${name}` },
-        button('‹', go(-1), { 'aria-label': `Previous ${name}` }),
+        button('‹', jump(-1), { 'aria-label': `Previous ${name}` }),
         h(
           'span',
           {},
           `${name} `,
           h('small', {}, formatCount(this.timeline.marks[kind].length)),
         ),
-        button('›', go(1), { 'aria-label': `Next ${name}` }),
+        button('›', jump(1), { 'aria-label': `Next ${name}` }),
       )
     })
   }

@@ -18,8 +18,10 @@ const NARROW_TABLE_WIDTH = 640
 /** Picks the view mode that keeps these lanes readable at this table width. */
 export function bestViewMode(width: number, lanes: readonly LaneKind[]): ViewMode {
   const servers = lanes.filter((kind) => kind === 'server').length
-  const shares = servers + (lanes.length - servers) * OTHER_COLUMN_RATIO
-  return width - TIME_WIDTH >= shares * MIN_SERVER_COLUMN_WIDTH ? 'columns' : 'lanes'
+  const columnUnits = servers + (lanes.length - servers) * OTHER_COLUMN_RATIO
+  return width - TIME_WIDTH >= columnUnits * MIN_SERVER_COLUMN_WIDTH
+    ? 'columns'
+    : 'lanes'
 }
 
 const LINE_HEIGHT = 14

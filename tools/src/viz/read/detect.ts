@@ -29,7 +29,7 @@ export type StreamFormat = LogFormat | typeof TEST_LOG | typeof LIVE_LOG
 export class FormatDetector {
   private readonly options: FormatOptions
   private best: LogFormat | undefined
-  private certain: StreamFormat | undefined
+  private confirmed: StreamFormat | undefined
   private sampled = 0
   private hasGoLayout = false
   private hasGoTest = false
@@ -41,14 +41,14 @@ export class FormatDetector {
 
   /** The best match so far. */
   get format(): StreamFormat | undefined {
-    if (this.certain) return this.certain
+    if (this.confirmed) return this.confirmed
     if (this.hasGoLayout && !this.hasCourseTest && !this.isSpecific) return TEST_LOG
     return this.best ?? (this.hasGoTest || this.hasGoLayout ? TEST_LOG : undefined)
   }
 
   get isDone(): boolean {
     const needed = this.isSpecific ? SPECIFIC_SAMPLE_LINES : GENERIC_SAMPLE_LINES
-    return this.certain !== undefined || this.sampled >= needed
+    return this.confirmed !== undefined || this.sampled >= needed
   }
 
   add(text: string, fields: Fields | null): void {
@@ -65,14 +65,14 @@ export class FormatDetector {
       (name) => fields?.[name] !== undefined,
     )
     if (this.best === pattern || (this.best === json && hasMappedField))
-      this.certain = this.best
+      this.confirmed = this.best
     else if (TEST_FIELD.test(text) && TIME_FIELD.test(text)) {
-      this.certain = text.startsWith('data:') ? LIVE_LOG : TEST_LOG
+      this.confirmed = text.startsWith('data:') ? LIVE_LOG : TEST_LOG
     } else if (
       TEST_OUTPUT.test(start) ||
       (!this.hasCourseTest && GO_ORIGINAL.test(start))
     ) {
-      this.certain = TEST_LOG
+      this.confirmed = TEST_LOG
     }
   }
 

@@ -49,10 +49,10 @@ export class EntryIndexer {
       }
     }
     if (!log) return null
-    const changed = server.log.findIndex((entry, i) => entry !== previous[i])
-    if (changed === -1 && server.log.length === previous.length) return null
+    const firstChanged = server.log.findIndex((entry, i) => entry !== previous[i])
+    if (firstChanged === -1 && server.log.length === previous.length) return null
     // If the log only shrank, appending its last entry again removes the rest.
-    return { ...log, entries: log.entries.slice(changed) }
+    return { ...log, entries: log.entries.slice(firstChanged) }
   }
 
   private serverOf({ test, server }: Fields): { next: number; log: string[] } {

@@ -134,7 +134,7 @@ export class GoCluster {
       this.process.revived.add(id)
       return true
     }
-    return this.process.runsElsewhere(id, this) && !canFollow(server, parsed)
+    return this.process.runsElsewhere(id, this) && !canComeNext(server, parsed)
   }
 
   private server(id: number): Server {
@@ -150,7 +150,7 @@ function hasSavedTerm({ event, message }: ParsedGoLine): boolean {
 }
 
 /** Whether a correct server in this state could print the line next. */
-function canFollow(server: Server, parsed: ParsedGoLine): boolean {
+function canComeNext(server: Server, parsed: ParsedGoLine): boolean {
   const { term, role, event } = parsed
   if (term === undefined)
     return server.term > 0 || (event !== 'commit' && event !== 'append')

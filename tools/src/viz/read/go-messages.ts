@@ -41,10 +41,10 @@ const SUBMITS = /^Submit received by /
 export function parseServerMessage(text: string): ParsedGoLine {
   const message = readMessage(text)
   if (message)
-    return { event: message.isSent ? 'send' : 'receive', ...term(text), message }
+    return { event: message.isSent ? 'send' : 'receive', ...readTerm(text), message }
   const [, role] = BECOMES.exec(text) ?? []
   const entries = readLog(text)
-  if (role) return { event: 'role', role: role as Role, ...term(text), ...entries }
+  if (role) return { event: 'role', role: role as Role, ...readTerm(text), ...entries }
   const [, commitIndex] = COMMITS.exec(text) ?? []
   if (commitIndex !== undefined) {
     return { event: 'commit', commitIndex: Number(commitIndex) }
@@ -53,7 +53,7 @@ export function parseServerMessage(text: string): ParsedGoLine {
   if (SUBMITS.test(text)) return { event: 'submit' }
   if (DROPPED.test(text)) return { event: 'drop' }
   if (text.startsWith('election timer started')) {
-    return { event: 'timer', ...term(text) }
+    return { event: 'timer', ...readTerm(text) }
   }
   if (text.startsWith('... log')) return { event: 'append', ...entries }
   if (text.startsWith('send on commitchan')) return { event: 'apply' }
@@ -74,18 +74,24 @@ function readLog(text: string): { entries?: LoggedEntry[] } {
 }
 
 /** Extracts the server's own term, which can differ from an incoming message's. */
-function term(text: string): { term?: number } {
+function readTerm(text: string): { readTerm?: number } {
   const isIncoming = REQUEST_RECEIVED.test(text) || REPLY_RECEIVED.test(text)
-  const own = isIncoming ? /\bcurrentTerm=(\d+)/.exec(text) : TERM.exec(text)
-  return own ? { term: Number(own[1]) } : {}
+  const match = isIncoming ? /\bcurrentTerm=(\d+)/.exec(text) : TERM.exec(text)
+  return match ? { readTerm: Number(match[1]) } : {}
 }
 
 function readMessage(text: string): ParsedGoRpc | null {
-  const sends = REQUEST_SENT.exec(text)
-  if (sends) return request(sends[1] ?? '', true, Number(sends[2]), sends[3] ?? '')
-  const receives = REQUEST_RECEIVED.exec(text)
-  if (receives) {
-    const [, method = '', body = ''] = receives
+  const requestSent = REQUEST_SENT.exec(text)
+  if (requestSent)
+    return request(
+      requestSent[1] ?? '',
+      true,
+      Number(requestSent[2]),
+      requestSent[3] ?? '',
+    )
+  const requestReceived = REQUEST_RECEIVED.exec(text)
+  if (requestReceived) {
+    const [, method = '', body = ''] = requestReceived
     const sender = SENDER.exec(body)
     const peer = sender ? Number(sender[1]) : null
     return request(method, false, peer, body)

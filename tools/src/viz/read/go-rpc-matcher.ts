@@ -49,7 +49,7 @@ export class GoRpcMatcher {
         ? this.sendRequest(server, message)
         : this.receiveRequest(server, message)
     }
-    return isSent ? this.reply(server, message) : this.receiveReply(server, message)
+    return isSent ? this.sendReply(server, message) : this.receiveReply(server, message)
   }
 
   private sendRequest(from: number, { method, peer, body }: ParsedGoRpc): Call | null {
@@ -86,7 +86,7 @@ export class GoRpcMatcher {
   }
 
   /** A server replies while holding its lock, so the reply is to its latest request. */
-  private reply(from: number, { method, body }: ParsedGoRpc): Call | null {
+  private sendReply(from: number, { method, body }: ParsedGoRpc): Call | null {
     const found = this.calls.findLast(
       (call) =>
         call.hasArrived &&

@@ -118,8 +118,8 @@ export class GoRun {
   report(): void {
     this.flush()
     const message = this.crashReason ?? this.messages.slice(this.blockStart).join('\n')
-    const all = this.messages.join('\n')
-    const stack = all === '' || all === message ? null : all
+    const allMessages = this.messages.join('\n')
+    const stack = allMessages === '' || allMessages === message ? null : allMessages
     const failure = this.status === 'fail' && message ? { message, stack } : null
     this.run.setResult(this.status, this.durationMs, failure)
   }

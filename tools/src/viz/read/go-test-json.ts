@@ -64,8 +64,8 @@ export class GoJsonReader {
   }
 
   private getPackage(name: unknown): Package {
-    const known = this.packages.get(name)
-    if (known) return known
+    const existing = this.packages.get(name)
+    if (existing) return existing
     const pkg = { reader: new GoTestReader(this.runs), line: '' }
     this.packages.set(name, pkg)
     return pkg

@@ -55,10 +55,10 @@ export class GoTestReader {
       return this.take(after, Buffer.from(after), location)
     }
     return (
-      this.takeLogLine(line) ||
-      this.takeMarker(line) ||
-      this.takeResult(line) ||
-      this.takeText(line)
+      this.handleLogLine(line) ||
+      this.handleMarker(line) ||
+      this.handleResult(line) ||
+      this.handleText(line)
     )
   }
 
@@ -123,7 +123,7 @@ export class GoTestReader {
     return this.isRunning(test) || RUN_MARKER.test(rest) ? at : 0
   }
 
-  private takeLogLine(line: GoLine): boolean {
+  private handleLogLine(line: GoLine): boolean {
     const [, date, hours, minutes, seconds, file, rest] = LOG_LINE.exec(line.text) ?? []
     if (rest === undefined) return false
     const [, tag, text = ''] = TAGGED.exec(rest) ?? []
@@ -152,7 +152,7 @@ export class GoTestReader {
     }
   }
 
-  private takeMarker({ text }: GoLine): boolean {
+  private handleMarker({ text }: GoLine): boolean {
     const [, verb, test] = TEST_MARKER.exec(text) ?? []
     if (test === undefined) return verb === 'NAME'
     const run = verb === 'RUN' ? this.begin(test) : this.unfinished.get(test)
@@ -163,7 +163,7 @@ export class GoTestReader {
     return true
   }
 
-  private takeResult(line: GoLine): boolean {
+  private handleResult(line: GoLine): boolean {
     const [, verdict, test, seconds] = RESULT.exec(line.text) ?? []
     if (verdict === undefined || test === undefined) return false
     const run = this.unfinished.get(test) ?? this.begin(test)
@@ -180,7 +180,7 @@ export class GoTestReader {
     return true
   }
 
-  private takeText(line: GoLine): boolean {
+  private handleText(line: GoLine): boolean {
     const { text } = line
     const [, verdict] = PACKAGE.exec(text) ?? []
     if (verdict !== undefined) {

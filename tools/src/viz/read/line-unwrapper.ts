@@ -11,7 +11,7 @@ const MIN_TERMINAL_WIDTH = 40
  */
 export class LineUnwrapper {
   /** How many lines were joined to the previous ones. */
-  private joined = 0
+  private joinedCount = 0
   /** How many lines end within brackets, but not at that width. */
   private suspectCount = 0
   private width: number | null = null
@@ -38,7 +38,7 @@ export class LineUnwrapper {
     // Terminals do not copy a space at the end of a line.
     const missingSpaces = (this.width ?? 0) - before.length
     if (missingSpaces === 0 || missingSpaces === 1) {
-      this.joined += 1
+      this.joinedCount += 1
       return before.text + ' '.repeat(missingSpaces) + next
     }
     if (hasUnclosedBrackets(before.text)) this.suspectCount += 1
@@ -47,9 +47,9 @@ export class LineUnwrapper {
 
   /** Warnings to show the user. */
   notes(): string[] {
-    const { joined, suspectCount, width } = this
+    const { joinedCount, suspectCount, width } = this
     const notes: string[] = []
-    if (joined > 0) {
+    if (joinedCount > 0) {
       notes.push(`rejoined lines that a terminal had wrapped at ${width} characters`)
     }
     if (suspectCount > 0) {

@@ -28,7 +28,7 @@ type RpcEvent = Required<
 
 export class RpcLineParser {
   /** Earlier events, by the text that describes their server and then their link. */
-  private readonly known = new Map<string, Map<string, RpcEvent>>()
+  private readonly templates = new Map<string, Map<string, RpcEvent>>()
   private readonly recentArgs: { text: string; args: Rpc['args'] }[] = []
 
   /** Returns what `parseTestLogLine` would, or null if the line isn't such a message. */
@@ -38,11 +38,12 @@ export class RpcLineParser {
     const sender = match[2] ?? ''
     const link = match[4] ?? ''
     const args = this.parseArgs(match[5] ?? '')
-    const like =
-      args && (this.known.get(sender)?.get(link) ?? this.learn(line, sender, link))
-    if (!args || !like) return null
-    const { test, server, event, term, role, msg } = like
-    const { method, kind, from, to } = like.rpc
+    const template =
+      args &&
+      (this.templates.get(sender)?.get(link) ?? this.cacheTemplate(line, sender, link))
+    if (!args || !template) return null
+    const { test, server, event, term, role, msg } = template
+    const { method, kind, from, to } = template.rpc
     return {
       time: Number(match[1]),
       test,
@@ -55,7 +56,7 @@ export class RpcLineParser {
     }
   }
 
-  private learn(line: Buffer, sender: string, link: string): RpcEvent | null {
+  private cacheTemplate(line: Buffer, sender: string, link: string): RpcEvent | null {
     const event = parseTestLogLine(line)
     if (
       !event?.rpc ||
@@ -64,10 +65,10 @@ export class RpcLineParser {
       event.term === undefined
     )
       return null
-    if (this.known.size >= MAX_SENDERS) this.known.clear()
-    const links = this.known.get(sender) ?? new Map<string, RpcEvent>()
+    if (this.templates.size >= MAX_SENDERS) this.templates.clear()
+    const links = this.templates.get(sender) ?? new Map<string, RpcEvent>()
     if (links.size < MAX_LINKS)
-      this.known.set(sender, links.set(link, event as RpcEvent))
+      this.templates.set(sender, links.set(link, event as RpcEvent))
     return event as RpcEvent
   }
 

@@ -41,7 +41,7 @@ export class TerminalReader {
       return true
     }
     if (!this.current) return false
-    return this.takeRow(this.current.run, text, location) || this.takeResult(text)
+    return this.handleRow(this.current.run, text, location) || this.handleResult(text)
   }
 
   finish(): void {
@@ -52,7 +52,7 @@ export class TerminalReader {
     }
   }
 
-  private takeRow(run: RunSink, text: string, location?: SourceLocation): boolean {
+  private handleRow(run: RunSink, text: string, location?: SourceLocation): boolean {
     const [, time, client, server, role, term, msg = ''] = ROW.exec(text) ?? []
     if (time === undefined) return false
     const event: RunEvent = {
@@ -69,12 +69,12 @@ export class TerminalReader {
     return true
   }
 
-  private takeResult(text: string): boolean {
+  private handleResult(text: string): boolean {
     const [, verdict, test = '', ms] = RESULT.exec(text) ?? []
-    const ended = this.byTest.get(test)
-    if (ended && verdict === 'PASS') ended.run.setResult('pass', Number(ms), null)
-    if (ended && verdict === 'FAIL') ended.failedAfterMs = Number(ms)
-    if (ended) this.current = ended
+    const endedRun = this.byTest.get(test)
+    if (endedRun && verdict === 'PASS') endedRun.run.setResult('pass', Number(ms), null)
+    if (endedRun && verdict === 'FAIL') endedRun.failedAfterMs = Number(ms)
+    if (endedRun) this.current = endedRun
     const [, error] = ERROR.exec(text) ?? []
     if (error !== undefined && this.current?.failedAfterMs != null) {
       this.current.errors.push(error)

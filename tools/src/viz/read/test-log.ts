@@ -45,7 +45,7 @@ export class TestLogReader {
   private readonly goJsonReader: GoJsonReader
   private readonly terminalReader: TerminalReader
   private readonly prefix = new PrefixStripper()
-  private readonly wrapping = new LineUnwrapper()
+  private readonly unwrapper = new LineUnwrapper()
   private pending: PendingLine | null = null
   private readonly rpcLines = new RpcLineParser()
   private readonly indexer = new EntryIndexer()
@@ -69,14 +69,14 @@ export class TestLogReader {
     const fields = parseObject(line, decoded)
     if (fields || line === OVERSIZED_LINE || line.length === 0) {
       this.flushPending()
-      if (line.length > 0) this.takeCompleteLine(fields, line, number)
+      if (line.length > 0) this.handleLine(fields, line, number)
       return
     }
     const text = this.cleanText(line)
     const { pending } = this
     const joined =
       pending &&
-      this.wrapping.join(pending, text, lines, ({ bytes }) => this.cleanText(bytes))
+      this.unwrapper.join(pending, text, lines, ({ bytes }) => this.cleanText(bytes))
     if (joined) {
       this.pending = { ...pending, text: joined, length: text.length, line: null }
     } else {
@@ -95,7 +95,7 @@ export class TestLogReader {
 
   notes(): string[] {
     return [
-      ...this.wrapping.notes(),
+      ...this.unwrapper.notes(),
       ...this.goReader.notes(),
       ...this.goJsonReader.notes(),
     ]
@@ -114,16 +114,16 @@ export class TestLogReader {
     // An unchanged line is kept byte for byte.
     const isUnchanged = text.length === pending.line?.length
     const line = pending.line && isUnchanged ? pending.line : Buffer.from(text)
-    this.takeCompleteLine(parseObject(line), line, pending.number, text)
+    this.handleLine(parseObject(line), line, pending.number, text)
   }
 
-  private takeCompleteLine(
+  private handleLine(
     fields: Fields | null,
     line: Buffer,
     number: number,
     knownText?: string,
   ): void {
-    if (fields && this.takeFields(fields, line, number)) return
+    if (fields && this.handleFields(fields, line, number)) return
     if (line !== OVERSIZED_LINE) {
       const text = knownText ?? line.toString('utf8')
       const location = { file: this.options.file, line: number }
@@ -137,7 +137,7 @@ export class TestLogReader {
     this.options.onSkip(invalidEventReason(line), number)
   }
 
-  private takeFields(fields: Fields, line: Buffer, number: number): boolean {
+  private handleFields(fields: Fields, line: Buffer, number: number): boolean {
     const { events, file } = this.options
     const entries = this.indexer.read(fields)
     const event = toTestLogEvent(fields)

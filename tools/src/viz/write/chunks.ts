@@ -12,7 +12,7 @@ const SLICE_BYTES = 1024 * 1024
 const MAX_PENDING = 8
 
 /** Past this much input, compress three times as fast, for up to a third more output. */
-const THOROUGH_BYTES = 4 * 1024 * 1024
+const LARGE_INPUT_BYTES = 4 * 1024 * 1024
 const FAST_LEVEL = 1
 
 const NO_BYTES = Buffer.alloc(0)
@@ -27,8 +27,8 @@ export class Compressor {
     const size = parts.reduce((sum, { length }) => sum + length, 0)
     this.total += size
     const level =
-      this.total > THOROUGH_BYTES ? FAST_LEVEL : constants.Z_DEFAULT_COMPRESSION
-    const isSmall = parts.length > 1 && size <= THOROUGH_BYTES
+      this.total > LARGE_INPUT_BYTES ? FAST_LEVEL : constants.Z_DEFAULT_COMPRESSION
+    const isSmall = parts.length > 1 && size <= LARGE_INPUT_BYTES
     const packed = deflateAll(isSmall ? [Buffer.concat(parts)] : parts, level)
     this.pending.add(packed)
     const done = () => this.pending.delete(packed)
@@ -69,10 +69,10 @@ export class RawChunks {
   private readonly spare: Buffer[] = []
   private used = 0
   private lines = 0
-  private readonly packer: CompressorLike
+  private readonly compressor: CompressorLike
 
-  constructor(packer: CompressorLike) {
-    this.packer = packer
+  constructor(compressor: CompressorLike) {
+    this.compressor = compressor
   }
 
   /** Copies the line, because the caller reuses its buffer. */
@@ -86,7 +86,7 @@ export class RawChunks {
   flush(): void {
     if (this.lines === 0) return
     const { bytes } = this
-    const packed = this.packer.pack(bytes.subarray(0, this.used))
+    const packed = this.compressor.pack(bytes.subarray(0, this.used))
     const recycle = () => this.spare.push(bytes)
     packed.then(recycle, recycle)
     this.rows.push(this.lines)
@@ -100,8 +100,8 @@ export class RawChunks {
   private ensureCapacity(length: number): void {
     if (this.used + length > CHUNK_BYTES) this.flush()
     if (this.used + length <= this.bytes.length) return
-    const wanted = Math.max(this.used + length, 2 * this.bytes.length, INITIAL_BYTES)
-    const grown = Buffer.allocUnsafeSlow(wanted)
+    const capacity = Math.max(this.used + length, 2 * this.bytes.length, INITIAL_BYTES)
+    const grown = Buffer.allocUnsafeSlow(capacity)
     this.bytes.copy(grown, 0, 0, this.used)
     this.bytes = grown
   }

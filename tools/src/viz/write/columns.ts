@@ -57,8 +57,8 @@ export class StringTable {
   }
 
   add(text: string): number {
-    const known = this.numbers.get(text)
-    if (known !== undefined) return known
+    const existing = this.numbers.get(text)
+    if (existing !== undefined) return existing
     if (this.strings.length >= this.maxSize && text !== OTHER) return this.add(OTHER)
     const number = this.strings.length
     this.numbers.set(text, number)
@@ -84,7 +84,7 @@ export class TextColumn {
 /** Strings in UTF-8, where they cost the garbage collector nothing. */
 class EncodedStrings {
   readonly lengths = new Column()
-  private readonly full: Buffer[] = []
+  private readonly fullBuffers: Buffer[] = []
   private buffer = Buffer.alloc(0)
   private used = 0
 
@@ -93,7 +93,7 @@ class EncodedStrings {
     // A UTF-16 code unit takes at most three bytes.
     if (this.used + 3 * text.length > this.buffer.length) {
       const size = Math.min(2 * this.buffer.length, MAX_BUFFER_BYTES)
-      this.full.push(this.buffer.subarray(0, this.used))
+      this.fullBuffers.push(this.buffer.subarray(0, this.used))
       this.buffer = Buffer.allocUnsafe(Math.max(size, 3 * text.length))
       this.used = 0
     }
@@ -104,7 +104,7 @@ class EncodedStrings {
   }
 
   get parts(): Buffer[] {
-    return [...this.full, this.buffer.subarray(0, this.used)]
+    return [...this.fullBuffers, this.buffer.subarray(0, this.used)]
   }
 }
 

@@ -33,25 +33,25 @@ export class FaultSpans {
 
   add(row: number, fault: Fault): void {
     const { kind, groups } = fault
-    const place = faultTarget(fault)
-    const ended = kindEndedBy(fault)
+    const target = faultTarget(fault)
+    const endedKind = kindEndedBy(fault)
     if (kind === 'heal') {
       this.endWhere(row, (span) => span.kind === 'partition' || span.kind === 'cut')
-    } else if (ended !== null) {
+    } else if (endedKind !== null) {
       const isSameFault = (span: ActiveFault) =>
-        span.kind === ended && span.to === fault.to
+        span.kind === endedKind && span.to === fault.to
       this.endWhere(
         row,
-        (span) => span.place === place && isSameFault(span),
+        (span) => span.place === target && isSameFault(span),
         fault.label,
       )
     } else if (groups) {
       this.partition(row, groups)
     } else {
       // A crash also ends a pause, because the paused process is gone.
-      const before = kind === 'crash' ? 'pause' : kind === 'clock' ? 'clock' : null
-      this.endWhere(row, (span) => span.place === place && span.kind === before)
-      this.begin(row, place, fault, faultLabels(fault))
+      const replacedKind = kind === 'crash' ? 'pause' : kind === 'clock' ? 'clock' : null
+      this.endWhere(row, (span) => span.place === target && span.kind === replacedKind)
+      this.begin(row, target, fault, faultLabels(fault))
     }
   }
 
@@ -66,19 +66,19 @@ export class FaultSpans {
 
   private begin(
     row: number,
-    place: FaultTarget,
+    target: FaultTarget,
     { kind, to }: Fault,
     labels: Labels,
   ): void {
     const [label, endLabel] = labels
-    const key = `${place} ${kind} ${label}`
+    const key = `${target} ${kind} ${label}`
     if (this.open.has(key)) return
-    this.open.set(key, { place, kind, to, label, endLabel, fromRow: row })
+    this.open.set(key, { place: target, kind, to, label, endLabel, fromRow: row })
   }
 
-  private endWhere(row: number, ends: FaultPredicate, endLabel?: string): void {
+  private endWhere(row: number, shouldEnd: FaultPredicate, endLabel?: string): void {
     for (const [key, active] of [...this.open]) {
-      if (!ends(active)) continue
+      if (!shouldEnd(active)) continue
       this.open.delete(key)
       this.closed.push({ ...active, ...(endLabel && { endLabel }), toRow: row })
     }
@@ -102,13 +102,25 @@ function faultTarget({ peer, from }: Fault): FaultTarget {
 export function faultText(fault: Fault): string {
   const { kind, peer, from, to, after: _, ...more } = fault
   const direction = from === undefined ? '' : ` ${from}${destinationSuffix(to)}`
-  const ended = kindEndedBy(fault)
-  const [begins, ends] = faultLabels({ ...more, kind: ended ?? kind }, direction)
-  const description = ended === null ? begins : (fault.label ?? ends)
+  const endedKind = kindEndedBy(fault)
+  const [startLabel, endLabel] = faultLabels(
+    { ...more, kind: endedKind ?? kind },
+    direction,
+  )
+  const description = endedKind === null ? startLabel : (fault.label ?? endLabel)
   return peer === undefined ? description : `S${peer} ${description}`
 }
 
 /** The labels for a fault's start and end markers. */
+/** The faults that chaos testing injects into a machine, by their kind in a log. */
+const MACHINE_FAULTS: ReadonlyMap<string, string> = new Map([
+  ['pull-cable', 'network down'],
+  ['put-cable', 'network up'],
+  ['narrow-cable', 'bandwidth limited'],
+  ['unruly-cable', 'packets delayed, duplicated and reordered'],
+  ['good-cable', 'network restored'],
+])
+
 function faultLabels(fault: Fault, direction = destinationSuffix(fault.to)): Labels {
   const { kind, after, rate, label } = fault
   switch (kind) {
@@ -141,8 +153,10 @@ function faultLabels(fault: Fault, direction = destinationSuffix(fault.to)): Lab
       return ['slow machine', 'fast machine']
     case 'slow-disk':
       return ['slow disk', 'fast disk']
-    default:
-      return [label ?? `${kind}${direction}`, `${kind}${direction} ends`]
+    default: {
+      const name = `${MACHINE_FAULTS.get(kind) ?? kind}${direction}`
+      return [label ?? name, `${name} ends`]
+    }
   }
 }
 

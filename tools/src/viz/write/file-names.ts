@@ -18,7 +18,7 @@ export function slugify(text: string): string {
 
 /** Hands out unique page file names within a directory. */
 export class FileNames {
-  private readonly taken = new Set<string>()
+  private readonly usedNames = new Set<string>()
   /** The numeric suffix to try next for each base name. */
   private readonly nextNumber = new Map<string, number>()
 
@@ -26,12 +26,12 @@ export class FileNames {
     const base = suffix ? `${slugify(test)}-${slugify(suffix)}` : slugify(test)
     let count = this.nextNumber.get(base) ?? 1
     let name = count === 1 ? base : `${base}-${count}`
-    while (this.taken.has(name)) {
+    while (this.usedNames.has(name)) {
       count += 1
       name = `${base}-${count}`
     }
     this.nextNumber.set(base, count + 1)
-    this.taken.add(name)
+    this.usedNames.add(name)
     return `${name}.html`
   }
 }

@@ -82,6 +82,6 @@ function testCounts(pages: readonly Pick<TimelinePage, 'status'>[]): string {
 }
 
 export function skippedText(lines: number): string {
-  const what = lines === 1 ? '1 non-event line' : `${lines} non-event lines`
-  return `${what} skipped`
+  const countText = lines === 1 ? '1 non-event line' : `${lines} non-event lines`
+  return `${countText} skipped`
 }

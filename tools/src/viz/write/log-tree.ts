@@ -30,7 +30,7 @@ export class LogTree {
   /**
    * Nodes keyed by index and term, which by Log Matching determine all earlier entries.
    */
-  private readonly known = new Map<string, number>()
+  private readonly nodesByEntry = new Map<string, number>()
 
   constructor() {
     this.addNode(-1, 0, 0, '')
@@ -57,7 +57,7 @@ export class LogTree {
 
   /** Describes how an entry changes the cluster; null if it is a command. */
   changeAt(index: number, term: number): string | null {
-    const node = this.known.get(`${index} ${term}`)
+    const node = this.nodesByEntry.get(`${index} ${term}`)
     if (node === undefined || !this.members.has(node)) return null
     return this.commands.at(node)
   }
@@ -72,8 +72,8 @@ export class LogTree {
 
   /** The log ending at this entry, for a server that received it through a snapshot. */
   endingWith(index: number, term: number): number {
-    const known = this.known.get(`${index} ${term}`)
-    return known ?? this.child(EMPTY, index, term, 'in a snapshot')
+    const existing = this.nodesByEntry.get(`${index} ${term}`)
+    return existing ?? this.child(EMPTY, index, term, 'in a snapshot')
   }
 
   /** Whether a log ends with this entry. */
@@ -114,8 +114,8 @@ export class LogTree {
     this.highIndexes.push(Math.trunc(index / INDEX_RADIX))
     this.terms.push(term)
     this.commands.push(command)
-    const name = `${index} ${term}`
-    if (!this.known.has(name)) this.known.set(name, node)
+    const key = `${index} ${term}`
+    if (!this.nodesByEntry.has(key)) this.nodesByEntry.set(key, node)
     return node
   }
 }

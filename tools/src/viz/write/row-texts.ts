@@ -5,7 +5,7 @@ import { Fields } from './fields.ts'
 import { shortLabel } from './short-labels.ts'
 
 /** A request's or reply's contents, and the numbers of the texts that describe it. */
-interface KnownRpc {
+interface CachedRpc {
   readonly method: string
   readonly args: Fields
   readonly gist: number
@@ -25,15 +25,15 @@ export class RowTexts {
   readonly gist = new EncodedTextColumn()
   readonly message = new EncodedTextColumn()
   readonly state = new EncodedTextColumn()
-  private readonly isOurs: boolean
+  private readonly useShortLabels: boolean
   private readonly context: { changeAt: MembershipChangeLookup; tellsSaved: boolean }
-  private lastRequest: KnownRpc | null = null
-  private lastReply: KnownRpc | null = null
+  private lastRequest: CachedRpc | null = null
+  private lastReply: CachedRpc | null = null
   private readonly states: { fields: Fields; number: number }[] = []
 
-  /** @param isOurs shortens labels. Other projects keep the wording their users know. */
-  constructor(isOurs: boolean, changeAt: MembershipChangeLookup) {
-    this.isOurs = isOurs
+  /** @param useShortLabels shortens labels. Other projects keep the wording their users know. */
+  constructor(useShortLabels: boolean, changeAt: MembershipChangeLookup) {
+    this.useShortLabels = useShortLabels
     this.context = { changeAt, tellsSaved: false }
   }
 
@@ -59,12 +59,12 @@ export class RowTexts {
   }
 
   private label(event: RunEvent, prefix: string): string {
-    const label = this.isOurs ? shortLabel(event, this.context) : null
+    const label = this.useShortLabels ? shortLabel(event, this.context) : null
     return label === null ? '' : prefix + label
   }
 
   private addRpc(event: RunEvent, rpc: Rpc, link: number): void {
-    const { gist, rows } = this.knownRpc(event, rpc)
+    const { gist, rows } = this.cachedRpc(event, rpc)
     const { msg } = event
     let row = rows.get(link)
     if (row?.msg !== msg) {
@@ -77,14 +77,14 @@ export class RowTexts {
     this.message.numbers.push(row.message)
   }
 
-  private knownRpc(event: RunEvent, { kind, method, args }: Rpc): KnownRpc {
+  private cachedRpc(event: RunEvent, { kind, method, args }: Rpc): CachedRpc {
     const last = kind === 'request' ? this.lastRequest : this.lastReply
     if (last?.method === method && last.args.matches(args)) return last
     const gist = this.gist.numberOf(summarizeEvent(event, this.context.changeAt))
-    const known = { method, args: new Fields(args), gist, rows: new Map() }
-    if (kind === 'request') this.lastRequest = known
-    else this.lastReply = known
-    return known
+    const cached = { method, args: new Fields(args), gist, rows: new Map() }
+    if (kind === 'request') this.lastRequest = cached
+    else this.lastReply = cached
+    return cached
   }
 
   private stateNumber(state: State): number {

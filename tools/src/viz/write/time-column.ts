@@ -2,7 +2,7 @@ import { Column } from './columns.ts'
 
 const MICROSECONDS_PER_MS = 1000
 /** About 36 minutes in µs: the range of one column. */
-const WORD = 2 ** 31
+const COLUMN_RANGE = 2 ** 31
 /** Keeps the arithmetic exact; about 140 years in µs. */
 const MAX_OFFSET = 2 ** 52
 
@@ -20,12 +20,12 @@ export class TimeColumn {
     const row = this.elapsed.length
     if (row === 0) this.startTime = timeMs
     // Measured from the start, so that rounding errors don't accumulate.
-    const exact = Math.round((timeMs - this.startTime) * MICROSECONDS_PER_MS)
-    const offset = Math.max(-MAX_OFFSET, Math.min(MAX_OFFSET, exact))
+    const rawOffset = Math.round((timeMs - this.startTime) * MICROSECONDS_PER_MS)
+    const offset = Math.max(-MAX_OFFSET, Math.min(MAX_OFFSET, rawOffset))
     const gap = offset - this.previous
-    const high = Math.trunc(gap / WORD)
+    const high = Math.trunc(gap / COLUMN_RANGE)
     this.previous = offset
-    this.elapsed.push(gap - high * WORD)
+    this.elapsed.push(gap - high * COLUMN_RANGE)
     if (high === 0) return
     this.gapRow.push(row)
     this.gapHigh.push(high)

@@ -14,8 +14,12 @@ function crossingMessages(): string {
     links.map(([from, to], id) => {
       const event = step === 'send' ? step : id % 3 === 0 ? 'drop' : 'receive'
       return {
-        ...{ event, server: event === 'receive' ? to : from, msg: event },
-        ...{ role: 'Candidate', term: 12, time: step === 'send' ? 0 : 12_345 },
+        event,
+        server: event === 'receive' ? to : from,
+        msg: event,
+        role: 'Candidate',
+        term: 12,
+        time: step === 'send' ? 0 : 12_345,
         ...(event === 'drop' && { reason: 'no link' }),
         rpc: {
           id: `${id}`,
@@ -32,9 +36,9 @@ function crossingMessages(): string {
 }
 
 /** Counts the arrows' pixels, and lists the texts that have any on them. */
-function inkOnText(canvas: HTMLCanvasElement): { ink: number; struck: string[] } {
+function findTextOverlaps(canvas: HTMLCanvasElement): { ink: number; struck: string[] } {
   const origin = canvas.getBoundingClientRect()
-  const inkIn = (x: number, y: number, width: number, height: number) => {
+  const countPixels = (x: number, y: number, width: number, height: number) => {
     const [left, top] = [x - origin.x, y - origin.y].map((n) => n * devicePixelRatio)
     const [w, h] = [width, height].map((n) => Math.max(1, n * devicePixelRatio))
     const image = canvas
@@ -52,26 +56,34 @@ function inkOnText(canvas: HTMLCanvasElement): { ink: number; struck: string[] }
     const { x, y, right, height } = range.getBoundingClientRect()
     const clip = node.parentElement?.closest('.words, .cell')?.getBoundingClientRect()
     if (!clip || y >= clip.bottom || right === x) continue
-    if (inkIn(x, y, Math.min(right, clip.right) - x, height) > 0)
+    if (countPixels(x, y, Math.min(right, clip.right) - x, height) > 0)
       struck.push(`${node.textContent}`)
   }
   for (const row of body.querySelectorAll<HTMLElement>('[data-break]')) {
     const { x, y } = row.getBoundingClientRect()
     const label = row.dataset.break ?? ''
-    if (inkIn(x + 10, y - 16, 5 * label.length, 10) > 0) struck.push(label)
+    if (countPixels(x + 10, y - 16, 5 * label.length, 10) > 0) struck.push(label)
   }
-  return { ink: inkIn(origin.x, origin.y, origin.width, origin.height), struck }
+  return { ink: countPixels(origin.x, origin.y, origin.width, origin.height), struck }
 }
 
 test.each([
   [1400, 1, 'columns'],
   [700, 1, 'lanes'],
   [390, 3, 'lanes'],
-])('no arrow strikes through text at %i px', async (width, deviceScaleFactor, look) => {
-  const url = await writeTimelinePage('crossing', crossingMessages())
-  const page = await open(url, { viewport: { width, height: 1200 }, deviceScaleFactor })
-  await page.waitForSelector(`.table[data-look=${look}] canvas[data-arrows="6"]`)
-  const { ink, struck } = await page.locator('.sheet canvas').evaluate(inkOnText)
-  expect(struck).toEqual([])
-  expect(ink).toBeGreaterThan(500)
-})
+])(
+  'no arrow strikes through text at %i px',
+  async (width, deviceScaleFactor, viewMode) => {
+    const url = await writeTimelinePage('crossing', crossingMessages())
+    const page = await open(url, {
+      viewport: { width, height: 1200 },
+      deviceScaleFactor,
+    })
+    await page.waitForSelector(`.table[data-look=${viewMode}] canvas[data-arrows="6"]`)
+    const { ink, struck } = await page
+      .locator('.sheet canvas')
+      .evaluate(findTextOverlaps)
+    expect(struck).toEqual([])
+    expect(ink).toBeGreaterThan(500)
+  },
+)

@@ -15,12 +15,12 @@ usePageFixture()
 /** Submits two commands. With seed 8 the second one differs and the test fails. */
 function logForSeed(seed: number, name = 'two commands'): string {
   const error = seed === 8 ? new Error('server 2 lacks <b>') : undefined
-  return realLog({ test: name, seed, ...(error && { error }) }, (world) => {
-    world.advance(500)
-    world.submit(currentLeader(world), 'a')
-    world.advance(100)
-    world.submit(currentLeader(world), seed === 7 ? 'b' : '<b>')
-    world.advance(300)
+  return realLog({ test: name, seed, ...(error && { error }) }, (simulation) => {
+    simulation.advance(500)
+    simulation.submit(currentLeader(simulation), 'a')
+    simulation.advance(100)
+    simulation.submit(currentLeader(simulation), seed === 7 ? 'b' : '<b>')
+    simulation.advance(300)
   })
 }
 
@@ -51,13 +51,13 @@ describe('comparing two runs', () => {
     const [a, b] = ['Run A', 'Run B'].map((title) =>
       page.frameLocator(`[title="${title}"]`),
     )
-    const selected = async (frame: typeof a) => {
+    const selectedText = async (frame: typeof a) => {
       const row = frame?.locator('.row[aria-selected=true]')
       await row?.waitFor()
       return row ? textOf(row) : ''
     }
-    expect(await selected(a)).toContain('Server 1 times out')
-    expect(await selected(b)).toContain('Server 0 times out')
+    expect(await selectedText(a)).toContain('Server 1 times out')
+    expect(await selectedText(b)).toContain('Server 0 times out')
     expect(await textOf(page.locator('thead'))).toContain('b.log')
     await page.getByRole('button', { name: 'Applied entries' }).click()
     await a?.locator('.row[aria-selected=true]', { hasText: 'entry 2: b' }).waitFor()

@@ -57,13 +57,11 @@ test('draws each operation as a bar, and highlights the one that cannot be linea
     .locator('.field .bar')
     .evaluateAll((bars) => bars.map(({ className }) => className))
   expect(kinds.sort()).toEqual([
-    ...[
-      'bar done',
-      'bar done',
-      'bar done stuck selected',
-      'bar not-done',
-      'bar unknown',
-    ],
+    'bar done',
+    'bar done',
+    'bar done stuck selected',
+    'bar not-done',
+    'bar unknown',
   ])
   // The page opens at the stuck operation, showing the state that contradicts it.
   const text = await details(page)

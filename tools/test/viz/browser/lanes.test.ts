@@ -23,7 +23,7 @@ const PHONE = { viewport: { width: 390, height: 844 } }
 
 /** Page URLs by cluster size, and the URL of a run with every kind of fault. */
 const pages = new Map<number, string>()
-let eventful: string
+let eventfulUrl: string
 
 beforeAll(async () => {
   for (const servers of [3, 5, 7]) {
@@ -32,21 +32,21 @@ beforeAll(async () => {
       await writeTimelinePage(`${servers} servers`, logForClusterSize(servers)),
     )
   }
-  eventful = await writeTimelinePage('eventful', eventfulLog())
+  eventfulUrl = await writeTimelinePage('eventful', eventfulLog())
 })
 
 /** An election, two commands and then an isolated leader, in a cluster of this size. */
 function logForClusterSize(servers: number): string {
-  return realLog({ test: `${servers} servers`, servers }, (world) => {
-    world.advance(400)
-    const first = currentLeader(world)
-    world.submit(first, 'set x 1')
-    world.submit(first, 'set y 2')
-    world.advance(150)
-    beginFault(world, { kind: 'disconnect', server: first })
-    world.advance(700)
-    world.submit(currentLeader(world), 'set z 3')
-    world.advance(200)
+  return realLog({ test: `${servers} servers`, servers }, (simulation) => {
+    simulation.advance(400)
+    const first = currentLeader(simulation)
+    simulation.submit(first, 'set x 1')
+    simulation.submit(first, 'set y 2')
+    simulation.advance(150)
+    beginFault(simulation, { kind: 'disconnect', server: first })
+    simulation.advance(700)
+    simulation.submit(currentLeader(simulation), 'set z 3')
+    simulation.advance(200)
   })
 }
 
@@ -69,22 +69,22 @@ async function measureOverflow(page: Page): Promise<TextOverflow> {
       const { bottom = Infinity } = text.closest('.words')?.getBoundingClientRect() ?? {}
       return text.getBoundingClientRect().top < bottom
     })
-    const cut = visibleTexts.filter(
+    const clipped = visibleTexts.filter(
       (text) =>
         text.scrollHeight > text.clientHeight + 1 || text.scrollWidth > text.clientWidth,
     )
     const isMessageClipped = (text: HTMLElement) => {
-      const words = text.querySelector('.text') ?? text
+      const message = text.querySelector('.text') ?? text
       return (
-        words.getBoundingClientRect().bottom > text.getBoundingClientRect().bottom + 1
+        message.getBoundingClientRect().bottom > text.getBoundingClientRect().bottom + 1
       )
     }
     const contents = (texts: HTMLElement[]) =>
       texts.map((text) => text.textContent ?? '')
     return {
       all: visibleTexts.length,
-      cut: contents(cut),
-      words: contents(cut.filter(isMessageClipped)),
+      cut: contents(clipped),
+      words: contents(clipped.filter(isMessageClipped)),
     }
   })
 }
@@ -101,7 +101,7 @@ test.each([5, 7])('no text is clipped on a laptop with %i servers', async (serve
 })
 
 test('no fault description is clipped on a laptop', async () => {
-  const page = await open(`${eventful}#hb=1`, LAPTOP)
+  const page = await open(`${eventfulUrl}#hb=1`, LAPTOP)
   const { all, cut } = await measureOverflow(page)
   expect(all).toBeGreaterThan(1000)
   expect(cut).toEqual([])
@@ -146,10 +146,10 @@ test('a checkbox or a key switches the view mode, which is saved in the URL', as
   const heads = await page.locator('.head .cell').allInnerTexts()
   expect(heads).toEqual(['ms', 'TEST', 'S0', 'S1', 'S2', 'What happened'])
   await page.waitForFunction(() => location.hash.includes('look=lanes'))
-  const colleague = await open(page.url(), LAPTOP)
-  expect(await colleague.getByLabel('Lanes').isChecked()).toBe(true)
-  await colleague.keyboard.press('v')
-  expect(await colleague.getByLabel('Lanes').isChecked()).toBe(false)
+  const sharedPage = await open(page.url(), LAPTOP)
+  expect(await sharedPage.getByLabel('Lanes').isChecked()).toBe(true)
+  await sharedPage.keyboard.press('v')
+  expect(await sharedPage.getByLabel('Lanes').isChecked()).toBe(false)
 })
 
 test('the view mode adapts to the width unless the user chose one', async () => {
@@ -167,7 +167,7 @@ test('the view mode adapts to the width unless the user chose one', async () => 
 })
 
 test('lanes mode shows an icon in the server’s lane and a sentence next to it', async () => {
-  const page = await open(eventful, LAPTOP)
+  const page = await open(eventfulUrl, LAPTOP)
   await page.keyboard.press('l')
   const row = selectedRow(page)
   expect(await textOf(row.locator('.sentence'))).toBe(
@@ -185,15 +185,15 @@ test('lanes mode shows an icon in the server’s lane and a sentence next to it'
 })
 
 test('rows rendered while scrolling stay in order and leave no gaps', async () => {
-  const page = await open(`${eventful}#hb=1`, LAPTOP)
+  const page = await open(`${eventfulUrl}#hb=1`, LAPTOP)
   const table = page.getByRole('grid')
-  for (const by of [400, 700, 5000, -300, -4000, 30_000, -20_000, -99_999]) {
+  for (const deltaPx of [400, 700, 5000, -300, -4000, 30_000, -20_000, -99_999]) {
     await table.evaluate((element, px) => {
       element.scrollTop += px
       return new Promise((done) =>
         requestAnimationFrame(() => requestAnimationFrame(done)),
       )
-    }, by)
+    }, deltaPx)
     const rows = await page.locator('.row').evaluateAll((all) =>
       all.map((row) => ({
         row: Number(row.getAttribute('data-row')),
@@ -217,7 +217,7 @@ test.each(['light', 'dark'] as const)(
   'axe finds no serious problems in %s mode',
   async (scheme) => {
     for (const size of [LAPTOP, PHONE]) {
-      const page = await open(`${eventful}#hb=1&look=lanes`, {
+      const page = await open(`${eventfulUrl}#hb=1&look=lanes`, {
         ...size,
         colorScheme: scheme,
       })

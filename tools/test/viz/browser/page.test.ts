@@ -24,13 +24,13 @@ import {
 usePageFixture()
 
 /** Pages shared by most tests, written once. */
-let eventful: string
-let failed: string
-let election: string
+let eventfulUrl: string
+let failedUrl: string
+let electionUrl: string
 
 beforeAll(async () => {
   const error = new Error('server 2 has\n  "set x 1", not <b>"set y 2"</b>')
-  const [whole, broken, short] = await Promise.all([
+  const [eventfulHref, failedHref, electionHref] = await Promise.all([
     writeTimelinePage('eventful', eventfulLog()),
     writeTimelinePage('failed', eventfulLog('a run that fails', error)),
     writeTimelinePage(
@@ -38,9 +38,9 @@ beforeAll(async () => {
       realLog({ test: 'an election' }, (w) => w.advance(250)),
     ),
   ])
-  eventful = whole
-  failed = broken
-  election = short
+  eventfulUrl = eventfulHref
+  failedUrl = failedHref
+  electionUrl = electionHref
 })
 
 const shownCount = async (page: Page) =>
@@ -53,13 +53,13 @@ async function select(page: Page, text: string): Promise<void> {
 
 describe('the table', () => {
   test('has a column for the time, TEST and every server', async () => {
-    const page = await open(election)
+    const page = await open(electionUrl)
     const heads = await page.getByRole('columnheader').allInnerTexts()
     expect(heads.slice(0, 5)).toEqual(['ms', 'TEST', 'Server 0', 'Server 1', 'Server 2'])
   })
 
   test('shows roles by color, letter and line style, and highlights a new term', async () => {
-    const page = await open(`${election}#hb=1`)
+    const page = await open(`${electionUrl}#hb=1`)
     const roleStyle = (role: string) =>
       page
         .locator(`.row .cell.on.role-${role}`)
@@ -86,7 +86,7 @@ describe('the table', () => {
   test('keeps only the visible rows of 20,000 events in the DOM', async () => {
     const href = await writeTimelinePage(
       'long',
-      [...new SyntheticLog().pieces(20_000)].join(''),
+      [...new SyntheticLog().chunks(20_000)].join(''),
     )
     const page = await open(`${href}#hb=1`)
     expect(await page.locator('*').count()).toBeLessThan(5000)
@@ -112,7 +112,7 @@ function differences(values: readonly number[]): number[] {
 
 describe('messages and faults', () => {
   test('messages are drawn as arrows, and lost ones get a cross and a reason', async () => {
-    const page = await open(`${eventful}#hb=1`)
+    const page = await open(`${eventfulUrl}#hb=1`)
     await page.keyboard.press('f')
     const canvas = page.locator('.sheet canvas')
     // Arrows are drawn on the next frame.
@@ -127,7 +127,7 @@ describe('messages and faults', () => {
   })
 
   test('a fault is marked on the server’s column for as long as it lasts', async () => {
-    const page = await open(`${eventful}#hb=1`)
+    const page = await open(`${eventfulUrl}#hb=1`)
     const lines = eventfulLog().split('\n')
     for (const kind of ['disconnect', 'crash', 'pause', 'partition', 'cut']) {
       const row = lines.findIndex((line) => line.includes(`"fault":{"kind":"${kind}"`))
@@ -138,9 +138,9 @@ describe('messages and faults', () => {
         `#hb=1&e=${row + 1}`,
       )
       await page.waitForSelector(`#row-${row}[aria-selected=true]`)
-      const lasting = await page.evaluate(faultPattern, [row, kind] as const)
+      const pattern = await page.evaluate(faultPattern, [row, kind] as const)
       // The marking starts at the fault and not earlier.
-      expect(lasting).toMatch(/^0+1{5,}0*$/)
+      expect(pattern).toMatch(/^0+1{5,}0*$/)
       const mark = page.locator(`#row-${row} .fault-${kind} .mark.begins`)
       expect(await mark.count()).toBeGreaterThan(0)
     }
@@ -148,7 +148,7 @@ describe('messages and faults', () => {
 })
 
 test('a deposed leader that doesn’t know it yet is hatched and explained', async () => {
-  const page = await open(`${eventful}#hb=1`)
+  const page = await open(`${eventfulUrl}#hb=1`)
   await page.keyboard.press('l')
   expect(await page.locator('.row .deposed').count()).toBe(0)
   await page.keyboard.press('l')
@@ -172,7 +172,7 @@ function countPixels(canvas: Element, name: string): number {
   const probe = document.createElement('i')
   probe.style.color = `var(${name})`
   document.body.append(probe)
-  const wanted = (getComputedStyle(probe).color.match(/\d+/g) ?? []).map(Number)
+  const targetRgb = (getComputedStyle(probe).color.match(/\d+/g) ?? []).map(Number)
   probe.remove()
   const { width, height } = canvas as HTMLCanvasElement
   const { data } =
@@ -180,7 +180,7 @@ function countPixels(canvas: Element, name: string): number {
     {}
   let count = 0
   for (let i = 0; data && i < data.length; i += 4) {
-    const isMatch = wanted.every(
+    const isMatch = targetRgb.every(
       (value, at) => Math.abs((data[i + at] ?? 0) - value) < 12,
     )
     if (isMatch && (data[i + 3] ?? 0) > 150) count += 1
@@ -199,10 +199,10 @@ function faultPattern([row, kind]: readonly [number, string]): string {
 
 describe('a selected event', () => {
   test('shows its fields, its RPC, and both servers before and after', async () => {
-    const page = await open(`${election}#hb=1`)
+    const page = await open(`${electionUrl}#hb=1`)
     await select(page, 'RequestVote from 1')
-    const side = page.locator('aside')
-    const steps = side.locator('.rpc li')
+    const sidePanel = page.locator('aside')
+    const steps = sidePanel.locator('.rpc li')
     expect((await steps.allInnerTexts()).map((text) => text.split('\n')[0])).toEqual([
       expect.stringMatching(/^request sent, Server 1 \+0\.0 ms/),
       expect.stringMatching(/^request received, Server \d \+\d/),
@@ -210,21 +210,21 @@ describe('a selected event', () => {
       expect.stringMatching(/^reply received, Server 1/),
     ])
     expect(await textOf(steps.first())).toContain('candidateId: 1')
-    expect(await side.locator('.changes').count()).toBe(2)
-    expect(await textOf(side.locator('.fields'))).toContain('receives RequestVote')
+    expect(await sidePanel.locator('.changes').count()).toBe(2)
+    expect(await textOf(sidePanel.locator('.fields'))).toContain('receives RequestVote')
     await page.keyboard.press('M')
     expect(await textOf(selectedRow(page))).toContain('RequestVote to')
   })
 
   test('marks what the event changed', async () => {
-    const page = await open(election)
+    const page = await open(electionUrl)
     await select(page, 'becomes Leader')
     const changed = page.locator('.changes tr.changed')
     expect(await textOf(changed.first())).toMatch(/role\s+Candidate\s+Leader/)
   })
 
   test('shows every server’s role, term, vote, commit index and log at that row', async () => {
-    const page = await open(`${eventful}#q=commits+up+to+entry+2&only=1`)
+    const page = await open(`${eventfulUrl}#q=commits+up+to+entry+2&only=1`)
     await rows(page).last().click()
     const leader = page.locator('.servers tbody tr', { hasText: 'Leader' }).last()
     expect(await textOf(leader)).toMatch(/Leader\s+\d\s+\d\s+2\s+\d/)
@@ -237,7 +237,7 @@ describe('a selected event', () => {
   })
 
   test('marks entries that differ from the leader’s log or are missing', async () => {
-    const page = await open(`${eventful}#q=truncates`)
+    const page = await open(`${eventfulUrl}#q=truncates`)
     await page.keyboard.press('n')
     await page.keyboard.press('k')
     const logs = page.locator('.logs')
@@ -301,7 +301,7 @@ describe('unknown names', () => {
 
 describe('moving through time', () => {
   test('dragging the overview or pressing keys scrolls the table', async () => {
-    const page = await open(`${eventful}#hb=1`)
+    const page = await open(`${eventfulUrl}#hb=1`)
     const strip = page.getByRole('slider')
     const { x, y, width } = (await strip.boundingBox()) ?? { x: 0, y: 0, width: 0 }
     const time = async () =>
@@ -320,7 +320,7 @@ describe('moving through time', () => {
   })
 
   test('idle time is shown as a break, or drawn to scale', async () => {
-    const page = await open(eventful)
+    const page = await open(eventfulUrl)
     const breaks = page.locator('.row[data-break]')
     expect(await breaks.first().getAttribute('data-break')).toMatch(/ms idle$/)
     expect(await textOf(page.locator('.count'))).toContain('idle time is compressed')
@@ -332,7 +332,7 @@ describe('moving through time', () => {
   })
 
   test('next and previous go to leader changes, faults and commits', async () => {
-    const page = await open(eventful)
+    const page = await open(eventfulUrl)
     await page.getByRole('button', { name: 'Next leader' }).click()
     expect(await textOf(selectedRow(page))).toContain('becomes Leader of term 1')
     await page.keyboard.press('l')
@@ -350,7 +350,7 @@ describe('moving through time', () => {
 
 describe('filters', () => {
   test('always report how many events are shown and why others are hidden', async () => {
-    const page = await open(eventful)
+    const page = await open(eventfulUrl)
     const text = await textOf(page.locator('.count'))
     expect(text).toMatch(/^\d+ of 1,\d+ events · hidden: [\d,]+ heartbeat events/)
     await page.getByRole('button', { name: 'Show all' }).click()
@@ -359,7 +359,7 @@ describe('filters', () => {
   })
 
   test('apply by text, server, RPC and event kind', async () => {
-    const page = await open(`${eventful}#hb=1`)
+    const page = await open(`${eventfulUrl}#hb=1`)
     const all = await shownCount(page)
     await page.getByLabel('Search the events').fill('BECOMES LEADER')
     expect(await shownCount(page)).toBe(all)
@@ -390,7 +390,7 @@ describe('filters', () => {
   })
 
   test('can search for a field of the raw line', async () => {
-    const page = await open(`${eventful}#hb=1&only=1`)
+    const page = await open(`${eventfulUrl}#hb=1&only=1`)
     await page.getByLabel('Search the events').fill('leaderCommit:2')
     await page.waitForFunction(
       () => !document.querySelector('.count')?.textContent?.startsWith('1,'),
@@ -402,7 +402,7 @@ describe('filters', () => {
 
 describe('a failed test', () => {
   test('opens at the failing assertion, with its message on top', async () => {
-    const page = await open(failed)
+    const page = await open(failedUrl)
     expect(await textOf(page.locator('h1'))).toContain('FAIL')
     const message = await textOf(page.locator('.banner .failure'))
     expect(message).toContain('server 2 has\n  "set x 1", not <b>"set y 2"</b>')
@@ -436,7 +436,7 @@ describe('a failed test', () => {
 
 describe('accessibility and printing', () => {
   test('? lists the shortcuts, Escape closes the list, and focus is visible', async () => {
-    const page = await open(eventful)
+    const page = await open(eventfulUrl)
     await page.keyboard.press('?')
     const dialog = page.getByRole('dialog')
     expect(await textOf(dialog)).toContain('next leader')
@@ -455,7 +455,7 @@ describe('accessibility and printing', () => {
   })
 
   test('every control can be reached by the keyboard alone', async () => {
-    const page = await open(eventful)
+    const page = await open(eventfulUrl)
     await page.keyboard.press('/')
     await page.keyboard.type('votes for')
     await page.keyboard.press('Enter')
@@ -477,7 +477,7 @@ describe('accessibility and printing', () => {
   test.each(['light', 'dark'] as const)(
     'axe finds no serious problems in %s mode',
     async (colorScheme) => {
-      for (const href of [failed, `${eventful}#e=700&hb=1`]) {
+      for (const href of [failedUrl, `${eventfulUrl}#e=700&hb=1`]) {
         const page = await open(href, { colorScheme })
         await page.locator('.legend summary').click()
         expect(await seriousAccessibilityProblems(page)).toEqual([])
@@ -487,7 +487,7 @@ describe('accessibility and printing', () => {
 
   test('dark mode is dark', async () => {
     const background = async (colorScheme: 'light' | 'dark') => {
-      const page = await open(eventful, { colorScheme })
+      const page = await open(eventfulUrl, { colorScheme })
       return luminance(
         await page.evaluate(() => getComputedStyle(document.body).backgroundColor),
       )
@@ -497,19 +497,19 @@ describe('accessibility and printing', () => {
   })
 
   test('nothing is animated when reduced motion is preferred', async () => {
-    const page = await open(eventful, { reducedMotion: 'reduce' })
-    const moving = await page.evaluate(
+    const page = await open(eventfulUrl, { reducedMotion: 'reduce' })
+    const animatedCount = await page.evaluate(
       () =>
         [...document.querySelectorAll('*')].filter((element) => {
           const { transitionDuration, animationName } = getComputedStyle(element)
           return parseFloat(transitionDuration) > 0 || animationName !== 'none'
         }).length,
     )
-    expect(moving).toBe(0)
+    expect(animatedCount).toBe(0)
   })
 
   test('printing lays out all rows in order and states their range', async () => {
-    const page = await open(eventful)
+    const page = await open(eventfulUrl)
     const onScreen = await rows(page).count()
     await page.emulateMedia({ media: 'print' })
     await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')))
@@ -524,7 +524,7 @@ describe('accessibility and printing', () => {
   })
 
   test('printing to PDF triggers the print layout', async () => {
-    const page = await open(election, { viewport: { width: 1400, height: 500 } })
+    const page = await open(electionUrl, { viewport: { width: 1400, height: 500 } })
     const pdf = await page.pdf()
     expect(pdf.length).toBeGreaterThan(10_000)
     expect(await page.getByRole('grid').getAttribute('data-printed')).toMatch(
@@ -533,33 +533,33 @@ describe('accessibility and printing', () => {
   })
 
   test('the page doesn’t overflow a narrow screen', async () => {
-    const page = await open(eventful, { viewport: { width: 390, height: 800 } })
+    const page = await open(eventfulUrl, { viewport: { width: 390, height: 800 } })
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390)
   })
 })
 
 describe('a view', () => {
   test('is saved in the URL, so a shared link shows the same thing', async () => {
-    const page = await open(eventful)
+    const page = await open(eventfulUrl)
     await page.getByLabel('Search the events').fill('becomes')
     await page.getByLabel('Only these').check()
     await page.getByLabel('Time to scale').check()
     await rows(page).nth(4).click()
     await page.keyboard.press('p')
     await page.waitForFunction(() => location.hash.includes('pin='))
-    const colleague = await open(page.url())
-    expect(await textOf(colleague.locator('.count'))).toBe(
+    const sharedPage = await open(page.url())
+    expect(await textOf(sharedPage.locator('.count'))).toBe(
       await textOf(page.locator('.count')),
     )
-    expect(await selectedRow(colleague).getAttribute('id')).toBe(
+    expect(await selectedRow(sharedPage).getAttribute('id')).toBe(
       await selectedRow(page).getAttribute('id'),
     )
-    expect(await colleague.locator('.row[data-pinned]').count()).toBe(1)
-    expect(await colleague.getByLabel('Time to scale').isChecked()).toBe(true)
+    expect(await sharedPage.locator('.row[data-pinned]').count()).toBe(1)
+    expect(await sharedPage.getByLabel('Time to scale').isChecked()).toBe(true)
   })
 
   test('follows a hash change that races with the page’s own hash update', async () => {
-    const page = await open(`${eventful}#hb=1`)
+    const page = await open(`${eventfulUrl}#hb=1`)
     await page.evaluate(() => {
       const hashDelayMs = 150
       setTimeout(() => {
@@ -574,7 +574,7 @@ describe('a view', () => {
   })
 
   test('copies the raw lines of pinned events verbatim', async () => {
-    const page = await open(eventful, {
+    const page = await open(eventfulUrl, {
       permissions: ['clipboard-read', 'clipboard-write'],
     })
     await page.evaluate(stubClipboard)
@@ -593,7 +593,7 @@ describe('a view', () => {
   })
 
   test('shows the legend, the chapter link, the seed and the replay command', async () => {
-    const page = await open(eventful)
+    const page = await open(eventfulUrl)
     const header = page.locator('header')
     const text = await textOf(header)
     expect(text).toContain('seed 1')
@@ -638,7 +638,7 @@ test('several tests get an index page with each one’s result', async () => {
 })
 
 describe('log contents are displayed, never executed', () => {
-  const evil = [
+  const payloads = [
     '<script>window.hacked = 1</script>',
     '</script><script>window.hacked = 1</script>',
     '<img src=x onerror="window.hacked = 1">',
@@ -649,8 +649,8 @@ describe('log contents are displayed, never executed', () => {
   ]
 
   test('in names, messages, fields, commands, errors and stacks', async () => {
-    const text = evil.join('')
-    const lines = evil.map((msg) => ({
+    const text = payloads.join('')
+    const lines = payloads.map((msg) => ({
       test: text,
       event: 'append',
       server: 0,
@@ -683,8 +683,8 @@ describe('log contents are displayed, never executed', () => {
     expect(shown).toContain('<script>window.hacked = 1</script>')
     expect(shown).toContain('null ␀ and ␤ line ␤ ends ␟')
     expect(shown).toContain('{{test}} {{{test}}}')
-    for (let i = 0; i < evil.length + 3; i += 1) await page.keyboard.press('k')
-    for (let i = 0; i < evil.length + 3; i += 1) await page.keyboard.press('j')
+    for (let i = 0; i < payloads.length + 3; i += 1) await page.keyboard.press('k')
+    for (let i = 0; i < payloads.length + 3; i += 1) await page.keyboard.press('j')
     await page.locator('.raw-line summary').click()
     expect(await page.evaluate('window.hacked')).toBeUndefined()
     expect(await page.locator('b:text("bold"), img, .row script').count()).toBe(0)
@@ -706,7 +706,7 @@ describe('log contents are displayed, never executed', () => {
     const context = await browser.newContext()
     onTestFinished(() => context.close())
     const page = await context.newPage()
-    await page.goto(eventful)
+    await page.goto(eventfulUrl)
     await page.waitForSelector('body[data-ready]')
     const meta = page.locator('meta[http-equiv=Content-Security-Policy]')
     const policy = await meta.getAttribute('content')

@@ -18,19 +18,19 @@ usePageFixture()
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true }
 
-let eventful: string
-let many: string
+let eventfulUrl: string
+let manyEntriesUrl: string
 
 beforeAll(async () => {
-  eventful = await writeTimelinePage('eventful', eventfulLog())
-  const log = realLog({ test: 'many entries' }, (world) => {
-    world.advance(400)
+  eventfulUrl = await writeTimelinePage('eventful', eventfulLog())
+  const log = realLog({ test: 'many entries' }, (simulation) => {
+    simulation.advance(400)
     for (let i = 1; i <= 40; i += 1) {
-      world.submit(currentLeader(world), `set key${i} ${'value '.repeat(i)}`)
+      simulation.submit(currentLeader(simulation), `set key${i} ${'value '.repeat(i)}`)
     }
-    world.advance(200)
+    simulation.advance(200)
   })
-  many = await writeTimelinePage('many', log)
+  manyEntriesUrl = await writeTimelinePage('many', log)
 })
 
 /** An element's bounding box in viewport pixels. */
@@ -41,7 +41,7 @@ async function boundingBox(page: Page, selector: string) {
 
 describe('on a phone', () => {
   test('the details sheet doesn’t cover the selected row', async () => {
-    const page = await open(`${eventful}#e=300`, PHONE)
+    const page = await open(`${eventfulUrl}#e=300`, PHONE)
     await rows(page).nth(12).tap()
     const row = await boundingBox(page, '.row[aria-selected=true]')
     const sheet = await boundingBox(page, 'aside')
@@ -53,7 +53,7 @@ describe('on a phone', () => {
   })
 
   test('the sheet can be dragged, tapped closed and resized with the keyboard', async () => {
-    const page = await open(`${eventful}#e=300`, PHONE)
+    const page = await open(`${eventfulUrl}#e=300`, PHONE)
     await rows(page).nth(12).tap()
     const height = async () => (await boundingBox(page, 'aside')).height
     const half = await height()
@@ -79,7 +79,7 @@ describe('on a phone', () => {
   test.each(['light', 'dark'] as const)(
     'axe finds no serious problems in %s mode',
     async (theme) => {
-      const page = await open(`${eventful}#e=300`, { ...PHONE, colorScheme: theme })
+      const page = await open(`${eventfulUrl}#e=300`, { ...PHONE, colorScheme: theme })
       await rows(page).nth(12).tap()
       await page.locator('.legend summary').click()
       expect(await seriousAccessibilityProblems(page)).toEqual([])
@@ -89,27 +89,25 @@ describe('on a phone', () => {
 
 describe('large values', () => {
   test('many entries are summarized in the row, and expandable in the panel', async () => {
-    const page = await open(`${many}#hb=1&look=lanes&q=appends+entries+1–40`)
+    const page = await open(`${manyEntriesUrl}#hb=1&look=lanes&q=appends+entries+1–40`)
     await page.keyboard.press('n')
     const gist = selectedRow(page).locator('.gist')
     expect(await textOf(gist)).toMatch(/^\+40 \[set key1 value .* …\]$/)
     expect((await textOf(gist)).length).toBeLessThan(90)
-    const unfolding = page.locator('.fields .unfolding')
-    expect(await textOf(unfolding.locator('summary'))).toMatch(
-      /^40 items \[\{"index":1,/,
-    )
-    expect(await unfolding.locator('li').count()).toBe(0)
-    await unfolding.locator('summary').click()
-    await unfolding.locator('li').last().waitFor()
-    expect(await unfolding.locator('li').count()).toBe(40)
-    expect(await textOf(unfolding.locator('li').last())).toContain(
+    const expander = page.locator('.fields .unfolding')
+    expect(await textOf(expander.locator('summary'))).toMatch(/^40 items \[\{"index":1,/)
+    expect(await expander.locator('li').count()).toBe(0)
+    await expander.locator('summary').click()
+    await expander.locator('li').last().waitFor()
+    expect(await expander.locator('li').count()).toBe(40)
+    expect(await textOf(expander.locator('li').last())).toContain(
       'set key40 value value',
     )
     expect(await seriousAccessibilityProblems(page)).toEqual([])
   })
 
   test('an RPC’s entries are expandable next to its other fields', async () => {
-    const page = await open(`${many}#hb=1&look=lanes&q=appends+entries+1–40`)
+    const page = await open(`${manyEntriesUrl}#hb=1&look=lanes&q=appends+entries+1–40`)
     for (const key of 'nnM') await page.keyboard.press(key)
     const step = page.locator('.rpc li').first()
     await step.locator('summary').click()

@@ -65,8 +65,8 @@ test.each([1400, 390])(
       logOf(START, APPLY, CHECK, fail(CHECK.msg)),
     )
     const page = await open(url, { viewport: { width, height: 900 } })
-    for (const place of ['.banner', '.row[data-event=check]']) {
-      expect((await textOf(page.locator(place))).split(NAME)).toHaveLength(2)
+    for (const selector of ['.banner', '.row[data-event=check]']) {
+      expect((await textOf(page.locator(selector))).split(NAME)).toHaveLength(2)
     }
   },
 )

@@ -2,20 +2,20 @@
 import type { LogLine } from '../findings.ts'
 import { type Cause, joinCauses } from './explainer.ts'
 
-type Fate = 'lost' | 'rejected' | 'replyLost' | 'unanswered' | 'granted'
+type RequestOutcome = 'lost' | 'rejected' | 'replyLost' | 'unanswered' | 'granted'
 
 interface Request {
   readonly candidate: number
   readonly voter: number
   readonly term: number
-  fate: Fate
+  outcome: RequestOutcome
   /** Rejected by a server that was in the same term. */
   isOutvoted?: boolean
   row: number
 }
 
 /** For one request, and for several. */
-const FATES: readonly (readonly [Fate, string, string])[] = [
+const OUTCOME_LABELS: readonly (readonly [RequestOutcome, string, string])[] = [
   ['lost', 'request was lost', 'requests were lost'],
   ['rejected', 'request was rejected', 'requests were rejected'],
   ['replyLost', 'reply was lost', 'replies were lost'],
@@ -25,37 +25,38 @@ const FATES: readonly (readonly [Fate, string, string])[] = [
 export class Ballots {
   private readonly terms = new Map<number, Request[]>()
   /** By candidate and RPC ID: the requests of the campaigns that are still running. */
-  private readonly running = new Map<number, Map<string, Request>>()
+  private readonly activeRequests = new Map<number, Map<string, Request>>()
   /** By term and candidate. */
   private readonly crashes = new Map<string, Cause>()
 
   add({ event, row }: LogLine): void {
     const { rpc, server, term, role, fault } = event
     if (fault?.kind === 'crash' && fault.peer !== undefined) {
-      const [request] = this.running.get(fault.peer)?.values() ?? []
+      const [request] = this.activeRequests.get(fault.peer)?.values() ?? []
       const text = 'it crashed as a candidate'
       if (request)
         this.crashes.set(`${request.term} ${fault.peer}`, { text, rows: [row] })
-      this.running.delete(fault.peer)
+      this.activeRequests.delete(fault.peer)
     }
     if (server === undefined) return
-    if (event.event === 'role' && role !== 'Dead') this.running.delete(server)
+    if (event.event === 'role' && role !== 'Dead') this.activeRequests.delete(server)
     if (rpc?.method !== 'RequestVote') return
     const isRequest = rpc.kind === 'request'
     if (isRequest && event.event === 'send') {
       if (role !== 'Candidate' || term === undefined) return
-      const fate = 'unanswered'
-      this.addRequest(rpc.id, { candidate: server, voter: rpc.to, term, fate, row })
+      const outcome = 'unanswered'
+      this.addRequest(rpc.id, { candidate: server, voter: rpc.to, term, outcome, row })
       return
     }
-    const request = this.running.get(isRequest ? rpc.from : rpc.to)?.get(rpc.id)
-    if (!request || request.fate === 'granted' || request.fate === 'rejected') return
-    if (event.event === 'drop') request.fate = isRequest ? 'lost' : 'replyLost'
+    const request = this.activeRequests.get(isRequest ? rpc.from : rpc.to)?.get(rpc.id)
+    if (!request || request.outcome === 'granted' || request.outcome === 'rejected')
+      return
+    if (event.event === 'drop') request.outcome = isRequest ? 'lost' : 'replyLost'
     else if (event.event !== 'receive') return
     // A duplicate can arrive although the original was lost.
-    else if (isRequest) request.fate = 'unanswered'
-    else request.fate = rpc.args.voteGranted === true ? 'granted' : 'rejected'
-    request.isOutvoted = request.fate === 'rejected' && rpc.args.term === request.term
+    else if (isRequest) request.outcome = 'unanswered'
+    else request.outcome = rpc.args.voteGranted === true ? 'granted' : 'rejected'
+    request.isOutvoted = request.outcome === 'rejected' && rpc.args.term === request.term
     request.row = row
   }
 
@@ -63,16 +64,16 @@ export class Ballots {
   whyNoWinner(term: number): Cause | null {
     const requests = this.terms.get(term) ?? []
     const candidates = [...new Set(requests.map(({ candidate }) => candidate))]
-    const clashes = requests.filter(
-      (one) => one.isOutvoted && candidates.includes(one.voter),
+    const outvoted = requests.filter(
+      (request) => request.isOutvoted && candidates.includes(request.voter),
     )
-    if (clashes.length > 0) {
+    if (outvoted.length > 0) {
       const text = `split vote among servers ${candidates.toSorted((a, b) => a - b).join(', ')}`
-      return { text, rows: clashes.map(({ row }) => row) }
+      return { text, rows: outvoted.map(({ row }) => row) }
     }
     const causes = candidates.flatMap((id, i) => {
-      const own = requests.filter(({ candidate }) => candidate === id)
-      const cause = this.crashes.get(`${term} ${id}`) ?? summarize(own)
+      const ownRequests = requests.filter(({ candidate }) => candidate === id)
+      const cause = this.crashes.get(`${term} ${id}`) ?? summarize(ownRequests)
       if (!cause || i === 0) return cause ?? []
       return { ...cause, text: `server ${id} campaigned too, but ${cause.text}` }
     })
@@ -84,16 +85,16 @@ export class Ballots {
     const requests = this.terms.get(term) ?? []
     requests.push(request)
     this.terms.set(term, requests)
-    const running = this.running.get(candidate) ?? new Map()
-    this.running.set(candidate, running.set(id, request))
+    const activeRequests = this.activeRequests.get(candidate) ?? new Map()
+    this.activeRequests.set(candidate, activeRequests.set(id, request))
   }
 }
 
 /** What went wrong with one candidate's requests. */
 function summarize(requests: readonly Request[]): Cause | undefined {
-  const failed = requests.filter(({ fate }) => fate !== 'granted')
-  const counts = FATES.flatMap(([fate, one, many]) => {
-    const { length } = failed.filter((request) => request.fate === fate)
+  const failed = requests.filter(({ outcome }) => outcome !== 'granted')
+  const counts = OUTCOME_LABELS.flatMap(([outcome, one, many]) => {
+    const { length } = failed.filter((request) => request.outcome === outcome)
     if (length === 0) return []
     return `${length === requests.length ? 'its' : length} ${length === 1 ? one : many}`
   })

@@ -26,12 +26,12 @@ const LEADER_MARKS: ReadonlySet<MarkKind> = new Set([
 ])
 
 /** Where the lines about an election begin. */
-interface Past {
+interface Lookback {
   readonly row: number
   /** The last leader, unless the log may have missed a later one. */
   readonly leader: Election | undefined
   /** The last leader that the log shows, if it may have missed a later one. */
-  readonly stale?: number | undefined
+  readonly staleLeader?: number | undefined
 }
 
 interface Finding extends Explanation {
@@ -48,33 +48,34 @@ export class ClusterExplainer implements Explainer {
 
   explain(elections: readonly Election[], name: ServerName): Explanation[] {
     const findings: Finding[] = []
-    let past: Past = { row: -1, leader: undefined }
-    let older = past
-    let failed = 0
+    let lookback: Lookback = { row: -1, leader: undefined }
+    let prevLookback = lookback
+    let failedCount = 0
     for (const [i, election] of elections.entries()) {
       const before = elections[i - 1]
       if (before && before.term < election.term) {
-        if (before.isWon) [older, past] = [past, { row: before.row, leader: before }]
+        if (before.isWon)
+          [prevLookback, lookback] = [lookback, { row: before.row, leader: before }]
         if (this.mayHideLeader(before, election))
-          past = {
+          lookback = {
             row: before.row,
             leader: undefined,
-            stale: past.leader?.server ?? past.stale,
+            staleLeader: lookback.leader?.server ?? lookback.staleLeader,
           }
       }
       // An isolated server can campaign in a term before an earlier one is won.
       const finding = this.explainOne(
         election,
-        past.row < election.row ? past : older,
+        lookback.row < election.row ? lookback : prevLookback,
         name,
       )
       // The campaigns that failed after the leader was lost have the same cause.
       const { lostAt = Infinity } = finding
-      for (let at = i - failed; election.isWon && at < i; at += 1) {
+      for (let at = i - failedCount; election.isWon && at < i; at += 1) {
         const { time = -Infinity, row = -1 } = elections[at] ?? {}
-        if (time >= lostAt && row > past.row) findings[at] = finding
+        if (time >= lostAt && row > lookback.row) findings[at] = finding
       }
-      failed = election.isWon ? 0 : failed + 1
+      failedCount = election.isWon ? 0 : failedCount + 1
       findings.push(finding)
     }
     return findings
@@ -92,8 +93,8 @@ export class ClusterExplainer implements Explainer {
     return serverCount < 3 && !before.isWon && next.time - before.time > MAX_TIMEOUT_MS
   }
 
-  private explainOne(election: Election, past: Past, name: ServerName): Finding {
-    const marks = this.marks.between(past.row, election.row)
+  private explainOne(election: Election, lookback: Lookback, name: ServerName): Finding {
+    const marks = this.marks.between(lookback.row, election.row)
     const forced = marks.findLast(({ kind }) => kind === 'forced')
     if (forced?.server === election.server) {
       const text = `${name(forced.server)} was restarted with a forced new membership`
@@ -103,23 +104,23 @@ export class ClusterExplainer implements Explainer {
         ...UNKNOWN_OUTAGE,
       }
     }
-    const lastTerm = past.leader?.term ?? election.term - 1
+    const lastTerm = lookback.leader?.term ?? election.term - 1
     const search = findSearch(marks, election, lastTerm, this.marks.serverCount)
-    const leader = previousLeader(marks, election, past, search)
+    const leader = previousLeader(marks, election, lookback, search)
     const loss = leader && this.findLoss(leader, marks, search, election)
     const { text, marks: lines = [] } =
       loss ??
-      explainTimeout(marks, search, election, !leader && past.row < 0, name) ??
+      explainTimeout(marks, search, election, !leader && lookback.row < 0, name) ??
       {}
-    const heard = marks.filter(
+    const heardMarks = marks.filter(
       ({ kind, peer, term, time }) =>
         kind === 'heard' &&
         peer === leader?.id &&
         term === lastTerm &&
         time <= election.time,
     )
-    const lastHeard = heard.sort((a, b) => a.time - b.time).at(-1)
-    const start = earlier(
+    const lastHeard = heardMarks.sort((a, b) => a.time - b.time).at(-1)
+    const start = earlierStart(
       loss?.start ?? startAt(lastHeard),
       missedSince(search, election, loss !== undefined && !loss.start),
     )
@@ -127,7 +128,7 @@ export class ClusterExplainer implements Explainer {
     return {
       cause: text === undefined ? null : { text, rows },
       lostAt: loss && Math.min(start?.time ?? Infinity, search.onset?.time ?? Infinity),
-      ...this.outage(start, election, past),
+      ...this.outage(start, election, lookback),
     }
   }
 
@@ -149,12 +150,16 @@ export class ClusterExplainer implements Explainer {
     return explainLoss({ leader: id, term, reign, aftermath, reports, search, election })
   }
 
-  private outage(start: Start | undefined, election: Election, past: Past): Outage {
+  private outage(
+    start: Start | undefined,
+    election: Election,
+    lookback: Lookback,
+  ): Outage {
     if (!start || election.isHearsay) return UNKNOWN_OUTAGE
-    const since = Math.max(start.time, past.leader?.time ?? -Infinity)
+    const since = Math.max(start.time, lookback.leader?.time ?? -Infinity)
     const leaderlessMs = Math.max(0, Math.round(election.time - since))
-    const [own] = this.marks.between(election.row - 1, election.row)
-    const isLowerBound = start.isLowerBound || (own?.slackMs ?? 0) > 0
+    const [electionMark] = this.marks.between(election.row - 1, election.row)
+    const isLowerBound = start.isLowerBound || (electionMark?.slackMs ?? 0) > 0
     return isLowerBound && leaderlessMs === 0
       ? UNKNOWN_OUTAGE
       : { leaderlessMs, isLowerBound }
@@ -172,16 +177,16 @@ interface PreviousLeader {
 function previousLeader(
   marks: readonly Mark[],
   election: Election,
-  { leader, stale }: Past,
+  { leader, staleLeader }: Lookback,
   { onset }: Search,
 ): PreviousLeader | undefined {
-  const known = leader && { id: leader.server, term: leader.term, row: leader.row }
+  const lastKnown = leader && { id: leader.server, term: leader.term, row: leader.row }
   if (leader && leader.row > election.row) return undefined
-  if (leader?.term === election.term - 1) return known
+  if (leader?.term === election.term - 1) return lastKnown
   const since = (onset ?? election).time - MAX_TIMEOUT_MS
   const recent = marks.filter(({ time }) => time >= since)
   const id = recent.map(leaderNamedBy).findLast((id) => id !== undefined)
-  if (id === undefined || id === known?.id || id === stale) return known
+  if (id === undefined || id === lastKnown?.id || id === staleLeader) return lastKnown
   return { id, term: undefined, row: (recent[0]?.row ?? 0) - 1 }
 }
 
@@ -200,9 +205,11 @@ function explainTimeout(
   if (trigger?.kind === 'transfer')
     return { text: 'leadership transfer', marks: [trigger] }
   if (trigger?.kind !== 'timeout') return undefined
-  const own = marks.filter((mark) => mark.server === server && mark.row < trigger.row)
-  const start = own.findLast(({ kind }) => kind === 'start')
-  const hadLeader = own.some((mark) => leaderNamedBy(mark) !== undefined)
+  const ownMarks = marks.filter(
+    (mark) => mark.server === server && mark.row < trigger.row,
+  )
+  const start = ownMarks.findLast(({ kind }) => kind === 'start')
+  const hadLeader = ownMarks.some((mark) => leaderNamedBy(mark) !== undefined)
   return isFirst && start && !hadLeader
     ? { text: `${name(server)} timed out with no leader yet`, marks: [start, trigger] }
     : { text: `${name(server)} timed out; the log doesn't show why`, marks: [trigger] }
@@ -220,7 +227,10 @@ function missedSince(
 }
 
 /** The moment of a known loss stands, unless it is itself only a lower bound. */
-function earlier(known: Start | undefined, bound: Start | undefined): Start | undefined {
+function earlierStart(
+  known: Start | undefined,
+  bound: Start | undefined,
+): Start | undefined {
   return !known || (known.isLowerBound && bound && bound.time < known.time)
     ? bound
     : known

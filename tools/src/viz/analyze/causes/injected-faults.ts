@@ -37,9 +37,9 @@ export class InjectedFaults {
   }
 
   /** Such as " at 200 ms", on the same clock as the timeline's rows. */
-  at(time: number, word = 'at'): string {
+  at(time: number, preposition = 'at'): string {
     if (this.startTime === undefined) return ''
-    return ` ${word} ${Math.round(time - this.startTime).toLocaleString('en')} ms`
+    return ` ${preposition} ${Math.round(time - this.startTime).toLocaleString('en')} ms`
   }
 
   cause(fault: InjectedFault): Cause {
@@ -50,11 +50,15 @@ export class InjectedFaults {
   }
 
   add(fault: Fault, row: number, time: number): void {
-    for (const known of this.faults) {
-      if (known.end === Infinity && ends(fault, known)) known.end = time
+    for (const existing of this.faults) {
+      if (existing.end === Infinity && endsFault(fault, existing)) existing.end = time
     }
     if (fault.kind === 'heal' || kindEndedBy(fault) !== null) return
-    if (this.faults.some((known) => known.end === Infinity && repeats(fault, known)))
+    if (
+      this.faults.some(
+        (existing) => existing.end === Infinity && isDuplicate(fault, existing),
+      )
+    )
       return
     if (this.faults.push({ ...fault, row, start: time, end: Infinity }) <= MAX_FAULTS)
       return
@@ -91,17 +95,17 @@ function isSameTarget(a: Fault, b: Fault): boolean {
   return a.peer === b.peer && a.from === b.from && a.to === b.to
 }
 
-function repeats(fault: Fault, known: Fault): boolean {
-  return fault.kind === known.kind && isSameTarget(fault, known)
+function isDuplicate(fault: Fault, existing: Fault): boolean {
+  return fault.kind === existing.kind && isSameTarget(fault, existing)
 }
 
-function ends(fault: Fault, known: Fault): boolean {
+function endsFault(fault: Fault, existing: Fault): boolean {
   const { kind } = fault
-  if (kind === 'heal') return known.kind === 'partition' || known.kind === 'cut'
-  if (!isSameTarget(fault, known)) return false
-  if (kind === 'crash') return known.kind === 'pause'
+  if (kind === 'heal') return existing.kind === 'partition' || existing.kind === 'cut'
+  if (!isSameTarget(fault, existing)) return false
+  if (kind === 'crash') return existing.kind === 'pause'
   const isReplaced = kind === 'partition' || kind === 'clock'
-  return known.kind === (isReplaced ? kind : kindEndedBy(fault))
+  return existing.kind === (isReplaced ? kind : kindEndedBy(fault))
 }
 
 function affects(fault: Fault, from: number, to: number): boolean {

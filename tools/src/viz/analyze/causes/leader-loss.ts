@@ -37,18 +37,18 @@ export interface Loss {
 }
 
 /** The first that applies wins. What a leader says of itself beats what others see. */
-const RULES: readonly ((change: Change) => Loss | undefined)[] = [
-  resigned,
-  stalled,
-  wokeUpLate,
-  steppedDown,
-  died,
-  vanished,
+const DETECTORS: readonly ((change: Change) => Loss | undefined)[] = [
+  detectResignation,
+  detectStall,
+  detectStaleLeader,
+  detectStepDown,
+  detectCrash,
+  detectSilence,
 ]
 
 export function explainLoss(change: Change): Loss | undefined {
-  for (const rule of RULES) {
-    const loss = rule(change)
+  for (const detect of DETECTORS) {
+    const loss = detect(change)
     if (loss) return loss
   }
   return undefined
@@ -70,7 +70,7 @@ const precedes = (mark: Mark | undefined, { time }: Election): mark is Mark =>
   mark !== undefined && mark.time <= time + JITTER_MS
 
 /** The mark at which the leader gave up its role while it was running. */
-function stepDown({ reign: { end }, election }: Change): Mark | undefined {
+function stepDownMark({ reign: { end }, election }: Change): Mark | undefined {
   return end?.kind !== 'start' && precedes(end, election) ? end : undefined
 }
 
@@ -81,12 +81,12 @@ function missedAt({ search, election }: Change): number {
 }
 
 /** A shutdown, a removal or an operator's request, with or without a transfer. */
-function resigned(change: Change): Loss | undefined {
+function detectResignation(change: Change): Loss | undefined {
   const transfer = findTransfer(change)
   const reason = findResignation(change, transfer.length > 0)
   if (!reason && transfer.length === 0) return undefined
   const { reign, election } = change
-  const end = stepDown(change)
+  const end = stepDownMark(change)
   const exit = ofKind(reign.marks, 'exit').find((mark) => precedes(mark, election))
   const start =
     startAt(end) ??
@@ -148,15 +148,15 @@ function isReplayed({ kind, server, time }: Mark, reports: readonly Mark[]): boo
 }
 
 /** The leader itself measured a delay, which spans the moment when it was missed. */
-function stalled(change: Change): Loss | undefined {
+function detectStall(change: Change): Loss | undefined {
   const { reign, aftermath, search } = change
-  const missed = Math.min(missedAt(change), stepDown(change)?.time ?? Infinity)
-  const latest = missed + (search.onset?.slackMs ?? reign.end?.slackMs ?? 0)
+  const missedTime = Math.min(missedAt(change), stepDownMark(change)?.time ?? Infinity)
+  const latest = missedTime + (search.onset?.slackMs ?? reign.end?.slackMs ?? 0)
   const stalls = [...reign.marks, ...aftermath].filter(
     ({ time, stallMs = 0 }) =>
       stallMs >= MIN_STALL_MS &&
       time - stallMs <= latest &&
-      time >= missed - MIN_STALL_MS,
+      time >= missedTime - MIN_STALL_MS,
   )
   const [disk] = ofKind(stalls, 'slowDisk')
   const [late] = ofKind(stalls, 'lateHeartbeat')
@@ -174,7 +174,7 @@ function stalled(change: Change): Loss | undefined {
 }
 
 /** The same process still believed that it led, well after it had been replaced. */
-function wokeUpLate(change: Change): Loss | undefined {
+function detectStaleLeader(change: Change): Loss | undefined {
   const { term, reign, search, election } = change
   const { end } = reign
   if (end?.kind !== 'follower' || !election.isWon || !reign.isLogged) return undefined
@@ -189,13 +189,13 @@ function wokeUpLate(change: Change): Loss | undefined {
   }
 }
 
-function steppedDown(change: Change): Loss | undefined {
+function detectStepDown(change: Change): Loss | undefined {
   const { leader, term, reign, search, election } = change
-  const end = stepDown(change)
-  const quorum = ofKind(reign.marks, 'lostQuorum').find((m) => precedes(m, election))
-  if (quorum) {
-    const start = startAt(quorum, true)
-    return { text: 'leader lost its quorum', marks: [quorum, end], start }
+  const end = stepDownMark(change)
+  const quorumLoss = ofKind(reign.marks, 'lostQuorum').find((m) => precedes(m, election))
+  if (quorumLoss) {
+    const start = startAt(quorumLoss, true)
+    return { text: 'leader lost its quorum', marks: [quorumLoss, end], start }
   }
   if (!end || term === undefined) return undefined
   const start = startAt(end)
@@ -206,18 +206,18 @@ function steppedDown(change: Change): Loss | undefined {
     return isCause ? { text: 'leader stepped down', marks: [end], start } : undefined
   }
   const rivals = search.attempts.filter((m) => m.server !== leader && m.row < end.row)
-  const isAlone = rivals.every(({ server }) => server === rivals[0]?.server)
-  const news = ofKind([...reign.marks, ...change.aftermath], 'higherTerm').find(
+  const isSingleRival = rivals.every(({ server }) => server === rivals[0]?.server)
+  const higherTerm = ofKind([...reign.marks, ...change.aftermath], 'higherTerm').find(
     ({ time }) => Math.abs(time - end.time) <= JITTER_MS,
   )
   // Being told of the winning term is a result of the election, not its cause.
-  if (!news || !isAlone || end.time >= election.time || election.isHearsay)
+  if (!higherTerm || !isSingleRival || end.time >= election.time || election.isHearsay)
     return undefined
   const isDisruption =
     end.term === undefined ? rivals[0]?.kind === 'timeout' : end.term < election.term
   if (!isDisruption) return undefined
   const text = 'leader was deposed by a server with a higher term'
-  return { text, marks: [rivals.at(-1), news, end], start }
+  return { text, marks: [rivals.at(-1), higherTerm, end], start }
 }
 
 /** Connections that the leader's side closed before the timeouts, oldest first. */
@@ -242,30 +242,30 @@ function lostConnections(change: Change): Mark[] {
 }
 
 /** The leader's ports closed, and its process wrote nothing more. */
-function died(change: Change): Loss | undefined {
+function detectCrash(change: Change): Loss | undefined {
   const { reign, reports, search, election } = change
   if (election.isHearsay || (reign.end && reign.end.kind !== 'start')) return undefined
   const lost = lostConnections(change)
-  const refusal = ofKind(reports, 'refused').find(
+  const refusedConnection = ofKind(reports, 'refused').find(
     (mark) => mark.time >= missedAt(change) && precedes(mark, election),
   )
-  const proof = lost.at(-1) ?? refusal
+  const proof = lost.at(-1) ?? refusedConnection
   const lastSeen = reign.marks.at(-1)?.time ?? -Infinity
   if (!proof || lastSeen > proof.time + JITTER_MS) return undefined
   const name = reign.isLogged ? 'it' : 'the leader'
-  const sign =
+  const symptom =
     lost.length > 0
       ? `peers lost their connections to ${name}`
       : `${name} refused connections`
   return {
-    text: reign.isLogged ? `leader crashed or was killed: ${sign}` : sign,
-    marks: [...lost, refusal, search.onset, reign.end],
+    text: reign.isLogged ? `leader crashed or was killed: ${symptom}` : symptom,
+    marks: [...lost, refusedConnection, search.onset, reign.end],
     start: startAt(lost.at(-1)),
   }
 }
 
 /** The leader logged nothing about it. A failed campaign isn't proof that it was gone. */
-function vanished(change: Change): Loss | undefined {
+function detectSilence(change: Change): Loss | undefined {
   const { reign, reports, search, election } = change
   const restart = reign.isLogged && reign.end?.kind === 'start' ? reign.end : undefined
   const marks = [search.onset, restart]

@@ -33,7 +33,7 @@ const ROLE_MARKS = {
   Dead: 'stopped',
 } as const
 
-const ENDINGS: ReadonlySet<MarkKind> = new Set([
+const REIGN_END_KINDS: ReadonlySet<MarkKind> = new Set([
   'follower',
   'candidate',
   'start',
@@ -86,8 +86,8 @@ export class Marks {
     if (event.event === 'start') this.push(server, line, 'start')
     else if (role === 'Follower') {
       // A server that lost a pre-vote returns to its leader without a change of role.
-      const isNews = role !== server.role || event.event === 'role'
-      if (isNews && server.marks.at(-1)?.kind !== 'follower')
+      const isRoleChange = role !== server.role || event.event === 'role'
+      if (isRoleChange && server.marks.at(-1)?.kind !== 'follower')
         this.push(server, line, 'follower')
     } else if (role && (role !== server.role || isNewTerm || isCampaign))
       this.push(server, line, ROLE_MARKS[role])
@@ -118,7 +118,7 @@ export class Marks {
     const slackMs = isTimeCoarse ? 1000 : 0
     const mark = { kind, server: server.id, peer, term, stallMs, row, time, slackMs }
     server.marks.push(mark)
-    if (ENDINGS.has(kind)) server.ends.push(mark)
+    if (REIGN_END_KINDS.has(kind)) server.ends.push(mark)
     this.all.push(mark)
   }
 

@@ -24,8 +24,10 @@ export function findSearch(
   serverCount: number,
 ): Search {
   // A campaign that ended in a victory, as in a split brain, is no part of this one.
-  const won = marks.findLastIndex((mark) => mark.kind === 'leader' && mark.row < row)
-  const all = campaignStarts(marks.slice(won + 1))
+  const lastWinIndex = marks.findLastIndex(
+    (mark) => mark.kind === 'leader' && mark.row < row,
+  )
+  const all = campaignStarts(marks.slice(lastWinIndex + 1))
   const recent = all.filter((mark) => time - mark.time <= MAX_TIMEOUT_MS)
   const trigger = recent.findLast((mark) => mark.server === server)
   const last = trigger ?? recent.at(-1)
@@ -69,10 +71,12 @@ function findOnset(attempts: readonly Mark[], serverCount: number): Mark | undef
   const quorum = Math.max(2, Math.floor(serverCount / 2) + 1)
   const byServer = new Map<number, Mark[]>()
   for (const mark of attempts) {
-    const own = byServer.get(mark.server)
-    if (own) own.push(mark)
+    const ownAttempts = byServer.get(mark.server)
+    if (ownAttempts) ownAttempts.push(mark)
     else if (byServer.set(mark.server, [mark]).size === quorum) break
   }
-  const prompt = [...byServer.values()].find((own) => own.length === 1)
-  return prompt?.[0] ?? attempts.at(-1)
+  const singleAttempt = [...byServer.values()].find(
+    (ownAttempts) => ownAttempts.length === 1,
+  )
+  return singleAttempt?.[0] ?? attempts.at(-1)
 }

@@ -20,7 +20,7 @@ import {
 /** An older reason, such as an aborted transfer, doesn't explain an election. */
 const STATED_LIFETIME_MS = 5000
 
-interface Moment {
+interface LogPoint {
   readonly row: number
   readonly time: number
 }
@@ -28,13 +28,13 @@ interface Moment {
 interface Server {
   /** When its latest election timeout began to run, as far as its lines show. */
   waitingSince: number
-  timeout?: Moment | undefined
+  timeout?: LogPoint | undefined
   /** Its latest request from the current leader. */
-  heard?: Moment | undefined
+  lastReceived?: LogPoint | undefined
   /** A request from that leader that was lost since then. */
-  missed?: Moment | undefined
+  lastDropped?: LogPoint | undefined
   /** A reason to campaign other than a timeout. */
-  stated?: (Cause & { readonly time: number }) | undefined
+  statedCause?: (Cause & { readonly time: number }) | undefined
 }
 
 interface Reign {
@@ -44,7 +44,7 @@ interface Reign {
   members: readonly number[] | undefined
   lastHeard?: number
   /** The fault that separated it from a majority, until a follower hears it again. */
-  cutOff?: InjectedFault | undefined
+  isolatedBy?: InjectedFault | undefined
   end?: { readonly time: number; readonly cause: Cause; readonly deposedBy?: number }
 }
 
@@ -54,7 +54,7 @@ interface Obstacle {
   readonly ms: number
 }
 
-const rowsOf = (...moments: (Pick<Moment, 'row'> | undefined)[]): number[] =>
+const rowsOf = (...moments: (Pick<LogPoint, 'row'> | undefined)[]): number[] =>
   moments.flatMap((moment) => moment?.row ?? [])
 
 export class TestExplainer implements Explainer {
@@ -99,8 +99,8 @@ export class TestExplainer implements Explainer {
   addCampaign(candidate: number, term: number, { event, row }: LogLine): void {
     const server = this.server(candidate)
     let cause =
-      this.stated(candidate, event.time) ??
-      this.stated(this.reign?.leader, event.time) ??
+      this.statedCause(candidate, event.time) ??
+      this.statedCause(this.reign?.leader, event.time) ??
       this.explainTimeout(candidate, server) ??
       this.explainCampaign(candidate, server, { row, time: event.time })
     // A chain of depositions would otherwise repeat its whole history in every term.
@@ -117,13 +117,14 @@ export class TestExplainer implements Explainer {
     if (term <= (this.reign?.term ?? -1)) return
     const { time } = event
     const key = `${term} ${leader}`
-    const known = this.leaderlessSince()
-    const since = known ?? this.campaigns.get(key)?.time ?? time
+    const exactSince = this.leaderlessSince()
+    const since = exactSince ?? this.campaigns.get(key)?.time ?? time
     const leaderlessMs = Math.max(0, Math.round(time - since))
-    if (known !== undefined || leaderlessMs > 0)
-      this.outages.set(key, { leaderlessMs, isLowerBound: known === undefined })
+    if (exactSince !== undefined || leaderlessMs > 0)
+      this.outages.set(key, { leaderlessMs, isLowerBound: exactSince === undefined })
     this.reign = { leader, term, time, members: event.state?.members }
-    for (const server of this.servers.values()) server.heard = server.missed = undefined
+    for (const server of this.servers.values())
+      server.lastReceived = server.lastDropped = undefined
     this.checkMajority()
   }
 
@@ -131,8 +132,8 @@ export class TestExplainer implements Explainer {
     return elections.map(({ term, server, isWon }) => {
       const key = `${term} ${server}`
       let cause = this.campaigns.get(key)?.cause ?? null
-      const isWhole = this.faults.isTest
-      const failure = isWhole && !isWon ? this.ballots.whyNoWinner(term) : null
+      const isCompleteLog = this.faults.isTest
+      const failure = isCompleteLog && !isWon ? this.ballots.whyNoWinner(term) : null
       if (failure) {
         const outcome = { ...failure, text: `no winner: ${failure.text}` }
         cause = cause ? joinCauses(cause, '; ', outcome) : outcome
@@ -144,7 +145,7 @@ export class TestExplainer implements Explainer {
   private leaderlessSince(): number | undefined {
     const { reign } = this
     if (!reign) return this.faults.isTest ? this.firstTime : undefined
-    if (reign.cutOff) return Math.max(reign.time, reign.cutOff.start)
+    if (reign.isolatedBy) return Math.max(reign.time, reign.isolatedBy.start)
     return reign.end?.time ?? reign.lastHeard
   }
 
@@ -154,9 +155,11 @@ export class TestExplainer implements Explainer {
     return server
   }
 
-  private stated(id: number | undefined, time: number): Cause | undefined {
-    const stated = this.servers.get(id ?? -1)?.stated
-    return stated && time - stated.time <= STATED_LIFETIME_MS ? stated : undefined
+  private statedCause(id: number | undefined, time: number): Cause | undefined {
+    const statedCause = this.servers.get(id ?? -1)?.statedCause
+    return statedCause && time - statedCause.time <= STATED_LIFETIME_MS
+      ? statedCause
+      : undefined
   }
 
   private addToServer(id: number, event: RunEvent, row: number): void {
@@ -169,24 +172,24 @@ export class TestExplainer implements Explainer {
       restartTimer(server, server.timeout?.time ?? server.waitingSince)
       server.timeout = { row, time }
     }
-    if (electionCause) server.stated = { text: electionCause, rows: [row], time }
+    if (electionCause) server.statedCause = { text: electionCause, rows: [row], time }
     if (rpc?.kind !== 'request') return
     const isCurrent = (rpc.args.term ?? event.term) === event.term
     if (event.event === 'receive' && rpc.method === 'TimeoutNow' && isCurrent) {
       const text = `server ${rpc.from} transferred leadership to server ${id}`
-      server.stated = { text, rows: [row], time }
+      server.statedCause = { text, rows: [row], time }
     }
     if (rpc.from !== reign?.leader || (rpc.args.term ?? event.term) !== reign.term)
       return
     if (rpc.method !== 'AppendEntries' && rpc.method !== 'InstallSnapshot') return
-    if (event.event === 'drop') this.server(rpc.to).missed = { row, time }
+    if (event.event === 'drop') this.server(rpc.to).lastDropped = { row, time }
     if (event.event !== 'receive' || (event.term ?? 0) > reign.term) return
     restartTimer(server, time)
-    server.heard = { row, time }
-    server.missed = undefined
+    server.lastReceived = { row, time }
+    server.lastDropped = undefined
     reign.lastHeard = time
-    if (reign.cutOff && !reign.end && !this.majorityFault(reign))
-      reign.cutOff = undefined
+    if (reign.isolatedBy && !reign.end && !this.majorityFault(reign))
+      reign.isolatedBy = undefined
   }
 
   private addToReign(reign: Reign, { event, row }: LogLine): void {
@@ -198,25 +201,30 @@ export class TestExplainer implements Explainer {
     }
     if (event.event !== 'start' && (role === undefined || role === 'Leader')) return
     const server = this.server(leader)
-    const end = (verb: string): Cause => ({
+    const endCause = (verb: string): Cause => ({
       text: `server ${leader} ${verb}${this.faults.at(time)}`,
       rows: [row],
     })
-    const { cutOff } = reign
-    const stated = this.stated(leader, time)
-    if (event.event === 'start') reign.end = { time, cause: end('restarted') }
-    else if (role === 'Dead') reign.end = { time, cause: end('stopped') }
-    else if (stated) reign.end = { time, cause: stated }
+    const { isolatedBy } = reign
+    const statedCause = this.statedCause(leader, time)
+    if (event.event === 'start') reign.end = { time, cause: endCause('restarted') }
+    else if (role === 'Dead') reign.end = { time, cause: endCause('stopped') }
+    else if (statedCause) reign.end = { time, cause: statedCause }
     else if (term > reign.term) {
-      reign.end = { time, cause: end(`was deposed by term ${term}`), deposedBy: term }
-    } else if (reign.members?.includes(leader) === false) {
-      reign.end = { time, cause: end('left the cluster') }
-    } else if (cutOff) {
       reign.end = {
         time,
-        cause: andThen(this.faults.cause(cutOff), end('stepped down')),
+        cause: endCause(`was deposed by term ${term}`),
+        deposedBy: term,
       }
-    } else reign.end = { time, cause: this.withSlowness(end('stepped down'), reign) }
+    } else if (reign.members?.includes(leader) === false) {
+      reign.end = { time, cause: endCause('left the cluster') }
+    } else if (isolatedBy) {
+      reign.end = {
+        time,
+        cause: andThen(this.faults.cause(isolatedBy), endCause('stepped down')),
+      }
+    } else
+      reign.end = { time, cause: this.withSlowness(endCause('stepped down'), reign) }
     restartTimer(server, time)
   }
 
@@ -232,7 +240,7 @@ export class TestExplainer implements Explainer {
 
   private checkMajority(): void {
     const { reign } = this
-    if (reign && !reign.end) reign.cutOff ??= this.majorityFault(reign)
+    if (reign && !reign.end) reign.isolatedBy ??= this.majorityFault(reign)
   }
 
   /** The latest of the faults that leave the leader without a majority, if they do. */
@@ -245,11 +253,11 @@ export class TestExplainer implements Explainer {
   }
 
   private explainTimeout(id: number, server: Server): Cause | null {
-    const { timeout, heard, missed } = server
+    const { timeout, lastReceived, lastDropped } = server
     if (!timeout) return null
     const { reign } = this
     const timedOut = { text: `server ${id} timed out`, rows: [timeout.row] }
-    const detail = (text: string, line?: Moment) =>
+    const detail = (text: string, line?: LogPoint) =>
       joinCauses(timedOut, ' ', { text, rows: rowsOf(line) })
     if (!reign) {
       return this.faults.isTest ? detail('with no leader yet') : timedOut
@@ -263,8 +271,8 @@ export class TestExplainer implements Explainer {
       return origin ? joinCauses(origin, '; ', cause) : cause
     }
     const leader = `server ${reign.leader}`
-    const isLost = missed !== undefined && missed.time >= since
-    const slow = this.faults
+    const isLost = lastDropped !== undefined && lastDropped.time >= since
+    const slowFault = this.faults
       .slowing(reign.leader, id)
       .find(
         (fault) =>
@@ -272,23 +280,23 @@ export class TestExplainer implements Explainer {
           2 * overlap(fault, since, timeout.time) > timeout.time - since,
       )
     const cause = isLost
-      ? detail(`after heartbeats from ${leader} were lost`, missed)
-      : heard
+      ? detail(`after heartbeats from ${leader} were lost`, lastDropped)
+      : lastReceived
         ? detail(
-            `${Math.round(timeout.time - heard.time)} ms after it last heard ${leader}`,
-            heard,
+            `${Math.round(timeout.time - lastReceived.time)} ms after it last heard ${leader}`,
+            lastReceived,
           )
         : id === reign.leader
           ? timedOut
           : detail(`before it heard from ${leader}`)
-    return slow ? andThen(this.faults.cause(slow), cause) : cause
+    return slowFault ? andThen(this.faults.cause(slowFault), cause) : cause
   }
 
   /** Some implementations don't log their timeouts. */
   private explainCampaign(
     id: number,
     server: Server,
-    { row, time }: Moment,
+    { row, time }: LogPoint,
   ): Cause | null {
     const { reign } = this
     if (!reign) return null
@@ -322,7 +330,7 @@ export class TestExplainer implements Explainer {
 
 function restartTimer(server: Server, time: number): void {
   server.waitingSince = time
-  server.timeout = server.stated = undefined
+  server.timeout = server.statedCause = undefined
 }
 
 function overlap({ start, end }: InjectedFault, from: number, to: number): number {

@@ -6,10 +6,10 @@ import type { Segment, Track } from './track.ts'
 
 /** Identifies each server by its name instead, wherever the logs tie the two together. */
 export function replaceAddresses(segments: readonly Segment[]): void {
-  const own = segments.filter(({ format }) => format === hashicorp.name)
+  const hashicorpLogs = segments.filter(({ format }) => format === hashicorp.name)
   const logs = [
     ...groupBy(
-      own,
+      hashicorpLogs,
       ({ origin }) => `${siblingLocation(origin)} ${rotationStem(origin)}`,
     ),
   ].map(([, files]) => ({
@@ -22,28 +22,37 @@ export function replaceAddresses(segments: readonly Segment[]): void {
     logs.flatMap((log) => [...addressesOf(log.tracks)]),
     (address) => address,
   )
-  for (const { stem, tracks: own } of logs) {
-    const stated = new Set(own.flatMap((track) => names.get(track) ?? []))
-    const addresses = [...addressesOf(own)]
+  for (const { stem, tracks: logTracks } of logs) {
+    const claimedNames = new Set(logTracks.flatMap((track) => names.get(track) ?? []))
+    const addresses = [...addressesOf(logTracks)]
     const hasSwapped =
       addresses.length > 1 && addresses.some((id) => logCounts.get(id)?.length !== 1)
     const isUnique = logs.filter((log) => log.stem === stem).length === 1
-    const name = [...stated][0] ?? (hasSwapped && isUnique ? stem : undefined)
+    const name = [...claimedNames][0] ?? (hasSwapped && isUnique ? stem : undefined)
     // A log whose processes never overlap is one server's, unless it moved without cause.
     const isOneServer = addresses.length <= 1 || hasSwapped
-    if (name === undefined || stated.size > 1 || !isOneServer || overlap(own)) continue
-    for (const track of own) names.set(track, name)
+    if (
+      name === undefined ||
+      claimedNames.size > 1 ||
+      !isOneServer ||
+      hasOverlap(logTracks)
+    )
+      continue
+    for (const track of logTracks) names.set(track, name)
   }
-  const inShared = new Set(
-    own.flatMap(({ tracks }) => (overlap(tracks.toSorted(byStart)) ? tracks : [])),
+  const sharedTracks = new Set(
+    hashicorpLogs.flatMap(({ tracks }) =>
+      hasOverlap(tracks.toSorted(byStart)) ? tracks : [],
+    ),
   )
-  const holders = groupBy(
+  const tracksByAddress = groupBy(
     tracks.filter(({ server }) => server !== undefined),
     ({ server }) => server,
   )
-  for (const sharing of holders.values()) nameByAddress(sharing, names, inShared)
+  for (const addressTracks of tracksByAddress.values())
+    nameByAddress(addressTracks, names, sharedTracks)
   const nameAt = (address: string, time: number) => {
-    const candidates = holders.get(address) ?? []
+    const candidates = tracksByAddress.get(address) ?? []
     const holder =
       candidates.findLast(({ startTime }) => startTime <= time) ?? candidates[0]
     return (holder && names.get(holder)) ?? address
@@ -62,7 +71,7 @@ const addressesOf = (tracks: readonly Track[]): Set<string> =>
   new Set(tracks.flatMap(({ server }) => server ?? []))
 
 /** Whether two addresses were in use at once. The tracks are in order of their start. */
-function overlap(tracks: readonly Track[]): boolean {
+function hasOverlap(tracks: readonly Track[]): boolean {
   let latest: Track | undefined
   for (const track of tracks) {
     if (
@@ -80,7 +89,7 @@ function overlap(tracks: readonly Track[]): boolean {
 function statedNames(tracks: readonly Track[]): Map<Track, string> {
   const names = new Map<Track, string>()
   for (const [name, claimants] of groupBy(tracks, ({ serverName }) => serverName)) {
-    if (name === undefined || overlap(claimants)) continue
+    if (name === undefined || hasOverlap(claimants)) continue
     for (const track of claimants) names.set(track, name)
   }
   return names
@@ -90,17 +99,17 @@ function statedNames(tracks: readonly Track[]): Map<Track, string> {
 function nameByAddress(
   tracks: readonly Track[],
   names: Map<Track, string>,
-  inShared: ReadonlySet<Track>,
+  sharedTracks: ReadonlySet<Track>,
 ): void {
-  const known = new Set(tracks.flatMap((track) => names.get(track) ?? []))
-  const [only] = known.size === 1 ? known : []
+  const knownNames = new Set(tracks.flatMap((track) => names.get(track) ?? []))
+  const [soleName] = knownNames.size === 1 ? knownNames : []
   let previous: string | undefined
   for (const track of tracks) {
     // In a log that servers share, a new process could be any of them.
-    const isNew = track.hasStart && inShared.has(track)
+    const isNew = track.hasStart && sharedTracks.has(track)
     previous =
       names.get(track) ??
-      (isNew ? undefined : only) ??
+      (isNew ? undefined : soleName) ??
       (track.hasStart ? undefined : previous)
     if (previous !== undefined) names.set(track, previous)
   }

@@ -14,8 +14,8 @@ type Fact = number
 
 const [BEGAN, CAMPAIGNED, WON, GOT_VOTE] = [0, 1, 2, 3]
 /** Facts that differ only beyond these ranges are too far apart to be confused. */
-const TERMS = 2 ** 14
-const SERVERS = 2 ** 7
+const TERM_RANGE = 2 ** 14
+const SERVER_RANGE = 2 ** 7
 
 /** Numbers a cluster's servers from 1, for use in facts. */
 export class ServerIndex {
@@ -24,7 +24,7 @@ export class ServerIndex {
   of(id: string): number {
     let number = this.servers.get(id)
     if (number === undefined) {
-      number = 1 + (this.servers.size % (SERVERS - 1))
+      number = 1 + (this.servers.size % (SERVER_RANGE - 1))
       this.servers.set(id, number)
     }
     return number
@@ -34,7 +34,9 @@ export class ServerIndex {
 const ANY_CLUSTER = new ServerIndex()
 
 function fact(term: number, kind: number, server = 0, voter = 0): Fact {
-  return (((term % TERMS) * 4 + kind) * SERVERS + server) * SERVERS + voter
+  return (
+    (((term % TERM_RANGE) * 4 + kind) * SERVER_RANGE + server) * SERVER_RANGE + voter
+  )
 }
 
 export interface Dependencies {
@@ -50,16 +52,16 @@ export interface Dependencies {
 /** Finds the dependencies of one server's lines, which must arrive in order. */
 export class DependencyScanner {
   private readonly server: string
-  private readonly numbers: ServerIndex
+  private readonly serverIndex: ServerIndex
   private readonly self: number
   private term: number | undefined
   private voteReceivedIn: number | undefined
   private role: string | undefined
   private votedFor: string | undefined
 
-  constructor(server: string, numbers = ANY_CLUSTER) {
-    this.numbers = numbers
-    this.self = numbers.of(server)
+  constructor(server: string, serverIndex = ANY_CLUSTER) {
+    this.serverIndex = serverIndex
+    this.self = serverIndex.of(server)
     this.server = server
   }
 
@@ -67,15 +69,15 @@ export class DependencyScanner {
     if (record.term === undefined && !record.rpc) return null
     const { server } = this
     const message = messageKey(record, server)
-    const found: Dependencies = {
+    const dependencies: Dependencies = {
       server,
       provides: [],
       requires: [],
       message,
       isSend: record.event === 'send',
     }
-    if (record.term !== undefined) this.scanElection(record, record.term, found)
-    return found
+    if (record.term !== undefined) this.scanElection(record, record.term, dependencies)
+    return dependencies
   }
 
   private scanElection(
@@ -83,7 +85,7 @@ export class DependencyScanner {
     term: number,
     { provides, requires }: Dependencies,
   ): void {
-    const { server, self, numbers } = this
+    const { server, self, serverIndex } = this
     const { role, votedFor, voteFrom, knownLeader } = record
     // A log's first line may show a role that the server took long before.
     const isChange = this.term !== undefined || record.event === 'role'
@@ -99,7 +101,7 @@ export class DependencyScanner {
       if (this.voteReceivedIn !== term) requires.push(fact(term, GOT_VOTE, self))
     }
     if (votedFor !== undefined && votedFor !== server && votedFor !== this.votedFor) {
-      const candidate = numbers.of(votedFor)
+      const candidate = serverIndex.of(votedFor)
       provides.push(
         fact(term, GOT_VOTE, candidate),
         fact(term, GOT_VOTE, candidate, self),
@@ -109,10 +111,10 @@ export class DependencyScanner {
     }
     if (voteFrom !== undefined && voteFrom !== server) {
       this.voteReceivedIn = term
-      requires.push(fact(term, GOT_VOTE, self, numbers.of(voteFrom)))
+      requires.push(fact(term, GOT_VOTE, self, serverIndex.of(voteFrom)))
     }
     if (knownLeader !== undefined && knownLeader !== server)
-      requires.push(fact(term, WON, numbers.of(knownLeader)))
+      requires.push(fact(term, WON, serverIndex.of(knownLeader)))
     this.role = role ?? this.role
   }
 }
@@ -154,7 +156,7 @@ export class PendingCauses {
     return message !== undefined && !isSend && this.messages.get(message)?.inFlight === 0
   }
 
-  private forget(): void {
+  private prune(): void {
     this.established.clear()
     for (const [key, { upcoming }] of this.messages) {
       if (upcoming === 0) this.messages.delete(key)
@@ -162,7 +164,7 @@ export class PendingCauses {
   }
 
   complete({ provides, message, isSend }: Dependencies): void {
-    if (this.established.size > MAX_FACTS) this.forget()
+    if (this.established.size > MAX_FACTS) this.prune()
     for (const provided of provides) {
       this.upcoming.delete(provided)
       this.established.add(provided)

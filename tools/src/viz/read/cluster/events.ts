@@ -15,29 +15,29 @@ const MAX_UNMATCHED_LINKS = 5000
 /** Converts merged lines to timeline events, and pairs the two ends of each message. */
 export class EventConverter {
   private readonly test: string
-  private readonly numbers: ServerNumbers
+  private readonly serverNumbers: ServerNumbers
   private readonly inFlight = new Map<string, { id: string; time: number }[]>()
   /** The latest request on each link, whose ID the reply shares. */
   private readonly requests = new Map<string, string>()
   private nextId = 0
 
-  constructor(test: string, numbers: ServerNumbers) {
+  constructor(test: string, serverNumbers: ServerNumbers) {
     this.test = test
-    this.numbers = numbers
+    this.serverNumbers = serverNumbers
   }
 
   convert(line: MergedLine, time: number): RunEvent {
     const { record, server: id } = line
     if (record.original) return { ...record.original, time }
-    const { test, numbers } = this
+    const { test, serverNumbers } = this
     const { event, msg, status, votedFor, commitIndex, clue, rpc } = record
     if (id === undefined || event === 'test-start' || event === 'test-end') {
       const error = status === 'fail' && { error: { message: msg } }
       return { time, test, event, msg, ...(status && { status }), ...error }
     }
-    const server = numbers.get(id)
-    const voted =
-      votedFor === undefined ? undefined : { votedFor: numbers.get(votedFor) }
+    const server = serverNumbers.get(id)
+    const voteState =
+      votedFor === undefined ? undefined : { votedFor: serverNumbers.get(votedFor) }
     // Every field is listed, so that all events have one shape; see blankRecord.
     const converted: Partial<AllFields<RunEvent>> = {
       time,
@@ -47,7 +47,7 @@ export class EventConverter {
       server,
       term: record.term,
       role: record.role,
-      state: commitIndex === undefined ? voted : { ...voted, commitIndex },
+      state: commitIndex === undefined ? voteState : { ...voteState, commitIndex },
       knownLeader: this.numberOf(record.knownLeader),
       voteFrom: this.numberOf(record.voteFrom),
       // A clue may name a server that has no lines, and that isn't a column.
@@ -67,7 +67,7 @@ export class EventConverter {
   }
 
   private numberOf(id: string | undefined): number | undefined {
-    return id === undefined ? undefined : this.numbers.get(id)
+    return id === undefined ? undefined : this.serverNumbers.get(id)
   }
 
   private createRpc(
@@ -76,7 +76,7 @@ export class EventConverter {
     server: number,
   ): Rpc {
     const { method, kind, term } = rpc
-    const peer = this.numbers.get(rpc.peer)
+    const peer = this.serverNumbers.get(rpc.peer)
     const isReceive = line.record.event === 'receive'
     const [from, to] = isReceive ? [peer, server] : [server, peer]
     const key = line.dependencies?.message ?? ''

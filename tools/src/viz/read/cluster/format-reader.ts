@@ -64,11 +64,11 @@ export class LineParser {
 
   parse(bytes: Buffer): LogRecord {
     const { text, fields } = decodeLine(bytes, this.format)
-    const found = findMessage(this.format, text, fields)
-    if (!found) return this.parser.parse(text, fields)
-    const record = this.parser.parse(found.text, found.fields)
-    if (!found.time || record.time !== undefined) return record
-    const { time, timeResolutionMs } = found.time
+    const embedded = findMessage(this.format, text, fields)
+    if (!embedded) return this.parser.parse(text, fields)
+    const record = this.parser.parse(embedded.text, embedded.fields)
+    if (!embedded.time || record.time !== undefined) return record
+    const { time, timeResolutionMs } = embedded.time
     return { ...record, time, timeResolutionMs }
   }
 
@@ -104,8 +104,8 @@ export class FormatReader {
   private days = 0
   private hasEvents = false
   /** The first line that looks like a change of role, but wasn't read as one. */
-  private unread: ParsedLine | undefined
-  private first: ParsedLine | undefined
+  private missedRoleLine: ParsedLine | undefined
+  private firstLine: ParsedLine | undefined
 
   constructor(origin: LogOrigin, format: LogFormat, options: ReaderOptions) {
     this.format = format
@@ -123,17 +123,17 @@ export class FormatReader {
       ? this.clock.reconcile(parsed, time, bytes)
       : this.withDay(parsed)
     if (time && !record) {
-      const waiting = this.unstamped.push({ record: parsed, bytes, number, time })
-      if (this.clock.offsetMs !== undefined || waiting > MAX_UNSTAMPED_LINES)
-        this.stamp()
+      const pendingCount = this.unstamped.push({ record: parsed, bytes, number, time })
+      if (this.clock.offsetMs !== undefined || pendingCount > MAX_UNSTAMPED_LINES)
+        this.flushUnstamped()
     } else if (record) {
-      if (this.unstamped.length > 0) this.stamp()
+      if (this.unstamped.length > 0) this.flushUnstamped()
       this.add({ record, bytes, number })
     }
   }
 
   finish(): Segment[] {
-    this.stamp()
+    this.flushUnstamped()
     const segments = this.builder.finish()
     const [first, second] = segments
     if (
@@ -151,8 +151,8 @@ export class FormatReader {
   }
 
   notes(): string[] {
-    const { unread, hasEvents, format } = this
-    const line = unread ?? (hasEvents ? undefined : this.first)
+    const { missedRoleLine, hasEvents, format } = this
+    const line = missedRoleLine ?? (hasEvents ? undefined : this.firstLine)
     if (!line || !SPECIFIC_FORMATS.includes(format)) return this.parser.notes()
     const text = shorten(escapeControlChars(`${line.bytes}`), MAX_QUOTED_CHARACTERS)
     const problem = hasEvents ? 'some of its Raft lines' : 'its lines'
@@ -163,7 +163,7 @@ export class FormatReader {
     ]
   }
 
-  private stamp(): void {
+  private flushUnstamped(): void {
     for (const { record, bytes, number, time } of this.unstamped.splice(0))
       this.add({ record: this.clock.stamp(record, time), bytes, number })
   }
@@ -171,9 +171,10 @@ export class FormatReader {
   private add(line: ParsedLine): void {
     const { event, msg, test = '' } = line.record
     if (event === 'test-start') this.options.onTest?.(test)
-    this.first ??= copyOf(line)
+    this.firstLine ??= copyOf(line)
     if (event !== 'other') this.hasEvents = true
-    else if (!this.unread && ROLE_CHANGE.test(msg)) this.unread = copyOf(line)
+    else if (!this.missedRoleLine && ROLE_CHANGE.test(msg))
+      this.missedRoleLine = copyOf(line)
     this.order.add(line)
     this.builder.add(line)
   }

@@ -45,10 +45,10 @@ export function* mergeSegments(
   const causes = new PendingCauses()
   const index = new ServerIndex()
   const queues = [...groupBy(sources, ({ track }) => track.server ?? '')].map(
-    ([server, own]) =>
+    ([server, serverSources]) =>
       new Queue(
         new ServerReader(
-          own,
+          serverSources,
           new DependencyScanner(server, index),
           start === Infinity ? 0 : start,
         ),

@@ -29,10 +29,10 @@ export function identifyServers(segments: readonly Segment[]): string[] {
   for (const [parent, siblings] of parents) {
     const logs = groupBy(siblings, ({ origin }) => rotationStem(origin))
     for (const [stem, files] of logs) {
-      const known = [...serverIds(files.flatMap(({ tracks }) => tracks))]
+      const knownIds = [...serverIds(files.flatMap(({ tracks }) => tracks))]
       const label =
         logs.size === 1 && parents.size > 1 ? `${basename(parent)}/${stem}` : stem
-      const server = known.length === 1 ? known[0] : label
+      const server = knownIds.length === 1 ? knownIds[0] : label
       for (const { tracks, test, origin } of files) {
         if (test !== undefined || serverIds(tracks).size > 0) continue
         for (const track of tracks) track.server = server
@@ -72,8 +72,8 @@ export class ServerNumbers {
   }
 
   get(id: string): number {
-    const known = this.numbers.get(id)
-    if (known !== undefined) return known
+    const existing = this.numbers.get(id)
+    if (existing !== undefined) return existing
     while (this.names.has(this.next)) this.next += 1
     const number =
       isSmallNumber(id) && !this.names.has(Number(id)) ? Number(id) : this.next

@@ -12,15 +12,15 @@ const HASH_STRIDE = 11
 const HASH_VALUES = 2048
 
 /** A whole-second timestamp may mean any moment in that second. */
-function slack({ timeResolutionMs = 0 }: LogRecord): number {
+function toleranceMs({ timeResolutionMs = 0 }: LogRecord): number {
   return timeResolutionMs > 1 ? timeResolutionMs : 0
 }
 
 /** 1 if `a` is certainly later, -1 if it is certainly earlier, and otherwise 0. */
 export function compareTimes(a: LogRecord, b: LogRecord | undefined): number {
   if (a.time === undefined || b?.time === undefined || a.time === b.time) return 0
-  if (a.time > b.time) return a.time >= b.time + slack(b) ? 1 : 0
-  return b.time >= a.time + slack(a) ? -1 : 0
+  if (a.time > b.time) return a.time >= b.time + toleranceMs(b) ? 1 : 0
+  return b.time >= a.time + toleranceMs(a) ? -1 : 0
 }
 
 /** Whether a server can't have logged this line twice with one timestamp. */
@@ -51,18 +51,18 @@ export class OrderMonitor {
   private previous: LogRecord | undefined
   private server: string | undefined
   /** The time stepped back, which is fine if another server's file begins here. */
-  private hasStepped = false
+  private hasSteppedBack = false
   /** Such a file overlaps the lines before it: this is when they began. */
-  private unreached: number | undefined
+  private overlapStart: number | undefined
   private readonly servers = new Map<string | undefined, ServerState>()
   /** After a small step back: the line that follows if an excerpt is being repeated. */
-  private expected: number | undefined
+  private expectedRepeat: number | undefined
 
   get needsRestoring(): boolean {
     return (
       this.isSuspect ||
-      this.hasStepped ||
-      this.unreached !== undefined ||
+      this.hasSteppedBack ||
+      this.overlapStart !== undefined ||
       this.direction < 0 ||
       this.falls.length > 0
     )
@@ -74,30 +74,30 @@ export class OrderMonitor {
       time === undefined ? undefined : this.addTime(record, time, bytes)
     if (record.server !== undefined) {
       this.isSuspect ||=
-        this.hasStepped && (this.server === undefined || this.servers.has(server))
-      this.hasStepped = false
+        this.hasSteppedBack && (this.server === undefined || this.servers.has(server))
+      this.hasSteppedBack = false
       this.server = server
     } else if (record.event === 'other') return
-    const latest = this.servers.get(server) ?? this.addServer(server)
+    const state = this.servers.get(server) ?? this.addServer(server)
     if (fingerprint !== undefined && isUnique(record)) {
-      this.isSuspect ||= fingerprint === latest.role
-      latest.role = fingerprint
+      this.isSuspect ||= fingerprint === state.role
+      state.role = fingerprint
     }
     const { term } = record
     if (term === undefined || record.isTermInferred) return
-    this.trend += Math.sign(term - (latest.term ?? term))
-    latest.term = term
-    const { highest } = latest
+    this.trend += Math.sign(term - (state.term ?? term))
+    state.term = term
+    const { highest } = state
     const isFall = term < (highest?.term ?? 0) && compareTimes(record, highest) <= 0
     if (isFall) this.falls.push(number)
-    if (!isFall || record.event === 'start') latest.highest = record
+    if (!isFall || record.event === 'start') state.highest = record
   }
 
   private addServer(server: string | undefined): ServerState {
     // The lines before a server first names itself are its own.
-    const latest = (this.servers.size === 1 && this.servers.get(undefined)) || {}
-    this.servers.set(server, latest)
-    return latest
+    const state = (this.servers.size === 1 && this.servers.get(undefined)) || {}
+    this.servers.set(server, state)
+    return state
   }
 
   private addTime(record: LogRecord, time: number, bytes: Buffer): number {
@@ -106,11 +106,11 @@ export class OrderMonitor {
     const step = compareTimes(record, previous)
     this.direction += step
     if (time + timeResolutionMs + MAX_JITTER_MS < (previous?.time ?? time)) {
-      this.isSuspect ||= this.unreached !== undefined
-      this.hasStepped = true
-      this.unreached = this.start
+      this.isSuspect ||= this.overlapStart !== undefined
+      this.hasSteppedBack = true
+      this.overlapStart = this.start
     }
-    if (time > (this.unreached ?? time)) this.unreached = undefined
+    if (time > (this.overlapStart ?? time)) this.overlapStart = undefined
     this.previous = record
     this.isPrecise ||= timeResolutionMs <= 1
     if (time < this.start) this.start = time
@@ -121,8 +121,8 @@ export class OrderMonitor {
       hash = (hash * 31 + (bytes[i] ?? 0)) | 0
     const fingerprint =
       Math.floor(time) + ((hash >>> 0) % (HASH_VALUES - 1)) / HASH_VALUES
-    this.isSuspect ||= fingerprint === this.expected
-    this.expected = step < 0 ? this.successorOf(fingerprint) : undefined
+    this.isSuspect ||= fingerprint === this.expectedRepeat
+    this.expectedRepeat = step < 0 ? this.successorOf(fingerprint) : undefined
     this.fingerprints.push(fingerprint)
     return fingerprint
   }
@@ -131,9 +131,9 @@ export class OrderMonitor {
     const { fingerprints } = this
     const oldest = Math.max(0, fingerprints.length - MAX_SEARCHED_LINES)
     for (let i = fingerprints.length - 1; i >= oldest; i -= 1) {
-      const known = fingerprints[i] ?? 0
-      if (known === fingerprint) return fingerprints[i + 1]
-      if (known < Math.floor(fingerprint)) break
+      const candidate = fingerprints[i] ?? 0
+      if (candidate === fingerprint) return fingerprints[i + 1]
+      if (candidate < Math.floor(fingerprint)) break
     }
     return undefined
   }

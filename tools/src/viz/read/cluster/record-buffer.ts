@@ -20,11 +20,13 @@ export interface ParsedLine {
 }
 
 const BLOCK_BYTES = 512 * 1024
-const FASTEST = {
+const BROTLI_FASTEST = {
   params: { [constants.BROTLI_PARAM_QUALITY]: 0, [constants.BROTLI_PARAM_LGWIN]: 18 },
 }
 /** Before each line: its number and its time as doubles, its record and its length. */
-const [NUMBER, TIME, RECORD, LENGTH, HEADER_BYTES] = [0, 8, 16, 20, 24]
+const [NUMBER_OFFSET, TIME_OFFSET, RECORD_OFFSET, LENGTH_OFFSET, HEADER_BYTES] = [
+  0, 8, 16, 20, 24,
+]
 /** Ends a record's fields. */
 const END = -1
 
@@ -66,11 +68,11 @@ export class RecordBuffer {
       const view = new DataView(bytes.buffer, bytes.byteOffset)
       const values: unknown[] = JSON.parse(bytes.toString('utf8', linesSize))
       for (let at = 0; at < linesSize; ) {
-        const time = view.getFloat64(at + TIME)
-        const record = toRecord(values, view.getInt32(at + RECORD), names, time)
-        const number = view.getFloat64(at + NUMBER)
+        const time = view.getFloat64(at + TIME_OFFSET)
+        const record = toRecord(values, view.getInt32(at + RECORD_OFFSET), names, time)
+        const number = view.getFloat64(at + NUMBER_OFFSET)
         const start = at + HEADER_BYTES
-        at = start + view.getInt32(at + LENGTH)
+        at = start + view.getInt32(at + LENGTH_OFFSET)
         yield {
           record: this.transform?.(record) ?? record,
           bytes: bytes.subarray(start, at),
@@ -89,15 +91,18 @@ class BlockWriter {
   /** Each field's name, as a number, and its value. JSON is faster without objects. */
   private readonly values: unknown[] = []
   /** Most lines of a real log have only a time and a recurring message. */
-  private readonly plain = new Map<string, { at: number; resolutionMs: unknown }>()
+  private readonly plainRecords = new Map<
+    string,
+    { at: number; resolutionMs: unknown }
+  >()
 
   add({ record, bytes, number }: ParsedLine): void {
     const at = this.reserve(HEADER_BYTES + bytes.length)
     const { view } = this
-    view.setFloat64(at + NUMBER, number)
-    view.setFloat64(at + TIME, record.time ?? Number.NaN)
-    view.setInt32(at + RECORD, this.positionOf(record))
-    view.setInt32(at + LENGTH, bytes.length)
+    view.setFloat64(at + NUMBER_OFFSET, number)
+    view.setFloat64(at + TIME_OFFSET, record.time ?? Number.NaN)
+    view.setInt32(at + RECORD_OFFSET, this.positionOf(record))
+    view.setInt32(at + LENGTH_OFFSET, bytes.length)
     this.bytes.set(bytes, at + HEADER_BYTES)
   }
 
@@ -108,9 +113,9 @@ class BlockWriter {
     const { bytes, size } = this
     bytes.write(json, linesSize)
     // The copy releases the rest of zlib's output buffer.
-    const data = Buffer.from(brotliCompressSync(bytes.subarray(0, size), FASTEST))
+    const data = Buffer.from(brotliCompressSync(bytes.subarray(0, size), BROTLI_FASTEST))
     this.size = 0
-    this.plain.clear()
+    this.plainRecords.clear()
     return { data, linesSize, size, names: [...this.names.keys()] }
   }
 
@@ -119,10 +124,10 @@ class BlockWriter {
     const isTimed = time !== undefined && resolutionMs !== undefined
     if (event !== 'other' || !isTimed || Object.keys(record).length > 4)
       return this.addRecord(record)
-    const known = this.plain.get(msg)
-    if (known?.resolutionMs === resolutionMs) return known.at
+    const cached = this.plainRecords.get(msg)
+    if (cached?.resolutionMs === resolutionMs) return cached.at
     const at = this.values.push(msg, resolutionMs) - 2
-    this.plain.set(msg, { at, resolutionMs })
+    this.plainRecords.set(msg, { at, resolutionMs })
     return at
   }
 

@@ -7,7 +7,7 @@ import { type LeaderSighting, type Segment, Track } from './track.ts'
 const QUIET_MS = 30_000
 
 /** One server's tracks on both sides of a moment. */
-interface Sides {
+interface TrackPair {
   readonly before: Track | undefined
   readonly after: Track | undefined
 }
@@ -18,33 +18,35 @@ export function splitRecreated(segments: readonly Segment[]): (readonly Segment[
   if (!first || first.test !== undefined) return [segments]
   const tracks = segments.flatMap((segment) => segment.tracks)
   const parts = new Map<Track, Track[]>()
-  const servers = [...groupBy(tracks, ({ server }) => server).values()].map((own) =>
-    joinRotated(own, parts),
+  const servers = [...groupBy(tracks, ({ server }) => server).values()].map(
+    (serverTracks) => joinRotated(serverTracks, parts),
   )
-  const cut = servers
-    .flatMap((own) => own.filter((track, i) => mayStartOver(own[i - 1], track)))
+  const splitTime = servers
+    .flatMap((serverTracks) =>
+      serverTracks.filter((track, i) => mayStartOver(serverTracks[i - 1], track)),
+    )
     .map(({ startTime }) => startTime)
     .sort((a, b) => a - b)
     .find((time) => {
-      const sides = servers.map((own) => ({
-        before: own.findLast(({ startTime }) => startTime < time),
-        after: own.find(({ startTime }) => startTime >= time),
+      const pairs = servers.map((serverTracks) => ({
+        before: serverTracks.findLast(({ startTime }) => startTime < time),
+        after: serverTracks.find(({ startTime }) => startTime >= time),
       }))
       // A simulation can restart its servers one by one in less time than the skew.
-      if (first.isGeneric) return isRecreated(time, sides)
-      return isRecreated(time + MAX_SKEW_MS, sides) || isRestored(time, sides)
+      if (first.isGeneric) return isRecreated(time, pairs)
+      return isRecreated(time + MAX_SKEW_MS, pairs) || isRestored(time, pairs)
     })
-  if (cut === undefined) return [segments]
-  const old = new Set(
+  if (splitTime === undefined) return [segments]
+  const oldHistory = new Set(
     servers
-      .flatMap((own) => oldTracks(own, cut))
+      .flatMap((serverTracks) => oldTracks(serverTracks, splitTime))
       .flatMap((track) => parts.get(track) ?? []),
   )
   const select = (isOld: boolean) =>
     segments
       .map((segment) => ({
         ...segment,
-        tracks: segment.tracks.filter((track) => isOld === old.has(track)),
+        tracks: segment.tracks.filter((track) => isOld === oldHistory.has(track)),
       }))
       .filter((segment) => segment.tracks.length > 0)
   return [select(true), ...splitRecreated(select(false))]
@@ -55,9 +57,12 @@ export function splitRecreated(segments: readonly Segment[]): (readonly Segment[
  *
  * @param parts receives the original tracks of each summary.
  */
-function joinRotated(own: readonly Track[], parts: Map<Track, Track[]>): Track[] {
+function joinRotated(
+  serverTracks: readonly Track[],
+  parts: Map<Track, Track[]>,
+): Track[] {
   const processes: Track[] = []
-  for (const track of own) {
+  for (const track of serverTracks) {
     const last = processes.at(-1)
     const isRotated =
       last && !track.hasStart && (track.firstTerm ?? Infinity) >= last.lastTerm
@@ -76,40 +81,40 @@ function joinRotated(own: readonly Track[], parts: Map<Track, Track[]>): Track[]
 }
 
 /** A server stays in the old history for as long as it restarts with its old term. */
-function oldTracks(own: readonly Track[], cut: number): readonly Track[] {
-  const end = own.findIndex((track, i) => {
-    const before = own[i - 1]
-    if (track.startTime < cut) return false
-    if (!before || track.startTime === cut) return true
+function oldTracks(serverTracks: readonly Track[], splitTime: number): readonly Track[] {
+  const end = serverTracks.findIndex((track, i) => {
+    const before = serverTracks[i - 1]
+    if (track.startTime < splitTime) return false
+    if (!before || track.startTime === splitTime) return true
     const { hasStart, startTerm = -1 } = track
     return hasStart && (startTerm < before.lastTerm || before.firstTerm === undefined)
   })
-  return end === -1 ? own : own.slice(0, end)
+  return end === -1 ? serverTracks : serverTracks.slice(0, end)
 }
 
 function mayStartOver(before: Track | undefined, after: Track): boolean {
   if (before === undefined || !after.hasStart) return false
-  if (after.startsFrom !== undefined || winsAtOnce(after)) return true
+  if (after.startsFrom !== undefined || leadsFirstTerm(after)) return true
   return (after.firstTerm ?? -1) < before.lastTerm
 }
 
 /** The first term that the process shows is one that it leads. */
-function winsAtOnce({ firstTerm = -1, termsLed }: Track): boolean {
+function leadsFirstTerm({ firstTerm = -1, termsLed }: Track): boolean {
   return termsLed.has(firstTerm)
 }
 
-function hasLostData({ before, after }: Sides): boolean {
+function hasLostData({ before, after }: TrackPair): boolean {
   if (!before || !after?.hasStart || before.lastRaftTime === -Infinity) return false
   const { firstTerm = Infinity, startsFrom } = after
   if (startsFrom === 'nothing' || firstTerm < before.lastTerm) return true
-  return winsAtOnce(after) && before.termsLed.has(firstTerm)
+  return leadsFirstTerm(after) && before.termsLed.has(firstTerm)
 }
 
 /** Whether all servers stopped by this time, and came back without their terms. */
-function isRecreated(time: number, sides: readonly Sides[]): boolean {
+function isRecreated(time: number, pairs: readonly TrackPair[]): boolean {
   let hasLostTerm = false
-  for (const side of sides) {
-    const { before, after } = side
+  for (const pair of pairs) {
+    const { before, after } = pair
     if (!before) continue
     if (!after || before.lastTermTime > time) return false
     // Some followers never log a term.
@@ -117,56 +122,62 @@ function isRecreated(time: number, sides: readonly Sides[]): boolean {
     if (!after.hasStart || after.firstTerm >= before.lastTerm) return false
     hasLostTerm = true
   }
-  return hasLostTerm && sides.length > 1
+  return hasLostTerm && pairs.length > 1
 }
 
 /**
  * Whether some servers started over together, rather than rejoined the others. If a
  * minority does so while the rest keep running, that is a split brain.
  */
-function isRestored(time: number, sides: readonly Sides[]): boolean {
-  const [founder] = sides
+function isRestored(time: number, pairs: readonly TrackPair[]): boolean {
+  const [founder] = pairs
     .filter(({ before, after }) => after?.firstLeader && (!before || after.hasStart))
-    .filter((own) => hasLostData(own) || !own.after?.firstLeader?.peer)
+    .filter((pair) => hasLostData(pair) || !pair.after?.firstLeader?.peer)
     .flatMap(({ after }) => after ?? [])
     .sort((a, b) => (a.firstLeader?.time ?? 0) - (b.firstLeader?.time ?? 0))
   const leader = founder?.firstLeader
   if (!founder || !leader) return false
-  const old = sides.filter(({ before }) => before !== undefined)
-  const isEarly = ({ after }: Sides) => after && after.startTime <= leader.time
-  const wiped = old.filter((own) => isEarly(own) && hasLostData(own))
-  const isReused = reusesTerm(leader, old)
-  if (isReused && wiped.length > 1 && 2 * wiped.length > old.length) return true
-  const first = old.find(({ after }) => after?.startTime === time)
-  if (!first || old.some(({ before }) => (before?.lastRaftTime ?? 0) > leader.time))
+  const oldServers = pairs.filter(({ before }) => before !== undefined)
+  const isEarly = ({ after }: TrackPair) => after && after.startTime <= leader.time
+  const wiped = oldServers.filter((pair) => isEarly(pair) && hasLostData(pair))
+  const isReused = reusesTerm(leader, oldServers)
+  if (isReused && wiped.length > 1 && 2 * wiped.length > oldServers.length) return true
+  const first = oldServers.find(({ after }) => after?.startTime === time)
+  if (
+    !first ||
+    oldServers.some(({ before }) => (before?.lastRaftTime ?? 0) > leader.time)
+  )
     return false
   if (wiped.includes(first)) return isReused
   const isRecovered = first.after?.startsFrom === 'recovery'
   if (!isReused) return isRecovered
   // Without proof of lost data, a reused term is a split brain unless the rest were gone.
-  const isGone = (own: Sides) =>
-    isEarly(own) ||
-    own.before?.hasShutdown ||
-    (own.before?.lastRaftTime ?? 0) < time - QUIET_MS
+  const isGone = (pair: TrackPair) =>
+    isEarly(pair) ||
+    pair.before?.hasShutdown ||
+    (pair.before?.lastRaftTime ?? 0) < time - QUIET_MS
   const isRewound =
-    first.after === founder && winsAtOnce(founder) && isBehind(leader, old)
-  return (isRecovered || isRewound) && old.every(isGone)
+    first.after === founder && leadsFirstTerm(founder) && isBehind(leader, oldServers)
+  return (isRecovered || isRewound) && oldServers.every(isGone)
 }
 
 /** Whether the old servers had gone past this leader's term before it was elected. */
-function isBehind({ term, time }: LeaderSighting, old: readonly Sides[]): boolean {
-  return old.some(
+function isBehind(
+  { term, time }: LeaderSighting,
+  oldServers: readonly TrackPair[],
+): boolean {
+  return oldServers.some(
     ({ before }) => before && before.lastTermTime <= time && term < before.lastTerm,
   )
 }
 
 /** Whether a term was won anew, although the old servers had won or passed it. */
-function reusesTerm(leader: LeaderSighting, old: readonly Sides[]): boolean {
-  if (isBehind(leader, old)) return true
-  return old.some(({ before }) => {
-    const known = before?.lastLeader
-    if (known?.term !== leader.term || known.time > leader.time) return false
+function reusesTerm(leader: LeaderSighting, oldServers: readonly TrackPair[]): boolean {
+  if (isBehind(leader, oldServers)) return true
+  return oldServers.some(({ before }) => {
+    const lastLeader = before?.lastLeader
+    if (lastLeader?.term !== leader.term || lastLeader.time > leader.time) return false
     const isOwnVictory = leader.peer === undefined
-    return isOwnVictory || leader.peer !== (known.peer ?? before?.server)
+    return isOwnVictory || leader.peer !== (lastLeader.peer ?? before?.server)
   })
 }

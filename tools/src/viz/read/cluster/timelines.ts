@@ -50,8 +50,8 @@ async function addTimeline(
   drain: () => Promise<void>,
 ): Promise<number> {
   const format = group[0]?.format
-  const isOwn = format === TEST_LOG || format === LIVE_LOG
-  const run = runs.begin(name, isOwn ? 'raft' : 'cluster')
+  const isNative = format === TEST_LOG || format === LIVE_LOG
+  const run = runs.begin(name, isNative ? 'raft' : 'cluster')
   const converter = new EventConverter(name, new ServerNumbers(group, run.serverNames))
   let time = -Infinity
   let shiftMs = 0

@@ -91,9 +91,9 @@ export class Track {
 
   /** Replaces the IDs of this server and of its peers, in all lines. */
   rename(server: string, peerAt: (id: string, time: number) => string): void {
-    const { server: old, startTime } = this
+    const { server: oldId, startTime } = this
     const toId = (id: string, time = startTime) =>
-      id === old ? server : peerAt(id, time)
+      id === oldId ? server : peerAt(id, time)
     const peers = [...this.peers].map((id) => toId(id))
     this.server = server
     this.peers.clear()

@@ -32,7 +32,7 @@ const RULES: readonly Rule[] = [
   [/^closed etcd server/, () => ({ clue: { kind: 'exit' } })],
   [
     /^removed member(?: ([0-9a-f]+) from|\t|$)/,
-    ([, id], field) => about('removed', id ?? field('removed-remote-peer-id')),
+    ([, id], field) => peerClue('removed', id ?? field('removed-remote-peer-id')),
   ],
   [
     /^(?:server error: )?the member has been permanently removed/,
@@ -58,21 +58,21 @@ const RULES: readonly Rule[] = [
       if (side === 'writer' || field('stream-writer-type') || error.includes('cancel'))
         return {}
       const kind = isTimeout(error) ? 'unresponsive' : 'disconnected'
-      return about(kind, id ?? field('remote-peer-id'))
+      return peerClue(kind, id ?? field('remote-peer-id'))
     },
   ],
   [
     /^(?:peer became inactive.*?)?failed to (?:read|dial) ([0-9a-f]+) on (.*)/,
     ([, id, error = '']) => {
-      if (isTimeout(error)) return about('unresponsive', id)
-      if (error.includes('connection refused')) return about('refused', id)
-      return /EOF|reset by peer/.test(error) ? about('disconnected', id) : {}
+      if (isTimeout(error)) return peerClue('unresponsive', id)
+      if (error.includes('connection refused')) return peerClue('refused', id)
+      return /EOF|reset by peer/.test(error) ? peerClue('disconnected', id) : {}
     },
   ],
   [
     /^(?:established (?:a )?TCP streaming connection with (?:remote )?peer|peer (?=(?:\w+ )?became active)) ?([0-9a-f]+\b)?/,
     ([, id], field) => ({
-      ...about('connected', id ?? field('remote-peer-id') ?? field('peer-id')),
+      ...peerClue('connected', id ?? field('remote-peer-id') ?? field('peer-id')),
       isRoutine: true,
     }),
   ],
@@ -93,7 +93,7 @@ export function readServerLine(msg: string, field: FieldReader): ServerLine | nu
   return null
 }
 
-function about(kind: Clue<string>['kind'], peer: string | undefined): ServerLine {
+function peerClue(kind: Clue<string>['kind'], peer: string | undefined): ServerLine {
   return peer === undefined ? {} : { clue: { kind, peer } }
 }
 

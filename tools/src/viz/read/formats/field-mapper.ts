@@ -53,8 +53,8 @@ function inferMeanings(path: string): Meaning[] {
 
 /** @throws UsageError for an invalid --field. */
 function explicitFields({ fields = {} }: FormatOptions): Meaning[] {
-  return Object.entries(fields).map(([given, path]) => {
-    const name = resolveFieldName(given, '--field')
+  return Object.entries(fields).map(([givenName, path]) => {
+    const name = resolveFieldName(givenName, '--field')
     if (path === '')
       throw new UsageError(`--field ${name} needs a path, as in --field server=node.id`)
     return { name, path, rank: EXPLICIT }
@@ -146,8 +146,11 @@ export class FieldMapper {
       const path = prefix + key
       for (const meaning of this.meaningsOf(path)) {
         const value = FIELDS[meaning.name][0](raw)
-        const rival = matches.get(meaning.name)?.meaning
-        if (value === undefined || (rival && this.rankOf(rival) <= this.rankOf(meaning)))
+        const current = matches.get(meaning.name)?.meaning
+        if (
+          value === undefined ||
+          (current && this.rankOf(current) <= this.rankOf(meaning))
+        )
           continue
         matches.set(meaning.name, { meaning, value })
       }
@@ -166,13 +169,14 @@ export class FieldMapper {
   private meaningsOf(path: string): readonly Meaning[] {
     const cached = this.meanings.get(path)
     if (cached) return cached
-    const named = this.explicit.filter((field) => field.path === path)
-    const isFree = ({ name }: Meaning): boolean =>
+    const overrides = this.explicit.filter((field) => field.path === path)
+    const isUnmapped = ({ name }: Meaning): boolean =>
       this.explicit.every(
         (field) =>
           field.name !== name && !(field.name === 'term' && name === 'currentTerm'),
       )
-    const meanings = named.length > 0 ? named : inferMeanings(path).filter(isFree)
+    const meanings =
+      overrides.length > 0 ? overrides : inferMeanings(path).filter(isUnmapped)
     if (this.meanings.size < MAX_PATHS) this.meanings.set(path, meanings)
     return meanings
   }

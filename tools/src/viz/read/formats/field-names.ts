@@ -64,7 +64,7 @@ export function normalizeFieldName(name: string): string {
 /** Resolves a name given to `option`. @throws UsageError if there is no such field. */
 export function resolveFieldName(name: string, option: string): FieldName {
   const wanted = normalizeFieldName(name).replace(/^message$/, 'msg')
-  const field = FIELD_NAMES.find((known) => normalizeFieldName(known) === wanted)
+  const field = FIELD_NAMES.find((candidate) => normalizeFieldName(candidate) === wanted)
   if (field) return field
   throw new UsageError(
     `${option}: unknown name ${JSON.stringify(name)}; use one of ${FIELD_NAMES.join(', ')}`,

@@ -65,9 +65,10 @@ export class HashicorpNames {
     for (const [, id = '', address = ''] of msg.matchAll(PEER_ADDRESS)) {
       this.#addressesById.set(id, address)
     }
-    const shown = OWN_ADDRESS.exec(msg)?.[1]
+    const loggedAddress = OWN_ADDRESS.exec(msg)?.[1]
     // During initialization, Vault shows its ID in place of its address.
-    if (shown) this.#setAddress(this.#addressesById.get(shown) ?? shown, identity)
+    if (loggedAddress)
+      this.#setAddress(this.#addressesById.get(loggedAddress) ?? loggedAddress, identity)
     else if (ADDED_SERVER.test(msg)) this.#readAddedServer(msg, text, identity)
     else this.#readJoin(msg, text, identity)
   }

@@ -124,8 +124,9 @@ function toText(fields: Fields): string {
   let details = ''
   for (const [key, value] of Object.entries(fields)) {
     if (key.startsWith('@')) continue
-    const shown = typeof value === 'object' ? addressOf((value ?? {}) as Fields) : value
-    if (shown !== undefined && typeof shown !== 'object') details += ` ${key}=${shown}`
+    const scalar = typeof value === 'object' ? addressOf((value ?? {}) as Fields) : value
+    if (scalar !== undefined && typeof scalar !== 'object')
+      details += ` ${key}=${scalar}`
   }
   return `${fields['@message']}${details && ':'}${details}`
 }
@@ -244,8 +245,9 @@ class HashicorpParser implements StreamParser {
   #claimsWin(campaignTerm: number | undefined, facts: Facts): boolean {
     const { term, time = Number.NaN } = this.#anonymousWin ?? {}
     this.#anonymousWin = undefined
-    const isPrompt = Math.abs((facts.time ?? Number.NaN) - time) <= MAX_WIN_TO_LEADER_MS
-    if (term === undefined || term !== campaignTerm || !isPrompt) return false
+    const isImmediate =
+      Math.abs((facts.time ?? Number.NaN) - time) <= MAX_WIN_TO_LEADER_MS
+    if (term === undefined || term !== campaignTerm || !isImmediate) return false
     facts.term = term
     return true
   }
@@ -261,21 +263,22 @@ class HashicorpParser implements StreamParser {
     if (facts.event !== 'note' && facts.role !== 'Leader' && LEGACY_WORDING.test(msg)) {
       this.#mayPreVote = false
     }
-    const stated = rule.term && TERM.exec(msg)?.[1]
-    const inferred =
+    const statedTerm = rule.term && TERM.exec(msg)?.[1]
+    const inferredTerm =
       facts.role === 'Leader' ? this.#electionTerms.get(this.#names.address) : undefined
-    if (facts.role === 'Leader' && this.#claimsWin(inferred, facts)) return
-    if (facts.role === 'Leader' && !stated && !this.#hasJustWon) {
-      if (inferred === undefined) this.#hasLeaderWithNoTerm = true
+    if (facts.role === 'Leader' && this.#claimsWin(inferredTerm, facts)) return
+    if (facts.role === 'Leader' && !statedTerm && !this.#hasJustWon) {
+      if (inferredTerm === undefined) this.#hasLeaderWithNoTerm = true
       else this.#hasLeaderWithInferredTerm = true
     }
-    if (facts.role !== undefined) this.#hasJustWon = facts.role === 'Leader' && !!stated
-    const term = stated ? Number(stated) : inferred
+    if (facts.role !== undefined)
+      this.#hasJustWon = facts.role === 'Leader' && !!statedTerm
+    const term = statedTerm ? Number(statedTerm) : inferredTerm
     if (term === undefined) return
     facts.term = term
     if (facts.role !== undefined) this.#electionTerms.set(this.#names.address, term)
     if (
-      !stated ||
+      !statedTerm ||
       this.#names.isShared ||
       (rule.term === 'proposed' && this.#mayPreVote)
     ) {

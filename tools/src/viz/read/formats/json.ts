@@ -24,7 +24,7 @@ export function chooseGroup(
     const { cluster, term, currentTerm } = mapper.read(fields)
     return (term ?? currentTerm) === undefined ? [] : (cluster ?? [])
   })
-  const group = groups.find((known) => chosen.has(known)) ?? groups[0]
+  const group = groups.find((id) => chosen.has(id)) ?? groups[0]
   if (group !== undefined) chosen.add(group)
   return group
 }

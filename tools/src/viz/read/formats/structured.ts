@@ -149,8 +149,8 @@ export class StructuredReader {
 function inferRole({ values, event }: Line): DraftRecord['role'] {
   if (event !== 'role') return values.role
   const announced = announcedRole(values)
-  const isHearsay = announced === 'Leader' && values.role === 'Follower'
-  return values.newRole ?? (isHearsay ? undefined : announced) ?? values.role
+  const isAboutPeer = announced === 'Leader' && values.role === 'Follower'
+  return values.newRole ?? (isAboutPeer ? undefined : announced) ?? values.role
 }
 
 function voteFacts({ values, event, words, isPreVote, isRejected }: Line): DraftRecord {
@@ -160,10 +160,10 @@ function voteFacts({ values, event, words, isPreVote, isRejected }: Line): Draft
   if (event !== 'vote' && !isGrant) return noVote
   if (isReply(words) && event !== 'send') return noVote
   // With only a peer, "vote granted" could come from the voter or from the candidate.
-  const isActive =
+  const isActiveVoice =
     /\b(?:voted|voting|vote for|granted to|(?:grant|cast)\w* vote)\b/.test(words) &&
     !/\b(?:from|by|me|us)\b/.test(words)
-  const recipient = isActive ? (values.to ?? values.peer) : undefined
+  const recipient = isActiveVoice ? (values.to ?? values.peer) : undefined
   const votedFor =
     values.candidate ?? (event === 'vote' ? (values.votedFor ?? recipient) : undefined)
   const term = values.term ?? values.currentTerm

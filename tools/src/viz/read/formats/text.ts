@@ -49,7 +49,7 @@ function split(line: string): Parts {
   const [match] = SERVERS.map((expression) =>
     expression.exec(rest.slice(0, MAX_MESSAGE_LENGTH)),
   )
-    .filter((found) => found !== null)
+    .filter((candidate) => candidate !== null)
     .sort((a, b) => a.index - b.index)
   // Without a time, a server in mid-line is probably part of the tester's output.
   if (!match || (!time && match.index > 0 && !rest.startsWith('[')))

@@ -23,8 +23,8 @@ let cached = { minute: '', zone: '', time: Number.NaN }
 export function parseTimestamp(value: unknown): Timestamp | null {
   if (typeof value === 'number') return parseEpoch(value)
   if (typeof value !== 'string') return null
-  const quick = parseInCachedMinute(value)
-  if (quick !== null) return quick
+  const fastResult = parseInCachedMinute(value)
+  if (fastResult !== null) return fastResult
   const match = DATE_TIME.exec(value)
   if (match === null) return DECIMAL.test(value) ? parseEpoch(Number(value)) : null
   const minute = match[1] ?? ''

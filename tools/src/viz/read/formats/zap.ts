@@ -5,10 +5,10 @@ const { raw } = String
 /** The characters that a JSON string can hold without an escape. */
 const TEXT = raw`[^"\\\x00-\x1f]*`
 const VALUE = raw`(?:"${TEXT}(?:\\["\\nt]${TEXT})*"|0|[1-9]\d*|true|false)`
-const OTHERS = raw`(?:,"(?!(?:ts|caller|msg|error)")[\w-]+":${VALUE})*`
+const OTHER_FIELDS = raw`(?:,"(?!(?:ts|caller|msg|error)")[\w-]+":${VALUE})*`
 const LINE = new RegExp(
-  raw`^\{"level":"\w+","ts":"(${TEXT})"${OTHERS},"caller":"(${TEXT})"${OTHERS}` +
-    raw`,"msg":"(${TEXT})"${OTHERS}\}$`,
+  raw`^\{"level":"\w+","ts":"(${TEXT})"${OTHER_FIELDS},"caller":"(${TEXT})"${OTHER_FIELDS}` +
+    raw`,"msg":"(${TEXT})"${OTHER_FIELDS}\}$`,
 )
 /** Bounds the regular expression's stack. */
 const MAX_LENGTH = 4000

@@ -61,13 +61,13 @@ export class LogCollector {
       (a, b) => originOf(a).file.length - originOf(b).file.length,
     ) as [ServerLog, ...ServerLog[]]
     if (others.length === 0 && !main.order.needsRestoring) return main
-    const own = this.restore(main)
-    let { lines } = own
+    const restoredMain = this.restore(main)
+    let { lines } = restoredMain
     if (others.length > 0) {
       const merged = mergeExcerpts([lines, ...others.map((log) => this.linesFrom(log))])
       lines = merged.lines
       this.notes.push(
-        `${excerpts.map((log) => describe(originOf(log))).join(', ')}: merged these ` +
+        `${excerpts.map((log) => describeOrigin(originOf(log))).join(', ')}: merged these ` +
           `overlapping excerpts of one log, and dropped ${countRepeats(merged)}`,
       )
     }
@@ -81,8 +81,9 @@ export class LogCollector {
     const segments = builder.finish()
     const [first] = segments[0]?.tracks ?? []
     // Grouping needs to know when the server ran, even if its lines stay out of order.
-    if (first && own.step) first.startTime = Math.min(first.startTime, order.start)
-    this.addDoubts(main, parsed, order, own)
+    if (first && restoredMain.step)
+      first.startTime = Math.min(first.startTime, order.start)
+    this.addDoubts(main, parsed, order, restoredMain)
     return { ...main, segments, order, host: excerpts.find(({ host }) => host)?.host }
   }
 
@@ -109,7 +110,7 @@ export class LogCollector {
           'the lines stay as they are in the file',
     ].filter(Boolean)
     if (actions.length > 0)
-      this.notes.push(`${describe(originOf(log))}: ${actions.join('; ')}`)
+      this.notes.push(`${describeOrigin(originOf(log))}: ${actions.join('; ')}`)
     return restored
   }
 
@@ -123,19 +124,19 @@ export class LogCollector {
     order: OrderMonitor,
     restored: Restored,
   ): void {
-    const falls = new Set(order.falls)
+    const termDrops = new Set(order.falls)
     const isDisordered =
       restored.isReversed || restored.isSorted || restored.repeats > 0 || restored.step
     const isTrusted = log.segments[0]?.isGeneric && !isDisordered && order.trend >= 0
-    if (falls.size === 0 || isTrusted) return
+    if (termDrops.size === 0 || isTrusted) return
     const cause = order.start === Infinity ? NO_TIMES : TIED_TIMES
     for (const { record, number } of lines) {
-      if (!falls.has(number)) continue
+      if (!termDrops.has(number)) continue
       const { file = originOf(log).file } = record as MergedRecord
       this.doubts.set(file, (this.doubts.get(file) ?? new Map()).set(number, cause))
     }
     this.notes.push(
-      `${describe(originOf(log))}: warning: a term falls at line ${order.falls[0]}, but the ` +
+      `${describeOrigin(originOf(log))}: warning: a term falls at line ${order.falls[0]}, but the ` +
         `order of the lines can't be determined, because ${cause}`,
     )
   }
@@ -159,7 +160,7 @@ function asSiblingsIfRotated(segments: readonly Segment[]): Segment[] {
 const originOf = ({ segments }: ServerLog): LogOrigin =>
   segments[0]?.origin ?? { file: '' }
 
-function describe({ file, container }: LogOrigin): string {
+function describeOrigin({ file, container }: LogOrigin): string {
   return container === undefined ? file : `${file} (${container})`
 }
 

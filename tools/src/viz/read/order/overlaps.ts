@@ -49,21 +49,21 @@ function overlap(
   const mayBeSame =
     ours.size * theirs.size === 0 && (a.host ?? b.host) === (b.host ?? a.host)
   if (!isSameServer && !(mayBeSame && isReliable)) return false
-  const within = ({ order }: ServerLog) =>
+  const inOverlap = ({ order }: ServerLog) =>
     order.fingerprints.filter((time) => time >= start && time < end + 1)
-  const [fewer = [], more = []] = [within(a), within(b)].sort(
+  const [fewer = [], more = []] = [inOverlap(a), inOverlap(b)].sort(
     (x, y) => x.length - y.length,
   )
-  const known = new Set(more)
-  const shared = fewer.filter((line) => known.has(line)).length
-  if (shared === 0) return false
+  const largerSet = new Set(more)
+  const sharedCount = fewer.filter((line) => largerSet.has(line)).length
+  if (sharedCount === 0) return false
   // Lines without a time of their own get different ones from different wrappers.
   if (
     isSameServer &&
     isReliable &&
-    shared >= Math.max(MIN_SHARED_LINES, fewer.length / 2)
+    sharedCount >= Math.max(MIN_SHARED_LINES, fewer.length / 2)
   )
     return true
   // An excerpt may begin or end among the lines of one timestamp.
-  return fewer.every((line) => known.has(line) || line < start + 1 || line >= end)
+  return fewer.every((line) => largerSet.has(line) || line < start + 1 || line >= end)
 }

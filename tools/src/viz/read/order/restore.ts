@@ -25,13 +25,13 @@ const MAX_CLOCK_STEPS = 2
 
 export function restoreOrder(saved: readonly ParsedLine[], reparse: Reparse): Restored {
   const forward = restoreRuns([saved])
-  const steps = direction(saved)
+  const steps = timeDirection(saved)
   if (steps >= 0) return forward
   const flipped = repairTies(reparse(saved.toReversed()))
   const backward = restoreRuns([flipped.some(isMoved) ? reparse(flipped) : flipped])
   const isClockStep =
     steps >= -MAX_CLOCK_STEPS &&
-    conflicts(toEntries(backward.lines)) > conflicts(toEntries(saved))
+    countConflicts(toEntries(backward.lines)) > countConflicts(toEntries(saved))
   return isClockStep ? forward : { ...backward, isReversed: true }
 }
 
@@ -44,26 +44,27 @@ export function mergeExcerpts(excerpts: readonly (readonly ParsedLine[])[]): Res
 }
 
 function restoreRuns(excerpts: readonly (readonly ParsedLine[])[]): Restored {
-  const all = splitRuns(...excerpts)
-  const runs = dropRepeats(all)
-  const kept = runs.flat()
-  const step = findStep(kept)
-  const isRotated = fitTogether(kept)
+  const allRuns = splitRuns(...excerpts)
+  const runs = dropRepeats(allRuns)
+  const deduped = runs.flat()
+  const step = findStep(deduped)
+  const isRotated = areContiguous(deduped)
   const repaired =
-    runs.length > 1 ? toEntries(repairTies(sortRuns(runs, isRotated))) : kept
-  const gain = conflicts(kept) - conflicts(repaired)
-  const isSorted = excerpts.length > 1 || gain > 0 || (gain === 0 && isRotated)
+    runs.length > 1 ? toEntries(repairTies(sortRuns(runs, isRotated))) : deduped
+  const conflictsFixed = countConflicts(deduped) - countConflicts(repaired)
+  const isSorted =
+    excerpts.length > 1 || conflictsFixed > 0 || (conflictsFixed === 0 && isRotated)
   return {
-    lines: (isSorted ? repaired : kept).map(({ line }) => line),
+    lines: (isSorted ? repaired : deduped).map(({ line }) => line),
     isReversed: false,
     isSorted,
-    repeats: all.reduce((sum, run) => sum + run.length, 0) - kept.length,
+    repeats: allRuns.reduce((sum, run) => sum + run.length, 0) - deduped.length,
     step: isSorted ? undefined : step,
   }
 }
 
 /** Negative if most of each server's steps in time go backward. */
-function direction(lines: readonly ParsedLine[]): number {
+function timeDirection(lines: readonly ParsedLine[]): number {
   const latest = new Map<string | undefined, ParsedLine>()
   let sum = 0
   let overall = 0
@@ -88,17 +89,18 @@ function sortRuns(saved: readonly Run[], isRotated: boolean): ParsedLine[] {
   const entries = runs.flat()
   // Servers whose files were concatenated stay apart, or their lines could be confused.
   const byServer = groupBy(entries, ({ server }) => server)
-  const turns = entries.filter(
+  const serverSwitches = entries.filter(
     ({ server }, i) => server !== entries[i - 1]?.server,
   ).length
-  for (const own of groupBy(
+  for (const serverRuns of groupBy(
     runs.flatMap((run) => [...groupBy(run, ({ server }) => server).values()]),
     ([first]) => first?.server,
   ).values()) {
-    for (const run of isRotated ? own : joinClockSteps(own)) setSortKeys(run)
+    for (const run of isRotated ? serverRuns : joinClockSteps(serverRuns))
+      setSortKeys(run)
   }
   const groups =
-    turns > runs.length + 2 * byServer.size ? [entries] : [...byServer.values()]
+    serverSwitches > runs.length + 2 * byServer.size ? [entries] : [...byServer.values()]
   return groups.flatMap((group) =>
     group.sort((a, b) => a.time - b.time || a.rank - b.rank).map(({ line }) => line),
   )
@@ -111,11 +113,11 @@ function joinClockSteps(runs: readonly Run[]): Run[] {
   for (const run of runs) {
     const terms = run.flatMap(({ line }) => line.record.term ?? [])
     const previous = joined.at(-1)
-    const carriesOn =
+    const isContinuation =
       lastTerm !== undefined &&
       (terms[0] ?? -1) >= lastTerm &&
       (terms.at(-1) ?? -1) > lastTerm
-    if (previous && carriesOn) for (const entry of run) previous.push(entry)
+    if (previous && isContinuation) for (const entry of run) previous.push(entry)
     else joined.push([...run])
     lastTerm = terms.at(-1) ?? lastTerm
   }
@@ -139,16 +141,18 @@ function repairTies(lines: readonly ParsedLine[]): ParsedLine[] {
     else ties.push([entry])
   }
   const votes = ties.map((tie) =>
-    tie.length > 1 ? Math.sign(conflicts(tie) - conflicts(tie.toReversed())) : 0,
+    tie.length > 1
+      ? Math.sign(countConflicts(tie) - countConflicts(tie.toReversed()))
+      : 0,
   )
-  const usual = votes.reduce((sum, vote) => sum + vote, 0)
+  const netVote = votes.reduce((sum, vote) => sum + vote, 0)
   return ties.flatMap((tie, i) =>
-    ((votes[i] || usual) > 0 ? tie.toReversed() : tie).map(({ line }) => line),
+    ((votes[i] || netVote) > 0 ? tie.toReversed() : tie).map(({ line }) => line),
   )
 }
 
 /** How often a server's term falls, or it campaigns for a term that it has won. */
-function conflicts(entries: readonly Entry[]): number {
+function countConflicts(entries: readonly Entry[]): number {
   const latest = new Map<string | undefined, Entry['line']['record']>()
   let count = 0
   for (const { line, server } of entries) {
@@ -170,7 +174,7 @@ function conflicts(entries: readonly Entry[]): number {
  * Whether the parts between the steps back join end to end, as rotated files do. A clock
  * that steps back makes them overlap, or leaves a gap far longer than any in them.
  */
-function fitTogether(entries: readonly Entry[]): boolean {
+function areContiguous(entries: readonly Entry[]): boolean {
   const parts: { start: number; end: number }[] = []
   let longestGap = 0
   for (const { line, time } of entries) {

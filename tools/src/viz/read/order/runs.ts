@@ -44,8 +44,12 @@ function splitExcerpt(lines: readonly ParsedLine[]): Run[] {
 /** Where servers took over each other's addresses, their names tell them apart. */
 function nameSwappedServers(entries: readonly Entry[]): void {
   const named = entries.filter(({ server, line }) => server && line.record.serverName)
-  const hasSwapped = [...groupBy(named, ({ server }) => server).values()].some((own) =>
-    own.some(({ line }) => line.record.serverName !== own[0]?.line.record.serverName),
+  const hasSwapped = [...groupBy(named, ({ server }) => server).values()].some(
+    (serverEntries) =>
+      serverEntries.some(
+        ({ line }) =>
+          line.record.serverName !== serverEntries[0]?.line.record.serverName,
+      ),
   )
   if (!hasSwapped) return
   const names = new Map<string, string>()
@@ -61,9 +65,9 @@ function nameSwappedServers(entries: readonly Entry[]): void {
 function assignServers(runs: readonly Run[]): void {
   const named = runs.flat().filter(({ server }) => server !== undefined)
   const spans = [...groupBy(named, ({ server }) => server).values()]
-    .map((own) => ({
-      start: own.reduce((min, { time }) => Math.min(min, time), Infinity),
-      end: own.reduce((max, { time }) => Math.max(max, time), -Infinity),
+    .map((serverEntries) => ({
+      start: serverEntries.reduce((min, { time }) => Math.min(min, time), Infinity),
+      end: serverEntries.reduce((max, { time }) => Math.max(max, time), -Infinity),
     }))
     .sort((a, b) => a.start - b.start)
   const isShared = spans.some(
@@ -87,25 +91,25 @@ export function dropRepeats(runs: readonly Run[]): Run[] {
   const keyOf = ({ line, time }: Entry) =>
     `${time} ${line.bytes.toString('latin1').trimEnd()}`
   const keys = runs.map((run) => run.map(keyOf))
-  const isDoubled = runs.some((run, i) => repeatsItself(run, keys[i] ?? []))
-  const kept = new Map<string, number>()
+  const isDuplicated = runs.some((run, i) => repeatsItself(run, keys[i] ?? []))
+  const keptCounts = new Map<string, number>()
   return runs
     .map((run, i) => {
       const seen = new Map<string, number>()
       const isRepeat = run.map((entry, at) => {
         const key = keys[i]?.[at] ?? ''
-        const count = isDoubled && entry.time > 0 ? 1 : (seen.get(key) ?? 0) + 1
+        const count = isDuplicated && entry.time > 0 ? 1 : (seen.get(key) ?? 0) + 1
         seen.set(key, count)
-        if (count <= (kept.get(key) ?? 0)) return true
-        kept.set(key, count)
+        if (count <= (keptCounts.get(key) ?? 0)) return true
+        keptCounts.set(key, count)
         return false
       })
-      return withoutRepeats(run, isRepeat, isDoubled)
+      return withoutRepeats(run, isRepeat, isDuplicated)
     })
     .filter((run) => run.length > 0)
 }
 
-function withoutRepeats(run: Run, isRepeat: boolean[], isDoubled: boolean): Run {
+function withoutRepeats(run: Run, isRepeat: boolean[], isDuplicated: boolean): Run {
   // A line without a time goes wherever the next line goes.
   for (let i = run.length - 2; i >= 0; i -= 1) {
     if (run[i]?.line.record.time === undefined) isRepeat[i] = isRepeat[i + 1] ?? false
@@ -114,7 +118,7 @@ function withoutRepeats(run: Run, isRepeat: boolean[], isDoubled: boolean): Run 
   return run.filter(
     (_, i) =>
       !isRepeat[i] ||
-      (!isDoubled && isRepeat[i - 1] === false && isRepeat[i + 1] === false),
+      (!isDuplicated && isRepeat[i - 1] === false && isRepeat[i + 1] === false),
   )
 }
 

@@ -109,8 +109,8 @@ export function findMessage(
   const inner =
     parseObject(Buffer.from(json), json) ??
     (LOGFMT.test(start) ? parseLogfmt(text) : null)
-  const found = inner && fromFields(format, inner)
-  if (found) return { ...found, time: found.time ?? findTime(start) }
+  const message = inner && fromFields(format, inner)
+  if (message) return { ...message, time: message.time ?? findTime(start) }
   return fromText(format, text)
 }
 
@@ -130,9 +130,9 @@ function fromFields(format: LogFormat, fields: Fields): Message | null {
   )
   if (message === undefined) return null
   const outerTime = TIME_KEYS.map((key) => parseWrapperTime(fields[key])).find(Boolean)
-  const whole = message.trimEnd()
-  if (HEADER.test(whole)) return { text: whole, fields: null, time: outerTime }
-  const { text, time = outerTime } = fromText(format, whole) ?? { text: whole }
+  const trimmed = message.trimEnd()
+  if (HEADER.test(trimmed)) return { text: trimmed, fields: null, time: outerTime }
+  const { text, time = outerTime } = fromText(format, trimmed) ?? { text: trimmed }
   if (HEADER.test(text)) return { text, fields: null, time }
   const details = Object.entries(fields).filter(([key]) => !LOGGER_KEYS.has(key))
   const rewritten = Object.fromEntries([

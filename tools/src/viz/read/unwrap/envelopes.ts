@@ -71,11 +71,11 @@ function openExport(fields: Fields): Layer | null {
     (podName && fields.containerName ? asText(fields.message) : undefined) ??
     asText(fields.textPayload)
   if (text === undefined) return null
-  const described = asFields(resource).labels ?? labels ?? fields.fields ?? fields
+  const rawLabels = asFields(resource).labels ?? labels ?? fields.fields ?? fields
   return {
     text: text.trimEnd(),
     time: parseWrapperTime(time),
-    source: sourceOfLabels(asFields(described)),
+    source: sourceOfLabels(asFields(rawLabels)),
   }
 }
 

@@ -16,7 +16,7 @@ export interface Peeled extends Layer {
 }
 
 const MAX_KINDS_LENGTH = 80
-const MAX_PROOFS = 10_000
+const MAX_CONFIRMED = 10_000
 /** What journalctl's `json-seq` and `json-sse` modes put in front of a record. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: json-seq uses this one
 const RECORD_START = /^(?:\u001e|data: )?(?=\{)/
@@ -27,7 +27,7 @@ const TEST_LOG = /"(?:test|Action)": ?"/
 
 export class Peeler {
   private readonly envelopes = new EnvelopeOpener()
-  private readonly proofs = new Set<string>()
+  private readonly confirmedKeys = new Set<string>()
   private readonly matchesPattern: (text: string) => boolean
 
   /** @param matchesPattern whether the user's --pattern describes a line as it is. */
@@ -67,10 +67,10 @@ export class Peeler {
         continue
       const inner = combine(line, { text: rest, ...read(match.groups ?? {}) }, kind)
       const peeled = this.descend(inner)
-      const proof = needsProof === 'once' ? inner.kinds : inner.kinds + inner.stream
-      if (!needsProof || this.proofs.has(proof)) return peeled
-      if (this.proofs.size >= MAX_PROOFS || !peeled.some(isLogLine)) continue
-      this.proofs.add(proof)
+      const prefixKey = needsProof === 'once' ? inner.kinds : inner.kinds + inner.stream
+      if (!needsProof || this.confirmedKeys.has(prefixKey)) return peeled
+      if (this.confirmedKeys.size >= MAX_CONFIRMED || !peeled.some(isLogLine)) continue
+      this.confirmedKeys.add(prefixKey)
       return peeled
     }
     return [line]

@@ -68,7 +68,7 @@ function readLoki({ time, labels = '' }: Groups): Omit<Layer, 'text'> {
   return { ...readTime({ time }), source: sourceOfLabels(Object.fromEntries(pairs)) }
 }
 
-const stern = (words: string): Prefix => ({
+const sternPrefix = (words: string): Prefix => ({
   kind: 'pod',
   pattern: regex(words, END),
   needsProof: 'per source',
@@ -173,7 +173,9 @@ export const PREFIXES: readonly Prefix[] = [
     needsProof: 'per source',
     read: readPath,
   },
-  stern(raw`${NAME} (?<name>${NAME}) (?<program>${NAME})`),
-  stern(raw`(?<name>${NAME}) (?<program>${NAME})`),
-  stern(raw`\[?(?=[a-z.-]{1,252}\d)(?<name>${NAME})(?: (?<program>${NAME})\]|\])?`),
+  sternPrefix(raw`${NAME} (?<name>${NAME}) (?<program>${NAME})`),
+  sternPrefix(raw`(?<name>${NAME}) (?<program>${NAME})`),
+  sternPrefix(
+    raw`\[?(?=[a-z.-]{1,252}\d)(?<name>${NAME})(?: (?<program>${NAME})\]|\])?`,
+  ),
 ]

@@ -69,9 +69,9 @@ class JournalReader implements RecordReader {
     const text = bytes.toString('utf8')
     const header = VERBOSE_HEADER.exec(text)
     if (header || text.startsWith('__CURSOR=')) {
-      const done = this.finish()
+      const completed = this.finish()
       this.fields = { __REALTIME_TIMESTAMP: header?.[1] }
-      return done
+      return completed
     }
     const [prefix = '', name] = JOURNAL_FIELD.exec(text) ?? []
     if (name !== undefined) this.fields[name] = text.slice(prefix.length)

@@ -14,8 +14,8 @@ export interface UnwrappedLine extends InputLine {
 }
 
 /** How many lines to look at before deciding what the first one is wrapped in. */
-const SURVEY_LINES = 2000
-const SURVEY_BYTES = 8 * 1024 * 1024
+const SAMPLE_LINES = 2000
+const SAMPLE_BYTES = 8 * 1024 * 1024
 /** An export identifies itself within its first lines. */
 const HEADER_LINES = 3
 /** Enough for the first key of a JSON line. */
@@ -41,7 +41,7 @@ export class Unwrapper {
   private readonly fragments = new Map<string, Fragments>()
   private isNewestFirst = false
   /** Streams in which several processes write at once, such as members on one host. */
-  private readonly crowded = new Set<string>()
+  private readonly multiProcess = new Set<string>()
 
   constructor(matchesPattern: (text: string) => boolean) {
     this.peeler = new Peeler(matchesPattern)
@@ -54,18 +54,18 @@ export class Unwrapper {
       sample.push(line)
       this.sampleBytes += line.bytes.length
     }
-    const isFull = sample.length >= SURVEY_LINES || this.sampleBytes >= SURVEY_BYTES
-    return isFull ? this.endSurvey(sample) : []
+    const isFull = sample.length >= SAMPLE_LINES || this.sampleBytes >= SAMPLE_BYTES
+    return isFull ? this.endSampling(sample) : []
   }
 
   finish(): UnwrappedLine[] {
-    const lines = this.sample ? this.endSurvey(this.sample) : []
+    const lines = this.sample ? this.endSampling(this.sample) : []
     lines.push(...this.unwrap(this.records?.finish() ?? []))
     for (const fragments of this.fragments.values()) this.emitJoined(fragments, lines)
     return lines
   }
 
-  private endSurvey(sample: InputLine[]): UnwrappedLine[] {
+  private endSampling(sample: InputLine[]): UnwrappedLine[] {
     this.sample = null
     const start = sample.slice(0, HEADER_LINES).findIndex(({ bytes }) => {
       this.records = createRecordReader(bytes.toString('utf8', 0, 2000))
@@ -77,9 +77,9 @@ export class Unwrapper {
     const trial = this.unwrap(lines)
     this.outermost = outermost
     // If the times don't tell, a last line that is left incomplete does.
-    this.isNewestFirst = (direction(trial) || -this.fragments.size) < 0
+    this.isNewestFirst = (timeDirection(trial) || -this.fragments.size) < 0
     this.fragments.clear()
-    for (const stream of crowdedStreams(trial)) this.crowded.add(stream)
+    for (const stream of multiProcessStreams(trial)) this.multiProcess.add(stream)
     return this.unwrap(lines)
   }
 
@@ -128,14 +128,14 @@ export class Unwrapper {
       return
     }
     const { text, time, source } = line
-    const isCrowded = this.crowded.has(line.stream)
+    const isMultiProcess = this.multiProcess.has(line.stream)
     output.push({
       bytes: Buffer.from(text),
       number: wrapped.number,
       time,
-      stream: isCrowded ? `${line.stream} ${source?.pid}` : line.stream,
+      stream: isMultiProcess ? `${line.stream} ${source?.pid}` : line.stream,
       source:
-        isCrowded && source
+        isMultiProcess && source
           ? { ...source, program: `${source.program}[${source.pid}]` }
           : source,
       wrapped,
@@ -148,17 +148,17 @@ export class Unwrapper {
     const { stream, kinds, channel, isPartial } = next.line
     const key = `${stream} ${kinds} ${channel}`
     if (isNewestFirst && !isPartial) {
-      for (const held of [...fragments].filter(([other]) =>
+      for (const pending of [...fragments].filter(([other]) =>
         other.startsWith(`${stream} ${kinds} `),
       )) {
-        fragments.delete(held[0])
-        this.emitJoined(held[1], output)
+        fragments.delete(pending[0])
+        this.emitJoined(pending[1], output)
       }
     }
-    const held = fragments.get(key)
+    const pending = fragments.get(key)
     let joined = next
-    if (held) {
-      const [a, b] = isNewestFirst ? [next, held] : [held, next]
+    if (pending) {
+      const [a, b] = isNewestFirst ? [next, pending] : [pending, next]
       joined = { ...a, line: { ...a.line, text: a.line.text + b.line.text } }
     }
     if ((isPartial || isNewestFirst) && joined.line.text.length < MAX_LINE_BYTES) {
@@ -170,12 +170,12 @@ export class Unwrapper {
   }
 
   private emitJoined({ line, wrapped }: Fragments, output: UnwrappedLine[]): void {
-    const { channel: _, ...whole } = line
-    for (const peeled of this.peeler.peel(whole)) this.emit(peeled, wrapped, output)
+    const { channel: _, ...joinedLine } = line
+    for (const peeled of this.peeler.peel(joinedLine)) this.emit(peeled, wrapped, output)
   }
 }
 
-function direction(lines: readonly UnwrappedLine[]): number {
+function timeDirection(lines: readonly UnwrappedLine[]): number {
   const times = lines.flatMap(({ time }) => time?.time ?? [])
   return times.reduce(
     (sum, time, i) => sum + Math.sign(time - (times[i - 1] ?? time)),
@@ -184,14 +184,14 @@ function direction(lines: readonly UnwrappedLine[]): number {
 }
 
 /** A restart changes the PID once, while concurrent processes take turns. */
-function crowdedStreams(lines: readonly UnwrappedLine[]): string[] {
+function multiProcessStreams(lines: readonly UnwrappedLine[]): string[] {
   const streams = new Map<string, { pid: string; pids: Set<string>; turns: number }>()
   for (const { stream = '', source } of lines) {
     const pid = source?.pid
     if (pid === undefined) continue
-    const seen = streams.get(stream) ?? { pid, pids: new Set(), turns: 0 }
-    if (pid !== seen.pid) seen.turns += 1
-    streams.set(stream, { pid, pids: seen.pids.add(pid), turns: seen.turns })
+    const stats = streams.get(stream) ?? { pid, pids: new Set(), turns: 0 }
+    if (pid !== stats.pid) stats.turns += 1
+    streams.set(stream, { pid, pids: stats.pids.add(pid), turns: stats.turns })
   }
   return [...streams]
     .filter(([, { pids, turns }]) => turns >= 2 * pids.size)

@@ -48,12 +48,13 @@ export function parseSyslogTime(
   day: string,
   clock: string,
 ): WrapperTime | undefined {
-  const index =
+  const monthIndex =
     (Number.parseInt(month, 10) || MONTHS.findIndex((m) => m.test(month)) + 1) - 1
   const timeOfDay = parseTimestamp(clock)
-  if (index < 0 || !timeOfDay) return undefined
+  if (monthIndex < 0 || !timeOfDay) return undefined
   const now = new Date()
-  const inYear = (year: number) => Date.UTC(year, index, Number(day)) + timeOfDay.time
+  const inYear = (year: number) =>
+    Date.UTC(year, monthIndex, Number(day)) + timeOfDay.time
   const year = now.getUTCFullYear()
   const time = inYear(inYear(year) > now.getTime() + 30 * DAY_MS ? year - 1 : year)
   return { time, timeResolutionMs: timeOfDay.timeResolutionMs, hasZone: false }
@@ -66,25 +67,25 @@ export class WrapperClock {
 
   /** Returns null if the record has no date of its own, and needs a `stamp`. */
   reconcile(record: LogRecord, wrapper: WrapperTime, line: Buffer): LogRecord | null {
-    const { time: own = 0, timeResolutionMs = 0 } = record
-    if (own < 365 * DAY_MS) return null
-    const zoneMs = Math.round((wrapper.time - own) / ZONE_STEP_MS) * ZONE_STEP_MS
-    const delayMs = wrapper.time - own - zoneMs
-    const agrees = Math.abs(delayMs) < MAX_DELAY_MS
+    const { time: lineTime = 0, timeResolutionMs = 0 } = record
+    if (lineTime < 365 * DAY_MS) return null
+    const zoneMs = Math.round((wrapper.time - lineTime) / ZONE_STEP_MS) * ZONE_STEP_MS
+    const delayMs = wrapper.time - lineTime - zoneMs
+    const clocksAgree = Math.abs(delayMs) < MAX_DELAY_MS
     const isLocal =
       zoneMs !== 0 &&
-      agrees &&
+      clocksAgree &&
       wrapper.hasZone &&
       Math.abs(zoneMs) <= MAX_ZONE_MS &&
       !HAS_ZONE.test(line.toString('latin1', 0, 200))
-    const time = isLocal ? own + zoneMs : own
-    this.offsetMs = time - wrapper.time + (agrees ? delayMs : 0)
-    const refines =
+    const time = isLocal ? lineTime + zoneMs : lineTime
+    this.offsetMs = time - wrapper.time + (clocksAgree ? delayMs : 0)
+    const isMorePrecise =
       timeResolutionMs > 1 &&
       wrapper.timeResolutionMs <= 1 &&
       delayMs >= 0 &&
       delayMs < 2 * timeResolutionMs
-    if (refines) return this.stamp(record, wrapper)
+    if (isMorePrecise) return this.stamp(record, wrapper)
     return isLocal ? { ...record, time } : record
   }
 

@@ -37,7 +37,7 @@ interface VitestCacheHooks {
   ): void
 }
 
-export function mistakes(): Plugin {
+export function galleryPlugin(): Plugin {
   // Reading the puzzles parses the whole gallery, so do it once for all of their modules.
   let puzzles: readonly Puzzle[] | undefined
   return {
@@ -92,11 +92,11 @@ function galleryModule(): string {
   const rows = readGallery().mistakes.map(({ part, seen: _, path: __, ...bug }) => {
     const { name } = bug
     const number = Number(part.slice('part'.length))
-    const lab = buggyAdapterId(part, name)
-    const shown = { run: runs[name] ?? null, told: describeCase(cases[name]) }
-    const fields = JSON.stringify({ ...bug, part: number, ...shown })
+    const adapterId = buggyAdapterId(part, name)
+    const details = { run: runs[name] ?? null, steps: describeCase(cases[name]) }
+    const fields = JSON.stringify({ ...bug, part: number, ...details })
     const load =
-      `async () => ({ ...await import(${JSON.stringify(lab)}), ` +
+      `async () => ({ ...await import(${JSON.stringify(adapterId)}), ` +
       `...await import(${JSON.stringify(PATCHED_FILE_PREFIX + name)}) })`
     return `{ ...${fields}, load: ${load} }`
   })
@@ -104,9 +104,9 @@ function galleryModule(): string {
 }
 
 /** Describes the explorer's schedule, one step per line. */
-function describeCase(found: FailingCase | undefined): string[] {
-  if (!found) return []
-  const { schedule } = found
+function describeCase(failingCase: FailingCase | undefined): string[] {
+  if (!failingCase) return []
+  const { schedule } = failingCase
   // Storage cases run without a cluster.
   const isStorageCase = schedule.file || schedule.folder
   return [
@@ -118,8 +118,10 @@ function describeCase(found: FailingCase | undefined): string[] {
 /** Only puzzles with a failing playground run. The CLI covers the rest. */
 function puzzlesModule(): string {
   const runs = readRuns()
-  const shown = readPuzzles().filter(({ mistake: bug }) => runs[bug.name] !== undefined)
-  const rows = shown.map(({ number, difficulty, mistake: { part, name } }) => {
+  const playable = readPuzzles().filter(
+    ({ mistake: bug }) => runs[bug.name] !== undefined,
+  )
+  const rows = playable.map(({ number, difficulty, mistake: { part, name } }) => {
     const fields = { number, difficulty, part: Number(part.slice('part'.length)) }
     const load =
       `async () => ({ ...await import(${JSON.stringify(buggyAdapterId(part, name))}), ` +
@@ -147,24 +149,24 @@ function puzzleModule(puzzles: readonly Puzzle[], number: number): string {
   const found = puzzles.find((puzzle) => puzzle.number === number)
   if (!found) throw new Error(`there is no puzzle ${number}`)
   const { mistake: bug } = found
-  const riddle = solutionForBug(bug)
-  const hints = hintsFor(riddle, bug)
-  const explanation = explainPuzzle(bug, riddle)
+  const solution = solutionForBug(bug)
+  const hints = hintsFor(solution, bug)
+  const explanation = explainPuzzle(bug, solution)
   const run = shortestRunLink(bug.name) ?? readRuns()[bug.name]
-  const text = withoutDeprecated(riddle.text)
-  const puzzle = { ...riddle, text, hints, explanation, run }
+  const text = withoutDeprecated(solution.text)
+  const puzzle = { ...solution, text, hints, explanation, run }
   return `export const puzzle = ${JSON.stringify(puzzle)}`
 }
 
 /** The shortest counterexample as a link, or null if the model checker found none. */
 function shortestRunLink(bug: string): string | null {
-  const found: FailingCase | undefined = JSON.parse(readFileSync(SHORTEST_FILE, 'utf8'))[
-    bug
-  ]
-  if (!found?.schedule.story) return null
-  const { servers, story } = found.schedule
-  const part = found.part.slice('part'.length)
-  return `part=${part}&servers=${servers}&story=${encodeTrace(story)}`
+  const failingCase: FailingCase | undefined = JSON.parse(
+    readFileSync(SHORTEST_FILE, 'utf8'),
+  )[bug]
+  if (!failingCase?.schedule.story) return null
+  const { servers, story: trace } = failingCase.schedule
+  const part = failingCase.part.slice('part'.length)
+  return `part=${part}&servers=${servers}&story=${encodeTrace(trace)}`
 }
 
 function readRuns(): Record<string, string> {

@@ -87,7 +87,7 @@ export class CodeEditing {
     return isAllowed ? this.toVariant(change) : null
   }
 
-  private showConflict(difference: string, part: number): void {
+  private showConflict(diff: string, part: number): void {
     this.consent.replaceChildren(
       h('h3', {}, 'The change in this link cannot be applied'),
       h(
@@ -96,7 +96,7 @@ export class CodeEditing {
         `It was made for a different version of ${raftFilePath(part)}, and none of it has run. ` +
           'To try it, copy the lines you need into the editor.',
       ),
-      renderDiff(difference, 'Your change'),
+      renderDiff(diff, 'Your change'),
       h(
         'div',
         { class: 'row' },
@@ -125,7 +125,7 @@ export class CodeEditing {
       part,
       linkParams: { change: packed },
       title: 'Your change',
-      story: '',
+      description: '',
       note: 'It runs in a separate worker, beside the original code.',
       difference,
       run: null,

@@ -1,0 +1,54 @@
+/**
+ * What each invariant requires. The names are stored in logs and saved cases, so they
+ * never change, and a report adds the definition. docs/invariants.md has the same list.
+ */
+export const DEFINITIONS = {
+  'Election Safety': 'at most one leader is elected per term',
+  'Leader Append-Only': 'a leader never overwrites or deletes its own entries',
+  'Log Matching': 'logs that share an entry are identical up to that entry',
+  'Leader Completeness': 'every later leader has all committed entries',
+  'State Machine Safety': 'no two servers apply different commands at the same index',
+  'One Vote per Term': 'a server never changes its vote within a term',
+  'Monotonic Term': 'a server’s term never decreases',
+  'Monotonic Commit':
+    'a running server’s commit index never decreases or passes its log',
+  Durability: 'whatever a server has fsynced survives a crash intact',
+  Linearizability: 'each operation takes effect at one instant while it is in flight',
+  'Stale Reads': 'a stale read returns a state that once existed, and never goes back',
+  Versions: 'each write gets a unique version, higher than those seen before it began',
+  'Equal States': 'state machines are identical after applying the same entries',
+  'Not Done Is Never': 'an operation reported as not done is never applied',
+  'Carried Out Once': 'an operation executes at most once, however often it is retried',
+  'Lease Safety': 'no new leader is elected while the old leader’s lease is valid',
+  'Snapshots Go On': 'a snapshot covers only committed entries, and every compacted one',
+  'Majorities Meet': 'any quorum of a configuration overlaps any quorum of the next one',
+  'One Change at a Time': 'a leader’s log has at most one uncommitted configuration',
+  'Own Term First': 'a leader commits an entry of its term before a membership change',
+  'The Latest Is in Force': 'a server uses the latest configuration in its log',
+  'Only Members Count': 'elections and commits need a quorum of the current members',
+  'Terms Begin with Candidates': 'only an election starts a term, never a pre-vote',
+  'Who Leaves Lets Go':
+    'a removed server neither leads nor campaigns, and a leader accepts no commands ' +
+    'during a leadership transfer',
+  'Leader Stability':
+    'CheckQuorum never deposes a leader that a quorum has just answered',
+  Availability: 'once the faults stop, a stable leader emerges and commands commit',
+  'Every Request Is Answered': 'each request gets a response once the cluster recovers',
+  'Catching Up':
+    'a lagging follower catches up about as fast as its link and disk allow',
+  'Bounded Bytes': 'a leader sends a lagging follower little more than it is missing',
+  'Bounded Work': 'servers never set off a storm of messages or timers',
+  'Comes to an End': 'every event handler terminates',
+  'No Exceptions': 'no server throws an unexpected exception',
+} as const
+
+/** A sentence that defines an invariant; null if it isn't one of ours. */
+export function defineInvariant(name: string): string | null {
+  if (!Object.hasOwn(DEFINITIONS, name)) return null
+  return `${name} requires that ${DEFINITIONS[name as keyof typeof DEFINITIONS]}.`
+}
+
+/** The definition that belongs below a violation's message, which starts with the name. */
+export function definitionFor(message: string): string | null {
+  return defineInvariant(/^(?:InvariantViolation: )?([^:]*):/.exec(message)?.[1] ?? '')
+}
