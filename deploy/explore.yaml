@@ -2,8 +2,8 @@
 # (deploy/explore.Dockerfile) available, then run kubectl apply -f deploy/explore.yaml.
 #
 # The last line that a pod prints is its result. When all are done, merge the results with
-#   kubectl logs -l job-name=explore --tail 1 --max-log-requests 20 | split -l 1 - share-
-#   npm run explore -- --merge share-*
+#   kubectl logs -l job-name=explore --tail 1 --max-log-requests 20 | split -l 1 - shard-
+#   npm run explore -- --merge shard-*
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -37,9 +37,9 @@ spec:
           args:
             - |
               npm run -s explore -- part7 --seeds 1000000 --jobs 1 --out-dir /tmp \
-                --shard $((JOB_COMPLETION_INDEX + 1))/20 --out /tmp/share.json
+                --shard $((JOB_COMPLETION_INDEX + 1))/20 --out /tmp/shard.json
               code=$?
-              cat /tmp/share.json
+              cat /tmp/shard.json
               exit $code
           resources:
             requests: { cpu: "1", memory: 1Gi }

@@ -19,7 +19,9 @@ export function redirectOldAnchors(): void {
     window.history.replaceState(window.history.state, '', `#${current}`)
     // The heading's own link scrolls it clear of the navigation bar.
     const heading = document.getElementById(current)
-    heading?.querySelector<HTMLElement>('.header-anchor')?.click()
+    const link = heading?.querySelector<HTMLElement>('.header-anchor')
+    if (link) link.click()
+    else heading?.scrollIntoView({ block: 'center' })
   }
   onMounted(() => {
     redirect()
