@@ -28,6 +28,6 @@ export function mistakes() {
 
 async function loadPlugin() {
   const { tsImport } = await import('tsx/esm/api')
-  const { mistakes } = await tsImport('./gallery-plugin.ts', import.meta.url)
-  return mistakes()
+  const { galleryPlugin } = await tsImport('./gallery-plugin.ts', import.meta.url)
+  return galleryPlugin()
 }

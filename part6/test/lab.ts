@@ -10,7 +10,6 @@ import type {
   ServerDependencies,
   ServerView,
 } from 'tools/simulator'
-import { DEFINITIONS } from 'tools/testlog/invariants'
 import type { Asked, Consistency } from '../src/client.ts'
 import type { Read } from '../src/kv.ts'
 import type {
@@ -252,7 +251,7 @@ class NodeView implements ServerView {
 /** An operation is identified by client ID and sequence number, not by log index. */
 const executedOnce: Invariant = {
   name: 'Carried Out Once',
-  text: DEFINITIONS['Carried Out Once'],
+  text: 'an operation executes at most once, however often it is retried',
   section: '8; thesis 6.3',
   ofLogs: true,
   watch() {

@@ -48,3 +48,17 @@ test('an edit applies after a message was reworded and an identifier renamed', (
     current.replace('(heard', '(!heard'),
   )
 })
+
+test('an edit applies after an ordinary word was renamed, and keeps its comment', () => {
+  const old = 'const isOld = f()|if (this.unanswered.has(id)) return'
+  const current = 'const isStale = f()|if (this.inFlight.has(id)) return'
+  expect(
+    rebase(old, `${old.replace('if (', 'if (isOld || ')} // unanswered`, current),
+  ).toBe(
+    'const isStale = f()|if (isStale || this.inFlight.has(id)) return // unanswered',
+  )
+})
+
+test('a word is not renamed in a part that never had it', () => {
+  expect(rebase('a()|b()', 'a()|let asked = 0|b()', 'a()|b()')).toContain('let asked')
+})

@@ -2,7 +2,6 @@
 
 import type { Entry, Invariant, ServerView } from 'tools/simulator'
 import { coverageGoal } from 'tools/simulator/coverage'
-import { DEFINITIONS } from 'tools/testlog/invariants'
 import type { Configuration } from '../../src/messages.ts'
 import type { LogEntry } from '../../src/raft.ts'
 
@@ -41,7 +40,7 @@ export const markLeadershipTransfer = goalReached(
 /** Consecutive configurations differ by at most one server, or by an address. */
 const majoritiesOverlap: Invariant = {
   name: 'Majorities Meet',
-  text: DEFINITIONS['Majorities Meet'],
+  text: 'any quorum of a configuration overlaps any quorum of the next one',
   section: '6; thesis 4.1',
   ofLogs: true,
   watch: () => ({
@@ -75,7 +74,7 @@ const majoritiesOverlap: Invariant = {
 
 const oneChangeAtATime: Invariant = {
   name: 'One Change at a Time',
-  text: DEFINITIONS['One Change at a Time'],
+  text: 'a leader’s log has at most one uncommitted configuration',
   section: '6; thesis 4.1',
   ofLogs: true,
   watch: () => ({
@@ -90,7 +89,7 @@ const oneChangeAtATime: Invariant = {
 /** Until then, an earlier leader's change may be in logs that it doesn't know about. */
 const ownTermFirst: Invariant = {
   name: 'Own Term First',
-  text: DEFINITIONS['Own Term First'],
+  text: 'a leader commits an entry of its term before a membership change',
   section: 'thesis 4.1, as corrected in 2015',
   ofLogs: true,
   watch: () => ({
@@ -109,7 +108,7 @@ const ownTermFirst: Invariant = {
 /** If the log has no configuration, the last one committed before its start applies. */
 const latestConfigApplies: Invariant = {
   name: 'The Latest Is in Force',
-  text: DEFINITIONS['The Latest Is in Force'],
+  text: 'a server uses the latest configuration in its log',
   section: '6; thesis 4.1',
   ofLogs: true,
   watch() {
@@ -147,7 +146,7 @@ const latestConfigApplies: Invariant = {
 /** Learners, removed servers and other non-members never count toward a quorum. */
 const onlyMembersCount: Invariant = {
   name: 'Only Members Count',
-  text: DEFINITIONS['Only Members Count'],
+  text: 'elections and commits need a quorum of the current members',
   section: '6; thesis 4.1, 4.2.1',
   ofLogs: true,
   watch: (servers) => ({
@@ -188,7 +187,7 @@ const onlyMembersCount: Invariant = {
 /** A pre-vote only proposes a term, so nobody may adopt it (thesis §9.6). */
 const termsBeginWithCandidates: Invariant = {
   name: 'Terms Begin with Candidates',
-  text: DEFINITIONS['Terms Begin with Candidates'],
+  text: 'only an election starts a term, never a pre-vote',
   section: 'thesis 9.6',
   ofLogs: false,
   watch() {
@@ -207,7 +206,9 @@ const termsBeginWithCandidates: Invariant = {
 /** Limits what a server may do after its removal or during a leadership transfer. */
 const leavingServersStepAside: Invariant = {
   name: 'Who Leaves Lets Go',
-  text: DEFINITIONS['Who Leaves Lets Go'],
+  text:
+    'a removed server neither leads nor campaigns, and a leader accepts no commands ' +
+    'during a leadership transfer',
   section: 'thesis 3.10, 4.2.2',
   ofLogs: true,
   watch: () => ({
@@ -231,7 +232,7 @@ const leavingServersStepAside: Invariant = {
 /** Within a term, a leader steps down only for CheckQuorum or its own removal. */
 const leaderStability: Invariant = {
   name: 'Leader Stability',
-  text: DEFINITIONS['Leader Stability'],
+  text: 'CheckQuorum never deposes a leader that a quorum has just answered',
   section: 'thesis 6.2',
   ofLogs: false,
   watch: () => ({

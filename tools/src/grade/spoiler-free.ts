@@ -32,6 +32,8 @@ export async function writeSpoilerFreeChapter(
     readSolution(root, part),
   )
     .replace('\n', `\n\n${PREFACE}\n`)
+    // Captions link to lines of the solution.
+    .replaceAll(/^ *<sub>.*<\/sub>\n\n/gm, '')
     // The part's sources are the solution, so link to the student's files instead.
     .replaceAll(`](../${part}/src/`, `](../${exercisePath}/src/`)
     .replaceAll(`[\`${part}/src/`, '[`src/')

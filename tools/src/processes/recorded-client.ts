@@ -56,8 +56,8 @@ interface TransportModule {
   readonly realClock: object
 }
 interface RecorderModule {
-  readonly askedIn: (operation: KvOperation) => RequestFields
-  readonly answeredIn: (result: object) => ResponseFields
+  readonly toRequestFields: (operation: KvOperation) => RequestFields
+  readonly toResponseFields: (result: object) => ResponseFields
 }
 interface SimulatorModule {
   readonly part: {
@@ -137,7 +137,7 @@ export class RecordedClient {
     const { consistency, startsAt } = sendOptions
     const client =
       startsAt === undefined ? this.defaultClient : this.clientStartingAt(startsAt)
-    const request = clients.recorder.askedIn(operation)
+    const request = clients.recorder.toRequestFields(operation)
     cluster.log({
       event: 'invoke',
       client: id,
@@ -150,7 +150,7 @@ export class RecordedClient {
       ...(consistency && { consistency }),
     })
     const { outcome, result } = report
-    const response = result ? clients.recorder.answeredIn(result) : {}
+    const response = result ? clients.recorder.toResponseFields(result) : {}
     complete(HISTORY_TYPES[outcome], performance.now(), response)
     const msg = `${describeOperation(request)}: ${outcome}`
     const returned = { ...request, outcome, answer: response }

@@ -1,6 +1,6 @@
 /** The fault schedules that a chaos run generates. */
 import { expect, test } from 'vitest'
-import { generateFaultSchedule } from '../../src/chaos/faults.ts'
+import { generateFaultSchedule, withDescription } from '../../src/chaos/faults.ts'
 import { randomStreams } from '../../src/simulator/random.ts'
 
 const AN_HOUR = 3_600_000
@@ -14,6 +14,16 @@ test('a single server gets no link faults', () => {
   ).map(({ kind }) => kind)
   expect(kinds).toContain('kill')
   expect(kinds.filter((kind) => /link|heard|partition/.test(kind))).toEqual([])
+})
+
+test('a saved fault keeps its kind, and describes it in standard terms', () => {
+  const saved = generateFaultSchedule(randomStreams(1)(), THREE_SERVERS, AN_HOUR)
+  expect(saved.map(withDescription)).toContainEqual(
+    expect.objectContaining({
+      kind: 'is not heard',
+      description: expect.stringContaining('one-way partition'),
+    }),
+  )
 })
 
 test('the seed determines the schedule', () => {

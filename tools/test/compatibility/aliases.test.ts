@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Search, SearchedServer, State } from 'tools/every/server'
@@ -8,7 +8,9 @@ import type { KvResults } from '../../bench/kv.ts'
 import type { RoundSummary } from '../../src/chaos/shards.ts'
 import { ROOT } from '../../src/cli/root.ts'
 import type { Grade } from '../../src/grade/grade.ts'
-import { findSource } from '../../src/parts/files.ts'
+import { findSource, listFilesRecursively } from '../../src/parts/files.ts'
+import { listParts } from '../../src/parts/find.ts'
+import { withoutDeprecated } from '../../src/parts/moved.ts'
 import { runHere } from '../run-here.ts'
 
 // The type checker enforces these: the reports take too long to produce in a test.
@@ -44,4 +46,21 @@ test.each([
 
 test('a forwarder is not a source to carry code into', () => {
   expect(findSource(join(ROOT, 'part5'), 'src/main.ts')).toBeNull()
+})
+
+test('deprecated names come last in a file, so that hiding them moves no line', () => {
+  const files = listParts(ROOT).flatMap((part) =>
+    listFilesRecursively(join(ROOT, part, 'src')).map((file) => join(part, 'src', file)),
+  )
+  const misplaced = files.filter((file) => {
+    const source = readFileSync(join(ROOT, file), 'utf8')
+    const shown = withoutDeprecated(source)
+    return shown.includes('@deprecated') || !source.startsWith(shown.replace(/}\n$/, ''))
+  })
+  expect(misplaced).toEqual([])
+})
+
+test('code that follows a deprecated name is never hidden', () => {
+  const source = 'a()\n\n/** @deprecated */ \nexport { a as b }\n\nexport const c = {}\n'
+  expect(withoutDeprecated(source)).toBe(source)
 })

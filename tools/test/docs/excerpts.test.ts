@@ -79,8 +79,23 @@ test('an excerpt can be limited to a range of lines', () => {
 test('an outdated block is reported with its line, and refreshed', () => {
   const { text, differences } = fill(chapter('a.ts#LIMIT', 'export const LIMIT = 11\n'))
   expect(differences).toEqual(['5: differs from a.ts#LIMIT'])
-  expect(text).toBe(chapter('a.ts#LIMIT', 'export const LIMIT = 10\n'))
+  const caption = '<sub>[`LIMIT` in a.ts](../a.ts#L4-L4)</sub>'
+  expect(text).toBe(
+    chapter('a.ts#LIMIT', 'export const LIMIT = 10\n').replace(
+      'More',
+      `${caption}\n\nMore`,
+    ),
+  )
   expect(fill(text)).toEqual({ text, differences: [], problems: [] })
+})
+
+test('a caption links to the quoted lines, and follows them when they move', () => {
+  const { text } = fill(chapter('a.ts#Server.call from "if (id)" to "}"'))
+  expect(text).toContain('[`Server.call` in a.ts](../a.ts#L24-L26)')
+  const moved = fillExcerpts(text, () => `\n${SOURCE}`)
+  expect(moved.differences).toHaveLength(1)
+  expect(moved.text).toBe(text.replace('L24-L26', 'L25-L27'))
+  expect(fillExcerpts(text, () => SOURCE, '').text).toContain('](a.ts#L24-L26)')
 })
 
 test.each([
@@ -160,13 +175,14 @@ test('a block in a list keeps its indentation', () => {
   const filled = fill(text)
   expect(filled.differences).toEqual(['5: differs from a.ts#Role'])
   expect(filled.text).toBe(
-    text.replace('old', "type Role =\n    | 'Follower'\n    | 'Leader'"),
+    `${text.replace('old', "type Role =\n    | 'Follower'\n    | 'Leader'")}\n` +
+      '  <sub>[`Role` in a.ts](../a.ts#L6-L8)</sub>\n',
   )
   expect(fill(filled.text).differences).toEqual([])
 })
 
-test('an excerpt of more than 15 lines is too long', () => {
-  expect(fill(chapter('a.ts#Server')).problems[0]).toMatch(/has 23 lines, more than 15/)
+test('an excerpt of more than 22 lines is too long', () => {
+  expect(fill(chapter('a.ts#Server')).problems[0]).toMatch(/has 23 lines, more than 22/)
 })
 
 test('every symbol in the parts is found with the right boundaries', {

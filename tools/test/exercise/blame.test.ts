@@ -113,7 +113,8 @@ test('methods that share a renamed field are blamed together', SLOW, async () =>
   expect(failure?.mistake).toMatch(/, onVoteReply \(also check .*countVotes/)
 })
 
-const MATCH_INDEX_CODE = 'Math.max(known, args.prevLogIndex + args.entries.length)'
+const MATCH_INDEX_CODE =
+  'Math.max(oldMatchIndex, args.prevLogIndex + args.entries.length)'
 
 test.each([
   ['part2', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],

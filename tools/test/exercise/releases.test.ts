@@ -6,11 +6,12 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
-import { stubOutBodies } from '../../src/exercise/bodies.ts'
+import { bodyTexts, stubOutBodies } from '../../src/exercise/bodies.ts'
 import { giveMethod } from '../../src/exercise/give.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
 import { readPlan } from '../../src/exercise/plan.ts'
 import { SolutionPatcher } from '../../src/exercise/solution-patcher.ts'
+import { translatorFor } from '../../src/exercise/upgrade.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { linkPackages } from '../../src/parts/packages.ts'
 import { emptyFolder, SLOW } from './copy.ts'
@@ -85,4 +86,34 @@ test('an old exercise’s stub is found and filled in under its old name', () =>
   const text = readFileSync(file, 'utf8')
   expect(text).not.toMatch(/not yet|responseBytes/)
   expect(text).toContain('= printOf(change)')
+})
+
+test.each([
+  ['part3', 'raft.ts', 'ConsensusModule.onAppendReply', 'this.unanswered.delete'],
+  ['part4', 'service.ts', 'KeyValueService.answer', 'this.forgetClient(taken)'],
+  ['part4', 'client.ts', 'KeyValueClient.goOn', 'this.servers.slice(1)'],
+  ['part6', 'snapshots.ts', 'Snapshots.takeMore', 'this.taking = null'],
+  ['part7', 'changes.ts', 'Changes.advanceCatchUp', 'pending.learning = null'],
+])(
+  '%s: %s#%s is filled in with the ordinary words it had',
+  (part, name, method, code) => {
+    const folder = extractSolution(RELEASES[1]?.commit ?? '', part)
+    const file = join(folder, 'src', name)
+    const { downgrade } = translatorFor(folder)
+    const stub = { symbol: `src/${name}#${downgrade(method)}`, sections: '' }
+    writeFileSync(file, stubOutBodies(readFileSync(file, 'utf8'), file, [stub]))
+    giveMethod(ROOT, part, folder, method.split('.')[1] ?? '')
+    expect(bodyTexts(readFileSync(file, 'utf8'), file).get(downgrade(method))).toContain(
+      code,
+    )
+  },
+)
+
+test('an upgrade renames an ordinary word only in the code of its own file', () => {
+  const { upgrade } = translatorFor(extractSolution(RELEASES[1]?.commit ?? '', 'part4'))
+  const code = "private taken = [] // taken\nf(this.taken, 'taken')"
+  expect(upgrade(code)).toBe(
+    "private proposalQueue = [] // taken\nf(this.proposalQueue, 'taken')",
+  )
+  expect(upgrade('const taken = 1')).toBe('const taken = 1')
 })

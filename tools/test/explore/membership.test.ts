@@ -28,7 +28,9 @@ test('a leader that floods a follower is caught after a removal', SLOW, async ()
     file: null,
     forgets: true,
   }
-  const floodingPart = await loadPart(code.replace('args.prevLogIndex > known', 'true'))
+  const floodingPart = await loadPart(
+    code.replace('args.prevLogIndex > oldMatchIndex', 'true'),
+  )
   const { violation } = await runSchedule(floodingPart, schedule)
   expect(violation?.message).toMatch(/^Bounded Work: server [1-3] has lost/)
   expect((await runSchedule(part7, schedule)).violation).toBeNull()

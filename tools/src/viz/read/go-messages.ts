@@ -74,10 +74,10 @@ function readLog(text: string): { entries?: LoggedEntry[] } {
 }
 
 /** Extracts the server's own term, which can differ from an incoming message's. */
-function readTerm(text: string): { readTerm?: number } {
+function readTerm(text: string): { term?: number } {
   const isIncoming = REQUEST_RECEIVED.test(text) || REPLY_RECEIVED.test(text)
   const match = isIncoming ? /\bcurrentTerm=(\d+)/.exec(text) : TERM.exec(text)
-  return match ? { readTerm: Number(match[1]) } : {}
+  return match ? { term: Number(match[1]) } : {}
 }
 
 function readMessage(text: string): ParsedGoRpc | null {
