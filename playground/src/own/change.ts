@@ -1,7 +1,12 @@
 /** Creates and applies diffs, and encodes them for links. */
 import { applyPatch, createTwoFilesPatch } from 'diff'
 import { pendingRenames, replaceIdentifiers } from 'tools/parts/renamed-identifiers'
-import { pendingWords, RAFT_WORDS, replaceWords } from 'tools/parts/renamed-words'
+import {
+  pendingWords,
+  RAFT_WORDS,
+  replaceWords,
+  type WordRenames,
+} from 'tools/parts/renamed-words'
 import { LinkError } from '../sim/link.ts'
 import { applyIgnoringComments } from './code-patch.ts'
 
@@ -66,11 +71,16 @@ function tryApplyDiff(before: string, difference: string): string | false {
   const words = pendingWords(difference, RAFT_WORDS).filter(([, to]) =>
     before.includes(to),
   )
-  const apply = (diff: string) =>
-    applyPatch(before, diff) || applyIgnoringComments(before, diff)
+  const apply = (renames: WordRenames) => {
+    const diff = replaceWords(
+      replaceIdentifiers(difference, pendingRenames(difference)),
+      renames,
+    )
+    return applyPatch(before, diff) || applyIgnoringComments(before, diff)
+  }
   try {
-    const upgraded = replaceIdentifiers(difference, pendingRenames(difference))
-    return apply(replaceWords(upgraded, words)) || apply(upgraded)
+    // Reversing the list selects the other new name of a word that has two.
+    return apply(words) || apply(words.toReversed())
   } catch {
     return false
   }

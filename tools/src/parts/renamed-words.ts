@@ -13,6 +13,7 @@ export const RAFT_WORDS: WordRenames = [
   ['piece', 'chunk'],
   ['held', 'skip'],
   ['known', 'oldMatchIndex'],
+  ['known', 'byPeer'],
   ['isKnown', 'isUnchanged'],
   ['isOld', 'isStale'],
   ['isNews', 'hasNewEntries'],

@@ -56,23 +56,27 @@ describe.each(RELEASES)('$commit with $messages messages', ({ commit, messages }
     expect(graded.failure).toBeNull()
     expect(graded.percent).toBe(100)
   })
+})
 
-  test.each(PARTS.slice(1))(
-    'none of it is mistaken for the student’s code in %s',
-    (part) => {
-      const from = extractSolution(commit, PARTS[PARTS.indexOf(part) - 1] ?? '')
-      const folder = emptyFolder(part)
-      const exercise = makeExercise({
-        root: ROOT,
-        part,
-        folder,
-        stage: 1,
-        force: false,
-        from,
-      })
-      expect(exercise).toMatchObject({ own: [], changed: [], dropped: [], renamed: [] })
-    },
-  )
+const COMMITS = [
+  ...RELEASES.map(({ commit }) => commit),
+  'c7b816b27e74f2b2eedd0526a092f6b615a8c310',
+]
+
+describe.each(COMMITS)('the code of %s', (commit) => {
+  test.each(PARTS.slice(1))('is not mistaken for the student’s code in %s', (part) => {
+    const from = extractSolution(commit, PARTS[PARTS.indexOf(part) - 1] ?? '')
+    const folder = emptyFolder(part)
+    const exercise = makeExercise({
+      root: ROOT,
+      part,
+      folder,
+      stage: 1,
+      force: false,
+      from,
+    })
+    expect(exercise).toMatchObject({ own: [], changed: [], dropped: [], renamed: [] })
+  })
 })
 
 test('an old exercise’s stub is found and filled in under its old name', () => {
