@@ -18,9 +18,9 @@ import type { Plugin } from 'vite'
 import { encodeTrace } from './src/sim/trace-codec.ts'
 
 const ROOT = join(import.meta.dirname, '..')
-const GALLERY = join(import.meta.dirname, 'src/sim/gallery.ts')
-const PUZZLES = join(import.meta.dirname, 'src/sim/puzzles.ts')
-const SKELETONS = join(import.meta.dirname, 'src/own/skeletons.ts')
+const GALLERY_PATH = join(import.meta.dirname, 'src/sim/gallery.ts')
+const PUZZLES_PATH = join(import.meta.dirname, 'src/sim/puzzles.ts')
+const SKELETONS_PATH = join(import.meta.dirname, 'src/own/skeletons.ts')
 const RUNS_FILE = join(import.meta.dirname, 'src/sim/runs.json')
 const SHORTEST_FILE = join(ROOT, 'tools/gallery/shortest.json')
 /** Explorer cases for the bugs that have no playground run. */
@@ -54,16 +54,16 @@ export function galleryPlugin(): Plugin {
       const name = BUG_QUERY.exec(importer ?? '')?.[1]
       // Each bug gets its own copy of the part's files; packages are shared.
       if (name === undefined || !id.startsWith('.')) return null
-      const found = await this.resolve(id, importer?.replace(BUG_QUERY, ''), {
+      const resolved = await this.resolve(id, importer?.replace(BUG_QUERY, ''), {
         skipSelf: true,
       })
-      const isPartFile = found && isPartSource(found.id, ROOT)
-      return isPartFile ? `${found.id}?mistake=${name}` : found
+      const isPartFile = resolved && isPartSource(resolved.id, ROOT)
+      return isPartFile ? `${resolved.id}?mistake=${name}` : resolved
     },
     load(id) {
-      if (id === GALLERY) return galleryModule()
-      if (id === PUZZLES) return puzzlesModule()
-      if (id === SKELETONS) return skeletonsModule()
+      if (id === GALLERY_PATH) return galleryModule()
+      if (id === PUZZLES_PATH) return puzzlesModule()
+      if (id === SKELETONS_PATH) return skeletonsModule()
       if (id.startsWith(PUZZLE_PREFIX)) {
         puzzles ??= readPuzzles()
         return puzzleModule(puzzles, Number(id.slice(PUZZLE_PREFIX.length)))
@@ -83,7 +83,7 @@ export function galleryPlugin(): Plugin {
 function isGenerated(id: string): boolean {
   const isVirtual =
     id.includes(PATCHED_FILE_PREFIX) || id.includes(PUZZLE_PREFIX) || BUG_QUERY.test(id)
-  return isVirtual || [GALLERY, PUZZLES, SKELETONS].includes(id)
+  return isVirtual || [GALLERY_PATH, PUZZLES_PATH, SKELETONS_PATH].includes(id)
 }
 
 function galleryModule(): string {
@@ -91,10 +91,10 @@ function galleryModule(): string {
   const cases = readCases()
   const rows = readGallery().mistakes.map(({ part, seen: _, path: __, ...bug }) => {
     const { name } = bug
-    const number = Number(part.slice('part'.length))
+    const partNumber = Number(part.slice('part'.length))
     const adapterId = buggyAdapterId(part, name)
     const details = { run: runs[name] ?? null, steps: describeCase(cases[name]) }
-    const fields = JSON.stringify({ ...bug, part: number, ...details })
+    const fields = JSON.stringify({ ...bug, part: partNumber, ...details })
     const load =
       `async () => ({ ...await import(${JSON.stringify(adapterId)}), ` +
       `...await import(${JSON.stringify(PATCHED_FILE_PREFIX + name)}) })`
@@ -159,10 +159,10 @@ function puzzleModule(puzzles: readonly Puzzle[], number: number): string {
 }
 
 /** The shortest counterexample as a link, or null if the model checker found none. */
-function shortestRunLink(bug: string): string | null {
+function shortestRunLink(bugName: string): string | null {
   const failingCase: FailingCase | undefined = JSON.parse(
     readFileSync(SHORTEST_FILE, 'utf8'),
-  )[bug]
+  )[bugName]
   if (!failingCase?.schedule.story) return null
   const { servers, story: trace } = failingCase.schedule
   const part = failingCase.part.slice('part'.length)
@@ -177,12 +177,12 @@ function readCases(): Record<string, FailingCase> {
   return JSON.parse(readFileSync(CASES_FILE, 'utf8'))
 }
 
-function buggyAdapterId(part: string, bug: string): string {
-  return `${join(ROOT, part, 'test/lab.ts')}?mistake=${bug}`
+function buggyAdapterId(part: string, bugName: string): string {
+  return `${join(ROOT, part, 'test/lab.ts')}?mistake=${bugName}`
 }
 
 function patchedFileModule(name: string): string {
   const bug = findGalleryBug(name)
-  const changed = { file: bug.path, text: applyBug(bug) }
-  return `export const changed = ${JSON.stringify(changed)}`
+  const patchedFile = { file: bug.path, text: applyBug(bug) }
+  return `export const changed = ${JSON.stringify(patchedFile)}`
 }

@@ -18,14 +18,14 @@ const [file = ''] = process.argv.slice(2)
 try {
   if (file === '')
     throw new Error('usage: node --import tsx scripts/convert-log.ts FILE')
-  const [backup, converted] = [`${file}.format-1`, `${file}.format-2`]
-  for (const name of [backup, converted]) {
+  const [backupFile, convertedFile] = [`${file}.format-1`, `${file}.format-2`]
+  for (const name of [backupFile, convertedFile]) {
     if (existsSync(name)) throw new Error(`${name} already exists; move it away`)
   }
-  const count = convert(readFileSync(file, 'utf8'), converted)
-  renameSync(file, backup)
-  renameSync(converted, file)
-  process.stdout.write(`${file}: ${count} entries; the old file is ${backup}\n`)
+  const count = convert(readFileSync(file, 'utf8'), convertedFile)
+  renameSync(file, backupFile)
+  renameSync(convertedFile, file)
+  process.stdout.write(`${file}: ${count} entries; the old file is ${backupFile}\n`)
 } catch (error) {
   process.stderr.write(`error: ${(error as Error).message}\n`)
   process.exitCode = 2

@@ -7,7 +7,7 @@ import { renderFence } from './code-blocks.ts'
 import { addGeneratedLinks, type State } from './generated-links.ts'
 import { GeneratedPages } from './generated-pages.ts'
 import { sharedFiles } from './shared-files.ts'
-import { DOCS, searchSections, sourcePageFor } from './source-pages.ts'
+import { DOCS_DIR, searchSections, sourcePageFor } from './source-pages.ts'
 import { withoutNode } from './without-node.ts'
 
 /** Returning undefined makes VitePress split by headings, though its types forbid it. */
@@ -142,7 +142,7 @@ export default defineConfig({
 })
 
 function existingPages(items: DefaultTheme.SidebarItem[]): DefaultTheme.SidebarItem[] {
-  return items.filter(({ link }) => existsSync(join(DOCS, `${link}.md`)))
+  return items.filter(({ link }) => existsSync(join(DOCS_DIR, `${link}.md`)))
 }
 
 /** Chapters may mention one that does not exist yet. */

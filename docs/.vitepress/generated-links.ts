@@ -40,13 +40,18 @@ export function addGeneratedLinks(state: State, pages: GeneratedPages): void {
     const inBlock = examples.filter(({ line }) => start < line && line <= end)
     const links = inBlock.map((example, i) => {
       const suffix = inBlock.length > 1 ? ` (${i + 1} of ${inBlock.length})` : ''
-      return linkParagraph(state, 'timeline-link', example.path, label(example) + suffix)
+      return linkParagraph(
+        state,
+        'timeline-link',
+        example.path,
+        timelineLabel(example) + suffix,
+      )
     })
     return [token, ...links]
   })
 }
 
-function label({ seed, exitCode }: Example): string {
+function timelineLabel({ seed, exitCode }: Example): string {
   const run = exitCode === 0 ? 'this run' : 'this failing run'
   return `Open the timeline of ${seed === null ? run : `seed ${seed}`}`
 }
@@ -58,14 +63,23 @@ function linkCodeSpans(state: State, tokens: Token[], pages: GeneratedPages): To
     const example = token.type === 'code_inline' && inlineExample(token.content)
     if (!example || isInLink || !pages.has(example.path)) return [token]
     const title = 'Open the timeline of this test, run on the unmodified code'
-    const open = `<a ${linkAttributes(example.path)} title="${title}">`
-    return [html(state, 'html_inline', open), token, html(state, 'html_inline', '</a>')]
+    const openTag = `<a ${linkAttributes(example.path)} title="${title}">`
+    return [
+      htmlToken(state, 'html_inline', openTag),
+      token,
+      htmlToken(state, 'html_inline', '</a>'),
+    ]
   })
 }
 
-function linkParagraph(state: State, kind: string, path: string, text: string): Token {
+function linkParagraph(
+  state: State,
+  className: string,
+  path: string,
+  text: string,
+): Token {
   const link = `<a ${linkAttributes(path)}>${text}</a>`
-  return html(state, 'html_block', `<p class="${kind}">${link}</p>\n`)
+  return htmlToken(state, 'html_block', `<p class="${className}">${link}</p>\n`)
 }
 
 /** The target stops VitePress's router from treating the page as one of its own. */
@@ -73,6 +87,6 @@ function linkAttributes(path: string): string {
   return `href="${path}/index.html" target="_self"`
 }
 
-function html({ Token }: State, type: string, content: string): Token {
+function htmlToken({ Token }: State, type: string, content: string): Token {
   return Object.assign(new Token(type, '', 0), { content })
 }

@@ -5,7 +5,7 @@ import { dirname, extname, join } from 'node:path'
 import type { Plugin } from 'vitepress'
 import { ASSETS_PATH, listPages, type PageList } from '../../scripts/site/pages.ts'
 import { ROOT } from '../../tools/src/cli/root.ts'
-import { DOCS } from './source-pages.ts'
+import { DOCS_DIR } from './source-pages.ts'
 
 const CONTENT_TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html',
@@ -13,13 +13,14 @@ const CONTENT_TYPES: Readonly<Record<string, string>> = {
   '.css': 'text/css',
   '.txt': 'text/plain',
 }
-const PAGE_URL = /\/((?:timelines|diffs)\/[\w-]+)\/([\w-]+\.(?:html|js|css))(?:\?|$)/
+const PAGE_URL_PATTERN =
+  /\/((?:timelines|diffs)\/[\w-]+)\/([\w-]+\.(?:html|js|css))(?:\?|$)/
 const NO_TIMELINE = 'This test does not start a cluster, so it has no timeline.'
 
 export class GeneratedPages {
   /** Null in the dev server, which generates each page when it is first opened. */
   private pageList: PageList | null = null
-  private building: Promise<void> | null = null
+  private buildPromise: Promise<void> | null = null
 
   /** Whether to link to a page. The dev server can't know yet, so it links to all. */
   has(path: string): boolean {
@@ -38,14 +39,14 @@ export class GeneratedPages {
       },
       // Only the top-level pages wait, so the rest of the build runs in the meantime.
       transform: async (_code, id) => {
-        if (!isBuild || dirname(id) !== DOCS || extname(id) !== '.md') return
+        if (!isBuild || dirname(id) !== DOCS_DIR || extname(id) !== '.md') return
         this.pageList ??= listPages()
-        this.building ??= generate([])
-        await this.building
+        this.buildPromise ??= generate([])
+        await this.buildPromise
       },
       configureServer: ({ middlewares }) => {
         middlewares.use(async (request, response, next) => {
-          const [, path, name] = PAGE_URL.exec(request.url ?? '') ?? []
+          const [, path, name] = PAGE_URL_PATTERN.exec(request.url ?? '') ?? []
           if (!path || !name) return next()
           const { status, type, body } = await serve(path, name)
           const contentType = `${CONTENT_TYPES[type]}; charset=utf-8`

@@ -4,7 +4,7 @@ import { ROOT } from '../../tools/src/cli/root.ts'
 import { isPartSource } from '../../tools/src/parts/find.ts'
 import { findGalleryBug } from '../../tools/src/parts/gallery-bugs.ts'
 
-const BUG_QUERY = /\?mistake=([a-z0-9-]+)$/
+const BUG_QUERY_PATTERN = /\?mistake=([a-z0-9-]+)$/
 
 /** The subset of Rollup's plugin context that we use. */
 interface ModuleLoader {
@@ -25,10 +25,14 @@ export function sharedFiles(): Plugin {
     apply: 'build',
     enforce: 'pre',
     async resolveId(id, importer) {
-      const name = BUG_QUERY.exec(importer ?? '')?.[1]
+      const name = BUG_QUERY_PATTERN.exec(importer ?? '')?.[1]
       if (name === undefined || !id.startsWith('.')) return null
       const options = { skipSelf: true }
-      const resolved = await this.resolve(id, importer?.replace(BUG_QUERY, ''), options)
+      const resolved = await this.resolve(
+        id,
+        importer?.replace(BUG_QUERY_PATTERN, ''),
+        options,
+      )
       if (!resolved || !isPartSource(resolved.id)) return null
       const file = patchedFiles.get(name) ?? join(ROOT, findGalleryBug(name).path)
       patchedFiles.set(name, file)

@@ -111,7 +111,7 @@ export class Server {
       AppendEntries: (args) => this.consensus.appendEntries(args as AppendEntriesArgs),
     }
     this.grpcServer.addService(TransportService.service, {
-      Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.serve(duplex),
+      Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.acceptStream(duplex),
     })
   }
 
@@ -144,14 +144,14 @@ export class Server {
       pending: new Map(),
     }
     this.links.push(link)
-    const call =
+    const bindRpc =
       <Reply>(method: RpcMethod) =>
       (args: object, onReply: (reply: Reply) => void) =>
-        this.call(link, id, method, args, onReply as PendingRpc['onReply'])
+        this.sendRequest(link, id, method, args, onReply as PendingRpc['onReply'])
     this.peers.push({
       id,
-      requestVote: call<RequestVoteReply>('RequestVote'),
-      appendEntries: call<AppendEntriesReply>('AppendEntries'),
+      requestVote: bindRpc<RequestVoteReply>('RequestVote'),
+      appendEntries: bindRpc<AppendEntriesReply>('AppendEntries'),
     })
   }
 
@@ -170,7 +170,7 @@ export class Server {
     this.grpcServer.forceShutdown()
   }
 
-  private call(
+  private sendRequest(
     link: PeerConnection,
     to: number,
     method: RpcMethod,
@@ -188,11 +188,11 @@ export class Server {
   private transmit(link: PeerConnection, request: PendingRpc): void {
     if (this.consensus.role === 'Dead') return
     const { stream } = link.connection ?? this.open(link)
-    const first = link.pending.get(stream.first?.id ?? '')
+    const firstQueued = link.pending.get(stream.first?.id ?? '')
     link.pending.set(request.rpc.id, request)
-    const [oldest = ''] = link.pending.keys()
-    if (link.pending.size > MAX_PENDING) link.pending.delete(oldest)
-    if (first && mayOvertake(request.rpc, first.rpc)) {
+    const [oldestId = ''] = link.pending.keys()
+    if (link.pending.size > MAX_PENDING) link.pending.delete(oldestId)
+    if (firstQueued && mayOvertake(request.rpc, firstQueued.rpc)) {
       stream.sendAhead(encodeMessage(request.rpc))
     } else {
       stream.send(encodeMessage(request.rpc))
@@ -263,7 +263,7 @@ export class Server {
     request.onReply(args)
   }
 
-  private serve(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
+  private acceptStream(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
     const from = Number(duplex.metadata.get('rpc-from')[0])
     duplex.on('error', () => {}) // The peer will open a new stream.
     duplex.on('end', () => duplex.end())
@@ -294,7 +294,7 @@ export class Server {
   private handleRequest(stream: MessageStream, request: Message): void {
     const { method, from, args } = request
     this.consensus.trace('receive', `receives ${method} from ${from}`, { rpc: request })
-    const reply = this.orCrash(() => this.handlers[method](args))
+    const reply = this.runOrCrash(() => this.handlers[method](args))
     if (!reply) return
     const rpc: Message = {
       ...request,
@@ -309,7 +309,7 @@ export class Server {
   }
 
   /** Crashes the process if a handler throws. grpc-js would swallow the error. */
-  private orCrash<T>(handle: () => T): T | null {
+  private runOrCrash<T>(handle: () => T): T | null {
     try {
       return handle()
     } catch (error) {
@@ -327,9 +327,9 @@ const NO_BYTES = new Uint8Array()
  * Votes are urgent, so they may overtake queued entries. So may a heartbeat that points
  * before those entries. One that points at them would be rejected.
  */
-function mayOvertake({ method, args }: Message, waiting: Message): boolean {
+function mayOvertake({ method, args }: Message, queued: Message): boolean {
   if (method === 'RequestVote') return true
   const { entries, prevLogIndex } = args as AppendEntriesArgs
-  const isBefore = prevLogIndex <= (waiting.args as AppendEntriesArgs).prevLogIndex
+  const isBefore = prevLogIndex <= (queued.args as AppendEntriesArgs).prevLogIndex
   return entries.length === 0 && isBefore
 }

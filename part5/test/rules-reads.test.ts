@@ -5,22 +5,22 @@ import { expect, test, vi } from 'vitest'
 import type { ReadIndexReply } from '../src/messages.ts'
 import type { AppendEntriesReply, ConsensusModule } from '../src/raft.ts'
 import { MemoryStorage } from '../src/storage.ts'
-import { predatesFixedPromise } from './support/old-exercises.ts'
+import { predatesLeaseLimit } from './support/old-exercises.ts'
 import {
   afterCrash,
   entriesOf,
   HEARTBEAT_MS,
   heartbeat,
-  leaderOf,
-  oneServerOf,
   type ServerOptions,
+  startLeader,
+  startServer,
   TIMEOUT_MS,
   timeOut,
   vote,
 } from './support/rules-setup.ts'
 
 test('a leader starts its term with a no-op entry (thesis, 6.4)', () => {
-  const { server, clock, votes, appends, applied } = oneServerOf(3)
+  const { server, clock, votes, appends, applied } = startServer(3)
   timeOut(server, clock)
   votes[0]?.reply({ term: 1, voteGranted: true })
   expect(server.log).toEqual([{ command: null, term: 1 }])
@@ -35,7 +35,7 @@ test('a leader starts its term with a no-op entry (thesis, 6.4)', () => {
 })
 
 test('the no-op entry commits entries from earlier terms (thesis, 6.4)', () => {
-  const { server, clock, votes, appends, applied } = oneServerOf(3)
+  const { server, clock, votes, appends, applied } = startServer(3)
   server.appendEntries({ ...heartbeat(2, 1), entries: entriesOf(1, 2) })
   timeOut(server, clock)
   votes[0]?.reply({ term: 3, voteGranted: true })
@@ -48,7 +48,7 @@ test('the no-op entry commits entries from earlier terms (thesis, 6.4)', () => {
 })
 
 test('a no-op entry differs from an empty command', () => {
-  const { server, clock, applied, storage } = oneServerOf(3)
+  const { server, clock, applied, storage } = startServer(3)
   const entries = [
     { command: null, term: 1 },
     { command: '', term: 1 },
@@ -69,7 +69,7 @@ function startRead({ server }: { server: ConsensusModule }): number[] {
 
 /** A leader with no requests in flight. */
 function idleLeaderOf(size: number, options: ServerOptions = {}) {
-  const leader = leaderOf(size, options)
+  const leader = startLeader(size, options)
   const replyAll = (reply: Partial<AppendEntriesReply> = {}) => {
     for (const { reply: send } of leader.appends.splice(0)) {
       send({ term: 1, success: true, ...reply })
@@ -114,15 +114,15 @@ test('an isolated leader queues a bounded number of reads', () => {
 })
 
 test('a heartbeat sent before a read does not confirm it (thesis, 6.4)', () => {
-  const leader = leaderOf(3)
+  const leader = startLeader(3)
   const { clock, appends, last } = leader
   // This heartbeat is already in flight.
-  const before = appends.splice(0)
+  const earlierAppends = appends.splice(0)
   const indexes = startRead(leader)
   clock.advance(0)
   // One round at a time.
   expect(appends).toEqual([])
-  for (const { reply } of before) reply({ term: 1, success: true })
+  for (const { reply } of earlierAppends) reply({ term: 1, success: true })
   expect(indexes).toEqual([])
   clock.advance(0)
   appends[0]?.reply({ term: 1, success: true })
@@ -164,36 +164,36 @@ test('a deposed leader confirms no reads (thesis, 6.4)', () => {
 test('a reelected leader ignores reads and replies from its earlier term', () => {
   const leader = idleLeaderOf(3)
   const { server, clock, votes, appends } = leader
-  const before = startRead(leader)
+  const oldTermRead = startRead(leader)
   clock.advance(0)
   const fromEarlierTerm = appends.splice(0)
   server.requestVote(vote(2, 1))
   timeOut(server, clock)
   votes.at(-1)?.reply({ term: 3, voteGranted: true })
-  const after = startRead(leader)
+  const newTermRead = startRead(leader)
   clock.advance(HEARTBEAT_MS)
   for (const { reply } of fromEarlierTerm) reply({ term: 1, success: true })
-  expect([before, after]).toEqual([[], []])
+  expect([oldTermRead, newTermRead]).toEqual([[], []])
   for (const { reply } of appends.splice(0)) reply({ term: 3, success: true })
-  expect([before, after]).toEqual([[], [2]])
+  expect([oldTermRead, newTermRead]).toEqual([[], [2]])
 })
 
 test('reads that arrive during a round share the next one (thesis, 6.4)', () => {
   const leader = idleLeaderOf(3)
   const { clock, appends, last, answerAll: replyAll } = leader
-  const first = startRead(leader)
+  const firstRead = startRead(leader)
   clock.advance(0)
   expect(appends).toHaveLength(2)
-  const others = [startRead(leader), startRead(leader), startRead(leader)]
-  clock.advance(0)
-  expect(appends).toHaveLength(2)
-  replyAll()
-  expect(first).toEqual([last])
-  expect(others).toEqual([[], [], []])
+  const laterReads = [startRead(leader), startRead(leader), startRead(leader)]
   clock.advance(0)
   expect(appends).toHaveLength(2)
   replyAll()
-  expect(others).toEqual([[last], [last], [last]])
+  expect(firstRead).toEqual([last])
+  expect(laterReads).toEqual([[], [], []])
+  clock.advance(0)
+  expect(appends).toHaveLength(2)
+  replyAll()
+  expect(laterReads).toEqual([[last], [last], [last]])
   // With no reads waiting, no new round starts.
   clock.advance(0)
   expect(appends).toEqual([])
@@ -235,7 +235,7 @@ test('the read index is the commit index when the read arrived (thesis, 6.4)', (
 })
 
 test('the read index is never below the no-op entry (thesis, 6.4)', () => {
-  const cluster = oneServerOf(3)
+  const cluster = startServer(3)
   const { server, clock, votes, appends } = cluster
   // An earlier leader may have committed both entries without telling this server.
   server.appendEntries({ ...heartbeat(2, 1), entries: entriesOf(1, 2) })
@@ -250,7 +250,7 @@ test('the read index is never below the no-op entry (thesis, 6.4)', () => {
 })
 
 test('a cluster of one confirms its reads by itself', () => {
-  const leader = leaderOf(1)
+  const leader = startLeader(1)
   const indexes = startRead(leader)
   leader.clock.advance(0)
   expect(indexes).toEqual([leader.last])
@@ -269,7 +269,7 @@ test('a read writes nothing to the log or the disk', () => {
 })
 
 test('a follower asks the leader for a read index (thesis, 6.4)', () => {
-  const follower = oneServerOf(3)
+  const follower = startServer(3)
   const { server, reads } = follower
   expect(startRead(follower)).toEqual([])
   expect(reads).toEqual([])
@@ -282,7 +282,7 @@ test('a follower asks the leader for a read index (thesis, 6.4)', () => {
 
 test('only a leader answers a ReadIndex request, and only after confirming it', () => {
   const replies: ReadIndexReply[] = []
-  const follower = oneServerOf(3)
+  const follower = startServer(3)
   follower.server.appendEntries(heartbeat(1, 1))
   follower.server.onReadIndex({ term: 1 }, (reply) => replies.push(reply))
   expect(follower.reads).toEqual([])
@@ -300,7 +300,7 @@ test('only a leader answers a ReadIndex request, and only after confirming it', 
   expect(leader.server.report()).toMatchObject({ role: 'Follower', term: 2 })
   expect(replies).toHaveLength(1)
 
-  const stopped = oneServerOf(3)
+  const stopped = startServer(3)
   stopped.server.stop()
   stopped.server.onReadIndex({ term: 9 }, (reply) => replies.push(reply))
   expect(stopped.server.report().term).toBe(0)
@@ -315,14 +315,15 @@ const LONG_TIMEOUT: ServerOptions = {
 }
 
 /** Earlier parts allow a timer to fire one tick early. A lease depends on more. */
-const NEVER_EARLY = 'with leases, no election may start before the minimum timeout'
+const EARLY_ELECTION_HINT =
+  'with leases, no election may start before the minimum timeout'
 
 test('with leases, a follower with a live leader ignores vote requests (4.2.3)', () => {
-  const { server, clock } = oneServerOf(3, new MemoryStorage(), LEASE)
+  const { server, clock } = startServer(3, new MemoryStorage(), LEASE)
   clock.advance(TIMEOUT_MS - 1)
   server.appendEntries(heartbeat(1, 1))
   clock.advance(TIMEOUT_MS - 1)
-  expect(server.report().role, NEVER_EARLY).toBe('Follower')
+  expect(server.report().role, EARLY_ELECTION_HINT).toBe('Follower')
   expect(server.requestVote(vote(2, 2))).toBeNull()
   // It doesn't even adopt the request's term.
   expect(server.report().term).toBe(1)
@@ -330,7 +331,7 @@ test('with leases, a follower with a live leader ignores vote requests (4.2.3)',
 
 test('with leases, a follower votes after the minimum election timeout (4.2.3)', () => {
   // Its own timeout is longer than the minimum.
-  const { server, clock } = oneServerOf(3, new MemoryStorage(), {
+  const { server, clock } = startServer(3, new MemoryStorage(), {
     ...LEASE,
     ...LONG_TIMEOUT,
   })
@@ -345,7 +346,7 @@ test('with leases, a server ignores vote requests right after it starts (4.2.3)'
   const clock = new VirtualClock()
   clock.advance(10 * TIMEOUT_MS)
   const options = { ...LEASE, ...LONG_TIMEOUT, clock }
-  const { server } = oneServerOf(3, new MemoryStorage(), options)
+  const { server } = startServer(3, new MemoryStorage(), options)
   clock.advance(TIMEOUT_MS - 1)
   expect(server.requestVote(vote(1, 1))).toBeNull()
   clock.advance(1)
@@ -366,7 +367,7 @@ test('with leases, a leader with a quorum ignores vote requests', () => {
 })
 
 test('without leases, a follower with a live leader still grants votes', () => {
-  const { server } = oneServerOf(3)
+  const { server } = startServer(3)
   server.appendEntries(heartbeat(1, 1))
   expect(server.requestVote(vote(2, 2))).toEqual({ term: 2, voteGranted: true })
 })
@@ -395,9 +396,9 @@ test('a lease starts when its round is sent, not when the replies arrive (6.4.1)
   const { clock, appends, last } = leader
   appends.length = 0
   clock.advance(HEARTBEAT_MS)
-  const [late] = appends.splice(0)
+  const [lateAppend] = appends.splice(0)
   clock.advance(HEARTBEAT_MS)
-  late?.reply({ term: 1, success: true })
+  lateAppend?.reply({ term: 1, success: true })
   // This round was sent 50 ms after the one that granted the previous lease.
   clock.advance(HEARTBEAT_MS + 22)
   expect(startRead(leader)).toEqual([last])
@@ -406,7 +407,7 @@ test('a lease starts when its round is sent, not when the replies arrive (6.4.1)
 })
 
 test('a leader has no lease until a majority replies in its term (6.4.1)', () => {
-  const cluster = oneServerOf(5, new MemoryStorage(), LEASE)
+  const cluster = startServer(5, new MemoryStorage(), LEASE)
   const { server, clock, votes, appends } = cluster
   timeOut(server, clock)
   for (const { reply } of votes) reply({ term: 1, voteGranted: true })
@@ -424,38 +425,38 @@ test('a leader has no lease until a majority replies in its term (6.4.1)', () =>
 const SHORT_TIMEOUT: ServerOptions = { timing: { electionTimeout: [20, 40] } }
 
 test('with leases, a short election timeout does not shorten the promise (6.4.1)', () => {
-  if (predatesFixedPromise()) return
+  if (predatesLeaseLimit()) return
   const options = { ...LEASE, ...SHORT_TIMEOUT, random: () => 0.5 }
-  const { server, clock } = oneServerOf(3, new MemoryStorage(), options)
+  const { server, clock } = startServer(3, new MemoryStorage(), options)
   // The promise holds after a start, and again after a heartbeat.
   for (const term of [1, 2]) {
     clock.advance(TIMEOUT_MS - 1)
-    expect(server.report().role, NEVER_EARLY).toBe('Follower')
+    expect(server.report().role, EARLY_ELECTION_HINT).toBe('Follower')
     expect(server.requestVote(vote(3, 2))).toBeNull()
     expect(server.report()).toMatchObject({ role: 'Follower', term: term - 1 })
     server.appendEntries(heartbeat(term, 1))
   }
   clock.advance(TIMEOUT_MS - 1)
-  expect(server.report().role, NEVER_EARLY).toBe('Follower')
+  expect(server.report().role, EARLY_ELECTION_HINT).toBe('Follower')
   clock.advance(1)
   expect(server.requestVote(vote(3, 2))).toEqual({ term: 3, voteGranted: true })
 })
 
 test('with leases, a short election timeout is delayed but stays random (6.4.1)', () => {
-  if (predatesFixedPromise()) return
+  if (predatesLeaseLimit()) return
   const waits = [0, 0.5].map((fraction) => {
     const options = { ...LEASE, ...SHORT_TIMEOUT, random: () => fraction }
-    const { server, clock } = oneServerOf(3, new MemoryStorage(), options)
+    const { server, clock } = startServer(3, new MemoryStorage(), options)
     return timeOut(server, clock, TIMEOUT_MS + 20)
   })
   // A candidate votes for itself, which would break its promise too.
-  expect(Math.min(...waits), NEVER_EARLY).toBeGreaterThanOrEqual(TIMEOUT_MS)
+  expect(Math.min(...waits), EARLY_ELECTION_HINT).toBeGreaterThanOrEqual(TIMEOUT_MS)
   referenceOnly(() => expect(waits).toEqual([TIMEOUT_MS, TIMEOUT_MS + 10]))
 })
 
 test('with leases, a long election timeout lengthens the promise (4.2.3)', () => {
   const timing = { electionTimeout: [1_000, 2_000] } as const
-  const { server, clock } = oneServerOf(3, new MemoryStorage(), { ...LEASE, timing })
+  const { server, clock } = startServer(3, new MemoryStorage(), { ...LEASE, timing })
   server.appendEntries(heartbeat(1, 1))
   clock.advance(999)
   expect(server.requestVote(vote(2, 2))).toBeNull()
@@ -464,7 +465,7 @@ test('with leases, a long election timeout lengthens the promise (4.2.3)', () =>
 /** How long a new leader serves reads after one confirmed round, in whole ms. */
 function leaseLengthWith(timeoutMs: number): number {
   const timing = { electionTimeout: [timeoutMs, timeoutMs + 1] } as const
-  const leader = oneServerOf(3, new MemoryStorage(), { ...LEASE, timing })
+  const leader = startServer(3, new MemoryStorage(), { ...LEASE, timing })
   const { server, clock, votes, appends } = leader
   timeOut(server, clock, Math.max(timeoutMs, TIMEOUT_MS))
   for (const { reply } of votes) reply({ term: 1, voteGranted: true })
@@ -478,7 +479,7 @@ function leaseLengthWith(timeoutMs: number): number {
 }
 
 test('a long election timeout does not lengthen the lease (6.4.1)', () => {
-  if (predatesFixedPromise()) return
+  if (predatesLeaseLimit()) return
   expect(leaseLengthWith(1_000)).toBeLessThanOrEqual(123)
   referenceOnly(() => expect(leaseLengthWith(1_000)).toBe(123))
 })

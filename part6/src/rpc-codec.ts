@@ -25,7 +25,7 @@ const proto = grpc.loadPackageDefinition(
 const { Raft, Transport } = proto.raft as grpc.GrpcObject
 const { service: RaftService } = Raft as grpc.ServiceClientConstructor
 export const TransportService = Transport as grpc.ServiceClientConstructor
-const DEFINITIONS = RaftService as Record<
+const RPC_DEFINITIONS = RaftService as Record<
   RpcMethod,
   grpc.MethodDefinition<object, object>
 >
@@ -36,7 +36,7 @@ const MAX_NUMBER = 2 ** 52
 export function encodeMessage({ id, method, kind, args }: Message): EncodedMessage {
   const type = kind === 'request' ? 'request' : 'response'
   const message = 'data' in args ? { ...args, checksum: chunkChecksum(args) } : args
-  return { id, method, bytes: DEFINITIONS[method][`${type}Serialize`](message) }
+  return { id, method, bytes: RPC_DEFINITIONS[method][`${type}Serialize`](message) }
 }
 
 /** The checksum of a snapshot chunk. */
@@ -50,7 +50,7 @@ export function decodeMessage(
   type: 'request' | 'response',
   bytes: Uint8Array,
 ): object | string {
-  const definition = DEFINITIONS[method]
+  const definition = RPC_DEFINITIONS[method]
   if (!definition) return `unknown RPC ${method}`
   try {
     const message = definition[`${type}Deserialize`](Buffer.from(bytes))

@@ -131,7 +131,7 @@ export class Server {
       },
     }
     this.grpcServer.addService(TransportService.service, {
-      Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.serve(duplex),
+      Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.acceptStream(duplex),
     })
   }
 
@@ -164,16 +164,16 @@ export class Server {
       pending: new Map(),
     }
     this.links.push(link)
-    const call =
+    const bindRpc =
       <Reply>(method: RpcMethod) =>
       (args: object, onReply: (reply: Reply) => void) =>
-        this.call(link, id, method, args, onReply as PendingRpc['onReply'])
+        this.sendRequest(link, id, method, args, onReply as PendingRpc['onReply'])
     this.peers.push({
       id,
-      requestVote: call<RequestVoteReply>('RequestVote'),
-      appendEntries: call<AppendEntriesReply>('AppendEntries'),
-      installSnapshot: call<InstallSnapshotReply>('InstallSnapshot'),
-      readIndex: call<ReadIndexReply>('ReadIndex'),
+      requestVote: bindRpc<RequestVoteReply>('RequestVote'),
+      appendEntries: bindRpc<AppendEntriesReply>('AppendEntries'),
+      installSnapshot: bindRpc<InstallSnapshotReply>('InstallSnapshot'),
+      readIndex: bindRpc<ReadIndexReply>('ReadIndex'),
     })
   }
 
@@ -192,7 +192,7 @@ export class Server {
     this.grpcServer.forceShutdown()
   }
 
-  private call(
+  private sendRequest(
     link: PeerConnection,
     to: number,
     method: RpcMethod,
@@ -210,11 +210,11 @@ export class Server {
   private transmit(link: PeerConnection, request: PendingRpc): void {
     if (this.consensus.role === 'Dead') return
     const { stream } = link.connection ?? this.open(link)
-    const first = link.pending.get(stream.first?.id ?? '')
+    const firstQueued = link.pending.get(stream.first?.id ?? '')
     link.pending.set(request.rpc.id, request)
-    const [oldest = ''] = link.pending.keys()
-    if (link.pending.size > MAX_PENDING) link.pending.delete(oldest)
-    if (first && mayOvertake(request.rpc, first.rpc)) {
+    const [oldestId = ''] = link.pending.keys()
+    if (link.pending.size > MAX_PENDING) link.pending.delete(oldestId)
+    if (firstQueued && mayOvertake(request.rpc, firstQueued.rpc)) {
       stream.sendAhead(encodeMessage(request.rpc))
     } else {
       stream.send(encodeMessage(request.rpc))
@@ -286,7 +286,7 @@ export class Server {
     request.onReply(args)
   }
 
-  private serve(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
+  private acceptStream(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
     const from = Number(duplex.metadata.get('rpc-from')[0])
     duplex.on('error', () => {}) // The peer will open a new stream.
     duplex.on('end', () => duplex.end())
@@ -322,7 +322,7 @@ export class Server {
   private handleRequest(stream: MessageStream, request: Message): void {
     const { method, from, args } = request
     this.consensus.trace('receive', `receives ${method} from ${from}`, { rpc: request })
-    const reply = this.orCrash(() =>
+    const reply = this.runOrCrash(() =>
       this.handlers[method](args, (deferredReply) =>
         this.reply(stream, request, deferredReply),
       ),
@@ -339,7 +339,7 @@ export class Server {
   }
 
   /** Crashes the process if a handler throws. grpc-js would swallow the error. */
-  private orCrash<T>(handle: () => T): T | null {
+  private runOrCrash<T>(handle: () => T): T | null {
     try {
       return handle()
     } catch (error) {
@@ -362,11 +362,11 @@ function isHeartbeat({ args }: Message): boolean {
  * that points before those entries, which keeps the follower from timing out. One that
  * points at them would be rejected. A snapshot chunk counts as index 0.
  */
-function mayOvertake({ method, args }: Message, waiting: Message): boolean {
+function mayOvertake({ method, args }: Message, queued: Message): boolean {
   if (method === 'InstallSnapshot') return false
   if (method !== 'AppendEntries') return true
   const { entries, prevLogIndex } = args as AppendEntriesArgs
-  return entries.length === 0 && prevLogIndex <= prevLogIndexOf(waiting)
+  return entries.length === 0 && prevLogIndex <= prevLogIndexOf(queued)
 }
 
 function prevLogIndexOf({ args }: Message): number {

@@ -76,14 +76,14 @@ export function decodePair([version, keyLength, text]: EncodedPair): Pair {
 
 export function* piecesOf(
   lines: Iterable<Line>,
-  length: number,
+  chunkLength: number,
   now: () => number,
 ): Iterable<string> {
   let chunk = ''
   let endsAt = now() + CHUNK_BUDGET_MS
   for (const line of lines) {
     chunk += `${JSON.stringify(line)}\n`
-    if (chunk.length < length && now() < endsAt) continue
+    if (chunk.length < chunkLength && now() < endsAt) continue
     yield chunk
     chunk = ''
     endsAt = now() + CHUNK_BUDGET_MS

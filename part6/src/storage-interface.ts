@@ -37,12 +37,12 @@ export class StorageError extends Error {
   override readonly name = 'StorageError'
 }
 
-export function orStorageError<T>(what: string, action: () => T): T {
+export function orStorageError<T>(errorPrefix: string, action: () => T): T {
   try {
     return action()
   } catch (error) {
     if (error instanceof StorageError) throw error
-    throw new StorageError(`${what}: ${reasonOf(error)}`)
+    throw new StorageError(`${errorPrefix}: ${reasonOf(error)}`)
   }
 }
 

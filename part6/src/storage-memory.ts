@@ -37,7 +37,7 @@ export class MemoryStorage implements Storage {
   }
 
   sync(): void {
-    for (const record of this.unsynced) this.keep(record)
+    for (const record of this.unsynced) this.persist(record)
     this.unsynced = []
   }
 
@@ -63,12 +63,12 @@ export class MemoryStorage implements Storage {
    */
   crash(random: () => number): void {
     const written = Math.floor(random() * (this.unsynced.length + 1))
-    for (const record of this.unsynced.slice(0, written)) this.keep(record)
+    for (const record of this.unsynced.slice(0, written)) this.persist(record)
     this.unsynced = []
   }
 
   /** Treats an out-of-sequence record as corruption, just as FileStorage does. */
-  private keep(record: StorageRecord): void {
+  private persist(record: StorageRecord): void {
     if (!this.durable.accepts(record)) {
       throw new StorageError(`${JSON.stringify(record)} is out of sequence`)
     }

@@ -30,7 +30,8 @@ export class Recovery {
 
   /** Whether the record is a valid successor to those replayed so far. */
   accepts(record: StorageRecord): boolean {
-    if ('after' in record) return this.holds({ index: record.after, term: record.term })
+    if ('after' in record)
+      return this.hasEntry({ index: record.after, term: record.term })
     if ('index' in record)
       return record.index > this.base.index && record.index <= this.lastIndex + 1
     return record.term >= this.currentTerm
@@ -56,13 +57,13 @@ export class Recovery {
    */
   cut(last: Position): boolean {
     if (last.index <= this.base.index) return true
-    const hasLastEntry = this.holds(last)
+    const hasLastEntry = this.hasEntry(last)
     this.log = hasLastEntry ? this.log.slice(last.index - this.base.index) : []
     this.base = last
     return hasLastEntry
   }
 
-  private holds({ index, term }: Position): boolean {
+  private hasEntry({ index, term }: Position): boolean {
     const { base } = this
     if (index === base.index) return term === base.term
     return this.log[index - 1 - base.index]?.term === term

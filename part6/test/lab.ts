@@ -67,7 +67,7 @@ export class KeyValueNode {
   /** The number of pending client requests. */
   waiting = 0
   private readonly clock: ServerDependencies['clock']
-  private readonly denied: ServerDependencies['denied']
+  private readonly reportNotDone: ServerDependencies['denied']
 
   constructor(
     dependencies: ServerDependencies,
@@ -76,7 +76,7 @@ export class KeyValueNode {
   ) {
     const { clock, apply, denied } = dependencies
     this.clock = clock
-    this.denied = denied
+    this.reportNotDone = denied
     this.service = new KeyValueService({
       clock,
       consensus: () => this.consensus,
@@ -163,14 +163,14 @@ export class KeyValueNode {
     this.service.request(request, (reply) => {
       this.waiting -= 1
       isNotDone = reply.outcome === 'not done'
-      if (isNotDone && index > 0) this.denied(index, term)
+      if (isNotDone && index > 0) this.reportNotDone(index, term)
       respond(reply)
     })
-    const after = this.consensus.report()
-    if (after.lastLogIndex === lastLogIndex) return
-    index = after.lastLogIndex
-    term = after.term
-    if (isNotDone) this.denied(index, term)
+    const reportAfter = this.consensus.report()
+    if (reportAfter.lastLogIndex === lastLogIndex) return
+    index = reportAfter.lastLogIndex
+    term = reportAfter.term
+    if (isNotDone) this.reportNotDone(index, term)
   }
 
   private apply(entry: AppliedEntry): void {
@@ -249,7 +249,7 @@ class NodeView implements ServerView {
 }
 
 /** An operation is identified by client ID and sequence number, not by log index. */
-const executedOnce: Invariant = {
+const exactlyOnceInvariant: Invariant = {
   name: 'Carried Out Once',
   text: 'an operation executes at most once, however often it is retried',
   section: '8; thesis 6.3',
@@ -264,12 +264,12 @@ const executedOnce: Invariant = {
         // A key's version is the index of the entry that last changed it.
         if ((now as NodeView).versionOf(request.key) !== index) return
         const [client, sequence] = request.session
-        const first = executedAt.get(`${client}:${sequence}`) ?? index
-        executedAt.set(`${client}:${sequence}`, first)
-        if (first === index) return
+        const originalIndex = executedAt.get(`${client}:${sequence}`) ?? index
+        executedAt.set(`${client}:${sequence}`, originalIndex)
+        if (originalIndex === index) return
         return (
           `server ${id} executed operation ${sequence} of client ${client} ` +
-          `at entry ${index}, but it was already executed at entry ${first}`
+          `at entry ${index}, but it was already executed at entry ${originalIndex}`
         )
       },
     }
@@ -311,7 +311,7 @@ export const part: Part<KeyValueNode> = {
   view: (server) => new NodeView(server),
   submit: (server, command) => server.consensus.submit(command),
   takeSnapshot: (server) => server.consensus.takeSnapshot(),
-  rules: [executedOnce],
+  rules: [exactlyOnceInvariant],
   clients: {
     rpcs: {
       Get: 'serve',

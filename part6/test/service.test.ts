@@ -406,10 +406,10 @@ test('a pending read is served when a snapshot covers its read index', () => {
     follower.read('follower')
     follower.readCallbacks[index - 1]?.(index)
   }
-  const state = follower.service.restore()
-  for (const chunk of snapshotChunks(leader)) state.add(chunk)
+  const restorer = follower.service.restore()
+  for (const chunk of snapshotChunks(leader)) restorer.add(chunk)
   expect(follower.responses).toEqual([])
-  state.end(2)
+  restorer.end(2)
   const found = { outcome: 'done', result: { kind: 'found', value: '2', version: 2 } }
   expect(follower.responses).toEqual([found, found])
   expect(follower.service.readStale(GET).lastApplied).toBe(2)
@@ -424,24 +424,24 @@ test('a partially restored snapshot is not visible', () => {
   leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
   const follower = new ScriptedLeader()
   follower.apply(1, 3, PUT)
-  const state = follower.service.restore()
-  for (const chunk of snapshotChunks(leader)) state.add(chunk)
+  const restorer = follower.service.restore()
+  for (const chunk of snapshotChunks(leader)) restorer.add(chunk)
   const before = { result: { value: '1', version: 1 }, lastApplied: 1 }
   expect(follower.service.readStale(GET)).toMatchObject(before)
-  state.end(2)
+  restorer.end(2)
   const after = { result: { value: '2', version: 2 }, lastApplied: 2 }
   expect(follower.service.readStale(GET)).toMatchObject(after)
   expect(follower.service.digest()).toBe(leader.service.digest())
 })
 
 test('a server that restarts from a snapshot recovers its state', async () => {
-  const single = new SingleServer().elect()
-  single.service.request(PUT, () => {})
-  single.clock.advance(10)
-  const pendingSnapshot = single.takeSnapshot()
-  single.clock.advance(10)
+  const server = new SingleServer().elect()
+  server.service.request(PUT, () => {})
+  server.clock.advance(10)
+  const pendingSnapshot = server.takeSnapshot()
+  server.clock.advance(10)
   expect(await pendingSnapshot).toBe(2)
-  const { storage } = single
+  const { storage } = server
   const restarted = new SingleServer({}, storage)
   // This is before it hears from any other server.
   const found = { result: { value: '1' }, lastApplied: 2 }

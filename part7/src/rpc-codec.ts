@@ -31,7 +31,7 @@ const proto = grpc.loadPackageDefinition(
 const { Raft, Transport } = proto.raft as grpc.GrpcObject
 const { service: RaftService } = Raft as grpc.ServiceClientConstructor
 export const TransportService = Transport as grpc.ServiceClientConstructor
-const DEFINITIONS = RaftService as Record<
+const RPC_DEFINITIONS = RaftService as Record<
   RpcMethod,
   grpc.MethodDefinition<object, object>
 >
@@ -42,7 +42,7 @@ const MAX_NUMBER = 2 ** 52
 export function encodeMessage({ id, method, kind, args }: Message): EncodedMessage {
   const type = kind === 'request' ? 'request' : 'response'
   const message = 'data' in args ? { ...args, checksum: chunkChecksum(args) } : args
-  return { id, method, bytes: DEFINITIONS[method][`${type}Serialize`](message) }
+  return { id, method, bytes: RPC_DEFINITIONS[method][`${type}Serialize`](message) }
 }
 
 /** The checksum of a snapshot chunk. */
@@ -56,7 +56,7 @@ export function decodeMessage(
   type: 'request' | 'response',
   bytes: Uint8Array,
 ): object | string {
-  const definition = DEFINITIONS[method]
+  const definition = RPC_DEFINITIONS[method]
   if (!definition) return `unknown RPC ${method}`
   try {
     const message = definition[`${type}Deserialize`](Buffer.from(bytes))
@@ -75,14 +75,14 @@ export function decodeMessage(
 /** Protobuf has no null, so restore `command: null` in entries without a command. */
 function restoreNullCommands(message: object): object {
   const { entries } = message as AppendEntriesArgs
-  if (entries.every(needsNoRestoring)) return message
+  if (entries.every(isPlainCommand)) return message
   const restored = entries.map(({ term, command = null, configuration }) => {
     return configuration ? { term, command, configuration } : { term, command }
   })
   return { ...message, entries: restored }
 }
 
-function needsNoRestoring({ command, configuration }: LogEntry): boolean {
+function isPlainCommand({ command, configuration }: LogEntry): boolean {
   return command !== undefined && configuration === undefined
 }
 

@@ -12,7 +12,7 @@ import {
   REQUEST_TIMEOUT_MS,
   type RecordedClient,
 } from './support/client.ts'
-import { predatesFixedPromise } from './support/old-exercises.ts'
+import { predatesLeaseLimit } from './support/old-exercises.ts'
 import { waitForLeader, waitUntil } from './support/wait.ts'
 
 /** Long enough to elect a new leader and for every server to learn of it. */
@@ -22,7 +22,7 @@ const SLOW_CLOCK = 0.9
 const FAST_CLOCK = 1.1
 
 /** The IDs of the other servers, starting with the one after `id`. */
-function others(h: Harness, id: number): number[] {
+function peersOf(h: Harness, id: number): number[] {
   return h.ids.slice(1).map((i) => (id + i) % h.ids.length)
 }
 
@@ -34,7 +34,7 @@ function dropResponses(h: Harness, id: number, client: RecordedClient): () => vo
 
 /** Isolates a server from its peers but not its clients. @returns the undo function. */
 function isolateFromPeers(h: Harness, id: number): () => void {
-  for (const other of others(h, id)) {
+  for (const other of peersOf(h, id)) {
     h.cutLink(id, other)
     h.cutLink(other, id)
   }
@@ -73,10 +73,10 @@ scenario('an append whose response is 300 ms late executes once', 3, async (h) =
   const { version } = await client.put('x', '')
   const { id, term } = await h.checkSingleLeader()
   // The leader replicates the append, but pauses before it sees an acknowledgment.
-  for (const other of others(h, id)) h.cutLink(other, id)
+  for (const other of peersOf(h, id)) h.cutLink(other, id)
   const append = client.append('x', 'once ')
   await waitUntil(h, 'the followers have the append', () =>
-    others(h, id).every((other) => h.report(other).lastLogIndex > (version as number)),
+    peersOf(h, id).every((other) => h.report(other).lastLogIndex > (version as number)),
   )
   h.pausePeer(id)
   await h.sleepMs(300)
@@ -144,31 +144,31 @@ async function appendWhile(
 }
 
 /** Checks that x holds each client's values once, in that client's order. */
-async function expectEachOnce(h: Harness, appended: string[][]): Promise<void> {
-  const found = (await h.client().get('x'))?.value.trim().split(' ') ?? []
-  expect(found).toHaveLength(appended.flat().length)
-  for (const values of appended) {
-    expect(found.filter((value) => values.includes(value))).toEqual(values)
+async function expectEachOnce(h: Harness, valuesByClient: string[][]): Promise<void> {
+  const storedValues = (await h.client().get('x'))?.value.trim().split(' ') ?? []
+  expect(storedValues).toHaveLength(valuesByClient.flat().length)
+  for (const values of valuesByClient) {
+    expect(storedValues.filter((value) => values.includes(value))).toEqual(values)
   }
 }
 
 scenario('concurrent appends execute once on an unreliable network', 3, async (h) => {
   const clients = Array.from({ length: 5 }, () => h.client())
   h.setReliable(false)
-  const appended = await Promise.all(
+  const valuesByClient = await Promise.all(
     clients.map((client) =>
       appendWhile(client, (count) => count < 100 && client.attempts.unknown < 3),
     ),
   )
   h.setReliable(true)
   for (const client of clients) expectRetried(client)
-  await expectEachOnce(h, appended)
+  await expectEachOnce(h, valuesByClient)
 })
 
 scenario('appends execute once across repeated leader crashes', 5, async (h) => {
   const clients = Array.from({ length: 3 }, () => h.client())
   let isStopped = false
-  const work = Promise.all(
+  const appendLoops = Promise.all(
     clients.map((client) => appendWhile(client, () => !isStopped)),
   )
   const waitForAppends = () => {
@@ -194,7 +194,7 @@ scenario('appends execute once across repeated leader crashes', 5, async (h) => 
     await waitForAppends()
   }
   isStopped = true
-  await expectEachOnce(h, await work)
+  await expectEachOnce(h, await appendLoops)
 })
 
 const FEW_SESSIONS = { sessions: 2, bytes: 10_000, window: 8, idleMs: 600_000 }
@@ -265,11 +265,11 @@ scenario('a read appends nothing to the log', 3, async (h) => {
   await client.put('x', '1')
   // The put needed only a majority; let it reach the remaining follower.
   await h.sleepMs(200)
-  const before = h.ids.map((id) => h.report(id).lastLogIndex)
+  const indexesBefore = h.ids.map((id) => h.report(id).lastLogIndex)
   for (let i = 0; i < 20; i += 1) {
     expect(await client.get('x')).toMatchObject({ value: '1' })
   }
-  expect(h.ids.map((id) => h.report(id).lastLogIndex)).toEqual(before)
+  expect(h.ids.map((id) => h.report(id).lastLogIndex)).toEqual(indexesBefore)
 })
 
 scenario(
@@ -279,10 +279,10 @@ scenario(
     const clients = Array.from({ length: 50 }, () => h.client())
     await (clients[0] as RecordedClient).put('x', '1')
     await Promise.all(clients.map((client) => client.get('x')))
-    const before = h.rpcCount()
+    const rpcsBefore = h.rpcCount()
     await Promise.all(clients.map((client) => client.get('x')))
     // One request per client, plus a few to each follower.
-    expect(h.rpcCount() - before).toBeLessThan(clients.length + 40)
+    expect(h.rpcCount() - rpcsBefore).toBeLessThan(clients.length + 40)
   },
   // In real time, a busy machine spreads the reads over many rounds.
   { network: 'simulated' },
@@ -291,7 +291,7 @@ scenario(
 // Not as in part6: the leader is paused, or CheckQuorum would make it step down.
 scenario('a stale leader serves no linearizable reads', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
-  const writer = h.client({ servers: others(h, id).map(String) })
+  const writer = h.client({ servers: peersOf(h, id).map(String) })
   const reader = h.client({ servers: [`${id}`], timeoutMs: 3_000 })
   await writer.put('x', 'old')
   expect(await reader.get('x')).toMatchObject({ value: 'old' })
@@ -315,7 +315,7 @@ scenario('pending reads complete when the leader regains its quorum', 3, async (
   const client = h.client()
   await client.put('x', '1')
   // It can still send heartbeats, so nobody starts an election.
-  for (const other of others(h, id)) h.cutLink(other, id)
+  for (const other of peersOf(h, id)) h.cutLink(other, id)
   const onEnd = vi.fn()
   const read = client.get('x').finally(onEnd)
   await h.sleepMs(200)
@@ -329,7 +329,7 @@ scenario('a follower read sees every earlier write', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   const writer = h.client()
   const onRedirect = vi.fn()
-  for (const other of others(h, id)) {
+  for (const other of peersOf(h, id)) {
     const reader = h.client({ servers: [`${other}`], onRedirect })
     for (let i = 0; i < 10; i += 1) {
       await writer.put('x', `${other}.${i}`)
@@ -343,28 +343,28 @@ scenario('a follower read sees every earlier write', 3, async (h) => {
 
 scenario('a follower read waits for a lagging follower to catch up', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
-  const [follower] = others(h, id) as [number]
+  const [follower] = peersOf(h, id) as [number]
   const writer = h.client()
   const onRedirect = vi.fn()
   const reader = h.client({ servers: [`${follower}`], onRedirect })
   await writer.put('x', 'before')
   // After a short outage, the read index can arrive before the missing entries.
   // A long one also makes the follower's election timer expire.
-  for (const missed of [1, 2, 3, 30]) {
+  for (const missedWrites of [1, 2, 3, 30]) {
     h.disconnectPeer(follower)
-    for (let i = 1; i < missed; i += 1) await writer.put('x', 'overwritten')
-    const { version } = await writer.put('x', `${missed}`)
+    for (let i = 1; i < missedWrites; i += 1) await writer.put('x', 'overwritten')
+    const { version } = await writer.put('x', `${missedWrites}`)
     expect(h.report(follower).lastLogIndex).toBeLessThan(version as number)
     h.reconnectPeer(follower)
     const found = await reader.get('x', { consistency: 'follower' })
-    expect(found).toMatchObject({ value: `${missed}` })
+    expect(found).toMatchObject({ value: `${missedWrites}` })
   }
   expect(onRedirect).not.toHaveBeenCalled()
 })
 
 scenario('an isolated follower serves no follower reads', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
-  const [follower] = others(h, id) as [number]
+  const [follower] = peersOf(h, id) as [number]
   const client = h.client({ servers: [`${follower}`], timeoutMs: 2_000 })
   const read = () => client.get('x', { consistency: 'follower' })
   await h.client().put('x', '1')
@@ -457,14 +457,14 @@ test('a lease read can be stale if clocks drift beyond the bound', async () => {
   const { id } = await h.checkSingleLeader()
   const reader = h.client({ servers: [`${id}`], timeoutMs: 100 })
   await h.client().put('x', 'old')
-  for (const other of others(h, id)) {
+  for (const other of peersOf(h, id)) {
     h.cause({ kind: 'clock', server: other, rate: 1.9 })
   }
   await h.sleepMs(100)
   await reader.get('x')
   h.cause({ kind: 'clock', server: id, rate: 0.1 })
   isolateFromPeers(h, id)
-  const newLeaderId = () => others(h, id).find((other) => h.report(other).isLeader)
+  const newLeaderId = () => peersOf(h, id).find((other) => h.report(other).isLeader)
   while (newLeaderId() === undefined) await h.sleepMs(1)
   await h.client({ servers: [`${newLeaderId()}`] }).put('x', 'new')
   // The old leader’s clock is so slow that its lease outlasts even a split vote.
@@ -477,12 +477,12 @@ scenario(
   3,
   async (h) => {
     const { id, term } = await h.checkSingleLeader()
-    const [partitioned] = others(h, id) as [number]
-    const writer = h.client({ servers: [`${partitioned}`] })
+    const [partitionedId] = peersOf(h, id) as [number]
+    const writer = h.client({ servers: [`${partitionedId}`] })
     const reader = h.client({ servers: [`${id}`] })
     await writer.put('x', 'old')
-    h.cutLink(id, partitioned)
-    h.cutLink(partitioned, id)
+    h.cutLink(id, partitionedId)
+    h.cutLink(partitionedId, id)
     // It keeps timing out, but the third server still hears the leader.
     for (let i = 0; i < 30; i += 1) {
       const put = writer.put('x', `${i}`)
@@ -490,7 +490,7 @@ scenario(
       await reader.get('x')
       await put
     }
-    expect(h.report(partitioned).leaderId).toBeNull()
+    expect(h.report(partitionedId).leaderId).toBeNull()
     expect(h.report(id)).toMatchObject({ isLeader: true, term })
   },
   LEASE,
@@ -501,7 +501,7 @@ scenario(
   3,
   async (h) => {
     const { id, term } = await h.checkSingleLeader()
-    const [voter, candidate] = others(h, id) as [number, number]
+    const [voter, candidate] = peersOf(h, id) as [number, number]
     // Let the no-op entry reach everyone, so that the candidate's log is up to date.
     await h.sleepMs(100)
     // The lease now rests on the voter's promise. The candidate's fast clock makes it
@@ -549,12 +549,12 @@ for (const [from, to] of TIMEOUT_CHANGES) {
     `a lease is safe while timeouts change from ${from.join('-')} to ${to.join('-')} ms`,
     3,
     async (h) => {
-      if (predatesFixedPromise()) return
+      if (predatesLeaseLimit()) return
       for (const id of h.ids) await restartWith(h, id, from)
       await h.sleepMs(3 * from[1])
       await h.client().put('x', 'old')
       const { id: leader, term } = await h.checkSingleLeader()
-      for (const id of others(h, leader)) {
+      for (const id of peersOf(h, leader)) {
         await restartWith(h, id, to)
         await h.sleepMs(ELECTION_MS / 2)
       }

@@ -9,7 +9,7 @@ import { createMembers, noOpStateMachine } from './support/single-server.ts'
 const noop = () => {}
 
 /** Grants every vote and accepts every entry, but never starts an election. */
-const follower = (id: number): Peer => ({
+const stubFollower = (id: number): Peer => ({
   id,
   preVote: ({ term }, onReply) => onReply({ term: term - 1, voteGranted: true }),
   requestVote: ({ term }, onReply) => onReply({ term, voteGranted: true }),
@@ -19,10 +19,10 @@ const follower = (id: number): Peer => ({
   timeoutNow: noop,
 })
 
-const LEARNER = 3
+const LEARNER_ID = 3
 
 /** Delays a peer's AppendEntries replies by 10 ms. */
-const delayed = (peer: Peer, clock: VirtualClock): Peer => ({
+const withDelay = (peer: Peer, clock: VirtualClock): Peer => ({
   ...peer,
   appendEntries: (args, onReply) => {
     clock.setTimeout(() => peer.appendEntries(args, onReply), 10)
@@ -37,7 +37,7 @@ function leaderInTransfer(prepare = (_leader: ConsensusModule) => {}) {
     members: createMembers(3),
     connect: (others) =>
       others.map(({ id }) =>
-        id === LEARNER ? delayed(follower(id), clock) : follower(id),
+        id === LEARNER_ID ? withDelay(stubFollower(id), clock) : stubFollower(id),
       ),
     clock,
     random: () => 0.5,
@@ -78,7 +78,7 @@ test('stopping a leader ends its pending transfer and leaves no timer', () => {
 test('a caught-up learner is promoted after a transfer, not during it', () => {
   const outcomes: Outcome[] = []
   const { clock, leader } = leaderInTransfer(({ changes }) => {
-    const add = { id: LEARNER, address: 'server-3' }
+    const add = { id: LEARNER_ID, address: 'server-3' }
     changes.request({ add }, (outcome) => outcomes.push(outcome))
   })
   const { lastLogIndex } = leader.report()
@@ -86,5 +86,5 @@ test('a caught-up learner is promoted after a transfer, not during it', () => {
   expect(leader.report().lastLogIndex).toBe(lastLogIndex)
   clock.advance(1_000)
   expect(outcomes).toEqual([{ outcome: 'done', reason: '' }])
-  expect(leader.configurations.isMember(LEARNER)).toBe(true)
+  expect(leader.configurations.isMember(LEARNER_ID)).toBe(true)
 })

@@ -17,7 +17,7 @@ function createClients(h: Harness, count: number): RecordedClient[] {
 }
 
 /** The IDs of the other servers, starting with the one after `id`. */
-function others(h: Harness, id: number): number[] {
+function peersOf(h: Harness, id: number): number[] {
   return h.ids.slice(1).map((i) => (id + i) % h.ids.length)
 }
 
@@ -31,10 +31,10 @@ function expectWithin(h: Harness, sinceMs: number, ms: number): void {
 scenario('an idle service starts and stops cleanly', 3, async (h) => {
   await h.checkSingleLeader()
   for (const id of h.ids) h.stopPeer(id)
-  const sent = h.rpcCount()
+  const rpcsBefore = h.rpcCount()
   await h.sleepMs(ELECTION_MS / 2)
   for (const id of h.ids) expect(h.report(id).role).toBe('Dead')
-  expect(h.rpcCount()).toBe(sent)
+  expect(h.rpcCount()).toBe(rpcsBefore)
 })
 
 scenario('a request sent before the first election waits for a leader', 3, async (h) => {
@@ -87,10 +87,10 @@ scenario('a conditional write applies only if its condition is met', 3, async (h
 scenario('exactly one of twenty concurrent compare-and-swaps succeeds', 3, async (h) => {
   const clients = createClients(h, 20)
   const { version } = await (clients[0] as RecordedClient).put('x', 'none')
-  const changes = clients.map((client, i) =>
+  const writes = clients.map((client, i) =>
     client.put('x', `${i}`, { if: { version: version as number } }),
   )
-  const succeeded = (await Promise.all(changes)).filter((change) => change.held)
+  const succeeded = (await Promise.all(writes)).filter((write) => write.held)
   expect(succeeded).toHaveLength(1)
 })
 
@@ -128,9 +128,9 @@ scenario('requests fail while a majority is disconnected', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
   await client.put('x', '1')
   // The client can still reach the leader, which has the value but no quorum.
-  for (const other of others(h, id)) h.disconnectPeer(other)
+  for (const other of peersOf(h, id)) h.disconnectPeer(other)
   await expect(client.get('x', { timeoutMs: 2_000 })).rejects.toThrow()
-  for (const other of others(h, id)) h.reconnectPeer(other)
+  for (const other of peersOf(h, id)) h.reconnectPeer(other)
   expect(await client.get('x')).toMatchObject({ value: '1' })
 })
 
@@ -228,28 +228,28 @@ scenario('histories stay linearizable on an unreliable network', 5, async (h) =>
 scenario('appends to one key stay in order on an unreliable network', 3, async (h) => {
   h.setReliable(false)
   const clients = createClients(h, 5)
-  const appended = await Promise.all(
+  const valuesByClient = await Promise.all(
     clients.map(async (client, i) => {
-      const acknowledged: string[] = []
+      const ackedValues: string[] = []
       for (let n = 0; n < 100 && client.attempts.unknown < 3; n += 1) {
         const text = `(${i} ${n})`
         await client.append('x', text).then(
-          () => acknowledged.push(text),
+          () => ackedValues.push(text),
           () => {},
         )
       }
-      return acknowledged
+      return ackedValues
     }),
   )
   h.setReliable(true)
   for (const { attempts } of clients) expect(attempts.unknown).toBeGreaterThan(0)
-  expect(appended.flat()).not.toEqual([])
+  expect(valuesByClient.flat()).not.toEqual([])
   const { value } = (await h.client().get('x')) ?? { value: '' }
-  for (const acknowledged of appended) {
-    const positions = acknowledged.map((text) => value.indexOf(text))
+  for (const ackedValues of valuesByClient) {
+    const positions = ackedValues.map((text) => value.indexOf(text))
     expect(positions).not.toContain(-1)
     expect(positions).toEqual([...positions].sort((a, b) => a - b))
-    for (const text of acknowledged) expect(value.split(text)).toHaveLength(2)
+    for (const text of ackedValues) expect(value.split(text)).toHaveLength(2)
   }
 })
 
@@ -282,20 +282,20 @@ scenario('a minority serves no requests while the majority continues', 5, async 
 /** Isolates the leader until it's replaced, then splits the servers at random. */
 async function repartition(h: Harness): Promise<void> {
   const { id, term } = await waitForLeader(h)
-  h.partition([[id], others(h, id)])
+  h.partition([[id], peersOf(h, id)])
   await waitForLeader(h, term)
   const sides: number[][] = [[], []]
   for (const id of h.ids) sides[h.chance() < 0.5 ? 0 : 1]?.push(id)
   h.partition(sides)
 }
 
-for (const count of [1, 5]) {
-  const clientsLabel = count === 1 ? 'one client' : `${count} clients`
+for (const clientCount of [1, 5]) {
+  const clientsLabel = clientCount === 1 ? 'one client' : `${clientCount} clients`
   scenario(
     `histories stay linearizable under repeated partitions with ${clientsLabel}`,
     5,
     async (h) => {
-      const load = new Load(h, { clients: count })
+      const load = new Load(h, { clients: clientCount })
       for (let i = 0; i < 4; i += 1) await load.survive(() => repartition(h))
       h.heal()
       await load.complete()
@@ -312,7 +312,7 @@ async function crashAll(h: Harness): Promise<void> {
   for (const id of h.ids) await h.restartPeer(id)
 }
 
-for (const [count, reliable, partitioned] of [
+for (const [clientCount, reliable, partitioned] of [
   [1, true, false],
   [5, true, false],
   [5, false, false],
@@ -321,13 +321,13 @@ for (const [count, reliable, partitioned] of [
 ] as const) {
   const network = reliable ? '' : ', over an unreliable network'
   const partitions = partitioned ? ', between partitions' : ''
-  const clientsLabel = count === 1 ? 'one client' : `${count} clients`
+  const clientsLabel = clientCount === 1 ? 'one client' : `${clientCount} clients`
   scenario(
     `power failures lose no writes with ${clientsLabel}${network}${partitions}`,
     5,
     async (h) => {
       h.setReliable(reliable)
-      const load = new Load(h, { clients: count, keys: 5 })
+      const load = new Load(h, { clients: clientCount, keys: 5 })
       for (let i = 0; i < 3; i += 1) {
         if (partitioned) await load.survive(() => repartition(h))
         await load.survive(() => crashAll(h))
@@ -375,15 +375,15 @@ scenario(
     const { id } = await h.checkSingleLeader()
     const client = h.client({ servers: [`${id}`] })
     await client.put('x', 'before')
-    h.partition([[id], others(h, id)])
+    h.partition([[id], peersOf(h, id)])
     // Entries already in its log may still commit, but new ones can't.
     const { lastLogIndex } = h.report(id)
-    let [done, unknown] = [0, 0]
+    let [doneCount, unknownCount] = [0, 0]
     const puts = Array.from({ length: 100 }, (_, i) =>
       client.put(`key ${i}`, 'x').then(
-        () => (done += 1),
+        () => (doneCount += 1),
         (error) => {
-          if (error instanceof UnknownOutcome) unknown += 1
+          if (error instanceof UnknownOutcome) unknownCount += 1
         },
       ),
     )
@@ -392,11 +392,11 @@ scenario(
     expect(h.report(id).isLeader).toBe(false)
     expect(h.report(id).lastLogIndex).toBeGreaterThan(lastLogIndex)
     expect(h.report(id).commitIndex).toBeLessThanOrEqual(lastLogIndex)
-    expect([done, unknown]).toEqual([0, 0])
+    expect([doneCount, unknownCount]).toEqual([0, 0])
 
     h.heal()
     await Promise.all(puts)
-    expect(done + unknown).toBe(100)
+    expect(doneCount + unknownCount).toBe(100)
   },
 )
 
@@ -407,16 +407,16 @@ scenario(
     const clients = createClients(h, 20)
     await Promise.all(clients.map((client, i) => client.put(`key ${i}`, 'before')))
     const { id } = await h.checkSingleLeader()
-    for (const other of others(h, id)) h.disconnectPeer(other)
+    for (const other of peersOf(h, id)) h.disconnectPeer(other)
     const { lastLogIndex } = h.report(id)
-    const changes = clients.map((client, i) => client.append(`key ${i}`, '!'))
-    const pending = () => h.report(id).lastLogIndex - lastLogIndex
-    await waitUntil(h, 'all requests are pending', () => pending() >= changes.length)
+    const writes = clients.map((client, i) => client.append(`key ${i}`, '!'))
+    const pendingCount = () => h.report(id).lastLogIndex - lastLogIndex
+    await waitUntil(h, 'all requests are pending', () => pendingCount() >= writes.length)
     const stoppedAtMs = h.nowMs()
     h.stopPeer(id)
-    for (const other of others(h, id)) h.reconnectPeer(other)
-    for (const change of await Promise.all(changes)) {
-      expect(change.previous).toBe('before')
+    for (const other of peersOf(h, id)) h.reconnectPeer(other)
+    for (const write of await Promise.all(writes)) {
+      expect(write.previous).toBe('before')
     }
     for (const { attempts } of clients) expect(attempts.unknown).toBeGreaterThan(0)
     expectWithin(h, stoppedAtMs, ELECTION_MS + REQUEST_TIMEOUT_MS)
@@ -430,7 +430,7 @@ scenario('clients fail over from a leader that cannot receive', 3, async (h) => 
   const { id, term } = await h.checkSingleLeader()
   const load = new Load(h, { clients: 3 })
   await load.survive(async () => {
-    for (const other of others(h, id)) h.cutLink(other, id)
+    for (const other of peersOf(h, id)) h.cutLink(other, id)
     await waitForLeader(h, term)
   })
   await load.end()
@@ -442,7 +442,7 @@ scenario('a leader that resumes after a pause serves no stale reads', 3, async (
   await reader.put('x', 'old')
   h.pausePeer(id)
   // The partition makes sure that the read arrives before news of the next term.
-  h.partition([[id], others(h, id)])
+  h.partition([[id], peersOf(h, id)])
   const successor = await waitForLeader(h, term)
   await h.client({ servers: [`${successor.id}`] }).put('x', 'new')
   const read = reader.get('x')
@@ -471,11 +471,11 @@ scenario('histories stay linearizable across repeated leader pauses', 3, async (
 scenario('an isolated client gets an unknown outcome and recovers', 3, async (h) => {
   const client = h.client()
   await client.put('x', '1')
-  const change = client
+  const write = client
     .append('x', '2', { timeoutMs: 2_000 })
     .catch((error: Error) => error)
   h.cutClient(client)
-  const outcome = await change
+  const outcome = await write
   expect(outcome).toBeInstanceOf(UnknownOutcome)
   h.mendClient(client)
   // The append may or may not have happened; only a read can tell.

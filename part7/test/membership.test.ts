@@ -23,7 +23,7 @@ function membersAt(h: Harness, id: number): number[] {
 }
 
 /** The other members, in ascending order. */
-function others(h: Harness, id: number): number[] {
+function otherMembers(h: Harness, id: number): number[] {
   return membersAt(h, id).filter((other) => other !== id)
 }
 
@@ -42,7 +42,7 @@ async function expectProgressAndStop(h: Harness, load: Load): Promise<void> {
 }
 
 /** Waits for a leader to commit its no-op entry, so that it accepts changes. */
-async function establishedLeader(h: Harness): Promise<{ id: number; term: number }> {
+async function waitForReadyLeader(h: Harness): Promise<{ id: number; term: number }> {
   const leader = await h.checkSingleLeader()
   await h.sleepMs(100)
   return leader
@@ -114,7 +114,7 @@ async function growAndShrink(h: Harness, size: number): Promise<void> {
     await underLoad(h, async () => {
       const { id } = await h.checkSingleLeader()
       // Alternate between removing the leader and a follower.
-      await h.removeServer(i % 2 === 1 ? id : (others(h, id)[0] as number))
+      await h.removeServer(i % 2 === 1 ? id : (otherMembers(h, id)[0] as number))
     })
   }
   const { id } = await h.checkSingleLeader()
@@ -135,12 +135,12 @@ scenario(
 
 scenario('every server is replaced, one by one, while clients work', 3, async (h) => {
   await h.client().put('kept', 'all the while')
-  for (const old of [0, 1, 2]) {
+  for (const oldId of [0, 1, 2]) {
     await underLoad(h, async () => {
       await h.addServer()
-      await h.removeServer(old)
+      await h.removeServer(oldId)
     })
-    await h.crashPeer(old)
+    await h.crashPeer(oldId)
   }
   const { id } = await h.checkSingleLeader()
   expect(membersAt(h, id)).toEqual([3, 4, 5])
@@ -203,16 +203,16 @@ scenario(
   'a new server counts toward the quorum: four servers need three',
   3,
   async (h) => {
-    const added = await h.addServer()
+    const addedId = await h.addServer()
     const { id } = await h.checkSingleLeader()
-    const [one] = others(h, id) as [number]
-    h.disconnectPeer(one)
+    const [followerId] = otherMembers(h, id) as [number]
+    h.disconnectPeer(followerId)
     h.submitToServer(id, 'three are left')
     await h.sleepMs(250)
     h.checkCommitted('three are left')
 
     // The two that are left would be a majority of the original three.
-    h.disconnectPeer(added)
+    h.disconnectPeer(addedId)
     expect(h.submitToServer(id, 'two are left')).not.toBeNull()
     await h.sleepMs(ELECTION_MS)
     h.checkNotCommitted('two are left')
@@ -223,14 +223,16 @@ scenario('an unreachable server is not added and blocks no writes', 3, async (h)
   const client = h.client()
   const id = await h.newServer()
   await h.crashPeer(id)
-  const { id: leader, term } = await establishedLeader(h)
+  const { id: leader, term } = await waitForReadyLeader(h)
   const change = h.tryChange(leader, adding(id))
   for (let i = 0; i < 10; i += 1) {
     await client.put('x', `${i}`)
     await h.sleepMs(100)
   }
   await expectPending(change)
-  const rejection = await h.tryChange(leader, { remove: others(h, leader)[0] as number })
+  const rejection = await h.tryChange(leader, {
+    remove: otherMembers(h, leader)[0] as number,
+  })
   expect(rejection).toEqual({
     outcome: 'not done',
     reason: expect.stringMatching(wording('another membership change is in progress')),
@@ -254,7 +256,7 @@ scenario(
     const client = h.client()
     for (let i = 0; i < 40; i += 1) await client.put(`key ${i}`, 'x'.repeat(1_000))
     const id = await h.newServer()
-    const { id: leader } = await establishedLeader(h)
+    const { id: leader } = await waitForReadyLeader(h)
     h.slowLink(leader, id, 2_000)
     const { outcome, reason } = await h.tryChange(leader, adding(id))
     expect(outcome).toBe('not done')
@@ -270,7 +272,7 @@ scenario(
   async (h) => {
     const client = h.client()
     for (let i = 0; i < 60; i += 1) await client.put(`key ${i}`, 'x'.repeat(50))
-    const { id: leader } = await establishedLeader(h)
+    const { id: leader } = await waitForReadyLeader(h)
     for (const each of h.ids) await h.snapshot(each)
     const id = await h.newServer()
     let outcome = ''
@@ -278,8 +280,8 @@ scenario(
     const change = h.tryChange(leader, adding(id)).then((result) => {
       outcome = result.outcome
     })
-    const end = h.nowMs() + 20 * GIVE_UP_MS
-    while (outcome === '' && h.nowMs() < end) {
+    const deadlineMs = h.nowMs() + 20 * GIVE_UP_MS
+    while (outcome === '' && h.nowMs() < deadlineMs) {
       await h.sleepMs(5)
       if (!h.consensus(id).snapshots.isArriving) continue
       await h.sleepMs(20)
@@ -296,32 +298,32 @@ scenario(
 )
 
 scenario('the cluster continues after its leader is removed', 3, async (h) => {
-  const { id: old } = await h.checkSingleLeader()
-  const remaining = others(h, old)
-  await underLoad(h, () => h.removeServer(old))
+  const { id: oldId } = await h.checkSingleLeader()
+  const remaining = otherMembers(h, oldId)
+  await underLoad(h, () => h.removeServer(oldId))
   const next = await h.checkSingleLeader()
   expect(remaining).toContain(next.id)
   await waitForMembers(h, remaining, remaining)
   // It knows it was removed, so it starts no elections.
-  expect(knowsItWasRemoved(h, old)).toBe(true)
-  const { term } = h.report(old)
-  const preVotes = countPreVotes(h, old, next.id)
+  expect(knowsItWasRemoved(h, oldId)).toBe(true)
+  const { term } = h.report(oldId)
+  const preVoteCount = countPreVotes(h, oldId, next.id)
   await expectStableLeader(h, 2 * ELECTION_MS)
-  expect(preVotes()).toBe(0)
-  expect(h.report(old)).toMatchObject({ role: 'Follower', term })
+  expect(preVoteCount()).toBe(0)
+  expect(h.report(oldId)).toMatchObject({ role: 'Follower', term })
 })
 
 scenario('a removed server learns of its removal and stays quiet', 5, async (h) => {
   const { id } = await h.checkSingleLeader()
-  const [removed] = others(h, id) as [number]
-  await h.removeServer(removed)
+  const [removedId] = otherMembers(h, id) as [number]
+  await h.removeServer(removedId)
   await h.sleepMs(200)
-  expect(knowsItWasRemoved(h, removed)).toBe(true)
-  const { term } = h.report(removed)
-  const preVotes = countPreVotes(h, removed, id)
+  expect(knowsItWasRemoved(h, removedId)).toBe(true)
+  const { term } = h.report(removedId)
+  const preVoteCount = countPreVotes(h, removedId, id)
   await expectStableLeader(h, 2 * ELECTION_MS)
-  expect(preVotes()).toBe(0)
-  expect(h.report(removed)).toMatchObject({ role: 'Follower', term })
+  expect(preVoteCount()).toBe(0)
+  expect(h.report(removedId)).toMatchObject({ role: 'Follower', term })
 })
 
 scenario(
@@ -329,52 +331,54 @@ scenario(
   3,
   async (h) => {
     const { id } = await h.checkSingleLeader()
-    const [removed] = others(h, id) as [number]
-    h.disconnectPeer(removed)
-    await h.removeServer(removed)
+    const [removedId] = otherMembers(h, id) as [number]
+    h.disconnectPeer(removedId)
+    await h.removeServer(removedId)
     await h.sleepMs(GIVE_UP_MS / 2)
-    expect(knowsItWasRemoved(h, removed)).toBe(false)
-    h.reconnectPeer(removed)
+    expect(knowsItWasRemoved(h, removedId)).toBe(false)
+    h.reconnectPeer(removedId)
     await h.sleepMs(200)
-    expect(knowsItWasRemoved(h, removed)).toBe(true)
+    expect(knowsItWasRemoved(h, removedId)).toBe(true)
     await expectStableLeader(h, ELECTION_MS)
   },
 )
 
 scenario('a server unaware of its removal is not disruptive (4.2.3)', 3, async (h) => {
   const { id, term } = await h.checkSingleLeader()
-  const [removed, remaining] = others(h, id) as [number, number]
-  h.disconnectPeer(removed)
-  await h.removeServer(removed)
+  const [removedId, remaining] = otherMembers(h, id) as [number, number]
+  h.disconnectPeer(removedId)
+  await h.removeServer(removedId)
   await h.sleepMs(GIVE_UP_MS + ELECTION_MS)
-  const preVotes = countPreVotes(h, removed, id)
-  h.reconnectPeer(removed)
+  const preVoteCount = countPreVotes(h, removedId, id)
+  h.reconnectPeer(removedId)
   await h.sleepMs(3 * ELECTION_MS)
   expect(await h.checkSingleLeader()).toEqual({ id, term })
   // It keeps asking for pre-votes, but never raises its term.
-  expect(preVotes()).toBeGreaterThan(1)
-  expect(knowsItWasRemoved(h, removed)).toBe(false)
-  expect(h.report(removed)).toMatchObject({ role: 'Follower', term })
+  expect(preVoteCount()).toBeGreaterThan(1)
+  expect(knowsItWasRemoved(h, removedId)).toBe(false)
+  expect(h.report(removedId)).toMatchObject({ role: 'Follower', term })
 
   // It can't win after the leader crashes either: a quorum needs both members.
   await h.crashPeer(id)
   await h.sleepMs(2 * ELECTION_MS)
-  expect([removed, remaining].map((each) => h.report(each).role)).not.toContain('Leader')
+  expect([removedId, remaining].map((each) => h.report(each).role)).not.toContain(
+    'Leader',
+  )
   await h.restartPeer(id)
   expect([id, remaining]).toContain((await h.checkSingleLeader()).id)
 })
 
 scenario('a server that can receive but not send is removed', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
-  const [removed] = others(h, id) as [number]
-  for (const other of h.ids) h.cutLink(removed, other)
-  await h.removeServer(removed)
+  const [removedId] = otherMembers(h, id) as [number]
+  for (const other of h.ids) h.cutLink(removedId, other)
+  await h.removeServer(removedId)
   // It can't learn that the change committed until its replies get through.
   await expectStableLeader(h, ELECTION_MS)
-  referenceOnly(() => expect(knowsItWasRemoved(h, removed)).toBe(false))
+  referenceOnly(() => expect(knowsItWasRemoved(h, removedId)).toBe(false))
   h.heal()
   await h.sleepMs(200)
-  expect(knowsItWasRemoved(h, removed)).toBe(true)
+  expect(knowsItWasRemoved(h, removedId)).toBe(true)
   await expectStableLeader(h, ELECTION_MS)
 })
 
@@ -383,13 +387,13 @@ scenario(
   3,
   async (h) => {
     const { id, term } = await h.checkSingleLeader()
-    const [removed] = others(h, id) as [number]
-    for (const other of h.ids) h.cutLink(other, removed)
+    const [removedId] = otherMembers(h, id) as [number]
+    for (const other of h.ids) h.cutLink(other, removedId)
     await h.sleepMs(ELECTION_MS)
-    await h.removeServer(removed)
-    const preVotes = countPreVotes(h, removed, id)
+    await h.removeServer(removedId)
+    const preVoteCount = countPreVotes(h, removedId, id)
     await h.sleepMs(GIVE_UP_MS + ELECTION_MS)
-    expect(preVotes()).toBeGreaterThan(1)
+    expect(preVoteCount()).toBeGreaterThan(1)
     expect(await h.checkSingleLeader()).toEqual({ id, term })
   },
 )
@@ -398,51 +402,51 @@ scenario(
   'a server returning from a long partition does not raise the term (9.6)',
   5,
   async (h) => {
-    const { id, term } = await establishedLeader(h)
-    const [isolated] = others(h, id) as [number]
-    h.disconnectPeer(isolated)
+    const { id, term } = await waitForReadyLeader(h)
+    const [isolatedId] = otherMembers(h, id) as [number]
+    h.disconnectPeer(isolatedId)
     await h.sleepMs(5 * ELECTION_MS)
     // It has timed out and given up on its leader, but it is still in the same term.
-    referenceOnly(() => expect(h.report(isolated).leaderId).toBeNull())
-    expect(h.report(isolated).term).toBe(term)
-    h.reconnectPeer(isolated)
+    referenceOnly(() => expect(h.report(isolatedId).leaderId).toBeNull())
+    expect(h.report(isolatedId).term).toBe(term)
+    h.reconnectPeer(isolatedId)
     await h.sleepMs(ELECTION_MS)
     expect(await h.checkSingleLeader()).toEqual({ id, term })
-    expect(h.report(isolated).leaderId).toBe(id)
+    expect(h.report(isolatedId).leaderId).toBe(id)
   },
 )
 
 scenario('a removed server that restarts with its old disk stays out', 3, async (h) => {
   const client = h.client()
   const { id, term } = await h.checkSingleLeader()
-  const [removed] = others(h, id) as [number]
-  await h.crashPeer(removed)
-  await h.removeServer(removed)
+  const [removedId] = otherMembers(h, id) as [number]
+  await h.crashPeer(removedId)
+  await h.removeServer(removedId)
   for (let i = 0; i < 10; i += 1) await client.put('x', `${i}`)
   await h.sleepMs(GIVE_UP_MS)
-  await h.restartPeer(removed)
-  expect(membersAt(h, removed)).toEqual([0, 1, 2])
-  const preVotes = countPreVotes(h, removed, id)
+  await h.restartPeer(removedId)
+  expect(membersAt(h, removedId)).toEqual([0, 1, 2])
+  const preVoteCount = countPreVotes(h, removedId, id)
   await h.sleepMs(3 * ELECTION_MS)
-  expect(preVotes()).toBeGreaterThan(1)
+  expect(preVoteCount()).toBeGreaterThan(1)
   expect(await h.checkSingleLeader()).toEqual({ id, term })
 
-  const readdition = await h.tryChange(id, adding(removed))
-  expect(readdition.outcome).toBe('not done')
-  expect(readdition.reason).toMatch(
-    wording(`server ${removed} was removed. IDs are never reused`),
+  const rejoinOutcome = await h.tryChange(id, adding(removedId))
+  expect(rejoinOutcome.outcome).toBe('not done')
+  expect(rejoinOutcome.reason).toMatch(
+    wording(`server ${removedId} was removed. IDs are never reused`),
   )
   // It can rejoin only with a new ID and an empty disk.
   await h.addServer()
-  await waitForMembers(h, others(h, id), membersAt(h, id))
-  expect(membersAt(h, id)).not.toContain(removed)
+  await waitForMembers(h, otherMembers(h, id), membersAt(h, id))
+  expect(membersAt(h, id)).not.toContain(removedId)
 })
 
 /** The kinds of membership change that the scenarios below interrupt. */
 const CHANGES: Record<string, (h: Harness, leader: number) => Promise<Change>> = {
   'adds a server': async (h) => adding(await h.newServer()),
   'removes a follower': async (h, leader) => ({
-    remove: others(h, leader)[0] as number,
+    remove: otherMembers(h, leader)[0] as number,
   }),
   'removes itself': async (_, leader) => ({ remove: leader }),
 }
@@ -460,9 +464,9 @@ async function interruptChange(
   change: Change,
   victims: readonly number[],
 ): Promise<void> {
-  const after = membersAfter(membersAt(h, leader), change)
+  const finalMembers = membersAfter(membersAt(h, leader), change)
   // The entry can spread, but without replies the leader can't finish before the crash.
-  for (const id of others(h, leader)) h.cutLink(id, leader)
+  for (const id of otherMembers(h, leader)) h.cutLink(id, leader)
   const pending = h.tryChange(leader, change)
   await h.sleepMs(h.chance() * 25)
   await expectPending(pending)
@@ -477,20 +481,20 @@ async function interruptChange(
   // Once it is done, no crash can undo it.
   for (const id of victims) await h.crashPeer(id)
   for (const id of victims) await h.restartPeer(id)
-  await waitForMembers(h, after, after)
+  await waitForMembers(h, finalMembers, finalMembers)
 }
 
 for (const [name, changeFor] of Object.entries(CHANGES)) {
   scenario(`a leader crashes at a random point while it ${name}`, 4, async (h) => {
     await h.client().put('kept', 'all the while')
-    const { id: leader } = await establishedLeader(h)
+    const { id: leader } = await waitForReadyLeader(h)
     await interruptChange(h, leader, await changeFor(h, leader), [leader])
     expect(await h.client().get('kept')).toMatchObject({ value: 'all the while' })
   })
 
   scenario(`all servers restart while a leader ${name}`, 4, async (h) => {
     await h.client().put('kept', 'all the while')
-    const { id: leader } = await establishedLeader(h)
+    const { id: leader } = await waitForReadyLeader(h)
     const change = await changeFor(h, leader)
     await interruptChange(h, leader, change, h.ids)
     expect(await h.client().get('kept')).toMatchObject({ value: 'all the while' })
@@ -498,13 +502,13 @@ for (const [name, changeFor] of Object.entries(CHANGES)) {
 }
 
 scenario('a new leader rolls back an uncommitted change', 3, async (h) => {
-  const old = await establishedLeader(h)
-  const [one] = others(h, old.id) as [number]
+  const old = await waitForReadyLeader(h)
+  const [followerId] = otherMembers(h, old.id) as [number]
   h.disconnectPeer(old.id)
-  const pending = h.tryChange(old.id, { remove: one })
+  const pending = h.tryChange(old.id, { remove: followerId })
   await h.sleepMs(50)
   // The change takes effect only on servers that have its entry.
-  expect(membersAt(h, old.id)).not.toContain(one)
+  expect(membersAt(h, old.id)).not.toContain(followerId)
   const next = await h.checkSingleLeader()
   expect(membersAt(h, next.id)).toEqual([0, 1, 2])
   expect(await pending).toMatchObject({ outcome: 'unknown' })
@@ -515,9 +519,9 @@ scenario('a new leader rolls back an uncommitted change', 3, async (h) => {
 })
 
 scenario('a server whose addition is rolled back can be added again', 3, async (h) => {
-  const old = await establishedLeader(h)
+  const old = await waitForReadyLeader(h)
   const id = await h.newServer()
-  h.partition([[old.id, id], others(h, old.id)])
+  h.partition([[old.id, id], otherMembers(h, old.id)])
   const pending = h.tryChange(old.id, adding(id))
   await h.sleepMs(200)
   expect(membersAt(h, id)).toEqual([0, 1, 2, id])
@@ -598,8 +602,8 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
     `${name} by leaders of two terms keep majorities overlapping (2015)`,
     4,
     async (h) => {
-      const { id: old } = await establishedLeader(h)
-      const [next, ally, swingVoter] = others(h, old) as [number, number, number]
+      const { id: old } = await waitForReadyLeader(h)
+      const [next, ally, swingVoter] = otherMembers(h, old) as [number, number, number]
       const rivals = { old, next, swingVoter }
       const firstChange = await first(h, rivals)
       const secondChange = await second(h, rivals)
@@ -632,12 +636,12 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
       await firstPending
 
       h.heal()
-      const after = membersAfter([0, 1, 2, 3], firstChange)
-      await waitForMembers(h, after, after)
+      const afterFirstChange = membersAfter([0, 1, 2, 3], firstChange)
+      await waitForMembers(h, afterFirstChange, afterFirstChange)
       // Made one at a time, both changes succeed.
       await h.change(secondChange)
-      const last = membersAfter(after, secondChange)
-      await waitForMembers(h, last, last)
+      const finalMembers = membersAfter(afterFirstChange, secondChange)
+      await waitForMembers(h, finalMembers, finalMembers)
     },
   )
 }
@@ -652,8 +656,8 @@ async function transferPartway(h: Harness, from: number, to: number): Promise<st
   const { term } = h.report(from)
   const outcomes: string[] = []
   h.consensus(from).changes.handOver(to, ({ outcome }) => outcomes.push(outcome))
-  const end = h.nowMs() + h.chance() * 10
-  while (h.nowMs() < end && h.report(to).term <= term) await h.sleepMs(0.25)
+  const deadlineMs = h.nowMs() + h.chance() * 10
+  while (h.nowMs() < deadlineMs && h.report(to).term <= term) await h.sleepMs(0.25)
   expect(outcomes).toEqual([])
   return outcomes
 }
@@ -667,31 +671,32 @@ scenario('leadership is transferred to the requested server', 3, async (h) => {
 
 scenario('repeated leadership transfers lose no client operations', 3, async (h) => {
   const client = h.client()
-  let done = 0
+  let doneCount = 0
   let isStopped = false
-  const work = (async () => {
+  const appendLoop = (async () => {
     // An append throws if it fails or its outcome is unknown.
-    for (; !isStopped; done += 1) await client.append('x', `${done + 1} `)
+    for (; !isStopped; doneCount += 1) await client.append('x', `${doneCount + 1} `)
   })()
   for (let i = 0; i < 6; i += 1) {
     const { id } = await h.checkSingleLeader()
-    const to = others(h, id)[i % 2] as number
+    const to = otherMembers(h, id)[i % 2] as number
     expect(await h.transferLeadership(to)).toMatchObject({ outcome: 'done' })
     expect((await h.checkSingleLeader()).id).toBe(to)
     // The client gets through to every leader, so each transfer interrupts its work.
-    const before = done
-    for (let ms = 0; ms < 5_000 && done === before; ms += 10) await h.sleepMs(10)
-    expect(done).toBeGreaterThan(before)
+    const doneBefore = doneCount
+    for (let ms = 0; ms < 5_000 && doneCount === doneBefore; ms += 10)
+      await h.sleepMs(10)
+    expect(doneCount).toBeGreaterThan(doneBefore)
   }
   isStopped = true
-  await work
-  const value = Array.from({ length: done }, (_, i) => `${i + 1} `).join('')
+  await appendLoop
+  const value = Array.from({ length: doneCount }, (_, i) => `${i + 1} `).join('')
   expect(await client.get('x')).toMatchObject({ value })
 })
 
 scenario('a lagging transfer target catches up before it leads', 3, async (h) => {
-  const { id, term } = await establishedLeader(h)
-  const [to] = others(h, id) as [number]
+  const { id, term } = await waitForReadyLeader(h)
+  const [to] = otherMembers(h, id) as [number]
   const client = h.client()
   await client.put('x', 'before')
   h.disconnectPeer(to)
@@ -707,7 +712,7 @@ scenario('a lagging transfer target catches up before it leads', 3, async (h) =>
 
 scenario('a transfer fails if its target cannot catch up', 3, async (h) => {
   const leader = await h.checkSingleLeader()
-  const [to] = others(h, leader.id) as [number]
+  const [to] = otherMembers(h, leader.id) as [number]
   const client = h.client()
   await client.put('x', 'before')
   h.disconnectPeer(to)
@@ -721,8 +726,8 @@ scenario('a transfer fails if its target cannot catch up', 3, async (h) => {
 })
 
 scenario('writes continue when the target crashes during a transfer', 3, async (h) => {
-  const { id } = await establishedLeader(h)
-  const [to] = others(h, id) as [number]
+  const { id } = await waitForReadyLeader(h)
+  const [to] = otherMembers(h, id) as [number]
   await underLoad(h, async () => {
     const outcomes = await transferPartway(h, id, to)
     await h.crashPeer(to)
@@ -732,8 +737,8 @@ scenario('writes continue when the target crashes during a transfer', 3, async (
 })
 
 scenario('a leader that crashes during a transfer is replaced', 3, async (h) => {
-  const { id, term } = await establishedLeader(h)
-  const [to] = others(h, id) as [number]
+  const { id, term } = await waitForReadyLeader(h)
+  const [to] = otherMembers(h, id) as [number]
   await underLoad(h, async () => {
     await transferPartway(h, id, to)
     await h.crashPeer(id)
@@ -748,13 +753,13 @@ scenario(
     const writer = h.client()
     await writer.put('x', 'old')
     const { id } = await h.checkSingleLeader()
-    const [to] = others(h, id) as [number]
+    const [to] = otherMembers(h, id) as [number]
     const reader = h.client({ servers: [`${id}`], timeoutMs: 500 })
     // With a fresh lease, it starts the transfer and then stops receiving messages.
     const { reads } = h.consensus(id)
     while (h.nowMs() > reads.confirmed.beganAt + 15) await h.sleepMs(0.5)
     h.consensus(id).changes.handOver(to, () => {})
-    for (const other of others(h, id)) h.cutLink(other, id)
+    for (const other of otherMembers(h, id)) h.cutLink(other, id)
     while (!h.report(to).isLeader) await h.sleepMs(0.5)
     await h.client({ servers: [`${to}`] }).put('x', 'new')
     expect(h.report(id).isLeader).toBe(true)

@@ -16,8 +16,12 @@ import { adding } from './harness.ts'
 import { type Deployment, procedure } from './support/deployment.ts'
 
 /** The server that a restore turns into the new cluster. */
-const RESTORED = 0
-const RESTORED_MEMBER = { id: RESTORED, raft: '127.0.0.1:7000', http: '127.0.0.1:8000' }
+const RESTORED_ID = 0
+const RESTORED_MEMBER = {
+  id: RESTORED_ID,
+  raft: '127.0.0.1:7000',
+  http: '127.0.0.1:8000',
+}
 
 /** `restore` works on files, but only a simulated disk can lose power. */
 function copyDisk<T extends Storage>(from: Storage, to: T): T {
@@ -65,13 +69,13 @@ function restoreFrom(source: 'backup' | 'survivor'): Restore {
     const oldDirectory = mkdtempSync(join(tmpdir(), 'raft-old-'))
     try {
       copyDisk(disk, new FileStorage(join(oldDirectory, 'raft.log'))).close()
-      writeFileSync(join(oldDirectory, 'id'), `${RESTORED}\n`)
+      writeFileSync(join(oldDirectory, 'id'), `${RESTORED_ID}\n`)
       const { base, log } = disk.load()
-      const backup =
+      const backupFile =
         source === 'backup' ? `${oldDirectory}/raft.log.snapshot-${base.index}` : null
-      const directory = backup ? join(oldDirectory, 'new') : oldDirectory
-      const seed = { id: RESTORED, said: RESTORED_MEMBER, listed: undefined }
-      const { lastIndex } = restore(seed, directory, backup, () => h.nowMs())
+      const directory = backupFile ? join(oldDirectory, 'new') : oldDirectory
+      const seedServer = { id: RESTORED_ID, said: RESTORED_MEMBER, listed: undefined }
+      const { lastIndex } = restore(seedServer, directory, backupFile, () => h.nowMs())
       expect(lastIndex).toBe(base.index + log.length)
       const storage = new FileStorage(join(directory, 'raft.log'))
       const restored = copyDisk(storage, new MemoryStorage())
@@ -87,9 +91,9 @@ function restoreFrom(source: 'backup' | 'survivor'): Restore {
 const restoreAsEarlierReleases: Restore = (d, disk) => {
   const { currentTerm, base, log } = disk.load()
   const term = currentTerm + 1
-  const members = [{ id: RESTORED, address: `server-${RESTORED}` }]
+  const members = [{ id: RESTORED_ID, address: `server-${RESTORED_ID}` }]
   const configuration = { cluster: 'new', members, removed: [] }
-  disk.saveTermAndVote(term, RESTORED)
+  disk.saveTermAndVote(term, RESTORED_ID)
   disk.saveEntries(base.index + log.length + 1, [{ term, command: null, configuration }])
   disk.sync()
   // A real server learns this from its directory, or from the leader's first message.
@@ -131,12 +135,12 @@ async function recover(d: Deployment, restoreDisk: Restore, backup?: MemoryStora
   await h.replaceCluster()
   await h.sleepMs(200)
 
-  const disk = backup ?? (d.disks[RESTORED] as MemoryStorage)
+  const disk = backup ?? (d.disks[RESTORED_ID] as MemoryStorage)
   const state = replayDisk(disk)
   d.splitHistory(pairsOf(state))
   for (const id of h.ids) d.disks[id] = new MemoryStorage()
-  d.disks[RESTORED] = restoreDisk(d, disk)
-  expect(replayDisk(d.disks[RESTORED]).digest()).toBe(state.digest())
+  d.disks[RESTORED_ID] = restoreDisk(d, disk)
+  expect(replayDisk(d.disks[RESTORED_ID]).digest()).toBe(state.digest())
   for (const id of h.ids) await d.start(id)
 
   await joinAll(d)
@@ -146,24 +150,24 @@ async function recover(d: Deployment, restoreDisk: Restore, backup?: MemoryStora
 
 async function joinAll(d: Deployment): Promise<void> {
   const { h } = d
-  const joiners = h.ids.filter((id) => id !== RESTORED)
-  const added = new Set([RESTORED])
+  const joiners = h.ids.filter((id) => id !== RESTORED_ID)
+  const addedIds = new Set([RESTORED_ID])
   let isStranded = false
-  const watch = () => {
-    for (const id of h.members(RESTORED)) added.add(id)
+  const checkJoiners = () => {
+    for (const id of h.members(RESTORED_ID)) addedIds.add(id)
     for (const id of joiners) {
       const { role, commitIndex, lastLogIndex } = h.report(id)
       const isRemoved = h.consensus(id).configurations.isRemoved(id, commitIndex)
       if (isRemoved) throw new Error(`server ${id} believes that it was removed`)
-      if (role === 'Leader' && !h.members(id).includes(RESTORED))
+      if (role === 'Leader' && !h.members(id).includes(RESTORED_ID))
         throw new Error(`server ${id} leads a cluster without the restored server`)
       if (isStranded || lastLogIndex === 0) continue
       // The worst moment to lose the only member: a joiner has part of the log.
       isStranded = true
-      d.inject({ kind: 'disconnect', server: RESTORED }, 700)
+      d.inject({ kind: 'disconnect', server: RESTORED_ID }, 700)
     }
   }
-  for (const id of joiners) await d.change(adding(id), watch)
+  for (const id of joiners) await d.change(adding(id), checkJoiners)
   expect(isStranded).toBe(true)
 }
 
@@ -175,8 +179,8 @@ async function joinAll(d: Deployment): Promise<void> {
 async function takeLostLock(d: Deployment): Promise<() => Promise<void>> {
   const holder = d.h.client({ timeoutMs: 50_000 })
   let version = 0
-  void holder.put('lock', 'old').then((changed) => {
-    version = changed.version as number
+  void holder.put('lock', 'old').then((result) => {
+    version = result.version as number
   })
   await d.until('the lock is taken', () => version > 0)
   await d.runWithFaults()
@@ -203,7 +207,7 @@ describe('a restore starts a new cluster', () => {
 
   procedure('from a survivor that ran on alone', 3, async (d) => {
     await runOldCluster(d)
-    if (d.h.chance() < 0.7) await takeBackup(d, RESTORED)
+    if (d.h.chance() < 0.7) await takeBackup(d, RESTORED_ID)
     await d.runWithFaults()
     // If it leads, it appends entries that never commit.
     for (const id of [1, 2]) await d.stop(id)
@@ -213,9 +217,9 @@ describe('a restore starts a new cluster', () => {
 
   procedure('from a survivor that had fallen behind', 3, async (d) => {
     await d.runWithFaults()
-    await takeBackup(d, RESTORED)
+    await takeBackup(d, RESTORED_ID)
     await d.runWithFaults()
-    await d.stop(RESTORED)
+    await d.stop(RESTORED_ID)
     const expectLockLost = await takeLostLock(d)
     await recover(d, restoreFrom('survivor'))
     await expectLockLost()
@@ -226,7 +230,7 @@ describe('a restore starts a new cluster', () => {
     3,
     async (d) => {
       await runOldCluster(d)
-      await takeBackup(d, RESTORED)
+      await takeBackup(d, RESTORED_ID)
       await d.runWithFaults()
       await recover(d, restoreAsEarlierReleases)
     },
@@ -238,21 +242,21 @@ describe('a restore starts a new cluster', () => {
 describe('a machine is replaced', () => {
   procedure('after it has failed', 3, async (d) => {
     await d.runWithFaults()
-    const failed = d.pick(d.inService)
-    await d.stop(failed)
-    await d.change({ remove: failed })
-    const added = await d.provision()
-    await d.change(adding(added))
+    const failedId = d.pick(d.inService)
+    await d.stop(failedId)
+    await d.change({ remove: failedId })
+    const addedId = await d.provision()
+    await d.change(adding(addedId))
     await d.runWithFaults()
     await d.expectHealthy([...d.inService])
   })
 
   procedure('while it still works', 3, async (d) => {
     await d.runWithFaults()
-    const retired = d.pick(d.inService)
+    const retiredId = d.pick(d.inService)
     await d.change(adding(await d.provision()))
-    await d.change({ remove: retired })
-    await d.stop(retired)
+    await d.change({ remove: retiredId })
+    await d.stop(retiredId)
     await d.runWithFaults()
     await d.expectHealthy([...d.inService])
   })

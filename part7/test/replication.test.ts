@@ -167,8 +167,8 @@ scenario('commands accepted by an isolated leader are lost', 5, async (h) => {
 
   h.reconnectPeer(old.id)
   await h.sleepMs(ELECTION_MS)
-  const last = await h.checkSingleLeader()
-  h.submitToServer(last.id, 8)
+  const finalLeader = await h.checkSingleLeader()
+  h.submitToServer(finalLeader.id, 8)
   await h.sleepMs(COMMIT_MS)
   h.checkCommittedN(7, 5)
   h.checkCommittedN(8, 5)
@@ -194,11 +194,11 @@ scenario('a majority keeps committing, but a minority cannot', 3, async (h) => {
 
 scenario('the logs converge after a majority disconnects and returns', 5, async (h) => {
   const old = await h.checkSingleLeader()
-  const first = h.submitToServer(old.id, 10) ?? 0
+  const firstIndex = h.submitToServer(old.id, 10) ?? 0
   await h.sleepMs(COMMIT_MS)
   const isolated = [1, 2, 3].map((i) => (old.id + i) % 5)
   for (const id of isolated) h.disconnectPeer(id)
-  expect(h.submitToServer(old.id, 20)).toBe(first + 1)
+  expect(h.submitToServer(old.id, 20)).toBe(firstIndex + 1)
   await h.sleepMs(2 * ELECTION_MS)
   h.checkNotCommitted(20)
 
@@ -232,8 +232,8 @@ scenario('a rejoining leader discards its uncommitted entries', 3, async (h) => 
 
   h.reconnectPeer(second.id)
   await h.sleepMs(ELECTION_MS)
-  const last = await h.checkSingleLeader()
-  h.submitToServer(last.id, 107)
+  const finalLeader = await h.checkSingleLeader()
+  h.submitToServer(finalLeader.id, 107)
   await h.sleepMs(2 * COMMIT_MS)
   for (const id of h.ids) expect(h.commandsOf(id)).toEqual(['101', '105', '106', '107'])
 })
@@ -297,7 +297,7 @@ scenario('the majority side of a partition makes progress and wins', 5, async (h
 
 scenario('each command is sent to each peer about once', 3, async (h) => {
   const { id } = await h.checkSingleLeader()
-  const before = h.rpcBytes()
+  const bytesBefore = h.rpcBytes()
   let commandBytes = 0
   for (let i = 0; i < 10; i += 1) {
     const command = `${i}`.repeat(5_000)
@@ -307,9 +307,9 @@ scenario('each command is sent to each peer about once', 3, async (h) => {
     h.checkCommittedN(command, 3)
   }
   // Two peers; the rest is heartbeats. Other messages may repeat a command in flight.
-  const sent = h.rpcBytes() - before
-  expect(sent).toBeLessThan(2 * 4 * commandBytes + 50_000)
-  referenceOnly(() => expect(sent).toBeLessThan(2 * commandBytes + 50_000))
+  const sentBytes = h.rpcBytes() - bytesBefore
+  expect(sentBytes).toBeLessThan(2 * 4 * commandBytes + 50_000)
+  referenceOnly(() => expect(sentBytes).toBeLessThan(2 * commandBytes + 50_000))
 })
 
 scenario('an election, ten commands and idling take few messages', 3, async (h) => {

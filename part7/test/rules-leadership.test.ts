@@ -183,10 +183,10 @@ test('replies from any majority satisfy CheckQuorum (6.2)', () => {
 test('replies to old requests do not satisfy CheckQuorum (6.2)', () => {
   const { server, clock, appends } = leaderOf([0, 1, 2])
   clock.advance(HEARTBEAT_MS)
-  const old = appends.splice(0)
+  const staleAppends = appends.splice(0)
   for (let i = 0; i < HEARTBEATS_PER_TIMEOUT; i += 1) {
     clock.advance(HEARTBEAT_MS)
-    for (const { reply } of old) reply({ term: 1, success: true })
+    for (const { reply } of staleAppends) reply({ term: 1, success: true })
   }
   expect(server.report()).toMatchObject({ role: 'Leader', term: 1 })
   clock.advance(HEARTBEAT_MS)
@@ -269,10 +269,10 @@ test('a transfer aborts after an election timeout, and commands resume (3.10)', 
   expect(server.submit('x')).toBe(2)
   elections.length = 0
 
-  const lagging = requestTransfer(leader, 1)
+  const laterOutcomes = requestTransfer(leader, 1)
   pass(MAX_TIMEOUT_MS, 2)
   expect(elections).toEqual([])
-  expect(lagging).toEqual(notDone(reason))
+  expect(laterOutcomes).toEqual(notDone(reason))
 })
 
 test('sending TimeoutNow ends the lease for the rest of the term (3.10, 6.4.1)', () => {

@@ -7,16 +7,16 @@ import {
   entriesAfter,
   entriesOf,
   heartbeat,
-  leaderOf,
-  oneServerOf,
   playFollower,
+  startLeader,
+  startServer,
   timeOut,
   transferVote,
 } from './support/rules-setup.ts'
 
 /** Replicates the commands to one follower. @returns the largest message's entry count. */
 function largestBatch(commands: readonly string[]): number {
-  const leader = leaderOf(2)
+  const leader = startLeader(2)
   const log = [...leader.server.log]
   for (const command of commands) leader.server.submit(command)
   const received = playFollower(leader, log)
@@ -25,7 +25,7 @@ function largestBatch(commands: readonly string[]): number {
 }
 
 test('a candidate sends its last log index and term (5.4.1)', () => {
-  const { server, clock, votes } = oneServerOf(3)
+  const { server, clock, votes } = startServer(3)
   server.appendEntries({ ...heartbeat(2, 1), entries: entriesOf(1, 2) })
   timeOut(server, clock)
   expect(votes[0]?.args).toMatchObject({ lastLogIndex: 2, lastLogTerm: 2 })
@@ -33,7 +33,7 @@ test('a candidate sends its last log index and term (5.4.1)', () => {
 
 // Not as in part6: a server with a live leader ignores ordinary vote requests.
 test('a vote requires an up-to-date log, comparing last terms first (5.4.1)', () => {
-  const { server } = oneServerOf(5)
+  const { server } = startServer(5)
   server.appendEntries({ ...heartbeat(2, 1), entries: entriesOf(1, 1, 2) })
   const sameLength = { lastLogIndex: 3, lastLogTerm: 2 }
   const empty = { lastLogIndex: 0, lastLogTerm: 0 }
@@ -50,7 +50,7 @@ test('a vote requires an up-to-date log, comparing last terms first (5.4.1)', ()
 })
 
 test('a follower accepts entries only if the previous entry matches (5.3)', () => {
-  const { server } = oneServerOf(3)
+  const { server } = startServer(3)
   const appendAfter = (prevLogIndex: number, prevLogTerm: number, ...terms: number[]) =>
     server.appendEntries({
       ...heartbeat(3, 1),
@@ -68,7 +68,7 @@ test('a follower accepts entries only if the previous entry matches (5.3)', () =
 })
 
 test('a follower replaces its entries from the first conflict on (5.3)', () => {
-  const { server } = oneServerOf(3)
+  const { server } = startServer(3)
   server.appendEntries({ ...heartbeat(2, 1), entries: entriesOf(1, 1, 2, 2) })
   server.appendEntries({ ...heartbeat(3, 2), entries: entriesOf(1, 1, 3) })
   expect(server.log).toEqual(entriesOf(1, 1, 3))
@@ -77,7 +77,7 @@ test('a follower replaces its entries from the first conflict on (5.3)', () => {
 })
 
 test('a late or duplicated AppendEntries leaves the log unchanged', () => {
-  const { server } = oneServerOf(3)
+  const { server } = startServer(3)
   const logAfter = (entries: LogEntry[]) => {
     server.appendEntries({ ...heartbeat(1, 1), entries })
     return server.log
@@ -91,7 +91,7 @@ test('a late or duplicated AppendEntries leaves the log unchanged', () => {
 })
 
 test('a follower commits no further than the last entry in the request', () => {
-  const { server, clock, applied } = oneServerOf(3)
+  const { server, clock, applied } = startServer(3)
   server.appendEntries({ ...heartbeat(1, 1), entries: entriesOf(1, 1, 1) })
   // This leader may have a different third entry, and the fourth hasn't arrived.
   const entries = entriesOf(1, 1)
@@ -106,7 +106,7 @@ test('a follower commits no further than the last entry in the request', () => {
 })
 
 test('committed entries are applied once and in order despite late messages', () => {
-  const { server, clock, applied } = oneServerOf(3)
+  const { server, clock, applied } = startServer(3)
   const entries = entriesOf(1, 1)
   server.appendEntries({ ...heartbeat(1, 1), entries, leaderCommit: 2 })
   server.appendEntries({ ...heartbeat(1, 1), entries, leaderCommit: 1 })
@@ -119,44 +119,44 @@ test('committed entries are applied once and in order despite late messages', ()
 })
 
 test('a leader sends missing entries with prevLogIndex and leaderCommit (5.3)', () => {
-  const leader = leaderOf(2)
+  const leader = startLeader(2)
   const { server, last } = leader
   const log = [...server.log]
   for (const command of ['a', 'b']) server.submit(command)
-  const sent = playFollower(leader, log).map(({ args }) => args)
+  const sentArgs = playFollower(leader, log).map(({ args }) => args)
   const entries = ['a', 'b'].map((command) => ({ command, term: 1 }))
   expect(log.slice(last)).toEqual(entries)
-  const first = sent.find((args) => args.entries.length > 0)
+  const first = sentArgs.find((args) => args.entries.length > 0)
   expect(first).toMatchObject({ ...leader.before, leaderCommit: last })
   referenceOnly(() => expect(first?.entries).toEqual(entries))
   const emptyHeartbeat = { prevLogIndex: last + 2, prevLogTerm: 1, entries: [] }
-  expect(sent.at(-1)).toMatchObject({ ...emptyHeartbeat, leaderCommit: last + 2 })
+  expect(sentArgs.at(-1)).toMatchObject({ ...emptyHeartbeat, leaderCommit: last + 2 })
 })
 
 test('matchIndex never exceeds what a follower has accepted', () => {
   for (const order of ['oldest first', 'newest first']) {
-    const { server, clock, appends, last } = leaderOf(2)
+    const { server, clock, appends, last } = startLeader(2)
     // Several requests are now in flight, and nextIndex may be ahead of all the replies.
     for (const command of ['a', 'b']) {
       server.submit(command)
       clock.advance(50)
     }
-    let accepted = 0
+    let acceptedIndex = 0
     const sent = order === 'oldest first' ? [...appends] : appends.toReversed()
     for (const { args, reply } of sent) {
-      if (args.prevLogIndex > Math.max(last, accepted)) continue
+      if (args.prevLogIndex > Math.max(last, acceptedIndex)) continue
       reply({ term: 1, success: true })
-      accepted = Math.max(accepted, args.prevLogIndex + args.entries.length)
+      acceptedIndex = Math.max(acceptedIndex, args.prevLogIndex + args.entries.length)
       const matchIndex = server.matchIndex.get(1) ?? 0
-      const label = `the follower has accepted entries up to index ${accepted}`
-      expect(matchIndex, label).toBeLessThanOrEqual(accepted)
-      referenceOnly(() => expect(matchIndex, label).toBe(accepted))
+      const label = `the follower has accepted entries up to index ${acceptedIndex}`
+      expect(matchIndex, label).toBeLessThanOrEqual(acceptedIndex)
+      referenceOnly(() => expect(matchIndex, label).toBe(acceptedIndex))
     }
   }
 })
 
 test('a new leader starts with matchIndex 0 for every peer (Figure 2)', () => {
-  const { server, clock, votes } = oneServerOf(3)
+  const { server, clock, votes } = startServer(3)
   server.appendEntries({ ...heartbeat(2, 1), entries: entriesOf(1, 2) })
   timeOut(server, clock)
   for (const { reply } of votes) reply({ term: 3, voteGranted: true })
@@ -165,7 +165,7 @@ test('a new leader starts with matchIndex 0 for every peer (Figure 2)', () => {
 })
 
 test('an entry commits once a majority stores it, counting the leader (5.3)', () => {
-  const { server, clock, appends, last } = leaderOf(5)
+  const { server, clock, appends, last } = startLeader(5)
   expect(server.submit('x')).toBe(last + 1)
   clock.advance(50)
   acknowledge(appends, 1)
@@ -181,14 +181,14 @@ test('an entry commits once a majority stores it, counting the leader (5.3)', ()
 
 // Not as in part2: a new command doesn't wait for the next heartbeat.
 test('a cluster of one commits without sending any messages', () => {
-  const { server, clock, applied } = leaderOf(1)
+  const { server, clock, applied } = startLeader(1)
   server.submit('x')
   clock.advance(0)
   expect(applied.map(({ command }) => command)).toEqual(['x'])
 })
 
 test('half of an even cluster commits nothing', () => {
-  const { server, clock, appends, last } = leaderOf(4)
+  const { server, clock, appends, last } = startLeader(4)
   server.submit('x')
   clock.advance(50)
   acknowledge(appends, 1)
@@ -200,7 +200,7 @@ test('half of an even cluster commits nothing', () => {
 })
 
 test('an entry from an older term is not committed by counting replicas (5.4.2, figure 8)', () => {
-  const { server, clock, votes, appends } = oneServerOf(3)
+  const { server, clock, votes, appends } = startServer(3)
   server.appendEntries({ ...heartbeat(2, 1), entries: entriesOf(2) })
   timeOut(server, clock)
   votes[0]?.reply({ term: 3, voteGranted: true })
@@ -219,7 +219,7 @@ test('an entry from an older term is not committed by counting replicas (5.4.2, 
 })
 
 test('a reply acknowledges only the entries in its request', () => {
-  const { server, clock, appends, last } = leaderOf(3)
+  const { server, clock, appends, last } = startLeader(3)
   server.submit('first')
   clock.advance(50)
   const inFlight = appends.find(({ args }) => args.entries.length === 1)
@@ -231,7 +231,7 @@ test('a reply acknowledges only the entries in its request', () => {
 
 /** A leader of term 1 with an entry in flight. `depose` overwrites that entry. */
 function leaderAboutToBeDeposed() {
-  const leader = leaderOf(5)
+  const leader = startLeader(5)
   const { server, clock, appends, before } = leader
   server.submit('x')
   clock.advance(0)
@@ -249,7 +249,7 @@ test('replies to a deposed leader commit nothing', () => {
 })
 
 test('replies from an earlier term as leader commit nothing', () => {
-  const { server, clock, votes, appends, before, last } = leaderOf(3)
+  const { server, clock, votes, appends, before, last } = startLeader(3)
   for (const command of ['a', 'b', 'c']) server.submit(command)
   clock.advance(50)
   const sent = appends.filter(({ args }) => args.entries.length > 0)
@@ -266,7 +266,7 @@ test('replies from an earlier term as leader commit nothing', () => {
 
 /** A leader whose follower began with an empty log and has caught up, step by step. */
 function leaderWithCaughtUpFollower() {
-  const leader = oneServerOf(2)
+  const leader = startServer(2)
   const { server, clock, votes } = leader
   server.appendEntries({ ...heartbeat(2, 1), entries: entriesOf(1, 2) })
   timeOut(server, clock)
@@ -308,7 +308,7 @@ test('a late rejection does not lower matchIndex', () => {
 })
 
 test('a command with malformed Unicode is rejected with a clear error', () => {
-  const { server, last } = leaderOf(3)
+  const { server, last } = startLeader(3)
   const halfAnEmoji = '🛶'.slice(0, 1)
   expect(() => server.submit(halfAnEmoji)).toThrow(
     wording('must be well-formed Unicode'),
@@ -317,7 +317,7 @@ test('a command with malformed Unicode is rejected with a clear error', () => {
 })
 
 test('a leader that stepped down rejects commands', () => {
-  const { server, appends, clock, last } = leaderOf(3)
+  const { server, appends, clock, last } = startLeader(3)
   clock.advance(50)
   appends[0]?.reply({ term: 2, success: false })
   expect(server.submit('x')).toBeNull()
@@ -325,7 +325,7 @@ test('a leader that stepped down rejects commands', () => {
 })
 
 test('a server stopped by its state machine applies nothing more', () => {
-  const { server, clock, applied, onApply } = oneServerOf(3)
+  const { server, clock, applied, onApply } = startServer(3)
   onApply.push(() => server.stop())
   const entries = entriesOf(1, 1, 1)
   const args = { ...heartbeat(1, 1), entries, leaderCommit: 3 }
@@ -338,16 +338,16 @@ test('a server stopped by its state machine applies nothing more', () => {
 })
 
 test('a leader stopped by its state machine sends nothing more', () => {
-  const { server, clock, appends, onApply, last } = leaderOf(3)
+  const { server, clock, appends, onApply, last } = startLeader(3)
   onApply.push(() => server.stop())
   // The second command is still unsent when the reply to the first stops the server.
   for (const letter of ['a', 'b']) server.submit(letter.repeat(600_000))
   clock.advance(50)
-  const sent = appends.length
+  const sentCount = appends.length
   for (const { args, reply } of [...appends]) {
     if (args.entries.length > 0) reply({ term: 1, success: true })
   }
-  referenceOnly(() => expect(appends).toHaveLength(sent))
+  referenceOnly(() => expect(appends).toHaveLength(sentCount))
   clock.advance(50)
   appends.length = 0
   clock.advance(1_000)
@@ -356,7 +356,7 @@ test('a leader stopped by its state machine sends nothing more', () => {
 })
 
 test('a state machine that throws stops its server, and the entry is not applied', () => {
-  const { server, clock, onApply } = oneServerOf(3)
+  const { server, clock, onApply } = startServer(3)
   onApply.push(({ index }) => {
     if (index === 2) throw new Error('the state machine is broken')
   })
@@ -371,7 +371,7 @@ test('a state machine that throws stops its server, and the entry is not applied
 })
 
 test('an oversized command is rejected with a clear error', () => {
-  const { server, last } = leaderOf(3)
+  const { server, last } = startLeader(3)
   expect(() => server.submit('x'.repeat(2_000_001))).toThrow(wording('limit 2000000'))
   expect(server.log).toHaveLength(last)
   expect(server.submit('x'.repeat(2_000_000))).toBe(last + 1)

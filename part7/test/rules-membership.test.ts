@@ -65,27 +65,27 @@ test('an overwritten configuration is rolled back (4.1)', () => {
 })
 
 test('a configuration stays when only later entries are overwritten (4.1)', () => {
-  const changed = entry(1, configurationOf([0, 1, 2, 3]))
-  const { server, membersNow } = followerWith(changed, entry(1))
+  const configEntry = entry(1, configurationOf([0, 1, 2, 3]))
+  const { server, membersNow } = followerWith(configEntry, entry(1))
   const appendArgs = { ...heartbeat(2, 2), prevLogIndex: 1, prevLogTerm: 1 }
-  server.appendEntries({ ...appendArgs, entries: [changed, entry(2)] })
+  server.appendEntries({ ...appendArgs, entries: [configEntry, entry(2)] })
   expect(membersNow()).toEqual([0, 1, 2, 3])
 })
 
 test('a configuration survives a restart, committed or not (4.1)', () => {
   const { storage } = followerWith(entry(1, configurationOf([0, 1, 2, 3])))
-  const next = oneServerOf([], { storage: afterCrash(storage) })
-  expect(next.membersNow()).toEqual([0, 1, 2, 3])
+  const restarted = oneServerOf([], { storage: afterCrash(storage) })
+  expect(restarted.membersNow()).toEqual([0, 1, 2, 3])
   // So does the previous one, which applies again after a rollback.
   const appendArgs = { ...heartbeat(2, 2), prevLogIndex: 1, prevLogTerm: 1 }
-  next.server.appendEntries({ ...appendArgs, entries: [entry(2)] })
-  expect(next.membersNow()).toEqual([0, 1, 2])
+  restarted.server.appendEntries({ ...appendArgs, entries: [entry(2)] })
+  expect(restarted.membersNow()).toEqual([0, 1, 2])
 })
 
 test('a configuration in the log overrides the initial members', () => {
   const { storage } = followerWith()
-  const next = oneServerOf([0, 7, 8], { storage: afterCrash(storage) })
-  expect(next.membersNow()).toEqual([0, 1, 2])
+  const restarted = oneServerOf([0, 7, 8], { storage: afterCrash(storage) })
+  expect(restarted.membersNow()).toEqual([0, 1, 2])
 })
 
 test('a snapshot has the configuration as of its last entry (4.4)', () => {
@@ -104,11 +104,11 @@ test('a snapshot has the configuration as of its last entry (4.4)', () => {
   expect(server.snapshots.last).toEqual({ index: 2, term: 1, placed })
 
   // The later configuration in the log still applies until it is overwritten.
-  const next = oneServerOf([], { storage: afterCrash(storage) })
-  expect(next.membersNow()).toEqual([0, 1, 2, 3])
+  const restarted = oneServerOf([], { storage: afterCrash(storage) })
+  expect(restarted.membersNow()).toEqual([0, 1, 2, 3])
   const appendArgs = { ...heartbeat(2, 2), prevLogIndex: 2, prevLogTerm: 1 }
-  next.server.appendEntries({ ...appendArgs, entries: [entry(2)] })
-  expect(next.membersNow()).toEqual([0, 1, 2])
+  restarted.server.appendEntries({ ...appendArgs, entries: [entry(2)] })
+  expect(restarted.membersNow()).toEqual([0, 1, 2])
 })
 
 const snapshotAt = (index: number, ids: number[], term = 1): InstallSnapshotArgs => ({
@@ -130,8 +130,8 @@ test('a configuration does not survive a snapshot that replaces its log (4.4)', 
   server.installSnapshot(snapshotAt(3, [0, 1], 2))
   expect(membersNow()).toEqual([0, 1])
   expect(server.configurations.latest.index).toBe(2)
-  const next = oneServerOf([0, 1, 2], { storage: afterCrash(storage) })
-  expect(next.membersNow()).toEqual([0, 1])
+  const restarted = oneServerOf([0, 1, 2], { storage: afterCrash(storage) })
+  expect(restarted.membersNow()).toEqual([0, 1])
 })
 
 test('a configuration survives a snapshot that ends before it (4.4)', () => {
@@ -167,8 +167,8 @@ test('a server that was never a member starts no election', () => {
     prevLogTerm: 1,
     leaderCommit: 1,
   }
-  const added = [entry(1, configurationOf([0, 1, 2, 3]))]
-  server.appendEntries({ ...appendArgs, entries: added })
+  const configEntries = [entry(1, configurationOf([0, 1, 2, 3]))]
+  server.appendEntries({ ...appendArgs, entries: configEntries })
   clock.advance(TIMEOUT_MS)
   expect(sentTo()).toEqual([1, 2, 3])
 })
@@ -215,19 +215,19 @@ test('a server that knows its removal committed starts no election (4.2.2)', () 
 test('a change can start only after the previous one commits (4.1)', () => {
   const leader = leaderOf([0, 1, 2])
   const { clock, answer, membersNow } = leader
-  const first = requestChange(leader, { add: member(3) })
-  const busy = notDone('another membership change is in progress')
-  expect(requestChange(leader, { add: member(4) })).toEqual(busy)
-  expect(requestChange(leader, { remove: 1 })).toEqual(busy)
+  const firstOutcomes = requestChange(leader, { add: member(3) })
+  const busyRejection = notDone('another membership change is in progress')
+  expect(requestChange(leader, { add: member(4) })).toEqual(busyRejection)
+  expect(requestChange(leader, { remove: 1 })).toEqual(busyRejection)
   leader.pass(HEARTBEAT_MS, 3)
   // The change is in effect but not yet committed.
   expect(membersNow()).toEqual([0, 1, 2, 3])
-  expect(requestChange(leader, { add: member(4) })).toEqual(busy)
-  expect(requestChange(leader, { remove: 1 })).toEqual(busy)
-  expect(first).toEqual([])
+  expect(requestChange(leader, { add: member(4) })).toEqual(busyRejection)
+  expect(requestChange(leader, { remove: 1 })).toEqual(busyRejection)
+  expect(firstOutcomes).toEqual([])
   clock.advance(0)
   answer(1, 2, 3)
-  expect(first).toEqual(DONE)
+  expect(firstOutcomes).toEqual(DONE)
   expect(requestChange(leader, { remove: 1 })).toEqual([])
   expect(membersNow()).toEqual([0, 2, 3])
 })
@@ -301,9 +301,13 @@ test('duplicate requests for a pending change all get its outcome', () => {
 
 test('changing the address of a member needs no catch-up phase', () => {
   const leader = leaderOf([0, 1, 2])
-  const moved = { id: 1, address: 'elsewhere' }
-  const outcomes = requestChange(leader, { add: moved })
-  expect(leader.server.configurations.members).toEqual([member(0), moved, member(2)])
+  const movedMember = { id: 1, address: 'elsewhere' }
+  const outcomes = requestChange(leader, { add: movedMember })
+  expect(leader.server.configurations.members).toEqual([
+    member(0),
+    movedMember,
+    member(2),
+  ])
   leader.pass(HEARTBEAT_MS, 2)
   expect(outcomes).toEqual(DONE)
 })
@@ -486,19 +490,19 @@ test('receiving snapshot chunks counts as learner progress (4.2.1)', () => {
   const [first] = takeRequestsTo(appends, [3])
   first?.reply({ term: 1, success: false, conflictTerm: 0, conflictIndex: 1 })
   // Slow but steady progress: the learner is neither dropped nor promoted.
-  const receive = (received: number) => {
+  const ackChunk = (received: number) => {
     takeRequestsTo(chunks, [3])[0]?.reply({ term: 1, installed: false, received })
   }
   for (let i = 1; i <= 12; i += 1) {
     pass(8 * MAX_TIMEOUT_MS, 1, 2)
-    receive(i)
+    ackChunk(i)
   }
   expect(outcomes).toEqual([])
   // From here on the chunks are lost, so the offset stops advancing.
   for (let i = 0; i < 10; i += 1) {
     expect(outcomes).toEqual([])
     pass(MAX_TIMEOUT_MS, 1, 2)
-    receive(12)
+    ackChunk(12)
   }
   expect(outcomes).toEqual(notDone('server 3 has made no progress for 3000 ms'))
 })

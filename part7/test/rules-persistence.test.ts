@@ -8,31 +8,31 @@ import {
   afterCrash,
   entriesOf,
   heartbeat,
-  leaderOf,
-  oneServerOf,
+  startLeader,
+  startServer,
   timeOut,
   vote,
 } from './support/rules-setup.ts'
 
 test('a candidate persists its term and vote before requesting votes', () => {
-  const { server, clock, votes, storage } = oneServerOf(3)
+  const { server, clock, votes, storage } = startServer(3)
   timeOut(server, clock)
   expect(votes).toHaveLength(2)
   expect(afterCrash(storage)).toMatchObject({ currentTerm: 1, votedFor: 0 })
 })
 
 test('a vote is persisted before the reply is sent', () => {
-  const { server, storage } = oneServerOf(3)
+  const { server, storage } = startServer(3)
   expect(server.requestVote(vote(4, 2))).toMatchObject({ voteGranted: true })
   expect(afterCrash(storage)).toMatchObject({ currentTerm: 4, votedFor: 2 })
 
-  const { server: next } = oneServerOf(3, storage)
-  expect(next.requestVote(vote(4, 1))).toMatchObject({ voteGranted: false })
-  expect(next.requestVote(vote(4, 2))).toMatchObject({ voteGranted: true })
+  const { server: restarted } = startServer(3, storage)
+  expect(restarted.requestVote(vote(4, 1))).toMatchObject({ voteGranted: false })
+  expect(restarted.requestVote(vote(4, 2))).toMatchObject({ voteGranted: true })
 })
 
 test('a higher term is persisted as soon as it is seen', () => {
-  const { server, clock, votes, storage } = oneServerOf(3)
+  const { server, clock, votes, storage } = startServer(3)
   timeOut(server, clock)
   votes[0]?.reply({ term: 7, voteGranted: false })
   expect(afterCrash(storage)).toMatchObject({ currentTerm: 7, votedFor: null })
@@ -41,19 +41,19 @@ test('a higher term is persisted as soon as it is seen', () => {
 })
 
 test('a follower persists entries before it acknowledges them', () => {
-  const { server, storage } = oneServerOf(3)
+  const { server, storage } = startServer(3)
   server.appendEntries({ ...heartbeat(1, 1), entries: entriesOf(1, 1, 1) })
   server.appendEntries({ ...heartbeat(2, 2), entries: entriesOf(1, 2) })
   expect(afterCrash(storage).log).toEqual(entriesOf(1, 2))
 })
 
 test('a leader sends entries before it syncs them (10.2.1)', () => {
-  const { server, clock, appends, storage, last } = leaderOf(3)
-  const withEntries = () => appends.filter(({ args }) => args.entries.length > 0)
+  const { server, clock, appends, storage, last } = startLeader(3)
+  const sentBatches = () => appends.filter(({ args }) => args.entries.length > 0)
   const sentBeforeSync: number[] = []
   const sync = storage.sync.bind(storage)
   storage.sync = () => {
-    sentBeforeSync.push(withEntries().length)
+    sentBeforeSync.push(sentBatches().length)
     sync()
   }
   server.submit('x')
@@ -65,7 +65,7 @@ test('a leader sends entries before it syncs them (10.2.1)', () => {
 })
 
 test('a leader counts itself only after it syncs an entry (10.2.1)', () => {
-  const { server, clock, appends, storage, last } = leaderOf(5)
+  const { server, clock, appends, storage, last } = startLeader(5)
   const committedBefore: number[] = []
   const sync = storage.sync.bind(storage)
   storage.sync = () => {
@@ -82,28 +82,28 @@ test('a leader counts itself only after it syncs an entry (10.2.1)', () => {
 })
 
 test('a leader deposed before its sync does not commit the unsynced entries', () => {
-  const { server, clock, appends, storage, last, before } = leaderOf(5)
+  const { server, clock, appends, storage, last, before } = startLeader(5)
   server.submit('x')
-  let durable = last
+  let durableLength = last
   clock.setTimeout(() => {
-    durable = storage.load().log.length
+    durableLength = storage.load().log.length
     const withEntries = appends.filter(({ args }) => args.entries.length > 0)
     for (const { reply } of withEntries.slice(0, 2)) reply({ term: 1, success: true })
     server.appendEntries({ ...heartbeat(2, 4), ...before, entries: entriesOf(2) })
   }, 0)
   clock.advance(0)
-  expect(server.report()).toMatchObject({ role: 'Follower', commitIndex: durable })
+  expect(server.report()).toMatchObject({ role: 'Follower', commitIndex: durableLength })
 })
 
 test('a leader persists every accepted entry, however large the batch', () => {
-  const { server, clock, storage, last } = leaderOf(3)
+  const { server, clock, storage, last } = startLeader(3)
   for (const letter of ['a', 'b', 'c']) server.submit(letter.repeat(600_000))
   clock.advance(0)
   expect(afterCrash(storage).log).toHaveLength(last + 3)
 })
 
 test('a heartbeat does not make a follower sync', () => {
-  const { server, storage } = oneServerOf(3)
+  const { server, storage } = startServer(3)
   server.appendEntries({ ...heartbeat(1, 1), entries: entriesOf(1) })
   const sync = vi.spyOn(storage, 'sync')
   const saveEntries = vi.spyOn(storage, 'saveEntries')
@@ -114,21 +114,21 @@ test('a heartbeat does not make a follower sync', () => {
 })
 
 test('a stopped server persists nothing more', () => {
-  const { server, clock, storage, last } = leaderOf(3)
+  const { server, clock, storage, last } = startLeader(3)
   server.submit('x')
   // Stop the server after it sends the entry but before it syncs.
-  let durable = last
+  let durableLength = last
   clock.setTimeout(() => {
     server.stop()
-    durable = storage.load().log.length
+    durableLength = storage.load().log.length
   }, 0)
   clock.advance(1_000)
-  expect(afterCrash(storage).log).toHaveLength(durable)
-  referenceOnly(() => expect(durable).toBe(last))
+  expect(afterCrash(storage).log).toHaveLength(durableLength)
+  referenceOnly(() => expect(durableLength).toBe(last))
 })
 
 test('a majority of followers can commit an entry before the leader syncs it', () => {
-  const { server, clock, appends, storage, last } = leaderOf(3)
+  const { server, clock, appends, storage, last } = startLeader(3)
   const sync = storage.sync.bind(storage)
   storage.sync = () => {
     for (const { args, reply } of appends) {
@@ -144,14 +144,14 @@ test('a majority of followers can commit an entry before the leader syncs it', (
 
 // Not as in part6: a snapshot includes the configuration.
 test('a partial snapshot from an old leader does not block a new one (Figure 13)', () => {
-  const { server, clock } = oneServerOf(3)
+  const { server, clock } = startServer(3)
   const position = { lastIncludedTerm: 1, placed: EMPTY_CONFIGURATION, offset: 0 }
   const chunk = { ...position, leaderId: 1, data: 'x', done: false }
   server.installSnapshot({ ...chunk, term: 1, lastIncludedIndex: 100 })
   timeOut(server, clock)
   // It was a candidate in the term that server 2 won.
-  const next = { ...chunk, term: 2, leaderId: 2, lastIncludedIndex: 90 }
-  expect(server.installSnapshot(next)).toEqual({
+  const newChunk = { ...chunk, term: 2, leaderId: 2, lastIncludedIndex: 90 }
+  expect(server.installSnapshot(newChunk)).toEqual({
     term: 2,
     installed: false,
     received: 1,
@@ -159,7 +159,7 @@ test('a partial snapshot from an old leader does not block a new one (Figure 13)
 })
 
 test('a leader syncs the entries that a snapshot covers before taking it (10.2.1)', () => {
-  const { server, clock, appends, storage, last } = leaderOf(3)
+  const { server, clock, appends, storage, last } = startLeader(3)
   appends.length = 0
   server.submit('x')
   const replyWhenSent = () => {
@@ -179,23 +179,23 @@ test('a leader syncs the entries that a snapshot covers before taking it (10.2.1
 })
 
 test('a deposed leader syncs its own entries before it acknowledges them', () => {
-  const { server, storage, last } = leaderOf(3)
+  const { server, storage, last } = startLeader(3)
   server.submit('x')
   // The new leader has the entry too, and its heartbeat arrives before our sync.
-  const next = { ...heartbeat(2, 2), prevLogIndex: last + 1, prevLogTerm: 1 }
-  expect(server.appendEntries(next)).toMatchObject({ success: true })
+  const newHeartbeat = { ...heartbeat(2, 2), prevLogIndex: last + 1, prevLogTerm: 1 }
+  expect(server.appendEntries(newHeartbeat)).toMatchObject({ success: true })
   expect(afterCrash(storage).log).toHaveLength(last + 1)
 })
 
 test('a restarted server loads its log, then commits and applies it again', () => {
-  const { server, storage } = oneServerOf(3)
+  const { server, storage } = startServer(3)
   const entries = entriesOf(1, 1)
   server.appendEntries({ ...heartbeat(3, 1), entries, leaderCommit: 2 })
   server.stop()
 
-  const { server: next, clock, applied } = oneServerOf(3, storage)
-  expect(next.report()).toMatchObject({ term: 3, lastLogIndex: 2, commitIndex: 0 })
-  next.appendEntries({
+  const { server: restarted, clock, applied } = startServer(3, storage)
+  expect(restarted.report()).toMatchObject({ term: 3, lastLogIndex: 2, commitIndex: 0 })
+  restarted.appendEntries({
     ...heartbeat(3, 1),
     prevLogIndex: 2,
     prevLogTerm: 1,
@@ -211,7 +211,7 @@ test('a storage failure stops the server before it replies', () => {
       throw new Error('no space left on device')
     }
   }
-  const { server } = oneServerOf(3, new FullDisk())
+  const { server } = startServer(3, new FullDisk())
   expect(() => server.requestVote(vote(1, 1))).toThrow('no space left on device')
   expect(server.report().role).toBe('Dead')
   expect(server.requestVote(vote(1, 1))).toBeNull()

@@ -12,7 +12,7 @@ function createCluster(size: number, roundTripMs = () => 2) {
   const clock = new VirtualClock()
   const crashed = new Set<number>()
   const wiped = new Set<number>()
-  const follower = (id: number): Peer => {
+  const createFollower = (id: number): Peer => {
     const reply = (send: () => void, ms = 1) => {
       if (!crashed.has(id)) clock.setTimeout(send, ms)
     }
@@ -32,7 +32,7 @@ function createCluster(size: number, roundTripMs = () => 2) {
   const leader = new ConsensusModule({
     id: 0,
     members: createMembers(size),
-    connect: (others) => others.map(({ id }) => follower(id)),
+    connect: (others) => others.map(({ id }) => createFollower(id)),
     clock,
     random: () => 0,
     logger: silentLogger,
@@ -62,8 +62,8 @@ function createCluster(size: number, roundTripMs = () => 2) {
 }
 
 test('under reads on a slow network, a leader stays until it loses its quorum', () => {
-  let sent = 0
-  const { leader, crash, read } = createCluster(3, () => 180 + ((sent++ * 17) % 41))
+  let sentCount = 0
+  const { leader, crash, read } = createCluster(3, () => 180 + ((sentCount++ * 17) % 41))
   read(20_000)
   expect(leader.report()).toMatchObject({ role: 'Leader', term: 1 })
   crash([1, 2], 0)
@@ -71,13 +71,13 @@ test('under reads on a slow network, a leader stays until it loses its quorum', 
   expect(leader.report()).toMatchObject({ role: 'Follower', term: 1 })
 })
 
-const add = (id: number): Change => ({ add: { id, address: 'elsewhere' } })
+const addChange = (id: number): Change => ({ add: { id, address: 'elsewhere' } })
 
 test.each<[Change, number, number[]]>([
   [{ remove: 1 }, 3, [2]],
   [{ remove: 0 }, 3, [2]],
   [{ remove: 1 }, 5, [3, 4]],
-  [add(1), 3, [2]],
+  [addChange(1), 3, [2]],
 ])('%j is rejected among %i servers while %j are down', (change, size, down) => {
   const { leader, crashed, crash, request } = createCluster(size)
   crash(down)
@@ -94,10 +94,10 @@ test.each<[Change, number, number[]]>([
   [{ remove: 2 }, 3, [2]],
   [{ remove: 1 }, 4, [3]],
   [{ remove: 3 }, 5, [3, 4]],
-  [add(0), 3, [2]],
-  [add(2), 3, [2]],
-  [add(3), 3, [2]],
-  [add(1), 2, []],
+  [addChange(0), 3, [2]],
+  [addChange(2), 3, [2]],
+  [addChange(3), 3, [2]],
+  [addChange(1), 2, []],
 ])('%j is accepted among %i servers while %j are down', (change, size, down) => {
   const { crash, request } = createCluster(size)
   crash(down)
@@ -108,7 +108,7 @@ test.each<[Change, number]>([
   [{ remove: 1 }, 60],
   [{ remove: 1 }, 5_000],
   [{ remove: 0 }, 5_000],
-  [add(1), 5_000],
+  [addChange(1), 5_000],
 ])('%j is rejected once a follower has rejected entries for %i ms', (change, ms) => {
   const { clock, wiped, request } = createCluster(3)
   wiped.add(2)

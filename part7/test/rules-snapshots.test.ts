@@ -26,13 +26,13 @@ const CONFIGURATION = {
   configuration: { members: createMembers(3), removed: [] },
 }
 const SNAPSHOT = { index: 5, term: 2, placed: CONFIGURATION }
-const CANDIDATE = { candidateId: 1, isHandover: false }
+const CANDIDATE_FIELDS = { candidateId: 1, isHandover: false }
 
 /** One entry per given term, each with a command that names its index and term. */
 const entriesAfter = (index: number, ...terms: number[]): LogEntry[] =>
   terms.map((term, i) => ({ command: `${index + 1 + i} of ${term}`, term }))
 
-interface Sent<Args, Reply> {
+interface SentRequest<Args, Reply> {
   readonly to: number
   readonly args: Args
   readonly reply: (reply: Reply) => void
@@ -41,9 +41,9 @@ interface Sent<Args, Reply> {
 /** Starts server 0 of three. Its state machine is a list of lines, one per command. */
 function startServer(storage: MemoryStorage, minSnapshotLength = 0) {
   const clock = new VirtualClock()
-  const votes: Sent<RequestVoteArgs, RequestVoteReply>[] = []
-  const appends: Sent<AppendEntriesArgs, AppendEntriesReply>[] = []
-  const chunks: Sent<InstallSnapshotArgs, InstallSnapshotReply>[] = []
+  const votes: SentRequest<RequestVoteArgs, RequestVoteReply>[] = []
+  const appends: SentRequest<AppendEntriesArgs, AppendEntriesReply>[] = []
+  const chunks: SentRequest<InstallSnapshotArgs, InstallSnapshotReply>[] = []
   let state: string[] = []
   const applied: number[] = []
   const server = new ConsensusModule({
@@ -112,7 +112,7 @@ function diskWithSnapshot(...terms: number[]): MemoryStorage {
 const serverAfterSnapshot = (...terms: number[]) =>
   startServer(diskWithSnapshot(...terms))
 
-const append = (
+const appendArgs = (
   term: number,
   prevLogIndex: number,
   prevLogTerm: number,
@@ -146,7 +146,7 @@ const chunk = (
 /** A complete snapshot in one chunk. */
 const singleChunk = (term: number, last: Position) => chunk(term, last, 0, 'all\n', true)
 
-const terms = ({ server }: { server: ConsensusModule }) =>
+const logTerms = ({ server }: { server: ConsensusModule }) =>
   server.log.map(({ term }) => term)
 
 test('an empty log ends at the last index of the snapshot (7)', () => {
@@ -162,24 +162,24 @@ test('an empty log ends at the last index of the snapshot (7)', () => {
 
 test('the entry after a snapshot must match its last term (5.3)', () => {
   const { server } = serverAfterSnapshot()
-  expect(server.appendEntries(append(3, 5, 1, 3))?.success).toBe(false)
-  expect(server.appendEntries(append(3, 5, 3, 3))?.success).toBe(false)
-  expect(server.appendEntries(append(3, 5, 2, 3))?.success).toBe(true)
+  expect(server.appendEntries(appendArgs(3, 5, 1, 3))?.success).toBe(false)
+  expect(server.appendEntries(appendArgs(3, 5, 3, 3))?.success).toBe(false)
+  expect(server.appendEntries(appendArgs(3, 5, 2, 3))?.success).toBe(true)
   expect(server.log).toEqual(entriesAfter(5, 3))
 })
 
 test('a prevLogIndex inside the snapshot always passes the log check', () => {
   const { server } = serverAfterSnapshot(3)
   for (const prevLogIndex of [0, 1, 4]) {
-    const late = append(3, prevLogIndex, prevLogIndex === 0 ? 0 : 1)
-    expect(server.appendEntries(late)?.success).toBe(true)
+    const lateArgs = appendArgs(3, prevLogIndex, prevLogIndex === 0 ? 0 : 1)
+    expect(server.appendEntries(lateArgs)?.success).toBe(true)
   }
   expect(server.log).toEqual(entriesAfter(5, 3))
 })
 
 test('a follower skips entries that its snapshot covers and appends the rest', () => {
   const { server, storage } = serverAfterSnapshot()
-  const args = append(3, 3, 1, 2, 2, 3, 3)
+  const args = appendArgs(3, 3, 1, 2, 2, 3, 3)
   expect(server.appendEntries(args)?.success).toBe(true)
   expect(server.log).toEqual(entriesAfter(5, 3, 3))
   expect(storage.load().log).toEqual(entriesAfter(5, 3, 3))
@@ -188,9 +188,9 @@ test('a follower skips entries that its snapshot covers and appends the rest', (
 test('entries entirely inside the snapshot leave the log unchanged', () => {
   const { server } = serverAfterSnapshot(2, 3)
   for (const args of [
-    append(3, 0, 0, 1, 1),
-    append(3, 3, 1, 2),
-    append(3, 3, 1, 2, 2),
+    appendArgs(3, 0, 0, 1, 1),
+    appendArgs(3, 3, 1, 2),
+    appendArgs(3, 3, 1, 2, 2),
   ]) {
     expect(server.appendEntries(args)?.success).toBe(true)
     expect(server.log).toEqual(entriesAfter(5, 2, 3))
@@ -199,16 +199,16 @@ test('entries entirely inside the snapshot leave the log unchanged', () => {
 
 test('a conflict right after a snapshot replaces the whole log', () => {
   const { server, storage } = serverAfterSnapshot(2, 2)
-  expect(server.appendEntries(append(4, 3, 1, 2, 2, 4))?.success).toBe(true)
+  expect(server.appendEntries(appendArgs(4, 3, 1, 2, 2, 4))?.success).toBe(true)
   expect(server.log).toEqual(entriesAfter(5, 4))
   expect(storage.load()).toMatchObject({ base: SNAPSHOT, log: entriesAfter(5, 4) })
 })
 
 test('a request that ends inside the snapshot commits nothing new', () => {
   const { server, applied } = serverAfterSnapshot(3)
-  server.appendEntries({ ...append(3, 2, 1, 1, 2), leaderCommit: 9 })
+  server.appendEntries({ ...appendArgs(3, 2, 1, 1, 2), leaderCommit: 9 })
   expect(server.report()).toMatchObject({ commitIndex: 5, lastApplied: 5 })
-  server.appendEntries({ ...append(3, 5, 2, 3), leaderCommit: 9 })
+  server.appendEntries({ ...appendArgs(3, 5, 2, 3), leaderCommit: 9 })
   expect(server.report()).toMatchObject({ commitIndex: 6, lastApplied: 6 })
   expect(applied).toEqual([6])
 })
@@ -216,14 +216,14 @@ test('a request that ends inside the snapshot commits nothing new', () => {
 test('a conflict hint never points before the last index of the snapshot (5.3)', () => {
   const { server } = serverAfterSnapshot(2, 2)
   // The whole log is from the conflicting term, and so is the snapshot's last entry.
-  expect(server.appendEntries(append(4, 7, 3))).toMatchObject({
+  expect(server.appendEntries(appendArgs(4, 7, 3))).toMatchObject({
     success: false,
     conflictTerm: 2,
     conflictIndex: 5,
   })
   // Here the conflicting term starts after the snapshot.
   const { server: other } = serverAfterSnapshot(3, 3)
-  expect(other.appendEntries(append(4, 7, 4))).toMatchObject({
+  expect(other.appendEntries(appendArgs(4, 7, 4))).toMatchObject({
     conflictTerm: 3,
     conflictIndex: 6,
   })
@@ -231,7 +231,7 @@ test('a conflict hint never points before the last index of the snapshot (5.3)',
 
 test('an empty log hints at the index after the snapshot (5.3)', () => {
   const { server } = serverAfterSnapshot()
-  expect(server.appendEntries(append(4, 8, 3))).toMatchObject({
+  expect(server.appendEntries(appendArgs(4, 8, 3))).toMatchObject({
     success: false,
     conflictTerm: 0,
     conflictIndex: 6,
@@ -242,7 +242,8 @@ test('an empty log hints at the index after the snapshot (5.3)', () => {
 test('a voter with an empty log compares against its snapshot (5.4.1)', () => {
   const { server } = serverAfterSnapshot()
   const grantsVote = (term: number, lastLogIndex: number, lastLogTerm: number) =>
-    server.requestVote({ ...CANDIDATE, term, lastLogIndex, lastLogTerm })?.voteGranted
+    server.requestVote({ ...CANDIDATE_FIELDS, term, lastLogIndex, lastLogTerm })
+      ?.voteGranted
   expect(grantsVote(4, 9, 1)).toBe(false)
   expect(grantsVote(5, 4, 2)).toBe(false)
   expect(grantsVote(6, 5, 2)).toBe(true)
@@ -256,7 +257,7 @@ test('a candidate with an empty log sends the last index and term of its snapsho
   expect(votes.map(({ args }) => args)).toEqual(
     Array(2).fill({
       term: 4,
-      ...CANDIDATE,
+      ...CANDIDATE_FIELDS,
       candidateId: 0,
       lastLogIndex: 5,
       lastLogTerm: 2,
@@ -370,7 +371,7 @@ test('a late or duplicated reply to a chunk sends nothing', () => {
 
 test('a deposed leader sends no more chunks', () => {
   const { server, chunks } = leaderAfterRejection(0, 1)
-  server.appendEntries(append(5, 0, 0))
+  server.appendEntries(appendArgs(5, 0, 0))
   chunks[0]?.reply({ term: 4, installed: false, received: 0 })
   expect(chunks).toHaveLength(1)
   expect(server.snapshots.isSending).toBe(false)
@@ -396,11 +397,11 @@ test('a leader probes when a heartbeat is acknowledged but the chunk is not', ()
 test('a snapshot replaces a log that ends before it (Figure 13, step 7)', () => {
   const follower = startServer(new MemoryStorage())
   const { server, state, storage } = follower
-  server.appendEntries(append(1, 0, 0, 1, 1))
+  server.appendEntries(appendArgs(1, 0, 0, 1, 1))
   const last = { index: 9, term: 2 }
   const reply = server.installSnapshot(singleChunk(3, last))
   expect(reply).toEqual({ term: 3, installed: true, received: 0 })
-  expect(terms(follower)).toEqual([])
+  expect(logTerms(follower)).toEqual([])
   expect(state()).toBe('all\n')
   expect(server.report()).toMatchObject({
     commitIndex: 9,
@@ -415,7 +416,7 @@ test('a snapshot replaces a log that ends before it (Figure 13, step 7)', () => 
 test('entries after a snapshot are kept if its last entry matches (step 6)', () => {
   const follower = startServer(new MemoryStorage())
   const { server, storage } = follower
-  server.appendEntries(append(2, 0, 0, 1, 2, 2, 2))
+  server.appendEntries(appendArgs(2, 0, 0, 1, 2, 2, 2))
   server.installSnapshot(singleChunk(3, { index: 2, term: 2 }))
   expect(server.log).toEqual(entriesAfter(2, 2, 2))
   expect(storage.load().log).toEqual(entriesAfter(2, 2, 2))
@@ -424,7 +425,7 @@ test('entries after a snapshot are kept if its last entry matches (step 6)', () 
 test('the whole log is discarded if it conflicts with the snapshot (step 7)', () => {
   const follower = startServer(new MemoryStorage())
   const { server, storage } = follower
-  server.appendEntries(append(1, 0, 0, 1, 1, 1, 1))
+  server.appendEntries(appendArgs(1, 0, 0, 1, 1, 1, 1))
   server.installSnapshot(singleChunk(3, { index: 2, term: 2 }))
   expect(server.log).toEqual([])
   expect(storage.load()).toMatchObject({ base: { index: 2, term: 2 }, log: [] })
@@ -433,24 +434,24 @@ test('the whole log is discarded if it conflicts with the snapshot (step 7)', ()
 test('a log that ends exactly at the snapshot becomes empty', () => {
   const follower = startServer(new MemoryStorage())
   const { server, storage } = follower
-  server.appendEntries(append(2, 0, 0, 1, 2))
+  server.appendEntries(appendArgs(2, 0, 0, 1, 2))
   server.installSnapshot(singleChunk(3, { index: 2, term: 2 }))
-  expect(terms(follower)).toEqual([])
+  expect(logTerms(follower)).toEqual([])
   expect(storage.load()).toMatchObject({ base: { index: 2, term: 2 }, log: [] })
 })
 
 test('applying resumes with the first entry after the snapshot', () => {
   const { server, applied, state } = startServer(new MemoryStorage())
-  server.appendEntries({ ...append(1, 0, 0, 1, 1, 1, 1), leaderCommit: 1 })
+  server.appendEntries({ ...appendArgs(1, 0, 0, 1, 1, 1, 1), leaderCommit: 1 })
   server.installSnapshot(singleChunk(1, { index: 3, term: 1 }))
-  server.appendEntries({ ...append(1, 4, 1, 1), leaderCommit: 5 })
+  server.appendEntries({ ...appendArgs(1, 4, 1, 1), leaderCommit: 5 })
   expect(applied).toEqual([1, 4, 5])
   expect(state()).toBe('all\n4 of 1\n5 of 1\n')
 })
 
 test('a snapshot of already committed entries changes nothing', () => {
   const { server, state } = startServer(new MemoryStorage())
-  server.appendEntries({ ...append(1, 0, 0, 1, 1, 1), leaderCommit: 2 })
+  server.appendEntries({ ...appendArgs(1, 0, 0, 1, 1, 1), leaderCommit: 2 })
   const before = { ...server.report() }
   for (const index of [1, 2]) {
     const reply = server.installSnapshot(singleChunk(1, { index, term: 1 }))
@@ -465,7 +466,7 @@ test('a duplicated final chunk is acknowledged and changes nothing', () => {
   const { server, state } = startServer(new MemoryStorage())
   const last = { index: 3, term: 1 }
   server.installSnapshot(singleChunk(1, last))
-  server.appendEntries({ ...append(1, 3, 1, 1, 1), leaderCommit: 4 })
+  server.appendEntries({ ...appendArgs(1, 3, 1, 1, 1), leaderCommit: 4 })
   expect(server.installSnapshot(singleChunk(1, last))).toMatchObject({ installed: true })
   expect(server.report()).toMatchObject({ commitIndex: 4, lastLogIndex: 5 })
   expect(state()).toBe('all\n4 of 1\n')
@@ -473,7 +474,7 @@ test('a duplicated final chunk is acknowledged and changes nothing', () => {
 
 test('an incomplete snapshot changes nothing', () => {
   const { server, state } = startServer(new MemoryStorage())
-  server.appendEntries({ ...append(1, 0, 0, 1), leaderCommit: 1 })
+  server.appendEntries({ ...appendArgs(1, 0, 0, 1), leaderCommit: 1 })
   server.installSnapshot(chunk(1, SNAPSHOT, 0, 'a\n', false))
   expect(server.report()).toMatchObject({ commitIndex: 1, snapshotIndex: 0 })
   expect(state()).toBe('1 of 1\n')
@@ -512,8 +513,11 @@ test('a chunk that leaves a gap is ignored, even the final one', () => {
 
 test('a snapshot transfer must start at offset 0', () => {
   const { server } = startServer(new MemoryStorage())
-  const later = chunk(1, SNAPSHOT, 2, 'b\n', true)
-  expect(server.installSnapshot(later)).toMatchObject({ installed: false, received: 0 })
+  const laterChunk = chunk(1, SNAPSHOT, 2, 'b\n', true)
+  expect(server.installSnapshot(laterChunk)).toMatchObject({
+    installed: false,
+    received: 0,
+  })
   expect(server.snapshots.isArriving).toBe(false)
 })
 
@@ -532,18 +536,18 @@ test('a probe does not start a snapshot transfer', () => {
 
 test('an incoming snapshot is abandoned once a local one covers as much', () => {
   const { server, clock } = followerWithTwoChunks()
-  server.appendEntries({ ...append(1, 0, 0, 1, 1, 1, 1), leaderCommit: 4 })
+  server.appendEntries({ ...appendArgs(1, 0, 0, 1, 1, 1, 1), leaderCommit: 4 })
   server.takeSnapshot()
   clock.advance(100)
   expect(server.snapshots.isArriving).toBe(true)
-  server.appendEntries({ ...append(1, 4, 1, 1), leaderCommit: 5 })
+  server.appendEntries({ ...appendArgs(1, 4, 1, 1), leaderCommit: 5 })
   server.takeSnapshot()
   expect(server.snapshots.isArriving).toBe(false)
 })
 
 test('an empty snapshot is valid', () => {
   const { server, state } = startServer(new MemoryStorage())
-  server.appendEntries({ ...append(1, 0, 0, 1), leaderCommit: 1 })
+  server.appendEntries({ ...appendArgs(1, 0, 0, 1), leaderCommit: 1 })
   const reply = server.installSnapshot(chunk(1, SNAPSHOT, 0, '', true))
   expect(reply).toMatchObject({ installed: true })
   expect(state()).toBe('')
@@ -599,7 +603,7 @@ test('an installed snapshot survives a restart', () => {
   const { server, state } = startServer(storage)
   expect(server.report()).toMatchObject({ commitIndex: 5, lastLogIndex: 5 })
   expect(state()).toBe('a\nb\nc\n')
-  expect(server.appendEntries(append(2, 5, 2, 2))?.success).toBe(true)
+  expect(server.appendEntries(appendArgs(2, 5, 2, 2))?.success).toBe(true)
 })
 
 test('a chunk from an older term is rejected with the current term (5.1)', () => {
@@ -648,7 +652,7 @@ test('a stopped server ignores chunks', () => {
 /** A follower with three entries of term 1, of which it has applied two. */
 function followerWithThreeEntries(minSnapshotLength: number) {
   const follower = startServer(new MemoryStorage(), minSnapshotLength)
-  follower.server.appendEntries({ ...append(1, 0, 0, 1, 1, 1), leaderCommit: 2 })
+  follower.server.appendEntries({ ...appendArgs(1, 0, 0, 1, 1, 1), leaderCommit: 2 })
   return follower
 }
 
@@ -661,35 +665,35 @@ test('a snapshot covers exactly the applied entries', () => {
   server.takeSnapshot()
   clock.advance(SNAPSHOT_MS)
   expect(server.report()).toMatchObject({ snapshotIndex: 2, firstLogIndex: 3 })
-  const { server: next, state } = startServer(storage)
-  expect(next.snapshots.last).toMatchObject({ index: 2, term: 1 })
+  const { server: restarted, state } = startServer(storage)
+  expect(restarted.snapshots.last).toMatchObject({ index: 2, term: 1 })
   expect(state()).toBe('1 of 1\n2 of 1\n')
-  expect(next.log).toEqual(entriesAfter(2, 1))
+  expect(restarted.log).toEqual(entriesAfter(2, 1))
 })
 
 test('entries applied while a snapshot is written stay in the log', () => {
   const { server, clock, storage } = followerWithThreeEntries(MANUAL_THRESHOLD)
   server.takeSnapshot()
-  server.appendEntries({ ...append(1, 3, 1, 1), leaderCommit: 3 })
+  server.appendEntries({ ...appendArgs(1, 3, 1, 1), leaderCommit: 3 })
   clock.advance(SNAPSHOT_MS)
   expect(server.report()).toMatchObject({ snapshotIndex: 2, lastApplied: 3 })
-  const { server: next, state } = startServer(storage)
+  const { server: restarted, state } = startServer(storage)
   expect(state()).toBe('1 of 1\n2 of 1\n')
-  expect(next.log).toEqual(entriesAfter(2, 1, 1))
+  expect(restarted.log).toEqual(entriesAfter(2, 1, 1))
 })
 
 test('the log is not compacted until the snapshot is complete', () => {
   const { server, storage } = followerWithThreeEntries(MANUAL_THRESHOLD)
   server.takeSnapshot()
   expect(server.report()).toMatchObject({ snapshotIndex: 0, firstLogIndex: 1 })
-  const { server: next } = startServer(storage)
-  expect(next.report()).toMatchObject({ snapshotIndex: 0, lastLogIndex: 3 })
+  const { server: restarted } = startServer(storage)
+  expect(restarted.report()).toMatchObject({ snapshotIndex: 0, lastLogIndex: 3 })
 })
 
 test('takeSnapshot does nothing if one is in progress or nothing new was applied', () => {
   const { server, clock } = followerWithThreeEntries(MANUAL_THRESHOLD)
   server.takeSnapshot()
-  server.appendEntries({ ...append(1, 3, 1), leaderCommit: 3 })
+  server.appendEntries({ ...appendArgs(1, 3, 1), leaderCommit: 3 })
   server.takeSnapshot()
   clock.advance(SNAPSHOT_MS)
   expect(server.report().snapshotIndex).toBe(2)
@@ -715,10 +719,10 @@ test('a snapshot starts exactly when the applied entries reach the threshold', (
   const { server } = startServer(new MemoryStorage(), MANUAL_THRESHOLD)
   const entryLength = 150 + '1 of 1'.length
   const entryCount = Math.ceil(MANUAL_THRESHOLD / entryLength)
-  const entries = append(1, 0, 0, ...Array(entryCount).fill(1))
-  server.appendEntries({ ...entries, leaderCommit: entryCount - 1 })
+  const args = appendArgs(1, 0, 0, ...Array(entryCount).fill(1))
+  server.appendEntries({ ...args, leaderCommit: entryCount - 1 })
   expect(server.snapshots.isTaking).toBe(false)
-  server.appendEntries({ ...entries, leaderCommit: entryCount })
+  server.appendEntries({ ...args, leaderCommit: entryCount })
   expect(server.snapshots.isTaking).toBe(true)
 })
 
@@ -740,7 +744,7 @@ test('an incoming snapshot does not replace a newer local one', () => {
   const { server, clock, state } = followerWithThreeEntries(MANUAL_THRESHOLD)
   const last = { index: 2, term: 1 }
   server.installSnapshot(chunk(1, { index: 3, term: 1 }, 0, 'late\n', false))
-  server.appendEntries({ ...append(1, 3, 1, 1), leaderCommit: 4 })
+  server.appendEntries({ ...appendArgs(1, 3, 1, 1), leaderCommit: 4 })
   server.takeSnapshot()
   clock.advance(SNAPSHOT_MS)
   const reply = server.installSnapshot(
@@ -754,8 +758,8 @@ test('an incoming snapshot does not replace a newer local one', () => {
 
 test('compaction keeps a tail of the log for slightly lagging followers', () => {
   const { server, clock } = startServer(new MemoryStorage(), 8_000)
-  const entries = append(1, 0, 0, ...Array(40).fill(1))
-  server.appendEntries({ ...entries, leaderCommit: 30 })
+  const args = appendArgs(1, 0, 0, ...Array(40).fill(1))
+  server.appendEntries({ ...args, leaderCommit: 30 })
   server.takeSnapshot()
   clock.advance(200)
   // The tail is a quarter of the applied entries: seven of thirty.

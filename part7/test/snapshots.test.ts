@@ -254,16 +254,16 @@ scenario(
     await client.put('x', '')
     const { id } = await h.checkSingleLeader()
     h.cutLink(id, client.id)
-    const append = client.append('x', 'once ')
+    const pendingAppend = client.append('x', 'once ')
     await h.sleepMs(100)
     await waitUntilAllApplied(h, id)
     for (const each of h.ids) await h.snapshot(each)
     for (const each of h.ids) await h.crashPeer(each)
-    await expectPending(append)
+    await expectPending(pendingAppend)
     for (const each of h.ids) await h.restartPeer(each)
     const restoredIndex = Math.min(...h.ids.map((each) => h.report(each).snapshotIndex))
     h.mendLink(id, client.id)
-    const { previous, version } = await append
+    const { previous, version } = await pendingAppend
     expect(previous).toBe('')
     // The first attempt is in every snapshot, so no server replayed it from its log.
     expect(version).toBeLessThanOrEqual(restoredIndex)
@@ -383,16 +383,16 @@ scenario(
   3,
   async (h) => {
     const { leader, follower } = await startTransfer(h)
-    const earlier = h.report(leader).snapshotIndex
+    const earlierIndex = h.report(leader).snapshotIndex
     const client = h.client()
     for (let i = 0; i < COMMANDS_PER_SNAPSHOT; i += 1) await client.put('x', `${i}`)
-    const later = await h.snapshot(leader)
-    expect(later).toBeGreaterThan(earlier)
+    const laterIndex = await h.snapshot(leader)
+    expect(laterIndex).toBeGreaterThan(earlierIndex)
     // The first transfer is still in progress, and will run to completion.
     expect(isMidTransfer(h, follower)).toBe(true)
     expect(h.report(follower).snapshotIndex).toBe(0)
     await waitUntilAllApplied(h, leader)
-    expect(h.report(follower).lastApplied).toBeGreaterThanOrEqual(Number(later))
+    expect(h.report(follower).lastApplied).toBeGreaterThanOrEqual(Number(laterIndex))
     expect(h.logBounds(follower).first).toBeGreaterThan(50)
   },
   SIMULATED_CHUNKS,
@@ -408,10 +408,10 @@ scenario(
     const others = h.ids.filter((id) => id !== follower)
     // The append executes, but the client never gets the response.
     for (const id of others) h.cutLink(id, client.id)
-    const append = client.append('x', 'once ')
+    const pendingAppend = client.append('x', 'once ')
     await h.sleepMs(100)
     for (const id of others) await h.snapshot(id)
-    await expectPending(append)
+    await expectPending(pendingAppend)
     h.reconnectPeer(follower)
     await waitUntilAllApplied(h, leader)
     const installedIndex = h.report(follower).snapshotIndex
@@ -423,7 +423,7 @@ scenario(
     for (const id of others) h.peerDropCallsAfterN(id, 0)
     for (let i = 0; i < 200 && !h.report(follower).isLeader; i += 1) await h.sleepMs(100)
     expect(h.report(follower).isLeader).toBe(true)
-    const { previous, version } = await append
+    const { previous, version } = await pendingAppend
     expect(previous).toBe('')
     // It knows the first attempt only from the snapshot.
     expect(version).toBeLessThanOrEqual(installedIndex)
@@ -596,16 +596,16 @@ scenario(
     const client = h.client()
     await client.put('a', 'A')
     const { id } = await h.checkSingleLeader()
-    const [next = 0, lagging = 0] = h.ids.filter((each) => each !== id)
-    h.partition([[id, next], [lagging]])
+    const [upToDate = 0, lagging = 0] = h.ids.filter((each) => each !== id)
+    h.partition([[id, upToDate], [lagging]])
     for (let i = 0; i < 50; i += 1) await client.put(`${i}`, `${i}`)
     await client.put('b', 'B')
-    for (const each of [id, next]) {
+    for (const each of [id, upToDate]) {
       const { threshold } = h.consensus(each).snapshots
       expect(logLength(h, each)).toBeLessThanOrEqual(2 * threshold)
     }
     expectNeedsSnapshot(h, lagging)
-    h.partition([[id, lagging], [next]])
+    h.partition([[id, lagging], [upToDate]])
     await client.put('c', 'C')
     expect(await client.get('a')).toMatchObject({ value: 'A' })
     expect(await client.get('49')).toMatchObject({ value: '49' })
@@ -645,26 +645,26 @@ for (const [clients, servers, keys, operations, faults] of [
   [5, 5, 3, 20, ['power failures', 'an unreliable network', 'partitions']],
   [15, 7, 8, 100, ['power failures', 'an unreliable network', 'partitions']],
 ] as const) {
-  const has = (fault: string) => (faults as readonly string[]).includes(fault)
+  const hasFault = (fault: string) => (faults as readonly string[]).includes(fault)
   const clientLabel = clients === 1 ? 'one client' : `${clients} clients`
   scenario(
     `frequent snapshots: ${clientLabel}, ${servers} servers, ${faults.join(', ')}`,
     servers,
     async (h) => {
-      h.setReliable(!has('an unreliable network'))
+      h.setReliable(!hasFault('an unreliable network'))
       const load = new Load(h, { clients, keys })
-      const latestSnapshot = () =>
+      const maxSnapshotIndex = () =>
         Math.max(...h.ids.map((id) => h.report(id).snapshotIndex))
       for (let round = 0; round < 3; round += 1) {
-        const previous = latestSnapshot()
+        const previousIndex = maxSnapshotIndex()
         await waitForOperations(h, load, operations)
         // Every round must include a new snapshot.
-        for (let i = 0; i < 100 && latestSnapshot() <= previous; i += 1) {
+        for (let i = 0; i < 100 && maxSnapshotIndex() <= previousIndex; i += 1) {
           await waitForOperations(h, load, 1)
         }
-        expect(latestSnapshot()).toBeGreaterThan(previous)
-        if (has('partitions')) await partitionBriefly(h)
-        if (!has('power failures')) continue
+        expect(maxSnapshotIndex()).toBeGreaterThan(previousIndex)
+        if (hasFault('partitions')) await partitionBriefly(h)
+        if (!hasFault('power failures')) continue
         for (const id of h.ids) await h.crashPeer(id)
         for (const id of h.ids) await h.restartPeer(id)
       }

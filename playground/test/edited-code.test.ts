@@ -44,8 +44,8 @@ async function editedPart(
 ) {
   const file = `part${part}/src/raft.ts`
   const text = originalSource(part).replace(from, to)
-  const texts = { ...(await loadSources(part)), [file]: text }
-  const worker = new WorkerClient(part, texts, openPort)
+  const sources = { ...(await loadSources(part)), [file]: text }
+  const worker = new WorkerClient(part, sources, openPort)
   const original = loadedPart(part)
   const edited: RemotePart = {
     ...original,
@@ -56,7 +56,7 @@ async function editedPart(
   return { edited, worker }
 }
 
-const RUN = { servers: 4, seed: 7, actions: [] }
+const BASE_RECORDING = { servers: 4, seed: 7, actions: [] }
 
 testEachPart(
   'the worker produces the same events as the page',
@@ -72,7 +72,7 @@ testEachPart(
       { do: 'ask', at: 600, what: 'put', key: 'x', value: '1' },
       { do: 'reconnect', at: 2_000, server: 1 },
     ] as const
-    const playback = new Playback({ ...RUN, part, actions }, edited)
+    const playback = new Playback({ ...BASE_RECORDING, part, actions }, edited)
     for (let i = 0; i < 5; i += 1) await playback.step()
     await playback.goTo(4_000)
     const { simulation, modifiedRun } = playback
@@ -101,7 +101,7 @@ test('the worker reports violations the same way as the page', async () => {
     'Math.ceil(servers / 2)',
   )
   const actions = [0, 1].map((server) => ({ do: 'timeout', at: 100, server }) as const)
-  const playback = new Playback({ ...RUN, part: 1, actions }, edited)
+  const playback = new Playback({ ...BASE_RECORDING, part: 1, actions }, edited)
   await playback.runToViolation()
   expect(playback.modifiedRun?.violation?.message).toMatch(
     /^Election Safety: servers . and . were both elected leader of term 1$/,
@@ -136,8 +136,8 @@ test.each([
   ],
 ])('a load error is reported with its line: %s', async (from, to, text, hasLine) => {
   const { worker } = await editedPart(1, from, to)
-  const before = originalSource(1).split('\n')
-  const line = before.findIndex((line) => line.includes(from)) + 1
+  const sourceLines = originalSource(1).split('\n')
+  const line = sourceLines.findIndex((line) => line.includes(from)) + 1
   expect(line).toBeGreaterThan(0)
   const problem = await worker.check()
   expect(problem?.text).toContain(text)
@@ -150,7 +150,7 @@ test('an exception is reported with its line', async () => {
     'private majority(): number {',
     'private majority(): number { throw new Error("oh")',
   )
-  const playback = new Playback({ ...RUN, part: 1 }, edited)
+  const playback = new Playback({ ...BASE_RECORDING, part: 1 }, edited)
   await playback.runToViolation()
   const line = originalSource(1)
     .split('\n')
@@ -163,13 +163,13 @@ test('an exception is reported with its line', async () => {
 test('an infinite loop is stopped, and the next run gets a new worker', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
   onTestFinished(() => void vi.useRealTimers())
-  let opened = 0
+  let openCount = 0
   const openPort = () => {
-    opened += 1
+    openCount += 1
     const port = inProcessPort()
     const send = port.postMessage
     // The first worker hangs.
-    if (opened === 1) {
+    if (openCount === 1) {
       port.postMessage = (request) => {
         if (request.do !== 'runTo' || request.time < 100) send(request)
         else vi.runOnlyPendingTimers()
@@ -178,7 +178,7 @@ test('an infinite loop is stopped, and the next run gets a new worker', async ()
     return port
   }
   const { edited } = await editedPart(1, '', '', openPort)
-  const playback = new Playback({ ...RUN, part: 1 }, edited)
+  const playback = new Playback({ ...BASE_RECORDING, part: 1 }, edited)
   await playback.goTo(50)
   await playback.goTo(200)
   expect(playback.modifiedRun?.violation?.message).toMatch(
@@ -187,7 +187,7 @@ test('an infinite loop is stopped, and the next run gets a new worker', async ()
   await playback.goTo(0)
   await playback.goTo(1_000)
   expect(playback.modifiedRun?.violation).toBeNull()
-  expect(opened).toBe(2)
+  expect(openCount).toBe(2)
 })
 
 test('a code change round-trips through a link', async () => {
@@ -210,16 +210,16 @@ test.each([
 test('a change that is too long or no longer applies is rejected', {
   tags: 'slow',
 }, async () => {
-  const header = originalSource(1).replace(
+  const editedText = originalSource(1).replace(
     'Part 1: leader election',
     'Part 1: elections',
   )
-  const change = await createChange(1, header)
-  const other = await createChange(
+  const change = await createChange(1, editedText)
+  const oversized = await createChange(
     3,
     `${originalSource(3)}${'// long\n'.repeat(100_000)}`,
   )
-  await expect(decodeChange(other?.packed ?? '', 3)).rejects.toThrow('is too long')
+  await expect(decodeChange(oversized?.packed ?? '', 3)).rejects.toThrow('is too long')
   await expect(decodeChange(change?.packed ?? '', 3)).rejects.toThrow('does not apply')
 })
 
@@ -228,14 +228,17 @@ test.each(Object.entries(SKELETONS))(
   async (number, skeleton) => {
     const part = Number(number)
     expect(skeleton).toContain("throw new Error('not yet: ")
-    const texts = { ...(await loadSources(part)), [`part${part}/src/raft.ts`]: skeleton }
-    expect(await new WorkerClient(part, texts, inProcessPort).check()).toBeNull()
+    const sources = {
+      ...(await loadSources(part)),
+      [`part${part}/src/raft.ts`]: skeleton,
+    }
+    expect(await new WorkerClient(part, sources, inProcessPort).check()).toBeNull()
   },
 )
 
 test('calling an unimplemented method reports its name', async () => {
   const { edited } = await editedPart(1, originalSource(1), SKELETONS[1] ?? '')
-  const run = edited.begin({ part: 1, ...RUN })
+  const run = edited.begin({ part: 1, ...BASE_RECORDING })
   await run.runTo(1_000)
   expect(run.violation?.message).toMatch(/^No Exceptions: .*not yet: resetElectionTimer/)
 })

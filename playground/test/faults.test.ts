@@ -22,11 +22,11 @@ test('adding buttons to the fault table adds them to the UI and to links', async
   const target = fromHash('part=1&servers=3&seed=1&do=10,hurry,2')
   if (!target || !('recording' in target)) throw new Error('expected a recording')
   const simulation = new Simulation(target.recording, await fetchPart(1))
-  const texts = () => simulation.buttonsAt(2).map(({ text }) => text)
-  expect(texts()).toEqual(['Pause server', 'Disconnect', 'Hurry'])
+  const buttonLabels = () => simulation.buttonsAt(2).map(({ text }) => text)
+  expect(buttonLabels()).toEqual(['Pause server', 'Disconnect', 'Hurry'])
   for (const action of target.recording.actions) simulation.perform(action)
   await simulation.runTo(20)
-  expect(texts()).toContain('Calm down')
+  expect(buttonLabels()).toContain('Calm down')
   expect(simulation.events.map(({ msg }) => msg)).toContain(
     'the clock on server 2 runs at 1.5x speed',
   )

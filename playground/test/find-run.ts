@@ -3,13 +3,13 @@ import { randomStreams } from 'tools/simulator/random'
 import type { Action, Recording, UntimedAction } from '../src/sim/action.ts'
 import type { GalleryBug } from '../src/sim/gallery.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
-import { type Part, withMistake } from '../src/sim/part.ts'
+import { loadBuggyPart, type Part } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import { PlaygroundSimulation } from '../src/sim/simulation.ts'
 import { healingActions } from '../src/view/shortcuts.ts'
 import './parts.ts'
 
-const SIZES = [3, 5, 4]
+const SERVER_COUNTS = [3, 5, 4]
 const KEYS = ['x', 'y']
 /** These bugs read the wall clock, so their runs aren't reproducible. */
 const NONDETERMINISTIC_BUGS = ['lease-by-time-of-day']
@@ -28,7 +28,7 @@ export async function findRun(
   timeoutMs: number,
 ): Promise<FailingRun | null> {
   if (NONDETERMINISTIC_BUGS.includes(bug.name)) return null
-  const part = await withMistake(bug)
+  const part = await loadBuggyPart(bug)
   if (savedRun !== undefined) {
     const target = fromHash(savedRun)
     const recording = target && 'recording' in target ? target.recording : null
@@ -50,25 +50,25 @@ export async function findViolation(
   recording: Recording,
 ): Promise<{ readonly text: string; readonly at: number } | null> {
   const playback = new Playback(recording, part)
-  const last = Math.max(0, ...recording.actions.map(({ at }) => at))
-  await playback.goTo(last + SETTLE_MS)
+  const lastActionAt = Math.max(0, ...recording.actions.map(({ at }) => at))
+  await playback.goTo(lastActionAt + SETTLE_MS)
   const { simulation, modifiedRun } = playback
   if (simulation.violation || !modifiedRun?.violation) return null
   return { text: modifiedRun.violation.message, at: modifiedRun.now }
 }
 
 async function generateRun(
-  { name, part: number, lease }: GalleryBug,
+  { name, part: partNumber, lease }: GalleryBug,
   part: Part,
   seed: number,
 ): Promise<Recording | null> {
-  const next = randomStreams(seed)
-  const random = next()
+  const nextStream = randomStreams(seed)
+  const random = nextStream()
   const pick = <T>(items: readonly T[]) =>
     items[Math.floor(random() * items.length)] as T
-  const servers = pick(SIZES)
+  const servers = pick(SERVER_COUNTS)
   const leaseOption = lease ? { lease: 'yes' as const } : {}
-  const setup = { part: number, servers, seed, mistake: name, ...leaseOption }
+  const setup = { part: partNumber, servers, seed, mistake: name, ...leaseOption }
   const simulation = new PlaygroundSimulation(setup, part)
   const actions: Action[] = []
   const count = 2 + Math.floor(random() * 14)
@@ -104,7 +104,7 @@ function randomAction(
   const server = random() < 0.5 && leader !== null ? leader : pick(ids)
   const other = pick(ids.filter((id) => id !== server))
   const { isCrashed, isPaused, isConnected } = simulation.condition(server)
-  const asks = part.lab.clients?.asks
+  const operations = part.lab.clients?.asks
   const generators: (() => UntimedAction | null)[] = [
     () => ({ do: 'timeout', server }),
     () => ({ do: isConnected ? 'disconnect' : 'reconnect', server }),
@@ -114,10 +114,10 @@ function randomAction(
   ]
   // Half of the runs use a reliable network, which makes them easier to follow.
   if (seed % 2 === 1) {
-    const toggle = (): UntimedAction => ({
+    const toggleNetwork = (): UntimedAction => ({
       do: simulation.isReliable ? 'unreliable' : 'reliable',
     })
-    generators.push(toggle, toggle)
+    generators.push(toggleNetwork, toggleNetwork)
   }
   const submit = (): UntimedAction => ({
     do: 'submit',
@@ -128,10 +128,10 @@ function randomAction(
   if (part.lab.storage) {
     generators.push(() => ({ do: isCrashed ? 'restart' : 'crash', server }))
     generators.push(() => {
-      const down = ids.find((id) => simulation.condition(id).isCrashed)
-      return down === undefined
+      const crashedId = ids.find((id) => simulation.condition(id).isCrashed)
+      return crashedId === undefined
         ? { do: 'crash', server }
-        : { do: 'restart', server: down }
+        : { do: 'restart', server: crashedId }
     })
   }
   if (part.lab.takeSnapshot) {
@@ -146,10 +146,10 @@ function randomAction(
     generators.push(() => ({ do: 'remove', server }))
     generators.push(() => ({ do: 'lead', server }))
   }
-  if (asks) {
+  if (operations) {
     const clientRequest = (): UntimedAction => ({
       do: 'ask',
-      what: pick(Object.keys(asks)),
+      what: pick(Object.keys(operations)),
       key: pick(KEYS),
       value: String(i),
     })
@@ -173,9 +173,9 @@ async function shrink(part: Part, generated: Recording): Promise<FailingRun | nu
   for (let progressed = true; progressed; ) {
     progressed = false
     for (let i = best.actions.length - 1; i >= 0; i -= 1) {
-      const fewer = { ...best, actions: best.actions.filter((_, at) => at !== i) }
-      if (!(await findViolation(part, fewer))) continue
-      best = fewer
+      const smallerRun = { ...best, actions: best.actions.filter((_, at) => at !== i) }
+      if (!(await findViolation(part, smallerRun))) continue
+      best = smallerRun
       progressed = true
     }
   }

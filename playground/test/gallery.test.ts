@@ -15,7 +15,7 @@ import cases from '../src/explorer/cases.json' with { type: 'json' }
 import { GALLERY, type GalleryBug } from '../src/sim/gallery.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
 import { QUIET_PERIOD_MS } from '../src/sim/liveness.ts'
-import { loadedPart, type Part, withMistake } from '../src/sim/part.ts'
+import { loadBuggyPart, loadedPart, type Part } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import runs from '../src/sim/runs.json' with { type: 'json' }
 import { decodeTrace, encodeTrace } from '../src/sim/trace-codec.ts'
@@ -38,14 +38,14 @@ function failingRecording({ run }: GalleryBug) {
 test('the playground includes every gallery bug', () => {
   const names = readGallery().mistakes.map(({ name }) => name)
   expect(GALLERY.map(({ name }) => name)).toEqual(names)
-  const stored = Object.keys({ ...runs, ...cases, ...shortest })
-  expect(names).toEqual(expect.arrayContaining(stored))
+  const storedNames = Object.keys({ ...runs, ...cases, ...shortest })
+  expect(names).toEqual(expect.arrayContaining(storedNames))
   expect(Object.keys(shortest).length).toBeGreaterThan(20)
 })
 
 test('every bug has either a playground run or an explorer case', () => {
-  const isShown = ({ run, steps }: GalleryBug) => (run === null) === steps.length > 0
-  expect(GALLERY.filter((bug) => !isShown(bug))).toEqual([])
+  const hasOneRepro = ({ run, steps }: GalleryBug) => (run === null) === steps.length > 0
+  expect(GALLERY.filter((bug) => !hasOneRepro(bug))).toEqual([])
 })
 
 async function expectStoredRunsToFail(name: string): Promise<void> {
@@ -65,9 +65,10 @@ async function replayInExplorer(buggy: Part, { schedule, violation }: FailingCas
   // One bug reads the wall clock, so freeze it.
   vi.useFakeTimers({ toFake: ['Date'] })
   onTestFinished(() => void vi.useRealTimers())
-  const run = async ({ lab }: Part) => (await runSchedule(lab, schedule)).violation
-  expect(await run(buggy)).toEqual(violation)
-  expect(await run(loadedPart(buggy.number))).toBeNull()
+  const violationIn = async ({ lab }: Part) =>
+    (await runSchedule(lab, schedule)).violation
+  expect(await violationIn(buggy)).toEqual(violation)
+  expect(await violationIn(loadedPart(buggy.number))).toBeNull()
 }
 
 async function replayTraceOnPage(buggy: Part, { schedule, violation }: FailingCase) {
@@ -86,19 +87,21 @@ async function replayTraceOnPage(buggy: Part, { schedule, violation }: FailingCa
 }
 
 /** Between them, these have a playground run, a shortest trace and an explorer case. */
-const SAMPLE = ['figure-8', 'torn-tail-left']
-const REST = GALLERY.map(({ name }) => name).filter((name) => !SAMPLE.includes(name))
-const FAILS_STORED_RUNS = '%s fails its stored runs, and the original passes them'
+const SAMPLE_BUGS = ['figure-8', 'torn-tail-left']
+const OTHER_BUGS = GALLERY.map(({ name }) => name).filter(
+  (name) => !SAMPLE_BUGS.includes(name),
+)
+const TEST_NAME = '%s fails its stored runs, and the original passes them'
 
-test.each(SAMPLE)(FAILS_STORED_RUNS, expectStoredRunsToFail)
-test.each(REST)(FAILS_STORED_RUNS, { tags: 'slow' }, expectStoredRunsToFail)
+test.each(SAMPLE_BUGS)(TEST_NAME, expectStoredRunsToFail)
+test.each(OTHER_BUGS)(TEST_NAME, { tags: 'slow' }, expectStoredRunsToFail)
 
 test.each(['figure-8', 'rename-not-synced', 'learners-counted'])(
   'the page’s copy of %s has the bug, and changes exactly one file',
   { tags: 'slow' },
   async (name) => {
     const bug = findBug(name)
-    const buggy = await withMistake(bug)
+    const buggy = await loadBuggyPart(bug)
     const { sources } = loadedPart(bug.part)
     expect(buggy.sources.filter((source) => !sources.includes(source))).toEqual([
       { file: findGalleryBug(name).path, text: applyBug(findGalleryBug(name)) },
@@ -110,7 +113,7 @@ test.each(['figure-8', 'rename-not-synced', 'learners-counted'])(
 
 test('playback stops at a violation, and the original can continue', async () => {
   const bug = findBug('half-is-enough')
-  const playback = new Playback(failingRecording(bug), await withMistake(bug))
+  const playback = new Playback(failingRecording(bug), await loadBuggyPart(bug))
   await playback.runToViolation()
   const { simulation, modifiedRun } = playback
   expect(modifiedRun?.violation?.message).toContain('were both elected leader of term 1')
@@ -130,7 +133,7 @@ test('without a violation, playback stops at the time limit', {
 }, async () => {
   const bug = findBug('file-not-locked')
   const recording = { part: 3, servers: 3, seed: 1, actions: [], mistake: bug.name }
-  const playback = new Playback(recording, await withMistake(bug))
+  const playback = new Playback(recording, await loadBuggyPart(bug))
   await playback.runToViolation()
   expect(playback.modifiedRun?.violation).toBeNull()
   expect(playback.time).toBe(30_000)

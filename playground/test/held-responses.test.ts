@@ -7,7 +7,7 @@ import { PlaygroundSimulation } from '../src/sim/simulation.ts'
 import './parts.ts'
 
 /** Performs an action, then advances time. */
-async function act(
+async function actAndWait(
   simulation: PlaygroundSimulation,
   action: UntimedAction,
   ms: number,
@@ -22,12 +22,12 @@ async function clusterWithLeader(part: number): Promise<PlaygroundSimulation> {
     loadedPart(part),
   )
   await simulation.runTo(50)
-  await act(simulation, { do: 'timeout', server: 0 }, 500)
+  await actAndWait(simulation, { do: 'timeout', server: 0 }, 500)
   expect(simulation.leader).toBe(0)
   return simulation
 }
 
-const append: UntimedAction = { do: 'ask', what: 'append', key: 'x', value: 'b' }
+const appendAction: UntimedAction = { do: 'ask', what: 'append', key: 'x', value: 'b' }
 
 /** How many times the append appears in the leader's log. */
 function countAppends(simulation: PlaygroundSimulation): number {
@@ -40,24 +40,24 @@ function countAppends(simulation: PlaygroundSimulation): number {
 
 test('a client retries when responses are held back, and the append applies once', async () => {
   const simulation = await clusterWithLeader(5)
-  await act(simulation, { do: 'ask', what: 'put', key: 'x', value: 'a' }, 400)
-  await act(simulation, { do: 'hold' }, 10)
+  await actAndWait(simulation, { do: 'ask', what: 'put', key: 'x', value: 'a' }, 400)
+  await actAndWait(simulation, { do: 'hold' }, 10)
   expect(simulation.heldResponses).toBe(0)
-  await act(simulation, append, 1300)
+  await actAndWait(simulation, appendAction, 1300)
   expect(simulation.heldResponses).toBeGreaterThan(0)
   expect(countAppends(simulation)).toBeGreaterThan(1)
   expect(simulation.requests.at(-1)?.outcome).toBeNull()
-  await act(simulation, { do: 'release' }, 500)
+  await actAndWait(simulation, { do: 'release' }, 500)
   expect(simulation.heldResponses).toBeNull()
   expect(simulation.requests.at(-1)?.outcome).toBe('done')
-  await act(simulation, { do: 'ask', what: 'get', key: 'x', value: '' }, 500)
+  await actAndWait(simulation, { do: 'ask', what: 'get', key: 'x', value: '' }, 500)
   expect(simulation.requests.at(-1)?.answer).toMatchObject({ value: 'ab' })
 })
 
 test('part 4’s client does not retry, and the outcome is unknown', async () => {
   const simulation = await clusterWithLeader(4)
-  await act(simulation, { do: 'hold' }, 10)
-  await act(simulation, append, 3000)
+  await actAndWait(simulation, { do: 'hold' }, 10)
+  await actAndWait(simulation, appendAction, 3000)
   expect(countAppends(simulation)).toBe(1)
   expect(simulation.requests.at(-1)?.outcome).toBe('unknown')
 })
@@ -68,24 +68,28 @@ test('holding responses does nothing without a leader or a client', async () => 
       { part, servers: 3, seed: 1 },
       loadedPart(part),
     )
-    await act(simulation, { do: 'hold' }, 10)
+    await actAndWait(simulation, { do: 'hold' }, 10)
     expect(simulation.heldResponses).toBeNull()
-    await act(simulation, { do: 'release' }, 10)
+    await actAndWait(simulation, { do: 'release' }, 10)
     expect(simulation.violation).toBeNull()
   }
 })
 
 test('a stale read returns what that server has applied', async () => {
   const simulation = await clusterWithLeader(5)
-  await act(simulation, { do: 'disconnect', server: 2 }, 10)
-  await act(simulation, { do: 'ask', what: 'put', key: 'x', value: 'a' }, 400)
-  await act(simulation, { do: 'reconnect', server: 2 }, 0)
-  await act(
+  await actAndWait(simulation, { do: 'disconnect', server: 2 }, 10)
+  await actAndWait(simulation, { do: 'ask', what: 'put', key: 'x', value: 'a' }, 400)
+  await actAndWait(simulation, { do: 'reconnect', server: 2 }, 0)
+  await actAndWait(
     simulation,
     { do: 'ask', what: 'stale get at server', key: 'x', value: '2' },
     60,
   )
-  await act(simulation, { do: 'ask', what: 'get at server', key: 'x', value: '2' }, 400)
+  await actAndWait(
+    simulation,
+    { do: 'ask', what: 'get at server', key: 'x', value: '2' },
+    400,
+  )
   const [, stale, fresh] = simulation.requests
   expect(stale).toMatchObject({ stale: true, outcome: 'done', answer: { value: null } })
   expect(fresh).toMatchObject({ outcome: 'done', answer: { value: 'a' } })

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { Recording } from '../src/sim/action.ts'
 import { fromHash, LinkError, toHash } from '../src/sim/link.ts'
 
-const RUN: Recording = {
+const RECORDING: Recording = {
   part: 3,
   servers: 5,
   seed: 42,
@@ -18,22 +18,22 @@ const RUN: Recording = {
 }
 
 test('a link encodes the part, servers, seed, time and actions', () => {
-  const hash = toHash(RUN, 1234.9)
+  const hash = toHash(RECORDING, 1234.9)
   expect(hash).toMatch(
     /^part=3&servers=5&seed=42&t=1234.9&do=12\.3,timeout,4;200,submit/,
   )
-  expect(fromHash(`#${hash}`)).toEqual({ recording: RUN, time: 1234.9 })
+  expect(fromHash(`#${hash}`)).toEqual({ recording: RECORDING, time: 1234.9 })
 })
 
 test('a link preserves the lease setting', () => {
-  const recording: Recording = { ...RUN, part: 5, lease: 'yes' }
+  const recording: Recording = { ...RECORDING, part: 5, lease: 'yes' }
   expect(fromHash(toHash(recording, 0))).toEqual({ recording, time: 0 })
 })
 
 test('a link never rounds its time down', () => {
   const actions = [{ do: 'crash', at: 908.9, server: 1 } as const]
   for (const time of [908.9, 908.8123, 1.1, 0.3]) {
-    const target = fromHash(toHash({ ...RUN, actions }, time))
+    const target = fromHash(toHash({ ...RECORDING, actions }, time))
     const restoredTime = target && 'time' in target ? target.time : 0
     expect(restoredTime).toBeGreaterThanOrEqual(time)
     expect(restoredTime).toBeLessThan(time + 0.1)

@@ -6,12 +6,12 @@ import { loadedPart } from '../src/sim/part.ts'
 import { PlaygroundSimulation } from '../src/sim/simulation.ts'
 import './parts.ts'
 
-function simulate(part = 7): PlaygroundSimulation {
+function newSimulation(part = 7): PlaygroundSimulation {
   return new PlaygroundSimulation({ part, servers: 3, seed: 1 }, loadedPart(part))
 }
 
 /** Performs an action, then advances time. */
-async function act(
+async function actAndWait(
   simulation: PlaygroundSimulation,
   action: UntimedAction,
   ms: number,
@@ -21,16 +21,16 @@ async function act(
 }
 
 async function clusterWithLeader(): Promise<PlaygroundSimulation> {
-  const simulation = simulate()
+  const simulation = newSimulation()
   await simulation.runTo(50)
-  await act(simulation, { do: 'timeout', server: 0 }, 500)
+  await actAndWait(simulation, { do: 'timeout', server: 0 }, 500)
   expect(simulation.leader).toBe(0)
   return simulation
 }
 
 test('an added server catches up and becomes a member', async () => {
   const simulation = await clusterWithLeader()
-  await act(simulation, { do: 'add' }, 10)
+  await actAndWait(simulation, { do: 'add' }, 10)
   expect(simulation.ids).toEqual([0, 1, 2, 3])
   expect(simulation.nonMemberStatus(3)).toBe('new')
   expect(simulation.changesAt(3)).toEqual({
@@ -46,7 +46,7 @@ test('an added server catches up and becomes a member', async () => {
 
 test('a removed server leaves, and the cluster stays live without it', async () => {
   const simulation = await clusterWithLeader()
-  await act(simulation, { do: 'remove', server: 0 }, 3000)
+  await actAndWait(simulation, { do: 'remove', server: 0 }, 3000)
   expect(simulation.members).toEqual([1, 2])
   expect(simulation.nonMemberStatus(0)).toBe('gone')
   await simulation.runTo(simulation.now + 12_000)
@@ -55,24 +55,24 @@ test('a removed server leaves, and the cluster stays live without it', async () 
 
 test('leadership transfers to the chosen server', async () => {
   const simulation = await clusterWithLeader()
-  await act(simulation, { do: 'lead', server: 2 }, 500)
+  await actAndWait(simulation, { do: 'lead', server: 2 }, 500)
   expect(simulation.leader).toBe(2)
 })
 
 test('membership actions do nothing in parts without membership changes', async () => {
-  const simulation = simulate(6)
+  const simulation = newSimulation(6)
   expect(simulation.changesAt(0)).toBeNull()
-  await act(simulation, { do: 'add' }, 100)
-  await act(simulation, { do: 'remove', server: 0 }, 100)
+  await actAndWait(simulation, { do: 'add' }, 100)
+  await actAndWait(simulation, { do: 'remove', server: 0 }, 100)
   expect(simulation.ids).toEqual([0, 1, 2])
 })
 
 test('a link can refer to an added server, but not to a nonexistent one', () => {
-  const hash = (actions: string) => `part=7&servers=3&seed=1&t=900&do=${actions}`
-  const target = fromHash(hash('100,add;200,lead,3;300,remove,3'))
+  const hashWith = (actions: string) => `part=7&servers=3&seed=1&t=900&do=${actions}`
+  const target = fromHash(hashWith('100,add;200,lead,3;300,remove,3'))
   if (!target || !('recording' in target)) throw new Error('expected a recording')
   expect(toHash(target.recording, target.time)).toBe(
-    hash('100,add;200,lead,3;300,remove,3'),
+    hashWith('100,add;200,lead,3;300,remove,3'),
   )
-  expect(() => fromHash(hash('100,add;200,lead,4'))).toThrow('must be from 0 to 3')
+  expect(() => fromHash(hashWith('100,add;200,lead,4'))).toThrow('must be from 0 to 3')
 })

@@ -10,21 +10,22 @@ test('messages are lost until the network is reliable again', async () => {
     { part: 3, servers: 3, seed: 1 },
     loadedPart(3),
   )
-  const lost = () => simulation.events.filter(({ event }) => event === 'drop').length
+  const countDrops = () =>
+    simulation.events.filter(({ event }) => event === 'drop').length
   await simulation.runTo(2_000)
   expect(simulation.isReliable).toBe(true)
-  expect(lost()).toBe(0)
+  expect(countDrops()).toBe(0)
   simulation.perform({ do: 'unreliable', at: 2_000 })
   await simulation.runTo(6_000)
-  const lostWhileUnreliable = lost()
+  const lostWhileUnreliable = countDrops()
   expect(lostWhileUnreliable).toBeGreaterThan(0)
   expect(healingActions(simulation)).toEqual([{ do: 'reliable' }])
   simulation.perform({ do: 'reliable', at: 6_000 })
   // By now, all delayed messages have arrived.
   await simulation.runTo(7_000)
-  const totalLost = lost()
+  const totalLost = countDrops()
   await simulation.runTo(12_000)
-  expect(lost()).toBe(totalLost)
+  expect(countDrops()).toBe(totalLost)
   expect(simulation.violation).toBeNull()
 })
 

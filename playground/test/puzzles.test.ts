@@ -7,10 +7,10 @@ import { fromHash } from '../src/sim/link.ts'
 import { loadedPart } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import {
+  NEW_ATTEMPT,
   nextPuzzleNumber,
   readProgress,
   saveProgress,
-  UNTRIED,
 } from '../src/sim/progress.ts'
 import { PUZZLES } from '../src/sim/puzzles.ts'
 import './parts.ts'
@@ -42,20 +42,20 @@ test('the page can show the buggy file of every puzzle', async () => {
 })
 
 /** The first replays a shortest trace, and the second a playground run. */
-const SAMPLE = ['half-is-enough', 'leader-times-out'].map(
+const SAMPLE_PUZZLES = ['half-is-enough', 'leader-times-out'].map(
   (name) =>
     PUZZLES.find(
       ({ number }) => number === readPuzzleSeeds()[name]?.number,
     ) as (typeof PUZZLES)[number],
 )
 
-test.each(SAMPLE)(
+test.each(SAMPLE_PUZZLES)(
   'puzzle $number violates an invariant, and has a solution and hints',
   async ({ number, part, load }) => {
     const { part: lab, puzzle } = await load()
     const { file, lines, hints, text, explanation } = puzzle
-    const texts = await loadSources(part)
-    expect(texts[`part${part}/${file}`]).not.toBe(text)
+    const sources = await loadSources(part)
+    expect(sources[`part${part}/${file}`]).not.toBe(text)
     expect(hints).toHaveLength(3)
     for (const line of lines) expect(checkGuess(puzzle, file, line)).toBe('right')
     const { mistake: bug } = readPuzzles().find((entry) => entry.number === number) ?? {}
@@ -73,7 +73,10 @@ test.each(SAMPLE)(
 
 test('progress is saved, and corrupt progress is ignored', () => {
   const storage = storageWith(null)
-  const progress = { current: 7, attempts: { 7: { ...UNTRIED, hints: 2, tries: 1 } } }
+  const progress = {
+    current: 7,
+    attempts: { 7: { ...NEW_ATTEMPT, hints: 2, tries: 1 } },
+  }
   saveProgress(storage, progress)
   expect(readProgress(storage)).toEqual(progress)
   const empty = { current: null, attempts: {} }
@@ -85,8 +88,8 @@ test('progress is saved, and corrupt progress is ignored', () => {
 })
 
 test('solved puzzles never repeat, and skipped ones come last', () => {
-  const open = UNTRIED
-  const solved = { ...UNTRIED, state: 'solved' } as const
+  const open = NEW_ATTEMPT
+  const solved = { ...NEW_ATTEMPT, state: 'solved' } as const
   const numbers = [3, 1, 2]
   expect(nextPuzzleNumber(numbers, { current: null, attempts: {} })).toBe(3)
   expect(nextPuzzleNumber(numbers, { current: 3, attempts: { 3: open } })).toBe(1)

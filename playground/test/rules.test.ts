@@ -30,7 +30,7 @@ const MIN_RAFT_FRAMES = 2
 const SETTLE_MS = 1000
 
 /** Two candidates compete in one term, and one wins. */
-const RIVALS: Recording = {
+const RIVAL_CANDIDATES: Recording = {
   part: 1,
   servers: 5,
   seed: 1,
@@ -41,7 +41,7 @@ const RIVALS: Recording = {
 }
 
 /** Covers all three client outcomes: done, not done and unknown. */
-const CLIENTS: Recording = {
+const CLIENT_OUTCOMES: Recording = {
   part: 4,
   servers: 3,
   seed: 1,
@@ -70,7 +70,7 @@ const CLIENTS: Recording = {
 }
 
 /** A follower returns after the leader has compacted the entries it needs. */
-const SNAPSHOTS: Recording = {
+const SNAPSHOT_CATCH_UP: Recording = {
   part: 6,
   servers: 3,
   seed: 1,
@@ -110,20 +110,20 @@ const MEMBERSHIP_CHANGES: Recording = {
   ],
 }
 
-const tracedEvents = new Map<Part, Promise<TracedEvent[]>>()
+const traceCache = new Map<Part, Promise<TracedEvent[]>>()
 
 /** Every event from the recordings and scenes, run with this part's code. */
 function traceEvents(part: Part): Promise<TracedEvent[]> {
-  const events = tracedEvents.get(part) ?? traceAllRecordings(part)
-  tracedEvents.set(part, events)
+  const events = traceCache.get(part) ?? traceAllRecordings(part)
+  traceCache.set(part, events)
   return events
 }
 
 async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
   const recordings = [
-    RIVALS,
-    CLIENTS,
-    SNAPSHOTS,
+    RIVAL_CANDIDATES,
+    CLIENT_OUTCOMES,
+    SNAPSHOT_CATCH_UP,
     ISOLATED_LEADER,
     MEMBERSHIP_CHANGES,
     ...SCENES.map(({ recording }) => recording),
@@ -131,16 +131,16 @@ async function traceAllRecordings(part: Part): Promise<TracedEvent[]> {
   const supported = recordings.filter((recording) => recording.part <= part.number)
   const all: TracedEvent[] = []
   for (const recording of supported) {
-    all.push(...(await play({ ...recording, part: part.number })))
+    all.push(...(await traceRecording({ ...recording, part: part.number })))
   }
   return all
 }
 
-async function play(recording: Recording): Promise<TracedEvent[]> {
-  const module = Object.getPrototypeOf(consensusModule(new Playback(recording)))
+async function traceRecording(recording: Recording): Promise<TracedEvent[]> {
+  const prototype = Object.getPrototypeOf(consensusModule(new Playback(recording)))
   const stacks: StackFrame[][] = []
-  const { trace } = module
-  module.trace = function (...args: unknown[]) {
+  const { trace } = prototype
+  prototype.trace = function (...args: unknown[]) {
     stacks.push(currentStack())
     trace.apply(this, args)
   }
@@ -153,14 +153,14 @@ async function play(recording: Recording): Promise<TracedEvent[]> {
       await playback.act({ do: 'submit', server: 0, command: 'late' })
     }
   } finally {
-    module.trace = trace
+    prototype.trace = trace
   }
   return playback.simulation.events.map((event) => {
     return { event, lines: event.server === undefined ? [] : (stacks.shift() ?? []) }
   })
 }
 
-const knownStacks = new Map<string, StackFrame[]>()
+const stackCache = new Map<string, StackFrame[]>()
 
 /** Applying source maps is slow, so it's done once per distinct stack. */
 function currentStack(): StackFrame[] {
@@ -170,26 +170,27 @@ function currentStack(): StackFrame[] {
     const key = frames
       .map((frame) => `${frame.getFileName()}:${frame.getPosition()}`)
       .join()
-    const lines = knownStacks.get(key) ?? parseStack(prepareStackTrace(error, frames))
-    knownStacks.set(key, lines)
-    return lines
+    const stackFrames =
+      stackCache.get(key) ?? parseStack(prepareStackTrace(error, frames))
+    stackCache.set(key, stackFrames)
+    return stackFrames
   }
-  const lines = new Error().stack as unknown as StackFrame[]
+  const stackFrames = new Error().stack as unknown as StackFrame[]
   Object.assign(Error, { prepareStackTrace, stackTraceLimit })
-  return lines
+  return stackFrames
 }
 
 /** One event of each kind, since most are heartbeats that differ only in numbers. */
 async function distinctEvents(part: Part): Promise<TracedEvent[]> {
   const events = (await traceEvents(part)).map((traced) => {
     const { event, lines } = traced
-    const kind = [
+    const signature = [
       ruleNameForEvent(event, part.hasLog),
       event.msg.replaceAll(/\d+/g, ''),
       event.rpc?.args.reason,
       ...lines.map(({ line }) => line),
     ]
-    return [kind.join(), traced] as const
+    return [signature.join(), traced] as const
   })
   return [...new Map(events).values()]
 }
@@ -226,8 +227,8 @@ testEachPart('every rule that fires highlights a line of code', async (part) => 
     const name = ruleNameForEvent(event, part.hasLog)
     expect(name, `${event.event}: ${event.msg}`).not.toBeNull()
     const anchor = anchorForRule(name ?? 'world')
-    const marked = explain(event, part).excerpt?.markedLine ?? 0
-    if (anchor) expect(marked, `${name} in ${anchor.symbol}`).toBeGreaterThan(0)
+    const markedLine = explain(event, part).excerpt?.markedLine ?? 0
+    if (anchor) expect(markedLine, `${name} in ${anchor.symbol}`).toBeGreaterThan(0)
   }
 })
 
@@ -357,7 +358,7 @@ export class ConsensusModule {
     },
   ],
 }
-const [SOURCE = { file: '', text: '' }] = FUTURE_PART.sources
+const [FUTURE_SOURCE = { file: '', text: '' }] = FUTURE_PART.sources
 
 test('an event with no rule is explained by its fields and the code that logs it', () => {
   const event = { time: 0, event: 'handover', server: 1, msg: 'hands over', upTo: 7 }
@@ -395,13 +396,13 @@ test('an unknown RPC is explained by its call site and its handler', () => {
 })
 
 test('an excerpt is a whole method, or null', () => {
-  expect(methodExcerpt(SOURCE, 'wakeUp', 'this.load')).toEqual({
+  expect(methodExcerpt(FUTURE_SOURCE, 'wakeUp', 'this.load')).toEqual({
     file: 'part9/src/raft.ts',
     symbol: 'wakeUp',
     lines: ['wakeUp(args: Args): void {', '  this.load(args)', '}'],
     firstLine: 12,
     markedLine: 13,
   })
-  expect(methodExcerpt(SOURCE, 'x')).toBeNull()
-  expect(excerptContaining(SOURCE, 'upTo: 7')).toBeNull()
+  expect(methodExcerpt(FUTURE_SOURCE, 'x')).toBeNull()
+  expect(excerptContaining(FUTURE_SOURCE, 'upTo: 7')).toBeNull()
 })

@@ -4,17 +4,20 @@ import { fromHash, LinkError } from '../src/sim/link.ts'
 import { Playback } from '../src/sim/playback.ts'
 import './parts.ts'
 
-const CLUSTER = { part: 3, servers: 3, seed: 1, actions: [] }
+const BASE_RECORDING = { part: 3, servers: 3, seed: 1, actions: [] }
 
 test('a user action cancels the trace', async () => {
-  const playback = new Playback({ ...CLUSTER, story: '150,0,election,0' })
+  const playback = new Playback({ ...BASE_RECORDING, story: '150,0,election,0' })
   await playback.act({ do: 'timeout', server: 2 })
   await playback.goTo(400)
   expect(playback.simulation.view(2)).toMatchObject({ role: 'Leader', term: 1 })
 })
 
 test('a server restarts even if it never reaches the write set to lose power', async () => {
-  const playback = new Playback({ ...CLUSTER, story: '150,0,election,0,power,9,0' })
+  const playback = new Playback({
+    ...BASE_RECORDING,
+    story: '150,0,election,0,power,9,0',
+  })
   await playback.goTo(151)
   const { violation, events } = playback.simulation
   expect(violation).toBeNull()

@@ -9,7 +9,7 @@ import { ROOT } from '../../tools/src/cli/root.ts'
 import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
 import { runHere } from '../../tools/test/run-here.ts'
 
-const PAGE = 'docs/cli.md'
+const PAGE_PATH = 'docs/cli.md'
 
 const INTRODUCTION = `# CLI reference
 
@@ -30,31 +30,33 @@ interface Help {
 
 process.exitCode = await runMain(async () => {
   const { check } = createProgram('npm run docs:cli --')
-    .description(`Generates ${PAGE} from each command's --help.`)
+    .description(`Generates ${PAGE_PATH} from each command's --help.`)
     .option('--check', 'write nothing, and exit with 1 if the page is out of date')
     .parse()
     .opts<{ check?: true }>()
   const page = await renderPage()
-  if (!check) writeFileSync(join(ROOT, PAGE), page)
-  if (existsSync(join(ROOT, PAGE)) && read(PAGE) === page) return 0
-  printError(`${PAGE} is out of date; run npm run docs:cli`)
+  if (!check) writeFileSync(join(ROOT, PAGE_PATH), page)
+  if (existsSync(join(ROOT, PAGE_PATH)) && readRepoFile(PAGE_PATH) === page) return 0
+  printError(`${PAGE_PATH} is out of date; run npm run docs:cli`)
   return 1
 })
 
 async function renderPage(): Promise<string> {
-  const scripts = Object.entries<string>(JSON.parse(read('package.json')).scripts)
+  const scripts = Object.entries<string>(
+    JSON.parse(readRepoFile('package.json')).scripts,
+  )
   const tools: Tool[] = [
     { name: './dotest.sh', file: 'tools/src/dotest/cli.ts' },
     { name: './raft.sh part7', file: 'part7/src/operation/main.ts' },
   ]
-  const others: string[] = []
+  const otherRows: string[] = []
   for (const [name, script] of scripts.sort(([a], [b]) => (a < b ? -1 : 1))) {
     const file = / (\S+\.ts)$/.exec(script)?.[1]
     if (file && hasHelp(file)) tools.push({ name: `npm run ${name}`, file })
     // A retired script only prints its new name.
     else if (!script.startsWith("sh -c 'echo")) {
       const command = script.replace('sh scripts/run.sh ', '').replaceAll('|', '\\|')
-      others.push(`| \`npm run ${name}\` | \`${command}\` |`)
+      otherRows.push(`| \`npm run ${name}\` | \`${command}\` |`)
     }
   }
   const sections: string[] = []
@@ -65,7 +67,7 @@ async function renderPage(): Promise<string> {
     ...sections,
     '## Other scripts',
     'These scripts are shortcuts, or are for maintaining the repository.',
-    ['| Script | Runs |', '|---|---|', ...others].join('\n'),
+    ['| Script | Runs |', '|---|---|', ...otherRows].join('\n'),
   ].join('\n\n')}\n`
 }
 
@@ -74,7 +76,7 @@ async function renderPage(): Promise<string> {
  * not run when it is imported.
  */
 function hasHelp(file: string): boolean {
-  return file.startsWith('tools/') && /\/(command|options)\.ts'/.test(read(file))
+  return file.startsWith('tools/') && /\/(command|options)\.ts'/.test(readRepoFile(file))
 }
 
 async function renderTool({ name, file }: Tool): Promise<string[]> {
@@ -113,6 +115,6 @@ function fenced(text: string): string {
   return `\`\`\`text\n${text}\n\`\`\``
 }
 
-function read(file: string): string {
+function readRepoFile(file: string): string {
   return readFileSync(join(ROOT, file), 'utf8')
 }

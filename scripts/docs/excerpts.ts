@@ -50,7 +50,7 @@ interface Excerpt {
   readonly lines: readonly string[]
 }
 
-const CAPTION = /^ *<sub>\[.*\]\(.*#L\d+.*\)<\/sub>$/
+const CAPTION_PATTERN = /^ *<sub>\[.*\]\(.*#L\d+.*\)<\/sub>$/
 
 /**
  * Updates a chapter's code blocks and their captions from the source.
@@ -71,11 +71,12 @@ export function fillExcerpts(
     try {
       const excerpt = excerptFor(block.marker, readSource)
       const start = block.firstLine - 1
-      const fence = start + block.lines.length
-      const hasCaption = lines[fence + 1] === '' && CAPTION.test(lines[fence + 2] ?? '')
-      const end = fence + (hasCaption ? 3 : 1)
+      const fenceIndex = start + block.lines.length
+      const hasCaption =
+        lines[fenceIndex + 1] === '' && CAPTION_PATTERN.test(lines[fenceIndex + 2] ?? '')
+      const end = fenceIndex + (hasCaption ? 3 : 1)
       const caption = captionFor(excerpt, pathToRoot)
-      const expected = [...excerpt.lines, lines[fence]?.trim(), '', caption].map(
+      const expected = [...excerpt.lines, lines[fenceIndex]?.trim(), '', caption].map(
         (line) => (line ? block.indentation + line : ''),
       )
       if (expected.join('\n') === lines.slice(start, end).join('\n')) continue
@@ -93,7 +94,7 @@ export function fillExcerpts(
 }
 
 /** The comments allowed in a chapter. Anything else is probably a typo. */
-const MARKERS =
+const MARKER_PATTERN =
   /^(?:excerpt: \S.*|run|run exit \d+|not run: .+|(?:change|file): \S+|@content)$/
 
 /** Catches problems that would otherwise go unnoticed, like a marker with no block. */
@@ -108,13 +109,14 @@ function findMarkerProblems(text: string): string[] {
     throw error
   }
   return parseComments(text).flatMap(({ text, line, hasBlock }) => {
-    if (text === null || !MARKERS.test(text)) return `${line}: ${NO_MARKER}`
+    if (text === null || !MARKER_PATTERN.test(text))
+      return `${line}: ${NO_MARKER_MESSAGE}`
     const isStray = text.startsWith('excerpt:') && !hasBlock
     return isStray ? `${line}: no block of code follows this` : []
   })
 }
 
-const NO_MARKER =
+const NO_MARKER_MESSAGE =
   'this comment marks nothing; a marker needs the line above a block to itself, like ' +
   '<!-- excerpt: part1/src/messages.ts#Role -->'
 
@@ -122,7 +124,7 @@ function markerAddress(marker: string): string {
   return marker.replace('excerpt:', '').trim()
 }
 
-const ADDRESS =
+const ADDRESS_PATTERN =
   /^(?<file>\S+?)#(?<symbol>'.+'|\S+?)(?: from "(?<from>.+?)")?(?: to "(?<to>.+?)")?$/
 
 /** Markdown, so that it shows on a code host as well as on the site. */
@@ -136,15 +138,15 @@ function captionFor(
 
 function excerptFor(marker: string, readSource: (file: string) => string): Excerpt {
   const address = markerAddress(marker)
-  const { file, symbol, from, to } = ADDRESS.exec(address)?.groups ?? {}
+  const { file, symbol, from, to } = ADDRESS_PATTERN.exec(address)?.groups ?? {}
   if (!file || !symbol) {
     throw new ExcerptError(
       `"${address}" is not an address of an excerpt like part1/src/messages.ts#Role`,
     )
   }
-  const definition = wholeDefinition(readSource(file), symbol, file)
-  const skipped = from ? findUniqueLine(definition.lines, from, address) : 0
-  let lines = definition.lines.slice(skipped)
+  const definition = definitionExcerpt(readSource(file), symbol, file)
+  const skippedCount = from ? findUniqueLine(definition.lines, from, address) : 0
+  let lines = definition.lines.slice(skippedCount)
   if (to) lines = lines.slice(0, findFirstLine(lines, to, address) + 1)
   if (lines.length > MAX_LINES) {
     throw new ExcerptError(
@@ -155,7 +157,7 @@ function excerptFor(marker: string, readSource: (file: string) => string): Excer
   return {
     file,
     symbol,
-    firstLine: definition.firstLine + skipped,
+    firstLine: definition.firstLine + skippedCount,
     lines: dedent(lines),
   }
 }
@@ -179,7 +181,7 @@ function findFirstLine(lines: readonly string[], text: string, address: string):
 }
 
 /** The lines that define `Name`, `Class.member` or a named test. */
-function wholeDefinition(source: string, symbol: string, file: string): Excerpt {
+function definitionExcerpt(source: string, symbol: string, file: string): Excerpt {
   const found = findDefinitions(source, file).filter(({ name }) => name === symbol)
   const [match] = found
   if (!match || found.length > 1) {
@@ -203,7 +205,7 @@ function dedent(lines: readonly string[]): string[] {
 
 /** @returns the process's exit code. */
 export function main(root: string, isCheck: boolean): number {
-  let failed = 0
+  let failureCount = 0
   for (const file of markdownFiles(root)) {
     const { text, differences, problems } = fillFile(root, file)
     if (!isCheck && differences.length > 0) writeFileSync(join(root, file), text)
@@ -211,11 +213,11 @@ export function main(root: string, isCheck: boolean): number {
     for (const difference of differences) {
       printLine(`${file}:${difference}${isCheck ? '' : ', and was filled again'}`)
     }
-    failed += problems.length + (isCheck ? differences.length : 0)
+    failureCount += problems.length + (isCheck ? differences.length : 0)
   }
-  if (isCheck && failed > 0)
+  if (isCheck && failureCount > 0)
     printLine('npm run excerpts updates the blocks that differ.')
-  return failed === 0 ? 0 : 1
+  return failureCount === 0 ? 0 : 1
 }
 
 function fillFile(root: string, file: string): FillResult {

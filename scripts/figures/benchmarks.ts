@@ -44,23 +44,31 @@ function drawPanel({ title, note, unit, part7, etcd }: Panel, index: number): st
   const left = x + NAME_WIDTH
   const widthOf = (value: number) =>
     Math.round((MAX_BAR_WIDTH * value) / Math.max(...part7, ...etcd))
-  const bar = (name: string, samples: readonly number[], top: number, kind: string) => {
+  const drawBar = (
+    name: string,
+    samples: readonly number[],
+    top: number,
+    cssClass: string,
+  ) => {
     const low = left + widthOf(Math.min(...samples))
     const high = left + widthOf(Math.max(...samples))
     const middle = top + BAR_HEIGHT / 2
-    const cap = (at: number) => `M ${at} ${middle - 4} v 8`
+    const whiskerCap = (at: number) => `M ${at} ${middle - 4} v 8`
     const value = median(samples).toLocaleString('en', { maximumSignificantDigits: 3 })
     return [
       label(x, middle + 5, name, '', 'start'),
-      box(left, top, widthOf(median(samples)), BAR_HEIGHT, kind),
-      path(`${cap(low)} ${cap(high)} M ${low} ${middle} H ${high}`, 'wire'),
+      box(left, top, widthOf(median(samples)), BAR_HEIGHT, cssClass),
+      path(
+        `${whiskerCap(low)} ${whiskerCap(high)} M ${low} ${middle} H ${high}`,
+        'wire',
+      ),
       label(high + 8, middle + 5, `${value} ${unit}`, '', 'start'),
     ]
   }
   return [
     label(x, y, title, 'strong', 'start'),
     label(x, y + 17, note, 'small', 'start'),
-    ...bar('part 7', part7, y + 28, 'leader'),
-    ...bar('etcd', etcd, y + 54, 'follower'),
+    ...drawBar('part 7', part7, y + 28, 'leader'),
+    ...drawBar('etcd', etcd, y + 54, 'follower'),
   ]
 }

@@ -68,33 +68,33 @@ function sessions(): string[] {
 
 /** ReadIndex in a cluster of three: which heartbeat replies count for a read. */
 function readIndexRound(): string[] {
-  const [client, leader, follower] = [56, 136, 236]
+  const [clientY, leaderY, followerY] = [56, 136, 236]
   const out: string[] = []
   for (const [name, y] of [
-    ['client', client],
-    ['leader', leader],
-    ['follower', follower],
+    ['client', clientY],
+    ['leader', leaderY],
+    ['follower', followerY],
   ] as const) {
     out.push(label(24, y + 5, name, 'strong', 'start'), path(`M 100 ${y} H 696`, 'wire'))
   }
   const message = (from: [number, number], to: [number, number]) => arrow([from, to])
   return [
     ...out,
-    box(232, leader - 12, 260, 24, 'leader'),
-    label(362, leader + 5, 'the read waits'),
-    message([190, client], [230, leader - 4]),
-    label(180, client - 12, 'get x', 'code'),
-    message([496, leader - 4], [536, client + 2]),
-    label(544, client - 12, 'x = 1', 'code'),
-    message([150, leader], [210, follower - 2]),
-    message([222, follower], [282, leader + 14]),
-    label(186, follower + 24, 'round 7', 'strong'),
-    label(186, follower + 42, 'sent before the read arrived:', 'note'),
-    label(186, follower + 58, 'does not count', 'note'),
-    message([310, leader + 12], [380, follower - 2]),
-    message([400, follower], [470, leader + 14]),
-    label(410, follower + 24, 'round 8', 'strong'),
-    label(410, follower + 42, 'sent after it and acknowledged:', 'small'),
-    label(410, follower + 58, 'two of three follow this leader', 'small'),
+    box(232, leaderY - 12, 260, 24, 'leader'),
+    label(362, leaderY + 5, 'the read waits'),
+    message([190, clientY], [230, leaderY - 4]),
+    label(180, clientY - 12, 'get x', 'code'),
+    message([496, leaderY - 4], [536, clientY + 2]),
+    label(544, clientY - 12, 'x = 1', 'code'),
+    message([150, leaderY], [210, followerY - 2]),
+    message([222, followerY], [282, leaderY + 14]),
+    label(186, followerY + 24, 'round 7', 'strong'),
+    label(186, followerY + 42, 'sent before the read arrived:', 'note'),
+    label(186, followerY + 58, 'does not count', 'note'),
+    message([310, leaderY + 12], [380, followerY - 2]),
+    message([400, followerY], [470, leaderY + 14]),
+    label(410, followerY + 24, 'round 8', 'strong'),
+    label(410, followerY + 42, 'sent after it and acknowledged:', 'small'),
+    label(410, followerY + 58, 'two of three follow this leader', 'small'),
   ]
 }

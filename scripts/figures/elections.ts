@@ -1,6 +1,6 @@
 /** Figures on replicated state machines, quorums and elections. */
 import type { Figure } from './render.ts'
-import { arrow, box, cells, circle, curve, label, path } from './shapes.ts'
+import { arrow, box, circle, curve, label, logCells, path } from './shapes.ts'
 
 export const ELECTION_FIGURES: readonly Figure[] = [
   {
@@ -45,7 +45,7 @@ function replicatedStateMachines(): string[] {
     out.push(box(200, y - 18, 490, 68, i === 0 ? 'leader' : 'follower'))
     out.push(label(250, y + 21, name, 'strong'))
     out.push(
-      ...cells(310, y, [
+      ...logCells(310, y, [
         [1, 'x=1'],
         [1, 'y=2'],
         [1, 'x=3'],

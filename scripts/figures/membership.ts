@@ -1,6 +1,6 @@
 /** Figures on membership changes. */
 import type { Figure } from './render.ts'
-import { cells, circle, label, path } from './shapes.ts'
+import { circle, label, logCells, path } from './shapes.ts'
 
 export const MEMBERSHIP_FIGURES: readonly Figure[] = [
   {
@@ -20,12 +20,12 @@ export const MEMBERSHIP_FIGURES: readonly Figure[] = [
 /** Why membership changes one server at a time: old and new majorities must overlap. */
 function configurationOverlap(): string[] {
   const out: string[] = []
-  const server = (x: number, id: number, isNew: boolean) => {
+  const drawServer = (x: number, id: number, isNew: boolean) => {
     out.push(circle(x, 92, 20, isNew ? 'candidate' : 'follower'))
     out.push(label(x, 97, `${id}`, 'strong'))
   }
   out.push(label(180, 28, 'from three to five at once', 'strong'))
-  for (let id = 0; id < 5; id += 1) server(56 + id * 60, id, id > 2)
+  for (let id = 0; id < 5; id += 1) drawServer(56 + id * 60, id, id > 2)
   out.push(path('M 28 62 H 144 V 122 H 28 Z', 'mark'))
   out.push(path('M 148 62 H 324 V 122 H 148 Z', 'wire'))
   out.push(label(86, 144, 'two of the old three', 'note'))
@@ -33,7 +33,7 @@ function configurationOverlap(): string[] {
   out.push(label(180, 176, 'no overlap: two leaders in one term', 'note'))
 
   out.push(label(546, 28, 'from three to four', 'strong'))
-  for (let id = 0; id < 4; id += 1) server(456 + id * 60, id, id > 2)
+  for (let id = 0; id < 4; id += 1) drawServer(456 + id * 60, id, id > 2)
   out.push(path('M 428 56 H 544 V 128 H 428 Z', 'mark'))
   out.push(path('M 488 62 H 664 V 122 H 488 Z', 'wire'))
   out.push(label(470, 150, 'two of the old three', 'note'))
@@ -95,7 +95,7 @@ function concurrentChangesBug(): string[] {
       if (id === leader) {
         out.push(path(`M ${x - 4} ${y - 4} h 140 v 44 h -140 Z`, 'mark'))
       }
-      out.push(...cells(x, y, log, 44))
+      out.push(...logCells(x, y, log, 44))
     })
     result.forEach((line, at) => {
       out.push(label(x, 284 + at * 16, line, i === 2 ? 'note' : 'small', 'start'))

@@ -1,7 +1,7 @@
 /** Figures on persistence, batching and snapshots. */
 import { crc32 } from 'node:zlib'
 import type { Figure } from './render.ts'
-import { arrow, arrowhead, box, cells, label, path } from './shapes.ts'
+import { arrow, arrowhead, box, label, logCells, path } from './shapes.ts'
 
 export const PERSISTENCE_FIGURES: readonly Figure[] = [
   {
@@ -33,16 +33,16 @@ export const PERSISTENCE_FIGURES: readonly Figure[] = [
 /** The steps of an RPC handler, and what a crash loses before and after the write. */
 function persistBeforeReply(): string[] {
   const steps = ['request arrives', 'update memory', 'write to disk', 'reply']
-  const x = (step: number) => 24 + step * 176
+  const stepX = (step: number) => 24 + step * 176
   return [
     ...steps.flatMap((name, i) => [
-      box(x(i), 28, 144, 48, i === 2 ? 'leader' : 'box'),
-      label(x(i) + 72, 57, name, i === 2 ? 'strong' : ''),
+      box(stepX(i), 28, 144, 48, i === 2 ? 'leader' : 'box'),
+      label(stepX(i) + 72, 57, name, i === 2 ? 'strong' : ''),
     ]),
     ...[1, 2, 3].map((i) =>
       arrow([
-        [x(i) - 30, 52],
-        [x(i) - 3, 52],
+        [stepX(i) - 30, 52],
+        [stepX(i) - 3, 52],
       ]),
     ),
     path('M 24 100 V 108 H 518 V 100', 'mark'),
@@ -68,21 +68,27 @@ function eventLoopTurns(): string[] {
       path(`M 100 ${y + 25} H 700`, 'wire'),
     )
   }
-  const turn = (x: number, y: number, w: number, kind: string, lines: string[]) => {
-    out.push(box(x, y, w, 52, kind))
+  const drawTurn = (
+    x: number,
+    y: number,
+    w: number,
+    cssClass: string,
+    lines: string[],
+  ) => {
+    out.push(box(x, y, w, 52, cssClass))
     lines.forEach((line, i) => {
       out.push(
         label(x + w / 2, y + 21 + i * 18 + (lines.length === 1 ? 9 : 0), line, 'code'),
       )
     })
   }
-  turn(108, 40, 92, 'leader', ['submit(a)', 'submit(b)'])
-  turn(222, 40, 88, 'leader', ['send', 'a, b'])
-  turn(326, 40, 88, 'leader', ['sync once'])
-  turn(304, 170, 158, 'follower', ['storeEntries, sync', 'reply'])
-  turn(440, 40, 140, 'leader', ['onAppendReply', 'commit, apply'])
-  turn(604, 170, 96, 'follower', ['commit', 'apply'])
-  turn(584, 290, 116, 'box', ['a, b done'])
+  drawTurn(108, 40, 92, 'leader', ['submit(a)', 'submit(b)'])
+  drawTurn(222, 40, 88, 'leader', ['send', 'a, b'])
+  drawTurn(326, 40, 88, 'leader', ['sync once'])
+  drawTurn(304, 170, 158, 'follower', ['storeEntries, sync', 'reply'])
+  drawTurn(440, 40, 140, 'leader', ['onAppendReply', 'commit, apply'])
+  drawTurn(604, 170, 96, 'follower', ['commit', 'apply'])
+  drawTurn(584, 290, 116, 'box', ['a, b done'])
   out.push(
     arrow([
       [200, 66],
@@ -140,15 +146,15 @@ function logRecords(): string[] {
     '{"index":2,"term":1,"command":"y=2"}',
   ]
   let offset = 0
-  let synced = 0
+  let syncedOffset = 0
   records.forEach((json, i) => {
     const y = 48 + i * 44
     const isTorn = i === records.length - 1
-    const text = `${json.length} ${synced} ${json}`
+    const text = `${json.length} ${syncedOffset} ${json}`
     const checksum = crc32(text, offset).toString(16).padStart(8, '0')
     offset += checksum.length + text.length + 2
     // The vote was synced on its own, while both entries belong to one write.
-    if (i === 0) synced = offset
+    if (i === 0) syncedOffset = offset
     const [length, syncedField] = text.split(' ', 2)
     out.push(box(24, y, 92, 34, 't1'), label(70, y + 22, checksum, 'code'))
     out.push(box(116, y, 48, 34, 't3'), label(140, y + 22, `${length}`, 'code'))
@@ -197,7 +203,7 @@ function snapshot(): string[] {
     out.push(label(left + (i + 0.5) * width, 36, `${i + 1}`, 'small'))
   })
   out.push(label(24, 75, 'before', 'strong', 'start'))
-  out.push(...cells(left, 52, log, width))
+  out.push(...logCells(left, 52, log, width))
   out.push(
     arrow([
       [left + 2.5 * width, 94],
@@ -209,7 +215,7 @@ function snapshot(): string[] {
   out.push(box(left, 130, 5 * width - 6, 46, 'box'))
   out.push(label(left + 2.5 * width, 149, 'snapshot up to entry 5 of term 2', 'small'))
   out.push(label(left + 2.5 * width, 168, 'x=4  y=5', 'code'))
-  out.push(...cells(snapshotEnd, 135, log.slice(5), width))
+  out.push(...logCells(snapshotEnd, 135, log.slice(5), width))
   out.push(
     label(
       24,

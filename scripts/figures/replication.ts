@@ -1,6 +1,6 @@
 /** Figures on log replication and the commit rules. */
 import type { Figure } from './render.ts'
-import { arrow, box, cells, circle, label, path } from './shapes.ts'
+import { arrow, box, circle, label, logCells, path } from './shapes.ts'
 
 export const REPLICATION_FIGURES: readonly Figure[] = [
   {
@@ -79,7 +79,7 @@ function replicatedLogs(): string[] {
   out.push(label(24, 44, 'index', 'small', 'start'))
   rows.forEach(([name, entries], i) => {
     out.push(label(24, 83 + i * 62, name, 'small', 'start'))
-    out.push(...cells(168, 60 + i * 62, entries, 60))
+    out.push(...logCells(168, 60 + i * 62, entries, 60))
   })
   out.push(path('M 466 52 V 238', 'mark'), label(466, 256, 'commitIndex = 5', 'note'))
   out.push(label(466, 272, 'on two of three, in the leader’s term', 'note'))
@@ -171,7 +171,7 @@ function electionRestriction(): string[] {
     ['yes', 'yes'],
     ['self', 'yes'],
   ]
-  votes.forEach(([forFour, forOne], server) => {
+  votes.forEach(([voteForFour, voteForOne], server) => {
     const y = 48 + server * 40
     out.push(label(24, y + 19, `server ${server}`, 'small', 'start'))
     const log = server < 3 ? [1, 1, 2] : [1, 1]
@@ -179,8 +179,8 @@ function electionRestriction(): string[] {
       out.push(box(110 + i * 40, y, 40, 28, `t${term}`))
       out.push(label(130 + i * 40, y + 19, `${term}`, 'code'))
     })
-    out.push(label(420, y + 19, forFour, forFour === 'no' ? 'note' : ''))
-    out.push(label(600, y + 19, forOne))
+    out.push(label(420, y + 19, voteForFour, voteForFour === 'no' ? 'note' : ''))
+    out.push(label(600, y + 19, voteForOne))
   })
   return [
     ...out,
@@ -212,28 +212,28 @@ function commitWithCurrentTerm(): string[] {
       const y = 44 + id * 48
       if (id === leader)
         out.push(path(`M ${x - 6} ${y - 5} h 124 v 46 h -124 Z`, 'mark'))
-      out.push(...cells(x, y, log))
+      out.push(...logCells(x, y, log))
     })
-    const kind = i === 2 ? 'strong' : 'small'
-    out.push(label(x + 56, 208, first, 'small'), label(x + 56, 228, second, kind))
+    const cssClass = i === 2 ? 'strong' : 'small'
+    out.push(label(x + 56, 208, first, 'small'), label(x + 56, 228, second, cssClass))
   })
   return out
 }
 
 function conflictBacktracking(): string[] {
   const out: string[] = []
-  const leader = [1, 1, 1, 4, 4, 4, 4, 4, 4, 4]
-  const follower = [1, 1, 1, 2, 2, 2, 3, 3, 3, 3]
-  const row = (y: number, log: readonly number[]) =>
+  const leaderLog = [1, 1, 1, 4, 4, 4, 4, 4, 4, 4]
+  const followerLog = [1, 1, 1, 2, 2, 2, 3, 3, 3, 3]
+  const drawRow = (y: number, log: readonly number[]) =>
     log.map(
       (term, i) =>
         box(150 + i * 50, y, 50, 34, `t${term}`) +
         label(175 + i * 50, y + 22, `${term}`, 'code'),
     )
   for (let i = 1; i <= 10; i += 1) out.push(label(125 + i * 50, 36, `${i}`, 'small'))
-  out.push(label(24, 70, 'leader', 'strong', 'start'), ...row(48, leader))
-  out.push(label(24, 124, 'follower', 'strong', 'start'), ...row(102, follower))
-  const probe = (from: number, y: number, text: string, note: string) => {
+  out.push(label(24, 70, 'leader', 'strong', 'start'), ...drawRow(48, leaderLog))
+  out.push(label(24, 124, 'follower', 'strong', 'start'), ...drawRow(102, followerLog))
+  const drawProbe = (from: number, y: number, text: string, note: string) => {
     const x = 125 + from * 50
     out.push(
       arrow([
@@ -246,10 +246,10 @@ function conflictBacktracking(): string[] {
       label(x + (from > 7 ? -10 : 10), y + 4, note, 'small', from > 7 ? 'end' : 'start'),
     )
   }
-  probe(10, 176, 'prevLogIndex 10', 'conflictTerm 3, conflictIndex 7')
+  drawProbe(10, 176, 'prevLogIndex 10', 'conflictTerm 3, conflictIndex 7')
 
-  probe(6, 222, 'prevLogIndex 6', 'conflictTerm 2, conflictIndex 4')
-  probe(
+  drawProbe(6, 222, 'prevLogIndex 6', 'conflictTerm 2, conflictIndex 4')
+  drawProbe(
     3,
     262,
     'prevLogIndex 3',
@@ -269,7 +269,7 @@ function conflictBacktracking(): string[] {
 
 /** A four-step sequence diagram between a leader and a follower. */
 function lostEntry(): string[] {
-  const [leader, follower] = [250, 540]
+  const [leaderX, followerX] = [250, 540]
   const steps: [string, string, string, string | null, string][] = [
     ['sends entry 2', 'nextIndex: 2 → 3', 'prevLogIndex 1, entry 2', null, ''],
     ['heartbeat', 'the follower is alive', 'prevLogIndex 1', 'yes', 'has entry 1'],
@@ -283,24 +283,24 @@ function lostEntry(): string[] {
     ],
   ]
   const out = [
-    box(leader - 50, 20, 100, 32, 'leader'),
-    label(leader, 41, 'leader', 'strong'),
-    box(follower - 50, 20, 100, 32, 'follower'),
-    label(follower, 41, 'follower', 'strong'),
-    path(`M ${leader} 52 V 386`, 'none'),
-    path(`M ${follower} 52 V 386`, 'none'),
+    box(leaderX - 50, 20, 100, 32, 'leader'),
+    label(leaderX, 41, 'leader', 'strong'),
+    box(followerX - 50, 20, 100, 32, 'follower'),
+    label(followerX, 41, 'follower', 'strong'),
+    path(`M ${leaderX} 52 V 386`, 'none'),
+    path(`M ${followerX} 52 V 386`, 'none'),
   ]
   steps.forEach(([name, detail, request, reply, followerState], i) => {
     const y = 92 + i * 80
-    const end = reply === null ? follower - 36 : follower - 3
+    const end = reply === null ? followerX - 36 : followerX - 3
     out.push(
       circle(36, y + 8, 13, 'box'),
       label(36, y + 13, `${i + 1}`, 'strong'),
       label(60, y + 4, name, 'strong', 'start'),
       label(60, y + 23, detail, 'small', 'start'),
-      label((leader + follower) / 2, y - 8, request, 'code'),
+      label((leaderX + followerX) / 2, y - 8, request, 'code'),
       arrow([
-        [leader + 3, y],
+        [leaderX + 3, y],
         [end, y],
       ]),
     )
@@ -310,12 +310,12 @@ function lostEntry(): string[] {
       return
     }
     out.push(
-      label((leader + follower) / 2, y + 21, reply, reply === 'no' ? 'note' : 'small'),
+      label((leaderX + followerX) / 2, y + 21, reply, reply === 'no' ? 'note' : 'small'),
       arrow([
-        [follower - 3, y + 28],
-        [leader + 3, y + 28],
+        [followerX - 3, y + 28],
+        [leaderX + 3, y + 28],
       ]),
-      label(follower + 16, y + 4, followerState, 'small', 'start'),
+      label(followerX + 16, y + 4, followerState, 'small', 'start'),
     )
   })
   return out

@@ -1,7 +1,7 @@
 /** The SVG shapes that figures are drawn with. `kind` is a CSS class from render.ts. */
 
 /** A row of log entries, each with its term above its command. */
-export function cells(
+export function logCells(
   x: number,
   y: number,
   entries: [number, string][],

@@ -32,7 +32,7 @@ if (!(Number(values.seconds) > 0)) {
   process.exit(2)
 }
 
-const server = await createServer({
+const viteServer = await createServer({
   configFile: false,
   root: join(ROOT, 'playground'),
   plugins: [mistakes()],
@@ -41,7 +41,7 @@ const server = await createServer({
   logLevel: 'error',
 })
 try {
-  const load = (path: string) => server.ssrLoadModule(join(ROOT, 'playground', path))
+  const load = (path: string) => viteServer.ssrLoadModule(join(ROOT, 'playground', path))
   const { GALLERY } = await load('src/sim/gallery.ts')
   const { findRun } = await load('test/find-run.ts')
   const runs = JSON.parse(readFileSync(RUNS_FILE, 'utf8')) as Record<string, string>
@@ -65,7 +65,7 @@ try {
     writeFileSync(CASES_FILE, `${JSON.stringify(sortByKey(cases), null, 2)}\n`)
   }
 } finally {
-  await server.close()
+  await viteServer.close()
 }
 
 /** The counterexample that the bug's puzzle uses. */

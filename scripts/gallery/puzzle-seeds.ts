@@ -33,12 +33,14 @@ for (const bug of shuffled(bugs)) {
   const { name } = bug
   if (requestedNames.length > 0 ? !requestedNames.includes(name) : seedsByBug.has(name))
     continue
-  const row = await findPuzzleRun(bug)
-  if (row) seedsByBug.set(name, row)
+  const seedEntry = await findPuzzleRun(bug)
+  if (seedEntry) seedsByBug.set(name, seedEntry)
   else seedsByBug.delete(name)
-  process.stdout.write(`${name}: ${row ? JSON.stringify(row) : 'none found'}\n`)
+  process.stdout.write(
+    `${name}: ${seedEntry ? JSON.stringify(seedEntry) : 'none found'}\n`,
+  )
   const sorted = [...seedsByBug].sort(([, a], [, b]) => a.number - b.number)
-  const lines = sorted.map(([name, row]) => `  "${name}": ${formatRow(row)}`)
+  const lines = sorted.map(([name, seedEntry]) => `  "${name}": ${formatRow(seedEntry)}`)
   writeFileSync(SEEDS_FILE, `{\n${lines.join(',\n')}\n}\n`)
 }
 
@@ -61,7 +63,7 @@ function nextNumber(): number {
   return Math.max(0, ...[...seedsByBug.values()].map(({ number }) => number)) + 1
 }
 
-function formatRow(row: PuzzleSeedEntry): string {
-  const fields = Object.entries(row).map(([key, value]) => `"${key}": ${value}`)
+function formatRow(seedEntry: PuzzleSeedEntry): string {
+  const fields = Object.entries(seedEntry).map(([key, value]) => `"${key}": ${value}`)
   return `{ ${fields.join(', ')} }`
 }

@@ -38,8 +38,8 @@ export class ExampleRunner {
   private readonly examples: ReadonlyMap<Example, readonly string[]>
   private tests: PartTests | null = null
   /** The test names; null if the test files have changed since they were collected. */
-  private names: string[] | null = null
-  private batch: TestResults | null = null
+  private testNames: string[] | null = null
+  private batchResults: TestResults | null = null
 
   static async create(
     scratch: ScratchRepo,
@@ -83,13 +83,16 @@ export class ExampleRunner {
         const hasFailedTest = failures.some(({ name }) => name !== OUTSIDE_TESTS)
         if (exitCode === 0 ? failures.length === 0 : hasFailedTest) return results.log
       }
-      const problem = failures.length > 0 ? describe(failures) : 'every test passed'
+      const problem =
+        failures.length > 0 ? describeFailures(failures) : 'every test passed'
       throw new Error(
         `${command} should ${exitCode ? 'fail a test' : 'pass'}, but ${problem}`,
       )
     } catch (error) {
       if (!(error instanceof LoadError)) throw error
-      throw new Error(describe([{ name: command, seed: null, errors: error.errors }]))
+      throw new Error(
+        describeFailures([{ name: command, seed: null, errors: error.errors }]),
+      )
     } finally {
       for (const name of Object.keys(process.env)) {
         if (!(name in env)) delete process.env[name]
@@ -110,27 +113,30 @@ export class ExampleRunner {
   private async runExample(example: Example): Promise<TestResults> {
     const { pattern, seed, seeds, network, variables } = parseCommand(example)
     Object.assign(process.env, variables, { RAFT_NETWORK: network })
-    const names = await this.select(example)
+    const names = await this.matchingTests(example)
     if (names.length === 0) throw new Error(`${example.command} matches no test`)
     if (isPlain(example)) return await this.runInBatch(names)
     if (seeds === null && pattern !== '') return await this.runLogged(names, seed)
-    const range = seeds === null ? { RAFT_SEED: seed } : { RAFT_SEEDS: seeds }
-    Object.assign(process.env, { RAFT_SEED: '', RAFT_LOG: '' }, range)
-    const failures = await (await this.open()).run(names, {})
-    const scenario = failures.find((failure) => failure.seed !== null)
-    if (!scenario?.seed) return { failures, log: '' }
-    return { ...(await this.runLogged([scenario.name], scenario.seed)), failures }
+    const seedEnv = seeds === null ? { RAFT_SEED: seed } : { RAFT_SEEDS: seeds }
+    Object.assign(process.env, { RAFT_SEED: '', RAFT_LOG: '' }, seedEnv)
+    const failures = await (await this.openTests()).run(names, {})
+    const seededFailure = failures.find((failure) => failure.seed !== null)
+    if (!seededFailure?.seed) return { failures, log: '' }
+    return {
+      ...(await this.runLogged([seededFailure.name], seededFailure.seed)),
+      failures,
+    }
   }
 
   /** Starting a run takes longer than most tests, so the plain examples share one. */
   private async runInBatch(names: readonly string[]): Promise<TestResults> {
-    if (!this.batch) {
-      const all = [...this.examples.keys()]
+    if (!this.batchResults) {
+      const selections = [...this.examples.keys()]
         .filter(isPlain)
-        .map((example) => this.select(example))
-      this.batch = await this.runLogged((await Promise.all(all)).flat(), 1)
+        .map((example) => this.matchingTests(example))
+      this.batchResults = await this.runLogged((await Promise.all(selections)).flat(), 1)
     }
-    const { failures, log } = this.batch
+    const { failures, log } = this.batchResults
     const fields = names.map((name) => `"test":${JSON.stringify(name)}`)
     const lines = log.split('\n')
     return {
@@ -149,16 +155,16 @@ export class ExampleRunner {
     )
     rmSync(file, { force: true })
     Object.assign(process.env, { RAFT_SEED: seed, RAFT_LOG: file })
-    const failures = await (await this.open()).run(names, {})
+    const failures = await (await this.openTests()).run(names, {})
     return { failures, log: existsSync(file) ? readFileSync(file, 'utf8') : '' }
   }
 
-  private async select(example: Example): Promise<string[]> {
-    this.names ??= await (await this.open()).collect()
-    return await selectTests(this.names, parseCommand(example).pattern)
+  private async matchingTests(example: Example): Promise<string[]> {
+    this.testNames ??= await (await this.openTests()).collect()
+    return await selectTests(this.testNames, parseCommand(example).pattern)
   }
 
-  private async open(): Promise<PartTests> {
+  private async openTests(): Promise<PartTests> {
     if (this.tests) return this.tests
     const config = preparePart(this.scratch.folder, this.part)
     // Entries for a temporary copy would only fill up the checkout's cache.
@@ -174,7 +180,7 @@ export class ExampleRunner {
   private async invalidate({ changes }: Example): Promise<void> {
     const files = changes.map(({ file }) => join(this.scratch.folder, file))
     await this.tests?.invalidate(files)
-    if (files.some((file) => file.endsWith('.test.ts'))) this.names = null
+    if (files.some((file) => file.endsWith('.test.ts'))) this.testNames = null
   }
 }
 
@@ -216,10 +222,10 @@ async function findTestFiles(
   for (const example of examples) {
     // Numbers in a test's name are often interpolated.
     const pattern = parseCommand(example).pattern.replace(/\d+/g, '')
-    const found = new Set(await selectTests(allStrings, pattern))
+    const matchedStrings = new Set(await selectTests(allStrings, pattern))
     const matching = files.filter(
       ({ path, strings }) =>
-        strings.some((text) => found.has(text)) ||
+        strings.some((text) => matchedStrings.has(text)) ||
         // An edit may add the test itself.
         example.changes.some(({ file }) => file === `${example.part}/${path}`),
     )
@@ -234,7 +240,7 @@ async function findTestFiles(
   return filesByExample
 }
 
-function describe(failures: readonly TestFailure[]): string {
+function describeFailures(failures: readonly TestFailure[]): string {
   return failures
     .map(({ name, errors }) => `"${name}" failed: ${errors[0]?.message}`)
     .join('\n')

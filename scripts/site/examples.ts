@@ -18,10 +18,10 @@ export interface Example {
 }
 
 /** Captures the command without any pipeline after it, the part, and the pattern. */
-const DOTEST =
+const DOTEST_PATTERN =
   /^((?:RAFT_\w+=\w+ )*\.\/dotest\.sh (part\d+)(?: '([^']+)')?(?: [\w-]+)*)(?: \|.*)?$/
-const SEEDS = / --seeds \d+/
-const INTERACTIVE = / --(watch|inspect-brk|help)/
+const SEEDS_OPTION = / --seeds \d+/
+const INTERACTIVE_OPTION = / --(watch|inspect-brk|help)/
 
 /** The examples in `run` blocks, each with the edits that precede it. */
 export function blockExamples(markdown: string): Example[] {
@@ -44,13 +44,14 @@ export function allExamples(markdown: string): Example[] {
 
 function toExample(step: DocCommand): Example | null {
   const { changes, exitCode, line } = step
-  const [, rawCommand, part, pattern = ''] = DOTEST.exec(step.command) ?? []
-  if (!rawCommand || !part || exitCode > 1 || INTERACTIVE.test(rawCommand)) return null
+  const [, rawCommand, part, pattern = ''] = DOTEST_PATTERN.exec(step.command) ?? []
+  if (!rawCommand || !part || exitCode > 1 || INTERACTIVE_OPTION.test(rawCommand))
+    return null
   // A whole part that passes writes no log, and an all-caps pattern is a placeholder.
   if (exitCode === 0 && !/[a-z]/.test(pattern)) return null
-  const seed = SEEDS.test(rawCommand) ? representativeSeed(step) : null
+  const seed = SEEDS_OPTION.test(rawCommand) ? representativeSeed(step) : null
   const seeded =
-    seed === null ? rawCommand : rawCommand.replace(SEEDS, ` --seed ${seed}`)
+    seed === null ? rawCommand : rawCommand.replace(SEEDS_OPTION, ` --seed ${seed}`)
   const command = seeded.replace(/ --(no-open|verbose|seed 1)\b/g, '')
   const identity = JSON.stringify([command, changes, exitCode])
   const hash = createHash('sha256').update(identity).digest('hex').slice(0, 8)

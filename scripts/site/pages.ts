@@ -38,9 +38,13 @@ export const ASSETS_PATH = 'timelines/assets'
 
 /** The diff that a page such as `part2.md` links to; null for any other page. */
 export function chapterDiff(file: string): PartDiff | null {
-  const number = Number(/^part(\d+)\.md$/.exec(file)?.[1] ?? 0)
-  if (number < 2) return null
-  return { path: `diffs/part${number}`, from: `part${number - 1}`, to: `part${number}` }
+  const partNumber = Number(/^part(\d+)\.md$/.exec(file)?.[1] ?? 0)
+  if (partNumber < 2) return null
+  return {
+    path: `diffs/part${partNumber}`,
+    from: `part${partNumber - 1}`,
+    to: `part${partNumber}`,
+  }
 }
 
 export function listPages(): PageList {

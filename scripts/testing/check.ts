@@ -13,7 +13,7 @@ const TS_PROJECTS = [
   'docs',
 ]
 
-const GROUPS: Record<string, readonly string[]> = {
+const CHECK_GROUPS: Record<string, readonly string[]> = {
   typecheck: TS_PROJECTS.map((project) => `tsc -p ${project}`),
   lint: ['biome check --error-on-warnings', 'knip'],
   consistency: [
@@ -23,21 +23,21 @@ const GROUPS: Record<string, readonly string[]> = {
   ],
 }
 
-function passes(command: string): boolean {
+function runCheck(command: string): boolean {
   process.stdout.write(`$ ${command}\n`)
   return spawnSync(command, { shell: true, stdio: 'inherit' }).status === 0
 }
 
 function main(args: readonly string[]): number {
-  const groups = Object.keys(GROUPS)
+  const groups = Object.keys(CHECK_GROUPS)
   if (args.some((name) => !groups.includes(name))) {
     process.stderr.write(`usage: npm run check -- [${groups.join(' | ')}]\n`)
     return 2
   }
   const commands = (args.length > 0 ? args : groups).flatMap(
-    (name) => GROUPS[name] ?? [],
+    (name) => CHECK_GROUPS[name] ?? [],
   )
-  const failed = commands.filter((command) => !passes(command))
+  const failed = commands.filter((command) => !runCheck(command))
   for (const command of failed) process.stderr.write(`FAILED: ${command}\n`)
   return failed.length > 0 ? 1 : 0
 }

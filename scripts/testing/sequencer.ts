@@ -1,7 +1,12 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
 /** These take minutes each. Longest first. */
-const LONGEST = ['site/site', 'exercise/releases', 'docs/commands', 'exercise/grade']
+const SLOWEST_FILES = [
+  'site/site',
+  'exercise/releases',
+  'docs/commands',
+  'exercise/grade',
+]
 
 /**
  * Without cached timings, Vitest sorts by file size, but a small file can keep one worker
@@ -15,7 +20,9 @@ export class LongestFirstSequencer extends BaseSequencer {
 
 /** Keeps each project's files together, since they share loaded modules. */
 function rank({ project, moduleId }: TestSpecification): number {
-  if (project.name !== 'tools') return LONGEST.length + 1
-  const position = LONGEST.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`))
-  return position === -1 ? LONGEST.length : position
+  if (project.name !== 'tools') return SLOWEST_FILES.length + 1
+  const position = SLOWEST_FILES.findIndex((name) =>
+    moduleId.endsWith(`/${name}.test.ts`),
+  )
+  return position === -1 ? SLOWEST_FILES.length : position
 }

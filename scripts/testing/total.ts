@@ -11,10 +11,10 @@ const [directory = '', failedSteps = '0'] = process.argv.slice(2)
 const tests = readdirSync(directory).flatMap((report) => {
   const run: JsonTestResults = JSON.parse(readFileSync(join(directory, report), 'utf8'))
   // Each run skips the tests of the others.
-  const network = report === 'grpc.json' ? ' (gRPC)' : ''
+  const nameSuffix = report === 'grpc.json' ? ' (gRPC)' : ''
   return run.testResults.flatMap(({ name, assertionResults }) =>
     assertionResults.map(({ fullName, status }) => ({
-      name: `${name} > ${fullName}${network}`,
+      name: `${name} > ${fullName}${nameSuffix}`,
       status,
     })),
   )
@@ -33,7 +33,10 @@ for (const name of skipped) process.stdout.write(`Skipped: ${name}\n`)
 // A skipped test proves nothing, so it counts as a failure. So does a step that fails
 // without a failing test.
 const isRoot = process.getuid?.() === 0
-const unexcused = skipped.filter((name) => isRoot || !name.includes('(needs root)'))
-const failures = Math.max(failed.length, Number(failedSteps)) + unexcused.length
-process.stdout.write(`\n${passed.length} passed, ${failures} failed\n`)
-process.exitCode = failures > 0 ? 1 : 0
+const unexpectedSkips = skipped.filter(
+  (name) => isRoot || !name.includes('(needs root)'),
+)
+const failureCount =
+  Math.max(failed.length, Number(failedSteps)) + unexpectedSkips.length
+process.stdout.write(`\n${passed.length} passed, ${failureCount} failed\n`)
+process.exitCode = failureCount > 0 ? 1 : 0

@@ -46,10 +46,10 @@ export function benchmark<Options, Results>({
   const run = async (parsed: Options & { readonly json: boolean }) => {
     cleanUpOnExit()
     const progress = await showProgress('{bar} {what}', steps(parsed))
-    let done = 0
+    let doneSteps = 0
     const results = await measure(parsed, (label, count = 1) => {
-      progress.update(done, { what: label })
-      done += count
+      progress.update(doneSteps, { what: label })
+      doneSteps += count
     }).finally(progress.stop)
     printLine(parsed.json ? JSON.stringify(results, null, 2) : describe(results, parsed))
   }
@@ -87,19 +87,19 @@ function cleanUpOnExit(): void {
   })
 }
 
-export const atLeastOne = integerOption(1)
+export const parsePositiveInt = integerOption(1)
 
 /** Parses an option that takes several numbers. The first replaces the defaults. */
 export function numberListParser(defaults: readonly number[]) {
   return (text: string, previous: readonly number[]): readonly number[] => {
-    const number = atLeastOne(text)
+    const number = parsePositiveInt(text)
     return previous === defaults ? [number] : [...previous, number]
   }
 }
 
 /** Polls until the result isn't null. @throws BenchError after `forMs`. */
 export async function eventually<T>(
-  failure: string,
+  failureMessage: string,
   { everyMs, forMs }: { readonly everyMs: number; readonly forMs: number },
   poll: () => Promise<T | null>,
 ): Promise<T> {
@@ -109,5 +109,5 @@ export async function eventually<T>(
     if (found !== null) return found
     await sleep(everyMs)
   }
-  throw new BenchError(failure)
+  throw new BenchError(failureMessage)
 }

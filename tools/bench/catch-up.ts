@@ -3,11 +3,11 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Link } from './link.ts'
-import { formatTable, ms } from './report.ts'
+import { formatMs, formatTable } from './report.ts'
 import { latencies } from './statistics.ts'
 
 /** The server behind the slow links, out of three. */
-export const FAR_SERVER = 2
+export const THROTTLED_SERVER = 2
 
 /** The background load: command interval, command length and minimum duration. */
 const INTERVAL_MS = 5
@@ -26,9 +26,9 @@ export class ThrottledLinks {
     address: string,
   ): Promise<string> => {
     const link = this.links[Math.min(from, to)]
-    if (from === to || Math.max(from, to) !== FAR_SERVER || !link) return address
+    if (from === to || Math.max(from, to) !== THROTTLED_SERVER || !link) return address
     const route =
-      this.routes.get(`${from}-${to}`) ?? link.listen(to === FAR_SERVER, address)
+      this.routes.get(`${from}-${to}`) ?? link.listen(to === THROTTLED_SERVER, address)
     this.routes.set(`${from}-${to}`, route)
     return route
   }
@@ -136,10 +136,10 @@ export function formatLoadTable(
       ...rows.map(([cells, { load, loadBefore }]) => [
         ...cells,
         `${load.committed} of ${load.submitted}`,
-        ms(load.p50Ms),
-        `(${ms(loadBefore.p50Ms)})`,
-        ms(load.p99Ms),
-        `(${ms(loadBefore.p99Ms)})`,
+        formatMs(load.p50Ms),
+        `(${formatMs(loadBefore.p50Ms)})`,
+        formatMs(load.p99Ms),
+        `(${formatMs(loadBefore.p99Ms)})`,
       ]),
     ]),
   ].join('\n')
@@ -150,5 +150,5 @@ export function formatBandwidth({ bytesPerSecond }: CatchUpResult): string {
 }
 
 export function msOrNever(value: number | null): string {
-  return value === null ? 'forever' : ms(value)
+  return value === null ? 'forever' : formatMs(value)
 }

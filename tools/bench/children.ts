@@ -57,7 +57,7 @@ export interface KvLoad {
 const LOAD_WARM_UP_MS = 1_000
 
 /** The number of keys that the load cycles through. */
-export const KEYS = 1_000
+export const KEY_COUNT = 1_000
 
 /** Runs the load against the leader once. */
 export async function measureKvLoad(
@@ -72,13 +72,13 @@ export async function measureKvLoad(
 export async function startClients(cluster: KvCluster, load: KvLoad) {
   const { operation, length, connections, seconds, inSessions, rate = null } = load
   const address = await cluster.leader()
-  const requests = Array.from({ length: KEYS }, (_, i) =>
+  const requests = Array.from({ length: KEY_COUNT }, (_, i) =>
     operation === 'put'
       ? cluster.put(address, `key-${i}`, `${i}`.padEnd(length, 'x'))
       : cluster.get(address, `key-${i}`),
   )
   const useSession = operation === 'put' && inSessions
-  const message: LoadConfig = {
+  const config: LoadConfig = {
     address,
     requests,
     session: (useSession && cluster.session?.(address)) || null,
@@ -88,6 +88,6 @@ export async function startClients(cluster: KvCluster, load: KvLoad) {
   }
   const child = await startChild('load.ts')
   // Warm up the generator too, or its JIT would take CPU from the servers.
-  if (rate === null) await child.request({ ...message, durationMs: LOAD_WARM_UP_MS })
-  return { run: () => child.request<LoadReport>(message), end: child.end }
+  if (rate === null) await child.request({ ...config, durationMs: LOAD_WARM_UP_MS })
+  return { run: () => child.request<LoadReport>(config), end: child.end }
 }

@@ -20,7 +20,7 @@ export interface CrowdReport {
 
 const CONNECT_BATCH = 100
 
-const open = new Set<Socket>()
+const openSockets = new Set<Socket>()
 
 async function openConnection(config: CrowdConfig): Promise<void> {
   const { address, request, reads, comesAgain } = config
@@ -28,11 +28,11 @@ async function openConnection(config: CrowdConfig): Promise<void> {
   const socket = connect(Number(port), host)
   socket.on('error', () => {})
   socket.on('close', () => {
-    open.delete(socket)
+    openSockets.delete(socket)
     if (comesAgain) void openConnection(config)
   })
   await once(socket, 'connect')
-  open.add(socket)
+  openSockets.add(socket)
   socket.write(request)
   if (reads) await once(socket, 'data')
   if (reads === 'each second') setInterval(() => socket.write(request), 1_000)
@@ -47,7 +47,7 @@ async function openAll(config: CrowdConfig): Promise<void> {
 
 process.on('message', async (config: CrowdConfig | object) => {
   if ('address' in config) await openAll(config)
-  process.send?.({ open: open.size } satisfies CrowdReport)
+  process.send?.({ open: openSockets.size } satisfies CrowdReport)
 })
 process.on('disconnect', () => process.exit())
 process.send?.('ready')

@@ -30,7 +30,7 @@ interface EndPhase {
   readonly endPhase: true
 }
 
-const KEYS = 10_000
+const KEY_COUNT = 10_000
 const VALUE = 'x'.repeat(100)
 /** How often to check for operations that are due. */
 const TICK_MS = 2
@@ -63,37 +63,37 @@ class LatencyWindow {
   }
 }
 
-let sample = new LatencyWindow()
-let phase = new LatencyWindow()
+let sampleWindow = new LatencyWindow()
+let phaseWindow = new LatencyWindow()
 
 async function runOperation(client: KeyValueClient, dueAt: number): Promise<void> {
-  const key = `key-${Math.floor(Math.random() * KEYS)}`
+  const key = `key-${Math.floor(Math.random() * KEY_COUNT)}`
   const ms = await (Math.random() < 0.5 ? client.get(key) : client.put(key, VALUE)).then(
     () => performance.now() - dueAt,
     () => null,
   )
-  sample.add(ms)
-  phase.add(ms)
+  sampleWindow.add(ms)
+  phaseWindow.add(ms)
 }
 
 function startLoad({ servers, clients, rate }: SoakConfig): void {
   const transport = new HttpTransport()
   const options = { servers, transport, clock: realClock, random: Math.random }
-  const idle = Array.from(
+  const idleClients = Array.from(
     { length: clients },
     () => new KeyValueClient({ ...options, timeoutMs: TIMEOUT_MS }),
   )
   const startedAt = performance.now()
-  let started = 0
-  const dueAt = () =>
-    rate === null ? performance.now() : startedAt + (1000 * started) / rate
+  let startedCount = 0
+  const nextDueAt = () =>
+    rate === null ? performance.now() : startedAt + (1000 * startedCount) / rate
   const startDueOperations = () => {
-    while (idle.length > 0 && dueAt() <= performance.now()) {
-      const client = idle.pop() as KeyValueClient
-      const operation = runOperation(client, dueAt())
-      started += 1
+    while (idleClients.length > 0 && nextDueAt() <= performance.now()) {
+      const client = idleClients.pop() as KeyValueClient
+      const operation = runOperation(client, nextDueAt())
+      startedCount += 1
       void operation.then(() => {
-        idle.push(client)
+        idleClients.push(client)
         startDueOperations()
       })
     }
@@ -103,10 +103,10 @@ function startLoad({ servers, clients, rate }: SoakConfig): void {
 
 process.on('message', (message: SoakConfig | EndPhase | object) => {
   if ('servers' in message) startLoad(message)
-  const ended = 'endPhase' in message ? phase : sample
-  process.send?.(ended.report)
-  if ('endPhase' in message) phase = new LatencyWindow()
-  sample = new LatencyWindow()
+  const reportWindow = 'endPhase' in message ? phaseWindow : sampleWindow
+  process.send?.(reportWindow.report)
+  if ('endPhase' in message) phaseWindow = new LatencyWindow()
+  sampleWindow = new LatencyWindow()
 })
 process.on('disconnect', () => process.exit())
 process.send?.('ready')

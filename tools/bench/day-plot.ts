@@ -18,7 +18,7 @@ interface Highlight {
 
 const WIDTH = 900
 const HEIGHT = 150
-const LEFT = 90
+const LEFT_MARGIN = 90
 const GAP = 50
 const COLORS = ['#0072b2', '#d55e00', '#009e73']
 
@@ -29,9 +29,9 @@ export function renderPlot(
   charts: readonly Chart[],
 ): string {
   const height = charts.length * (HEIGHT + GAP) + GAP
-  const toX = (at: number) => LEFT + (WIDTH * at) / hours
+  const toX = (at: number) => LEFT_MARGIN + (WIDTH * at) / hours
   const [from, to] = [toX(highlight.from), toX(highlight.to)]
-  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH + 2 * LEFT} ${height}">
+  return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH + 2 * LEFT_MARGIN} ${height}">
 <style>
   :root { background: #fff; color: #222; font: 13px sans-serif }
   text { fill: currentColor }
@@ -42,7 +42,7 @@ export function renderPlot(
 <title>${title}</title>
 <rect x="${from}" y="${GAP / 2}" width="${Math.max(1, to - from)}" height="${height - GAP}" fill="#8883"/>
 ${charts.map((chart, i) => renderChart(chart, GAP + i * (HEIGHT + GAP), toX)).join('\n')}
-<text x="${LEFT}" y="${height - 12}">0 min</text>
+<text x="${LEFT_MARGIN}" y="${height - 12}">0 min</text>
 <text x="${toX(hours)}" y="${height - 12}" text-anchor="end">${formatInteger(60 * hours)} min</text>
 <text x="${from}" y="${height - 12}">${highlight.name}</text>
 </svg>
@@ -62,13 +62,13 @@ function renderChart(
     const coordinates = points.map(
       ([x, y]) => `${toX(x).toFixed(1)},${toY(y).toFixed(1)}`,
     )
-    const position = `x="${LEFT + 320 + 110 * i}" y="${top - 10}"`
+    const position = `x="${LEFT_MARGIN + 320 + 110 * i}" y="${top - 10}"`
     return `<polyline stroke="${COLORS[i]}" points="${coordinates.join(' ')}"/>
 <text ${position} style="fill: ${COLORS[i]}">${name}</text>`
   })
-  return `<text x="${LEFT}" y="${top - 10}">${title}</text>
-<line x1="${LEFT}" x2="${LEFT + WIDTH}" y1="${bottom}" y2="${bottom}"/>
-<text x="${LEFT - 8}" y="${top + 10}" text-anchor="end">${text(max)}</text>
-<text x="${LEFT - 8}" y="${bottom}" text-anchor="end">0</text>
+  return `<text x="${LEFT_MARGIN}" y="${top - 10}">${title}</text>
+<line x1="${LEFT_MARGIN}" x2="${LEFT_MARGIN + WIDTH}" y1="${bottom}" y2="${bottom}"/>
+<text x="${LEFT_MARGIN - 8}" y="${top + 10}" text-anchor="end">${text(max)}</text>
+<text x="${LEFT_MARGIN - 8}" y="${bottom}" text-anchor="end">0</text>
 ${polylines.join('\n')}`
 }

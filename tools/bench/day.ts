@@ -7,12 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
 import { writeFileAtomic } from '../src/cli/atomic-write.ts'
 import { findServerProgram } from '../src/processes/program.ts'
-import { atLeastOne, benchmark, type OnStep } from './benchmark.ts'
+import { benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { type BenchChild, startChild } from './children.ts'
 import { type KvCluster, scrapeMetrics, startPart } from './clusters.ts'
 import type { SoakConfig, SoakReport } from './day-load.ts'
 import { type Point, renderPlot } from './day-plot.ts'
-import { formatInteger, formatTable, MACHINE_SUMMARY, ms } from './report.ts'
+import { formatInteger, formatMs, formatTable, MACHINE_SUMMARY } from './report.ts'
 
 interface Options {
   readonly minutes: number
@@ -21,8 +21,8 @@ interface Options {
 }
 
 /** The resources that a server could leak. */
-const QUANTITIES = ['memory', 'heap', 'disk', 'open files'] as const
-type Quantity = (typeof QUANTITIES)[number]
+const RESOURCES = ['memory', 'heap', 'disk', 'open files'] as const
+type Resource = (typeof RESOURCES)[number]
 
 interface Sample {
   /** Since the load began. */
@@ -30,7 +30,7 @@ interface Sample {
   /** Since the previous sample. */
   readonly load: SoakReport
   /** One per server, or null if it is down. In bytes, except for open files. */
-  readonly servers: readonly (Readonly<Record<Quantity, number>> | null)[]
+  readonly servers: readonly (Readonly<Record<Resource, number>> | null)[]
 }
 
 interface Phase {
@@ -39,7 +39,7 @@ interface Phase {
   readonly samples: readonly Sample[]
 }
 
-const CLIENTS = 64
+const CLIENT_COUNT = 64
 /** How long to measure peak throughput for. */
 const CALIBRATION_MS = 10_000
 const SAMPLE_MS = 5_000
@@ -48,7 +48,7 @@ const WARM_UP_FRACTION = 0.2
 
 export const run = benchmark({
   help: `
-Runs three servers and ${CLIENTS} clients, with half puts and half gets. After measuring peak
+Runs three servers and ${CLIENT_COUNT} clients, with half puts and half gets. After measuring peak
 throughput for ${CALIBRATION_MS / 1000} s, it holds the load at a fraction of that and does a rolling restart
 halfway through. Each server's resource usage is sampled every ${SAMPLE_MS / 1000} s.
 
@@ -58,7 +58,7 @@ Examples:
   npm run bench -- day --share 0.8 --plot day.svg`,
   options: (command) =>
     command
-      .option('--minutes <n>', 'how long to run', atLeastOne, 30)
+      .option('--minutes <n>', 'how long to run', parsePositiveInt, 30)
       .option('--share <x>', 'load, as a fraction of the peak', parseFraction, 0.5)
       .option('--plot <file>', 'where to write the plot', 'timelines/bench-day.svg'),
   steps: ({ minutes }) => 60 * minutes + CALIBRATION_MS / 1000,
@@ -68,8 +68,10 @@ Examples:
     try {
       const peakRate = await measurePeakThroughput(cluster, onStep)
       const rate = share * peakRate
-      const load = await startLoad(cluster, rate)
-      const phases = await runPhases(cluster, load, minutes, onStep).finally(load.end)
+      const loadGenerator = await startLoad(cluster, rate)
+      const phases = await runPhases(cluster, loadGenerator, minutes, onStep).finally(
+        loadGenerator.end,
+      )
       const results = { part, full: peakRate, rate, minutes, phases }
       await writeFileAtomic(plot, [plotPhases(part, phases)])
       return results
@@ -89,17 +91,17 @@ Examples:
         ...phases.map(({ name, load }) => [
           name,
           formatInteger(load.perSecond),
-          ...[load.p50Ms, load.p99Ms, load.p999Ms, load.longestMs].map(ms),
+          ...[load.p50Ms, load.p99Ms, load.p999Ms, load.longestMs].map(formatMs),
           `${load.failures}`,
         ]),
       ]),
       '',
       formatTable([
         ['growth per hour', ...steadyPhases.flatMap(({ name }) => [name, 'mean'])],
-        ...QUANTITIES.flatMap((quantity) =>
+        ...RESOURCES.flatMap((resource) =>
           serverIds(phases).map((id) => [
-            `${quantity} of server ${id}`,
-            ...steadyPhases.flatMap(({ samples }) => formatTrend(quantity, id, samples)),
+            `${resource} of server ${id}`,
+            ...steadyPhases.flatMap(({ samples }) => formatTrend(resource, id, samples)),
           ]),
         ),
       ]),
@@ -117,10 +119,10 @@ function parseFraction(text: string): number {
 }
 
 async function startLoad(cluster: KvCluster, rate: number | null): Promise<BenchChild> {
-  const load = await startChild('day-load.ts')
-  const config: SoakConfig = { servers: cluster.addresses, clients: CLIENTS, rate }
-  await load.request(config)
-  return load
+  const loadGenerator = await startChild('day-load.ts')
+  const config: SoakConfig = { servers: cluster.addresses, clients: CLIENT_COUNT, rate }
+  await loadGenerator.request(config)
+  return loadGenerator
 }
 
 async function measurePeakThroughput(
@@ -128,36 +130,40 @@ async function measurePeakThroughput(
   onStep: OnStep,
 ): Promise<number> {
   onStep('measuring peak throughput', CALIBRATION_MS / 1000)
-  const load = await startLoad(cluster, null)
+  const loadGenerator = await startLoad(cluster, null)
   try {
     // Let the JIT warm up first.
     await sleep(CALIBRATION_MS / 2)
-    await load.request({})
+    await loadGenerator.request({})
     await sleep(CALIBRATION_MS / 2)
-    return (await load.request<SoakReport>({})).perSecond
+    return (await loadGenerator.request<SoakReport>({})).perSecond
   } finally {
-    await load.end()
+    await loadGenerator.end()
   }
 }
 
 /** Samples the cluster under load, with a rolling restart halfway through. */
 async function runPhases(
   cluster: KvCluster,
-  load: BenchChild,
+  loadGenerator: BenchChild,
   minutes: number,
   onStep: OnStep,
 ): Promise<Phase[]> {
   const startedAt = performance.now()
-  const hours = () => (performance.now() - startedAt) / 3_600_000
+  const elapsedHours = () => (performance.now() - startedAt) / 3_600_000
   let samples: Sample[] = []
   const takeSample = async (label: string) => {
-    const report = await load.request<SoakReport>({})
+    const report = await loadGenerator.request<SoakReport>({})
     const usage = cluster.addresses.map((address) => resourceUsage(cluster, address))
-    samples.push({ hours: hours(), load: report, servers: await Promise.all(usage) })
+    samples.push({
+      hours: elapsedHours(),
+      load: report,
+      servers: await Promise.all(usage),
+    })
     onStep(label, SAMPLE_MS / 1000)
   }
-  const workUntil = async (end: number) => {
-    while (60 * hours() < end) {
+  const sampleUntil = async (end: number) => {
+    while (60 * elapsedHours() < end) {
       await sleep(SAMPLE_MS)
       await takeSample('under load')
     }
@@ -170,20 +176,20 @@ async function runPhases(
       await takeSample(`restarted server ${id}`)
     }
   }
-  const phase = async (name: Phase['name'], work: Promise<void>): Promise<Phase> => {
+  const runPhase = async (name: Phase['name'], work: Promise<void>): Promise<Phase> => {
     await work
     const phase = {
       name,
-      load: await load.request<SoakReport>({ endPhase: true }),
+      load: await loadGenerator.request<SoakReport>({ endPhase: true }),
       samples,
     }
     samples = []
     return phase
   }
   return [
-    await phase('before', workUntil(minutes / 2)),
-    await phase('during', rollingRestart()),
-    await phase('after', workUntil(minutes)),
+    await runPhase('before', sampleUntil(minutes / 2)),
+    await runPhase('during', rollingRestart()),
+    await runPhase('after', sampleUntil(minutes)),
   ]
 }
 
@@ -206,26 +212,26 @@ function serverIds(phases: readonly Phase[]): number[] {
 }
 
 function timeSeries(
-  quantity: Quantity,
+  resource: Resource,
   id: number,
   samples: readonly Sample[],
 ): Point[] {
   return samples.flatMap(({ hours, servers }) => {
-    const value = servers[id]?.[quantity]
+    const value = servers[id]?.[resource]
     return value === undefined ? [] : [[hours, value] as const]
   })
 }
 
 function formatTrend(
-  quantity: Quantity,
+  resource: Resource,
   id: number,
   samples: readonly Sample[],
 ): string[] {
-  const warm = samples.slice(Math.floor(samples.length * WARM_UP_FRACTION))
-  const { slope, mean } = linearFit(timeSeries(quantity, id, warm))
+  const steadySamples = samples.slice(Math.floor(samples.length * WARM_UP_FRACTION))
+  const { slope, mean } = linearFit(timeSeries(resource, id, steadySamples))
   return [
-    `${slope > 0 ? '+' : ''}${formatQuantity(quantity, slope)}`,
-    formatQuantity(quantity, mean),
+    `${slope > 0 ? '+' : ''}${formatQuantity(resource, slope)}`,
+    formatQuantity(resource, mean),
   ]
 }
 
@@ -235,39 +241,42 @@ function linearFit(points: readonly Point[]): { slope: number; mean: number } {
     points.reduce((total, point) => total + getValue(point), 0)
   const meanX = sum(([x]) => x) / points.length
   const mean = sum(([, y]) => y) / points.length
-  const spread = sum(([x]) => (x - meanX) ** 2)
-  return { slope: sum(([x, y]) => (x - meanX) * (y - mean)) / spread, mean }
+  const sumOfSquares = sum(([x]) => (x - meanX) ** 2)
+  return { slope: sum(([x, y]) => (x - meanX) * (y - mean)) / sumOfSquares, mean }
 }
 
-function formatQuantity(quantity: Quantity, value: number): string {
-  if (quantity === 'open files') return value.toFixed(1)
+function formatQuantity(resource: Resource, value: number): string {
+  if (resource === 'open files') return value.toFixed(1)
   return `${(value / 2 ** 20).toFixed(1)} MiB`
 }
 
 function plotPhases(part: string, phases: readonly Phase[]): string {
-  const all = phases.flatMap(({ samples }) => samples)
+  const allSamples = phases.flatMap(({ samples }) => samples)
   const restartSamples = phases.find(({ name }) => name === 'during')?.samples ?? []
-  const span = {
+  const highlight = {
     name: 'rolling restart',
     from: restartSamples[0]?.hours ?? 0,
     to: restartSamples.at(-1)?.hours ?? 0,
   }
   const title = `${part}: resource usage and latency`
-  return renderPlot(title, all.at(-1)?.hours ?? 1, span, [
+  return renderPlot(title, allSamples.at(-1)?.hours ?? 1, highlight, [
     {
       title: 'tail latency',
       lines: {
-        p99: all.map(({ hours, load }) => [hours, load.p99Ms]),
-        'p99.9': all.map(({ hours, load }) => [hours, load.p999Ms]),
+        p99: allSamples.map(({ hours, load }) => [hours, load.p99Ms]),
+        'p99.9': allSamples.map(({ hours, load }) => [hours, load.p999Ms]),
       },
-      text: ms,
+      text: formatMs,
     },
-    ...QUANTITIES.map((quantity) => ({
-      title: quantity,
+    ...RESOURCES.map((resource) => ({
+      title: resource,
       lines: Object.fromEntries(
-        serverIds(phases).map((id) => [`server ${id}`, timeSeries(quantity, id, all)]),
+        serverIds(phases).map((id) => [
+          `server ${id}`,
+          timeSeries(resource, id, allSamples),
+        ]),
       ),
-      text: (value: number) => formatQuantity(quantity, value),
+      text: (value: number) => formatQuantity(resource, value),
     })),
   ])
 }

@@ -4,11 +4,11 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { findServerProgram } from '../src/processes/program.ts'
-import { atLeastOne, benchmark, type OnStep } from './benchmark.ts'
+import { benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { type KvCluster, startPart } from './clusters.ts'
 import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'
 import { AvailabilityProbes } from './probes.ts'
-import { formatTable, MACHINE_SUMMARY, ms } from './report.ts'
+import { formatMs, formatTable, MACHINE_SUMMARY } from './report.ts'
 import { measureInterleaved, median, quantile } from './statistics.ts'
 
 interface Options {
@@ -51,7 +51,7 @@ Examples:
   npm run bench -- downtime --kills 5 --no-etcd`,
   options: (command) =>
     command
-      .option('--kills <n>', 'leader kills per cluster', atLeastOne, 50)
+      .option('--kills <n>', 'leader kills per cluster', parsePositiveInt, 50)
       .option('--no-etcd', 'skip etcd'),
   steps: ({ kills, etcd }) =>
     kills * (TIMEOUT_RANGES.length + (etcd && etcdVersion() ? 1 : 0)),
@@ -91,7 +91,10 @@ Examples:
       result.p90Ms,
       result.worstMs,
     ]
-    const rows = results.map((result) => [result.cluster, ...stats(result).map(ms)])
+    const rows = results.map((result) => [
+      result.cluster,
+      ...stats(result).map(formatMs),
+    ])
     const etcdResult = results.find(({ cluster }) => cluster === 'etcd')
     if (etcdResult) {
       for (const result of results.slice(0, -1)) {

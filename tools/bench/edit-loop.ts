@@ -9,11 +9,11 @@ import { formatTable } from './report.ts'
 import { median } from './statistics.ts'
 
 const REPETITIONS = 5
-const DOTEST = join(ROOT, 'dotest.sh')
+const DOTEST_PATH = join(ROOT, 'dotest.sh')
 /** Stops the commands from opening a browser. */
-const QUIET = { cwd: ROOT, env: { CI: '1', NO_COLOR: '1' } }
+const EXEC_OPTIONS = { cwd: ROOT, env: { CI: '1', NO_COLOR: '1' } }
 
-const TESTS = { part1: 'comes back', part7: 'grows from one server' }
+const TEST_PATTERNS = { part1: 'comes back', part7: 'grows from one server' }
 
 /** @returns a table of actions, with the measured and target time for each. */
 export async function measureEditLoop(): Promise<string> {
@@ -21,7 +21,9 @@ export async function measureEditLoop(): Promise<string> {
     ['`npm test`', await timeCommand('npm', 'test'), 60],
     [
       'one test of part 1',
-      await medianAfterWarmUp(() => timeCommand(DOTEST, 'part1', TESTS.part1)),
+      await medianAfterWarmUp(() =>
+        timeCommand(DOTEST_PATH, 'part1', TEST_PATTERNS.part1),
+      ),
       1.2,
     ],
     ['from saving part 1 to the new timeline', await measureSave('part1'), 0.5],
@@ -34,26 +36,26 @@ export async function measureEditLoop(): Promise<string> {
 }
 
 async function timeCommand(program: string, ...args: string[]): Promise<number> {
-  return (await execa(program, args, QUIET)).durationMs / 1_000
+  return (await execa(program, args, EXEC_OPTIONS)).durationMs / 1_000
 }
 
 /** Touches the file without changing its contents. */
-async function measureSave(part: keyof typeof TESTS): Promise<number> {
-  const command = execa(DOTEST, [part, TESTS[part], '--watch'], {
-    ...QUIET,
+async function measureSave(part: keyof typeof TEST_PATTERNS): Promise<number> {
+  const watchProcess = execa(DOTEST_PATH, [part, TEST_PATTERNS[part], '--watch'], {
+    ...EXEC_OPTIONS,
     reject: false,
   })
   const browser = await launchBrowser()
   try {
     const page = await browser.newPage()
-    await page.goto(await readLiveUrl(command.stdout))
+    await page.goto(await readLiveUrl(watchProcess.stdout))
     return await medianAfterWarmUp(() =>
       timeSaveToReload(page, join(ROOT, part, 'src/raft.ts')),
     )
   } finally {
     await browser.close()
-    command.kill('SIGINT')
-    await command
+    watchProcess.kill('SIGINT')
+    await watchProcess
   }
 }
 

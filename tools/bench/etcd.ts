@@ -39,11 +39,21 @@ export async function startEtcd(
   const names = ['0', '1', '2']
   const initialCluster = names.map((name, i) => `${name}=http://${address(i)}`).join(',')
   const launch = (i: number) => {
-    const peer = `http://${address(i)}`
-    const client = `http://${address(3 + i)}`
+    const peerUrl = `http://${address(i)}`
+    const clientUrl = `http://${address(3 + i)}`
     const memberArgs = ['--name', `${i}`, '--data-dir', join(folder, `${i}`)]
-    memberArgs.push('--listen-peer-urls', peer, '--initial-advertise-peer-urls', peer)
-    memberArgs.push('--listen-client-urls', client, '--advertise-client-urls', client)
+    memberArgs.push(
+      '--listen-peer-urls',
+      peerUrl,
+      '--initial-advertise-peer-urls',
+      peerUrl,
+    )
+    memberArgs.push(
+      '--listen-client-urls',
+      clientUrl,
+      '--advertise-client-urls',
+      clientUrl,
+    )
     memberArgs.push(
       '--initial-cluster',
       initialCluster,
@@ -70,13 +80,14 @@ export async function startEtcd(
       formatHttpRequest('POST', host, '/v3/kv/put', toGatewayJson({ key, value })),
     get: (host, key) =>
       formatHttpRequest('POST', host, '/v3/kv/range', toGatewayJson({ key })),
-    kill: (client, signal) => kill(addresses.indexOf(client), signal),
-    async restart(client) {
-      const i = addresses.indexOf(client)
+    kill: (clientAddress, signal) => kill(addresses.indexOf(clientAddress), signal),
+    async restart(clientAddress) {
+      const i = addresses.indexOf(clientAddress)
       children[i] = launch(i)
       await waitForConvergence(addresses)
     },
-    diskBytes: (client) => directorySize(join(folder, `${addresses.indexOf(client)}`)),
+    diskBytes: (clientAddress) =>
+      directorySize(join(folder, `${addresses.indexOf(clientAddress)}`)),
     async stop() {
       await Promise.all(names.map((_, i) => kill(i)))
       rmSync(folder, { recursive: true })

@@ -11,7 +11,7 @@ import { silentLogger } from '../src/simulator/index.ts'
 
 const VALUE_BYTES = 100
 /** Puts per event loop turn, for bulk loading. */
-const BATCH = 1_000
+const BATCH_SIZE = 1_000
 const ENTRIES_PER_APPEND = 200
 
 interface ServerOptions {
@@ -74,24 +74,24 @@ export class InProcessServer {
     })
   }
 
-  async putMany(puts: number, keys: number): Promise<void> {
-    for (let remaining = puts; remaining > 0; remaining -= BATCH) {
-      const batch = Array.from({ length: Math.min(remaining, BATCH) }, (_, i) => i)
-      await Promise.all(batch.map((i) => this.put(`key-${(remaining + i) % keys}`)))
+  async putMany(putCount: number, keyCount: number): Promise<void> {
+    for (let remaining = putCount; remaining > 0; remaining -= BATCH_SIZE) {
+      const batch = Array.from({ length: Math.min(remaining, BATCH_SIZE) }, (_, i) => i)
+      await Promise.all(batch.map((i) => this.put(`key-${(remaining + i) % keyCount}`)))
     }
   }
 
   /**
    * Loads the store directly, since going through the log is slow and isn't measured.
    */
-  fill(keys: number): void {
-    const state = this.service.restore()
-    for (let i = 0; i < keys; i += 1) {
+  fill(keyCount: number): void {
+    const restorer = this.service.restore()
+    for (let i = 0; i < keyCount; i += 1) {
       const key = `key-${i}`
       const pair = [1, key.length, `${key}=${`${i}`.padEnd(VALUE_BYTES, 'x')}`]
-      state.add(`${JSON.stringify({ pair })}\n`)
+      restorer.add(`${JSON.stringify({ pair })}\n`)
     }
-    state.end(0)
+    restorer.end(0)
   }
 
   async takeSnapshot(): Promise<void> {
@@ -113,10 +113,10 @@ export class InProcessServer {
   }
 
   /** Appends a put for each key, in batches. */
-  async append(keys: number): Promise<void> {
-    for (let index = 0; index < keys; index += ENTRIES_PER_APPEND) {
+  async append(keyCount: number): Promise<void> {
+    for (let index = 0; index < keyCount; index += ENTRIES_PER_APPEND) {
       const entries = Array.from(
-        { length: Math.min(ENTRIES_PER_APPEND, keys - index) },
+        { length: Math.min(ENTRIES_PER_APPEND, keyCount - index) },
         (_, i) => {
           const value = `${i}`.padEnd(VALUE_BYTES, 'x')
           const key = `key-${index + i}`

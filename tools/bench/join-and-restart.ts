@@ -10,11 +10,11 @@ import { fetchStatus, fetchText } from '../src/processes/requests.ts'
 import { eventually } from './benchmark.ts'
 import {
   COMMAND_LENGTH,
-  FAR_SERVER,
   formatBandwidth,
   formatLoadTable,
   measureCatchUpUnderLoad,
   msOrNever,
+  THROTTLED_SERVER,
   ThrottledLinks,
 } from './catch-up.ts'
 import { measureKvLoad, startClients } from './children.ts'
@@ -27,24 +27,24 @@ import {
 } from './clusters.ts'
 import {
   formatInteger,
+  formatMB,
   formatMedianAndRange,
+  formatMs,
   formatTable,
-  megabytes,
-  ms,
 } from './report.ts'
 import { median } from './statistics.ts'
 
 export type JoinResult = Awaited<ReturnType<typeof measureJoin>>
 
-const IDS = [0, 1, FAR_SERVER]
+const SERVER_IDS = [0, 1, THROTTLED_SERVER]
 const VALUE_LENGTH = 10_000
 /** The log holds every put, while a snapshot holds only the last one per key. */
 const PUTS_PER_KEY = 2
 const POLLING = { everyMs: 20, forMs: 120_000 }
 
-/** @param size the amount of existing data, in MB. */
-export async function measureJoin(part: string, size: number, bytesPerSecond: number) {
-  const trial = await startTrial(part, size)
+/** @param sizeMb the amount of existing data, in MB. */
+export async function measureJoin(part: string, sizeMb: number, bytesPerSecond: number) {
+  const trial = await startTrial(part, sizeMb)
   try {
     const catchUp = await measureCatchUpUnderLoad(trial, bytesPerSecond)
     const idealMs = (catchUp.sentBytes / bytesPerSecond) * 1000
@@ -55,17 +55,17 @@ export async function measureJoin(part: string, size: number, bytesPerSecond: nu
 }
 
 /** Starts two servers, loads them with data, and sets up the links to a third. */
-async function startTrial(part: string, size: number) {
+async function startTrial(part: string, sizeMb: number) {
   const { CliProcess } = await loadProcessCluster(part)
   const folder = mkdtempSync(join(tmpdir(), 'arrival-'))
-  const ports = await freePorts(2 * IDS.length)
-  const addresses = IDS.map((id) => `127.0.0.1:${ports[IDS.length + id]}`)
+  const ports = await freePorts(2 * SERVER_IDS.length)
+  const addresses = SERVER_IDS.map((id) => `127.0.0.1:${ports[SERVER_IDS.length + id]}`)
   const links = new ThrottledLinks()
   const launch = async (self: number) => {
     // This server may reach its peers through throttled links.
-    const members = IDS.map(async (id) => {
+    const members = SERVER_IDS.map(async (id) => {
       const route = await links.route(self, id, `127.0.0.1:${ports[id]}`)
-      return `${id}=${route}/${ports[IDS.length + id]}`
+      return `${id}=${route}/${ports[SERVER_IDS.length + id]}`
     })
     const args = [
       'serve',
@@ -77,25 +77,28 @@ async function startTrial(part: string, size: number) {
     args.push('--data', join(folder, `${self}`), '--election-timeout', ELECTION_TIMEOUT)
     return new CliProcess(args)
   }
-  const programs = [await launch(0), await launch(1)]
-  const leader = () =>
+  const processes = [await launch(0), await launch(1)]
+  const findLeader = () =>
     eventually('no leader was elected', POLLING, async () => {
-      for (const address of addresses.slice(0, FAR_SERVER)) {
+      for (const address of addresses.slice(0, THROTTLED_SERVER)) {
         const status = await fetchStatus(address)
         if (status?.role === 'Leader') return { address, ...status }
       }
       return null
     })
-  const { address } = await leader()
-  const keys = Math.ceil((size * 1e6) / VALUE_LENGTH)
-  const names = Array.from({ length: PUTS_PER_KEY * keys }, (_, i) => `key-${i % keys}`)
-  await preloadKeys(address, names, 'x'.repeat(VALUE_LENGTH))
+  const { address } = await findLeader()
+  const keyCount = Math.ceil((sizeMb * 1e6) / VALUE_LENGTH)
+  const putKeys = Array.from(
+    { length: PUTS_PER_KEY * keyCount },
+    (_, i) => `key-${i % keyCount}`,
+  )
+  await preloadKeys(address, putKeys, 'x'.repeat(VALUE_LENGTH))
   // A part without snapshots ignores this.
-  for (const peer of addresses.slice(0, FAR_SERVER))
+  for (const peer of addresses.slice(0, THROTTLED_SERVER))
     await fetchText(peer, 'POST', '/snapshot')
   return {
     links,
-    term: async () => (await leader()).term,
+    term: async () => (await findLeader()).term,
     commit: () =>
       put(address, 'meanwhile', 'x'.repeat(COMMAND_LENGTH)).then(
         () => true,
@@ -104,15 +107,15 @@ async function startTrial(part: string, size: number) {
     /** The third server is new, so it is already missing everything. */
     async fallBehind() {},
     async rejoin() {
-      const { commitIndex } = await leader()
-      programs.push(await launch(FAR_SERVER))
+      const { commitIndex } = await findLeader()
+      processes.push(await launch(THROTTLED_SERVER))
       return eventually('the new server did not catch up', POLLING, async () => {
-        const status = await fetchStatus(addresses[FAR_SERVER] as string)
+        const status = await fetchStatus(addresses[THROTTLED_SERVER] as string)
         return (status && status.lastApplied >= commitIndex) || null
       })
     },
     async close() {
-      await Promise.all(programs.map((program) => program.kill()))
+      await Promise.all(processes.map((program) => program.kill()))
       links.close()
     },
   }
@@ -124,29 +127,34 @@ export type RestartResult = Awaited<ReturnType<typeof measureRestart>>
  * Times a follower's restarts, first with no data and then after writing 100-character
  * values to 1,000 keys.
  */
-export async function measureRestart(cluster: KvCluster, puts: number, samples: number) {
+export async function measureRestart(
+  cluster: KvCluster,
+  puts: number,
+  sampleCount: number,
+) {
   const load = { operation: 'put', connections: 64, length: 100, seconds: 1 } as const
-  const write = async () =>
+  const runPuts = async () =>
     (await measureKvLoad(cluster, { ...load, inSessions: false })).statuses[200] ?? 0
   const emptyTimesMs: number[] = []
-  while (emptyTimesMs.length < samples) emptyTimesMs.push(await restartFollower(cluster))
+  while (emptyTimesMs.length < sampleCount)
+    emptyTimesMs.push(await restartFollower(cluster))
   const leader = await cluster.leader()
   const clients = await startClients(cluster, { ...load, inSessions: false })
-  let done = 0
+  let putsDone = 0
   try {
-    while (done < puts) done += (await clients.run()).statuses[200] ?? 0
+    while (putsDone < puts) putsDone += (await clients.run()).statuses[200] ?? 0
   } finally {
     await clients.end()
   }
   const timesMs: number[] = []
-  while (timesMs.length < samples) {
+  while (timesMs.length < sampleCount) {
     // The time depends on how much log follows the last snapshot, so vary that.
-    if (timesMs.length > 0) done += await write()
+    if (timesMs.length > 0) putsDone += await runPuts()
     timesMs.push(await restartFollower(cluster))
   }
   return {
     cluster: cluster.name,
-    puts: done,
+    puts: putsDone,
     diskBytes: cluster.diskBytes(leader),
     restartMs: median(timesMs),
     timesMs,
@@ -164,9 +172,9 @@ async function restartFollower(cluster: KvCluster): Promise<number> {
   return performance.now() - startedAt
 }
 
-export function formatJoins(joins: readonly JoinResult[], size: number): string {
+export function formatJoins(joins: readonly JoinResult[], sizeMb: number): string {
   return [
-    `An empty server joins two that hold ${size} MB of values, each ` +
+    `An empty server joins two that hold ${sizeMb} MB of values, each ` +
       `written ${PUTS_PER_KEY} times. Part 5 sends its log; later parts send a snapshot.`,
     '',
     formatTable([
@@ -174,8 +182,8 @@ export function formatJoins(joins: readonly JoinResult[], size: number): string 
       ...joins.map((result) => [
         result.part,
         formatBandwidth(result),
-        megabytes(result.sentBytes),
-        ms(result.idealMs),
+        formatMB(result.sentBytes),
+        formatMs(result.idealMs),
         msOrNever(result.tookMs),
         `${result.depositions}`,
       ]),
@@ -192,7 +200,7 @@ export function formatRestarts(restarts: readonly RestartResult[]): string {
   const rows = restarts.map(({ cluster, puts, diskBytes, timesMs, emptyTimesMs }) => [
     cluster,
     formatInteger(puts),
-    megabytes(diskBytes),
+    formatMB(diskBytes),
     ...[timesMs, emptyTimesMs].map(formatMedianAndRange),
   ])
   return [

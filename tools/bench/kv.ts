@@ -4,12 +4,23 @@
  */
 import { UsageError } from '../src/cli/exit.ts'
 import { findServerProgram } from '../src/processes/program.ts'
-import { atLeastOne, benchmark, numberListParser, type OnStep } from './benchmark.ts'
-import { KEYS, type KvLoad, measureKvLoad, startClients } from './children.ts'
+import {
+  benchmark,
+  numberListParser,
+  type OnStep,
+  parsePositiveInt,
+} from './benchmark.ts'
+import { KEY_COUNT, type KvLoad, measureKvLoad, startClients } from './children.ts'
 import { type KvCluster, keepsWholeLog, scrapeMetrics, startPart } from './clusters.ts'
 import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'
 import type { LoadReport } from './load.ts'
-import { formatInteger, formatTable, MACHINE_SUMMARY, mebibytes, ms } from './report.ts'
+import {
+  formatInteger,
+  formatMiB,
+  formatMs,
+  formatTable,
+  MACHINE_SUMMARY,
+} from './report.ts'
 import { measureInterleaved, median, medians } from './statistics.ts'
 
 interface Options {
@@ -35,11 +46,11 @@ type Measurement = WorkloadKey & { readonly reports: LoadReport[] }
 /** A leader's log length, heap and disk usage around a workload. */
 interface Growth {
   readonly cluster: string
-  readonly before: Memory
-  readonly after: Memory
+  readonly before: LeaderUsage
+  readonly after: LeaderUsage
 }
 
-type Memory = Awaited<ReturnType<typeof leaderMemory>>
+type LeaderUsage = Awaited<ReturnType<typeof leaderMemory>>
 
 /** From the last start, for the parts that never compact their log. */
 interface LogGrowth {
@@ -51,7 +62,7 @@ export interface KvResults extends LogGrowth {
   readonly rows: readonly Row[]
 }
 
-const CONNECTIONS: readonly number[] = [1, 16, 64, 256]
+const CONNECTION_COUNTS: readonly number[] = [1, 16, 64, 256]
 const MAX_CONNECTIONS = 256
 /**
  * Runs before the first round. A server speeds up a lot during its first ten seconds
@@ -78,21 +89,26 @@ Examples:
   options: (command) =>
     command
       .option('--parts <part...>', 'parts to compare', ['part4', 'part5'])
-      .option('--starts <n>', 'how many times to start fresh clusters', atLeastOne, 1)
-      .option('--rounds <n>', 'rounds per workload and start', atLeastOne, 5)
-      .option('--seconds <n>', 'duration of a round', atLeastOne, 2)
+      .option(
+        '--starts <n>',
+        'how many times to start fresh clusters',
+        parsePositiveInt,
+        1,
+      )
+      .option('--rounds <n>', 'rounds per workload and start', parsePositiveInt, 5)
+      .option('--seconds <n>', 'duration of a round', parsePositiveInt, 2)
       .option(
         '--connections <n...>',
         'concurrent connections',
-        numberListParser(CONNECTIONS),
-        CONNECTIONS,
+        numberListParser(CONNECTION_COUNTS),
+        CONNECTION_COUNTS,
       )
-      .option('--length <n>', 'value length in characters', atLeastOne, 100)
+      .option('--length <n>', 'value length in characters', parsePositiveInt, 100)
       .option('--no-etcd', 'skip etcd')
       .option(
         '--puts <n>',
         'measure log growth over this many puts instead',
-        atLeastOne,
+        parsePositiveInt,
       ),
   steps({ puts, parts, starts, rounds, connections }) {
     return puts ?? starts * (parts.length + 2 * connections.length * rounds)
@@ -102,23 +118,23 @@ Examples:
     if (options.puts !== undefined) {
       return measureLogGrowth(parts[0] as string, options.puts, options, onStep)
     }
-    const measured: Measurement[] = []
+    const measurements: Measurement[] = []
     let growth: LogGrowth = { growth: [], growthByGets: [] }
     for (let start = 0; start < options.starts; start += 1) {
       const order = start % 2 === 0 ? parts : parts.toReversed()
-      growth = await measureOnce(order, options, measured, onStep)
+      growth = await measureOnce(order, options, measurements, onStep)
     }
-    return { rows: measured.map(summarize), ...growth }
+    return { rows: measurements.map(summarize), ...growth }
   },
   describe: (results, options) =>
-    'rows' in results ? describe(results.rows, options) : formatGrowth(results),
+    'rows' in results ? formatResults(results.rows, options) : formatGrowth(results),
 })
 
 /** Starts all clusters, appends their results to `measured`, and stops them. */
 async function measureOnce(
   parts: readonly string[],
   options: Options,
-  measured: Measurement[],
+  measurements: Measurement[],
   onStep: OnStep,
 ): Promise<LogGrowth> {
   const clusters: KvCluster[] = []
@@ -132,17 +148,17 @@ async function measureOnce(
     const runWorkload = async (operation: WorkloadKey['operation']) => {
       for (const connections of options.connections) {
         const load = { ...putLoad(options), operation, connections }
-        await measureLoad(clusters, load, options.rounds, measured, onStep)
+        await measureLoad(clusters, load, options.rounds, measurements, onStep)
       }
     }
-    const growing = clusters.filter(
+    const uncompacted = clusters.filter(
       ({ name }) => parts.includes(name) && keepsWholeLog(name),
     )
-    const sinceStart = await trackGrowth(growing)
+    const growthSinceStart = await trackGrowth(uncompacted)
     await runWorkload('put')
-    const sincePuts = await trackGrowth(growing)
+    const growthSincePuts = await trackGrowth(uncompacted)
     await runWorkload('get')
-    return { growth: await sinceStart(), growthByGets: await sincePuts() }
+    return { growth: await growthSinceStart(), growthByGets: await growthSincePuts() }
   } finally {
     await Promise.all(clusters.map((cluster) => cluster.stop()))
   }
@@ -151,23 +167,25 @@ async function measureOnce(
 async function measureLoad(
   clusters: readonly KvCluster[],
   load: KvLoad,
-  times: number,
-  measured: Measurement[],
+  roundCount: number,
+  measurements: Measurement[],
   onStep: OnStep,
 ): Promise<void> {
   const { operation, connections } = load
-  const clients = await Promise.all(clusters.map((one) => startClients(one, load)))
+  const clients = await Promise.all(
+    clusters.map((cluster) => startClients(cluster, load)),
+  )
   try {
-    const rounds = await measureInterleaved(clients, times, ({ run }) => {
+    const rounds = await measureInterleaved(clients, roundCount, ({ run }) => {
       onStep(`${operation}, ${connections} connections`, 1 / clients.length)
       return run()
     })
     for (const [i, { name }] of clusters.entries()) {
       const reports = rounds[i] ?? []
       const key = { cluster: name, operation, connections }
-      const existing = findByKey(measured, key)
+      const existing = findByKey(measurements, key)
       if (existing) existing.reports.push(...reports)
-      else measured.push({ ...key, reports })
+      else measurements.push({ ...key, reports })
     }
   } finally {
     await Promise.all(clients.map(({ end }) => end()))
@@ -180,7 +198,7 @@ function findByKey<Item extends WorkloadKey>(
 ): Item | undefined {
   const keyString = ({ cluster, operation, connections }: WorkloadKey) =>
     `${operation} ${connections} ${cluster}`
-  return all.find((one) => keyString(one) === keyString(key))
+  return all.find((item) => keyString(item) === keyString(key))
 }
 
 type Row = ReturnType<typeof summarize>
@@ -205,11 +223,11 @@ function putLoad({ seconds, length }: Pick<Options, 'seconds' | 'length'>): KvLo
 async function warmUp(cluster: KvCluster, { length }: Options): Promise<void> {
   for (let { seconds } = WARM_UP; ; seconds *= 2) {
     const { statuses } = await measureKvLoad(cluster, putLoad({ seconds, length }))
-    if ((statuses[200] ?? 0) >= KEYS) return
+    if ((statuses[200] ?? 0) >= KEY_COUNT) return
   }
 }
 
-function describe(rows: readonly Row[], { etcd }: Options): string {
+function formatResults(rows: readonly Row[], { etcd }: Options): string {
   const names = [...new Set(rows.map(({ cluster }) => cluster))]
   const parts = names.filter((name) => name !== 'etcd')
   // Show ratios to the first part and to etcd, when there is something to compare.
@@ -220,10 +238,12 @@ function describe(rows: readonly Row[], { etcd }: Options): string {
     `${row.operation}, ${row.cluster}`,
     `${row.connections}`,
     formatInteger(row.perSecond),
-    ms(row.p50Ms),
-    ms(row.p99Ms),
+    formatMs(row.p50Ms),
+    formatMs(row.p99Ms),
     `${row.failures}`,
-    ...baselines.map((cluster) => ratio(row, findByKey(rows, { ...row, cluster }))),
+    ...baselines.map((cluster) =>
+      formatRatio(row, findByKey(rows, { ...row, cluster })),
+    ),
   ])
   return [
     `${parts.join(', ')}: three processes each, ${MACHINE_SUMMARY}${etcd ? `; ${etcdVersionNote()}` : ''}`,
@@ -236,10 +256,10 @@ function describe(rows: readonly Row[], { etcd }: Options): string {
  * The median of the per-round ratios to another row, since the machine's speed drifts
  * between rounds. Empty for the baseline itself and for etcd.
  */
-function ratio(row: Row, other: Row | undefined): string {
-  if (!other || other === row || row.cluster === 'etcd') return ''
-  const ratios = row.rounds.map((perSecond, i) => perSecond / (other.rounds[i] ?? 0))
-  return median(ratios).toFixed(other.cluster === 'etcd' ? 2 : 3)
+function formatRatio(row: Row, baseline: Row | undefined): string {
+  if (!baseline || baseline === row || row.cluster === 'etcd') return ''
+  const ratios = row.rounds.map((perSecond, i) => perSecond / (baseline.rounds[i] ?? 0))
+  return median(ratios).toFixed(baseline.cluster === 'etcd' ? 2 : 3)
 }
 
 /** Measures how much the puts add to the leader's heap and log file. */
@@ -278,7 +298,7 @@ async function trackGrowth(
     Promise.all(
       clusters.map(async (cluster, i) => ({
         cluster: cluster.name,
-        before: baselines[i] as Memory,
+        before: baselines[i] as LeaderUsage,
         after: await leaderMemory(cluster),
       })),
     )
@@ -298,9 +318,9 @@ async function leaderMemory(cluster: KvCluster) {
 function formatGrowth({ cluster, before, after }: Growth): string {
   const entries = after.entries - before.entries
   const formatIncrease = (bytes: number) =>
-    `${mebibytes(bytes)} (${formatInteger(bytes / entries)} bytes per entry)`
+    `${formatMiB(bytes)} (${formatInteger(bytes / entries)} bytes per entry)`
   return (
-    `With ${formatInteger(entries)} more entries over the same ${formatInteger(KEYS)} keys, the heap of ` +
+    `With ${formatInteger(entries)} more entries over the same ${formatInteger(KEY_COUNT)} keys, the heap of ` +
     `${cluster}’s leader grew by ${formatIncrease(after.heapBytes - before.heapBytes)}, its file by ` +
     `${formatIncrease(after.fileBytes - before.fileBytes)}: both hold the whole log.`
   )

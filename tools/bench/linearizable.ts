@@ -12,16 +12,16 @@ import {
   type Verdict,
 } from '../src/histories/search.ts'
 import { randomStreams } from '../src/simulator/random.ts'
-import { atLeastOne, BenchError, benchmark, type OnStep } from './benchmark.ts'
+import { BenchError, benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { simulateHistory, type Workload } from './histories.ts'
 import { formatMedianAndRange, formatTable, MACHINE_SUMMARY } from './report.ts'
 
-const LIMIT_S = 5
+const BASELINE_LIMIT_S = 5
 const MAX_STEPS = 16_000_000
 
 const UNIQUE_VALUES = 1e9
 
-const APPENDS: Workload = {
+const APPEND_WORKLOAD: Workload = {
   operations: 2000,
   clients: 50,
   keys: 5,
@@ -30,7 +30,7 @@ const APPENDS: Workload = {
   timeouts: 0,
 }
 
-const REGISTER: Workload = {
+const REGISTER_WORKLOAD: Workload = {
   operations: 400,
   clients: 5,
   keys: 1,
@@ -52,23 +52,23 @@ const CASES: readonly (readonly [
   [
     '200,000 gets and puts',
     {
-      ...APPENDS,
+      ...APPEND_WORKLOAD,
       operations: 200_000,
       clients: 10,
       keys: 10,
       mix: ['get', 'get', 'put'],
     },
   ],
-  ['appends of unique values', APPENDS],
-  ['appends of 20 values', { ...APPENDS, values: 20 }],
-  ['register with timeouts', REGISTER],
-  ['the same, and an impossible read', REGISTER, IMPOSSIBLE_READ],
+  ['appends of unique values', APPEND_WORKLOAD],
+  ['appends of 20 values', { ...APPEND_WORKLOAD, values: 20 }],
+  ['register with timeouts', REGISTER_WORKLOAD],
+  ['the same, and an impossible read', REGISTER_WORKLOAD, IMPOSSIBLE_READ],
 ]
 
 const HELP = `
 Generates seeded histories of a correct store, and reads and checks each of them. The
 baseline is the same search, key by key, without the shortcuts that docs/histories.md
-describes. It gives up after ${LIMIT_S} s.`
+describes. It gives up after ${BASELINE_LIMIT_S} s.`
 
 /** One time per round, in ms. */
 interface Row {
@@ -82,7 +82,7 @@ interface Row {
 export const run = benchmark({
   help: HELP,
   options: (command) =>
-    command.option('--rounds <n>', 'runs per history', atLeastOne, 3),
+    command.option('--rounds <n>', 'runs per history', parsePositiveInt, 3),
   steps: ({ rounds }: { readonly rounds: number }) => rounds * CASES.length,
   measure: ({ rounds }, onStep) => measure(rounds, onStep),
   describe: (rows) =>
@@ -91,7 +91,7 @@ export const run = benchmark({
       ...rows.map(({ history, readMs, checkMs, baselineMs }) => [
         history,
         ...[readMs, checkMs].map(formatMedianAndRange),
-        baselineMs ? formatMedianAndRange(baselineMs) : `over ${LIMIT_S} s`,
+        baselineMs ? formatMedianAndRange(baselineMs) : `over ${BASELINE_LIMIT_S} s`,
       ]),
     ]),
 })
@@ -99,10 +99,10 @@ export const run = benchmark({
 async function measure(rounds: number, onStep: OnStep): Promise<Row[]> {
   const file = join(tmpdir(), 'history.ndjson')
   const rows: Row[] = []
-  for (const [name, workload, violation = []] of CASES) {
-    const events = [...simulateHistory(workload, randomStreams(1)()), ...violation]
+  for (const [name, workload, violatingRows = []] of CASES) {
+    const events = [...simulateHistory(workload, randomStreams(1)()), ...violatingRows]
     writeFileSync(file, events.map((event) => JSON.stringify(event)).join('\n'))
-    const expected = violation.length > 0 ? 'not linearizable' : 'linearizable'
+    const expected = violatingRows.length > 0 ? 'not linearizable' : 'linearizable'
     const row: Row = { history: name, readMs: [], checkMs: [], baselineMs: [] }
     for (let round = 0; round < rounds; round += 1) {
       onStep(name)
@@ -126,7 +126,7 @@ function plainSearch({
   model,
 }: Pick<LoadedHistory, 'history' | 'model'>): Verdict {
   const { operations: all, initial } = history
-  const limits = limitsOf(LIMIT_S)
+  const limits = limitsOf(BASELINE_LIMIT_S)
   const keyModel = MODELS[model](all)
   for (const operations of groupBy(all, ({ key }) => key).values()) {
     const { verdict } = searchLinearization(keyModel, initial, operations, limits)

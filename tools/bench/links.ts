@@ -9,24 +9,24 @@ import {
   ProcessCluster,
   ServerProcessError,
 } from '../../part3/test/support/process-cluster.ts'
-import { atLeastOne, benchmark, type OnStep } from './benchmark.ts'
+import { benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import {
   COMMAND_LENGTH,
-  FAR_SERVER,
   formatBandwidth,
   formatLoadTable,
   measureCatchUpUnderLoad,
   msOrNever,
+  THROTTLED_SERVER,
   ThrottledLinks,
 } from './catch-up.ts'
 import { withBusyCore } from './children.ts'
 import {
   formatInteger,
+  formatMB,
+  formatMs,
   formatTable,
+  MACHINE_INFO,
   MACHINE_SUMMARY,
-  machine,
-  megabytes,
-  ms,
 } from './report.ts'
 
 interface Options {
@@ -69,7 +69,12 @@ Examples:
         parsePositiveList,
         [200, 200_000, 1_000_000],
       )
-      .option('--flood <n>', 'commands to submit in one burst', atLeastOne, 200_000),
+      .option(
+        '--flood <n>',
+        'commands to submit in one burst',
+        parsePositiveInt,
+        200_000,
+      ),
   steps: ({ rates, lengths }) => rates.length * lengths.length + 2,
   async measure({ rates, lengths, flood }: Options, onStep: OnStep) {
     const catchUps: Awaited<ReturnType<typeof measureCatchUp>>[] = []
@@ -80,9 +85,14 @@ Examples:
       }
     }
     onStep('a black-holed link')
-    const silenceMs = await measureBlackHole()
+    const blackHoleMs = await measureBlackHole()
     onStep(`a burst of ${formatInteger(flood)} commands`)
-    return { ...machine, catchUps, silenceMs, flood: await measureFlood(flood) }
+    return {
+      ...MACHINE_INFO,
+      catchUps,
+      silenceMs: blackHoleMs,
+      flood: await measureFlood(flood),
+    }
   },
   describe({ catchUps, silenceMs, flood }) {
     const cells = (row: (typeof catchUps)[number]) => [
@@ -98,8 +108,8 @@ Examples:
         ['link', 'command size', 'backlog', 'ideal', 'took', 'sent', 'term changes'],
         ...catchUps.map((row) => [
           ...cells(row),
-          megabytes(row.lackedBytes, 2),
-          ms(row.idealMs),
+          formatMB(row.lackedBytes, 2),
+          formatMs(row.idealMs),
           msOrNever(row.tookMs),
           `${(row.sentBytes / row.lackedBytes).toFixed(2)} ×`,
           `${row.depositions}`,
@@ -136,9 +146,9 @@ async function measureCatchUp(bytesPerSecond: number, commandLength: number) {
   )
   const backlogBytes = trial.lacked * (commandLength + ENTRY_OVERHEAD)
   // A lower bound that includes the commands submitted during the catch-up.
-  const lackedBytes = backlogBytes + catchUp.taken * (COMMAND_LENGTH + ENTRY_OVERHEAD)
-  const idealMs = (lackedBytes / bytesPerSecond) * 1000
-  return { ...catchUp, commandLength, lackedBytes, idealMs }
+  const missingBytes = backlogBytes + catchUp.taken * (COMMAND_LENGTH + ENTRY_OVERHEAD)
+  const idealMs = (missingBytes / bytesPerSecond) * 1000
+  return { ...catchUp, commandLength, lackedBytes: missingBytes, idealMs }
 }
 
 /** Times recovery from black-holed connections. Null if the follower never recovers. */
@@ -158,7 +168,7 @@ async function measureBlackHole(): Promise<number | null> {
 /** Times a burst of commands in one event loop turn, while another core is busy. */
 async function measureFlood(commands: number) {
   const cluster = await ProcessCluster.start(3)
-  const flood = async () => {
+  const runBurst = async () => {
     const leader = cluster.server(await cluster.leader())
     const term = await highestTerm(cluster)
     const startedAt = performance.now()
@@ -167,10 +177,15 @@ async function measureFlood(commands: number) {
       sleep(TIMEOUT_MS, null, { ref: false }),
     ])
     if (tookMs !== null) await cluster.converged()
-    const allMs = tookMs && performance.now() - startedAt
-    return { commands, tookMs, allMs, depositions: (await highestTerm(cluster)) - term }
+    const allAppliedMs = tookMs && performance.now() - startedAt
+    return {
+      commands,
+      tookMs,
+      allMs: allAppliedMs,
+      depositions: (await highestTerm(cluster)) - term,
+    }
   }
-  return withBusyCore(flood).finally(() => cluster.remove())
+  return withBusyCore(runBurst).finally(() => cluster.remove())
 }
 
 async function highestTerm(cluster: ProcessCluster): Promise<number> {
@@ -182,9 +197,9 @@ async function highestTerm(cluster: ProcessCluster): Promise<number> {
 async function startTrial(commandLength: number) {
   const links = new ThrottledLinks()
   const cluster = await ProcessCluster.start(3, { route: links.route })
-  while ((await cluster.leader()) === FAR_SERVER) {
-    await cluster.kill(FAR_SERVER)
-    await cluster.restart(FAR_SERVER)
+  while ((await cluster.leader()) === THROTTLED_SERVER) {
+    await cluster.kill(THROTTLED_SERVER)
+    await cluster.restart(THROTTLED_SERVER)
   }
   const leader = cluster.server(await cluster.leader())
   /** How many commands the far server misses. */
@@ -194,13 +209,13 @@ async function startTrial(commandLength: number) {
     if (index === null) throw new ServerProcessError('the leader was deposed')
   }
   /** Waits for the follower to catch up. @returns false if it doesn't in time. */
-  const caughtUp = async () => {
+  const waitForCatchUp = async () => {
     const deadline = performance.now() + TIMEOUT_MS
     while (performance.now() < deadline) {
       const leaderReport = await leader.call('report')
-      const follower = await cluster.server(FAR_SERVER).call('report')
-      if (!leaderReport || !follower) return false
-      if (follower.lastLogIndex >= leaderReport.commitIndex) return true
+      const followerReport = await cluster.server(THROTTLED_SERVER).call('report')
+      if (!leaderReport || !followerReport) return false
+      if (followerReport.lastLogIndex >= leaderReport.commitIndex) return true
       await sleep(POLL_MS)
     }
     return false
@@ -209,21 +224,21 @@ async function startTrial(commandLength: number) {
     links,
     lacked: missedCount,
     submit,
-    caughtUp,
+    caughtUp: waitForCatchUp,
     term: () => highestTerm(cluster),
     commit: async () =>
       (await leader.call('submit', ['y'.repeat(COMMAND_LENGTH)])) !== null,
     /** Kills the follower and commits commands while it is down. */
     async fallBehind() {
-      await cluster.kill(FAR_SERVER)
+      await cluster.kill(THROTTLED_SERVER)
       const command = 'x'.repeat(commandLength)
       await submit(Array.from({ length: missedCount }, () => command))
-      await cluster.listen(FAR_SERVER)
+      await cluster.listen(THROTTLED_SERVER)
       await sleep(RECONNECT_WAIT_MS)
     },
     async rejoin() {
-      await cluster.begin(FAR_SERVER)
-      return caughtUp()
+      await cluster.begin(THROTTLED_SERVER)
+      return waitForCatchUp()
     },
     async close() {
       await cluster.remove()

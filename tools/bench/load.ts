@@ -43,14 +43,14 @@ async function openClient({ address, session, requests }: LoadConfig) {
   const connection = await RawHttpConnection.open(address)
   // Send one request up front, so that connection setup isn't measured.
   const response = await connection.send(session ?? (requests[0] as string))
-  const client = session && /"client":(\d+)/.exec(response ?? '')?.[1]
+  const clientId = session && /"client":(\d+)/.exec(response ?? '')?.[1]
   let sequence = 0
   return {
     connection,
     send(request: string): Promise<string | null> {
-      if (!client) return connection.send(request)
+      if (!clientId) return connection.send(request)
       sequence += 1
-      const key = `${client}:${sequence};acknowledged=${sequence - 1}`
+      const key = `${clientId}:${sequence};acknowledged=${sequence - 1}`
       return connection.send(request.replace('\r\n', `\r\nIdempotency-Key: ${key}\r\n`))
     },
   }
@@ -67,12 +67,12 @@ async function run(config: LoadConfig): Promise<LoadReport> {
   const elapsedMs = () => performance.now() - startedAt
   const timesMs: number[] = []
   const statuses: Record<number, number> = {}
-  let sent = 0
+  let sentCount = 0
   /** @returns whether the connection is still open. */
   const sendNext = async (client: Client): Promise<boolean> => {
-    sent += 1
+    sentCount += 1
     const sentAt = performance.now()
-    const response = await client.send(requests[sent % requests.length] as string)
+    const response = await client.send(requests[sentCount % requests.length] as string)
     if (response === null) return false
     const status = parseStatusCode(response)
     statuses[status] = (statuses[status] ?? 0) + 1
@@ -87,9 +87,9 @@ async function run(config: LoadConfig): Promise<LoadReport> {
   } else {
     const maxPerClient = MAX_IN_FLIGHT / clients.length
     const pending: Promise<boolean>[] = []
-    for (let due = 0; elapsedMs() <= durationMs; await sleep(TICK_MS)) {
-      for (; due < (rate * elapsedMs()) / 1000; due += 1) {
-        const client = clients[due % clients.length] as Client
+    for (let dueCount = 0; elapsedMs() <= durationMs; await sleep(TICK_MS)) {
+      for (; dueCount < (rate * elapsedMs()) / 1000; dueCount += 1) {
+        const client = clients[dueCount % clients.length] as Client
         if (client.connection.inFlight < maxPerClient) pending.push(sendNext(client))
       }
     }
@@ -97,12 +97,12 @@ async function run(config: LoadConfig): Promise<LoadReport> {
   }
   const tookMs = elapsedMs()
   for (const { connection } of clients) connection.close()
-  const responses = Object.values(statuses).reduce((sum, count) => sum + count, 0)
+  const responseCount = Object.values(statuses).reduce((sum, count) => sum + count, 0)
   return {
     perSecond: (timesMs.length * 1000) / tookMs,
     ...latencies(timesMs),
-    askedPerSecond: (sent * 1000) / durationMs,
-    failures: responses - timesMs.length,
+    askedPerSecond: (sentCount * 1000) / durationMs,
+    failures: responseCount - timesMs.length,
     statuses,
   }
 }

@@ -44,16 +44,20 @@ async function measure(onStep: OnStep): Promise<Row[]> {
     const { servers, bounds, limitMs } = createModelCheckTask(part, name, {
       limit: LIMIT_S,
     })
-    const time = (memoize: boolean) => {
+    const measureSpeed = (memoize: boolean) => {
       onStep(memoize ? name : `${name}, not memoized`)
       const startedAt = performance.now()
       const elapsedMs = () => performance.now() - startedAt
-      const search = new ModelChecker(part, servers, memoize)
+      const checker = new ModelChecker(part, servers, memoize)
       const isOver = () => elapsedMs() > limitMs
-      const { states } = search.run(search.start, { bounds, isGoal: null, isOver })
+      const { states } = checker.run(checker.start, { bounds, isGoal: null, isOver })
       return { states, perSecond: (1000 * states) / elapsedMs() }
     }
-    rows.push({ part: name, ...time(true), simplePerSecond: time(false).perSecond })
+    rows.push({
+      part: name,
+      ...measureSpeed(true),
+      simplePerSecond: measureSpeed(false).perSecond,
+    })
   }
   return rows
 }

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { InvalidArgumentError } from 'commander'
 import { findServerProgram } from '../src/processes/program.ts'
-import { atLeastOne, BenchError, benchmark, type OnStep } from './benchmark.ts'
+import { BenchError, benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { type KvLoad, measureKvLoad, startChild } from './children.ts'
 import {
   ELECTION_TIMEOUT,
@@ -16,7 +16,13 @@ import {
   startPart,
 } from './clusters.ts'
 import type { CrowdConfig, CrowdReport } from './crowd.ts'
-import { formatInteger, formatTable, MACHINE_SUMMARY, mebibytes, ms } from './report.ts'
+import {
+  formatInteger,
+  formatMiB,
+  formatMs,
+  formatTable,
+  MACHINE_SUMMARY,
+} from './report.ts'
 import { measureInterleaved, medians } from './statistics.ts'
 
 interface Options {
@@ -34,7 +40,7 @@ interface Scenario {
 }
 
 /** The connection counts to try when looking for peak throughput. */
-const CONNECTIONS = [16, 32, 64, 128, 256, 512]
+const CONNECTION_COUNTS = [16, 32, 64, 128, 256, 512]
 /** In characters. */
 const VALUE_LENGTH = 100
 /** The offered load, as a multiple of peak throughput. */
@@ -42,7 +48,7 @@ const OVERLOAD_FACTOR = 3
 /** The most clients that may stream the log at once. */
 const SLOW_READERS = 32
 const PARTIAL_REQUESTS = 1_000
-const LISTERS = 4
+const LIST_CLIENTS = 4
 /** How many requests to pipeline on one connection. */
 const PIPELINED_LISTS = 25
 const PIPELINED_SCRAPES = 200
@@ -57,7 +63,7 @@ const SETTLE_MS = 1_000
 
 export const run = benchmark({
   help: `
-Starts three servers and finds which of ${CONNECTIONS.join(', ')} connections gives the
+Starts three servers and finds which of ${CONNECTION_COUNTS.join(', ')} connections gives the
 highest put throughput. It then alternates between these scenarios:
 
   - that peak load alone
@@ -68,7 +74,7 @@ highest put throughput. It then alternates between these scenarios:
   - plus ${PARTIAL_REQUESTS} clients that send half a request and reconnect when dropped
   - plus a client that lists a large number of keys every second
   - plus a client that pipelines ${PIPELINED_SCRAPES} GET /metrics requests every second
-  - plus ${LISTERS * PIPELINED_LISTS} requests to list all keys, whose responses are never read
+  - plus ${LIST_CLIENTS * PIPELINED_LISTS} requests to list all keys, whose responses are never read
 
 Examples:
   npm run bench -- overload
@@ -76,17 +82,17 @@ Examples:
   npm run bench -- overload --election-timeout 150-300`,
   options: (command) =>
     command
-      .option('--rounds <n>', 'rounds per scenario', atLeastOne, 5)
-      .option('--seconds <n>', 'duration of a round', atLeastOne, 5)
-      .option('--idle <n>', 'number of idle connections', atLeastOne, 10_000)
-      .option('--keys <n>', 'number of keys to list', atLeastOne, 300_000)
+      .option('--rounds <n>', 'rounds per scenario', parsePositiveInt, 5)
+      .option('--seconds <n>', 'duration of a round', parsePositiveInt, 5)
+      .option('--idle <n>', 'number of idle connections', parsePositiveInt, 10_000)
+      .option('--keys <n>', 'number of keys to list', parsePositiveInt, 300_000)
       .option(
         '--election-timeout <min-max>',
         "the servers' election timeout in ms",
         parseTimeoutRange,
         ELECTION_TIMEOUT,
       ),
-  steps: ({ rounds }) => CONNECTIONS.length + 1 + 9 * rounds,
+  steps: ({ rounds }) => CONNECTION_COUNTS.length + 1 + 9 * rounds,
   async measure(options: Options, onStep: OnStep) {
     const { rounds, seconds, idle, keys, electionTimeout } = options
     const maxConnections = idle + OTHER_CONNECTIONS
@@ -98,18 +104,18 @@ Examples:
       `${maxConnections}`,
     ])
     try {
-      const best = await findPeakLoad(cluster, seconds, onStep)
+      const peakLoad = await findPeakLoad(cluster, seconds, onStep)
       onStep(`${formatInteger(keys)} keys`)
       // These keys are listed but never changed.
-      const listed = Array.from({ length: keys }, (_, i) => `listed-${i}`)
-      await preloadKeys(await cluster.leader(), listed, 'x'.repeat(VALUE_LENGTH))
-      const scenarios = buildScenarios(best, idle)
+      const listedKeys = Array.from({ length: keys }, (_, i) => `listed-${i}`)
+      await preloadKeys(await cluster.leader(), listedKeys, 'x'.repeat(VALUE_LENGTH))
+      const scenarios = buildScenarios(peakLoad, idle)
       const allRounds = await measureInterleaved(scenarios, rounds, (scenario) => {
         onStep(scenario.name)
         return runScenario(cluster, scenario)
       })
       const results = scenarios.map(({ name }, i) => summarize(name, allRounds[i] ?? []))
-      const { connections } = best
+      const { connections } = peakLoad
       return { part: cluster.name, connections, electionTimeout, results }
     } finally {
       await cluster.stop()
@@ -142,13 +148,13 @@ Examples:
           formatInteger(result.askedPerSecond),
           formatInteger(result.perSecond),
           (result.perSecond / baseline).toFixed(2),
-          ...[REJECTED, REDIRECTED, UNKNOWN].map((status) =>
-            formatStatusShare(status, result),
+          ...[STATUS_REJECTED, STATUS_REDIRECTED, STATUS_UNKNOWN].map((status) =>
+            formatStatusPercent(status, result),
           ),
-          ms(result.p99Ms),
-          mebibytes(result.heapBytes),
-          mebibytes(result.rssBytes),
-          ms(result.longestTurnMs),
+          formatMs(result.p99Ms),
+          formatMiB(result.heapBytes),
+          formatMiB(result.rssBytes),
+          formatMs(result.longestTurnMs),
           result.crowd === 0 ? '' : formatInteger(result.crowd),
           `${result.depositions}`,
         ]),
@@ -185,47 +191,51 @@ async function findPeakLoad(cluster: KvCluster, seconds: number, onStep: OnStep)
     length: VALUE_LENGTH,
     inSessions: false,
   } as const
-  let best = { ...load, connections: 0, perSecond: 0 }
-  for (const connections of CONNECTIONS) {
+  let peakLoad = { ...load, connections: 0, perSecond: 0 }
+  for (const connections of CONNECTION_COUNTS) {
     onStep(`finding peak throughput: ${connections} connections`)
     const { perSecond } = await measureKvLoad(cluster, { ...load, connections })
-    if (perSecond > best.perSecond) best = { ...load, connections, perSecond }
+    if (perSecond > peakLoad.perSecond) peakLoad = { ...load, connections, perSecond }
   }
-  return best
+  return peakLoad
 }
 
 function buildScenarios(
   { perSecond, ...load }: Awaited<ReturnType<typeof findPeakLoad>>,
-  idle: number,
+  idleCount: number,
 ): Scenario[] {
-  const get = (path: string) => `GET ${path} HTTP/1.1\r\nHost: x\r\n\r\n`
-  const listRequest = get('/kv?consistency=stale')
+  const getRequest = (path: string) => `GET ${path} HTTP/1.1\r\nHost: x\r\n\r\n`
+  const listRequest = getRequest('/kv?consistency=stale')
   const partialRequest = 'PUT /kv/x HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n'
-  const withCrowd = (
+  const withExtraClients = (
     label: string,
     connections: number,
     request: string,
     behavior: Pick<CrowdConfig, 'reads' | 'comesAgain'> = {},
   ) => ({ name: `with ${label}`, load, crowd: { connections, request, ...behavior } })
   const eachSecond = { reads: 'each second' } as const
-  const crowdedLoad = { ...load, connections: OVERLOAD_FACTOR * load.connections }
+  const overload = { ...load, connections: OVERLOAD_FACTOR * load.connections }
   return [
     { name: 'peak load alone', load },
-    { name: `${OVERLOAD_FACTOR} times as many connections`, load: crowdedLoad },
+    { name: `${OVERLOAD_FACTOR} times as many connections`, load: overload },
     {
       name: `${OVERLOAD_FACTOR} times as many puts`,
       load: { ...load, rate: OVERLOAD_FACTOR * perSecond },
     },
-    withCrowd(
-      `${formatInteger(idle)} idle connections`,
-      idle,
-      get('/kv/x?consistency=stale'),
+    withExtraClients(
+      `${formatInteger(idleCount)} idle connections`,
+      idleCount,
+      getRequest('/kv/x?consistency=stale'),
       {
         reads: 'once',
       },
     ),
-    withCrowd(`${SLOW_READERS} slow readers of /log`, SLOW_READERS, get('/log')),
-    withCrowd(
+    withExtraClients(
+      `${SLOW_READERS} slow readers of /log`,
+      SLOW_READERS,
+      getRequest('/log'),
+    ),
+    withExtraClients(
       `${formatInteger(PARTIAL_REQUESTS)} partial requests`,
       PARTIAL_REQUESTS,
       partialRequest,
@@ -233,16 +243,16 @@ function buildScenarios(
         comesAgain: true,
       },
     ),
-    withCrowd('a full listing every second', 1, listRequest, eachSecond),
-    withCrowd(
+    withExtraClients('a full listing every second', 1, listRequest, eachSecond),
+    withExtraClients(
       `${PIPELINED_SCRAPES} pipelined GET /metrics every second`,
       1,
-      get('/metrics').repeat(PIPELINED_SCRAPES),
+      getRequest('/metrics').repeat(PIPELINED_SCRAPES),
       eachSecond,
     ),
-    withCrowd(
-      `${LISTERS * PIPELINED_LISTS} unread listings`,
-      LISTERS,
+    withExtraClients(
+      `${LIST_CLIENTS * PIPELINED_LISTS} unread listings`,
+      LIST_CLIENTS,
       listRequest.repeat(PIPELINED_LISTS),
     ),
   ]
@@ -256,8 +266,11 @@ async function runScenario(cluster: KvCluster, { load, crowd }: Scenario) {
   await child?.request({ ...crowd, address })
   const termBefore = await highestTerm(cluster)
   try {
-    const running = measureKvLoad(cluster, load)
-    const [peaks, report] = await Promise.all([watchLeader(address, running), running])
+    const pendingReport = measureKvLoad(cluster, load)
+    const [peaks, report] = await Promise.all([
+      watchLeader(address, pendingReport),
+      pendingReport,
+    ])
     const termChanges = (await highestTerm(cluster)) - termBefore
     const { open = 0 } = (await child?.request<CrowdReport>({})) ?? {}
     return { ...report, ...peaks, depositions: termChanges, crowd: open }
@@ -268,17 +281,17 @@ async function runScenario(cluster: KvCluster, { load, crowd }: Scenario) {
 }
 
 async function highestTerm({ addresses }: KvCluster): Promise<number> {
-  const all = await Promise.all(addresses.map(scrapeMetrics))
-  return Math.max(...all.map((metric) => metric('raft_term')))
+  const scrapes = await Promise.all(addresses.map(scrapeMetrics))
+  return Math.max(...scrapes.map((metric) => metric('raft_term')))
 }
 
 /** Tracks the leader's peak memory and event loop lag, which delays heartbeats. */
 async function watchLeader(address: string, until: Promise<unknown>) {
   let isOver = false
-  const end = () => {
+  const markOver = () => {
     isOver = true
   }
-  const finished = until.then(end, end)
+  const finished = until.then(markOver, markOver)
   let [heapBytes, rssBytes, longestTurnMs] = [0, 0, 0]
   while (!isOver) {
     const metric = await scrapeMetrics(address)
@@ -293,18 +306,20 @@ async function watchLeader(address: string, until: Promise<unknown>) {
 }
 
 /** Status codes, in the order of the table's columns. */
-const REJECTED = 503
-const REDIRECTED = 307
-const UNKNOWN = 504
+const STATUS_REJECTED = 503
+const STATUS_REDIRECTED = 307
+const STATUS_UNKNOWN = 504
 
 /** Medians over the rounds, and sums of counters. */
 function summarize(name: string, rounds: readonly Round[]) {
   const sum = (value: (round: Round) => number) =>
     rounds.reduce((total, round) => total + value(round), 0)
   const medianRound = medians(rounds.map(({ statuses, ...others }) => others))
-  const statuses = [200, REDIRECTED, REJECTED, UNKNOWN].map((status) => {
-    return [status, sum((round) => round.statuses[status] ?? 0)]
-  })
+  const statuses = [200, STATUS_REDIRECTED, STATUS_REJECTED, STATUS_UNKNOWN].map(
+    (status) => {
+      return [status, sum((round) => round.statuses[status] ?? 0)]
+    },
+  )
   return {
     name,
     ...medianRound,
@@ -315,7 +330,7 @@ function summarize(name: string, rounds: readonly Round[]) {
 }
 
 /** The percentage of responses with this status. */
-function formatStatusShare(
+function formatStatusPercent(
   status: number,
   { statuses }: Pick<Round, 'statuses'>,
 ): string {

@@ -12,13 +12,13 @@ import { serveSite } from '../test/site/site.ts'
 import type { BenchmarkMain } from './benchmark.ts'
 import { quantile } from './statistics.ts'
 
-const FRAMES = 600
+const FRAME_COUNT = 600
 /** Longer than any promise chain in a frame. */
 const MICROTASK_DEPTH = 50
 const FRAME_MS = 1000 / 60
 
 /** For each frame, the ms since the previous one and the ms spent in script. */
-interface Frames {
+interface FrameTimings {
   readonly apart: readonly number[]
   readonly script: readonly number[]
 }
@@ -29,13 +29,13 @@ export const run: BenchmarkMain = async (command, args) => {
   const server = await serveSite(createTempDir('raft-site-'))
   const browser = await launchBrowser()
   try {
-    const empty = await measureEmpty(browser)
-    printLine(`an empty page:           ${describe(empty)}`)
+    const baseline = await measureEmpty(browser)
+    printLine(`an empty page:           ${describeFrames(baseline)}`)
     for (const servers of [3, 5, 7]) {
       const frames = await measurePlayground(browser, server.address, servers)
-      const ratio = quantile(frames.apart, 0.5) / quantile(empty.apart, 0.5)
+      const ratio = quantile(frames.apart, 0.5) / quantile(baseline.apart, 0.5)
       printLine(
-        `part 3 with ${servers} servers:   ${describe(frames)}; ` +
+        `part 3 with ${servers} servers:   ${describeFrames(frames)}; ` +
           `${ratio.toFixed(2)} × the empty page`,
       )
     }
@@ -46,7 +46,7 @@ export const run: BenchmarkMain = async (command, args) => {
   }
 }
 
-async function measureEmpty(browser: Browser): Promise<Frames> {
+async function measureEmpty(browser: Browser): Promise<FrameTimings> {
   const page = await browser.newPage()
   await page.evaluate(
     'requestAnimationFrame(function next() { requestAnimationFrame(next) })',
@@ -56,19 +56,19 @@ async function measureEmpty(browser: Browser): Promise<Frames> {
 
 async function measurePlayground(
   browser: Browser,
-  site: string,
+  siteUrl: string,
   servers: number,
-): Promise<Frames> {
+): Promise<FrameTimings> {
   const page = await browser.newPage()
-  await page.goto(`${site}/playground.html#part=3&servers=${servers}&seed=1`)
+  await page.goto(`${siteUrl}/playground.html#part=3&servers=${servers}&seed=1`)
   const press = (name: string) => page.getByRole('button', { name, exact: true }).click()
   for (let i = 0; i < 2; i += 1) await press('Faster')
   await press('Play')
   return measure(page)
 }
 
-async function measure(page: Page): Promise<Frames> {
-  const frames = await page.evaluate<Frames>(`new Promise((resolve) => {
+async function measure(page: Page): Promise<FrameTimings> {
+  const frames = await page.evaluate<FrameTimings>(`new Promise((resolve) => {
     const [apart, script] = [[], []]
     const original = window.requestAnimationFrame.bind(window)
     let last = performance.now()
@@ -80,14 +80,14 @@ async function measure(page: Page): Promise<Frames> {
       // Drawing is asynchronous, so let its promises settle.
       for (let i = 0; i < ${MICROTASK_DEPTH}; i += 1) await null
       script.push(performance.now() - start)
-      if (script.length === ${FRAMES}) resolve({ apart, script })
+      if (script.length === ${FRAME_COUNT}) resolve({ apart, script })
     })
   })`)
   await page.close()
   return frames
 }
 
-function describe({ apart, script }: Frames): string {
+function describeFrames({ apart, script }: FrameTimings): string {
   const perSecond = (1000 * apart.length) / apart.reduce((sum, ms) => sum + ms, 0)
   const [p50, p99] = [quantile(script, 0.5), quantile(script, 0.99)]
   const percent = (100 * p50) / FRAME_MS

@@ -23,7 +23,7 @@ interface Success {
 export class AvailabilityProbes {
   private readonly cluster: KvCluster
   private readonly timer: NodeJS.Timeout
-  private sent = 0
+  private sentCount = 0
   private successes: Success[] = []
 
   constructor(cluster: KvCluster) {
@@ -53,8 +53,8 @@ export class AvailabilityProbes {
 
   private sendNext(): void {
     const { addresses } = this.cluster
-    this.sent += 1
-    const address = addresses[this.sent % addresses.length] as string
+    this.sentCount += 1
+    const address = addresses[this.sentCount % addresses.length] as string
     void this.put(address, performance.now())
   }
 

@@ -3,8 +3,8 @@ import { availableParallelism } from 'node:os'
 import { median } from './statistics.ts'
 
 /** The environment that results depend on, for JSON and for table headings. */
-export const machine = { node: process.version, cores: availableParallelism() }
-export const MACHINE_SUMMARY = `Node ${machine.node}, ${machine.cores} cores`
+export const MACHINE_INFO = { node: process.version, cores: availableParallelism() }
+export const MACHINE_SUMMARY = `Node ${MACHINE_INFO.node}, ${MACHINE_INFO.cores} cores`
 
 /** Left-aligns the first column and right-aligns the rest. */
 export function formatTable(rows: readonly (readonly string[])[]): string {
@@ -25,18 +25,18 @@ export function formatInteger(value: number): string {
   return Math.round(value).toLocaleString('en')
 }
 
-export function ms(value: number): string {
+export function formatMs(value: number): string {
   return `${value >= 100 ? formatInteger(value) : value.toPrecision(3)} ms`
 }
 
 export function formatMedianAndRange(times: readonly number[]): string {
-  return `${ms(median(times))} (${ms(Math.min(...times))}–${ms(Math.max(...times))})`
+  return `${formatMs(median(times))} (${formatMs(Math.min(...times))}–${formatMs(Math.max(...times))})`
 }
 
-export function mebibytes(bytes: number): string {
+export function formatMiB(bytes: number): string {
   return `${formatInteger(bytes / 2 ** 20)} MiB`
 }
 
-export function megabytes(bytes: number, digits = 1): string {
+export function formatMB(bytes: number, digits = 1): string {
   return `${(bytes / 1e6).toFixed(digits)} MB`
 }

@@ -12,7 +12,12 @@ import { Option } from 'commander'
 import type { SnapshotReader } from '../../part6/src/storage.ts'
 import { integerOption } from '../src/cli/command.ts'
 import { findServerProgram } from '../src/processes/program.ts'
-import { atLeastOne, benchmark, numberListParser, type OnStep } from './benchmark.ts'
+import {
+  benchmark,
+  numberListParser,
+  type OnStep,
+  parsePositiveInt,
+} from './benchmark.ts'
 import { directorySize, startPart } from './clusters.ts'
 import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'
 import { InProcessServer, nextTurn } from './in-process-server.ts'
@@ -24,7 +29,7 @@ import {
   measureRestart,
   type RestartResult,
 } from './join-and-restart.ts'
-import { formatInteger, formatTable, mebibytes, ms } from './report.ts'
+import { formatInteger, formatMiB, formatMs, formatTable } from './report.ts'
 
 const SECTIONS = ['sizes', 'replay', 'growth', 'join', 'restart'] as const
 type Section = (typeof SECTIONS)[number]
@@ -53,14 +58,14 @@ const IN_FLIGHT = 64
 /** How long to measure the load without a snapshot. */
 const BASELINE_MS = 3_000
 /** How often to collect garbage while the heap is measured. */
-const COLLECTION_MS = 2_000
+const GC_INTERVAL_MS = 2_000
 const GROWTH_SAMPLES = 10
 /** The number of keys that the growth and restart measurements overwrite. */
 const GROWTH_KEYS = 1_000
 
-const KEYS = [10_000, 100_000, 1_000_000]
+const KEY_COUNTS = [10_000, 100_000, 1_000_000]
 /** In MB/s. */
-const RATES = [8, 40]
+const LINK_RATES = [8, 40]
 /** Without snapshots, and with them. */
 const PARTS = ['part5', 'part6']
 const PUTS_BEFORE_RESTART = 100_000
@@ -77,11 +82,16 @@ Examples:
   npm run bench -- snapshots --only restart --parts part7`,
   options: (command) =>
     command
-      .option('--keys <n...>', 'store sizes, in keys', numberListParser(KEYS), KEYS)
+      .option(
+        '--keys <n...>',
+        'store sizes, in keys',
+        numberListParser(KEY_COUNTS),
+        KEY_COUNTS,
+      )
       .option(
         '--entries <n>',
         'log length for the restart measurement',
-        atLeastOne,
+        parsePositiveInt,
         1_000_000,
       )
       .option(
@@ -90,15 +100,20 @@ Examples:
         integerOption(GROWTH_SAMPLES),
         1_000_000,
       )
-      .option('--megabytes <n>', 'data that a joining server must fetch', atLeastOne, 50)
+      .option(
+        '--megabytes <n>',
+        'data that a joining server must fetch',
+        parsePositiveInt,
+        50,
+      )
       .option(
         '--rates <n...>',
         'bandwidths of its link, in MB/s',
-        numberListParser(RATES),
-        RATES,
+        numberListParser(LINK_RATES),
+        LINK_RATES,
       )
       .option('--parts <part...>', 'parts whose servers join and restart', PARTS)
-      .option('--restarts <n>', 'restarts to time per cluster', atLeastOne, 5)
+      .option('--restarts <n>', 'restarts to time per cluster', parsePositiveInt, 5)
       .addOption(
         new Option('--only <section...>', 'measurements to run')
           .choices(SECTIONS)
@@ -125,7 +140,7 @@ Examples:
         levels.map(({ puts, diskBytes, heapBytes }) => [
           `${formatInteger(puts)} puts`,
           `${formatInteger(diskBytes / 1024)} KiB on disk`,
-          `${mebibytes(heapBytes)} of heap`,
+          `${formatMiB(heapBytes)} of heap`,
         ]),
       ),
       join: formatJoins(arrivals, megabytes),
@@ -136,27 +151,29 @@ Examples:
 })
 
 type SizeResult = Awaited<ReturnType<typeof measureSize>>
-type ReplayResult = Awaited<ReturnType<typeof measureRestarts>>
+type ReplayResult = Awaited<ReturnType<typeof measureReplay>>
 
 async function measure(options: Options, onStep: OnStep) {
   const parts = options.parts.map((name) => findServerProgram(name).part)
-  const has = (section: Section) => options.only.includes(section)
+  const isSelected = (section: Section) => options.only.includes(section)
   const sizes: SizeResult[] = []
-  for (const keys of has('sizes') ? options.keys : []) {
+  for (const keys of isSelected('sizes') ? options.keys : []) {
     onStep(`a snapshot of ${formatInteger(keys)} keys`)
     sizes.push(await measureSize(keys))
   }
-  if (has('replay')) onStep('restarts')
-  const restarts = has('replay') ? await measureRestarts(options.entries) : null
-  const growthSamples = has('growth') ? await measureGrowth(options.puts, onStep) : []
+  if (isSelected('replay')) onStep('restarts')
+  const restarts = isSelected('replay') ? await measureReplay(options.entries) : null
+  const growthSamples = isSelected('growth')
+    ? await measureGrowth(options.puts, onStep)
+    : []
   const joins: JoinResult[] = []
-  for (const rate of has('join') ? options.rates : []) {
+  for (const rate of isSelected('join') ? options.rates : []) {
     for (const part of parts) {
       onStep(`${part}, joining over a ${rate} MB/s link`)
       joins.push(await measureJoin(part, options.megabytes, rate * 1e6))
     }
   }
-  const processRestarts = has('restart')
+  const processRestarts = isSelected('restart')
     ? await measureProcessRestarts(parts, options, onStep)
     : []
   return {
@@ -170,14 +187,14 @@ async function measure(options: Options, onStep: OnStep) {
 
 function formatSizes(sizes: readonly SizeResult[]): string {
   const rows = sizes.flatMap((size) => {
-    const row = (label: string, stats: EventLoopStats, heap?: number) => [
+    const row = (label: string, stats: EventLoopStats, heapRatio?: number) => [
       `${formatInteger(size.keys)} keys${label}`,
       stats === size.taking ? formatInteger(size.bytes) : '',
-      stats === size.without ? '' : ms(stats.tookMs),
+      stats === size.without ? '' : formatMs(stats.tookMs),
       stats.putsPerSecond === 0 ? '' : formatInteger(stats.putsPerSecond),
-      ms(stats.p999Ms),
-      ms(stats.longestMs),
-      heap === undefined ? '' : `${heap.toFixed(2)} ×`,
+      formatMs(stats.p999Ms),
+      formatMs(stats.longestMs),
+      heapRatio === undefined ? '' : `${heapRatio.toFixed(2)} ×`,
     ]
     return [
       row(', no snapshot', size.without, size.memory.without),
@@ -195,8 +212,8 @@ function formatSizes(sizes: readonly SizeResult[]): string {
 function formatReplay(result: ReplayResult, entries: number): string {
   const { emptyMs, withSnapshotMs, withoutMs } = result
   return (
-    `A restart from ${formatInteger(entries)} entries over 1,000 keys takes ${ms(withoutMs)}, ` +
-    `or ${ms(withSnapshotMs)} with a snapshot; an empty server takes ${ms(emptyMs)}.`
+    `A restart from ${formatInteger(entries)} entries over 1,000 keys takes ${formatMs(withoutMs)}, ` +
+    `or ${formatMs(withSnapshotMs)} with a snapshot; an empty server takes ${formatMs(emptyMs)}.`
   )
 }
 
@@ -215,27 +232,30 @@ async function measureSize(keys: number) {
 }
 
 /** @returns the results, and the leader's last snapshot. */
-async function measureLeader(keys: number) {
+async function measureLeader(keyCount: number) {
   const leader = new InProcessServer()
-  leader.fill(keys)
+  leader.fill(keyCount)
   await leader.startAsLeader()
   // The measured snapshot replaces an older one, as most do.
   await leader.takeSnapshot()
   collectGarbage()
   const heapBefore = process.memoryUsage().heapUsed
-  const take = () => leader.takeSnapshot()
-  const baselineStats = await underLoad(leader, keys, () => sleep(BASELINE_MS))
-  const snapshotStats = await underLoad(leader, keys, take)
+  const takeSnapshot = () => leader.takeSnapshot()
+  const baselineStats = await underLoad(leader, keyCount, () => sleep(BASELINE_MS))
+  const snapshotStats = await underLoad(leader, keyCount, takeSnapshot)
   // Measure the heap during a separate snapshot, since forced GC blocks the loop.
   const { consensus } = leader
-  const before = consensus.lastApplied
-  const heapTaking = await peakHeapDuring(leader, keys, take)
-  const end = 2 * consensus.lastApplied - before
-  const heapWithout = await peakHeapDuring(leader, keys, async () => {
-    while (consensus.lastApplied < end) await nextTurn()
+  const appliedBefore = consensus.lastApplied
+  const snapshotHeap = await peakHeapDuring(leader, keyCount, takeSnapshot)
+  const targetIndex = 2 * consensus.lastApplied - appliedBefore
+  const baselineHeap = await peakHeapDuring(leader, keyCount, async () => {
+    while (consensus.lastApplied < targetIndex) await nextTurn()
   })
   // Relative to the bare state. Without a snapshot, new puts pile up in the log.
-  const memory = { taking: heapTaking / heapBefore, without: heapWithout / heapBefore }
+  const memory = {
+    taking: snapshotHeap / heapBefore,
+    without: baselineHeap / heapBefore,
+  }
   const snapshot = leader.storage.openSnapshot() as SnapshotReader
   await leader.close()
   return { without: baselineStats, taking: snapshotStats, memory, snapshot }
@@ -244,18 +264,18 @@ async function measureLeader(keys: number) {
 /** Keeps `IN_FLIGHT` puts going until the work is done. */
 async function underLoad(
   server: InProcessServer,
-  keys: number,
+  keyCount: number,
   work: () => Promise<unknown>,
 ): Promise<EventLoopStats> {
   let isOver = false
   let puts = 0
-  const client = async () => {
+  const runClient = async () => {
     while (!isOver) {
-      await server.put(`key-${Math.floor(Math.random() * keys)}`)
+      await server.put(`key-${Math.floor(Math.random() * keyCount)}`)
       puts += 1
     }
   }
-  const clients = Array.from({ length: IN_FLIGHT }, client)
+  const clients = Array.from({ length: IN_FLIGHT }, runClient)
   const stats = await measureEventLoop(work)
   isOver = true
   await Promise.all(clients)
@@ -275,18 +295,18 @@ async function measureEventLoop(work: () => Promise<unknown>): Promise<EventLoop
 
 async function peakHeapDuring(
   leader: InProcessServer,
-  keys: number,
+  keyCount: number,
   work: () => Promise<unknown>,
 ): Promise<number> {
   let peak = 0
-  const collect = () => {
+  const sampleHeap = () => {
     collectGarbage()
     peak = Math.max(peak, process.memoryUsage().heapUsed)
   }
-  const timer = setInterval(collect, COLLECTION_MS)
-  await underLoad(leader, keys, work)
+  const timer = setInterval(sampleHeap, GC_INTERVAL_MS)
+  await underLoad(leader, keyCount, work)
   clearInterval(timer)
-  collect()
+  sampleHeap()
   return peak
 }
 
@@ -305,7 +325,7 @@ async function onFollower(
 }
 
 /** Measures how long a server takes to start and to apply its whole log. */
-async function measureRestarts(entries: number) {
+async function measureReplay(entries: number) {
   const restart = async (
     folder?: string,
     work?: (server: InProcessServer) => Promise<void>,
@@ -332,12 +352,16 @@ async function measureGrowth(puts: number, onStep: OnStep) {
   }).startAsLeader()
   const samples: { puts: number; diskBytes: number; heapBytes: number }[] = []
   for (let i = 1; i <= GROWTH_SAMPLES; i += 1) {
-    const done = (puts / GROWTH_SAMPLES) * i
-    onStep(`${formatInteger(done)} puts on the same keys`)
+    const putsDone = (puts / GROWTH_SAMPLES) * i
+    onStep(`${formatInteger(putsDone)} puts on the same keys`)
     await server.putMany(puts / GROWTH_SAMPLES, GROWTH_KEYS)
     collectGarbage()
     const diskBytes = directorySize(server.folder)
-    samples.push({ puts: done, diskBytes, heapBytes: process.memoryUsage().heapUsed })
+    samples.push({
+      puts: putsDone,
+      diskBytes,
+      heapBytes: process.memoryUsage().heapUsed,
+    })
   }
   await server.close()
   return samples
@@ -348,10 +372,10 @@ async function measureProcessRestarts(
   { etcd, restarts }: Options,
   onStep: OnStep,
 ): Promise<RestartResult[]> {
-  const starts = parts.map((part) => () => startPart(part))
-  if (etcd && etcdVersion()) starts.push(() => startEtcd())
+  const launchers = parts.map((part) => () => startPart(part))
+  if (etcd && etcdVersion()) launchers.push(() => startEtcd())
   const results: RestartResult[] = []
-  for (const start of starts) {
+  for (const start of launchers) {
     const cluster = await start()
     onStep(`restarting a server of ${cluster.name}`)
     results.push(

@@ -12,11 +12,11 @@ import { UsageError } from '../src/cli/exit.ts'
 import { printLine } from '../src/cli/print.ts'
 import { ROOT } from '../src/cli/root.ts'
 import { listParts } from '../src/parts/find.ts'
-import { atLeastOne, type BenchmarkMain } from './benchmark.ts'
+import { type BenchmarkMain, parsePositiveInt } from './benchmark.ts'
 import { measureEditLoop } from './edit-loop.ts'
 import { MACHINE_SUMMARY } from './report.ts'
 
-const VITEST = join(ROOT, 'node_modules/vitest/vitest.mjs')
+const VITEST_PATH = join(ROOT, 'node_modules/vitest/vitest.mjs')
 const DEFAULT_SEEDS = 1_000
 
 /** Wall time of the Go original's suites on a two-core machine. */
@@ -38,7 +38,12 @@ Exit codes:
 export const run: BenchmarkMain = async (command, args) => {
   command
     .argument('[part...]', 'parts to measure (default: all)')
-    .option('--seeds <n>', 'seeds for the last measurement', atLeastOne, DEFAULT_SEEDS)
+    .option(
+      '--seeds <n>',
+      'seeds for the last measurement',
+      parsePositiveInt,
+      DEFAULT_SEEDS,
+    )
     .addHelpText('after', HELP)
     .parse(args, { from: 'user' })
   const parts = chosenParts(command.args)
@@ -61,17 +66,17 @@ function chosenParts(names: readonly string[]): string[] {
 
 /** @returns whether all tests passed. */
 async function measure(part: string, seeds: number): Promise<boolean> {
-  const virtual = ['--tagsFilter=!real-time']
-  await runTests(part, virtual) // Warms the compile cache.
-  const suite = await runTests(part, virtual)
-  const go = GO_SECONDS[part]
-  const goBaseline = go === undefined ? '' : `; the Go original: ${go} s`
-  printLine(`${part}: virtual-time tests took ${suite.text}${goBaseline}`)
-  const all = await runTests(part, [])
-  printLine(`${part}: all tests took ${all.text}`)
-  const manySeeds = await runTests(part, virtual, { RAFT_SEEDS: `${seeds}` })
+  const virtualTimeArgs = ['--tagsFilter=!real-time']
+  await runTests(part, virtualTimeArgs) // Warms the compile cache.
+  const virtualRun = await runTests(part, virtualTimeArgs)
+  const goSeconds = GO_SECONDS[part]
+  const goBaseline = goSeconds === undefined ? '' : `; the Go original: ${goSeconds} s`
+  printLine(`${part}: virtual-time tests took ${virtualRun.text}${goBaseline}`)
+  const fullRun = await runTests(part, [])
+  printLine(`${part}: all tests took ${fullRun.text}`)
+  const manySeeds = await runTests(part, virtualTimeArgs, { RAFT_SEEDS: `${seeds}` })
   printLine(`${part}: virtual-time tests with ${seeds} seeds took ${manySeeds.text}`)
-  return suite.succeeded && all.succeeded && manySeeds.succeeded
+  return virtualRun.succeeded && fullRun.succeeded && manySeeds.succeeded
 }
 
 async function runTests(
@@ -80,14 +85,18 @@ async function runTests(
   env: Record<string, string> = {},
 ) {
   const file = join(createTempDir('raft-bench-'), 'results.json')
-  const report = ['--reporter=json', `--outputFile=${file}`]
-  const args = ['run', '--project', part, ...options, ...report]
-  const { exitCode, durationMs } = await execa(process.execPath, [VITEST, ...args], {
-    cwd: ROOT,
-    env,
-    stdio: ['ignore', 'ignore', 'inherit'],
-    reject: false,
-  })
+  const reporterArgs = ['--reporter=json', `--outputFile=${file}`]
+  const args = ['run', '--project', part, ...options, ...reporterArgs]
+  const { exitCode, durationMs } = await execa(
+    process.execPath,
+    [VITEST_PATH, ...args],
+    {
+      cwd: ROOT,
+      env,
+      stdio: ['ignore', 'ignore', 'inherit'],
+      reject: false,
+    },
+  )
   const results = JSON.parse(readFileSync(file, 'utf8'))
   const { numPassedTests: passed, numFailedTests: failed } = results
   const seconds = (durationMs / 1_000).toFixed(1)

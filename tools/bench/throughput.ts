@@ -11,10 +11,16 @@ import {
   ServerProcess,
 } from '../../part3/test/support/process-cluster.ts'
 import { integerOption } from '../src/cli/command.ts'
-import { atLeastOne, BenchError, benchmark, type OnStep } from './benchmark.ts'
+import { BenchError, benchmark, type OnStep, parsePositiveInt } from './benchmark.ts'
 import { withBusyCore } from './children.ts'
 import { type FloorGauge, type LatencyFloor, openFloorGauge } from './latency-floor.ts'
-import { formatInteger, formatTable, MACHINE_SUMMARY, machine, ms } from './report.ts'
+import {
+  formatInteger,
+  formatMs,
+  formatTable,
+  MACHINE_INFO,
+  MACHINE_SUMMARY,
+} from './report.ts'
 import { latencies, median, medians } from './statistics.ts'
 
 interface Options {
@@ -53,22 +59,27 @@ Examples:
   npm run --silent bench -- --json > bench.json   machine-readable output`,
   options: (command) =>
     command
-      .option('--entries <n>', 'total entries in the batched load', atLeastOne, 50_000)
-      .option('--batch <n>', 'entries per batch', atLeastOne, 8_000)
+      .option(
+        '--entries <n>',
+        'total entries in the batched load',
+        parsePositiveInt,
+        50_000,
+      )
+      .option('--batch <n>', 'entries per batch', parsePositiveInt, 8_000)
       .option('--length <n>', 'command length in characters', integerOption(18), 48)
       .option(
         '--log <n>',
         'log length for the startup measurement',
-        atLeastOne,
+        parsePositiveInt,
         1_000_000,
       )
-      .option('--runs <n>', 'runs per load', atLeastOne, 5),
+      .option('--runs <n>', 'runs per load', parsePositiveInt, 5),
   // The number of steps that `measure` reports.
   steps: ({ runs }) => 9 + 5 * runs,
   async measure(options: Options, onStep: OnStep) {
-    const [batches, ...others] = buildLoads(options)
+    const [batchLoad, ...others] = buildLoads(options)
     const { first, verified } = await withServers(options, onStep, async (servers) => {
-      const first = await servers.measure(batches)
+      const first = await servers.measure(batchLoad)
       const restarted = await servers.verify('restarting all servers')
       const rebuilt = await servers.verify('restarting with one log file deleted', 0)
       return { first, verified: { restarted, rebuilt } }
@@ -78,7 +89,7 @@ Examples:
       for (const load of others) loads.push(await servers.measure(load))
     })
     const start = await measureStart(options, onStep)
-    return { ...machine, commandLength: options.length, loads, verified, start }
+    return { ...MACHINE_INFO, commandLength: options.length, loads, verified, start }
   },
   describe({ commandLength, loads, verified, start }) {
     return [
@@ -90,34 +101,34 @@ Examples:
           load.name,
           formatInteger(load.entriesPerSecond),
           `${formatInteger(load.slowest)}–${formatInteger(load.fastest)}`,
-          ms(load.p50Ms),
-          ms(load.p99Ms),
-          ms(load.floor.roundMs),
+          formatMs(load.p50Ms),
+          formatMs(load.p99Ms),
+          formatMs(load.floor.roundMs),
           load.ratio.toFixed(1),
         ]),
       ]),
       '',
       'Latency floors:',
       ...loads.map(({ name, floor, floorEntriesPerSecond }) => {
-        const parts = `2 × ${ms(floor.syncMs)} to sync + ${ms(floor.roundTripMs)} round trip`
-        return `  ${name}: ${parts} = ${formatInteger(floorEntriesPerSecond)} entries/s`
+        const breakdown = `2 × ${formatMs(floor.syncMs)} to sync + ${formatMs(floor.roundTripMs)} round trip`
+        return `  ${name}: ${breakdown} = ${formatInteger(floorEntriesPerSecond)} entries/s`
       }),
       '',
       `After a full restart, every server has all ${formatInteger(verified.restarted)} entries.`,
       `A server whose log file was deleted recovered all ${formatInteger(verified.rebuilt)} entries.`,
-      `Starting with ${formatInteger(start.entries)} entries takes ${ms(start.startMs)} ` +
-        `(at most ${ms(start.slowestMs)}); ${ms(start.emptyStartMs)} without a log.`,
+      `Starting with ${formatInteger(start.entries)} entries takes ${formatMs(start.startMs)} ` +
+        `(at most ${formatMs(start.slowestMs)}); ${formatMs(start.emptyStartMs)} without a log.`,
     ].join('\n')
   },
 })
 
 function buildLoads({ entries, batch }: Options): [Load, ...Load[]] {
-  const batches = { name: `batches of ${batch}`, entries, batch, inFlight: 1 }
+  const batchLoad = { name: `batches of ${batch}`, entries, batch, inFlight: 1 }
   return [
-    batches,
+    batchLoad,
     { name: 'one in flight', entries: 2_000, batch: 1, inFlight: 1 },
     { name: '64 in flight', entries: 20_000, batch: 1, inFlight: 64 },
-    { ...batches, name: `${batches.name}, a core busy`, isBesideBusyCore: true },
+    { ...batchLoad, name: `${batchLoad.name}, a core busy`, isBesideBusyCore: true },
   ]
 }
 
@@ -162,10 +173,10 @@ class BenchCluster {
     this.onStep(`${load.name}: warming up`)
     const bytesBefore = this.bytesWritten()
     await this.run(load)
-    const written = (this.bytesWritten() - bytesBefore) / load.entries
+    const bytesPerEntry = (this.bytesWritten() - bytesBefore) / load.entries
     const inFlight = Math.min(load.batch * load.inFlight, load.entries)
     const size = {
-      written: Math.round(written * inFlight),
+      written: Math.round(bytesPerEntry * inFlight),
       sent: inFlight * (length + MESSAGE_OVERHEAD),
     }
     const floors: LatencyFloor[] = []
@@ -206,8 +217,8 @@ class BenchCluster {
     await Promise.all(ids.map((id) => this.cluster.kill(id)))
     if (wipedServer !== undefined) rmSync(this.cluster.file(wipedServer))
     await Promise.all(ids.map((id) => this.cluster.restart(id)))
-    const servers = await this.cluster.converged()
-    servers.forEach((applied, id) => {
+    const appliedLogs = await this.cluster.converged()
+    appliedLogs.forEach((applied, id) => {
       const mismatch = this.submitted.findIndex(
         (command, i) => applied[i]?.command !== command || applied[i]?.index !== i + 1,
       )
@@ -250,25 +261,25 @@ async function measureStart({ log, length, runs }: Options, onStep: OnStep) {
   onStep(`writing a log of ${log} entries`)
   const file = join(tmpdir(), 'long.log')
   writeLog(file, log, length)
-  const full: number[] = []
-  const empty: number[] = []
+  const fullLogMs: number[] = []
+  const emptyLogMs: number[] = []
   for (let run = 1; run <= runs; run += 1) {
     onStep(`startup: run ${run} of ${runs}`)
-    full.push(await startOnce(file, log))
-    empty.push(await startOnce(join(tmpdir(), `empty-${run}.log`), 0))
+    fullLogMs.push(await startOnce(file, log))
+    emptyLogMs.push(await startOnce(join(tmpdir(), `empty-${run}.log`), 0))
   }
   return {
     entries: log,
-    startMs: median(full),
-    slowestMs: Math.max(...full),
-    emptyStartMs: median(empty),
+    startMs: median(fullLogMs),
+    slowestMs: Math.max(...fullLogMs),
+    emptyStartMs: median(emptyLogMs),
   }
 }
 
 async function startOnce(file: string, entries: number): Promise<number> {
   const startedAt = performance.now()
-  const boot = { id: 0, file, address: '127.0.0.1:0', patience: TIMEOUT_FACTOR }
-  const server = new ServerProcess(boot)
+  const serverConfig = { id: 0, file, address: '127.0.0.1:0', patience: TIMEOUT_FACTOR }
+  const server = new ServerProcess(serverConfig)
   await server.call('start', [await server.address()])
   const durationMs = performance.now() - startedAt
   const report = await server.call('report')
@@ -279,11 +290,15 @@ async function startOnce(file: string, entries: number): Promise<number> {
 
 function writeLog(file: string, entries: number, length: number): void {
   const storage = new FileStorage(file)
-  const chunk = 10_000
-  for (let first = 0; first < entries; first += chunk) {
-    const commands = generateCommands(first, Math.min(chunk, entries - first), length)
-    const added = commands.map((command) => ({ command, term: 0 }))
-    storage.saveEntries(first + 1, added)
+  const chunkSize = 10_000
+  for (let first = 0; first < entries; first += chunkSize) {
+    const commands = generateCommands(
+      first,
+      Math.min(chunkSize, entries - first),
+      length,
+    )
+    const logEntries = commands.map((command) => ({ command, term: 0 }))
+    storage.saveEntries(first + 1, logEntries)
     storage.sync()
   }
   storage.close()

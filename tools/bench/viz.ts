@@ -17,14 +17,14 @@ import { printLine } from '../src/cli/print.ts'
 import { memberLog } from '../test/viz/synthetic-etcd.ts'
 import { SyntheticLog } from '../test/viz/synthetic-log.ts'
 import type { BenchmarkMain } from './benchmark.ts'
-import { formatInteger, formatMedianAndRange, mebibytes, ms } from './report.ts'
+import { formatInteger, formatMedianAndRange, formatMiB, formatMs } from './report.ts'
 import type { ReadCost, ReadRequest } from './viz-reader.ts'
 
 const REPETITIONS = 5
 /** Chromium's address bar loads pages of its own, which would compete with ours. */
 const DISABLE_OMNIBOX_PAGES = '--disable-features=WebUIOmniboxPopup,WebUIOmniboxAimPopup'
-const READER = fileURLToPath(new URL('viz-reader.ts', import.meta.url))
-const VIZ = fileURLToPath(new URL('../bin/raft-testlog-viz.js', import.meta.url))
+const READER_PATH = fileURLToPath(new URL('viz-reader.ts', import.meta.url))
+const VIZ_PATH = fileURLToPath(new URL('../bin/raft-testlog-viz.js', import.meta.url))
 
 export const run: BenchmarkMain = async (command, args) => {
   const { browser } = command
@@ -32,15 +32,15 @@ export const run: BenchmarkMain = async (command, args) => {
     .parse(args, { from: 'user' })
     .opts<{ browser: boolean }>()
   if (browser) await requireBrowser()
-  for (const lines of [100_000, 1_000_000]) {
+  for (const lineCount of [100_000, 1_000_000]) {
     const folder = createTempDir('bench-viz-')
     const log = join(folder, 'test.log')
-    const chunks = new SyntheticLog(`${lines} lines`).chunks(lines)
+    const chunks = new SyntheticLog(`${lineCount} lines`).chunks(lineCount)
     await pipeline(Readable.from(chunks), createWriteStream(log))
-    printLine(`\n${formatInteger(lines)} lines, ${await formatFileSize(log)}`)
+    printLine(`\n${formatInteger(lineCount)} lines, ${await formatFileSize(log)}`)
     await measureCost([log], folder)
     if (!browser) continue
-    const page = await measureWriting(log, folder, lines > 100_000 ? 1 : REPETITIONS)
+    const page = await measureWriting(log, folder, lineCount > 100_000 ? 1 : REPETITIONS)
     await measureOpening(pathToFileURL(page).href)
     await measureInteractions(pathToFileURL(page).href)
   }
@@ -48,14 +48,14 @@ export const run: BenchmarkMain = async (command, args) => {
   return 0
 }
 
-async function measureEtcd(lines: number): Promise<void> {
+async function measureEtcd(lineCount: number): Promise<void> {
   const folder = createTempDir('bench-viz-')
   const logs = [1, 2, 3].map((member) => join(folder, `node${member}.log`))
   for (const [member, log] of logs.entries()) {
-    await pipeline(Readable.from(memberLog(member, lines)), createWriteStream(log))
+    await pipeline(Readable.from(memberLog(member, lineCount)), createWriteStream(log))
   }
   const sizes = await Promise.all(logs.map(formatFileSize))
-  printLine(`\n${formatInteger(lines)} etcd lines, ${sizes.join(' + ')}`)
+  printLine(`\n${formatInteger(lineCount)} etcd lines, ${sizes.join(' + ')}`)
   await measureCost(logs, folder)
 }
 
@@ -65,24 +65,24 @@ async function measureCost(inputs: readonly string[], folder: string): Promise<v
     'whole timeline': { inputs, outDir: join(folder, 'cost') },
   }
   for (const [name, request] of Object.entries(requests)) {
-    const { stdout } = await execaNode(READER, [JSON.stringify(request)], {
+    const { stdout } = await execaNode(READER_PATH, [JSON.stringify(request)], {
       nodeOptions: ['--import', 'tsx'],
     })
     const { cpuMs, peakBytes }: ReadCost = JSON.parse(stdout)
-    printRow(name, `${ms(cpuMs)} of CPU time, ${mebibytes(peakBytes)} of memory`)
+    printRow(name, `${formatMs(cpuMs)} of CPU time, ${formatMiB(peakBytes)} of memory`)
   }
 }
 
 async function measureWriting(
   log: string,
   folder: string,
-  writes: number,
+  repetitions: number,
 ): Promise<string> {
   const outDir = join(folder, 'out')
-  const write = () => execa(process.execPath, [VIZ, '--out-dir', outDir, log])
+  const write = () => execa(process.execPath, [VIZ_PATH, '--out-dir', outDir, log])
   // Run once first to bundle and cache the page's script.
   await write()
-  const times = await repeat(async () => (await write()).durationMs, writes)
+  const times = await repeat(async () => (await write()).durationMs, repetitions)
   const [name = ''] = (await readdir(outDir)).filter((file) => file.endsWith('.html'))
   const page = join(outDir, name)
   printRow('written in', `${formatMedianAndRange(times)}; ${await formatFileSize(page)}`)
@@ -90,17 +90,14 @@ async function measureWriting(
 }
 
 async function measureOpening(url: string): Promise<void> {
-  const openings = await repeat(async () => {
+  const timings = await repeat(async () => {
     const browser = await launchBrowser(DISABLE_OMNIBOX_PAGES)
-    return open(browser, url).finally(() => browser.close())
+    return timeOpening(browser, url).finally(() => browser.close())
   })
-  printRow(
-    'load event after',
-    formatMedianAndRange(openings.map(({ loadMs }) => loadMs)),
-  )
+  printRow('load event after', formatMedianAndRange(timings.map(({ loadMs }) => loadMs)))
   printRow(
     'settled after',
-    formatMedianAndRange(openings.map(({ settledMs }) => settledMs)),
+    formatMedianAndRange(timings.map(({ settledMs }) => settledMs)),
   )
 }
 
@@ -114,7 +111,7 @@ interface OpenTimings {
  * Opens a URL the way a user would. Playwright's own pages record network traffic as if
  * DevTools were open, which adds half a second for an 18 MB page.
  */
-async function open(browser: Browser, url: string): Promise<OpenTimings> {
+async function timeOpening(browser: Browser, url: string): Promise<OpenTimings> {
   const session = await browser.newBrowserCDPSession()
   const { targetId } = await session.send('Target.createTarget', { url: 'about:blank' })
   const { sessionId } = await session.send('Target.attachToTarget', { targetId })
@@ -151,19 +148,19 @@ async function measureInteractions(url: string): Promise<void> {
   const page = await browser.newPage()
   await page.goto(url, { timeout: 300_000 })
   await page.waitForSelector('body[data-ready]', { timeout: 300_000 })
-  for (const [name, script] of Object.entries(ACTIONS)) {
+  for (const [name, script] of Object.entries(ACTION_SCRIPTS)) {
     const times = await repeat(async () => {
       const time: number = await page.evaluate(`(${TIME_ACTION})(() => { ${script} })`)
-      await page.evaluate(`(${TIME_ACTION})(() => { ${RESET} })`)
+      await page.evaluate(`(${TIME_ACTION})(() => { ${RESET_SCRIPT} })`)
       return time
     })
     printRow(name, formatMedianAndRange(times))
   }
   for (const px of [30, 600]) {
-    const frames: number = await page.evaluate(`(${MEASURE_SCROLLING})(${px})`)
+    const frameRate: number = await page.evaluate(`(${MEASURE_SCROLLING})(${px})`)
     printRow(
       `scrolled by ${px} px`,
-      `${formatInteger(frames)} frames/s in the lane view`,
+      `${formatInteger(frameRate)} frames/s in the lane view`,
     )
   }
   await browser.close()
@@ -190,24 +187,24 @@ const MEASURE_SCROLLING = `async (px) => {
   return (1000 * frames) / (performance.now() - start)
 }`
 
-const search = (text: string) => `
+const searchScript = (text: string) => `
   const field = document.querySelector('input[type=search]')
   field.focus()
   field.value = '${text}'
   field.dispatchEvent(new Event('input'))`
-const click = (label: string) => `
+const clickScript = (label: string) => `
   const labels = [...document.querySelectorAll('label')]
   labels.find((label) => label.textContent.trim() === '${label}').click()`
-const RESET = `${search('')}
+const RESET_SCRIPT = `${searchScript('')}
   const buttons = [...document.querySelectorAll('.count button')]
   buttons.find((button) => button.textContent === 'Show all')?.click()`
 
 /** A search with few matches, one with many, and two filters. */
-const ACTIONS: Readonly<Record<string, string>> = {
-  'search "value123"': search('value123'),
-  'search "becomes"': search('becomes'),
-  'filter: heartbeats': click('Hide heartbeats'),
-  'filter: server 2': click('Server 2'),
+const ACTION_SCRIPTS: Readonly<Record<string, string>> = {
+  'search "value123"': searchScript('value123'),
+  'search "becomes"': searchScript('becomes'),
+  'filter: heartbeats': clickScript('Hide heartbeats'),
+  'filter: server 2': clickScript('Server 2'),
 }
 
 async function repeat<T>(measure: () => Promise<T>, times = REPETITIONS): Promise<T[]> {
@@ -217,7 +214,7 @@ async function repeat<T>(measure: () => Promise<T>, times = REPETITIONS): Promis
 }
 
 async function formatFileSize(file: string): Promise<string> {
-  return mebibytes((await stat(file)).size)
+  return formatMiB((await stat(file)).size)
 }
 
 function printRow(label: string, value: string): void {

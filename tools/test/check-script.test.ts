@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
 
-function check(failing: string[], ...groups: string[]) {
+function runCheck(failing: string[], ...groups: string[]) {
   const bin = mkdtempSync(join(tmpdir(), 'raft-check-'))
   onTestFinished(() => rmSync(bin, { recursive: true }))
   for (const name of ['tsc', 'biome', 'knip', 'tsx']) {
@@ -19,14 +19,14 @@ function check(failing: string[], ...groups: string[]) {
 }
 
 test('npm run check reports every failure', () => {
-  expect(check(['biome', 'knip'])).toMatchObject({
+  expect(runCheck(['biome', 'knip'])).toMatchObject({
     status: 1,
     stderr: 'FAILED: biome check --error-on-warnings\nFAILED: knip\n',
   })
 })
 
 test('a group runs only its own checks', () => {
-  expect(check(['biome'], 'typecheck').status).toBe(0)
-  expect(check(['biome'], 'lint').status).toBe(1)
-  expect(check([], 'typo').status).toBe(2)
+  expect(runCheck(['biome'], 'typecheck').status).toBe(0)
+  expect(runCheck(['biome'], 'lint').status).toBe(1)
+  expect(runCheck([], 'typo').status).toBe(2)
 })

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { runHere } from './run-here.ts'
 
-const QUICK = { a: 'passed', b: 'skipped' }
+const QUICK_RESULTS = { a: 'passed', b: 'skipped' }
 
 test.each([
   ['each test ran once', { slow: { a: 'skipped', b: 'passed' } }, 0, '2 passed, 0'],
@@ -16,7 +16,7 @@ test.each([
 ])('the total when %s', async (_, reports, failedSteps, total) => {
   const directory = mkdtempSync(join(tmpdir(), 'raft-total-'))
   onTestFinished(() => rmSync(directory, { recursive: true }))
-  for (const [name, tests] of Object.entries({ quick: QUICK, ...reports })) {
+  for (const [name, tests] of Object.entries({ quick: QUICK_RESULTS, ...reports })) {
     const assertionResults = Object.entries(tests).map(([fullName, status]) => ({
       fullName,
       status,

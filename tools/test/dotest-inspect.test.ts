@@ -36,7 +36,7 @@ function dotest(...args: string[]) {
 }
 
 /** Starts a test, attaches to the address that it prints, and waits for the first pause. */
-async function debug(part: string, name: string) {
+async function attachDebugger(part: string, name: string) {
   const child = dotest(part, name, '--inspect-brk=0', '--seed', '65')
   const address = await new Promise<string>((resolve, reject) => {
     let output = ''
@@ -77,7 +77,7 @@ async function debug(part: string, name: string) {
 
 /** Runs to the first line of a file that contains a text. Returns an evaluator. */
 async function runTo(
-  client: Awaited<ReturnType<typeof debug>>,
+  client: Awaited<ReturnType<typeof attachDebugger>>,
   file: string,
   text: string,
 ) {
@@ -112,7 +112,7 @@ async function runTo(
   }
 }
 
-async function expectToPass(client: Awaited<ReturnType<typeof debug>>) {
+async function expectToPass(client: Awaited<ReturnType<typeof attachDebugger>>) {
   await client.send('Debugger.resume')
   const { stdout, exitCode } = await client.child
   expect(stdout).toMatch(/^PASS /m)
@@ -120,7 +120,7 @@ async function expectToPass(client: Awaited<ReturnType<typeof debug>>) {
 }
 
 test('a breakpoint in a part is hit, and the test still passes', async () => {
-  const client = await debug('part1', 'comes back')
+  const client = await attachDebugger('part1', 'comes back')
   const evaluate = await runTo(client, 'part1/src/raft.ts', 'this.currentTerm += 1')
   expect(await evaluate('[this.role, this.currentTerm]')).toEqual(['Candidate', 0])
   await expectToPass(client)
@@ -148,15 +148,15 @@ test('an impatient test', { timeout: 1 }, () => {
 
 function newExercise(): string {
   mkdirSync(join(ROOT, 'exercises'), { recursive: true })
-  const home = mkdtempSync(join(ROOT, 'exercises/debug test '))
+  const parentDir = mkdtempSync(join(ROOT, 'exercises/debug test '))
   onTestFinished(() => {
-    rmSync(home, { recursive: true })
-    rmSync(join(ROOT, 'timelines', relative(ROOT, home)), {
+    rmSync(parentDir, { recursive: true })
+    rmSync(join(ROOT, 'timelines', relative(ROOT, parentDir)), {
       recursive: true,
       force: true,
     })
   })
-  const folder = join(home, 'part1')
+  const folder = join(parentDir, 'part1')
   makeExercise({ root: ROOT, part: 'part1', folder, stage: 2, force: false })
   return relative(ROOT, folder)
 }
@@ -165,7 +165,7 @@ test('an exercise has breakpoints, source names and no timeouts', async () => {
   const exercise = newExercise()
   const file = `${exercise}/test/impatient.test.ts`
   writeFileSync(join(ROOT, file), SHORT_TIMEOUT_TEST)
-  const client = await debug(exercise, 'an impatient test')
+  const client = await attachDebugger(exercise, 'an impatient test')
   const evaluateInTest = await runTo(client, file, 'return { index')
   expect(await evaluateInTest('index')).toBe(2)
   await sleep(10)
@@ -179,7 +179,7 @@ test('an exercise has breakpoints, source names and no timeouts', async () => {
 })
 
 test('stopping dotest.sh during a pause ends the test process', async () => {
-  const client = await debug('part1', 'comes back')
+  const client = await attachDebugger('part1', 'comes back')
   const disconnected = once(client.socket, 'close')
   client.child.kill()
   await disconnected

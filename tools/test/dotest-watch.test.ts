@@ -50,11 +50,18 @@ async function watch(...args: readonly string[]) {
     await command
     writeFileSync(raftFile, source)
   })
-  const runs = () => output.split('Watching part1 for changes').length - 1
-  const waitForRuns = (count: number) => vi.waitUntil(() => runs() >= count, LONG_WAIT)
+  const runCount = () => output.split('Watching part1 for changes').length - 1
+  const waitForRuns = (count: number) =>
+    vi.waitUntil(() => runCount() >= count, LONG_WAIT)
   await waitForRuns(1)
   const address = /^live +(http:.*)$/m.exec(output)?.[1] ?? ''
-  return { command, address, untilRuns: waitForRuns, runs, output: () => output }
+  return {
+    command,
+    address,
+    untilRuns: waitForRuns,
+    runs: runCount,
+    output: () => output,
+  }
 }
 
 /** Saves by renaming a new file over the old one, as some editors do. */
@@ -113,16 +120,16 @@ test(
   async () => {
     const { address, output } = await watch('comes back')
     const { origin, pathname } = new URL(address)
-    const status = async (url: string, headers = {}) =>
+    const fetchStatus = async (url: string, headers = {}) =>
       (await fetch(url, { headers })).status
-    expect(await status(address)).toBe(200)
-    expect(await status(address, { origin: 'http://127.0.0.1:1' })).toBe(403)
+    expect(await fetchStatus(address)).toBe(200)
+    expect(await fetchStatus(address, { origin: 'http://127.0.0.1:1' })).toBe(403)
     const [, token = ''] = pathname.split('/')
-    expect(await status(origin)).toBe(404)
-    expect(await status(address.replace(token, 'A'.repeat(token.length)))).toBe(404)
-    expect(await status(`${origin}/${token}/docs/part1.md`)).toBe(200)
-    expect(await status(`${origin}/${token}/package.json`)).toBe(404)
-    expect(await status(`${origin}/${token}/docs/..%2fREADME.md`)).toBe(404)
+    expect(await fetchStatus(origin)).toBe(404)
+    expect(await fetchStatus(address.replace(token, 'A'.repeat(token.length)))).toBe(404)
+    expect(await fetchStatus(`${origin}/${token}/docs/part1.md`)).toBe(200)
+    expect(await fetchStatus(`${origin}/${token}/package.json`)).toBe(404)
+    expect(await fetchStatus(`${origin}/${token}/docs/..%2fREADME.md`)).toBe(404)
     // The saved file works without a server, and doesn't try to connect to one.
     const file = /^timeline +(file:.*)$/m.exec(output())?.[1] ?? ''
     expect(readFileSync(new URL(file), 'utf8')).not.toMatch(/connect-src|data-news/)

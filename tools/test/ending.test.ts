@@ -69,12 +69,12 @@ test.each(['part4', 'part5', 'part6', 'part7'])(
   async (part) => {
     const folder = mkdtempSync(join(tmpdir(), 'raft-ending-'))
     onTestFinished(() => rmSync(folder, { recursive: true }))
-    const [raft, http] = await freePorts(2)
-    const identity = ['--id', '0', '--cluster', `0=127.0.0.1:${raft}/${http}`]
+    const [raftPort, httpPort] = await freePorts(2)
+    const identity = ['--id', '0', '--cluster', `0=127.0.0.1:${raftPort}/${httpPort}`]
     const serve = ['serve', ...identity, '--data', folder]
     const nodeArgs = ['tools/bin/start.js', `${part}/src/operation/main.ts`, ...serve]
     const child = execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
-    await vi.waitFor(() => fetch(`http://127.0.0.1:${http}/status`), SLOW)
+    await vi.waitFor(() => fetch(`http://127.0.0.1:${httpPort}/status`), SLOW)
     child.stderr.destroy()
     child.kill('SIGTERM')
     expect(await child).toMatchObject({ exitCode: 0 })

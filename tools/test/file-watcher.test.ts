@@ -12,11 +12,11 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { FileWatcher } from '../src/dotest/file-watcher.ts'
 
-let part = ''
-const pathTo = (name: string) => join(part, name)
+let partDir = ''
+const pathTo = (name: string) => join(partDir, name)
 
 beforeEach(() => {
-  part = mkdtempSync(join(tmpdir(), 'raft-saves-'))
+  partDir = mkdtempSync(join(tmpdir(), 'raft-saves-'))
   for (const folder of ['src/deep', 'test'])
     mkdirSync(pathTo(folder), { recursive: true })
   for (const file of ['src/raft.ts', 'raft.proto', 'test/a.test.ts']) {
@@ -24,10 +24,10 @@ beforeEach(() => {
   }
 })
 
-afterEach(() => rmSync(part, { recursive: true }))
+afterEach(() => rmSync(partDir, { recursive: true }))
 
 test('detects in-place writes and saves by rename', async () => {
-  const watcher = new FileWatcher(part)
+  const watcher = new FileWatcher(partDir)
   writeFileSync(pathTo('src/raft.ts'), 'written in place')
   expect(await watcher.next()).toEqual([pathTo('src/raft.ts')])
   writeFileSync(pathTo('src/raft.ts.new'), 'renamed')
@@ -38,7 +38,7 @@ test('detects in-place writes and saves by rename', async () => {
 })
 
 test('detects saves in subfolders, including new ones', async () => {
-  const watcher = new FileWatcher(part)
+  const watcher = new FileWatcher(partDir)
   writeFileSync(pathTo('src/deep/gate.ts'), '1')
   expect(await watcher.next()).toEqual([pathTo('src/deep/gate.ts')])
   mkdirSync(pathTo('test/new'))
@@ -47,14 +47,14 @@ test('detects saves in subfolders, including new ones', async () => {
 })
 
 test('reports files that are saved together as one change', async () => {
-  const watcher = new FileWatcher(part)
+  const watcher = new FileWatcher(partDir)
   writeFileSync(pathTo('src/raft.ts'), '22')
   writeFileSync(pathTo('raft.proto'), '22')
   expect(await watcher.next()).toHaveLength(2)
 })
 
 test('ignores editors’ temporary files and half-finished saves', async () => {
-  const watcher = new FileWatcher(part)
+  const watcher = new FileWatcher(partDir)
   for (const name of ['4913', '.raft.ts.swp', 'raft.ts~', '#raft.ts#', 'raft.ts.tmp']) {
     writeFileSync(pathTo(`src/${name}`), 'not a source')
   }

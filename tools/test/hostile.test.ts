@@ -114,7 +114,7 @@ describe.each(COMMANDS)('%s', SLOW, (command, exitCode = 2) => {
 })
 
 // Subcommands share their program's handling of output errors.
-const PROGRAMS = COMMANDS.filter(([words]) => !words.includes(' '))
+const PROGRAMS = COMMANDS.filter(([commandLine]) => !commandLine.includes(' '))
 
 describe.concurrent.each(PROGRAMS)('%s', SLOW, (command, exitCode = 2) => {
   test('fails if it cannot write its output', async () => {
@@ -125,16 +125,16 @@ describe.concurrent.each(PROGRAMS)('%s', SLOW, (command, exitCode = 2) => {
 })
 
 describe.concurrent('the result of a search', SLOW, () => {
-  const NOT_FOUND = ['figure-8', '--seeds', '1', '--no-open']
-  const FOUND = ['second-vote', '--seeds', '100', '--json']
+  const NOT_FOUND_ARGS = ['figure-8', '--seeds', '1', '--no-open']
+  const FOUND_ARGS = ['second-vote', '--seeds', '100', '--json']
 
   test('sets the exit code even if stdout is closed early', async () => {
     const command = 'tools/src/gallery/cli.ts run'
-    expect(await run(command, NOT_FOUND, 'closed')).toMatchObject({
+    expect(await run(command, NOT_FOUND_ARGS, 'closed')).toMatchObject({
       exitCode: 1,
       stderr: '',
     })
-    expect(await run(command, FOUND, 'closed')).toMatchObject({
+    expect(await run(command, FOUND_ARGS, 'closed')).toMatchObject({
       exitCode: 0,
       stderr: '',
     })
@@ -142,7 +142,7 @@ describe.concurrent('the result of a search', SLOW, () => {
 
   test('becomes a failure if the disk is full', async () => {
     const full = { path: '/dev/full' }
-    const result = await run('tools/src/gallery/cli.ts run', FOUND, full)
+    const result = await run('tools/src/gallery/cli.ts run', FOUND_ARGS, full)
     expect(result).toMatchObject({ exitCode: 2 })
   })
 })

@@ -115,9 +115,9 @@ test('only listed files may import from src/operation', async () => {
   }
   const rule =
     'src/operation may be imported only from inside it, or by files listed under "mayUseOperation" in package.json'
-  const main = `part4/src/main.ts → part4/src/operation/serve.ts: ${rule}`
-  const raft = `part4/src/raft.ts → part4/src/operation/serve.ts: ${rule}`
-  expect(await partProblems(files)).toEqual([main, raft])
+  const mainProblem = `part4/src/main.ts → part4/src/operation/serve.ts: ${rule}`
+  const raftProblem = `part4/src/raft.ts → part4/src/operation/serve.ts: ${rule}`
+  expect(await partProblems(files)).toEqual([mainProblem, raftProblem])
   const settings = { mayUseOperation: ['src/main.ts'] }
-  expect(await partProblems(files, settings)).toEqual([raft])
+  expect(await partProblems(files, settings)).toEqual([raftProblem])
 })

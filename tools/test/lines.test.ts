@@ -6,7 +6,7 @@ import { seeded } from '../src/harness/seeded.ts'
 import { testAtSizes } from './sizes.ts'
 
 /** Reads lines from bytes that arrive in chunks of the given size. */
-async function read(bytes: Buffer, size = 64 * 1024): Promise<string[]> {
+async function readAllLines(bytes: Buffer, size = 64 * 1024): Promise<string[]> {
   const chunks = (async function* () {
     for (let offset = 0; offset < bytes.length; offset += size)
       yield bytes.subarray(offset, offset + size)
@@ -32,36 +32,38 @@ const ENCODINGS: readonly (readonly [string, Buffer])[] = [
   ['gzip of UTF-16', gzipSync(Buffer.from(BOM + TEXT, 'utf16le'))],
   [
     'gzip in several members',
-    Buffer.concat(['first li', 'ne', TEXT.slice(10)].map(zip)),
+    Buffer.concat(['first li', 'ne', TEXT.slice(10)].map(gzipText)),
   ],
 ]
 
-function zip(text: string): Buffer {
+function gzipText(text: string): Buffer {
   return gzipSync(text)
 }
 
 describe('the line reader', () => {
   test.each(ENCODINGS)('decodes %s with any chunk size', async (_, bytes) => {
     for (const size of [1, 2, 7, 64 * 1024]) {
-      expect(await read(bytes, size)).toEqual(LINES)
+      expect(await readAllLines(bytes, size)).toEqual(LINES)
     }
   })
 
   test('strips byte-order marks from concatenated files', async () => {
-    expect(await read(Buffer.from(`${BOM}a\n${BOM}b\n`))).toEqual(['a', 'b'])
+    expect(await readAllLines(Buffer.from(`${BOM}a\n${BOM}b\n`))).toEqual(['a', 'b'])
   })
 
   test('reports corrupt gzip data', async () => {
     const intact = gzipSync(TEXT.repeat(100))
     const corrupt = Buffer.from(intact).fill(0xff, 20, 30)
     for (const bytes of [intact.subarray(0, -12), corrupt, intact.subarray(0, 5)]) {
-      await expect(read(bytes)).rejects.toThrow('its gzip data is corrupt or truncated')
+      await expect(readAllLines(bytes)).rejects.toThrow(
+        'its gzip data is corrupt or truncated',
+      )
     }
   })
 
   test('asks the user to extract a zip archive', async () => {
     const zipped = Buffer.from('PK\x03\x04\x14\0\0\0')
-    await expect(read(zipped, 1)).rejects.toThrow(
+    await expect(readAllLines(zipped, 1)).rejects.toThrow(
       'it is a zip archive; extract it first',
     )
   })
@@ -84,5 +86,5 @@ describe('the line reader', () => {
 
 async function expectSameLines(lines: string[], size: number): Promise<void> {
   const text = Buffer.from(`a\n${lines.join('\n')}\nz`)
-  expect(await read(gzipSync(text), size)).toEqual(await read(text))
+  expect(await readAllLines(gzipSync(text), size)).toEqual(await readAllLines(text))
 }

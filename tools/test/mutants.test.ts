@@ -22,7 +22,7 @@ const mutant = (changes: Partial<Mutant>): Mutant => ({
   ...changes,
 })
 
-const entry = (changes: Partial<EquivalentMutant>): EquivalentMutant => ({
+const equivalent = (changes: Partial<EquivalentMutant>): EquivalentMutant => ({
   files: ['part1/src/raft.ts'],
   symbol: 'ConsensusModule.stop',
   from: 'if (…) return',
@@ -63,7 +63,7 @@ test('survivors are reported unless they are listed as equivalent', () => {
   const killed = mutant({ symbol: 'ConsensusModule.submit', isNoticed: true })
   const mutants = [listed, other, elsewhere, killed]
   const { survivors, equivalents, problems } = classifyMutants(listed.file, mutants, [
-    entry({}),
+    equivalent({}),
   ])
   expect(survivors).toEqual([other, elsewhere])
   expect(equivalents).toEqual([listed])
@@ -73,9 +73,9 @@ test('survivors are reported unless they are listed as equivalent', () => {
 test('stale entries in the list are reported', () => {
   const mutants = [mutant({ isNoticed: true })]
   const list = [
-    entry({}),
-    entry({ from: 'if (gone) return' }),
-    entry({ files: ['part2/src/raft.ts'], from: 'of another part' }),
+    equivalent({}),
+    equivalent({ from: 'if (gone) return' }),
+    equivalent({ files: ['part2/src/raft.ts'], from: 'of another part' }),
   ]
   const { problems } = classifyMutants('part1/src/raft.ts', mutants, list)
   expect(problems).toEqual([

@@ -16,7 +16,7 @@ const LINE: TestLogLine = {
   msg: 'becomes Candidate in term 12',
 }
 
-const rpc = (args: object): Partial<TestLogLine> => ({
+const sendFields = (args: object): Partial<TestLogLine> => ({
   event: 'send',
   msg: 'sends AppendEntries to 2',
   rpc: {
@@ -73,15 +73,17 @@ test('the harness’s own lines are labeled TEST', () => {
 })
 
 test('an RPC shows its arguments in short form', () => {
-  expect(prettyLine({ ...LINE, ...rpc({ term: 12, leaderId: 1 }) })).toMatch(
+  expect(prettyLine({ ...LINE, ...sendFields({ term: 12, leaderId: 1 }) })).toMatch(
     / {2}sends AppendEntries to 2 {2}term=12 leaderId=1$/,
   )
   const entries = [1, 2, 3, 4, 5].map((n) => ({ term: n, command: `set ${n}` }))
-  expect(prettyLine({ ...LINE, ...rpc({ entries }) })).toMatch(
+  expect(prettyLine({ ...LINE, ...sendFields({ entries }) })).toMatch(
     / {2}entries=\["set 1"@t1, "set 2"@t2, "set 3"@t3, … 2 more\]$/,
   )
-  expect(prettyLine({ ...LINE, ...rpc({ entries: [] }) })).toMatch(/ {2}entries=\[\]$/)
-  const long = prettyLine({ ...LINE, ...rpc({ blob: 'x'.repeat(10_000) }) })
+  expect(prettyLine({ ...LINE, ...sendFields({ entries: [] }) })).toMatch(
+    / {2}entries=\[\]$/,
+  )
+  const long = prettyLine({ ...LINE, ...sendFields({ blob: 'x'.repeat(10_000) }) })
   expect(long.length).toBeLessThan(200)
   expect(long).toContain('…')
 })
@@ -93,7 +95,7 @@ test('a custom event shows its kind and its own fields', () => {
 
 test('newlines and control characters are escaped', () => {
   const evil = '\u001b[2Ja\nb\r\nc\u0007\u009b'
-  const text = prettyLine({ ...LINE, msg: evil, ...rpc({ [evil]: evil }) })
+  const text = prettyLine({ ...LINE, msg: evil, ...sendFields({ [evil]: evil }) })
   expect(text).not.toMatch(/\p{Cc}/u)
   expect(prettyLine({ ...LINE, msg: evil })).toContain('a ⏎ b ⏎ c')
 })
@@ -123,7 +125,7 @@ test('color depends on the terminal, NO_COLOR and FORCE_COLOR', () => {
 test('a configuration entry shows the new members', () => {
   const configuration = { members: [{ id: 0 }, { id: 2 }], removed: [1] }
   const entries = [{ term: 1, command: null, configuration }]
-  expect(prettyLine({ ...LINE, ...rpc({ entries }) })).toContain(
+  expect(prettyLine({ ...LINE, ...sendFields({ entries }) })).toContain(
     'entries=[(members 0, 2)@t1]',
   )
 })

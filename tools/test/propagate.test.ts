@@ -9,7 +9,7 @@ import { propagate } from '../src/propagate/propagate.ts'
 import { rebasePatches } from '../src/propagate/rebase-patches.ts'
 
 const PARTS = ['part1', 'part2', 'part3']
-const PATCH = 'tools/gallery/bug.diff'
+const PATCH_PATH = 'tools/gallery/bug.diff'
 let root = ''
 
 function write(path: string, text: string) {
@@ -19,7 +19,7 @@ function write(path: string, text: string) {
 const read = (path: string) => fs.readFileSync(join(root, path), 'utf8')
 const edit = (path: string, a: string, b: string) =>
   write(path, read(path).replace(a, b))
-const drift = () => [
+const driftedFiles = () => [
   ...changedDiffs(root, 'part1', 'part2'),
   ...changedDiffs(root, 'part2', 'part3'),
 ]
@@ -33,7 +33,7 @@ beforeEach(() => {
   for (const part of PARTS) write(`${part}/test/old.ts`, 'old\n')
   const path = 'part2/src/raft.ts'
   write(
-    PATCH,
+    PATCH_PATH,
     `title: x\n\n--- ${path}\n+++ ${path}\n@@ -3,3 +3,3 @@\n c\n d\n-e\n+bug\n`,
   )
   recordDiffs(root, PARTS)
@@ -46,18 +46,18 @@ afterEach(() => fs.rmSync(root, { recursive: true }))
 
 test('an edit in one part is drift until it is propagated', () => {
   edit('part1/src/raft.ts', 'c', 'C')
-  expect(drift()).toEqual(['part2/src/raft.ts'])
+  expect(driftedFiles()).toEqual(['part2/src/raft.ts'])
   expect(propagate(root, 'HEAD', PARTS).conflicts).toEqual([])
   expect(read('part3/src/raft.ts')).toBe('A3\nb\nC\nd\ne\nlog\n')
-  expect(drift()).toEqual([])
+  expect(driftedFiles()).toEqual([])
 })
 
 test('a recorded difference is a lesson', () => {
   edit('part3/src/raft.ts', 'log', 'log\ndisk')
   recordDiffs(root, PARTS, ['part2/src/raft.ts'])
-  expect(drift()).toEqual(['part3/src/raft.ts'])
+  expect(driftedFiles()).toEqual(['part3/src/raft.ts'])
   recordDiffs(root, PARTS)
-  expect(drift()).toEqual([])
+  expect(driftedFiles()).toEqual([])
 })
 
 test('new and deleted files are propagated, but a part’s own README is not', () => {
@@ -85,16 +85,16 @@ test('a conflict gets markers, and a second run leaves them alone', () => {
 test('a patch whose context changed is rebased', () => {
   edit('part2/src/raft.ts', 'c', 'C')
   expect(patchesApply()).toBe(false)
-  expect(rebasePatches(root, 'HEAD')).toEqual({ merged: [PATCH], conflicts: [] })
+  expect(rebasePatches(root, 'HEAD')).toEqual({ merged: [PATCH_PATH], conflicts: [] })
   expect(patchesApply()).toBe(true)
-  expect(read(PATCH)).toMatch(/^title: x\n\n--- .*\n C\n d\n-e\n\+bug\n/s)
+  expect(read(PATCH_PATH)).toMatch(/^title: x\n\n--- .*\n C\n d\n-e\n\+bug\n/s)
 })
 
 test('a patch whose own line changed is reported and left alone', () => {
-  const before = read(PATCH)
+  const before = read(PATCH_PATH)
   edit('part2/src/raft.ts', 'e', 'E')
-  expect(rebasePatches(root, 'HEAD')).toEqual({ merged: [], conflicts: [PATCH] })
-  expect(read(PATCH)).toBe(before)
+  expect(rebasePatches(root, 'HEAD')).toEqual({ merged: [], conflicts: [PATCH_PATH] })
+  expect(read(PATCH_PATH)).toBe(before)
 })
 
 test('an unknown base commit is a usage error', () => {

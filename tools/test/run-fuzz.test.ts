@@ -44,9 +44,9 @@ test('a timed run uses a fresh seed and prints how to replay it', async () => {
 
 test('a late failure names a seed that reproduces it in the first batch', async () => {
   const env = { FUZZ_SECONDS: '1', FUZZ_SEED: '7' }
-  const last = (await inputsOf(env)).at(-1)
-  await expect(inputsOf(env, last)).rejects.toThrow('Replay: FUZZ_SEED=8 ')
-  await expect(inputsOf({ FUZZ_SEED: '8' }, last)).rejects.toThrow(`[${last}]`)
+  const lastInput = (await inputsOf(env)).at(-1)
+  await expect(inputsOf(env, lastInput)).rejects.toThrow('Replay: FUZZ_SEED=8 ')
+  await expect(inputsOf({ FUZZ_SEED: '8' }, lastInput)).rejects.toThrow(`[${lastInput}]`)
 })
 
 test.each<[string, Property<number>]>([

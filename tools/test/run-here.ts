@@ -12,7 +12,7 @@ interface CommandResult {
 /** Thrown in place of process.exit(), which would end the test's process. */
 class Exit extends Error {}
 
-let runs = 0
+let runCount = 0
 
 /**
  * Runs a command in the test's own process, which takes only milliseconds. Calls must
@@ -26,7 +26,7 @@ export async function runHere(
 ): Promise<CommandResult> {
   const { argv, exit, exitCode } = process
   // Some commands point TMPDIR at a private folder.
-  const temp = tmpdir()
+  const originalTmpdir = tmpdir()
   const stdout = capture(process.stdout)
   const stderr = capture(process.stderr)
   process.argv = [process.execPath, resolve(ROOT, program), ...args]
@@ -35,10 +35,10 @@ export async function runHere(
     process.exitCode = code ?? process.exitCode
     throw new Exit()
   }
-  runs += 1
+  runCount += 1
   try {
     // A unique URL bypasses the module cache.
-    await import(`${pathToFileURL(process.argv[1] as string)}?run=${runs}`).catch(
+    await import(`${pathToFileURL(process.argv[1] as string)}?run=${runCount}`).catch(
       (error) => {
         if (!(error instanceof Exit)) throw error
       },
@@ -51,7 +51,7 @@ export async function runHere(
   } finally {
     stdout.restore()
     stderr.restore()
-    process.env.TMPDIR = temp
+    process.env.TMPDIR = originalTmpdir
     process.argv = argv
     process.exit = exit
     process.exitCode = exitCode

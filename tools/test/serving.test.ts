@@ -61,8 +61,8 @@ describe.each(['part4', 'part5', 'part6', 'part7'])('%s', { tags: 'slow' }, (par
     ])
     // Requests after the final response are not executed.
     socket.write(`${'x'.repeat(1e6)}${put('/kv/y', 1)}y${put('/kv/x', 1e12)}`)
-    const sending = setInterval(() => socket.write('x'.repeat(1e4)), 10)
-    onTestFinished(() => clearInterval(sending))
+    const sendTimer = setInterval(() => socket.write('x'.repeat(1e4)), 10)
+    onTestFinished(() => clearInterval(sendTimer))
     await closed
     expect((await fetch(`http://${leader}/kv/y`)).status).toBe(404)
   })

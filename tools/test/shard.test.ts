@@ -19,12 +19,12 @@ interface ShardSpec {
   readonly found?: unknown
 }
 
-let files = 0
+let fileCount = 0
 
-async function write(...shards: readonly ShardSpec[]): Promise<string[]> {
+async function writeShards(...shards: readonly ShardSpec[]): Promise<string[]> {
   const written = shards.map(async ({ index, count = 2, asked = {}, found = index }) => {
-    files += 1
-    const out = join(folder, `${files}.json`)
+    fileCount += 1
+    const out = join(folder, `${fileCount}.json`)
     await saveShard({ out, shard: { index, count } }, { of: 'chaos', asked, found })
     return out
   })
@@ -33,12 +33,12 @@ async function write(...shards: readonly ShardSpec[]): Promise<string[]> {
 
 test('shards are merged in index order, regardless of file order', async () => {
   const asked = { part: 'part1' }
-  const shards = await write({ index: 2, asked }, { index: 1, asked })
+  const shards = await writeShards({ index: 2, asked }, { index: 1, asked })
   expect(mergeShards('chaos', shards)).toEqual({ asked, found: [1, 2] })
 })
 
 test('a shard saved as UTF-16 by a Windows shell is readable', async () => {
-  const shards = await write({ index: 1 }, { index: 2 })
+  const shards = await writeShards({ index: 1 }, { index: 2 })
   const [file = ''] = shards
   writeFileSync(file, Buffer.from(`\ufeff${readFileSync(file, 'utf8')}`, 'utf16le'))
   expect(mergeShards('chaos', shards).found).toEqual([1, 2])
@@ -59,12 +59,12 @@ test.each([
   ],
   ['the shard counts differ', [{ index: 1 }, { index: 2, count: 3 }], /different jobs/],
 ])('merging fails when %s', async (_name, shards, message) => {
-  const paths = await write(...shards)
+  const paths = await writeShards(...shards)
   expect(() => mergeShards('chaos', paths)).toThrow(message)
 })
 
 test('a file that this command did not write is rejected', async () => {
-  const [file = ''] = await write({ index: 1, count: 1 })
+  const [file = ''] = await writeShards({ index: 1, count: 1 })
   expect(() => mergeShards('mutants', [file])).toThrow(
     'was not written by mutants --out',
   )
@@ -82,9 +82,9 @@ test('an incomplete or unreadable file is rejected', () => {
 })
 
 test('each chaos shard gets its part of the duration and its own seed', () => {
-  const all = { minutes: 60, seed: 7, servers: 3 }
-  expect(optionsForShard(all)).toBe(all)
-  const third = optionsForShard({ ...all, shard: { index: 3, count: 4 } })
+  const jobOptions = { minutes: 60, seed: 7, servers: 3 }
+  expect(optionsForShard(jobOptions)).toBe(jobOptions)
+  const third = optionsForShard({ ...jobOptions, shard: { index: 3, count: 4 } })
   expect(third).toMatchObject({ minutes: 15, seed: 9, servers: 3 })
 })
 
@@ -97,7 +97,7 @@ test('a failure in any shard fails the merged result', async () => {
       asked: { part: 'part7' },
       found: resultWith(code),
     }))
-    return mergeShardResults(await write(...shards), true)
+    return mergeShardResults(await writeShards(...shards), true)
   }
   expect(await mergedExitCode(0, 0)).toBe(0)
   expect(await mergedExitCode(0, 3)).toBe(3)

@@ -15,20 +15,20 @@ import { execa } from 'execa'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 
 const ROOT = join(import.meta.dirname, '../..')
-const PASSES = `import { test } from 'vitest'
+const PASSING_TEST = `import { test } from 'vitest'
   test('passes', () => {})`
-const FAILS_ONCE = `import { describe, expect, test } from 'vitest'
+const FLAKY_TEST = `import { describe, expect, test } from 'vitest'
   let attempts = 0
   describe('a suite', () => test('fails once', () => expect(++attempts).toBe(2)))`
-const PARTLY_SLOW = `${PASSES}
+const PARTLY_SLOW_TESTS = `${PASSING_TEST}
   test('soaks', { tags: 'slow' }, () => {})`
 /** In two pieces, or Vitest would apply the tag to this file. */
 const tagged = (tag: string, source: string) => `// @module-${'tag'} ${tag}\n${source}`
 const FILES = {
-  'part1/test/election.test.ts': PARTLY_SLOW,
-  'part1/test/operation/processes.test.ts': tagged('slow', PASSES),
-  'part2/test/rules.test.ts': FAILS_ONCE,
-  'part2/test/server.test.ts': tagged('real-time', FAILS_ONCE),
+  'part1/test/election.test.ts': PARTLY_SLOW_TESTS,
+  'part1/test/operation/processes.test.ts': tagged('slow', PASSING_TEST),
+  'part2/test/rules.test.ts': FLAKY_TEST,
+  'part2/test/server.test.ts': tagged('real-time', FLAKY_TEST),
 }
 let checkout: string
 

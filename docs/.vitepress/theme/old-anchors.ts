@@ -3,7 +3,8 @@ import { nextTick, onMounted, watch } from 'vue'
 import oldAnchors from '../old-anchors.json'
 
 /** For each page, the current anchor of every heading that has been renamed. */
-const RENAMED: Readonly<Record<string, Readonly<Record<string, string>>>> = oldAnchors
+const RENAMED_ANCHORS: Readonly<Record<string, Readonly<Record<string, string>>>> =
+  oldAnchors
 
 /** Keeps links to renamed headings working. */
 export function redirectOldAnchors(): void {
@@ -11,7 +12,7 @@ export function redirectOldAnchors(): void {
   const redirect = () => {
     const page = route.data.relativePath.replace(/\.md$/, '')
     const [old, current] =
-      Object.entries(RENAMED[page] ?? {}).find(
+      Object.entries(RENAMED_ANCHORS[page] ?? {}).find(
         ([anchor]) => `#${encodeURIComponent(anchor)}` === window.location.hash,
       ) ?? []
     // A heading that exists today wins over an old one with the same name.

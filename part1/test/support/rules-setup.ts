@@ -13,7 +13,7 @@ import {
 type ServerOptions = Partial<ConsensusModuleOptions>
 
 /** Server 0 of a cluster. The test plays the other servers. */
-export function oneServerOf(size: number, options: ServerOptions = {}) {
+export function startServer(size: number, options: ServerOptions = {}) {
   const clock = new VirtualClock()
   const changes: Report[] = []
   const votes: { args: RequestVoteArgs; reply: (reply: RequestVoteReply) => void }[] = []
@@ -61,7 +61,7 @@ export const heartbeat = (term: number, leaderId: number): AppendEntriesArgs => 
 
 /** One server of three, with its own timing or random numbers. */
 export function serverWith(options: ServerOptions) {
-  return oneServerOf(3, options)
+  return startServer(3, options)
 }
 
 /** A server that hasn't been started. */

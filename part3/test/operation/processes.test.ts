@@ -26,7 +26,7 @@ async function startCluster(size: number): Promise<ProcessCluster> {
 class Clients {
   readonly acknowledged: string[] = []
   private isStopped = false
-  private sent = 0
+  private sentCount = 0
   private readonly cluster: ProcessCluster
   private readonly loops: Promise<void>[]
   private leaderSearch: Promise<number> | null = null
@@ -51,13 +51,13 @@ class Clients {
 
   private async run(): Promise<void> {
     while (!this.isStopped) {
-      const leader = await this.leader()
+      const leader = await this.findLeader()
       while (await this.sendOne(leader));
     }
   }
 
   /** All clients share one search, since polling by each would starve the election. */
-  private leader(): Promise<number> {
+  private findLeader(): Promise<number> {
     this.leaderSearch ??= this.cluster.leader().finally(() => {
       this.leaderSearch = null
     })
@@ -67,8 +67,8 @@ class Clients {
   /** An unacknowledged command has an unknown outcome, so we don't track it. */
   private async sendOne(id: number): Promise<boolean> {
     if (this.isStopped) return false
-    const command = `command ${this.sent}`
-    this.sent += 1
+    const command = `command ${this.sentCount}`
+    this.sentCount += 1
     const index = await this.cluster.server(id).call('submit', [command])
     if (index === null) return false
     this.acknowledged.push(command)

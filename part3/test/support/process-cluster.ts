@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url'
 import type { AppliedEntry, Report } from '../../src/raft.ts'
 import type { IpcRequest, IpcResponse, ProcessMethods, ReadyMessage } from './process.ts'
 
-const PROGRAM = fileURLToPath(new URL('process.ts', import.meta.url))
+const SERVER_SCRIPT = fileURLToPath(new URL('process.ts', import.meta.url))
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url))
 /** Bundles the program into one file, which more than halves its startup time. */
 const START_SCRIPT = fileURLToPath(
@@ -69,18 +69,18 @@ export interface ExitResult {
 export class ServerProcess {
   readonly ended: Promise<ExitResult>
   private readonly child: ChildProcess
-  private readonly listening: Promise<string>
+  private readonly boundAddress: Promise<string>
   private readonly pending = new Map<number, (answer: unknown) => void>()
   private nextRequestId = 0
   private hasEnded = false
 
   constructor(launchOptions: LaunchOptions) {
     this.child = launch(launchOptions)
-    let errors = ''
+    let stderr = ''
     this.child.stderr?.on('data', (text) => {
-      errors += text
+      stderr += text
     })
-    this.listening = new Promise((resolve) => {
+    this.boundAddress = new Promise((resolve) => {
       this.child.on('message', (message: ReadyMessage | IpcResponse) => {
         if ('address' in message) resolve(message.address)
         else this.settle(message.number, message.answer)
@@ -89,7 +89,7 @@ export class ServerProcess {
     this.ended = once(this.child, 'close').then(([code, signal]) => {
       this.hasEnded = true
       for (const requestId of this.pending.keys()) this.settle(requestId, null)
-      return { code, signal, errors }
+      return { code, signal, errors: stderr }
     })
   }
 
@@ -98,7 +98,7 @@ export class ServerProcess {
     const ended = this.ended.then(({ errors }) => {
       throw new ServerProcessError(`a server process could not start: ${errors}`)
     })
-    return Promise.race([this.listening, ended])
+    return Promise.race([this.boundAddress, ended])
   }
 
   /** Calls a method in the process. Returns null if it exits before replying. */
@@ -140,7 +140,7 @@ function launch(launchOptions: LaunchOptions): ChildProcess {
     fileLimitKiB,
     nodeOptions = [],
   } = launchOptions
-  const args = [PROGRAM, String(id), file, address, String(timeoutScale)]
+  const args = [SERVER_SCRIPT, String(id), file, address, String(timeoutScale)]
   if (fileLimitKiB === undefined) {
     return fork(START_SCRIPT, args, {
       cwd: ROOT,
@@ -151,8 +151,8 @@ function launch(launchOptions: LaunchOptions): ChildProcess {
   // The limit would truncate the files in tsx's cache.
   const env = { ...process.env, TSX_DISABLE_CACHE: '1' }
   const command = `ulimit -f ${fileLimitKiB}; exec "$0" "$@"`
-  const node = [process.execPath, ...nodeOptions, START_SCRIPT, ...args]
-  return spawn('bash', ['-c', command, ...node], {
+  const nodeCommand = [process.execPath, ...nodeOptions, START_SCRIPT, ...args]
+  return spawn('bash', ['-c', command, ...nodeCommand], {
     cwd: ROOT,
     env,
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

@@ -123,11 +123,11 @@ function submit(commands: readonly Command[]): Promise<number | null> {
 /** The client runs inside the leader, so this measures Raft without client latency. */
 async function measure(load: Load): Promise<Measurement | null> {
   const latenciesMs: number[] = []
-  let next = 0
+  let nextOffset = 0
   const runBatches = async (): Promise<boolean> => {
-    while (next < load.commands.length) {
-      const commands = load.commands.slice(next, next + load.batch)
-      next += commands.length
+    while (nextOffset < load.commands.length) {
+      const commands = load.commands.slice(nextOffset, nextOffset + load.batch)
+      nextOffset += commands.length
       const submittedAt = performance.now()
       if (!(await submit(commands))) return false
       latenciesMs.push(performance.now() - submittedAt)
@@ -135,8 +135,8 @@ async function measure(load: Load): Promise<Measurement | null> {
     return true
   }
   const startedAt = performance.now()
-  const done = await Promise.all(Array.from({ length: load.inFlight }, runBatches))
-  if (done.includes(false)) return null
+  const successes = await Promise.all(Array.from({ length: load.inFlight }, runBatches))
+  if (successes.includes(false)) return null
   return {
     entries: load.commands.length,
     durationMs: performance.now() - startedAt,
@@ -152,7 +152,7 @@ async function flood(count: number): Promise<number | null> {
   return index && performance.now() - startedAt
 }
 
-const calls: ProcessMethods = {
+const methods: ProcessMethods = {
   start(addresses) {
     addresses.forEach((peerAddress, peer) => {
       if (peer !== Number(id)) server.connect(peer, peerAddress)
@@ -168,7 +168,7 @@ const calls: ProcessMethods = {
 }
 
 process.on('message', async ({ number, method, args }: IpcRequest) => {
-  const call = calls[method] as (...args: unknown[]) => unknown
+  const call = methods[method] as (...args: unknown[]) => unknown
   process.send?.({ number, answer: await call(...args) } satisfies IpcResponse)
 })
 // The parent has finished or was killed.

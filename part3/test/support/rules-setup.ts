@@ -17,7 +17,7 @@ import { MemoryStorage } from '../../src/storage.ts'
 type ServerOptions = Partial<ConsensusModuleOptions>
 
 /** Server 0 of a cluster. The test plays the other servers. */
-export function oneServerOf(
+export function startServer(
   size: number,
   storage = new MemoryStorage(),
   options: ServerOptions = {},
@@ -56,7 +56,7 @@ export function oneServerOf(
     storage,
     apply: (entry) => {
       applied.push(entry)
-      for (const each of onApply) each(entry)
+      for (const listener of onApply) listener(entry)
     },
     ...options,
   })
@@ -87,8 +87,8 @@ export const entriesAfter = (prevLogIndex: number, ...terms: number[]): LogEntry
   terms.map((term, i) => ({ command: `${prevLogIndex + 1 + i} of ${term}`, term }))
 
 /** A leader of term 1, whose log ends at `last`. */
-export function leaderOf(size: number) {
-  const cluster = oneServerOf(size)
+export function startLeader(size: number) {
+  const cluster = startServer(size)
   timeOut(cluster.server, cluster.clock)
   for (const { reply } of cluster.votes) reply({ term: 1, voteGranted: true })
   return { ...cluster, last: 0, before: { prevLogIndex: 0, prevLogTerm: 0 } }
@@ -96,7 +96,7 @@ export function leaderOf(size: number) {
 
 /** One server of three, with its own timing or random numbers. */
 export function serverWith(options: ServerOptions) {
-  return oneServerOf(3, new MemoryStorage(), options)
+  return startServer(3, new MemoryStorage(), options)
 }
 
 /** A server that hasn't been started. */
@@ -138,7 +138,7 @@ export function timeOut(
   return waitedMs
 }
 
-export type Cluster = ReturnType<typeof oneServerOf>
+export type Cluster = ReturnType<typeof startServer>
 
 /** Acknowledges every message with entries that was sent to a peer. */
 export function acknowledge(appends: Cluster['appends'], peer: number): void {

@@ -12,8 +12,8 @@ import { freePorts } from 'tools/processes/ports'
 import { expect, onTestFinished, test } from 'vitest'
 
 const README = fileURLToPath(new URL('../../README.md', import.meta.url))
-const RAFT = fileURLToPath(new URL('../../../raft.sh', import.meta.url))
-const BLOCK = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
+const RAFT_SCRIPT = fileURLToPath(new URL('../../../raft.sh', import.meta.url))
+const BLOCK_PATTERN = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
 
 /** Timeouts long enough that the leader survives on a busy machine. */
 const STABLE_LEADER = '--election-timeout 1500-3000'
@@ -22,7 +22,7 @@ const TIMEOUT_MS = 120_000
 
 /** Splits console blocks into commands and expected output. */
 function readBlocks(): { commands: string[]; printed: string[] } {
-  const blocks = [...readFileSync(README, 'utf8').matchAll(BLOCK)]
+  const blocks = [...readFileSync(README, 'utf8').matchAll(BLOCK_PATTERN)]
   const lines = blocks.flatMap(([, block = '']) => block.trimEnd().split('\n'))
   const commands = lines.filter((line) => line.startsWith('$ '))
   const printed = lines.filter((line) => !line.startsWith('$ '))
@@ -38,7 +38,7 @@ async function remapPorts(lines: readonly string[]): Promise<string> {
   return lines
     .map((line) =>
       line
-        .replaceAll('./raft.sh', `'${RAFT}'`)
+        .replaceAll('./raft.sh', `'${RAFT_SCRIPT}'`)
         .replace(' serve ', ` serve ${STABLE_LEADER} --cluster ${members.join(',')} `)
         // Wait longer than a reader would, because this machine may be busy.
         .replace('sleep 1', 'sleep 5')

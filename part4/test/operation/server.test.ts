@@ -9,7 +9,7 @@ import { Link } from '../../../tools/bench/link.ts'
 import { type Carry, Server, type ServerOptions } from '../../src/server.ts'
 import { MemoryStorage } from '../../src/storage.ts'
 
-const running: Server[] = []
+const runningServers: Server[] = []
 
 function newServer(id: number, options: Partial<ServerOptions> = {}): Server {
   const clock = realClock
@@ -22,12 +22,12 @@ function newServer(id: number, options: Partial<ServerOptions> = {}): Server {
     apply: () => {},
     ...options,
   })
-  running.push(server)
+  runningServers.push(server)
   return server
 }
 
 afterEach(async () => {
-  for (const server of running.splice(0)) await server.stop()
+  for (const server of runningServers.splice(0)) await server.stop()
 })
 
 /** Generous enough for a very busy machine. */
@@ -145,10 +145,10 @@ test('a term too large to increment is rejected with a clear message', async () 
 
 test('the carry hook can isolate a server in both directions', async () => {
   let isolated: number | null = null
-  const carry: Carry = ({ from, to }, arrive) => {
-    if (from !== isolated && to !== isolated) arrive()
+  const deliveryHook: Carry = ({ from, to }, deliver) => {
+    if (from !== isolated && to !== isolated) deliver()
   }
-  const { servers } = await startCluster(3, { carry })
+  const { servers } = await startCluster(3, { carry: deliveryHook })
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const old = servers.findIndex(isLeader)
   const { term } = servers[old]?.consensus.report() ?? {}

@@ -125,7 +125,7 @@ export class RecordedClient extends KeyValueClient {
       clock: context.clock,
       random: context.random,
       ...options,
-      transport: { send: (...args) => this.count(baseTransport.send(...args)) },
+      transport: { send: (...args) => this.countAttempt(baseTransport.send(...args)) },
     })
     this.context = context
     this.transport = transport
@@ -142,20 +142,20 @@ export class RecordedClient extends KeyValueClient {
     options: ReadOptions = {},
   ): Promise<Result> {
     const { history, now } = this.context
-    const stale = options.consistency === 'stale' && { stale: true as const }
-    const request = { ...toRequestFields(operation), ...stale }
-    const end = history.invoke(this.id, now(), request)
+    const staleField = options.consistency === 'stale' && { stale: true as const }
+    const request = { ...toRequestFields(operation), ...staleField }
+    const recordEnd = history.invoke(this.id, now(), request)
     this.trace('invoke', request)
     try {
       const result = await this.context.until(super.execute(operation, options))
-      const source = stale && this.transport.sourceOf(result)
-      const response = { ...toResponseFields(result), ...stale, ...source }
-      end('ok', now(), response)
+      const source = staleField && this.transport.sourceOf(result)
+      const response = { ...toResponseFields(result), ...staleField, ...source }
+      recordEnd('ok', now(), response)
       this.trace('return', { ...request, outcome: 'done', answer: response })
       return result
     } catch (error) {
       const isNotDone = error instanceof NotDone
-      end(isNotDone ? 'fail' : 'info', now(), { ...stale })
+      recordEnd(isNotDone ? 'fail' : 'info', now(), { ...staleField })
       this.trace('return', { ...request, outcome: isNotDone ? 'not done' : 'unknown' })
       throw error
     }
@@ -165,7 +165,7 @@ export class RecordedClient extends KeyValueClient {
     return this.context.until(super.keepAlive(options))
   }
 
-  private count(reply: Promise<Reply>): Promise<Reply> {
+  private countAttempt(reply: Promise<Reply>): Promise<Reply> {
     void reply.then(({ outcome }) => {
       this.attempts[outcome] += 1
     })
@@ -303,10 +303,10 @@ export function createWorkloadClient(
     const reader = new RecordedClient(context, options)
     for (let i = 0; i < times; i += 1) await reader.execute(operation, { consistency })
   }
-  return async (generated) => {
+  return async (workItem) => {
     try {
-      if ('times' in generated) await read(generated as ReadBurst)
-      else await execute(generated as WorkloadOperation)
+      if ('times' in workItem) await read(workItem as ReadBurst)
+      else await execute(workItem as WorkloadOperation)
     } catch (error) {
       if (!(error instanceof NotDone || error instanceof UnknownOutcome)) throw error
     }

@@ -18,7 +18,7 @@ import { MemoryStorage } from '../../src/storage.ts'
 export type ServerOptions = Partial<ConsensusModuleOptions>
 
 /** Server 0 of a cluster. The test plays the other servers. */
-export function oneServerOf(
+export function startServer(
   size: number,
   storage = new MemoryStorage(),
   options: ServerOptions = {},
@@ -62,7 +62,7 @@ export function oneServerOf(
     ...options,
     apply: (entry) => {
       applied.push(entry)
-      for (const each of onApply) each(entry)
+      for (const listener of onApply) listener(entry)
     },
   })
   server.start()
@@ -95,8 +95,8 @@ export const entriesAfter = (prevLogIndex: number, ...terms: number[]): LogEntry
  * A leader of term 1 whose log ends at `last`, with its no-op entry. That entry is
  * committed and on every server, and the leader has sent one heartbeat since.
  */
-export function leaderOf(size: number, options: ServerOptions = {}) {
-  const cluster = oneServerOf(size, new MemoryStorage(), options)
+export function startLeader(size: number, options: ServerOptions = {}) {
+  const cluster = startServer(size, new MemoryStorage(), options)
   const { server, clock, votes, appends, applied } = cluster
   timeOut(server, clock)
   for (const { reply } of votes) reply({ term: 1, voteGranted: true })
@@ -109,7 +109,7 @@ export function leaderOf(size: number, options: ServerOptions = {}) {
 
 /** One server of three, with its own timing or random numbers. */
 export function serverWith(options: ServerOptions) {
-  return oneServerOf(3, new MemoryStorage(), options)
+  return startServer(3, new MemoryStorage(), options)
 }
 
 /** A server that hasn't been started. */
@@ -152,7 +152,7 @@ export function timeOut(
   return waitedMs
 }
 
-export type Cluster = ReturnType<typeof oneServerOf>
+export type Cluster = ReturnType<typeof startServer>
 
 /** Acknowledges every message with entries that was sent to a peer. */
 export function acknowledge(appends: Cluster['appends'], peer: number): void {

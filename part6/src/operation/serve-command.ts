@@ -80,8 +80,8 @@ export function addServeCommand(program: Command): void {
 
 async function serve(options: ServeCommandOptions): Promise<void> {
   const members = parseMembers(options.cluster)
-  const own = members.find(({ id }) => id === options.id)
-  if (!own) throw new UsageError(`the cluster has no server ${options.id}`)
+  const ownMember = members.find(({ id }) => id === options.id)
+  if (!ownMember) throw new UsageError(`the cluster has no server ${options.id}`)
   const { listen } = options
   const isLoopbackOnly =
     areAllLoopback(members) && (listen === undefined || isLoopback(listen))
@@ -93,12 +93,12 @@ async function serve(options: ServeCommandOptions): Promise<void> {
   }
   const folder =
     options.data ??
-    join(homedir(), '.raft-tutorial', PART, own.raft.replace(/[:[\]]+/g, '_'))
+    join(homedir(), '.raft-tutorial', PART, ownMember.raft.replace(/[:[\]]+/g, '_'))
   const { electionTimeout } = options
   // Imported lazily, because no other command needs it.
   const { runServer } = await import('./process.ts')
-  const server = {
-    id: own.id,
+  const serveOptions = {
+    id: ownMember.id,
     members,
     folder,
     timeoutMs: options.timeout * 1000,
@@ -112,5 +112,5 @@ async function serve(options: ServeCommandOptions): Promise<void> {
       onApply: (change: AppliedChange) => printLine(formatChange(change)),
     }),
   }
-  await runServer(server, options.json)
+  await runServer(serveOptions, options.json)
 }

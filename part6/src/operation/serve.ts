@@ -71,22 +71,22 @@ async function orStartError<T>(work: () => T): Promise<Awaited<T>> {
 
 export class KeyValueServer {
   private readonly options: ServeOptions
-  private readonly own: Member
+  private readonly ownMember: Member
   private readonly storage: FileStorage
   private readonly testLog: TestLog
-  private readonly server: Server
+  private readonly raftServer: Server
   private readonly service: KeyValueService
   private readonly status: StatusTracker
   private readonly http: HttpServer
-  private role = 'Dead'
+  private lastRole = 'Dead'
 
   constructor(options: ServeOptions, storage: FileStorage) {
     this.options = options
     const { id, members, timing, lease, logger } = options
-    this.own = members.find((member) => member.id === id) as Member
+    this.ownMember = members.find((member) => member.id === id) as Member
     this.storage = storage
     this.testLog = new TestLog('part6', id)
-    const consensus = () => this.server.consensus
+    const consensus = () => this.raftServer.consensus
     this.service = new KeyValueService({
       clock: realClock,
       consensus,
@@ -99,7 +99,7 @@ export class KeyValueServer {
       service: this.service,
       logger,
     })
-    this.server = new Server({
+    this.raftServer = new Server({
       id,
       clock: realClock,
       random: Math.random,
@@ -116,16 +116,16 @@ export class KeyValueServer {
       lease,
       ...(timing && { timing }),
     })
-    this.http = this.createHttp()
+    this.http = this.buildHttpServer()
   }
 
   /** Starts listening and participating in the cluster. @throws StartError */
   async start(): Promise<void> {
     const { id, members, logger } = this.options
-    const { raft, http } = this.own
+    const { raft, http } = this.ownMember
     const { listen = hostOf(http) } = this.options
     const raftAddress = `${listen}:${portOf(raft)}`
-    await waitUntilListening('Raft', raftAddress, this.server.listen(raftAddress))
+    await waitUntilListening('Raft', raftAddress, this.raftServer.listen(raftAddress))
     this.http.listen(portOf(http), listen.replace(/^\[|\]$/g, ''))
     await waitUntilListening(
       'HTTP',
@@ -133,9 +133,9 @@ export class KeyValueServer {
       once(this.http, 'listening'),
     )
     for (const member of members) {
-      if (member.id !== id) this.server.connect(member.id, member.raft)
+      if (member.id !== id) this.raftServer.connect(member.id, member.raft)
     }
-    this.server.start()
+    this.raftServer.start()
     logger.info({ id, raft, http }, `server ${id} listens at http://${http}`)
   }
 
@@ -145,7 +145,7 @@ export class KeyValueServer {
   async stop(): Promise<void> {
     const closed = once(this.http, 'close')
     this.http.close()
-    await this.server.stop()
+    await this.raftServer.stop()
     this.http.closeIdleConnections()
     const timer = setTimeout(() => this.http.closeAllConnections(), DRAIN_TIMEOUT_MS)
     await closed
@@ -153,7 +153,7 @@ export class KeyValueServer {
     this.storage.close()
   }
 
-  private createHttp(): HttpServer {
+  private buildHttpServer(): HttpServer {
     const { members, allowOrigins, allowHosts = [], logger } = this.options
     const { timeoutMs, maxConnections } = this.options
     const { service, status, testLog } = this
@@ -171,7 +171,7 @@ export class KeyValueServer {
       },
       metrics: createMetrics({
         service,
-        report: () => this.server.consensus.report(),
+        report: () => this.raftServer.consensus.report(),
         now: realClock.now,
       }),
       allowed: {
@@ -193,7 +193,7 @@ export class KeyValueServer {
 
   /** @returns the last entry that the snapshot covers; null if the server stops. */
   private takeSnapshot(): Promise<number | null> {
-    const { consensus } = this.server
+    const { consensus } = this.raftServer
     consensus.takeSnapshot()
     return new Promise((resolve) => consensus.snapshots.whenTaken(resolve))
   }
@@ -201,23 +201,23 @@ export class KeyValueServer {
   private onChange(report: Report): void {
     this.service.onChange(report)
     const { role, term } = report
-    if (role !== this.role)
+    if (role !== this.lastRole)
       this.options.logger.info({ role, term }, describeRole(role, term))
-    this.role = role
+    this.lastRole = role
   }
 
   private get isBlocked(): boolean {
-    return this.server.carry !== null
+    return this.raftServer.carry !== null
   }
 
   /** A blocked server sends nothing, and ignores what arrives. */
   private setBlocked(isBlocked: boolean): void {
-    const { consensus } = this.server
+    const { consensus } = this.raftServer
     const drop: Carry = (rpc) => {
       const text = `drops ${rpc.method} from ${rpc.from} to ${rpc.to}`
       consensus.trace('drop', text, { rpc, reason: 'this server is blocked' })
     }
-    this.server.carry = isBlocked ? drop : null
+    this.raftServer.carry = isBlocked ? drop : null
     const message = isBlocked
       ? 'is isolated from its peers'
       : 'is reconnected to its peers'

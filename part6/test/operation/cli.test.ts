@@ -63,10 +63,10 @@ async function startFakeServer(
 /** Controls whether in-process commands believe they're printing to a terminal. */
 function setTerminal(isTTY: boolean): void {
   for (const stream of [process.stdout, process.stderr]) {
-    const before = stream.isTTY
+    const wasTTY = stream.isTTY
     stream.isTTY = isTTY
     onTestFinished(() => {
-      stream.isTTY = before
+      stream.isTTY = wasTTY
     })
   }
 }
@@ -286,7 +286,7 @@ test(
     const key = 'wild/\u001b[2J\n9'
     const value = '\u009b2J\t\n\u007f'
     await runOnLeader('put', key, value)
-    const printed = async () => ({
+    const collectOutputs = async () => ({
       put: (await runOnLeader('put', key, value)).output,
       get: (await runOnLeader('get', key)).output,
       raw: (await runOnLeader('get', key, '--raw')).output,
@@ -296,7 +296,7 @@ test(
       absent: (await runOnLeader('get', `${key}9`)).errors,
     })
     setTerminal(false)
-    expect(await printed()).toEqual({
+    expect(await collectOutputs()).toEqual({
       put: expect.stringContaining('previous: "\u009b2J\\t\\n\u007f"\n'),
       get: `${value}\n`,
       raw: value,
@@ -307,7 +307,7 @@ test(
     })
     setTerminal(true)
     const escapedKey = 'wild/␛[2J␊9'
-    expect(await printed()).toEqual({
+    expect(await collectOutputs()).toEqual({
       put: expect.stringContaining('previous: "\\u009b2J\\t\\n\\u007f"\n'),
       // The value is the only output, so its newlines can stay.
       get: '\\u009b2J\t\n\\u007f\n',
@@ -329,19 +329,19 @@ test(
     }
     await cluster.converged()
     const expected = /^\d+ append toy "0"\n\d+ append toy "1"\n\d+ append toy "2"\n$/
-    const printed = new Set<string>()
+    const outputs = new Set<string>()
     for (const [id, server] of cluster.addresses.entries()) {
       const count = await run('count', 'toy', '--server', server)
       expect(count.output).toBe('3\n')
       const print = await run('print', 'toy', '--server', server)
       expect(print.output).toMatch(expected)
-      printed.add(print.output)
+      outputs.add(print.output)
       // `serve --print` writes the same lines to the server's stdout.
       const serverOutput = cluster.program(id).stdout
       const lines = serverOutput.split('\n').filter((line) => line.includes(' toy '))
       expect(`${lines.join('\n')}\n`).toBe(print.output)
     }
-    expect(printed.size).toBe(1)
+    expect(outputs.size).toBe(1)
     const total = await run('count', '--json', '--server', cluster.address(0))
     expect(JSON.parse(total.output).count).toBeGreaterThanOrEqual(3)
   },

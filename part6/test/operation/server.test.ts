@@ -12,7 +12,7 @@ import { type Carry, Server, type ServerOptions } from '../../src/server.ts'
 import { MemoryStorage } from '../../src/storage.ts'
 import { noOpStateMachine } from '../support/single-server.ts'
 
-const running: Server[] = []
+const runningServers: Server[] = []
 
 function newServer(id: number, options: Partial<ServerOptions> = {}): Server {
   const clock = realClock
@@ -26,12 +26,12 @@ function newServer(id: number, options: Partial<ServerOptions> = {}): Server {
     stateMachine: noOpStateMachine,
     ...options,
   })
-  running.push(server)
+  runningServers.push(server)
   return server
 }
 
 afterEach(async () => {
-  for (const server of running.splice(0)) await server.stop()
+  for (const server of runningServers.splice(0)) await server.stop()
 })
 
 /** Generous enough for a very busy machine. */
@@ -202,13 +202,13 @@ test('a chunk with a bad checksum is rejected and resent', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
   const { crc32 } = zlib
-  const restore = () => {
+  const restoreCrc32 = () => {
     zlib.crc32 = crc32
     syncBuiltinESMExports()
   }
-  onTestFinished(restore)
-  let next = 0
-  zlib.crc32 = () => next++
+  onTestFinished(restoreCrc32)
+  let nextChecksum = 0
+  zlib.crc32 = () => nextChecksum++
   syncBuiltinESMExports()
   const options = { logger, minSnapshotLength: 0 }
   const { latecomer, brought: receivedChunks } = await startLaggingFollower(
@@ -218,17 +218,17 @@ test('a chunk with a bad checksum is rejected and resent', async () => {
   const rejection = 'its data does not match its checksum'
   await eventually(() => expect(messages.join()).toContain(rejection))
   expect(receivedChunks).toEqual([])
-  restore()
+  restoreCrc32()
   await eventually(() => expect(latecomer.consensus.commitIndex).toBeGreaterThan(0))
   expect(receivedChunks).toEqual(['a chunk\n'])
 })
 
 test('the carry hook can isolate a server in both directions', async () => {
   let isolated: number | null = null
-  const carry: Carry = ({ from, to }, arrive) => {
-    if (from !== isolated && to !== isolated) arrive()
+  const deliveryHook: Carry = ({ from, to }, deliver) => {
+    if (from !== isolated && to !== isolated) deliver()
   }
-  const { servers } = await startCluster(3, { carry })
+  const { servers } = await startCluster(3, { carry: deliveryHook })
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const old = servers.findIndex(isLeader)
   const { term } = servers[old]?.consensus.report() ?? {}
@@ -295,13 +295,13 @@ test('all reads pending at a follower are answered', { tags: 'slow' }, async () 
   }
   await eventually(() => expect(servers.some(isSyncedFollower)).toBe(true))
   const follower = servers.find(isSyncedFollower) as Server
-  let replies = 0
+  let replyCount = 0
   for (let i = 0; i < 3_000; i += 1) {
     follower.consensus.readIndex(() => {
-      replies += 1
+      replyCount += 1
     })
   }
-  await eventually(() => expect(replies).toBe(3_000))
+  await eventually(() => expect(replyCount).toBe(3_000))
 })
 
 test('a stopped server releases its port', async () => {

@@ -25,8 +25,8 @@ import { FileStorage, type PersistentState, StorageError } from '../../src/stora
 // Use a RAM disk if there is one, because a shared disk is slow.
 const tempRoot = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
 const { fsyncSync, fdatasyncSync } = fs
-const EARLIER: Position = { index: 3, term: 1 }
-const LATEST: Position = { index: 6, term: 2 }
+const EARLIER_SNAPSHOT: Position = { index: 3, term: 1 }
+const LATEST_SNAPSHOT: Position = { index: 6, term: 2 }
 
 let folder: string
 let file: string
@@ -47,8 +47,8 @@ beforeEach(() => {
   latestFile = `${file}.snapshot-6`
 })
 
-function stubFsync(syncs: Partial<typeof fs>): void {
-  Object.assign(fs, syncs)
+function stubFsync(stubs: Partial<typeof fs>): void {
+  Object.assign(fs, stubs)
   syncBuiltinESMExports()
 }
 
@@ -69,13 +69,13 @@ function writeSnapshots(keeps: 'the earlier one, too' | 'the latest'): void {
   storage.load()
   storage.saveTermAndVote(2, 1)
   storage.saveEntries(1, entriesAfter(0, 1, 1, 1))
-  takeSnapshot(storage, EARLIER)
+  takeSnapshot(storage, EARLIER_SNAPSHOT)
   storage.saveEntries(4, entriesAfter(3, 1, 2, 2))
   storage.sync()
   const savedFiles = readdirSync(folder).filter((name) => !name.endsWith('.pid'))
   for (const name of savedFiles)
     copyFileSync(join(folder, name), join(folder, `kept-${name}`))
-  takeSnapshot(storage, LATEST)
+  takeSnapshot(storage, LATEST_SNAPSHOT)
   storage.saveEntries(7, entriesAfter(6, 2))
   storage.sync()
   storage.close()
@@ -101,7 +101,7 @@ function load(): PersistentState & { readonly snapshot: string | null } {
   }
 }
 
-function contents(): Record<string, string> {
+function readAllFiles(): Record<string, string> {
   const names = readdirSync(folder).filter((name) => !name.endsWith('.pid'))
   return Object.fromEntries(
     names.map((name) => [name, readFileSync(join(folder, name), 'hex')]),
@@ -110,7 +110,7 @@ function contents(): Record<string, string> {
 
 /** Expects startup to fail without changing any file. @returns the error message. */
 function expectStartupError(): string {
-  const before = contents()
+  const before = readAllFiles()
   let message: string | null = null
   try {
     load()
@@ -119,18 +119,18 @@ function expectStartupError(): string {
     message = error.message
   }
   expect(message).not.toBeNull()
-  expect(contents()).toEqual(before)
+  expect(readAllFiles()).toEqual(before)
   return message as unknown as string
 }
 
-function flip(bytes: Buffer, at: number, bit: number): Buffer {
+function flipBit(bytes: Buffer, at: number, bit: number): Buffer {
   const corrupt = Buffer.from(bytes)
   corrupt[at] = (corrupt[at] as number) ^ (1 << bit)
   return corrupt
 }
 
 /** @throws Error if the snapshot is corrupt. */
-function read(bytes: Buffer): void {
+function checkSnapshot(bytes: Buffer): void {
   writeFileSync(latestFile, bytes)
   const reader = new SnapshotFileReader(latestFile)
   try {
@@ -145,7 +145,7 @@ test('a server recovers the snapshot that it wrote', () => {
   expect(load()).toMatchObject({
     currentTerm: 2,
     votedFor: 1,
-    base: LATEST,
+    base: LATEST_SNAPSHOT,
     log: entriesAfter(6, 2),
     remark: null,
     snapshot: '{"x":"☃ up to 6"}\n{"y":""}\n',
@@ -155,11 +155,11 @@ test('a server recovers the snapshot that it wrote', () => {
 test('any single bit flip in a snapshot is detected', () => {
   writeSnapshots('the latest')
   const intact = readFileSync(latestFile)
-  expect(() => read(intact)).not.toThrow()
+  expect(() => checkSnapshot(intact)).not.toThrow()
   for (let at = 0; at < intact.length; at += 1) {
     for (let bit = 0; bit < 8; bit += 1) {
-      const corrupt = flip(intact, at, bit)
-      expect(() => read(corrupt), `bit ${bit} of byte ${at}`).toThrow(/^it /)
+      const corrupt = flipBit(intact, at, bit)
+      expect(() => checkSnapshot(corrupt), `bit ${bit} of byte ${at}`).toThrow(/^it /)
     }
   }
 })
@@ -169,10 +169,12 @@ test('a snapshot that is truncated at any byte, or has extra bytes, is rejected'
   const intact = readFileSync(latestFile)
   for (let length = 0; length < intact.length; length += 1) {
     const truncated = intact.subarray(0, length)
-    expect(() => read(truncated), `of ${length} bytes`).toThrow(/^it /)
+    expect(() => checkSnapshot(truncated), `of ${length} bytes`).toThrow(/^it /)
   }
   for (const extra of ['\0', '\n', ' ', '{}\n', intact.toString()]) {
-    expect(() => read(Buffer.concat([intact, Buffer.from(extra)]))).toThrow(/^it /)
+    expect(() => checkSnapshot(Buffer.concat([intact, Buffer.from(extra)]))).toThrow(
+      /^it /,
+    )
   }
 })
 
@@ -181,7 +183,7 @@ const corruptions = fc.oneof(
   fc.record({ at: fc.nat(), bit: fc.nat(7) }).map(
     ({ at, bit }) =>
       (bytes: Buffer) =>
-        flip(bytes, at % bytes.length, bit),
+        flipBit(bytes, at % bytes.length, bit),
   ),
   fc.nat().map((length) => (bytes: Buffer) => bytes.subarray(0, length % bytes.length)),
   fc
@@ -206,7 +208,7 @@ test('a server does not start if its only snapshot is corrupt', () => {
 
 test('a server falls back to an older intact snapshot and the log after it', () => {
   writeSnapshots('the earlier one, too')
-  const before = contents()
+  const before = readAllFiles()
   const intact = readFileSync(latestFile)
   fc.assert(
     fc.property(corruptions, (corruption) => {
@@ -215,12 +217,12 @@ test('a server falls back to an older intact snapshot and the log after it', () 
       }
       const corrupt = corruption(intact)
       writeFileSync(latestFile, corrupt)
-      const { remark, ...found } = load()
+      const { remark, ...state } = load()
       expect(remark).toContain(`${latestFile} cannot be used: it `)
-      expect(found).toMatchObject({
+      expect(state).toMatchObject({
         currentTerm: 2,
         votedFor: 1,
-        base: EARLIER,
+        base: EARLIER_SNAPSHOT,
         log: entriesAfter(3, 1, 2, 2, 2),
         snapshot: '{"x":"☃ up to 3"}\n{"y":""}\n',
       })
@@ -234,7 +236,7 @@ test('a server falls back to an older intact snapshot and the log after it', () 
 test('a server cannot fall back to an older snapshot if the log after it is gone', () => {
   writeSnapshots('the earlier one, too')
   rmSync(`${file}.1`)
-  writeFileSync(latestFile, flip(readFileSync(latestFile), 80, 0))
+  writeFileSync(latestFile, flipBit(readFileSync(latestFile), 80, 0))
   const message = expectStartupError()
   expect(message).toContain(`${latestFile} cannot be used: it is corrupt`)
   expect(message).toContain(
@@ -244,9 +246,9 @@ test('a server cannot fall back to an older snapshot if the log after it is gone
 
 test('a server does not start if both snapshots are corrupt', () => {
   writeSnapshots('the earlier one, too')
-  for (const index of [EARLIER.index, LATEST.index]) {
+  for (const index of [EARLIER_SNAPSHOT.index, LATEST_SNAPSHOT.index]) {
     const path = `${file}.snapshot-${index}`
-    writeFileSync(path, flip(readFileSync(path), 80, 0))
+    writeFileSync(path, flipBit(readFileSync(path), 80, 0))
   }
   expect(expectStartupError()).toContain(`${latestFile} cannot be used: it is corrupt`)
 })
@@ -292,7 +294,7 @@ test.each([
   ['for another entry', { ...HEADER, lastIncludedIndex: 7 }, 'belongs to entry 7'],
 ])('a snapshot %s is rejected with a clear message', (_, header, message) => {
   writeSnapshots('the latest')
-  expect(() => read(withHeader(HEADER))).not.toThrow()
+  expect(() => checkSnapshot(withHeader(HEADER))).not.toThrow()
   writeFileSync(latestFile, withHeader(header))
   expect(expectStartupError()).toContain(`${latestFile} cannot be used: it ${message}`)
 })

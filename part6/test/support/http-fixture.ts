@@ -1,7 +1,7 @@
 /** Shared setup for the http-*.test.ts files, which call the app without a socket. */
 import { EventEmitter } from 'node:events'
 import { Readable } from 'node:stream'
-import { setImmediate as turn } from 'node:timers/promises'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { createApp, type ServerControls } from '../../src/operation/http.ts'
 import { createMetrics } from '../../src/operation/metrics.ts'
 import type { HttpApp, Reply } from '../../src/operation/reply.ts'
@@ -90,7 +90,7 @@ export class HttpFixture {
       result = response
     })
     for (let turns = 0; result === null && turns < 2_000; turns += 1) {
-      await turn()
+      await nextTurn()
       this.single.clock.advance(5)
     }
     await pending
@@ -116,9 +116,9 @@ export function createRequestHead(
   url: string,
   headers: RequestInit['headers'] = [],
 ) {
-  const all = new Headers(headers)
-  if (!all.has('host')) all.set('host', 'localhost:8000')
-  return { method, url, headers: Object.fromEntries(all) }
+  const allHeaders = new Headers(headers)
+  if (!allHeaders.has('host')) allHeaders.set('host', 'localhost:8000')
+  return { method, url, headers: Object.fromEntries(allHeaders) }
 }
 
 function toResponse({ body, ...head }: Reply): Response {

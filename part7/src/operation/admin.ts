@@ -89,14 +89,14 @@ export class Admin {
     request: HttpRequest,
     canRetry = true,
   ): Promise<MembershipView> {
-    const waitingFor = new Set<string>()
+    const pendingServers = new Set<string>()
     const sendTo = async (server: string, { signal }: { signal: AbortSignal }) => {
       // A change may take long, but a read that has to be sent again is worth reporting.
-      if (waitingFor.has(server) && request.method === 'GET')
+      if (pendingServers.has(server) && request.method === 'GET')
         this.reportRetry(`${server} did not respond in time`)
-      waitingFor.add(server)
+      pendingServers.add(server)
       const reply = await this.send(server, request, signal)
-      waitingFor.delete(server)
+      pendingServers.delete(server)
       if (reply.outcome === 'unknown' && !canRetry)
         return { ...reply, isFinal: true as const }
       if (reply.outcome === 'done' || reply.isFinal || signal.aborted) return reply

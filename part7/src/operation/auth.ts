@@ -10,7 +10,7 @@ const AUTH_HINT =
 /** Requires authentication for every request except the readiness check. */
 export function authenticate(
   tokens: () => readonly string[],
-  allowed: OriginAllowlist,
+  allowlist: OriginAllowlist,
   app: HttpApp,
 ): HttpApp {
   return (incoming, outgoing) => {
@@ -22,7 +22,7 @@ export function authenticate(
       tokens().some((candidate) => constantTimeEquals(candidate, token))
     if (isAuthenticated) return app(incoming, outgoing)
     // A CORS preflight carries no token, and allowed origins may read the 401.
-    return applyCors(allowed, incoming, () => {
+    return applyCors(allowlist, incoming, () => {
       const error = `authentication required; ${AUTH_HINT}`
       return errorReply(401, error, { 'WWW-Authenticate': 'Bearer' })
     })

@@ -46,16 +46,20 @@ export function addBackupCommands(program: Command): void {
         command: Command,
       ) => {
         const { id, data } = options
-        const listed = findOwnMember(options)
+        const listedMember = findOwnMember(options)
         const hasExplicitAddress =
           options.address !== undefined ||
           command.getOptionValueSource('cluster') !== 'default'
-        if (!listed && (hasExplicitAddress || !data))
+        if (!listedMember && (hasExplicitAddress || !data))
           throw new UsageError(`the cluster has no server ${id}; give its --address`)
         const { restore } = await import('./restore.ts')
-        const folder = data ?? defaultDataDirectory(listed as Member)
-        const explicit = hasExplicitAddress ? listed : undefined
-        const restored = restore({ id, said: explicit, listed }, folder, file ?? null)
+        const folder = data ?? defaultDataDirectory(listedMember as Member)
+        const explicitMember = hasExplicitAddress ? listedMember : undefined
+        const restored = restore(
+          { id, said: explicitMember, listed: listedMember },
+          folder,
+          file ?? null,
+        )
         const { cluster, lastIndex } = restored
         printLine(
           options.json

@@ -17,8 +17,8 @@ export async function runServer(
   options: Omit<ServeOptions, 'logger' | 'onRemoved'>,
   isJson: boolean,
 ): Promise<void> {
-  const log = createWriteStream('', { fd: 2 }).on('error', () => {})
-  const logger = createLogger(isJson, log)
+  const logStream = createWriteStream('', { fd: 2 }).on('error', () => {})
+  const logger = createLogger(isJson, logStream)
   let server: KeyValueServer | null = null
   let isShuttingDown = false
   const shutDown = async (exitCode: number, beforeStop?: () => Promise<void>) => {
@@ -28,7 +28,7 @@ export async function runServer(
     await beforeStop?.()
     await server?.stop()
     // Flush the last log lines, if anyone is still reading them.
-    const flushed = new Promise((resolve) => log.end(resolve))
+    const flushed = new Promise((resolve) => logStream.end(resolve))
     await Promise.race([flushed, sleep(LOG_FLUSH_TIMEOUT_MS)])
     process.exit()
   }
@@ -58,14 +58,14 @@ export async function runServer(
 }
 
 /** Logs to stderr: readable text in a terminal, otherwise one JSON object per line. */
-function createLogger(isJson: boolean, log: Writable): Logger {
-  if (isJson || !process.stderr.isTTY) return pino(log)
+function createLogger(isJson: boolean, logStream: Writable): Logger {
+  if (isJson || !process.stderr.isTTY) return pino(logStream)
   const stream = pretty({
     destination: 2,
     ignore: 'pid,hostname,id,raft,http,role,term,signal,isBlocked',
     translateTime: 'SYS:HH:MM:ss.l',
     // The text can come from another server.
-    messageFormat: (line, message) => escapeControls(String(line[message])),
+    messageFormat: (line, messageKey) => escapeControls(String(line[messageKey])),
     sync: true,
   })
   return pino(stream)

@@ -154,10 +154,10 @@ export function stalenessHeaders(
   lastApplied: number,
   heardMsAgo: number | null,
 ): Headers {
-  const applied = { 'Applied-Index': String(lastApplied) }
-  if (heardMsAgo === null) return applied
+  const appliedHeader = { 'Applied-Index': String(lastApplied) }
+  if (heardMsAgo === null) return appliedHeader
   return {
-    ...applied,
+    ...appliedHeader,
     Age: String(Math.floor(heardMsAgo / 1000)),
     'Leader-Heard-Ms-Ago': String(Math.round(heardMsAgo)),
   }
@@ -222,12 +222,12 @@ function* toChunks(objects: Iterable<object>): Generator<string, string> {
 /** Lets timers fire between chunks, so a leader keeps sending heartbeats. */
 async function* yieldBetweenChunks(
   first: string,
-  others: Iterator<string, string>,
+  remainingChunks: Iterator<string, string>,
 ): AsyncIterable<string> {
   yield first
   for (;;) {
     await new Promise(setImmediate)
-    const { value, done } = others.next()
+    const { value, done } = remainingChunks.next()
     yield value
     if (done) return
   }

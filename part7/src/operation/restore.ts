@@ -92,12 +92,12 @@ function restoreBackup(
   try {
     const { index: lastIndex, term, placed } = backup.last
     const { configuration } = placed
-    const old = { term, lastIndex, configuration, chunks: chunksOf(backup) }
-    const writeCluster = planCluster(seed, old, now)
+    const oldCluster = { term, lastIndex, configuration, chunks: chunksOf(backup) }
+    const writeCluster = planCluster(seed, oldCluster, now)
     createDataDirectory(directory)
     const identity = new StoredIdentity(directory)
     const marker = new RestoreMarker(directory, 'backup')
-    if (hasLog(directory)) deleteRemains(directory, marker)
+    if (hasLog(directory)) deletePartialRestore(directory, marker)
     if (readdirSync(directory).includes('id')) identity.mustBeOf(seed.id, true)
     marker.set(lastIndex)
     identity.mustBeOf(seed.id, false)
@@ -129,10 +129,10 @@ function restoreSurvivor(
   identity.mustBeOf(seed.id, true)
   const marker = new RestoreMarker(directory, 'log')
   const result = withStorage(directory, (storage) => {
-    const old = replay(storage)
-    const writeCluster = planCluster(seed, old, now)
+    const oldCluster = replay(storage)
+    const writeCluster = planCluster(seed, oldCluster, now)
     // An interrupted restore may already have renumbered the log.
-    const lastIndex = marker.lastIndex ?? old.lastIndex
+    const lastIndex = marker.lastIndex ?? oldCluster.lastIndex
     marker.set(lastIndex)
     return { cluster: writeCluster(storage, identity), lastIndex }
   })
@@ -147,19 +147,19 @@ function restoreSurvivor(
  */
 function planCluster(
   seed: SeedServer,
-  old: OldCluster,
+  oldCluster: OldCluster,
   now: () => number,
 ): (storage: FileStorage, identity: StoredIdentity) => string {
   const cluster = randomBytes(8).toString('hex')
-  const members = [toRaftMember(resolveAddress(seed, old.configuration))]
-  const index = unusedIndexAfter(old.lastIndex, now())
+  const members = [toRaftMember(resolveAddress(seed, oldCluster.configuration))]
+  const index = unusedIndexAfter(oldCluster.lastIndex, now())
   const placed = { index, configuration: { cluster, members, removed: [] } }
-  const last = { index, term: old.term + 1, placed }
+  const last = { index, term: oldCluster.term + 1, placed }
   return (storage, identity) => {
     identity.found(cluster)
     storage.saveTermAndVote(last.term, seed.id)
     const snapshot = storage.beginSnapshot(last)
-    for (const chunk of old.chunks) snapshot.write(chunk)
+    for (const chunk of oldCluster.chunks) snapshot.write(chunk)
     snapshot.end()
     storage.startLog(last, [])
     return cluster
@@ -172,11 +172,11 @@ function planCluster(
  * faster than any log grows. A fixed gap would fail if a backup were restored twice.
  */
 function unusedIndexAfter(lastIndex: number, nowMs: number): number {
-  const byClock = Math.floor(nowMs * INDEXES_PER_MS)
+  const clockIndex = Math.floor(nowMs * INDEXES_PER_MS)
   // If the clock is behind the data, this machine's or an earlier one's is wrong.
   const index =
-    byClock > lastIndex
-      ? byClock
+    clockIndex > lastIndex
+      ? clockIndex
       : lastIndex + randomInt(MIN_RANDOM_GAP, 10 * MIN_RANDOM_GAP)
   if (index <= MAX_FIRST_INDEX) return index
   throw new StartError(
@@ -190,20 +190,20 @@ function resolveAddress(
   { id, said, listed }: SeedServer,
   { members }: Configuration,
 ): Member {
-  const logged = members.find((member) => member.id === id)
-  const own = said ?? (logged ? fromRaftMember(logged) : listed)
-  if (own) return own
+  const loggedMember = members.find((member) => member.id === id)
+  const ownMember = said ?? (loggedMember ? fromRaftMember(loggedMember) : listed)
+  if (ownMember) return ownMember
   throw new UsageError(`the cluster has no server ${id}; give its --address`)
 }
 
 /** Applies all of the server's entries, including those that weren't committed yet. */
 function replay(storage: FileStorage): OldCluster {
   const { currentTerm, base, log } = storage.load()
-  const machine = new Sessions()
+  const stateMachine = new Sessions()
   const snapshot = storage.openSnapshot()
   let { configuration } = snapshot?.last.placed ?? EMPTY_CONFIGURATION
   if (snapshot) {
-    for (const chunk of chunksOf(snapshot)) machine.restore(chunk, machine)
+    for (const chunk of chunksOf(snapshot)) stateMachine.restore(chunk, stateMachine)
     snapshot.close()
   }
   let lastIndex = base.index
@@ -211,9 +211,9 @@ function replay(storage: FileStorage): OldCluster {
     lastIndex += 1
     configuration = entry.configuration ?? configuration
     const { command, term } = entry
-    if (command !== null) machine.apply(toEntry(command), lastIndex, term)
+    if (command !== null) stateMachine.apply(toEntry(command), lastIndex, term)
   }
-  const chunks = machine.snapshot(CHUNK_LENGTH)
+  const chunks = stateMachine.snapshot(CHUNK_LENGTH)
   return { term: currentTerm, lastIndex, configuration, chunks }
 }
 
@@ -252,7 +252,7 @@ function hasLog(directory: string): boolean {
 }
 
 /** Deletes the log only if an unfinished restore of a backup wrote it. */
-function deleteRemains(directory: string, marker: RestoreMarker): void {
+function deletePartialRestore(directory: string, marker: RestoreMarker): void {
   if (!marker.isSet) {
     throw new StartError(
       `${directory} already has a server's data; restore a backup into an empty directory`,

@@ -87,20 +87,20 @@ async function serve(options: ServeCommandOptions, command: Command): Promise<vo
   const hasClusterFlag = command.getOptionValueSource('cluster') !== 'default'
   const { id, join: joinAddresses } = options
   const cluster = parseMembers(options.cluster)
-  const listed = cluster.find((member) => member.id === id)
-  const own = findOwnMember(options)
+  const listedMember = cluster.find((member) => member.id === id)
+  const ownMember = findOwnMember(options)
   // A server that is joining, or isn't listed, learns the members from the leader.
-  const members = listed && joinAddresses.length === 0 ? cluster : []
-  if (!own && !options.data) {
+  const members = listedMember && joinAddresses.length === 0 ? cluster : []
+  if (!ownMember && !options.data) {
     throw new UsageError(
       `the cluster has no server ${id}; give its --address, and use --join to name a ` +
         'server that can add it',
     )
   }
-  const all = own ? [...members, own] : members
+  const allMembers = ownMember ? [...members, ownMember] : members
   const { listen } = options
   const isLoopbackOnly =
-    areAllLoopback(all) &&
+    areAllLoopback(allMembers) &&
     joinAddresses.every((address) => isLoopback(hostOf(address))) &&
     (listen === undefined || isLoopback(listen))
   const hasTls = readSecrets(options) !== null
@@ -111,16 +111,16 @@ async function serve(options: ServeCommandOptions, command: Command): Promise<vo
         'risk with --insecure',
     )
   }
-  const folder = options.data ?? defaultDataDirectory(own as Member)
+  const folder = options.data ?? defaultDataDirectory(ownMember as Member)
   const { electionTimeout } = options
   // Imported lazily, because no other command needs it.
   const { runServer } = await import('./process.ts')
-  const server = {
+  const serveOptions = {
     id,
     members,
     ...(hasClusterFlag && { said: cluster }),
-    ...(options.address && own && { own }),
-    ...(listed && { listed }),
+    ...(options.address && ownMember && { own: ownMember }),
+    ...(listedMember && { listed: listedMember }),
     join: joinAddresses,
     insecure: options.insecure,
     ...(hasTls && { tls: options }),
@@ -136,5 +136,5 @@ async function serve(options: ServeCommandOptions, command: Command): Promise<vo
       onApply: (change: AppliedChange) => printLine(formatChange(change)),
     }),
   }
-  await runServer(server, options.json)
+  await runServer(serveOptions, options.json)
 }

@@ -91,13 +91,13 @@ export class KeyValueServer {
   private readonly tls: ServerTls | null
   private readonly storage: FileStorage
   private readonly testLog: TestLog
-  private readonly server: Server
+  private readonly raftServer: Server
   private readonly service: KeyValueService
   private readonly membership: Membership
-  private readonly self: LocalMember
+  private readonly localMember: LocalMember
   private readonly status: StatusTracker
   private readonly http: HttpServer
-  private role = 'Dead'
+  private lastRole = 'Dead'
 
   constructor(options: ServeOptions, storage: FileStorage, tls: ServerTls | null) {
     this.options = options
@@ -105,13 +105,13 @@ export class KeyValueServer {
     const { id, members, timing, lease, logger, folder, timeoutMs } = options
     this.storage = storage
     const identity = new StoredIdentity(folder, (cluster) => {
-      this.server.consensus.configurations.cluster = cluster
+      this.raftServer.consensus.configurations.cluster = cluster
       logger.info({ cluster }, `is of cluster ${cluster}`)
     })
     this.testLog = new TestLog('part7', id)
     const warnings = new RateLimitedWarnings(logger)
-    const consensus = () => this.server.consensus
-    const self = () => this.self
+    const consensus = () => this.raftServer.consensus
+    const getLocalMember = () => this.localMember
     this.service = new KeyValueService({ clock: realClock, consensus, timeoutMs })
     this.membership = new Membership({
       clock: realClock,
@@ -122,13 +122,13 @@ export class KeyValueServer {
     })
     const { service, membership } = this
     this.status = new StatusTracker({ consensus, service, membership, identity, logger })
-    this.server = new Server({
+    this.raftServer = new Server({
       id,
       members: members.map(toRaftMember),
       raftAddressOf: (member) => fromRaftMember(member).raft,
       identity: {
         get cluster() {
-          return self().cluster
+          return getLocalMember().cluster
         },
         join: (cluster) => identity.join(cluster),
       },
@@ -148,26 +148,26 @@ export class KeyValueServer {
       ...(tls && { tls }),
       ...(timing && { timing }),
     })
-    const { configurations } = this.server.consensus
+    const { configurations } = this.raftServer.consensus
     configurations.cluster = identity.cluster
     configurations.suggestId(randomBytes(8).toString('hex'))
-    this.self = new LocalMember(options, this.server.consensus, identity, tls)
-    const { lastLogIndex } = this.server.consensus.report()
+    this.localMember = new LocalMember(options, this.raftServer.consensus, identity, tls)
+    const { lastLogIndex } = this.raftServer.consensus.report()
     identity.mustBeOf(id, options.join.length > 0 && lastLogIndex > 0)
-    this.http = this.createHttp()
+    this.http = this.buildHttpServer()
   }
 
   /** Starts listening and participating in the cluster. @throws StartError */
   async start(): Promise<void> {
     const { id, logger } = this.options
-    const { raft, http } = this.self.own
+    const { raft, http } = this.localMember.own
     const { listen = hostOf(http) } = this.options
     const advice = ', or in an existing cluster with --address and --join'
     const raftAddress = `${listen}:${portOf(raft)}`
     await waitUntilListening(
       'Raft',
       raftAddress,
-      this.server.listen(raftAddress),
+      this.raftServer.listen(raftAddress),
       advice,
     )
     this.http.listen(portOf(http), listen.replace(/^\[|\]$/g, ''))
@@ -177,15 +177,15 @@ export class KeyValueServer {
       once(this.http, 'listening'),
       advice,
     )
-    this.server.start()
+    this.raftServer.start()
     const scheme = this.tls ? 'https' : 'http'
     logger.info({ id, raft, http }, `server ${id} listens at ${scheme}://${http}`)
-    this.self.start(() => this.isBlocked)
+    this.localMember.start(() => this.isBlocked)
   }
 
   /** Joins the cluster, retrying as needed. @throws NotDone @throws StartError */
   join(): Promise<void> {
-    return this.self.join()
+    return this.localMember.join()
   }
 
   /**
@@ -194,7 +194,7 @@ export class KeyValueServer {
   async handOver(): Promise<void> {
     const { logger } = this.options
     const successor = this.status.heir()
-    if (!this.server.consensus.report().isLeader || successor === null) return
+    if (!this.raftServer.consensus.report().isLeader || successor === null) return
     await new Promise<void>((resolve) => {
       this.membership.transfer(successor, (answer) => {
         const isDone = answer.outcome === 'done'
@@ -218,7 +218,7 @@ export class KeyValueServer {
     try {
       if (tls.renew()) {
         // The trusted CAs changed, so every connection must be verified again.
-        this.server.reconnect()
+        this.raftServer.reconnect()
         this.http.closeIdleConnections()
       }
     } catch (error) {
@@ -226,18 +226,18 @@ export class KeyValueServer {
       logger.error(`keeping the current certificates and tokens: ${message}`)
       return
     }
-    const until = `the certificate is valid until ${tls.validTo}`
-    logger.info(`reloaded certificates and tokens; ${until}`)
+    const expiryNote = `the certificate is valid until ${tls.validTo}`
+    logger.info(`reloaded certificates and tokens; ${expiryNote}`)
   }
 
   /**
    * Stops accepting requests, replies "unknown" to waiting clients, and closes files.
    */
   async stop(): Promise<void> {
-    this.self.stop()
+    this.localMember.stop()
     const closed = once(this.http, 'close')
     this.http.close()
-    await this.server.stop()
+    await this.raftServer.stop()
     this.http.closeIdleConnections()
     const timer = setTimeout(() => {
       this.http.closeAllConnections()
@@ -248,9 +248,9 @@ export class KeyValueServer {
     this.storage.close()
   }
 
-  private createHttp(): HttpServer {
+  private buildHttpServer(): HttpServer {
     const { allowOrigins, logger, timeoutMs, maxConnections } = this.options
-    const { service, membership, status, self, testLog, tls } = this
+    const { service, membership, status, localMember: self, testLog, tls } = this
     const app = createApp({
       service,
       membership,
@@ -267,8 +267,8 @@ export class KeyValueServer {
       },
       metrics: createMetrics({
         service,
-        report: () => this.server.consensus.report(),
-        members: () => this.server.consensus.configurations.members.length,
+        report: () => this.raftServer.consensus.report(),
+        members: () => this.raftServer.consensus.configurations.members.length,
         now: realClock.now,
       }),
       allowed: {
@@ -296,7 +296,7 @@ export class KeyValueServer {
     const { onApply } = this.options
     const change = onApply && toAppliedChange(entry)
     if (change) onApply(change)
-    if (entry.command === null) this.self.noteConfiguration()
+    if (entry.command === null) this.localMember.noteConfiguration()
   }
 
   private restore(): Restoration {
@@ -305,8 +305,8 @@ export class KeyValueServer {
       add: (chunk) => restoration.add(chunk),
       end: (index) => {
         restoration.end(index)
-        // The first snapshot is restored in the constructor, before `self` exists.
-        this.self?.noteConfiguration()
+        // The first snapshot is restored in the constructor, before `localMember` exists.
+        this.localMember?.noteConfiguration()
       },
     }
   }
@@ -314,21 +314,21 @@ export class KeyValueServer {
   private onChange(report: Report): void {
     this.service.onChange(report)
     const { role, term } = report
-    if (role !== this.role)
+    if (role !== this.lastRole)
       this.options.logger.info({ role, term }, describeRole(role, term))
-    this.role = role
+    this.lastRole = role
   }
 
   /** @returns the last entry that the snapshot covers; null if the server stops. */
   private takeSnapshot(): Promise<number | null> {
-    const { consensus } = this.server
+    const { consensus } = this.raftServer
     consensus.takeSnapshot()
     return new Promise((resolve) => consensus.snapshots.whenTaken(resolve))
   }
 
   /** Covers everything applied so far. A snapshot already in progress may not. */
   private async openSnapshot(): Promise<Readable | null> {
-    const { lastApplied } = this.server.consensus.report()
+    const { lastApplied } = this.raftServer.consensus.report()
     for (;;) {
       const lastIndex = await this.takeSnapshot()
       if (lastIndex === null) return null
@@ -350,7 +350,7 @@ export class KeyValueServer {
 
   /** The state in memory is still healthy, and it may be the only copy. */
   private replaceCorruptSnapshot({ message }: StorageError): void {
-    const { consensus } = this.server
+    const { consensus } = this.raftServer
     const { role, lastApplied } = consensus.report()
     if (role === 'Dead') return
     this.options.logger.error(`${message}; replacing the snapshot, so retry the backup`)
@@ -359,17 +359,17 @@ export class KeyValueServer {
   }
 
   private get isBlocked(): boolean {
-    return this.server.carry !== null
+    return this.raftServer.carry !== null
   }
 
   /** A blocked server sends nothing, and ignores what arrives. */
   private setBlocked(isBlocked: boolean): void {
-    const { consensus } = this.server
+    const { consensus } = this.raftServer
     const drop: Carry = (rpc) => {
       const text = `drops ${rpc.method} from ${rpc.from} to ${rpc.to}`
       consensus.trace('drop', text, { rpc, reason: 'this server is blocked' })
     }
-    this.server.carry = isBlocked ? drop : null
+    this.raftServer.carry = isBlocked ? drop : null
     const message = isBlocked
       ? 'is isolated from its peers'
       : 'is reconnected to its peers'
@@ -379,9 +379,9 @@ export class KeyValueServer {
 }
 
 /** Rejects a member whose traffic others could read or modify. */
-function checkTransportSecurity({ raft }: Member, insecure: boolean): string | null {
+function checkTransportSecurity({ raft }: Member, allowRemote: boolean): string | null {
   const host = hostOf(raft)
-  if (insecure || isLoopback(host)) return null
+  if (allowRemote || isLoopback(host)) return null
   return `${host} is not on loopback, and this server runs without TLS or --insecure`
 }
 

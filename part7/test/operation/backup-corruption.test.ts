@@ -17,19 +17,19 @@ test(
     const url = `http://${cluster.address(0)}`
     const download = async () => (await request(`${url}/snapshot`)).body.text()
     await request(`${url}/kv/balance`, { method: 'PUT', body: '1000' })
-    const healthy = await download()
+    const healthySnapshot = await download()
     const name = readdirSync(cluster.dataDir(0)).find((each) =>
       each.includes('.snapshot-'),
     )
     const file = join(cluster.dataDir(0), name as string)
-    writeFileSync(file, healthy.replace('balance=1000', 'balance=9000'))
+    writeFileSync(file, healthySnapshot.replace('balance=1000', 'balance=9000'))
 
     await expect(download()).rejects.toThrow()
     await eventually('the corruption is not logged', async () => {
       return cluster.program(0).stderr.includes(`cannot read ${file}`) || null
     })
-    expect(await download()).toBe(healthy)
-    expect(readFileSync(file, 'utf8')).toBe(healthy)
+    expect(await download()).toBe(healthySnapshot)
+    expect(readFileSync(file, 'utf8')).toBe(healthySnapshot)
   },
   TIMEOUT_MS,
 )

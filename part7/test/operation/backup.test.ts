@@ -17,7 +17,7 @@ import { startCluster } from '../support/process-load.ts'
 
 /** Generous enough for a busy machine. */
 const TIMEOUT_MS = 240_000
-const FAST_FAILOVER = ['--election-timeout', '500-1000', '--timeout', '20']
+const FAILOVER_ARGS = ['--election-timeout', '500-1000', '--timeout', '20']
 
 function tempDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'raft-part7-backup-'))
@@ -26,11 +26,11 @@ function tempDirectory(): string {
 }
 
 function launch(...args: readonly string[]): CliProcess {
-  const program = new CliProcess([...args, ...FAST_FAILOVER])
+  const cliProcess = new CliProcess([...args, ...FAILOVER_ARGS])
   onTestFinished(async () => {
-    await program.kill()
+    await cliProcess.kill()
   })
-  return program
+  return cliProcess
 }
 
 /** Reuses the addresses of an earlier cluster with a new data directory. */
@@ -56,44 +56,44 @@ async function fetchClusterId(server: string): Promise<string> {
 test(
   'a cluster restored from a backup has the data and rejects the old servers',
   async () => {
-    const cluster = await startCluster(3, FAST_FAILOVER)
-    const [first = ''] = cluster.addresses
-    await run('put', 'color', 'blue', '--server', first)
+    const cluster = await startCluster(3, FAILOVER_ARGS)
+    const [firstAddress = ''] = cluster.addresses
+    await run('put', 'color', 'blue', '--server', firstAddress)
     const directory = tempDirectory()
     const file = join(directory, 'backup')
-    const follower = cluster.address(((await cluster.leader()) + 1) % 3)
-    const backup = await run('backup', file, '--server', follower)
+    const followerAddress = cluster.address(((await cluster.leader()) + 1) % 3)
+    const backup = await run('backup', file, '--server', followerAddress)
     expect(backup).toMatchObject({ code: 0, errors: '' })
     expect(backup.output).toMatch(/backup with entries up to \d+\n$/)
     expect(readFileSync(file, 'utf8')).toContain('"color=blue"')
     // An existing file is never overwritten.
-    const secondBackup = await run('backup', file, '--server', follower)
+    const secondBackup = await run('backup', file, '--server', followerAddress)
     expect(secondBackup).toMatchObject({ code: 2 })
     expect(secondBackup.errors).toContain('backup already exists')
 
-    const oldClusterId = await fetchClusterId(first)
+    const oldClusterId = await fetchClusterId(firstAddress)
     expect(oldClusterId).toMatch(/^[0-9a-f]{16}$/)
-    await run('put', 'color', 'lost', '--server', first)
+    await run('put', 'color', 'lost', '--server', firstAddress)
     for (const id of cluster.ids) await cluster.program(id).kill()
     const args = [0, 1, 2].map((id) => serverArgs(cluster, id, directory))
     expect(await run('restore', file, ...(args[0] as string[]))).toMatchObject({
       code: 0,
     })
     launch('serve', ...(args[0] as string[]))
-    const server = launch('serve', ...(args[1] as string[]), '--join', first)
+    const server = launch('serve', ...(args[1] as string[]), '--join', firstAddress)
     const address = cluster.address(1)
     await eventually('the server did not join', async () => {
       return (await get('color', address)) === 'blue' || null
     })
-    const newClusterId = await fetchClusterId(first)
+    const newClusterId = await fetchClusterId(firstAddress)
     expect(newClusterId).toMatch(/^[0-9a-f]{16}$/)
     expect(newClusterId).not.toBe(oldClusterId)
 
     // Start a server of the old cluster with its old data.
-    const old = cluster.launch(2)
+    const oldServer = cluster.launch(2)
     await eventually('the old server was not rejected', async () => {
       return (
-        old.stderr.includes(
+        oldServer.stderr.includes(
           `to cluster ${newClusterId}, but server 2 to ${oldClusterId}`,
         ) || null
       )
@@ -102,8 +102,8 @@ test(
     await eventually('the rejection was not logged', async () => {
       return server.stderr.includes(rejection) || null
     })
-    await old.kill()
-    const oldDataArgs = ['--data', cluster.dataDir(2), '--join', first]
+    await oldServer.kill()
+    const oldDataArgs = ['--data', cluster.dataDir(2), '--join', firstAddress]
     const joinAttempt = await run('serve', ...addressArgs(cluster, 2), ...oldDataArgs)
     expect(joinAttempt).toMatchObject({ code: 1 })
     expect(joinAttempt.errors).toContain(
@@ -116,9 +116,9 @@ test(
 test(
   "one surviving server's data restores a cluster that has lost its quorum",
   async () => {
-    const cluster = await startCluster(3, FAST_FAILOVER)
+    const cluster = await startCluster(3, FAILOVER_ARGS)
     await run('put', 'color', 'blue', '--server', cluster.address(0))
-    const before = await fetchClusterId(cluster.address(0))
+    const oldClusterId = await fetchClusterId(cluster.address(0))
     await eventually('the write was not replicated', async () => {
       const { output } = await run(
         'get',
@@ -138,21 +138,21 @@ test(
     expect(restored.output).toContain('restored server 2 as new cluster')
     launch('serve', ...survivorArgs)
     expect(await get('color', cluster.address(2))).toBe('blue')
-    expect(await fetchClusterId(cluster.address(2))).not.toBe(before)
+    expect(await fetchClusterId(cluster.address(2))).not.toBe(oldClusterId)
   },
   TIMEOUT_MS,
 )
 
 test("a removed server can start a new cluster from its old cluster's backup", () => {
-  const member = (id: number) => ({ id, address: `server-${id}` })
-  const oldConfig = { members: [member(0)], removed: [3] }
+  const createMember = (id: number) => ({ id, address: `server-${id}` })
+  const oldConfig = { members: [createMember(0)], removed: [3] }
   const noOpEntry = { term: 2, command: null }
   const configurations = new Configurations([])
   const placed = { index: 5, configuration: oldConfig }
   configurations.begin({ index: 9, term: 1, placed }, [])
   expect(configurations.isRemoved(3, 9)).toBe(true)
   configurations.begin({ index: 9, term: 1, placed }, [
-    { ...noOpEntry, configuration: { members: [member(3)], removed: [] } },
+    { ...noOpEntry, configuration: { members: [createMember(3)], removed: [] } },
   ])
   expect(configurations.isRemoved(3, 9)).toBe(false)
   expect(configurations.mayCampaign(3, 9)).toBe(true)
@@ -161,7 +161,7 @@ test("a removed server can start a new cluster from its old cluster's backup", (
 test('restore explains an invalid backup or an empty data directory', async () => {
   const directory = tempDirectory()
   const file = join(directory, 'backup')
-  const target = ['--id', '0', '--data', join(directory, 'data')]
+  const targetArgs = ['--id', '0', '--data', join(directory, 'data')]
   writeFileSync(file, 'no backup\n')
   const cases = [
     [[file], 'backup is not a valid backup: it is corrupt: its header or footer'],
@@ -169,7 +169,7 @@ test('restore explains an invalid backup or an empty data directory', async () =
     [[], 'has no log to restore from; specify a backup file'],
   ] as const
   for (const [args, expected] of cases) {
-    const { code, errors } = await run('restore', ...args, ...target)
+    const { code, errors } = await run('restore', ...args, ...targetArgs)
     expect({ code, errors }).toEqual({
       code: 1,
       errors: expect.stringContaining(expected),

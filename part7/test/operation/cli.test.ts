@@ -65,10 +65,10 @@ async function startFakeServer(
 /** Controls whether in-process commands believe they're printing to a terminal. */
 function setTerminal(isTTY: boolean): void {
   for (const stream of [process.stdout, process.stderr]) {
-    const before = stream.isTTY
+    const wasTTY = stream.isTTY
     stream.isTTY = isTTY
     onTestFinished(() => {
-      stream.isTTY = before
+      stream.isTTY = wasTTY
     })
   }
 }
@@ -294,7 +294,7 @@ test(
     const key = 'wild/\u001b[2J\n9'
     const value = '\u009b2J\t\n\u007f'
     await runOnLeader('put', key, value)
-    const printed = async () => ({
+    const collectOutputs = async () => ({
       put: (await runOnLeader('put', key, value)).output,
       get: (await runOnLeader('get', key)).output,
       raw: (await runOnLeader('get', key, '--raw')).output,
@@ -304,7 +304,7 @@ test(
       absent: (await runOnLeader('get', `${key}9`)).errors,
     })
     setTerminal(false)
-    expect(await printed()).toEqual({
+    expect(await collectOutputs()).toEqual({
       put: expect.stringContaining('previous: "\u009b2J\\t\\n\u007f"\n'),
       get: `${value}\n`,
       raw: value,
@@ -315,7 +315,7 @@ test(
     })
     setTerminal(true)
     const escapedKey = 'wild/␛[2J␊9'
-    expect(await printed()).toEqual({
+    expect(await collectOutputs()).toEqual({
       put: expect.stringContaining('previous: "\\u009b2J\\t\\n\\u007f"\n'),
       // The value is the only output, so its newlines can stay.
       get: '\\u009b2J\t\n\\u007f\n',
@@ -337,19 +337,19 @@ test(
     }
     await cluster.converged()
     const expected = /^\d+ append toy "0"\n\d+ append toy "1"\n\d+ append toy "2"\n$/
-    const printed = new Set<string>()
+    const outputs = new Set<string>()
     for (const [id, server] of cluster.addresses.entries()) {
       const count = await run('count', 'toy', '--server', server)
       expect(count.output).toBe('3\n')
       const print = await run('print', 'toy', '--server', server)
       expect(print.output).toMatch(expected)
-      printed.add(print.output)
+      outputs.add(print.output)
       // `serve --print` writes the same lines to the server's stdout.
       const serverOutput = cluster.program(id).stdout
       const lines = serverOutput.split('\n').filter((line) => line.includes(' toy '))
       expect(`${lines.join('\n')}\n`).toBe(print.output)
     }
-    expect(printed.size).toBe(1)
+    expect(outputs.size).toBe(1)
     const total = await run('count', '--json', '--server', cluster.address(0))
     expect(JSON.parse(total.output).count).toBeGreaterThanOrEqual(3)
   },
@@ -433,13 +433,13 @@ const memberLine = ({ id, raft, http }: Member) => `${id}=${raft}/${http.split('
 test(
   'members lists the cluster, and transfer changes the leader',
   async () => {
-    const before = await cluster.leader()
+    const oldLeaderId = await cluster.leader()
     const members = await runOnLeader('members')
     const lines = cluster.members.map(memberLine)
-    lines[before] += ' (leader)'
+    lines[oldLeaderId] += ' (leader)'
     expect(members).toMatchObject({ code: 0, output: `${lines.join('\n')}\n` })
 
-    const to = (before + 1) % 3
+    const to = (oldLeaderId + 1) % 3
     const transfer = await runOnLeader('transfer', '--to', `${to}`)
     expect(transfer).toMatchObject({ code: 0, output: `server ${to} is the leader\n` })
     expect(await cluster.leader()).toBe(to)
@@ -460,9 +460,9 @@ test(
   async () => {
     const member = await cluster.reserveMember()
     const { id } = member
-    const text = memberLine(member)
-    const address = text.replace(/^.*=/, '')
-    const serve = [
+    const memberSpec = memberLine(member)
+    const address = memberSpec.replace(/^.*=/, '')
+    const serveArgs = [
       'serve',
       '--id',
       `${id}`,
@@ -470,13 +470,13 @@ test(
       cluster.dataDir(id),
       ...STABLE_LEADER,
     ]
-    const joiner = new CliProcess([...serve, '--address', address])
+    const joiner = new CliProcess([...serveArgs, '--address', address])
     await eventually('the server did not start', () => cluster.status(id))
-    const add = await runOnLeader('add-server', text)
+    const add = await runOnLeader('add-server', memberSpec)
     expect(add.code).toBe(0)
-    expect(add.output).toContain(`${text}\n`)
-    expect((await runOnLeader('add-server', text)).output).toBe(add.output)
-    const conflict = await runOnLeader('add-server', text.replace(/^\d+/, '9'))
+    expect(add.output).toContain(`${memberSpec}\n`)
+    expect((await runOnLeader('add-server', memberSpec)).output).toBe(add.output)
+    const conflict = await runOnLeader('add-server', memberSpec.replace(/^\d+/, '9'))
     expect(conflict.code).toBe(1)
     expect(conflict.errors).toContain(
       `not done: server ${id} already uses ${member.raft}`,
@@ -484,7 +484,7 @@ test(
 
     // Its address now comes from its log, and --cluster is ignored.
     expect((await joiner.kill('SIGTERM')).errors).toContain('waiting to be added')
-    const restarted = new CliProcess([...serve, '--cluster', '0=127.0.0.1:1/2'])
+    const restarted = new CliProcess([...serveArgs, '--cluster', '0=127.0.0.1:1/2'])
     await eventually('the server did not restart', () => cluster.status(id))
     const newStatus = await cluster.status(id)
     expect(newStatus?.members).toEqual(cluster.members)
@@ -495,8 +495,8 @@ test(
     // It moves, and tells the others its new address.
     const [raft, http] = await freePorts(2)
     const newAddress = `127.0.0.1:${raft}/${http}`
-    const join = ['--join', cluster.address(0)]
-    const moved = new CliProcess([...serve, '--address', newAddress, ...join])
+    const joinArgs = ['--join', cluster.address(0)]
+    const moved = new CliProcess([...serveArgs, '--address', newAddress, ...joinArgs])
     cluster.members = cluster.members.map((each) =>
       each.id === id
         ? { id, raft: `127.0.0.1:${raft}`, http: `127.0.0.1:${http}` }
@@ -518,7 +518,7 @@ test(
       `${cluster.dataDir(id)}-fresh`,
       '--address',
       newAddress,
-      ...join,
+      ...joinArgs,
     ]
     const rejoin = await run('serve', '--id', `${id}`, ...freshArgs)
     expect(rejoin.code).toBe(1)
@@ -528,13 +528,13 @@ test(
       cluster.dataDir(id),
       '--address',
       newAddress,
-      ...join,
+      ...joinArgs,
     ]
     const wrongId = await run('serve', '--id', '9', ...usedDataArgs)
     expect(wrongId.code).toBe(1)
     expect(wrongId.errors).toContain(`belongs to server ${id}, not server 9`)
     expect((await runOnLeader('remove-server', `${id}`)).code).toBe(0)
-    const readded = await runOnLeader('add-server', text)
+    const readded = await runOnLeader('add-server', memberSpec)
     expect(readded.code).toBe(1)
     expect(readded.errors).toContain('IDs are never reused')
     const unknownId = await runOnLeader('remove-server', '77')

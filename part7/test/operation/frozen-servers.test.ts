@@ -19,7 +19,7 @@ import { startCluster } from '../support/process-load.ts'
 const TIMEOUT_MS = 120_000
 
 /** Starts a scripted server. By default it accepts requests and never responds. */
-async function fakeServer(listener: RequestListener = () => {}) {
+async function startFakeServer(listener: RequestListener = () => {}) {
   const paths: unknown[] = []
   const server = createServer(listener).on('request', ({ url }) => paths.push(url))
   onTestFinished(() => void server.close().closeAllConnections())
@@ -43,7 +43,7 @@ test('commands move on from a frozen server', { timeout: TIMEOUT_MS }, async () 
     ['transfer', '--to', '0'],
     ['backup', file],
   ]) {
-    const frozen = await fakeServer()
+    const frozen = await startFakeServer()
     const servers = [...frozen.flags, '--server', cluster.address(0)]
     const result = await run(...command, ...servers, '--timeout', '20')
     expect(result, command[0]).toMatchObject({ code: 0 })
@@ -54,8 +54,8 @@ test('commands move on from a frozen server', { timeout: TIMEOUT_MS }, async () 
 
 test('a backup moves on if its download stalls', { timeout: TIMEOUT_MS }, async () => {
   const cluster = await startCluster(1)
-  const stalling = await fakeServer((_, response) => response.write('{'))
-  const healthy = await fakeServer(async ({ url }, response) => {
+  const stalling = await startFakeServer((_, response) => response.write('{'))
+  const healthy = await startFakeServer(async ({ url }, response) => {
     // Stay silent at first, so that the other server is chosen.
     if (!stalling.paths.includes('/snapshot')) return
     response.end(await (await fetch(`http://${cluster.address(0)}${url}`)).text())
@@ -69,12 +69,14 @@ test('a backup moves on if its download stalls', { timeout: TIMEOUT_MS }, async 
 test('a server learns of its removal although a member is frozen', {
   timeout: TIMEOUT_MS,
 }, async () => {
-  const frozen = await fakeServer()
+  const frozen = await startFakeServer()
   const view = { cluster: null, committed: true, removed: [2] }
-  const informed = await fakeServer((_, response) => response.end(JSON.stringify(view)))
+  const informedPeer = await startFakeServer((_, response) =>
+    response.end(JSON.stringify(view)),
+  )
   const [ownPort, ...raftPorts] = await freePorts(4)
   const members = parseMembers(
-    [frozen.port, informed.port, ownPort]
+    [frozen.port, informedPeer.port, ownPort]
       .map((port, id) => `${id}=127.0.0.1:${raftPorts[id]}/${port}`)
       .join(','),
   )

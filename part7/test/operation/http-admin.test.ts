@@ -2,7 +2,7 @@
 /** The HTTP routes for monitoring and controlling a server. */
 import { EventEmitter } from 'node:events'
 import { Readable } from 'node:stream'
-import { setImmediate as turn } from 'node:timers/promises'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { createRequestHead, HttpFixture, readError } from '../support/http-fixture.ts'
 
@@ -12,10 +12,10 @@ test('GET /ready tells a load balancer whether the server is ready, and why not'
   expect(ready.status).toBe(200)
   expect(await ready.json()).toEqual({ ready: true })
   server.whyNotReady = 'no contact with a leader'
-  const notYet = await server.request('GET', '/ready')
-  expect(notYet.status).toBe(503)
-  expect(notYet.headers.get('retry-after')).toBe('1')
-  expect(await readError(notYet)).toBe('no contact with a leader')
+  const notReady = await server.request('GET', '/ready')
+  expect(notReady.status).toBe(503)
+  expect(notReady.headers.get('retry-after')).toBe('1')
+  expect(await readError(notReady)).toBe('no contact with a leader')
 })
 
 // Not as in part6: the metrics include the cluster size.
@@ -41,10 +41,10 @@ test('the test log streams as server-sent events while a client listens', async 
   const response = await server.request('GET', '/log')
   expect(response.headers.get('content-type')).toBe('text/event-stream')
   const reader = (response.body as ReadableStream<Uint8Array>).getReader()
-  const read = async () => Buffer.from((await reader.read()).value ?? []).toString()
-  expect(await read()).toContain(': ')
+  const readChunk = async () => Buffer.from((await reader.read()).value ?? []).toString()
+  expect(await readChunk()).toContain(': ')
   for (const onLine of server.logSubscribers) onLine('{"event":"note"}\n')
-  expect(await read()).toBe('data: {"event":"note"}\n\n')
+  expect(await readChunk()).toBe('data: {"event":"note"}\n\n')
   await reader.cancel()
   expect(server.logSubscribers.size).toBe(0)
   // A HEAD request doesn't subscribe.
@@ -58,7 +58,7 @@ test('a client that reads the log too slowly is disconnected', async () => {
   const line = 'x'.repeat(1024 * 1024)
   for (let i = 0; i < 20; i += 1) {
     for (const onLine of server.logSubscribers) onLine(line)
-    await turn()
+    await nextTurn()
   }
   expect(server.logSubscribers.size).toBe(0)
   await expect(response.text()).rejects.toThrow('too slow')
@@ -66,18 +66,18 @@ test('a client that reads the log too slowly is disconnected', async () => {
 
 test('log lines are encoded once per turn and shared by all readers', async () => {
   const server = new HttpFixture()
-  const open = async () => {
+  const openLogStream = async () => {
     const incoming = Object.assign(Readable.from([]), createRequestHead('GET', '/log'))
     return (await server.app(incoming, new EventEmitter())).body as Readable
   }
-  const readers = [await open(), await open()]
+  const readers = [await openLogStream(), await openLogStream()]
   for (const reader of readers) reader.read()
   for (const line of ['1', '2'])
     for (const onLine of server.logSubscribers) onLine(`${line}\n`)
-  await turn()
-  const [one, other] = readers.map((reader) => reader.read() as Buffer)
-  expect(one?.toString()).toBe('data: 1\n\ndata: 2\n\n')
-  expect(other).toBe(one)
+  await nextTurn()
+  const [first, second] = readers.map((reader) => reader.read() as Buffer)
+  expect(first?.toString()).toBe('data: 1\n\ndata: 2\n\n')
+  expect(second).toBe(first)
 })
 
 test('a server can be isolated from its peers and reconnected', async () => {
@@ -97,13 +97,13 @@ test('POST /snapshot takes a snapshot and returns its last index', async () => {
   const value = 'x'.repeat(250_000)
   for (let i = 0; i < 6; i += 1) await server.request('PUT', '/kv/x', { body: value })
   // A request that arrives during a snapshot waits for that snapshot.
-  const [one, other] = await Promise.all([
+  const [first, second] = await Promise.all([
     server.request('POST', '/snapshot'),
     server.request('POST', '/snapshot'),
   ])
-  expect(one.status).toBe(200)
-  expect(await one.json()).toEqual({ lastIncludedIndex: 7 })
-  expect(await other.json()).toEqual({ lastIncludedIndex: 7 })
+  expect(first.status).toBe(200)
+  expect(await first.json()).toEqual({ lastIncludedIndex: 7 })
+  expect(await second.json()).toEqual({ lastIncludedIndex: 7 })
   // Nothing has been applied since.
   const repeated = await server.request('POST', '/snapshot')
   expect(await repeated.json()).toEqual({ lastIncludedIndex: 7 })
@@ -119,7 +119,7 @@ test('a pending snapshot request fails when the server stops', async () => {
   const server = new HttpFixture()
   await server.request('PUT', '/kv/x', { body: 'x' })
   const pending = server.send('POST', '/snapshot')
-  await turn()
+  await nextTurn()
   server.single.consensus.stop()
   const response = await pending
   expect(response.status).toBe(503)
@@ -132,9 +132,9 @@ test('GET /snapshot downloads a file with every earlier write', async () => {
   expect(response.status).toBe(200)
   expect(await response.text()).toBe('one\ntwo\n')
   server.isStopped = true
-  const late = await server.request('GET', '/snapshot')
-  expect(late.status).toBe(503)
-  expect(await late.json()).toEqual({ error: 'this server is shutting down' })
+  const afterStop = await server.request('GET', '/snapshot')
+  expect(afterStop.status).toBe(503)
+  expect(await afterStop.json()).toEqual({ error: 'this server is shutting down' })
 })
 
 test('GET /snapshot on a follower waits for the read index', async () => {
@@ -144,7 +144,7 @@ test('GET /snapshot on a follower waits for the read index', async () => {
     hasResponded = true
     return response
   })
-  await turn()
+  await nextTurn()
   expect(hasResponded).toBe(false)
   server.readIndexCallbacks[0]?.(0)
   expect((await pending).status).toBe(200)

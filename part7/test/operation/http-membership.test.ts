@@ -1,7 +1,7 @@
 // @module-tag real-time
 /** Membership changes and leadership transfer over HTTP. */
 import { EventEmitter } from 'node:events'
-import { setImmediate as turn } from 'node:timers/promises'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import type { Outcome } from '../../src/messages.ts'
 import {
@@ -51,8 +51,8 @@ test('POST /members adds a server and returns the new members', async () => {
   ]) {
     const server = new HttpFixture()
     const pending = server.send('POST', '/members', addRequest(addresses))
-    await turn()
-    await turn()
+    await nextTurn()
+    await nextTurn()
     const { cluster } = server
     expect(cluster.requests.map(({ what }) => what)).toEqual([ADD_CHANGE])
     cluster.setMembers([0, 1, 2, 3])
@@ -136,8 +136,8 @@ test("a new member can't reuse an address, or have one that the server objects t
   // A member may reuse its own address when it moves.
   const server = new HttpFixture()
   server.send('POST', '/members', addRequest('127.0.0.1:9001/8001', 1))
-  await turn()
-  await turn()
+  await nextTurn()
+  await nextTurn()
   expect(server.cluster.requests).toHaveLength(1)
 })
 
@@ -147,12 +147,12 @@ async function responseForOutcome(
   path: string,
   init: RequestInit,
   outcome: Outcome,
-  setup: HttpFixtureOptions = {},
+  fixtureOptions: HttpFixtureOptions = {},
 ): Promise<Response> {
-  const server = new HttpFixture(setup)
+  const server = new HttpFixture(fixtureOptions)
   const pending = server.send(method, path, init)
-  await turn()
-  await turn()
+  await nextTurn()
+  await nextTurn()
   server.cluster.requests[0]?.onOutcome(outcome)
   return pending
 }
@@ -165,8 +165,8 @@ test('only force=true forces a membership change', async () => {
     for (const query of ['', '?force=false', '?force=true']) {
       const server = new HttpFixture()
       const response = server.send(method, path + query, init)
-      await turn()
-      await turn()
+      await nextTurn()
+      await nextTurn()
       server.cluster.requests[0]?.onOutcome({ outcome: 'done', reason: '' })
       expect((await response).status).toBe(200)
       expect(server.cluster.wasForced).toBe(query === '?force=true')
@@ -220,16 +220,16 @@ test('a change times out as usual, except while a learner is catching up', async
   server.send('POST', '/members', addRequest('127.0.0.1:7003/8003')).then((response) => {
     received = response
   })
-  await turn()
-  await turn()
+  await nextTurn()
+  await nextTurn()
   server.cluster.learner = { id: 3, address: '127.0.0.1:7003/8003' }
   server.single.clock.advance(60_000)
-  await turn()
+  await nextTurn()
   expect(received).toBeNull()
   // Now the configuration entry is in the log, but not committed.
   server.cluster.learner = null
   server.single.clock.advance(5_000)
-  await turn()
+  await nextTurn()
   expect((received as unknown as Response).status).toBe(504)
 })
 
@@ -238,15 +238,15 @@ test('identical requests share one change, and disconnected clients are dropped'
   const outgoing = new EventEmitter()
   const init = addRequest('127.0.0.1:7003/8003')
   server.send('POST', '/members', init, outgoing)
-  const other = server.send('POST', '/members', init)
-  await turn()
-  await turn()
+  const duplicate = server.send('POST', '/members', init)
+  await nextTurn()
+  await nextTurn()
   expect(server.cluster.requests).toHaveLength(1)
   expect(server.membership.clients).toBe(2)
   outgoing.emit('close')
   expect(server.membership.clients).toBe(1)
   server.cluster.requests[0]?.onOutcome({ outcome: 'done', reason: '' })
-  expect((await other).status).toBe(200)
+  expect((await duplicate).status).toBe(200)
   expect(server.membership.clients).toBe(0)
   // No timer is left behind either.
   server.single.consensus.stop()
@@ -261,8 +261,8 @@ test('POST /transfer takes an optional target, and is a no-op for the current le
   ] as const) {
     const server = new HttpFixture()
     const pending = server.send('POST', '/transfer', { body })
-    await turn()
-    await turn()
+    await nextTurn()
+    await nextTurn()
     expect(server.cluster.requests.map(({ what }) => what)).toEqual([to])
     server.cluster.requests[0]?.onOutcome({ outcome: 'done', reason: '' })
     expect((await pending).status).toBe(200)
@@ -276,7 +276,7 @@ test('POST /transfer takes an optional target, and is a no-op for the current le
 
 test('membership requests with an unknown Origin or Host are rejected', async () => {
   const server = new HttpFixture()
-  for (const pair of [
+  for (const header of [
     ['origin', 'http://evil.example'],
     ['host', 'evil.example'],
   ] as [string, string][]) {
@@ -285,7 +285,7 @@ test('membership requests with an unknown Origin or Host are rejected', async ()
       ['DELETE', '/members/2'],
       ['POST', '/transfer'],
     ] as const) {
-      const init = { ...addRequest('127.0.0.1:7003/8003'), ...headers(pair) }
+      const init = { ...addRequest('127.0.0.1:7003/8003'), ...headers(header) }
       expect((await server.request(method, path, init)).status).toBe(403)
     }
   }
@@ -319,13 +319,13 @@ test("a lone server can't be removed, and gives up on a learner that never start
   const pending = server.send('POST', '/members', init).then((response) => {
     received = response
   })
-  await turn()
-  await turn()
+  await nextTurn()
+  await nextTurn()
   const view = await (await server.send('GET', '/members')).json()
   expect(view).toMatchObject({ learner: NEW_MEMBER, members: [{ id: 0 }] })
-  const other = await server.request('DELETE', '/members/0')
-  expect(other.status).toBe(503)
-  expect(await readError(other)).toBe('another membership change is in progress')
+  const removal = await server.request('DELETE', '/members/0')
+  expect(removal.status).toBe(503)
+  expect(await readError(removal)).toBe('another membership change is in progress')
   for (let i = 0; i < 400; i += 1) server.single.clock.advance(10)
   await pending
   const response = received as unknown as Response

@@ -2,7 +2,7 @@
 /** Redirects, failures and HTTP methods. */
 import { EventEmitter } from 'node:events'
 import { PassThrough } from 'node:stream'
-import { setImmediate as turn } from 'node:timers/promises'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { createRequestHead, HttpFixture, readError } from '../support/http-fixture.ts'
 
@@ -46,7 +46,7 @@ test('an overloaded server responds 503 immediately', async () => {
 test('an unknown outcome is 504', async () => {
   const server = new HttpFixture()
   const pending = server.send('PUT', '/kv/x', { body: 'a' })
-  await turn()
+  await nextTurn()
   server.single.consensus.stop()
   const response = await pending
   expect(response.status).toBe(504)
@@ -61,7 +61,7 @@ test('a truncated body is not stored', async () => {
   const incoming = Object.assign(new PassThrough(), createRequestHead('PUT', '/kv/x'))
   incoming.write('half of i')
   const pending = server.app(incoming, new EventEmitter())
-  await turn()
+  await nextTurn()
   incoming.destroy()
   expect((await pending).status).toBe(400)
   expect(server.entriesAdded).toBe(0)
@@ -71,7 +71,7 @@ test('a client that disconnects is forgotten', async () => {
   const server = new HttpFixture()
   const outgoing = new EventEmitter()
   server.send('PUT', '/kv/x', { body: 'a' }, outgoing)
-  await turn()
+  await nextTurn()
   expect(server.single.service.gauge()).toMatchObject({ clients: 1, entries: 1 })
   outgoing.emit('close')
   expect(server.single.service.gauge().clients).toBe(0)

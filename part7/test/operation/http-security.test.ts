@@ -66,28 +66,28 @@ test('requests from other origins are rejected unless they are allowed', async (
 
 test('other sites may link to the server, but not embed it as an image or frame', async () => {
   const server = new HttpFixture()
-  const requestWith = async (from: string, mode: string, dest: string) => {
+  const requestWith = async (site: string, mode: string, dest: string) => {
     const pairs = {
-      'sec-fetch-site': from,
+      'sec-fetch-site': site,
       'sec-fetch-mode': mode,
       'sec-fetch-dest': dest,
     }
     return server.request('GET', '/status', headers(...Object.entries(pairs)))
   }
-  for (const from of ['cross-site', 'same-site']) {
-    const image = await requestWith(from, 'no-cors', 'image')
+  for (const site of ['cross-site', 'same-site']) {
+    const image = await requestWith(site, 'no-cors', 'image')
     expect(image.status).toBe(403)
     expect(await readError(image)).toContain('need an Origin header')
-    expect((await requestWith(from, 'navigate', 'iframe')).status).toBe(403)
-    expect((await requestWith(from, 'navigate', 'document')).status).toBe(200)
+    expect((await requestWith(site, 'navigate', 'iframe')).status).toBe(403)
+    expect((await requestWith(site, 'navigate', 'document')).status).toBe(200)
   }
   expect((await requestWith('same-origin', 'no-cors', 'image')).status).toBe(200)
   expect((await requestWith('none', 'navigate', 'document')).status).toBe(200)
-  const localPage = headers(
+  const localPageHeaders = headers(
     ['origin', 'http://localhost:1'],
     ['sec-fetch-site', 'same-site'],
   )
-  expect((await server.request('GET', '/status', localPage)).status).toBe(200)
+  expect((await server.request('GET', '/status', localPageHeaders)).status).toBe(200)
 })
 
 test('authentication comes before the Host check, and allowed origins see the 401', async () => {
@@ -119,13 +119,13 @@ test('authentication comes before the Host check, and allowed origins see the 40
     expect(response.status).toBe(status)
     expect(response.headers.get('access-control-allow-origin')).toBe(pageOrigin[1])
   }
-  const evil = await server.request(
+  const foreignResponse = await server.request(
     'PUT',
     '/kv/x',
     headers(['origin', 'http://evil.example']),
   )
-  expect(evil.status).toBe(401)
-  expect(evil.headers.get('access-control-allow-origin')).toBeNull()
+  expect(foreignResponse.status).toBe(401)
+  expect(foreignResponse.headers.get('access-control-allow-origin')).toBeNull()
 })
 
 test('a CORS preflight lists the allowed methods and headers', async () => {

@@ -114,10 +114,10 @@ test("a joining server doesn't wait for an unresponsive contact", {
 }, async () => {
   const { folder: directory, one, two } = await twoMembers()
   await start(directory, one, { members: [one], join: [] })
-  const silent = createServer().listen(0, '127.0.0.1')
-  onTestFinished(() => void silent.close())
-  await once(silent, 'listening')
-  const silentAddress = `127.0.0.1:${(silent.address() as AddressInfo).port}`
+  const silentServer = createServer().listen(0, '127.0.0.1')
+  onTestFinished(() => void silentServer.close())
+  await once(silentServer, 'listening')
+  const silentAddress = `127.0.0.1:${(silentServer.address() as AddressInfo).port}`
   const server = await start(directory, two, {
     members: [],
     join: [silentAddress, one.http],
@@ -166,9 +166,10 @@ test("a server doesn't campaign under a configuration of the cluster before a re
 /** Counts only this directory, because other tests share the process. */
 function countOpenSnapshots(directory: string): number {
   const fdPaths = readdirSync('/proc/self/fd').map((fd) => `/proc/self/fd/${fd}`)
-  const open = fdPaths.filter((fd) => existsSync(fd)).map((fd) => readlinkSync(fd))
-  return open.filter((path) => path.startsWith(directory) && path.includes('.snapshot-'))
-    .length
+  const openPaths = fdPaths.filter((fd) => existsSync(fd)).map((fd) => readlinkSync(fd))
+  return openPaths.filter(
+    (path) => path.startsWith(directory) && path.includes('.snapshot-'),
+  ).length
 }
 
 const testOnLinux = test.skipIf(process.platform !== 'linux')

@@ -51,7 +51,7 @@ class FuzzTarget {
   private readonly pending = new Map<string, () => void>()
   private stream: MessageStream | null = null
   private client: grpc.Client | null = null
-  private sent = 0
+  private sentCount = 0
 
   async open(): Promise<void> {
     const address = await this.server.listen()
@@ -74,8 +74,8 @@ class FuzzTarget {
   }
 
   send(method: string, args: object): string {
-    this.sent += 1
-    const id = `1-${this.sent}`
+    this.sentCount += 1
+    const id = `1-${this.sentCount}`
     const bytes = methods[method]?.requestSerialize(args) as Buffer
     this.stream?.send({ id, method, bytes })
     return id
@@ -107,61 +107,65 @@ const COMMITTED_ENTRIES = COMMITTED_KEYS.map((key) => ({
   command: toCommand({ op: 'put', key, value: key, elapsed: 0 }),
 }))
 
-const small = { arbitrary: fc.nat(5), weight: 30 }
-const large = fc.constantFrom(-1, 2 ** 31, 2 ** 32, 2 ** 52, 2 ** 53, 2 ** 63)
-const number = fc.oneof(small, { arbitrary: large, weight: 3 })
+const smallNumber = { arbitrary: fc.nat(5), weight: 30 }
+const extremeNumber = fc.constantFrom(-1, 2 ** 31, 2 ** 32, 2 ** 52, 2 ** 53, 2 ** 63)
+const anyNumber = fc.oneof(smallNumber, { arbitrary: extremeNumber, weight: 3 })
 /** Usually plausible: after a stale or huge term, messages are simply rejected. */
-const term = fc.oneof({ arbitrary: fc.constant(2), weight: 60 }, number)
-const sender = fc.constantFrom(1, 1, 1, 1, 2, 7)
+const term = fc.oneof({ arbitrary: fc.constant(2), weight: 60 }, anyNumber)
+const senderId = fc.constantFrom(1, 1, 1, 1, 2, 7)
 const address = fc.oneof(fc.constant('127.0.0.1:1/2'), fc.string(), fc.constant('::/'))
 const configuration = fc.record({
-  members: fc.array(fc.record({ id: number, address }), { maxLength: 3 }),
-  removed: fc.array(number, { maxLength: 3 }),
+  members: fc.array(fc.record({ id: anyNumber, address }), { maxLength: 3 }),
+  removed: fc.array(anyNumber, { maxLength: 3 }),
 })
-const placedConfig = fc.record({ index: number, configuration }, { requiredKeys: [] })
+const placedConfig = fc.record({ index: anyNumber, configuration }, { requiredKeys: [] })
 const text = fc.oneof(fc.string(), fc.constantFrom('', '{"pair":{}}\n', '{'))
 /** Always well-formed. Applying an unparsable command is fatal by design. */
 const command = fc
   .string()
   .map((value) => toCommand({ op: 'put', key: 'x', value, elapsed: 0 }))
 const entry = fc.record(
-  { term: number, command, configuration },
+  { term: anyNumber, command, configuration },
   { requiredKeys: ['term'] },
 )
 const entries = fc.array(entry, { maxLength: 4 })
 
-const position = { term, lastLogIndex: number, lastLogTerm: number }
-const vote = fc.record({ ...position, candidateId: sender, isHandover: fc.boolean() })
-const append = fc.record({
-  term,
-  leaderId: sender,
-  prevLogIndex: number,
-  prevLogTerm: number,
-  entries,
-  leaderCommit: number,
+const position = { term, lastLogIndex: anyNumber, lastLogTerm: anyNumber }
+const voteArgs = fc.record({
+  ...position,
+  candidateId: senderId,
+  isHandover: fc.boolean(),
 })
-const install = fc
+const appendArgs = fc.record({
+  term,
+  leaderId: senderId,
+  prevLogIndex: anyNumber,
+  prevLogTerm: anyNumber,
+  entries,
+  leaderCommit: anyNumber,
+})
+const snapshotArgs = fc
   .record(
     {
       term,
-      leaderId: sender,
-      lastIncludedIndex: number,
-      lastIncludedTerm: number,
+      leaderId: senderId,
+      lastIncludedIndex: anyNumber,
+      lastIncludedTerm: anyNumber,
       placed: placedConfig,
-      offset: number,
+      offset: anyNumber,
       data: text,
       done: fc.boolean(),
     },
     { requiredKeys: ['data'] },
   )
   .map((args) => ({ ...args, checksum: crc32(args.data) }))
-const termOnly = fc.record({ term })
+const termOnlyArgs = fc.record({ term })
 
 const message = fc.oneof(
-  fc.tuple(fc.constantFrom('PreVote', 'RequestVote'), vote),
-  fc.tuple(fc.constant('AppendEntries'), append),
-  fc.tuple(fc.constant('InstallSnapshot'), install),
-  fc.tuple(fc.constantFrom('ReadIndex', 'TimeoutNow'), termOnly),
+  fc.tuple(fc.constantFrom('PreVote', 'RequestVote'), voteArgs),
+  fc.tuple(fc.constant('AppendEntries'), appendArgs),
+  fc.tuple(fc.constant('InstallSnapshot'), snapshotArgs),
+  fc.tuple(fc.constantFrom('ReadIndex', 'TimeoutNow'), termOnlyArgs),
 )
 
 test('a few hundred arbitrary messages do a server no harm', () => fuzzServer(8))
@@ -208,25 +212,25 @@ async function fuzzServer(runs: number): Promise<void> {
 
 test('requests that no correct leader could send are rejected with a reason', () => {
   const entry = { term: 1, command: 'x' }
-  const other = { ...entry, term: 2 }
+  const conflicting = { ...entry, term: 2 }
   const base = { index: 1, term: 1 }
   const localState = { currentTerm: 3, commitIndex: 2, base, log: [entry] }
   const [first, second] = createMembers(2) as [Member, Member]
   const configurationWith = (...members: Member[]) => ({ members, removed: [] })
-  const append = (...entries: LogEntry[]) => ({ ...HEARTBEAT, term: 3, entries })
+  const appendWith = (...entries: LogEntry[]) => ({ ...HEARTBEAT, term: 3, entries })
   const appendConfiguration = (configuration: Configuration) =>
-    append({ ...entry, configuration })
+    appendWith({ ...entry, configuration })
   const snapshotWith = (configuration: Configuration) => ({
     lastIncludedIndex: 1,
     placed: { index: 1, configuration },
   })
   const problems = [
-    { ...append(), leaderId: 2 },
-    append(entry, entry, other),
-    append(entry, other),
-    append(other),
+    { ...appendWith(), leaderId: 2 },
+    appendWith(entry, entry, conflicting),
+    appendWith(entry, conflicting),
+    appendWith(conflicting),
     // A deposed leader needs a reply, so that it learns the new term.
-    { ...append(entry, other), term: 2 },
+    { ...appendWith(entry, conflicting), term: 2 },
     appendConfiguration(configurationWith(first, second)),
     appendConfiguration(configurationWith()),
     appendConfiguration(configurationWith(first, first)),

@@ -23,7 +23,7 @@ const TIMEOUT_MS = 360_000
 const STABLE_LEADER = ['--election-timeout', '1500-3000', '--timeout', '20']
 
 /** Detects a killed leader quickly, without spurious elections on a busy machine. */
-const FAST_FAILOVER = ['--election-timeout', '500-1000', '--timeout', '20']
+const FAST_FAILOVER_ARGS = ['--election-timeout', '500-1000', '--timeout', '20']
 
 /** Runs a raft.sh command against the whole cluster, and expects it to succeed. */
 async function runCli(cluster: ProcessCluster, ...args: readonly string[]) {
@@ -48,7 +48,7 @@ async function waitUntilMember(cluster: ProcessCluster, id: number): Promise<voi
 }
 
 /** Removes a server with raft.sh, and waits for its process to exit. */
-async function remove(cluster: ProcessCluster, id: number): Promise<void> {
+async function removeServer(cluster: ProcessCluster, id: number): Promise<void> {
   cluster.forget(id)
   await runCli(cluster, 'remove-server', `${id}`)
   const { code, errors } = await cluster.program(id).ended
@@ -59,20 +59,20 @@ async function remove(cluster: ProcessCluster, id: number): Promise<void> {
 test(
   'a cluster grows from three servers to five and back while each is killed',
   async () => {
-    const cluster = await startCluster(3, FAST_FAILOVER)
+    const cluster = await startCluster(3, FAST_FAILOVER_ARGS)
     const load = new Load(cluster.addresses, CLIENTS, CLIENT_TIMEOUT_MS)
     await load.waitForOperations(OPERATIONS_PER_STEP)
-    const { id: third } = await cluster.reserveMember()
-    cluster.launch(third)
+    const { id: thirdId } = await cluster.reserveMember()
+    cluster.launch(thirdId)
     await restart(cluster, 0)
-    await waitUntilMember(cluster, third)
+    await waitUntilMember(cluster, thirdId)
     await load.waitForOperations(OPERATIONS_PER_STEP)
-    const { id: fourth } = await cluster.reserveMember()
-    cluster.launch(fourth)
-    await restart(cluster, third)
-    await waitUntilMember(cluster, fourth)
+    const { id: fourthId } = await cluster.reserveMember()
+    cluster.launch(fourthId)
+    await restart(cluster, thirdId)
+    await waitUntilMember(cluster, fourthId)
     await load.waitForOperations(OPERATIONS_PER_STEP)
-    await Promise.all([1, fourth].map((id) => restart(cluster, id)))
+    await Promise.all([1, fourthId].map((id) => restart(cluster, id)))
     await restart(cluster, 2)
     const { output } = await runCli(cluster, 'members', '--json')
     const { members } = JSON.parse(output)
@@ -81,7 +81,7 @@ test(
 
     const leader = await cluster.leader()
     for (const id of [leader, (leader + 1) % 3]) {
-      await remove(cluster, id)
+      await removeServer(cluster, id)
       await load.waitForOperations(OPERATIONS_PER_STEP)
     }
     await load.stop()
@@ -110,9 +110,9 @@ test(
         expect(errors).toContain('has handed leadership over')
         // There's already a new leader, although no election timeout has elapsed.
         const others = cluster.ids.filter((other) => other !== id)
-        const after = await Promise.all(others.map((other) => cluster.status(other)))
-        expect(after.map((status) => status?.role)).toContain('Leader')
-        expect(after.map((status) => status?.term)).toContain((term ?? 0) + 1)
+        const statuses = await Promise.all(others.map((other) => cluster.status(other)))
+        expect(statuses.map((status) => status?.role)).toContain('Leader')
+        expect(statuses.map((status) => status?.term)).toContain((term ?? 0) + 1)
       }
       cluster.launch(id)
       await eventually('the server did not restart', () => cluster.status(id))
@@ -134,19 +134,19 @@ test(
 test(
   'all three servers are replaced one at a time under load',
   async () => {
-    const cluster = await startCluster(3, FAST_FAILOVER)
+    const cluster = await startCluster(3, FAST_FAILOVER_ARGS)
     const load = new Load(cluster.addresses, CLIENTS, CLIENT_TIMEOUT_MS)
     await load.waitForOperations(OPERATIONS_PER_STEP)
-    for (const old of [0, 1, 2]) {
+    for (const oldId of [0, 1, 2]) {
       const { id } = await cluster.reserveMember()
       cluster.launch(id)
       await waitUntilMember(cluster, id)
-      await remove(cluster, old)
+      await removeServer(cluster, oldId)
       await load.waitForOperations(OPERATIONS_PER_STEP)
     }
     // A removed server that restarts doesn't disrupt the cluster, and exits again.
-    const old = cluster.launch(0)
-    expect(await old.ended).toMatchObject({ code: 0 })
+    const removedServer = cluster.launch(0)
+    expect(await removedServer.ended).toMatchObject({ code: 0 })
     // None of the remaining servers is in the clients' original list.
     await cluster.program(await cluster.leader()).kill()
     await load.waitForOperations(OPERATIONS_PER_STEP)

@@ -92,8 +92,8 @@ test(
     const put = await request(`${leaderUrl}/kv/x`, { method: 'PUT', body: 'lost?' })
     expect(put.statusCode).toBe(504)
 
-    const others = cluster.addresses.filter((_, id) => id !== leader)
-    await retryUntilDone(() => newClient(others).put('x', 'kept'))
+    const otherAddresses = cluster.addresses.filter((_, id) => id !== leader)
+    await retryUntilDone(() => newClient(otherAddresses).put('x', 'kept'))
     await eventually('the leader did not step down', async () => {
       return (await cluster.status(leader))?.role === 'Leader' ? null : true
     })
@@ -135,8 +135,8 @@ test(
       )
       return peers.length > 0 && isSilent ? true : null
     })
-    const log = await request(`http://${address}/log`)
-    const logClosed = log.body.text().catch(() => 'cut off')
+    const logStream = await request(`http://${address}/log`)
+    const logClosed = logStream.body.text().catch(() => 'cut off')
     const exited = cluster.program(leader).kill('SIGTERM')
     const { statusCode, body } = await pendingPut
     expect(statusCode).toBe(504)
@@ -175,11 +175,11 @@ test(
     const cluster = await startCluster(3)
     const id = await cluster.leader()
     await cluster.program(id).kill()
-    const program = launchOnSmallDisk(cluster, id)
+    const serverProcess = launchOnSmallDisk(cluster, id)
     await eventually('the server did not start', () => cluster.status(id))
 
     const load = new Load(cluster.addresses, CLIENTS)
-    const { code, errors } = await program.ended
+    const { code, errors } = await serverProcess.ended
     expect(code).toBe(1)
     expect(errors).toMatch(/cannot write .*raft\.log: (ENOSPC|EFBIG)/)
     expect(errors).not.toContain('    at ')
@@ -204,12 +204,12 @@ test(
     process.kill(cluster.program(leader).pid, 'SIGSTOP')
     await expect(client.put('x', '1')).rejects.toThrow(UnknownOutcome)
     await sleep(100)
-    const others = newClient(cluster.addresses.filter((_, id) => id !== leader))
-    await retryUntilDone(() => others.put('x', '2'))
+    const majorityClient = newClient(cluster.addresses.filter((_, id) => id !== leader))
+    await retryUntilDone(() => majorityClient.put('x', '2'))
     process.kill(cluster.program(leader).pid, 'SIGCONT')
     await expectReplicasEqual(cluster)
     // The first write was either dropped or ordered before the second.
-    expect(await others.get('x')).toMatchObject({ value: '2' })
+    expect(await majorityClient.get('x')).toMatchObject({ value: '2' })
   },
   TIMEOUT_MS,
 )

@@ -20,8 +20,8 @@ test("a server is ready if it leads, or hears from a leader and isn't far behind
   expect(readinessProblem({ ...follower, heardMsAgo: 5_000 })).toBe(
     'no contact with a leader',
   )
-  const lagging = '7000 entries behind the leader'
-  expect(readinessProblem({ ...follower, behind: 7_000 })).toBe(lagging)
+  const lagMessage = '7000 entries behind the leader'
+  expect(readinessProblem({ ...follower, behind: 7_000 })).toBe(lagMessage)
 })
 
 test(

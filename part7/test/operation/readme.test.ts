@@ -15,8 +15,8 @@ import { expect, onTestFinished, test } from 'vitest'
 const PART4_README = fileURLToPath(new URL('../../../part4/README.md', import.meta.url))
 const README = fileURLToPath(new URL('../../README.md', import.meta.url))
 const RUNNING_GUIDE = fileURLToPath(new URL('../../../docs/running.md', import.meta.url))
-const RAFT = fileURLToPath(new URL('../../../raft.sh', import.meta.url))
-const BLOCK = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
+const RAFT_SCRIPT = fileURLToPath(new URL('../../../raft.sh', import.meta.url))
+const BLOCK_PATTERN = /<!-- not run: readme\.test\.ts .*-->\n```console\n([^`]*)```/g
 
 /** Timeouts long enough that the leader survives on a busy machine. */
 const STABLE_LEADER = '--election-timeout 1500-3000'
@@ -24,7 +24,9 @@ const STABLE_LEADER = '--election-timeout 1500-3000'
 const TIMEOUT_MS = 480_000
 
 function extractBlocks(file: string): string[] {
-  return [...readFileSync(file, 'utf8').matchAll(BLOCK)].map(([, block = '']) => block)
+  return [...readFileSync(file, 'utf8').matchAll(BLOCK_PATTERN)].map(
+    ([, block = '']) => block,
+  )
 }
 
 /** Splits console blocks into commands and expected output. */
@@ -41,17 +43,17 @@ function readBlocks(blocks: readonly string[]): {
 
 /** Rewrites the commands to use free ports, since the default ones may be taken. */
 function remapPorts(lines: readonly string[], ports: readonly number[]): string[] {
-  const raft = ports.slice(0, 4)
+  const raftPorts = ports.slice(0, 4)
   const http = ports.slice(4)
-  const members = [0, 1, 2].map((id) => `${id}=127.0.0.1:${raft[id]}/${http[id]}`)
+  const members = [0, 1, 2].map((id) => `${id}=127.0.0.1:${raftPorts[id]}/${http[id]}`)
   return lines.map((line) =>
     line
       // Wait longer than a reader would, because this machine may be busy.
       .replace(/part7 (?!serve)[a-z-]+/, '$& --timeout 100')
-      .replace(/\.?\.\/raft\.sh/, `'${RAFT}'`)
+      .replace(/\.?\.\/raft\.sh/, `'${RAFT_SCRIPT}'`)
       .replace(' serve ', ` serve ${STABLE_LEADER} `)
       .replace(/ --id ([0-2]|\$id) /, `$&--cluster ${members.join(',')} `)
-      .replaceAll(/:700([0-3])/g, (_, id) => `:${raft[Number(id)]}`)
+      .replaceAll(/:700([0-3])/g, (_, id) => `:${raftPorts[Number(id)]}`)
       .replaceAll(/([:/])800([0-3])/g, (_, before, id) => before + http[Number(id)]),
   )
 }
@@ -66,11 +68,11 @@ function matchWildcard(line: string, expected = ''): string {
 }
 
 /** Runs the commands in a temporary directory, and compares the output. */
-async function runTranscript(text: readonly string[]): Promise<void> {
+async function runTranscript(consoleBlocks: readonly string[]): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'raft readme '))
-  const blocks = readBlocks(text)
+  const blocks = readBlocks(consoleBlocks)
   const ports = await freePorts(8)
-  const printed = remapPorts(blocks.printed, ports)
+  const expectedLines = remapPorts(blocks.printed, ports)
   const commands = remapPorts(blocks.commands, ports).join('\n')
   const shell = spawn('bash', ['-c', `${commands}\nkill $(jobs -p)`], {
     cwd: directory,
@@ -88,14 +90,19 @@ async function runTranscript(text: readonly string[]): Promise<void> {
   const output = await textOf(shell.stdout)
   await ended
   const lines = output.trimEnd().split('\n')
-  expect(lines.map((line, i) => matchWildcard(line, printed[i]))).toEqual(printed)
+  expect(lines.map((line, i) => matchWildcard(line, expectedLines[i]))).toEqual(
+    expectedLines,
+  )
 }
 
 test(
   "the README's commands start a cluster, change its members and transfer leadership",
   () => {
-    const [start = ''] = extractBlocks(PART4_README)
-    return runTranscript([start.replaceAll('part4', 'part7'), ...extractBlocks(README)])
+    const [startBlock = ''] = extractBlocks(PART4_README)
+    return runTranscript([
+      startBlock.replaceAll('part4', 'part7'),
+      ...extractBlocks(README),
+    ])
   },
   TIMEOUT_MS,
 )

@@ -15,7 +15,7 @@ const TIMEOUT_MS = 240_000
 const MAX_WATCHERS = 32
 
 /** Starts a cluster, and returns the address of server 0. */
-async function start(size: number, ...args: string[]) {
+async function startCluster(size: number, ...args: string[]) {
   const serverArgs = ['--election-timeout', '1000-2000', ...args]
   const cluster = await ProcessCluster.start(size, serverArgs)
   onTestFinished(() => cluster.remove())
@@ -23,7 +23,7 @@ async function start(size: number, ...args: string[]) {
 }
 
 /** Opens a raw connection and collects what it receives. */
-async function open(address: string) {
+async function openConnection(address: string) {
   const [host, port] = address.split(':')
   const socket = connect(Number(port), host)
   socket.on('error', () => {})
@@ -50,8 +50,8 @@ async function fetchStatusCode(address: string, path: string): Promise<number | 
 test(
   'a client that sends its headers too slowly gets 408 and is disconnected',
   async () => {
-    const { address } = await start(1)
-    const { socket, ended, text } = await open(address)
+    const { address } = await startCluster(1)
+    const { socket, ended, text } = await openConnection(address)
     socket.write('GET /status HTTP/1.1\r\nHost: localhost\r\nSlow: ')
     await ended
     expect(text()).toContain('HTTP/1.1 408 Request Timeout')
@@ -63,11 +63,11 @@ test(
 test(
   'a server enforces --max-connections and serves the connections it accepted',
   async () => {
-    const { address } = await start(1, '--max-connections', '6')
+    const { address } = await startCluster(1, '--max-connections', '6')
     const rawRequest = 'GET /kv/x?consistency=stale HTTP/1.1\r\nHost: localhost\r\n\r\n'
-    const connections: Awaited<ReturnType<typeof open>>[] = []
+    const connections: Awaited<ReturnType<typeof openConnection>>[] = []
     // This test's earlier requests have left one connection open.
-    while (connections.length < 20) connections.push(await open(address))
+    while (connections.length < 20) connections.push(await openConnection(address))
     const stillOpen = () => connections.filter(({ socket }) => !socket.destroyed)
     await expect
       .poll(() => stillOpen().length, { timeout: 20_000 })
@@ -92,17 +92,17 @@ test(
 test(
   'log watchers are limited, and a slot frees up when one leaves',
   async () => {
-    const { address } = await start(1)
+    const { address } = await startCluster(1)
     const watchers: Socket[] = []
     for (let i = 0; i < MAX_WATCHERS; i += 1) {
-      const { socket, text } = await open(address)
+      const { socket, text } = await openConnection(address)
       socket.write('GET /log HTTP/1.1\r\nHost: localhost\r\n\r\n')
       await expect.poll(text, { timeout: 20_000 }).toContain('200 OK')
       watchers.push(socket)
     }
     expect(await fetchStatusCode(address, '/log')).toBe(503)
     watchers[0]?.destroy()
-    const { socket, text } = await open(address)
+    const { socket, text } = await openConnection(address)
     await eventually('no slot became free', async () => {
       socket.write('GET /log HTTP/1.1\r\nHost: localhost\r\n\r\n')
       await sleep(100)
@@ -122,10 +122,10 @@ test('listening on all interfaces requires --insecure', async () => {
 test.runIf(process.platform === 'linux')(
   'a server listens on all interfaces only when asked to',
   async () => {
-    const { address } = await start(1, '--listen', '0.0.0.0', '--insecure')
-    const other = address.replace('127.0.0.1', '127.0.0.2')
-    expect(await fetchStatusCode(other, '/status')).toBe(200)
-    const { address: loopbackOnly } = await start(1)
+    const { address } = await startCluster(1, '--listen', '0.0.0.0', '--insecure')
+    const otherAddress = address.replace('127.0.0.1', '127.0.0.2')
+    expect(await fetchStatusCode(otherAddress, '/status')).toBe(200)
+    const { address: loopbackOnly } = await startCluster(1)
     expect(
       await fetchStatusCode(loopbackOnly.replace('127.0.0.1', '127.0.0.2'), '/status'),
     ).toBe(null)
@@ -190,14 +190,14 @@ const noise = fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes
 test(
   'garbage on either port never crashes a server or changes its data',
   async () => {
-    const { cluster, address } = await start(3)
+    const { cluster, address } = await startCluster(3)
     await request(`http://${cluster.address(await cluster.leader())}/kv/keep`, {
       method: 'PUT',
       body: 'this',
     })
-    const raft = cluster.members[0]?.raft as string
+    const raftAddress = cluster.members[0]?.raft as string
     const sendBytes = async (target: string, bytes: Buffer) => {
-      const { socket, ended } = await open(target)
+      const { socket, ended } = await openConnection(target)
       socket.end(bytes)
       socket.resume()
       await Promise.race([ended, sleep(50)])
@@ -208,7 +208,7 @@ test(
         fc.oneof(noise, mutatedRequests),
         fc.oneof(noise, frames),
         async (http, rpc) => {
-          await Promise.all([sendBytes(address, http), sendBytes(raft, rpc)])
+          await Promise.all([sendBytes(address, http), sendBytes(raftAddress, rpc)])
           expect(await fetchStatusCode(address, '/status')).toBe(200)
         },
       ),

@@ -23,11 +23,11 @@ import { FileStorage } from '../../src/storage.ts'
 const SELF = parseMember('0=127.0.0.1:7000/8000')
 const SEED_SERVER = { id: 0, said: undefined, listed: undefined }
 const NOW = Date.UTC(2030, 0)
-const OLD = { cluster: 'old', members: [toRaftMember(SELF)], removed: [2] }
+const OLD_CONFIG = { cluster: 'old', members: [toRaftMember(SELF)], removed: [2] }
 
 let root: string
-let count = 0
-const newPath = () => join(root, `${count++}`)
+let pathCount = 0
+const newPath = () => join(root, `${pathCount++}`)
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), 'raft-restore-'))
@@ -45,7 +45,7 @@ function writeSurvivor(): string {
   storage.saveTermAndVote(1, 0)
   const machine = new Sessions()
   machine.apply({ op: 'put', key: 'a', value: '1' }, 2, 1)
-  const last = { index: 2, term: 1, placed: { index: 1, configuration: OLD } }
+  const last = { index: 2, term: 1, placed: { index: 1, configuration: OLD_CONFIG } }
   const snapshot = storage.beginSnapshot(last)
   snapshot.write(machine.digest())
   snapshot.end()
@@ -89,10 +89,10 @@ function serve(folder: string) {
 
 /** Calls `onCall` before each file system call that `work` makes. */
 function withFsHook(onCall: () => void, work: () => unknown): void {
-  const real = { ...fs }
+  const realFs = { ...fs }
   let isNested = false
   for (const call of ['open', 'write', 'fsync', 'fdatasync', 'rename', 'rm'] as const) {
-    const original = real[`${call}Sync`] as (...args: unknown[]) => unknown
+    const original = realFs[`${call}Sync`] as (...args: unknown[]) => unknown
     const hook = (...args: unknown[]) => {
       if (isNested) return original(...args)
       isNested = true
@@ -109,8 +109,8 @@ function withFsHook(onCall: () => void, work: () => unknown): void {
   try {
     work()
   } finally {
-    for (const call of Object.keys(real).filter((name) => name.endsWith('Sync')))
-      Reflect.set(fs, call, Reflect.get(real, call))
+    for (const call of Object.keys(realFs).filter((name) => name.endsWith('Sync')))
+      Reflect.set(fs, call, Reflect.get(realFs, call))
     syncBuiltinESMExports()
   }
 }
@@ -133,8 +133,8 @@ describe.each([
     if (isMarked) {
       await expect(serve(directory)).rejects.toThrow('holds an unfinished restore')
       // The other kind of restore would lose data, or take part of it for the whole.
-      const other = file ? null : snapshotIn(writeSurvivor())
-      expect(() => restore(SEED_SERVER, directory, other)).toThrow(StartError)
+      const otherSource = file ? null : snapshotIn(writeSurvivor())
+      expect(() => restore(SEED_SERVER, directory, otherSource)).toThrow(StartError)
     } else if (file) expect(readdirSync(directory)).toEqual([])
     else expect(readDirectory(directory)).toMatchObject({ index: 2, log: [{ term: 1 }] })
     expect(restore(SEED_SERVER, directory, file)).toMatchObject({ lastIndex })
@@ -146,7 +146,7 @@ describe.each([
     const { directory, file } = prepare()
     const result = restore(SEED_SERVER, directory, file, () => NOW)
     expect(result.lastIndex).toBe(lastIndex)
-    const configuration = { ...OLD, cluster: result.cluster, removed: [] }
+    const configuration = { ...OLD_CONFIG, cluster: result.cluster, removed: [] }
     const index = NOW * 100
     expect(readDirectory(directory)).toEqual({
       pairs,
@@ -168,9 +168,10 @@ describe.each([
     // The last two calls only fsync the directory of a finished restore.
     for (const finished of crashStates.splice(-2))
       expect(readDirectory(finished)).toMatchObject({ pairs, log: [] })
-    let rejected = 0
-    for (const each of crashStates) if (await expectRetryWorks(each, file)) rejected += 1
-    expect(rejected).toBeGreaterThan(20)
+    let rejectedCount = 0
+    for (const each of crashStates)
+      if (await expectRetryWorks(each, file)) rejectedCount += 1
+    expect(rejectedCount).toBeGreaterThan(20)
   })
 
   test('can be retried after a failure at any point', { tags: 'slow' }, async () => {
@@ -179,11 +180,11 @@ describe.each([
       const { directory, file } = prepare()
       let calls = 0
       let error: unknown
-      const fail = () => {
+      const failOnce = () => {
         if (++calls === failAt) throw new Error('EIO: i/o error')
       }
       try {
-        withFsHook(fail, () => restore(SEED_SERVER, directory, file))
+        withFsHook(failOnce, () => restore(SEED_SERVER, directory, file))
       } catch (thrown) {
         error = thrown
       }
@@ -244,8 +245,8 @@ describe('the first index of a restored cluster', () => {
 })
 
 test("an old cluster's configurations neither admit nor remove a server", () => {
-  const configurations = new Configurations(OLD.members)
-  configurations.replaceFrom(1, [{ term: 1, command: null, configuration: OLD }])
+  const configurations = new Configurations(OLD_CONFIG.members)
+  configurations.replaceFrom(1, [{ term: 1, command: null, configuration: OLD_CONFIG }])
   const verdicts = () => [
     configurations.mayCampaign(0, 0),
     configurations.isRemoved(2, 1),

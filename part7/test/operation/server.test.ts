@@ -13,7 +13,7 @@ import { type Carry, Server, type ServerOptions } from '../../src/server.ts'
 import { MemoryStorage } from '../../src/storage.ts'
 import { createMembers, noOpStateMachine } from '../support/single-server.ts'
 
-const running: Server[] = []
+const runningServers: Server[] = []
 /** The listening addresses, by server ID. */
 const addresses: string[] = []
 
@@ -31,12 +31,12 @@ function newServer(id: number, options: Partial<ServerOptions> = {}): Server {
     stateMachine: noOpStateMachine,
     ...options,
   })
-  running.push(server)
+  runningServers.push(server)
   return server
 }
 
 afterEach(async () => {
-  for (const server of running.splice(0)) await server.stop()
+  for (const server of runningServers.splice(0)) await server.stop()
   addresses.length = 0
 })
 
@@ -225,11 +225,11 @@ function makeIdentity(cluster: string | null) {
 test('a message that impersonates another server is rejected with a clear message', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
-  const carry: Carry = ({ kind, args }, arrive) => {
+  const deliveryHook: Carry = ({ kind, args }, deliver) => {
     if (kind === 'request') Object.assign(args, { candidateId: 2 })
-    arrive()
+    deliver()
   }
-  const { servers } = await startCluster(2, { logger, carry })
+  const { servers } = await startCluster(2, { logger, carry: deliveryHook })
   await eventually(() => {
     expect(messages).toContain(
       'rejects a message from 0: it claims to come from server 2',
@@ -275,13 +275,13 @@ test('a chunk with a bad checksum is rejected and resent', async () => {
   const messages: string[] = []
   const logger = pino({}, { write: (line) => messages.push(JSON.parse(line).msg) })
   const { crc32 } = zlib
-  const restore = () => {
+  const restoreCrc32 = () => {
     zlib.crc32 = crc32
     syncBuiltinESMExports()
   }
-  onTestFinished(restore)
-  let next = 0
-  zlib.crc32 = () => next++
+  onTestFinished(restoreCrc32)
+  let nextChecksum = 0
+  zlib.crc32 = () => nextChecksum++
   syncBuiltinESMExports()
   const options = { logger, minSnapshotLength: 0 }
   const { latecomer, brought: receivedChunks } = await startLaggingFollower(
@@ -291,7 +291,7 @@ test('a chunk with a bad checksum is rejected and resent', async () => {
   const rejection = 'its data does not match its checksum'
   await eventually(() => expect(messages.join()).toContain(rejection))
   expect(receivedChunks).toEqual([])
-  restore()
+  restoreCrc32()
   await eventually(() => expect(latecomer.consensus.commitIndex).toBeGreaterThan(0))
   expect(receivedChunks).toEqual(['a chunk\n'])
 })
@@ -299,10 +299,10 @@ test('a chunk with a bad checksum is rejected and resent', async () => {
 // Not as in part6: an isolated leader steps down (CheckQuorum).
 test('the carry hook can isolate a server in both directions', async () => {
   let isolated: number | null = null
-  const carry: Carry = ({ from, to }, arrive) => {
-    if (from !== isolated && to !== isolated) arrive()
+  const deliveryHook: Carry = ({ from, to }, deliver) => {
+    if (from !== isolated && to !== isolated) deliver()
   }
-  const { servers } = await startCluster(3, { carry })
+  const { servers } = await startCluster(3, { carry: deliveryHook })
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   const old = servers.findIndex(isLeader)
   const { term } = servers[old]?.consensus.report() ?? {}
@@ -311,10 +311,10 @@ test('the carry hook can isolate a server in both directions', async () => {
   await eventually(() => expect(servers.filter(isLeader)).toHaveLength(1))
   // It never hears of the new leader, not even through replies to its own requests.
   expect(servers[old]?.consensus.report()).toMatchObject({ leaderId: null, term })
-  const next = servers.findIndex(isLeader)
+  const newLeaderId = servers.findIndex(isLeader)
   isolated = null
   await eventually(() => {
-    expect(servers[old]?.consensus.report()).toMatchObject({ leaderId: next })
+    expect(servers[old]?.consensus.report()).toMatchObject({ leaderId: newLeaderId })
   })
 })
 
@@ -383,13 +383,13 @@ test('all reads pending at a follower are answered', { tags: 'slow' }, async () 
   }
   await eventually(() => expect(servers.some(isSyncedFollower)).toBe(true))
   const follower = servers.find(isSyncedFollower) as Server
-  let replies = 0
+  let replyCount = 0
   for (let i = 0; i < 3_000; i += 1) {
     follower.consensus.readIndex(() => {
-      replies += 1
+      replyCount += 1
     })
   }
-  await eventually(() => expect(replies).toBe(3_000))
+  await eventually(() => expect(replyCount).toBe(3_000))
 })
 
 test('a stopped server releases its port', async () => {

@@ -284,10 +284,10 @@ test(
   TIMEOUT_MS,
 )
 
-const running: Server[] = []
+const runningServers: Server[] = []
 
 afterEach(async () => {
-  for (const server of running.splice(0)) await server.stop()
+  for (const server of runningServers.splice(0)) await server.stop()
 })
 
 /** Starts two bare Raft servers with these TLS settings. */
@@ -307,7 +307,7 @@ async function startPair(first: ServerTls, second: ServerTls | null): Promise<Se
       ...(tls && { tls }),
     })
   })
-  running.push(...servers)
+  runningServers.push(...servers)
   for (const server of servers) addresses.push(await server.listen())
   for (const server of servers) server.start()
   return servers
@@ -367,15 +367,18 @@ test(
   'a peer that is no longer trusted is disconnected when certificates are reloaded',
   async () => {
     const caBundle = writeCaBundle(join(folder, 'trusted-for-now.pem'))
-    const first = await otherCa.issue('raft-server-0', 'for-now')
-    const second = {
+    const firstFiles = await otherCa.issue('raft-server-0', 'for-now')
+    const secondFiles = {
       ...serverCerts[1],
       tlsCa: writeCaBundle(join(folder, 'trusted-for-long.pem')),
     }
-    const cluster = await Cluster.start(2, [{ ...first, tlsCa: caBundle }, second])
+    const cluster = await Cluster.start(2, [
+      { ...firstFiles, tlsCa: caBundle },
+      secondFiles,
+    ])
     const admin = new Admin({
       servers: cluster.members.map(({ http }) => http),
-      transport: transportWith({ tlsCa: second.tlsCa, tokenFile }),
+      transport: transportWith({ tlsCa: secondFiles.tlsCa, tokenFile }),
       signal: AbortSignal.timeout(TIMEOUT_MS),
     })
     // Let each server lead once, so that each has a connection to the other.
@@ -439,8 +442,8 @@ test(
 test(
   'a rolling CA rotation keeps the cluster available',
   async () => {
-    const old = await CertificateAuthority.create(folder, 'old-ca')
-    const next = await CertificateAuthority.create(folder, 'next-ca')
+    const oldCa = await CertificateAuthority.create(folder, 'old-ca')
+    const newCa = await CertificateAuthority.create(folder, 'next-ca')
     const caBundle = join(folder, 'trusted.pem')
     const issueAll = (authority: CertificateAuthority) =>
       Promise.all(
@@ -449,17 +452,17 @@ test(
           return { ...files, tlsCa: caBundle }
         }),
       )
-    writeFileSync(caBundle, old.text)
-    const cluster = await Cluster.start(3, await issueAll(old))
+    writeFileSync(caBundle, oldCa.text)
+    const cluster = await Cluster.start(3, await issueAll(oldCa))
     const put = async (value: string) => {
       const client = createClient(cluster, { tlsCa: caBundle, tokenFile })
       expect(await client.put('x', value)).toMatchObject({ held: true })
     }
     await put('with the old')
     for (const change of [
-      async () => writeFileSync(caBundle, old.text + next.text),
-      () => issueAll(next),
-      async () => writeFileSync(caBundle, next.text),
+      async () => writeFileSync(caBundle, oldCa.text + newCa.text),
+      () => issueAll(newCa),
+      async () => writeFileSync(caBundle, newCa.text),
     ]) {
       await change()
       for (const server of cluster.servers) {
@@ -508,8 +511,8 @@ test(
   async () => {
     const [raft, http] = await freePorts(2)
     const address = `127.0.0.1:${http}`
-    const tokens = join(folder, 'changing-tokens')
-    writeFileSync(tokens, `${TOKEN}\n`)
+    const tokensPath = join(folder, 'changing-tokens')
+    writeFileSync(tokensPath, `${TOKEN}\n`)
     const files = await rsaCa.issue('raft-server-0', 'hup')
     const program = new CliProcess([
       'serve',
@@ -519,30 +522,33 @@ test(
       `0=127.0.0.1:${raft}/${http}`,
       '--data',
       join(folder, 'hup'),
-      ...toCliFlags({ ...files, tokenFile: tokens }),
+      ...toCliFlags({ ...files, tokenFile: tokensPath }),
     ])
     onTestFinished(() => void program.kill())
     const readCert = () => readFileSync(files.tlsCert, 'utf8').trim()
-    const first = readCert()
+    const firstCert = readCert()
     await eventually(async () =>
-      expect((await fetchCertificate(address)).trim()).toBe(first),
+      expect((await fetchCertificate(address)).trim()).toBe(firstCert),
     )
 
-    writeFileSync(tokens, 'another-token-0123456789\n')
+    writeFileSync(tokensPath, 'another-token-0123456789\n')
     await rsaCa.issue('raft-server-0', 'hup')
-    const second = readCert()
+    const secondCert = readCert()
     process.kill(program.pid, 'SIGHUP')
     await eventually(async () =>
-      expect((await fetchCertificate(address)).trim()).toBe(second),
+      expect((await fetchCertificate(address)).trim()).toBe(secondCert),
     )
-    const statusWith = async (secret: TlsFiles) => {
+    const statusWith = async (credentials: TlsFiles) => {
       const request = { method: 'GET', path: '/status' } as const
-      const { statusCode, body } = await transportWith(secret).request(address, request)
+      const { statusCode, body } = await transportWith(credentials).request(
+        address,
+        request,
+      )
       await body.dump()
       return statusCode
     }
     expect(await statusWith({ tlsCa: rsaCa.file, tokenFile })).toBe(401)
-    expect(await statusWith({ tlsCa: rsaCa.file, tokenFile: tokens })).toBe(200)
+    expect(await statusWith({ tlsCa: rsaCa.file, tokenFile: tokensPath })).toBe(200)
 
     writeFileSync(files.tlsKey, 'no key')
     process.kill(program.pid, 'SIGHUP')
@@ -559,16 +565,16 @@ test(
         `${files.tlsCert} with ${files.tlsKey} cannot be used`,
       )
     })
-    expect((await fetchCertificate(address)).trim()).toBe(second)
-    expect(await statusWith({ tlsCa: rsaCa.file, tokenFile: tokens })).toBe(200)
+    expect((await fetchCertificate(address)).trim()).toBe(secondCert)
+    expect(await statusWith({ tlsCa: rsaCa.file, tokenFile: tokensPath })).toBe(200)
     expect((await program.kill('SIGTERM')).code).toBe(0)
   },
   TIMEOUT_MS,
 )
 
 function toCliFlags({ tlsCert, tlsKey, tlsCa, tokenFile }: TlsFiles): string[] {
-  const named = { tlsCert, tlsKey, tlsCa, tokenFile }
-  return Object.entries(named).flatMap(([name, file]) => {
+  const filesByOption = { tlsCert, tlsKey, tlsCa, tokenFile }
+  return Object.entries(filesByOption).flatMap(([name, file]) => {
     const option = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`
     return file === undefined ? [] : [option, file]
   })
@@ -578,17 +584,20 @@ test('an invalid TLS file is named in the error', async () => {
   const [good] = serverCerts as [TlsFiles]
   const yesterday = new Date(Date.now() - 86_400_000)
   const nextWeek = new Date(Date.now() + 604_800_000)
-  const garbage = join(folder, 'garbage')
-  const missing = join(folder, 'none')
-  writeFileSync(garbage, '-----BEGIN CERTIFICATE-----\n?\n-----END CERTIFICATE-----\n')
+  const garbageFile = join(folder, 'garbage')
+  const missingFile = join(folder, 'none')
+  writeFileSync(
+    garbageFile,
+    '-----BEGIN CERTIFICATE-----\n?\n-----END CERTIFICATE-----\n',
+  )
   const expired = await ca.issue('raft-server-0', 'late', yesterday)
   const notYetValid = await ca.issue('raft-server-0', 'early', nextWeek)
   const foreign = await otherCa.issue('raft-server-0', 'foreign')
   const weak = await rsaCa.issue('raft-server-0', 'weak', undefined, WEAK_KEY_BITS)
   for (const [files, message] of [
-    [{ ...good, tlsCert: missing }, `${missing} cannot be read: ENOENT`],
-    [{ ...good, tlsCa: missing }, `${missing} cannot be read: ENOENT`],
-    [{ ...good, tlsCert: garbage }, `${garbage} contains no PEM certificate`],
+    [{ ...good, tlsCert: missingFile }, `${missingFile} cannot be read: ENOENT`],
+    [{ ...good, tlsCa: missingFile }, `${missingFile} cannot be read: ENOENT`],
+    [{ ...good, tlsCert: garbageFile }, `${garbageFile} contains no PEM certificate`],
     [{ ...good, tlsCa: good.tlsKey }, `${good.tlsKey} contains no PEM certificate`],
     [
       { ...good, tlsKey: good.tlsCert },
@@ -612,7 +621,10 @@ test('an invalid TLS file is named in the error', async () => {
     [{ ...good, tlsCa: undefined }, '--token-file require --tls-ca'],
     [{ ...good, tlsKey: undefined }, '--tls-cert and --tls-key must be given together'],
     [{ tlsCa: ca.file }, 'a server needs --tls-cert, --tls-key and --tls-ca'],
-    [{ ...good, tokenFile: garbage }, `${garbage} must contain one token per line`],
+    [
+      { ...good, tokenFile: garbageFile },
+      `${garbageFile} must contain one token per line`,
+    ],
   ] as [TlsFiles, string][]) {
     expect(() => createTls(0, files)).toThrow(message)
   }
@@ -621,12 +633,12 @@ test('an invalid TLS file is named in the error', async () => {
 test(
   'a server with invalid TLS files exits with 2 and creates no data directory',
   async () => {
-    const data = join(folder, 'not-made')
+    const dataDir = join(folder, 'not-made')
     const serve = (...args: readonly string[]) =>
-      run('serve', '--id', '0', '--data', data, ...args)
+      run('serve', '--id', '0', '--data', dataDir, ...args)
     const { tlsCert = '', tlsKey = '' } = serverCerts[1] ?? {}
-    const other = { ...serverCerts[0], tlsKey }
-    expect(await serve(...toCliFlags(other))).toMatchObject({
+    const mismatchedFiles = { ...serverCerts[0], tlsKey }
+    expect(await serve(...toCliFlags(mismatchedFiles))).toMatchObject({
       code: 2,
       errors: `error: the key in ${tlsKey} does not match ${serverCerts[0]?.tlsCert}\n`,
     })
@@ -636,7 +648,7 @@ test(
         `^error: ${tlsCert} is not valid for raft-server-0.*\n$`,
       ),
     })
-    expect(existsSync(data)).toBe(false)
+    expect(existsSync(dataDir)).toBe(false)
   },
   TIMEOUT_MS,
 )
@@ -652,8 +664,11 @@ test(
     }
     const validFiles = { tlsCa: ca.file, tokenFile }
     expect(await runCli(['put', 'x', 'a'], validFiles)).toMatchObject({ code: 0 })
-    const client = await ca.issue('client')
-    expect(await runCli(['get', 'x'], client)).toMatchObject({ code: 0, output: 'a\n' })
+    const clientCert = await ca.issue('client')
+    expect(await runCli(['get', 'x'], clientCert)).toMatchObject({
+      code: 0,
+      output: 'a\n',
+    })
     expect(await runCli(['members'], validFiles)).toMatchObject({ code: 0 })
     const rejection = 'not done: authentication required; present a certificate'
     for (const command of [['put', 'x', 'b'], ['members']]) {
@@ -662,8 +677,8 @@ test(
         errors: expect.stringContaining(rejection),
       })
     }
-    const untrusting = { ...validFiles, tlsCa: otherCa.file }
-    expect(await runCli(['get', 'x'], untrusting, 1)).toMatchObject({
+    const wrongCaFiles = { ...validFiles, tlsCa: otherCa.file }
+    expect(await runCli(['get', 'x'], wrongCaFiles, 1)).toMatchObject({
       code: 1,
       errors: expect.stringContaining(`not done: ${http} cannot be trusted (`),
     })
@@ -689,9 +704,9 @@ test(
           .on('error', reject)
           .end('a')
       })
-    const client = await ca.issue('page')
+    const clientCert = await ca.issue('page')
     for (const id of [0, 1, 2]) {
-      await expect.poll(() => put(id, client), { timeout: 30_000 }).toBe(200)
+      await expect.poll(() => put(id, clientCert), { timeout: 30_000 }).toBe(200)
       expect(await put(id, { tlsCa: ca.file })).toBe(401)
     }
   },

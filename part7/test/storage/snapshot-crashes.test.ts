@@ -20,7 +20,7 @@ beforeAll(() => {
   return () => rmSync(folder, { recursive: true })
 })
 
-const LATER: LogEntry = { term: 3, command: 'later' }
+const LATER_ENTRY: LogEntry = { term: 3, command: 'later' }
 
 function makeEntries(term: number, count: number): LogEntry[] {
   return Array.from({ length: count }, (_, i) => ({ term, command: `${i + 1}` }))
@@ -51,7 +51,7 @@ test.each([
 
     const second = new FileStorage(file)
     expect(second.load()).toMatchObject({ base: last, log: keptEntries })
-    second.saveEntries(last.index + keptEntries.length + 1, [LATER])
+    second.saveEntries(last.index + keptEntries.length + 1, [LATER_ENTRY])
     second.sync()
     second.close()
 
@@ -60,7 +60,7 @@ test.each([
       currentTerm: 2,
       votedFor: 1,
       base: last,
-      log: [...keptEntries, LATER],
+      log: [...keptEntries, LATER_ENTRY],
     }
     expect(third.load()).toMatchObject(state)
     third.close()
@@ -68,13 +68,13 @@ test.each([
 )
 
 /** The follower's log when a snapshot up to entry 20 arrives. */
-const LOGS = [
+const FOLLOWER_LOGS = [
   ['ends before it', 0, { ahead: 9, isOther: false }],
   ['conflicts with its last entry', 13, { ahead: -4, isOther: true }],
   ['contains its last entry', 13, { ahead: -4, isOther: false }],
 ] as const
 
-test.each(LOGS)(
+test.each(FOLLOWER_LOGS)(
   'installing a snapshot survives a power failure at every step, if the log %s',
   { tags: 'slow' },
   (_, extraEntries, snapshot) => {
@@ -132,7 +132,7 @@ test('a reader can finish a snapshot that a newer one has replaced', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const directory = mkdtempSync(join(folder, 'read-'))
-  const snapshots = () =>
+  const snapshotFiles = () =>
     readdirSync(directory).filter((name) => name.includes('snapshot'))
   const storage = new FileStorage(join(directory, 'raft.log'))
   storage.load()
@@ -155,8 +155,11 @@ test('a reader can finish a snapshot that a newer one has replaced', () => {
     reader?.close()
   }
   // The snapshot is large too, so it is deleted in steps like a segment.
-  expect(snapshots()).toEqual(['raft.log.snapshot-1.unneeded', 'raft.log.snapshot-2'])
+  expect(snapshotFiles()).toEqual([
+    'raft.log.snapshot-1.unneeded',
+    'raft.log.snapshot-2',
+  ])
   vi.runAllTimers()
-  expect(snapshots()).toEqual(['raft.log.snapshot-2'])
+  expect(snapshotFiles()).toEqual(['raft.log.snapshot-2'])
   storage.close()
 })

@@ -9,7 +9,7 @@ import { Snapshots } from '../../src/snapshots.ts'
 import { FileStorage, MemoryStorage, StorageError } from '../../src/storage.ts'
 
 // A RAM disk, where there is one, makes fsync cheap.
-const ROOT = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
+const TEMP_ROOT = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
 const LOG = [{ term: 1, command: 'x=1' }]
 const TIMEOUT_MS = 60_000
 const replicas: Replica[] = []
@@ -17,7 +17,7 @@ const replicas: Replica[] = []
 type Backend = 'MemoryStorage' | 'FileStorage'
 
 class Replica {
-  readonly folder = mkdtempSync(join(ROOT, 'raft-integrity-'))
+  readonly folder = mkdtempSync(join(TEMP_ROOT, 'raft-integrity-'))
   readonly file = join(this.folder, 'raft.log')
   storage: MemoryStorage | FileStorage
   snapshots: Snapshots

@@ -24,7 +24,7 @@ import {
 } from '../../src/storage.ts'
 
 let folder: string
-let filesMade = 0
+let fileCount = 0
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'raft-storage-'))
@@ -32,8 +32,8 @@ beforeAll(() => {
 })
 
 function newFile(): string {
-  filesMade += 1
-  return join(folder, `${filesMade}.log`)
+  fileCount += 1
+  return join(folder, `${fileCount}.log`)
 }
 
 const entry = (term: number, command: string) => ({ term, command })
@@ -103,11 +103,11 @@ test('MemoryStorage loads what was saved', () => {
 })
 
 test('a MemoryStorage crash loses some or all of the unsynced records, from the end', () => {
-  for (const written of [0, 1, 2, 3]) {
+  for (const survivingCount of [0, 1, 2, 3]) {
     const storage = new MemoryStorage()
     storage.saveEntries(1, [entry(1, 'a'), entry(1, 'b'), entry(1, 'c')])
-    storage.crash(() => (written + 0.5) / 4)
-    expect(storage.load().log).toHaveLength(written)
+    storage.crash(() => (survivingCount + 0.5) / 4)
+    expect(storage.load().log).toHaveLength(survivingCount)
   }
 })
 
@@ -164,18 +164,18 @@ test('recovery fsyncs unsynced data before relying on it', () => {
   killed.load()
   killed.saveEntries(1, [entry(1, 'a')])
   // The process dies between the write and the fsync, but the machine stays up.
-  withFsync(fail('killed'), () => {
+  withFsync(throwingStub('killed'), () => {
     expect(() => killed.sync()).toThrow(wording('killed'))
   })
   killed.close()
-  const synced: number[] = []
+  const syncedSizes: number[] = []
   const storage = new FileStorage(file)
-  const recordSize = (fd: number) => synced.push(fs.fstatSync(fd).size)
+  const recordSize = (fd: number) => syncedSizes.push(fs.fstatSync(fd).size)
   withFsync(recordSize, () => {
     expect(storage.load().log).toEqual([entry(1, 'a')])
   })
   storage.close()
-  expect(synced).toContain(statSync(file).size)
+  expect(syncedSizes).toContain(statSync(file).size)
 })
 
 test('records are read correctly across chunk boundaries', () => {
@@ -231,13 +231,13 @@ test('recovery handles short reads', () => {
   const { readSync } = fs
   const shortRead = (
     fd: number,
-    into: Buffer,
-    at: number,
+    buffer: Buffer,
+    offset: number,
     length: number,
-    from: number,
+    position: number,
   ) => {
-    if (at + length > into.length) throw new Error('the read overflows the buffer')
-    return readSync(fd, into, at, Math.min(length, 7), from)
+    if (offset + length > buffer.length) throw new Error('the read overflows the buffer')
+    return readSync(fd, buffer, offset, Math.min(length, 7), position)
   }
   withFs({ readSync: shortRead }, () => expect(loadFile(file)).toEqual(FINAL_STATE))
   // Another program truncates the file during the read.
@@ -307,37 +307,40 @@ test('a path that is not a regular file is rejected immediately', () => {
   for (const path of [pipe, ...links]) {
     expectStorageError(() => new FileStorage(path), `${path} is not a file`)
   }
-  const other = newFile()
-  mkdirSync(other)
-  expectStorageError(() => new FileStorage(other), `cannot open ${other}: EISDIR`)
+  const directory = newFile()
+  mkdirSync(directory)
+  expectStorageError(
+    () => new FileStorage(directory),
+    `cannot open ${directory}: EISDIR`,
+  )
 })
 
 // Not as in part5: the PID file is also kept open and locked.
 test('the directory is fsynced too, and no descriptors leak', () => {
   const file = newFile()
-  const open = new Map<number, fs.PathLike>()
-  const synced: unknown[] = []
+  const openFiles = new Map<number, fs.PathLike>()
+  const syncedPaths: unknown[] = []
   const { openSync, closeSync } = fs
   const spies = {
     openSync: (...args: Parameters<typeof openSync>) => {
       const fd = openSync(...args)
-      open.set(fd, args[0])
+      openFiles.set(fd, args[0])
       return fd
     },
     closeSync: (fd: number) => {
-      open.delete(fd)
+      openFiles.delete(fd)
       closeSync(fd)
     },
-    fsyncSync: (fd: number) => synced.push(open.get(fd)),
+    fsyncSync: (fd: number) => syncedPaths.push(openFiles.get(fd)),
   }
   withFs(spies, () => {
     const storage = new FileStorage(file)
-    expect(synced).toEqual([folder])
-    expect([...open.values()]).toEqual([`${file}.pid`, file])
+    expect(syncedPaths).toEqual([folder])
+    expect([...openFiles.values()]).toEqual([`${file}.pid`, file])
     expectStorageError(() => new FileStorage(file), 'is in use by')
-    expect(open.size).toBe(2)
+    expect(openFiles.size).toBe(2)
     storage.close()
-    expect(open.size).toBe(0)
+    expect(openFiles.size).toBe(0)
   })
   expect(readFileSync(`${file}.pid`, 'utf8')).toBe('')
 })
@@ -364,7 +367,9 @@ test('after a failed fsync, every later sync fails too', () => {
   const storage = new FileStorage(newFile())
   storage.load()
   storage.saveEntries(1, [entry(1, 'a')])
-  const failure = catchError(() => withFsync(fail('I/O error'), () => storage.sync()))
+  const failure = catchError(() =>
+    withFsync(throwingStub('I/O error'), () => storage.sync()),
+  )
   expect(failure).toBeInstanceOf(StorageError)
   expect(failure?.message).toMatch(wording('cannot write'))
   // A retry would succeed now, although the data may never have reached the disk.
@@ -394,7 +399,7 @@ function expectStorageError(action: () => unknown, message: string): void {
   expect(error?.message).toMatch(wording(message))
 }
 
-function fail(message: string): () => never {
+function throwingStub(message: string): () => never {
   return () => {
     throw new Error(message)
   }
@@ -411,13 +416,13 @@ function withFs(
   action: () => void,
 ): void {
   const names = Object.keys(functions) as (keyof typeof fs)[]
-  const real = Object.fromEntries(names.map((name) => [name, fs[name]]))
+  const originals = Object.fromEntries(names.map((name) => [name, fs[name]]))
   Object.assign(fs, functions)
   syncBuiltinESMExports()
   try {
     action()
   } finally {
-    Object.assign(fs, real)
+    Object.assign(fs, originals)
     syncBuiltinESMExports()
   }
 }

@@ -18,22 +18,22 @@ export interface MembersView extends ServerView {
 
 const supportsMembership = (part: { readonly members?: unknown }) =>
   part.members !== undefined
-const goalReached = (name: string) => coverageGoal(name, supportsMembership)
+const membershipGoal = (name: string) => coverageGoal(name, supportsMembership)
 
-const markAdded = goalReached('a server becomes a member')
-const markRemoved = goalReached('a member is removed')
-const configurationRolledBack = goalReached(
-  'a configuration is undone, since it is overwritten',
+const markAdded = membershipGoal('a server becomes a member')
+const markRemoved = membershipGoal('a member is removed')
+const markRollback = membershipGoal('a configuration is undone, since it is overwritten')
+const markChangeInherited = membershipGoal(
+  'a leader goes on with a change of an earlier one',
 )
-const changeInherited = goalReached('a leader goes on with a change of an earlier one')
-const removedLeaderStepsDown = goalReached('a leader that was removed steps down')
-const removedServerCampaigns = goalReached(
+const markRemovedStepDown = membershipGoal('a leader that was removed steps down')
+const markRemovedCampaign = membershipGoal(
   'a server stands for election that its own log has removed',
 )
-const configurationFromSnapshot = goalReached('a snapshot brings a configuration')
-const learnerGetsSnapshot = goalReached('a learner gets a snapshot')
-const catchUpAborted = goalReached('a learner is given up, or its leader deposed')
-export const markLeadershipTransfer = goalReached(
+const markSnapshotConfig = membershipGoal('a snapshot brings a configuration')
+const markLearnerSnapshot = membershipGoal('a learner gets a snapshot')
+const markCatchUpAborted = membershipGoal('a learner is given up, or its leader deposed')
+export const markLeadershipTransfer = membershipGoal(
   'a leader hands over, and another leads',
 )
 
@@ -47,25 +47,25 @@ const majoritiesOverlap: Invariant = {
     added({ id, now }, index, entry) {
       const next = configurationOf(entry)
       if (!next) return
-      const last = latestBefore(now as MembersView, index)
-      if (!last) return
-      const joining = next.members.filter((each) => !hasMember(last, each.id))
-      const leaving = last.members.filter((each) => !hasMember(next, each.id))
+      const previous = configurationBefore(now as MembersView, index)
+      if (!previous) return
+      const joining = next.members.filter((each) => !hasMember(previous, each.id))
+      const leaving = previous.members.filter((each) => !hasMember(next, each.id))
       if (joining.length > 0) markAdded()
       if (leaving.length > 0) markRemoved()
       if (joining.length + leaving.length > 1) {
         return (
-          `entry ${index} on server ${id} changes the members from ${formatMembers(last)} ` +
+          `entry ${index} on server ${id} changes the members from ${formatMembers(previous)} ` +
           `to ${formatMembers(next)}, whose majorities need not overlap`
         )
       }
-      const reused = next.members.find((each) => last.removed.includes(each.id))
+      const reused = next.members.find((each) => previous.removed.includes(each.id))
       if (!reused) return
       return `entry ${index} on server ${id} reuses the removed ID ${reused.id}`
     },
     removed({ before }, index) {
       for (let at = index; at <= before.lastIndex; at += 1) {
-        if (configurationOf(before.entryAt(at))) configurationRolledBack()
+        if (configurationOf(before.entryAt(at))) markRollback()
       }
       return undefined
     },
@@ -114,14 +114,20 @@ const latestConfigApplies: Invariant = {
   watch() {
     const committed = new Map<number, Configuration>()
     const expectedConfiguration = (view: ServerView) => {
-      const fromLog = latestBefore(view, view.lastIndex + 1)
+      const fromLog = configurationBefore(view, view.lastIndex + 1)
       if (fromLog) return fromLog
       const compactedIndexes = [...committed.keys()].filter(
         (index) => index < view.firstIndex,
       )
       return committed.get(Math.max(...compactedIndexes))
     }
-    const compare = ({ id, now }: { readonly id: number; readonly now: ServerView }) => {
+    const checkMembers = ({
+      id,
+      now,
+    }: {
+      readonly id: number
+      readonly now: ServerView
+    }) => {
       const { members } = now as MembersView
       const expected = expectedConfiguration(now)
       if (!expected || formatMembers(expected) === members.join(', ')) return
@@ -131,14 +137,15 @@ const latestConfigApplies: Invariant = {
       )
     }
     return {
-      changed: (server) => (server.now.role === 'Dead' ? undefined : compare(server)),
+      changed: (server) =>
+        server.now.role === 'Dead' ? undefined : checkMembers(server),
       committed(_server, index, entry) {
         const configuration = configurationOf(entry)
         if (configuration) committed.set(index, configuration)
         return undefined
       },
-      elected: compare,
-      removed: compare,
+      elected: checkMembers,
+      removed: checkMembers,
     }
   },
 }
@@ -152,8 +159,8 @@ const onlyMembersCount: Invariant = {
   watch: (servers) => ({
     elected({ id, now }) {
       const { members, isRemoved } = now as MembersView
-      if (hasConfigurationAfter(now, now.commitIndex, lastOfEarlierTerms(now)))
-        changeInherited()
+      if (hasConfigurationAfter(now, now.commitIndex, lastInheritedIndex(now)))
+        markChangeInherited()
       if (isRemoved) return `server ${id} became leader although it knows it was removed`
       const voters = members.filter((member) => {
         const view = servers.get(member)?.now
@@ -260,19 +267,19 @@ const membershipCoverage: Invariant = {
       changed({ id, now, before }) {
         const { isRemoved, members } = now as MembersView
         const isCandidate = now.role === 'Candidate' && before.role !== 'Candidate'
-        if (isCandidate && !members.includes(id)) removedServerCampaigns()
+        if (isCandidate && !members.includes(id)) markRemovedCampaign()
         const stepsDown = before.role === 'Leader' && now.role === 'Follower'
-        if (stepsDown && isRemoved) removedLeaderStepsDown()
-        if (stepsDown && currentLearner !== null) catchUpAborted()
+        if (stepsDown && isRemoved) markRemovedStepDown()
+        if (stepsDown && currentLearner !== null) markCatchUpAborted()
         return undefined
       },
       advanced({ id, now, before }) {
         const { learner } = now as MembersView
         if (now.role === 'Leader') currentLearner = learner
-        const last = now.snapshots?.lastIndex ?? 0
-        const isNew = last > (before.snapshots?.lastIndex ?? 0)
-        if (isNew && now.lastIndex === last) configurationFromSnapshot()
-        if (now.snapshots?.isArriving && id === currentLearner) learnerGetsSnapshot()
+        const snapshotIndex = now.snapshots?.lastIndex ?? 0
+        const isNewSnapshot = snapshotIndex > (before.snapshots?.lastIndex ?? 0)
+        if (isNewSnapshot && now.lastIndex === snapshotIndex) markSnapshotConfig()
+        if (now.snapshots?.isArriving && id === currentLearner) markLearnerSnapshot()
         return undefined
       },
     }
@@ -303,7 +310,7 @@ function hasConfigurationAfter(
   return false
 }
 
-function lastOfEarlierTerms(view: ServerView): number {
+function lastInheritedIndex(view: ServerView): number {
   let index = view.lastIndex
   while (index >= view.firstIndex && view.entryAt(index)?.term === view.term) index -= 1
   return index
@@ -317,7 +324,10 @@ function configurationOf(entry: Entry | undefined): Configuration | undefined {
   return (entry as LogEntry | undefined)?.configuration
 }
 
-function latestBefore(view: ServerView, index: number): Configuration | undefined {
+function configurationBefore(
+  view: ServerView,
+  index: number,
+): Configuration | undefined {
   for (let at = index - 1; at >= view.firstIndex; at -= 1) {
     const found = configurationOf(view.entryAt(at))
     if (found) return found

@@ -31,7 +31,7 @@ export class Deployment {
   onStart = (_id: number) => {}
   /** Servers read this when they start. */
   private readonly timing: { electionTimeout?: Timing['electionTimeout'] }
-  private readonly timeouts = new Map<number, Timing['electionTimeout']>()
+  private readonly electionTimeouts = new Map<number, Timing['electionTimeout']>()
   private activeFaults: { readonly endsAt: number; readonly end: () => unknown }[] = []
 
   static async create(size: number, options: HarnessOptions): Promise<Deployment> {
@@ -56,7 +56,7 @@ export class Deployment {
     this.timing = timing
     this.inService = new Set(h.ids)
     for (const id of h.ids)
-      this.timeouts.set(id, timing.electionTimeout ?? DEFAULT_TIMEOUT)
+      this.electionTimeouts.set(id, timing.electionTimeout ?? DEFAULT_TIMEOUT)
     this.load = new Load(h, { clients: 2 })
     for (const client of this.load.clients) client.disableRequestTimeout()
   }
@@ -127,7 +127,7 @@ export class Deployment {
   }
 
   inject(fault: Fault, ms: number): void {
-    this.schedule(this.h.cause(fault), ms)
+    this.trackFault(this.h.cause(fault), ms)
   }
 
   /** Stops a server until `start`. Its unsynced writes may be lost. */
@@ -137,9 +137,12 @@ export class Deployment {
   }
 
   /** @param electionTimeout applies from now on. By default, it doesn't change. */
-  async start(id: number, electionTimeout = this.timeouts.get(id)): Promise<void> {
+  async start(
+    id: number,
+    electionTimeout = this.electionTimeouts.get(id),
+  ): Promise<void> {
     this.timing.electionTimeout = electionTimeout ?? DEFAULT_TIMEOUT
-    this.timeouts.set(id, this.timing.electionTimeout)
+    this.electionTimeouts.set(id, this.timing.electionTimeout)
     this.inService.add(id)
     await this.h.restartPeer(id)
     this.onStart(id)
@@ -178,12 +181,12 @@ export class Deployment {
    */
   splitHistory(restored: readonly Pair[]): void {
     const { h } = this
-    const before = [...h.history()]
-    assertLinearizable(before)
-    const lastRows = new Map(before.map((row) => [row.process, row]))
+    const oldRows = [...h.history()]
+    assertLinearizable(oldRows)
+    const lastRows = new Map(oldRows.map((row) => [row.process, row]))
     const inFlight = [...lastRows.values()].filter(({ type }) => type === 'invoke')
     const oldestFirst = restored.toSorted((a, b) => a.version - b.version)
-    const initial = oldestFirst.flatMap(({ key, value, version }): HistoryRow[] => {
+    const initialRows = oldestFirst.flatMap(({ key, value, version }): HistoryRow[] => {
       const put = { process: 'restore', f: 'put', key, value }
       return [
         { ...put, type: 'invoke' },
@@ -191,14 +194,17 @@ export class Deployment {
       ]
     })
     h.checkLinearizable = () => {
-      const after = h.history().slice(before.length)
+      const newRows = h.history().slice(oldRows.length)
       // Its retry may have been answered from a session in the backup.
-      const unknown = inFlight.map((row) => ({ ...row, process: `old ${row.process}` }))
+      const unresolvedRows = inFlight.map((row) => ({
+        ...row,
+        process: `old ${row.process}`,
+      }))
       for (const { process } of inFlight) {
-        const end = after.findIndex((row) => row.process === process)
-        if (end !== -1) after.splice(end, 1)
+        const responseIndex = newRows.findIndex((row) => row.process === process)
+        if (responseIndex !== -1) newRows.splice(responseIndex, 1)
       }
-      assertLinearizable([...initial, ...unknown, ...after])
+      assertLinearizable([...initialRows, ...unresolvedRows, ...newRows])
     }
   }
 
@@ -222,11 +228,11 @@ export class Deployment {
     else {
       await this.crash(server)
       const isDown = () => inService.has(server) && !h.isAlive(server)
-      this.schedule(() => isDown() && this.start(server), ms)
+      this.trackFault(() => isDown() && this.start(server), ms)
     }
   }
 
-  private schedule(end: () => unknown, ms: number): void {
+  private trackFault(end: () => unknown, ms: number): void {
     this.faults += 1
     this.activeFaults.push({ endsAt: this.h.nowMs() + ms, end })
   }

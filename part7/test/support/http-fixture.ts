@@ -2,7 +2,7 @@
 import { EventEmitter } from 'node:events'
 import { Socket } from 'node:net'
 import { Readable } from 'node:stream'
-import { setImmediate as turn } from 'node:timers/promises'
+import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Configurations } from '../../src/configuration.ts'
 import type { Member, OnOutcome } from '../../src/messages.ts'
 import { createApp, type ServerControls } from '../../src/operation/http.ts'
@@ -41,8 +41,8 @@ class FakeCluster {
   }
 
   get changes() {
-    const recordRequest = (what: unknown, onOutcome: OnOutcome, force = false) => {
-      this.requests.push({ what, onOutcome })
+    const recordRequest = (change: unknown, onOutcome: OnOutcome, force = false) => {
+      this.requests.push({ what: change, onOutcome })
       this.wasForced = force
     }
     const { learner } = this
@@ -167,7 +167,7 @@ export class HttpFixture {
       result = response
     })
     for (let turns = 0; result === null && turns < 2_000; turns += 1) {
-      await turn()
+      await nextTurn()
       this.single.clock.advance(5)
     }
     await pending
@@ -193,9 +193,9 @@ export function createRequestHead(
   url: string,
   headers: RequestInit['headers'] = [],
 ) {
-  const all = new Headers(headers)
-  if (!all.has('host')) all.set('host', 'localhost:8000')
-  return { method, url, headers: Object.fromEntries(all), socket: new Socket() }
+  const allHeaders = new Headers(headers)
+  if (!allHeaders.has('host')) allHeaders.set('host', 'localhost:8000')
+  return { method, url, headers: Object.fromEntries(allHeaders), socket: new Socket() }
 }
 
 function toResponse({ body, ...head }: Reply): Response {

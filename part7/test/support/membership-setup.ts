@@ -33,7 +33,7 @@ export const HEARTBEAT_MS = 50
 export const HEARTBEATS_PER_TIMEOUT = MAX_TIMEOUT_MS / HEARTBEAT_MS
 
 /** A request sent to a peer, with the callback for its reply. */
-interface Sent<Args, Reply> {
+interface SentRequest<Args, Reply> {
   readonly to: number
   readonly args: Args
   readonly reply: (reply: Reply) => void
@@ -56,12 +56,12 @@ export function oneServerOf(
 ) {
   const clock = new VirtualClock()
   const storage = new MemoryStorage()
-  const preVotes: Sent<RequestVoteArgs, RequestVoteReply>[] = []
-  const votes: Sent<RequestVoteArgs, RequestVoteReply>[] = []
-  const appends: Sent<AppendEntriesArgs, AppendEntriesReply>[] = []
-  const chunks: Sent<InstallSnapshotArgs, InstallSnapshotReply>[] = []
-  const timeoutNows: Sent<TimeoutNowArgs, TimeoutNowReply>[] = []
-  const peerTo = ({ id: to }: Member): Peer => ({
+  const preVotes: SentRequest<RequestVoteArgs, RequestVoteReply>[] = []
+  const votes: SentRequest<RequestVoteArgs, RequestVoteReply>[] = []
+  const appends: SentRequest<AppendEntriesArgs, AppendEntriesReply>[] = []
+  const chunks: SentRequest<InstallSnapshotArgs, InstallSnapshotReply>[] = []
+  const timeoutNows: SentRequest<TimeoutNowArgs, TimeoutNowReply>[] = []
+  const createPeer = ({ id: to }: Member): Peer => ({
     id: to,
     preVote: (args, reply) => preVotes.push({ to, args, reply }),
     requestVote: (args, reply) => votes.push({ to, args, reply }),
@@ -73,7 +73,7 @@ export function oneServerOf(
   const server = new ConsensusModule({
     id: 0,
     members: ids.map(member),
-    connect: (others) => others.map(peerTo),
+    connect: (others) => others.map(createPeer),
     clock,
     random: () => 0,
     logger: silentLogger,
@@ -85,31 +85,31 @@ export function oneServerOf(
   server.start()
 
   /** These peers reply to all their requests, granting votes and accepting entries. */
-  const replyFrom = (...from: number[]) => {
-    grantVotes(...from)
-    for (const { args, reply } of takeRequestsTo(appends, from))
+  const replyFrom = (...peerIds: number[]) => {
+    grantVotes(...peerIds)
+    for (const { args, reply } of takeRequestsTo(appends, peerIds))
       reply({ term: args.term, success: true })
-    for (const { args, reply } of takeRequestsTo(chunks, from)) {
+    for (const { args, reply } of takeRequestsTo(chunks, peerIds)) {
       const received = args.offset + args.data.length
       reply({ term: args.term, installed: args.done, received })
     }
     const pending = [...preVotes, ...votes, ...appends, ...chunks]
-    if (pending.some(({ to }) => from.includes(to))) replyFrom(...from)
+    if (pending.some(({ to }) => peerIds.includes(to))) replyFrom(...peerIds)
   }
 
   /** These peers grant their pending pre-votes and votes. */
-  const grantVotes = (...from: number[]) => {
-    for (const { args, reply } of takeRequestsTo(preVotes, from))
+  const grantVotes = (...peerIds: number[]) => {
+    for (const { args, reply } of takeRequestsTo(preVotes, peerIds))
       reply({ term: args.term - 1, voteGranted: true })
-    for (const { args, reply } of takeRequestsTo(votes, from))
+    for (const { args, reply } of takeRequestsTo(votes, peerIds))
       reply({ term: args.term, voteGranted: true })
   }
 
   /** Advances time one heartbeat at a time, with these peers replying. */
-  const advance = (ms: number, ...from: number[]) => {
+  const advance = (ms: number, ...peerIds: number[]) => {
     for (let elapsedMs = 0; elapsedMs < ms; elapsedMs += HEARTBEAT_MS) {
       clock.advance(HEARTBEAT_MS)
-      replyFrom(...from)
+      replyFrom(...peerIds)
     }
   }
 
@@ -137,11 +137,11 @@ export function oneServerOf(
 }
 
 export function takeRequestsTo<T extends { readonly to: number }>(
-  all: T[],
-  from: readonly number[],
+  queue: T[],
+  peerIds: readonly number[],
 ): T[] {
-  const requests = all.filter(({ to }) => from.includes(to))
-  all.splice(0, all.length, ...all.filter(({ to }) => !from.includes(to)))
+  const requests = queue.filter(({ to }) => peerIds.includes(to))
+  queue.splice(0, queue.length, ...queue.filter(({ to }) => !peerIds.includes(to)))
   return requests
 }
 
@@ -214,8 +214,8 @@ export const entry = (term: number, configuration?: Configuration): LogEntry => 
 /** A follower of server 1 in term 1, with members 0, 1 and 2 and these extra entries. */
 export function followerWith(...entries: LogEntry[]) {
   const cluster = oneServerOf([0, 1, 2])
-  const all = [entry(1, configurationOf([0, 1, 2])), ...entries]
-  cluster.server.appendEntries({ ...heartbeat(1, 1), entries: all, leaderCommit: 1 })
+  const log = [entry(1, configurationOf([0, 1, 2])), ...entries]
+  cluster.server.appendEntries({ ...heartbeat(1, 1), entries: log, leaderCommit: 1 })
   return cluster
 }
 

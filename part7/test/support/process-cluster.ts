@@ -52,35 +52,35 @@ const NODE_ARGS = ['--max-semi-space-size=64', 'tools/bin/start.js', MAIN]
 export class CliProcess {
   readonly ended: Promise<ExitResult>
   private readonly child: ChildProcess
-  private output = ''
-  private errors = ''
+  private stdoutText = ''
+  private stderrText = ''
 
   /** @param fileLimitKiB the maximum size of any file that it writes. */
   constructor(args: readonly string[], fileLimitKiB?: number) {
-    const node = [process.execPath, ...NODE_ARGS, ...args]
-    const limit = ['bash', '-c', `ulimit -f ${fileLimitKiB}; exec "$0" "$@"`]
+    const nodeCommand = [process.execPath, ...NODE_ARGS, ...args]
+    const ulimitPrefix = ['bash', '-c', `ulimit -f ${fileLimitKiB}; exec "$0" "$@"`]
     const [command = '', ...rest] =
-      fileLimitKiB === undefined ? node : [...limit, ...node]
+      fileLimitKiB === undefined ? nodeCommand : [...ulimitPrefix, ...nodeCommand]
     // The limit would truncate the files in tsx's cache.
     const env = { ...process.env, ...(fileLimitKiB && { TSX_DISABLE_CACHE: '1' }) }
     this.child = spawn(command, rest, { cwd: ROOT, env, stdio: 'pipe' })
     this.child.stdout?.on('data', (text) => {
-      this.output += text
+      this.stdoutText += text
     })
     this.child.stderr?.on('data', (text) => {
-      this.errors += text
+      this.stderrText += text
     })
     this.ended = once(this.child, 'close').then(([code, signal]) => {
-      return { code, signal, output: this.output, errors: this.errors }
+      return { code, signal, output: this.stdoutText, errors: this.stderrText }
     })
   }
 
   get stdout(): string {
-    return this.output
+    return this.stdoutText
   }
 
   get stderr(): string {
-    return this.errors
+    return this.stderrText
   }
 
   get pid(): number {
@@ -137,9 +137,9 @@ export class ProcessCluster {
   /** The value of `--cluster`. */
   readonly memberList: string
   private readonly directory = mkdtempSync(join(tmpdir(), 'raft-part7-'))
-  private readonly programs = new Map<number, CliProcess>()
+  private readonly processes = new Map<number, CliProcess>()
   /** Servers that joined later, keyed by ID. */
-  private readonly joined = new Map<number, Member>()
+  private readonly joinedMembers = new Map<number, Member>()
   private readonly args: readonly string[]
 
   static async start(
@@ -189,23 +189,23 @@ export class ProcessCluster {
   }
 
   program(id: number): CliProcess {
-    return this.programs.get(id) as CliProcess
+    return this.processes.get(id) as CliProcess
   }
 
   /** Starts or restarts a server from its data directory. */
   launch(id: number, fileLimitKiB?: number): CliProcess {
     const args = [...this.serveArgs(id), '--data', this.dataDir(id), ...this.args]
-    const program = new CliProcess(args, fileLimitKiB)
-    this.programs.set(id, program)
-    return program
+    const serverProcess = new CliProcess(args, fileLimitKiB)
+    this.processes.set(id, serverProcess)
+    return serverProcess
   }
 
   /** Picks an ID and ports for a new member, which the caller must then launch. */
   async reserveMember(): Promise<Member> {
     const [raft, http] = await freePorts(2)
-    const id = Math.max(...this.programs.keys(), ...this.joined.keys()) + 1
+    const id = Math.max(...this.processes.keys(), ...this.joinedMembers.keys()) + 1
     const member = { id, raft: `127.0.0.1:${raft}`, http: `127.0.0.1:${http}` }
-    this.joined.set(id, member)
+    this.joinedMembers.set(id, member)
     this.members = [...this.members, member]
     return member
   }
@@ -217,12 +217,12 @@ export class ProcessCluster {
 
   /** Initial members get `--cluster`, and later ones `--address` and `--join`. */
   private serveArgs(id: number): string[] {
-    const joined = this.joined.get(id)
-    if (!joined) return ['serve', '--id', `${id}`, '--cluster', this.memberList]
-    const address = formatMember(joined).replace(/^.*=/, '')
+    const joinedMember = this.joinedMembers.get(id)
+    if (!joinedMember) return ['serve', '--id', `${id}`, '--cluster', this.memberList]
+    const address = formatMember(joinedMember).replace(/^.*=/, '')
     const others = this.members.filter((member) => member.id !== id)
-    const join = others.flatMap(({ http }) => ['--join', http])
-    return ['serve', '--id', `${id}`, '--address', address, ...join]
+    const joinArgs = others.flatMap(({ http }) => ['--join', http])
+    return ['serve', '--id', `${id}`, '--address', address, ...joinArgs]
   }
 
   /** Starts a second server at the same addresses, with its own data directory. */
@@ -244,8 +244,8 @@ export class ProcessCluster {
   /** Waits for a leader in the highest term, and returns its ID. */
   async leader(): Promise<number> {
     return eventually('no leader was elected', async () => {
-      const all = await Promise.all(this.ids.map((id) => this.status(id)))
-      const running = all.filter((status) => status !== null)
+      const statuses = await Promise.all(this.ids.map((id) => this.status(id)))
+      const running = statuses.filter((status) => status !== null)
       const lastTerm = Math.max(...running.map(({ term }) => term))
       const isLeader = (status: Status) =>
         status.role === 'Leader' && status.term === lastTerm
@@ -256,15 +256,15 @@ export class ProcessCluster {
   /** Waits until every server has applied the whole log. */
   async converged(): Promise<void> {
     await eventually('the servers did not converge', async () => {
-      const all = await Promise.all(this.ids.map((id) => this.status(id)))
-      const last = Math.max(...all.map((status) => status?.log.last ?? 0))
-      return all.every((status) => status?.lastApplied === last) || null
+      const statuses = await Promise.all(this.ids.map((id) => this.status(id)))
+      const last = Math.max(...statuses.map((status) => status?.log.last ?? 0))
+      return statuses.every((status) => status?.lastApplied === last) || null
     })
   }
 
   /** Kills the remaining processes and deletes all files. */
   async remove(): Promise<void> {
-    await Promise.all([...this.programs.values()].map((program) => program.kill()))
+    await Promise.all([...this.processes.values()].map((child) => child.kill()))
     rmSync(this.directory, { recursive: true })
   }
 }

@@ -45,10 +45,10 @@ export class Load {
   lost = 0
   /** The longest time during which no client completed an operation. */
   longestGapMs = 0
-  private doneAt = Number.POSITIVE_INFINITY
+  private lastDoneAt = Number.POSITIVE_INFINITY
   private isStopped = false
   private valueCounter = 0
-  private period = 0
+  private keyEpoch = 0
   private readonly loops: Promise<void>[]
 
   constructor(servers: readonly string[], count: number, timeoutMs?: number) {
@@ -59,7 +59,7 @@ export class Load {
 
   /** Waits until `count` more operations have completed. */
   async waitForOperations(count: number): Promise<void> {
-    this.period += 1
+    this.keyEpoch += 1
     const target = this.done + count
     await eventually(
       `${count} more operations did not complete`,
@@ -70,7 +70,7 @@ export class Load {
   /** Starts measuring `longestGapMs` from now. */
   measureGaps(): void {
     this.longestGapMs = 0
-    this.doneAt = realClock.now()
+    this.lastDoneAt = realClock.now()
   }
 
   async stop(): Promise<void> {
@@ -95,16 +95,16 @@ export class Load {
   }
 
   private recordDone(now: number): void {
-    this.longestGapMs = Math.max(this.longestGapMs, now - this.doneAt)
-    this.doneAt = now
+    this.longestGapMs = Math.max(this.longestGapMs, now - this.lastDoneAt)
+    this.lastDoneAt = now
   }
 
   /** Values are unique, so each read identifies the write that it saw. */
   private randomOperation(random: Random, lastVersion: number): Operation {
     const name = KEYS[Math.floor(random() * KEYS.length)] as string
     const chance = random()
-    const pastPeriod = Math.ceil(random() * this.period)
-    const key = `${name}${chance < 0.35 ? pastPeriod : this.period}`
+    const pastEpoch = Math.ceil(random() * this.keyEpoch)
+    const key = `${name}${chance < 0.35 ? pastEpoch : this.keyEpoch}`
     this.valueCounter += 1
     const value = `${this.valueCounter}.`
     if (chance < 0.35) return { op: 'get', key }

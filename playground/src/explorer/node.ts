@@ -22,7 +22,7 @@ const openFiles = new Map<number, OpenFile>()
 const locks = new Map<File, number>()
 let lastId = 0
 
-const files = {
+const memoryFs = {
   openSync(path: string, flags: string): number {
     const isDirectory =
       flags === 'r' && !filesByPath.has(path) && pathsUnder(path).length > 0
@@ -51,12 +51,12 @@ const files = {
       typeof data === 'string'
         ? Buffer.from(data)
         : data.subarray(offset, offset + length)
-    const at = position ?? (openFile.appends ? file.bytes.length : openFile.at)
-    const grown = Buffer.alloc(Math.max(file.bytes.length, at + bytes.length))
+    const writeOffset = position ?? (openFile.appends ? file.bytes.length : openFile.at)
+    const grown = Buffer.alloc(Math.max(file.bytes.length, writeOffset + bytes.length))
     grown.set(file.bytes)
-    grown.set(bytes, at)
+    grown.set(bytes, writeOffset)
     file.bytes = grown
-    openFile.at = at + bytes.length
+    openFile.at = writeOffset + bytes.length
     return bytes.length
   },
   readSync(fd: number, buffer: Buffer, offset: number, length: number, at: number) {
@@ -101,7 +101,7 @@ const files = {
     return `${prefix}${lastId}`
   },
 }
-export default files
+export default memoryFs
 
 function fileAtPath(path: string): File {
   const file = filesByPath.get(path)
@@ -122,10 +122,10 @@ function truncate(file: File, length: number): void {
 }
 
 /** Looks up the function on each call, because fault injection may replace it. */
-function lateBound<N extends keyof typeof files>(name: N): (typeof files)[N] {
+function lateBound<N extends keyof typeof memoryFs>(name: N): (typeof memoryFs)[N] {
   const call = (...args: never[]) =>
-    (files[name] as (...args: never[]) => unknown)(...args)
-  return call as (typeof files)[N]
+    (memoryFs[name] as (...args: never[]) => unknown)(...args)
+  return call as (typeof memoryFs)[N]
 }
 
 export const openSync = lateBound('openSync')

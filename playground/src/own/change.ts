@@ -25,7 +25,7 @@ export function createDiff(file: string, before: string, after: string): string 
 }
 
 /** Compresses a diff and encodes it as base64url. */
-export async function pack(difference: string): Promise<string> {
+export async function packDiff(difference: string): Promise<string> {
   const stream = new Blob([difference])
     .stream()
     .pipeThrough(new CompressionStream('deflate-raw'))
@@ -35,7 +35,7 @@ export async function pack(difference: string): Promise<string> {
 }
 
 /** @throws LinkError if the input is corrupt or too long. */
-export async function unpack(packed: string): Promise<string> {
+export async function unpackDiff(packed: string): Promise<string> {
   try {
     const binary = atob(packed.replaceAll('-', '+').replaceAll('_', '/'))
     const bytes = Uint8Array.from(binary, (char) => char.charCodeAt(0))
@@ -60,7 +60,7 @@ export class ChangeConflict extends LinkError {
 }
 
 /** @throws ChangeConflict if the diff doesn't apply. */
-export function withDifference(before: string, difference: string): string {
+export function applyDiff(before: string, difference: string): string {
   const after = difference === '' ? before : tryApplyDiff(before, difference)
   if (after !== false && after.length <= MAX_FILE_LENGTH) return after
   throw new ChangeConflict(difference)
@@ -68,7 +68,7 @@ export function withDifference(before: string, difference: string): string {
 
 function tryApplyDiff(before: string, difference: string): string | false {
   // A word is outdated only if this part has its successor.
-  const words = pendingWords(difference, RAFT_WORDS).filter(([, to]) =>
+  const wordRenames = pendingWords(difference, RAFT_WORDS).filter(([, to]) =>
     before.includes(to),
   )
   const apply = (renames: WordRenames) => {
@@ -80,7 +80,7 @@ function tryApplyDiff(before: string, difference: string): string | false {
   }
   try {
     // Reversing the list selects the other new name of a word that has two.
-    return apply(words) || apply(words.toReversed())
+    return apply(wordRenames) || apply(wordRenames.toReversed())
   } catch {
     return false
   }

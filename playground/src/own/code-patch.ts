@@ -31,7 +31,7 @@ export function applyIgnoringComments(text: string, diff: string): string | fals
     cursor = end
   }
   for (const hunk of withoutCommentFragments(hunks)) {
-    const match = locate(hunk, lines, cursor, shift)
+    const match = locateHunk(hunk, lines, cursor, shift)
     if (!match) {
       if (hunk.lines.some(changesCode)) return false
       continue
@@ -56,32 +56,35 @@ export function applyIgnoringComments(text: string, diff: string): string | fals
  * Finds the hunk's code lines at or after `from`. Among several matches, it prefers one
  * with comments and blank lines in the same places, and then the nearest, as patch does.
  */
-function locate(
+function locateHunk(
   hunk: StructuredPatchHunk,
   lines: readonly Line[],
   from: number,
   expectedShift: number,
 ): { indexes: number[]; shift: number } | undefined {
-  const old = hunk.lines
+  const oldLines = hunk.lines
     .filter((line) => !line.startsWith('+'))
     .map((line, index) => parseLine(line.slice(1), index))
-  const wanted = old.filter(({ code }) => code !== '')
-  const [first] = wanted
+  const oldCodeLines = oldLines.filter(({ code }) => code !== '')
+  const [first] = oldCodeLines
   if (!first) return undefined
   const codeLines = lines.slice(from).filter(({ code }) => code !== '')
   const matches = codeLines.flatMap((line, at) => {
-    if (!wanted.every(({ code }, i) => codeLines[at + i]?.code === code)) return []
+    if (!oldCodeLines.every(({ code }, i) => codeLines[at + i]?.code === code)) return []
     const start = line.index - first.index
-    const { length: score } = old.filter(({ index, code, isBlank }) => {
+    const { length: score } = oldLines.filter(({ index, code, isBlank }) => {
       const other = lines[start + index]
       return other?.code === code && other.isBlank === isBlank
     })
-    const indexes = codeLines.slice(at, at + wanted.length).map(({ index }) => index)
+    const indexes = codeLines
+      .slice(at, at + oldCodeLines.length)
+      .map(({ index }) => index)
     const shift = start + 1 - hunk.oldStart
     return [{ indexes, shift, score, distance: Math.abs(shift - expectedShift) }]
   })
   // Closing brackets are everywhere, so choosing among them would be a guess.
-  if (matches.length > 1 && !wanted.some(({ code }) => /\w/.test(code))) return undefined
+  if (matches.length > 1 && !oldCodeLines.some(({ code }) => /\w/.test(code)))
+    return undefined
   return matches.sort((a, b) => b.score - a.score || a.distance - b.distance)[0]
 }
 

@@ -18,7 +18,7 @@ type Module = { exports: Record<string, unknown> }
 type Evaluate = (code: string) => unknown
 
 /** These files import packages, so they are bundled with the page. */
-const PREBUILT: Record<string, Record<string, unknown>> = import.meta.glob(
+const PREBUILT_MODULES: Record<string, Record<string, unknown>> = import.meta.glob(
   [
     '../../../part*/src/**/ordered-map.ts',
     '../../../part*/src/**/sessions.ts',
@@ -35,16 +35,16 @@ const NODE_IMPORT = /^(node:|\.\/platform\.ts$)/
  */
 export function loadPart(
   part: number,
-  texts: SourceFiles,
+  sources: SourceFiles,
   evaluate: Evaluate,
 ): SimulatorPart {
   const modules = new Map<string, Module>()
   const load = (file: string): Module['exports'] => {
     const cached = modules.get(file)
     if (cached) return cached.exports
-    const prebuilt = PREBUILT[`../../../${file}`]
+    const prebuilt = PREBUILT_MODULES[`../../../${file}`]
     if (prebuilt) return prebuilt
-    const text = texts[file]
+    const text = sources[file]
     if (text === undefined)
       throw new LoadError({ text: `there is no ${file}`, line: null })
     const module: Module = { exports: {} }
@@ -59,10 +59,10 @@ export function loadPart(
     }
     // Line numbers are preserved, so that errors point at the original source.
     const wrapped = `(function (require, exports, module) {${compile(text, file)}\n})`
-    const run = evaluate(`${wrapped}\n//# sourceURL=${file}`) as (
+    const moduleFactory = evaluate(`${wrapped}\n//# sourceURL=${file}`) as (
       ...args: [typeof requireModule, Module['exports'], Module]
     ) => void
-    run(requireModule, module.exports, module)
+    moduleFactory(requireModule, module.exports, module)
     return module.exports
   }
   try {

@@ -36,16 +36,16 @@ type WorkerResult =
 
 /** Talks to one worker at a time, and terminates it if it stops responding. */
 export class WorkerClient {
-  private readonly open: () => WorkerPort
+  private readonly openPort: () => WorkerPort
   private readonly part: number
   private readonly texts: SourceFiles
   private port: WorkerPort | null = null
   private queueTail: Promise<unknown> = Promise.resolve()
 
-  constructor(part: number, texts: SourceFiles, open: () => WorkerPort) {
+  constructor(part: number, texts: SourceFiles, openPort: () => WorkerPort) {
     this.part = part
     this.texts = texts
-    this.open = open
+    this.openPort = openPort
   }
 
   /** @returns the load error, or null if the code loads. */
@@ -84,21 +84,21 @@ export class WorkerClient {
   }
 
   private send(request: WorkerRequest): Promise<WorkerResult> {
-    this.port ??= this.open()
+    this.port ??= this.openPort()
     const { port } = this
     return new Promise((resolve) => {
-      const end = (result: WorkerResult) => {
+      const settle = (result: WorkerResult) => {
         clearTimeout(timer)
         if (result.kind === 'stopped' && this.port === port) this.close()
         resolve(result)
       }
-      const stop = () => end({ kind: 'stopped' })
-      let timer = setTimeout(stop, WORKER_TIMEOUT_MS)
-      port.onerror = stop
+      const abort = () => settle({ kind: 'stopped' })
+      let timer = setTimeout(abort, WORKER_TIMEOUT_MS)
+      port.onerror = abort
       port.onmessage = ({ data }) => {
-        if (data.kind !== 'works') return end(data)
+        if (data.kind !== 'works') return settle(data)
         clearTimeout(timer)
-        timer = setTimeout(stop, WORKER_TIMEOUT_MS)
+        timer = setTimeout(abort, WORKER_TIMEOUT_MS)
       }
       port.postMessage(request)
     })
@@ -146,14 +146,14 @@ export class RemoteRun implements Run {
   members: readonly number[]
   private servers: readonly ServerState[] = []
   private readonly worker: WorkerClient
-  private pending: Promise<unknown>
+  private lastCall: Promise<unknown>
 
   constructor(setup: ClusterSetup, part: Part, worker: WorkerClient) {
     this.setup = setup
     this.part = part
     this.worker = worker
     this.members = this.ids
-    this.pending = this.call({ do: 'begin', setup })
+    this.lastCall = this.call({ do: 'begin', setup })
   }
 
   get ids(): number[] {
@@ -173,50 +173,50 @@ export class RemoteRun implements Run {
   }
 
   view(id: number): ReturnType<Run['view']> {
-    const { view, entries } = this.server(id)
+    const { view, entries } = this.serverState(id)
     return { ...view, entryAt: (index) => entries[index - view.firstIndex] }
   }
 
   condition(id: number): ReturnType<Run['condition']> {
-    return this.server(id).condition
+    return this.serverState(id).condition
   }
 
   buttonsAt(id: number): ReturnType<Run['buttonsAt']> {
-    return this.server(id).buttons
+    return this.serverState(id).buttons
   }
 
   canTakeSnapshot(id: number): ReturnType<Run['canTakeSnapshot']> {
-    return this.server(id).canTakeSnapshot
+    return this.serverState(id).canTakeSnapshot
   }
 
   changesAt(id: number): ReturnType<Run['changesAt']> {
-    return this.server(id).changes
+    return this.serverState(id).changes
   }
 
   nonMemberStatus(id: number): ReturnType<Run['nonMemberStatus']> {
-    return this.server(id).nonMemberStatus
+    return this.serverState(id).nonMemberStatus
   }
 
   hasLink(from: number, to: number): boolean {
-    return this.server(from).linkedTo.includes(to)
+    return this.serverState(from).linkedTo.includes(to)
   }
 
   async runTo(time: number): Promise<void> {
-    await this.pending
+    await this.lastCall
     await this.call({ do: 'runTo', time })
   }
 
   async step(end: number): Promise<boolean> {
-    await this.pending
+    await this.lastCall
     return this.call({ do: 'step', end })
   }
 
   perform(action: Action): void {
     // The next request waits for this one, and its reply reflects both.
-    this.pending = this.call({ do: 'perform', action })
+    this.lastCall = this.call({ do: 'perform', action })
   }
 
-  private server(id: number): ServerState {
+  private serverState(id: number): ServerState {
     return this.servers[id] ?? INITIAL_SERVER_STATE
   }
 

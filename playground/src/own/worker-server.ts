@@ -12,7 +12,7 @@ export class WorkerServer {
   private readonly evaluate: (code: string) => unknown
   private adapter: ReturnType<typeof loadPart> | null = null
   private reload: (() => ReturnType<typeof loadPart>) | null = null
-  private source = ''
+  private combinedSource = ''
   private run: PlaygroundSimulation | null = null
   private sentEventCount = 0
 
@@ -56,7 +56,7 @@ export class WorkerServer {
   private load({ part, texts }: WorkerRequest & { do: 'load' }) {
     try {
       this.adapter = loadPart(part, texts, this.evaluate)
-      this.source = Object.values(texts).join('\n')
+      this.combinedSource = Object.values(texts).join('\n')
       this.reload = () => loadPart(part, texts, this.evaluate)
       return null
     } catch (error) {
@@ -72,7 +72,7 @@ export class WorkerServer {
       this.reload(),
       task,
       () => this.reply({ kind: 'works' }),
-      this.source,
+      this.combinedSource,
     )
     this.reply({ kind: 'searched', report: recheck(this.reload(), report) })
   }

@@ -36,17 +36,18 @@ const BLOCKED_GLOBALS = [
   'webkitRequestFileSystem',
   'webkitRequestFileSystemSync',
 ]
-for (const name of BLOCKED_GLOBALS) disable(scope, name)
+for (const name of BLOCKED_GLOBALS) disableProperty(scope, name)
 
 // Code evaluated from a string could import from anywhere; code we compile cannot.
 const functionKinds = [() => {}, async () => {}, function* () {}, async function* () {}]
-for (const kind of functionKinds) disable(Object.getPrototypeOf(kind), 'constructor')
+for (const kind of functionKinds)
+  disableProperty(Object.getPrototypeOf(kind), 'constructor')
 for (const name of ['setTimeout', 'setInterval'] as const) {
-  const original = scope[name] as (...args: unknown[]) => unknown
+  const nativeTimer = scope[name] as (...args: unknown[]) => unknown
   scope[name] = (callback: unknown, ...rest: unknown[]) => {
     if (typeof callback !== 'function')
       throw new TypeError('the timer callback must be a function')
-    return original(callback, ...rest)
+    return nativeTimer(callback, ...rest)
   }
 }
 
@@ -57,7 +58,7 @@ scope.onmessage = ({ data }) => {
 }
 
 /** Walks the prototype chain too, since some of these properties are inherited. */
-function disable(owner: object, name: string): void {
+function disableProperty(owner: object, name: string): void {
   for (
     let target: object | null = owner;
     target !== null;

@@ -29,31 +29,30 @@ function textSchema(name: string, min: number) {
 const invalidTimeMessage = ({ input }: { input?: unknown }) =>
   `expected a time in ms, got "${input ?? ''}"`
 
-const time = z
+const timeSchema = z
   .number({ error: invalidTimeMessage })
   .check(
     z.gte(0, { error: invalidTimeMessage }),
     z.lte(MAX_TIME_MS, { error: invalidTimeMessage }),
   )
 
-const server = intSchema('server', MAX_SERVERS - 1)
+const serverSchema = intSchema('server', MAX_SERVERS - 1)
 
 /** Each action's fields, in the order they appear in a link. */
-const FIELDS = {
-  timeout: { server },
+const ACTION_FIELDS = {
+  timeout: { server: serverSchema },
   // The simulator faults that the user can inject.
-  ...(Object.fromEntries(FAULT_ACTIONS.map((word) => [word, { server }])) as Record<
-    FaultAction,
-    { server: typeof server }
-  >),
-  submit: { server, command: textSchema('command', 1) },
-  snapshot: { server },
+  ...(Object.fromEntries(
+    FAULT_ACTIONS.map((word) => [word, { server: serverSchema }]),
+  ) as Record<FaultAction, { server: typeof serverSchema }>),
+  submit: { server: serverSchema, command: textSchema('command', 1) },
+  snapshot: { server: serverSchema },
   /** Membership changes and leadership transfer, in parts that support them. */
   add: {},
-  remove: { server },
-  lead: { server },
-  cut: { server, other: server },
-  mend: { server, other: server },
+  remove: { server: serverSchema },
+  lead: { server: serverSchema },
+  cut: { server: serverSchema, other: serverSchema },
+  mend: { server: serverSchema, other: serverSchema },
   /** A client request, in parts with a service. `what` names one of its operations. */
   ask: {
     what: textSchema('request', 1),
@@ -71,35 +70,35 @@ const FIELDS = {
   reliable: {},
 }
 
-export type ActionKind = keyof typeof FIELDS
+export type ActionKind = keyof typeof ACTION_FIELDS
 
-type Fields = {
+type ActionsByKind = {
   readonly [V in ActionKind]: { readonly do: V } & {
-    readonly [F in keyof (typeof FIELDS)[V]]: (typeof FIELDS)[V][F] extends z.ZodMiniType
-      ? z.infer<(typeof FIELDS)[V][F]>
+    readonly [F in keyof (typeof ACTION_FIELDS)[V]]: (typeof ACTION_FIELDS)[V][F] extends z.ZodMiniType
+      ? z.infer<(typeof ACTION_FIELDS)[V][F]>
       : never
   }
 }
 
 /** An action without a timestamp. */
-export type UntimedAction = Fields[ActionKind]
+export type UntimedAction = ActionsByKind[ActionKind]
 
 export type Action = {
-  readonly [V in ActionKind]: Fields[V] & { readonly at: number }
+  readonly [V in ActionKind]: ActionsByKind[V] & { readonly at: number }
 }[ActionKind]
 
 export function isActionKind(word: string): word is ActionKind {
-  return Object.hasOwn(FIELDS, word)
+  return Object.hasOwn(ACTION_FIELDS, word)
 }
 
-export function actionFields(verb: ActionKind): readonly string[] {
-  return Object.keys(FIELDS[verb])
+export function actionFields(kind: ActionKind): readonly string[] {
+  return Object.keys(ACTION_FIELDS[kind])
 }
 
-const actions = Object.entries(FIELDS).map(([verb, fields]) =>
-  z.strictObject({ do: z.literal(verb), at: time, ...fields }),
+const actionSchemas = Object.entries(ACTION_FIELDS).map(([kind, fields]) =>
+  z.strictObject({ do: z.literal(kind), at: timeSchema, ...fields }),
 )
-type NonEmptySchemas = [(typeof actions)[number], ...typeof actions]
+type NonEmptySchemas = [(typeof actionSchemas)[number], ...typeof actionSchemas]
 
 /** Validates a link. Only input that passes this schema is ever run. */
 export const recordingSchema = z.object({
@@ -121,8 +120,8 @@ export const recordingSchema = z.object({
   ),
   lease: z.optional(z.literal('yes', { error: 'lease must be "yes" or omitted' })),
   story: z.optional(z.string()),
-  time,
-  actions: z.array(z.discriminatedUnion('do', actions as NonEmptySchemas)).check(
+  time: timeSchema,
+  actions: z.array(z.discriminatedUnion('do', actionSchemas as NonEmptySchemas)).check(
     z.maxLength(MAX_ACTIONS, {
       error: `the link has more than ${MAX_ACTIONS} actions`,
     }),

@@ -16,8 +16,8 @@ export interface Excerpt {
 }
 
 const INDENT = '  '
-const CLASS = /^(export )?class /
-const MEMBER = /^ {2}(?:(?:private|async) )*(\w+)(?:<.*>)?\(/
+const CLASS_PATTERN = /^(export )?class /
+const METHOD_PATTERN = /^ {2}(?:(?:private|async) )*(\w+)(?:<.*>)?\(/
 
 /** Extracts a method from the file's only class. @returns null if there is none. */
 export function methodExcerpt(
@@ -35,21 +35,25 @@ export function methodExcerpt(
 /** Extracts the method containing `text`. @returns null unless the match is unique. */
 export function excerptContaining(source: PartSourceFile, text: string): Excerpt | null {
   const lines = source.text.split('\n')
-  const [at, second] = lines.flatMap((line, i) => (line.includes(text) ? [i] : []))
-  if (at === undefined || second !== undefined) return null
-  const start = methodStartLines(lines).findLast((start) => start <= at)
+  const [lineIndex, second] = lines.flatMap((line, i) =>
+    line.includes(text) ? [i] : [],
+  )
+  if (lineIndex === undefined || second !== undefined) return null
+  const start = methodStartLines(lines).findLast((start) => start <= lineIndex)
   if (start === undefined) return null
   return { file: source.file, ...excerptFrom(lines, start, text) }
 }
 
 /** The indexes of the lines where the class's methods start. */
 function methodStartLines(lines: readonly string[]): number[] {
-  const classLine = lines.findIndex((line) => CLASS.test(line))
-  return lines.flatMap((line, i) => (i > classLine && MEMBER.test(line) ? [i] : []))
+  const classLine = lines.findIndex((line) => CLASS_PATTERN.test(line))
+  return lines.flatMap((line, i) =>
+    i > classLine && METHOD_PATTERN.test(line) ? [i] : [],
+  )
 }
 
 function methodNameAt(lines: readonly string[], start: number): string {
-  return MEMBER.exec(lines[start] ?? '')?.[1] ?? ''
+  return METHOD_PATTERN.exec(lines[start] ?? '')?.[1] ?? ''
 }
 
 function excerptFrom(
@@ -59,12 +63,12 @@ function excerptFrom(
 ): Omit<Excerpt, 'file'> {
   const length = lines.slice(start).indexOf(`${INDENT}}`) + 1
   const body = lines.slice(start, start + length)
-  const at =
+  const markedOffset =
     markedText === undefined ? -1 : body.findIndex((line) => line.includes(markedText))
   return {
     symbol: methodNameAt(lines, start),
     lines: body.map((line) => line.slice(INDENT.length)),
     firstLine: start + 1,
-    markedLine: at === -1 ? null : start + 1 + at,
+    markedLine: markedOffset === -1 ? null : start + 1 + markedOffset,
   }
 }

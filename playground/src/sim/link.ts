@@ -23,7 +23,7 @@ export class LinkError extends Error {
 }
 
 /** The length limit for a link, with room for 500 actions. */
-const MAX_LENGTH = 100_000
+const MAX_LINK_LENGTH = 100_000
 
 /** Action fields that hold strings. All others are numbers. */
 const STRING_FIELDS: readonly string[] = ['command', 'what', 'key', 'value']
@@ -43,9 +43,9 @@ export function toHash(
 ): string {
   const bugParam = mistake === undefined ? '' : `&mistake=${mistake}`
   const leaseParam = lease === undefined ? '' : `&lease=${lease}`
-  const cluster = `part=${part}&servers=${servers}&seed=${seed}${bugParam}${leaseParam}`
+  const setupParams = `part=${part}&servers=${servers}&seed=${seed}${bugParam}${leaseParam}`
   const traceParam = trace === undefined ? '' : `&story=${trace}`
-  const base = `${cluster}${traceParam}&t=${ceilToTenth(time)}`
+  const base = `${setupParams}${traceParam}&t=${ceilToTenth(time)}`
   const encodedActions = actions.map(encodeAction).join(';')
   const withActions = encodedActions === '' ? base : `${base}&do=${encodedActions}`
   return change === undefined ? withActions : `${withActions}&change=${change}`
@@ -53,7 +53,7 @@ export function toHash(
 
 /** @returns null if the fragment names no scene or run. @throws LinkError */
 export function fromHash(hash: string): LinkTarget | null {
-  if (hash.length > MAX_LENGTH) throw new LinkError('the link is too long')
+  if (hash.length > MAX_LINK_LENGTH) throw new LinkError('the link is too long')
   const fields = new Map(
     hash
       .replace(/^#/, '')
@@ -99,15 +99,15 @@ function encodeAction(action: Action): string {
 }
 
 function parseAction(text: string): object {
-  const [at = '', verb = '', ...rest] = text.split(',')
-  if (!isActionKind(verb)) {
-    throw new LinkError(`unknown action "${verb}"`)
+  const [at = '', kind = '', ...rest] = text.split(',')
+  if (!isActionKind(kind)) {
+    throw new LinkError(`unknown action "${kind}"`)
   }
-  const values = actionFields(verb).map((name, i) => {
+  const values = actionFields(kind).map((name, i) => {
     const text = rest[i] ?? ''
     return [name, STRING_FIELDS.includes(name) ? decode(text) : parseNumber(text)]
   })
-  return { do: verb, at: parseNumber(at), ...Object.fromEntries(values) }
+  return { do: kind, at: parseNumber(at), ...Object.fromEntries(values) }
 }
 
 /** Parses a number in link format. Anything else is left for the schema to reject. */
@@ -130,13 +130,15 @@ function parsePart(text = ''): number {
 }
 
 function validateServerIds({ servers, actions }: Recording): void {
-  const added = actions.filter((action) => action.do === 'add').length
-  const serverCount = Math.min(servers + added, MAX_SERVERS)
+  const addedCount = actions.filter((action) => action.do === 'add').length
+  const serverCount = Math.min(servers + addedCount, MAX_SERVERS)
   for (const action of actions) {
     const { server = 0, other = 0 } = action as { server?: number; other?: number }
-    const missing = [server, other].find((id) => id >= serverCount)
-    if (missing === undefined) continue
-    throw new LinkError(`server must be from 0 to ${serverCount - 1}, got "${missing}"`)
+    const invalidId = [server, other].find((id) => id >= serverCount)
+    if (invalidId === undefined) continue
+    throw new LinkError(
+      `server must be from 0 to ${serverCount - 1}, got "${invalidId}"`,
+    )
   }
 }
 

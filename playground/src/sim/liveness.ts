@@ -40,8 +40,10 @@ export function gracePeriodMs(
   const times = candidacies.map(({ time }) => time).filter((time) => time >= quietSince)
   const collisions = Math.min(countCollisions(times), MAX_COLLISIONS)
   const deadline = quietSince + QUIET_PERIOD_MS - STABLE_MS + collisions * RETRY_MS
-  const last = times.at(-1) ?? quietSince
-  return last > deadline ? 0 : Math.max(0, Math.ceil(last + STABLE_MS - now))
+  const lastCandidacyAt = times.at(-1) ?? quietSince
+  return lastCandidacyAt > deadline
+    ? 0
+    : Math.max(0, Math.ceil(lastCandidacyAt + STABLE_MS - now))
 }
 
 /** Counts bursts of candidacies. Identical times don't count: they aren't random. */
@@ -106,18 +108,18 @@ function checkConvergence(servers: readonly HealthyServer[]): string | null {
   const leader = servers.find(({ view }) => view.role === 'Leader')?.view
   if (!leader) return null
   const { lastIndex, term } = leader
-  const last = leader.entryAt(lastIndex)
+  const lastEntry = leader.entryAt(lastIndex)
   const diverged = servers.find(({ view }) => {
     const entry = view.entryAt(lastIndex)
     // Compacted entries can't be compared.
-    const differs = entry && last && entry.term !== last.term
+    const differs = entry && lastEntry && entry.term !== lastEntry.term
     // Extra entries remain until the leader sends an entry from its own term (§5.3).
-    const isTooLong = view.lastIndex > lastIndex && last?.term === term
+    const isTooLong = view.lastIndex > lastIndex && lastEntry?.term === term
     return view.lastIndex < lastIndex || isTooLong || differs
   })
   if (diverged) return `server ${diverged.id}’s log differs from the leader’s`
   // Entries from earlier terms commit only with one from the current term (§5.4.2).
-  if (last?.term !== term) return null
+  if (lastEntry?.term !== term) return null
   const lagging = servers.find(({ view }) => view.lastApplied !== lastIndex)
   return lagging ? `server ${lagging.id} has not applied entry ${lastIndex}` : null
 }

@@ -37,7 +37,7 @@ const parts = new Map<number, Part>()
 
 /** Loads a part on first use. */
 export async function fetchPart(number: number): Promise<Part> {
-  const part = parts.get(number) ?? (await load(number))
+  const part = parts.get(number) ?? (await importPart(number))
   parts.set(number, part)
   return part
 }
@@ -50,7 +50,7 @@ export function loadedPart(number: number): Part {
 }
 
 /** Loads a part with a gallery bug applied. */
-export async function withMistake(bug: GalleryBug): Promise<Part> {
+export async function loadBuggyPart(bug: GalleryBug): Promise<Part> {
   const { part: lab, changed } = await bug.load()
   const original = await fetchPart(bug.part)
   const sources = original.sources.map((source) =>
@@ -69,7 +69,7 @@ interface AdapterModule {
   readonly part: SimulatorPart
 }
 
-async function load(number: number): Promise<Part> {
+async function importPart(number: number): Promise<Part> {
   const importAdapter = adapterLoaders[
     `../../../part${number}/test/lab.ts`
   ] as () => Promise<AdapterModule>

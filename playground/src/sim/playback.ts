@@ -41,7 +41,7 @@ export class Playback {
   /** How many recorded actions have been performed. */
   private performedCount = 0
   /** Playback pauses at these times, so that captions can be read. */
-  private stops: readonly number[] = []
+  private pauseTimes: readonly number[] = []
 
   /** The recording's part must already be loaded with `fetchPart`. */
   constructor(recording: Recording, modifiedPart: Part | RemotePart | null = null) {
@@ -63,13 +63,13 @@ export class Playback {
   /** Switches to another recording, optionally with a modified part beside it. */
   async load(
     recording: Recording,
-    stops: readonly number[] = [],
+    pauseTimes: readonly number[] = [],
     modifiedPart: Part | RemotePart | null = null,
   ): Promise<void> {
     await fetchPart(recording.part)
     this.isPlaying = false
     this.recordedActions = sortByTime(recording.actions)
-    this.stops = stops
+    this.pauseTimes = pauseTimes
     this.furthestTime = 0
     this.modifiedPart = modifiedPart
     this.restart(recording)
@@ -120,11 +120,11 @@ export class Playback {
     // The first frame's timestamp can predate the call that requested it.
     const frameMs = Math.min(Math.max(realMs, 0), MAX_FRAME_MS)
     const end = this.time + (frameMs * this.speed) / 1000
-    const stop = this.stops.find((at) => at > this.time && at <= end)
+    const pauseAt = this.pauseTimes.find((at) => at > this.time && at <= end)
     const wasPassing = this.subject.violation === null
-    await this.advanceTo(stop ?? end, true)
+    await this.advanceTo(pauseAt ?? end, true)
     const justFailed = wasPassing && this.subject.violation !== null
-    if (stop !== undefined || justFailed || this.simulation.isOver) this.pause()
+    if (pauseAt !== undefined || justFailed || this.simulation.isOver) this.pause()
   }
 
   /** Runs until an invariant is violated or the time limit is reached. */
@@ -136,10 +136,10 @@ export class Playback {
   /** Advances to the next event. */
   async step(): Promise<void> {
     this.pause()
-    const next = this.recordedActions[this.performedCount]
+    const nextAction = this.recordedActions[this.performedCount]
     const steppedRun = this.modifiedRun?.violation ? this.simulation : this.subject
-    const happened = await steppedRun.step(next?.at ?? MAX_TIME_MS)
-    await this.advanceTo(happened || !next ? steppedRun.now : next.at)
+    const happened = await steppedRun.step(nextAction?.at ?? MAX_TIME_MS)
+    await this.advanceTo(happened || !nextAction ? steppedRun.now : nextAction.at)
   }
 
   /** Rewinds to the previous event. */
@@ -175,7 +175,7 @@ export class Playback {
 
   discardFutureActions(): void {
     this.recordedActions.length = this.performedCount
-    this.stops = []
+    this.pauseTimes = []
     this.furthestTime = this.time
   }
 
@@ -189,11 +189,11 @@ export class Playback {
   /** Runs to `time`, performing the recorded actions along the way. */
   private async advanceTo(time: number, stopOnViolation = false): Promise<void> {
     for (;;) {
-      const next = this.recordedActions[this.performedCount]
-      if (!next || next.at > time) break
-      if (await this.runTo(next.at, stopOnViolation)) return
-      this.simulation.perform(next)
-      this.modifiedRun?.perform(next)
+      const nextAction = this.recordedActions[this.performedCount]
+      if (!nextAction || nextAction.at > time) break
+      if (await this.runTo(nextAction.at, stopOnViolation)) return
+      this.simulation.perform(nextAction)
+      this.modifiedRun?.perform(nextAction)
       this.performedCount += 1
     }
     await this.runTo(time, stopOnViolation)

@@ -15,7 +15,7 @@ interface CodeAnchor {
 }
 
 /** Null for events outside the servers' code. */
-const ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
+const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   start: { symbol: 'start', line: "this.role = 'Follower'" },
   timeout: { symbol: 'resetElectionTimer', line: 'this.startElection' },
   timeoutAgain: { symbol: 'resetElectionTimer', line: 'this.startElection' },
@@ -100,7 +100,7 @@ const ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
 }
 
 export function anchorForRule(name: RuleName): CodeAnchor | null {
-  return ANCHORS[name]
+  return RULE_ANCHORS[name]
 }
 
 /** The simulator assigns client IDs starting here. */
@@ -122,7 +122,7 @@ export function isRoutine({ event, rpc }: PlayEvent): boolean {
 }
 
 /** Among simultaneous events, the one with the highest weight gets explained. */
-const WEIGHTS: ReadonlyMap<string, number> = new Map(
+const EVENT_WEIGHTS: ReadonlyMap<string, number> = new Map(
   Object.entries({
     check: 9,
     return: 8,
@@ -160,5 +160,5 @@ export function mostSignificantEvent(events: readonly PlayEvent[]): PlayEvent | 
 }
 
 function weightOf(event: PlayEvent): number {
-  return isRoutine(event) ? 0 : (WEIGHTS.get(event.event) ?? DEFAULT_WEIGHT)
+  return isRoutine(event) ? 0 : (EVENT_WEIGHTS.get(event.event) ?? DEFAULT_WEIGHT)
 }

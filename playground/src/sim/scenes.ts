@@ -17,11 +17,11 @@ function submit(at: number, server: number, command: string): Action {
   return { do: 'submit', at, server, command }
 }
 
-function cut(at: number, server: number, others: readonly number[]): Action[] {
+function cutLinks(at: number, server: number, others: readonly number[]): Action[] {
   return others.map((other) => ({ do: 'cut', at, server, other }))
 }
 
-function heal(at: number, server: number, others: readonly number[]): Action[] {
+function healLinks(at: number, server: number, others: readonly number[]): Action[] {
   return others.map((other) => ({ do: 'mend', at, server, other }))
 }
 
@@ -144,18 +144,18 @@ const FIGURE_8_START: readonly Action[] = [
   crash(600, 0),
   restart(610, 0),
   timeout(620, 0),
-  ...cut(800, 0, [2, 3, 4]),
+  ...cutLinks(800, 0, [2, 3, 4]),
   submit(801, 0, 'b'),
   crash(850, 0),
   timeout(900, 4),
-  ...cut(1000, 4, [0, 1, 2, 3]),
+  ...cutLinks(1000, 4, [0, 1, 2, 3]),
   submit(1001, 4, 'c'),
   crash(1060, 4),
   restart(1100, 0),
-  ...heal(1100, 0, [2, 3]),
+  ...healLinks(1100, 0, [2, 3]),
   timeout(1110, 0),
   timeout(1111, 0),
-  ...cut(1150, 0, [3]),
+  ...cutLinks(1150, 0, [3]),
 ]
 
 const FIGURE_8_CAPTIONS = [
@@ -197,7 +197,7 @@ const FIGURE_8: Scene = {
       ...FIGURE_8_START,
       crash(1400, 0),
       restart(1420, 4),
-      ...heal(1420, 4, [0, 1, 2, 3]),
+      ...healLinks(1420, 4, [0, 1, 2, 3]),
       timeout(1430, 4),
       timeout(1431, 4),
       submit(1700, 4, 'e'),
@@ -233,7 +233,7 @@ const FIGURE_8_SAFE: Scene = {
       submit(1400, 0, 'd'),
       crash(1500, 0),
       restart(1520, 4),
-      ...heal(1520, 4, [0, 1, 2, 3]),
+      ...healLinks(1520, 4, [0, 1, 2, 3]),
       timeout(1530, 4),
       timeout(1531, 4),
     ],

@@ -11,24 +11,26 @@ import type { TraceEvent } from 'tools/model-check/trace'
 /** Far more than a search can reach. */
 const MAX_STEPS = 500
 
-const EVENTS = [
+const EVENT_PATTERNS = [
   /(?<timer>election|heartbeat|turn),(?<nthTimer>\d{1,3})/,
   /(?<kind>request|reply),(?<method>\w{1,40}),(?<from>\d),(?<nth>\d{1,3})/,
   /submit,(?<command>\w{1,40})/,
   /crash(?=,)/,
 ]
 const TIME_AND_SERVER = /(?<at>\d{1,5}(\.\d)?),(?<server>\d)/.source
-const EVENT = EVENTS.map(({ source }) => source).join('|')
-const POWER_LOSS = /,power,(?<moment>\d{1,3}),(?<written>0(\.\d{1,3})?)/.source
-const STEP = new RegExp(`^${TIME_AND_SERVER},(${EVENT})(${POWER_LOSS})?$`)
+const EVENT_PATTERN = EVENT_PATTERNS.map(({ source }) => source).join('|')
+const POWER_LOSS_PATTERN = /,power,(?<moment>\d{1,3}),(?<written>0(\.\d{1,3})?)/.source
+const STEP_PATTERN = new RegExp(
+  `^${TIME_AND_SERVER},(${EVENT_PATTERN})(${POWER_LOSS_PATTERN})?$`,
+)
 
 export function encodeTrace(steps: readonly TraceEvent[]): string {
-  const texts = steps.map((step) => {
+  const encodedSteps = steps.map((step) => {
     const { atMs, server, crash } = step
-    const power = crash ? ['power', crash.moment, crash.written] : []
-    return [atMs, server, ...eventFields(step), ...power].join(',')
+    const powerFields = crash ? ['power', crash.moment, crash.written] : []
+    return [atMs, server, ...eventFields(step), ...powerFields].join(',')
   })
-  return texts.join(';')
+  return encodedSteps.join(';')
 }
 
 /** @returns null unless the steps are in time order and fit a cluster of this size. */
@@ -57,7 +59,7 @@ function eventFields(step: TraceEvent): (string | number)[] {
 }
 
 function decodeStep(text: string): TraceEvent | null {
-  const groups = STEP.exec(text)?.groups
+  const groups = STEP_PATTERN.exec(text)?.groups
   if (!groups) return null
   const { timer, kind, method = '', command, moment, written } = groups
   const step = {

@@ -20,7 +20,7 @@ export class WatchedClock implements Clock {
   private readonly minMs: number
   private readonly maxMs: number
   /** Keyed by the handle given to the server, oldest first. */
-  private readonly running = new Map<unknown, ActiveTimer>()
+  private readonly activeTimers = new Map<unknown, ActiveTimer>()
 
   constructor(clock: Clock, [minMs, maxMs]: readonly [number, number]) {
     this.clock = clock
@@ -29,8 +29,10 @@ export class WatchedClock implements Clock {
   }
 
   get electionTimer(): ElectionTimer | null {
-    const [, running] = this.latest ?? []
-    return running ? { startedAt: running.startedAt, dueAt: running.dueAt } : null
+    const [, activeTimer] = this.latestTimer ?? []
+    return activeTimer
+      ? { startedAt: activeTimer.startedAt, dueAt: activeTimer.dueAt }
+      : null
   }
 
   now(): number {
@@ -41,43 +43,43 @@ export class WatchedClock implements Clock {
     // The service layer sets its own timers, which are longer.
     if (ms < this.minMs || ms > this.maxMs) return this.clock.setTimeout(callback, ms)
     const handle = {}
-    this.watch(handle, callback, ms)
+    this.startTimer(handle, callback, ms)
     return handle
   }
 
   clearTimeout(handle: unknown): void {
-    const running = this.running.get(handle)
-    this.running.delete(handle)
-    this.clock.clearTimeout(running ? running.timer : handle)
+    const activeTimer = this.activeTimers.get(handle)
+    this.activeTimers.delete(handle)
+    this.clock.clearTimeout(activeTimer ? activeTimer.timer : handle)
   }
 
   /** Fires the election timer at once. False when none is running. */
   fireElectionTimer(): boolean {
-    const [handle, running] = this.latest ?? []
-    if (!running) return false
+    const [handle, activeTimer] = this.latestTimer ?? []
+    if (!activeTimer) return false
     this.clearTimeout(handle)
-    running.callback()
+    activeTimer.callback()
     return true
   }
 
   /** Makes the election timer, if one is running, fire after `ms`. */
   setElectionTimer(ms: number): void {
-    const [handle, running] = this.latest ?? []
-    if (!running) return
+    const [handle, activeTimer] = this.latestTimer ?? []
+    if (!activeTimer) return
     this.clearTimeout(handle)
-    this.watch(handle, running.callback, ms)
+    this.startTimer(handle, activeTimer.callback, ms)
   }
 
-  private get latest(): readonly [unknown, ActiveTimer] | undefined {
-    return [...this.running].at(-1)
+  private get latestTimer(): readonly [unknown, ActiveTimer] | undefined {
+    return [...this.activeTimers].at(-1)
   }
 
-  private watch(handle: unknown, callback: () => void, ms: number): void {
+  private startTimer(handle: unknown, callback: () => void, ms: number): void {
     const timer = this.clock.setTimeout(() => {
-      this.running.delete(handle)
+      this.activeTimers.delete(handle)
       callback()
     }, ms)
     const startedAt = this.clock.now()
-    this.running.set(handle, { startedAt, dueAt: startedAt + ms, timer, callback })
+    this.activeTimers.set(handle, { startedAt, dueAt: startedAt + ms, timer, callback })
   }
 }

@@ -34,7 +34,7 @@ export class CodeEditing {
   readonly element = h('div')
   private readonly actions: CodeEditingActions
   private readonly editor: Editor
-  private readonly consent = h('dialog', {
+  private readonly consentDialog = h('dialog', {
     class: 'consent',
     'aria-label': 'Code change in this link',
   })
@@ -42,7 +42,7 @@ export class CodeEditing {
   constructor(actions: CodeEditingActions) {
     this.actions = actions
     this.editor = new Editor({ run: (part, text) => this.run(part, text) })
-    this.element.append(this.editor.element, this.consent)
+    this.element.append(this.editor.element, this.consentDialog)
   }
 
   /** @param text the changed raft.ts to continue from; null for the original. */
@@ -63,10 +63,10 @@ export class CodeEditing {
     const isAllowed = await new Promise<boolean>((resolve) => {
       const decide = (allowed: boolean) => {
         resolve(allowed)
-        this.consent.close()
+        this.consentDialog.close()
       }
-      this.consent.onclose = () => resolve(false)
-      this.consent.replaceChildren(
+      this.consentDialog.onclose = () => resolve(false)
+      this.consentDialog.replaceChildren(
         h('h3', {}, 'This link contains a code change'),
         h(
           'p',
@@ -82,13 +82,13 @@ export class CodeEditing {
           button('Cancel', () => decide(false)),
         ),
       )
-      this.consent.showModal()
+      this.consentDialog.showModal()
     })
     return isAllowed ? this.toVariant(change) : null
   }
 
   private showConflict(diff: string, part: number): void {
-    this.consent.replaceChildren(
+    this.consentDialog.replaceChildren(
       h('h3', {}, 'The change in this link cannot be applied'),
       h(
         'p',
@@ -100,10 +100,10 @@ export class CodeEditing {
       h(
         'div',
         { class: 'row' },
-        button('Close', () => this.consent.close()),
+        button('Close', () => this.consentDialog.close()),
       ),
     )
-    this.consent.showModal()
+    this.consentDialog.showModal()
   }
 
   private async run(part: number, text: string): Promise<LoadProblem | null> {
@@ -131,7 +131,7 @@ export class CodeEditing {
       run: null,
       text,
       load: () => createEditedPart(change),
-      search: () => search(change),
+      search: () => findFailingRun(change),
       ...(canModelCheck(`part${part}`) && {
         startModelCheck: (play) => new ModelCheckPanel(change, play),
       }),
@@ -140,7 +140,7 @@ export class CodeEditing {
 }
 
 /** Replays the runs that expose gallery bugs until one fails with this change. */
-async function search(
+async function findFailingRun(
   change: CodeChange,
 ): Promise<{ readonly found: Recording | null; readonly tried: number }> {
   const edited = await createEditedPart(change)

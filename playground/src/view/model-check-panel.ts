@@ -16,13 +16,13 @@ export class ModelCheckPanel {
   private readonly status = h('p', { role: 'status' })
   readonly element = h('div', { class: 'every' }, this.status)
   private readonly change: CodeChange
-  private readonly play: (recording: Recording) => void
+  private readonly onPlay: (recording: Recording) => void
   private worker: WorkerClient | null = null
   private isStopped = false
 
-  constructor(change: CodeChange, play: (recording: Recording) => void) {
+  constructor(change: CodeChange, onPlay: (recording: Recording) => void) {
     this.change = change
-    this.play = play
+    this.onPlay = onPlay
     this.search()
       .catch((error: Error) => {
         this.status.textContent = `Model checking failed: ${error.message}.`
@@ -76,7 +76,7 @@ export class ModelCheckPanel {
     const recording = { part, servers, seed: 1, story: encodeTrace(scenes), actions: [] }
     this.status.textContent = `The model checker found a violation. ${violationMessage}.`
     this.element.append(
-      button(label, () => this.play(recording), { class: 'primary' }),
+      button(label, () => this.onPlay(recording), { class: 'primary' }),
       collapsible('Trace', h('p', {}, summary), orderedList(describeTrace(scenes))),
     )
   }

@@ -70,15 +70,15 @@ export function healingActions(simulation: Run): UntimedAction[] {
   const { ids, isReliable } = simulation
   const serverRepairs = ids.flatMap((server): UntimedAction[] => {
     const { isCrashed, isPaused, isConnected } = simulation.condition(server)
-    const others = ids.filter((id) => id > server)
-    const cut = others.filter((other) => {
+    const higherIds = ids.filter((id) => id > server)
+    const partitionedPeers = higherIds.filter((other) => {
       return !simulation.hasLink(server, other) || !simulation.hasLink(other, server)
     })
     return [
       ...(isCrashed ? [{ do: 'restart', server } as const] : []),
       ...(isPaused ? [{ do: 'resume', server } as const] : []),
       ...(isConnected ? [] : [{ do: 'reconnect', server } as const]),
-      ...cut.map((other) => ({ do: 'mend', server, other }) as const),
+      ...partitionedPeers.map((other) => ({ do: 'mend', server, other }) as const),
     ]
   })
   return isReliable ? serverRepairs : [{ do: 'reliable' }, ...serverRepairs]

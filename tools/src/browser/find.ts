@@ -13,7 +13,7 @@ import { UsageError } from '../cli/exit.ts'
 /** Headless Chromium, which needs a quarter of the CPU time to open a page. */
 const HEADLESS_SHELL = 'chromium-headless-shell'
 /** Executables to look for in $PATH, in order of preference. */
-const COMMANDS = [
+const BROWSER_COMMANDS = [
   HEADLESS_SHELL,
   'chromium',
   'google-chrome',
@@ -34,11 +34,11 @@ const PLAYWRIGHT_CLI = join(
  * @param mayInstall whether to install a browser if none is found.
  */
 export async function findBrowser(mayInstall = true): Promise<string> {
-  const configured = process.env.CHROMIUM
-  if (configured) {
-    if (await canLaunch(configured)) return configured
+  const configuredPath = process.env.CHROMIUM
+  if (configuredPath) {
+    if (await canLaunch(configuredPath)) return configuredPath
     throw new Error(
-      `CHROMIUM is set to ${configured}, which does not start. ` +
+      `CHROMIUM is set to ${configuredPath}, which does not start. ` +
         'Point it at Chromium, Chrome or Edge, or unset it to search for a browser.',
     )
   }
@@ -77,7 +77,7 @@ async function candidatePaths(): Promise<string[]> {
   const usable = folders.filter((folder) => folder && !folder.startsWith('/snap/'))
   const macFolders = ['/Applications', join(homedir(), 'Applications')]
   return [
-    ...COMMANDS.flatMap((name) => usable.map((folder) => join(folder, name))),
+    ...BROWSER_COMMANDS.flatMap((name) => usable.map((folder) => join(folder, name))),
     ...MAC_APPLICATIONS.flatMap((name) =>
       macFolders.map((folder) => join(folder, `${name}.app/Contents/MacOS/${name}`)),
     ),

@@ -71,7 +71,7 @@ export class ChaosRun {
   async run(): Promise<number> {
     const { program, folder, options } = this
     const { electionTimeout } = options
-    await this.write('command.txt', `${this.command}\n`)
+    await this.writeOutput('command.txt', `${this.rerunCommand}\n`)
     const cluster = await Cluster.start({
       program,
       servers: options.servers,
@@ -98,7 +98,7 @@ export class ChaosRun {
     }
   }
 
-  private get command(): string {
+  private get rerunCommand(): string {
     const {
       minutes,
       seed,
@@ -128,15 +128,18 @@ export class ChaosRun {
     const clients = await loadClients(program)
     const nextStream = randomStreams(options.seed)
     const endsAt = performance.now() + options.minutes * 60_000
-    const total = Math.ceil(options.minutes * 60)
-    const progress = await showProgress('{bar} {value}/{total} s, {done} done', total)
+    const totalSeconds = Math.ceil(options.minutes * 60)
+    const progress = await showProgress(
+      '{bar} {value}/{total} s, {done} done',
+      totalSeconds,
+    )
     try {
-      for (let number = 1; performance.now() < endsAt; number += 1) {
-        if (number > 1) this.rotateLog(number)
+      for (let roundNumber = 1; performance.now() < endsAt; roundNumber += 1) {
+        if (roundNumber > 1) this.rotateLog(roundNumber)
         const round = await runRound({
           cluster,
           clients,
-          number,
+          number: roundNumber,
           nextStream,
           clientCount: options.clients,
           firstClientId: options.servers,
@@ -144,20 +147,23 @@ export class ChaosRun {
           thinkTimeMs: THINK_TIME_MS,
           signal: new AbortController().signal,
         })
-        const row = summarizeRound(round)
-        this.rows.push(row)
+        const summary = summarizeRound(round)
+        this.rows.push(summary)
         const done = this.rows.reduce((sum, { done }) => sum + done, 0)
-        progress.update(total - Math.max(0, (endsAt - performance.now()) / 1000), {
-          done,
-        })
+        progress.update(
+          totalSeconds - Math.max(0, (endsAt - performance.now()) / 1000),
+          {
+            done,
+          },
+        )
         const exitCode = this.exitCodeFor(round)
-        if (options.json) printLine(JSON.stringify(row))
+        if (options.json) printLine(JSON.stringify(summary))
         if (exitCode === 0) continue
         progress.stop()
-        await this.write('processes.txt', cluster.describeProcesses())
+        await this.writeOutput('processes.txt', cluster.describeProcesses())
         await cluster.close()
         cluster.copyDisks()
-        await this.saveFailedRound(round, formatVerdict(exitCode, row))
+        await this.saveFailedRound(round, formatVerdict(exitCode, summary))
         return exitCode
       }
     } finally {
@@ -185,9 +191,9 @@ export class ChaosRun {
   private async saveFailedRound(round: RoundResult, verdict: string): Promise<void> {
     const { folder, options } = this
     const name = `round-${round.number}`
-    const history = join(folder, `${name}-history.ndjson`)
-    await this.write(`${name}-history.ndjson`, toNdjson(round.rows))
-    await this.write(
+    const historyFile = join(folder, `${name}-history.ndjson`)
+    await this.writeOutput(`${name}-history.ndjson`, toNdjson(round.rows))
+    await this.writeOutput(
       `${name}-faults.ndjson`,
       toNdjson(round.faults.map(withDescription)),
     )
@@ -214,24 +220,24 @@ export class ChaosRun {
     printLine(`\nhistory diagram   ${diagram}`)
     for (const { file } of pages)
       printLine(`timeline          ${pathToFileURL(file).href}`)
-    printLine(`history           ${relative('', history)}`)
+    printLine(`history           ${relative('', historyFile)}`)
     printLine(`all files         ${folder}`)
-    printLine(`rerun with        ${this.command}`)
+    printLine(`rerun with        ${this.rerunCommand}`)
     if (options.open) await openPage(diagram)
   }
 
-  private logPath(number: number): string {
-    return join(this.folder, `round-${number}.ndjson`)
+  private logPath(roundNumber: number): string {
+    return join(this.folder, `round-${roundNumber}.ndjson`)
   }
 
   /** Starts this round's log and deletes the previous one, whose round passed. */
-  private rotateLog(number: number): void {
+  private rotateLog(roundNumber: number): void {
     this.log?.end()
-    if (number > 1) rmSync(this.logPath(number - 1), { force: true })
-    this.log = createWriteStream(this.logPath(number))
+    if (roundNumber > 1) rmSync(this.logPath(roundNumber - 1), { force: true })
+    this.log = createWriteStream(this.logPath(roundNumber))
   }
 
-  private async write(name: string, text: string): Promise<void> {
+  private async writeOutput(name: string, text: string): Promise<void> {
     await writeFileAtomic(join(this.folder, name), [text])
   }
 }

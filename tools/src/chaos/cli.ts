@@ -56,7 +56,7 @@ Exit codes:
 process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
-  const chaos = createProgram('npm run chaos --')
+  const baseCommand = createProgram('npm run chaos --')
     .description('Injects faults into a real cluster and checks linearizability.')
     .argument('[part]', 'a part with a key-value service (default: the last one)')
     .option('--minutes <n>', 'how long to run', parseMinutes, 1)
@@ -81,20 +81,20 @@ async function main(): Promise<number> {
     .option('--json', 'print a line of JSON for each round', false)
     .addHelpText('after', HELP)
   const runFlags = ['minutes', 'seed', 'servers', 'clients', 'network', 'mistake']
-  const command = withShardOptions(chaos, runFlags).parse()
-  const requested = command.opts<Options>()
-  if (requested.merge) return mergeShardResults(requested.merge, requested.json)
+  const command = withShardOptions(baseCommand, runFlags).parse()
+  const cliOptions = command.opts<Options>()
+  if (cliOptions.merge) return mergeShardResults(cliOptions.merge, cliOptions.json)
   const part = findServerProgram(command.args[0])
-  const options = optionsForShard(requested)
+  const options = optionsForShard(cliOptions)
   const sandboxDir = namespaceTempDir()
   if (sandboxDir === null) await checkPorts(options, options.servers)
   if (sandboxDir === null && shouldUseNamespaces(options)) return rerunInNamespaces()
-  const folder = join(options.outDir, `${part.part}-seed-${options.seed}`)
+  const failureDir = join(options.outDir, `${part.part}-seed-${options.seed}`)
   const serverProgram = options.mistake
     ? programWithBug(options.mistake, part, sandboxDir ?? createTempDir('raft-chaos-'))
     : part
-  rmSync(folder, { recursive: true, force: true })
-  mkdirSync(folder, { recursive: true })
+  rmSync(failureDir, { recursive: true, force: true })
+  mkdirSync(failureDir, { recursive: true })
   const ids = Array.from({ length: options.servers }, (_, id) => id)
   const namespaces = sandboxDir === null ? null : new Namespaces(ids)
   if (namespaces?.hasClocks === false) {
@@ -106,10 +106,10 @@ async function main(): Promise<number> {
   const runOptions = sandboxDir === null ? options : { ...options, open: false }
   // Loaded lazily: the outer process only re-executes itself in namespaces.
   const { ChaosRun } = await import('./chaos.ts')
-  const chaosRun = new ChaosRun(serverProgram, folder, runOptions, namespaces)
+  const chaosRun = new ChaosRun(serverProgram, failureDir, runOptions, namespaces)
   const exitCode = await chaosRun.run()
   const { seed } = options
-  await saveShardResult(part.part, requested, { seed, rows: chaosRun.rows, exitCode })
+  await saveShardResult(part.part, cliOptions, { seed, rows: chaosRun.rows, exitCode })
   return exitCode
 }
 

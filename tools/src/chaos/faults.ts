@@ -246,7 +246,7 @@ function weightedKinds({
   machines,
   hasMembers,
 }: ClusterCapabilities): ChaosFaultKind[] {
-  const has: Record<Capability, boolean> = {
+  const isSupported: Record<Capability, boolean> = {
     peers: servers > 1,
     machines: machines !== null,
     clocks: machines?.hasClocks === true,
@@ -254,7 +254,7 @@ function weightedKinds({
     members: hasMembers,
   }
   return Object.entries(FAULTS as Record<ChaosFaultKind, FaultType>)
-    .filter(([, { needs }]) => !needs || has[needs])
+    .filter(([, { needs }]) => !needs || isSupported[needs])
     .flatMap(([kind, { weight }]) =>
       Array.from({ length: weight }, () => kind as ChaosFaultKind),
     )
@@ -291,13 +291,13 @@ export function generateFaultSchedule(
   let atMs = uniform(random, MIN_GAP_MS, MAX_GAP_MS)
   while (atMs < ms) {
     const server = Math.floor(random() * servers)
-    const others = Math.max(servers - 1, 1)
+    const peerCount = Math.max(servers - 1, 1)
     schedule.push({
       atMs: Math.round(atMs),
       forMs: Math.round(logUniform(random, MIN_DURATION_MS, MAX_DURATION_MS)),
       kind: pick(random, kinds),
       server,
-      peer: (server + 1 + Math.floor(random() * others)) % servers,
+      peer: (server + 1 + Math.floor(random() * peerCount)) % servers,
       fromLeader: random() < LEADER_CHANCE,
       delayMs: Math.round(logUniform(random, MIN_DELAY_MS, MAX_DELAY_MS)),
       degree: random(),
@@ -320,8 +320,8 @@ export async function injectFault(
   const fault: FaultType = FAULTS[scheduled.kind]
   const leader = scheduled.fromLeader ? await cluster.admin.leader() : null
   const { ids } = cluster
-  const first = Math.max(ids.indexOf(leader ?? 0), 0)
-  const serverAt = (offset: number) => ids[(first + offset) % ids.length] as number
+  const baseIndex = Math.max(ids.indexOf(leader ?? 0), 0)
+  const serverAt = (offset: number) => ids[(baseIndex + offset) % ids.length] as number
   const { delayMs, degree } = scheduled
   const server = serverAt(scheduled.server)
   // The cluster may have shrunk since the schedule was generated.

@@ -100,16 +100,16 @@ export async function runRound(options: RoundOptions): Promise<RoundResult> {
   const problem = (await readAllKeys(reader, keys)) ?? (await awaitConvergence(cluster))
   await reader.close()
   const { rows } = history
-  const parsed = historyFromRows(rows)
+  const parsedHistory = historyFromRows(rows)
   const { ids: servers } = cluster
-  const checkResult = verifyHistory(parsed)
+  const checkResult = verifyHistory(parsedHistory)
   return {
     number,
     faults,
     servers,
     counts,
     rows,
-    history: parsed,
+    history: parsedHistory,
     found: checkResult,
     problem,
   }
@@ -230,10 +230,12 @@ async function findDivergence(cluster: Cluster): Promise<string | null> {
     return `the members are ${members.join(', ')}, but servers ${ids.join(', ')} are running`
   }
   const contents = await Promise.all(ids.map((id) => cluster.admin.dumpStore(id)))
-  const other = contents.findIndex(
+  const divergentIndex = contents.findIndex(
     (content) => content === null || content !== contents[0],
   )
-  return other === -1 ? null : `servers ${ids[0]} and ${ids[other]} have different data`
+  return divergentIndex === -1
+    ? null
+    : `servers ${ids[0]} and ${ids[divergentIndex]} have different data`
 }
 
 async function sleepUnlessAborted(ms: number, signal: AbortSignal): Promise<void> {

@@ -34,7 +34,7 @@ export interface ChaosShardResult {
 }
 
 /** Identifies this command in shard files. */
-const COMMAND = 'chaos'
+const COMMAND_NAME = 'chaos'
 
 /** Each shard runs for its fraction of the time, with a seed of its own. */
 export function optionsForShard<
@@ -60,7 +60,7 @@ export function saveShardResult(
     ...(mistake && { mistake }),
   }
   return saveShard<RunParameters, ChaosShardResult>(options, {
-    of: COMMAND,
+    of: COMMAND_NAME,
     asked: parameters,
     found: result,
   })
@@ -68,7 +68,10 @@ export function saveShardResult(
 
 /** Prints the results of all shards. @returns the exit code. */
 export function mergeShardResults(files: readonly string[], isJson: boolean): number {
-  const { asked, found } = mergeShards<RunParameters, ChaosShardResult>(COMMAND, files)
+  const { asked, found } = mergeShards<RunParameters, ChaosShardResult>(
+    COMMAND_NAME,
+    files,
+  )
   for (const result of found) {
     const { seed, rows } = result
     if (isJson) for (const row of rows) printLine(JSON.stringify({ seed, ...row }))
@@ -95,11 +98,11 @@ export function formatRunSummary(
 /** A run can fail even though its history is linearizable. */
 export function formatVerdict(
   exitCode: number,
-  last?: Pick<RoundSummary, 'verdict'>,
+  lastRound?: Pick<RoundSummary, 'verdict'>,
 ): string {
   if (exitCode === 0) return colorize('green', 'linearizable')
   if (exitCode === EXIT_UNKNOWN) return colorize('yellow', 'unknown')
-  const isLinearizable = last?.verdict !== 'not linearizable'
+  const isLinearizable = lastRound?.verdict !== 'not linearizable'
   return colorize('red', isLinearizable ? 'failed' : 'not linearizable')
 }
 

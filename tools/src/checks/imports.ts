@@ -37,16 +37,16 @@ export function checkPartImports(
 
 async function cruise(
   root: string,
-  rules: string,
+  rulesFile: string,
   folders: readonly string[],
 ): Promise<ImportReport> {
-  const tools = join(ROOT, 'tools')
-  const options = ['--config', join(tools, rules), '--output-type', 'json']
+  const toolsDir = join(ROOT, 'tools')
+  const options = ['--config', join(toolsDir, rulesFile), '--output-type', 'json']
   // It doesn't run under tsx, so it needs its own process.
   const { stdout } = await execa('depcruise', [...options, ...folders], {
     cwd: root,
     preferLocal: true,
-    localDir: tools,
+    localDir: toolsDir,
   })
   const { totalCruised, violations } = (JSON.parse(stdout) as CruiseOutput).summary
   return {

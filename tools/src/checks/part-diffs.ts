@@ -52,11 +52,11 @@ function readRecorded(root: string): Fingerprints {
 }
 
 function fingerprintsOf(root: string, before: string, part: string): Fingerprints {
-  const earlier = readFiles(join(root, before))
+  const earlierFiles = readFiles(join(root, before))
   const entries = [...readFiles(join(root, part))].flatMap(([file, text]) => {
-    const old = earlier.get(file) ?? text
-    if (old === text || PER_PART_FILES.includes(file)) return []
-    return [[`${part}/${file}`, fingerprintOf(old, text)]]
+    const oldText = earlierFiles.get(file) ?? text
+    if (oldText === text || PER_PART_FILES.includes(file)) return []
+    return [[`${part}/${file}`, fingerprintOf(oldText, text)]]
   })
   return Object.fromEntries(entries)
 }

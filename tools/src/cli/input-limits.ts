@@ -22,7 +22,7 @@ export class InputLimitError extends UsageError {
 /** Tracks how much of one input has been read, and throws InputLimitError at a limit. */
 export class InputBudget {
   private readonly limits: InputLimits
-  private events = 0
+  private eventCount = 0
 
   constructor(limits: InputLimits) {
     this.limits = limits
@@ -30,8 +30,8 @@ export class InputBudget {
 
   countEvents(count: number): void {
     const { maxEvents } = this.limits
-    this.events += count
-    if (this.events <= maxEvents) return
+    this.eventCount += count
+    if (this.eventCount <= maxEvents) return
     throw new InputLimitError(maxEvents, 'events or lines', '--max-events')
   }
 

@@ -25,7 +25,7 @@ export class PrivateWebServer {
   }
 
   private constructor(routes: Hono) {
-    const app = new Hono().use(this.guard()).route('/', routes)
+    const app = new Hono().use(this.accessGuard()).route('/', routes)
     this.server = createServer(getRequestListener(app.fetch))
   }
 
@@ -38,7 +38,7 @@ export class PrivateWebServer {
   }
 
   /** Rejects cross-origin requests and requests without the token. */
-  private guard(): MiddlewareHandler {
+  private accessGuard(): MiddlewareHandler {
     return async (c, next) => {
       const hosts = [`${LOOPBACK}:${this.port}`, `localhost:${this.port}`]
       const host = c.req.header('host') ?? ''

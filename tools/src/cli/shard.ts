@@ -79,12 +79,12 @@ export function mergeShards<Task, Result>(
 ): { readonly asked: Task; readonly found: readonly Result[] } {
   const byIndex = new Map<number, { file: string; shardFile: ShardFile<Task, Result> }>()
   const [firstFile = ''] = files
-  const first = readShardFile<Task, Result>(commandName, firstFile)
+  const firstShard = readShardFile<Task, Result>(commandName, firstFile)
   for (const file of files) {
     const shardFile = readShardFile<Task, Result>(commandName, file)
     const isSameJob =
-      isDeepStrictEqual(shardFile.asked, first.asked) &&
-      shardFile.shard.count === first.shard.count
+      isDeepStrictEqual(shardFile.asked, firstShard.asked) &&
+      shardFile.shard.count === firstShard.shard.count
     if (!isSameJob)
       throw new UsageError(`${file} and ${firstFile} are shards of different jobs`)
     const duplicate = byIndex.get(shardFile.shard.index)
@@ -92,7 +92,7 @@ export function mergeShards<Task, Result>(
       throw new UsageError(`${duplicate.file} and ${file} are the same shard`)
     byIndex.set(shardFile.shard.index, { file, shardFile })
   }
-  const { count } = first.shard
+  const { count } = firstShard.shard
   const indexes = Array.from({ length: count }, (_, i) => i + 1)
   const missing = consecutiveRanges(indexes.filter((index) => !byIndex.has(index)))
   if (missing.length > 0) {
@@ -102,7 +102,7 @@ export function mergeShards<Task, Result>(
     throw new UsageError(`some shards are missing: ${names.join(', ')}`)
   }
   const shardFiles = indexes.flatMap((index) => byIndex.get(index)?.shardFile ?? [])
-  return { asked: first.asked, found: shardFiles.map(({ found }) => found) }
+  return { asked: firstShard.asked, found: shardFiles.map(({ found }) => found) }
 }
 
 /** Groups sorted numbers into inclusive ranges. */
@@ -120,7 +120,10 @@ function readShardFile<Task, Result>(
   commandName: string,
   file: string,
 ): ShardFile<Task, Result> {
-  const shardFile = parse(readOrThrow(file), file) as ShardFile<Task, Result> | null
+  const shardFile = parseOrNull(readOrThrow(file), file) as ShardFile<
+    Task,
+    Result
+  > | null
   const isValid = shardFile?.shard && shardFile.asked && shardFile.found !== undefined
   if (isValid && shardFile.of === commandName) return shardFile
   throw new UsageError(`${file} was not written by ${commandName} --out`)
@@ -134,7 +137,7 @@ function readOrThrow(file: string): string {
   }
 }
 
-function parse(text: string, file: string): unknown {
+function parseOrNull(text: string, file: string): unknown {
   try {
     return parseVersionedJson(text, file)
   } catch (error) {

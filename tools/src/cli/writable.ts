@@ -7,7 +7,7 @@ import { isSystemError, UsageError } from './exit.ts'
 import { ROOT } from './root.ts'
 
 /** Read at startup: some commands later point TMPDIR at a folder they delete on exit. */
-const TEMP = tmpdir()
+const TEMP_DIR = tmpdir()
 
 /**
  * Resolves a folder in the checkout or, if the user cannot write there, in their private
@@ -15,11 +15,11 @@ const TEMP = tmpdir()
  *
  * @param path relative to the checkout, like `timelines`.
  */
-export function writableFolder(path: string, root = ROOT, temp = TEMP): string {
+export function writableFolder(path: string, root = ROOT, tempDir = TEMP_DIR): string {
   const preferred = join(root, path)
   if (isWritable(preferred)) return preferred
-  const checkout = createHash('sha256').update(root).digest('hex').slice(0, 8)
-  return join(privateFolder(temp), checkout, path)
+  const checkoutHash = createHash('sha256').update(root).digest('hex').slice(0, 8)
+  return join(privateFolder(tempDir), checkoutHash, path)
 }
 
 /** A writable folder for files that can be rebuilt. It may not exist yet. */
@@ -37,9 +37,9 @@ function isWritable(folder: string): boolean {
 }
 
 /** Cached code gets executed, so no other user may have access to this folder. */
-function privateFolder(temp: string): string {
+function privateFolder(tempDir: string): string {
   const uid = process.getuid?.()
-  const folder = join(temp, `raft-tutorial-${uid ?? 'user'}`)
+  const folder = join(tempDir, `raft-tutorial-${uid ?? 'user'}`)
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   // Windows has no user IDs, but gives each user a separate temporary folder.
   if (uid === undefined) return folder

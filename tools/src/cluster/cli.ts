@@ -104,7 +104,7 @@ async function main(): Promise<number> {
 
 function printAddresses(
   { cluster }: ClusterMonitor,
-  address: string,
+  pageUrl: string,
   { json }: Options,
 ): void {
   const servers = cluster.ids.map((id) => ({
@@ -113,7 +113,7 @@ function printAddresses(
     pid: cluster.pid(id),
   }))
   if (json) {
-    printJson({ event: 'ready', part: cluster.part, page: address, servers })
+    printJson({ event: 'ready', part: cluster.part, page: pageUrl, servers })
     return
   }
   printLine(`${servers.length} servers of ${cluster.part}, one process each:`)
@@ -121,7 +121,7 @@ function printAddresses(
     printLine(`  ${id}  http://${address}  (pid ${pid})`)
   }
   printLine(`try   curl -L -X PUT -d blue http://${servers[0]?.address}/kv/color`)
-  printLine(`page  ${colorize('bold', address)}`)
+  printLine(`page  ${colorize('bold', pageUrl)}`)
   printLine('Press Ctrl-C to stop.\n')
 }
 

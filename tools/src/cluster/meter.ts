@@ -15,32 +15,32 @@ interface Counters {
   readonly buckets: ReadonlyMap<number, number>
 }
 
-const OUTCOMES = /^kv_operations_total\{[^}]*outcome="([^"]+)"[^}]*\} (\d+)$/gm
-const BUCKETS =
+const OUTCOME_PATTERN = /^kv_operations_total\{[^}]*outcome="([^"]+)"[^}]*\} (\d+)$/gm
+const BUCKET_PATTERN =
   /^kv_operation_duration_seconds_bucket\{[^}]*le="([^"]+)"[^}]*\} (\d+)$/gm
 
 const MAX_SAMPLES = 60
 
 export class Meter {
   readonly samples: MeterSample[] = []
-  private readonly last = new Map<number, Counters>()
+  private readonly lastCounters = new Map<number, Counters>()
 
-  /** @param texts each server's response to GET /metrics. */
-  add(texts: ReadonlyMap<number, string>): void {
+  /** @param metricsByServer each server's response to GET /metrics. */
+  add(metricsByServer: ReadonlyMap<number, string>): void {
     let done = 0
     let unknown = 0
     const cumulative = new Map<number, number>()
-    for (const [id, text] of texts) {
-      const now = parseCounters(text)
-      const before = this.last.get(id)
-      this.last.set(id, now)
+    for (const [id, text] of metricsByServer) {
+      const current = parseCounters(text)
+      const before = this.lastCounters.get(id)
+      this.lastCounters.set(id, current)
       // The first scrape is only a baseline.
       if (!before) continue
-      done += counterIncrease(now.outcomes.done, before.outcomes.done)
-      unknown += counterIncrease(now.outcomes.unknown, before.outcomes.unknown)
-      for (const [limit, count] of now.buckets) {
-        const added = counterIncrease(count, before.buckets.get(limit))
-        cumulative.set(limit, (cumulative.get(limit) ?? 0) + added)
+      done += counterIncrease(current.outcomes.done, before.outcomes.done)
+      unknown += counterIncrease(current.outcomes.unknown, before.outcomes.unknown)
+      for (const [upperBound, count] of current.buckets) {
+        const increase = counterIncrease(count, before.buckets.get(upperBound))
+        cumulative.set(upperBound, (cumulative.get(upperBound) ?? 0) + increase)
       }
     }
     this.samples.push({
@@ -55,20 +55,20 @@ export class Meter {
 
 function parseCounters(text: string): Counters {
   const outcomes: Record<string, number> = {}
-  for (const [, outcome = '', count] of text.matchAll(OUTCOMES)) {
+  for (const [, outcome = '', count] of text.matchAll(OUTCOME_PATTERN)) {
     outcomes[outcome] = (outcomes[outcome] ?? 0) + Number(count)
   }
   const cumulative = new Map<number, number>()
-  for (const [, limit, count] of text.matchAll(BUCKETS)) {
-    const seconds = limit === '+Inf' ? Number.POSITIVE_INFINITY : Number(limit)
+  for (const [, upperBound, count] of text.matchAll(BUCKET_PATTERN)) {
+    const seconds = upperBound === '+Inf' ? Number.POSITIVE_INFINITY : Number(upperBound)
     cumulative.set(seconds, (cumulative.get(seconds) ?? 0) + Number(count))
   }
   return { outcomes, buckets: cumulative }
 }
 
 /** Counters reset to 0 when a server restarts. */
-function counterIncrease(now = 0, before = 0): number {
-  return now < before ? now : now - before
+function counterIncrease(current = 0, before = 0): number {
+  return current < before ? current : current - before
 }
 
 /** In ms, interpolating linearly within a bucket. */
@@ -81,13 +81,13 @@ function quantile(
   if (total === 0) return null
   const rank = fraction * total
   let [low, lowCount] = [0, 0]
-  for (const [limit, count] of buckets) {
+  for (const [upperBound, count] of buckets) {
     if (count >= rank) {
-      if (limit === Number.POSITIVE_INFINITY) return 1000 * low
+      if (upperBound === Number.POSITIVE_INFINITY) return 1000 * low
       const position = (rank - lowCount) / Math.max(count - lowCount, 1)
-      return 1000 * (low + position * (limit - low))
+      return 1000 * (low + position * (upperBound - low))
     }
-    ;[low, lowCount] = [limit, count]
+    ;[low, lowCount] = [upperBound, count]
   }
   return null
 }

@@ -79,10 +79,10 @@ export class ClusterMonitor {
   private membership: MembershipView | null = null
   private readonly timers: NodeJS.Timeout[]
   private readonly history = new ClientHistory()
-  private readonly console: RecordedClient
+  private readonly consoleClient: RecordedClient
   private readonly nextStream: ReturnType<typeof randomStreams>
   private readonly rounds: RoundView[] = []
-  private chaos: AbortController | null = null
+  private chaosAbort: AbortController | null = null
   private roundsStarted = 0
   private saveCount = 0
   /** Whether any chaos round has failed. */
@@ -115,20 +115,20 @@ export class ClusterMonitor {
 
   private constructor(
     options: MonitorOptions,
-    parts: Pick<ClusterMonitor, 'cluster' | 'window'> & {
+    deps: Pick<ClusterMonitor, 'cluster' | 'window'> & {
       readonly log: RotatingLog
       readonly clients: PartClients
     },
   ) {
     this.options = options
-    this.cluster = parts.cluster
-    this.window = parts.window
-    this.log = parts.log
-    this.clients = parts.clients
+    this.cluster = deps.cluster
+    this.window = deps.window
+    this.log = deps.log
+    this.clients = deps.clients
     this.nextStream = randomStreams(options.seed)
-    this.console = new RecordedClient({
-      cluster: parts.cluster,
-      clients: parts.clients,
+    this.consoleClient = new RecordedClient({
+      cluster: deps.cluster,
+      clients: deps.clients,
       id: options.servers,
       history: this.history,
       timeoutMs: CONSOLE_TIMEOUT_MS,
@@ -152,7 +152,7 @@ export class ClusterMonitor {
       servers: cluster.allIds.map((id) => this.serverView(id)),
       seconds: meter.samples,
       events: window.total,
-      isChaos: this.chaos !== null,
+      isChaos: this.chaosAbort !== null,
       rounds,
     }
   }
@@ -164,7 +164,7 @@ export class ClusterMonitor {
   ): Promise<ConsoleResponse> {
     const position = startsAt === null ? -1 : this.cluster.ids.indexOf(startsAt)
     const sendOptions = position === -1 ? {} : { startsAt: position }
-    const report = await this.console.execute(operation, sendOptions)
+    const report = await this.consoleClient.execute(operation, sendOptions)
     const response = {
       outcome: report.outcome,
       ms: report.ms,
@@ -187,16 +187,16 @@ export class ClusterMonitor {
 
   /** Turns random fault injection on or off. */
   setChaos(isOn: boolean): void {
-    if (isOn === (this.chaos !== null)) return
+    if (isOn === (this.chaosAbort !== null)) return
     if (!isOn) {
-      this.chaos?.abort()
+      this.chaosAbort?.abort()
       return
     }
     const controller = new AbortController()
-    this.chaos = controller
+    this.chaosAbort = controller
     this.options.onNotice({ event: 'chaos', isOn })
     void this.runChaos(controller.signal).finally(() => {
-      this.chaos = null
+      this.chaosAbort = null
       this.options.onNotice({ event: 'chaos', isOn: false })
     })
   }
@@ -219,9 +219,9 @@ export class ClusterMonitor {
   }
 
   async close(): Promise<void> {
-    this.chaos?.abort()
+    this.chaosAbort?.abort()
     for (const timer of this.timers) clearInterval(timer)
-    await this.console.close()
+    await this.consoleClient.close()
     await this.cluster.close()
     this.log.end()
   }
@@ -256,15 +256,15 @@ export class ClusterMonitor {
   }
 
   private async scrapeMetrics(): Promise<void> {
-    const texts = new Map<number, string>()
+    const metricsByServer = new Map<number, string>()
     const { cluster } = this
     const scrape = async (id: number) => {
       if (cluster.processState(id) !== 'runs') return
       const text = await fetchText(cluster.address(id), 'GET', '/metrics')
-      if (text !== null) texts.set(id, text)
+      if (text !== null) metricsByServer.set(id, text)
     }
     await Promise.all(cluster.ids.map(scrape))
-    this.meter.add(texts)
+    this.meter.add(metricsByServer)
   }
 
   private async runChaos(signal: AbortSignal): Promise<void> {

@@ -15,7 +15,7 @@ import { loadAssets, type PageKind } from '../viz/write/assets.ts'
 import { cspHashes } from '../viz/write/page.ts'
 import type { ClusterMonitor } from './monitor.ts'
 
-const PAGE: PageKind = {
+const CLUSTER_PAGE: PageKind = {
   name: 'cluster',
   folder: join(import.meta.dirname, 'page'),
   entries: ['main.ts', 'style.css'],
@@ -28,16 +28,19 @@ const MAX_BODY_BYTES = 1024 * 1024
 /** Applies to keys and values. The service enforces lower limits of its own. */
 const MAX_STRING_LENGTH = 512 * 1024
 
-const serverId = z.number().int().min(0)
+const serverIdSchema = z.number().int().min(0)
 const actionSchema = z.discriminatedUnion('act', [
-  z.object({ act: z.enum(['kill', 'restart', 'stop', 'continue']), server: serverId }),
-  z.object({ act: z.enum(['block', 'unblock']), server: serverId }),
+  z.object({
+    act: z.enum(['kill', 'restart', 'stop', 'continue']),
+    server: serverIdSchema,
+  }),
+  z.object({ act: z.enum(['block', 'unblock']), server: serverIdSchema }),
   z.object({ act: z.literal('add') }),
-  z.object({ act: z.enum(['remove', 'lead']), server: serverId }),
+  z.object({ act: z.enum(['remove', 'lead']), server: serverIdSchema }),
   z.object({
     act: z.enum(['cut', 'mend', 'slow', 'fast']),
-    from: serverId,
-    to: serverId,
+    from: serverIdSchema,
+    to: serverIdSchema,
   }),
   z.object({ act: z.literal('heal') }),
   z.object({ act: z.literal('chaos'), on: z.boolean() }),
@@ -48,7 +51,7 @@ const operationSchema = z.object({
   op: z.enum(['get', 'put', 'append', 'delete']),
   key: z.string().max(MAX_STRING_LENGTH),
   value: z.string().max(MAX_STRING_LENGTH).optional(),
-  server: serverId.nullable(),
+  server: serverIdSchema.nullable(),
 })
 
 const SLOW_LINK_DELAY_MS = 200
@@ -99,7 +102,7 @@ export function startClusterWeb(
 }
 
 async function renderPage(monitor: ClusterMonitor): Promise<Response> {
-  const assets = await loadAssets(PAGE)
+  const assets = await loadAssets(CLUSTER_PAGE)
   const { script, style } = cspHashes(assets)
   const policy = [
     "default-src 'none'",

@@ -51,8 +51,12 @@ export function formatDiagnoses(
       .replaceAll(/^(?=.)/gm, '  ')
     return `${label}: ${name}/${file}:${line}: ${problem}\n${indented}`
   })
-  const others = diagnoses.slice(MAX_SHOWN).map(({ file, line }) => `${file}:${line}`)
-  return others.length === 0 ? shown : [...shown, `${label}: also ${others.join(', ')}`]
+  const otherLocations = diagnoses
+    .slice(MAX_SHOWN)
+    .map(({ file, line }) => `${file}:${line}`)
+  return otherLocations.length === 0
+    ? shown
+    : [...shown, `${label}: also ${otherLocations.join(', ')}`]
 }
 
 /** A line of a file with its neighbors; empty if the file cannot be read. */
@@ -67,8 +71,8 @@ export function codeFrame(path: string, line: number): string {
   return lines
     .slice(first, line + CONTEXT_LINES)
     .map((text, i) => {
-      const number = first + i + 1
-      return `${number === line ? '>' : ' '} ${`${number}`.padStart(4)} | ${text}`
+      const lineNumber = first + i + 1
+      return `${lineNumber === line ? '>' : ' '} ${`${lineNumber}`.padStart(4)} | ${text}`
     })
     .join('\n')
 }

@@ -11,40 +11,40 @@ interface Rule {
 }
 
 const REAL_TIMER = 'a real timer, which never fires in virtual time'
-const TIMEOUT: Rule = {
+const TIMEOUT_RULE: Rule = {
   why: REAL_TIMER,
   fix: 'Use the injected clock: this.clock.setTimeout(() => { … }, ms)',
   isDeferring: true,
 }
-const INTERVAL: Rule = {
-  ...TIMEOUT,
+const INTERVAL_RULE: Rule = {
+  ...TIMEOUT_RULE,
   fix: `Use the injected clock, and set the timer again each time it fires:
   private tick(): void {
     this.timer = this.clock.setTimeout(() => this.tick(), ms)
     …
   }`,
 }
-const CLEAR: Rule = {
+const CLEAR_RULE: Rule = {
   why: 'which cannot cancel a timer of the injected clock',
   fix: 'Use the injected clock: this.clock.clearTimeout(timer)',
   isDeferring: true,
 }
-const DEFERRED: Rule = {
+const DEFERRED_RULE: Rule = {
   why: 'which runs its callback outside the simulated event',
   fix: 'Use the injected clock: this.clock.setTimeout(() => { … }, 0)',
   isDeferring: true,
 }
-const TIME: Rule = {
+const TIME_RULE: Rule = {
   why: 'the real time, which ignores virtual time and differs on every run',
   fix: 'Use the injected clock: this.clock.now()',
   isDeferring: false,
 }
-const RANDOM: Rule = {
+const RANDOM_RULE: Rule = {
   why: 'which ignores the seed, so no run can be replayed',
   fix: 'Use the injected generator: this.random()',
   isDeferring: false,
 }
-const AWAIT: Rule = {
+const AWAIT_RULE: Rule = {
   why: 'but Raft code must handle each event to the end, without promises',
   fix: `Pass a callback, and check in it that the role and term are still the same:
   instead of  const reply = await call(peer, args); …
@@ -55,22 +55,22 @@ docs/part1.md explains why our servers never await.`,
   isDeferring: true,
 }
 
-const GLOBALS: ReadonlyMap<string, Rule> = new Map([
-  ['setTimeout', TIMEOUT],
-  ['setInterval', INTERVAL],
-  ['clearTimeout', CLEAR],
-  ['clearInterval', CLEAR],
-  ['setImmediate', DEFERRED],
-  ['queueMicrotask', DEFERRED],
-  ['process.nextTick', DEFERRED],
-  ['Date.now', TIME],
-  ['new Date', TIME],
-  ['performance.now', TIME],
-  ['process.hrtime', TIME],
-  ['Math.random', RANDOM],
-  ['crypto.getRandomValues', RANDOM],
-  ['crypto.randomInt', RANDOM],
-  ['randomInt', RANDOM],
+const RULES_BY_GLOBAL: ReadonlyMap<string, Rule> = new Map([
+  ['setTimeout', TIMEOUT_RULE],
+  ['setInterval', INTERVAL_RULE],
+  ['clearTimeout', CLEAR_RULE],
+  ['clearInterval', CLEAR_RULE],
+  ['setImmediate', DEFERRED_RULE],
+  ['queueMicrotask', DEFERRED_RULE],
+  ['process.nextTick', DEFERRED_RULE],
+  ['Date.now', TIME_RULE],
+  ['new Date', TIME_RULE],
+  ['performance.now', TIME_RULE],
+  ['process.hrtime', TIME_RULE],
+  ['Math.random', RANDOM_RULE],
+  ['crypto.getRandomValues', RANDOM_RULE],
+  ['crypto.randomInt', RANDOM_RULE],
+  ['randomInt', RANDOM_RULE],
 ])
 
 /** @param mayAwait true for the service, whose handlers can return promises. */
@@ -78,14 +78,14 @@ export function escapesIn(text: string, file: string, mayAwait: boolean): Escape
   const visits = walk(text, file)
   const shadowed = new Set(visits.flatMap(declaredName))
   const escapes = visits.flatMap((visit) => {
-    const promise = mayAwait ? null : promiseUse(visit.node)
-    const name = promise ?? globalUse(visit, shadowed)
-    const rule = promise ? AWAIT : GLOBALS.get(name ?? '')
+    const asyncKeyword = mayAwait ? null : promiseUse(visit.node)
+    const name = asyncKeyword ?? globalUse(visit, shadowed)
+    const rule = asyncKeyword ? AWAIT_RULE : RULES_BY_GLOBAL.get(name ?? '')
     if (!rule) return []
     const site = visit.site()
     const { why, ...advice } = rule
     const problem = `${site.method} uses ${name}, ${why}`
-    const heading = promise ? 'The event loop' : 'Election timeouts'
+    const heading = asyncKeyword ? 'The event loop' : 'Election timeouts'
     return [{ ...site, ...advice, problem, heading }]
   })
   // One line may use the same thing twice.
@@ -132,11 +132,12 @@ function dottedName(node: Node): string | null {
 function declaredName({ node, parent }: Visit): string[] {
   const owner = parent?.node
   if (node.type !== 'Identifier' || !owner) return []
-  const outer = parent.parent?.node
+  const grandparent = parent.parent?.node
   const isDeclared =
     ('id' in owner && owner.id === node) ||
     ('params' in owner && (owner.params as readonly Node[]).includes(node)) ||
-    outer?.type === 'ObjectPattern' ||
-    (outer?.type === 'ImportDeclaration' && outer.source.value.startsWith('.'))
+    grandparent?.type === 'ObjectPattern' ||
+    (grandparent?.type === 'ImportDeclaration' &&
+      grandparent.source.value.startsWith('.'))
   return isDeclared ? [node.name] : []
 }

@@ -7,22 +7,23 @@ import { join, posix } from 'node:path'
 import type { Escape } from './diagnosis.ts'
 
 /** The modules that the simulator runs, along with whatever they import. */
-const RAFT = 'src/raft.ts'
-const SERVICE = 'src/service.ts'
+const RAFT_FILE = 'src/raft.ts'
+const SERVICE_FILE = 'src/service.ts'
 /** These run on real machines only. A client may also `await`. */
-const UNSIMULATED = /^src\/(operation\/|(server|client|platform|storage[\w-]*)\.ts$)/
+const UNSIMULATED_PATH =
+  /^src\/(operation\/|(server|client|platform|storage[\w-]*)\.ts$)/
 
 const VALUE_IMPORT = /^(?:import|export) (?!type\b)[^'"]*['"](\.[^'"]+\.ts)['"]/gm
 const COMMENT_LINE = /^\s*(\/\/|\/?\*).*/gm
 /** Code without any of these words needs no parser, which is slow to load. */
-const SUSPECT =
+const ESCAPE_PATTERN =
   /(?<!clock\.)\b(set|clear)(Timeout|Interval|Immediate)\b(?!\(\w+: )|\b(await|async|then|Date|performance|process|crypto|queueMicrotask)\b|Math\.random/
 
 /** @param folder a part or an exercise. */
 export async function findEscapes(folder: string): Promise<Escape[]> {
-  const raftModules = collectModules(folder, RAFT)
+  const raftModules = collectModules(folder, RAFT_FILE)
   const suspects = [...simulatedSources(folder)].filter(([, text]) =>
-    SUSPECT.test(text.replaceAll(COMMENT_LINE, '')),
+    ESCAPE_PATTERN.test(text.replaceAll(COMMENT_LINE, '')),
   )
   if (suspects.length === 0) return []
   const { escapesIn } = await import('./escape-rules.ts')
@@ -33,21 +34,22 @@ export async function findEscapes(folder: string): Promise<Escape[]> {
 
 /** The text of the server's modules, by file. */
 export function simulatedSources(folder: string): Map<string, string> {
-  return collectModules(folder, SERVICE, collectModules(folder, RAFT))
+  return collectModules(folder, SERVICE_FILE, collectModules(folder, RAFT_FILE))
 }
 
 /** The text of a module and of the simulated modules that it imports, by file. */
 function collectModules(
   folder: string,
   file: string,
-  texts = new Map<string, string>(),
+  sources = new Map<string, string>(),
 ): Map<string, string> {
   const path = join(folder, file)
-  if (texts.has(file) || UNSIMULATED.test(file) || !existsSync(path)) return texts
+  if (sources.has(file) || UNSIMULATED_PATH.test(file) || !existsSync(path))
+    return sources
   const text = readFileSync(path, 'utf8')
-  texts.set(file, text)
+  sources.set(file, text)
   for (const [, specifier = ''] of text.matchAll(VALUE_IMPORT)) {
-    collectModules(folder, posix.join(posix.dirname(file), specifier), texts)
+    collectModules(folder, posix.join(posix.dirname(file), specifier), sources)
   }
-  return texts
+  return sources
 }

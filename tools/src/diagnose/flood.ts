@@ -11,7 +11,7 @@ let buffered: { readonly to: DestinationStream; readonly line: Buffer }[] = []
 let linesThisInstant = 0
 
 export function withFloodBuffer(
-  to: DestinationStream,
+  destination: DestinationStream,
   clock: { now(): number } = { now: () => 0 },
 ): DestinationStream {
   let instant: number | null = null
@@ -20,8 +20,8 @@ export function withFloodBuffer(
       if (clock.now() !== instant) flush()
       instant = clock.now()
       linesThisInstant += 1
-      if (linesThisInstant <= MAX_LINES_PER_INSTANT) to.write(line)
-      else if (buffered.push({ to, line: Buffer.from(line) }) === 1)
+      if (linesThisInstant <= MAX_LINES_PER_INSTANT) destination.write(line)
+      else if (buffered.push({ to: destination, line: Buffer.from(line) }) === 1)
         queueMicrotask(flush)
     },
   }

@@ -28,8 +28,8 @@ const BURST_MS = 100
 /** A loop this long, in the event that reaches `MAX_BURST`, is what caused the burst. */
 const LONG_LOOP_ITERATIONS = 5_000
 
-const STUCK = `is stuck in an ${INFINITE_LOOP}`
-const ALLOCATING = `${STUCK} that keeps allocating memory`
+const STUCK_MESSAGE = `is stuck in an ${INFINITE_LOOP}`
+const ALLOCATING_MESSAGE = `${STUCK_MESSAGE} that keeps allocating memory`
 
 /** A `Site` as JSON. */
 type SiteKey = string
@@ -60,7 +60,7 @@ class LoopGuard {
     if (testState && iterations > LONG_LOOP_ITERATIONS && !this.suspends)
       testState.longLoop = this.site
     const limit = this.suspends ? MAX_SUSPENDING_ITERATIONS : MAX_ITERATIONS
-    if (iterations > limit) abort(this.site, STUCK)
+    if (iterations > limit) abort(this.site, STUCK_MESSAGE)
     if (!this.suspends) this.checkResources()
     return iterations + Math.min(Math.ceil(iterations / 8), 10_000)
   }
@@ -73,9 +73,9 @@ class LoopGuard {
     const heap = getHeapStatistics().used_heap_size
     this.baseline ??= { cpu: process.cpuUsage(), heap }
     const grownBytes = heap - this.baseline.heap
-    if (grownBytes > MAX_LOOP_BYTES) abort(this.site, ALLOCATING)
+    if (grownBytes > MAX_LOOP_BYTES) abort(this.site, ALLOCATING_MESSAGE)
     if (grownBytes > SUSPICIOUS_BYTES && !this.isReported) {
-      writeRunaway(describe(this.site, ALLOCATING))
+      writeRunaway(toRunaway(this.site, ALLOCATING_MESSAGE))
       this.isReported = true
     }
     // CPU time includes other threads. Elapsed time includes other processes, and any
@@ -85,7 +85,7 @@ class LoopGuard {
       ? KNOWN_LOOP_CPU_LIMIT_MS
       : LOOP_CPU_LIMIT_MS
     if (Math.min(elapsedMs - this.pausedMs, (user + system) / 1000) > limitMs)
-      abort(this.site, STUCK)
+      abort(this.site, STUCK_MESSAGE)
   }
 }
 
@@ -131,7 +131,7 @@ function countEvent<T>(site: SiteKey, kind: 'timers' | 'RPCs', argument: T): T {
   const count = (testState.counts.get(site) ?? 0) + 1
   testState.counts.set(site, count)
   if (count > MAX_BURST) {
-    if (testState.longLoop) abort(testState.longLoop, STUCK)
+    if (testState.longLoop) abort(testState.longLoop, STUCK_MESSAGE)
     const rate = `${MAX_BURST.toLocaleString('en')} within ${BURST_MS} ms of virtual time`
     abort(site, `is part of an endless chain of ${kind}: it started over ${rate}`)
   }
@@ -139,7 +139,7 @@ function countEvent<T>(site: SiteKey, kind: 'timers' | 'RPCs', argument: T): T {
 }
 
 function abort(site: SiteKey, problem: string): never {
-  const runaway = describe(site, problem)
+  const runaway = toRunaway(site, problem)
   const isGraded = writeRunaway(runaway)
   // The grader needs no timeline, and would run into the loop in every further request.
   if (testState && isGraded) process.kill(process.pid, 'SIGKILL')
@@ -150,7 +150,7 @@ function abort(site: SiteKey, problem: string): never {
   throw error
 }
 
-function describe(key: SiteKey, problem: string): Runaway {
+function toRunaway(key: SiteKey, problem: string): Runaway {
   const site: Site = JSON.parse(key)
   const stack = (new Error().stack ?? '')
     .split('\n')

@@ -41,13 +41,13 @@ export async function guardedSources(
 async function readGuarded(path: string): Promise<string> {
   const text = readFileSync(join(ROOT, path), 'utf8')
   const stamp = `\n// ${digest(GUARD_VERSION + text)}`
-  const cache = join(cacheFolder('guarded'), `${digest(path)}.txt`)
-  const cached = existsSync(cache) ? readFileSync(cache, 'utf8') : ''
+  const cacheFile = join(cacheFolder('guarded'), `${digest(path)}.txt`)
+  const cached = existsSync(cacheFile) ? readFileSync(cacheFile, 'utf8') : ''
   if (cached.endsWith(stamp)) return cached.slice(0, -stamp.length)
   const { instrument } = await import('./instrument.ts')
   const guarded = instrument(text, path)
   // A missing cache only costs time.
-  await writeFileAtomic(cache, [guarded, stamp]).catch(() => {})
+  await writeFileAtomic(cacheFile, [guarded, stamp]).catch(() => {})
   return guarded
 }
 

@@ -5,7 +5,7 @@ import { nameOf, suspends, type Visit, walk } from './syntax-tree.ts'
 const UNCHECKED_ITERATIONS = 16
 
 /** The methods that schedule another event. */
-const EVENTS = new Map([
+const EVENT_KIND_BY_METHOD = new Map([
   ['setTimeout', 'timers'],
   ['requestVote', 'RPCs'],
   ['appendEntries', 'RPCs'],
@@ -62,12 +62,12 @@ function guardEvent(visit: Visit): Insertion[] {
   const { node } = visit
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression')
     return []
-  const kind = EVENTS.get(nameOf(node.callee.property) ?? '')
-  const [first] = node.arguments
-  if (!kind || !first || first.type === 'SpreadElement') return []
+  const kind = EVENT_KIND_BY_METHOD.get(nameOf(node.callee.property) ?? '')
+  const [firstArg] = node.arguments
+  if (!kind || !firstArg || firstArg.type === 'SpreadElement') return []
   return [
-    { at: first.start, text: `__raftGuard.countEvent(${siteKey(visit)},'${kind}',(` },
-    { at: first.end, text: '))' },
+    { at: firstArg.start, text: `__raftGuard.countEvent(${siteKey(visit)},'${kind}',(` },
+    { at: firstArg.end, text: '))' },
   ]
 }
 

@@ -32,12 +32,12 @@ const unboundMethod: Check = ({ node, parent }, visits) => {
       node.kind === 'method' &&
       nameOf(node.key) === name,
   )?.node
-  const isInside = ({ node }: Visit) =>
+  const isThisInMethod = ({ node }: Visit) =>
     method &&
     node.type === 'ThisExpression' &&
     method.start < node.start &&
     node.end < method.end
-  if (!visits.some(isInside)) return null
+  if (!visits.some(isThisInMethod)) return null
   return {
     problem: `passes this.${name} as a callback, so it runs without its "this"`,
     fix: `Wrap it in an arrow function: (…) => this.${name}(…)`,

@@ -20,8 +20,8 @@ export function walk(text: string, file: string): Visit[] {
     })
     const visit = { node, parent, site }
     visits.push(visit)
-    const inner = functionName(node) ?? method
-    for (const child of childrenOf(node)) enter(child, visit, inner)
+    const innerMethod = functionName(node) ?? method
+    for (const child of childrenOf(node)) enter(child, visit, innerMethod)
   }
   if (errors.length === 0) enter(program, null, 'top-level code')
   return visits

@@ -7,7 +7,7 @@ import { ROOT } from '../cli/root.ts'
 import type { Diagnosis } from './diagnosis.ts'
 
 /** Code that breaks only these rules of ours still runs correctly. */
-const LENIENT = {
+const LENIENT_OPTIONS = {
   noUnusedLocals: false,
   noUnusedParameters: false,
   noImplicitOverride: false,
@@ -25,19 +25,19 @@ export function findTypeErrors(
   folder: string,
   tests: readonly string[] = [],
 ): Diagnosis[] {
-  const temp = createTempDir('raft-types-')
+  const tempDir = createTempDir('raft-types-')
   const config = {
     extends: join(ROOT, 'tsconfig.json'),
-    compilerOptions: LENIENT,
+    compilerOptions: LENIENT_OPTIONS,
     include: [join(realpathSync(folder), 'src')],
     ...(tests.length > 0 && { files: tests }),
     exclude: [],
   }
   try {
-    writeFileSync(join(temp, 'tsconfig.json'), JSON.stringify(config))
-    return runTypeChecker(ROOT, folder, temp)
+    writeFileSync(join(tempDir, 'tsconfig.json'), JSON.stringify(config))
+    return runTypeChecker(ROOT, folder, tempDir)
   } finally {
-    rmSync(temp, { recursive: true, force: true })
+    rmSync(tempDir, { recursive: true, force: true })
   }
 }
 

@@ -23,12 +23,12 @@ const EXCERPT_MARKER = /^excerpt: (part\d+)\/([^#\s]+)#('[^']*'|\S+)/
 /**
  * The passages in a part's chapter that quote that part's own code.
  *
- * @param docs the chapters' folder, relative to the page.
+ * @param docsUrl the chapters' folder, relative to the page.
  */
 export function readChapterPassages(
   root: string,
   part: string,
-  docs: string,
+  docsUrl: string,
 ): ChapterPassage[] {
   const text = readIfExists(join(root, 'docs', `${part}.md`))
   const headings = parseHeadings(text)
@@ -36,7 +36,7 @@ export function readChapterPassages(
     const [, excerptPart, path, symbol] = EXCERPT_MARKER.exec(marker) ?? []
     if (excerptPart !== part || path === undefined || symbol === undefined) return []
     const heading = headings.findLast(({ line }) => line < firstLine)?.text ?? part
-    const href = `${docs}/${part}.md#${encodeURIComponent(headingAnchor(heading))}`
+    const href = `${docsUrl}/${part}.md#${encodeURIComponent(headingAnchor(heading))}`
     return { heading, href, path, symbol, lines }
   })
 }

@@ -48,7 +48,7 @@ Exit codes:
 process.exitCode = await runMain(main)
 
 async function main(): Promise<number> {
-  const command = commandLine().parse()
+  const command = createCommand().parse()
   const [from, to] = readParts(command.args)
   const { file, out, open, solution } = command.opts<Options>()
   if (basePartName(from) === basePartName(to) && !solution)
@@ -60,21 +60,21 @@ async function main(): Promise<number> {
       : filterComparison(unfiltered, [findFile(unfiltered, file)])
   const name = `${from}-${to}`.replaceAll('/', '-')
   const page = resolve(out ?? join(writableFolder('timelines'), 'diff', `${name}.html`))
-  const docs = relative(dirname(page), join(ROOT, 'docs')).split(sep).join('/')
+  const docsUrl = relative(dirname(page), join(ROOT, 'docs')).split(sep).join('/')
   const laterParts = partsBetween(from, to)
   const notes = laterParts
     .map((part) => readChangeNote(ROOT, part))
     .filter((note) => note !== null)
-  const passages = laterParts.flatMap((part) => readChapterPassages(ROOT, part, docs))
-  await write(page, renderDiffPage(comparison, notes, passages))
-  report(comparison)
+  const passages = laterParts.flatMap((part) => readChapterPassages(ROOT, part, docsUrl))
+  await writePage(page, renderDiffPage(comparison, notes, passages))
+  printSummary(comparison)
   const url = pathToFileURL(page).href
   printLine(`page  ${url}`)
   if (open) await openPage(url)
   return 0
 }
 
-function commandLine(): Command {
+function createCommand(): Command {
   return createProgram('npm run diff --')
     .description('Shows the differences between two parts, side by side, as a page.')
     .argument('<partA>', 'the earlier part')
@@ -114,11 +114,12 @@ function readParts(args: readonly string[]): [from: string, to: string] {
 /** Finds a file by its current path, its former path, or a unique suffix. */
 function findFile(comparison: PartComparison, name: string): string {
   const { paths } = comparison
-  const found = paths.filter((path) => `/${path}`.endsWith(`/${name}`))
-  const path = currentPath(name, paths) ?? (found.length === 1 ? found[0] : undefined)
+  const matches = paths.filter((path) => `/${path}`.endsWith(`/${name}`))
+  const path =
+    currentPath(name, paths) ?? (matches.length === 1 ? matches[0] : undefined)
   if (path !== undefined) return path
-  const candidates = found.length > 1 ? found : paths
-  const problem = found.length > 1 ? 'there is more than one file' : 'there is no file'
+  const candidates = matches.length > 1 ? matches : paths
+  const problem = matches.length > 1 ? 'there is more than one file' : 'there is no file'
   throw new UsageError(`${problem} "${name}"; there are ${candidates.join(', ')}`)
 }
 
@@ -130,7 +131,7 @@ function partsBetween(from: string, to: string): string[] {
   return parts.slice((start ?? 0) + 1, (end ?? 0) + 1)
 }
 
-async function write(file: string, page: string): Promise<void> {
+async function writePage(file: string, page: string): Promise<void> {
   try {
     await writeFileAtomic(file, [page])
   } catch (error) {
@@ -138,7 +139,7 @@ async function write(file: string, page: string): Promise<void> {
   }
 }
 
-function report(comparison: PartComparison): void {
+function printSummary(comparison: PartComparison): void {
   const { from, to, leftOut } = comparison
   const [lesson, operational] = splitOperational(comparison)
   const isFolded = lesson.paths.length > 0 && operational.paths.length > 0

@@ -13,13 +13,13 @@ const CONTEXT_LINES = 5
 const MIN_FOLDED_LINES = 3
 
 /** diff2html pairs the lines and marks changed words. We only want its rows, as data. */
-const TEMPLATES = {
+const ROW_TEMPLATES = {
   'generic-wrapper': '{{{content}}}',
   'generic-block-header': '',
   'generic-line': '{{type}}|{{lineNumber}}|{{{content}}}\n',
   'side-by-side-file-diff': '{{{diffs.left}}}\n{{{diffs.right}}}',
 }
-const ROW = /^(?:d2h-(ins|del))?[^|]*\|(\d*)\|(.*)$/s
+const ROW_PATTERN = /^(?:d2h-(ins|del))?[^|]*\|(\d*)\|(.*)$/s
 
 interface Row {
   readonly cells: string
@@ -48,7 +48,7 @@ export interface LineAnnotations {
 /** Returns the table bodies of both sides, highlighted, folded and labeled. */
 export function foldSides(
   diff: DiffFile,
-  colors: readonly [before: HighlightedLine[], after: HighlightedLine[]],
+  highlighted: readonly [before: HighlightedLine[], after: HighlightedLine[]],
   id: string,
   { definitionAt, chapterLinks }: LineAnnotations,
 ): [string, string] {
@@ -57,48 +57,53 @@ export function foldSides(
     drawFileList: false,
     matching: 'lines',
     diffStyle: 'word',
-    rawTemplates: TEMPLATES,
+    rawTemplates: ROW_TEMPLATES,
   }).split('\n\n')
-  const rows = [parseRows(before, colors[0]), parseRows(after, colors[1])] as const
+  const rows = [
+    parseRows(before, highlighted[0]),
+    parseRows(after, highlighted[1]),
+  ] as const
   const isChange = rows[1].map((row, i) => row.isChange || rows[0][i]?.isChange === true)
   const ranges = splitIntoRanges(isChange)
   const renderSide = (side: 0 | 1) =>
     ranges
       .map(({ from, to, isFolded }, i) => {
         const rangeRows = rows[side].slice(from, to)
-        const target = side === 1 ? `${id}-change-${i}` : null
+        const changeId = side === 1 ? `${id}-change-${i}` : null
         if (!isFolded) {
-          const changed = rangeRows.flatMap((_, at) =>
-            isChange[from + at] ? [lineAt(rows[1], from + at)] : [],
+          const changedLines = rangeRows.flatMap((_, offset) =>
+            isChange[from + offset] ? [lineAt(rows[1], from + offset)] : [],
           )
-          const chapters = chapterLinks(changed)
-          const headerRow = chapters && infoRow(side === 1 ? chapters : '&nbsp;')
+          const linksHtml = chapterLinks(changedLines)
+          const headerRow = linksHtml && infoRow(side === 1 ? linksHtml : '&nbsp;')
           return renderVisible(
             headerRow,
             rangeRows,
             isChange.indexOf(true, from) - from,
-            target,
+            changeId,
           )
         }
-        const next = isChange.indexOf(true, to)
+        const nextChange = isChange.indexOf(true, to)
         const definition =
-          side === 0 || next === -1 ? '' : definitionAt(lineAt(rows[1], next))
+          side === 0 || nextChange === -1
+            ? ''
+            : definitionAt(lineAt(rows[1], nextChange))
         return renderFolded(rangeRows, `${id}-fold-${i}`, definition)
       })
       .join('')
   return [renderSide(0), renderSide(1)]
 }
 
-function parseRows(side: string, colors: readonly HighlightedLine[]): Row[] {
+function parseRows(side: string, highlighted: readonly HighlightedLine[]): Row[] {
   return side
     .split('\n')
     .filter((row) => row !== '')
     .map((row) => {
-      const [, kind = '', number = '', code = ''] = ROW.exec(row) ?? []
-      const line = number === '' ? null : Number(number)
-      const text = line === null ? '' : highlightHtml(code, colors[line - 1] ?? [])
+      const [, kind = '', lineText = '', code = ''] = ROW_PATTERN.exec(row) ?? []
+      const line = lineText === '' ? null : Number(lineText)
+      const text = line === null ? '' : highlightHtml(code, highlighted[line - 1] ?? [])
       return {
-        cells: `<td>${number}<td>${text}`,
+        cells: `<td>${lineText}<td>${text}`,
         kind: line === null ? 'gap' : kind,
         line,
         isChange: kind !== '',
@@ -108,14 +113,14 @@ function parseRows(side: string, colors: readonly HighlightedLine[]): Row[] {
 
 /** Splits the rows into changes with their surroundings, and the lines between them. */
 function splitIntoRanges(isChange: readonly boolean[]): RowRange[] {
-  const isNear = isChange.map((_, i) =>
+  const isNearChange = isChange.map((_, i) =>
     isChange.slice(Math.max(0, i - CONTEXT_LINES), i + CONTEXT_LINES + 1).includes(true),
   )
   const ranges: RowRange[] = []
-  for (let from = 0; from < isNear.length; ) {
-    const end = isNear.indexOf(!isNear[from], from)
-    const to = end === -1 ? isNear.length : end
-    const isFolded = !isNear[from] && to - from >= MIN_FOLDED_LINES
+  for (let from = 0; from < isNearChange.length; ) {
+    const end = isNearChange.indexOf(!isNearChange[from], from)
+    const to = end === -1 ? isNearChange.length : end
+    const isFolded = !isNearChange[from] && to - from >= MIN_FOLDED_LINES
     const last = ranges.at(-1)
     if (last && !isFolded && !last.isFolded) ranges[ranges.length - 1] = { ...last, to }
     else ranges.push({ from, to, isFolded })
@@ -125,8 +130,8 @@ function splitIntoRanges(isChange: readonly boolean[]): RowRange[] {
 }
 
 /** A row's line number. For a gap, this is the nearest line above it. */
-function lineAt(rows: readonly Row[], at: number): number {
-  for (let i = at; i >= 0; i -= 1) {
+function lineAt(rows: readonly Row[], rowIndex: number): number {
+  for (let i = rowIndex; i >= 0; i -= 1) {
     const line = rows[i]?.line ?? null
     if (line !== null) return line
   }
@@ -152,8 +157,8 @@ function renderVisible(
   firstChange: number,
   id: string | null,
 ): string {
-  const marked = rows.map((row, i) => renderRow(row, i === firstChange ? id : null))
-  return `<tbody>${headerRow}${marked.join('')}</tbody>`
+  const rowsHtml = rows.map((row, i) => renderRow(row, i === firstChange ? id : null))
+  return `<tbody>${headerRow}${rowsHtml.join('')}</tbody>`
 }
 
 /** Omits the optional end tags, since a page has tens of thousands of rows. */

@@ -30,7 +30,7 @@ const TOKEN_TYPES = {
   cut: ['deleted'],
   '': ['interpolation'],
 }
-const STYLES: ReadonlyMap<string, string> = new Map(
+const STYLE_BY_TOKEN: ReadonlyMap<string, string> = new Map(
   Object.entries(TOKEN_TYPES).flatMap(([style, types]) =>
     types.map((type) => [type, style] as const),
   ),
@@ -61,8 +61,8 @@ export function highlight(name: string, text: string): HighlightedLine[] {
     } else if (typeof token !== 'string') {
       const styledType = [token.type, token.alias]
         .flat()
-        .find((type) => STYLES.has(type))
-      visit(token.content, STYLES.get(styledType ?? '') ?? style)
+        .find((type) => STYLE_BY_TOKEN.has(type))
+      visit(token.content, STYLE_BY_TOKEN.get(styledType ?? '') ?? style)
     } else {
       for (const [i, { length }] of token.split('\n').entries()) {
         if (i > 0) {
@@ -97,25 +97,25 @@ export function highlightLines(name: string, text: string): string[] {
  */
 export function highlightHtml(html: string, line: HighlightedLine): string {
   let result = ''
-  let at = 0
+  let offset = 0
   for (const { length, style } of line) {
-    let start = at
-    for (let remaining = length; remaining > 0 && at < html.length; ) {
-      if (html[at] === '<') {
-        result += colored(html.slice(start, at), style)
-        start = html.indexOf('>', at) + 1
-        result += html.slice(at, start)
-        at = start
+    let start = offset
+    for (let remaining = length; remaining > 0 && offset < html.length; ) {
+      if (html[offset] === '<') {
+        result += wrapInSpan(html.slice(start, offset), style)
+        start = html.indexOf('>', offset) + 1
+        result += html.slice(offset, start)
+        offset = start
       } else {
-        at = html[at] === '&' ? html.indexOf(';', at) + 1 : at + 1
+        offset = html[offset] === '&' ? html.indexOf(';', offset) + 1 : offset + 1
         remaining -= 1
       }
     }
-    result += colored(html.slice(start, at), style)
+    result += wrapInSpan(html.slice(start, offset), style)
   }
-  return result + html.slice(at)
+  return result + html.slice(offset)
 }
 
-function colored(html: string, style: string): string {
+function wrapInSpan(html: string, style: string): string {
   return style && html ? `<span class="${style}">${html}</span>` : html
 }

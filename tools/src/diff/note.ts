@@ -4,7 +4,7 @@ import MarkdownIt from 'markdown-it'
 import { parseHeadings } from '../markdown/read.ts'
 
 /** The headings under which a part's README describes its changes. */
-const HEADINGS =
+const CHANGES_HEADING =
   /^(?:what changes and why|what this part adds|what is new|what changes)\b/i
 
 /** A part's own description of its changes. */
@@ -33,7 +33,7 @@ function readIfExists(file: string): string | null {
 /** The text under the changes heading, up to the next heading at its level or higher. */
 export function extractChangesSection(markdown: string): string | null {
   const headings = parseHeadings(markdown)
-  const start = headings.find(({ text }) => HEADINGS.test(text))
+  const start = headings.find(({ text }) => CHANGES_HEADING.test(text))
   if (!start) return null
   const end = headings.find(({ line, level }) => {
     return line > start.line && level <= start.level

@@ -3,7 +3,7 @@ import { posix } from 'node:path'
 import { findImports } from '../source/definitions.ts'
 
 /** The algorithm first, then what is around it, then its tests. */
-const GROUPS = [/^src\/raft\.ts$/, /^src\//, /\.proto$/, /^README/, /^[^/]*$/]
+const GROUP_PATTERNS = [/^src\/raft\.ts$/, /^src\//, /\.proto$/, /^README/, /^[^/]*$/]
 
 /**
  * Sorts files for reading: first those that the chapter mentions, in its order, and then
@@ -18,8 +18,8 @@ export function inReadingOrder(
   const rankOf = (path: string) => {
     if (chapterOrder.includes(path))
       return chapterOrder.indexOf(path) - chapterOrder.length
-    const group = GROUPS.findIndex((pattern) => pattern.test(path))
-    return group === -1 ? GROUPS.length : group
+    const group = GROUP_PATTERNS.findIndex((pattern) => pattern.test(path))
+    return group === -1 ? GROUP_PATTERNS.length : group
   }
   return [...files.keys()].sort(
     (a, b) => rankOf(a) - rankOf(b) || position(a) - position(b),

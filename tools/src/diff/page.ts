@@ -34,8 +34,8 @@ export function renderDiffPage(
     },
     summary: summarizeComparison(comparison),
     style: readAsset('style.css') + readAsset('highlight.css'),
-    script: SCRIPT,
-    scriptHash: createHash('sha256').update(SCRIPT).digest('base64'),
+    script: PAGE_SCRIPT,
+    scriptHash: createHash('sha256').update(PAGE_SCRIPT).digest('base64'),
   })
 }
 
@@ -123,4 +123,4 @@ function readAsset(name: string): string {
   return readFileSync(new URL(name, import.meta.url), 'utf8')
 }
 
-const SCRIPT = readAsset('page.js')
+const PAGE_SCRIPT = readAsset('page.js')

@@ -20,13 +20,13 @@ async function main(): Promise<number> {
     const open = async (url: string) => {
       if (options.open) await openPage(url)
     }
-    if (!options.watch) return await run(options, tests, open)
+    if (!options.watch) return await runSession(options, tests, open)
     // Loaded lazily: the web server takes longer to load than most tests take to run.
     const { rerunOnSave } = await import('./watch.ts')
     return await rerunOnSave({
       root: ROOT,
       part: options.part,
-      run: (show) => run(options, tests, show),
+      run: (show) => runSession(options, tests, show),
       open,
       onSave: (paths) => tests.invalidate(paths),
     })
@@ -41,13 +41,13 @@ async function openTests({ part, inspect }: DotestOptions): Promise<PartTests> {
   return await openForDebugging(ROOT, part, inspect)
 }
 
-async function run(
+async function runSession(
   options: DotestOptions,
   tests: PartTests,
-  show: (url: string) => Promise<void>,
+  showTimeline: (url: string) => Promise<void>,
 ): Promise<number> {
   try {
-    return await new DotestSession(ROOT, options, tests, show).run()
+    return await new DotestSession(ROOT, options, tests, showTimeline).run()
   } catch (error) {
     if (error instanceof CancelledError) return 1
     if (!(error instanceof LoadError)) throw error

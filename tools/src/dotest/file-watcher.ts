@@ -7,8 +7,8 @@ const POLL_MS = 80
 const SETTLE_MS = 20
 
 /** A part's sources, excluding editors' swap and backup files. */
-const FOLDERS = ['src', 'test']
-const SOURCE = /^[^.#].*\.(?:ts|proto)$/
+const WATCHED_FOLDERS = ['src', 'test']
+const SOURCE_FILE_PATTERN = /^[^.#].*\.(?:ts|proto)$/
 
 /** Each file's modification time and size, by path. */
 type FileStamps = ReadonlyMap<string, string>
@@ -18,25 +18,25 @@ type FileStamps = ReadonlyMap<string, string>
  * mounts that don't deliver change events.
  */
 export class FileWatcher {
-  private readonly part: string
+  private readonly partDir: string
   private reportedStamps: FileStamps
   private isClosed = false
 
-  /** @param part the path of its folder. */
-  constructor(part: string) {
-    this.part = part
+  /** @param partDir the path of its folder. */
+  constructor(partDir: string) {
+    this.partDir = partDir
     this.reportedStamps = this.scan()
   }
 
   /** Waits for files to be saved, and returns their paths; empty once closed. */
   async next(): Promise<string[]> {
     for (let before = this.reportedStamps; !this.isClosed; ) {
-      const now = this.scan()
-      const saved = changedPaths(now, this.reportedStamps)
-      const isBeingWritten = changedPaths(now, before).length > 0
-      before = now
+      const current = this.scan()
+      const saved = changedPaths(current, this.reportedStamps)
+      const isBeingWritten = changedPaths(current, before).length > 0
+      before = current
       if (saved.length > 0 && !isBeingWritten) {
-        this.reportedStamps = now
+        this.reportedStamps = current
         return saved
       }
       await sleep(saved.length > 0 ? SETTLE_MS : POLL_MS)
@@ -52,7 +52,7 @@ export class FileWatcher {
   private scan(): FileStamps {
     const stamps = new Map<string, string>()
     for (const path of this.paths()) {
-      if (!SOURCE.test(basename(path))) continue
+      if (!SOURCE_FILE_PATTERN.test(basename(path))) continue
       const stats = statSync(path, { throwIfNoEntry: false })
       // During a save, a file can briefly be missing or empty.
       if (stats?.size) stamps.set(path, `${stats.mtimeMs} ${stats.size}`)
@@ -62,16 +62,16 @@ export class FileWatcher {
 
   /** The part's top-level files, and everything under `src` and `test`. */
   private paths(): string[] {
-    const nestedPaths = FOLDERS.flatMap((folder) => {
-      const names = readdirSync(join(this.part, folder), { recursive: true })
+    const nestedPaths = WATCHED_FOLDERS.flatMap((folder) => {
+      const names = readdirSync(join(this.partDir, folder), { recursive: true })
       return names.map((name) => join(folder, String(name)))
     })
-    return [...readdirSync(this.part), ...nestedPaths].map((name) =>
-      join(this.part, name),
+    return [...readdirSync(this.partDir), ...nestedPaths].map((name) =>
+      join(this.partDir, name),
     )
   }
 }
 
-function changedPaths(now: FileStamps, before: FileStamps): string[] {
-  return [...now.keys()].filter((path) => now.get(path) !== before.get(path))
+function changedPaths(current: FileStamps, before: FileStamps): string[] {
+  return [...current.keys()].filter((path) => current.get(path) !== before.get(path))
 }

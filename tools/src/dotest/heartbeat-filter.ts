@@ -15,9 +15,9 @@ export class HeartbeatFilter {
   private readonly output: FilterOutput
   /** A reply doesn't include its request, so we match them by ID. */
   private readonly heartbeatIds = new Set<string>()
-  private last: TestLogLine | null = null
-  private count = 0
-  private lost = 0
+  private lastHidden: TestLogLine | null = null
+  private hiddenCount = 0
+  private lostCount = 0
 
   constructor(output: FilterOutput) {
     this.output = output
@@ -25,22 +25,22 @@ export class HeartbeatFilter {
 
   add(line: TestLogLine): void {
     if (this.isRoutine(line)) {
-      if (line.event === 'send' && line.rpc?.kind === 'request') this.count += 1
-      if (line.event === 'drop') this.lost += 1
-      this.last = line
+      if (line.event === 'send' && line.rpc?.kind === 'request') this.hiddenCount += 1
+      if (line.event === 'drop') this.lostCount += 1
+      this.lastHidden = line
       return
     }
-    const cause = isEffect(line, this.last) ? this.last : null
+    const cause = isEffect(line, this.lastHidden) ? this.lastHidden : null
     this.flush()
     if (cause) this.output.line(cause)
     this.output.line(line)
   }
 
   private flush(): void {
-    if (this.count > 0) this.output.heartbeats(this.count, this.lost)
-    this.count = 0
-    this.lost = 0
-    this.last = null
+    if (this.hiddenCount > 0) this.output.heartbeats(this.hiddenCount, this.lostCount)
+    this.hiddenCount = 0
+    this.lostCount = 0
+    this.lastHidden = null
   }
 
   private isRoutine({ rpc }: TestLogLine): boolean {
@@ -57,9 +57,9 @@ export class HeartbeatFilter {
  */
 function isEffect(
   { server, event, rpc }: TestLogLine,
-  before: TestLogLine | null,
+  previous: TestLogLine | null,
 ): boolean {
-  if (before?.event !== 'receive' || before.server !== server) return false
-  if (rpc) return rpc.id === before.rpc?.id
+  if (previous?.event !== 'receive' || previous.server !== server) return false
+  if (rpc) return rpc.id === previous.rpc?.id
   return event !== 'timer' && event !== 'submit'
 }

@@ -7,10 +7,10 @@ import { dirname, join } from 'node:path'
 import type { TestUserConfig } from 'vitest/node'
 
 /** The bundler rewrites `import.meta.dirname` to the source's directory, but not this. */
-const BUNDLE = dirname(import.meta.filename)
+const BUNDLE_DIR = dirname(import.meta.filename)
 
 /** The bundle's entry points (see bin/dotest.js), and the imports that each serves. */
-const SPECIFIERS = {
+const IMPORT_PATTERNS = {
   harness: /^tools\/harness$/,
   simulator: /^tools\/simulator$/,
   'for-setup': /^.*\/for-setup\.ts$/,
@@ -18,9 +18,9 @@ const SPECIFIERS = {
 
 /** Vitest options that use the bundle. Empty when this code runs from its sources. */
 export function prebuiltLibraries(): Pick<TestUserConfig, 'alias' | 'server'> {
-  const alias = Object.entries(SPECIFIERS).map(([name, find]) => ({
+  const alias = Object.entries(IMPORT_PATTERNS).map(([name, find]) => ({
     find,
-    replacement: join(BUNDLE, `${name}.js`),
+    replacement: join(BUNDLE_DIR, `${name}.js`),
   }))
   if (!alias.every(({ replacement }) => existsSync(replacement))) return {}
   return { alias, server: { deps: { external: [/\/tools\/dist\/compiled\//] } } }

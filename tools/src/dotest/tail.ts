@@ -9,7 +9,7 @@ export class Tail {
   private readonly onLine: (line: string) => void
   private readonly decoder = new StringDecoder('utf8')
   private readonly chunk = Buffer.alloc(CHUNK_BYTES)
-  private file: number | null = null
+  private fd: number | null = null
   private partialLine = ''
 
   constructor(path: string, onLine: (line: string) => void) {
@@ -19,12 +19,12 @@ export class Tail {
 
   /** Emits the lines completed since the last call. */
   read(): void {
-    this.file ??= openOrNull(this.path)
-    if (this.file === null) return
+    this.fd ??= openOrNull(this.path)
+    if (this.fd === null) return
     for (;;) {
-      const bytes = readSync(this.file, this.chunk)
-      if (bytes === 0) return
-      const lines = this.decoder.write(this.chunk.subarray(0, bytes)).split('\n')
+      const bytesRead = readSync(this.fd, this.chunk)
+      if (bytesRead === 0) return
+      const lines = this.decoder.write(this.chunk.subarray(0, bytesRead)).split('\n')
       lines[0] = this.partialLine + lines[0]
       this.partialLine = lines.pop() ?? ''
       for (const line of lines) this.onLine(line)
@@ -32,7 +32,7 @@ export class Tail {
   }
 
   close(): void {
-    if (this.file !== null) closeSync(this.file)
+    if (this.fd !== null) closeSync(this.fd)
   }
 }
 

@@ -8,7 +8,7 @@ import { writableFolder } from '../cli/writable.ts'
 import { withLiveReload } from '../viz/write/page.ts'
 
 /** The pages, and the chapters that they link to. */
-const SERVED = /^(?:timelines|docs)\/(?:[^/]+\/)*[^/]+\.(?:html|md)$/
+const SERVED_PATH = /^(?:timelines|docs)\/(?:[^/]+\/)*[^/]+\.(?:html|md)$/
 
 export interface TimelineServer {
   /** Makes open pages show the new run. */
@@ -20,15 +20,15 @@ export interface TimelineServer {
 /** @param root the repository's folder. */
 export async function startTimelineServer(root: string): Promise<TimelineServer> {
   const outputRoot = dirname(writableFolder('timelines', root))
-  let runs = 0
+  let runCount = 0
   /** Pages that wait for the next run. */
-  const waiting = new Set<() => void>()
+  const waiters = new Set<() => void>()
   const app = new Hono()
   app.get('/:token/after/:run{[0-9]+}', (c) =>
     streamSSE(c, async (stream) => {
-      const isLatest = runs <= Number(c.req.param('run'))
-      if (isLatest) await new Promise<void>((resolve) => waiting.add(resolve))
-      await stream.writeSSE({ data: `${runs}` })
+      const isLatest = runCount <= Number(c.req.param('run'))
+      if (isLatest) await new Promise<void>((resolve) => waiters.add(resolve))
+      await stream.writeSSE({ data: `${runCount}` })
     }),
   )
   app.get('/:token/:path{.+}', (c) => {
@@ -36,15 +36,15 @@ export async function startTimelineServer(root: string): Promise<TimelineServer>
     return serveFile(
       path.startsWith('docs/') ? root : outputRoot,
       path,
-      `/${token}/after/${runs}`,
+      `/${token}/after/${runCount}`,
     )
   })
   const { address } = await PrivateWebServer.start(app)
   return {
     notifyNewRun() {
-      runs += 1
-      for (const notify of waiting) notify()
-      waiting.clear()
+      runCount += 1
+      for (const notify of waiters) notify()
+      waiters.clear()
     },
     urlFor: (file) => {
       const names = relative(outputRoot, file).split(sep)
@@ -58,7 +58,7 @@ async function serveFile(
   path: string,
   updatesUrl: string,
 ): Promise<Response> {
-  const isServed = SERVED.test(path) && !path.split('/').includes('..')
+  const isServed = SERVED_PATH.test(path) && !path.split('/').includes('..')
   const text = isServed
     ? await readFile(join(root, path), 'utf8').catch(() => null)
     : null

@@ -24,10 +24,10 @@ export async function rerunOnSave(options: WatchOptions): Promise<number> {
   const watcher = new FileWatcher(join(root, part))
   let openedUrl: string | null = null
   let server: Awaited<ReturnType<typeof startTimelineServer>> | null = null
-  const show = async (timeline: string) => {
+  const show = async (timelineUrl: string) => {
     server ??= await startTimelineServer(root)
     server.notifyNewRun()
-    const address = server.urlFor(fileURLToPath(timeline))
+    const address = server.urlFor(fileURLToPath(timelineUrl))
     printLine(`live      ${address}`)
     // A page that is already open reloads itself.
     if (openedUrl !== address) await open(address)

@@ -43,9 +43,9 @@ interface Source {
 export function parseDeclarations(text: string, file: string): Block {
   const { program, comments } = parseSync(file, text)
   const first = program.body.findIndex(({ type }) => type !== 'ImportDeclaration')
-  const imports = first === -1 ? program.body.length : first
-  const nodes = program.body.slice(imports)
-  const headEnd = program.body[imports - 1]?.end ?? 0
+  const importCount = first === -1 ? program.body.length : first
+  const nodes = program.body.slice(importCount)
+  const headEnd = program.body[importCount - 1]?.end ?? 0
   return blockOf({ text, comments }, nodes, '', [0, headEnd, text.length])
 }
 
@@ -90,10 +90,10 @@ function blockOf(
 ): Block {
   const { text } = source
   const members: Declaration[] = []
-  let at = headEnd
+  let offset = headEnd
   for (const node of nodes) {
     const trailing = /^;?(?:[ \t]*\/\/.*)?/.exec(text.slice(node.end, node.end + 500))
-    const stop = node.end + (trailing?.[0].length ?? 0)
+    const endOffset = node.end + (trailing?.[0].length ?? 0)
     const inner = (node.type === 'ExportNamedDeclaration' && node.declaration) || node
     const fingerprint = fingerprintOf(withoutComments(source, node))
     const name = prefix + (nameOf(inner) ?? fingerprint)
@@ -103,31 +103,31 @@ function blockOf(
     members.push({
       name,
       key: `${name} ${members.filter((other) => other.name === name).length}`,
-      lead: text.slice(at, node.start),
-      text: text.slice(node.start, stop),
+      lead: text.slice(offset, node.start),
+      text: text.slice(node.start, endOffset),
       fingerprint,
       bodyStart: body && body.start - node.start,
       block: hasMembers
         ? blockOf(source, inner.body.body, `${name}.`, [
             node.start,
             inner.body.start + 1,
-            stop,
+            endOffset,
           ])
         : null,
     })
-    at = stop
+    offset = endOffset
   }
-  return { head: text.slice(start, headEnd), members, tail: text.slice(at, end) }
+  return { head: text.slice(start, headEnd), members, tail: text.slice(offset, end) }
 }
 
 function withoutComments({ text, comments }: Source, { start, end }: Node): string {
   let code = ''
-  let at = start
+  let offset = start
   for (const comment of comments.filter((c) => c.start >= start && c.end <= end)) {
-    code += text.slice(at, comment.start)
-    at = comment.end
+    code += text.slice(offset, comment.start)
+    offset = comment.end
   }
-  return code + text.slice(at, end)
+  return code + text.slice(offset, end)
 }
 
 function nameOf(node: Node): string | null {

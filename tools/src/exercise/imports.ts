@@ -11,7 +11,7 @@ export function withOwnImports(text: string, studentText: string, file: string):
     ...members.map(({ name }) => name),
   ])
   const words = new Set(members.flatMap(({ text }) => text.match(/[\w$]+/g) ?? []))
-  const added = importsOf(studentText, file).flatMap((node) => {
+  const addedImports = importsOf(studentText, file).flatMap((node) => {
     const { specifiers, source, importKind } = node
     const needed = specifiers.filter(
       ({ local }) => words.has(local.name) && !declared.has(local.name),
@@ -25,8 +25,12 @@ export function withOwnImports(text: string, studentText: string, file: string):
       return `${keyword} ${clause} from '${source.value}'`
     })
   })
-  const at = existing[0]?.start ?? 0
-  return text.slice(0, at) + added.map((line) => `${line}\n`).join('') + text.slice(at)
+  const insertAt = existing[0]?.start ?? 0
+  return (
+    text.slice(0, insertAt) +
+    addedImports.map((line) => `${line}\n`).join('') +
+    text.slice(insertAt)
+  )
 }
 
 export function importedNames(text: string, file: string): string[] {

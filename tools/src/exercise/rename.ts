@@ -15,8 +15,8 @@ export function rename(text: string, file: string, renames: Renames): string {
   for (const [name, to] of renames) {
     const from = memberName(name).replaceAll('$', '\\$')
     if (!name.includes('.')) {
-      const uses = new RegExp(`(?<![\\w$#]|[^.]\\.)${from}(?![\\w$])`, 'g')
-      result = result.replaceAll(uses, () => to)
+      const usePattern = new RegExp(`(?<![\\w$#]|[^.]\\.)${from}(?![\\w$])`, 'g')
+      result = result.replaceAll(usePattern, () => to)
       continue
     }
     const { members } = parseDeclarations(result, file)
@@ -28,8 +28,8 @@ export function rename(text: string, file: string, renames: Renames): string {
       const valid = to.startsWith('#') ? declared.replace(/^private /, '') : declared
       renamed = renamed.replace(text, () => valid)
     }
-    const uses = new RegExp(`\\bthis\\.${from}(?![\\w$])`, 'g')
-    renamed = renamed.replaceAll(uses, () => `this.${to}`)
+    const usePattern = new RegExp(`\\bthis\\.${from}(?![\\w$])`, 'g')
+    renamed = renamed.replaceAll(usePattern, () => `this.${to}`)
     result = result.replace(owner.text, () => renamed)
   }
   return result

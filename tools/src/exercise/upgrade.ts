@@ -29,18 +29,21 @@ export function translatorFor(folder: string): IdentifierTranslator {
   return {
     upgrade: (text) => replaceIdentifiers(replaceWords(text, oldWordsIn(text)), renames),
     downgrade(text) {
-      const words = inverseWords.find((each) => belongTo(text, each)) ?? []
+      const words = inverseWords.find((each) => renamesApplyTo(text, each)) ?? []
       return replaceIdentifiers(replaceWords(text, words), inverse)
     },
   }
 }
 
-function oldWordsIn(file: string): WordRenames {
-  return pendingWords(file, RENAMED_WORDS.find((each) => belongTo(file, each)) ?? [])
+function oldWordsIn(source: string): WordRenames {
+  return pendingWords(
+    source,
+    RENAMED_WORDS.find((each) => renamesApplyTo(source, each)) ?? [],
+  )
 }
 
 /** Whether the text declares the list's first name as a private member, or is that name. */
-function belongTo(text: string, [first]: WordRenames): boolean {
+function renamesApplyTo(text: string, [first]: WordRenames): boolean {
   if (!first) return false
   const [name] = first
   const declaration = `(private (readonly )?|#)${name}\\b`

@@ -30,10 +30,10 @@ export async function compileWorker(
   })
   const [output] = outputFiles
   if (!output) throw new Error('esbuild produced no output for the worker')
-  const cache = cacheFolder('explore')
+  const cacheDir = cacheFolder('explore')
   // The hash in the name lets different versions of the explorer run side by side.
-  const file = join(cache, `${name}-${output.hash.replaceAll(/\W/g, '')}.mjs`)
-  mkdirSync(cache, { recursive: true })
+  const file = join(cacheDir, `${name}-${output.hash.replaceAll(/\W/g, '')}.mjs`)
+  mkdirSync(cacheDir, { recursive: true })
   writeFileSync(`${file}.${process.pid}`, output.contents)
   renameSync(`${file}.${process.pid}`, file)
   return pathToFileURL(file).href

@@ -23,73 +23,89 @@ const MAX_MS = MAX_DURATION_S * 1000
 /** How many times faster or slower than global time a clock can run. */
 const MAX_CLOCK_FACTOR = 100
 
-const ms = z.number().min(0).max(MAX_MS)
-const count = z.int().min(0).max(MAX_SEED)
-const id = z
+const msSchema = z.number().min(0).max(MAX_MS)
+const countSchema = z.int().min(0).max(MAX_SEED)
+const idSchema = z
   .int()
   .min(0)
   .max(MAX_SERVERS - 1)
 /** A number of entries or file operations. */
-const smallCount = z.int().min(0).max(MAX_STEPS)
-const fraction = z.number().min(0).max(1)
+const smallCountSchema = z.int().min(0).max(MAX_STEPS)
+const fractionSchema = z.number().min(0).max(1)
 
-const FIELDS: Readonly<Record<FieldKind, z.ZodType>> = {
-  server: id,
-  groups: z.array(z.array(id).max(MAX_SERVERS)).max(MAX_SERVERS),
-  chance: fraction,
-  ms: ms.min(1),
+const FIELD_SCHEMAS: Readonly<Record<FieldKind, z.ZodType>> = {
+  server: idSchema,
+  groups: z.array(z.array(idSchema).max(MAX_SERVERS)).max(MAX_SERVERS),
+  chance: fractionSchema,
+  ms: msSchema.min(1),
   'clock rate': z
     .number()
     .min(1 / MAX_CLOCK_FACTOR)
     .max(MAX_CLOCK_FACTOR),
   speed: z.number().positive().max(Number.MAX_SAFE_INTEGER),
-  count,
+  count: countSchema,
   'crash moment': z.union([
     z.strictObject({ on: z.enum(['time', 'vote', 'append', 'snapshot']) }),
-    z.strictObject({ on: z.literal('write'), count }),
+    z.strictObject({ on: z.literal('write'), count: countSchema }),
   ]),
 }
 
 function toZodShape(fields: FaultFields): z.ZodRawShape {
   const shapes = Object.entries(fields).map(([name, field]) => {
     if (typeof field === 'object') return [name, z.strictObject(toZodShape(field))]
-    const schema = FIELDS[field.replace('?', '') as FieldKind]
+    const schema = FIELD_SCHEMAS[field.replace('?', '') as FieldKind]
     return [name, field.endsWith('?') ? schema.optional() : schema]
   })
   return Object.fromEntries(shapes)
 }
 
 const timingFields = {
-  atMs: ms,
-  forMs: ms.optional(),
+  atMs: msSchema,
+  forMs: msSchema.optional(),
   fromLeader: z.boolean().optional(),
 }
 
-const faults = Object.entries(FAULTS).map(([kind, { fields }]) =>
+const faultSchemas = Object.entries(FAULTS).map(([kind, { fields }]) =>
   z.strictObject({ kind: z.literal(kind), ...timingFields, ...toZodShape(fields) }),
 )
-type OneOrMore = [(typeof faults)[number], ...typeof faults]
-const fault = z.discriminatedUnion('kind', faults as OneOrMore)
+type OneOrMore = [(typeof faultSchemas)[number], ...typeof faultSchemas]
+const faultSchema = z.discriminatedUnion('kind', faultSchemas as OneOrMore)
 
-const step = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('vote'), term: count, votedFor: count.nullable() }),
-  z.strictObject({ kind: z.literal('entry'), index: count.min(1), term: count }),
+const walStepSchema = z.discriminatedUnion('kind', [
+  z.strictObject({
+    kind: z.literal('vote'),
+    term: countSchema,
+    votedFor: countSchema.nullable(),
+  }),
+  z.strictObject({
+    kind: z.literal('entry'),
+    index: countSchema.min(1),
+    term: countSchema,
+  }),
   z.strictObject({ kind: z.literal('sync') }),
 ])
 
 const walFault = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.enum(['torn', 'damage', 'zeros']), share: fraction }),
+  z.strictObject({ kind: z.enum(['torn', 'damage', 'zeros']), share: fractionSchema }),
   z.strictObject({
     kind: z.literal('sectors'),
-    shares: z.array(fraction).max(MAX_STEPS),
+    shares: z.array(fractionSchema).max(MAX_STEPS),
   }),
   z.strictObject({ kind: z.enum(['power', 'killed', 'failure', 'second']) }),
 ])
 
 const directoryStep = z.discriminatedUnion('kind', [
-  z.strictObject({ kind: z.literal('vote'), votedFor: id.nullable() }),
-  z.strictObject({ kind: z.literal('entries'), count: smallCount, back: smallCount }),
-  z.strictObject({ kind: z.literal('take'), behind: smallCount, meanwhile: smallCount }),
+  z.strictObject({ kind: z.literal('vote'), votedFor: idSchema.nullable() }),
+  z.strictObject({
+    kind: z.literal('entries'),
+    count: smallCountSchema,
+    back: smallCountSchema,
+  }),
+  z.strictObject({
+    kind: z.literal('take'),
+    behind: smallCountSchema,
+    meanwhile: smallCountSchema,
+  }),
   z.strictObject({
     kind: z.literal('install'),
     ahead: z.int().min(-MAX_STEPS).max(MAX_STEPS),
@@ -99,72 +115,72 @@ const directoryStep = z.discriminatedUnion('kind', [
 
 const directoryScenario = z.strictObject({
   steps: z.array(directoryStep).max(MAX_DIRECTORY_STEPS),
-  failsAfter: smallCount,
+  failsAfter: smallCountSchema,
 })
 
 /** The operations aren't validated here, because only the part knows their format. */
-const client = z.strictObject({
-  startsAtMs: ms,
-  gapMs: ms,
+const clientSchema = z.strictObject({
+  startsAtMs: msSchema,
+  gapMs: msSchema,
   operations: z.array(z.looseObject({})).max(MAX_OPERATIONS),
 })
 
-const traceEvent = { atMs: ms, server: id }
-const crash = z.strictObject({ moment: smallCount, written: fraction })
-const trace = z
+const eventFields = { atMs: msSchema, server: idSchema }
+const crashSchema = z.strictObject({ moment: smallCountSchema, written: fractionSchema })
+const traceSchema = z
   .array(
     z.discriminatedUnion('do', [
       z.strictObject({
-        ...traceEvent,
+        ...eventFields,
         do: z.literal('timer'),
-        nth: smallCount,
-        crash: crash.optional(),
+        nth: smallCountSchema,
+        crash: crashSchema.optional(),
         timer: z.enum(['election', 'heartbeat', 'turn']),
       }),
       z.strictObject({
-        ...traceEvent,
+        ...eventFields,
         do: z.literal('receive'),
-        from: id,
-        nth: smallCount,
-        crash: crash.optional(),
+        from: idSchema,
+        nth: smallCountSchema,
+        crash: crashSchema.optional(),
         method: z.string().max(MAX_NAME_LENGTH),
         kind: z.enum(['request', 'reply']),
       }),
       z.strictObject({
-        ...traceEvent,
+        ...eventFields,
         do: z.literal('submit'),
-        crash: crash.optional(),
+        crash: crashSchema.optional(),
         command: z.string().max(MAX_NAME_LENGTH),
       }),
-      z.strictObject({ ...traceEvent, do: z.literal('crash'), crash }),
+      z.strictObject({ ...eventFields, do: z.literal('crash'), crash: crashSchema }),
     ]),
   )
   .max(MAX_STEPS)
 
 const timeoutRange = z
-  .tuple([ms.min(1), ms])
+  .tuple([msSchema.min(1), msSchema])
   .refine(([min, max]) => min <= max, 'the minimum must not exceed the maximum')
 const timeoutRanges = z.array(timeoutRange).min(1).max(MAX_SERVERS)
 
-const schedule = z
+const scheduleSchema = z
   .strictObject({
-    seed: count,
+    seed: countSchema,
     servers: z.int().min(1).max(MAX_SERVERS),
-    durationMs: ms,
-    timeouts: count,
+    durationMs: msSchema,
+    timeouts: countSchema,
     electionTimeouts: z
       .strictObject({ first: timeoutRanges, restarted: timeoutRanges })
       .nullish(),
-    faults: z.array(fault).max(MAX_FAULTS),
-    commandsAtMs: z.array(ms).max(MAX_COMMANDS),
-    commandLength: count.optional(),
-    clients: z.array(client).max(MAX_CLIENTS).optional(),
+    faults: z.array(faultSchema).max(MAX_FAULTS),
+    commandsAtMs: z.array(msSchema).max(MAX_COMMANDS),
+    commandLength: countSchema.optional(),
+    clients: z.array(clientSchema).max(MAX_CLIENTS).optional(),
     lease: z.boolean().optional(),
     freezes: z.enum(['leader', 'followers']).nullish(),
     forgets: z.boolean().optional(),
-    story: trace.optional(),
+    story: traceSchema.optional(),
     file: z
-      .strictObject({ steps: z.array(step).max(MAX_STEPS), trouble: walFault })
+      .strictObject({ steps: z.array(walStepSchema).max(MAX_STEPS), trouble: walFault })
       .nullable(),
     folder: directoryScenario.nullish(),
   })
@@ -186,14 +202,18 @@ const schedule = z
     },
   )
 
-const text = z.string().max(10_000)
+const textSchema = z.string().max(10_000)
 
 export const caseSchema = z.strictObject({
   part: z
     .string()
     .regex(/^((exercises|puzzles)\/.*)?part\d+$/, 'expected a part name such as part3'),
-  mistake: text.optional(),
-  foundWithSeed: count,
-  violation: z.strictObject({ invariant: text, message: text, atMs: z.number() }),
-  schedule,
+  mistake: textSchema.optional(),
+  foundWithSeed: countSchema,
+  violation: z.strictObject({
+    invariant: textSchema,
+    message: textSchema,
+    atMs: z.number(),
+  }),
+  schedule: scheduleSchema,
 })

@@ -3,7 +3,7 @@ import { logUniform, pick, type Random } from '../simulator/random.ts'
 import type { ClientPlan, Schedule } from './schedule.ts'
 
 /** The probability that a schedule has clients, if the part serves them. */
-const CHANCE = 0.6
+const CLIENTS_CHANCE = 0.6
 const MAX_CLIENTS = 5
 const MAX_KEYS = 3
 const MAX_OPERATIONS = 60
@@ -26,16 +26,16 @@ export function withClients(
   random: Random,
   generate: NonNullable<Part['clients']>['draw'],
 ): Schedule {
-  if (random() >= CHANCE) return schedule
-  const count = 1 + Math.floor(random() * MAX_CLIENTS)
-  const keys = 1 + Math.floor(random() * MAX_KEYS)
+  if (random() >= CLIENTS_CHANCE) return schedule
+  const clientCount = 1 + Math.floor(random() * MAX_CLIENTS)
+  const keyCount = 1 + Math.floor(random() * MAX_KEYS)
   const gapMs = Math.round(logUniform(random, ...GAP_MS))
-  const clients = Array.from({ length: count }, (_, client): ClientPlan => {
+  const clients = Array.from({ length: clientCount }, (_, clientId): ClientPlan => {
     // Most start with the cluster; the others join later.
     const startsAtMs = pick(random, [0, 0, Math.round(random() * schedule.durationMs)])
     const length = 1 + Math.floor(random() * MAX_OPERATIONS)
     const operations = Array.from({ length }, (_, i) =>
-      generate(random, `key ${Math.floor(random() * keys)}`, `${client}.${i} `),
+      generate(random, `key ${Math.floor(random() * keyCount)}`, `${clientId}.${i} `),
     )
     return { startsAtMs, gapMs, operations }
   })
@@ -70,7 +70,7 @@ export function withOtherReads(
 
 /** The clients of a run. */
 export class ClientWorkload {
-  private readonly running: Promise<void>[] = []
+  private readonly clientRuns: Promise<void>[] = []
   private readonly simulation: Simulation
   private isStopped = false
 
@@ -92,7 +92,7 @@ export class ClientWorkload {
         await pause()
       }
     }
-    this.running.push(runOperations())
+    this.clientRuns.push(runOperations())
   }
 
   /** Stops clients from starting new operations. */
@@ -106,8 +106,8 @@ export class ClientWorkload {
    * @throws InvariantViolation if a server doesn't respond.
    */
   async end(): Promise<void> {
-    if (this.running.length === 0) return
-    await this.simulation.until(Promise.all(this.running))
+    if (this.clientRuns.length === 0) return
+    await this.simulation.until(Promise.all(this.clientRuns))
     await this.assertNoPendingRequests()
     await this.assertAvailable()
   }

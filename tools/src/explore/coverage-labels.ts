@@ -1,5 +1,5 @@
 /** Display names for coverage goals, whose own names are fixed keys in JSON reports. */
-const LABELS: Readonly<Record<string, string>> = {
+const COVERAGE_LABELS: Readonly<Record<string, string>> = {
   'power is lost between two writes': 'crash between two writes',
   'power is lost when a snapshot is durable, before the log that follows on it':
     'crash after a snapshot is durable, before the log is updated',
@@ -40,5 +40,5 @@ const LABELS: Readonly<Record<string, string>> = {
 }
 
 export function coverageLabel(name: string): string {
-  return LABELS[name] ?? name
+  return COVERAGE_LABELS[name] ?? name
 }

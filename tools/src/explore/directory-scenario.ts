@@ -48,10 +48,10 @@ const CHUNK_LENGTH = 600
 
 export function generateDirectoryScenario(random: Random): DirectoryScenario {
   const randomInt = (max: number) => Math.floor(random() * (max + 1))
-  const before = Array.from({ length: randomInt(MAX_STEPS - 1) }, () =>
+  const earlierSteps = Array.from({ length: randomInt(MAX_STEPS - 1) }, () =>
     randomStep(randomInt),
   )
-  const steps = [...before, randomStep(randomInt, random() < 0.2 ? 0 : 5)]
+  const steps = [...earlierSteps, randomStep(randomInt, random() < 0.2 ? 0 : 5)]
   return { steps, failsAfter: randomInt(MAX_OPERATIONS) }
 }
 
@@ -110,7 +110,7 @@ class DirectoryScenarioRunner {
   private term = 0
   /** What must survive: the term and vote, and the entries by index. */
   private durable = { term: 0, votedFor: null as number | null }
-  private readonly entries = new Map<number, Position>()
+  private readonly durableEntries = new Map<number, Position>()
   private snapshot: Position = { index: 0, term: 0 }
 
   begin(storage: SnapshotStorage): void {
@@ -126,7 +126,7 @@ class DirectoryScenarioRunner {
       case 'entries': {
         const hasOlderTerm = (this.log.at(-1)?.term ?? this.term) < this.term
         const end = this.log.length - (hasOlderTerm ? step.back : 0)
-        this.save(Math.max(end, this.snapshot.index) + 1, step.count)
+        this.saveEntries(Math.max(end, this.snapshot.index) + 1, step.count)
         return
       }
       case 'take': {
@@ -137,7 +137,7 @@ class DirectoryScenarioRunner {
       }
       case 'install': {
         const index = Math.max(this.snapshot.index + 1, this.log.length + step.ahead)
-        this.install(index, step.isOther)
+        this.installSnapshot(index, step.isOther)
       }
     }
   }
@@ -148,14 +148,17 @@ class DirectoryScenarioRunner {
     this.durable = { term: this.term, votedFor }
   }
 
-  private save(first: number, count: number): void {
+  private saveEntries(firstIndex: number, count: number): void {
     const { term } = this
-    this.forgetFrom(first)
-    const added = Array.from({ length: count }, (_, i) => ({ index: first + i, term }))
-    this.log = [...this.log.slice(0, first - 1), ...added]
-    this.storage?.saveEntries(first, added.map(toEntry))
+    this.markNotDurable(firstIndex)
+    const newEntries = Array.from({ length: count }, (_, i) => ({
+      index: firstIndex + i,
+      term,
+    }))
+    this.log = [...this.log.slice(0, firstIndex - 1), ...newEntries]
+    this.storage?.saveEntries(firstIndex, newEntries.map(toEntry))
     this.storage?.sync()
-    for (const entry of added) this.entries.set(entry.index, entry)
+    for (const entry of newEntries) this.durableEntries.set(entry.index, entry)
   }
 
   /** As in raft.ts, new entries arrive while the chunks are being written. */
@@ -165,13 +168,13 @@ class DirectoryScenarioRunner {
     const snapshot = storage.beginSnapshot(last)
     const [first, ...others] = snapshotChunks(last)
     snapshot.write(first as string)
-    this.save(this.log.length + 1, appendCount)
+    this.saveEntries(this.log.length + 1, appendCount)
     for (const chunk of others) snapshot.write(chunk)
     snapshot.end()
     this.snapshot = last
   }
 
-  private install(index: number, conflicts: boolean): void {
+  private installSnapshot(index: number, conflicts: boolean): void {
     const storage = this.storage as SnapshotStorage
     const localEntry = this.log[index - 1]
     if (!localEntry || conflicts) this.vote(null)
@@ -179,18 +182,21 @@ class DirectoryScenarioRunner {
     const retained = localEntry === last ? this.log.slice(index) : []
     const snapshot = storage.beginSnapshot(last)
     for (const chunk of snapshotChunks(last)) snapshot.write(chunk)
-    this.forgetFrom(index + retained.length + 1)
+    this.markNotDurable(index + retained.length + 1)
     snapshot.end()
     this.snapshot = last
     storage.startLog(last, retained.map(toEntry))
-    const before = Array.from({ length: index }, (_, i) => ({ ...last, index: i + 1 }))
-    this.log = [...before, ...retained]
+    const compacted = Array.from({ length: index }, (_, i) => ({
+      ...last,
+      index: i + 1,
+    }))
+    this.log = [...compacted, ...retained]
   }
 
   /** From here on, these entries may or may not survive. */
-  private forgetFrom(first: number): void {
-    for (const index of this.entries.keys())
-      if (index >= first) this.entries.delete(index)
+  private markNotDurable(firstIndex: number): void {
+    for (const index of this.durableEntries.keys())
+      if (index >= firstIndex) this.durableEntries.delete(index)
   }
 
   /** Restarts twice from these files, and checks what is recovered each time. */
@@ -222,23 +228,26 @@ class DirectoryScenarioRunner {
         storage.close()
       }
     }
-    const before = restart('the restart after a power failure', (storage, recovered) => {
-      const missing = this.findMissingData(recovered, storage)
-      if (missing)
-        throw durabilityViolation(`after a power failure, ${missing}; ${fileList}`)
-      const { index, term } = recovered.base
-      const log = [...recovered.log, { term: this.term, command: 'later' }]
-      storage.saveEntries(index + log.length, log.slice(-1))
-      storage.sync()
-      return { index, term, log }
-    })
-    const after = restart(
+    const savedState = restart(
+      'the restart after a power failure',
+      (storage, recovered) => {
+        const missing = this.findMissingData(recovered, storage)
+        if (missing)
+          throw durabilityViolation(`after a power failure, ${missing}; ${fileList}`)
+        const { index, term } = recovered.base
+        const log = [...recovered.log, { term: this.term, command: 'later' }]
+        storage.saveEntries(index + log.length, log.slice(-1))
+        storage.sync()
+        return { index, term, log }
+      },
+    )
+    const reloadedState = restart(
       'the second restart after a power failure',
       (_, { base, log }) => {
         return { index: base.index, term: base.term, log }
       },
     )
-    if (isDeepStrictEqual(after, before)) return
+    if (isDeepStrictEqual(reloadedState, savedState)) return
     throw durabilityViolation(
       'data saved after recovering from a power failure was lost in the next restart',
     )
@@ -254,17 +263,17 @@ class DirectoryScenarioRunner {
     if (!isSameVote && currentTerm <= durable.term) {
       return `term ${durable.term} and its vote for ${durable.votedFor} are lost`
     }
-    const stored = storage.openSnapshot()
-    const index = stored?.last.index ?? 0
-    const text = stored ? readSnapshot(stored) : ''
-    stored?.close()
+    const storedSnapshot = storage.openSnapshot()
+    const index = storedSnapshot?.last.index ?? 0
+    const text = storedSnapshot ? readSnapshot(storedSnapshot) : ''
+    storedSnapshot?.close()
     if (index < snapshot.index)
       return `the snapshot up to entry ${snapshot.index} is missing`
-    if (stored && text !== snapshotChunks(stored.last).join('')) {
+    if (storedSnapshot && text !== snapshotChunks(storedSnapshot.last).join('')) {
       return `the snapshot up to entry ${index} is corrupt`
     }
     if (base.index > index) return `the entries up to ${base.index} are missing`
-    for (const entry of this.entries.values()) {
+    for (const entry of this.durableEntries.values()) {
       const recovered = log[entry.index - 1 - base.index]
       if (entry.index > index && !isDeepStrictEqual(recovered, toEntry(entry)))
         return `entry ${entry.index} is lost`

@@ -6,7 +6,7 @@ import { randomSubset } from '../simulator/faults/sampler.ts'
 import { pick, type Random } from '../simulator/random.ts'
 import type { GeneratorOptions, Schedule, ScheduledFault } from './schedule.ts'
 
-const CHANCE = 0.02
+const DIVERGENCE_CHANCE = 0.02
 const REQUIRED_KINDS = ['transfer', 'partition', 'crash'] as const
 /** The other servers must form a majority. */
 const MIN_SERVERS = 3
@@ -32,7 +32,7 @@ export function withDivergence(
     servers >= MIN_SERVERS &&
     durationMs >= HEAL_AT_MS &&
     REQUIRED_KINDS.every((kind) => kinds.includes(kind))
-  if (!isPossible || random() >= CHANCE) return schedule
+  if (!isPossible || random() >= DIVERGENCE_CHANCE) return schedule
   return {
     ...schedule,
     timeouts: 0,
@@ -51,7 +51,7 @@ function divergenceFaults(random: Random, servers: number): ScheduledFault[] {
   const others = ids.filter((id) => id !== target)
   // In a bare majority, only the server with the most up-to-date log can win.
   const voters = randomSubset(random, others, Math.floor(servers / 2))
-  const rest = others.filter((id) => !voters.includes(id))
+  const bystanders = others.filter((id) => !voters.includes(id))
   const isolated = ids.map((id) => [id])
   const crashes = voters.map((server): ScheduledFault => {
     const forMs = REPLACE_AT_MS - REELECT_AT_MS
@@ -60,7 +60,7 @@ function divergenceFaults(random: Random, servers: number): ScheduledFault[] {
   return [
     { kind: 'transfer', atMs: TRANSFER_AT_MS, forMs: 1, server: target },
     partition(isolated, ISOLATE_AT_MS, REELECT_AT_MS),
-    partition([[target, ...voters], rest], REELECT_AT_MS, REPLACE_AT_MS),
+    partition([[target, ...voters], bystanders], REELECT_AT_MS, REPLACE_AT_MS),
     ...crashes,
     partition([[target], others], REPLACE_AT_MS, HEAL_AT_MS),
   ]

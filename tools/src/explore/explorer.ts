@@ -31,7 +31,7 @@ interface Limits {
 }
 
 /** A seed normally needs a few ms and MB, or a few seconds for a simulated hour. */
-const LIMITS: Limits = { seconds: 60, megabytes: 1024 }
+const DEFAULT_LIMITS: Limits = { seconds: 60, megabytes: 1024 }
 /**
  * Almost nothing outlives a run, so a large young generation makes GC rare and cheap.
  * But if a part retains everything, a worker that far overshoots its heap limit kills
@@ -62,15 +62,15 @@ export class Explorer {
   private readonly limits: Limits
   private readonly pool: Tinypool
 
-  static async create(jobs: number, limits = LIMITS): Promise<Explorer> {
+  static async create(jobs: number, limits = DEFAULT_LIMITS): Promise<Explorer> {
     return new Explorer(Math.min(jobs, MAX_JOBS), limits, await compileWorker('worker'))
   }
 
-  private constructor(jobs: number, limits: Limits, worker: string) {
+  private constructor(jobs: number, limits: Limits, workerUrl: string) {
     this.jobs = jobs
     this.limits = limits
     this.pool = new Tinypool({
-      filename: worker,
+      filename: workerUrl,
       // The worker is plain JavaScript, so skip the slow-starting TypeScript loader.
       execArgv: [],
       minThreads: jobs,
@@ -89,20 +89,20 @@ export class Explorer {
   async search(search: SeedSearch, onProgress?: (tally: Tally) => void): Promise<Tally> {
     const { keepGoing } = search
     const end = search.from + search.seeds
-    let next = search.from
+    let nextSeed = search.from
     let stopAt = end
     let tally = EMPTY_TALLY
     const retries: SeedRange[] = []
     const nextRange = (): SeedRange | null => {
       const retry = retries.pop()
-      if (retry || next >= stopAt) return retry ?? null
-      const from = next
-      next = Math.min(from + BATCH_SEEDS, end)
-      return { from, end: next }
+      if (retry || nextSeed >= stopAt) return retry ?? null
+      const from = nextSeed
+      nextSeed = Math.min(from + BATCH_SEEDS, end)
+      return { from, end: nextSeed }
     }
     const runBatches = async () => {
       for (let range = nextRange(); range; range = nextRange()) {
-        const { result, stuckAt } = await this.run(search, range)
+        const { result, stuckAt } = await this.runRange(search, range)
         tally = addTallies(tally, result)
         if (stuckAt !== null && keepGoing) {
           // The killed worker's results for this batch are lost, so rerun the rest.
@@ -112,8 +112,8 @@ export class Explorer {
           )
         }
         // Lower seeds must still finish, because one of them may fail too.
-        const first = tally.found[0]
-        if (first && !keepGoing) stopAt = Math.min(stopAt, first.seed)
+        const firstFailure = tally.found[0]
+        if (firstFailure && !keepGoing) stopAt = Math.min(stopAt, firstFailure.seed)
         onProgress?.(tally)
       }
     }
@@ -125,12 +125,12 @@ export class Explorer {
   async runSchedule(code: string, schedule: Schedule): Promise<Violation | null> {
     const { seed } = schedule
     const search = { code, keepGoing: false, generatorOptions: UNUSED_OPTIONS, schedule }
-    const { result } = await this.run(search, { from: seed, end: seed + 1 })
+    const { result } = await this.runRange(search, { from: seed, end: seed + 1 })
     return result.found[0]?.violation ?? null
   }
 
   /** Runs a range of seeds in a worker, stopping if one hangs. */
-  private async run(
+  private async runRange(
     search: Omit<SeedSearch, 'from' | 'seeds'> & { readonly schedule?: Schedule },
     { from, end }: SeedRange,
   ): Promise<{ result: Tally; stuckAt: number | null }> {
@@ -150,7 +150,7 @@ export class Explorer {
       ...(schedule && { schedule }),
     }
     const controller = new AbortController()
-    const stop = watchForStall(currentSeed, this.limits.seconds * 1000, () =>
+    const stopWatching = watchForStall(currentSeed, this.limits.seconds * 1000, () =>
       controller.abort(),
     )
     try {
@@ -169,7 +169,7 @@ export class Explorer {
         : `the run had not finished after ${this.limits.seconds} s of real time`
       return { result: stuckTally(from, stuckAt, keepGoing, reason), stuckAt }
     } finally {
-      stop()
+      stopWatching()
     }
   }
 

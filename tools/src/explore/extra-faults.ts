@@ -7,7 +7,7 @@ import type { GeneratorOptions } from './schedule.ts'
 import { type Schedule, type ScheduledFault, SLOW_KINDS } from './schedule.ts'
 
 /** The probability of adding them, unless they are the only kinds allowed. */
-const CHANCE = 0.2
+const EXTRA_FAULT_CHANCE = 0.2
 const MAX_FAULTS = 3
 /**
  * The probabilities that a fault targets the leader, and that it outlasts the others.
@@ -26,9 +26,9 @@ const COMMAND_LENGTH = [100, 50_000] as const
 const MESSAGE_LENGTH = 100
 /** Membership changes, and how long one takes without faults. */
 const MEMBERSHIP_CHANGES: readonly FaultName[] = ['add-server', 'remove-server']
-const CHANGE_MS = 50
+const MEMBERSHIP_CHANGE_MS = 50
 /** How long a server is down after a crash at a snapshot. */
-const DOWN_MS = [20, 1_000] as const
+const DOWNTIME_MS = [20, 1_000] as const
 
 /** Adds slow links, machines and disks to some schedules. */
 export function withSlowness(
@@ -48,8 +48,8 @@ export function withSlowness(
   const sampler = new FaultSampler(random, schedule.servers, bytes)
   // Most of them outlast the other faults, if the part must tolerate that.
   const slowFaults = randomFaults(kinds, sampler, options, options.toleratesSlowness)
-  const others = random() < SLOW_ONLY_CHANCE ? [] : schedule.faults
-  const faults = sortByTime([...others, ...slowFaults])
+  const otherFaults = random() < SLOW_ONLY_CHANCE ? [] : schedule.faults
+  const faults = sortByTime([...otherFaults, ...slowFaults])
   if (!options.hasCommands) return { ...schedule, faults }
   const burstAtMs = Math.round(schedule.durationMs * uniform(random, 0.5, 1))
   const isBurst = random() < BURST_CHANCE
@@ -80,13 +80,13 @@ export function withCrashesAtSnapshots(
   random: Random,
   { kinds, durationMs }: GeneratorOptions,
 ): Schedule {
-  if (!kinds.includes('crash') || random() >= CHANCE) return schedule
+  if (!kinds.includes('crash') || random() >= EXTRA_FAULT_CHANCE) return schedule
   const count = 1 + Math.floor(random() * MAX_FAULTS)
   const crashes = Array.from({ length: count }, (): ScheduledFault => {
     return {
       kind: 'crash',
       atMs: Math.round(durationMs * uniform(random, 0, 0.9)),
-      forMs: Math.round(logUniform(random, ...DOWN_MS)),
+      forMs: Math.round(logUniform(random, ...DOWNTIME_MS)),
       server: Math.floor(random() * schedule.servers),
       moment: { on: 'snapshot' },
     }
@@ -99,10 +99,10 @@ export function withCrashesAtSnapshots(
  */
 export function withLeadershipTransfers(schedule: Schedule, random: Random): Schedule {
   const changes = schedule.faults.filter(({ kind }) => MEMBERSHIP_CHANGES.includes(kind))
-  if (random() >= CHANCE || changes.length === 0) return schedule
+  if (random() >= EXTRA_FAULT_CHANCE || changes.length === 0) return schedule
   const sampler = new FaultSampler(random, schedule.servers)
   const transfers = changes.map(({ atMs }): ScheduledFault => {
-    const delayMs = Math.round(uniform(random, 0, CHANGE_MS))
+    const delayMs = Math.round(uniform(random, 0, MEMBERSHIP_CHANGE_MS))
     return {
       kind: 'transfer',
       atMs: atMs + delayMs,
@@ -116,7 +116,7 @@ export function withLeadershipTransfers(schedule: Schedule, random: Random): Sch
 function effectiveChance(
   kinds: readonly FaultName[],
   options: GeneratorOptions,
-  chance = CHANCE,
+  chance = EXTRA_FAULT_CHANCE,
 ): number {
   return kinds.length === options.kinds.length ? 1 : chance
 }

@@ -7,7 +7,7 @@ import { InvariantViolation, type Part, type Simulation } from '../simulator/ind
 import { pick, type Random } from '../simulator/random.ts'
 import type { GeneratorOptions, Schedule } from './schedule.ts'
 
-const CHANCE = 0.1
+const FREEZE_CHANCE = 0.1
 /** With fewer servers, the others would not form a majority. */
 const MIN_SERVERS = 3
 /** Enough to wait for every frozen server in turn, and for many elections. */
@@ -24,7 +24,7 @@ export function withFrozenMinority(
     kinds.includes('pause') &&
     clients?.probe !== undefined &&
     schedule.servers >= MIN_SERVERS
-  if (!isPossible || random() >= CHANCE) return schedule
+  if (!isPossible || random() >= FREEZE_CHANCE) return schedule
   return { ...schedule, freezes: pick(random, ['leader', 'followers'] as const) }
 }
 
@@ -35,17 +35,18 @@ export function withFrozenMinority(
  */
 export async function checkFrozenMinority(
   simulation: Simulation,
-  freezes: NonNullable<Schedule['freezes']>,
+  freezeTarget: NonNullable<Schedule['freezes']>,
 ): Promise<void> {
   const leader = simulation.leader()
   const { clients } = simulation.part
   if (leader === null || !clients?.probe) return
   const { members = simulation.ids } = simulation.view(leader)
   const followers = members.filter((id) => id !== leader)
-  const servers = freezes === 'leader' ? [leader, ...followers] : [...followers, leader]
+  const servers =
+    freezeTarget === 'leader' ? [leader, ...followers] : [...followers, leader]
   const frozen = servers.slice(0, Math.floor((servers.length - 1) / 2))
   if (frozen.length === 0) return
-  const resumes = frozen.map((server) =>
+  const resumeCallbacks = frozen.map((server) =>
     injectFault(simulation, { kind: 'pause', server }),
   )
   const { rows } = simulation.history.clients
@@ -61,5 +62,5 @@ export async function checkFrozenMinority(
         `but a client’s ${failed.f} got no answer within ${CLIENT_TIMEOUT_MS / 1000} s`,
     )
   }
-  for (const resume of resumes) resume?.()
+  for (const resume of resumeCallbacks) resume?.()
 }

@@ -130,13 +130,13 @@ function withSnapshots(
   nextStream: () => Random,
   options: GeneratorOptions,
 ): Schedule {
-  const crashed = withCrashesAtSnapshots(schedule, nextStream(), options)
+  const withCrashes = withCrashesAtSnapshots(schedule, nextStream(), options)
   const directoryRandom = nextStream()
   const hasDirectory =
     options.kinds.includes('file') && directoryRandom() < DIRECTORY_CHANCE
   return hasDirectory
-    ? { ...crashed, folder: generateDirectoryScenario(directoryRandom) }
-    : crashed
+    ? { ...withCrashes, folder: generateDirectoryScenario(directoryRandom) }
+    : withCrashes
 }
 
 /** Adds clients, and other kinds of reads, if the part supports them. */

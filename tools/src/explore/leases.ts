@@ -15,7 +15,7 @@ const ELECTION_MS = [100, 350] as const
 /** A restart so quick that the server barely misses a heartbeat. */
 const RESTART_MS = 20
 /** The longest client think time, so that requests overlap the leader change. */
-const LEASE_GAP_MS = 5
+const MAX_THINK_TIME_MS = 5
 
 /** Turns on lease reads, and limits clock drift to what the part tolerates. */
 export function withLeases(
@@ -25,25 +25,27 @@ export function withLeases(
 ): Schedule {
   if (!leases) return schedule
   const { servers, durationMs, clients, faults } = schedule
-  const [slow, fast] = [1 - leases.maxDrift, 1 + leases.maxDrift]
+  const [slowRate, fastRate] = [1 - leases.maxDrift, 1 + leases.maxDrift]
   const clamped = faults.map((fault): ScheduledFault => {
     if (fault.kind !== 'clock') return fault
-    return { ...fault, rate: Math.min(Math.max(fault.rate, slow), fast) }
+    return { ...fault, rate: Math.min(Math.max(fault.rate, slowRate), fastRate) }
   })
-  const count = Math.floor(random() * (MAX_ATTACKS + 1))
+  const attackCount = Math.floor(random() * (MAX_ATTACKS + 1))
   // Every fault in an attack must start before the fault phase ends.
-  const lastMs = Math.max(0, durationMs - ELECTION_MS[1])
-  const times = Array.from({ length: count }, () => Math.round(random() * lastMs))
-  const attacks = times.flatMap((atMs) =>
-    leaseAttack(random, atMs, servers, [slow, fast]),
+  const latestStartMs = Math.max(0, durationMs - ELECTION_MS[1])
+  const attackTimes = Array.from({ length: attackCount }, () =>
+    Math.round(random() * latestStartMs),
   )
-  const all = [...clamped, ...attacks.filter(({ kind }) => kinds.includes(kind))]
+  const attacks = attackTimes.flatMap((atMs) =>
+    leaseAttack(random, atMs, servers, [slowRate, fastRate]),
+  )
+  const allFaults = [...clamped, ...attacks.filter(({ kind }) => kinds.includes(kind))]
   return {
     ...schedule,
     lease: true,
-    faults: all.sort((a, b) => a.atMs - b.atMs),
+    faults: allFaults.sort((a, b) => a.atMs - b.atMs),
     ...(clients && {
-      clients: clients.map((client) => overlapWithAttack(client, random, times)),
+      clients: clients.map((client) => overlapWithAttack(client, random, attackTimes)),
     }),
   }
 }
@@ -56,38 +58,43 @@ function leaseAttack(
   random: Random,
   atMs: number,
   servers: number,
-  [slow, fast]: readonly [number, number],
+  [slowRate, fastRate]: readonly [number, number],
 ): ScheduledFault[] {
-  const others = Array.from({ length: servers - 1 }, (_, i) => i + 1)
+  const followers = Array.from({ length: servers - 1 }, (_, i) => i + 1)
   const forMs = Math.round(uniform(random, ...ISOLATION_MS))
   const laterMs = Math.round(atMs + uniform(random, ...ELECTION_MS))
   const isSimultaneous = random() < 0.5
   const timing = { atMs, forMs, fromLeader: true }
-  const cuts = others.flatMap((other): ScheduledFault[] => {
-    const cutTiming = { ...timing, atMs: isSimultaneous || other === 1 ? atMs : laterMs }
+  const cuts = followers.flatMap((follower): ScheduledFault[] => {
+    const cutTiming = {
+      ...timing,
+      atMs: isSimultaneous || follower === 1 ? atMs : laterMs,
+    }
     return [
-      { kind: 'cut', ...cutTiming, from: 0, to: other },
-      { kind: 'cut', ...cutTiming, from: other, to: 0 },
+      { kind: 'cut', ...cutTiming, from: 0, to: follower },
+      { kind: 'cut', ...cutTiming, from: follower, to: 0 },
     ]
   })
-  const clocks = [0, ...others].map((server): ScheduledFault => {
-    return { kind: 'clock', ...timing, server, rate: server === 0 ? slow : fast }
+  const clockFaults = [0, ...followers].map((server): ScheduledFault => {
+    return { kind: 'clock', ...timing, server, rate: server === 0 ? slowRate : fastRate }
   })
-  const restarts = others.slice(1).map((server): ScheduledFault => {
+  const restarts = followers.slice(1).map((server): ScheduledFault => {
     return { kind: 'crash', ...timing, atMs: laterMs, forMs: RESTART_MS, server }
   })
   const [hasClocks, hasRestarts] = [random() < 0.5, random() < 0.5]
-  return [...cuts, ...(hasClocks ? clocks : []), ...(hasRestarts ? restarts : [])]
+  return [...cuts, ...(hasClocks ? clockFaults : []), ...(hasRestarts ? restarts : [])]
 }
 
 /** Keeps a client busy while the leader is isolated. */
 function overlapWithAttack(
   client: ClientPlan,
   random: Random,
-  times: readonly number[],
+  attackTimes: readonly number[],
 ): ClientPlan {
-  const gapMs = Math.min(client.gapMs, LEASE_GAP_MS)
-  if (times.length === 0) return { ...client, gapMs }
-  const startsAtMs = Math.round(pick(random, times) + uniform(random, 0, ELECTION_MS[1]))
+  const gapMs = Math.min(client.gapMs, MAX_THINK_TIME_MS)
+  if (attackTimes.length === 0) return { ...client, gapMs }
+  const startsAtMs = Math.round(
+    pick(random, attackTimes) + uniform(random, 0, ELECTION_MS[1]),
+  )
   return { ...client, gapMs, startsAtMs }
 }

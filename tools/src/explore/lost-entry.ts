@@ -8,7 +8,7 @@ import type { Random } from '../simulator/random.ts'
 import type { GeneratorOptions, Schedule } from './schedule.ts'
 
 /** The probability of this fault, for parts with logs and storage. */
-const CHANCE = 0.1
+const LOST_ENTRY_CHANCE = 0.1
 /** How long requests are counted, before and after the loss. */
 const WINDOW_MS = 500
 /** The allowed growth in requests while the leader looks for where the logs diverge. */
@@ -26,7 +26,9 @@ export function withLostEntry(
     kinds.includes('crash') &&
     hasCommands &&
     schedule.servers >= MIN_SERVERS
-  return random() < CHANCE && isPossible ? { ...schedule, forgets: true } : schedule
+  return random() < LOST_ENTRY_CHANCE && isPossible
+    ? { ...schedule, forgets: true }
+    : schedule
 }
 
 /**
@@ -58,11 +60,11 @@ export async function checkLostEntry(
   if (!hasLost) return
   // Without a command after the lost entry, the follower would be sent nothing.
   simulation.submit(leader, 'after that')
-  const count = await countSent()
-  if (count <= MAX_GROWTH_FACTOR * baseline) return
+  const sentAfterLoss = await countSent()
+  if (sentAfterLoss <= MAX_GROWTH_FACTOR * baseline) return
   throw new InvariantViolation(
     'Bounded Work',
-    `server ${follower} has lost its last entry, which caused ${count} requests ` +
+    `server ${follower} has lost its last entry, which caused ${sentAfterLoss} requests ` +
       `in ${WINDOW_MS} ms, up from ${baseline}`,
   )
 }

@@ -8,9 +8,9 @@ import type {
   TimeoutRange,
 } from './schedule.ts'
 
-const CHANCE = 0.15
+const MIXED_TIMEOUTS_CHANCE = 0.15
 /** From the shortest that `serve` accepts to several times the default. */
-const RANGES: readonly TimeoutRange[] = [
+const TIMEOUT_RANGES: readonly TimeoutRange[] = [
   [100, 200],
   [150, 300],
   [300, 600],
@@ -29,26 +29,26 @@ export function withMixedTimeouts(
   { kinds, mayMixTimeouts = true }: GeneratorOptions,
 ): Schedule {
   const isRolling = random() < ROLLING_CHANCE && kinds.includes('crash')
-  if (!mayMixTimeouts || random() >= CHANCE) return schedule
+  if (!mayMixTimeouts || random() >= MIXED_TIMEOUTS_CHANCE) return schedule
   if (!isRolling) {
     const randomRanges = () =>
-      Array.from({ length: schedule.servers }, () => pick(random, RANGES))
+      Array.from({ length: schedule.servers }, () => pick(random, TIMEOUT_RANGES))
     return {
       ...schedule,
       electionTimeouts: { first: randomRanges(), restarted: randomRanges() },
     }
   }
-  const from = pick(random, RANGES)
-  const to = pick(
+  const oldRange = pick(random, TIMEOUT_RANGES)
+  const newRange = pick(
     random,
-    RANGES.filter((range) => range !== from),
+    TIMEOUT_RANGES.filter((range) => range !== oldRange),
   )
   const steps = rollingChange(schedule, random).filter(({ kind }) =>
     kinds.includes(kind),
   )
   return {
     ...schedule,
-    electionTimeouts: { first: [from], restarted: [to] },
+    electionTimeouts: { first: [oldRange], restarted: [newRange] },
     faults: [...schedule.faults, ...steps].sort((a, b) => a.atMs - b.atMs),
   }
 }

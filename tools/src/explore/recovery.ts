@@ -9,10 +9,10 @@ const POLL_MS = 50
  * How long recovery may take: enough for dozens of elections, plus time per entry of the
  * longest log, since part 2 backs up one entry per heartbeat.
  */
-const RECOVERY_MS = 10_000
+const RECOVERY_BASE_MS = 10_000
 const RECOVERY_MS_PER_ENTRY = 200
 /** How long all requested membership changes may take. */
-const CHANGES_MS = 60_000
+const MEMBERSHIP_TIMEOUT_MS = 60_000
 /** Every follower hears from its leader within this time, even on the slowest clock. */
 const HEARTBEAT_WAIT_MS = 150
 const STABILITY_ATTEMPTS = 10
@@ -68,7 +68,7 @@ export class Recovery {
     if (mustProgressDegraded) await this.awaitProgress()
     for (const undo of this.activeFaults.values()) undo()
     for (const id of ids) this.restoreServer(id)
-    await operator.end(CHANGES_MS)
+    await operator.end(MEMBERSHIP_TIMEOUT_MS)
     await this.awaitStability()
   }
 
@@ -140,7 +140,7 @@ export class Recovery {
   private async awaitProgress(): Promise<Leadership> {
     const { simulation } = this
     const logLengths = simulation.ids.map((id) => simulation.view(id).lastIndex)
-    const limitMs = RECOVERY_MS + RECOVERY_MS_PER_ENTRY * Math.max(...logLengths)
+    const limitMs = RECOVERY_BASE_MS + RECOVERY_MS_PER_ENTRY * Math.max(...logLengths)
     let deadline = simulation.clock.now() + limitMs
     let probe = { leader: -1, term: -1, command: '' }
     while (simulation.clock.now() < deadline) {

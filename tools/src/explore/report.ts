@@ -59,20 +59,20 @@ async function shrinkAndSave(finding: Finding, outDir: string): Promise<SavedFin
 async function saveWithTimeline(
   part: Part,
   failingCase: FailingCase,
-  replay: string,
+  replayCommand: string,
   name: string,
   outDir: string,
 ): Promise<Pick<SavedFinding, 'file' | 'timeline' | 'picture' | 'thrownIn'>> {
   const file = join(outDir, `${name}.json`)
   await saveCase(file, failingCase)
   const log = join(outDir, `${name}.log`)
-  const { seen, stack = '' } = await logCase(part, failingCase, log, replay)
+  const { seen, stack = '' } = await logCase(part, failingCase, log, replayCommand)
   const timeline = await writeTimeline(log, outDir)
-  const picture = seen && (await writeHistoryDiagram(name, seen, outDir))
+  const diagramUrl = seen && (await writeHistoryDiagram(name, seen, outDir))
   // The part is loaded from a data URL, so its frames have names but no useful lines.
   const frames = stack.matchAll(/^ +at (?:\w+\.)?(#?\w+) \(data:/gm)
   const thrownIn = [...new Set([...frames].map(([, method = '']) => method))]
-  return { file, timeline, picture, thrownIn }
+  return { file, timeline, picture: diagramUrl, thrownIn }
 }
 
 /** Prints a model checker counterexample, and opens its timeline. */
@@ -87,9 +87,15 @@ export async function showCounterexample(
   showDefinition(invariant)
   printLine('')
   const name = caseFileName(failingCase)
-  const replay = replayCaseCommand(join(outDir, `${name}.json`))
-  const { timeline } = await saveWithTimeline(part, failingCase, replay, name, outDir)
-  printLine(`Replay: ${replay}`)
+  const replayCommand = replayCaseCommand(join(outDir, `${name}.json`))
+  const { timeline } = await saveWithTimeline(
+    part,
+    failingCase,
+    replayCommand,
+    name,
+    outDir,
+  )
+  printLine(`Replay: ${replayCommand}`)
   printLine(`Timeline: ${timeline}`)
   if (open) await openPage(timeline)
 }
@@ -101,15 +107,16 @@ export async function showFinding(
 ): Promise<void> {
   const { violation, foundWithSeed, schedule, replay, part } = finding
   const isHanging = hadToBeKilled(violation)
-  const when = isHanging ? '' : ` after ${formatMs(violation.atMs)}`
-  printLine(`\nSeed ${foundWithSeed} breaks ${part}${when}:\n`)
+  const timeSuffix = isHanging ? '' : ` after ${formatMs(violation.atMs)}`
+  printLine(`\nSeed ${foundWithSeed} breaks ${part}${timeSuffix}:\n`)
   printLine(`  ${violation.message}`)
   showDefinition(violation.invariant)
   printLine('')
   printLine(`Replay: ${replay}`)
   // Shrinking it or writing its log would hang too.
   if (isHanging) return
-  if (violation.invariant === TERMINATION_INVARIANT) return showLoop(finding, options)
+  if (violation.invariant === TERMINATION_INVARIANT)
+    return showInfiniteLoop(finding, options)
   const { shrunk, tries, file, ...saved } = await shrinkAndSave(finding, options.outDir)
   printLine(`\nShrunk in ${tries} attempts from ${describeScheduleSize(schedule)}`)
   printLine(`to ${describeScheduleSize(shrunk.schedule)}:\n`)
@@ -136,7 +143,10 @@ export function replayCaseCommand(file: string): string {
 }
 
 /** Opens the timeline up to an infinite loop. Shrinking would run into it many times. */
-async function showLoop(finding: Finding, { outDir, open }: ShowOptions): Promise<void> {
+async function showInfiniteLoop(
+  finding: Finding,
+  { outDir, open }: ShowOptions,
+): Promise<void> {
   const { code, replay, ...failingCase } = finding
   const name = caseFileName(failingCase)
   const part = await loadPart(code)

@@ -102,10 +102,12 @@ export function stopwatch(): () => SearchTimes {
 }
 
 /** Combines the times of several shards, from the earliest start to the latest end. */
-export function mergeTimes(all: readonly SearchTimes[]): SearchTimes {
-  const beganAt = Math.min(...all.map((times) => times.beganAt))
-  const endedAt = Math.max(...all.map((times) => times.beganAt + 1000 * times.seconds))
-  const coreSeconds = all.reduce((sum, times) => sum + times.coreSeconds, 0)
+export function mergeTimes(shardTimes: readonly SearchTimes[]): SearchTimes {
+  const beganAt = Math.min(...shardTimes.map((times) => times.beganAt))
+  const endedAt = Math.max(
+    ...shardTimes.map((times) => times.beganAt + 1000 * times.seconds),
+  )
+  const coreSeconds = shardTimes.reduce((sum, times) => sum + times.coreSeconds, 0)
   return { beganAt, seconds: (endedAt - beganAt) / 1000, coreSeconds }
 }
 

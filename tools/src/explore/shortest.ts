@@ -8,14 +8,14 @@ import { compileWithBug, type GalleryBug } from '../parts/gallery-bugs.ts'
 import type { FailingCase } from './case.ts'
 import { caseFromReport, runModelCheck } from './model-check.ts'
 
-const FILE = join(ROOT, 'tools/gallery/shortest.json')
+const SHORTEST_CASES_FILE = join(ROOT, 'tools/gallery/shortest.json')
 
 /** The time limit per preset. Most need a fraction of it on an idle machine. */
 const LIMIT_MS = 30_000
 
 /** The saved counterexamples, by bug name. Puzzles hide these names. */
 export function readShortestCases(): Readonly<Record<string, FailingCase>> {
-  return JSON.parse(readFileSync(FILE, 'utf8'))
+  return JSON.parse(readFileSync(SHORTEST_CASES_FILE, 'utf8'))
 }
 
 /**
@@ -35,12 +35,14 @@ export async function findShortestCase(bug: GalleryBug): Promise<FailingCase | n
     shortest = failingCase
     break
   }
-  const others = Object.entries(readShortestCases()).filter(([other]) => other !== name)
-  const all = shortest ? [...others, [name, shortest] as const] : others
-  const rows = all.sort(([a], [b]) => (a < b ? -1 : 1))
+  const otherCases = Object.entries(readShortestCases()).filter(
+    ([other]) => other !== name,
+  )
+  const allCases = shortest ? [...otherCases, [name, shortest] as const] : otherCases
+  const rows = allCases.sort(([a], [b]) => (a < b ? -1 : 1))
   const lines = rows.map(
     ([key, failingCase]) => `  ${JSON.stringify(key)}: ${JSON.stringify(failingCase)}`,
   )
-  await writeFileAtomic(FILE, [`{\n${lines.join(',\n')}\n}\n`])
+  await writeFileAtomic(SHORTEST_CASES_FILE, [`{\n${lines.join(',\n')}\n}\n`])
   return shortest
 }

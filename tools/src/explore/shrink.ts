@@ -40,7 +40,7 @@ class Shrinker {
   best: Schedule
   violation: Violation
   tries = 0
-  private events = 0
+  private eventsUsed = 0
   private readonly part: Part
   private readonly maxEvents: number
 
@@ -58,7 +58,7 @@ class Shrinker {
       await this.shrinkWalScenario()
       await this.shrinkDirectoryScenario()
       await this.removeServers()
-      await this.shorten()
+      await this.shortenDuration()
       await this.startEarlier()
       await this.removeItems(this.best.faults, (faults) => ({ faults }))
       await this.removeItems(this.best.commandsAtMs, (commandsAtMs) => ({
@@ -78,11 +78,11 @@ class Shrinker {
   /** Keeps a change if the schedule still violates the same invariant. */
   private async tryChange(change: Partial<Schedule>): Promise<boolean> {
     const { seed } = this.best
-    for (let i = 0; i < SEEDS_TO_TRY && this.events < this.maxEvents; i += 1) {
+    for (let i = 0; i < SEEDS_TO_TRY && this.eventsUsed < this.maxEvents; i += 1) {
       const candidate = { ...this.best, ...change, seed: (seed + i) % 2 ** 32 }
       const { violation, events } = await runSchedule(this.part, candidate)
       this.tries += 1
-      this.events += events + EVENTS_PER_TRY
+      this.eventsUsed += events + EVENTS_PER_TRY
       if (violation?.invariant !== this.violation.invariant) continue
       this.best = candidate
       this.violation = violation
@@ -115,7 +115,7 @@ class Shrinker {
   }
 
   /** Cuts everything after the violation, then tries to cut even more. */
-  private async shorten(): Promise<void> {
+  private async shortenDuration(): Promise<void> {
     const end = Math.ceil(this.violation.atMs)
     if (end < this.best.durationMs) await this.tryChange(truncate(this.best, end))
     for (let step = this.best.durationMs / 2; step >= 10; step /= 2) {
@@ -127,28 +127,28 @@ class Shrinker {
   /** Cuts the idle time before the first fault or command. */
   private async startEarlier(): Promise<void> {
     const { faults, commandsAtMs, clients = [], durationMs } = this.best
-    const first = Math.min(
+    const firstActionMs = Math.min(
       ...faults.map(({ atMs }) => atMs),
       ...commandsAtMs,
       ...clients.map(({ startsAtMs }) => startsAtMs),
       durationMs,
     )
-    for (let step = first; step >= 10; step = Math.floor(step / 2)) {
+    for (let step = firstActionMs; step >= 10; step = Math.floor(step / 2)) {
       if (await this.tryChange(shiftEarlier(this.best, step))) return
     }
   }
 
   /** Delta debugging: removes halves, then quarters, down to single items. */
   private async removeItems<T>(
-    all: readonly T[],
-    change: (items: T[]) => Partial<Schedule>,
+    allItems: readonly T[],
+    toChange: (items: T[]) => Partial<Schedule>,
   ): Promise<void> {
-    let items = [...all]
+    let items = [...allItems]
     let size = items.length
     while (size >= 1) {
       for (let at = 0; at < items.length; ) {
         const rest = items.toSpliced(at, size)
-        if (await this.tryChange(change(rest))) items = rest
+        if (await this.tryChange(toChange(rest))) items = rest
         else at += size
       }
       size = Math.floor(size / 2)
@@ -161,10 +161,10 @@ class Shrinker {
     if (!clients) return
     await this.removeItems(clients, (clients) => ({ clients }))
     for (const [i] of (this.best.clients ?? []).entries()) {
-      const all = this.best.clients ?? []
-      const client = all[i] as ClientPlan
+      const allClients = this.best.clients ?? []
+      const client = allClients[i] as ClientPlan
       await this.removeItems(client.operations, (operations) => ({
-        clients: all.with(i, { ...client, operations }),
+        clients: allClients.with(i, { ...client, operations }),
       }))
     }
   }

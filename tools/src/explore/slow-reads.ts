@@ -6,9 +6,9 @@ import type { Part } from '../simulator/index.ts'
 import { type Random, uniform } from '../simulator/random.ts'
 import type { GeneratorOptions, Schedule, ScheduledFault } from './schedule.ts'
 
-const CHANCE = 0.02
-const READERS = 5
-const READS = 20
+const SLOW_READS_CHANCE = 0.02
+const READER_COUNT = 5
+const READS_PER_CLIENT = 20
 const MAX_DELAY_MS = [150, 250] as const
 
 /** Adds readers and a network delay to a few schedules of parts with CheckQuorum. */
@@ -19,8 +19,9 @@ export function withSlowReads(
   part?: Pick<Part, 'clients' | 'members'>,
 ): Schedule {
   // CheckQuorum is introduced together with membership changes.
-  const read = part?.members && part.clients?.asks?.get
-  if (!read || !kinds.includes('delay') || random() >= CHANCE) return schedule
+  const createRead = part?.members && part.clients?.asks?.get
+  if (!createRead || !kinds.includes('delay') || random() >= SLOW_READS_CHANCE)
+    return schedule
   const { durationMs, faults, clients = [] } = schedule
   const atMs = Math.round(durationMs * uniform(random, 0.1, 0.3))
   const maxMs = Math.round(uniform(random, ...MAX_DELAY_MS))
@@ -31,10 +32,10 @@ export function withSlowReads(
     chance: 1,
     maxMs,
   }
-  const readers = Array.from({ length: READERS }, () => ({
+  const readers = Array.from({ length: READER_COUNT }, () => ({
     startsAtMs: atMs,
     gapMs: 1,
-    operations: Array.from({ length: READS }, () => read('key 0', '')),
+    operations: Array.from({ length: READS_PER_CLIENT }, () => createRead('key 0', '')),
   }))
   return {
     ...schedule,

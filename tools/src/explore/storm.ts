@@ -15,7 +15,7 @@ const MAX_REQUESTS = 30
  */
 export class StormGuard {
   private readonly simulation: Simulation
-  private readonly requests = new Map<string, number>()
+  private readonly requestsByLink = new Map<string, number>()
   private windowEndsAt = 0
 
   constructor(simulation: Simulation) {
@@ -28,11 +28,11 @@ export class StormGuard {
     if (kind !== 'request' || part.transport !== 'calls') return
     if (clock.now() >= this.windowEndsAt) {
       this.windowEndsAt = clock.now() + WINDOW_MS
-      this.requests.clear()
+      this.requestsByLink.clear()
     }
     const link = `${from}>${to}`
-    const count = (this.requests.get(link) ?? 0) + 1
-    this.requests.set(link, count)
+    const count = (this.requestsByLink.get(link) ?? 0) + 1
+    this.requestsByLink.set(link, count)
     if (count > MAX_REQUESTS) network.faults = { ...network.faults, duplication: 0 }
   }
 }

@@ -46,7 +46,7 @@ const SECTOR_BYTES = 512
 export function generateWalScenario(random: Random): WalScenario {
   const steps: WalStep[] = []
   let term = 0
-  let length = 0
+  let logLength = 0
   for (let remaining = 1 + Math.floor(random() * 20); remaining > 0; remaining -= 1) {
     const roll = random()
     if (roll < 0.2) {
@@ -54,9 +54,9 @@ export function generateWalScenario(random: Random): WalScenario {
       const votedFor = random() < 0.5 ? null : Math.floor(random() * 5)
       steps.push({ kind: 'vote', term, votedFor })
     } else if (roll < 0.7) {
-      const overwriteCount = random() < 0.2 ? Math.floor(random() * length) : 0
-      length += 1 - overwriteCount
-      steps.push({ kind: 'entry', index: length, term })
+      const overwriteCount = random() < 0.2 ? Math.floor(random() * logLength) : 0
+      logLength += 1 - overwriteCount
+      steps.push({ kind: 'entry', index: logLength, term })
     } else {
       steps.push({ kind: 'sync' })
     }
@@ -137,7 +137,7 @@ class WalScenarioRunner {
   private states: SavedState[] = [{ currentTerm: 0, votedFor: null, log: [] }]
   /** How much of the file would survive a power failure. */
   private durableBytes = 0
-  private isFailing = false
+  private shouldFailSync = false
 
   constructor(openFile: OpenFile, file: string) {
     this.openFile = openFile
@@ -147,7 +147,7 @@ class WalScenarioRunner {
   run({ steps, trouble }: WalScenario): void {
     const sync = (fd: number) => this.onSync(fd)
     withFsOverrides({ fsyncSync: sync, fdatasyncSync: sync }, () => {
-      this.open()
+      this.reopen()
       for (const step of steps) this.runStep(step)
       this.injectFault(trouble)
       this.storage?.close()
@@ -155,13 +155,13 @@ class WalScenarioRunner {
   }
 
   private onSync(fd: number): void {
-    if (this.isFailing) throw new Error('EIO: i/o error, fdatasync')
+    if (this.shouldFailSync) throw new Error('EIO: i/o error, fdatasync')
     const stat = fs.fstatSync(fd)
     if (stat.isFile()) this.durableBytes = stat.size
   }
 
   /** Simulates a restart. @returns the recovered state. */
-  private open(): SavedState {
+  private reopen(): SavedState {
     this.storage?.close()
     this.storage = null
     const storage = this.openFile(this.file)
@@ -170,19 +170,26 @@ class WalScenarioRunner {
   }
 
   private runStep(step: WalStep): void {
-    const before = this.states.at(-1) as SavedState
+    const lastState = this.states.at(-1) as SavedState
     switch (step.kind) {
       case 'vote':
-        this.states.push({ ...before, currentTerm: step.term, votedFor: step.votedFor })
+        this.states.push({
+          ...lastState,
+          currentTerm: step.term,
+          votedFor: step.votedFor,
+        })
         this.storage?.saveTermAndVote(step.term, step.votedFor)
         this.states = this.states.slice(-1)
         return
       case 'entry': {
         // Clamp to the end of the log, since shrinking may have removed earlier steps.
-        const index = Math.min(step.index, before.log.length + 1)
+        const index = Math.min(step.index, lastState.log.length + 1)
         const { term } = step
         const entry = { command: `entry ${index} of term ${term}`, term }
-        this.states.push({ ...before, log: [...before.log.slice(0, index - 1), entry] })
+        this.states.push({
+          ...lastState,
+          log: [...lastState.log.slice(0, index - 1), entry],
+        })
         this.storage?.saveEntries(index, [entry])
         return
       }
@@ -199,33 +206,34 @@ class WalScenarioRunner {
   }
 
   private injectFaultAfterSync(fault: WalFault): void {
-    const before = fs.statSync(this.file).size
+    const sizeBefore = fs.statSync(this.file).size
     this.storage?.sync()
-    const after = fs.statSync(this.file).size
-    const offsetAt = (fraction: number) => Math.floor(fraction * after)
+    const sizeAfter = fs.statSync(this.file).size
+    const offsetAt = (fraction: number) => Math.floor(fraction * sizeAfter)
     switch (fault.kind) {
       case 'power':
         fs.truncateSync(this.file, this.durableBytes)
         this.expectState(this.recover('after a power failure'), this.states.slice(-1))
         return
       case 'torn': {
-        const written = Math.floor(fault.share * (after - before))
+        const written = Math.floor(fault.share * (sizeAfter - sizeBefore))
         if (written > 0) coverTornTail()
-        fs.truncateSync(this.file, before + written)
+        fs.truncateSync(this.file, sizeBefore + written)
         this.expectState(this.recover('after a torn write'), this.states)
         this.checkStillUsable()
         return
       }
       case 'sectors':
-        for (const fraction of fault.shares) this.zeroSector(offsetAt(fraction), before)
+        for (const fraction of fault.shares)
+          this.zeroSector(offsetAt(fraction), sizeBefore)
         this.expectState(this.recover('after a write with missing sectors'), this.states)
         this.checkStillUsable()
         return
       case 'damage':
-        if (after > 0) this.flipBit(offsetAt(fault.share))
+        if (sizeAfter > 0) this.flipBit(offsetAt(fault.share))
         return
       case 'zeros':
-        this.zeroSyncedSector(offsetAt(fault.share), before, after)
+        this.zeroSyncedSector(offsetAt(fault.share), sizeBefore, sizeAfter)
         return
       case 'second':
         this.openTwice()
@@ -234,12 +242,12 @@ class WalScenarioRunner {
 
   private failToSync(): void {
     this.storage?.saveEntries(1, [{ command: 'the last one', term: 0 }])
-    this.isFailing = true
-    if (!this.fails(() => this.storage?.sync())) {
+    this.shouldFailSync = true
+    if (!this.throwsError(() => this.storage?.sync())) {
       throw durabilityViolation('fsync failed, but the storage reported success')
     }
-    this.isFailing = false
-    if (!this.fails(() => this.storage?.sync())) {
+    this.shouldFailSync = false
+    if (!this.throwsError(() => this.storage?.sync())) {
       throw durabilityViolation(
         'a retried sync reported success after fsync had failed, although the data ' +
           'from the first attempt may not be on disk',
@@ -264,9 +272,9 @@ class WalScenarioRunner {
    * Written data survives a process kill, and the restarted server then relies on it.
    */
   private kill(): void {
-    this.isFailing = true
-    this.fails(() => this.storage?.sync())
-    this.isFailing = false
+    this.shouldFailSync = true
+    this.throwsError(() => this.storage?.sync())
+    this.shouldFailSync = false
     const recovered = this.recover('after its process was killed')
     this.expectState(recovered, this.states)
     fs.truncateSync(this.file, this.durableBytes)
@@ -285,18 +293,18 @@ class WalScenarioRunner {
   }
 
   /** Zeroes a synced sector. A later record proves that data is missing. */
-  private zeroSyncedSector(offset: number, before: number, after: number): void {
-    const sector = Math.floor(offset / SECTOR_BYTES) * SECTOR_BYTES
-    if (sector + SECTOR_BYTES > before || before === after) return
+  private zeroSyncedSector(offset: number, sizeBefore: number, sizeAfter: number): void {
+    const sectorStart = Math.floor(offset / SECTOR_BYTES) * SECTOR_BYTES
+    if (sectorStart + SECTOR_BYTES > sizeBefore || sizeBefore === sizeAfter) return
     this.zeroSector(offset, 0)
-    this.expectOpenToFail(`the sector at byte ${sector} of the file is zeroed`)
+    this.expectOpenToFail(`the sector at byte ${sectorStart} of the file is zeroed`)
   }
 
   /** Zeroes the sector that contains `offset`, except for any bytes before `synced`. */
-  private zeroSector(offset: number, synced: number): void {
-    const sector = Math.floor(offset / SECTOR_BYTES) * SECTOR_BYTES
-    const from = Math.max(sector, synced)
-    const to = Math.min(sector + SECTOR_BYTES, fs.statSync(this.file).size)
+  private zeroSector(offset: number, syncedBytes: number): void {
+    const sectorStart = Math.floor(offset / SECTOR_BYTES) * SECTOR_BYTES
+    const from = Math.max(sectorStart, syncedBytes)
+    const to = Math.min(sectorStart + SECTOR_BYTES, fs.statSync(this.file).size)
     if (from < to) this.overwrite(from, Buffer.alloc(to - from))
   }
 
@@ -309,7 +317,7 @@ class WalScenarioRunner {
   private expectOpenToFail(problem: string): void {
     let recovered: SavedState
     try {
-      recovered = this.open()
+      recovered = this.reopen()
     } catch {
       return
     }
@@ -327,13 +335,13 @@ class WalScenarioRunner {
     this.expectState(this.recover('after a second restart'), this.states)
   }
 
-  private recover(when: string): SavedState {
+  private recover(phase: string): SavedState {
     try {
-      return this.open()
+      return this.reopen()
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error)
       throw durabilityViolation(
-        `the server cannot start ${when}: ${reason.replaceAll(this.file, 'the file')}`,
+        `the server cannot start ${phase}: ${reason.replaceAll(this.file, 'the file')}`,
       )
     }
   }
@@ -349,7 +357,7 @@ class WalScenarioRunner {
     this.states = [match]
   }
 
-  private fails(action: () => void): boolean {
+  private throwsError(action: () => void): boolean {
     try {
       action()
       return false
@@ -365,6 +373,6 @@ export function durabilityViolation(explanation: string): InvariantViolation {
 
 function describeState(state: SavedState | undefined): string {
   if (!state) return 'nothing'
-  const terms = state.log.map(({ command }) => command).join(', ')
-  return `term ${state.currentTerm}, vote ${state.votedFor}, log [${terms}]`
+  const commands = state.log.map(({ command }) => command).join(', ')
+  return `term ${state.currentTerm}, vote ${state.votedFor}, log [${commands}]`
 }

@@ -41,7 +41,7 @@ export interface Tally {
   readonly reached: Readonly<Record<string, number>>
 }
 
-let loaded: { code: string; part: Part } | null = null
+let cachedPart: { code: string; part: Part } | null = null
 
 // Watch for the worker's whole lifetime, since real timers can fire between batches.
 watchUncaughtErrors()
@@ -59,15 +59,15 @@ export default async function runBatch(batch: Batch): Promise<Tally | SystemFail
 }
 
 async function runSeeds(batch: Batch): Promise<Tally> {
-  if (loaded?.code !== batch.code) {
-    loaded = { code: batch.code, part: await loadPart(batch.code) }
+  if (cachedPart?.code !== batch.code) {
+    cachedPart = { code: batch.code, part: await loadPart(batch.code) }
   }
-  const { part } = loaded
-  const found: FailingSeed[] = []
+  const { part } = cachedPart
+  const failingSeeds: FailingSeed[] = []
   let seeds = 0
   let simulatedMs = 0
   let events = 0
-  while (seeds < batch.count && (batch.keepGoing || found.length === 0)) {
+  while (seeds < batch.count && (batch.keepGoing || failingSeeds.length === 0)) {
     const seed = batch.from + seeds
     batch.at[0] = seed
     const schedule =
@@ -76,7 +76,7 @@ async function runSeeds(batch: Batch): Promise<Tally> {
     seeds += 1
     simulatedMs += outcome.simulatedMs
     events += outcome.events
-    if (outcome.violation) found.push({ seed, violation: outcome.violation })
+    if (outcome.violation) failingSeeds.push({ seed, violation: outcome.violation })
   }
-  return { seeds, simulatedMs, events, found, reached: takeCoverage(part) }
+  return { seeds, simulatedMs, events, found: failingSeeds, reached: takeCoverage(part) }
 }

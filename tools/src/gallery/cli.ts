@@ -68,7 +68,7 @@ async function main(): Promise<number> {
     .command('list')
     .description('list the bugs by group')
     .action(() => {
-      exitCode = list()
+      exitCode = listBugs()
     })
   command
     .command('show')
@@ -97,16 +97,17 @@ async function main(): Promise<number> {
 async function findShortestRuns(bugs: readonly GalleryBug[]): Promise<number> {
   let missed = 0
   for (const bug of bugs) {
-    const found = await findShortestCase(bug)
+    const failingCase = await findShortestCase(bug)
     const summary =
-      found && `${describeScheduleSize(found.schedule)}: ${found.violation.message}`
+      failingCase &&
+      `${describeScheduleSize(failingCase.schedule)}: ${failingCase.violation.message}`
     printLine(`${bug.name}  ${summary ?? 'not found'}`)
-    if (!found) missed += 1
+    if (!failingCase) missed += 1
   }
   return missed > 0 ? EXIT_VIOLATION : 0
 }
 
-function list(): number {
+function listBugs(): number {
   const { mistakes: bugs, problems } = readGallery()
   const width = Math.max(...bugs.map(({ name }) => name.length))
   let group = ''

@@ -29,7 +29,7 @@ export interface AddedCode {
 
 type Code = Pick<Declaration, 'name' | 'text'>
 
-const COMMENT = /\/\/.*|\/\*[\s\S]*?\*\//g
+const COMMENT_PATTERN = /\/\/.*|\/\*[\s\S]*?\*\//g
 /** A variable or a field that holds a function. */
 const FUNCTION_VALUE = /^[^=]*= *(async )?(function\b|(<[^>]*>)?\(|\w+ *=>)/
 
@@ -52,11 +52,11 @@ export function addedCodeUsedBy(
     const used = added.filter((each) => sources.some((source) => uses(source, each)))
     for (const next of [...used, ...users]) reachable.add(next)
   }
-  const found = [...reachable].filter((code) => added.includes(code))
-  const names = found.filter(isFunction).map(({ name }) => memberName(name))
+  const usedAdditions = [...reachable].filter((code) => added.includes(code))
+  const names = usedAdditions.filter(isFunction).map(({ name }) => memberName(name))
   return {
     helpers: names.filter((name) => name !== 'constructor'),
-    hasFields: found.some(isField),
+    hasFields: usedAdditions.some(isField),
   }
 }
 
@@ -70,7 +70,7 @@ function declarationsIn(
       const text = upgrade(readText(join(folder, 'src', file)))
       return leafDeclarations(parseDeclarations(text, file))
     })
-    .map((each) => ({ ...each, text: each.text.replaceAll(COMMENT, '') }))
+    .map((each) => ({ ...each, text: each.text.replaceAll(COMMENT_PATTERN, '') }))
 }
 
 function isFunction({ bodyStart, text }: Declaration): boolean {

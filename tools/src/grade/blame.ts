@@ -22,9 +22,9 @@ export const NO_BLAME: Blame = { replaced: [], suspects: [], fromSolution: [] }
 type Trial = (replaced: readonly string[]) => Promise<string | null>
 
 /** The outcome of a trial that didn't finish. */
-const STOPPED = 'stopped'
+const STOPPED_OUTCOME = 'stopped'
 /** The files whose tests each check one rule on one server. */
-const RULE_TESTS = /^test\/rules\b/
+const RULE_TEST_PATH = /^test\/rules\b/
 
 export function blameTest(
   trials: Trials,
@@ -33,11 +33,19 @@ export function blameTest(
   seeds: number,
 ): Promise<Blame> {
   const trial = testTrial(trials, failure.name, seeds)
-  return blame(trials, fromSolution, signatureOf(failure), trial)
+  return findBlame(trials, fromSolution, signatureOf(failure), trial)
 }
 
-export function blameViolation(trials: Trials, found: FailingSeed): Promise<Blame> {
-  return blame(trials, [], found.violation.invariant, searchTrial(trials, found))
+export function blameViolation(
+  trials: Trials,
+  failingSeed: FailingSeed,
+): Promise<Blame> {
+  return findBlame(
+    trials,
+    [],
+    failingSeed.violation.invariant,
+    searchTrial(trials, failingSeed),
+  )
 }
 
 /** For a test that didn't finish. */
@@ -61,7 +69,7 @@ export async function blameStop(
     quickBlame.replaced.length > 0 &&
     (await trial([...fromSolution, ...quickBlame.replaced])) === null
   if (isCause) return quickBlame
-  return runaway ? NO_BLAME : blame(trials, fromSolution, STOPPED, trial)
+  return runaway ? NO_BLAME : findBlame(trials, fromSolution, STOPPED_OUTCOME, trial)
 }
 
 /**
@@ -79,10 +87,14 @@ export async function hintFor(
   return withRuleTests(trials, fromSolution, async (ruleTrials, failures) => {
     if (failures.length === 0) return directHint
     const names = failures.map(({ name }) => name)
-    const fixed = await ruleTrials.runTests(names, [...fromSolution, ...replaced], 1)
-    if (fixed.kind === 'stopped') return directHint
+    const patchedRun = await ruleTrials.runTests(
+      names,
+      [...fromSolution, ...replaced],
+      1,
+    )
+    if (patchedRun.kind === 'stopped') return directHint
     const hints = failures
-      .filter(({ name }) => !fixed.failures.some((each) => each.name === name))
+      .filter(({ name }) => !patchedRun.failures.some((each) => each.name === name))
       .map(({ name, errors: [error] }) =>
         findHint(trials.location, suspects, { name, error }),
       )
@@ -100,26 +112,30 @@ export async function findCounterexample(
   seeds: number,
 ): Promise<FailingSeed | null> {
   const reply = await trials.explore(seeds, [], true)
-  const found = reply.kind === 'explored' ? reply.found : null
-  if (!found?.terminates) return null
-  const failingCase = caseOf(found, trials.location.exercise)
-  const texts = trials.textsWith(replaced)
-  const fixed = await trials.send<'replayed'>({ kind: 'replay', failingCase, texts })
-  if (fixed.kind === 'stopped' || fixed.violation) return null
+  const failingSeed = reply.kind === 'explored' ? reply.found : null
+  if (!failingSeed?.terminates) return null
+  const failingCase = caseOf(failingSeed, trials.location.exercise)
+  const overrides = trials.textsWith(replaced)
+  const patchedRun = await trials.send<'replayed'>({
+    kind: 'replay',
+    failingCase,
+    texts: overrides,
+  })
+  if (patchedRun.kind === 'stopped' || patchedRun.violation) return null
   // Any change can upset the timing of one schedule, so check others too.
-  const remaining = await searchTrial(trials, found)(replaced)
-  return remaining === found.violation.invariant ? null : found
+  const remainingViolation = await searchTrial(trials, failingSeed)(replaced)
+  return remainingViolation === failingSeed.violation.invariant ? null : failingSeed
 }
 
-/** @param outcome what `trial` returns if nothing more is replaced. */
-async function blame(
+/** @param originalOutcome what `trial` returns if nothing more is replaced. */
+async function findBlame(
   trials: Trials,
   fromSolution: readonly string[],
-  outcome: string,
+  originalOutcome: string,
   trial: Trial,
 ): Promise<Blame> {
   const outcomes = new Map<string, Promise<string | null>>([
-    ['', Promise.resolve(outcome)],
+    ['', Promise.resolve(originalOutcome)],
   ])
   const outcomeWith: Trial = (methods) => {
     const cached = outcomes.get(methods.join()) ?? trial([...fromSolution, ...methods])
@@ -136,7 +152,7 @@ async function blame(
   const sameFailure: string[] = []
   for (const candidate of replaced) {
     const others = replaced.filter((method) => method !== candidate)
-    if ((await outcomeWith(others)) === outcome) sameFailure.push(candidate)
+    if ((await outcomeWith(others)) === originalOutcome) sameFailure.push(candidate)
   }
   return {
     replaced,
@@ -148,7 +164,7 @@ async function blame(
 function testTrial(trials: Trials, test: string, seeds: number): Trial {
   return async (replaced) => {
     const reply = await trials.runTests([test], replaced, seeds)
-    if (reply.kind === 'stopped') return STOPPED
+    if (reply.kind === 'stopped') return STOPPED_OUTCOME
     const [failure] = reply.failures
     return failure ? signatureOf(failure) : null
   }
@@ -159,7 +175,7 @@ function searchTrial(trials: Trials, { seed }: FailingSeed): Trial {
     // Allow extra seeds: with other methods swapped in, the bug may show up later.
     const reply = await trials.explore(3 * seed + 100, replaced)
     return reply.kind === 'stopped'
-      ? STOPPED
+      ? STOPPED_OUTCOME
       : (reply.found?.violation.invariant ?? null)
   }
 }
@@ -180,7 +196,7 @@ async function withRuleTests<T>(
   const { root, part } = trials.location
   const files = plansUpTo(root, part).flatMap(({ plan }) => plan.files)
   const ruleTrials = trials.withFiles(
-    [...new Set(files)].filter((f) => RULE_TESTS.test(f)),
+    [...new Set(files)].filter((f) => RULE_TEST_PATH.test(f)),
   )
   try {
     const loaded = await ruleTrials.load()
@@ -189,11 +205,11 @@ async function withRuleTests<T>(
       (await ruleTrials.findFailures(loaded.names, fromSolution, 1))
     const failures = reply && reply.kind === 'ran' ? reply.failures : []
     // Later rules build on earlier ones, so the first one broken is the likeliest cause.
-    const listed = plansUpTo(root, part)
+    const plannedTests = plansUpTo(root, part)
       .toReversed()
       .flatMap(({ plan }) => plan.stages.flatMap(({ tests = [] }) => tests))
     const rank = ({ name }: TestFailure) =>
-      listed.includes(name) ? listed.indexOf(name) : listed.length
+      plannedTests.includes(name) ? plannedTests.indexOf(name) : plannedTests.length
     return await use(
       ruleTrials,
       failures.toSorted((a, b) => rank(a) - rank(b)),

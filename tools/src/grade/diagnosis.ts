@@ -27,13 +27,13 @@ export async function diagnoseSubmission(
   const hasRun = failure && failure.kind !== 'unwritten' && failure.kind !== 'unloadable'
   const cause = hasRun ? findCause(failure, escapes) : undefined
   // The failure lists the lines that have the same fix.
-  const others = escapes.filter(({ fix }) => fix !== cause?.fix)
+  const otherEscapes = escapes.filter(({ fix }) => fix !== cause?.fix)
   return {
     failure: failure && cause ? blameEscape(failure, cause, escapes, code) : failure,
     diagnoses: [
       ...(hasRun ? await describeSuspects(code, escapes) : []),
       ...(hasRun ? warnIfSolutionIsEdited(basePartName(code.name)) : []),
-      ...formatDiagnoses('warning', others, code),
+      ...formatDiagnoses('warning', otherEscapes, code),
     ],
   }
 }

@@ -17,10 +17,10 @@ export async function printNextSteps(
   const page = await writeSolutionDiff(root, part, exercise, outDir)
   printLine(`compare with the solution  ${page}`)
   const parts = partsWithExercise(root)
-  const next = parts[parts.indexOf(part) + 1]
-  if (next !== undefined) {
+  const nextPart = parts[parts.indexOf(part) + 1]
+  if (nextPart !== undefined) {
     printLine(
-      `continue with your code    npm run exercise -- ${next} --from ${exercise}`,
+      `continue with your code    npm run exercise -- ${nextPart} --from ${exercise}`,
     )
   } else printLine('try a real cluster         npm run cluster')
 }

@@ -9,9 +9,9 @@ export function printGrade(grade: Grade): void {
   const { exercise, steps, percent, failure, diagnoses = [] } = grade
   const width = Math.max(...steps.map(({ title }) => title.length))
   for (const [i, { title, state, extent }] of steps.entries()) {
-    const number = `${i + 1}`.padStart(2)
+    const stepNumber = `${i + 1}`.padStart(2)
     const suffix = extent === '' ? '' : `  ${' '.repeat(width - title.length)}${extent}`
-    printLine(`${statusLabel(state)}  ${number}  ${title}${colorize('dim', suffix)}`)
+    printLine(`${statusLabel(state)}  ${stepNumber}  ${title}${colorize('dim', suffix)}`)
   }
   for (const paragraph of diagnoses) printLine(`\n${paragraph}`)
   if (failure) printFailure(failure)

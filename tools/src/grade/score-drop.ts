@@ -26,20 +26,20 @@ export async function explainScoreDrop(
   // No test ran, so the next grade should be compared with the last real one.
   if (failure?.kind === 'unloadable') return null
   const current: SavedGrade = { percent, methods: hashMethods(folder) }
-  const before = readSavedGrade(file)
+  const lastGrade = readSavedGrade(file)
   await writeFileAtomic(file, [JSON.stringify(current)])
-  if (!before || before.percent <= percent) return null
+  if (!lastGrade || lastGrade.percent <= percent) return null
   // A stub or a hang is not something that a correct change exposes.
   if (failure?.kind) return null
   const failedStage = steps.find(({ state }) => state !== 'holds')?.title
-  const names = Object.keys(current.methods).filter(
-    (name) => before.methods[name] !== current.methods[name],
+  const changedMethods = Object.keys(current.methods).filter(
+    (name) => lastGrade.methods[name] !== current.methods[name],
   )
-  const changed = names.map((name) => shortName(name)).join(', ')
-  const previous = `The previous score was ${before.percent}%, and “${failedStage}” passed.`
-  if (changed === '') return previous
+  const changedList = changedMethods.map((name) => shortName(name)).join(', ')
+  const previousNote = `The previous score was ${lastGrade.percent}%, and “${failedStage}” passed.`
+  if (changedList === '') return previousNote
   return (
-    `${previous} Since then you have changed ${changed}. ` +
+    `${previousNote} Since then you have changed ${changedList}. ` +
     'The score counts the stages up to the first failure, so even a correct change can ' +
     'lower it by exposing a bug that another bug was hiding.'
   )

@@ -23,9 +23,9 @@ export async function writeSpoilerFreeChapter(
   part: string,
   heading: string,
 ): Promise<string> {
-  const docs = join(root, 'docs')
+  const docsDir = join(root, 'docs')
   const file = join(outDir, `${part}.md`)
-  const text = readFileSync(join(docs, `${part}.md`), 'utf8')
+  const text = readFileSync(join(docsDir, `${part}.md`), 'utf8')
   const exercisePath = relative(root, folder).replaceAll('\\', '/')
   const redacted = hideSolutionQuotes(
     hideSolutionBlocks(text, exerciseMethods(root)),
@@ -37,7 +37,7 @@ export async function writeSpoilerFreeChapter(
     // The part's sources are the solution, so link to the student's files instead.
     .replaceAll(`](../${part}/src/`, `](../${exercisePath}/src/`)
     .replaceAll(`[\`${part}/src/`, '[`src/')
-  await writeFileAtomic(file, [rebaseLinks(redacted, relative(dirname(file), docs))])
+  await writeFileAtomic(file, [rebaseLinks(redacted, relative(dirname(file), docsDir))])
   const line = parseHeadings(redacted).find((each) => each.text === heading)?.line ?? 1
   return `${relative(root, file)}:${line}`
 }
@@ -77,8 +77,8 @@ function readSolution(root: string, part: string): string {
     write.map(({ symbol }) => parseSymbol(symbol)),
   )
   const bodies = [...new Set(symbols.map(({ file }) => file))].flatMap((file) => {
-    const all = bodyTexts(readFileSync(join(root, part, file), 'utf8'), file)
-    return symbols.map(({ name }) => all.get(name) ?? '')
+    const bodiesByName = bodyTexts(readFileSync(join(root, part, file), 'utf8'), file)
+    return symbols.map(({ name }) => bodiesByName.get(name) ?? '')
   })
   return bodies.join('\n')
 }
@@ -98,11 +98,11 @@ function exerciseMethods(root: string): Set<string> {
 }
 
 /** Rewrites relative links so that they work from another folder. */
-function rebaseLinks(text: string, docs: string): string {
+function rebaseLinks(text: string, docsDir: string): string {
   const targets = new Set(parseLinks(text).map(({ target }) => target))
   const fileLinks = [...targets].filter((target) => !/^(\w+:|#)/.test(target))
   return fileLinks.reduce((result, target) => {
-    const rebased = join(docs, target).replaceAll('\\', '/')
+    const rebased = join(docsDir, target).replaceAll('\\', '/')
     return result
       .replaceAll(`](${target})`, `](${rebased})`)
       .replaceAll(`"${target}"`, `"${rebased}"`)

@@ -15,7 +15,7 @@ export class Trials {
   private readonly plan: ExercisePlan
   private readonly patcher: SolutionPatcher | null
   private runner: SubmissionRunner | null
-  private loaded: Reply<'loaded' | 'unloadable'> | null = null
+  private loadReply: Reply<'loaded' | 'unloadable'> | null = null
   private cpuLimitS: number | undefined
 
   constructor(
@@ -58,11 +58,11 @@ export class Trials {
     const { part, exercise: name, folder } = this.location
     const sources = { part, name, folder, files: this.plan.files }
     this.runner ??= new SubmissionRunner(this.cpuLimitS)
-    this.loaded ??= (await this.runner.send({
+    this.loadReply ??= (await this.runner.send({
       kind: 'load',
       sources,
     })) as Reply<'loaded'>
-    return this.loaded
+    return this.loadReply
   }
 
   runTests(
@@ -87,12 +87,12 @@ export class Trials {
     fromSolution: readonly string[],
     seeds: number,
   ): Promise<Reply<'ran'> & { readonly isPartial?: boolean }> {
-    const texts = this.textsWith(fromSolution)
+    const overrides = this.textsWith(fromSolution)
     const reply = await this.send<'ran'>({
       kind: 'tests',
       names,
       seeds,
-      texts,
+      texts: overrides,
       mayStopEarly: true,
     })
     if (reply.kind === 'ran' || reply.runaway || reply.failed.length === 0) return reply
@@ -134,6 +134,6 @@ export class Trials {
   close(): void {
     this.runner?.close()
     this.runner = null
-    this.loaded = null
+    this.loadReply = null
   }
 }

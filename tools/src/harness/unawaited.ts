@@ -14,7 +14,7 @@ interface Call {
 }
 
 /** The file and line of a stack frame. */
-const POSITION = /(?:\(|at )(?:async )?(?:file:\/\/)?([^()]+):(\d+):\d+\)?$/
+const STACK_FRAME_PATTERN = /(?:\(|at )(?:async )?(?:file:\/\/)?([^()]+):(\d+):\d+\)?$/
 
 export class AwaitChecker {
   private readonly unawaited = new Set<Call>()
@@ -25,12 +25,12 @@ export class AwaitChecker {
       get: (_, key) => {
         const member: unknown = Reflect.get(target, key)
         if (typeof member !== 'function' || key === 'constructor') return member
-        const call = (...args: unknown[]): unknown => {
+        const wrapper = (...args: unknown[]): unknown => {
           const result = member.apply(target, args)
-          if (result instanceof Promise) this.track(String(key), result, call)
+          if (result instanceof Promise) this.track(String(key), result, wrapper)
           return key === 'client' ? this.watch(result) : result
         }
-        return call
+        return wrapper
       },
     })
   }
@@ -40,11 +40,13 @@ export class AwaitChecker {
    * @returns the error for the first call whose `await` is missing, or null.
    */
   finish(hasFailed: boolean): Error | null {
-    const forgotten = [...this.unawaited].find((call) => isForgotten(call, hasFailed))
-    if (!forgotten) return null
+    const unawaitedCall = [...this.unawaited].find((call) =>
+      isMissingAwait(call, hasFailed),
+    )
+    if (!unawaitedCall) return null
     // Whatever the calls go on to throw is only a consequence.
     for (const { promise } of [...this.unawaited]) promise.catch(() => {})
-    return forgotten.error
+    return unawaitedCall.error
   }
 
   /**
@@ -77,7 +79,10 @@ export function findAsyncForEach(body: object): Error | null {
   )
 }
 
-function isForgotten({ method, error, isMisread }: Call, hasFailed: boolean): boolean {
+function isMissingAwait(
+  { method, error, isMisread }: Call,
+  hasFailed: boolean,
+): boolean {
   const line = sourceLine(error)
   if (/\bvoid\s/.test(line)) return false
   const isStatement = /^\s*[\w.]+\(/.test(line) && !/,\s*$/.test(line)
@@ -85,7 +90,7 @@ function isForgotten({ method, error, isMisread }: Call, hasFailed: boolean): bo
 }
 
 function sourceLine({ stack = '' }: Error): string {
-  const [, file = '', line] = POSITION.exec(stack.split('\n')[1] ?? '') ?? []
+  const [, file = '', line] = STACK_FRAME_PATTERN.exec(stack.split('\n')[1] ?? '') ?? []
   try {
     return readFileSync(file, 'utf8').split('\n')[Number(line) - 1] ?? ''
   } catch {

@@ -27,23 +27,23 @@ export function inferConventions(
   model: ModelName | null,
   initial: unknown,
 ): Conventions {
-  const calls = events
+  const invocations = events
     .map(({ fields }) => fields)
     .filter(({ type }) => type === 'invoke')
-  const hasTuples = usesTuples(calls, canonical(initial))
+  const hasTuples = usesTuples(invocations, canonical(initial))
   const keyOf = ({ key, value }: Fields) =>
     (hasTuples && isPair(value) ? value[0] : key) ?? ''
   // Both models have cas, so the first other operation decides.
-  const first = calls.find(({ f }) => f !== 'cas')
-  const appendKeys = new Set(calls.filter(({ f }) => f === 'append').map(keyOf))
-  const name = model ?? (OPERATIONS.kv.includes(first?.f) ? 'kv' : 'register')
-  const isEdnStore = name === 'kv' && events[0]?.format === 'edn'
+  const firstNonCas = invocations.find(({ f }) => f !== 'cas')
+  const appendKeys = new Set(invocations.filter(({ f }) => f === 'append').map(keyOf))
+  const modelName = model ?? (OPERATIONS.kv.includes(firstNonCas?.f) ? 'kv' : 'register')
+  const isEdnStore = modelName === 'kv' && events[0]?.format === 'edn'
   const fallback = isEdnStore && startsEmpty(events, hasTuples) ? '' : null
   return {
-    model: name,
+    model: modelName,
     initial: initial === undefined ? fallback : canonical(initial),
     hasTuples,
-    hasOnlyStringKeys: calls.every((call) => typeof keyOf(call) === 'string'),
+    hasOnlyStringKeys: invocations.every((call) => typeof keyOf(call) === 'string'),
     appendKeys: new Set([...appendKeys].map((key) => JSON.stringify(canonical(key)))),
   }
 }
@@ -57,14 +57,16 @@ export function isTuple({ f, value }: Fields): boolean {
 }
 
 /** Tells `[key, value]` tuples from a single register that stores two-element arrays. */
-function usesTuples(calls: readonly Fields[], initial: unknown): boolean {
-  if (calls.some(({ key }) => key != null)) return false
-  const item = ({ value }: Fields, index: number) => (value as unknown[])[index]
-  const reads = calls.filter(({ f }) => isRead(f))
-  if (reads.some((read) => isTuple(read) && item(read, 1) === null)) return true
-  if (!calls.every(isTuple)) return false
+function usesTuples(invocations: readonly Fields[], initial: unknown): boolean {
+  if (invocations.some(({ key }) => key != null)) return false
+  const itemAt = ({ value }: Fields, index: number) => (value as unknown[])[index]
+  const reads = invocations.filter(({ f }) => isRead(f))
+  if (reads.some((read) => isTuple(read) && itemAt(read, 1) === null)) return true
+  if (!invocations.every(isTuple)) return false
   // Each of these is either a key or the value that a cas expects.
-  const firstItems = calls.filter(({ f }) => f === 'cas').map((cas) => item(cas, 0))
+  const firstItems = invocations
+    .filter(({ f }) => f === 'cas')
+    .map((cas) => itemAt(cas, 0))
   if (firstItems.length === 0 && reads.length === 0) return true
   if (firstItems.some(isPair)) return false
   if (

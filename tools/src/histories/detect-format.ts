@@ -21,28 +21,29 @@ export class AutoDetectSource implements HistorySource {
   readonly left: SkippedLines = noSkippedLines()
   private reader: HistorySource | null = null
   /** Opening brackets from the preceding lines. */
-  private opening = ''
+  private openingBrackets = ''
 
-  take(line: string, number: number): void {
+  take(line: string, lineNumber: number): void {
     if (line.trim() === '') return
-    if (this.reader) this.reader.take(line, number)
-    else if (!/^\s*;/.test(line)) this.detect(this.opening + line.trimStart(), number)
+    if (this.reader) this.reader.take(line, lineNumber)
+    else if (!/^\s*;/.test(line))
+      this.detect(this.openingBrackets + line.trimStart(), lineNumber)
   }
 
   finish(): readonly RawEvent[] {
     return this.reader?.finish() ?? []
   }
 
-  private detect(text: string, number: number): void {
+  private detect(text: string, lineNumber: number): void {
     const isOpening = text.length < MAX_OPENING_LENGTH && /^[[({\s]*$/.test(text)
-    this.opening = isOpening ? text : ''
+    this.openingBrackets = isOpening ? text : ''
     if (isOpening) return
     this.reader = this.readerFor(text)
-    if (this.reader) this.reader.take(text, number)
+    if (this.reader) this.reader.take(text, lineNumber)
     else {
       const patterns = [JSON_FIELD, EDN_FRAGMENT, LOG_FRAGMENT]
       const isFragment = patterns.some((pattern) => pattern.test(text))
-      skipLine(this.left, number, isFragment)
+      skipLine(this.left, lineNumber, isFragment)
     }
   }
 

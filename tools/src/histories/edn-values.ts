@@ -32,9 +32,9 @@ export function parseFlatMap(line: string): Record<string, unknown> | null {
   const fields: Record<string, unknown> = {}
   FLAT_FIELD.lastIndex = 1
   for (let match = FLAT_FIELD.exec(line); match; match = FLAT_FIELD.exec(line)) {
-    const { 1: name = '', 2: text, 3: keyword, 4: number, 5: end } = match
+    const { 1: name = '', 2: text, 3: keyword, 4: digits, 5: end } = match
     if (keyword) fields[name] = { '#keyword': keyword }
-    else fields[name] = number ? Number(number) : (text ?? null)
+    else fields[name] = digits ? Number(digits) : (text ?? null)
     if (end) return fields
   }
   return null
@@ -70,7 +70,7 @@ function mapToJson(entries: readonly [unknown, unknown][]): unknown {
     if (!isRecord(name) || !('key' in name)) return { '#map': sortedJson(entries) }
     fields.push([`${name.key}`, value])
   }
-  fields.sort(byFirst)
+  fields.sort(compareKeys)
   return Object.fromEntries(fields.map(([name, value]) => [name, ednToJson(value)]))
 }
 
@@ -78,10 +78,10 @@ function sortedJson(items: readonly unknown[]): unknown[] {
   return items
     .map(ednToJson)
     .map((item): [string, unknown] => [JSON.stringify(item), item])
-    .sort(byFirst)
+    .sort(compareKeys)
     .map(([, item]) => item)
 }
 
-function byFirst(a: [string, unknown], b: [string, unknown]): number {
+function compareKeys(a: [string, unknown], b: [string, unknown]): number {
   return a[0] < b[0] ? -1 : 1
 }

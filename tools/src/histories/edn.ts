@@ -10,7 +10,7 @@ import {
 import { isRecord } from './values.ts'
 
 /** The bottom of the parser's stack while it is in a vector or a list. */
-const SEQUENCES: readonly unknown[] = [0, 1]
+const SEQUENCE_KINDS: readonly unknown[] = [0, 1]
 
 const NANOSECONDS_PER_MS = 1_000_000
 
@@ -24,11 +24,11 @@ export class EdnSource implements HistorySource {
     this.left = skipped
   }
 
-  take(line: string, number: number): void {
-    this.lastLine = number
+  take(line: string, lineNumber: number): void {
+    this.lastLine = lineNumber
     const fields = this.isBetweenValues && parseFlatMap(line)
-    if (fields) this.addEvent(fields, number)
-    else for (const value of this.valuesIn(`${line}\n`)) this.add(value, number)
+    if (fields) this.addEvent(fields, lineNumber)
+    else for (const value of this.valuesIn(`${line}\n`)) this.addValue(value, lineNumber)
   }
 
   finish(): readonly RawEvent[] {
@@ -47,13 +47,15 @@ export class EdnSource implements HistorySource {
     const values: unknown[] = this.parser.next(text)
     if (this.parser.isDone())
       throw new HistoryError('a closing bracket has no opening one')
-    const [bottom] = this.parser.stack
-    return SEQUENCES.includes(bottom?.[0]) ? [...values, ...bottom[1].splice(0)] : values
+    const [bottomFrame] = this.parser.stack
+    return SEQUENCE_KINDS.includes(bottomFrame?.[0])
+      ? [...values, ...bottomFrame[1].splice(0)]
+      : values
   }
 
-  private add(value: unknown, line: number): void {
+  private addValue(value: unknown, line: number): void {
     if (Array.isArray(value)) {
-      for (const item of value) this.add(item, line)
+      for (const item of value) this.addValue(item, line)
       return
     }
     const fields = ednToJson(isRecord(value) && 'tag' in value ? value.val : value)

@@ -6,7 +6,7 @@ export function atLine<T>(file: string, line: number, read: () => T): T {
   try {
     return read()
   } catch (error) {
-    throw locate(error, `${file}:${line}`)
+    throw withLocation(error, `${file}:${line}`)
   }
 }
 
@@ -15,15 +15,15 @@ export function inFile<T>(file: string, location: string, read: () => T): T {
   try {
     return read()
   } catch (error) {
-    throw locate(error, `${file}${location}`)
+    throw withLocation(error, `${file}${location}`)
   }
 }
 
-function locate(error: unknown, location: string): HistoryError {
-  return new HistoryError(`${location}: ${describe(error as Error)}`)
+function withLocation(error: unknown, location: string): HistoryError {
+  return new HistoryError(`${location}: ${describeError(error as Error)}`)
 }
 
-function describe(error: Error): string {
+function describeError(error: Error): string {
   if (error instanceof RangeError) return 'a value is nested too deeply'
   if (!(error instanceof z.ZodError)) return error.message
   const [issue] = error.issues

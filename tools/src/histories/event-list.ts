@@ -32,7 +32,7 @@ export class EventList {
   }
 
   isPending(index: number): boolean {
-    return this.at(index).returnedAt === Number.POSITIVE_INFINITY
+    return this.operationAt(index).returnedAt === Number.POSITIVE_INFINITY
   }
 
   completedCandidates(): number[] {
@@ -63,19 +63,19 @@ export class EventList {
   /** Sorted by invocation. */
   private candidatesIn(list: LinkedList): number[] {
     const { nextToReturn } = this
-    const { returnedAt } = this.at(nextToReturn)
+    const { returnedAt } = this.operationAt(nextToReturn)
     const candidates: number[] = []
     for (let index = list.first; index !== list.end; index = list.after(index)) {
-      if (index > nextToReturn && this.at(index).invokedAt >= returnedAt) break
+      if (index > nextToReturn && this.operationAt(index).invokedAt >= returnedAt) break
       candidates.push(index)
     }
     return candidates
   }
 
   readonly byReturn = (a: number, b: number): number =>
-    this.at(a).returnedAt - this.at(b).returnedAt
+    this.operationAt(a).returnedAt - this.operationAt(b).returnedAt
 
-  private at(index: number): Operation {
+  private operationAt(index: number): Operation {
     return this.operations[index] as Operation
   }
 }
@@ -92,10 +92,10 @@ class LinkedList {
     this.previous = new Int32Array(end + 1)
     let last = end
     for (const item of items) {
-      this.join(last, item)
+      this.link(last, item)
       last = item
     }
-    this.join(last, end)
+    this.link(last, end)
   }
 
   get first(): number {
@@ -107,15 +107,15 @@ class LinkedList {
   }
 
   remove(item: number): void {
-    this.join(this.previous[item] as number, this.after(item))
+    this.link(this.previous[item] as number, this.after(item))
   }
 
   restore(item: number): void {
-    this.join(this.previous[item] as number, item)
-    this.join(item, this.after(item))
+    this.link(this.previous[item] as number, item)
+    this.link(item, this.after(item))
   }
 
-  private join(first: number, second: number): void {
+  private link(first: number, second: number): void {
     this.next[first] = second
     this.previous[second] = first
   }

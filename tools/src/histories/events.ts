@@ -30,7 +30,7 @@ export class HistoryError extends Error {}
 export class HistoryBuilder {
   private readonly operations: Operation[] = []
   private readonly staleReads: StaleRead[] = []
-  private readonly others: Operation[] = []
+  private readonly ignoredOps: Operation[] = []
   private readonly times: (number | undefined)[] = [undefined]
   /** The in-flight operation of each process. */
   private readonly pending = new Map<string, Operation>()
@@ -61,7 +61,7 @@ export class HistoryBuilder {
     this.pending.delete(process)
     const returnedAt = this.eventCount
     if (type === 'info') this.addUnknown(invocation)
-    else if (type === 'fail') this.others.push({ ...invocation, returnedAt })
+    else if (type === 'fail') this.ignoredOps.push({ ...invocation, returnedAt })
     else if (!stale) this.operations.push({ ...invocation, returnedAt, answer })
     else this.staleReads.push({ ...invocation, returnedAt, answer, life: stale.life })
   }
@@ -69,13 +69,13 @@ export class HistoryBuilder {
   finish(initial: unknown): History {
     for (const invocation of this.pending.values()) this.addUnknown(invocation)
     this.operations.sort((a, b) => a.invokedAt - b.invokedAt)
-    const { operations, staleReads, others, times } = this
+    const { operations, staleReads, ignoredOps: others, times } = this
     return { operations, staleReads, others, times, initial }
   }
 
   /** A read with no response constrains nothing, so the search can skip it. */
   private addUnknown(invocation: Operation): void {
-    if (READS.has(invocation.f)) this.others.push(invocation)
+    if (READ_OPERATIONS.has(invocation.f)) this.ignoredOps.push(invocation)
     else this.operations.push(invocation)
   }
 }
@@ -87,4 +87,4 @@ function pendingOperation(event: HistoryEvent, invokedAt: number): Operation {
   return { process, f, key, value, condition, invokedAt, returnedAt, answer: null }
 }
 
-const READS = new Set(['get', 'read', 'list'])
+const READ_OPERATIONS = new Set(['get', 'read', 'list'])

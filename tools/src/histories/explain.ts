@@ -2,26 +2,26 @@ import type { Anomaly } from './anomaly.ts'
 import type { HistoryCheckResult } from './check.ts'
 import type { Operation } from './history.ts'
 
-const SHOWN_OPERATIONS = 8
+const MAX_SHOWN_OPERATIONS = 8
 
 /** Explains why a history is not linearizable, using its longest valid prefix. */
 export function explainCheckResult(result: HistoryCheckResult): string[] {
   if (result.fault) return explainAnomaly(result.fault)
   const keySuffix = result.key === null ? '' : ` for key ${JSON.stringify(result.key)}`
-  const last = result.longest.slice(-SHOWN_OPERATIONS)
+  const lastIndexes = result.longest.slice(-MAX_SHOWN_OPERATIONS)
   return [
     `the longest valid order${keySuffix} has ${result.longest.length} operations, ending with`,
-    ...last.map((index) => `  ${formatOperationAt(result, index)}`),
+    ...lastIndexes.map((index) => `  ${formatOperationAt(result, index)}`),
     'and cannot be extended with',
     ...result.stuckAt
-      .slice(0, SHOWN_OPERATIONS)
+      .slice(0, MAX_SHOWN_OPERATIONS)
       .map((index) => `  ${formatOperationAt(result, index)}`),
   ]
 }
 
 function explainAnomaly({ reason, operation, before }: Anomaly): string[] {
-  const all = before ? [before, operation] : [operation]
-  return [reason, ...all.map((involved) => `  ${formatOperation(involved)}`)]
+  const operations = before ? [before, operation] : [operation]
+  return [reason, ...operations.map((involved) => `  ${formatOperation(involved)}`)]
 }
 
 function formatOperationAt({ operations }: HistoryCheckResult, index: number): string {

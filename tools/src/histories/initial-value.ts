@@ -29,12 +29,14 @@ export function suggestInitial(
   { verdict, operations, stuckAt }: HistoryCheckResult,
   options: CheckOptions,
 ): string | null {
-  const uses = (name: string) => history.operations.some(({ f }) => f === name)
-  if (verdict !== 'not linearizable' || uses('list')) return null
-  const first = operations.find((operation) => observedValue(operation) !== undefined)
-  const hasAppends = uses('append')
+  const hasOperation = (name: string) => history.operations.some(({ f }) => f === name)
+  if (verdict !== 'not linearizable' || hasOperation('list')) return null
+  const firstRead = operations.find(
+    (operation) => observedValue(operation) !== undefined,
+  )
+  const hasAppends = hasOperation('append')
   const candidates = new Set(
-    [first, ...stuckAt.map((index) => operations[index])]
+    [firstRead, ...stuckAt.map((index) => operations[index])]
       .map((operation) => operation && observedValue(operation))
       .filter(
         (value) => value !== undefined && (!hasAppends || typeof value === 'string'),
@@ -43,11 +45,11 @@ export function suggestInitial(
   )
   candidates.delete(JSON.stringify(history.initial))
   const deadline = Math.min(options.limits.deadline, performance.now() + MAX_HINT_MS)
-  const retry = { ...options, limits: { ...options.limits, deadline } }
-  const passes = (json: string) =>
-    checkLinearizability({ ...history, initial: JSON.parse(json) }, retry).verdict ===
-    'linearizable'
-  return [...candidates].slice(0, MAX_CANDIDATES).find(passes) ?? null
+  const retryOptions = { ...options, limits: { ...options.limits, deadline } }
+  const isLinearizableWith = (json: string) =>
+    checkLinearizability({ ...history, initial: JSON.parse(json) }, retryOptions)
+      .verdict === 'linearizable'
+  return [...candidates].slice(0, MAX_CANDIDATES).find(isLinearizableWith) ?? null
 }
 
 function observedValue({ f, value, answer }: Operation): unknown {

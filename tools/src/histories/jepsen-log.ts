@@ -27,10 +27,10 @@ export class JepsenLogSource implements HistorySource {
     this.left = skipped
   }
 
-  take(line: string, number: number): void {
-    const event = parseLine(line, number)
+  take(line: string, lineNumber: number): void {
+    const event = parseLine(line, lineNumber)
     if (event) this.events.push(event)
-    else skipLine(this.left, number, LOG_FRAGMENT.test(line))
+    else skipLine(this.left, lineNumber, LOG_FRAGMENT.test(line))
   }
 
   finish(): readonly RawEvent[] {
@@ -41,15 +41,15 @@ export class JepsenLogSource implements HistorySource {
 function parseLine(text: string, line: number): RawEvent | null {
   const match = LOG_EVENT.exec(text)
   if (!match) return null
-  const [, name = '', type, keyword, vector, rest = ''] = match
+  const [, processName = '', type, keyword, vector, rest = ''] = match
   const [column = '', ...errors] = rest.trimEnd().split('\t')
   const [value, ...extra] = parseEdn(column)
   // An info line may hold free-form text, and spaces may separate a failure's error.
   if (type !== 'info' && value === undefined) return null
   if (type !== 'info' && type !== 'fail' && extra.length > 0) return null
-  const process = name.replace(/^:/, '')
+  const process = processName.replace(/^:/, '')
   const error = errors[0] ?? extra[0]
-  const isOld = text.slice(0, match.index).trimEnd().endsWith('jepsen.util -')
+  const isOldFormat = text.slice(0, match.index).trimEnd().endsWith('jepsen.util -')
   const fields = { process, type, f: keyword ?? vector, value, error }
-  return { fields, line, format: isOld ? 'old log' : 'log' }
+  return { fields, line, format: isOldFormat ? 'old log' : 'log' }
 }

@@ -24,7 +24,7 @@ export interface Model<State> {
     write: Operation,
     after: State,
     completed: Operation,
-    others: readonly Operation[],
+    pendingOps: readonly Operation[],
   ): boolean
 }
 
@@ -43,10 +43,10 @@ export const registerModel: Model<unknown> = {
   },
   textOf: (state) => JSON.stringify(state),
   tell: (state) => (state === null ? 'nothing' : JSON.stringify(state)),
-  mayLead(_write, after, completed, others) {
+  mayLead(_write, after, completed, pendingOps) {
     if (completed.f === 'write' && completed.answer?.previous === undefined) return false
-    const swaps = others.filter(({ f }) => f === 'cas')
-    return [completed, ...swaps].some(
+    const pendingSwaps = pendingOps.filter(({ f }) => f === 'cas')
+    return [completed, ...pendingSwaps].some(
       (next) => registerModel.step(after, next) !== undefined,
     )
   },
@@ -110,15 +110,15 @@ export const keyValueModel = (knownVersions: ReadonlySet<unknown>): Model<KeySta
   textOf: ({ value, version, above }) =>
     `${version ?? `>${above}`}:${JSON.stringify(value)}`,
   tell: ({ value }) => (value === null ? 'nothing' : JSON.stringify(value)),
-  mayLead(_write, after, { f, condition, answer }, others) {
-    if (f === 'cas' || others.some((other) => other.f === 'cas')) return true
+  mayLead(_write, after, { f, condition, answer }, pendingOps) {
+    if (f === 'cas' || pendingOps.some((other) => other.f === 'cas')) return true
     const { value: readValue, previous, version, held } = answer ?? {}
     const isAbsent = after.value === null
     // This delete may be what lets another pending write meet its condition.
     const requiresAbsence = ({ condition }: Operation) =>
       condition && 'absent' in condition
-    if (isAbsent && others.some(requiresAbsence)) return true
-    const appends = others.filter((other) => other.f === 'append')
+    if (isAbsent && pendingOps.some(requiresAbsence)) return true
+    const appends = pendingOps.filter((other) => other.f === 'append')
     if (held === false) {
       if (condition === null) return false
       if (version === null) return isAbsent
@@ -251,11 +251,11 @@ export function multiKeyModel<State>(
       if (after === before) return state
       return new Map(state).set(key, after)
     },
-    mayLead(write, after, completed, others) {
+    mayLead(write, after, completed, pendingOps) {
       if (completed.f === 'list') return write.key.startsWith(completed.key)
       if (completed.key !== write.key) return false
       const keyState = lookup(after, write.key)
-      const sameKey = others.filter(({ key }) => key === write.key)
+      const sameKey = pendingOps.filter(({ key }) => key === write.key)
       return model.mayLead(write, keyState, completed, sameKey)
     },
     textOf(state) {
@@ -291,9 +291,15 @@ function afterList<State>(
   if (pairs.length !== Math.min(present.length, limit)) return undefined
   const after = new Map(state)
   for (const [i, [key, value, version]] of pairs.entries()) {
-    const [name, before] = present[i] as [string, State]
-    const get = { ...list, f: 'get', key, value: null, answer: { value, version } }
-    const keyState = name === key ? model.step(before, get) : undefined
+    const [expectedKey, before] = present[i] as [string, State]
+    const getOperation = {
+      ...list,
+      f: 'get',
+      key,
+      value: null,
+      answer: { value, version },
+    }
+    const keyState = expectedKey === key ? model.step(before, getOperation) : undefined
     if (keyState === undefined) return undefined
     after.set(key, keyState)
   }

@@ -9,8 +9,9 @@ export class NdjsonSource implements HistorySource {
   private readonly events: RawEvent[] = []
 
   take(text: string, line: number): void {
-    const bare = text.trim().replace(/^[[,]|[\],]$/g, '')
-    const items: unknown[] = bare === text ? [JSON.parse(text)] : JSON.parse(`[${bare}]`)
+    const unwrapped = text.trim().replace(/^[[,]|[\],]$/g, '')
+    const items: unknown[] =
+      unwrapped === text ? [JSON.parse(text)] : JSON.parse(`[${unwrapped}]`)
     for (const fields of items) {
       if (!isRecord(fields)) throw new HistoryError('an event must be an object')
       this.events.push({ fields, line, format: 'json' })

@@ -63,16 +63,16 @@ export function normalize(
     inferConventions(events, model, initial),
   )
   const builder = new HistoryBuilder()
-  const calls = new Map<string, HistoryRow>()
+  const pendingCalls = new Map<string, HistoryRow>()
   const notes = new Set<string>()
   events.forEach((event, index) => {
     if (index % EVENTS_PER_POLL === 0) poll?.()
     atLine(file, event.line, () => {
-      const row = toRow(event, calls, conventions, notes)
+      const row = toRow(event, pendingCalls, conventions, notes)
       const normalized = rowToEvent(row)
       builder.add(normalized)
-      if (row.type === 'invoke') calls.set(normalized.process, row)
-      else calls.delete(normalized.process)
+      if (row.type === 'invoke') pendingCalls.set(normalized.process, row)
+      else pendingCalls.delete(normalized.process)
     })
   })
   if (initial === undefined && conventions.initial === '') notes.add(NOTES.emptyString)
@@ -96,12 +96,12 @@ export function assertsMismatch({ fields, format }: RawEvent): boolean {
 }
 
 /**
- * @param calls the pending invocation of each process.
+ * @param pendingCalls the pending invocation of each process.
  * @param notes collects the assumptions made.
  */
 function toRow(
   event: RawEvent,
-  calls: ReadonlyMap<string, HistoryRow>,
+  pendingCalls: ReadonlyMap<string, HistoryRow>,
   conventions: Conventions,
   notes: Set<string>,
 ): HistoryRow {
@@ -109,7 +109,7 @@ function toRow(
   const { fields } = event
   validateFields(fields)
   const { type, f, process } = fields
-  const call = type === 'invoke' ? undefined : calls.get(`${process}`)
+  const call = type === 'invoke' ? undefined : pendingCalls.get(`${process}`)
   const { key, value } = keyAndValue(event, hasTuples)
   const row = {
     type,

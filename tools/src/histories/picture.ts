@@ -90,17 +90,19 @@ export function buildHistoryPicture(
   const unordered = unorderedOperations(history, result)
   const offending = fault
     ? [fault.operation]
-    : stuckAt.map((at) => operations[at] as Operation)
-  const all = [...operations, ...unordered].sort((a, b) => a.invokedAt - b.invokedAt)
-  const visible = windowAround(all, offending)
+    : stuckAt.map((index) => operations[index] as Operation)
+  const allOperations = [...operations, ...unordered].sort(
+    (a, b) => a.invokedAt - b.invokedAt,
+  )
+  const visible = windowAround(allOperations, offending)
   const barIndexes = new Map(visible.map((operation, i) => [operation, i]))
   const lanes = [...new Set(visible.map(({ process }) => process))]
   const barIndex = (operation: Operation) => barIndexes.get(operation) ?? -1
-  const before = fault?.before ? barIndex(fault.before) : -1
+  const conflictBar = fault?.before ? barIndex(fault.before) : -1
   return {
     title,
     verdict,
-    summary: summarize(history, result, all.length - visible.length),
+    summary: summarize(history, result, allOperations.length - visible.length),
     lanes: lanes.sort((a, b) => Number(a) - Number(b)),
     bars: visible.map((operation) => toBar(operation, key, lanes, history)),
     steps: steps
@@ -108,7 +110,7 @@ export function buildHistoryPicture(
       .filter(({ bar }) => bar !== -1),
     stuck: offending.map(barIndex).filter((bar) => bar !== -1),
     fault: fault?.reason ?? null,
-    before: before === -1 ? null : before,
+    before: conflictBar === -1 ? null : conflictBar,
   }
 }
 
@@ -133,13 +135,17 @@ function combineKeys(
 }
 
 /** Replays the linearization to recover the state before and after each step. */
-function replaySteps(history: History, name: ModelName, result: HistoryCheckResult) {
+function replaySteps(
+  history: History,
+  modelName: ModelName,
+  result: HistoryCheckResult,
+) {
   const { operations, longest, key } = result
-  const keyModel = MODELS[name](history.operations)
+  const keyModel = MODELS[modelName](history.operations)
   const model = key === null ? multiKeyModel(keyModel, history.initial) : keyModel
   let state = model.initial(history.initial)
-  return longest.map((at, i) => {
-    const operation = operations[at] as Operation
+  return longest.map((index, i) => {
+    const operation = operations[index] as Operation
     const before = model.tell(state)
     state = model.step(state as never, operation) as typeof state
     return { operation, number: i + 1, before, after: model.tell(state as never) }
@@ -163,13 +169,18 @@ function unorderedOperations(
 
 /** Selects the operations leading up to the violation, and a few after it. */
 function windowAround(
-  all: readonly Operation[],
+  allOperations: readonly Operation[],
   offending: readonly Operation[],
 ): Operation[] {
-  const last = Math.max(...offending.map((operation) => all.indexOf(operation)), -1)
+  const lastOffending = Math.max(
+    ...offending.map((operation) => allOperations.indexOf(operation)),
+    -1,
+  )
   const end =
-    last === -1 ? all.length : Math.min(all.length, last + BARS_AFTER_VIOLATION)
-  return all.slice(Math.max(0, end - MAX_BARS), end)
+    lastOffending === -1
+      ? allOperations.length
+      : Math.min(allOperations.length, lastOffending + BARS_AFTER_VIOLATION)
+  return allOperations.slice(Math.max(0, end - MAX_BARS), end)
 }
 
 function summarize(
@@ -179,11 +190,11 @@ function summarize(
 ): string {
   const { verdict, key, fault, operations, longest, reason } = result
   const keySuffix = key === null ? '' : ` on key ${JSON.stringify(key)}`
-  const count = `${operations.length} operations${keySuffix}`
-  const rest = history.operations.length - operations.length
-  const otherKeysNote = rest > 0 ? `, ${rest} on other keys` : ''
+  const countText = `${operations.length} operations${keySuffix}`
+  const otherKeysCount = history.operations.length - operations.length
+  const otherKeysNote = otherKeysCount > 0 ? `, ${otherKeysCount} on other keys` : ''
   const hiddenNote = hiddenCount > 0 ? ` ${hiddenCount} operations are not shown.` : ''
-  return `${count}${otherKeysNote}. ${describeVerdict()}${hiddenNote}`
+  return `${countText}${otherKeysNote}. ${describeVerdict()}${hiddenNote}`
 
   function describeVerdict(): string {
     if (fault) return fault.reason
@@ -239,14 +250,14 @@ const DETAIL_VALUE_LENGTH = 400
 function describeRequest(
   operation: Operation,
   key: string | null,
-  length: number,
+  maxLength: number,
 ): string {
   const { f, value, condition } = operation
   const isRead = f === 'get' || f === 'read'
   const words = [
     f,
     key === null || key !== operation.key ? operation.key : '',
-    isRead || f === 'list' || value == null ? '' : formatValue(value, length),
+    isRead || f === 'list' || value == null ? '' : formatValue(value, maxLength),
     condition ? `if ${describeCondition(condition)}` : '',
   ]
   return words.filter(Boolean).join(' ')
@@ -255,16 +266,18 @@ function describeRequest(
 function describeResponse(
   { f }: Operation,
   response: OperationResponse | null,
-  length: number,
+  maxLength: number,
 ): string {
   if (response === null) return '?'
   if (response.held === false) return 'condition failed'
   if (f === 'list') {
     const pairs = (response.value ?? []) as readonly ListItem[]
-    const texts = pairs.map(([key, value]) => `${key} = ${formatValue(value, length)}`)
+    const texts = pairs.map(
+      ([key, value]) => `${key} = ${formatValue(value, maxLength)}`,
+    )
     return texts.join(', ') || 'nothing'
   }
-  return f === 'get' || f === 'read' ? formatValue(response.value, length) : 'done'
+  return f === 'get' || f === 'read' ? formatValue(response.value, maxLength) : 'done'
 }
 
 function describeInFull(operation: Operation | StaleRead, outcome: Outcome): string {
@@ -289,10 +302,10 @@ function describeInFull(operation: Operation | StaleRead, outcome: Outcome): str
 }
 
 /** Keeps the end of a long string, since the latest append is the most informative. */
-function formatValue(value: unknown, length: number): string {
+function formatValue(value: unknown, maxLength: number): string {
   if (value === null || value === undefined) return 'nothing'
   if (typeof value !== 'string') return JSON.stringify(value)
-  const text = value.length > length ? `…${value.slice(-length)}` : value
+  const text = value.length > maxLength ? `…${value.slice(-maxLength)}` : value
   return JSON.stringify(text)
 }
 

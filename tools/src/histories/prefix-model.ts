@@ -48,7 +48,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
   readonly name = 'prefix'
   readonly operations = []
   /** What each read returned, and the same texts sorted and without duplicates. */
-  private readonly results = new Map<Operation, string>()
+  private readonly textsByRead = new Map<Operation, string>()
   private readonly texts: readonly string[]
   private readonly visibleWrites = new Set<Write>()
   private readonly requiredAppends = new Set<Write>()
@@ -60,7 +60,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
   constructor(operations: readonly Operation[], initial: unknown, horizon: number) {
     for (const provenance of traceReads(operations, initial, horizon)) {
       const { read, bases, appends, isOnlySpelling } = provenance
-      this.results.set(read, encode(read.answer?.value))
+      this.textsByRead.set(read, encodeValue(read.answer?.value))
       for (const write of bases) this.visibleWrites.add(write)
       const isPlanned = read.returnedAt < horizon
       for (const group of appends) {
@@ -75,7 +75,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
       this.pinnedReads.add(read)
       this.pinnedCounts.set(base, (this.pinnedCounts.get(base) ?? 0) + 1)
     }
-    this.texts = [...new Set(this.results.values())].sort()
+    this.texts = [...new Set(this.textsByRead.values())].sort()
   }
 
   initial(value: unknown): Prefix {
@@ -90,7 +90,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
       return this.afterReplacing(operation, f === 'delete' ? null : value)
     }
     // Only an absent key has no text.
-    const suffix = before.length === 0 ? encode(`${value}`) : `${value}`
+    const suffix = before.length === 0 ? encodeValue(`${value}`) : `${value}`
     const after = this.isVisible(operation) ? this.extend(before, suffix) : UNOBSERVED
     const isNeeded = before.readsDue > 0 || this.requiredAppends.has(operation)
     return after === UNOBSERVED && isNeeded ? undefined : after
@@ -107,7 +107,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
   mayLead(_write: Operation, after: Prefix, completed: Operation): boolean {
     if (after === UNOBSERVED) return false
     if (!isReadOnly(completed)) return completed.f === 'append'
-    const text = this.results.get(completed) as string
+    const text = this.textsByRead.get(completed) as string
     const { texts } = this
     return (
       (texts[after.from] as string) <= text && text <= (texts[after.to - 1] as string)
@@ -115,7 +115,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
   }
 
   signatureOf(write: Operation): string {
-    return this.isVisible(write) ? `${write.f} ${encode(write.value)}` : ''
+    return this.isVisible(write) ? `${write.f} ${encodeValue(write.value)}` : ''
   }
 
   /** An invisible write is best placed where nobody is looking anyway. */
@@ -130,7 +130,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
   private afterRead(before: Prefix, read: Operation): Prefix | undefined {
     if (before === UNOBSERVED) return undefined
     const text = this.texts[before.from] as string
-    if (text.length !== before.length || text !== this.results.get(read))
+    if (text.length !== before.length || text !== this.textsByRead.get(read))
       return undefined
     if (!this.pinnedReads.has(read)) return before
     return { ...before, readsDue: before.readsDue - 1 }
@@ -140,7 +140,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
     if (!this.isVisible(write)) return UNOBSERVED
     const readsDue = this.pinnedCounts.get(write) ?? 0
     const empty = { from: 0, to: this.texts.length, length: 0, readsDue }
-    return this.extend(empty, encode(value))
+    return this.extend(empty, encodeValue(value))
   }
 
   private extend(before: Prefix, suffix: string): Prefix {
@@ -159,7 +159,7 @@ export class PrefixModel implements Model<Prefix>, Shortcuts<Prefix> {
 }
 
 /** Distinct values get distinct texts, and appending to a string extends its text. */
-function encode(value: unknown): string {
+function encodeValue(value: unknown): string {
   if (value == null) return ''
   return typeof value === 'string' ? `"${value}` : JSON.stringify(value)
 }

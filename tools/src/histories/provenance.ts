@@ -32,8 +32,8 @@ export function findImpossibleRead(
   operations: readonly Operation[],
   initial: unknown,
 ): Operation | null {
-  const possible = withoutFutileSwaps(operations, initial)
-  for (const { read, bases } of traceReads(possible, initial, -Infinity))
+  const feasibleOps = withoutFutileSwaps(operations, initial)
+  for (const { read, bases } of traceReads(feasibleOps, initial, -Infinity))
     if (bases.length === 0) return read
   return null
 }
@@ -45,12 +45,14 @@ function withoutFutileSwaps(
 ): readonly Operation[] {
   if (operations.some(isAppend)) return operations
   const reachable = new Set([toJson(initial)])
-  const swaps: Operation[] = []
+  const pendingSwaps: Operation[] = []
   for (const write of operations) {
-    if (write.f === 'cas' && write.answer === null) swaps.push(write)
+    if (write.f === 'cas' && write.answer === null) pendingSwaps.push(write)
     else if (!isReadOnly(write)) reachable.add(toJson(writtenValue(write)))
   }
-  const swapsByExpected = groupBy(swaps, ({ value }) => toJson((value as unknown[])[0]))
+  const swapsByExpected = groupBy(pendingSwaps, ({ value }) =>
+    toJson((value as unknown[])[0]),
+  )
   // The loop also visits the values that it adds.
   for (const value of reachable) {
     for (const swap of swapsByExpected.get(value) ?? [])
@@ -72,12 +74,12 @@ export function* traceReads(
   horizon: number,
 ): Generator<Provenance, void> {
   const observations = findObservations(operations, initial)
-  const longest = new Map<Write | null, Observation>()
+  const longestByBase = new Map<Write | null, Observation>()
   for (const observation of observations) {
     const { read, text, onlyBase } = observation
-    const length = longest.get(onlyBase)?.text.length ?? -1
+    const length = longestByBase.get(onlyBase)?.text.length ?? -1
     if (read.returnedAt < horizon && text.length > length)
-      longest.set(onlyBase, observation)
+      longestByBase.set(onlyBase, observation)
   }
   // An empty append spells nothing.
   const appends = new WriteDictionary(
@@ -86,7 +88,11 @@ export function* traceReads(
   )
   for (const observation of observations) {
     const { read, onlyBase } = observation
-    if (onlyBase && read.returnedAt < horizon && longest.get(onlyBase) !== observation)
+    if (
+      onlyBase &&
+      read.returnedAt < horizon &&
+      longestByBase.get(onlyBase) !== observation
+    )
       yield { read, bases: [onlyBase], appends: [], isOnlySpelling: false }
     else yield decompose(observation, appends)
   }
@@ -146,21 +152,21 @@ function decompose(
   }
   // Then go backward, keeping only what leads to the end.
   const leadsToEnd = new Set([text.length])
-  const choices = new Set<readonly Write[]>()
+  const appendGroups = new Set<readonly Write[]>()
   let appendedLength = 0
   for (const { start, end, writes } of segments.sort((a, b) => b.start - a.start)) {
     if (!leadsToEnd.has(end)) continue
     leadsToEnd.add(start)
-    choices.add(writes)
+    appendGroups.add(writes)
     appendedLength += end - start
   }
-  const usable = baseSegments.filter(({ end }) => leadsToEnd.has(end))
+  const usableBases = baseSegments.filter(({ end }) => leadsToEnd.has(end))
   const isOnlySpelling =
-    usable.length === 1 && usable[0]?.end === text.length - appendedLength
+    usableBases.length === 1 && usableBases[0]?.end === text.length - appendedLength
   return {
     read,
-    bases: usable.flatMap(({ writes }) => writes),
-    appends: [...choices],
+    bases: usableBases.flatMap(({ writes }) => writes),
+    appends: [...appendGroups],
     isOnlySpelling,
   }
 }

@@ -57,7 +57,7 @@ export async function readHistory(
       poll()
       for (const bytes of lines) {
         lineNumber += 1
-        atLine(file, lineNumber, () => source.take(decode(bytes), lineNumber))
+        atLine(file, lineNumber, () => source.take(decodeLine(bytes), lineNumber))
       }
     }
   } catch (error) {
@@ -78,7 +78,7 @@ function checkResources(deadline: number): void {
   )
 }
 
-function decode(line: Buffer): string {
+function decodeLine(line: Buffer): string {
   if (line === OVERSIZED_LINE)
     throw new HistoryError('this line is too long for a history')
   // Text copied from a terminal contains color codes.

@@ -118,7 +118,7 @@ class Search<State> {
         return this.result('unknown', 'time')
       if (visited.isFull) return this.result('unknown', 'memory')
       const { state, moves } = stack.at(-1) as Frame
-      const { done, value: operation } = moves.next()
+      const { done, value: index } = moves.next()
       if (done) {
         this.recordDeadEnd()
         stack.pop()
@@ -126,76 +126,77 @@ class Search<State> {
         this.undo()
         continue
       }
-      const next = states.after(state, operation)
-      this.linearize(operation)
-      if (visited.add(this.hashLow, this.hashHigh, next) && !this.isRedundant(next))
-        stack.push({ state: next, moves: this.movesFrom(next) })
+      const nextId = states.after(state, index)
+      this.linearize(index)
+      if (visited.add(this.hashLow, this.hashHigh, nextId) && !this.isRedundant(nextId))
+        stack.push({ state: nextId, moves: this.movesFrom(nextId) })
       else this.undo()
     }
     return { verdict: 'linearizable', reason: null, longest: this.order, stuckAt: [] }
   }
 
   /** The operations that fit in this state and are worth trying, best first. */
-  private *movesFrom(state: number): Generator<number, void> {
+  private *movesFrom(stateId: number): Generator<number, void> {
     const { events } = this
     const completed = events.completedCandidates()
-    const harmless = completed.find((operation) => this.isHarmless(operation, state))
+    const harmless = completed.find((index) => this.isHarmless(index, stateId))
     if (harmless !== undefined) {
       yield harmless
       return
     }
     // Identical operations are symmetric, so try only the one that returns first.
     const tried = new Set<string>()
-    for (const operation of completed.sort(events.byReturn))
-      if (this.fits(operation, state) && this.addIfNew(operation, tried)) yield operation
+    for (const index of completed.sort(events.byReturn))
+      if (this.canApply(index, stateId) && this.addIfNew(index, tried)) yield index
     const seenPending = new Set<string>()
     const pending = events
       .pendingCandidates()
-      .filter((one) => this.addIfNew(one, seenPending))
-    const others = pending.map((operation) => this.operationAt(operation))
-    for (const operation of pending) {
-      if (!this.fits(operation, state) || !this.addIfNew(operation, tried)) continue
-      if (this.isUseful(operation, state, completed, others)) yield operation
+      .filter((index) => this.addIfNew(index, seenPending))
+    const pendingOps = pending.map((index) => this.operationAt(index))
+    for (const index of pending) {
+      if (!this.canApply(index, stateId) || !this.addIfNew(index, tried)) continue
+      if (this.isUseful(index, stateId, completed, pendingOps)) yield index
     }
   }
 
-  private fits(operation: number, state: number): boolean {
-    return this.states.after(state, operation) !== IMPOSSIBLE
+  private canApply(index: number, stateId: number): boolean {
+    return this.states.after(stateId, index) !== IMPOSSIBLE
   }
 
   /** Adds an operation's signature to a set, and returns whether it was missing. */
-  private addIfNew(operation: number, signatures: Set<string>): boolean {
-    this.signatures[operation] ??=
-      this.shortcuts?.signatureOf(this.operationAt(operation)) ?? `${operation}`
-    return signatures.size < signatures.add(this.signatures[operation]).size
+  private addIfNew(index: number, signatures: Set<string>): boolean {
+    this.signatures[index] ??=
+      this.shortcuts?.signatureOf(this.operationAt(index)) ?? `${index}`
+    return signatures.size < signatures.add(this.signatures[index]).size
   }
 
-  private isHarmless(operation: number, state: number): boolean {
+  private isHarmless(index: number, stateId: number): boolean {
     const { states, shortcuts } = this
-    const before = states.stateById(state)
-    if (!shortcuts?.isHarmless(this.operationAt(operation), before)) return false
-    return this.fits(operation, state)
+    const before = states.stateById(stateId)
+    if (!shortcuts?.isHarmless(this.operationAt(index), before)) return false
+    return this.canApply(index, stateId)
   }
 
   /** Whether a pending write could explain the response of a completed candidate. */
   private isUseful(
-    write: number,
-    state: number,
+    writeIndex: number,
+    stateId: number,
     completed: readonly number[],
-    others: readonly Operation[],
+    pendingOps: readonly Operation[],
   ): boolean {
     const { states, model } = this
-    const next = states.after(state, write)
-    if (next === state) return false
+    const nextId = states.after(stateId, writeIndex)
+    if (nextId === stateId) return false
     this.hasUnobservedVersions ??= hasUnobservedVersions(this.operations)
     if (this.hasUnobservedVersions) return true
-    const after = states.stateById(next)
+    const after = states.stateById(nextId)
     return completed.some((index) => {
       const operation = this.operationAt(index)
       // A no-op whose response is already correct can be linearized first instead. An
       // empty append is the exception: after a delete, it recreates the key.
-      if (operation.f !== 'append' && states.after(state, index) === state) return false
-      return model.mayLead(this.operationAt(write), after, operation, others)
+      if (operation.f !== 'append' && states.after(stateId, index) === stateId)
+        return false
+      return model.mayLead(this.operationAt(writeIndex), after, operation, pendingOps)
     })
   }
 
@@ -203,37 +204,37 @@ class Search<State> {
    * Whether the search has been in the same position with one more pending operation to
    * spare. Everything that is possible from here was possible from there.
    */
-  private isRedundant(state: number): boolean {
+  private isRedundant(stateId: number): boolean {
     const { hashes, visited, hashLow, hashHigh } = this
     return this.usedPending
       .slice(-MAX_REDUNDANCY_CHECKS)
-      .some((operation) =>
+      .some((index) =>
         visited.has(
-          hashLow ^ (hashes[2 * operation] as number),
-          hashHigh ^ (hashes[2 * operation + 1] as number),
-          state,
+          hashLow ^ (hashes[2 * index] as number),
+          hashHigh ^ (hashes[2 * index + 1] as number),
+          stateId,
         ),
       )
   }
 
-  private linearize(operation: number): void {
-    this.order.push(operation)
-    if (this.events.isPending(operation)) this.usedPending.push(operation)
-    this.events.remove(operation)
-    this.toggleHash(operation)
+  private linearize(index: number): void {
+    this.order.push(index)
+    if (this.events.isPending(index)) this.usedPending.push(index)
+    this.events.remove(index)
+    this.toggleHash(index)
   }
 
   private undo(): void {
-    const operation = this.order.pop() as number
-    if (this.events.isPending(operation)) this.usedPending.pop()
-    this.events.restore(operation)
-    this.toggleHash(operation)
+    const index = this.order.pop() as number
+    if (this.events.isPending(index)) this.usedPending.pop()
+    this.events.restore(index)
+    this.toggleHash(index)
     this.commonLength = Math.min(this.commonLength, this.order.length)
   }
 
-  private toggleHash(operation: number): void {
-    this.hashLow ^= this.hashes[2 * operation] as number
-    this.hashHigh ^= this.hashes[2 * operation + 1] as number
+  private toggleHash(index: number): void {
+    this.hashLow ^= this.hashes[2 * index] as number
+    this.hashHigh ^= this.hashes[2 * index + 1] as number
   }
 
   /** Records that the next operation to return cannot extend the current order. */
@@ -305,13 +306,13 @@ class TransitionCache<State> {
     this.ids.set(model.textOf(initial), 0)
   }
 
-  after(state: number, operation: number): number {
-    const cacheKey = state * this.operations.length + operation
+  after(stateId: number, index: number): number {
+    const cacheKey = stateId * this.operations.length + index
     const cached = this.transitions.get(cacheKey)
     if (cached !== undefined) return cached
     const next = this.model.step(
-      this.states[state] as State,
-      this.operations[operation] as Operation,
+      this.states[stateId] as State,
+      this.operations[index] as Operation,
     )
     const nextId = next === undefined ? IMPOSSIBLE : this.intern(next)
     if (this.transitions.size === MAX_CACHED_TRANSITIONS) this.transitions.clear()

@@ -41,9 +41,14 @@ export function searchKey(
     .filter((operation) => isReadOnly(operation) && operation.returnedAt >= horizon)
     .slice(0, MAX_UNPLANNED_READS)
     .map(({ returnedAt }) => returnedAt)
-  const end = Math.max(horizon, ...nextReturns)
-  const nearby = operations.filter(({ invokedAt }) => invokedAt <= end)
-  const { reason, longest, stuckAt } = searchPrefixes(initial, nearby, limits, horizon)
+  const cutoff = Math.max(horizon, ...nextReturns)
+  const opsUntilCutoff = operations.filter(({ invokedAt }) => invokedAt <= cutoff)
+  const { reason, longest, stuckAt } = searchPrefixes(
+    initial,
+    opsUntilCutoff,
+    limits,
+    horizon,
+  )
   const isWorse = reason !== null && longest.length < result.longest.length
   return isWorse || stuckAt.length === 0 ? result : { ...result, longest, stuckAt }
 }

@@ -26,13 +26,13 @@ export function findStaleReadAnomaly(
   const floors = new Map<StaleRead, ReadPosition>()
   for (const { operation: read, isReturn } of invocationsAndReturns(staleReads)) {
     const { life } = read
-    const newest = (life !== null && newestReads.get(life)) || START
+    const newest = (life !== null && newestReads.get(life)) || INITIAL_POSITION
     if (!isReturn) {
       floors.set(read, newest)
       continue
     }
     if (performance.now() > deadline) return 'too late'
-    const floor = floors.get(read) ?? START
+    const floor = floors.get(read) ?? INITIAL_POSITION
     const index = versionHistory.indexOf(read, floor.index)
     if (index === null) {
       const isOlder = versionHistory.indexOf(read, 0) !== null
@@ -59,7 +59,7 @@ const NON_MONOTONIC_READ =
   'A stale read returned an older state than an earlier read from the same server.'
 const IMPOSSIBLE_READ = 'A stale read returned a state that never existed.'
 
-const START: ReadPosition = { index: 0, read: null }
+const INITIAL_POSITION: ReadPosition = { index: 0, read: null }
 
 /** A write, as known from its response or from a read that observed it. */
 interface KnownWrite {
@@ -89,12 +89,12 @@ class VersionHistory {
   /** The first index at or after `floor` that is consistent with the read, or null. */
   indexOf(read: StaleRead, floor: number): number | null {
     const observed = this.observedValues(read)
-    const later = [...observed.keys()].flatMap((key) =>
+    const laterWrites = [...observed.keys()].flatMap((key) =>
       this.writesAfter(key, floor).filter(
         ({ invokedAt }) => invokedAt < read.returnedAt,
       ),
     )
-    const indexes = later.map(({ version }) => version).sort((a, b) => a - b)
+    const indexes = laterWrites.map(({ version }) => version).sort((a, b) => a - b)
     const matches = (index: number) =>
       [...observed].every(([key, value]) => this.hadValue(read, key, value, index))
     return [floor, ...indexes].find(matches) ?? null
@@ -105,7 +105,7 @@ class VersionHistory {
     if (f === 'get' || f === 'list' || answer?.held === false) return
     const version = answer?.version
     if (typeof version === 'number') {
-      this.add(key, { version, value: valueAfter(operation), invokedAt })
+      this.addWrite(key, { version, value: valueAfter(operation), invokedAt })
     } else if (f !== 'delete' || answer?.previous !== null) {
       const keyWrites = this.unversionedWrites.get(key)
       if (keyWrites) keyWrites.push(operation)
@@ -123,10 +123,10 @@ class VersionHistory {
       ?.filter((candidate) => couldProduce(candidate, value))
     if (!writers || writers.length === 0) return
     const invokedAt = Math.min(...writers.map((writer) => writer.invokedAt))
-    this.add(key, { version, value, invokedAt })
+    this.addWrite(key, { version, value, invokedAt })
   }
 
-  private add(key: string, write: KnownWrite): void {
+  private addWrite(key: string, write: KnownWrite): void {
     this.versions.add(write.version)
     const keyWrites = this.writes.get(key)
     if (keyWrites) keyWrites.push(write)
@@ -147,10 +147,10 @@ class VersionHistory {
   }: StaleRead): Map<string, unknown> {
     if (f !== 'list') return new Map([[key, answer?.value]])
     const pairs = (answer?.value ?? []) as readonly ListItem[]
-    const last = pairs.length === limit ? pairs.at(-1)?.[0] : undefined
-    const all = [...this.writes.keys(), ...this.unversionedWrites.keys()]
-    const absent = all.filter(
-      (name) => name.startsWith(key) && (last === undefined || name <= last),
+    const lastKey = pairs.length === limit ? pairs.at(-1)?.[0] : undefined
+    const allKeys = [...this.writes.keys(), ...this.unversionedWrites.keys()]
+    const absent = allKeys.filter(
+      (name) => name.startsWith(key) && (lastKey === undefined || name <= lastKey),
     )
     const present = pairs.map(([name, value]) => [name, value] as const)
     return new Map([...absent.map((name) => [name, null] as const), ...present])
@@ -164,11 +164,12 @@ class VersionHistory {
     index: number,
   ): boolean {
     const writes = this.writes.get(key) ?? []
-    const last = writes[countUpTo(writes, index) - 1]
-    const isValueUnknown = last !== undefined && last.value === undefined
-    const matches = isValueUnknown || isSame(last ? last.value : this.initial, value)
+    const lastWrite = writes[countUpTo(writes, index) - 1]
+    const isValueUnknown = lastWrite !== undefined && lastWrite.value === undefined
+    const matches =
+      isValueUnknown || isSame(lastWrite ? lastWrite.value : this.initial, value)
     const version = read.answer?.version
-    if (version !== undefined) return matches && last?.version === version
+    if (version !== undefined) return matches && lastWrite?.version === version
     if (matches) return true
     const unversionedWrites = this.unversionedWrites.get(key) ?? []
     return unversionedWrites.some(

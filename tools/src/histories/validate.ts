@@ -28,7 +28,7 @@ export const eventSchema = z.object({
   time: z.number().optional(),
 })
 
-const TYPES: readonly unknown[] = eventSchema.shape.type.options
+const EVENT_TYPES: readonly unknown[] = eventSchema.shape.type.options
 
 /** Throws like `eventSchema.parse`, but is much faster without our own extra fields. */
 export function validateFields(
@@ -36,7 +36,7 @@ export function validateFields(
 ): asserts fields is RawEvent['fields'] & z.infer<typeof eventSchema> {
   const { type, process, f, time, version, held, stale, server, life } = fields
   const isSimple =
-    TYPES.includes(type) &&
+    EVENT_TYPES.includes(type) &&
     Number.isSafeInteger(process) &&
     typeof f === 'string' &&
     (time === undefined || Number.isFinite(time)) &&

@@ -43,7 +43,7 @@ export function findVersionAnomaly({ operations }: History): Anomaly | null {
 
 class VersionTracker {
   private readonly firstByVersion = new Map<number, Observation>()
-  private readonly writes = new Map<number, Observation>()
+  private readonly writesByVersion = new Map<number, Observation>()
   private readonly highestByKey = new Map<string, Observation>()
   private highest: Observation | undefined
 
@@ -64,17 +64,17 @@ class VersionTracker {
     if (first.key !== key)
       return versionAnomaly('Two keys have the same version.', observation, first)
     const isWrite = writtenVersion(operation) !== null
-    const duplicate = this.writes.get(version)
+    const duplicate = this.writesByVersion.get(version)
     if (isWrite && duplicate)
       return versionAnomaly('Two writes have the same version.', observation, duplicate)
     const { overall, ofKey } = floor
     if (isWrite && overall && overall.version >= version)
       return versionAnomaly(VERSION_NOT_INCREASED, observation, overall)
-    const last = ofKey(key)
-    if (last && last.version > version)
-      return versionAnomaly(VERSION_DECREASED, observation, last)
+    const keyFloor = ofKey(key)
+    if (keyFloor && keyFloor.version > version)
+      return versionAnomaly(VERSION_DECREASED, observation, keyFloor)
     this.firstByVersion.set(version, first)
-    if (isWrite) this.writes.set(version, observation)
+    if (isWrite) this.writesByVersion.set(version, observation)
     if (version > (this.highestByKey.get(key)?.version ?? -1))
       this.highestByKey.set(key, observation)
     if (version > (this.highest?.version ?? -1)) this.highest = observation

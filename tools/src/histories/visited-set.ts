@@ -9,48 +9,55 @@ export class VisitedSet {
   private table = new Uint32Array(3 * MIN_SLOTS)
   private slots = MIN_SLOTS
   private count = 0
-  private readonly limit: number
+  private readonly maxEntries: number
 
   /** @param limit the maximum number of entries. */
   constructor(limit: number) {
-    this.limit = limit
+    this.maxEntries = limit
   }
 
   get isFull(): boolean {
-    return this.count >= this.limit
+    return this.count >= this.maxEntries
   }
 
   /** Returns false if the entry was already present. `state` starts at 0. */
-  add(low: number, high: number, state: number): boolean {
+  add(hashLow: number, hashHigh: number, state: number): boolean {
     if (2 * this.count >= this.slots) this.grow()
-    const isNew = this.put(low >>> 0, high >>> 0, state + 1)
+    const isNew = this.put(hashLow >>> 0, hashHigh >>> 0, state + 1)
     if (isNew) this.count += 1
     return isNew
   }
 
-  has(low: number, high: number, state: number): boolean {
-    return this.table[this.offsetOf(low >>> 0, high >>> 0, state + 1) + 2] !== 0
+  has(hashLow: number, hashHigh: number, state: number): boolean {
+    return this.table[this.offsetOf(hashLow >>> 0, hashHigh >>> 0, state + 1) + 2] !== 0
   }
 
-  private put(low: number, high: number, stateTag: number): boolean {
+  private put(hashLow: number, hashHigh: number, stateTag: number): boolean {
     const { table } = this
-    const offset = this.offsetOf(low, high, stateTag)
+    const offset = this.offsetOf(hashLow, hashHigh, stateTag)
     if (table[offset + 2] !== 0) return false
-    table[offset] = low
-    table[offset + 1] = high
+    table[offset] = hashLow
+    table[offset + 1] = hashHigh
     table[offset + 2] = stateTag
     return true
   }
 
   /** Where the entry is, or else the empty slot where it belongs. */
-  private offsetOf(low: number, high: number, stateTag: number): number {
+  private offsetOf(hashLow: number, hashHigh: number, stateTag: number): number {
     const { table, slots } = this
-    const hash = Math.imul(low ^ Math.imul(stateTag, HASH_MULTIPLIER), HASH_MULTIPLIER)
+    const hash = Math.imul(
+      hashLow ^ Math.imul(stateTag, HASH_MULTIPLIER),
+      HASH_MULTIPLIER,
+    )
     for (let slot = (hash >>> 0) % slots; ; slot = (slot + 1) % slots) {
       const offset = 3 * slot
       const tag = table[offset + 2]
       if (tag === 0) return offset
-      if (tag === stateTag && table[offset] === low && table[offset + 1] === high)
+      if (
+        tag === stateTag &&
+        table[offset] === hashLow &&
+        table[offset + 1] === hashHigh
+      )
         return offset
     }
   }

@@ -79,12 +79,15 @@ const EXIT_CODES: Readonly<Record<Verdict, number>> = {
 /**
  * Used when lines may be missing, since a lost write could flip the verdict either way.
  */
-const UNCHECKED: HistoryCheckResult = { ...EMPTY_CHECK_RESULT, verdict: 'unknown' }
+const UNCHECKED_RESULT: HistoryCheckResult = {
+  ...EMPTY_CHECK_RESULT,
+  verdict: 'unknown',
+}
 
 /** About 800 MB: each step takes 24 bytes, and the hash table stays half empty. */
 const MAX_STEPS = 16_000_000
 
-let pages: HistoryPages | null = null
+let historyPages: HistoryPages | null = null
 
 process.exitCode = await runMain(main)
 
@@ -149,7 +152,9 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
     const limits = { deadline, maxSteps: MAX_STEPS }
     const checkOptions = { model, split: options.split, limits }
     const result =
-      left.missing === null ? checkLinearizability(history, checkOptions) : UNCHECKED
+      left.missing === null
+        ? checkLinearizability(history, checkOptions)
+        : UNCHECKED_RESULT
     const suggestion = !options.initial && suggestInitial(history, result, checkOptions)
     const notes = suggestion ? [...loaded.notes, initialHint(suggestion)] : loaded.notes
     const ms = Math.round(performance.now() - startedAt)
@@ -176,7 +181,7 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
         ms,
         reason: error.message,
       }
-      if (!options.json) printRow(row, UNCHECKED)
+      if (!options.json) printRow(row, UNCHECKED_RESULT)
       return row
     }
     const isTooDeep = error instanceof RangeError
@@ -195,13 +200,13 @@ async function writePicture(
   checked: CheckedHistory,
   { json, outDir }: Options,
 ): Promise<void> {
-  if (!pages) {
+  if (!historyPages) {
     const { HistoryPages } = await import('../viz/history-pages.ts')
-    pages = new HistoryPages(outDir)
+    historyPages = new HistoryPages(outDir)
   }
-  const picture = await pages.draw(parse(file).name, checked)
-  if (!json) printLine(`  picture: ${picture}`)
-  await openPage(picture)
+  const pictureUrl = await historyPages.draw(parse(file).name, checked)
+  if (!json) printLine(`  picture: ${pictureUrl}`)
+  await openPage(pictureUrl)
 }
 
 function describeSkippedLines({ count, first }: SkippedLines): string {

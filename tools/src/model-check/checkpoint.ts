@@ -42,7 +42,7 @@ export function restoreCheckpoint({ object, keys, values, inner }: Checkpoint): 
     if (currentKeys.length > keys.length) {
       for (const key of currentKeys) if (!keys.includes(key)) delete fields[key]
     }
-  } else refill(object, values)
+  } else restoreCollection(object, values)
   for (const saved of inner) restoreCheckpoint(saved)
 }
 
@@ -82,7 +82,7 @@ function collectionContents(object: object): unknown[] | null {
   return null
 }
 
-function refill(object: object, values: readonly unknown[]): void {
+function restoreCollection(object: object, values: readonly unknown[]): void {
   if (Array.isArray(object)) {
     object.length = 0
     for (const value of values) object.push(value)

@@ -55,7 +55,7 @@ const COMMENT_OR_STRING = /\/\/.*|\/\*[\s\S]*?\*\/|(["'`])(?:\\.|(?!\1)[^\\])*\1
 /** tsx adds this block to every class. */
 const NAME_BLOCK = /static\s*\{\s*__name\(this,\s*"\);?\s*\}/g
 const OBJECT_KEY = /(?<=[{,])\s*\w+\s*:/g
-const RESERVED = new Set(
+const RESERVED_WORDS = new Set(
   `async await break const continue delete else extends false for function if in let new
   null of return static this throw true var void while Map Math Set`.split(/\s+/),
 )
@@ -82,7 +82,7 @@ export function fingerprint(source: string): string {
     if (token === '}' && depth === 1) locals = new Interner()
     if (token === '}' && depth === 0) members = new Interner()
     if ('();'.includes(token)) return ''
-    if (RESERVED.has(token) || !/^[a-z_$]/i.test(token)) return token
+    if (RESERVED_WORDS.has(token) || !/^[a-z_$]/i.test(token)) return token
     if (depth === 0) return ''
     const owner = tokens[i - 1] === '.' ? tokens[i - 2] : null
     if (depth === 1 || owner === 'this') return `m${members.of(token)}`

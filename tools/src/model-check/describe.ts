@@ -6,11 +6,11 @@ import type { TraceEvent } from './trace.ts'
 /** Returns one line per event. */
 export function describeTrace(events: readonly TraceEvent[]): string[] {
   // Show a zero-delay timer only if another server acted just before it.
-  const shown = events.filter((event, i) => {
+  const visibleEvents = events.filter((event, i) => {
     const isTurn = event.do === 'timer' && event.timer === 'turn' && !event.crash
     return !isTurn || events[i - 1]?.server !== event.server
   })
-  return shown.map((event) => {
+  return visibleEvents.map((event) => {
     const { atMs, server, crash } = event
     const crashesMidEvent = crash && event.do !== 'crash'
     const crashNote = crashesMidEvent
@@ -63,16 +63,16 @@ export function summarizeModelCheck(
 function describeBounds({ servers, bounds }: ModelCheckTask): string {
   const { timeouts, heartbeats, commands, crashes, doubled } = bounds
   const counts = [
-    count(servers, 'server'),
-    count(timeouts, 'timeout'),
-    count(heartbeats, 'heartbeat'),
-    count(commands, 'command'),
-    count(crashes, 'crash', 'crashes'),
-    count(doubled, 'duplicated message'),
+    pluralize(servers, 'server'),
+    pluralize(timeouts, 'timeout'),
+    pluralize(heartbeats, 'heartbeat'),
+    pluralize(commands, 'command'),
+    pluralize(crashes, 'crash', 'crashes'),
+    pluralize(doubled, 'duplicated message'),
   ]
   return counts.filter((text) => !text.startsWith('0 ')).join(', ')
 }
 
-function count(n: number, singular: string, plural = `${singular}s`): string {
+function pluralize(n: number, singular: string, plural = `${singular}s`): string {
   return `${n} ${n === 1 ? singular : plural}`
 }

@@ -108,14 +108,14 @@ export class Incarnation {
   /** The root of all mutable state. */
   readonly all: object
   private readonly context: ServerContext
-  private readonly injected: ReadonlySet<unknown>
+  private readonly injectedValues: ReadonlySet<unknown>
 
   /** Builds the server, without calling `start`. */
   constructor(context: ServerContext, number: number) {
     this.context = context
     this.number = number
-    const dependencies = this.dependencies()
-    this.injected = new Set(Object.values(dependencies))
+    const dependencies = this.createDependencies()
+    this.injectedValues = new Set(Object.values(dependencies))
     this.server = context.part.build(dependencies)
     this.view = context.part.view(this.server)
     this.all = { server: this.server, timers: this.timers, disk: context.disk }
@@ -123,7 +123,7 @@ export class Incarnation {
 
   /** Whether a value is an injected dependency or a timer, which never change. */
   isConstant(value: object): boolean {
-    return this.injected.has(value) || value instanceof ModelTimer
+    return this.injectedValues.has(value) || value instanceof ModelTimer
   }
 
   /** The objects that the server holds for a peer, in any of its maps. */
@@ -157,7 +157,7 @@ export class Incarnation {
     draft().sent.push({ ...message, args, name: names.of(text) })
   }
 
-  private dependencies(): ServerDependencies {
+  private createDependencies(): ServerDependencies {
     const { part, id, ids, disk, draft } = this.context
     const call = (
       from: number,
@@ -188,7 +188,7 @@ export class Incarnation {
       peers: ids.filter((to) => to !== id).map(peerTo),
       members: ids,
       peerTo,
-      clock: this.clock(),
+      clock: this.createClock(),
       random: () => this.context.random ?? 0,
       logger: silentLogger,
       timing: TIMING,
@@ -201,7 +201,7 @@ export class Incarnation {
   }
 
   /** Time doesn't advance: any pending timer can fire next. */
-  private clock(): ServerDependencies['clock'] {
+  private createClock(): ServerDependencies['clock'] {
     const { timers } = this
     const { names, draft } = this.context
     return {

@@ -18,7 +18,7 @@ export class NondeterminismMonitor {
   reason: string | null = null
   /** Whether even a counterexample would be unreliable. */
   aborted = false
-  private undo: (() => void)[] = []
+  private undoActions: (() => void)[] = []
 
   note(kind: keyof typeof INCONCLUSIVE_REASONS): void {
     if (this.aborted) return
@@ -38,7 +38,7 @@ export class NondeterminismMonitor {
 
   /** Runs the caller's own code in the middle of `watch`. */
   unwatched(work: () => void): void {
-    const wasWatching = this.undo.length > 0
+    const wasWatching = this.undoActions.length > 0
     this.uninstall()
     work()
     if (wasWatching) this.install()
@@ -57,15 +57,15 @@ export class NondeterminismMonitor {
     for (const name of ['setTimeout', 'setInterval', 'setImmediate', 'queueMicrotask']) {
       this.intercept(globalThis, name, 'async', () => 0)
     }
-    const node = Reflect.get(globalThis, 'process')
-    if (!node?.hrtime) return
-    this.intercept(node.hrtime, 'bigint', 'clock')
-    this.intercept(node, 'hrtime', 'clock')
+    const nodeProcess = Reflect.get(globalThis, 'process')
+    if (!nodeProcess?.hrtime) return
+    this.intercept(nodeProcess.hrtime, 'bigint', 'clock')
+    this.intercept(nodeProcess, 'hrtime', 'clock')
   }
 
   private uninstall(): void {
-    for (const restore of this.undo) restore()
-    this.undo = []
+    for (const restore of this.undoActions) restore()
+    this.undoActions = []
   }
 
   private intercept(
@@ -87,6 +87,6 @@ export class NondeterminismMonitor {
       },
     })
     Reflect.set(owner, name, proxy)
-    this.undo.push(() => Reflect.set(owner, name, original))
+    this.undoActions.push(() => Reflect.set(owner, name, original))
   }
 }

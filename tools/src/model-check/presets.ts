@@ -8,8 +8,9 @@ type Preset = Partial<Bounds & Pick<ModelCheckTask, 'servers' | 'after'>>
 const LEADER_ELECTED = 'a server leads term 1'
 const UNREPLICATED_IN_TERM_1 = 'a leader of term 1 has an entry that nobody else has'
 const UNREPLICATED_IN_TERM_2 = 'a leader of term 2 has an entry that nobody else has'
-const COMMITTED = 'entry 1 is committed'
-const REPLACED = 'a majority has an entry of term 2, and another server one of term 1'
+const ENTRY_COMMITTED = 'entry 1 is committed'
+const CONFLICTING_ENTRIES =
+  'a majority has an entry of term 2, and another server one of term 1'
 
 /** The presets to try, in order. The deep ones start `after` a given state. */
 const PRESETS: Readonly<Record<string, readonly Preset[]>> = {
@@ -24,7 +25,7 @@ const PRESETS: Readonly<Record<string, readonly Preset[]>> = {
     { timeouts: 2, commands: 1 },
     { timeouts: 2, commands: 2 },
     { timeouts: 2, heartbeats: 1, commands: 1 },
-    { timeouts: 1, heartbeats: 2, commands: 1, after: [COMMITTED] },
+    { timeouts: 1, heartbeats: 2, commands: 1, after: [ENTRY_COMMITTED] },
     {
       timeouts: 1,
       heartbeats: 2,
@@ -35,14 +36,14 @@ const PRESETS: Readonly<Record<string, readonly Preset[]>> = {
       timeouts: 1,
       heartbeats: 1,
       commands: 1,
-      after: [UNREPLICATED_IN_TERM_1, REPLACED],
+      after: [UNREPLICATED_IN_TERM_1, CONFLICTING_ENTRIES],
     },
     { timeouts: 1, heartbeats: 2, commands: 1, after: ['figure 8 (c)'] },
   ],
   part3: [
     { timeouts: 2, commands: 0, crashes: 1 },
     { timeouts: 1, commands: 1, crashes: 1 },
-    { timeouts: 1, commands: 1, crashes: 1, after: [COMMITTED] },
+    { timeouts: 1, commands: 1, crashes: 1, after: [ENTRY_COMMITTED] },
     {
       timeouts: 1,
       heartbeats: 1,
@@ -55,7 +56,7 @@ const PRESETS: Readonly<Record<string, readonly Preset[]>> = {
       heartbeats: 1,
       commands: 1,
       crashes: 1,
-      after: [UNREPLICATED_IN_TERM_1, REPLACED],
+      after: [UNREPLICATED_IN_TERM_1, CONFLICTING_ENTRIES],
     },
   ],
 }

@@ -53,7 +53,7 @@ export class ReplayedServer implements ServerModel {
   start(): ServerState {
     const replica = new Replica(this.context)
     if (replica.recorder.sent.length > 0) this.monitor.note('startup')
-    return this.record(replica, snapshot(replica, new Map()), [], 'start')
+    return this.recordState(replica, captureView(replica, new Map()), [], 'start')
   }
 
   bring(state: ServerState): ServerView {
@@ -72,17 +72,17 @@ export class ReplayedServer implements ServerModel {
   crashesOf(state: ReplayState, event: ModelEvent): readonly CrashOutcome[] {
     const uninterrupted = this.effectOf(state, event)
     if (uninterrupted.crashes) return uninterrupted.crashes
-    const distinct = new Map<string, CrashOutcome>()
-    const moments = event.do === 'crash' ? 1 : uninterrupted.moments
-    for (let moment = 0; moment < moments; moment += 1) {
+    const distinctOutcomes = new Map<string, CrashOutcome>()
+    const crashPoints = event.do === 'crash' ? 1 : uninterrupted.moments
+    for (let moment = 0; moment < crashPoints; moment += 1) {
       for (const fractionIndex of FLUSHED_FRACTIONS.keys()) {
         const crash = { moment, luck: fractionIndex }
         const effect = this.execute(state, event, crash)
         const key = `${effect.state.name} ${effect.sent.length} ${effect.applied.length}`
-        if (!distinct.has(key)) distinct.set(key, { crash, effect })
+        if (!distinctOutcomes.has(key)) distinctOutcomes.set(key, { crash, effect })
       }
     }
-    uninterrupted.crashes = [...distinct.values()]
+    uninterrupted.crashes = [...distinctOutcomes.values()]
     return uninterrupted.crashes
   }
 
@@ -90,8 +90,8 @@ export class ReplayedServer implements ServerModel {
   follow(): (state: ServerState) => void {
     const replica = new Replica(this.context)
     return (state) => {
-      const last = (state as ReplayState).inputs.slice(-1)
-      if (!reproduces(replica, last)) this.monitor.note('shared')
+      const lastInput = (state as ReplayState).inputs.slice(-1)
+      if (!reproduces(replica, lastInput)) this.monitor.note('shared')
     }
   }
 
@@ -108,15 +108,17 @@ export class ReplayedServer implements ServerModel {
   ): EventEffect {
     const { id } = this.context
     const replica = this.restore(before.inputs)
-    const old = before.seen.now
+    const oldView = before.seen.now
     const copies = new Map(
-      replica.entries().map((entry, i) => [entry, old.entryAt(old.firstIndex + i)]),
+      replica
+        .entries()
+        .map((entry, i) => [entry, oldView.entryAt(oldView.firstIndex + i)]),
     )
     const timerIndex = before.timers.indexOf(event.what as ModelTimer)
     const output = replica.run({ event, timerIndex, crash })
     const signature = replica.signature(output)
     const inputs = [...before.inputs, { event, timerIndex, crash, signature }]
-    const view = snapshot(replica, copies)
+    const view = captureView(replica, copies)
 
     const { hasRestarted, applied } = output
     const detector = this.changeDetector
@@ -131,7 +133,7 @@ export class ReplayedServer implements ServerModel {
       hasRestarted && this.canCompareDisks
         ? JSON.stringify(replica.context.disk)
         : `${before.name} ${inputKey({ event, timerIndex, crash })}`
-    const state = this.record(replica, view, inputs, identity)
+    const state = this.recordState(replica, view, inputs, identity)
     this.checkDeterminism(inputs)
     return { ...output, state, isNews: hasChanges, verdicts: new Map(), crashes: null }
   }
@@ -143,7 +145,7 @@ export class ReplayedServer implements ServerModel {
     )
   }
 
-  private record(
+  private recordState(
     { incarnation }: Replica,
     view: ServerView,
     inputs: readonly RecordedInput[],
@@ -152,11 +154,18 @@ export class ReplayedServer implements ServerModel {
     const { id, names } = this.context
     this.changeDetector.observe(id, view)
     const seen = this.changeDetector.lastSeen(id)
-    const name = names.of(`server ${id} ${seen.before.lastApplied} ${identity}`)
+    const stateId = names.of(`server ${id} ${seen.before.lastApplied} ${identity}`)
     const timers = incarnation.timers.map(
       ({ kind, name }) => new ModelTimer(kind, placeholder, name),
     )
-    return { name, seen, timers, inputs, held: this.peerObjects, effects: new Map() }
+    return {
+      name: stateId,
+      seen,
+      timers,
+      inputs,
+      held: this.peerObjects,
+      effects: new Map(),
+    }
   }
 }
 
@@ -173,7 +182,7 @@ function inputKey({ event, timerIndex, crash }: ReplicaInput): string {
 }
 
 /** Invariants compare entries by reference, so unchanged entries keep their `copies`. */
-function snapshot(
+function captureView(
   replica: Replica,
   copies: Map<unknown, Entry | undefined>,
 ): ServerView {
@@ -198,7 +207,7 @@ function snapshot(
 
 function entryLookup(
   entries: (Entry | undefined)[],
-  first: number,
+  firstIndex: number,
 ): ServerView['entryAt'] {
-  return (index) => entries[index - first]
+  return (index) => entries[index - firstIndex]
 }

@@ -42,7 +42,7 @@ export class Replica {
   }
 
   run(input: ReplicaInput): ReplicaOutput {
-    const before = this.incarnation
+    const oldIncarnation = this.incarnation
     this.recorder = new EffectRecorder(
       '',
       input.event.do === 'crash' ? null : input.crash,
@@ -54,8 +54,14 @@ export class Replica {
       error = thrown ?? 'nothing'
     }
     const { applied, moments } = this.recorder
-    const sent = this.recorder.sent.map((message) => this.detach(message))
-    return { sent, applied, moments, error, hasRestarted: this.incarnation !== before }
+    const sent = this.recorder.sent.map((message) => this.detachCallback(message))
+    return {
+      sent,
+      applied,
+      moments,
+      error,
+      hasRestarted: this.incarnation !== oldIncarnation,
+    }
   }
 
   entries(): (Entry | undefined)[] {
@@ -68,15 +74,13 @@ export class Replica {
   signature({ sent, applied, moments, error }: ReplicaOutput): number {
     const { term, votedFor, role, commitIndex, lastApplied } = this.incarnation.view
     const state = [term, votedFor, role, commitIndex, lastApplied, this.entries()]
-    const names = [...sent, ...this.incarnation.timers].map(({ name }) => name)
-    return this.context.names.of(
-      JSON.stringify([state, names, applied, moments, !error]),
-    )
+    const ids = [...sent, ...this.incarnation.timers].map(({ name }) => name)
+    return this.context.names.of(JSON.stringify([state, ids, applied, moments, !error]))
   }
 
   private deliver(input: ReplicaInput): void {
     try {
-      applyEvent(this.incarnation, this.attach(input), this.context)
+      applyEvent(this.incarnation, this.bindEvent(input), this.context)
     } catch (thrown) {
       if (!(thrown instanceof PowerFailure)) throw thrown
       this.context.disk?.crash(() => FLUSHED_FRACTIONS[input.crash?.luck ?? 0] ?? 0)
@@ -87,7 +91,7 @@ export class Replica {
   }
 
   /** Binds a recorded event to this replica's own timers and callbacks. */
-  private attach({ event, timerIndex }: ReplicaInput): ModelEvent {
+  private bindEvent({ event, timerIndex }: ReplicaInput): ModelEvent {
     if (event.do === 'timer') {
       return { do: 'timer', what: this.incarnation.timers[timerIndex] ?? event.what }
     }
@@ -100,13 +104,13 @@ export class Replica {
   }
 
   /** Replaces a request's callback with an index that is valid in every replay. */
-  private detach(message: ModelMessage): ModelMessage {
+  private detachCallback(message: ModelMessage): ModelMessage {
     if (message.kind === 'reply') return message
     const isAwaited = message.life === this.incarnation.number
     const callbackIndex = isAwaited ? this.callbacks.push(message.onReply) - 1 : -1
-    const name = this.context.names.of(`request ${message.name} ${callbackIndex}`)
+    const messageId = this.context.names.of(`request ${message.name} ${callbackIndex}`)
     const onReply = isAwaited ? placeholder : null
-    return { ...message, name, callbackIndex, onReply, held: [] }
+    return { ...message, name: messageId, callbackIndex, onReply, held: [] }
   }
 }
 

@@ -92,15 +92,15 @@ const CHECK_INTERVAL = 256
 const ISOLATION_STATES = 2_000
 
 export class ModelChecker {
-  private readonly names = new Interner()
+  private readonly interner = new Interner()
   private readonly memoize: boolean
   private readonly servers: readonly ServerModel[]
   private readonly checker: InvariantChecker
-  private readonly histories = new Map<number, InvariantState>()
+  private readonly invariantStates = new Map<number, InvariantState>()
   private readonly orphans = new Map<ModelMessage, ModelMessage>()
   /** The IDs of messages whose callers have since replaced their per-peer objects. */
   private readonly staleIds = new WeakMap<ModelMessage, number>()
-  private readonly replayed: readonly ReplayedServer[] | undefined
+  private readonly replayedServers: readonly ReplayedServer[] | undefined
   readonly start: ClusterState
   hasElectedLeader = false
 
@@ -115,13 +115,13 @@ export class ModelChecker {
     memoize = true,
     monitor?: NondeterminismMonitor,
   ) {
-    const { names } = this
+    const { interner: names } = this
     this.memoize = memoize
     const ids = Array.from({ length: size }, (_, id) => id)
-    this.replayed =
+    this.replayedServers =
       monitor && ids.map((id) => new ReplayedServer({ part, id, ids, names }, monitor))
     this.servers =
-      this.replayed ??
+      this.replayedServers ??
       ids.map((id) => new CopiedServer({ part, id, ids, names }, memoize))
     this.checker = new InvariantChecker([...INVARIANTS, ...(part.rules ?? [])])
     this.start = {
@@ -139,17 +139,17 @@ export class ModelChecker {
     const seen = new Set([this.nameOf(from)])
     let frontier = [from]
     let depth = 0
-    let expanded = 0
+    let expandedCount = 0
     const defaults = { isAll: false, end: null, violation: null }
     if (isGoal?.(from)) return { ...defaults, states: 1, depth, end: from }
     while (frontier.length > 0) {
-      const next: ClusterState[] = []
+      const nextFrontier: ClusterState[] = []
       for (const cluster of frontier) {
-        expanded += 1
+        expandedCount += 1
         const states = seen.size
-        if (expanded < ISOLATION_STATES || expanded % CHECK_INTERVAL === 0)
+        if (expandedCount < ISOLATION_STATES || expandedCount % CHECK_INTERVAL === 0)
           this.checkIsolation(cluster)
-        if (expanded % CHECK_INTERVAL === 0 && isOver(states, depth))
+        if (expandedCount % CHECK_INTERVAL === 0 && isOver(states, depth))
           return { ...defaults, states, depth }
         for (const step of this.stepsFrom(cluster, bounds)) {
           const { after: end, violation } = this.take(cluster, step)
@@ -157,22 +157,22 @@ export class ModelChecker {
           const sizeBefore = seen.size
           if (seen.add(this.nameOf(end)).size === sizeBefore) continue
           if (isGoal?.(end)) return { ...defaults, states, depth: depth + 1, end }
-          next.push(end)
+          nextFrontier.push(end)
         }
       }
-      frontier = next
-      if (next.length > 0) depth += 1
+      frontier = nextFrontier
+      if (nextFrontier.length > 0) depth += 1
     }
     return { ...defaults, states: seen.size, depth, isAll: true }
   }
 
   /** Replays a trace with the servers interleaved, which exposes state that they share. */
   private checkIsolation(end: ClusterState): void {
-    if (!this.replayed) return
-    const replayers = this.replayed.map((server) => server.follow())
+    if (!this.replayedServers) return
+    const replayers = this.replayedServers.map((server) => server.follow())
     const steps: Transition[] = []
-    for (let at: ClusterState | null = end; at?.step; at = at.before)
-      steps.unshift(at.step)
+    for (let cursor: ClusterState | null = end; cursor?.step; cursor = cursor.before)
+      steps.unshift(cursor.step)
     for (const { server, effect } of steps) replayers[server]?.(effect.state)
   }
 
@@ -182,7 +182,7 @@ export class ModelChecker {
     const steps: Transition[] = []
     // An event loop turn takes no time, so other servers wait until it ends.
     const busyId = servers.findIndex(({ timers }) => timers.some(isZeroDelay))
-    const add = (server: number, event: ModelEvent) => {
+    const addSteps = (server: number, event: ModelEvent) => {
       if (busyId !== -1 && busyId !== server) return
       const state = servers[server] as ServerState
       const model = this.servers[server] as ServerModel
@@ -200,24 +200,27 @@ export class ModelChecker {
         steps.push({ server, event, crash, effect, arrivesAgain: false })
       }
     }
-    const names = messages.map((message) => this.messageId(message, servers))
+    const messageIds = messages.map((message) => this.messageId(message, servers))
     for (const [i, message] of messages.entries()) {
-      const isDuplicate = names.indexOf(names[i] as number) < i
-      if (!isDuplicate) add(message.to, { do: 'message', what: message })
+      const isDuplicate = messageIds.indexOf(messageIds[i] as number) < i
+      if (!isDuplicate) addSteps(message.to, { do: 'message', what: message })
     }
     for (const [id, { timers }] of servers.entries()) {
       // Zero-delay timers fire in the order they were set.
-      const turn = timers.find(isZeroDelay)
+      const firstZeroDelay = timers.find(isZeroDelay)
       for (const timer of timers) {
         if (timer.kind === 'election' && spent.timeouts >= bounds.timeouts) continue
         if (timer.kind === 'heartbeat' && spent.heartbeats >= bounds.heartbeats) continue
-        if (timer.kind !== 'turn' || timer === turn)
-          add(id, { do: 'timer', what: timer })
+        if (timer.kind !== 'turn' || timer === firstZeroDelay)
+          addSteps(id, { do: 'timer', what: timer })
       }
       if (spent.commands < bounds.commands) {
-        add(id, { do: 'submit', what: COMMANDS[spent.commands] ?? `${spent.commands}` })
+        addSteps(id, {
+          do: 'submit',
+          what: COMMANDS[spent.commands] ?? `${spent.commands}`,
+        })
       }
-      if (spent.crashes < bounds.crashes) add(id, { do: 'crash', what: null })
+      if (spent.crashes < bounds.crashes) addSteps(id, { do: 'crash', what: null })
     }
     return steps
   }
@@ -250,12 +253,14 @@ export class ModelChecker {
     step: Transition,
   ): ModelMessage[] {
     const { server, event, effect, arrivesAgain } = step
-    const arrived = arrivesAgain ? -1 : before.indexOf(event.what as ModelMessage)
+    const deliveredIndex = arrivesAgain ? -1 : before.indexOf(event.what as ModelMessage)
     const messages: ModelMessage[] = []
     for (let i = 0; i < before.length; i += 1) {
       const message = before[i] as ModelMessage
-      const survivor = effect.hasRestarted ? this.orphan(message, server) : message
-      if (survivor && i !== arrived) messages.push(survivor)
+      const survivor = effect.hasRestarted
+        ? this.messageAfterCrash(message, server)
+        : message
+      if (survivor && i !== deliveredIndex) messages.push(survivor)
     }
     for (const message of effect.sent) messages.push(message)
     return messages
@@ -265,9 +270,9 @@ export class ModelChecker {
   private checkInvariantsCached(before: ClusterState, id: number, effect: EventEffect) {
     if (!this.memoize) return this.checkInvariants(before, id, effect)
     // The result depends only on the servers' states and the invariants' own state.
-    const names = before.servers.map(({ name }) => name)
-    names.push(before.history.name)
-    const key = stateKey(names)
+    const ids = before.servers.map(({ name }) => name)
+    ids.push(before.history.name)
+    const key = stateKey(ids)
     const cached = effect.verdicts.get(key)
     if (cached) return cached
     const verdict = this.checkInvariants(before, id, effect)
@@ -289,9 +294,9 @@ export class ModelChecker {
   private notifyChecker(before: ClusterState, id: number, effect: EventEffect): void {
     const { checker } = this
     restoreCheckpoint(before.history.memory)
-    for (const [other, state] of before.servers.entries()) {
+    for (const [otherId, state] of before.servers.entries()) {
       checker.goOnFrom(state.seen)
-      if (other !== id) this.servers[other]?.bring(state)
+      if (otherId !== id) this.servers[otherId]?.bring(state)
     }
     const view = (this.servers[id] as ServerModel).bring(effect.state)
     if (effect.hasRestarted) checker.restarted(id)
@@ -302,23 +307,26 @@ export class ModelChecker {
 
   private checkpointInvariants(): InvariantState {
     const memory = checkpoint({ ...this.checker.memories }, () => false)
-    const name = this.names.of(serializeCheckpoint(memory, cachedJson))
-    const interned = this.histories.get(name) ?? { name, memory }
-    this.histories.set(name, interned)
+    const stateId = this.interner.of(serializeCheckpoint(memory, cachedJson))
+    const interned = this.invariantStates.get(stateId) ?? { name: stateId, memory }
+    this.invariantStates.set(stateId, interned)
     return interned
   }
 
   /** A crashed server's requests can still arrive, but it no longer awaits replies. */
-  private orphan(message: ModelMessage, crashed: number): ModelMessage | null {
+  private messageAfterCrash(
+    message: ModelMessage,
+    crashedId: number,
+  ): ModelMessage | null {
     const { kind, from, to } = message
-    if (kind === 'reply') return to === crashed ? null : message
-    if (from !== crashed) return message
+    if (kind === 'reply') return to === crashedId ? null : message
+    if (from !== crashedId) return message
     const cached = this.orphans.get(message)
     if (cached) return cached
     const text = `${from}>${to} ${message.method} ${JSON.stringify(message.args)}`
-    const name = this.names.of(text)
+    const id = this.interner.of(text)
     const original = message.before ?? message
-    const orphan = { ...message, onReply: null, before: original, held: [], name }
+    const orphan = { ...message, onReply: null, before: original, held: [], name: id }
     this.orphans.set(message, orphan)
     return orphan
   }
@@ -326,36 +334,36 @@ export class ModelChecker {
   /** Returns a key for the state. States with equal keys have the same future. */
   nameOf({ servers, messages, history, spent }: ClusterState): string {
     const { timeouts, heartbeats, commands, crashes, doubled } = spent
-    const names = [history.name, timeouts, heartbeats, commands, crashes, doubled]
-    for (const { name } of servers) names.push(name)
+    const ids = [history.name, timeouts, heartbeats, commands, crashes, doubled]
+    for (const { name } of servers) ids.push(name)
     // Messages are unordered, so sort their IDs. Insertion sort is fastest for so few.
-    const first = names.length
+    const firstSlot = ids.length
     for (const message of messages) {
-      const name = this.messageId(message, servers)
-      let at = names.length
-      for (; at > first && (names[at - 1] as number) > name; at -= 1) {
-        names[at] = names[at - 1] as number
+      const id = this.messageId(message, servers)
+      let slot = ids.length
+      for (; slot > firstSlot && (ids[slot - 1] as number) > id; slot -= 1) {
+        ids[slot] = ids[slot - 1] as number
       }
-      names[at] = name
+      ids[slot] = id
     }
-    return stateKey(names)
+    return stateKey(ids)
   }
 
   /** A message's ID changes once its caller has dropped the objects that it captured. */
   private messageId(message: ModelMessage, servers: readonly ServerState[]): number {
     const { held, kind, from, to, name } = message
-    const current =
+    const currentObjects =
       kind === 'request' ? servers[from]?.held[to] : servers[to]?.held[from]
     if (
-      held.length === current?.length &&
-      held.every((object, i) => object === current[i])
+      held.length === currentObjects?.length &&
+      held.every((object, i) => object === currentObjects[i])
     )
       return name
     const cached = this.staleIds.get(message)
     if (cached !== undefined) return cached
-    const stale = this.names.of(`stale ${name} ${held.map(cachedJson)}`)
-    this.staleIds.set(message, stale)
-    return stale
+    const staleId = this.interner.of(`stale ${name} ${held.map(cachedJson)}`)
+    this.staleIds.set(message, staleId)
+    return staleId
   }
 }
 

@@ -94,9 +94,9 @@ export class CopiedServer implements ServerModel {
   /** A checker with no invariants, used only to detect changes. */
   private readonly changeDetector = new InvariantChecker([])
   /** The state that the live objects are in; null during an event. */
-  private current: ServerState | null = null
+  private currentState: ServerState | null = null
   private recorder = new EffectRecorder('', null)
-  private incarnations = 0
+  private incarnationCount = 0
 
   constructor(context: Omit<ServerContext, 'draft' | 'disk'>, memoize: boolean) {
     const disk = context.part.storage?.newDisk() ?? null
@@ -111,8 +111,8 @@ export class CopiedServer implements ServerModel {
 
   /** Restores an earlier state. */
   bring(state: CopiedState): ServerView {
-    if (this.current !== state) restoreCheckpoint(state.memory)
-    this.current = state
+    if (this.currentState !== state) restoreCheckpoint(state.memory)
+    this.currentState = state
     return state.life.view
   }
 
@@ -149,7 +149,7 @@ export class CopiedServer implements ServerModel {
     const { changeDetector } = this
     const { id } = this.context
     this.bring(state)
-    this.current = null
+    this.currentState = null
     changeDetector.goOnFrom(state.seen)
     const recorder = new EffectRecorder(eventKey(event), crash)
     this.recorder = recorder
@@ -200,8 +200,8 @@ export class CopiedServer implements ServerModel {
   }
 
   private boot(): Incarnation {
-    this.incarnations += 1
-    const incarnation = new Incarnation(this.context, this.incarnations)
+    this.incarnationCount += 1
+    const incarnation = new Incarnation(this.context, this.incarnationCount)
     incarnation.server.start()
     return incarnation
   }
@@ -214,19 +214,19 @@ export class CopiedServer implements ServerModel {
     const seen = changeDetector.lastSeen(id)
     const memory = checkpoint(incarnation.all, (value) => incarnation.isConstant(value))
     // Some code compares entries and similar objects by reference.
-    const objects: number[] = []
+    const referenceIds: number[] = []
     const text = serializeCheckpoint(memory, (value) => {
       if (value instanceof ModelTimer)
         return incarnation.timers.includes(value) ? `@${value.name}` : '-'
       if (incarnation.isConstant(value)) return ''
-      objects.push(objectId(value))
+      referenceIds.push(objectId(value))
       return cachedJson(value)
     })
-    this.current = null
-    const name = names.of(`${id} ${seen.before.lastApplied} ${text}`)
+    this.currentState = null
+    const stateId = names.of(`${id} ${seen.before.lastApplied} ${text}`)
     // Nothing refers to a new incarnation yet, so an identical one can stand in for it.
     const isFresh = isNew && this.recorder.sent.length === 0
-    const key = `${isFresh ? '' : incarnation.number} ${name} ${objects}`
+    const key = `${isFresh ? '' : incarnation.number} ${stateId} ${referenceIds}`
     const cached = this.memoize ? this.states.get(key) : undefined
     if (cached) return cached
     const peerObjects = ids.map((peer) => incarnation.heldFor(peer))
@@ -235,7 +235,7 @@ export class CopiedServer implements ServerModel {
       life: incarnation,
       timers,
       seen,
-      name,
+      name: stateId,
       held: peerObjects,
       memory,
       effects: new Map(),

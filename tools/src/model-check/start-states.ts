@@ -15,8 +15,8 @@ export const START_STATES: Readonly<Record<string, StatePredicate>> = {
     servers.some((server) => {
       const { before } = server.seen
       const { lastIndex } = before
-      const last = before.entryAt(lastIndex)
-      const isOwnEntry = isLeader(server, term) && last?.term === term
+      const lastEntry = before.entryAt(lastIndex)
+      const isOwnEntry = isLeader(server, term) && lastEntry?.term === term
       return (
         isOwnEntry &&
         servers.every((other) => other === server || !hasEntry(other, lastIndex, term))
@@ -25,14 +25,14 @@ export const START_STATES: Readonly<Record<string, StatePredicate>> = {
 
   'a majority has an entry of term 1, and another server one of term 2': (
     servers,
-    [older, newer],
+    [olderTerm, newerTerm],
   ) =>
     servers.some(({ seen }) => {
       const index = seen.before.lastIndex
-      const holders = servers.filter((other) => hasEntry(other, index, older))
+      const holders = servers.filter((other) => hasEntry(other, index, olderTerm))
       return (
         holders.length * 2 > servers.length &&
-        servers.some((other) => hasEntry(other, index, newer))
+        servers.some((other) => hasEntry(other, index, newerTerm))
       )
     }),
 
@@ -53,16 +53,16 @@ export const START_SEQUENCES: Readonly<Record<string, readonly string[]>> = {
 export function parseStartState(
   description: string,
 ): ((cluster: ClusterState) => boolean) | null {
-  const withoutNumbers = (text: string) => text.trim().replace(NUMBERS, '#')
+  const withoutNumbers = (text: string) => text.trim().replace(NUMBER_PATTERN, '#')
   const template = Object.keys(START_STATES).find(
     (other) => withoutNumbers(other) === withoutNumbers(description),
   )
   if (template === undefined) return null
-  const numbers = [...description.matchAll(NUMBERS)].map(Number)
+  const numbers = [...description.matchAll(NUMBER_PATTERN)].map(Number)
   return ({ servers }) => START_STATES[template]?.(servers, numbers) ?? false
 }
 
-const NUMBERS = /\d+/g
+const NUMBER_PATTERN = /\d+/g
 
 function isLeader({ seen: { before } }: ServerState, term: number | undefined): boolean {
   return before.role === 'Leader' && before.term === term

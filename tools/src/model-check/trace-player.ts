@@ -66,7 +66,7 @@ export class TracePlayer {
   /** Keyed by server ID. */
   private readonly clocks = new Map<number, PlaybackClock>()
   /** The number of messages sent so far, keyed by `channelKey`. */
-  private readonly sent = new Map<string, number>()
+  private readonly sentCounts = new Map<string, number>()
   /** The server that will lose power at a write, and how many writes it has left. */
   private pendingCrash: { readonly server: number; writesLeft: number } | null = null
   /** The fraction of unsynced data that reaches the disk when power is lost. */
@@ -86,7 +86,7 @@ export class TracePlayer {
         return part.build({ ...dependencies, clock })
       },
       delaysOf: (rpc) => this.delaysOf(rpc),
-      onWrite: (id) => this.atWrite(id),
+      onWrite: (id) => this.onWrite(id),
     }
   }
 
@@ -141,7 +141,7 @@ export class TracePlayer {
       this.pendingCrash = { server, writesLeft: crash?.moment ?? 0 }
   }
 
-  private atWrite(id: number): void {
+  private onWrite(id: number): void {
     if (this.pendingCrash?.server !== id) return
     this.pendingCrash.writesLeft -= 1
     if (this.pendingCrash.writesLeft >= 0) return
@@ -151,12 +151,12 @@ export class TracePlayer {
 
   private delaysOf(rpc: Rpc): number[] | null {
     if (this.isFinished) return null
-    const link = channelKey(rpc)
-    const nth = (this.sent.get(link) ?? 0) + 1
-    this.sent.set(link, nth)
+    const channel = channelKey(rpc)
+    const nth = (this.sentCounts.get(channel) ?? 0) + 1
+    this.sentCounts.set(channel, nth)
     const arrivals = this.events.filter((event) => {
       if (event.do !== 'receive' || event.nth !== nth) return false
-      return channelKey({ ...event, to: event.server }) === link
+      return channelKey({ ...event, to: event.server }) === channel
     })
     const delays = arrivals.map(({ atMs }) => atMs - (this.simulation?.clock.now() ?? 0))
     // Changed code may send a message after its scheduled arrival. If so, drop it.
@@ -169,10 +169,10 @@ export class TracePlayer {
     if (!storage) return part
     const newDisk = () => {
       const disk: Disk = storage.newDisk()
-      const crash = disk.crash.bind(disk)
+      const originalCrash = disk.crash.bind(disk)
       // Non-enumerable, so that the disk's visible fields don't change.
       Object.defineProperty(disk, 'crash', {
-        value: () => crash(() => this.flushedFraction),
+        value: () => originalCrash(() => this.flushedFraction),
       })
       return disk
     }

@@ -58,12 +58,12 @@ export function buildTrace(end: ClusterState): Trace {
     if (cursor.before) states.unshift(cursor.before)
   }
   const tracker = new MessageTracker()
-  const lastAt = end.servers.map(() => 0)
+  const lastEventAt = end.servers.map(() => 0)
   let now = 0
   const events = steps.map((step, i): TraceEvent => {
     const { server, event, crash, effect } = step
     const state = states[i]?.servers[server] as ServerState
-    const last = lastAt[server] ?? 0
+    const previousMs = lastEventAt[server] ?? 0
     let atMs = now + EVENT_GAP_MS
     let action: TraceAction = { do: 'crash' }
     if (event.do === 'submit') action = { do: 'submit', command: event.what }
@@ -72,7 +72,7 @@ export function buildTrace(end: ClusterState): Trace {
       const sameKind = state.timers.filter((timer) => timer.kind === kind)
       action = { do: 'timer', timer: kind, nth: sameKind.indexOf(event.what) }
       if (kind === 'turn') atMs = now + TURN_MS
-      else atMs = Math.max(atMs, last + WAIT_MS[kind])
+      else atMs = Math.max(atMs, previousMs + WAIT_MS[kind])
     }
     if (event.do === 'message') {
       const { method, kind, from } = event.what
@@ -81,7 +81,7 @@ export function buildTrace(end: ClusterState): Trace {
       atMs = Math.max(atMs, sentAt + MIN_LATENCY_MS)
     }
     now = Math.round(atMs * 10) / 10
-    lastAt[server] = now
+    lastEventAt[server] = now
     tracker.send(effect.sent, now)
     const flushedFraction = FLUSHED_FRACTIONS[crash?.luck ?? 0] ?? 0
     const crashField = crash && {

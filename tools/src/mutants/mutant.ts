@@ -31,17 +31,19 @@ export function toMutant({
   const before = readFileSync(fileName, 'utf8')
   const lines = before.split('\n')
   const { start, end } = location
-  const changed = lines.slice(start.line - 1, end.line)
-  const head = changed[0]?.slice(0, start.column - 1) ?? ''
-  const tail = changed.at(-1)?.slice(end.column - 1) ?? ''
-  const to = `${head}${replacement}${tail}`
-  const after = lines.toSpliced(start.line - 1, changed.length, to).join('\n')
+  const changedLines = lines.slice(start.line - 1, end.line)
+  const head = changedLines[0]?.slice(0, start.column - 1) ?? ''
+  const tail = changedLines.at(-1)?.slice(end.column - 1) ?? ''
+  const mutatedText = `${head}${replacement}${tail}`
+  const after = lines
+    .toSpliced(start.line - 1, changedLines.length, mutatedText)
+    .join('\n')
   return {
     file: relative(ROOT, fileName),
     symbol: symbolAt(before, start.line),
     line: start.line,
-    from: oneLine(changed.join('\n')),
-    to: oneLine(to),
+    from: oneLine(changedLines.join('\n')),
+    to: oneLine(mutatedText),
     diff: diffOf(before, after),
     isNoticed: status !== 'Survived' && status !== 'NoCoverage',
   }

@@ -32,11 +32,13 @@ export function linesOfShard(
 
 /** Splits a file at the start of each function, class member or other definition. */
 function splitAtDefinitions(file: string, text: string): LineRange[] {
-  const all = findDefinitions(text, file)
+  const definitions = findDefinitions(text, file)
   const isLeaf = (name: string) =>
-    !all.some((other) => other.name.startsWith(`${name}.`))
-  const cuts = all.filter(({ name }) => isLeaf(name)).map(({ firstLine }) => firstLine)
-  const startLines = [...new Set([1, ...cuts])].sort((a, b) => a - b)
+    !definitions.some((other) => other.name.startsWith(`${name}.`))
+  const splitPoints = definitions
+    .filter(({ name }) => isLeaf(name))
+    .map(({ firstLine }) => firstLine)
+  const startLines = [...new Set([1, ...splitPoints])].sort((a, b) => a - b)
   const lineCount = text.split('\n').length
   return startLines.map((first, i) => ({
     file,

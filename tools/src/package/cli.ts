@@ -16,13 +16,13 @@ import { HISTORY_PAGE, loadAssets, TIMELINE_PAGE } from '../viz/write/assets.ts'
 
 const OUT_DIR = join(ROOT, 'package')
 const PART = 'part7'
-const API = 'tools/src/package/api.ts'
+const API_FILE = 'tools/src/package/api.ts'
 
 const ENTRY_POINTS = {
   'raft-tutorial': `${PART}/src/operation/main.ts`,
   'raft-testlog-viz': 'tools/src/viz/cli.ts',
   'raft-linearizable': 'tools/src/linearizable/cli.ts',
-  index: API,
+  index: API_FILE,
 }
 
 const COPIED_FILES = {
@@ -52,7 +52,7 @@ const { metafile } = await build({
 for (const [name, source] of Object.entries(COPIED_FILES)) {
   cpSync(join(ROOT, source), join(OUT_DIR, name), { recursive: true })
 }
-writeFileSync(join(OUT_DIR, 'index.d.ts'), emitDeclarations(API))
+writeFileSync(join(OUT_DIR, 'index.d.ts'), emitDeclarations(API_FILE))
 for (const name of undeclaredDependencies(metafile)) {
   process.stderr.write(`error: add ${name} to "dependencies" in the root package.json\n`)
   process.exitCode = 1
@@ -64,14 +64,14 @@ function prebuiltAssets(): Plugin {
     name: 'prebuilt assets',
     setup({ onLoad }) {
       onLoad({ filter: /viz[\\/]write[\\/]assets\.ts$/ }, async () => {
-        const kinds = await Promise.all(
+        const assetEntries = await Promise.all(
           [TIMELINE_PAGE, HISTORY_PAGE].map(async (kind) => [
             kind.name,
             await loadAssets(kind),
           ]),
         )
         const contents = `
-          const assets = ${JSON.stringify(Object.fromEntries(kinds))}
+          const assets = ${JSON.stringify(Object.fromEntries(assetEntries))}
           export const TIMELINE_PAGE = { name: 'timeline' }
           export const HISTORY_PAGE = { name: 'history' }
           export const loadAssets = async ({ name }) => assets[name]`

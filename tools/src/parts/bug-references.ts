@@ -41,12 +41,10 @@ export function bugReferenceUrls(seen: string): string[] {
     const matches = [
       ...seen.matchAll(new RegExp(`${system}, (?:after )?issue (\\d+)`, 'g')),
     ]
-    return matches.map(
-      ([, number]) => `https://github.com/${repository}/issues/${number}`,
-    )
+    return matches.map(([, issue]) => `https://github.com/${repository}/issues/${issue}`)
   })
-  const otherSources = Object.entries(OTHER_SOURCES).filter(([words]) =>
-    seen.includes(words),
+  const otherSources = Object.entries(OTHER_SOURCES).filter(([phrase]) =>
+    seen.includes(phrase),
   )
   return [...new Set([...issues, ...otherSources.map(([, url]) => url)])]
 }

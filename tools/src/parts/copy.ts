@@ -5,12 +5,12 @@ import { findSource, listFilesRecursively } from './files.ts'
 
 /** Adjusts the tests' relative imports of the repository for the copy's deeper path. */
 export function fixTestImports(root: string, folder: string): void {
-  for (const test of listFilesRecursively(join(folder, 'test')).map(
+  for (const testPath of listFilesRecursively(join(folder, 'test')).map(
     (path) => `test/${path}`,
   )) {
-    const file = join(folder, test)
+    const file = join(folder, testPath)
     const text = readFileSync(file, 'utf8')
-    const oldPrefix = '../'.repeat(test.split('/').length)
+    const oldPrefix = '../'.repeat(testPath.split('/').length)
     const relativePath = relative(realpathSync(dirname(file)), root).replaceAll(
       '\\',
       '/',
@@ -27,15 +27,15 @@ export function fixTestImports(root: string, folder: string): void {
  * @returns the file in the copy; null when it is not a test that imports a source.
  */
 export function sourceInCopy(
-  part: string,
-  copy: string,
+  partDir: string,
+  copyDir: string,
   { path, from }: { readonly path: string; readonly from: string },
 ): string | null {
-  const inPart = (file: string) => relative(part, file).replaceAll('\\', '/')
-  const file = inPart(join(from, path))
-  const isFromTest = path.startsWith('.') && /^test(\/|$)/.test(inPart(from))
+  const relativeToPart = (file: string) => relative(partDir, file).replaceAll('\\', '/')
+  const file = relativeToPart(join(from, path))
+  const isFromTest = path.startsWith('.') && /^test(\/|$)/.test(relativeToPart(from))
   if (!isFromTest || !file.startsWith('src/')) return null
-  return join(copy, findSource(copy, file) ?? file)
+  return join(copyDir, findSource(copyDir, file) ?? file)
 }
 
 /**
@@ -45,12 +45,12 @@ export function sourceInCopy(
  * `from` is the file's path in its own part, and `to` is its path in the copy.
  */
 export function rewriteImportsForCopy(
-  copy: string,
+  copyDir: string,
   text: string,
   { from, to }: { readonly from: string; readonly to: string },
 ): string {
   return text.replaceAll(/'(\.{1,2}\/[^'\n]+\.ts)'/g, (quoted, path: string) => {
-    const source = findSource(copy, posix.join(posix.dirname(from), path))
+    const source = findSource(copyDir, posix.join(posix.dirname(from), path))
     if (source === null) return quoted
     const relativePath = posix.relative(posix.dirname(to), source)
     return relativePath.startsWith('.') ? `'${relativePath}'` : `'./${relativePath}'`

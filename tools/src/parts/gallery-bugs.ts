@@ -111,31 +111,33 @@ export async function compileWithBug(bug: GalleryBug): Promise<string> {
 
 function readBug(folder: string, name: string): GalleryBug {
   const text = readFileSync(join(folder, `${name}.diff`), 'utf8')
-  const invalid = (problem: string) =>
+  const invalidBugError = (problem: string) =>
     new UsageError(`tools/gallery/${name}.diff ${problem}`)
-  const start = text.indexOf('\n--- ') + 1
-  const [head = '', description = ''] = text.slice(0, start).split('\n\n')
-  const diff = text.slice(start)
+  const diffOffset = text.indexOf('\n--- ') + 1
+  const [head = '', description = ''] = text.slice(0, diffOffset).split('\n\n')
+  const diff = text.slice(diffOffset)
   const path = patchedPath(diff)
   if (path === null)
-    throw invalid('must contain a diff of exactly one file, such as part1/src/raft.ts')
+    throw invalidBugError(
+      'must contain a diff of exactly one file, such as part1/src/raft.ts',
+    )
   const fields = new Map(head.split('\n').map((line) => splitAt(line, ': ')))
-  const field = (key: string) => {
+  const requireField = (key: string) => {
     const value = fields.get(key)
     if (value) return value
-    throw invalid(`needs a "${key}: …" line before its diff`)
+    throw invalidBugError(`needs a "${key}: …" line before its diff`)
   }
-  const group = GROUPS.find((group) => group === field('group'))
+  const group = GROUPS.find((group) => group === requireField('group'))
   if (!group)
-    throw invalid(
-      `has the unknown group "${field('group')}"; use one of ${GROUPS.join(', ')}`,
+    throw invalidBugError(
+      `has the unknown group "${requireField('group')}"; use one of ${GROUPS.join(', ')}`,
     )
   return {
     name,
-    title: field('title'),
+    title: requireField('title'),
     group,
-    breaks: field('breaks'),
-    seen: field('seen'),
+    breaks: requireField('breaks'),
+    seen: requireField('seen'),
     story: description.replaceAll('\n', ' ').trim(),
     lease: fields.get('lease') === 'yes',
     mixedTimeouts: fields.get('timeouts') === 'mixed',
@@ -156,8 +158,8 @@ function patchedPath(diff: string): string | null {
 }
 
 function splitAt(line: string, separator: string): [string, string] {
-  const at = line.indexOf(separator)
-  return [line.slice(0, at), line.slice(at + separator.length)]
+  const index = line.indexOf(separator)
+  return [line.slice(0, index), line.slice(index + separator.length)]
 }
 
 function groupIndex({ group }: GalleryBug): number {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { basename } from 'node:path'
 
 /** Files whose code became part of another file. */
-const MERGED = new Map([['src/clock.ts', 'src/operation/transport.ts']])
+const MERGED_FILES = new Map([['src/clock.ts', 'src/operation/transport.ts']])
 
 /** A forwarder only imports a module that has moved, so there is nothing in it to read. */
 export function isForwarder(file: string): boolean {
@@ -28,6 +28,7 @@ export function currentPath(file: string, paths: readonly string[]): string | un
   if (paths.includes(file)) return file
   return paths.find(
     (path) =>
-      path === MERGED.get(file) || `${path.split('/')[0]}/${basename(path)}` === file,
+      path === MERGED_FILES.get(file) ||
+      `${path.split('/')[0]}/${basename(path)}` === file,
   )
 }

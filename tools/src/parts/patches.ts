@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { applyPatch, parsePatch, type StructuredPatch } from 'diff'
 
-const FOLDERS = ['tools/gallery', 'tools/variations']
+const PATCH_FOLDERS = ['tools/gallery', 'tools/variations']
 
 export interface PatchFile {
   /** Relative to the repository. */
@@ -14,13 +14,17 @@ export interface PatchFile {
 }
 
 export function readPatchFiles(root: string): PatchFile[] {
-  return FOLDERS.filter((folder) => existsSync(join(root, folder)))
+  return PATCH_FOLDERS.filter((folder) => existsSync(join(root, folder)))
     .flatMap((folder) => readdirSync(join(root, folder)).map((f) => `${folder}/${f}`))
     .filter((file) => file.endsWith('.diff'))
     .map((file) => {
       const text = readFileSync(join(root, file), 'utf8')
-      const start = text.indexOf('\n--- ') + 1
-      return { file, header: text.slice(0, start), patches: parse(text.slice(start)) }
+      const diffOffset = text.indexOf('\n--- ') + 1
+      return {
+        file,
+        header: text.slice(0, diffOffset),
+        patches: parseDiff(text.slice(diffOffset)),
+      }
     })
 }
 
@@ -36,7 +40,7 @@ export function applies(root: string, { patches }: PatchFile): boolean {
 }
 
 /** A malformed diff has no patches, so it is reported as one that doesn't apply. */
-function parse(diff: string): StructuredPatch[] {
+function parseDiff(diff: string): StructuredPatch[] {
   try {
     return parsePatch(diff).filter(({ oldFileName }) => oldFileName !== undefined)
   } catch {

@@ -120,11 +120,11 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
   }),
 )
 
-const WORD = /[\w$]+/g
+const WORD_PATTERN = /[\w$]+/g
 
 /** The renames that `code` still needs: it has the old name and not the new one. */
 export function pendingRenames(code: string): IdentifierMap {
-  const words = new Set(code.match(WORD))
+  const words = new Set(code.match(WORD_PATTERN))
   return new Map(
     [...RENAMED_IDENTIFIERS].filter(([from, to]) => words.has(from) && !words.has(to)),
   )
@@ -132,5 +132,5 @@ export function pendingRenames(code: string): IdentifierMap {
 
 export function replaceIdentifiers(code: string, renames: IdentifierMap): string {
   if (renames.size === 0) return code
-  return code.replaceAll(WORD, (word) => renames.get(word) ?? word)
+  return code.replaceAll(WORD_PATTERN, (word) => renames.get(word) ?? word)
 }

@@ -60,16 +60,17 @@ export const RENAMED_WORDS: readonly WordRenames[] = [
 ]
 
 /** Matches comments and one-word strings too, to skip them. A line may be from a diff. */
-const TOKEN = /^[-+]?[ \t]*\*(?: .*|$)|\/\*.*?(?:\*\/|$)|(?<!\S)\/\/.*|'\w+'|[\w$]+/gm
+const TOKEN_PATTERN =
+  /^[-+]?[ \t]*\*(?: .*|$)|\/\*.*?(?:\*\/|$)|(?<!\S)\/\/.*|'\w+'|[\w$]+/gm
 
 /** The renames whose old name the code has. A new name that is in use would collide. */
 export function pendingWords(code: string, renames: WordRenames): WordRenames {
-  const words = new Set(code.match(TOKEN))
+  const words = new Set(code.match(TOKEN_PATTERN))
   return renames.filter(([from, to]) => words.has(from) && !words.has(to))
 }
 
 export function replaceWords(code: string, renames: WordRenames): string {
   if (renames.length === 0) return code
-  const names = new Map(renames.toReversed())
-  return code.replaceAll(TOKEN, (token) => names.get(token) ?? token)
+  const newNames = new Map(renames.toReversed())
+  return code.replaceAll(TOKEN_PATTERN, (token) => newNames.get(token) ?? token)
 }

@@ -61,10 +61,13 @@ export class AddressBook {
     })
   }
 
-  private constructor(options: AddressOptions, { first, joined }: SavedMembers) {
+  private constructor(
+    options: AddressOptions,
+    { first: initialMembers, joined }: SavedMembers,
+  ) {
     this.options = options
-    this.initialMembers = first
-    const members = [...first, ...joined]
+    this.initialMembers = initialMembers
+    const members = [...initialMembers, ...joined]
     this.members = new Map(members.map((member) => [member.id, member]))
     this.lastId = members.at(-1)?.id ?? 0
   }
@@ -110,12 +113,14 @@ export class AddressBook {
   }
 
   save(): void {
-    const { initialMembers: first, options } = this
+    const { initialMembers, options } = this
     if (!options.persistAddresses) return
-    const joined = [...this.members.values()].filter((member) => !first.includes(member))
+    const joined = [...this.members.values()].filter(
+      (member) => !initialMembers.includes(member),
+    )
     writeFileSync(
       join(options.folder, SAVED_MEMBERS_FILE),
-      toVersionedJson({ first, joined }),
+      toVersionedJson({ first: initialMembers, joined }),
     )
   }
 }
@@ -135,10 +140,13 @@ async function loadSavedMembers({
 async function allocatePorts(
   { useDefaultPorts, namespaces, ports = {} }: AddressOptions,
   ids: readonly number[],
-  others: readonly Member[] = [],
+  existingMembers: readonly Member[] = [],
 ): Promise<Member[]> {
   // A server that is down still owns its ports.
-  const reserved = others.flatMap(({ raftPort, httpPort }) => [raftPort, httpPort])
+  const reserved = existingMembers.flatMap(({ raftPort, httpPort }) => [
+    raftPort,
+    httpPort,
+  ])
   if (ports.pagePort) reserved.push(ports.pagePort)
   const reserve = async (base: number | undefined): Promise<number[] | null> => {
     if (base === undefined) return null
@@ -151,19 +159,19 @@ async function allocatePorts(
     reserved.push(...range)
     return range
   }
-  let raft = await reserve(ports.raftPort)
+  let raftPorts = await reserve(ports.raftPort)
   let http = await reserve(ports.httpPort)
   if (useDefaultPorts || namespaces) {
-    raft ??= await reserve(DEFAULT_RAFT_PORT)
+    raftPorts ??= await reserve(DEFAULT_RAFT_PORT)
     // Another cluster may have the Raft ports and be about to open the HTTP ports.
-    if (raft) http ??= await reserve(DEFAULT_HTTP_PORT)
+    if (raftPorts) http ??= await reserve(DEFAULT_HTTP_PORT)
   }
-  raft ??= await freePorts(ids.length, reserved)
-  http ??= await freePorts(ids.length, [...reserved, ...raft])
+  raftPorts ??= await freePorts(ids.length, reserved)
+  http ??= await freePorts(ids.length, [...reserved, ...raftPorts])
   return ids.map((id, i) => ({
     id,
     host: namespaces?.serverHost(id) ?? LOOPBACK,
-    raftPort: raft[i] as number,
+    raftPort: raftPorts[i] as number,
     httpPort: http[i] as number,
   }))
 }

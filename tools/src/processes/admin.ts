@@ -21,11 +21,11 @@ export class ClusterAdmin {
   async leader(): Promise<number | null> {
     const { cluster } = this
     const statuses = await Promise.all(cluster.ids.map((id) => cluster.status(id)))
-    const running = statuses.filter((status) => status !== null)
-    const lastTerm = Math.max(...running.map(({ term }) => term))
+    const liveStatuses = statuses.filter((status) => status !== null)
+    const lastTerm = Math.max(...liveStatuses.map(({ term }) => term))
     const isLeader = ({ role, term }: ServerStatus) =>
       role === 'Leader' && term === lastTerm
-    return running.find(isLeader)?.id ?? null
+    return liveStatuses.find(isLeader)?.id ?? null
   }
 
   /** @throws UsageError if no leader is elected in time. */

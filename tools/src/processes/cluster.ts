@@ -39,14 +39,14 @@ export class Cluster implements ClusterHandle {
   readonly admin = new ClusterAdmin(this)
   readonly faults = new FaultInjector(this)
   private readonly addressBook: AddressBook
-  private readonly removed = new Set<number>()
+  private readonly removedIds = new Set<number>()
   private readonly options: ClusterOptions
   private readonly incarnations = new Map<number, Incarnation>()
   private readonly processStates = new Map<number, ProcessState>()
   private readonly lastExits = new Map<number, string>()
   private readonly merger: LogMerger
-  private readonly timer: NodeJS.Timeout
-  private readonly closing = new AbortController()
+  private readonly flushTimer: NodeJS.Timeout
+  private readonly closeController = new AbortController()
 
   static async start(options: ClusterOptions): Promise<Cluster> {
     await checkPlatformFor(options.program, options.folder)
@@ -60,7 +60,7 @@ export class Cluster implements ClusterHandle {
     this.addressBook = addressBook
     this.network = new RelayNetwork(options.namespaces)
     this.merger = new LogMerger(options.onLine)
-    this.timer = setInterval(() => this.merger.flush(now()), FLUSH_MS)
+    this.flushTimer = setInterval(() => this.merger.flush(now()), FLUSH_MS)
   }
 
   get folder(): string {
@@ -126,22 +126,25 @@ export class Cluster implements ClusterHandle {
   /** Starts a server from its data directory, unless it is already running. */
   launch(id: number): void {
     if (this.processState(id) !== 'is down') return
-    const isFirst = !this.incarnations.has(id)
+    const isFirstLaunch = !this.incarnations.has(id)
     // Namespace addresses aren't loopback, but they never leave this machine.
     const { serveArgs = [] } = this.options
-    const settings = [
+    const settingArgs = [
       ...serveArgs,
       '--data',
       this.dataDir(id),
       ...(this.namespaces ? ['--insecure'] : []),
     ]
-    const identity = [
+    const identityArgs = [
       'serve',
       '--id',
       `${id}`,
       ...this.addressBook.clusterFlags(id, this.ids),
     ]
-    const argv = serverCommandLine(this.options.program, [...identity, ...settings])
+    const argv = serverCommandLine(this.options.program, [
+      ...identityArgs,
+      ...settingArgs,
+    ])
     this.namespaces?.setClock(id, 0)
     const command = this.namespaces?.wrapCommand(id, argv) ?? argv
     const incarnation = new Incarnation(
@@ -154,7 +157,7 @@ export class Cluster implements ClusterHandle {
     void incarnation.exited.then((exitStatus) =>
       this.onExit(id, incarnation, exitStatus),
     )
-    if (isFirst) void this.streamLog(id)
+    if (isFirstLaunch) void this.streamLog(id)
     else this.logFault(`restart server ${id}`, { kind: 'restart', peer: id })
   }
 
@@ -187,7 +190,7 @@ export class Cluster implements ClusterHandle {
     const id = this.addressBook.nextId()
     this.namespaces?.add(id)
     await this.addressBook.allocate(id)
-    await this.prepare(id)
+    await this.prepareServer(id)
     this.logFault(`add server ${id}`, { kind: 'add-server', peer: id, over: true })
     this.launch(id)
     return id
@@ -215,8 +218,8 @@ export class Cluster implements ClusterHandle {
 
   /** A removed server counts as gone once its process has exited. */
   markRemoved(ids: readonly number[]): void {
-    for (const id of ids) this.removed.add(id)
-    for (const id of this.removed) {
+    for (const id of ids) this.removedIds.add(id)
+    for (const id of this.removedIds) {
       if (this.processState(id) === 'is down') this.processStates.set(id, 'is gone')
     }
   }
@@ -228,17 +231,17 @@ export class Cluster implements ClusterHandle {
 
   /** Describes each server's threads, to help explain why one isn't responding. */
   describeProcesses(): string {
-    const texts = this.ids.map((id) => {
+    const descriptions = this.ids.map((id) => {
       const { pid, threads } = this.incarnations.get(id) as Incarnation
       return [`server ${id}, process ${pid}`, ...threads].join('\n  ')
     })
-    return `${texts.join('\n')}\n`
+    return `${descriptions.join('\n')}\n`
   }
 
   /** Kills all servers and releases everything. */
   async close(): Promise<void> {
-    this.closing.abort()
-    clearInterval(this.timer)
+    this.closeController.abort()
+    clearInterval(this.flushTimer)
     const incarnations = [...this.incarnations.values()]
     for (const incarnation of incarnations) incarnation.kill()
     await Promise.all(incarnations.map(({ exited }) => exited))
@@ -250,11 +253,11 @@ export class Cluster implements ClusterHandle {
     const { part, ids } = this
     const message = `${ids.length} servers of ${part}, one process each`
     this.log({ event: 'test-start', msg: message, part, servers: ids.length })
-    for (const id of ids) await this.prepare(id)
+    for (const id of ids) await this.prepareServer(id)
     for (const id of ids) this.launch(id)
   }
 
-  private async prepare(id: number): Promise<void> {
+  private async prepareServer(id: number): Promise<void> {
     const { host, raftPort } = this.addressBook.member(id)
     await this.network.add(id, { host, port: raftPort })
     mkdirSync(this.dataDir(id), { recursive: true })
@@ -266,7 +269,7 @@ export class Cluster implements ClusterHandle {
   }
 
   private streamLog(id: number): Promise<void> {
-    const { signal } = this.closing
+    const { signal } = this.closeController
     const mayRestart = () => this.processState(id) !== 'is gone'
     const onLine = (bytes: Buffer) => this.merger.add(`server ${id}`, bytes, now())
     return followServerLog(this.address(id), onLine, { signal, mayRestart })
@@ -282,7 +285,7 @@ export class Cluster implements ClusterHandle {
     this.lastExits.set(id, exitReason)
     if (this.incarnations.get(id) === incarnation) this.processStates.set(id, 'is down')
     this.markRemoved([])
-    if (incarnation.isKilled || this.closing.signal.aborted) return
+    if (incarnation.isKilled || this.closeController.signal.aborted) return
     this.faults.forgetBlock(id)
     if (code === EXIT_WRITE_FAILED && this.faults.wasDiskRecentlyFull(id)) {
       const text = `server ${id} exited because its disk is full`
@@ -292,7 +295,7 @@ export class Cluster implements ClusterHandle {
     }
     // Refresh the statuses, since another client may have removed this server.
     await this.admin.leader()
-    if (this.removed.has(id)) {
+    if (this.removedIds.has(id)) {
       const text = `server ${id} was removed and has exited (${exitReason})`
       this.logFault(text, { kind: 'crash', peer: id, label: 'exits' })
       return

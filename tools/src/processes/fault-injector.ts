@@ -11,7 +11,7 @@ const EXIT_GRACE_MS = 3_000
 
 export class FaultInjector {
   private readonly cluster: ClusterHandle
-  private readonly blocked = new Set<number>()
+  private readonly blockedIds = new Set<number>()
   /** Until when each server may exit because of a full disk. Infinite while it's full. */
   private readonly mayExitUntil = new Map<number, number>()
 
@@ -20,22 +20,22 @@ export class FaultInjector {
   }
 
   isBlocked(id: number): boolean {
-    return this.blocked.has(id)
+    return this.blockedIds.has(id)
   }
 
   /** Tells a server to isolate itself from its peers. @returns whether it responded. */
   async block(id: number): Promise<boolean> {
     const { cluster } = this
-    if (this.blocked.has(id)) return true
+    if (this.blockedIds.has(id)) return true
     if (cluster.processState(id) === 'is down') return false
     // Record it first: even if the response is lost, the server may need unblocking.
-    this.blocked.add(id)
+    this.blockedIds.add(id)
     cluster.logFault(`isolate server ${id}`, { kind: 'disconnect', peer: id })
     return (await fetchText(cluster.address(id), 'POST', '/block')) !== null
   }
 
   async unblock(id: number): Promise<boolean> {
-    if (!this.blocked.has(id)) return true
+    if (!this.blockedIds.has(id)) return true
     if ((await fetchText(this.cluster.address(id), 'POST', '/unblock')) === null)
       return false
     this.endBlock(id)
@@ -44,13 +44,13 @@ export class FaultInjector {
 
   /** Records that a server is no longer isolated, and logs it if it was. */
   endBlock(id: number): void {
-    if (!this.blocked.delete(id)) return
+    if (!this.blockedIds.delete(id)) return
     this.cluster.logFault(`reconnect server ${id}`, { kind: 'reconnect', peer: id })
   }
 
   /** A block lives in the server's memory, so it ends when the server exits. */
   forgetBlock(id: number): void {
-    this.blocked.delete(id)
+    this.blockedIds.delete(id)
   }
 
   /** Cuts one direction only. */

@@ -20,22 +20,22 @@ export class Incarnation {
   private readonly child: ChildProcess
 
   /**
-   * @param output the file to append stdout and stderr to.
+   * @param outputFile the file to append stdout and stderr to.
    * @param environment variables to add to our own.
    */
   constructor(
     command: readonly string[],
-    output: string,
+    outputFile: string,
     environment: Readonly<Record<string, string>>,
   ) {
     const [program = '', ...args] = command
-    const file = openSync(output, 'a')
+    const fd = openSync(outputFile, 'a')
     this.child = spawn(program, args, {
       cwd: ROOT,
       env: { ...process.env, ...environment },
-      stdio: ['ignore', file, file],
+      stdio: ['ignore', fd, fd],
     })
-    closeSync(file)
+    closeSync(fd)
     // The pid is undefined if the spawn failed; `exited` then rejects with the cause.
     this.pid = this.child.pid ?? 0
     const removeExitHook = onExit(() => this.kill())
@@ -58,8 +58,8 @@ export class Incarnation {
       return readdirSync(folder).map((thread) => {
         const [, name, state] =
           /\((.*)\) (\S)/.exec(readFileSync(`${folder}/${thread}/stat`, 'utf8')) ?? []
-        const wait = readFileSync(`${folder}/${thread}/wchan`, 'utf8')
-        return `${name} ${state} ${wait}`
+        const waitChannel = readFileSync(`${folder}/${thread}/wchan`, 'utf8')
+        return `${name} ${state} ${waitChannel}`
       })
     } catch {
       return [] // The process has exited, or this isn't Linux.

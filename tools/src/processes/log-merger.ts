@@ -12,7 +12,7 @@ interface BufferedLine extends MergedLine {
 }
 
 /** How long to buffer a line in case another process has an earlier one. */
-const HOLD_MS = 100
+const REORDER_WINDOW_MS = 100
 
 /**
  * Merges the ordered logs of several processes by timestamp. Causality wins over the
@@ -44,7 +44,7 @@ export class LogMerger {
     const heads = new QueueHeads(this.queues)
     for (;;) {
       const next = heads.first((line) => !this.precedesItsSend(line))
-      if (!next || next.line.arrivedAt > now - HOLD_MS) break
+      if (!next || next.line.arrivedAt > now - REORDER_WINDOW_MS) break
       heads.advance(next.source)
       if (next.line.event.event === 'send') this.adjustSendCount(next.line.event, -1)
       this.onLine(next.line)
@@ -59,10 +59,10 @@ export class LogMerger {
   }
 
   private adjustSendCount(event: RunEvent, delta: number): void {
-    const message = messageKey(event)
-    const count = (this.bufferedSends.get(message) ?? 0) + delta
-    if (count > 0) this.bufferedSends.set(message, count)
-    else this.bufferedSends.delete(message)
+    const key = messageKey(event)
+    const count = (this.bufferedSends.get(key) ?? 0) + delta
+    if (count > 0) this.bufferedSends.set(key, count)
+    else this.bufferedSends.delete(key)
   }
 }
 

@@ -31,7 +31,7 @@ const DISK_SIZE = '2g'
 const FULL_DISK_SLACK_BYTES = 16_384
 
 /** Drops packets at the receiver, so the sender sees no error. */
-const FILTER = `
+const SERVER_FILTER = `
 table ip chaos {
   set cut { type ipv4_addr; }
   chain loss { }
@@ -55,7 +55,7 @@ table ip chaos {
 }
 `
 
-const FAKETIME_FOLDERS = '/usr/lib'
+const LIB_DIR = '/usr/lib'
 
 export class Namespaces {
   /** Whether the kernel can delay, duplicate and reorder packets. */
@@ -66,28 +66,29 @@ export class Namespaces {
 
   /** @throws UsageError if any setup step fails. */
   constructor(ids: readonly number[]) {
-    run('mount', '-t', 'tmpfs', 'tmpfs', RUN_DIR)
+    runOrThrow('mount', '-t', 'tmpfs', 'tmpfs', RUN_DIR)
     // libfaketime keeps a semaphore there per pid. Pids start over in each new PID
     // namespace, so it could block on a semaphore held by a killed process.
-    run('mount', '-t', 'tmpfs', 'tmpfs', SHM_DIR)
-    run('ip', 'link', 'set', 'lo', 'up')
+    runOrThrow('mount', '-t', 'tmpfs', 'tmpfs', SHM_DIR)
+    runOrThrow('ip', 'link', 'set', 'lo', 'up')
     // Pin the MAC address. Otherwise the bridge borrows one from a port and may change
     // it when a port is added, and packets to the old address get lost.
-    run('ip', 'link', 'add', 'raft', 'address', BRIDGE_MAC, 'type', 'bridge')
-    run('ip', 'addr', 'add', `${CLIENT_HOST}/${PREFIX_LENGTH}`, 'dev', 'raft')
-    run('ip', 'link', 'set', 'raft', 'up')
-    run('nft', RELAYS_FILTER)
+    runOrThrow('ip', 'link', 'add', 'raft', 'address', BRIDGE_MAC, 'type', 'bridge')
+    runOrThrow('ip', 'addr', 'add', `${CLIENT_HOST}/${PREFIX_LENGTH}`, 'dev', 'raft')
+    runOrThrow('ip', 'link', 'set', 'raft', 'up')
+    runOrThrow('nft', RELAYS_FILTER)
     for (const id of ids) this.add(id)
-    const [first = 0] = ids
-    const netem = ['qdisc', 'add', 'dev', 'eth0', 'root', 'netem', 'delay', '1ms']
-    this.hasNetem = runInNamespace(first, 'tc', ...netem).status === 0
-    if (this.hasNetem) runInNamespace(first, 'tc', 'qdisc', 'del', 'dev', 'eth0', 'root')
+    const [firstId = 0] = ids
+    const netemArgs = ['qdisc', 'add', 'dev', 'eth0', 'root', 'netem', 'delay', '1ms']
+    this.hasNetem = runInNamespace(firstId, 'tc', ...netemArgs).status === 0
+    if (this.hasNetem)
+      runInNamespace(firstId, 'tc', 'qdisc', 'del', 'dev', 'eth0', 'root')
     this.clockLibrary = findClockLibrary()
   }
 
   /** Sets up the namespace, disk and clock for one more server. */
   add(id: number): void {
-    const others = this.ids.flatMap((other) => [
+    const relayHosts = this.ids.flatMap((other) => [
       this.relayHost({ from: id, to: other }),
       this.relayHost({ from: other, to: id }),
     ])
@@ -98,7 +99,7 @@ export class Namespaces {
     runIpBatch(
       [],
       [
-        ...[this.proxyHost(id), ...others].map(
+        ...[this.proxyHost(id), ...relayHosts].map(
           (host) => `addr add ${host}/${PREFIX_LENGTH} dev raft`,
         ),
         `netns add ${name}`,
@@ -114,9 +115,17 @@ export class Namespaces {
         'link set eth0 up',
       ],
     )
-    stdoutOrThrow(runInNamespace(id, 'nft', FILTER), 'nft')
+    stdoutOrThrow(runInNamespace(id, 'nft', SERVER_FILTER), 'nft')
     mkdirSync(this.dataDir(id))
-    run('mount', '-t', 'tmpfs', '-o', `size=${DISK_SIZE}`, 'tmpfs', this.dataDir(id))
+    runOrThrow(
+      'mount',
+      '-t',
+      'tmpfs',
+      '-o',
+      `size=${DISK_SIZE}`,
+      'tmpfs',
+      this.dataDir(id),
+    )
     this.setClock(id, 0)
   }
 
@@ -146,7 +155,7 @@ export class Namespaces {
   wrapCommand(id: number, argv: readonly string[]): string[] {
     // Set through `env` so that `ip` doesn't preload the library too. The state it left
     // behind would confuse the program that it execs.
-    const clock = this.clockLibrary
+    const faketimePrefix = this.clockLibrary
       ? [
           'env',
           `LD_PRELOAD=${this.clockLibrary}`,
@@ -157,24 +166,27 @@ export class Namespaces {
           'FAKETIME_DONT_FAKE_MONOTONIC=1',
         ]
       : []
-    return ['ip', 'netns', 'exec', namespaceName(id), ...clock, ...argv]
+    return ['ip', 'netns', 'exec', namespaceName(id), ...faketimePrefix, ...argv]
   }
 
   /** Drops packets from `from` when they reach `to`. */
   setCut({ from, to }: DirectedLink, isCut: boolean): void {
     const verb = isCut ? 'add' : 'delete'
     const sources = [this.serverHost(from), this.relayHost({ from, to })]
-    const cut = `${verb} element ip chaos cut`
-    stdoutOrThrow(runInNamespace(to, 'nft', `${cut} { ${sources.join(', ')} }`), 'nft')
-    // Also drop replies on connections that `to` opened.
-    run(
+    const nftCommand = `${verb} element ip chaos cut`
+    stdoutOrThrow(
+      runInNamespace(to, 'nft', `${nftCommand} { ${sources.join(', ')} }`),
       'nft',
-      `${cut} { ${this.serverHost(from)} . ${this.relayHost({ from: to, to: from })} }`,
+    )
+    // Also drop replies on connections that `to` opened.
+    runOrThrow(
+      'nft',
+      `${nftCommand} { ${this.serverHost(from)} . ${this.relayHost({ from: to, to: from })} }`,
     )
   }
 
   setCable(id: number, isPluggedIn: boolean): void {
-    run('ip', 'link', 'set', vethName(id), isPluggedIn ? 'up' : 'down')
+    runOrThrow('ip', 'link', 'set', vethName(id), isPluggedIn ? 'up' : 'down')
   }
 
   /** @param percent the fraction of incoming peer packets to drop. */
@@ -186,24 +198,32 @@ export class Namespaces {
 
   /** @param kbits the outgoing bandwidth in kbit/s, or null for no limit. */
   setRate(id: number, kbits: number | null): void {
-    const shape = ['tbf', 'rate', `${kbits}kbit`, 'burst', '16kbit', 'latency', '400ms']
-    this.shape(id, kbits === null ? null : shape)
+    const qdiscArgs = [
+      'tbf',
+      'rate',
+      `${kbits}kbit`,
+      'burst',
+      '16kbit',
+      'latency',
+      '400ms',
+    ]
+    this.shape(id, kbits === null ? null : qdiscArgs)
   }
 
   /** Delays, duplicates and reorders outgoing packets. @param ms null to stop. */
   setNetem(id: number, ms: number | null): void {
     const delay = ['delay', `${ms}ms`, `${ms}ms`]
-    const shape = ['netem', ...delay, 'duplicate', '5%', 'reorder', '25%']
-    this.shape(id, ms === null ? null : shape)
+    const qdiscArgs = ['netem', ...delay, 'duplicate', '5%', 'reorder', '25%']
+    this.shape(id, ms === null ? null : qdiscArgs)
   }
 
   setDiskFull(id: number, isFull: boolean): void {
     if (isFull === this.fullDisks.has(id)) return
-    const disk = this.dataDir(id)
-    const used = Number(run('du', '-s', '-B1', disk).split('\t')[0])
-    const size = isFull ? `${used + FULL_DISK_SLACK_BYTES}` : DISK_SIZE
+    const diskDir = this.dataDir(id)
+    const usedBytes = Number(runOrThrow('du', '-s', '-B1', diskDir).split('\t')[0])
+    const size = isFull ? `${usedBytes + FULL_DISK_SLACK_BYTES}` : DISK_SIZE
     // Shrink the disk to fit its contents, which is instant and takes no memory.
-    run('mount', '-o', `remount,size=${size}`, disk)
+    runOrThrow('mount', '-o', `remount,size=${size}`, diskDir)
     if (isFull) this.fullDisks.add(id)
     else this.fullDisks.delete(id)
   }
@@ -232,13 +252,13 @@ export class Namespaces {
   }
 
   private shape(id: number, shape: readonly string[] | null): void {
-    const root = ['dev', 'eth0', 'root']
+    const rootArgs = ['dev', 'eth0', 'root']
     if (shape)
       stdoutOrThrow(
-        runInNamespace(id, 'tc', 'qdisc', 'replace', ...root, ...shape),
+        runInNamespace(id, 'tc', 'qdisc', 'replace', ...rootArgs, ...shape),
         'tc',
       )
-    else runInNamespace(id, 'tc', 'qdisc', 'del', ...root)
+    else runInNamespace(id, 'tc', 'qdisc', 'del', ...rootArgs)
   }
 }
 
@@ -256,9 +276,9 @@ function clockFile(id: number): string {
 }
 
 function findClockLibrary(): string | null {
-  if (!existsSync(FAKETIME_FOLDERS)) return null
-  const found = readdirSync(FAKETIME_FOLDERS)
-    .map((name) => join(FAKETIME_FOLDERS, name, 'faketime/libfaketimeMT.so.1'))
+  if (!existsSync(LIB_DIR)) return null
+  const found = readdirSync(LIB_DIR)
+    .map((name) => join(LIB_DIR, name, 'faketime/libfaketimeMT.so.1'))
     .find((file) => existsSync(file))
   return found ?? null
 }
@@ -269,7 +289,7 @@ function runInNamespace(id: number, ...argv: readonly string[]) {
   })
 }
 
-function run(command: string, ...args: readonly string[]): string {
+function runOrThrow(command: string, ...args: readonly string[]): string {
   return stdoutOrThrow(spawnSync(command, args, { encoding: 'utf8' }), command)
 }
 

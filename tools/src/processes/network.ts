@@ -32,13 +32,13 @@ export interface Underlay {
 
 type LinkState = { readonly isCut: boolean; readonly delayMs: number }
 
-const HEALTHY: LinkState = { isCut: false, delayMs: 0 }
+const HEALTHY_LINK: LinkState = { isCut: false, delayMs: 0 }
 
 /** Past this limit, a relay applies backpressure to the sender. */
 const MAX_BUFFERED_BYTES = 4 * 1024 * 1024
 
 export class RelayNetwork {
-  private readonly states = new Map<string, LinkState>()
+  private readonly linkStates = new Map<string, LinkState>()
   /** Each server's Raft address and relay, by ID. */
   private readonly endpoints = new Map<number, Endpoint>()
   private readonly relays = new Map<number, Relay>()
@@ -51,7 +51,7 @@ export class RelayNetwork {
   /** Starts a relay for a server whose Raft port is at this endpoint. */
   async add(id: number, endpoint: Endpoint): Promise<void> {
     const relay = new Relay(this.underlay?.proxyHost(id) ?? LOOPBACK, (address) =>
-      this.route(id, address),
+      this.findRoute(id, address),
     )
     await relay.listen()
     this.endpoints.set(id, endpoint)
@@ -91,7 +91,7 @@ export class RelayNetwork {
   }
 
   /** Null if no server is at this address. */
-  private route(from: number, address: string): Route | null {
+  private findRoute(from: number, address: string): Route | null {
     const found = [...this.endpoints].find(
       ([, endpoint]) => formatEndpoint(endpoint) === address,
     )
@@ -115,11 +115,11 @@ export class RelayNetwork {
   }
 
   private linkState(link: DirectedLink): LinkState {
-    return this.states.get(linkKey(link)) ?? HEALTHY
+    return this.linkStates.get(linkKey(link)) ?? HEALTHY_LINK
   }
 
   private setLinkState(link: DirectedLink, state: LinkState): void {
-    this.states.set(linkKey(link), state)
+    this.linkStates.set(linkKey(link), state)
     for (const relay of this.relays.values()) relay.onChange()
   }
 }
@@ -181,7 +181,7 @@ class Relay {
 
   private accept(client: Socket, { endpoint, host, forward, reverse }: Route): void {
     const upstream = connect({ ...endpoint, localAddress: host })
-    upstream.once('connect', () => client.write(CONNECTED))
+    upstream.once('connect', () => client.write(CONNECT_RESPONSE))
     const pipes = [
       new Pipe(client, upstream, forward),
       new Pipe(upstream, client, reverse),
@@ -205,27 +205,27 @@ class Relay {
   }
 }
 
-const CONNECTED = 'HTTP/1.1 200 Connection established\r\n\r\n'
+const CONNECT_RESPONSE = 'HTTP/1.1 200 Connection established\r\n\r\n'
 
 /** One direction of a connection. */
 class Pipe {
   private readonly from: Socket
   private readonly to: Socket
-  private readonly state: () => LinkState
+  private readonly linkState: () => LinkState
   private buffered: { readonly bytes: Buffer; readonly dueAt: number }[] = []
   private bufferedBytes = 0
   private timer: NodeJS.Timeout | undefined
 
-  constructor(from: Socket, to: Socket, state: () => LinkState) {
+  constructor(from: Socket, to: Socket, linkState: () => LinkState) {
     this.from = from
     this.to = to
-    this.state = state
+    this.linkState = linkState
     from.on('data', (bytes) => this.enqueue(bytes))
     to.on('drain', () => this.flush())
   }
 
   private enqueue(bytes: Buffer): void {
-    const dueAt = performance.now() + this.state().delayMs
+    const dueAt = performance.now() + this.linkState().delayMs
     this.buffered.push({ bytes, dueAt })
     this.bufferedBytes += bytes.length
     if (this.bufferedBytes > MAX_BUFFERED_BYTES) this.from.pause()
@@ -235,7 +235,7 @@ class Pipe {
   /** Forwards the chunks whose delay has elapsed. */
   flush(): void {
     clearTimeout(this.timer)
-    if (this.state().isCut || this.to.destroyed) return
+    if (this.linkState().isCut || this.to.destroyed) return
     const now = performance.now()
     for (let next = this.buffered[0]; next; next = this.buffered[0]) {
       if (next.dueAt > now) {

@@ -12,7 +12,7 @@ export interface PortOptions {
 }
 
 export const MAX_PORT = 65_535
-const FLAGS = { raftPort: '--raft-port', httpPort: '--http-port' } as const
+const PORT_FLAGS = { raftPort: '--raft-port', httpPort: '--http-port' } as const
 const PORT_KINDS = ['raftPort', 'httpPort'] as const
 
 export function parsePort(text: string): number {
@@ -42,7 +42,7 @@ export async function checkPorts(
   for (const kind of PORT_KINDS) {
     const base = requested[kind]
     if (base === undefined) continue
-    for (let id = 0; id < servers; id += 1) await claim(base + id, FLAGS[kind])
+    for (let id = 0; id < servers; id += 1) await claim(base + id, PORT_FLAGS[kind])
   }
   if (requested.pagePort) await claim(requested.pagePort, '--page-port')
 }
@@ -53,19 +53,19 @@ export async function checkSavedPorts(
   requested: PortOptions,
   folder: string,
 ): Promise<void> {
-  const cluster = `the cluster in ${folder}`
+  const clusterLabel = `the cluster in ${folder}`
   const alternative = 'or start a new cluster with another --data'
   for (const kind of PORT_KINDS) {
     const ports = members.map((member) => member[kind])
     if (requested[kind] !== undefined && requested[kind] !== ports[0]) {
       throw new UsageError(
-        `${cluster} uses ports ${ports.join(', ')}; omit ${FLAGS[kind]}, ${alternative}`,
+        `${clusterLabel} uses ports ${ports.join(', ')}; omit ${PORT_FLAGS[kind]}, ${alternative}`,
       )
     }
     for (const port of ports) {
       if (await isAvailable(port)) continue
       throw new UsageError(
-        `${cluster} needs port ${port}, which is already in use; stop that program, ${alternative}`,
+        `${clusterLabel} needs port ${port}, which is already in use; stop that program, ${alternative}`,
       )
     }
   }

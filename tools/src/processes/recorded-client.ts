@@ -86,11 +86,11 @@ export interface PartClients {
 }
 
 export async function loadClients({ folder }: ServerProgram): Promise<PartClients> {
-  const load = (file: string) => import(pathToFileURL(join(folder, file)).href)
-  const client = (await load('src/client.ts')) as ClientModule
-  const transport = (await load('src/operation/transport.ts')) as TransportModule
-  const recorder = (await load('test/support/recorder.ts')) as RecorderModule
-  const { part } = (await load('test/lab.ts')) as SimulatorModule
+  const importFile = (file: string) => import(pathToFileURL(join(folder, file)).href)
+  const client = (await importFile('src/client.ts')) as ClientModule
+  const transport = (await importFile('src/operation/transport.ts')) as TransportModule
+  const recorder = (await importFile('test/support/recorder.ts')) as RecorderModule
+  const { part } = (await importFile('test/lab.ts')) as SimulatorModule
   const { draw } = part.clients
   const hasMembers = part.members !== undefined
   return {
@@ -145,16 +145,16 @@ export class RecordedClient {
       ...request,
     })
     const startedAt = performance.now()
-    const complete = history.invoke(id, startedAt, request)
+    const recordOutcome = history.invoke(id, startedAt, request)
     const report = await this.attempt(client, operation, {
       ...(consistency && { consistency }),
     })
     const { outcome, result } = report
     const response = result ? clients.recorder.toResponseFields(result) : {}
-    complete(HISTORY_TYPES[outcome], performance.now(), response)
+    recordOutcome(HISTORY_TYPES[outcome], performance.now(), response)
     const msg = `${describeOperation(request)}: ${outcome}`
-    const returned = { ...request, outcome, answer: response }
-    cluster.log({ event: 'return', client: id, msg, ...returned })
+    const returnFields = { ...request, outcome, answer: response }
+    cluster.log({ event: 'return', client: id, msg, ...returnFields })
     onComplete?.(report)
     return report
   }
@@ -169,25 +169,25 @@ export class RecordedClient {
     options: object,
   ): Promise<OperationReport> {
     const startedAt = performance.now()
-    const ms = () => performance.now() - startedAt
+    const elapsedMs = () => performance.now() - startedAt
     try {
       const result = await client.execute(operation, options)
-      return { outcome: 'done', ms: ms(), result, reason: null }
+      return { outcome: 'done', ms: elapsedMs(), result, reason: null }
     } catch (error) {
       const { NotDone, UnknownOutcome } = this.options.clients.client
       const isNotDone = error instanceof NotDone
       if (!isNotDone && !(error instanceof UnknownOutcome)) throw error
       const outcome = isNotDone ? 'not done' : 'unknown'
-      return { outcome, ms: ms(), result: null, reason: error.message }
+      return { outcome, ms: elapsedMs(), result: null, reason: error.message }
     }
   }
 
   private clientStartingAt(server: number): Client {
     const { cluster, clients, timeoutMs, random } = this.options
     const { addresses } = cluster
-    const first = server % addresses.length
+    const firstIndex = server % addresses.length
     return new clients.client.KeyValueClient({
-      servers: [...addresses.slice(first), ...addresses.slice(0, first)],
+      servers: [...addresses.slice(firstIndex), ...addresses.slice(0, firstIndex)],
       transport: this.transport,
       clock: clients.clock,
       random,

@@ -9,7 +9,7 @@ export class RotatingLog {
   private readonly maxFiles: number
   private readonly files: string[] = []
   private stream: WriteStream | null = null
-  private lines = 0
+  private lineCount = 0
   private filesCreated = 0
 
   /** The oldest file is deleted once there are more than `maxFiles`. */
@@ -20,8 +20,8 @@ export class RotatingLog {
   }
 
   add(line: Buffer): void {
-    if (this.stream === null || this.lines === this.linesPerFile) this.rotate()
-    this.lines += 1
+    if (this.stream === null || this.lineCount === this.linesPerFile) this.rotate()
+    this.lineCount += 1
     this.stream?.write(`${line}\n`)
   }
 
@@ -44,7 +44,7 @@ export class RotatingLog {
     const file = join(this.folder, `log-${this.filesCreated}.ndjson`)
     this.files.push(file)
     this.stream = createWriteStream(file)
-    this.lines = 0
+    this.lineCount = 0
     const oldest = this.files.length > this.maxFiles ? this.files.shift() : undefined
     if (oldest !== undefined) rmSync(oldest, { force: true })
   }

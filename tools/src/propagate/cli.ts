@@ -48,15 +48,24 @@ function main(): number {
     printLine(`Recorded the diffs between parts in ${FINGERPRINT_FILE}.`)
     return 0
   }
-  const first = firstPart(parts, base, command.args[0])
-  const edits = propagate(ROOT, base, parts.slice(parts.indexOf(first)))
+  const startPart = findStartPart(parts, base, command.args[0])
+  const propagation = propagate(ROOT, base, parts.slice(parts.indexOf(startPart)))
   // After a conflict, the first part's own diff has changed too.
-  const resolved = command.args[0] === undefined ? [] : editsIn(ROOT, base, first)
-  recordDiffs(ROOT, parts, [...edits.merged, ...resolved.map((f) => `${first}/${f}`)])
+  const resolvedFiles =
+    command.args[0] === undefined ? [] : editsIn(ROOT, base, startPart)
+  recordDiffs(ROOT, parts, [
+    ...propagation.merged,
+    ...resolvedFiles.map((f) => `${startPart}/${f}`),
+  ])
   const resumeCommand = (path: string) => `npm run propagate -- ${path.split('/')[0]}`
-  if (!report(edits, (path) => `resolve the conflict, then run ${resumeCommand(path)}`))
+  if (
+    !reportResult(
+      propagation,
+      (path) => `resolve the conflict, then run ${resumeCommand(path)}`,
+    )
+  )
     return 1
-  const patchesApply = report(
+  const patchesApply = reportResult(
     rebasePatches(ROOT, base),
     () =>
       'no longer applies; redo its change by hand and save the new diff in this file',
@@ -68,7 +77,11 @@ function main(): number {
   return patchesApply && status === 0 ? 0 : 1
 }
 
-function firstPart(parts: readonly string[], base: string, argument?: string): string {
+function findStartPart(
+  parts: readonly string[],
+  base: string,
+  argument?: string,
+): string {
   const part =
     argument === undefined
       ? parts.find((each) => editsIn(ROOT, base, each).length > 0)
@@ -82,7 +95,7 @@ function firstPart(parts: readonly string[], base: string, argument?: string): s
 }
 
 /** @returns whether there were no conflicts. */
-function report(result: Propagation, advice: (path: string) => string): boolean {
+function reportResult(result: Propagation, advice: (path: string) => string): boolean {
   for (const path of result.merged) printLine(`updated ${path}`)
   for (const path of result.conflicts) printError(`${path}: ${advice(path)}`)
   return result.conflicts.length === 0

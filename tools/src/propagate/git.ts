@@ -18,9 +18,16 @@ export interface MergeResult {
 
 /** The files below `folder` that differ from a commit, including new and deleted ones. */
 export function changedFiles(root: string, commit: string, folder: string): string[] {
-  const diff = ['diff', '--name-only', '--no-renames', '-z', '--end-of-options', commit]
-  const untracked = ['ls-files', '--others', '--exclude-standard', '-z']
-  return [diff, untracked].flatMap((args) => {
+  const diffArgs = [
+    'diff',
+    '--name-only',
+    '--no-renames',
+    '-z',
+    '--end-of-options',
+    commit,
+  ]
+  const untrackedArgs = ['ls-files', '--others', '--exclude-standard', '-z']
+  return [diffArgs, untrackedArgs].flatMap((args) => {
     const { status, stdout, stderr } = git(root, [...args, '--', folder])
     if (status === 0) return stdout.split('\0').filter(Boolean)
     const [reason] = stderr.split('\n')

@@ -48,7 +48,7 @@ function mergeInto(
   target: string,
 ): 'merged' | 'conflict' | 'absent' {
   const original = textAt(root, base, source)
-  const [edited, current] = [read(root, source), read(root, target)]
+  const [edited, current] = [readIfPresent(root, source), readIfPresent(root, target)]
   if (edited === null) {
     if (current !== null && current !== original) return 'conflict'
     rmSync(join(root, target), { force: true })
@@ -67,6 +67,6 @@ function mergeInto(
   return hasConflicts ? 'conflict' : 'merged'
 }
 
-function read(root: string, path: string): string | null {
+function readIfPresent(root: string, path: string): string | null {
   return existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : null
 }

@@ -12,14 +12,14 @@ const CONTEXT_LINES = 2
 export function rebasePatches(root: string, base: string): Propagation {
   const merged: string[] = []
   const conflicts: string[] = []
-  for (const stale of readPatchFiles(root).filter((each) => !applies(root, each))) {
-    const diffs = stale.patches.map((patch) => rebase(root, base, patch))
+  for (const staleFile of readPatchFiles(root).filter((each) => !applies(root, each))) {
+    const diffs = staleFile.patches.map((patch) => rebase(root, base, patch))
     if (diffs.length === 0 || diffs.includes(null)) {
-      conflicts.push(stale.file)
+      conflicts.push(staleFile.file)
       continue
     }
-    writeFileSync(join(root, stale.file), stale.header + diffs.join(''))
-    merged.push(stale.file)
+    writeFileSync(join(root, staleFile.file), staleFile.header + diffs.join(''))
+    merged.push(staleFile.file)
   }
   return { merged, conflicts }
 }

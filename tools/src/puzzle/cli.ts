@@ -32,13 +32,13 @@ async function main(): Promise<number> {
   redirectTempDir('raft-puzzle-')
   // Standard output is for results only, so a part's own output goes to standard error.
   globalThis.console = new Console(process.stderr)
-  if (options.reset) return reset(options)
-  if (options.list) return list(options)
-  if (options.hint) return hint(options)
-  if (options.solve !== undefined) return solve(options.solve, options)
+  if (options.reset) return runReset(options)
+  if (options.list) return listPuzzles(options)
+  if (options.hint) return showHint(options)
+  if (options.solve !== undefined) return submitGuess(options.solve, options)
   if (options.again) return runAgain(options)
   if (options.giveUp) return giveUp(options)
-  return open(options)
+  return openPuzzle(options)
 }
 
 /** A puzzle, its solution, and the reader's progress. */
@@ -48,26 +48,26 @@ interface CurrentPuzzle {
   readonly attempt: Attempt
 }
 
-/** @param requested the number of a puzzle opened earlier, to use instead. */
-function currentPuzzle(requested?: number): CurrentPuzzle {
+/** @param requestedNumber the number of a puzzle opened earlier, to use instead. */
+function currentPuzzle(requestedNumber?: number): CurrentPuzzle {
   const { attempts, ...progress } = readProgress()
-  const current = requested ?? progress.current
-  const attempt = attempts[String(current)]
-  const puzzle = readPuzzles().find(({ number }) => number === current)
+  const puzzleNumber = requestedNumber ?? progress.current
+  const attempt = attempts[String(puzzleNumber)]
+  const puzzle = readPuzzles().find(({ number }) => number === puzzleNumber)
   if (!puzzle || !attempt) {
     throw new UsageError(
-      requested === undefined
+      requestedNumber === undefined
         ? 'no puzzle is open; npm run puzzle opens the next one'
-        : `puzzle ${requested} has not been opened; omit --again to open it`,
+        : `puzzle ${requestedNumber} has not been opened; omit --again to open it`,
     )
   }
   return { puzzle, solution: solutionForBug(puzzle.mistake), attempt }
 }
 
-async function open(options: PuzzleOptions): Promise<number> {
+async function openPuzzle(options: PuzzleOptions): Promise<number> {
   const progress = readProgress()
   const puzzles = readPuzzles()
-  const puzzle = choose(puzzles, options)
+  const puzzle = choosePuzzle(puzzles, options)
   if (puzzle === null) {
     if (options.json) printLine(JSON.stringify({ puzzle: null }))
     else
@@ -77,15 +77,15 @@ async function open(options: PuzzleOptions): Promise<number> {
     return 0
   }
   const { number } = puzzle
-  const before = progress.attempts[number]
-  const isOpen = before?.state === 'open'
-  const seed = options.seed ?? (isOpen ? before.seed : puzzle.seed)
+  const lastAttempt = progress.attempts[number]
+  const isOpen = lastAttempt?.state === 'open'
+  const seed = options.seed ?? (isOpen ? lastAttempt.seed : puzzle.seed)
   const solution = solutionForBug(puzzle.mistake)
   const artifacts = await preparePuzzle(puzzle, solution, seed)
   // A solved puzzle stays solved, even if it is opened again.
   const attempt: Attempt =
-    isOpen || before?.state === 'solved'
-      ? { ...before, seed }
+    isOpen || lastAttempt?.state === 'solved'
+      ? { ...lastAttempt, seed }
       : { state: 'open', seed, hints: 0, tries: 0 }
   await saveAttempt(number, attempt)
   if (options.json) {
@@ -98,7 +98,10 @@ async function open(options: PuzzleOptions): Promise<number> {
 }
 
 /** @returns null when all matching puzzles are done. @throws UsageError */
-function choose(puzzles: readonly Puzzle[], options: PuzzleOptions): Puzzle | null {
+function choosePuzzle(
+  puzzles: readonly Puzzle[],
+  options: PuzzleOptions,
+): Puzzle | null {
   const { current, attempts } = readProgress()
   const { puzzle: number, difficulty, part, next } = options
   if (number !== undefined) {
@@ -116,13 +119,13 @@ function choose(puzzles: readonly Puzzle[], options: PuzzleOptions): Puzzle | nu
       (difficulty === undefined || puzzle.difficulty === difficulty) &&
       (part === undefined || puzzle.mistake.part === part),
   )
-  const open = matching.find((puzzle) => puzzle.number === current)
-  if (open && !next) return open
+  const activePuzzle = matching.find((puzzle) => puzzle.number === current)
+  if (activePuzzle && !next) return activePuzzle
   const untried = matching.find(({ number }) => attempts[number] === undefined)
   const skipped = matching.find(
-    (puzzle) => puzzle !== open && attempts[puzzle.number]?.state === 'open',
+    (puzzle) => puzzle !== activePuzzle && attempts[puzzle.number]?.state === 'open',
   )
-  return untried ?? skipped ?? open ?? null
+  return untried ?? skipped ?? activePuzzle ?? null
 }
 
 function toJson(
@@ -150,21 +153,23 @@ function toJson(
   }
 }
 
-async function hint({ json }: PuzzleOptions): Promise<number> {
+async function showHint({ json }: PuzzleOptions): Promise<number> {
   const { puzzle, solution, attempt } = currentPuzzle()
-  const all = hintsFor(solution, puzzle.mistake)
-  const hints = Math.min(attempt.hints + 1, all.length)
-  await saveAttempt(puzzle.number, { ...attempt, hints })
-  const revealed = all.slice(0, hints)
+  const allHints = hintsFor(solution, puzzle.mistake)
+  const hintCount = Math.min(attempt.hints + 1, allHints.length)
+  await saveAttempt(puzzle.number, { ...attempt, hints: hintCount })
+  const revealed = allHints.slice(0, hintCount)
   if (json)
-    printLine(JSON.stringify({ puzzle: puzzle.number, hints: revealed, of: all.length }))
-  else printHints(revealed, all.length)
+    printLine(
+      JSON.stringify({ puzzle: puzzle.number, hints: revealed, of: allHints.length }),
+    )
+  else printHints(revealed, allHints.length)
   return 0
 }
 
-async function solve(text: string, { json }: PuzzleOptions): Promise<number> {
+async function submitGuess(guess: string, { json }: PuzzleOptions): Promise<number> {
   const { puzzle, solution, attempt } = currentPuzzle()
-  const location = resolveGuess(puzzle, solution, text)
+  const location = resolveGuess(puzzle, solution, guess)
   const verdict = location ? checkGuess(solution, location.file, location.line) : 'wrong'
   const isRight = verdict === 'right'
   const updated: Attempt = {
@@ -180,7 +185,7 @@ async function solve(text: string, { json }: PuzzleOptions): Promise<number> {
       JSON.stringify({ puzzle: puzzle.number, verdict, tries, hints, explanation }),
     )
   } else {
-    printGuessVerdict(verdict, text, updated)
+    printGuessVerdict(verdict, guess, updated)
     if (explanation) printExplanation(explanation)
   }
   return isRight ? 0 : EXIT_UNSOLVED
@@ -216,7 +221,7 @@ async function runAgain(options: PuzzleOptions): Promise<number> {
   return violation ? EXIT_UNSOLVED : 0
 }
 
-function list({ json, part, difficulty }: PuzzleOptions): number {
+function listPuzzles({ json, part, difficulty }: PuzzleOptions): number {
   const progress = readProgress()
   const puzzles = readPuzzles()
   const rows = puzzles
@@ -235,7 +240,7 @@ function list({ json, part, difficulty }: PuzzleOptions): number {
   return 0
 }
 
-function reset({ json }: PuzzleOptions): number {
+function runReset({ json }: PuzzleOptions): number {
   resetProgress()
   if (json) printLine('{}')
   else printLine('Progress reset. Your files in puzzles/ were kept.')

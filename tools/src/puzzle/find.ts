@@ -11,18 +11,18 @@ const DURATION_S = 5
 /** Every gallery bug is found well within this many seeds. */
 const MAX_SEEDS = 10_000
 /** The shrinking budget, in events. It amounts to a few seconds. */
-const SHRINK_EVENTS = 1_000_000
+const MAX_SHRINK_EVENTS = 1_000_000
 
 /**
  * Finds the first failing run, starting at `firstSeed`, and shrinks it.
- * @param name the part's name, to record in the case.
+ * @param partName the part's name, to record in the case.
  * @param lease whether lease reads are enabled.
  * @param mayMixTimeouts whether servers may have different election timeouts.
  * @returns null if every seed tried passes.
  */
 export async function findFailingRun(
   part: Part,
-  name: string,
+  partName: string,
   firstSeed: number,
   lease: boolean,
   mayMixTimeouts = false,
@@ -36,9 +36,9 @@ export async function findFailingRun(
     const schedule = generateSchedule(seed, options, part)
     const { violation } = await runSchedule(part, schedule)
     if (!violation) continue
-    const shrunk = await shrink(part, schedule, violation, SHRINK_EVENTS)
+    const shrunk = await shrink(part, schedule, violation, MAX_SHRINK_EVENTS)
     return {
-      part: name,
+      part: partName,
       foundWithSeed: seed,
       violation: shrunk.violation,
       schedule: shrunk.schedule,

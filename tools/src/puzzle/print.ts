@@ -11,12 +11,12 @@ import type { PuzzleArtifacts } from './run.ts'
 export function printPuzzle(
   puzzle: Puzzle,
   artifacts: PuzzleArtifacts,
-  solvedCount: string,
+  solvedText: string,
 ): void {
   const { mistake: bug, difficulty, number } = puzzle
   const { schedule, violation } = artifacts.case
   printLine(
-    `${colorize('bold', `Puzzle ${number}`)}: ${bug.part}, ${difficulty} (${solvedCount})\n`,
+    `${colorize('bold', `Puzzle ${number}`)}: ${bug.part}, ${difficulty} (${solvedText})\n`,
   )
   printLine('This code has one bug, which violates an invariant in the following run')
   printLine(`with ${describeScheduleSize(schedule)}:\n`)
@@ -93,8 +93,10 @@ export function formatSolvedCount(
 export function printPuzzleList(rows: readonly PuzzleListRow[]): void {
   printLine(colorize('bold', 'puzzle  part   difficulty  state'))
   for (const { puzzle, part, difficulty, state } of rows) {
-    const number = String(puzzle).padStart(6)
-    printLine(`${number}  ${part}  ${difficulty.padEnd(10)}  ${state ?? ''}`.trimEnd())
+    const paddedNumber = String(puzzle).padStart(6)
+    printLine(
+      `${paddedNumber}  ${part}  ${difficulty.padEnd(10)}  ${state ?? ''}`.trimEnd(),
+    )
   }
 }
 

@@ -26,25 +26,28 @@ export interface Puzzle {
 export const SEEDS_FILE = join(import.meta.dirname, 'seeds.json')
 
 /** An easy puzzle has a short run and a bug that most schedules expose. */
-const EASY: Pick<PuzzleSeedEntry, 'seed' | 'events'> = { seed: 20, events: 60 }
+const EASY_LIMITS: Pick<PuzzleSeedEntry, 'seed' | 'events'> = { seed: 20, events: 60 }
 /** A puzzle that takes longer to find or to read than this is hard. */
-const MEDIUM: Pick<PuzzleSeedEntry, 'seed' | 'events'> = { seed: 120, events: 200 }
+const MEDIUM_LIMITS: Pick<PuzzleSeedEntry, 'seed' | 'events'> = {
+  seed: 120,
+  events: 200,
+}
 
 /**
  * All puzzles, sorted by difficulty and then by part. Bugs with no failing run are
  * omitted.
  */
 export function readPuzzles(): Puzzle[] {
-  const rows = readPuzzleSeeds()
+  const seedEntries = readPuzzleSeeds()
   const puzzles = readGallery().mistakes.flatMap((bug): Puzzle[] => {
-    const row = rows[bug.name]
-    if (!row) return []
-    const { number, seed } = row
-    return [{ number, mistake: bug, seed, difficulty: difficultyOf(row) }]
+    const entry = seedEntries[bug.name]
+    if (!entry) return []
+    const { number, seed } = entry
+    return [{ number, mistake: bug, seed, difficulty: difficultyOf(entry) }]
   })
   return puzzles.sort(
     (a, b) =>
-      rank(a) - rank(b) ||
+      difficultyRank(a) - difficultyRank(b) ||
       a.mistake.part.localeCompare(b.mistake.part, 'en', { numeric: true }) ||
       a.number - b.number,
   )
@@ -56,13 +59,13 @@ export function readPuzzleSeeds(): Readonly<Record<string, PuzzleSeedEntry>> {
 }
 
 function difficultyOf({ seed, events }: PuzzleSeedEntry): Difficulty {
-  const isWithin = (limits: typeof EASY) =>
+  const isWithin = (limits: typeof EASY_LIMITS) =>
     seed <= limits.seed && events <= limits.events
-  if (isWithin(EASY)) return 'easy'
-  return isWithin(MEDIUM) ? 'medium' : 'hard'
+  if (isWithin(EASY_LIMITS)) return 'easy'
+  return isWithin(MEDIUM_LIMITS) ? 'medium' : 'hard'
 }
 
-function rank({ difficulty }: Puzzle): number {
+function difficultyRank({ difficulty }: Puzzle): number {
   return DIFFICULTIES.indexOf(difficulty)
 }
 

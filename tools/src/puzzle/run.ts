@@ -35,7 +35,7 @@ export interface PuzzleArtifacts {
 }
 
 /** Beyond these limits, we assume that the reader's edit never terminates. */
-const LIMITS = { seconds: 20, megabytes: 1024 }
+const RUN_LIMITS = { seconds: 20, megabytes: 1024 }
 
 /** Creates the puzzle's directory and failing run, unless they already exist. */
 export async function preparePuzzle(
@@ -47,11 +47,12 @@ export async function preparePuzzle(
   const file = caseFile(puzzle, seed)
   const { name: bugName, part: partName, path, lease, mixedTimeouts } = puzzle.mistake
   // A short run teaches best, but a reader who passes a seed wants a different one.
-  const shortest = seed === puzzle.seed ? readShortestCases()[bugName] : undefined
+  const shortestCase = seed === puzzle.seed ? readShortestCases()[bugName] : undefined
   const part = await loadPart(await compilePart(partName, { path, text: solution.text }))
   const failingCase = existsSync(file)
     ? await readCase(file)
-    : (shortest ?? (await findFailingRun(part, partName, seed, lease, mixedTimeouts)))
+    : (shortestCase ??
+      (await findFailingRun(part, partName, seed, lease, mixedTimeouts)))
   if (!failingCase) {
     throw new UsageError(
       `found no failing run for puzzle ${puzzle.number} starting at seed ${seed}`,
@@ -83,13 +84,13 @@ export async function rerunPuzzle(
   const failingCase = await readCase(file)
   const code = await compileFolder(repoRelativePath(puzzleCodeDir(puzzle)))
   const part = await loadPart(code)
-  const explorer = await Explorer.create(1, LIMITS)
+  const explorer = await Explorer.create(1, RUN_LIMITS)
   const violation = await explorer.runSchedule(code, failingCase.schedule)
   await explorer.close()
   if (violation?.invariant === TERMINATION_INVARIANT) return { violation, shown: null }
   const outDir = join(puzzleRunsDir(puzzle), 'again')
-  const replay = `${replayCommand(puzzle, seed)} --again`
-  return { violation, shown: await writeArtifacts(part, failingCase, outDir, replay) }
+  const command = `${replayCommand(puzzle, seed)} --again`
+  return { violation, shown: await writeArtifacts(part, failingCase, outDir, command) }
 }
 
 /** Names the puzzle and the seed, since the reader may have opened others by then. */
@@ -101,11 +102,11 @@ async function writeArtifacts(
   part: Part,
   failingCase: FailingCase,
   outDir: string,
-  replay: string,
+  command: string,
 ): Promise<PuzzleArtifacts> {
   const name = caseFileName(failingCase)
   const log = join(outDir, `${name}.log`)
-  const { seen } = await logCase(part, failingCase, log, replay)
+  const { seen } = await logCase(part, failingCase, log, command)
   const timeline = await writeTimeline(log, outDir)
   const picture = seen && (await writeHistoryDiagram(name, seen, outDir))
   return { case: failingCase, log: repoRelativePath(log), timeline, picture }

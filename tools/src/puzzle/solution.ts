@@ -9,18 +9,18 @@ import { containsLine, type PuzzleSolution } from './judge.ts'
 
 /** @throws UsageError if the bug's diff no longer applies. */
 export function solutionForBug(bug: GalleryBug): PuzzleSolution {
-  const before = readFileSync(join(ROOT, bug.path), 'utf8')
-  return solutionFromDiff(before, applyBug(bug), bug.path)
+  const original = readFileSync(join(ROOT, bug.path), 'utf8')
+  return solutionFromDiff(original, applyBug(bug), bug.path)
 }
 
 /** Compares a file's original and buggy text to find the solution. */
 export function solutionFromDiff(
-  before: string,
+  original: string,
   buggy: string,
   path: string,
 ): PuzzleSolution {
-  const text = stripAddedComments(before, buggy)
-  const lines = changedLines(before, text)
+  const text = stripAddedComments(original, buggy)
+  const lines = changedLines(original, text)
   return {
     file: path.slice(path.indexOf('/') + 1),
     text,
@@ -40,13 +40,13 @@ export function hintsFor(
   return [
     `The bug violates ${breaks}.`,
     `It is ${location}, in ${solution.file}.`,
-    `It is among these lines of ${solution.file}:\n${excerpts(solution).join('\n   …\n')}`,
+    `It is among these lines of ${solution.file}:\n${formatExcerpts(solution).join('\n   …\n')}`,
   ]
 }
 
 /** Removes comments added by the bug's diff, which might give it away. */
-function stripAddedComments(before: string, buggy: string): string {
-  return diffLines(before, buggy)
+function stripAddedComments(original: string, buggy: string): string {
+  return diffLines(original, buggy)
     .filter(({ removed }) => !removed)
     .map(({ added, value }) => (added ? withoutComments(value) : value))
     .join('')
@@ -61,14 +61,15 @@ function withoutComments(text: string): string {
 }
 
 /** The changed lines. For a deletion, the lines on either side of it. */
-function changedLines(before: string, text: string): number[] {
+function changedLines(original: string, text: string): number[] {
   const lines: number[] = []
-  let next = 1
-  const changes = diffLines(before, text)
+  let nextLine = 1
+  const changes = diffLines(original, text)
   for (const [i, { added, removed, count }] of changes.entries()) {
-    if (added) lines.push(...Array.from({ length: count }, (_, at) => next + at))
-    if (removed && !changes[i + 1]?.added) lines.push(next - 1, next)
-    if (!removed) next += count
+    if (added)
+      lines.push(...Array.from({ length: count }, (_, offset) => nextLine + offset))
+    if (removed && !changes[i + 1]?.added) lines.push(nextLine - 1, nextLine)
+    if (!removed) nextLine += count
   }
   return lines
 }
@@ -92,13 +93,13 @@ const MAX_GAP_LINES = 8
 /** Split unevenly above and below, so that the answer isn't always in the middle. */
 const CONTEXT_LINES = 7
 
-function excerpts({ lines, text }: PuzzleSolution): string[] {
-  const all = text.split('\n')
+function formatExcerpts({ lines, text }: PuzzleSolution): string[] {
+  const sourceLines = text.split('\n')
   return groupNearbyLines(lines).map(([first, last]) => {
-    const above = 2 + (first % 4)
-    const from = Math.max(1, first - above)
-    const to = Math.min(all.length, last + CONTEXT_LINES - above)
-    const shown = all.slice(from - 1, to)
+    const linesAbove = 2 + (first % 4)
+    const from = Math.max(1, first - linesAbove)
+    const to = Math.min(sourceLines.length, last + CONTEXT_LINES - linesAbove)
+    const shown = sourceLines.slice(from - 1, to)
     return shown.map((line, i) => `${`${from + i}`.padStart(6)}  ${line}`).join('\n')
   })
 }

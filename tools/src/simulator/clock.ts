@@ -20,7 +20,7 @@ interface Timer {
  */
 export class VirtualClock implements Clock {
   private time = 0
-  private timersSet = 0
+  private timerCount = 0
   private readonly timers = new TinyQueue<Timer>(
     [],
     (a, b) => a.time - b.time || a.order - b.order,
@@ -31,10 +31,10 @@ export class VirtualClock implements Clock {
   }
 
   setTimeout(callback: () => void, ms: number): Timer {
-    this.timersSet += 1
+    this.timerCount += 1
     // Round to microseconds, which is precise enough and keeps logs readable.
     const time = Math.round((this.time + ms) * 1000) / 1000
-    const timer = { time, order: this.timersSet, callback }
+    const timer = { time, order: this.timerCount, callback }
     this.timers.push(timer)
     return timer
   }

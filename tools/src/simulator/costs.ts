@@ -75,9 +75,9 @@ export class SlowLink {
 
   /** Lifts the bandwidth limit, so that all queued messages leave immediately. */
   open(): void {
-    const all = [...this.urgent, ...this.waiting]
+    const queued = [...this.urgent, ...this.waiting]
     this.clear()
-    for (const { depart } of all) depart()
+    for (const { depart } of queued) depart()
   }
 
   /** Drops all queued messages, because the sender has crashed. */
@@ -92,10 +92,10 @@ export class SlowLink {
     if (this.transport === 'calls') return false
     if (kind === 'reply') return true
     if (!Array.isArray(args.entries)) return !isSnapshotChunk(args)
-    const first = this.waiting[0]?.rpc.args
+    const firstQueued = this.waiting[0]?.rpc.args
     const firstQueuedIndex =
-      !first || isSnapshotChunk(first) ? 0 : Number(first.prevLogIndex)
-    const precedesQueue = !first || Number(args.prevLogIndex) <= firstQueuedIndex
+      !firstQueued || isSnapshotChunk(firstQueued) ? 0 : Number(firstQueued.prevLogIndex)
+    const precedesQueue = !firstQueued || Number(args.prevLogIndex) <= firstQueuedIndex
     return args.entries.length === 0 && precedesQueue
   }
 
@@ -173,8 +173,8 @@ export class CostModel {
    */
   ofSaving(args: readonly unknown[], isSync: boolean): number {
     if (!this.disk) return 0
-    const saved = args.find(Array.isArray) ?? args
-    const bytes = args.length > 0 ? jsonLength(saved) : 0
+    const payload = args.find(Array.isArray) ?? args
+    const bytes = args.length > 0 ? jsonLength(payload) : 0
     return this.ofWriting(bytes) + (isSync ? this.ofSync() : 0)
   }
 

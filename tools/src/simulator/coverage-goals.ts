@@ -12,30 +12,30 @@ interface CoverageObserver {
 const hasLog = (part: Part) => part.submit !== undefined
 const hasSnapshots = (part: Part) => 'InstallSnapshot' in part.rpcs
 
-const splitVote = coverageGoal('a split vote')
-const candidateYields = coverageGoal('a candidate yields to the leader of its term')
-const leaderDeposed = coverageGoal(
+const coverSplitVote = coverageGoal('a split vote')
+const coverCandidateYields = coverageGoal('a candidate yields to the leader of its term')
+const coverLeaderDeposed = coverageGoal(
   'a leader is deposed that has uncommitted entries',
   hasLog,
 )
-const multiTermOverwrite = coverageGoal(
+const coverMultiTermOverwrite = coverageGoal(
   'entries of several terms give way to a leader’s',
   hasLog,
 )
-const indirectCommit = coverageGoal(
+const coverIndirectCommit = coverageGoal(
   'an entry of an older term is committed along: figure 8',
   hasLog,
 )
 
-const applyDuringInstall = coverageGoal(
+const coverApplyDuringInstall = coverageGoal(
   'entries are applied while a snapshot arrives',
   hasSnapshots,
 )
-const snapshotDuringInstall = coverageGoal(
+const coverSnapshotDuringInstall = coverageGoal(
   'a snapshot is taken while another arrives',
   hasSnapshots,
 )
-const deposedWhileSending = coverageGoal(
+const coverDeposedWhileSending = coverageGoal(
   'a leader is deposed that sends a snapshot',
   hasSnapshots,
 )
@@ -43,74 +43,76 @@ const deposedWhileSending = coverageGoal(
 /**
  * A split vote: a term had several candidates, and one of them starts a new election.
  */
-const splitVotes: CoverageObserver = {
+const splitVoteObserver: CoverageObserver = {
   name: 'split votes',
   watch() {
-    const candidates = new Map<number, number>()
+    const candidateCounts = new Map<number, number>()
     return {
       changed({ now: { role, term }, before }) {
         if (role !== 'Candidate' || term === before.term) return undefined
-        const rivals = before.role === 'Candidate' ? candidates.get(before.term) : 0
-        if ((rivals ?? 0) > 1) splitVote()
-        candidates.set(term, (candidates.get(term) ?? 0) + 1)
+        const candidateCount =
+          before.role === 'Candidate' ? candidateCounts.get(before.term) : 0
+        if ((candidateCount ?? 0) > 1) coverSplitVote()
+        candidateCounts.set(term, (candidateCounts.get(term) ?? 0) + 1)
         return undefined
       },
     }
   },
 }
 
-const roles: CoverageObserver = {
+const roleObserver: CoverageObserver = {
   name: 'roles',
   watch: () => ({
     changed({ now, before }) {
       if (now.role !== 'Follower' || now.role === before.role) return undefined
-      if (before.role === 'Candidate' && now.term === before.term) candidateYields()
+      if (before.role === 'Candidate' && now.term === before.term) coverCandidateYields()
       if (before.role === 'Leader' && before.lastIndex > before.commitIndex)
-        leaderDeposed()
+        coverLeaderDeposed()
       return undefined
     },
   }),
 }
 
-const logs: CoverageObserver = {
+const logObserver: CoverageObserver = {
   name: 'logs',
   watch: () => ({
     removed({ before }, index) {
-      const first = before.entryAt(index)?.term
-      if (before.entryAt(before.lastIndex)?.term !== first) multiTermOverwrite()
+      const firstTerm = before.entryAt(index)?.term
+      if (before.entryAt(before.lastIndex)?.term !== firstTerm) coverMultiTermOverwrite()
       return undefined
     },
     committed({ now }, index, { term }) {
-      const last = now.entryAt(now.commitIndex)
-      const isLeader = now.role === 'Leader' && last?.term === now.term
-      if (isLeader && term < now.term && index < now.commitIndex) indirectCommit()
+      const lastCommitted = now.entryAt(now.commitIndex)
+      const isLeader = now.role === 'Leader' && lastCommitted?.term === now.term
+      if (isLeader && term < now.term && index < now.commitIndex) coverIndirectCommit()
       return undefined
     },
   }),
 }
 
-const snapshots: CoverageObserver = {
+const snapshotObserver: CoverageObserver = {
   name: 'snapshots',
   watch: () => ({
     changed({ now, before }) {
       if (before.role !== 'Leader' || now.role !== 'Follower') return undefined
-      if (before.snapshots?.isSending) deposedWhileSending()
+      if (before.snapshots?.isSending) coverDeposedWhileSending()
       return undefined
     },
     advanced({ now }) {
-      if (now.snapshots?.isTaking && now.snapshots.isArriving) snapshotDuringInstall()
+      if (now.snapshots?.isTaking && now.snapshots.isArriving)
+        coverSnapshotDuringInstall()
       return undefined
     },
     applied({ now }) {
-      if (now.snapshots?.isArriving) applyDuringInstall()
+      if (now.snapshots?.isArriving) coverApplyDuringInstall()
       return undefined
     },
   }),
 }
 
 export const COVERAGE_OBSERVERS: readonly CoverageObserver[] = [
-  splitVotes,
-  roles,
-  logs,
-  snapshots,
+  splitVoteObserver,
+  roleObserver,
+  logObserver,
+  snapshotObserver,
 ]

@@ -11,8 +11,8 @@ export type ResponseFields = Pick<
 /** The Jepsen-style history of all client operations. */
 export class ClientHistory {
   readonly rows: HistoryRow[] = []
-  private processes = 0
-  private readonly idle = new Map<number, number[]>()
+  private processCount = 0
+  private readonly idleProcesses = new Map<number, number[]>()
 
   /**
    * Records a request. The client may have other requests in flight.
@@ -28,15 +28,15 @@ export class ClientHistory {
     atMs: number,
     response: ResponseFields,
   ) => void {
-    const idle = this.idle.get(client) ?? []
-    this.idle.set(client, idle)
-    const process = idle.pop() ?? this.processes
-    if (process === this.processes) this.processes += 1
+    const idleProcesses = this.idleProcesses.get(client) ?? []
+    this.idleProcesses.set(client, idleProcesses)
+    const process = idleProcesses.pop() ?? this.processCount
+    if (process === this.processCount) this.processCount += 1
     const { f, key } = request
     this.rows.push({ type: 'invoke', process, time: atMs, ...request })
     return (type, atMs, response) => {
       this.rows.push({ type, process, f, key, time: atMs, ...response })
-      if (type !== 'info') idle.push(process)
+      if (type !== 'info') idleProcesses.push(process)
     }
   }
 }

@@ -67,12 +67,12 @@ export class Machine {
 
   /** Runs an event now, or defers it if the machine is paused or busy. */
   run(event: () => void): void {
-    if (this.isReady && this.deferred.length === 0) this.handle(event)
+    if (this.isReady && this.deferred.length === 0) this.handleEvent(event)
     else if (!this.crashed) this.deferred.push(event)
   }
 
-  private handle(event: () => void): void {
-    const outer = Machine.running
+  private handleEvent(event: () => void): void {
+    const outerMachine = Machine.running
     Machine.running = this
     try {
       event()
@@ -81,7 +81,7 @@ export class Machine {
       this.onPowerFailure()
       return
     } finally {
-      Machine.running = outer
+      Machine.running = outerMachine
     }
     this.afterEvent()
     // An event's messages are sent before the next event starts.
@@ -145,7 +145,7 @@ export class Machine {
     while (this.isReady) {
       const event = this.deferred.shift()
       if (!event) return
-      this.handle(event)
+      this.handleEvent(event)
     }
   }
 }

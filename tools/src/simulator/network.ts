@@ -65,7 +65,7 @@ export class Network {
   private readonly transport: Transport
   private readonly delaysOf: (rpc: Rpc) => readonly number[] | null
   private readonly onDrop: (rpc: Rpc, reason: string) => void
-  private readonly onTravel: (rpc: Rpc, delayMs: number) => void
+  private readonly onDepart: (rpc: Rpc, delayMs: number) => void
 
   constructor(options: {
     readonly clock: Clock
@@ -91,7 +91,7 @@ export class Network {
     this.transport = options.transport ?? 'calls'
     this.delaysOf = options.delaysOf ?? (() => null)
     this.onDrop = options.onDrop
-    this.onTravel = options.onTravel ?? (() => {})
+    this.onDepart = options.onTravel ?? (() => {})
   }
 
   /** Isolates a server from all other nodes. */
@@ -132,8 +132,8 @@ export class Network {
     const link = this.slowLink(from, to)
     if (link) link.bytesPerSecond = bytesPerSecond
     else {
-      const slow = new SlowLink(bytesPerSecond, this.clock, this.transport)
-      this.slowLinks.set(`${from}>${to}`, slow)
+      const newLink = new SlowLink(bytesPerSecond, this.clock, this.transport)
+      this.slowLinks.set(`${from}>${to}`, newLink)
     }
   }
 
@@ -159,8 +159,8 @@ export class Network {
 
   /** Drops the messages that a crashed server still had queued. */
   forget(id: number): void {
-    for (const [link, slow] of this.slowLinks) {
-      if (link.startsWith(`${id}>`)) slow.clear()
+    for (const [key, slowLink] of this.slowLinks) {
+      if (key.startsWith(`${id}>`)) slowLink.clear()
     }
   }
 
@@ -178,8 +178,8 @@ export class Network {
   }
 
   /** Sends a message. `arrive` receives a copy zero or more times. */
-  carry(rpc: Rpc, arrive: OnArrival): void {
-    const copy = deepCopy(rpc.args)
+  carry(rpc: Rpc, onArrival: OnArrival): void {
+    const argsCopy = deepCopy(rpc.args)
     if (rpc.kind === 'request') this.requests += 1
     const delays = this.delaysOf(rpc)
     const reason = delays?.length === 0 ? 'lost' : this.reasonToDrop(rpc)
@@ -189,52 +189,54 @@ export class Network {
     }
     if (delays) {
       for (const ms of delays)
-        this.depart(rpc, ms, () => this.complete(rpc, deepCopy(copy), arrive))
+        this.depart(rpc, ms, () =>
+          this.finishDelivery(rpc, deepCopy(argsCopy), onArrival),
+        )
       return
     }
-    this.deliver(rpc, copy, arrive)
+    this.scheduleDelivery(rpc, argsCopy, onArrival)
     if (this.random() < this.faults.duplication) {
-      this.deliver(rpc, deepCopy(copy), arrive)
+      this.scheduleDelivery(rpc, deepCopy(argsCopy), onArrival)
     }
   }
 
   private reasonToDrop(rpc: Rpc): string | null {
     if (!this.canReach(rpc.from, rpc.to)) return 'no link'
     if (rpc.kind === 'request') {
-      const left = this.callsLeft.get(rpc.from)
-      if (left === 0) return 'call dropped'
-      if (left !== undefined) this.callsLeft.set(rpc.from, left - 1)
+      const remaining = this.callsLeft.get(rpc.from)
+      if (remaining === 0) return 'call dropped'
+      if (remaining !== undefined) this.callsLeft.set(rpc.from, remaining - 1)
     }
     return this.random() < this.faults.loss ? 'lost' : null
   }
 
-  private deliver(rpc: Rpc, args: Rpc['args'], arrive: OnArrival): void {
+  private scheduleDelivery(rpc: Rpc, args: Rpc['args'], onArrival: OnArrival): void {
     const isDelayed = this.random() < this.faults.longDelay
     const [min, max] = isDelayed ? this.faults.longDelayMs : this.latencyMs
     const link = this.slowLink(rpc.from, rpc.to)
     const randomMs = uniform(this.random, min, max)
     // Messages on a stream stay in order.
     const delayMs = link?.keepsOrder && !isDelayed ? min : randomMs
-    const complete = () => this.complete(rpc, args, arrive)
-    if (!link) this.depart(rpc, delayMs, complete)
+    const finishDelivery = () => this.finishDelivery(rpc, args, onArrival)
+    if (!link) this.depart(rpc, delayMs, finishDelivery)
     else {
-      const depart = () => this.depart(rpc, delayMs, complete)
+      const depart = () => this.depart(rpc, delayMs, finishDelivery)
       const bytes = jsonLength(args)
       link.carry({ rpc, bytes, depart, giveUp: (reason) => this.onDrop(rpc, reason) })
     }
   }
 
-  private complete(rpc: Rpc, args: Rpc['args'], arrive: OnArrival): void {
+  private finishDelivery(rpc: Rpc, args: Rpc['args'], onArrival: OnArrival): void {
     // Cutting a link also drops the messages in flight on it.
-    if (this.canReach(rpc.from, rpc.to)) arrive(args)
+    if (this.canReach(rpc.from, rpc.to)) onArrival(args)
     else this.onDrop(rpc, 'link cut in flight')
   }
 
-  private depart(rpc: Rpc, delayMs: number, complete: () => void): void {
-    this.onTravel(rpc, delayMs)
+  private depart(rpc: Rpc, delayMs: number, finishDelivery: () => void): void {
+    this.onDepart(rpc, delayMs)
     // With no simulated delay, the only latency is the real socket's.
-    if (delayMs === 0) complete()
-    else this.clock.setTimeout(complete, delayMs)
+    if (delayMs === 0) finishDelivery()
+    else this.clock.setTimeout(finishDelivery, delayMs)
   }
 }
 

@@ -4,20 +4,20 @@ import type { RpcRouter } from './rpc-router.ts'
 
 /** Constructs an RPC stub for another server, with one method per RPC of the part. */
 interface PeerClass {
-  new (messages: Caller, from: number, id: number): object
+  new (router: Caller, from: number, id: number): object
 }
 
 type Caller = Pick<RpcRouter, 'call'>
 
-const classes = new WeakMap<Part['rpcs'], PeerClass>()
+const peerClasses = new WeakMap<Part['rpcs'], PeerClass>()
 
 /**
  * Returns the class shared by all peers of a part. Adding the methods to each instance
  * instead would slow down every call.
  */
 export function getPeerClass(rpcs: Part['rpcs']): PeerClass {
-  const peerClass = classes.get(rpcs) ?? createPeerClass(rpcs)
-  classes.set(rpcs, peerClass)
+  const peerClass = peerClasses.get(rpcs) ?? createPeerClass(rpcs)
+  peerClasses.set(rpcs, peerClass)
   return peerClass
 }
 
@@ -27,21 +27,21 @@ function createPeerClass(rpcs: Part['rpcs']): PeerClass {
     readonly from: number
     readonly messages: Caller
 
-    constructor(messages: Caller, from: number, id: number) {
-      this.messages = messages
+    constructor(router: Caller, from: number, id: number) {
+      this.messages = router
       this.from = from
       this.id = id
     }
   }
   for (const [method, name] of Object.entries(rpcs)) {
-    const value = function (
+    const stub = function (
       this: Peer,
       args: Rpc['args'],
       onReply: (reply: unknown) => void,
     ) {
       this.messages.call(this.from, this.id, method, args, onReply)
     }
-    Object.defineProperty(Peer.prototype, name, { value })
+    Object.defineProperty(Peer.prototype, name, { value: stub })
   }
   return Peer
 }

@@ -32,11 +32,11 @@ const coverReplyAfterCrash = coverageGoal(
 export class RpcRouter {
   private readonly network: Network
   private readonly logger: Logger
-  private readonly node: (id: number) => NetworkNode
+  private readonly getNode: (id: number) => NetworkNode
   private readonly onSend: (rpc: Rpc) => void
   private readonly onPromise: () => void
   private readonly isDeduplicated: (rpc: Rpc) => boolean
-  private sent = 0
+  private requestCount = 0
 
   constructor(options: {
     readonly network: Network
@@ -52,7 +52,7 @@ export class RpcRouter {
   }) {
     this.network = options.network
     this.logger = options.logger
-    this.node = options.node
+    this.getNode = options.node
     this.onSend = options.onSend ?? (() => {})
     this.onPromise = options.onPromise
     this.isDeduplicated = options.isOnce
@@ -60,16 +60,23 @@ export class RpcRouter {
 
   /** Sends a request. `onReply` is called later, possibly more than once or never. */
   call(from: number, to: number, method: string, args: Args, onReply: OnReply): void {
-    const { machine } = this.node(from)
-    this.sent += 1
-    const request: Rpc = { id: `${this.sent}`, method, kind: 'request', from, to, args }
+    const { machine } = this.getNode(from)
+    this.requestCount += 1
+    const request: Rpc = {
+      id: `${this.requestCount}`,
+      method,
+      kind: 'request',
+      from,
+      to,
+      args,
+    }
     this.trace(from, 'send', request)
     let hasArrived = false
     this.carry(request, (args) => {
       if (hasArrived && this.isDeduplicated(request)) return
       hasArrived = true
       this.trace(to, 'receive', request)
-      const node = this.node(to)
+      const node = this.getNode(to)
       const reply = (result: unknown) => {
         if (result && !node.machine.crashed) {
           this.sendReply(request, result as Args, machine, onReply)
@@ -99,12 +106,12 @@ export class RpcRouter {
   /** Sends a message, and delivers it once the receiver's machine is free. */
   carry(rpc: Rpc, deliver: (args: Args) => void): void {
     this.onSend(rpc)
-    const { machine, costs } = this.node(rpc.from)
+    const { machine, costs } = this.getNode(rpc.from)
     machine.work(costs.ofMessage(rpc))
     if (!machine.isBusy) this.send(rpc, deliver)
     else {
-      const sent = { ...rpc, args: deepCopy(rpc.args) }
-      machine.afterWork(() => this.send(sent, deliver))
+      const rpcCopy = { ...rpc, args: deepCopy(rpc.args) }
+      machine.afterWork(() => this.send(rpcCopy, deliver))
     }
   }
 
@@ -115,7 +122,7 @@ export class RpcRouter {
 
   private send(rpc: Rpc, deliver: (args: Args) => void): void {
     this.network.carry(rpc, (args) => {
-      const { machine, costs } = this.node(rpc.to)
+      const { machine, costs } = this.getNode(rpc.to)
       if (machine.crashed) this.noteDrop(rpc, 'server is down')
       else {
         machine.run(() => {
@@ -143,13 +150,13 @@ export class RpcRouter {
   private trace(id: number, event: MessageEvent, rpc: Rpc, reason?: string): void {
     if (!this.logger.isLevelEnabled('info')) return
     const fields = reason === undefined ? { rpc } : { rpc, reason }
-    this.node(id).trace(event, describe(event, rpc, reason), fields)
+    this.getNode(id).trace(event, describeEvent(event, rpc, reason), fields)
   }
 }
 
 type MessageEvent = 'send' | 'receive' | 'drop'
 
-function describe(event: MessageEvent, rpc: Rpc, reason = ''): string {
+function describeEvent(event: MessageEvent, rpc: Rpc, reason = ''): string {
   const { method, kind, from, to } = rpc
   const label = kind === 'request' ? method : `${method} reply`
   if (event === 'receive') return `receives ${label} from ${from}`

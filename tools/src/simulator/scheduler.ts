@@ -9,7 +9,7 @@ export class Scheduler {
   private readonly nextTurn: () => Promise<void>
   /** Async code may be runnable, and must run before time advances. */
   private mustSettle = false
-  private sleepers = 0
+  private sleeperCount = 0
   /**
    * The reject functions of `waitFor` calls. They drive time when nothing is sleeping.
    */
@@ -36,14 +36,14 @@ export class Scheduler {
 
   /** Advances to an absolute time, which avoids accumulating rounding errors. */
   async passTo(end: number): Promise<void> {
-    this.sleepers += 1
+    this.sleeperCount += 1
     try {
       do {
         if (this.mustSettle) await this.settle()
       } while (this.runTo(end))
       if (!this.isFrozen) this.clock.advanceTo(end)
     } finally {
-      this.sleepers -= 1
+      this.sleeperCount -= 1
       this.drive()
     }
   }
@@ -104,7 +104,7 @@ export class Scheduler {
     try {
       // Give priority to code that is about to call `sleep`.
       await this.nextTurn()
-      while (!this.hasEnded && this.waiters.size > 0 && this.sleepers === 0) {
+      while (!this.hasEnded && this.waiters.size > 0 && this.sleeperCount === 0) {
         if (this.mustSettle) await this.settle()
         else if (!this.runTo(Number.POSITIVE_INFINITY)) return
       }

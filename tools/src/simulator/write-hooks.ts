@@ -6,7 +6,7 @@ interface WrapperClass {
   new (storage: object, before: BeforeWrite, after: AfterWrite): object
 }
 
-const classes = new WeakMap<object, WrapperClass>()
+const wrapperClasses = new WeakMap<object, WrapperClass>()
 
 /**
  * Wraps a storage backend so that `before` and `after` run around each write. Every
@@ -19,8 +19,8 @@ export function withWriteHooks<S extends object>(
   after: AfterWrite,
 ): S {
   const prototype = Object.getPrototypeOf(storage)
-  const Wrapper = classes.get(prototype) ?? createWrapperClass(storage)
-  classes.set(prototype, Wrapper)
+  const Wrapper = wrapperClasses.get(prototype) ?? createWrapperClass(storage)
+  wrapperClasses.set(prototype, Wrapper)
   return new Wrapper(storage, before, after) as S
 }
 

@@ -81,23 +81,26 @@ function functionBody(
 function declaredNames(statement: Statement): NamedNode[] {
   const isExport = statement.type === 'ExportNamedDeclaration'
   const definition = (isExport && statement.declaration) || statement
-  const named = (name: string) => ({ name, node: statement })
+  const toNamedNode = (name: string) => ({ name, node: statement })
   switch (definition.type) {
     case 'ClassDeclaration':
     case 'TSInterfaceDeclaration': {
       const name = definition.id?.name ?? ''
-      return [named(name), ...definition.body.body.flatMap((m) => classMember(name, m))]
+      return [
+        toNamedNode(name),
+        ...definition.body.body.flatMap((m) => classMember(name, m)),
+      ]
     }
     case 'FunctionDeclaration':
     case 'TSTypeAliasDeclaration':
-      return definition.id ? [named(definition.id.name)] : []
+      return definition.id ? [toNamedNode(definition.id.name)] : []
     case 'VariableDeclaration':
       return definition.declarations.flatMap(({ id }) =>
-        id.type === 'Identifier' ? [named(id.name)] : [],
+        id.type === 'Identifier' ? [toNamedNode(id.name)] : [],
       )
     case 'ExpressionStatement': {
       const title = testTitle(definition.expression)
-      return title === null ? [] : [named(`'${title}'`)]
+      return title === null ? [] : [toNamedNode(`'${title}'`)]
     }
     default:
       return []

@@ -140,8 +140,8 @@ async function run(files: readonly string[], options: Options): Promise<number> 
     fields: options.field,
     pattern: options.pattern,
     ...(testPattern !== undefined && { testPattern }),
-    onBytes: (read) => {
-      bytes += read
+    onBytes: (chunkBytes) => {
+      bytes += chunkBytes
       bar.update(bytes)
     },
   }).finally(bar.stop)

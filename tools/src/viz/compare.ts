@@ -31,7 +31,7 @@ const MAX_TEXT_LENGTH = 160
  * Points both frames at the chosen difference. Only the hash changes, so neither
  * reloads.
  */
-const SCRIPT = `
+const PAGE_SCRIPT = `
 const frames = document.querySelectorAll('iframe')
 addEventListener('click', ({ target }) => {
   const button = target.closest('button')
@@ -46,7 +46,7 @@ addEventListener('click', ({ target }) => {
 export async function compareRuns(options: CompareOptions): Promise<RunComparison> {
   const { logs, outDir } = options
   const test = await findCommonTest(options)
-  const write = async (log: string, suffix: string) => {
+  const writeRunPage = async (log: string, suffix: string) => {
     const testPattern = (name: string) => name === test
     const written = await writeTimelines({
       ...options,
@@ -56,8 +56,8 @@ export async function compareRuns(options: CompareOptions): Promise<RunCompariso
     })
     return written.pages[0] as TimelinePage
   }
-  const a = await write(logs[0], 'a')
-  const b = await write(logs[1], 'b')
+  const a = await writeRunPage(logs[0], 'a')
+  const b = await writeRunPage(logs[1], 'b')
   const differences = findDifferences(await loadTimeline(a), await loadTimeline(b))
   const file = resolve(join(outDir, `${basename(a.file, '-a.html')}-compared.html`))
   await writeFileAtomic(file, [await renderComparison(test, [a, b], logs, differences)])
@@ -72,11 +72,11 @@ async function findCommonTest(options: CompareOptions): Promise<string> {
     testPattern === undefined ||
     (typeof testPattern === 'string' ? name.includes(testPattern) : testPattern(name))
   const common = a?.filter((name) => b?.includes(name) && isWanted(name)) ?? []
-  const [test, another] = common
+  const [test, secondTest] = common
   if (test === undefined) {
     throw new InputError(`${logs[0]} and ${logs[1]} have no matching test in common`)
   }
-  if (another !== undefined) {
+  if (secondTest !== undefined) {
     const names = common.map((name) => `\n  ${singleLine(name)}`).join('')
     throw new InputError(`The logs share several tests. Pick one with --test:${names}`)
   }
@@ -120,8 +120,8 @@ async function renderComparison(
     title: escapeControlChars(test),
     sides,
     rows,
-    script: SCRIPT,
-    scriptHash: createHash('sha256').update(SCRIPT).digest('base64'),
+    script: PAGE_SCRIPT,
+    scriptHash: createHash('sha256').update(PAGE_SCRIPT).digest('base64'),
   })
 }
 

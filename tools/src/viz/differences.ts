@@ -27,11 +27,11 @@ export function findDifferences(a: Timeline, b: Timeline): Difference[] {
   return aspects.flatMap(([aspect, extractFacts]) => {
     const pair = firstDifference(extractFacts(a), extractFacts(b))
     if (!pair) return []
-    const side = (fact: Fact | undefined, run: Timeline) =>
+    const toSide = (fact: Fact | undefined, run: Timeline) =>
       fact
         ? { text: fact.text, row: fact.row }
         : { text: 'no more events', row: run.rows - 1 }
-    return [{ what: aspect, a: side(pair[0], a), b: side(pair[1], b) }]
+    return [{ what: aspect, a: toSide(pair[0], a), b: toSide(pair[1], b) }]
   })
 }
 
@@ -50,12 +50,12 @@ function firstDifference(a: readonly Fact[], b: readonly Fact[]) {
 }
 
 /** Durations always vary between seeds, so the comparison ignores them. */
-const DURATION = /\d+(\.\d+)? ms/g
+const DURATION_PATTERN = /\d+(\.\d+)? ms/g
 
 function eventFacts(run: Timeline): Fact[] {
   return Array.from({ length: run.rows }, (_, row) => {
     const text = describeRow(run, row)
-    return { key: run.eventName(row) + text.replace(DURATION, 'ms'), text, row }
+    return { key: run.eventName(row) + text.replace(DURATION_PATTERN, 'ms'), text, row }
   }).filter(({ row }) => !isTestBoundary(run, row))
 }
 

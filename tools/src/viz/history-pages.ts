@@ -16,9 +16,9 @@ export class HistoryPages {
   }
 
   /** @returns the page's URL. */
-  async draw(title: string, checked: CheckedHistory): Promise<string> {
+  async draw(title: string, history: CheckedHistory): Promise<string> {
     const file = resolve(join(this.outDir, this.names.take(title, 'history')))
-    await writeHistoryPage(file, buildHistoryPicture(title, checked))
+    await writeHistoryPage(file, buildHistoryPicture(title, history))
     return pathToFileURL(file).href
   }
 }

@@ -58,9 +58,9 @@ export class LogWindow {
   /** Returns the encoded timeline and the concatenated raw lines. */
   data(): { readonly data: Buffer; readonly lines: Buffer } {
     const run = new RunBuilder(this.test, 'raft', NO_COMPRESSION)
-    const all = [...this.preamble(), ...this.buffered]
-    for (const { event, bytes } of all) run.add(event, bytes)
-    const lines = Buffer.concat(all.map(({ bytes }) => bytes))
+    const allLines = [...this.preamble(), ...this.buffered]
+    for (const { event, bytes } of allLines) run.add(event, bytes)
+    const lines = Buffer.concat(allLines.map(({ bytes }) => bytes))
     return { data: encodeRun(run).data, lines }
   }
 
@@ -95,9 +95,9 @@ export class LogWindow {
 
   private trackFault(fault: Fault, line: BufferedLine): void {
     const { kind, peer, from, to } = fault
-    const ended = kindEndedBy(fault)
-    const key = `${ended ?? kind} ${peer ?? from} ${to}`
-    if (ended === null) this.faults.set(key, line)
+    const endedKind = kindEndedBy(fault)
+    const key = `${endedKind ?? kind} ${peer ?? from} ${to}`
+    if (endedKind === null) this.faults.set(key, line)
     else this.faults.delete(key)
   }
 
@@ -105,7 +105,7 @@ export class LogWindow {
   private preamble(): BufferedLine[] {
     if (this.dropped === 0) return []
     const time = this.buffered[0]?.event.time ?? 0
-    const line = (fields: Omit<TestLogLine, 'time' | 'test'>): BufferedLine => {
+    const makeLine = (fields: Omit<TestLogLine, 'time' | 'test'>): BufferedLine => {
       const event = { time, test: this.test, ...fields }
       return { event, bytes: Buffer.from(JSON.stringify(event)) }
     }
@@ -120,13 +120,13 @@ export class LogWindow {
     const states = [...this.initialStates.values()].map(
       ({ id, fields, state, entries }) => {
         const msg = 'state at the start of this window'
-        return line({ event: 'note', server: id, msg, ...fields, state, entries })
+        return makeLine({ event: 'note', server: id, msg, ...fields, state, entries })
       },
     )
     const faults = [...this.faults.values()].map(({ event, bytes }) => ({
       event: { ...event, time },
       bytes,
     }))
-    return [line(start), ...states, ...faults]
+    return [makeLine(start), ...states, ...faults]
   }
 }

@@ -145,8 +145,9 @@ function termTable(terms: readonly TermSummary[]): string[] {
       .join('  ')
       .trimEnd(),
   )
-  const hidden = terms.length - shown.length
-  if (hidden > 0) lines.push(`… and ${hidden} earlier terms; --json lists every leader`)
+  const hiddenCount = terms.length - shown.length
+  if (hiddenCount > 0)
+    lines.push(`… and ${hiddenCount} earlier terms; --json lists every leader`)
   return lines
 }
 

@@ -22,7 +22,7 @@ const outputDir = join(root, 'docs/public/shots')
 /** Time for the selected event's raw line to be decompressed and shown. */
 const SETTLE_MS = 300
 /** Time for the cluster page to catch up with the latest events. */
-const LIVE_MS = 1_500
+const LIVE_SETTLE_MS = 1_500
 /**
  * In CSS px. Text must stay legible when scaled to a chapter's 690 px. At this width the
  * page also moves its side panel below the table.
@@ -95,7 +95,7 @@ const SCREENSHOTS: readonly Screenshot[] = [
   },
 ]
 
-const NAMES = SCREENSHOTS.map(({ name }) => name)
+const SCREENSHOT_NAMES = SCREENSHOTS.map(({ name }) => name)
 
 /** Runs the test whose name contains this text with logging on, like `dotest.sh`. */
 async function writeTestTimeline(
@@ -172,14 +172,14 @@ async function killLeader(page: Page): Promise<void> {
   await leader.getByRole('button', { name: 'Kill' }).click()
   await page.locator(`.card.role-leader:not([data-server="${id}"])`).waitFor()
   await put(page, 'red')
-  await page.waitForTimeout(LIVE_MS)
+  await page.waitForTimeout(LIVE_SETTLE_MS)
 }
 
 async function put(page: Page, color: string): Promise<void> {
   await page.getByLabel('Value').fill(color)
   await page.getByRole('button', { name: 'Send' }).click()
   await page.locator('.answers .outcome-done', { hasText: 'done' }).first().waitFor()
-  await page.waitForTimeout(LIVE_MS)
+  await page.waitForTimeout(LIVE_SETTLE_MS)
 }
 
 async function capture(browser: Browser, shot: Screenshot): Promise<void> {
@@ -211,11 +211,13 @@ async function capture(browser: Browser, shot: Screenshot): Promise<void> {
 process.exitCode = await runMain(async () => {
   const { args } = createProgram('npm run screenshots --')
     .description(`Regenerates the screenshots in ${outputDir}.`)
-    .argument('[name...]', `any of ${NAMES.join(', ')}`)
+    .argument('[name...]', `any of ${SCREENSHOT_NAMES.join(', ')}`)
     .parse()
   for (const name of args) {
-    if (NAMES.includes(name)) continue
-    throw new UsageError(`unknown screenshot "${name}"; choose from ${NAMES.join(', ')}`)
+    if (SCREENSHOT_NAMES.includes(name)) continue
+    throw new UsageError(
+      `unknown screenshot "${name}"; choose from ${SCREENSHOT_NAMES.join(', ')}`,
+    )
   }
   await requireBrowser()
   mkdirSync(outputDir, { recursive: true })

@@ -33,8 +33,8 @@ const PROGRAM = `
     process.send({ found, said: said.split('\\n').filter(Boolean) })
   })`
 
-const WORKS = 'exit 0'
-const FAILS = 'exit 1'
+const WORKING_SCRIPT = 'exit 0'
+const FAILING_SCRIPT = 'exit 1'
 /** A fake apt-get that installs only the given package, and only as root. */
 const fakeApt = (available: string) => `
   PATH=/usr/bin:/bin
@@ -42,14 +42,14 @@ const fakeApt = (available: string) => `
   [ "$1$AS_ROOT" = installyes ] || exit 0
   [ "$name" = ${available} ] && cp "$0" "$(dirname "$0")/$name"`
 /** A fake passwordless sudo, which runs the command after `-n`. */
-const SUDO = 'export PATH=$PATH:/usr/bin:/bin AS_ROOT=yes; shift; exec "$@"'
+const FAKE_SUDO = 'export PATH=$PATH:/usr/bin:/bin AS_ROOT=yes; shift; exec "$@"'
 
 let bin: string
 let finder: ChildProcess
-const downloads = createServer((_, response) => response.writeHead(404).end())
+const downloadServer = createServer((_, response) => response.writeHead(404).end())
 
 beforeAll(async () => {
-  await once(downloads.listen(0, '127.0.0.1'), 'listening')
+  await once(downloadServer.listen(0, '127.0.0.1'), 'listening')
   bin = mkdtempSync(join(tmpdir(), 'raft browser '))
   finder = spawn(
     process.execPath,
@@ -64,7 +64,7 @@ beforeAll(async () => {
 
 afterAll(() => {
   finder.kill()
-  downloads.close()
+  downloadServer.close()
   rmSync(bin, { recursive: true })
 })
 
@@ -80,8 +80,8 @@ function fakeCommand(name: string, script: string): string {
 }
 
 /** Returns the browser's path or the error message, and the lines printed to stderr. */
-async function find(env: NodeJS.ProcessEnv = {}) {
-  const { port } = downloads.address() as AddressInfo
+async function runFinder(env: NodeJS.ProcessEnv = {}) {
+  const { port } = downloadServer.address() as AddressInfo
   const baseEnv = {
     PATH: bin,
     HOME: bin,
@@ -94,21 +94,24 @@ async function find(env: NodeJS.ProcessEnv = {}) {
 }
 
 test('CHROMIUM takes precedence over installed browsers', async () => {
-  fakeCommand('chromium', WORKS)
-  const configured = fakeCommand('mine', WORKS)
-  expect(await find({ CHROMIUM: configured })).toEqual({ found: configured, said: [] })
+  fakeCommand('chromium', WORKING_SCRIPT)
+  const configured = fakeCommand('mine', WORKING_SCRIPT)
+  expect(await runFinder({ CHROMIUM: configured })).toEqual({
+    found: configured,
+    said: [],
+  })
 })
 
 test('a broken CHROMIUM is an error, with no silent fallback', async () => {
-  fakeCommand('chromium', WORKS)
-  const { found } = await find({ CHROMIUM: '/no/such' })
+  fakeCommand('chromium', WORKING_SCRIPT)
+  const { found } = await runFinder({ CHROMIUM: '/no/such' })
   expect(found).toMatch(/^CHROMIUM is set to \/no\/such, which does not start\. Point/)
 })
 
 test('the first installed browser that starts is used', async () => {
-  fakeCommand('chromium', FAILS)
-  const chrome = fakeCommand('google-chrome', WORKS)
-  expect(await find()).toEqual({ found: chrome, said: [] })
+  fakeCommand('chromium', FAILING_SCRIPT)
+  const chrome = fakeCommand('google-chrome', WORKING_SCRIPT)
+  expect(await runFinder()).toEqual({ found: chrome, said: [] })
 })
 
 /** On macOS, browsers are found in /Applications regardless of $PATH. */
@@ -116,7 +119,7 @@ const testWithoutBrowsers = test.skipIf(process.platform === 'darwin')
 
 testWithoutBrowsers('neither sudo nor apt-get runs unless requested', async () => {
   for (const name of ['apt-get', 'sudo']) fakeCommand(name, ': > "$HOME/called"')
-  const { found } = await find({ CI: 'false' })
+  const { found } = await runFinder({ CI: 'false' })
   expect(readdirSync(bin)).not.toContain('called')
   expect(found).toContain('RAFT_APT=1')
 })
@@ -126,8 +129,8 @@ testWithoutBrowsers.each([
   ['chromium', { RAFT_APT: '1' }],
 ])('apt installs %s with %j', async (name, env) => {
   fakeCommand('apt-get', fakeApt(name))
-  fakeCommand('sudo', SUDO)
-  const { found, said: stderrLines } = await find(env)
+  fakeCommand('sudo', FAKE_SUDO)
+  const { found, said: stderrLines } = await runFinder(env)
   expect(found).toBe(join(bin, name))
   expect(stderrLines).toEqual([
     expect.stringMatching(/installing .* apt-get \(once; takes/),
@@ -139,8 +142,8 @@ testWithoutBrowsers(
   async () => {
     // sudo would need a password.
     fakeCommand('apt-get', fakeApt('chromium'))
-    fakeCommand('sudo', FAILS)
-    const { found, said: stderrLines } = await find({ RAFT_APT: '1' })
+    fakeCommand('sudo', FAILING_SCRIPT)
+    const { found, said: stderrLines } = await runFinder({ RAFT_APT: '1' })
     expect(found).toMatch(/^No browser was found, .* Install Chromium, Chrome or Edge/)
     expect(stderrLines).toEqual([
       expect.stringMatching(/downloading .* playwright-core \(once; takes minutes/),

@@ -12,9 +12,9 @@ const ROOT = join(import.meta.dirname, '../../..')
 vi.setConfig({ testTimeout: 240_000 })
 
 /** Null if namespaces are available. */
-const noNamespaces = whyNoNamespaces()
+const skipReason = whyNoNamespaces()
 
-function start(file: string, ...args: readonly string[]) {
+function startScript(file: string, ...args: readonly string[]) {
   const nodeArgs = ['--import', 'tsx', join(ROOT, 'tools', file), ...args]
   const command = execa(process.execPath, nodeArgs, { cwd: ROOT, reject: false })
   onTestFinished(async () => {
@@ -24,10 +24,10 @@ function start(file: string, ...args: readonly string[]) {
   return command
 }
 
-function chaos(...args: readonly string[]) {
+function runChaos(...args: readonly string[]) {
   // Long timeouts, so that a busy machine doesn't cause the failure.
   const longTimeouts = ['--election-timeout', '500-1000']
-  return start('src/chaos/cli.ts', '--no-open', '--json', ...longTimeouts, ...args)
+  return startScript('src/chaos/cli.ts', '--no-open', '--json', ...longTimeouts, ...args)
 }
 
 /** The pids of processes whose command line contains `word`. */
@@ -46,7 +46,7 @@ function readCommandLine(pid: string): string {
 
 test('a short run over relays is linearizable', async () => {
   const shortRun = ['--minutes', '0.1', '--network', 'relays', '--seed', '901']
-  const { exitCode, stdout, stderr } = await chaos('part6', ...shortRun)
+  const { exitCode, stdout, stderr } = await runChaos('part6', ...shortRun)
   expect(stderr).toBe('')
   const { done, ...round } = JSON.parse(stdout)
   expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
@@ -57,7 +57,7 @@ test('a short run over relays is linearizable', async () => {
 test('a short run with membership changes is linearizable', async () => {
   // This seed's schedule both adds and removes servers.
   const shortRun = ['--minutes', '0.2', '--network', 'relays', '--seed', '907']
-  const { exitCode, stdout } = await chaos('part7', ...shortRun)
+  const { exitCode, stdout } = await runChaos('part7', ...shortRun)
   const { servers, ...round } = JSON.parse(stdout)
   expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
   expect(Math.max(...servers)).toBeGreaterThan(2)
@@ -65,29 +65,29 @@ test('a short run with membership changes is linearizable', async () => {
 })
 
 test('a bug from an earlier part applies to a later part with the same code', () => {
-  const early = findGalleryBug('reply-before-sync')
-  expect(early.part).toBe('part3')
-  expect(portBugToPart('part6', early)).toMatchObject({
+  const earlyBug = findGalleryBug('reply-before-sync')
+  expect(earlyBug.part).toBe('part3')
+  expect(portBugToPart('part6', earlyBug)).toMatchObject({
     part: 'part6',
     path: 'part6/src/raft.ts',
   })
   const message = /belongs to part5 and does not apply to part4/
-  const late = findGalleryBug('sessions-at-the-leader')
-  expect(() => portBugToPart('part4', late)).toThrow(message)
+  const lateBug = findGalleryBug('sessions-at-the-leader')
+  expect(() => portBugToPart('part4', lateBug)).toThrow(message)
 })
 
 test('rejects a bug that calls code the later part lacks', async () => {
-  const { exitCode, stderr } = await chaos('part7', '--mistake', 'reads-beside-log')
+  const { exitCode, stderr } = await runChaos('part7', '--mistake', 'reads-beside-log')
   expect(stderr).toMatch(/belongs to part4 and does not apply to part7/)
   expect(exitCode).toBe(2)
 })
 
-describe.skipIf(noNamespaces !== null)(
+describe.skipIf(skipReason !== null)(
   'with a network namespace for each server (needs root)',
   () => {
     test('a short run is linearizable', async () => {
       const shortRun = ['--minutes', '0.1', '--network', 'namespaces', '--seed', '902']
-      const { exitCode, stdout } = await chaos('part6', ...shortRun)
+      const { exitCode, stdout } = await runChaos('part6', ...shortRun)
       const { done, ...round } = JSON.parse(stdout)
       expect(round).toMatchObject({ round: 1, verdict: 'linearizable', problem: null })
       expect(done).toBeGreaterThan(0)
@@ -95,7 +95,7 @@ describe.skipIf(noNamespaces !== null)(
     })
 
     test('unplugging, one-way cuts, full disks, clock jumps and isolation work', async () => {
-      const { exitCode, stdout, stderr } = await start('test/chaos/machines.ts')
+      const { exitCode, stdout, stderr } = await startScript('test/chaos/machines.ts')
       expect(stderr).toBe('')
       expect(exitCode).toBe(0)
       const { hoursAhead = 2, ...observed } = JSON.parse(stdout)
@@ -118,8 +118,9 @@ describe.skipIf(noNamespaces !== null)(
 
     test('kill -9 leaves no processes, mounts or namespaces behind', async () => {
       const folder = join(ROOT, 'timelines/chaos-killed')
-      const command = chaos('part6', '--seed', '903', '--out-dir', folder)
-      const mounts = () => readFileSync('/proc/mounts', 'utf8').includes('/run/disk-')
+      const command = runChaos('part6', '--seed', '903', '--out-dir', folder)
+      const hasDiskMounts = () =>
+        readFileSync('/proc/mounts', 'utf8').includes('/run/disk-')
       // The servers, plus the command inside the namespaces.
       const runningPids = () => [
         ...processesWith('/run/disk-'),
@@ -128,11 +129,11 @@ describe.skipIf(noNamespaces !== null)(
       await expect
         .poll(() => runningPids().length, { timeout: 60_000 })
         .toBeGreaterThan(4)
-      expect(mounts()).toBe(false)
+      expect(hasDiskMounts()).toBe(false)
       command.kill('SIGKILL')
       await command
       await expect.poll(runningPids, { timeout: 30_000 }).toEqual([])
-      expect(mounts()).toBe(false)
+      expect(hasDiskMounts()).toBe(false)
     })
   },
 )

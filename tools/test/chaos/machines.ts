@@ -78,9 +78,9 @@ async function observe(): Promise<number> {
     })
   }
   // The bridge must keep its MAC address when machines are added.
-  const before = bridgeMac()
+  const originalMac = bridgeMac()
   for (const id of [3, 4, 5, 6, 7, 8]) namespaces.add(id)
-  observed.bridgeKeepsItsMac = bridgeMac() === before
+  observed.bridgeKeepsItsMac = bridgeMac() === originalMac
   // The paused server handles the block request only after it has timed out.
   cluster.pause(victim)
   observed.blockWasAcknowledged = await cluster.faults.block(victim)

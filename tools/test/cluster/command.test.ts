@@ -17,19 +17,19 @@ test("accepts requests only from the page's origin and with its token", async ()
   const { ready } = await startClusterCommand('--servers', '1')
   const { page } = ready
   const { origin, port } = new URL(page)
-  const status = async (address: string, headers: Record<string, string> = {}) => {
+  const postStatus = async (address: string, headers: Record<string, string> = {}) => {
     const body = JSON.stringify({ act: 'kill', server: 0 })
     const options = { method: 'POST', headers, body } as const
     return (await request(`${address}act`, options)).statusCode
   }
-  expect(await status(`${origin}/`)).toBe(404)
-  expect(await status(`${origin}/${'a'.repeat(32)}/`)).toBe(404)
-  expect(await status(page, { origin: 'http://localhost:3000' })).toBe(403)
-  expect(await status(page, { origin: 'null' })).toBe(403)
-  expect(await status(page, { host: `evil.example:${port}` })).toBe(403)
+  expect(await postStatus(`${origin}/`)).toBe(404)
+  expect(await postStatus(`${origin}/${'a'.repeat(32)}/`)).toBe(404)
+  expect(await postStatus(page, { origin: 'http://localhost:3000' })).toBe(403)
+  expect(await postStatus(page, { origin: 'null' })).toBe(403)
+  expect(await postStatus(page, { host: `evil.example:${port}` })).toBe(403)
   // None of those requests killed the server, but this one does.
   expect(ready.servers.every(({ pid }) => isProcessRunning(pid))).toBe(true)
-  expect(await status(page, { origin })).toBe(200)
+  expect(await postStatus(page, { origin })).toBe(200)
   await expect
     .poll(() => ready.servers.some(({ pid }) => isProcessRunning(pid)), LONG_WAIT)
     .toBe(false)
@@ -156,8 +156,8 @@ test('membership changes survive a restart with the same --data', async () => {
 
 test('--chaos injects faults until Ctrl-C', async () => {
   const { command, events, ready } = await startClusterCommand('--chaos')
-  const faults = () => events.filter(({ event }) => event === 'fault').length
-  await expect.poll(faults, LONG_WAIT).toBeGreaterThan(2)
+  const faultCount = () => events.filter(({ event }) => event === 'fault').length
+  await expect.poll(faultCount, LONG_WAIT).toBeGreaterThan(2)
   expect(events).toContainEqual(expect.objectContaining({ event: 'chaos', isOn: true }))
   command.kill('SIGINT')
   expect((await command).exitCode).toBe(0)

@@ -15,7 +15,7 @@ function mergeLines(...lines: readonly (readonly [source: string, fields: object
   return out
 }
 
-function message(event: string, msg: string, time: number, kind = 'request') {
+function rpcLine(event: string, msg: string, time: number, kind = 'request') {
   const rpc = { id: '0-1', method: 'RequestVote', kind, from: 0, to: 1, args: {} }
   return { event, msg, time, rpc }
 }
@@ -32,26 +32,26 @@ test('orders lines from several processes by timestamp', () => {
 
 test('puts a send before its receive even if the clocks disagree', () => {
   const out = mergeLines(
-    ['1', message('receive', 'arrives', 5)],
+    ['1', rpcLine('receive', 'arrives', 5)],
     ['1', { time: 6, msg: 'then' }],
     ['0', { time: 7, msg: 'before' }],
-    ['0', message('send', 'is sent', 8)],
+    ['0', rpcLine('send', 'is sent', 8)],
   )
   expect(out).toEqual(['before', 'is sent', 'arrives', 'then'])
 })
 
 test('orders a request and its reply independently', () => {
   const out = mergeLines(
-    ['0', message('send', 'asks', 1)],
-    ['0', message('receive', 'hears', 2, 'reply')],
-    ['1', message('receive', 'is asked', 3)],
-    ['1', message('send', 'answers', 4, 'reply')],
+    ['0', rpcLine('send', 'asks', 1)],
+    ['0', rpcLine('receive', 'hears', 2, 'reply')],
+    ['1', rpcLine('receive', 'is asked', 3)],
+    ['1', rpcLine('send', 'answers', 4, 'reply')],
   )
   expect(out).toEqual(['asks', 'is asked', 'answers', 'hears'])
 })
 
 test('emits a receive that has no matching send', () => {
-  expect(mergeLines(['1', message('receive', 'arrives', 1)])).toEqual(['arrives'])
+  expect(mergeLines(['1', rpcLine('receive', 'arrives', 1)])).toEqual(['arrives'])
 })
 
 test('buffers a line in case an earlier one arrives late', () => {

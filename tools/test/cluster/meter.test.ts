@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { Meter } from '../../src/cluster/meter.ts'
 
 /** A GET /metrics response after `done` operations, of which `fast` took 1 ms. */
-function metrics(done: number, fast: number): string {
+function metricsText(done: number, fast: number): string {
   return [
     `kv_operations_total{op="put",outcome="done"} ${done}`,
     'kv_operations_total{op="put",outcome="not done"} 7',
@@ -14,14 +14,14 @@ function metrics(done: number, fast: number): string {
   ].join('\n')
 }
 
-function lastSampleAfter(...texts: readonly string[]) {
+function lastSampleAfter(...scrapes: readonly string[]) {
   const meter = new Meter()
-  for (const text of texts) meter.add(new Map([[0, text]]))
+  for (const text of scrapes) meter.add(new Map([[0, text]]))
   return meter.samples.at(-1)
 }
 
 test('the first scrape is only a baseline', () => {
-  expect(lastSampleAfter(metrics(10, 10))).toEqual({
+  expect(lastSampleAfter(metricsText(10, 10))).toEqual({
     done: 0,
     unknown: 0,
     median: null,
@@ -30,12 +30,14 @@ test('the first scrape is only a baseline', () => {
 })
 
 test('a sample covers the operations since the previous scrape', () => {
-  const second = lastSampleAfter(metrics(10, 10), metrics(110, 100))
-  expect(second).toMatchObject({ done: 100, unknown: 0 })
-  expect(second?.median).toBeLessThan(1)
-  expect(second?.p99).toBeGreaterThan(50)
+  const sample = lastSampleAfter(metricsText(10, 10), metricsText(110, 100))
+  expect(sample).toMatchObject({ done: 100, unknown: 0 })
+  expect(sample?.median).toBeLessThan(1)
+  expect(sample?.p99).toBeGreaterThan(50)
 })
 
 test('handles counters that reset when a server restarts', () => {
-  expect(lastSampleAfter(metrics(10, 10), metrics(4, 4))).toMatchObject({ done: 4 })
+  expect(lastSampleAfter(metricsText(10, 10), metricsText(4, 4))).toMatchObject({
+    done: 4,
+  })
 })

@@ -25,14 +25,18 @@ async function connectThroughRelay() {
     method: 'CONNECT',
     path: `127.0.0.1:${port}`,
   }).end()
-  const [, near] = (await once(connectRequest, 'connect')) as [unknown, Socket]
-  const [far] = (await accepted) as [Socket]
+  const [, clientSocket] = (await once(connectRequest, 'connect')) as [unknown, Socket]
+  const [serverSocket] = (await accepted) as [Socket]
   onTestFinished(() => {
     network.close()
-    near.destroy()
+    clientSocket.destroy()
     listener.close()
   })
-  return { network, near: recordReceived(near), far: recordReceived(far) }
+  return {
+    network,
+    near: recordReceived(clientSocket),
+    far: recordReceived(serverSocket),
+  }
 }
 
 function recordReceived(socket: Socket) {

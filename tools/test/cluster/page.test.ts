@@ -57,7 +57,10 @@ const membershipLabel = (page: Page, id: number) =>
   card(page, id).locator('.standing').textContent()
 
 /** The leader according to the page, ignoring server `other`. */
-async function leader(page: Page, excluded: number | null = null): Promise<number> {
+async function waitForLeader(
+  page: Page,
+  excluded: number | null = null,
+): Promise<number> {
   const leaderIds = () =>
     page
       .locator('.card.role-leader')
@@ -118,7 +121,7 @@ pageTest(
   'the service stays available as leaders are isolated, killed and restarted',
   async () => {
     const { page, errors, ready, command } = await openCluster()
-    const first = await leader(page)
+    const first = await waitForLeader(page)
     expect(
       await sendUntilDone(page, {
         op: 'put',
@@ -129,26 +132,31 @@ pageTest(
     ).toMatch(/^doneput color blueversion \d+/)
 
     await press(page, first, 'Isolate')
-    const second = await leader(page, first)
+    const secondLeader = await waitForLeader(page, first)
     await expect
       .poll(() => card(page, first).textContent(), LONG_WAIT)
       .toContain('isolated')
     expect(
-      await sendUntilDone(page, { op: 'get', key: 'color', serverId: second }),
+      await sendUntilDone(page, { op: 'get', key: 'color', serverId: secondLeader }),
     ).toMatch(/^doneget color"blue"/)
 
     await press(page, first, 'Reconnect')
-    await press(page, second, 'Kill −9')
+    await press(page, secondLeader, 'Kill −9')
     await expect
-      .poll(() => card(page, second).textContent(), LONG_WAIT)
+      .poll(() => card(page, secondLeader).textContent(), LONG_WAIT)
       .toContain('is down')
-    const third = await leader(page, second)
+    const thirdLeader = await waitForLeader(page, secondLeader)
     expect(
-      await sendUntilDone(page, { op: 'get', key: 'color', serverId: third }),
+      await sendUntilDone(page, { op: 'get', key: 'color', serverId: thirdLeader }),
     ).toContain('"blue"')
-    await sendUntilDone(page, { op: 'put', key: 'color', value: 'red', serverId: third })
+    await sendUntilDone(page, {
+      op: 'put',
+      key: 'color',
+      value: 'red',
+      serverId: thirdLeader,
+    })
 
-    await press(page, second, 'Restart')
+    await press(page, secondLeader, 'Restart')
     // The restarted server catches up.
     const distinctLastIndexes = async () => {
       const cards = [0, 1, 2].map((id) => card(page, id).locator('dd').first())
@@ -159,12 +167,12 @@ pageTest(
 
     // The faults appear in the timeline, which stays live until one is selected.
     const faults = page.locator('.jump', { hasText: 'fault' })
-    const count = async () => Number(await faults.locator('small').textContent())
-    await expect.poll(count, LONG_WAIT).toBeGreaterThanOrEqual(4)
+    const faultCount = async () => Number(await faults.locator('small').textContent())
+    await expect.poll(faultCount, LONG_WAIT).toBeGreaterThanOrEqual(4)
     await faults.getByRole('button', { name: 'Previous fault' }).click()
     await expect.poll(() => page.locator('.livebar').textContent()).toContain('Paused')
     expect(await page.locator('.telling h2').textContent()).toContain(
-      `restart server ${second}`,
+      `restart server ${secondLeader}`,
     )
     // The button keeps the focus while more events arrive.
     await page.getByRole('button', { name: 'Resume live view' }).focus()
@@ -188,7 +196,7 @@ pageTest(
   'the service stays available through a join, a transfer and a removal',
   async () => {
     const { page, errors, events, ready } = await openCluster()
-    const first = await leader(page)
+    const first = await waitForLeader(page)
     const put = (value: string, serverId: number) =>
       sendUntilDone(page, { op: 'put', key: 'color', value, serverId })
     const get = (serverId: number) =>
@@ -231,7 +239,7 @@ pageTest(
     expect(await page.locator('.desk .state').textContent()).toContain(
       '3 of 3 available',
     )
-    expect(await get(await leader(page))).toContain('"red"')
+    expect(await get(await waitForLeader(page))).toContain('"red"')
 
     expect(await seriousAccessibilityProblems(page)).toEqual([])
     // Rejected actions (409) are expected and aren't page errors.
@@ -242,7 +250,7 @@ pageTest(
 
 pageTest('a part with fixed membership has no membership controls', async () => {
   const { page, ready } = await openCluster('--part', 'part6', '--servers', '1')
-  expect(await leader(page)).toBe(0)
+  expect(await waitForLeader(page)).toBe(0)
   for (const name of ['Add a server', 'Make leader', 'Remove']) {
     expect(await page.getByRole('button', { name }).count()).toBe(0)
   }
@@ -257,7 +265,7 @@ pageTest('a part with fixed membership has no membership controls', async () => 
 
 pageTest('cuts a link one way, then saves the run and opens it', async () => {
   const { page, errors, events } = await openCluster()
-  const id = await leader(page)
+  const id = await waitForLeader(page)
   const other = (id + 1) % 3
   await page.locator(`[data-link="cut ${id} ${other}"]`).click()
   await expect

@@ -9,11 +9,11 @@ const WINDOW_SIZE = 100
 function windowWith(...lines: readonly object[]): LogWindow {
   const window = new LogWindow('part5', 3, WINDOW_SIZE)
   for (const [i, line] of lines.entries())
-    add(window, { time: i, msg: `line ${i}`, ...line })
+    addEvent(window, { time: i, msg: `line ${i}`, ...line })
   return window
 }
 
-function add(window: LogWindow, fields: object): void {
+function addEvent(window: LogWindow, fields: object): void {
   const event = { test: 'part5', event: 'note', time: 0, msg: '', ...fields }
   window.add(event, Buffer.from(JSON.stringify(event)))
 }
@@ -23,9 +23,9 @@ async function openTimeline(window: LogWindow): Promise<Timeline> {
 }
 
 /** Adds enough events to evict all earlier ones. */
-function overflow(window: LogWindow): void {
+function evictAllEvents(window: LogWindow): void {
   for (let i = 0; i < 2 * WINDOW_SIZE; i += 1)
-    add(window, { server: 1, term: 1, msg: 'more' })
+    addEvent(window, { server: 1, term: 1, msg: 'more' })
 }
 
 test('returns a timeline and the raw line for each row', async () => {
@@ -38,7 +38,7 @@ test('returns a timeline and the raw line for each row', async () => {
 
 test('keeps the latest events, up to twice the window size', async () => {
   const window = windowWith()
-  for (let i = 0; i < 50_000; i += 1) add(window, { time: i, msg: `line ${i}` })
+  for (let i = 0; i < 50_000; i += 1) addEvent(window, { time: i, msg: `line ${i}` })
   expect(window.total).toBe(50_000)
   const timeline = await openTimeline(window)
   expect(timeline.rows).toBeGreaterThanOrEqual(WINDOW_SIZE)
@@ -54,7 +54,7 @@ test("remembers a server's state after its events are evicted", async () => {
     { server: 0, event: 'append', entries },
     { server: 0, event: 'truncate', index: 3 },
   )
-  overflow(window)
+  evictAllEvents(window)
   const timeline = await openTimeline(window)
   const { term, role, state, log } = timeline.snapshot(
     timeline.laneOfServer(0),
@@ -71,7 +71,7 @@ test('an unhealed fault stays active after its event is evicted', async () => {
     { event: 'fault', fault: { kind: 'crash', peer: 2 } },
     { event: 'fault', fault: { kind: 'restart', peer: 2 } },
   )
-  overflow(window)
+  evictAllEvents(window)
   const timeline = await openTimeline(window)
   const isDown = (id: number) =>
     timeline.isCrashed(timeline.laneOfServer(id), timeline.rows - 1)

@@ -36,12 +36,12 @@ test.each([
   ['src/main.ts', 'src/operation/main.ts'],
   ['main.ts', 'src/operation/main.ts'],
   ['src/clock.ts', 'src/operation/transport.ts'],
-])('diff --file %s shows %s', { tags: 'slow' }, async (file, current) => {
+])('diff --file %s shows %s', { tags: 'slow' }, async (file, currentPath) => {
   const folder = mkdtempSync(join(tmpdir(), 'raft-old-paths-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const args = ['--file', file, '--no-open', '--out', join(folder, 'page.html')]
   const { stdout } = await runHere('tools/src/diff/cli.ts', 'part4', 'part5', ...args)
-  expect(stdout).toContain(current)
+  expect(stdout).toContain(currentPath)
 })
 
 test('a forwarder is not a source to carry code into', () => {

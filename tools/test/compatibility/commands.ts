@@ -20,24 +20,24 @@ export async function commandSurface(root: string): Promise<Surface> {
     ...itemsOf('npm run', Object.keys(scripts)),
     ...itemsOf('bin', Object.keys(bin ?? {})),
     ...itemsOf('tools bin', Object.keys(JSON.parse(read('tools/package.json')).bin)),
-    ...(await inspect('dotest.sh', join(root, 'tools/src/dotest/cli.ts'))),
-    ...(await inspect('excerpts', join(root, 'scripts/docs/excerpts.ts'))),
+    ...(await inspectCli('dotest.sh', join(root, 'tools/src/dotest/cli.ts'))),
+    ...(await inspectCli('excerpts', join(root, 'scripts/docs/excerpts.ts'))),
   ]
   for (const part of SERVER_PARTS)
-    items.push(...(await inspect(part, entryPoint(root, part))))
+    items.push(...(await inspectCli(part, entryPoint(root, part))))
   for (const [name, script] of Object.entries<string>(scripts)) {
     const [, file, verb] = / (tools\/\S+\.ts)(?: (\w+))?$/.exec(script) ?? []
     // A script without a command line would ignore --help and do its work.
     if (!file || !/\/(command|options)\.ts'/.test(read(file))) continue
     // Without a first argument, bench lists the benchmarks instead of its flags.
     const firstArg = name === 'bench' ? '--json' : verb
-    items.push(...(await inspect(name, join(root, file), firstArg ? [firstArg] : [])))
+    items.push(...(await inspectCli(name, join(root, file), firstArg ? [firstArg] : [])))
   }
   return items
 }
 
 /** Inspects the parser instead of its help text, so that hidden aliases count. */
-async function inspect(
+async function inspectCli(
   name: string,
   file: string,
   args: readonly string[] = [],

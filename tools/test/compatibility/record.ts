@@ -9,8 +9,8 @@ import { formatSurface, readReleased, releasedFile } from './surface.ts'
 
 // A new export is public only if the docs name it.
 const docs = join(ROOT, 'docs')
-const pages = readdirSync(docs).filter((name) => name.endsWith('.md'))
-const text = pages.map((page) => readFileSync(join(docs, page), 'utf8')).join('\n')
+const pageFiles = readdirSync(docs).filter((name) => name.endsWith('.md'))
+const text = pageFiles.map((page) => readFileSync(join(docs, page), 'utf8')).join('\n')
 const documented = new Set(text.match(/(?<=`)\w+(?=[`(<.])/g))
 
 for (const kind of KINDS) {

@@ -61,11 +61,11 @@ export async function serverSurface(root: string, scratch: string): Promise<Surf
   const items: string[] = []
   for (const part of SERVER_PARTS) {
     const main = entryPoint(root, part)
-    const [raft, http] = await freePorts(2)
-    const address = `127.0.0.1:${http}`
+    const [raftPort, httpPort] = await freePorts(2)
+    const address = `127.0.0.1:${httpPort}`
     const args = [
       '--cluster',
-      `0=127.0.0.1:${raft}/${http}`,
+      `0=127.0.0.1:${raftPort}/${httpPort}`,
       '--data',
       join(scratch, part),
     ]

@@ -7,10 +7,11 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
 
-const RAFT = 'part1/src/raft.ts'
-const METHOD = '  private becomeLeader(): void {'
-const LINE = readFileSync(join(ROOT, RAFT), 'utf8').split('\n').indexOf(METHOD) + 2
-const LOCATION = `${RAFT}:${LINE}`
+const RAFT_FILE = 'part1/src/raft.ts'
+const METHOD_HEADER = '  private becomeLeader(): void {'
+const INSERTED_LINE =
+  readFileSync(join(ROOT, RAFT_FILE), 'utf8').split('\n').indexOf(METHOD_HEADER) + 2
+const LOCATION = `${RAFT_FILE}:${INSERTED_LINE}`
 const DOTEST = "./dotest.sh part1 'elects one leader' --no-open"
 const EXPLORE = 'npm run -s explore -- part1 --seeds 1 --no-open'
 
@@ -21,8 +22,8 @@ beforeAll(() => {
 afterEach(() => repo.undo())
 afterAll(() => repo.remove())
 
-function insert(code: string) {
-  repo.change(RAFT, [` ${METHOD}`, `+${code}`])
+function injectCode(code: string) {
+  repo.change(RAFT_FILE, [` ${METHOD_HEADER}`, `+${code}`])
 }
 
 /** The comment makes it run in a shell of its own, which must exit by itself. */
@@ -33,7 +34,9 @@ function readPage(output: string) {
 }
 
 test.each([DOTEST, EXPLORE])('%s names a loop, and shows the run', async (command) => {
-  insert('for (;;) for (const p of this.peers) console.log(this.sendAppendEntries(p))')
+  injectCode(
+    'for (;;) for (const p of this.peers) console.log(this.sendAppendEntries(p))',
+  )
   const { output, exitCode } = await run(command)
   expect(output).toContain(`becomeLeader is stuck in an infinite loop, at ${LOCATION}`)
   expect(output.split('\n').length).toBeLessThan(2_000)
@@ -42,7 +45,7 @@ test.each([DOTEST, EXPLORE])('%s names a loop, and shows the run', async (comman
 })
 
 test('a whole part stops at the first loop, even if the code catches it', async () => {
-  insert('try { while (this.role); } catch {}')
+  injectCode('try { while (this.role); } catch {}')
   const { output, exitCode } = await run('./dotest.sh part1 --no-open')
   expect(output).toContain(`becomeLeader is stuck in an infinite loop, at ${LOCATION}`)
   expect(output).toContain('Any remaining tests were skipped')
@@ -51,7 +54,7 @@ test('a whole part stops at the first loop, even if the code catches it', async 
 })
 
 test('the explorer ends, although a real timer would keep it alive', async () => {
-  insert("if (this.id >= 0) return void setInterval(() => this.trace('a', 'b'), 1)")
+  injectCode("if (this.id >= 0) return void setInterval(() => this.trace('a', 'b'), 1)")
   const { output, exitCode } = await run(EXPLORE)
   expect(output).toContain(`error: ${LOCATION}: becomeLeader uses setInterval,`)
   expect(output).not.toContain('node_modules')
@@ -59,14 +62,14 @@ test('the explorer ends, although a real timer would keep it alive', async () =>
 })
 
 test.each([DOTEST, EXPLORE])('%s only warns if it passes anyway', async (command) => {
-  insert('Math.random()')
+  injectCode('Math.random()')
   const { output, exitCode } = await run(command)
   expect(output).toContain(`warning: ${LOCATION}: becomeLeader uses Math.random,`)
   expect(exitCode).toBe(0)
 })
 
 test.each([DOTEST, EXPLORE])('%s shows a type error first', async (command) => {
-  insert('this.votesRecieved.clear()')
+  injectCode('this.votesRecieved.clear()')
   const { output } = await run(command)
   const [, after = ''] = output.split(
     `type error: ${LOCATION}: Property 'votesRecieved'`,
@@ -76,15 +79,15 @@ test.each([DOTEST, EXPLORE])('%s shows a type error first', async (command) => {
 })
 
 test('a syntax error is printed once, with its line', async () => {
-  insert('this.stop(;')
+  injectCode('this.stop(;')
   const { output, exitCode } = await run('./dotest.sh part1')
   expect(output.split(LOCATION)).toHaveLength(2)
-  expect(output).toContain(`${LINE} | this.stop(;`)
+  expect(output).toContain(`${INSERTED_LINE} | this.stop(;`)
   expect(exitCode).toBe(1)
 })
 
 test('console output appears among the events of its server', async () => {
-  insert("console.log('won with', this.votesReceived)")
+  injectCode("console.log('won with', this.votesReceived)")
   const { output } = await run(DOTEST)
   expect(output).toMatch(
     / (\d) +Candidate t1 +\[console\] won with Set\(2\) \{ \1, \d \}\n.* \1 +Leader /,
@@ -111,13 +114,13 @@ test('a mistyped test name gets the nearest matches', async () => {
 })
 
 test('a vague failure lists the rules that the code breaks', async () => {
-  insert('if (this.id >= 0) return')
+  injectCode('if (this.id >= 0) return')
   const { output } = await run(DOTEST)
   expect(output).toMatch(/no single leader.*tests fail too.*needs a majority of votes/s)
 })
 
 test.each([DOTEST, EXPLORE])('%s says who called a crashing method', async (command) => {
-  insert('[].length = -1')
+  injectCode('[].length = -1')
   const { output } = await run(command)
   expect(output).toMatch(/Invalid array length.*becomeLeader.*called from countVotes/s)
 })

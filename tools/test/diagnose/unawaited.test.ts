@@ -12,18 +12,18 @@ class Harness {
   }
 }
 
-async function check(body: (h: Harness) => Promise<unknown>) {
-  const awaits = new AwaitChecker()
-  const hasFailed = await body(awaits.watch(new Harness())).then(
+async function findUnawaited(body: (h: Harness) => Promise<unknown>) {
+  const checker = new AwaitChecker()
+  const hasFailed = await body(checker.watch(new Harness())).then(
     () => false,
     () => true,
   )
-  return awaits.finish(hasFailed)?.message.split(' ')[0] ?? null
+  return checker.finish(hasFailed)?.message.split(' ')[0] ?? null
 }
 
 test('a promise that is dropped is reported, also a client’s', async () => {
-  expect(await check(async (h) => [h.leader()])).toBe('leader()')
-  expect(await check(async (h) => [h.client().put()])).toBe('put()')
+  expect(await findUnawaited(async (h) => [h.leader()])).toBe('leader()')
+  expect(await findUnawaited(async (h) => [h.client().put()])).toBe('put()')
 })
 
 test('it explains the failure that it causes', async () => {
@@ -35,7 +35,10 @@ test('it explains the failure that it causes', async () => {
     const leader: object = h.leader()
     throw new Error(`no server ${Reflect.get(leader, 'id')}`)
   }
-  expect([await check(dropped), await check(misread)]).toEqual(['leader()', 'leader()'])
+  expect([await findUnawaited(dropped), await findUnawaited(misread)]).toEqual([
+    'leader()',
+    'leader()',
+  ])
 })
 
 test('it is not blamed for a failure on the way to its await', async () => {
@@ -44,7 +47,7 @@ test('it is not blamed for a failure on the way to its await', async () => {
     expect(1).toBe(2)
     await pending
   }
-  expect(await check(body)).toBeNull()
+  expect(await findUnawaited(body)).toBeNull()
 })
 
 test('awaiting later, indirectly or never on purpose is accepted', async () => {
@@ -56,9 +59,9 @@ test('awaiting later, indirectly or never on purpose is accepted', async () => {
     await expect(h.leader()).resolves.toEqual({ id: 1 })
     return h.leader()
   }
-  const awaits = new AwaitChecker()
-  expect(await body(awaits.watch(new Harness()))).toEqual({ id: 1 })
-  expect(awaits.finish(false)).toBeNull()
+  const checker = new AwaitChecker()
+  expect(await body(checker.watch(new Harness()))).toEqual({ id: 1 })
+  expect(checker.finish(false)).toBeNull()
 })
 
 test('an async callback is reported in forEach, but not in an awaited map', () => {

@@ -15,7 +15,7 @@ import { seriousAccessibilityProblems } from '../accessibility.ts'
 import { pageTest } from '../browser/page-test.ts'
 import { runHere } from '../run-here.ts'
 
-const COMMAND = fileURLToPath(new URL('../../bin/parts-diff.js', import.meta.url))
+const CLI_PATH = fileURLToPath(new URL('../../bin/parts-diff.js', import.meta.url))
 
 /** Enough to start processes on a busy machine. */
 const TIMEOUT_MS = 120_000
@@ -43,7 +43,7 @@ async function partsDiff(out: string, ...args: string[]) {
 }
 
 pageTest('a page shows what part 2 changes', { timeout: TIMEOUT_MS }, async () => {
-  const args = [COMMAND, 'part1', 'part2', '--out', 'page.html']
+  const args = [CLI_PATH, 'part1', 'part2', '--out', 'page.html']
   const { stdout: output } = await execa(process.execPath, args, { cwd: folder })
   expect(output).toMatch(/changed {4}src\/raft\.ts {2}\+\d+ −\d+/)
   expect(output).toMatch(/new {8}test\/replication\.test\.ts/)
@@ -77,20 +77,20 @@ pageTest(
     expect((await partsDiff('raft.html', ...args)).exitCode).toBe(0)
     const page = await browser.newPage()
     await page.goto(pathToFileURL(join(folder, 'raft.html')).href)
-    const count = page.locator('output')
+    const changeCounter = page.locator('output')
     const focusedId = () => page.evaluate<string>('document.activeElement.id')
     await page.keyboard.press('n')
     const first = await focusedId()
-    expect(await count.textContent()).toMatch(/^1 of \d+ changes$/)
+    expect(await changeCounter.textContent()).toMatch(/^1 of \d+ changes$/)
     await page.keyboard.press('n')
     expect(await focusedId()).not.toBe(first)
     await page.keyboard.press('p')
     expect(await focusedId()).toBe(first)
 
-    const lines = page.locator('[data-folded]:visible')
-    expect(await lines.count()).toBe(0)
+    const foldedLines = page.locator('[data-folded]:visible')
+    expect(await foldedLines.count()).toBe(0)
     await page.locator('[data-fold]:visible').first().click()
-    expect(await lines.count()).toBe(2)
+    expect(await foldedLines.count()).toBe(2)
     await page.close()
   },
 )
@@ -110,10 +110,10 @@ pageTest(
     writeFileSync(file, renderDiffPage(compareParts(folder, 'part1', 'part2'), []))
     const page = await browser.newPage({ viewport: { width: 390, height: 844 } })
     await page.goto(pathToFileURL(file).href)
-    const count = page.locator('output')
+    const changeCounter = page.locator('output')
     await page.keyboard.press('n')
     await page.keyboard.press('n')
-    expect(await count.textContent()).toBe('1 of 1 changes')
+    expect(await changeCounter.textContent()).toBe('1 of 1 changes')
     await page.getByText('code that only runs or protects').click()
     await page.getByText('1 of 2 changes').waitFor()
     await page.keyboard.press('n')

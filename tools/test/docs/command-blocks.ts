@@ -23,7 +23,7 @@ export interface DocCommand {
 
 /** Commands are in `console` blocks, each marked as run, or as not run with a reason. */
 export function parseDocCommands(text: string): DocCommand[] {
-  const steps: DocCommand[] = []
+  const commands: DocCommand[] = []
   let changes: FileEdit[] = []
   for (const block of parseCodeBlocks(text)) {
     const file = /^change: (\S+)$/.exec(block.marker)?.[1]
@@ -45,11 +45,11 @@ export function parseDocCommands(text: string): DocCommand[] {
           '<!-- run -->, <!-- run exit 1 --> or <!-- not run: why -->',
       )
     }
-    steps.push(...commandsIn(block, changes, Number(run.groups?.code ?? 0)))
+    commands.push(...commandsIn(block, changes, Number(run.groups?.code ?? 0)))
     changes = []
   }
   if (changes.length > 0) throw new Error('the last change is not followed by a command')
-  return steps
+  return commands
 }
 
 function commandsIn(

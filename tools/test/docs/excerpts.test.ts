@@ -50,7 +50,7 @@ function id(): void {}
 `
 
 const fence = '```'
-const chapter = (address: string, body = '') =>
+const chapterWith = (address: string, body = '') =>
   `Text.\n\n<!-- excerpt: ${address} -->\n${fence}ts\n${body}${fence}\n\nMore.\n`
 
 function fill(text: string): FillResult {
@@ -58,7 +58,7 @@ function fill(text: string): FillResult {
 }
 
 function bodyOf(address: string): string {
-  return fill(chapter(address)).text.split(`${fence}ts\n`)[1]?.split(fence)[0] ?? ''
+  return fill(chapterWith(address)).text.split(`${fence}ts\n`)[1]?.split(fence)[0] ?? ''
 }
 
 test('a symbol is quoted in full, without its comment or indentation', () => {
@@ -77,11 +77,13 @@ test('an excerpt can be limited to a range of lines', () => {
 })
 
 test('an outdated block is reported with its line, and refreshed', () => {
-  const { text, differences } = fill(chapter('a.ts#LIMIT', 'export const LIMIT = 11\n'))
+  const { text, differences } = fill(
+    chapterWith('a.ts#LIMIT', 'export const LIMIT = 11\n'),
+  )
   expect(differences).toEqual(['5: differs from a.ts#LIMIT'])
   const caption = '<sub>[`LIMIT` in a.ts](../a.ts#L4-L4)</sub>'
   expect(text).toBe(
-    chapter('a.ts#LIMIT', 'export const LIMIT = 10\n').replace(
+    chapterWith('a.ts#LIMIT', 'export const LIMIT = 10\n').replace(
       'More',
       `${caption}\n\nMore`,
     ),
@@ -90,7 +92,7 @@ test('an outdated block is reported with its line, and refreshed', () => {
 })
 
 test('a caption links to the quoted lines, and follows them when they move', () => {
-  const { text } = fill(chapter('a.ts#Server.call from "if (id)" to "}"'))
+  const { text } = fill(chapterWith('a.ts#Server.call from "if (id)" to "}"'))
   expect(text).toContain('[`Server.call` in a.ts](../a.ts#L24-L26)')
   const moved = fillExcerpts(text, () => `\n${SOURCE}`)
   expect(moved.differences).toHaveLength(1)
@@ -112,7 +114,7 @@ test.each([
     '3: a.ts#Server from "id" to "}": more than one line contains "id"',
   ],
 ])('%s is an error, and changes nothing', (address, problem) => {
-  const text = chapter(address, 'as it was\n')
+  const text = chapterWith(address, 'as it was\n')
   expect(fill(text)).toEqual({ text, differences: [], problems: [problem] })
 })
 
@@ -142,12 +144,14 @@ test.each([
 })
 
 test('trailing spaces and markers in inline code are accepted', () => {
-  expect(fill(chapter('a.ts#LIMIT').replace('-->', '-->  ')).differences).toHaveLength(1)
+  expect(
+    fill(chapterWith('a.ts#LIMIT').replace('-->', '-->  ')).differences,
+  ).toHaveLength(1)
   expect(fill('Write `<!-- excerp: -->` above it.\n').problems).toEqual([])
 })
 
 test('an unterminated block is an error', () => {
-  const text = chapter('a.ts#LIMIT').replace(/```\n\nMore/, '')
+  const text = chapterWith('a.ts#LIMIT').replace(/```\n\nMore/, '')
   expect(fill(text)).toMatchObject({ text, problems: ['4: this block does not end'] })
 })
 
@@ -157,7 +161,7 @@ test('invalid UTF-8 and paths outside the root are reported with a location', ()
   try {
     const latin = Buffer.from('One.\n\nCaf\xe9.\n', 'latin1')
     writeFileSync(join(root, 'latin.md'), latin)
-    writeFileSync(join(root, 'outside.md'), chapter('../../etc/passwd#root'))
+    writeFileSync(join(root, 'outside.md'), chapterWith('../../etc/passwd#root'))
     expect(main(root, false)).toBe(1)
     expect(stdout.mock.calls.join('')).toBe(
       'latin.md:3: is not UTF-8; save the file in that encoding\n' +
@@ -182,7 +186,9 @@ test('a block in a list keeps its indentation', () => {
 })
 
 test('an excerpt of more than 22 lines is too long', () => {
-  expect(fill(chapter('a.ts#Server')).problems[0]).toMatch(/has 23 lines, more than 22/)
+  expect(fill(chapterWith('a.ts#Server')).problems[0]).toMatch(
+    /has 23 lines, more than 22/,
+  )
 })
 
 test('every symbol in the parts is found with the right boundaries', {
@@ -208,15 +214,15 @@ test('every symbol in the parts is found with the right boundaries', {
   }
 })
 
-const TOP_LEVEL = /^(?:export )?(?:class|function|interface|type|const) (\w+)/
-const MEMBER = /^ {2}(?:private |readonly )*(\w+)(?:[(:]| =)/
+const TOP_LEVEL_PATTERN = /^(?:export )?(?:class|function|interface|type|const) (\w+)/
+const MEMBER_PATTERN = /^ {2}(?:private |readonly )*(\w+)(?:[(:]| =)/
 
 function symbolsOf(source: string): string[] {
   let className = ''
   return source.split('\n').flatMap((line) => {
-    const top = TOP_LEVEL.exec(line)?.[1]
+    const top = TOP_LEVEL_PATTERN.exec(line)?.[1]
     if (top) className = /class/.test(line) ? top : ''
-    const member = className && MEMBER.exec(line)?.[1]
+    const member = className && MEMBER_PATTERN.exec(line)?.[1]
     if (top) return [top]
     return member ? [`${className}.${member}`] : []
   })

@@ -49,9 +49,9 @@ export class ScratchRepo {
       cpSync(join(root, file), join(this.folder, file))
     }
     for (const file of files.filter((name) => name.endsWith('package.json'))) {
-      const packages = join(dirname(file), 'node_modules')
-      if (!existsSync(join(root, packages))) continue
-      symlinkSync(join(root, packages), join(this.folder, packages))
+      const modulesDir = join(dirname(file), 'node_modules')
+      if (!existsSync(join(root, modulesDir))) continue
+      symlinkSync(join(root, modulesDir), join(this.folder, modulesDir))
     }
     // Users have a git clone, and the docs use git to show and undo their edits.
     execaSync('git', ['init', '--quiet'], { cwd: this.folder })
@@ -127,17 +127,21 @@ export class ScratchRepo {
 type Scripts = Readonly<Record<string, string>>
 
 /** Arguments that are plain words or in single quotes. */
-const WORDS = /((?: +(?:'[^']*'|[\w./:,-]+))*) */.source
-const DOTEST_LINE = new RegExp(`^\\./dotest\\.sh${WORDS}$`)
-const NODE_LINE = new RegExp(`^node --import tsx (tools/src/\\w+/cli\\.ts)${WORDS}$`)
-const NPM_LINE = new RegExp(`^npm run( -s| --silent)? ([\\w:-]+)(?: --${WORDS})?$`)
+const ARGS_PATTERN = /((?: +(?:'[^']*'|[\w./:,-]+))*) */.source
+const DOTEST_LINE = new RegExp(`^\\./dotest\\.sh${ARGS_PATTERN}$`)
+const NODE_LINE = new RegExp(
+  `^node --import tsx (tools/src/\\w+/cli\\.ts)${ARGS_PATTERN}$`,
+)
+const NPM_LINE = new RegExp(
+  `^npm run( -s| --silent)? ([\\w:-]+)(?: --${ARGS_PATTERN})?$`,
+)
 
 /** @returns null for any other command, which needs a shell. */
 function parseInvocation(command: string, scripts: Scripts): ProgramInvocation | null {
-  const dotest = DOTEST_LINE.exec(command)
-  if (dotest) return toInvocation('tools/src/dotest/cli.ts', dotest[1])
-  const node = NODE_LINE.exec(command)
-  if (node) return toInvocation(node[1], node[2])
+  const dotestMatch = DOTEST_LINE.exec(command)
+  if (dotestMatch) return toInvocation('tools/src/dotest/cli.ts', dotestMatch[1])
+  const nodeMatch = NODE_LINE.exec(command)
+  if (nodeMatch) return toInvocation(nodeMatch[1], nodeMatch[2])
   const [, silent, name = '', words] = NPM_LINE.exec(command) ?? []
   const script = scripts[name] ?? ''
   const [, program] = / (tools\/src\/\w+\/cli\.ts)$/.exec(script) ?? []

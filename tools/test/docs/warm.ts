@@ -11,7 +11,7 @@ import type { CommandResult, ProgramInvocation } from './scratch.ts'
 
 const originalEnv = { ...process.env }
 const openParts = new Map<string, PartTests>()
-let runs = 0
+let runCount = 0
 
 const { open } = PartTests
 PartTests.open = async (root, part) => {
@@ -55,10 +55,10 @@ async function run({
   }
   process.argv = [process.execPath, program, ...args]
   process.exitCode = 0
-  runs += 1
+  runCount += 1
   try {
     // A module only runs again if its URL is new.
-    await import(`../../../${program}?run=${runs}`)
+    await import(`../../../${program}?run=${runCount}`)
   } catch (error) {
     output += inspect(error)
     process.exitCode = 1

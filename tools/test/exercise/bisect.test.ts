@@ -10,7 +10,7 @@ import {
   hideSolutionBlocks,
   writeSpoilerFreeChapter,
 } from '../../src/grade/spoiler-free.ts'
-import { emptyFolder, replaceInFile } from './copy.ts'
+import { newFolderPath, replaceInFile } from './copy.ts'
 
 describe('bisecting a failure', () => {
   const methods = ['a', 'b', 'c', 'd', 'e', 'f', 'g']
@@ -35,7 +35,7 @@ describe('bisecting a failure', () => {
 })
 
 test('stubs are filled in from the solution without shifting line numbers', () => {
-  const folder = emptyFolder('part1')
+  const folder = newFolderPath('part1')
   makeExercise({ root: ROOT, part: 'part1', folder, stage: 2, force: false })
   replaceInFile(folder, 'src/raft.ts', '/ 2) + 1', '/ 2) + 2 - 1')
   const patcher = SolutionPatcher.of(ROOT, 'part1', folder, readPlan(ROOT, 'part1'))
@@ -82,12 +82,12 @@ test('the spoiler-free chapter hides the solution’s code', () => {
 })
 
 test('the spoiler-free chapter neither quotes nor links to the solution', async () => {
-  const folder = emptyFolder('part1')
+  const folder = newFolderPath('part1')
   const outDir = join(folder, 'out')
   await writeSpoilerFreeChapter({ root: ROOT, folder, outDir }, 'part1', 'Heartbeats')
-  const copy = readFileSync(join(outDir, 'part1.md'), 'utf8')
-  expect(copy).not.toMatch(/Math\.floor|observeTerm\(reply/)
-  expect(copy).toContain('`observeTerm` comes first')
-  const [, link = ''] = /\]\((\S+raft\.ts)\)/.exec(copy) ?? []
+  const chapterCopy = readFileSync(join(outDir, 'part1.md'), 'utf8')
+  expect(chapterCopy).not.toMatch(/Math\.floor|observeTerm\(reply/)
+  expect(chapterCopy).toContain('`observeTerm` comes first')
+  const [, link = ''] = /\]\((\S+raft\.ts)\)/.exec(chapterCopy) ?? []
   expect(join(outDir, link)).toBe(join(folder, 'src/raft.ts'))
 })

@@ -11,11 +11,11 @@ import { grade } from '../../src/grade/grade.ts'
 import { SubmissionRunner } from '../../src/grade/submission-runner.ts'
 import { copySolution, replaceInFile, SLOW } from './copy.ts'
 
-const RAFT = 'src/raft.ts'
+const RAFT_FILE = 'src/raft.ts'
 
 function solutionWith(part: string, ...edits: [from: string, to: string][]): string {
   const folder = copySolution(part)
-  for (const [from, to] of edits) replaceInFile(folder, RAFT, from, to)
+  for (const [from, to] of edits) replaceInFile(folder, RAFT_FILE, from, to)
   return folder
 }
 
@@ -63,7 +63,7 @@ test('another bug’s violation is not shown as a counterexample', SLOW, async (
 })
 
 /** Correct, but our `becomeLeader` would stop this ticker for good. */
-const TICKER: [string, string][] = [
+const TICKER_EDITS: [string, string][] = [
   ['private electionTimer: unknown', '$&\nprivate deadline = 0'],
   [
     'this.clock.clearTimeout(this.electionTimer)\n    this.noteChange',
@@ -85,25 +85,25 @@ const TICKER: [string, string][] = [
 ]
 
 test('a design that doesn’t fit our code for its stubs is no bug', SLOW, async () => {
-  const folder = solutionWith('part1', ...TICKER)
-  const file = join(folder, RAFT)
+  const folder = solutionWith('part1', ...TICKER_EDITS)
+  const file = join(folder, RAFT_FILE)
   const laterStages = readPlan(ROOT, 'part1').stages.slice(2)
   const stubs = laterStages.flatMap(({ write }) => write)
-  writeFileSync(file, stubOutBodies(readFileSync(file, 'utf8'), RAFT, stubs))
+  writeFileSync(file, stubOutBodies(readFileSync(file, 'utf8'), RAFT_FILE, stubs))
   const { failure } = await gradeFolder(folder, 300)
   expect(failure?.why).toMatch(/^isStill is not written yet/)
   expect(failure?.run).toBeUndefined()
 })
 
 test('a helper that shares a field with the blamed method is named', SLOW, async () => {
-  const folder = solutionWith('part1', ...TICKER, ['>= this.deadline', '=== -1'])
+  const folder = solutionWith('part1', ...TICKER_EDITS, ['>= this.deadline', '=== -1'])
   const { failure } = await gradeFolder(folder)
   expect(failure?.why).toMatch(/^resetElectionTimer \(or tick\): /)
 })
 
 test('methods that share a renamed field are blamed together', SLOW, async () => {
   const folder = solutionWith('part1', ['if (!reply.voteGranted) return', ''])
-  const file = join(folder, RAFT)
+  const file = join(folder, RAFT_FILE)
   const text = readFileSync(file, 'utf8')
   writeFileSync(
     file,
@@ -135,10 +135,10 @@ test.each([
 const HANGING_REGEX = "/(a+)+$/.test('a'.repeat(60) + '!')"
 
 test('a test that doesn’t finish is traced to its method', SLOW, async () => {
-  const start = 'private becomeLeader(): void {'
+  const methodHeader = 'private becomeLeader(): void {'
   const folder = solutionWith(
     'part1',
-    [start, `${start}\n${HANGING_REGEX}`],
+    [methodHeader, `${methodHeader}\n${HANGING_REGEX}`],
     ['this.peers.length + 1', '1 + this.peers.length'],
   )
   const { failure } = await gradeFolder(folder, 0, 4)

@@ -12,13 +12,13 @@ import { pendingUpdates } from '../../src/exercise/pending-updates.ts'
 import { typeErrorsIn } from '../../src/exercise/type-errors.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { findDefinitions } from '../../src/source/definitions.ts'
-import { copySolution, emptyFolder, replaceInFile, SLOW } from './copy.ts'
+import { copySolution, newFolderPath, replaceInFile, SLOW } from './copy.ts'
 import { readVariation, variationNames } from './variations.ts'
 
-function carry(from: string, part: string) {
+function carryOver(from: string, part: string) {
   mkdirSync(join(from, 'test'))
   writeFileSync(join(from, 'test/lab.ts'), '')
-  const folder = emptyFolder(part)
+  const folder = newFolderPath(part)
   const exercise = makeExercise({
     root: ROOT,
     part,
@@ -52,8 +52,8 @@ test.each(variations)(
   (variation) => {
     const from = copySolution(variation.part)
     for (const [file, text] of variation.files) writeFileSync(join(from, file), text)
-    const next = variation.part.replace(/\d+/, (n) => `${Number(n) + 1}`)
-    const { folder, own, changed } = carry(from, next)
+    const nextPart = variation.part.replace(/\d+/, (n) => `${Number(n) + 1}`)
+    const { folder, own, changed } = carryOver(from, nextPart)
     const hasPrivateFields = readText(join(folder, 'src/raft.ts')).includes('this.#')
     expect(own.length + changed.length > 0 || hasPrivateFields).toBe(true)
     expect(unmarkedErrors(folder)).toEqual([])
@@ -79,7 +79,7 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
   )
   const studentCall = 'peer.requestVote(ballot(args.term, this.id) /* mine */'
   replaceInFile(from, 'src/raft.ts', 'peer.requestVote(args', studentCall)
-  const { folder, typeErrors } = carry(from, 'part2')
+  const { folder, typeErrors } = carryOver(from, 'part2')
   expect(typeErrors).toBe(1)
   expect(readText(join(folder, 'src/ballot.ts'))).toMatch(
     /TODO\(part2\): .*lastLogIndex.*\n {2}return \{ term/,
@@ -91,7 +91,7 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
 test('the grader asks for an update first, and --give can make it', SLOW, async () => {
   const from = copySolution('part1')
   replaceInFile(from, 'src/raft.ts', 'this.currentTerm += 1', 'this.currentTerm++')
-  const { folder } = carry(from, 'part2')
+  const { folder } = carryOver(from, 'part2')
   const { percent, failure } = await grade({
     root: ROOT,
     name: 'exercises/part2',

@@ -11,7 +11,7 @@ import { shortName } from '../../src/exercise/plan.ts'
 import { seeded } from '../../src/harness/index.ts'
 import { findSyntaxError } from '../../src/source/definitions.ts'
 
-const before = `import { a } from 'a'
+const baseSource = `import { a } from 'a'
 
 export class Counter {
   private total = 0
@@ -25,15 +25,18 @@ export class Counter {
   }
 }
 `
-const changed = before.replace('+= n\n', '+= n\n    this.save()\n')
-const studentVersion = before.replace('this.total += n', 'this.total = n + this.total')
+const changedSource = baseSource.replace('+= n\n', '+= n\n    this.save()\n')
+const studentVersion = baseSource.replace(
+  'this.total += n',
+  'this.total = n + this.total',
+)
 
-function carry(studentCode: string, after = before, overrides = {}) {
+function carryOver(studentCode: string, after = baseSource, overrides = {}) {
   const parts = { from: 'part1', to: 'part2' }
   const carried = carryFile({
     file: 'a.ts',
     own: studentCode,
-    before,
+    before: baseSource,
     after,
     exercise: after,
     parts,
@@ -59,7 +62,7 @@ test('methods, fields, helpers and constants stay where the student put them', (
   )
     .replace('private total = 0', 'private total: number = 1 - ONE')
     .replace('export class', 'const { ONE } = a\n\nexport class')
-  const carried = carry(studentCode)
+  const carried = carryOver(studentCode)
   expect(carried.text).toBe(studentCode)
   expect(carried.own.map((name) => shortName(`a.ts#${name}`))).toEqual(
     expect.arrayContaining(['total', 'add', '#one']),
@@ -67,7 +70,7 @@ test('methods, fields, helpers and constants stay where the student put them', (
 })
 
 test('a method that the next part changes is kept, and marked with that change', () => {
-  const carried = carry(studentVersion, changed)
+  const carried = carryOver(studentVersion, changedSource)
   expect(carried).toMatchObject({ changed: ['Counter.add'], begun: [], dropped: [] })
   expect(carried.text).toMatch(
     /TODO\(part2\).*\n.*\n +\/\/ \+ +this\.save\(\)\n.*\n.*not yet: add.*\n.*Your version from part1:\n {4}this\.total = n \+ this\.total\n {2}\}/,
@@ -75,15 +78,19 @@ test('a method that the next part changes is kept, and marked with that change',
 })
 
 test('a method to write again gets the stub’s text, not the solution', () => {
-  const carried = carry(studentVersion, changed, { exercise: withStub(changed) })
+  const carried = carryOver(studentVersion, changedSource, {
+    exercise: withStub(changedSource),
+  })
   expect(carried.begun).toEqual(['Counter.add'])
   expect(carried.text).toMatch(/Save it\.\n.*not yet: add.*\n.*Your version.*\n.*= n \+/)
   expect(carried.text).not.toContain('this.save()')
 })
 
 test('our own code is never labeled as the student’s', () => {
-  const formatted = before.replace('+= n', '+= n; // a note')
-  const carried = carry(formatted, changed, { exercise: withStub(changed) })
+  const formatted = baseSource.replace('+= n', '+= n; // a note')
+  const carried = carryOver(formatted, changedSource, {
+    exercise: withStub(changedSource),
+  })
   expect(carried).toMatchObject({ own: [], changed: [], begun: [] })
   expect(carried.text).toContain("The tutorial's version from part1")
   expect(carried.text).not.toContain('Your version')
@@ -94,7 +101,9 @@ test('our code from an earlier release is replaced by the current code', () => {
   const fingerprints = leafDeclarations(parseDeclarations(old, 'a.ts')).map(
     (d) => d.fingerprint,
   )
-  expect(carry(old, changed, { released: new Set(fingerprints) }).text).toBe(changed)
+  expect(carryOver(old, changedSource, { released: new Set(fingerprints) }).text).toBe(
+    changedSource,
+  )
 })
 
 test('a helper is renamed when the next part uses its name', () => {
@@ -102,9 +111,9 @@ test('a helper is renamed when the next part uses its name', () => {
     studentVersion,
     'private save(): number { return 7 }',
   ).replace('2 * n', 'this.save() * n')
-  const { text, renamed } = carry(
+  const { text, renamed } = carryOver(
     studentCode,
-    withMember(before, 'private save(): void {}'),
+    withMember(baseSource, 'private save(): void {}'),
   )
   expect(renamed).toEqual([['Counter.save', 'saveFromPart1']])
   expect(text).toContain('private saveFromPart1(): number { return 7 }')
@@ -115,32 +124,32 @@ test('a helper is renamed when the next part uses its name', () => {
 test('the next part’s code uses a field that the student made #private', () => {
   const toPrivate = (text: string) =>
     text.replace('private total', '#total').replaceAll('this.total', 'this.#total')
-  const after = withMember(changed, 'save(): void { a(this.total) }')
-  expect(carry(toPrivate(before), after).text).toBe(toPrivate(after))
+  const after = withMember(changedSource, 'save(): void { a(this.total) }')
+  expect(carryOver(toPrivate(baseSource), after).text).toBe(toPrivate(after))
 })
 
 test('a deleted method stays deleted unless the next part calls it', () => {
-  const studentCode = before.replace(/\n {2}private double[^}]*\}\n/, '')
-  expect(carry(studentCode).text).toBe(studentCode)
-  const after = before.replace('+= n', '+= this.double(n)')
-  expect(carry(studentCode, after).text).toBe(after)
+  const studentCode = baseSource.replace(/\n {2}private double[^}]*\}\n/, '')
+  expect(carryOver(studentCode).text).toBe(studentCode)
+  const after = baseSource.replace('+= n', '+= this.double(n)')
+  expect(carryOver(studentCode, after).text).toBe(after)
 })
 
 test('code that is not carried over is reported', () => {
-  const after = before.replace(/\n {2}private double[^}]*\}\n/, '')
-  expect(carry(before.replace('2 * n', 'n + n'), after).dropped).toEqual([
+  const after = baseSource.replace(/\n {2}private double[^}]*\}\n/, '')
+  expect(carryOver(baseSource.replace('2 * n', 'n + n'), after).dropped).toEqual([
     'Counter.double',
   ])
-  const unfinished = carry(studentVersion, changed).text
+  const unfinished = carryOver(studentVersion, changedSource).text
   expect(isWritten(unfinished)).toBe(false)
-  expect(carry(unfinished).dropped).toEqual(['Counter.add'])
+  expect(carryOver(unfinished).dropped).toEqual(['Counter.add'])
 })
 
 test('imports come along with the code that uses them', () => {
-  const studentCode = before
+  const studentCode = baseSource
     .replace("{ a } from 'a'", "{ a, b as c, unused } from 'a'\nimport d from 'd'")
     .replace('2 * n', 'c(d)')
-  expect(carry(studentCode).text).toMatch(
+  expect(carryOver(studentCode).text).toMatch(
     /^import \{ b as c \} from 'a'\nimport d from 'd'\nimport \{ a \} from 'a'\n/,
   )
 })
@@ -162,7 +171,7 @@ test('any mix of members is parsed and carried over without losing a character',
         studentVersion,
       )
       expect(printBlock(parseDeclarations(studentCode, 'a.ts'))).toBe(studentCode)
-      expect(carry(studentCode).text).toBe(studentCode)
+      expect(carryOver(studentCode).text).toBe(studentCode)
     }),
     seeded(50),
   )

@@ -16,7 +16,7 @@ export interface CommonBug {
 }
 
 const ELECTION_TIMEOUT_HEADING = 'Election timeouts'
-const RAFT = 'src/raft.ts'
+const RAFT_FILE = 'src/raft.ts'
 
 /** The headings for gallery bugs, by bug name. */
 const GALLERY_HEADINGS: Readonly<Record<string, readonly string[]>> = {
@@ -61,7 +61,7 @@ function bugFromEdit(
     part,
     explainedIn,
     ...(hint && { hint }),
-    inject: (folder) => replaceInFile(folder, RAFT, from, to),
+    inject: (folder) => replaceInFile(folder, RAFT_FILE, from, to),
   }
 }
 

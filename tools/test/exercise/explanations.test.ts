@@ -10,14 +10,16 @@ import { grade } from '../../src/grade/grade.ts'
 import { COMMON_BUGS } from './common-bugs.ts'
 import { copySolution, SLOW } from './copy.ts'
 
-const runsAll = Boolean(process.env.EXERCISE_ALL)
+const RUN_ALL = Boolean(process.env.EXERCISE_ALL)
 /** A single-server bug, a cluster bug, and one whose opposite fails a similar test. */
-const SAMPLE = [
+const SAMPLE_BUGS = [
   'a candidate sets no new timer',
   'figure-8',
   'a stale heartbeat resets the timer',
 ]
-const selectedBugs = COMMON_BUGS.filter(({ name }) => runsAll || SAMPLE.includes(name))
+const selectedBugs = COMMON_BUGS.filter(
+  ({ name }) => RUN_ALL || SAMPLE_BUGS.includes(name),
+)
 
 let explainedCount = 0
 let shownCount = 0
@@ -43,7 +45,7 @@ describe.each(selectedBugs)('$name', ({ name, part, inject, explainedIn, hint })
     const isExplained = explainedIn.some((heading) => failure?.read.includes(heading))
     if (isExplained) explainedCount += 1
     if (failure?.run) shownCount += 1
-    if (runsAll) {
+    if (RUN_ALL) {
       const run = failure?.run ? `${failure.run.what}` : 'no run'
       console.log([name, failure?.why, failure?.read, run, isExplained].join('\n    '))
     } else {
@@ -54,7 +56,7 @@ describe.each(selectedBugs)('$name', ({ name, part, inject, explainedIn, hint })
 })
 
 afterAll(() => {
-  if (!runsAll) return
+  if (!RUN_ALL) return
   console.log(
     `${explainedCount} of ${selectedBugs.length} explained, ${shownCount} shown in a run`,
   )

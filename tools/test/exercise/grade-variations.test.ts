@@ -14,14 +14,18 @@ const RUN_ALL = Boolean(process.env.EXERCISE_ALL)
 const SEEDS = RUN_ALL
   ? { seeds: 1_000, scenarioSeeds: 10 }
   : { seeds: 20, scenarioSeeds: 1 }
-const SAMPLE = ['timer-reset-twice', 'retry-immediately', 'timeout-from-maximum']
+const SAMPLE_VARIATIONS = [
+  'timer-reset-twice',
+  'retry-immediately',
+  'timeout-from-maximum',
+]
 
 function gradeCopy(part: string, folder: string): Promise<Grade> {
   const outDir = join(folder, 'out')
   return grade({ root: ROOT, name: `exercises/${part}`, folder, outDir, ...SEEDS })
 }
 
-test.each(RUN_ALL ? variationNames() : SAMPLE)(
+test.each(RUN_ALL ? variationNames() : SAMPLE_VARIATIONS)(
   '%s gets a full score',
   SLOW,
   async (name) => {

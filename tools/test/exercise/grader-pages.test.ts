@@ -21,15 +21,15 @@ import { listFilesRecursively } from '../../src/parts/files.ts'
 import { replaceInFile, SLOW } from './copy.ts'
 
 /** The commands accept only exercises in the checkout. @param stage the first stub's. */
-function exerciseOf(part: string, stage?: number): string {
+function createExercise(part: string, stage?: number): string {
   mkdirSync(join(ROOT, 'exercises'), { recursive: true })
-  const home = mkdtempSync(join(ROOT, 'exercises/pages-'))
+  const parentDir = mkdtempSync(join(ROOT, 'exercises/pages-'))
   onTestFinished(() => {
-    for (const path of [home, join(ROOT, 'timelines', relative(ROOT, home))]) {
+    for (const path of [parentDir, join(ROOT, 'timelines', relative(ROOT, parentDir))]) {
       rmSync(path, { recursive: true, force: true })
     }
   })
-  const folder = join(home, part)
+  const folder = join(parentDir, part)
   makeExercise({ root: ROOT, part, folder, stage: stage ?? 1, force: false })
   if (!stage) cpSync(join(ROOT, part, 'src'), join(folder, 'src'), { recursive: true })
   return folder
@@ -59,15 +59,18 @@ function eventsOf(log: string): string[] {
 async function expectReplays(folder: string, page: 'failure' | 'run'): Promise<string> {
   const log = join(folder, 'grade out', `${page}.log`)
   const { replay } = JSON.parse(readFileSync(log, 'utf8').split('\n')[0] ?? '')
-  const out = replay.startsWith('npm') ? ` --out-dir '${join(folder, page)}'` : ''
+  const outDirFlag = replay.startsWith('npm') ? ` --out-dir '${join(folder, page)}'` : ''
   const options = { cwd: ROOT, shell: true, reject: false }
-  const { stdout, exitCode } = await execa(replay + out, options)
+  const { stdout, exitCode } = await execa(replay + outDirFlag, options)
   expect(exitCode, stdout).toBe(1)
-  const pages = dirname(fileURLToPath(/file:\/\/\S+/.exec(stdout)?.[0] ?? ''))
-  const [replayedLog = ''] = listFilesRecursively(pages).filter((f) =>
+  const pagesDir = dirname(fileURLToPath(/file:\/\/\S+/.exec(stdout)?.[0] ?? ''))
+  const [replayedLog = ''] = listFilesRecursively(pagesDir).filter((f) =>
     f.endsWith('.log'),
   )
-  const [original, replayedEvents] = [eventsOf(log), eventsOf(join(pages, replayedLog))]
+  const [original, replayedEvents] = [
+    eventsOf(log),
+    eventsOf(join(pagesDir, replayedLog)),
+  ]
   expect(original.length).toBeGreaterThan(5)
   // A diff of two whole logs would take minutes.
   for (const [i, event] of original.entries()) expect(replayedEvents[i]).toBe(event)
@@ -75,15 +78,15 @@ async function expectReplays(folder: string, page: 'failure' | 'run'): Promise<s
   return replay
 }
 
-const RAFT = 'src/raft.ts'
+const RAFT_FILE = 'src/raft.ts'
 
 function keepOldVotes(folder: string): void {
   const from = 'this.votesReceived = new Set([this.id])'
-  replaceInFile(folder, RAFT, from, 'this.votesReceived.add(this.id)')
+  replaceInFile(folder, RAFT_FILE, from, 'this.votesReceived.add(this.id)')
 }
 
 test('a failed test and its counterexample replay in the exercise', SLOW, async () => {
-  const folder = exerciseOf('part1')
+  const folder = createExercise('part1')
   keepOldVotes(folder)
   const { timeline, run } = await failureOf(folder, 300)
   expect(run?.timeline).not.toBe(timeline)
@@ -93,7 +96,7 @@ test('a failed test and its counterexample replay in the exercise', SLOW, async 
 })
 
 test('they also replay while later methods are stubs', SLOW, async () => {
-  const folder = exerciseOf('part1', 3)
+  const folder = createExercise('part1', 3)
   keepOldVotes(folder)
   const { command } = await failureOf(folder, 300)
   expect(await expectReplays(folder, 'failure')).toBe(command)
@@ -101,10 +104,10 @@ test('they also replay while later methods are stubs', SLOW, async () => {
 })
 
 test('an explorer failure and its counterexample replay', SLOW, async () => {
-  const folder = exerciseOf('part2')
+  const folder = createExercise('part2')
   replaceInFile(
     folder,
-    RAFT,
+    RAFT_FILE,
     '[peer.id, 0]',
     '[peer.id, this.matchIndex.get(peer.id) ?? 0]',
   )

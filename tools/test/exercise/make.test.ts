@@ -10,7 +10,7 @@ import { parseHeadings } from '../../src/markdown/read.ts'
 import { listParts } from '../../src/parts/find.ts'
 import { findDefinitions, findFunctionBodies } from '../../src/source/definitions.ts'
 import { runHere } from '../run-here.ts'
-import { copySolution, emptyFolder, replaceInFile } from './copy.ts'
+import { copySolution, newFolderPath, replaceInFile } from './copy.ts'
 
 test('every part that has a chapter has an exercise', () => {
   const partsWithChapter = listParts(ROOT).filter((part) =>
@@ -59,7 +59,7 @@ describe.each(partsWithExercise(ROOT))('the plan for %s', (part) => {
   })
 })
 
-const text = `export class A {
+const SAMPLE_SOURCE = `export class A {
   /** The sum (1.2). */
   sum(a: number): number {
     return a + 1
@@ -69,26 +69,28 @@ const text = `export class A {
 
 test('a stub states its requirement and throws', () => {
   const symbol = { symbol: 'src/a.ts#A.sum', sections: '1.2', rule: 'Add one.' }
-  expect(stubOutBodies(text, 'src/a.ts', [symbol])).toBe(
-    text.replace(
+  expect(stubOutBodies(SAMPLE_SOURCE, 'src/a.ts', [symbol])).toBe(
+    SAMPLE_SOURCE.replace(
       '    return a + 1',
       "    // Add one.\n    throw new Error('not yet: sum (1.2)')",
     ),
   )
-  expect(isWritten(stubOutBodies(text, 'src/a.ts', [symbol]))).toBe(false)
+  expect(isWritten(stubOutBodies(SAMPLE_SOURCE, 'src/a.ts', [symbol]))).toBe(false)
   expect(() =>
-    stubOutBodies(text, 'src/a.ts', [{ symbol: 'src/a.ts#A.no', sections: '' }]),
+    stubOutBodies(SAMPLE_SOURCE, 'src/a.ts', [
+      { symbol: 'src/a.ts#A.no', sections: '' },
+    ]),
   ).toThrow('src/a.ts has no function or method A.no')
 })
 
 test('provided lines are kept before or after the stub', () => {
-  const long = text.replace(
+  const longSource = SAMPLE_SOURCE.replace(
     'return a + 1',
     'check(a)\n    const b = a\n    return b + 1',
   )
   const symbol = { symbol: 'src/a.ts#A.sum', sections: '1.2' }
   const stubExcept = (given: { from: string; to?: string }) =>
-    stubOutBodies(long, 'src/a.ts', [{ ...symbol, given }])
+    stubOutBodies(longSource, 'src/a.ts', [{ ...symbol, given }])
   expect(stubExcept({ from: 'check', to: 'const b' })).toMatch(
     /check\(a\)\n +throw new .*\n {2}\}/,
   )
@@ -104,15 +106,15 @@ test('a BOM and CRLF line endings do not affect carried-over code', {
     String,
     (text: string) => `\ufeff${text.replaceAll('\n', '\r\n')}`,
   ].map((encode) => {
-    const first = copySolution('part1')
-    const file = join(first, 'src/raft.ts')
+    const part1Folder = copySolution('part1')
+    const file = join(part1Folder, 'src/raft.ts')
     const studentCode = readFileSync(file, 'utf8').replace('/ 2) + 1', '/ 2) + 2 - 1')
     writeFileSync(file, encode(studentCode))
-    mkdirSync(join(first, 'test'))
-    writeFileSync(join(first, 'test/lab.ts'), '')
-    const folder = emptyFolder('part2')
+    mkdirSync(join(part1Folder, 'test'))
+    writeFileSync(join(part1Folder, 'test/lab.ts'), '')
+    const folder = newFolderPath('part2')
     const options = { root: ROOT, part: 'part2', folder, stage: 1, force: false }
-    const { own: names } = makeExercise({ ...options, from: first })
+    const { own: names } = makeExercise({ ...options, from: part1Folder })
     return { names, text: readFileSync(join(folder, 'src/raft.ts'), 'utf8') }
   })
   expect(results[0]?.names).toHaveLength(1)
@@ -120,13 +122,19 @@ test('a BOM and CRLF line endings do not affect carried-over code', {
 })
 
 test('a syntax error is rejected before the folder is created', () => {
-  const first = emptyFolder('part1')
-  makeExercise({ root: ROOT, part: 'part1', folder: first, stage: 1, force: false })
-  const file = join(first, 'src/raft.ts')
+  const part1Folder = newFolderPath('part1')
+  makeExercise({
+    root: ROOT,
+    part: 'part1',
+    folder: part1Folder,
+    stage: 1,
+    force: false,
+  })
+  const file = join(part1Folder, 'src/raft.ts')
   writeFileSync(file, `${readFileSync(file, 'utf8')}class {{{\n`)
-  const folder = emptyFolder('part2')
+  const folder = newFolderPath('part2')
   const options = { root: ROOT, part: 'part2', folder, stage: 1, force: false }
-  expect(() => makeExercise({ ...options, from: first })).toThrow(
+  expect(() => makeExercise({ ...options, from: part1Folder })).toThrow(
     /cannot carry over .*raft\.ts: line \d+: Unexpected token/,
   )
   expect(existsSync(folder)).toBe(false)
@@ -155,7 +163,7 @@ describe('the command', () => {
   })
 
   test('only --force replaces an existing folder, and it makes a backup', () => {
-    const folder = emptyFolder('part1')
+    const folder = newFolderPath('part1')
     const options = { root: ROOT, part: 'part1', folder, stage: 1 }
     makeExercise({ ...options, force: false })
     writeFileSync(join(folder, 'src/raft.ts'), '// mine\n')
@@ -169,7 +177,7 @@ describe('the command', () => {
   })
 
   test('--give fills in one method and backs up the student’s version', () => {
-    const folder = emptyFolder('part1')
+    const folder = newFolderPath('part1')
     makeExercise({ root: ROOT, part: 'part1', folder, stage: 1, force: false })
     const file = join(folder, 'src/raft.ts')
     const give = (method: string) => giveMethod(ROOT, 'part1', folder, method)
@@ -190,14 +198,14 @@ describe('the command', () => {
   })
 
   test('code can be carried over from a backup folder', { tags: 'slow' }, () => {
-    const first = emptyFolder('part1')
-    const options = { root: ROOT, part: 'part1', folder: first, stage: 2 }
+    const part1Folder = newFolderPath('part1')
+    const options = { root: ROOT, part: 'part1', folder: part1Folder, stage: 2 }
     makeExercise({ ...options, force: false })
-    replaceInFile(first, 'src/raft.ts', '/ 2) + 1', '/ 2) + 2 - 1')
+    replaceInFile(part1Folder, 'src/raft.ts', '/ 2) + 1', '/ 2) + 2 - 1')
     const { kept } = makeExercise({ ...options, force: true })
-    const folder = emptyFolder('part2')
-    const next = { root: ROOT, part: 'part2', folder, stage: 1, force: false }
-    const { own } = makeExercise({ ...next, from: `${kept}` })
+    const folder = newFolderPath('part2')
+    const nextOptions = { root: ROOT, part: 'part2', folder, stage: 1, force: false }
+    const { own } = makeExercise({ ...nextOptions, from: `${kept}` })
     expect(own).toEqual(['ConsensusModule.majority'])
   })
 })

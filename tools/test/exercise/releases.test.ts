@@ -14,7 +14,7 @@ import { SolutionPatcher } from '../../src/exercise/solution-patcher.ts'
 import { translatorFor } from '../../src/exercise/upgrade.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { linkPackages } from '../../src/parts/packages.ts'
-import { emptyFolder, SLOW } from './copy.ts'
+import { newFolderPath, SLOW } from './copy.ts'
 import { rewordMessages } from './reword.ts'
 
 const PARTS = ['part1', 'part2', 'part3', 'part4', 'part5', 'part6', 'part7']
@@ -29,17 +29,17 @@ const RELEASES = [
 /** Every graded test runs, but an incompatibility doesn't take many seeds to show. */
 const SEEDS = { seeds: 5, scenarioSeeds: 1 }
 
-const FILES = ['src', 'test/lab.ts', 'package.json', 'raft.proto']
+const SOLUTION_FILES = ['src', 'test/lab.ts', 'package.json', 'raft.proto']
 
 function extractSolution(commit: string, part: string): string {
-  const args = ['archive', `${commit}:${part}`, ...FILES]
+  const args = ['archive', `${commit}:${part}`, ...SOLUTION_FILES]
   const git = spawnSync('git', args, { cwd: ROOT, maxBuffer: Number.POSITIVE_INFINITY })
   if (git.status !== 0) {
     throw new Error(
       `this test needs the full history (git fetch --unshallow): ${git.error ?? git.stderr}`,
     )
   }
-  const folder = emptyFolder(part)
+  const folder = newFolderPath(part)
   mkdirSync(folder, { recursive: true })
   execFileSync('tar', ['-xf', '-'], { cwd: folder, input: git.stdout })
   linkPackages(ROOT, folder)
@@ -66,7 +66,7 @@ const COMMITS = [
 describe.each(COMMITS)('the code of %s', (commit) => {
   test.each(PARTS.slice(1))('is not mistaken for the student’s code in %s', (part) => {
     const from = extractSolution(commit, PARTS[PARTS.indexOf(part) - 1] ?? '')
-    const folder = emptyFolder(part)
+    const folder = newFolderPath(part)
     const exercise = makeExercise({
       root: ROOT,
       part,

@@ -8,7 +8,7 @@ import { ROOT } from '../../src/cli/root.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { copySolution, replaceInFile, SLOW } from './copy.ts'
 
-const COUNT_VOTES = 'private countVotes(): void {'
+const COUNT_VOTES_HEADER = 'private countVotes(): void {'
 /** The explorer bundles the code into one module, whose URL is that of lab.ts. */
 const ONLY_IN_EXPLORER = "if (import.meta.url.endsWith('lab.ts'))"
 
@@ -24,8 +24,8 @@ async function gradeWith(from: string, to: string) {
 
 test('a loop in a #private helper is named, with its callers', SLOW, async () => {
   const { failure, place: location } = await gradeWith(
-    COUNT_VOTES,
-    `#spin(): void {\n/* here */ while (this.role) {} }\n${COUNT_VOTES} this.#spin()`,
+    COUNT_VOTES_HEADER,
+    `#spin(): void {\n/* here */ while (this.role) {} }\n${COUNT_VOTES_HEADER} this.#spin()`,
   )
   expect(failure?.why).toBe('#spin is stuck in an infinite loop')
   expect(failure?.mistake).toBe(`${location}, #spin`)
@@ -34,8 +34,8 @@ test('a loop in a #private helper is named, with its callers', SLOW, async () =>
 
 test('an endless chain of zero-delay timers is named', SLOW, async () => {
   const { failure, place: location } = await gradeWith(
-    COUNT_VOTES,
-    `${COUNT_VOTES}\n/* here */ this.clock.setTimeout(() => this.countVotes(), 0)`,
+    COUNT_VOTES_HEADER,
+    `${COUNT_VOTES_HEADER}\n/* here */ this.clock.setTimeout(() => this.countVotes(), 0)`,
   )
   expect(failure?.why).toMatch(/^countVotes is part of an endless chain of timers/)
   expect(failure?.mistake).toBe(`${location}, countVotes`)
@@ -62,8 +62,8 @@ test.each(['for (;;);', 'for (const a = []; ; ) a.push(Array(1e6).fill(0.5))'])(
       place: location,
       steps,
     } = await gradeWith(
-      COUNT_VOTES,
-      `${COUNT_VOTES}\n${ONLY_IN_EXPLORER} /* here */ ${loop}`,
+      COUNT_VOTES_HEADER,
+      `${COUNT_VOTES_HEADER}\n${ONLY_IN_EXPLORER} /* here */ ${loop}`,
     )
     expect(failure?.why).toMatch(/^countVotes is stuck in .*loop.* \(explorer seed 1,/)
     expect(failure?.mistake).toBe(`${location}, countVotes`)

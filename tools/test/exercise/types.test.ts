@@ -7,11 +7,11 @@ import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
 import { partsWithExercise } from '../../src/exercise/plan.ts'
-import { emptyFolder, SLOW } from './copy.ts'
+import { newFolderPath, SLOW } from './copy.ts'
 
 describe.each(partsWithExercise(ROOT))('the exercise for %s', (part) => {
   test('type-checks with its stubs', SLOW, async () => {
-    const folder = emptyFolder(part)
+    const folder = newFolderPath(part)
     makeExercise({ root: ROOT, part, folder, stage: 1, force: false })
     const tsc = join(ROOT, 'node_modules/.bin/tsc')
     const types = ['--typeRoots', join(ROOT, 'node_modules/@types')]

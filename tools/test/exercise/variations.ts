@@ -4,7 +4,7 @@ import { basename, join } from 'node:path'
 import { applyPatch, parsePatch, type StructuredPatch } from 'diff'
 import { ROOT } from '../../src/cli/root.ts'
 
-const FOLDER = join(ROOT, 'tools/variations')
+const VARIATIONS_DIR = join(ROOT, 'tools/variations')
 
 export interface Variation {
   readonly name: string
@@ -15,7 +15,7 @@ export interface Variation {
 }
 
 export function variationNames(): string[] {
-  return readdirSync(FOLDER)
+  return readdirSync(VARIATIONS_DIR)
     .filter((file) => file.endsWith('.diff'))
     .map((file) => basename(file, '.diff'))
     .sort()
@@ -23,7 +23,7 @@ export function variationNames(): string[] {
 
 /** @throws if the file is malformed, or its diff no longer applies. */
 export function readVariation(name: string): Variation {
-  return parseVariation(name, readFileSync(join(FOLDER, `${name}.diff`), 'utf8'))
+  return parseVariation(name, readFileSync(join(VARIATIONS_DIR, `${name}.diff`), 'utf8'))
 }
 
 /** @param text a title, a description and a diff, separated by blank lines. */

@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
 import { wording } from '../../src/harness/wording.ts'
-import { emptyFolder } from './copy.ts'
+import { newFolderPath } from './copy.ts'
 import { rewordMessages } from './reword.ts'
 
 afterEach(() => vi.unstubAllEnvs())
@@ -20,7 +20,7 @@ test('an exercise may use any message, but must have one', () => {
 })
 
 test('rewording replaces messages and preserves API strings', () => {
-  const folder = emptyFolder('part1')
+  const folder = newFolderPath('part1')
   const file = join(folder, 'a.ts')
   mkdirSync(folder, { recursive: true })
   writeFileSync(join(folder, 'b.ts'), "type Outcome = 'not done'")

@@ -225,13 +225,13 @@ test('merging shards reports the lowest failing seed', SLOW, async () => {
 })
 
 test('shards cover every seed exactly once', () => {
-  const numbers = {
+  const arbitraries = {
     from: fc.nat(1000),
     seeds: fc.nat(500),
     count: fc.integer({ min: 1, max: 20 }),
   }
   fc.assert(
-    fc.property(fc.record(numbers), ({ from, seeds, count }) => {
+    fc.property(fc.record(arbitraries), ({ from, seeds, count }) => {
       fc.pre(seeds >= count)
       let next = from
       for (let index = 1; index <= count; index += 1) {

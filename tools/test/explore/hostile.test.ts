@@ -19,15 +19,15 @@ import { defaultSchedule, SLOW } from './helpers.ts'
 const directory = mkdtempSync(join(tmpdir(), 'hostile cases '))
 afterAll(() => rmSync(directory, { recursive: true }))
 
-const PATH = 'part1/src/raft.ts'
-const SOURCE = readFileSync(join(ROOT, PATH), 'utf8')
+const RAFT_FILE = 'part1/src/raft.ts'
+const SOURCE = readFileSync(join(ROOT, RAFT_FILE), 'utf8')
 
 /** Compiles part 1 with a snippet that runs whenever an election starts. */
 function compileWithInjected(snippet: string): Promise<string> {
   const head = /private startElection\(\): void \{/
   const text = SOURCE.replace(head, (line) => `${line}\n${snippet}`)
   expect(text).not.toBe(SOURCE)
-  return compilePart('part1', { path: PATH, text })
+  return compilePart('part1', { path: RAFT_FILE, text })
 }
 
 interface SearchOptions {
@@ -110,21 +110,21 @@ describe('a part', SLOW, () => {
   test('with a syntax error is reported by file, line and column', async () => {
     const text = SOURCE.replace('export class', 'export clas')
     const line = text.slice(0, text.indexOf('export clas')).split('\n').length
-    await expect(compilePart('part1', { path: PATH, text })).rejects.toThrow(
-      `part1 cannot be compiled: ${PATH}:${line}:8: Unexpected "clas"`,
+    await expect(compilePart('part1', { path: RAFT_FILE, text })).rejects.toThrow(
+      `part1 cannot be compiled: ${RAFT_FILE}:${line}:8: Unexpected "clas"`,
     )
   })
 
   test('without its class is reported as a missing export', async () => {
     const text = SOURCE.replace('export class ConsensusModule', 'export class Module')
-    await expect(compilePart('part1', { path: PATH, text })).rejects.toThrow(
+    await expect(compilePart('part1', { path: RAFT_FILE, text })).rejects.toThrow(
       /part1\/test\/lab\.ts:\d+:\d+: No matching export in "part1\/src\/raft\.ts"/,
     )
   })
 
   test('that throws while loading gets a clear error', async () => {
     const text = `${SOURCE}\nthrow new Error('not yet')\n`
-    const code = await compilePart('part1', { path: PATH, text })
+    const code = await compilePart('part1', { path: RAFT_FILE, text })
     await expect(loadPart(code)).rejects.toThrow(
       'the part cannot be loaded: Error: not yet',
     )
@@ -162,10 +162,10 @@ const SCHEDULE = {
   file: null,
 }
 const violation = { invariant: 'a', message: 'b', atMs: 1 }
-const CASE = { part: 'part3', foundWithSeed: 1, violation, schedule: SCHEDULE }
+const VALID_CASE = { part: 'part3', foundWithSeed: 1, violation, schedule: SCHEDULE }
 
 const withSchedule = (fields: object) => ({
-  ...CASE,
+  ...VALID_CASE,
   schedule: { ...SCHEDULE, ...fields },
 })
 const withFault = (fault: object) => withSchedule({ faults: [{ atMs: 1, ...fault }] })
@@ -178,7 +178,7 @@ describe('a case', () => {
       const part = await loadPart(await compilePart(name))
       for (let seed = 1; seed <= 100; seed += 1) {
         const schedule = defaultSchedule(part, seed)
-        const savedCase = { ...CASE, part: name, foundWithSeed: seed, schedule }
+        const savedCase = { ...VALID_CASE, part: name, foundWithSeed: seed, schedule }
         if (seed === 1) await saveCase(file, savedCase)
         else writeFileSync(file, JSON.stringify(savedCase))
         expect(await readCase(file)).toEqual(JSON.parse(JSON.stringify(savedCase)))
@@ -189,7 +189,7 @@ describe('a case', () => {
   test.each<[string, object, string]>([
     [
       'with an invalid part',
-      { ...CASE, part: '../part3' },
+      { ...VALID_CASE, part: '../part3' },
       'part: expected a part name such as part3',
     ],
     ['with too many servers', withSchedule({ servers: 1e9 }), 'schedule.servers: '],
@@ -267,20 +267,23 @@ describe('a case', () => {
 })
 
 test.each<[string, string | Buffer]>([
-  ['with a byte-order mark', `\ufeff${JSON.stringify(CASE, null, 2)}`],
-  ['in UTF-16', Buffer.from(JSON.stringify(CASE), 'utf16le')],
-  ['with Windows line endings', JSON.stringify(CASE, null, 2).replace(/\n/g, '\r\n')],
+  ['with a byte-order mark', `\ufeff${JSON.stringify(VALID_CASE, null, 2)}`],
+  ['in UTF-16', Buffer.from(JSON.stringify(VALID_CASE), 'utf16le')],
+  [
+    'with Windows line endings',
+    JSON.stringify(VALID_CASE, null, 2).replace(/\n/g, '\r\n'),
+  ],
 ])('a case re-saved %s reads the same', async (_encoding, text) => {
   const path = join(directory, 'saved again')
   writeFileSync(path, text)
-  expect(await readCase(path)).toEqual(CASE)
+  expect(await readCase(path)).toEqual(VALID_CASE)
 })
 
 test('a replay does not overwrite its case file', SLOW, async () => {
   const main = join(ROOT, 'tools/src/explore/cli.ts')
   const file = join(directory, 'replay.log')
-  writeFileSync(file, JSON.stringify(CASE))
+  writeFileSync(file, JSON.stringify(VALID_CASE))
   const args = ['--replay', file, '--out-dir', directory, '--no-open']
   execaSync(process.execPath, ['--import', 'tsx', main, ...args], { cwd: ROOT })
-  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(CASE)
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(VALID_CASE)
 })

@@ -41,11 +41,14 @@ test('each server gets its own election timeout, and another at a restart', asyn
 })
 
 test('a seed without mixed timeouts has the schedule that grades and puzzles use', () => {
-  const stable = { ...generatorOptionsFor(part5, { duration: 5 }), ...STABLE_SEEDS }
+  const stableOptions = {
+    ...generatorOptionsFor(part5, { duration: 5 }),
+    ...STABLE_SEEDS,
+  }
   let mixedCount = 0
   for (const seed of seeds) {
     const { freezes, ...schedule } = defaultSchedule(part5, seed)
-    const stableSchedule = generateSchedule(seed, stable, part5)
+    const stableSchedule = generateSchedule(seed, stableOptions, part5)
     expect([stableSchedule.electionTimeouts, stableSchedule.freezes]).toEqual([
       undefined,
       undefined,

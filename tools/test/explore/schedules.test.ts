@@ -95,8 +95,8 @@ test('the seeds cover every fault kind and cluster size', () => {
   const sizes = new Set<number>()
   for (let seed = 1; seed <= 300; seed += 1) {
     const { servers, faults, file } = defaultSchedule(part3, seed)
-    const changes = defaultSchedule(part7, seed).faults
-    for (const { kind } of [...faults, ...changes]) kinds.add(kind)
+    const membershipFaults = defaultSchedule(part7, seed).faults
+    for (const { kind } of [...faults, ...membershipFaults]) kinds.add(kind)
     if (file) kinds.add('file')
     sizes.add(servers)
   }
@@ -217,16 +217,21 @@ test('the write-ahead log handles every file fault', { tags: 'slow' }, () => {
 })
 
 test('a reused temp directory starts empty and is removed at the end', async () => {
-  const use = () =>
+  const useDirectory = () =>
     inTempDirectory((directory) => {
       expect(readdirSync(directory)).toEqual([])
       mkdirSync(join(directory, 'server'))
       writeFileSync(join(directory, 'server/log'), 'x')
       return directory
     })
-  const directories = await reusingTempDirectories(async () => [use(), use()])
+  const directories = await reusingTempDirectories(async () => [
+    useDirectory(),
+    useDirectory(),
+  ])
   expect(new Set(directories).size).toBe(1)
-  expect([...directories, use()].some((directory) => existsSync(directory))).toBe(false)
+  expect(
+    [...directories, useDirectory()].some((directory) => existsSync(directory)),
+  ).toBe(false)
 })
 
 test('a follower that loses its last entry must not cause a request storm', {

@@ -9,13 +9,13 @@ import { parseVersionedJson, toVersionedJson } from '../../src/cli/versioned-jso
 import { readCase, saveCase } from '../../src/explore/case.ts'
 import { runHere } from '../run-here.ts'
 
-const SAMPLES = join(import.meta.dirname, 'files')
-const sample = (name: string) => join(SAMPLES, name)
+const SAMPLES_DIR = join(import.meta.dirname, 'files')
+const samplePath = (name: string) => join(SAMPLES_DIR, name)
 const folder = mkdtempSync(join(tmpdir(), 'raft-formats-'))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 test('a saved case loads with or without a format version', async () => {
-  const savedCase = await readCase(sample('case.json'))
+  const savedCase = await readCase(samplePath('case.json'))
   expect(savedCase).toMatchObject({
     mistake: 'removed-server-campaigns',
     foundWithSeed: 6,
@@ -29,7 +29,7 @@ test('a saved case loads with or without a format version', async () => {
 test('shards merge with or without a format version', async () => {
   const { asked, found } = mergeShards(
     'explore',
-    [1, 2].map((i) => sample(`share-${i}.json`)),
+    [1, 2].map((i) => samplePath(`share-${i}.json`)),
   )
   expect(asked).toMatchObject({ part: 'part1', seeds: 60 })
   const out = join(folder, 'share.json')
@@ -39,7 +39,7 @@ test('shards merge with or without a format version', async () => {
 })
 
 test.each(['progress.json', 'servers.json'])('%s survives a round trip', (name) => {
-  const text = readFileSync(sample(name), 'utf8')
+  const text = readFileSync(samplePath(name), 'utf8')
   expect(parseVersionedJson(text, name)).toEqual(JSON.parse(text))
   expect(parseVersionedJson(toVersionedJson(JSON.parse(text)), name)).toEqual(
     JSON.parse(text),
@@ -56,7 +56,7 @@ test('a file in a newer format is rejected', async () => {
 
 test('a format 1 log from part 3 is converted, and the original is kept', async () => {
   const file = join(folder, 'old.log')
-  copyFileSync(sample('part3-format-1.log'), file)
+  copyFileSync(samplePath('part3-format-1.log'), file)
   const convert = () => runHere('scripts/convert-log.ts', file)
   expect(await convert()).toMatchObject({ exitCode: 0, stderr: '' })
   const storage = new FileStorage(file)
@@ -66,6 +66,6 @@ test('a format 1 log from part 3 is converted, and the original is kept', async 
   expect(log).toHaveLength(29)
   expect(log[28]).toEqual({ term: 2, command: 'x=28 ü 日本' })
   const original = readFileSync(`${file}.format-1`)
-  expect(original).toEqual(readFileSync(sample('part3-format-1.log')))
+  expect(original).toEqual(readFileSync(samplePath('part3-format-1.log')))
   expect(await convert()).toMatchObject({ exitCode: 2 })
 })

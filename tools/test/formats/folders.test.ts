@@ -12,7 +12,7 @@ import { ROOT } from '../../src/cli/root.ts'
 import { freePorts } from '../../src/processes/ports.ts'
 import { runHere } from '../run-here.ts'
 
-const SAMPLES = join(import.meta.dirname, 'folders')
+const SAMPLES_DIR = join(import.meta.dirname, 'folders')
 const tempRoot = mkdtempSync(join(tmpdir(), 'raft-formats-'))
 afterAll(() => rmSync(tempRoot, { recursive: true }))
 
@@ -29,12 +29,12 @@ const combinations = Object.keys(COMPATIBLE_PARTS).flatMap((writer) =>
 
 const copySample = (writer: string) => {
   const folder = mkdtempSync(join(tempRoot, `${writer}-`))
-  cpSync(join(SAMPLES, writer), folder, { recursive: true })
+  cpSync(join(SAMPLES_DIR, writer), folder, { recursive: true })
   rmSync(join(folder, 'list.txt'))
   return folder
 }
 
-async function start(part: string, folder: string, joinAddresses: string[] = []) {
+async function startPart(part: string, folder: string, joinAddresses: string[] = []) {
   const { startServer } = await import(join(ROOT, part, 'src/operation/serve.ts'))
   const [raft, http] = await freePorts(2)
   const id = joinAddresses.length
@@ -65,16 +65,16 @@ test.each(combinations)(
     const folder = copySample(writer)
     const before = readContents(folder)
     if (!COMPATIBLE_PARTS[writer]?.includes(part)) {
-      const number = writer.slice('part'.length)
-      await expect(start(part, folder)).rejects.toThrow(
-        `was written by part ${number}, `,
+      const partNumber = writer.slice('part'.length)
+      await expect(startPart(part, folder)).rejects.toThrow(
+        `was written by part ${partNumber}, `,
       )
       expect(readContents(folder)).toEqual(before)
       return
     }
     // The second start checks that the part can also read what it wrote.
     for (let incarnation = 1; incarnation <= 2; incarnation += 1) {
-      const { server, address } = await start(part, folder)
+      const { server, address } = await startPart(part, folder)
       const list = await vi.waitFor(
         async () => {
           const response = await fetch(`http://${address}/kv`)
@@ -90,7 +90,7 @@ test.each(combinations)(
         .map((line) => JSON.parse(line))
       const lines = pairs.map(({ key, value }) => `${key}\t${value}\n`)
       expect(lines.join('')).toBe(
-        readFileSync(join(SAMPLES, writer, 'list.txt'), 'utf8'),
+        readFileSync(join(SAMPLES_DIR, writer, 'list.txt'), 'utf8'),
       )
     }
   },
@@ -99,8 +99,8 @@ test.each(combinations)(
 test('a part 6 snapshot can bootstrap a server that joins part 7', {
   tags: 'slow',
 }, async () => {
-  const first = await start('part7', copySample('part6'))
-  const second = await start('part7', mkdtempSync(join(tempRoot, 'new-')), [
+  const first = await startPart('part7', copySample('part6'))
+  const second = await startPart('part7', mkdtempSync(join(tempRoot, 'new-')), [
     first.address,
   ])
   await second.server.join()
@@ -114,7 +114,7 @@ test('a backup from part 6 or 7 restores to a new cluster', {
   tags: 'slow',
 }, async () => {
   for (const writer of ['part6', 'part7']) {
-    const file = join(SAMPLES, writer, 'raft.log.snapshot-18')
+    const file = join(SAMPLES_DIR, writer, 'raft.log.snapshot-18')
     const folder = join(mkdtempSync(join(tempRoot, 'new-')), 'data')
     const args = ['restore', file, '--id', '0', '--data', folder]
     const { exitCode, stdout } = await runHere('part7/src/operation/main.ts', ...args)
@@ -129,11 +129,11 @@ test('earlier parts reject a directory that part 7 has just created', {
   tags: 'slow',
 }, async () => {
   const folder = mkdtempSync(join(tempRoot, 'new-'))
-  const { server } = await start('part7', folder)
+  const { server } = await startPart('part7', folder)
   await server.stop()
   const before = readContents(folder)
   for (const part of ['part4', 'part5', 'part6']) {
-    await expect(start(part, folder)).rejects.toThrow('was written by part 7, ')
+    await expect(startPart(part, folder)).rejects.toThrow('was written by part 7, ')
   }
   expect(readContents(folder)).toEqual(before)
 })

@@ -64,8 +64,15 @@ fuzz('a saved case is described or rejected', savedCase, async (value) => {
   return 'accepted'
 })
 
-const invoke = { type: 'invoke', process: 0, f: 'put', key: 'x', value: '1', time: 1 }
-const HISTORY = [invoke, { ...invoke, type: 'ok', time: 2 }]
+const invocation = {
+  type: 'invoke',
+  process: 0,
+  f: 'put',
+  key: 'x',
+  value: '1',
+  time: 1,
+}
+const HISTORY = [invocation, { ...invocation, type: 'ok', time: 2 }]
 
 const history = fc
   .oneof(

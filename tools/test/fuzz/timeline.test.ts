@@ -26,7 +26,7 @@ const state = {
   nextIndex: { 1: 2 },
   matchIndex: { 1: 1 },
 }
-const common = { level: 30, time: 1.5, msg: 'it happens' }
+const commonFields = { level: 30, time: 1.5, msg: 'it happens' }
 
 /** A line of each kind, as the parts write them. */
 const LINES = [
@@ -55,7 +55,7 @@ const LINES = [
     durationMs: 3,
     error: { message: 'no', stack: 'at' },
   },
-].map((line) => ({ ...common, ...line }))
+].map((line) => ({ ...commonFields, ...line }))
 
 const GO_LINES = [
   '=== RUN   TestElection',
@@ -67,7 +67,7 @@ const GO_LINES = [
   '--- FAIL: TestElection (0.61s)',
 ]
 
-const ourLine = fc
+const nativeLine = fc
   .oneof(...LINES.map((line) => corrupted({ test: 'a test', ...line })))
   .map((line) => JSON.stringify(line))
 const goLine = fc.constantFrom(...GO_LINES).chain((line) =>
@@ -80,25 +80,27 @@ const goLine = fc.constantFrom(...GO_LINES).chain((line) =>
   ),
 )
 const line = fc.oneof(
-  { arbitrary: ourLine, weight: 6 },
+  { arbitrary: nativeLine, weight: 6 },
   { arbitrary: goLine, weight: 3 },
   { arbitrary: fc.string(), weight: 1 },
 )
-const text = fc
+const intactLog = fc
   .tuple(fc.array(line, { maxLength: 30 }), fc.constantFrom('\n', '\r\n', '\n\n'))
   .map(([lines, end]) => Buffer.from(lines.join(end)))
 
 /** A log that is intact, truncated at a random point, or has some corrupt bytes. */
 const log = fc.oneof(
-  text,
+  intactLog,
   fc
-    .tuple(text, fc.nat())
+    .tuple(intactLog, fc.nat())
     .map(([bytes, cut]) => bytes.subarray(0, cut % (bytes.length + 1))),
-  fc.tuple(text, fc.array(fc.tuple(fc.nat(), fc.nat(255)))).map(([bytes, changes]) => {
-    const changed = Buffer.from(bytes)
-    for (const [at, byte] of changes) changed[at % (bytes.length + 1)] = byte
-    return changed
-  }),
+  fc
+    .tuple(intactLog, fc.array(fc.tuple(fc.nat(), fc.nat(255))))
+    .map(([bytes, changes]) => {
+      const changed = Buffer.from(bytes)
+      for (const [at, byte] of changes) changed[at % (bytes.length + 1)] = byte
+      return changed
+    }),
 )
 
 fuzz('a log either produces renderable pages or is rejected', log, async (bytes) => {

@@ -43,7 +43,7 @@ function buildHistory(specs: readonly OperationSpec[]): History {
   return { operations, staleReads: [], others: [], times: [], initial: null }
 }
 
-function verdict(specs: readonly OperationSpec[]): string {
+function verdictOf(specs: readonly OperationSpec[]): string {
   const options = { model: 'kv', limits: LIMITS } as const
   const splitVerdict = checkLinearizability(buildHistory(specs), {
     ...options,
@@ -79,8 +79,8 @@ const get = (
   f: 'get',
   answer: { value, version },
 })
-const onlyIf = (condition: Condition, specs: OperationSpec): OperationSpec => ({
-  ...specs,
+const onlyIf = (condition: Condition, spec: OperationSpec): OperationSpec => ({
+  ...spec,
   condition,
 })
 
@@ -116,7 +116,7 @@ describe('a history is linearizable when', () => {
         get([5, 6], 'b'),
       ],
     ],
-  ])('%s', (_, specs) => expect(verdict(specs)).toBe('linearizable'))
+  ])('%s', (_, specs) => expect(verdictOf(specs)).toBe('linearizable'))
 })
 
 describe('a history is not linearizable when', () => {
@@ -157,7 +157,7 @@ describe('a history is not linearizable when', () => {
       'a value is read before its write is invoked',
       [get([1, 2], 'a'), put([3, 4], 'a')],
     ],
-  ])('%s', (_, specs) => expect(verdict(specs)).toBe('not linearizable'))
+  ])('%s', (_, specs) => expect(verdictOf(specs)).toBe('not linearizable'))
 })
 
 test('keys are independent unless a list spans them', () => {
@@ -185,10 +185,10 @@ describe('a stale read', () => {
     append([9, null], 'd'),
   ]
   const stale = (
-    specs: OperationSpec,
+    spec: OperationSpec,
     incarnation: string | null = 'server 0',
   ): StaleRead => ({
-    ...(buildHistory([specs]).operations[0] as Operation),
+    ...(buildHistory([spec]).operations[0] as Operation),
     life: incarnation,
   })
   const list = (at: OperationSpec['at'], value: unknown): OperationSpec => ({
@@ -339,7 +339,9 @@ describe('versions', () => {
       'are revealed by a list for a pending write',
       [put([1, null], 'a'), list([3, 4], 1)],
     ],
-  ])('are valid when they %s', (_, specs) => expect(verdict(specs)).toBe('linearizable'))
+  ])('are valid when they %s', (_, specs) =>
+    expect(verdictOf(specs)).toBe('linearizable'),
+  )
 
   test.each<[string, OperationSpec[]]>([
     ['two writes share one', [putAtVersion(1, [1, 3]), putAtVersion(1, [2, 4])]],
@@ -419,7 +421,7 @@ describe('versions', () => {
       [put([1, null], 'a'), get([3, 4], 'a', 2), list([5, 6], 3)],
     ],
   ])('are invalid when %s', (_, specs) =>
-    expect(verdict(specs)).toBe('not linearizable'),
+    expect(verdictOf(specs)).toBe('not linearizable'),
   )
 })
 
@@ -500,7 +502,7 @@ test('an intractable key does not hide a violation in another', () => {
   const violating = [put([300, 301], 'a'), get([302, 303], 'b')]
   const history = buildHistory([
     ...intractable(40),
-    ...violating.map((specs) => ({ ...specs, key: 'wrong' })),
+    ...violating.map((spec) => ({ ...spec, key: 'wrong' })),
   ])
   const limits = { deadline: 1000, maxSteps: 16_000_000 }
   const result = checkLinearizability(history, { model: 'kv', split: true, limits })
@@ -510,7 +512,7 @@ test('an intractable key does not hide a violation in another', () => {
   clock.mockRestore()
 })
 
-const answer = fc.record(
+const responseArb = fc.record(
   {
     value: fc.constantFrom(null, 'a', 'b', 'ab'),
     version: fc.constantFrom(undefined, null, 1, 2, 3, 4),
@@ -520,20 +522,20 @@ const answer = fc.record(
   { requiredKeys: ['value', 'version', 'previous'] },
 )
 
-const operation = (names: readonly string[]) =>
+const operationArb = (names: readonly string[]) =>
   fc.record({
     f: fc.constantFrom(...names),
     value: fc.constantFrom('a', 'b'),
     key: fc.constantFrom('x', 'y'),
     condition: fc.constantFrom(null, { absent: true }, { version: 1 }),
-    answer: fc.option(answer),
+    answer: fc.option(responseArb),
     from: fc.integer({ min: 0, max: 9 }),
     for: fc.integer({ min: 0, max: 9 }),
   })
 
 /** Random short histories. Some are linearizable, but most are not. */
-const history = (names: readonly string[]) =>
-  fc.array(operation(names), { maxLength: 6 }).map((specs) =>
+const historyArb = (names: readonly string[]) =>
+  fc.array(operationArb(names), { maxLength: 6 }).map((specs) =>
     buildHistory(
       specs.map(({ from, for: duration, answer, condition, ...rest }, i) => ({
         ...rest,
@@ -553,8 +555,8 @@ test('one pending operation can enable another', () => {
     { at: [3, null], f: 'put', value: 'b', condition: { absent: true }, answer: null },
     { at: [4, 5], f: 'get', answer: { value: 'b', version: 3 } },
   ]
-  expect(verdict(specs)).toBe('linearizable')
-  expect(verdict(specs.filter(({ f }) => f !== 'delete'))).toBe('not linearizable')
+  expect(verdictOf(specs)).toBe('linearizable')
+  expect(verdictOf(specs.filter(({ f }) => f !== 'delete'))).toBe('not linearizable')
 })
 
 /**
@@ -605,7 +607,7 @@ testAtSizes(
     const names = ['put', 'append', 'delete', 'get']
     let linearizableCount = 0
     fc.assert(
-      fc.property(history(names), (generated) => {
+      fc.property(historyArb(names), (generated) => {
         const isValid =
           bruteForceVersionsValid(generated) && bruteForceLinearizable(generated)
         const expected = isValid ? 'linearizable' : 'not linearizable'

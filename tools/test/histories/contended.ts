@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import type { HistoryRow } from '../../src/histories/rows.ts'
 import { apply, type Call } from './oracle.ts'
 
-const MIXES: Call['kind'][][] = [
+const OPERATION_MIXES: Call['kind'][][] = [
   ['read', 'read', 'append', 'append', 'append', 'write'],
   ['read', 'read', 'append', 'append', 'write', 'write', 'delete'],
   ['read', 'read', 'read', 'append', 'append', 'append', 'append', 'write', 'cas'],
@@ -12,7 +12,7 @@ const MIXES: Call['kind'][][] = [
 ]
 
 /** Null stands for a different value at every step. */
-const POOLS = [
+const VALUE_POOLS = [
   null,
   null,
   ['a'],
@@ -34,8 +34,8 @@ const step = fc.record({
 export const contendedHistories = fc
   .record({
     steps: fc.array(fc.noBias(step), { minLength: 4, maxLength: 9, size: 'max' }),
-    mix: fc.constantFrom(...MIXES),
-    pool: fc.constantFrom(...POOLS),
+    mix: fc.constantFrom(...OPERATION_MIXES),
+    pool: fc.constantFrom(...VALUE_POOLS),
     initial: fc.constantFrom(null, null, '', 'a'),
     /** Out of ten writes. */
     timeouts: fc.constantFrom(0, 0, 3, 7),

@@ -179,9 +179,9 @@ function compareWithOracle(runs: number): void {
   expect(linearizableCount / runs).toBeLessThan(0.8)
 }
 
-const NAME = 'every format gets the same verdict as the oracle'
-test(NAME, () => compareWithOracle(40))
-test(`${NAME}, at full size`, { tags: 'slow', timeout: RUNS * 120 }, () =>
+const FORMATS_TEST = 'every format gets the same verdict as the oracle'
+test(FORMATS_TEST, () => compareWithOracle(40))
+test(`${FORMATS_TEST}, at full size`, { tags: 'slow', timeout: RUNS * 120 }, () =>
   compareWithOracle(RUNS),
 )
 
@@ -240,9 +240,9 @@ function compareShortcutsWithOracle(runs: number): Map<string, number> {
   return counts
 }
 
-const SHORTCUTS = 'the shortcuts change no verdict'
-test(SHORTCUTS, () => void compareShortcutsWithOracle(60))
-test(`${SHORTCUTS}, at full size`, {
+const SHORTCUTS_TEST = 'the shortcuts change no verdict'
+test(SHORTCUTS_TEST, () => void compareShortcutsWithOracle(60))
+test(`${SHORTCUTS_TEST}, at full size`, {
   tags: 'slow',
   timeout: 300_000 + RUNS * 20,
 }, () => {

@@ -11,7 +11,7 @@ function check(rows: readonly HistoryRow[], model: ModelName, maxSteps: number) 
   return checkLinearizability(historyFromRows(rows), { model, split: true, limits })
 }
 
-function call(
+function callRows(
   process: string,
   f: string,
   value: unknown,
@@ -26,7 +26,7 @@ function call(
 
 const simulate = (workload: Workload) => simulateHistory(workload, randomStreams(1)())
 
-const APPENDS: Workload = {
+const APPEND_WORKLOAD: Workload = {
   operations: 400,
   clients: 25,
   keys: 1,
@@ -36,24 +36,24 @@ const APPENDS: Workload = {
 }
 
 test.each([
-  ['unique values', APPENDS],
-  ['repeated values', { ...APPENDS, clients: 10, values: 10 }],
-  ['timeouts', { ...APPENDS, timeouts: 0.2 }],
+  ['unique values', APPEND_WORKLOAD],
+  ['repeated values', { ...APPEND_WORKLOAD, clients: 10, values: 10 }],
+  ['timeouts', { ...APPEND_WORKLOAD, timeouts: 0.2 }],
 ])('concurrent appends with %s take few steps', (_, workload) => {
   expect(check(simulate(workload), 'kv', 1000).verdict).toBe('linearizable')
 })
 
 test('a counterexample ends at the wrong read, not where planning gave up', () => {
-  const rows = [...simulate(APPENDS), ...call('p', 'put', 'a')]
-  for (const value of 'bcd') rows.push(...call('p', 'append', value))
-  const result = check([...rows, ...call('reader', 'get', 'abd')], 'kv', 20_000)
+  const rows = [...simulate(APPEND_WORKLOAD), ...callRows('p', 'put', 'a')]
+  for (const value of 'bcd') rows.push(...callRows('p', 'append', value))
+  const result = check([...rows, ...callRows('reader', 'get', 'abd')], 'kv', 20_000)
   expect(result.verdict).toBe('not linearizable')
   expect(result.stuckAt.map((index) => result.operations[index]?.process)).toEqual([
     'reader',
   ])
 })
 
-const REGISTER = simulate({
+const REGISTER_ROWS = simulate({
   operations: 200,
   clients: 5,
   keys: 1,
@@ -61,18 +61,23 @@ const REGISTER = simulate({
   values: 5,
   timeouts: 0.3,
 })
-const READ = call('reader', 'read', 'x')
+const READ_X = callRows('reader', 'read', 'x')
 const pendingCas = (from: string, to: string) =>
-  call(from + to, 'cas', [from, to], 'info')
+  callRows(from + to, 'cas', [from, to], 'info')
 
 test.each([
-  ['never written', READ],
-  ['written too late', [...READ, ...call('p', 'write', 'x')]],
-  ['overwritten', [...call('p', 'write', 'x'), ...call('p', 'write', 'y'), ...READ]],
-  ['expected by a cas', call('reader', 'cas', ['x', 'x'])],
-  ['swapped in a circle', [...pendingCas('x', 'y'), ...pendingCas('y', 'x'), ...READ]],
+  ['never written', READ_X],
+  ['written too late', [...READ_X, ...callRows('p', 'write', 'x')]],
+  [
+    'overwritten',
+    [...callRows('p', 'write', 'x'), ...callRows('p', 'write', 'y'), ...READ_X],
+  ],
+  ['expected by a cas', callRows('reader', 'cas', ['x', 'x'])],
+  ['swapped in a circle', [...pendingCas('x', 'y'), ...pendingCas('y', 'x'), ...READ_X]],
 ])('after many timeouts, a value that was %s needs no search', (_, ending) => {
-  expect(explainCheckResult(check([...REGISTER, ...ending], 'register', 500))).toEqual([
+  expect(
+    explainCheckResult(check([...REGISTER_ROWS, ...ending], 'register', 500)),
+  ).toEqual([
     expect.stringContaining('not yet written, or already overwritten'),
     expect.stringContaining('process reader'),
   ])
@@ -82,25 +87,25 @@ test('a value that a chain of pending swaps can produce is not impossible', () =
   const chain = [
     ...pendingCas('y', 'x'),
     ...pendingCas('z', 'y'),
-    ...call('p', 'write', 'z'),
+    ...callRows('p', 'write', 'z'),
   ]
-  expect(check([...chain, ...READ], 'register', 1).verdict).toBe('unknown')
-  expect(check([...chain, ...READ], 'register', 100).verdict).toBe('linearizable')
+  expect(check([...chain, ...READ_X], 'register', 1).verdict).toBe('unknown')
+  expect(check([...chain, ...READ_X], 'register', 100).verdict).toBe('linearizable')
 })
 
 test('identical pending writes are tried in one order', () => {
   const rows: HistoryRow[] = []
-  for (let i = 0; i < 40; i += 1) rows.push(...call(`${i}`, 'write', i % 2, 'info'))
-  for (let i = 0; i < 40; i += 1) rows.push(...call('reader', 'read', i % 2))
+  for (let i = 0; i < 40; i += 1) rows.push(...callRows(`${i}`, 'write', i % 2, 'info'))
+  for (let i = 0; i < 40; i += 1) rows.push(...callRows('reader', 'read', i % 2))
   expect(check(rows, 'register', 200).verdict).toBe('linearizable')
-  const oneMore = [...rows, ...call('reader', 'read', 0)]
+  const oneMore = [...rows, ...callRows('reader', 'read', 0)]
   expect(check(oneMore, 'register', 200).verdict).toBe('not linearizable')
 })
 
 test('pending writes that explain nothing are not combined', () => {
   const rows: HistoryRow[] = []
-  for (let i = 0; i < 30; i += 1) rows.push(...call(`${i}`, 'write', i, 'info'))
-  for (const value of [0, 1, 0]) rows.push(...call('reader', 'read', value))
+  for (let i = 0; i < 30; i += 1) rows.push(...callRows(`${i}`, 'write', i, 'info'))
+  for (const value of [0, 1, 0]) rows.push(...callRows('reader', 'read', value))
   rows.push(...pendingCas('y', 'x'))
   expect(check(rows, 'register', 5000).verdict).toBe('not linearizable')
 })
@@ -110,14 +115,14 @@ test('orders that waste a pending write are not pursued', () => {
   for (let i = 0; i < 30; i += 1) {
     // These three are concurrent, and fit with or without the pending write.
     const calls = [
-      call('a', 'cas', ['x', i]),
-      call('b', 'cas', [i, 'y']),
-      call('c', 'write', 'x'),
+      callRows('a', 'cas', ['x', i]),
+      callRows('b', 'cas', [i, 'y']),
+      callRows('c', 'write', 'x'),
     ]
-    rows.push(...call(`${i}`, 'write', i, 'info'))
+    rows.push(...callRows(`${i}`, 'write', i, 'info'))
     for (const end of [0, 1]) rows.push(...calls.map((pair) => pair[end] as HistoryRow))
   }
-  rows.push(...call('p', 'write', 'x'), ...call('q', 'write', 'z', 'info'))
-  for (const value of 'zx') rows.push(...call('reader', 'read', value))
+  rows.push(...callRows('p', 'write', 'x'), ...callRows('q', 'write', 'z', 'info'))
+  for (const value of 'zx') rows.push(...callRows('reader', 'read', value))
   expect(check(rows, 'register', 5000).verdict).toBe('not linearizable')
 })

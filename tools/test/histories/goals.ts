@@ -25,23 +25,29 @@ type GoalReporter = (goal: string) => void
 
 /** Reports the goals that show in a search, until the test ends. */
 export function watchSearches(reportGoal: GoalReporter): void {
-  watch(PrefixModel.prototype, 'step', (after, [, { f }]) => {
+  observeCalls(PrefixModel.prototype, 'step', (nextState, [, { f }]) => {
     if (f === 'get' || f === 'read')
-      reportGoal(after ? 'a read placed at once' : 'a read that has to wait')
+      reportGoal(nextState ? 'a read placed at once' : 'a read that has to wait')
     else
-      reportGoal(after ? 'a write that is allowed' : 'a write ruled out by a later read')
+      reportGoal(
+        nextState ? 'a write that is allowed' : 'a write ruled out by a later read',
+      )
   })
-  watch(PrefixModel.prototype, 'isHarmless', (isHarmless, [{ f }, { from, to }]) => {
-    if (f !== 'get' && f !== 'read' && from === to)
-      reportGoal(isHarmless ? 'a write placed at once' : 'a write that has to wait')
-  })
-  watch(VisitedSet.prototype, 'has', (has) =>
+  observeCalls(
+    PrefixModel.prototype,
+    'isHarmless',
+    (isHarmless, [{ f }, { from, to }]) => {
+      if (f !== 'get' && f !== 'read' && from === to)
+        reportGoal(isHarmless ? 'a write placed at once' : 'a write that has to wait')
+    },
+  )
+  observeCalls(VisitedSet.prototype, 'has', (has) =>
     reportGoal(`a pending write that was ${has ? 'wasted' : 'not'}`),
   )
 }
 
 /** Unlike a spy, this keeps no record of the millions of calls. */
-function watch<
+function observeCalls<
   Name extends string,
   Target extends Record<Name, (...args: never[]) => unknown>,
 >(
@@ -72,10 +78,10 @@ export function inspectHistory(history: History, reportGoal: GoalReporter): void
   for (const [i, one] of writes.entries()) {
     for (const other of writes.slice(i + 1)) {
       if (other.invokedAt > one.returnedAt || one.f !== other.f) continue
-      const pending = [one, other].filter(({ answer }) => !answer).length
+      const pendingCount = [one, other].filter(({ answer }) => !answer).length
       if (`${one.value}` === `${other.value}`)
-        reportGoal(DUPLICATE_WRITE_GOALS[pending] as string)
-      else if (pending === 2) reportGoal('pending writes that differ')
+        reportGoal(DUPLICATE_WRITE_GOALS[pendingCount] as string)
+      else if (pendingCount === 2) reportGoal('pending writes that differ')
     }
     if (one.f !== 'cas' || one.answer || writes.some(({ f }) => f === 'append')) continue
     const [expected] = one.value as unknown[]

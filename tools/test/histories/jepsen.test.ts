@@ -39,7 +39,7 @@ type Row = readonly [
 
 const edn = ([process, type, f, value]: Row, index: number) =>
   `{:type :${type}, :f :${f}, :value ${value}, :time ${index + 1}000000, :process ${process}}`
-const columns = ([process, type, f, value, error]: Row) =>
+const toColumns = ([process, type, f, value, error]: Row) =>
   [process, `:${type}`, `:${f}`, value, ...(error ? [error] : [])].join('\t')
 
 /** A serializer for each format. */
@@ -51,22 +51,24 @@ const FORMATS: Record<string, (rows: readonly Row[]) => string> = {
   'a multi-line EDN vector': (rows) =>
     `; of a run\n[\n${rows.map(edn).join(',\n\n').replaceAll(', :f', ',\n  :f')}\n]\n`,
   'an EDN list': (rows) => `(${rows.map(edn).join('\n ')})\n`,
-  'history.txt': (rows) => rows.map(columns).join('\r\n'),
+  'history.txt': (rows) => rows.map(toColumns).join('\r\n'),
   'an old jepsen.log': (rows) =>
-    rows.map((row) => `INFO  jepsen.util - ${columns(row)}`).join('\n'),
+    rows.map((row) => `INFO  jepsen.util - ${toColumns(row)}`).join('\n'),
   'a current jepsen.log': (rows) =>
     [
       '2024-05-01 10:00:00,000{GMT}\tINFO\t[main] jepsen.core: Running test',
       ...rows.map(
         (row, i) =>
           `2024-05-01 10:00:00,${100 + i}{GMT}\tINFO\t[jepsen worker ${row[0]}] ` +
-          `jepsen.util: ${columns(row)}`,
+          `jepsen.util: ${toColumns(row)}`,
       ),
     ].join('\n'),
 }
 
 FORMATS['a colored jepsen.log'] = (rows) =>
-  rows.map((row) => `\u001b[34mINFO\u001b[0m  jepsen.util - ${columns(row)}`).join('\n')
+  rows
+    .map((row) => `\u001b[34mINFO\u001b[0m  jepsen.util - ${toColumns(row)}`)
+    .join('\n')
 
 const WRITE_AND_READ: readonly Row[] = [
   [0, 'invoke', 'write', '3'],
@@ -84,7 +86,7 @@ const IMPOSSIBLE_CAS: readonly Row[] = [
   [0, 'invoke', 'cas', '[5 6]'],
   [0, 'ok', 'cas', '[5 6]'],
 ]
-const INDEPENDENT: readonly Row[] = [
+const INDEPENDENT_KEYS: readonly Row[] = [
   [0, 'invoke', 'write', '["a" 1]'],
   [0, 'ok', 'write', '["a" 1]'],
   [1, 'invoke', 'write', '["b" 2]'],
@@ -95,20 +97,20 @@ const INDEPENDENT: readonly Row[] = [
   [0, 'ok', 'cas', '["a" [1 7]]'],
 ]
 const CROSS_KEY_READ: readonly Row[] = [
-  ...INDEPENDENT,
+  ...INDEPENDENT_KEYS,
   [0, 'invoke', 'read', '["b" nil]'],
   [0, 'ok', 'read', '["b" 7]'],
 ]
 
-describe.each(Object.entries(FORMATS))('%s', (_, write) => {
+describe.each(Object.entries(FORMATS))('%s', (_, serialize) => {
   test.each([
     ['a read of the latest write', WRITE_AND_READ, 'linearizable'],
     ['a stale read', STALE_READ, 'not linearizable'],
     ['an impossible compare-and-swap', IMPOSSIBLE_CAS, 'not linearizable'],
-    ['independent keys', INDEPENDENT, 'linearizable'],
+    ['independent keys', INDEPENDENT_KEYS, 'linearizable'],
     ['a read of another key’s value', CROSS_KEY_READ, 'not linearizable'],
   ])('checks %s', async (_, rows, expected) => {
-    const { verdict, left } = await checkText(write(rows))
+    const { verdict, left } = await checkText(serialize(rows))
     expect(verdict).toBe(expected)
     expect(left.missing).toBeNull()
   })
@@ -123,12 +125,12 @@ test('a write with an unknown outcome can take effect late', async () => {
     [1, 'invoke', 'read', 'nil'],
     [1, 'ok', 'read', '3'],
   ]
-  for (const write of Object.values(FORMATS)) {
-    expect((await checkText(write(rows))).verdict).toBe('linearizable')
+  for (const serialize of Object.values(FORMATS)) {
+    expect((await checkText(serialize(rows))).verdict).toBe('linearizable')
     expect(
       (
         await checkText(
-          write(rows.toSpliced(2, 4, ...rows.slice(4), ...rows.slice(2, 4))),
+          serialize(rows.toSpliced(2, 4, ...rows.slice(4), ...rows.slice(2, 4))),
         )
       ).verdict,
     ).toBe('not linearizable')
@@ -141,11 +143,11 @@ test('a compare-and-swap that failed with an error reveals nothing', async () =>
     [0, 'invoke', 'cas', '[3 4]'],
     [0, 'fail', 'cas', '[3 4]', ...(error ? [error] : [])] as unknown as Row,
   ]
-  const write = FORMATS['an old jepsen.log'] as (rows: readonly Row[]) => string
-  expect((await checkText(write(rows(':connection-refused')))).verdict).toBe(
+  const serialize = FORMATS['an old jepsen.log'] as (rows: readonly Row[]) => string
+  expect((await checkText(serialize(rows(':connection-refused')))).verdict).toBe(
     'linearizable',
   )
-  expect((await checkText(write(rows()))).verdict).toBe('not linearizable')
+  expect((await checkText(serialize(rows()))).verdict).toBe('not linearizable')
 })
 
 test.each([
@@ -199,9 +201,9 @@ testAtSizes(
     await fc.assert(
       fc.asyncProperty(arbitraryRows, async (rows) => {
         const [first, ...others] = await Promise.all(
-          Object.values(FORMATS).map(async (write, i) => {
+          Object.values(FORMATS).map(async (serialize, i) => {
             const file = join(folder, `form ${i}`)
-            writeFileSync(file, write(rows))
+            writeFileSync(file, serialize(rows))
             return (await readHistory(file)).history.operations
           }),
         )

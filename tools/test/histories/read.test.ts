@@ -26,18 +26,19 @@ test('an oversized line is rejected with its line number', async () => {
   )
 })
 
-const invoke = (rest: string) => `{"type":"invoke","process":0,${rest}}\n`
+const invokeLine = (rest: string) => `{"type":"invoke","process":0,${rest}}\n`
 
 test.each([
   [
-    invoke('"f":"frob"'),
+    invokeLine('"f":"frob"'),
     ':1: f is frob; it must be one of read, write, cas, get, put, append',
   ],
-  [invoke('"f":"toString"'), ':1: f is toString; it must be one of'],
-  [invoke('"f":"cas","value":5'), ':1: the value of a cas must be two'],
-  [invoke('"f":7'), ':1: f: Invalid input: expected string'],
+  [invokeLine('"f":"toString"'), ':1: f is toString; it must be one of'],
+  [invokeLine('"f":"cas","value":5'), ':1: the value of a cas must be two'],
+  [invokeLine('"f":7'), ':1: f: Invalid input: expected string'],
   [
-    invoke('"f":"list"') + invoke('"f":"list","value":{"a":1}').replace('invoke', 'ok'),
+    invokeLine('"f":"list"') +
+      invokeLine('"f":"list","value":{"a":1}').replace('invoke', 'ok'),
     ':2: value: Invalid input: expected array',
   ],
   ['INFO  jepsen.util - 0\t:invoke\t:cas\t3\n', ':1: the value of a cas must be two'],
@@ -48,8 +49,8 @@ test.each([
 })
 
 test('a list result can contain tuples or objects', async () => {
-  const put = invoke('"f":"put","key":"x","value":"1"')
-  const list = invoke('"f":"list","key":""')
+  const put = invokeLine('"f":"put","key":"x","value":"1"')
+  const list = invokeLine('"f":"list","key":""')
   for (const pair of ['["x","1"]', '{"key":"x","value":"1","version":3}']) {
     const completion = `${list.slice(0, -2)},"value":[${pair}]}\n`
     const rows = [put, put, list, completion].map((text, i) =>
@@ -64,7 +65,7 @@ test('a list result can contain tuples or objects', async () => {
 
 test('reading stops at the size limits and at the deadline', async () => {
   const file = join(folder, 'limits.gz')
-  const write = invoke('"f":"write","value":1')
+  const write = invokeLine('"f":"write","value":1')
   const text = (write + write.replace('invoke', 'ok')).repeat(50)
   writeFileSync(file, gzipSync(text))
   const read = (maxEvents: number, maxBytes: number) =>

@@ -4,7 +4,7 @@ import { parseInitial } from '../../src/histories/initial-value.ts'
 import { checkHistory, type HistoryRow } from '../../src/package/api.ts'
 import { verdictOf } from './verdict.ts'
 
-function call(f: string, input: string, output = input): string {
+function ednCall(f: string, input: string, output = input): string {
   const event = (type: string, value: string) =>
     `{:process 0 :type :${type} :f :${f} ${value && `:value ${value}`}}\n`
   return event('invoke', input) + event('ok', output)
@@ -18,51 +18,51 @@ test.each([
   ['9007199254740993N', '9007199254740993N', '9007199254740992N'],
   ['#uuid "a"', '#uuid "a"', '#uuid "b"'],
 ])('%s equals %s but not %s', (value, same, other) => {
-  const write = call('write', value)
-  expect(verdictOf(write + call('read', 'nil', same))).toBe('linearizable')
-  expect(verdictOf(write + call('read', 'nil', other))).toBe('not linearizable')
+  const write = ednCall('write', value)
+  expect(verdictOf(write + ednCall('read', 'nil', same))).toBe('linearizable')
+  expect(verdictOf(write + ednCall('read', 'nil', other))).toBe('not linearizable')
 })
 
 test.each([
-  ['must be invoked with a value', call('put', '', '1')],
-  ['completes with false', call('cas', '[1 2]', 'false')],
-  ['does not implement append', call('write', '1') + call('append', '"a"')],
-  ['strings and numbers only', call('put', '[1]') + call('append', '"a"')],
-  ['strings and numbers only', call('append', '1') + call('get', '', '[1]')],
-  ['too large', call('write', '{:id 9007199254740993}')],
-  ['tuples or plain arrays', call('write', '[1 2]') + call('read', '[1 2]')],
-  ['but this one does not', call('write', '2') + call('read', '[1 nil]', '[1 2]')],
-  ['but had invoked', call('read', '[1 nil]', '[2 nil]')],
+  ['must be invoked with a value', ednCall('put', '', '1')],
+  ['completes with false', ednCall('cas', '[1 2]', 'false')],
+  ['does not implement append', ednCall('write', '1') + ednCall('append', '"a"')],
+  ['strings and numbers only', ednCall('put', '[1]') + ednCall('append', '"a"')],
+  ['strings and numbers only', ednCall('append', '1') + ednCall('get', '', '[1]')],
+  ['too large', ednCall('write', '{:id 9007199254740993}')],
+  ['tuples or plain arrays', ednCall('write', '[1 2]') + ednCall('read', '[1 2]')],
+  ['but this one does not', ednCall('write', '2') + ednCall('read', '[1 nil]', '[1 2]')],
+  ['but had invoked', ednCall('read', '[1 nil]', '[2 nil]')],
 ])('rejects a history with "%s"', (message, text) => {
   expect(() => verdictOf(text)).toThrow(message)
 })
 
 test('a truncated first event is not mistaken for noise', () => {
-  expect(verdictOf(`0 :type :invoke :f :write}\n${call('read', '', '1')}`)).toBe(
+  expect(verdictOf(`0 :type :invoke :f :write}\n${ednCall('read', '', '1')}`)).toBe(
     'unknown',
   )
 })
 
 test('a missing EDN key reads as either nil or "", but not both', () => {
-  const [empty, nil] = [call('get', '', '""'), call('get', '', 'nil')]
+  const [empty, nil] = [ednCall('get', '', '""'), ednCall('get', '', 'nil')]
   expect(verdictOf(empty)).toBe('linearizable')
   expect(verdictOf(nil)).toBe('linearizable')
   expect(verdictOf(empty + nil)).toBe('not linearizable')
   expect(verdictOf(empty, null)).toBe('not linearizable')
 })
 
-const EMPTY = '""'
+const EMPTY_STRING = '""'
 
 test.each([
-  ['a get and a cas', call('get', '', EMPTY) + call('cas', '["" "a"]')],
-  ['a cas alone', call('cas', '["" "a"]') + call('get', '', '"a"')],
+  ['a get and a cas', ednCall('get', '', EMPTY_STRING) + ednCall('cas', '["" "a"]')],
+  ['a cas alone', ednCall('cas', '["" "a"]') + ednCall('get', '', '"a"')],
   [
     'a pending cas',
-    `{:process 1 :type :invoke :f :cas :value ["" "a"]}\n${call('get', '', '"a"')}`,
+    `{:process 1 :type :invoke :f :cas :value ["" "a"]}\n${ednCall('get', '', '"a"')}`,
   ],
   [
     'a get before a delete',
-    call('get', '', EMPTY) + call('delete', '') + call('get', '', 'nil'),
+    ednCall('get', '', EMPTY_STRING) + ednCall('delete', '') + ednCall('get', '', 'nil'),
   ],
 ])('%s shows that a missing EDN key reads as ""', (_, text) => {
   expect(verdictOf(text)).toBe('linearizable')
@@ -70,15 +70,15 @@ test.each([
 })
 
 test.each([
-  ['a get', call('get', '', 'nil')],
-  ['a cas', call('cas', '[nil "a"]')],
+  ['a get', ednCall('get', '', 'nil')],
+  ['a cas', ednCall('cas', '[nil "a"]')],
 ])('%s shows that keys start out absent, although "" is read later', (_, first) => {
-  expect(verdictOf(first + call('put', EMPTY) + call('get', '', EMPTY))).toBe(
-    'linearizable',
-  )
+  expect(
+    verdictOf(first + ednCall('put', EMPTY_STRING) + ednCall('get', '', EMPTY_STRING)),
+  ).toBe('linearizable')
 })
 
-function rows(f: string, value?: unknown, result?: unknown): HistoryRow[] {
+function callRows(f: string, value?: unknown, result?: unknown): HistoryRow[] {
   return [
     { type: 'invoke', process: 1, f, value },
     { type: 'ok', process: 1, f, value: result },
@@ -86,41 +86,58 @@ function rows(f: string, value?: unknown, result?: unknown): HistoryRow[] {
 }
 
 test.each([
-  ['without a value', [], undefined, rows('put', 'a')],
-  ['ignored', [...rows('put', 'a'), ...rows('put', 'b', 'a')], 'b', rows('put', 'c')],
-  ['ignored', rows('put', 'a', 7), 'a', rows('delete')],
-  ['ignored', rows('put', 'a', new Map()), 'a', rows('put', 'b')],
+  ['without a value', [], undefined, callRows('put', 'a')],
   [
     'ignored',
-    [...rows('put', 'a'), ...rows('append', 'b', 'ab')],
+    [...callRows('put', 'a'), ...callRows('put', 'b', 'a')],
+    'b',
+    callRows('put', 'c'),
+  ],
+  ['ignored', callRows('put', 'a', 7), 'a', callRows('delete')],
+  ['ignored', callRows('put', 'a', new Map()), 'a', callRows('put', 'b')],
+  [
+    'ignored',
+    [...callRows('put', 'a'), ...callRows('append', 'b', 'ab')],
     'ab',
-    rows('append', 'c'),
+    callRows('append', 'c'),
   ],
-  ['ignored', [...rows('put', 0), ...rows('cas', [0, 1], 0)], 1, rows('put', 0)],
   [
     'ignored',
-    [...rows('put', false), ...rows('cas', [false, 1], false)],
+    [...callRows('put', 0), ...callRows('cas', [0, 1], 0)],
     1,
-    rows('put', 0),
+    callRows('put', 0),
   ],
-  ['as text', [...rows('put', 1), ...rows('append', 2, 2)], '12', rows('append', 3)],
+  [
+    'ignored',
+    [...callRows('put', false), ...callRows('cas', [false, 1], false)],
+    1,
+    callRows('put', 0),
+  ],
+  [
+    'as text',
+    [...callRows('put', 1), ...callRows('append', 2, 2)],
+    '12',
+    callRows('append', 3),
+  ],
 ])(
   'a lenient reading is noted as "%s", and still finds a lost write',
-  (note, before, value, lost) => {
-    const read = rows('get', undefined, value)
+  (note, before, value, lostWrite) => {
+    const read = callRows('get', undefined, value)
     expect(checkHistory([...before, ...read])).toEqual({
       verdict: 'linearizable',
       explanation: [],
       notes: [expect.stringContaining(note)],
     })
-    expect(checkHistory([...before, ...lost, ...read]).verdict).toBe('not linearizable')
+    expect(checkHistory([...before, ...lostWrite, ...read]).verdict).toBe(
+      'not linearizable',
+    )
   },
 )
 
 test.each(['a', null, undefined, true, 'OK'])(
   'a put that returns %j needs no note',
   (result) => {
-    expect(checkHistory(rows('put', 'a', result))).not.toHaveProperty('notes')
+    expect(checkHistory(callRows('put', 'a', result))).not.toHaveProperty('notes')
   },
 )
 
@@ -150,7 +167,7 @@ test('the API suggests an initial value only if that fixes the history', () => {
 
 test('an empty append recreates a key that a pending delete removed', () => {
   const pendingDelete = '{:process 1 :type :invoke :f :delete}\n'
-  const rest = call('append', '""') + call('get', '', '""')
+  const rest = ednCall('append', '""') + ednCall('get', '', '""')
   expect(verdictOf(pendingDelete + rest, 'a')).toBe('linearizable')
   expect(verdictOf(rest, 'a')).toBe('not linearizable')
 })

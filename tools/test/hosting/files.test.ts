@@ -8,7 +8,7 @@ import { expect, test } from 'vitest'
 import { parse } from 'yaml'
 
 const ROOT = join(import.meta.dirname, '../../..')
-const WORKFLOWS = '.github/workflows'
+const WORKFLOWS_DIR = '.github/workflows'
 
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8')
 /** The parser imports JSON in a way that Node rejects, so we bundle it first. */
@@ -23,13 +23,13 @@ async function loadParser(): Promise<typeof Parser> {
   return import(`data:text/javascript;base64,${Buffer.from(code).toString('base64')}`)
 }
 
-const workflows = readdirSync(join(ROOT, WORKFLOWS))
+const workflows = readdirSync(join(ROOT, WORKFLOWS_DIR))
 
 test('the workflows match GitHub’s schema', { tags: 'slow' }, async () => {
   const { NoOperationTraceWriter, parseWorkflow } = await loadParser()
   for (const name of workflows) {
     const { context } = parseWorkflow(
-      { name, content: read(join(WORKFLOWS, name)) },
+      { name, content: read(join(WORKFLOWS_DIR, name)) },
       new NoOperationTraceWriter(),
     )
     expect(
@@ -40,7 +40,7 @@ test('the workflows match GitHub’s schema', { tags: 'slow' }, async () => {
 })
 
 test.each(workflows)('%s pins its actions and has read-only permissions', (name) => {
-  const text = read(join(WORKFLOWS, name))
+  const text = read(join(WORKFLOWS_DIR, name))
   const uses = [...text.matchAll(/uses: (.*)/g)].map(([, action]) => action)
   expect(uses.length).toBeGreaterThan(0)
   for (const action of uses) {
@@ -48,18 +48,18 @@ test.each(workflows)('%s pins its actions and has read-only permissions', (name)
   }
   expect(parse(text).permissions).toEqual({ contents: 'read' })
   // Interpolating an expression into a command would allow script injection.
-  const runs = [...text.matchAll(/run: (.*)/g)].map(([, command]) => command)
-  for (const command of runs) expect(command).not.toContain('${{')
+  const runCommands = [...text.matchAll(/run: (.*)/g)].map(([, command]) => command)
+  for (const command of runCommands) expect(command).not.toContain('${{')
 })
 
 test('the devcontainer has a supported Node, and its setup script exists', () => {
   const { image, postCreateCommand } = JSON.parse(
     read('.devcontainer/devcontainer.json'),
   )
-  const [, node] = /:(\d+)-/.exec(image) ?? []
+  const [, nodeMajor] = /:(\d+)-/.exec(image) ?? []
   const [, minimum] =
     />=(\d+)\./.exec(JSON.parse(read('package.json')).engines.node) ?? []
-  expect(Number(node)).toBeGreaterThanOrEqual(Number(minimum))
+  expect(Number(nodeMajor)).toBeGreaterThanOrEqual(Number(minimum))
   const [, script = ''] = /^sh (\S+)$/.exec(postCreateCommand) ?? []
   expect(read(script)).toMatch(/^#!\/bin\/sh/)
 })

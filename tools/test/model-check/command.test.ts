@@ -74,16 +74,16 @@ test(
     const after = ['figure 8 (c)']
     const options = { timeouts: 1, heartbeats: 2, after, limit: 120 }
     const task = createModelCheckTask(part, 'part2', options)
-    const found = caseFromReport('part2', task, search(part, task))
-    expect(found?.violation.message).toMatch(
+    const foundCase = caseFromReport('part2', task, search(part, task))
+    expect(foundCase?.violation.message).toMatch(
       /^Leader Completeness: server \d is leader of term 4 without entry 1, which was committed in term 3$/,
     )
     const file = join(directory, 'figure-8.json')
     await saveCase(file, {
-      ...(found as NonNullable<typeof found>),
+      ...(foundCase as NonNullable<typeof foundCase>),
       mistake: 'figure-8',
     })
-    expect((await readCase(file)).schedule).toEqual(found?.schedule)
+    expect((await readCase(file)).schedule).toEqual(foundCase?.schedule)
     const { exitCode, stdout } = await explore(
       '--replay',
       file,
@@ -91,7 +91,7 @@ test(
       '--out-dir',
       directory,
     )
-    expect(stdout).toContain(found?.violation.message)
+    expect(stdout).toContain(foundCase?.violation.message)
     expect(exitCode).toBe(1)
   },
 )

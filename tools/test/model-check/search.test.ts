@@ -37,11 +37,11 @@ test.each([
 ] as const)(
   'in %s with %j, states with equal keys have equal successors',
   { tags: 'slow' },
-  async (name, bounds, after) => {
+  async (name, bounds, startState) => {
     const comparison = comparePaths(
       await loadNamedPart(name),
       boundsWith(bounds),
-      after,
+      startState,
       2_000,
     )
     expect(comparison.compared).toBeGreaterThan(200)
@@ -63,11 +63,11 @@ test('states with equal keys have equal successors near the start', async () => 
 function comparePaths(
   part: Part,
   bounds: Bounds,
-  after: string | null,
+  startState: string | null,
   maxStates: number,
 ) {
   const checker = new ModelChecker(part, 3, false)
-  const isGoal = after === null ? null : parseStartState(after)
+  const isGoal = startState === null ? null : parseStartState(startState)
   const goal = checker.run(checker.start, {
     bounds,
     isGoal,
@@ -75,7 +75,7 @@ function comparePaths(
   })
   const start = goal.end ? { ...goal.end, messages: [] } : checker.start
   const successorsByKey = new Map<string, readonly string[]>()
-  const different: string[][] = []
+  const mismatches: string[][] = []
   let compared = 0
   let frontier: readonly ClusterState[] = [start]
   while (frontier.length > 0 && successorsByKey.size < maxStates) {
@@ -88,11 +88,11 @@ function comparePaths(
       if (!previous) nextFrontier.push(...next.map(({ after }) => after))
       else compared += 1
       if (previous && previous.join() !== names.join())
-        different.push([...previous, '≠', ...names])
+        mismatches.push([...previous, '≠', ...names])
     }
     frontier = nextFrontier
   }
-  return { compared, different }
+  return { compared, different: mismatches }
 }
 
 test.each([
@@ -143,9 +143,9 @@ class TransientLeader {
   }
 
   start(): void {
-    const idle = this.clock.setTimeout(() => this.clock.clearTimeout(busy), 50)
-    const busy = this.clock.setTimeout(() => {
-      this.clock.clearTimeout(idle)
+    const idleTimer = this.clock.setTimeout(() => this.clock.clearTimeout(leadTimer), 50)
+    const leadTimer = this.clock.setTimeout(() => {
+      this.clock.clearTimeout(idleTimer)
       this.role = 'Leader'
       this.clock.setTimeout(() => {
         this.role = 'Follower'

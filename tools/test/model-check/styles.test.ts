@@ -39,7 +39,7 @@ async function loadEditedPart(...edits: Edit[]): Promise<Part> {
   return loadPart(await compilePart('part1', { path, text }))
 }
 
-function check(part: Part, timeouts: number, servers = 3): ModelCheckReport {
+function modelCheck(part: Part, timeouts: number, servers = 3): ModelCheckReport {
   return search(part, {
     servers,
     bounds: boundsWith({ timeouts }),
@@ -89,14 +89,14 @@ describe.each(
   }),
 )('with votes in %s', (_, edits) => {
   test('correct code passes', SLOW, async () => {
-    expect(check(await loadEditedPart(...edits), 1)).toMatchObject({
+    expect(modelCheck(await loadEditedPart(...edits), 1)).toMatchObject({
       isAll: true,
       inconclusive: null,
     })
   })
 
   test('two leaders are found', SLOW, async () => {
-    const { violation } = check(await loadEditedPart(...edits, GRANTS_ALL), 2)
+    const { violation } = modelCheck(await loadEditedPart(...edits, GRANTS_ALL), 2)
     expect(violation?.invariant).toBe('Election Safety')
   })
 })
@@ -116,7 +116,7 @@ test.each([
 ] as const)('an election that runs %s is inconclusive', SLOW, async (code, reason) => {
   const globals = () => [Date, Date.now, Math.random, Promise, setTimeout]
   const before = globals()
-  const report = check(
+  const report = modelCheck(
     await loadEditedPart(inModule('let elections = 0'), inElection(code)),
     1,
   )
@@ -134,12 +134,12 @@ test('state that only another server disturbs is detected', SLOW, async () => {
     inElection('latest = this.id'),
     winsIf('latest === this.id'),
   )
-  expect(check(part, 2).inconclusive).toBe(INCONCLUSIVE_REASONS.shared)
+  expect(modelCheck(part, 2).inconclusive).toBe(INCONCLUSIVE_REASONS.shared)
 })
 
 test('a counterexample must reproduce on fresh code', SLOW, async () => {
   const part = await loadPartWithBug('second-vote')
-  const report = check(part, 2)
+  const report = modelCheck(part, 2)
   expect(recheck(part, report).violation).not.toBeNull()
   expect(recheck(await loadNamedPart('part1'), report)).toMatchObject({
     violation: null,

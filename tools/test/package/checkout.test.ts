@@ -14,7 +14,7 @@ import { execa } from 'execa'
 import { expect, onTestFinished, test } from 'vitest'
 import { commitWorkingTree, putAndGet } from './fixtures.ts'
 
-const NOBODY = 65534
+const NOBODY_ID = 65534
 
 test('a non-root user can work in an awkward path with a symlinked TMPDIR', async () => {
   // Another user may not be able to enter our TMPDIR.
@@ -29,12 +29,12 @@ test('a non-root user can work in an awkward path with a symlinked TMPDIR', asyn
 
   const isRoot = process.getuid?.() === 0
   // Only directories change owner: installed files are hard links into pnpm's store.
-  if (isRoot) await execa`find ${base} -type d -exec chown ${NOBODY} {} +`
+  if (isRoot) await execa`find ${base} -type d -exec chown ${NOBODY_ID} {} +`
   const options = {
     cwd,
     env: { PATH: process.env.PATH ?? '', HOME: base, TMPDIR: join(base, 'tmp') },
     extendEnv: false,
-    ...(isRoot && { uid: NOBODY, gid: NOBODY }),
+    ...(isRoot && { uid: NOBODY_ID, gid: NOBODY_ID }),
   }
   const run = execa(options)
 

@@ -74,24 +74,25 @@ test.each(['a tarball', 'a git URL'])(
       '--prefer-offline',
       sources[source] as string,
     )
-    const command = (name: string) => join(home, 'node_modules/.bin', name)
+    const binPath = (name: string) => join(home, 'node_modules/.bin', name)
 
-    const lines = (rows: object[]) => rows.map((row) => JSON.stringify(row)).join('\n')
-    writeFileSync(join(home, 'run.log'), lines(EVENTS))
-    run(home, command('raft-testlog-viz'), '--out-dir', 'pages', 'run.log')
+    const toNdjson = (rows: object[]) =>
+      rows.map((row) => JSON.stringify(row)).join('\n')
+    writeFileSync(join(home, 'run.log'), toNdjson(EVENTS))
+    run(home, binPath('raft-testlog-viz'), '--out-dir', 'pages', 'run.log')
     expect(readdirSync(join(home, 'pages'))).toHaveLength(1)
 
-    writeFileSync(join(home, 'history.ndjson'), lines(HISTORY))
-    const checkResult = spawnSync(command('raft-linearizable'), ['history.ndjson'], {
+    writeFileSync(join(home, 'history.ndjson'), toNdjson(HISTORY))
+    const checkResult = spawnSync(binPath('raft-linearizable'), ['history.ndjson'], {
       cwd: home,
     })
     expect(checkResult.status).toBe(1)
     expect(String(checkResult.stdout)).toContain('not linearizable')
-    const help = run(home, command('raft-linearizable'), '--help')
+    const help = run(home, binPath('raft-linearizable'), '--help')
     expect(help).toContain('Usage: raft-linearizable')
     expect(help).not.toContain('npm run')
 
-    expect(await putAndGet([command('raft-tutorial')], 'blue', { cwd: home })).toBe(
+    expect(await putAndGet([binPath('raft-tutorial')], 'blue', { cwd: home })).toBe(
       'blue',
     )
 

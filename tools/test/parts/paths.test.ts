@@ -9,26 +9,26 @@ import { writableFolder } from '../../src/cli/writable.ts'
 import { isPartSource, resolvePart } from '../../src/parts/find.ts'
 import { linkPackages } from '../../src/parts/packages.ts'
 
-let temp: string
+let tempDir: string
 let root: string
 beforeEach(() => {
-  temp = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'raft-paths-')))
-  root = join(temp, 'clone')
+  tempDir = fs.realpathSync(fs.mkdtempSync(join(tmpdir(), 'raft-paths-')))
+  root = join(tempDir, 'clone')
   fs.mkdirSync(join(root, 'part1/node_modules'), { recursive: true })
 })
-afterEach(() => fs.rmSync(temp, { recursive: true }))
+afterEach(() => fs.rmSync(tempDir, { recursive: true }))
 
 describe.each(['exercises/part1', 'puzzles/3/part1'])('node_modules in %s', (name) => {
   test.each<[string, (link: string) => void]>([
     ['missing', () => {}],
-    ['a dangling link', (link) => fs.symlinkSync(join(temp, 'gone'), link)],
-    ['a link to another checkout', (link) => fs.symlinkSync(temp, link)],
+    ['a dangling link', (link) => fs.symlinkSync(join(tempDir, 'gone'), link)],
+    ['a link to another checkout', (link) => fs.symlinkSync(tempDir, link)],
     ['a link checked out as a file', (link) => fs.writeFileSync(link, '/old/clone')],
   ])('is repaired when %s, and then survives a move', (_, create) => {
     fs.mkdirSync(join(root, name), { recursive: true })
     create(join(root, name, 'node_modules'))
     linkPackages(root, join(root, name))
-    const moved = join(temp, 'moved')
+    const moved = join(tempDir, 'moved')
     fs.renameSync(root, moved)
     const target = fs.realpathSync(join(moved, name, 'node_modules'))
     expect(target).toBe(join(moved, 'part1/node_modules'))
@@ -45,15 +45,15 @@ describe.each(['exercises/part1', 'puzzles/3/part1'])('node_modules in %s', (nam
 describe('writableFolder', () => {
   // Unlike permissions, a file in the way also stops root.
   beforeEach(() => fs.writeFileSync(join(root, 'blocked'), ''))
-  const fallback = () => writableFolder('blocked/cache', root, temp)
+  const fallback = () => writableFolder('blocked/cache', root, tempDir)
 
   test('prefers the checkout', () => {
-    expect(writableFolder('new/cache', root, temp)).toBe(join(root, 'new/cache'))
+    expect(writableFolder('new/cache', root, tempDir)).toBe(join(root, 'new/cache'))
   })
 
   test('falls back to a private folder, and rejects a shared one', () => {
     const home = join(fallback(), '../../..')
-    expect(dirname(home)).toBe(temp)
+    expect(dirname(home)).toBe(tempDir)
     expect(fs.statSync(home).mode & 0o777).toBe(0o700)
     fs.chmodSync(home, 0o777)
     expect(fallback).toThrow('is not private to you')
@@ -61,8 +61,8 @@ describe('writableFolder', () => {
 })
 
 test('a part can be named through a symlink to the checkout', () => {
-  fs.symlinkSync(ROOT, join(temp, 'link'))
-  expect(resolvePart(join(temp, 'link/part1'), ['part1'])).toBe('part1')
+  fs.symlinkSync(ROOT, join(tempDir, 'link'))
+  expect(resolvePart(join(tempDir, 'link/part1'), ['part1'])).toBe('part1')
   expect(resolvePart(join(root, 'part1'), ['part1'])).toBeNull()
 })
 

@@ -18,11 +18,11 @@ beforeAll(() => {
 })
 afterAll(() => scratch.remove())
 
-const [first, second] = readPuzzles() as [Puzzle, Puzzle]
+const [first, secondPuzzle] = readPuzzles() as [Puzzle, Puzzle]
 type Puzzle = ReturnType<typeof readPuzzles>[number]
 const solution = solutionForBug(first.mistake)
 
-async function puzzle(args: string) {
+async function runPuzzle(args: string) {
   const { output, exitCode } = await scratch.run(
     `node --import tsx tools/src/puzzle/cli.ts ${args}`,
   )
@@ -30,42 +30,42 @@ async function puzzle(args: string) {
 }
 
 test('solving a puzzle moves on to a different one', SLOW, async () => {
-  const opened = await puzzle('')
+  const opened = await runPuzzle('')
   expect(opened.exitCode).toBe(0)
   expect(opened.output).toContain(`Puzzle ${first.number}: ${first.mistake.part}, easy`)
   expect(opened.output).toContain(
     `code      puzzles/${first.number}/${first.mistake.part}/src`,
   )
-  const wrong = await puzzle(`--solve ${solution.file}:1`)
-  expect(wrong).toMatchObject({ exitCode: 1 })
-  expect(wrong.output).toMatch(/^No: /)
-  const firstHint = await puzzle('--hint')
+  const wrongGuess = await runPuzzle(`--solve ${solution.file}:1`)
+  expect(wrongGuess).toMatchObject({ exitCode: 1 })
+  expect(wrongGuess.output).toMatch(/^No: /)
+  const firstHint = await runPuzzle('--hint')
   expect(firstHint.output).toMatch(/^Hint 1 of 3 .*\n?$/)
-  const secondHint = await puzzle('--hint --json')
+  const secondHint = await runPuzzle('--hint --json')
   expect(secondHint.json()).toMatchObject({ puzzle: first.number, of: 3 })
   expect(secondHint.json().hints).toHaveLength(2)
-  const right = await puzzle(
+  const rightGuess = await runPuzzle(
     `--solve '${folder}/${solution.file}:${solution.lines[0]}:5'`,
   )
-  expect(right.exitCode).toBe(0)
-  expect(right.output).toMatch(/^Right: .* with 2 tries and 2 hints\./)
-  expect(right.output).toContain(first.mistake.title)
-  expect(right.output).toContain(first.mistake.diff.trimEnd().split('\n').at(-1))
+  expect(rightGuess.exitCode).toBe(0)
+  expect(rightGuess.output).toMatch(/^Right: .* with 2 tries and 2 hints\./)
+  expect(rightGuess.output).toContain(first.mistake.title)
+  expect(rightGuess.output).toContain(first.mistake.diff.trimEnd().split('\n').at(-1))
   // Reopening a solved puzzle leaves it solved.
-  await puzzle(`--puzzle ${first.number} --json`)
-  const rows = (await puzzle(`--list --part ${first.mistake.part} --json`)).json()
+  await runPuzzle(`--puzzle ${first.number} --json`)
+  const rows = (await runPuzzle(`--list --part ${first.mistake.part} --json`)).json()
   expect(rows).toContainEqual(
     expect.objectContaining({ puzzle: first.number, state: 'solved' }),
   )
   const parts = new Set(rows.map(({ part }: { part: string }) => part))
   expect([...parts]).toEqual([first.mistake.part])
-  const next = await puzzle('--next --json')
+  const next = await runPuzzle('--next --json')
   expect(next.json()).toMatchObject({ state: 'open', tries: 0, hints: [] })
   expect(next.json().puzzle).not.toBe(first.number)
 })
 
 test('no file or page gives away the bug’s name', SLOW, async () => {
-  const { output, json } = await puzzle(`--puzzle ${first.number} --json`)
+  const { output, json } = await runPuzzle(`--puzzle ${first.number} --json`)
   const { log } = json()
   const page = `${log.slice(0, -'.log'.length)}.html`
   const { name, title } = first.mistake
@@ -81,24 +81,24 @@ test('no file or page gives away the bug’s name', SLOW, async () => {
 })
 
 test('the same puzzle and seed produce the same run', SLOW, async () => {
-  const args = `--puzzle ${second.number} --seed 3 --json`
-  const firstRun = await puzzle(args)
+  const args = `--puzzle ${secondPuzzle.number} --seed 3 --json`
+  const firstRun = await runPuzzle(args)
   const log = () => readFileSync(join(scratch.folder, firstRun.json().log), 'utf8')
   const before = log()
-  scratch.run(`rm -r puzzles/${second.number}`)
-  expect((await puzzle(args)).output).toBe(firstRun.output)
+  scratch.run(`rm -r puzzles/${secondPuzzle.number}`)
+  expect((await runPuzzle(args)).output).toBe(firstRun.output)
   expect(log()).toBe(before)
 })
 
 test('the part’s tests and the explorer run in a puzzle’s directory', {
   timeout: 4 * SLOW.timeout,
 }, async () => {
-  const { output } = await puzzle(`--puzzle ${first.number} --json`)
+  const { output } = await runPuzzle(`--puzzle ${first.number} --json`)
   const { folder: name } = JSON.parse(output)
   expect(name).toBe(`puzzles/${first.number}/${first.mistake.part}`)
   const listed = await scratch.run(`./dotest.sh ${name} nosuch`)
   expect(listed.output).toContain('half of an even cluster is not a majority')
-  const laterPuzzle = JSON.parse((await puzzle('--next --part part6 --json')).output)
+  const laterPuzzle = JSON.parse((await runPuzzle('--next --part part6 --json')).output)
   const laterListed = await scratch.run(`./dotest.sh ${laterPuzzle.folder} nosuch`)
   expect(laterListed.output).toContain('half of an even cluster is not a majority')
   const run = await scratch.run(`./dotest.sh ${name} 'comes back' --no-open`)
@@ -112,15 +112,15 @@ test('the part’s tests and the explorer run in a puzzle’s directory', {
 })
 
 test('a fixed copy passes the run', SLOW, async () => {
-  await puzzle(`--puzzle ${first.number}`)
-  const unfixed = await puzzle('--again')
+  await runPuzzle(`--puzzle ${first.number}`)
+  const unfixed = await runPuzzle('--again')
   expect(unfixed.exitCode).toBe(1)
   const file = join(folder, solution.file)
   const buggy = readFileSync(file, 'utf8')
   writeFileSync(file, readFileSync(join(scratch.folder, first.mistake.path), 'utf8'))
-  expect(await puzzle('--again')).toMatchObject({ exitCode: 0 })
+  expect(await runPuzzle('--again')).toMatchObject({ exitCode: 0 })
   writeFileSync(file, `${buggy}}`)
-  const broken = await puzzle('--again')
+  const broken = await runPuzzle('--again')
   expect(broken.exitCode).toBe(2)
   expect(broken.output).toMatch(
     /^error: puzzles\/\d+\/part\d+ cannot be compiled: puzzles\/\d+/,
@@ -128,12 +128,14 @@ test('a fixed copy passes the run', SLOW, async () => {
   // Lines that the reader adds shift the line numbers.
   writeFileSync(file, `// Where can it be?\n${buggy}`)
   const line = (solution.lines[0] ?? 0) + 1
-  expect(await puzzle(`--solve ${solution.file}:${line}`)).toMatchObject({ exitCode: 0 })
+  expect(await runPuzzle(`--solve ${solution.file}:${line}`)).toMatchObject({
+    exitCode: 0,
+  })
 })
 
 test('giving up reveals the bug, and the puzzle does not come back', SLOW, async () => {
-  const { number } = (await puzzle('--next --difficulty hard --json')).json()
-  const gaveUp = await puzzle('--give-up --json')
+  const { number } = (await runPuzzle('--next --difficulty hard --json')).json()
+  const gaveUp = await runPuzzle('--give-up --json')
   const { explanation } = gaveUp.json()
   expect(gaveUp.exitCode).toBe(0)
   expect(Object.keys(explanation)).toEqual([
@@ -147,10 +149,10 @@ test('giving up reveals the bug, and the puzzle does not come back', SLOW, async
     'lines',
     'diff',
   ])
-  const next = (await puzzle('--difficulty hard --json')).json()
+  const next = (await runPuzzle('--difficulty hard --json')).json()
   expect(next).toMatchObject({ difficulty: 'hard', state: 'open' })
   expect(next.puzzle).not.toBe(number)
-  const rows = (await puzzle('--list --json')).json()
+  const rows = (await runPuzzle('--list --json')).json()
   expect(rows).toHaveLength(readPuzzles().length)
 })
 
@@ -163,22 +165,22 @@ test.each([
   ['--difficulty fiendish', 'Allowed choices are easy, medium, hard'],
   ['--hint --give-up', 'cannot be used with'],
 ])('puzzle %s fails with a clear error', SLOW, async (args, message) => {
-  const { output, exitCode } = await puzzle(args)
+  const { output, exitCode } = await runPuzzle(args)
   expect(exitCode).toBe(2)
   expect(output).toContain(message)
   expect(output).not.toMatch(/\n\s+at /)
 })
 
 test('--reset clears progress but keeps the directories', SLOW, async () => {
-  await puzzle(`--puzzle ${first.number}`)
-  expect(await puzzle('--reset')).toMatchObject({ exitCode: 0 })
+  await runPuzzle(`--puzzle ${first.number}`)
+  expect(await runPuzzle('--reset')).toMatchObject({ exitCode: 0 })
   expect(existsSync(folder)).toBe(true)
-  const hint = await puzzle('--hint')
+  const hint = await runPuzzle('--hint')
   expect(hint.exitCode).toBe(2)
   expect(hint.output).toContain('no puzzle is open')
   await scratch.run('echo nonsense > puzzles/progress.json')
-  const corrupt = await puzzle('')
+  const corrupt = await runPuzzle('')
   expect(corrupt.exitCode).toBe(2)
   expect(corrupt.output).toContain('start over with --reset')
-  await puzzle('--reset')
+  await runPuzzle('--reset')
 })

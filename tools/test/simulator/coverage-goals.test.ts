@@ -10,7 +10,7 @@ import { PowerFailure } from '../../src/simulator/machine.ts'
 import type { Part } from '../../src/simulator/part.ts'
 import type { ServerView, SnapshotsView } from '../../src/simulator/view.ts'
 
-const NONE: SnapshotsView = {
+const NO_ACTIVITY: SnapshotsView = {
   lastIndex: 0,
   isTaking: false,
   isArriving: false,
@@ -27,7 +27,7 @@ function view(fields: Partial<ServerView> = {}): ServerView {
     firstIndex: 1,
     lastIndex: 0,
     entryAt: () => undefined,
-    snapshots: NONE,
+    snapshots: NO_ACTIVITY,
     ...fields,
   }
 }
@@ -62,15 +62,15 @@ test('entries are applied while a snapshot arrives', () => {
     })
     return snapshotGoalsReached()
   }
-  expect(applyIn(NONE)).toEqual([])
-  expect(applyIn({ ...NONE, isArriving: true })).toEqual([
+  expect(applyIn(NO_ACTIVITY)).toEqual([])
+  expect(applyIn({ ...NO_ACTIVITY, isArriving: true })).toEqual([
     'entries are applied while a snapshot arrives',
   ])
 })
 
 test('a snapshot is taken while another arrives', () => {
-  const taking = { ...NONE, isTaking: true }
-  const arriving = { ...NONE, isArriving: true }
+  const taking = { ...NO_ACTIVITY, isTaking: true }
+  const arriving = { ...NO_ACTIVITY, isArriving: true }
   expect(goalsAfter(view({ snapshots: taking }), view({ snapshots: arriving }))).toEqual(
     [],
   )
@@ -80,7 +80,10 @@ test('a snapshot is taken while another arrives', () => {
 })
 
 test('a leader is deposed while sending a snapshot', () => {
-  const sendingLeader = view({ role: 'Leader', snapshots: { ...NONE, isSending: true } })
+  const sendingLeader = view({
+    role: 'Leader',
+    snapshots: { ...NO_ACTIVITY, isSending: true },
+  })
   const follower = view({ term: 2 })
   expect(goalsAfter(view({ role: 'Leader' }), follower)).toEqual([])
   expect(goalsAfter(sendingLeader, view({ role: 'Leader' }), follower)).toEqual([])

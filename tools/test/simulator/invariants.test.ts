@@ -161,11 +161,11 @@ test('Monotonic Commit: the commit index decreases or passes the end of the log'
 test('Lease Safety: a leader is elected while another still holds its lease', () => {
   const leader = { term: 1, role: 'Leader' } as const
   const next = { term: 2, role: 'Leader' } as const
-  const inLease = { ...leader, hasLease: true }
-  expect(violationAfter([0, inLease], [1, next])).toBe('Lease Safety')
+  const leaseHolder = { ...leader, hasLease: true }
+  expect(violationAfter([0, leaseHolder], [1, next])).toBe('Lease Safety')
   expect(violationAfter([0, { ...leader, hasLease: false }], [1, next])).toBe(null)
   expect(violationAfter([0, leader], [1, next])).toBe(null)
-  expect(violationAfter([0, { ...inLease, term: 3 }], [1, next])).toBe(null)
+  expect(violationAfter([0, { ...leaseHolder, term: 3 }], [1, next])).toBe(null)
 })
 
 test('Leader Completeness: a later leader lacks a committed entry', () => {

@@ -10,7 +10,7 @@ import {
 import { randomStreams } from '../../src/simulator/random.ts'
 import type { Rpc } from '../../src/testlog/event.ts'
 
-const MESSAGES = 1_000
+const MESSAGE_COUNT = 1_000
 
 /** A network, and a record of what arrives and what is lost. */
 function newNetwork({ seed = 1, faults = RELIABLE, simulated = true } = {}) {
@@ -32,7 +32,7 @@ function newNetwork({ seed = 1, faults = RELIABLE, simulated = true } = {}) {
   }
   const sendMany = (faults: NetworkFaults) => {
     network.faults = faults
-    for (let i = 0; i < MESSAGES; i += 1) send(0, 1)
+    for (let i = 0; i < MESSAGE_COUNT; i += 1) send(0, 1)
     clock.advance(10_000)
   }
   const workingLinks = () => {
@@ -53,8 +53,8 @@ const messageNumbers = (arrived: { args: Rpc['args'] }[]) =>
 test('a reliable network delivers every message once, after 1 to 5 ms', () => {
   const { arrived, dropped, sendMany } = newNetwork()
   sendMany(RELIABLE)
-  expect(new Set(messageNumbers(arrived)).size).toBe(MESSAGES)
-  expect(arrived).toHaveLength(MESSAGES)
+  expect(new Set(messageNumbers(arrived)).size).toBe(MESSAGE_COUNT)
+  expect(arrived).toHaveLength(MESSAGE_COUNT)
   expect(dropped).toEqual([])
   const delays = arrived.map(({ at }) => at)
   expect(Math.min(...delays)).toBeGreaterThanOrEqual(1)
@@ -74,12 +74,15 @@ test('messages can be reordered', () => {
 test('an unreliable network drops, duplicates and delays 10% of messages each', () => {
   const { arrived, dropped, sendMany } = newNetwork()
   sendMany(UNRELIABLE)
-  const lost = dropped.filter((reason) => reason === 'lost').length
-  expect(lost / MESSAGES).toBeCloseTo(0.1, 1)
-  expect(new Set(messageNumbers(arrived)).size).toBe(MESSAGES - lost)
-  expect((arrived.length - (MESSAGES - lost)) / MESSAGES).toBeCloseTo(0.1, 1)
+  const lostCount = dropped.filter((reason) => reason === 'lost').length
+  expect(lostCount / MESSAGE_COUNT).toBeCloseTo(0.1, 1)
+  expect(new Set(messageNumbers(arrived)).size).toBe(MESSAGE_COUNT - lostCount)
+  expect((arrived.length - (MESSAGE_COUNT - lostCount)) / MESSAGE_COUNT).toBeCloseTo(
+    0.1,
+    1,
+  )
   const late = arrived.filter(({ at }) => at > 5)
-  expect(late.length / MESSAGES).toBeCloseTo(0.1, 1)
+  expect(late.length / MESSAGE_COUNT).toBeCloseTo(0.1, 1)
   expect(Math.max(...late.map(({ at }) => at))).toBeGreaterThan(300)
 })
 
@@ -87,9 +90,9 @@ test('RAFT_UNRELIABLE_RPC drops 10% of calls and delays 10% by 75 ms', () => {
   const { arrived, sendMany } = newNetwork()
   sendMany(UNRELIABLE_RPC)
   // A call is a request and a reply.
-  expect((arrived.length / MESSAGES) ** 2).toBeCloseTo(0.9, 1)
+  expect((arrived.length / MESSAGE_COUNT) ** 2).toBeCloseTo(0.9, 1)
   const late = arrived.filter(({ at }) => at > 5)
-  expect(1 - (1 - late.length / MESSAGES) ** 2).toBeCloseTo(0.1, 1)
+  expect(1 - (1 - late.length / MESSAGE_COUNT) ** 2).toBeCloseTo(0.1, 1)
   expect(new Set(late.map(({ at }) => at))).toEqual(new Set([75]))
 })
 
@@ -182,11 +185,11 @@ test('requests are counted, but replies are not', () => {
 })
 
 test('the same seed delivers the same messages at the same times', () => {
-  const record = (seed: number) => {
+  const arrivalsFor = (seed: number) => {
     const simulation = newNetwork({ seed })
     simulation.sendMany(UNRELIABLE)
     return simulation.arrived
   }
-  expect(record(3)).toEqual(record(3))
-  expect(record(3)).not.toEqual(record(4))
+  expect(arrivalsFor(3)).toEqual(arrivalsFor(3))
+  expect(arrivalsFor(3)).not.toEqual(arrivalsFor(4))
 })

@@ -5,8 +5,8 @@ const sample = (random: Random, count: number) => Array.from({ length: count }, 
 
 test('the seed determines the streams', () => {
   const streams = (seed: number) => {
-    const next = randomStreams(seed)
-    return [sample(next(), 50), sample(next(), 50)]
+    const nextStream = randomStreams(seed)
+    return [sample(nextStream(), 50), sample(nextStream(), 50)]
   }
   expect(streams(7)).toEqual(streams(7))
   expect(streams(7)).not.toEqual(streams(8))
@@ -14,8 +14,8 @@ test('the seed determines the streams', () => {
 })
 
 test('drawing from one stream does not affect the others', () => {
-  const next = randomStreams(1)
-  const [first, second] = [next(), next()]
+  const nextStream = randomStreams(1)
+  const [first, second] = [nextStream(), nextStream()]
   sample(first, 1_000)
 
   const other = randomStreams(1)
@@ -24,8 +24,8 @@ test('drawing from one stream does not affect the others', () => {
 })
 
 test('first draws differ across streams and across seeds', () => {
-  const next = randomStreams(1)
-  const samples = Array.from({ length: 100 }, () => next()())
+  const nextStream = randomStreams(1)
+  const samples = Array.from({ length: 100 }, () => nextStream()())
   expect(new Set(samples).size).toBe(100)
   const samplesBySeed = Array.from({ length: 100 }, (_, seed) => randomStreams(seed)()())
   expect(new Set(samplesBySeed).size).toBe(100)

@@ -5,7 +5,7 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { freePorts } from '../../src/processes/ports.ts'
-import { run, SERVER_PARTS, TIMEOUT_MS, tempDirectory, tool } from './run.ts'
+import { run, SERVER_PARTS, TIMEOUT_MS, tempDirectory, toolCommand } from './run.ts'
 
 function failDirectorySync(code: string): string {
   return `{
@@ -25,7 +25,7 @@ const NO_LOCK_ADDON = `{
   }
 }`
 
-function preload(code: string): Record<string, string> {
+function preloadEnv(code: string): Record<string, string> {
   const file = join(tempDirectory(), 'preload.cjs')
   const syncExports = "require('node:module').syncBuiltinESMExports()"
   writeFileSync(file, `const fs = require('node:fs');${code};${syncExports}`)
@@ -52,7 +52,7 @@ describe.each([
         '--data',
         join(parent, 'data'),
       ]
-      const { exitCode, stderr } = await run(['./raft.sh', ...args], preload(code))
+      const { exitCode, stderr } = await run(['./raft.sh', ...args], preloadEnv(code))
       expect(stderr).toMatch(message)
       expect(exitCode).toBe(1)
       expect(readdirSync(parent)).toEqual([])
@@ -60,23 +60,26 @@ describe.each([
   )
 
   test('the cluster command prints one error', async () => {
-    const { exitCode, stderr } = await run(tool('cluster', '--no-open'), preload(code))
+    const { exitCode, stderr } = await run(
+      toolCommand('cluster', '--no-open'),
+      preloadEnv(code),
+    )
     expect(stderr).toMatch(message)
     expect(exitCode).toBe(2)
   })
 })
 
 describe('the explorer', { timeout: TIMEOUT_MS }, () => {
-  const command = tool('explore', 'part3', '--seeds=10', '--jobs=1', '--no-open')
+  const command = toolCommand('explore', 'part3', '--seeds=10', '--jobs=1', '--no-open')
 
   test('blames missing file locks on the platform, not the part', async () => {
-    const result = await run(command, preload(NO_LOCK_ADDON))
+    const result = await run(command, preloadEnv(NO_LOCK_ADDON))
     expect(result).toMatchObject({ exitCode: 2, stdout: '' })
     expect(result.stderr).toMatch(/^error: .*file locks are unavailable.*--faults.*$/)
   })
 
   test('needs no directory fsync', async () => {
-    const { exitCode } = await run(command, preload(failDirectorySync('EPERM')))
+    const { exitCode } = await run(command, preloadEnv(failDirectorySync('EPERM')))
     expect(exitCode).toBe(0)
   })
 })
@@ -86,7 +89,7 @@ describe('with neither feature', { timeout: TIMEOUT_MS }, () => {
 
   test('a simulated test passes and gets its timeline', async () => {
     const args = ['part3', 'every instant of a follower', '--no-open']
-    const result = await run(['./dotest.sh', ...args], preload(code))
+    const result = await run(['./dotest.sh', ...args], preloadEnv(code))
     expect(result).toMatchObject({
       exitCode: 0,
       stdout: expect.stringContaining('PASS'),
@@ -96,7 +99,7 @@ describe('with neither feature', { timeout: TIMEOUT_MS }, () => {
 
   test('the linearizability checker reaches a verdict', async () => {
     const history = 'part5/histories/fresh.ndjson'
-    const result = await run(tool('linearizable', history), preload(code))
+    const result = await run(toolCommand('linearizable', history), preloadEnv(code))
     expect(result).toMatchObject({
       exitCode: 0,
       stdout: expect.stringMatching(/linearizable/i),

@@ -12,12 +12,12 @@ import {
 } from '../../src/processes/port-options.ts'
 import { areFree, freePorts } from '../../src/processes/ports.ts'
 import { startClusterCommand } from '../cluster/command.ts'
-import { run, SERVER_PARTS, TIMEOUT_MS, tempDirectory, tool } from './run.ts'
+import { run, SERVER_PARTS, TIMEOUT_MS, tempDirectory, toolCommand } from './run.ts'
 
 /** The first of five consecutive free ports. */
-async function freeRange(): Promise<number> {
+async function freePortRange(): Promise<number> {
   const [base = 0] = await freePorts(1)
-  return (await areFree([1, 2, 3, 4].map((i) => base + i))) ? base : freeRange()
+  return (await areFree([1, 2, 3, 4].map((i) => base + i))) ? base : freePortRange()
 }
 
 async function occupy(port: number): Promise<void> {
@@ -31,7 +31,7 @@ describe.each(SERVER_PARTS)('%s serve', { timeout: TIMEOUT_MS }, (part) => {
     ['Raft', 0],
     ['HTTP', 1],
   ])('names a busy %s port and its option', async (kind, offset) => {
-    const base = await freeRange()
+    const base = await freePortRange()
     await occupy(base + offset)
     const cluster = `--cluster=0=127.0.0.1:${base}/${base + 1}`
     const args = [part, 'serve', '--id=0', cluster, '--data', tempDirectory()]
@@ -48,9 +48,11 @@ describe('port options', { timeout: TIMEOUT_MS }, () => {
     ['cluster', '--page-port', 0],
     ['chaos', '--http-port', 1],
   ])('%s %s names a busy port', async (name, flag, offset) => {
-    const base = await freeRange()
+    const base = await freePortRange()
     await occupy(base + offset)
-    const { exitCode, stderr } = await run(tool(name, '--no-open', `${flag}=${base}`))
+    const { exitCode, stderr } = await run(
+      toolCommand(name, '--no-open', `${flag}=${base}`),
+    )
     expect(stderr).toMatch(
       new RegExp(`^error: port ${base + offset} .*in use.*${flag}$`),
     )
@@ -58,7 +60,7 @@ describe('port options', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('a cluster listens on the requested ports', async () => {
-    const base = await freeRange()
+    const base = await freePortRange()
     const data = tempDirectory()
     const ports = [
       `--raft-port=${base}`,
@@ -75,7 +77,7 @@ describe('port options', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('overlapping and invalid ports are rejected', async () => {
-    const raftPort = await freeRange()
+    const raftPort = await freePortRange()
     const ports = { raftPort, httpPort: raftPort + 2 }
     await expect(checkPorts(ports, 2)).resolves.toBeUndefined()
     await expect(checkPorts(ports, 3)).rejects.toThrow(`overlap at port ${raftPort + 2}`)
@@ -86,7 +88,7 @@ describe('port options', { timeout: TIMEOUT_MS }, () => {
   })
 
   test('a saved cluster keeps its ports', async () => {
-    const raftPort = await freeRange()
+    const raftPort = await freePortRange()
     const saved = [{ id: 0, host: '127.0.0.1', raftPort, httpPort: raftPort + 1 }]
     await expect(checkSavedPorts(saved, { raftPort }, 'data')).resolves.toBeUndefined()
     await expect(

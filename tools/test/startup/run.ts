@@ -15,7 +15,7 @@ export function tempDirectory(): string {
 }
 
 /** The command line of one of the tools. */
-export function tool(name: string, ...args: readonly string[]): string[] {
+export function toolCommand(name: string, ...args: readonly string[]): string[] {
   return [process.execPath, '--import', 'tsx', `tools/src/${name}/cli.ts`, ...args]
 }
 

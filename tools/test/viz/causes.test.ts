@@ -25,7 +25,7 @@ async function loadTimeline(): Promise<Timeline> {
 }
 
 /** The first row at or after `from` whose message contains this text. */
-function find(message: string, from = 0): number {
+function findRow(message: string, from = 0): number {
   for (let row = from; row < timeline.rows; row += 1) {
     if (describeRow(timeline, row).includes(message)) return row
   }
@@ -45,7 +45,7 @@ async function explain(row: number): Promise<EventExplanation> {
 
 describe('causal chains', () => {
   test('lead forward from a send to its effects', () => {
-    const path = [find('sends RequestVote to 0')]
+    const path = [findRow('sends RequestVote to 0')]
     for (let step = 0; step < 8; step += 1) {
       path.push(nextInChain(timeline, path.at(-1) ?? NONE))
     }
@@ -64,7 +64,7 @@ describe('causal chains', () => {
   })
 
   test('lead back to the original cause', () => {
-    const path = [find('becomes Leader of term 1')]
+    const path = [findRow('becomes Leader of term 1')]
     while (path.at(-1) !== NONE) path.push(findCause(timeline, path.at(-1) ?? NONE))
     path.pop()
     expect(path.map((row) => describeRow(timeline, row))).toEqual([
@@ -78,15 +78,15 @@ describe('causal chains', () => {
   })
 
   test('every effect points back to its cause, across a whole run', () => {
-    let effects = 0
+    let effectCount = 0
     for (let row = 0; row < timeline.rows; row += 1) {
       for (const effect of findEffects(timeline, row)) {
         expect(findCause(timeline, effect), describeRow(timeline, effect)).toBe(row)
         expect(effect).toBeGreaterThan(row)
-        effects += 1
+        effectCount += 1
       }
     }
-    expect(effects).toBeGreaterThan(timeline.rows / 2)
+    expect(effectCount).toBeGreaterThan(timeline.rows / 2)
   })
 
   test('a reply is linked to its request even when other events intervene', async () => {
@@ -113,7 +113,7 @@ describe('causal chains', () => {
 
 describe('explanations', () => {
   test('give the reasons for granting a vote', async () => {
-    const { rule, knew } = await explain(find('replies to RequestVote from 4'))
+    const { rule, knew } = await explain(findRow('replies to RequestVote from 4'))
     expect(rule?.title).toBe('Reply: vote granted')
     expect(knew.slice(1)).toEqual([
       'The RequestVote has the same term.',
@@ -122,13 +122,13 @@ describe('explanations', () => {
   })
 
   test('give the receiver’s prior state and the consistency check', async () => {
-    const reconnected = find('is reconnected')
-    const first = find('2: receives AppendEntries from 4', reconnected)
+    const reconnected = findRow('is reconnected')
+    const first = findRow('2: receives AppendEntries from 4', reconnected)
     const { knew: matching } = await explain(first)
     expect(matching[2]).toBe(
       'The request follows entry 1 of term 1, which the server has.',
     )
-    const second = find('2: receives AppendEntries from 4', first + 1)
+    const second = findRow('2: receives AppendEntries from 4', first + 1)
     const { rule, knew } = await explain(second)
     expect(rule?.paper).toContain('AppendEntries RPC, receiver')
     expect(knew).toEqual([
@@ -140,12 +140,12 @@ describe('explanations', () => {
   })
 
   test('list the quorum behind an election and behind a commit', async () => {
-    const elected = await explain(find('becomes Leader of term 2'))
+    const elected = await explain(findRow('becomes Leader of term 2'))
     // Three votes are enough. The other replies arrive later.
     expect(elected.knew[1]).toMatch(
       /^It had votes from \d, \d: 3 of 5 servers, counting its own vote\.$/,
     )
-    const committed = await explain(find('commits up to entry 2'))
+    const committed = await explain(findRow('commits up to entry 2'))
     expect(committed.knew[1]).toMatch(
       /^It knew that \d, \d had entry 2 \(matchIndex\): 3 of 5 servers, counting itself\.$/,
     )
@@ -179,7 +179,7 @@ describe('explanations', () => {
     const malformed = parseEventFields(
       '{"rpc":{"args":{"term":"x","prevLogIndex":null,"entries":4}}}',
     )
-    const row = find('receives AppendEntries')
+    const row = findRow('receives AppendEntries')
     expect(explainEvent(timeline, row, malformed, null).knew).toHaveLength(1)
   })
 })

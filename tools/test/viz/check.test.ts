@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkLogs } from '../../src/package/api.ts'
 import { runHere } from '../run-here.ts'
-import { folder, logOf } from './logs.ts'
+import { logOf, newTempDir } from './logs.ts'
 
 const PASS = { event: 'test-end', status: 'pass' }
 const leader = (server: number, term: number) => ({
@@ -15,8 +15,8 @@ const leader = (server: number, term: number) => ({
 const HEALTHY = logOf(leader(0, 1), leader(1, 2), PASS)
 const SPLIT_BRAIN = `noise\n${logOf(leader(0, 1), leader(1, 1), PASS)}`
 
-async function viz(log: string, ...args: string[]) {
-  const outDir = folder()
+async function runViz(log: string, ...args: string[]) {
+  const outDir = newTempDir()
   const file = join(outDir, 'run.log')
   writeFileSync(file, log)
   const result = await runHere('tools/src/viz/cli.ts', '-o', outDir, ...args, file)
@@ -33,14 +33,16 @@ test.each([
   ['a log without evidence', 0, 3, logOf(PASS), []],
 ])(
   '%s exits with %i, or %i with --check',
-  async (_name, plainCode, checkCode, log, args) => {
-    expect((await viz(log, ...args)).exitCode).toBe(plainCode)
-    expect((await viz(log, ...args, '--check')).exitCode).toBe(checkCode)
+  async (_name, defaultExitCode, checkCode, log, args) => {
+    expect((await runViz(log, ...args)).exitCode).toBe(defaultExitCode)
+    expect((await runViz(log, ...args, '--check')).exitCode).toBe(checkCode)
   },
 )
 
 test('the terminal and the index show a violation in a passing test', async () => {
-  const { stdout, file, outDir } = await viz(SPLIT_BRAIN + logOf({ ...PASS, test: 'b' }))
+  const { stdout, file, outDir } = await runViz(
+    SPLIT_BRAIN + logOf({ ...PASS, test: 'b' }),
+  )
   expect(stdout).toContain('Election Safety: servers 0 and 1 both led term 1')
   expect(stdout).toContain(`${file}:3: ${SPLIT_BRAIN.split('\n')[2]}`)
   expect(stdout).toContain('2 tests: 2 pass; 1 with invariant violations')
@@ -49,7 +51,7 @@ test('the terminal and the index show a violation in a passing test', async () =
 })
 
 test('--json and checkLogs give the same report', async () => {
-  const { stdout, file, outDir } = await viz(SPLIT_BRAIN, '--json')
+  const { stdout, file, outDir } = await runViz(SPLIT_BRAIN, '--json')
   const reports = await checkLogs(file, { outDir })
   expect(JSON.parse(stdout)).toEqual(reports)
   expect(reports).toEqual([
@@ -78,7 +80,7 @@ test('a cluster log read with --field prints its term table', async () => {
     role: 'leader',
     msg: 'won',
   }
-  const { stdout } = await viz(
+  const { stdout } = await runViz(
     `${JSON.stringify(line)}\n`,
     '--field',
     'server=box',
@@ -93,7 +95,7 @@ test('a cluster log read with --field prints its term table', async () => {
 test('a test name cannot fake a result line or a color', async () => {
   const name = 'a\npass  b\u001b[32m\u009b'
   const log = logOf({ ...PASS, status: 'fail', test: name })
-  expect((await viz(log)).stdout).toContain('a␊pass  b␛[32m')
-  expect((await viz(log, '--test', 'other')).stderr).toContain('a␊pass  b␛[32m')
-  expect(JSON.parse((await viz(log, '--json')).stdout)[0].name).toBe(name)
+  expect((await runViz(log)).stdout).toContain('a␊pass  b␛[32m')
+  expect((await runViz(log, '--test', 'other')).stderr).toContain('a␊pass  b␛[32m')
+  expect(JSON.parse((await runViz(log, '--json')).stdout)[0].name).toBe(name)
 })

@@ -7,7 +7,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { execaSync } from 'execa'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runHere } from '../run-here.ts'
-import { folder, logOf } from './logs.ts'
+import { logOf, newTempDir } from './logs.ts'
 
 vi.setConfig({ testTimeout: 60_000 })
 
@@ -31,7 +31,7 @@ function spawnViz(args: readonly string[], cwd: string, input = '') {
 }
 
 /** Runs the CLI in this process, writing the pages to `outDir`. */
-function viz(args: readonly string[], outDir: string, input = '') {
+function runViz(args: readonly string[], outDir: string, input = '') {
   const stdin = vi.spyOn(process, 'stdin', 'get')
   onTestFinished(() => stdin.mockRestore())
   stdin.mockReturnValue(Readable.from([Buffer.from(input)]) as typeof process.stdin)
@@ -39,7 +39,7 @@ function viz(args: readonly string[], outDir: string, input = '') {
 }
 
 test('turns a piped log into pages and prints their URLs', () => {
-  const cwd = folder()
+  const cwd = newTempDir()
   const { exitCode, stdout: out } = spawnViz([], cwd, `noise\n${LOG}`)
   expect(exitCode).toBe(0)
   const page = pathToFileURL(join(cwd, 'timelines/first-one.html')).href
@@ -49,7 +49,7 @@ test('turns a piped log into pages and prints their URLs', () => {
 })
 
 test('handles input and output paths that contain spaces', () => {
-  const cwd = join(folder(), 'a b')
+  const cwd = join(newTempDir(), 'a b')
   mkdirSync(cwd)
   writeFileSync(join(cwd, 'run 1.log'), LOG)
   const args = ['run 1.log', '--out-dir', 'my pages', '--test', '/^second$/']
@@ -58,8 +58,8 @@ test('handles input and output paths that contain spaces', () => {
 })
 
 test('the page is self-contained, and its script is under 110 kB', async () => {
-  const outDir = folder()
-  await viz([], outDir, LOG)
+  const outDir = newTempDir()
+  await runViz([], outDir, LOG)
   const html = readFileSync(join(outDir, 'second.html'), 'utf8')
   const [script = ''] = /<script>.*?<\/script>/s.exec(html) ?? []
   expect(script.length).toBeGreaterThan(10_000)
@@ -91,8 +91,8 @@ test.each([
   ['an invalid regex', ['--test', '/(/'], LOG, /is not a valid regular expression\n$/],
   ['an unknown option', ['--colour'], LOG, /unknown option/],
 ])('%s exits with 1 and a clear message', async (_, args, input, message) => {
-  const outDir = join(folder(), 'timelines')
-  const { exitCode, stdout, stderr } = await viz(args, outDir, input)
+  const outDir = join(newTempDir(), 'timelines')
+  const { exitCode, stdout, stderr } = await runViz(args, outDir, input)
   expect(exitCode).toBe(1)
   expect(stderr).toMatch(message)
   expect(stderr).not.toMatch(/^\s+at /m)
@@ -101,7 +101,7 @@ test.each([
 })
 
 test('a failing process exits with 1 and writes nothing', () => {
-  const cwd = folder()
+  const cwd = newTempDir()
   const { exitCode, stdout, stderr } = spawnViz(['--test', 'third'], cwd, LOG)
   expect(exitCode).toBe(1)
   expect(stderr).toMatch(/^raft-testlog-viz: No test matches "third"/)
@@ -110,7 +110,7 @@ test('a failing process exits with 1 and writes nothing', () => {
 })
 
 test('--help shows examples and what the exit codes mean', async () => {
-  const { exitCode, stdout } = await viz(['--help'], folder())
+  const { exitCode, stdout } = await runViz(['--help'], newTempDir())
   expect(exitCode).toBe(0)
   expect(stdout).toMatch(/Examples:\n.*raft-testlog-viz run\.log/)
   expect(stdout).toContain('Exit codes: 0')

@@ -18,9 +18,13 @@ async function lastTerm(lines: readonly Line[], format: (line: Line) => string) 
 
 describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () => {
   const { line, losesStream, follows, starts } = etcd
-  const FIRST = etcd.wins(1, 1, 2, 2, 3)
-  const FAILOVER = [...FIRST, etcd.timesOut(2, 100, 2), ...etcd.wins(2, 100, 3, 3)]
-  const SIGNAL = 'received signal; shutting down'
+  const FIRST_ELECTION = etcd.wins(1, 1, 2, 2, 3)
+  const FAILOVER = [
+    ...FIRST_ELECTION,
+    etcd.timesOut(2, 100, 2),
+    ...etcd.wins(2, 100, 3, 3),
+  ]
+  const SHUTDOWN_MSG = 'received signal; shutting down'
   const lateHeartbeat = (at: number, duration: string): Line => [
     1,
     at,
@@ -48,7 +52,11 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
       [[1, 102, 'slow fdatasync', { took: '3s' }]],
       1010,
     ],
-    ['leader was shut down', [[1, 98, SIGNAL], losesStream(2, 99, 1, 'EOF')], 1010],
+    [
+      'leader was shut down',
+      [[1, 98, SHUTDOWN_MSG], losesStream(2, 99, 1, 'EOF')],
+      1010,
+    ],
     ['leader was removed', [removal(1, 99, 1), losesStream(2, 99, 1, 'EOF')], 1010],
     [
       'leader lost its quorum',
@@ -72,10 +80,10 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
     ['an old stall', [lateHeartbeat(50, '4s')]],
     ['a short stall', [lateHeartbeat(100, '30ms')]],
     ["a follower's slow disk", [[3, 102, 'slow fdatasync', { took: '3s' }]]],
-    ["a follower's shutdown", [[3, 99, SIGNAL], losesStream(3, 99, 1, 'EOF')]],
+    ["a follower's shutdown", [[3, 99, SHUTDOWN_MSG], losesStream(3, 99, 1, 'EOF')]],
     ["a follower's removal", [removal(1, 99, 3)]],
     ['a removal that the leader never applied', [removal(3, 99, 1)]],
-    ['a shutdown after the election', [[1, 110, SIGNAL]]],
+    ['a shutdown after the election', [[1, 110, SHUTDOWN_MSG]]],
     ['an old lost connection', [losesStream(2, 40, 1, 'EOF')]],
     ['a lost connection to a follower', [losesStream(2, 99, 3, 'EOF')]],
     [
@@ -110,7 +118,7 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
       line(3, 80 + term * 3, `became candidate at term ${term}`),
     ])
     const failover = [etcd.timesOut(2, 100, 2), ...etcd.wins(2, 100, 6)]
-    const lines = [...FIRST, ...campaigns, ...failover, ...starts(1, 130, 2)]
+    const lines = [...FIRST_ELECTION, ...campaigns, ...failover, ...starts(1, 130, 2)]
     const [page] = await summarize(lines, asZap)
     expect(page?.terms.slice(-2)).toMatchObject([
       { term: 5, cause: "s3 timed out; the log doesn't show why" },
@@ -129,7 +137,7 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
     const lines = [
       losesStream(2, 99, 1, 'EOF'),
       leaderLost,
-      ...FAILOVER.slice(FIRST.length),
+      ...FAILOVER.slice(FIRST_ELECTION.length),
     ]
     expect(await lastTerm(lines, asZap)).toMatchObject({
       cause: 'peers lost their connections to the leader',
@@ -140,7 +148,7 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
 
 describe('hashicorp/raft', () => {
   const { enters, timesOut, wins, starts } = hashicorp
-  const QUORUM = 'failed to contact quorum of nodes, stepping down'
+  const QUORUM_LOST_MSG = 'failed to contact quorum of nodes, stepping down'
 
   test.each<[string, Line[]]>([
     [
@@ -184,8 +192,13 @@ describe('hashicorp/raft', () => {
   })
 
   test("an older leader's line explains only its own replacement", async () => {
-    const wakesUp: Line[] = [[1, 60, QUORUM], enters(1, 60, 'follower')]
-    const lines = [...wins(1, 1, 2), ...wins(2, 50, 3), ...wakesUp, ...wins(1, 65, 4)]
+    const wakeUpLines: Line[] = [[1, 60, QUORUM_LOST_MSG], enters(1, 60, 'follower')]
+    const lines = [
+      ...wins(1, 1, 2),
+      ...wins(2, 50, 3),
+      ...wakeUpLines,
+      ...wins(1, 65, 4),
+    ]
     const [page] = await summarize(lines, asHclog)
     expect(page?.terms.slice(1).map(({ cause }) => cause)).toEqual([
       expect.stringContaining('unresponsive'),
@@ -211,8 +224,8 @@ describe('hashicorp/raft', () => {
       10,
     ],
   ])("one member's outage across %s", async (_, lines, leaderlessMs) => {
-    const stepsDown: Line[] = [[1, 10, QUORUM], enters(1, 10, 'follower')]
-    const all = [...starts(1, 0, 1), ...wins(1, 1, 2), ...stepsDown, ...lines]
+    const stepDownLines: Line[] = [[1, 10, QUORUM_LOST_MSG], enters(1, 10, 'follower')]
+    const all = [...starts(1, 0, 1), ...wins(1, 1, 2), ...stepDownLines, ...lines]
     expect(await lastTerm(all, asHclog)).toMatchObject({ leaderlessMs })
   })
 })

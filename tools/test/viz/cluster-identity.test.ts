@@ -13,7 +13,7 @@ import {
 } from './cluster-logs.ts'
 
 /** Such as "2:s1 3:s2 | 2:s3", with a "!" after a page that has a violation. */
-function leaders(pages: readonly Analysis[]): string {
+function leaderSummary(pages: readonly Analysis[]): string {
   return pages
     .map(({ terms, violations }) => {
       const winners = terms.flatMap(({ term, leader }) =>
@@ -26,7 +26,7 @@ function leaders(pages: readonly Analysis[]): string {
 
 describe('a restore', () => {
   const { starts, wins, follows } = etcd
-  const OLD = [...wins(1, 1, 2, 2, 3), ...wins(2, 10, 3, 1, 3)]
+  const OLD_CLUSTER = [...wins(1, 1, 2, 2, 3), ...wins(2, 10, 3, 1, 3)]
   const STILL_RUNNING = [etcd.timesOut(1, 200, 3), etcd.timesOut(2, 200, 3)]
 
   test.each<[string, Line[], string]>([
@@ -73,11 +73,13 @@ describe('a restore', () => {
       '2:s1 3:s2',
     ],
   ])('%s', async (_, lines, expected) => {
-    expect(leaders(await summarize([...OLD, ...lines], asZap))).toBe(expected)
+    expect(leaderSummary(await summarize([...OLD_CLUSTER, ...lines], asZap))).toBe(
+      expected,
+    )
   })
 
   test("shows in a single member's log", async () => {
-    const lines = [...OLD, ...starts(1, 60, 1), ...wins(3, 61, 2, 1)]
+    const lines = [...OLD_CLUSTER, ...starts(1, 60, 1), ...wins(3, 61, 2, 1)]
     const pages = await summarize(
       lines.filter(([server]) => server === 1),
       asZap,
@@ -86,8 +88,8 @@ describe('a restore', () => {
   })
 
   const h = hashicorp
-  const RUNNING = [1, 2, 3].flatMap((server) => h.starts(server, 0, 1))
-  const recovers = (at: number): Line[] => [
+  const STARTUP_LINES = [1, 2, 3].flatMap((server) => h.starts(server, 0, 1))
+  const recoveryLines = (at: number): Line[] => [
     [3, at, 'raft recovery initiated'],
     ...h.starts(3, at, 1),
   ]
@@ -100,13 +102,13 @@ describe('a restore', () => {
     ],
     [
       'with peers.json',
-      [...recovers(20), ...h.wins(3, 21, 4)],
+      [...recoveryLines(20), ...h.wins(3, 21, 4)],
       '2:s1 3:s2 | 4:10.0.0.3:8300',
     ],
     [
       'on each server in turn',
       [
-        ...recovers(20),
+        ...recoveryLines(20),
         ...h.wins(3, 21, 4),
         [1, 30, 'found peers.json file'],
         ...h.starts(1, 30, 1),
@@ -115,18 +117,22 @@ describe('a restore', () => {
     ],
     [
       'of a stale survivor',
-      [...recovers(600), ...h.wins(3, 601, 3)],
+      [...recoveryLines(600), ...h.wins(3, 601, 3)],
       '2:s1 3:s2 | 3:10.0.0.3:8300',
     ],
-    ['next to a live leader', [...recovers(12), ...h.wins(3, 13, 3)], '2:s1 3:s2 3:s3!'],
+    [
+      'next to a live leader',
+      [...recoveryLines(12), ...h.wins(3, 13, 3)],
+      '2:s1 3:s2 3:s3!',
+    ],
     [
       'is not a rolling replacement',
       [...h.starts(1, 60, 0), ...h.starts(3, 90, 0), ...h.wins(3, 200, 4)],
       '2:s1 3:s2 4:s3',
     ],
   ])('of hashicorp/raft %s', async (_, lines, expected) => {
-    const all = [...RUNNING, ...h.wins(1, 1, 2), ...h.wins(2, 10, 3), ...lines]
-    expect(leaders(await summarize(all, asHclog))).toBe(expected)
+    const all = [...STARTUP_LINES, ...h.wins(1, 1, 2), ...h.wins(2, 10, 3), ...lines]
+    expect(leaderSummary(await summarize(all, asHclog))).toBe(expected)
   })
 })
 
@@ -136,32 +142,32 @@ describe('names', () => {
     [server, at, '==> Starting Consul agent...'],
     [server, at, `Node name: 'n${server}'`],
   ]
-  const joins = (server: number, at: number): Line[] => [
+  const joinLines = (server: number, at: number): Line[] => [
     [server, at, `serf: EventMemberJoin: n${server} 10.0.0.9`],
     [server, at + 0.5, `serf: EventMemberJoin: n${(server % 3) + 1} 10.0.0.9`],
   ]
   type Naming = (server: number, at: number, start: Line[]) => Line[]
   /** After the restart, each server has its neighbor's address. */
-  const swappedLog = (name: Naming): Line[] => [
-    ...[1, 2, 3].flatMap((id) => name(id, id / 10, starts(id, id / 10, 1))),
+  const swappedLog = (naming: Naming): Line[] => [
+    ...[1, 2, 3].flatMap((id) => naming(id, id / 10, starts(id, id / 10, 1))),
     ...wins(1, 1, 2),
     ...wins(2, 10, 3),
     ...[1, 2, 3].flatMap((id) =>
-      name(id, 50 + id, starts(id, 50 + id, 1, (id % 3) + 1)),
+      naming(id, 50 + id, starts(id, 50 + id, 1, (id % 3) + 1)),
     ),
     ...wins(3, 61, 4, 1),
     ...wins(1, 70, 5, 2),
   ]
   const NAMINGS: [string, Naming, string][] = [
     ['a banner', (id, at, start) => [...banner(id, at), ...start], 'n'],
-    ['gossip', (id, at, start) => [...start, ...joins(id, at)], 'n'],
+    ['gossip', (id, at, start) => [...start, ...joinLines(id, at)], 'n'],
     ['the file', (_id, _at, start) => start, 's'],
   ]
 
   test.each(NAMINGS)(
     'from %s follow pods that swap addresses',
-    async (_, name, prefix) => {
-      expect(leaders(await summarize(swappedLog(name), asHclog))).toBe(
+    async (_, naming, prefix) => {
+      expect(leaderSummary(await summarize(swappedLog(naming), asHclog))).toBe(
         '2:#1 3:#2 4:#3 5:#1'.replaceAll('#', prefix),
       )
     },
@@ -171,10 +177,10 @@ describe('names', () => {
     tags: 'slow',
   }, async () => {
     const logs = fc.oneof(
-      ...NAMINGS.map(([, name]) => fc.subarray(swappedLog(name), { minLength: 15 })),
+      ...NAMINGS.map(([, naming]) => fc.subarray(swappedLog(naming), { minLength: 15 })),
     )
     const property = fc.asyncProperty(logs, async (lines) => {
-      expect(leaders(await summarize(lines, asHclog))).not.toContain('!')
+      expect(leaderSummary(await summarize(lines, asHclog))).not.toContain('!')
     })
     await fc.assert(property, seeded(100))
   })
@@ -182,7 +188,7 @@ describe('names', () => {
   test('from a banner survive the swap in a log that the pods share', async () => {
     const lines = swappedLog((id, at, start) => [...banner(id, at), ...start])
     const pages = await summarize(lines, asHclog, () => 'all.log')
-    expect(leaders(pages)).toBe('2:n1 3:n2 4:n3 5:n1')
+    expect(leaderSummary(pages)).toBe('2:n1 3:n2 4:n3 5:n1')
   })
 
   test('in a shared Consul log come from the servers that it discovers', async () => {
@@ -199,7 +205,7 @@ describe('names', () => {
       ...wins(2, 5, 2),
     ]
     const leaderIn = async (all: Line[]) =>
-      leaders(await summarize(all, asHclog, () => 'all.log'))
+      leaderSummary(await summarize(all, asHclog, () => 'all.log'))
     expect(await leaderIn(lines)).toBe('2:10.0.0.2:8300')
     expect(await leaderIn([...lines, serverAdded(1), serverAdded(2)])).toBe('2:n2')
   })
@@ -218,7 +224,7 @@ describe('names', () => {
       'local-member-attributes': '{Name:east }',
     }
     const leaderIn = async (all: Line[]) =>
-      leaders(await summarize(all, asZap, () => 'all.log'))
+      leaderSummary(await summarize(all, asZap, () => 'all.log'))
     expect(await leaderIn(lines)).toBe(`2:${memberId(1)}`)
     expect(await leaderIn([...lines, [1, 4, 'published local member', fields]])).toBe(
       '2:east',

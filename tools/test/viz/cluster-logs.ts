@@ -1,7 +1,7 @@
 /** Writes short etcd and hashicorp/raft logs by hand, and analyzes them. */
 import { writeTimelines } from '../../src/viz/index.ts'
 import type { Analysis } from '../../src/viz/shared/analysis.ts'
-import { folder, input } from './logs.ts'
+import { logInput, newTempDir } from './logs.ts'
 
 /** A server from 1 to 3, the time in seconds, a message, and zap's other fields. */
 export type Line = readonly [number, number, string, object?]
@@ -29,8 +29,8 @@ export function asHclog([, seconds, msg]: Line): string {
 export async function summarizeFiles(
   files: Record<string, string>,
 ): Promise<Analysis[]> {
-  const inputs = Object.entries(files).map(([name, text]) => input(text, name))
-  const { pages } = await writeTimelines({ inputs, outDir: folder() })
+  const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
+  const { pages } = await writeTimelines({ inputs, outDir: newTempDir() })
   return pages.map(({ analysis }) => analysis)
 }
 

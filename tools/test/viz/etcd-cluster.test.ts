@@ -12,14 +12,14 @@ import type { KvCluster } from '../../bench/clusters.ts'
 import { etcdVersion, fetchEtcdStatus, startEtcd } from '../../bench/etcd.ts'
 import { installWithApt } from '../../src/cli/apt.ts'
 import { summarizeFiles } from './cluster-logs.ts'
-import { folder } from './logs.ts'
+import { newTempDir } from './logs.ts'
 
 interface Leader {
   readonly term: number
   readonly server: string
 }
 
-const PROGRAM = fileURLToPath(new URL('../../bin/raft-testlog-viz.js', import.meta.url))
+const VIZ_PATH = fileURLToPath(new URL('../../bin/raft-testlog-viz.js', import.meta.url))
 
 if (etcdVersion() === null) {
   await installWithApt('Installing etcd-server with apt-get …', ['etcd-server'])
@@ -28,11 +28,11 @@ if (etcdVersion() === null) {
 /**
  * Each member is named after its index.
  *
- * @param except a member that can't respond.
+ * @param excluded a member that can't respond.
  */
-function waitForLeader(cluster: KvCluster, except?: string): Promise<Leader> {
+function waitForLeader(cluster: KvCluster, excluded?: string): Promise<Leader> {
   const polling = { everyMs: 50, forMs: 60_000 }
-  const addresses = cluster.addresses.filter((address) => address !== except)
+  const addresses = cluster.addresses.filter((address) => address !== excluded)
   return eventually('etcd has no stable leader', polling, async () => {
     const statuses = await Promise.all(addresses.map(fetchEtcdStatus))
     const address =
@@ -71,8 +71,8 @@ async function recordFailover(
   }
 }
 
-async function check(files: string[]) {
-  const args = [PROGRAM, '--check', '--json', '--out-dir', folder(), ...files]
+async function runCheck(files: string[]) {
+  const args = [VIZ_PATH, '--check', '--json', '--out-dir', newTempDir(), ...files]
   const { exitCode, stdout } = await execa(process.execPath, args, { reject: false })
   return { exitCode, pages: JSON.parse(stdout) as unknown }
 }
@@ -82,11 +82,11 @@ test.skipIf(etcdVersion() === null).each([
   ['default logger', ['--pre-vote=false']],
   ['zap with pre-votes', ['--logger', 'zap', '--pre-vote']],
 ])('finds the leaders of a real failover (needs etcd): %s', async (_, args) => {
-  const directory = folder()
+  const directory = newTempDir()
   const files = ['a', 'b', 'c'].map((name) => join(directory, `${name}.log`))
   const [first, second] = await recordFailover(args, files)
   expect(second.term).toBeGreaterThan(first.term)
-  expect(await check(files)).toMatchObject({
+  expect(await runCheck(files)).toMatchObject({
     exitCode: 0,
     pages: [{ leaders: expect.arrayContaining([first, second]), violations: [] }],
   })
@@ -97,7 +97,7 @@ test.skipIf(etcdVersion() === null).each([
   const claim = lines.find((line) => line.includes('became leader')) ?? ''
   appendFileSync(file, `${claim.replace(/term \d+/, `term ${second.term}`)}\n`)
   const evidence = expect.arrayContaining([{ file, line: lines.length }])
-  expect(await check(files)).toMatchObject({
+  expect(await runCheck(files)).toMatchObject({
     exitCode: 1,
     pages: [
       { violations: expect.arrayContaining([expect.objectContaining({ evidence })]) },
@@ -132,7 +132,7 @@ async function freeze(cluster: KvCluster, leader: string): Promise<void> {
   )
 }
 
-async function remove(cluster: KvCluster, leader: string): Promise<void> {
+async function removeLeader(cluster: KvCluster, leader: string): Promise<void> {
   const { id } = await fetchEtcdStatus(leader)
   // The member may exit before it responds.
   await post(leader, 'cluster/member/remove', { ID: id })
@@ -143,7 +143,7 @@ const FAULTS: readonly (readonly [Fault, RegExp])[] = [
   [stopAndRestart('SIGKILL'), /^leader crashed or was killed/],
   [freeze, /frozen|stalled/],
   [stopAndRestart('SIGTERM'), /^leader was shut down/],
-  [remove, /^leader was removed/],
+  [removeLeader, /^leader was removed/],
 ]
 
 test.skipIf(etcdVersion() === null).each([
@@ -153,7 +153,7 @@ test.skipIf(etcdVersion() === null).each([
   'tells a killed, frozen, stopped and removed leader apart (needs etcd): %s',
   { timeout: 240_000 },
   async (_, args) => {
-    const directory = folder()
+    const directory = newTempDir()
     const files = ['a', 'b', 'c'].map((name) => join(directory, `${name}.log`))
     // Pre-votes and a long timeout keep a busy machine from causing its own elections.
     const stableFlags = ['--pre-vote', '--election-timeout', '2000']

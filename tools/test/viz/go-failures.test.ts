@@ -10,12 +10,12 @@ const EVENT = '09:00:00.5 [1] becomes Candidate (currentTerm=1); log=[]'
 const FAIL = '--- FAIL: TestA (0.10s)'
 const PACKAGE_FAILED = 'FAIL\texample.org/a\t0.2s'
 
-async function results(...lines: string[]) {
+async function resultsOf(...lines: string[]) {
   const { pages } = await write(lines.join('\n'))
   return pages.map(({ status, failure }) => (failure ? `${status}: ${failure}` : status))
 }
 
-async function rows(...lines: string[]) {
+async function rowsOf(...lines: string[]) {
   const { timeline } = await pageOf(lines.join('\n'))
   return Array.from({ length: timeline.rows }, (_, row) => ({
     text: timeline.message.at(row),
@@ -24,7 +24,7 @@ async function rows(...lines: string[]) {
   }))
 }
 
-function output(Test: string, line: string): string {
+function jsonOutput(Test: string, line: string): string {
   return JSON.stringify({ Action: 'output', Test, Output: `${line}\n` })
 }
 
@@ -43,7 +43,7 @@ test.each([
 ])(
   '%s is the reason for the failure, not an earlier t.Log',
   async (_name, end, reason) => {
-    expect(await results(RUN, '    a_test.go:3: seed 7', EVENT, ...end)).toEqual([
+    expect(await resultsOf(RUN, '    a_test.go:3: seed 7', EVENT, ...end)).toEqual([
       `fail: ${reason}`,
     ])
   },
@@ -51,17 +51,15 @@ test.each([
 
 test('a crash fails neither a paused test nor a test of another package', async () => {
   const lines = ['=== RUN   TestP', '=== PAUSE TestP', RUN, 'disk full', PACKAGE_FAILED]
-  expect(await results(...lines, '=== RUN   TestB', '    b_test.go:3: seed 7')).toEqual([
-    'unfinished',
-    'fail: disk full',
-    'unfinished',
-  ])
+  expect(
+    await resultsOf(...lines, '=== RUN   TestB', '    b_test.go:3: seed 7'),
+  ).toEqual(['unfinished', 'fail: disk full', 'unfinished'])
 })
 
 test('a panic in a subtest explains its parent but not its sibling', async () => {
   const starts = [RUN, `${RUN}/x`, `${RUN}/y`]
   const ends = [FAIL, '    --- PASS: TestA/x (0.00s)', '    --- FAIL: TestA/y (0.00s)']
-  expect(await results(...starts, ...ends, 'panic: nil')).toEqual([
+  expect(await resultsOf(...starts, ...ends, 'panic: nil')).toEqual([
     'fail: panic: nil',
     'pass',
     'fail: panic: nil',
@@ -70,34 +68,34 @@ test('a panic in a subtest explains its parent but not its sibling', async () =>
 
 test('with -json, a parent keeps the failure that follows its subtest', async () => {
   expect(
-    await results(
-      output('TestA', RUN),
-      output('TestA/x', `${RUN}/x`),
-      output('TestA', '    a_test.go:9: bad'),
-      output('TestA/x', '--- PASS: TestA/x (0.00s)'),
-      output('TestA', FAIL),
+    await resultsOf(
+      jsonOutput('TestA', RUN),
+      jsonOutput('TestA/x', `${RUN}/x`),
+      jsonOutput('TestA', '    a_test.go:9: bad'),
+      jsonOutput('TestA/x', '--- PASS: TestA/x (0.00s)'),
+      jsonOutput('TestA', FAIL),
     ),
   ).toEqual(['fail: a_test.go:9: bad', 'pass'])
 })
 
 test('with -json, log.Fatal keeps its reason', async () => {
   const end = JSON.stringify({ Action: 'fail', Test: 'TestA' })
-  expect(await results(output('TestA', RUN), output('TestA', 'disk full'), end)).toEqual(
-    ['fail: disk full'],
-  )
+  expect(
+    await resultsOf(jsonOutput('TestA', RUN), jsonOutput('TestA', 'disk full'), end),
+  ).toEqual(['fail: disk full'])
 })
 
 test.each(['2025/06/07 09:00:00.5', '2025/06/07 09:00:00 raft.go:88:'])(
   'the log header "%s" does not hide an event',
   async (header) => {
-    expect(await rows(RUN, EVENT.replace('09:00:00.5', header))).toEqual(
-      await rows(RUN, EVENT),
+    expect(await rowsOf(RUN, EVENT.replace('09:00:00.5', header))).toEqual(
+      await rowsOf(RUN, EVENT),
     )
   },
 )
 
 test('a message before the first timestamp is not drawn at midnight', async () => {
-  expect(await rows(RUN, '    a_test.go:3: seed 7', EVENT)).toMatchObject([
+  expect(await rowsOf(RUN, '    a_test.go:3: seed 7', EVENT)).toMatchObject([
     { time: 0 },
     { time: 0 },
   ])
@@ -114,7 +112,7 @@ testAtSizes(
       verdicts,
       async (linePrefixes, verdict) => {
         const lines = linePrefixes.map((prefix, i) => `${prefix}line ${i}`)
-        const shown = await rows(
+        const shown = await rowsOf(
           RUN,
           ...lines,
           EVENT,

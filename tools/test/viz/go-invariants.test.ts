@@ -4,8 +4,8 @@ import { seeded } from '../../src/harness/seeded.ts'
 import { testAtSizes } from '../sizes.ts'
 import { write } from './logs.ts'
 
-const START = [0, 1, 2].map((id) => `[${id}] listening at [::]:900${id}`)
-const STOP = [0, 1, 2].map((id) => `[${id}] becomes Dead`)
+const START_LINES = [0, 1, 2].map((id) => `[${id}] listening at [::]:900${id}`)
+const STOP_LINES = [0, 1, 2].map((id) => `[${id}] becomes Dead`)
 
 function election(
   leader: number,
@@ -27,7 +27,7 @@ function election(
 }
 
 function passingTest(name: string, ...lines: string[]): string[] {
-  return [`=== RUN   ${name}`, ...START, ...lines, `--- PASS: ${name} (1.00s)`]
+  return [`=== RUN   ${name}`, ...START_LINES, ...lines, `--- PASS: ${name} (1.00s)`]
 }
 
 async function analyze(...lines: string[]) {
@@ -40,7 +40,7 @@ async function analyze(...lines: string[]) {
 }
 
 const CLEAN = { violations: [], warnings: [], problems: [] }
-const FIRST_TEST = passingTest('TestA', ...election(0, 1, 1), ...STOP)
+const FIRST_TEST = passingTest('TestA', ...election(0, 1, 1), ...STOP_LINES)
 
 test('leaders and voters are summarized despite stale timers and requests', async () => {
   const stale = [
@@ -95,7 +95,7 @@ test('parallel tests get a warning instead of a verdict, unless they take turns'
     `=== RUN   Test${id}`,
     `=== PAUSE Test${id}`,
   ])
-  const first = [...paused, '=== CONT  TestA', ...election(0, 1, 1), ...STOP]
+  const first = [...paused, '=== CONT  TestA', ...election(0, 1, 1), ...STOP_LINES]
   const second = ['=== CONT  TestB', ...election(2, 1, 1)]
   expect(await analyze(...first, ...second, ...election(1, 0, 1))).toMatchObject({
     ...CLEAN,
@@ -107,7 +107,7 @@ test('parallel tests get a warning instead of a verdict, unless they take turns'
 })
 
 test.each([
-  ['a second cluster', [...election(0, 1, 1), ...STOP, ...START]],
+  ['a second cluster', [...election(0, 1, 1), ...STOP_LINES, ...START_LINES]],
   ['a server revived by a late reply', ['[1] becomes Follower with term=7; log=[]']],
 ])('%s gets a warning instead of a verdict', async (_name, lines) => {
   const log = passingTest('TestB', ...lines, ...election(2, 1, 1))
@@ -121,19 +121,25 @@ testAtSizes(
   'a cluster that outlives its test raises no alarm in any interleaving',
   { quick: 3, full: 20 },
   async (runs) => {
-    const turns = fc.array(fc.boolean(), { minLength: 28, maxLength: 28 })
-    const property = fc.asyncProperty(fc.nat(10), turns, async (testEnd, choices) => {
-      const leaked = [...election(0, 1, 1), ...election(1, 0, 2)]
-      const current = [...election(2, 1, 1), ...election(2, 1, 2)]
-      const first = passingTest('TestA', ...leaked.splice(0, testEnd))
-      const mixed = choices.flatMap((isCurrent) =>
-        (isCurrent ? current : leaked).splice(0, 1),
-      )
-      expect(await analyze(...first, ...passingTest('TestB', ...mixed))).toMatchObject({
-        violations: [],
-        warnings: [],
-      })
-    })
+    const interleavings = fc.array(fc.boolean(), { minLength: 28, maxLength: 28 })
+    const property = fc.asyncProperty(
+      fc.nat(10),
+      interleavings,
+      async (testEnd, choices) => {
+        const leaked = [...election(0, 1, 1), ...election(1, 0, 2)]
+        const current = [...election(2, 1, 1), ...election(2, 1, 2)]
+        const first = passingTest('TestA', ...leaked.splice(0, testEnd))
+        const mixed = choices.flatMap((isCurrent) =>
+          (isCurrent ? current : leaked).splice(0, 1),
+        )
+        expect(await analyze(...first, ...passingTest('TestB', ...mixed))).toMatchObject(
+          {
+            violations: [],
+            warnings: [],
+          },
+        )
+      },
+    )
     await fc.assert(property, seeded(runs))
   },
 )

@@ -4,7 +4,7 @@ import type { Timeline } from '../../src/viz/page/timeline.ts'
 import { pageOf, readPage, write } from './logs.ts'
 
 /** Handwritten lines in the Go original's format. */
-const ELECTION = `=== RUN   TestElectionBasic
+const ELECTION_LOG = `=== RUN   TestElectionBasic
 10:00:00.100000 [0] listening at [::]:4000
 10:00:00.100100 [1] listening at [::]:4001
 10:00:00.300000 [1] becomes Candidate (currentTerm=1); log=[]
@@ -37,17 +37,17 @@ function findRow(timeline: Timeline, text: string): number {
 
 describe('a log from the Go original', () => {
   test('roles and terms are parsed from its messages', async () => {
-    const { timeline } = await pageOf(ELECTION)
-    const leader = findRow(timeline, 'becomes Leader')
+    const { timeline } = await pageOf(ELECTION_LOG)
+    const leaderRow = findRow(timeline, 'becomes Leader')
     const lane = timeline.laneOfServer(1)
-    expect(timeline.snapshot(lane, leader - 1)).toMatchObject({ role: 2, term: 1 })
-    expect(timeline.snapshot(lane, leader)).toMatchObject({ role: 3, term: 1 })
+    expect(timeline.snapshot(lane, leaderRow - 1)).toMatchObject({ role: 2, term: 1 })
+    expect(timeline.snapshot(lane, leaderRow)).toMatchObject({ role: 3, term: 1 })
     const requestRow = findRow(timeline, 'RequestVote: {')
     expect(timeline.term[requestRow]).toBe(0)
   })
 
   test('RPCs are matched by sender, receiver and contents, and marked as inferred', async () => {
-    const { timeline } = await pageOf(ELECTION)
+    const { timeline } = await pageOf(ELECTION_LOG)
     const rows = Array.from({ length: timeline.rows }, (_, row) => row)
     const arrows = messageArrows(timeline, rows)
     const text = arrows.map(
@@ -63,7 +63,7 @@ describe('a log from the Go original', () => {
   })
 
   test('a follower’s log and commit index keep their zero-based indexes', async () => {
-    const { timeline } = await pageOf(ELECTION)
+    const { timeline } = await pageOf(ELECTION_LOG)
     const lane = timeline.laneOfServer(0)
     const { log } = timeline.snapshot(lane, timeline.rows - 1)
     const entry = { index: 0, term: 1, command: '{put a b   true 3}' }
@@ -73,14 +73,14 @@ describe('a log from the Go original', () => {
   })
 
   test('faults span the test lines that start and end them', async () => {
-    const { timeline } = await pageOf(ELECTION)
+    const { timeline } = await pageOf(ELECTION_LOG)
     const [span] = timeline.header.faults
     expect(span).toMatchObject({ kind: 'disconnect', lane: timeline.laneOfServer(1) })
     expect(timeline.message.at(span?.toRow ?? 0)).toBe('Reconnect 1')
   })
 
   test('clients, key/value servers and late lines are all shown', async () => {
-    const { timeline, data } = await pageOf(ELECTION)
+    const { timeline, data } = await pageOf(ELECTION_LOG)
     expect(data.header).toMatchObject({ status: 'pass', durationMs: 420, source: 'go' })
     const labels = data.header.lanes.map(({ label }) => label)
     expect(labels).toEqual(['TEST', 'CLIENTS', '0', '1'])
@@ -90,12 +90,12 @@ describe('a log from the Go original', () => {
   })
 
   test('raw lines are kept verbatim', async () => {
-    const { raw } = await pageOf(ELECTION)
+    const { raw } = await pageOf(ELECTION_LOG)
     expect(await raw.line(0)).toBe('10:00:00.100000 [0] listening at [::]:4000')
   })
 })
 
-const RESULTS = `=== RUN   TestParent
+const RESULTS_LOG = `=== RUN   TestParent
 === RUN   TestParent/first
 10:00:01.000000 [0] becomes Follower with term=1; log=[]
     raft_test.go:42: want one leader,
@@ -118,7 +118,7 @@ const RESULTS = `=== RUN   TestParent
 
 describe('go test results', () => {
   test('subtests, skips, repeated names and a truncated run each get their status', async () => {
-    const { pages } = await write(RESULTS)
+    const { pages } = await write(RESULTS_LOG)
     expect(pages.map(({ test, status }) => `${test} ${status}`)).toEqual([
       'TestParent fail',
       'TestParent/first fail',
@@ -130,7 +130,7 @@ describe('go test results', () => {
   })
 
   test('an assertion becomes the failure message, and the page opens there', async () => {
-    const { pages } = await write(RESULTS)
+    const { pages } = await write(RESULTS_LOG)
     const { timeline, data } = await readPage(pages[1]?.file ?? '')
     expect(data.header.failure?.message).toBe(
       'raft_test.go:42: want one leader,\ngot two: <b>0</b> and 1\nraft_test.go:50: and more',
@@ -140,7 +140,7 @@ describe('go test results', () => {
   })
 
   test('time keeps advancing past midnight', async () => {
-    const { pages } = await write(RESULTS)
+    const { pages } = await write(RESULTS_LOG)
     const { timeline } = await readPage(pages[5]?.file ?? '')
     expect([...timeline.times]).toEqual([0, 200])
   })

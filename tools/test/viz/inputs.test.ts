@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'
 import { writeTimelines } from '../../src/viz/index.ts'
-import { folder, input, logOf } from './logs.ts'
+import { logInput, logOf, newTempDir } from './logs.ts'
 import { analyzeLogs, clusterLog, memberFiles } from './saved-logs.ts'
 
 const lines = clusterLog('zap', [0, 1])
@@ -11,7 +11,7 @@ const logs = memberFiles(lines)
 const HEALTHY = { verdict: { pages: 1, leaders: ['2 m0', '3 m1'] }, rows: lines.length }
 
 function directoryOf(files: Record<string, string | Buffer>): string {
-  const root = folder()
+  const root = newTempDir()
   for (const [name, content] of Object.entries(files)) {
     mkdirSync(dirname(join(root, name)), { recursive: true })
     writeFileSync(join(root, name), content)
@@ -88,11 +88,11 @@ describe('the limit on pages', () => {
 
   test.each([
     ['a test log', testLine, []],
-    ['a test log with a sibling', testLine, [input(testLine(0))]],
+    ['a test log with a sibling', testLine, [logInput(testLine(0))]],
     ['a Go test log', (i: number) => `=== RUN   Test${i}\n10:00:00.1 [TEST] a\n`, []],
     ["a student's log", (i: number) => `Test (3A): case ${i} ...\n`, []],
   ])('stops %s that never ends', async (_, line, siblings) => {
-    const outDir = folder()
+    const outDir = newTempDir()
     const inputs = [{ name: 'log', stream: endless(line) }, ...siblings]
     await expect(writeTimelines({ inputs, outDir, maxPages: 3 })).rejects.toThrow(
       /^stopped at the limit of 3 pages.*--max-pages$/,

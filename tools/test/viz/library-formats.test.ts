@@ -8,7 +8,7 @@ import type { Fields } from '../../src/viz/read/ndjson.ts'
 
 type Line = string | Fields
 
-const ISO = '2024-03-05T10:20:30.000Z'
+const ISO_TIME = '2024-03-05T10:20:30.000Z'
 const terms = fc.integer({ min: 1, max: 1e12 })
 
 function parse(format: LogFormat, lines: readonly Line[]): LogRecord[] {
@@ -27,17 +27,17 @@ function provenTerms(records: readonly LogRecord[]): number[] {
 }
 
 describe('etcd', () => {
-  const LOG = '[logterm: 1, index: 7]'
+  const LOG_POSITION = '[logterm: 1, index: 7]'
   const ids = fc.bigInt({ min: 1n, max: 2n ** 64n - 1n }).map((id) => id.toString(16))
   const loggers = fc.constantFrom<(msg: string) => Line>(
     (msg) => `raft2024/03/05 10:20:30 INFO: ${msg}`,
     (msg) => `2024-03-05 10:20:30.000000 I | raft: ${msg}`,
-    (msg) => `${ISO}\tinfo\traft\traft/raft.go:1\t${msg}`,
-    (msg) => ({ ts: ISO, msg }),
+    (msg) => `${ISO_TIME}\tinfo\traft\traft/raft.go:1\t${msg}`,
+    (msg) => ({ ts: ISO_TIME, msg }),
   )
 
   test('reads an election with any IDs, term and logger', () => {
-    const property = fc.property(ids, ids, terms, loggers, (a, b, term, log) => {
+    const property = fc.property(ids, ids, terms, loggers, (a, b, term, formatLine) => {
       fc.pre(a !== b)
       const rpc = (kind: string, peer: string) => ({ kind, peer, term })
       const cases: [string, object][] = [
@@ -46,7 +46,7 @@ describe('etcd', () => {
           { server: a, role: 'Candidate', votedFor: a },
         ],
         [
-          `${a} ${LOG} sent MsgVote request to ${b} at term ${term}`,
+          `${a} ${LOG_POSITION} sent MsgVote request to ${b} at term ${term}`,
           { event: 'send', rpc: rpc('request', b) },
         ],
         [
@@ -54,7 +54,7 @@ describe('etcd', () => {
           { event: 'receive', rpc: rpc('request', a) },
         ],
         [
-          `${b} ${LOG} cast MsgVote for ${a} ${LOG} at term ${term}`,
+          `${b} ${LOG_POSITION} cast MsgVote for ${a} ${LOG_POSITION} at term ${term}`,
           { server: b, votedFor: a, rpc: rpc('reply', a) },
         ],
         [
@@ -70,10 +70,10 @@ describe('etcd', () => {
       expect(
         parse(
           etcd,
-          cases.map(([msg]) => log(msg)),
+          cases.map(([msg]) => formatLine(msg)),
         ),
       ).toMatchObject(
-        cases.map(([, facts]) => ({ ...facts, term, time: Date.parse(ISO) })),
+        cases.map(([, facts]) => ({ ...facts, term, time: Date.parse(ISO_TIME) })),
       )
     })
     fc.assert(property, seeded(100))
@@ -81,8 +81,8 @@ describe('etcd', () => {
 
   test.each([
     'a became pre-candidate at term 4',
-    `a ${LOG} cast MsgPreVote for b ${LOG} at term 4`,
-    `a ${LOG} rejected MsgVote from b ${LOG} at term 4`,
+    `a ${LOG_POSITION} cast MsgPreVote for b ${LOG_POSITION} at term 4`,
+    `a ${LOG_POSITION} rejected MsgVote from b ${LOG_POSITION} at term 4`,
     'a received MsgPreVoteResp from b at term 4',
     'a received MsgVoteResp rejection from b at term 4',
     'a [term: 4] ignored a MsgVote message with lower term from b [term: 2]',
@@ -118,14 +118,14 @@ describe('etcd', () => {
   })
 
   const PEER = { 'remote-peer-id': 'b2' }
-  const LOST = 'lost TCP streaming connection with remote peer'
+  const LOST_STREAM_MSG = 'lost TCP streaming connection with remote peer'
 
   test.each<[Line, object | undefined]>([
     ['received terminated signal, shutting down...', { kind: 'shutdown' }],
     [{ msg: 'received signal; shutting down' }, { kind: 'shutdown' }],
     ['removed member b2 from cluster c1', { kind: 'removed', peer: 'b2' }],
     [
-      `${ISO}\tinfo\tmembership/cluster.go:1\tremoved member\t{"removed-remote-peer-id": "b2"}`,
+      `${ISO_TIME}\tinfo\tmembership/cluster.go:1\tremoved member\t{"removed-remote-peer-id": "b2"}`,
       { kind: 'removed', peer: 'b2' },
     ],
     [
@@ -149,14 +149,14 @@ describe('etcd', () => {
       undefined,
     ],
     [
-      { msg: LOST, ...PEER, error: 'EOF' },
+      { msg: LOST_STREAM_MSG, ...PEER, error: 'EOF' },
       { kind: 'disconnected', peer: 'b2' },
     ],
     [
-      { msg: LOST, ...PEER, error: 'i/o timeout' },
+      { msg: LOST_STREAM_MSG, ...PEER, error: 'i/o timeout' },
       { kind: 'unresponsive', peer: 'b2' },
     ],
-    [{ msg: LOST, ...PEER, error: 'context canceled' }, undefined],
+    [{ msg: LOST_STREAM_MSG, ...PEER, error: 'context canceled' }, undefined],
   ])('shows a line that can explain an election: %j', (line, clue) => {
     const [record] = parse(etcd, [line])
     expect(record?.event).toBe('note')
@@ -186,7 +186,7 @@ describe('hashicorp', () => {
   const read = (...messages: string[]) =>
     parse(
       hashicorp,
-      messages.map((msg) => `${ISO} [INFO]  storage.raft: ${msg}`),
+      messages.map((msg) => `${ISO_TIME} [INFO]  storage.raft: ${msg}`),
     )
 
   test('proves only terms that the server entered, whichever lines are dropped', () => {
@@ -230,7 +230,7 @@ describe('hashicorp', () => {
           lines.map((msg) => `  2024/03/05 10:20:30 [INFO] raft: ${msg}`),
         ),
       ).toMatchObject([
-        { event: 'start', time: Date.parse(ISO), timeResolutionMs: 1000 },
+        { event: 'start', time: Date.parse(ISO_TIME), timeResolutionMs: 1000 },
         { clue: { kind: 'timeout', peer: 'b:1' } },
         { term, votedFor: 'a:1' },
         { term, voteFrom: 'b:1' },
@@ -245,20 +245,24 @@ describe('hashicorp', () => {
       { '@message': 'initial configuration' },
       { '@message': 'serf: EventMemberJoin: east.eu 10.0.0.1', '@module': 'nomad' },
       { '@message': 'serf: EventMemberJoin: west.eu 10.0.0.2', '@module': 'nomad' },
-      { '@message': 'election won', '@timestamp': ISO, tally: 2, term: 8 },
+      { '@message': 'election won', '@timestamp': ISO_TIME, tally: 2, term: 8 },
     ]
     const records = parse(hashicorp, lines)
     expect(records.flatMap(({ serverName }) => serverName ?? [])).toEqual(['east'])
-    expect(records[3]).toMatchObject({ role: 'Leader', term: 8, time: Date.parse(ISO) })
+    expect(records[3]).toMatchObject({
+      role: 'Leader',
+      term: 8,
+      time: Date.parse(ISO_TIME),
+    })
   })
 
   test.each<[Line, string | undefined]>([
     ['==> Vault shutdown triggered', 'shutdown'],
     ['==> Caught signal: interrupt', 'shutdown'],
-    [`${ISO} [INFO]  agent: Caught: signal=terminated`, 'shutdown'],
+    [`${ISO_TIME} [INFO]  agent: Caught: signal=terminated`, 'shutdown'],
     [{ '@message': 'Caught', signal: 'terminated' }, 'shutdown'],
-    [`${ISO} [INFO]  agent: Caught: signal=hangup`, undefined],
-    [`${ISO} [INFO]  core: marked as sealed`, 'sealed'],
+    [`${ISO_TIME} [INFO]  agent: Caught: signal=hangup`, undefined],
+    [`${ISO_TIME} [INFO]  core: marked as sealed`, 'sealed'],
     [
       { '@message': 'stepping down from active operation to standby' },
       'stepDownRequest',
@@ -317,7 +321,7 @@ describe('hashicorp', () => {
 test.each([
   ['raft2024/03/05 10:20:30 INFO: 1 became leader at term 2', [etcd]],
   ['{"caller":"etcdmain/etcd.go:1","msg":"Running"}', [etcd]],
-  [`${ISO} [WARN]  storage.raft: failed to contact`, [hashicorp]],
+  [`${ISO_TIME} [WARN]  storage.raft: failed to contact`, [hashicorp]],
   ['{"@message":"failed to contact","@module":"nomad.raft"}', [hashicorp]],
   ['2024/03/05 10:20:30 1 became leader at term 2', []],
   ['{"caller":"raft/raft.go:1","msg":"election won"}', []],

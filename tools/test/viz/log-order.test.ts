@@ -10,10 +10,10 @@ import {
 } from './saved-logs.ts'
 
 const WINNERS = [0, 1, 0, 2, 0]
-const cluster = clusterLog('zap', WINNERS)
-const memberLines = linesOf(cluster, 0)
+const clusterLines = clusterLog('zap', WINNERS)
+const memberLines = linesOf(clusterLines, 0)
 const [older, newer] = [memberLines.slice(0, 11), memberLines.slice(11)]
-const checkOne = (...parts: (readonly Line[])[]) =>
+const analyzeJoined = (...parts: (readonly Line[])[]) =>
   analyzeLogs({ log: toText(parts.flat()) })
 
 function withTime(
@@ -42,8 +42,8 @@ test.each<[string, Line[][], RegExp]>([
   ],
   ['partly newest first', [older, newer.toReversed()], /order/],
 ])('a log that is %s is repaired, with a note', async (_, parts, note) => {
-  const { verdict, times, rows } = await checkOne(memberLines)
-  expect(await checkOne(...parts)).toMatchObject({
+  const { verdict, times, rows } = await analyzeJoined(memberLines)
+  expect(await analyzeJoined(...parts)).toMatchObject({
     verdict,
     times,
     rows,
@@ -54,7 +54,7 @@ test.each<[string, Line[][], RegExp]>([
 
 test('rotated files without terms are sorted if they join end to end', async () => {
   const follower = linesOf(clusterLog('hclog', [1, 1, 1, 1]), 0)
-  const { notes } = await checkOne(follower.slice(2), follower.slice(0, 2))
+  const { notes } = await analyzeJoined(follower.slice(2), follower.slice(0, 2))
   expect(notes).toContain('sorted by time')
 })
 
@@ -65,16 +65,21 @@ test("rotated files are sorted across a change of the server's address", async (
     .slice(5)
     .map((line) => ({ ...line, text: line.text.replace('10.0.0.1', '10.0.0.9') }))
   const log = [...lines.slice(0, 5), banner, ...moved]
-  const { verdict, times } = await checkOne(log)
-  expect(await checkOne(log.slice(8), log.slice(0, 8))).toMatchObject({ verdict, times })
+  const { verdict, times } = await analyzeJoined(log)
+  expect(await analyzeJoined(log.slice(8), log.slice(0, 8))).toMatchObject({
+    verdict,
+    times,
+  })
 })
 
 test('a descending sort may leave equal timestamps in their order', async () => {
   const tied = withTime(memberLines, (time) => time - (time % 5000))
   const timeBucket = ({ time }: Line) => Math.floor(time / 5000)
-  const result = await checkOne(tied.toSorted((a, b) => timeBucket(b) - timeBucket(a)))
+  const result = await analyzeJoined(
+    tied.toSorted((a, b) => timeBucket(b) - timeBucket(a)),
+  )
   expect(result).toMatchObject({
-    verdict: (await checkOne(memberLines)).verdict,
+    verdict: (await analyzeJoined(memberLines)).verdict,
     warnings: [],
   })
 })
@@ -95,7 +100,9 @@ test('overlapping files are one log, and each line keeps its file', async () => 
 
 test("the members' files may be concatenated", async () => {
   const lines = clusterLog('zap', WINNERS)
-  const { notes, verdict } = await checkOne(...[0, 1, 2].map((id) => linesOf(lines, id)))
+  const { notes, verdict } = await analyzeJoined(
+    ...[0, 1, 2].map((id) => linesOf(lines, id)),
+  )
   expect({ notes, violations: verdict.violations }).toEqual({
     notes: '',
     violations: [],
@@ -106,19 +113,21 @@ test('a line that was logged twice at once is kept', async () => {
   const duplicated = older.flatMap((line) =>
     line.text.includes('sent') ? [line, line] : line,
   )
-  expect((await checkOne(newer, duplicated)).rows).toBe(newer.length + duplicated.length)
+  expect((await analyzeJoined(newer, duplicated)).rows).toBe(
+    newer.length + duplicated.length,
+  )
 })
 
 describe.each([1500, 4000, 3_600_000])('a clock that steps back by %i ms', (ms) => {
   test.each([1, 4, 11, memberLines.length - 1])(
     'at line %i reorders nothing',
-    async (at) => {
-      const result = await checkOne(
-        memberLines.slice(0, at),
-        withTime(memberLines.slice(at), (time) => time - ms),
+    async (lineIndex) => {
+      const result = await analyzeJoined(
+        memberLines.slice(0, lineIndex),
+        withTime(memberLines.slice(lineIndex), (time) => time - ms),
       )
       expect(result).toMatchObject({
-        verdict: (await checkOne(memberLines)).verdict,
+        verdict: (await analyzeJoined(memberLines)).verdict,
         warnings: [],
       })
       expect(result.notes).not.toMatch(/newest first|sorted|dropped/)
@@ -130,14 +139,14 @@ describe('a term that falls', () => {
   test('is a violation if the time moves on, however the log was saved', async () => {
     const lines = [...newer, ...withTime(older, (time) => time + 60_000)]
     for (const saved of [lines, lines.toReversed()])
-      expect((await checkOne(saved)).verdict.violations).toEqual(['Monotonic Term'])
+      expect((await analyzeJoined(saved)).verdict.violations).toEqual(['Monotonic Term'])
   })
 
   test.each([
     ['timestamps are tied', () => 1_750_000_000_000],
     ['have no timestamps', () => undefined],
   ])('is a warning if the lines %s', async (cause, time) => {
-    const { verdict, warnings, notes } = await checkOne(
+    const { verdict, warnings, notes } = await analyzeJoined(
       withTime(memberLines.toReversed(), time),
     )
     expect(verdict.violations).toEqual([])

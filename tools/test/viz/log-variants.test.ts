@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
 import { ROLES } from '../../src/viz/shared/page-format.ts'
 import { testAtSizes } from '../sizes.ts'
-import { folder, logOf, readPage, write } from './logs.ts'
+import { logOf, newTempDir, readPage, write } from './logs.ts'
 
 const GO_LOG = `=== RUN   TestVotes
 10:00:00.100000 [0] becomes Candidate (currentTerm=1); log=[]
@@ -30,7 +30,7 @@ const NATIVE_LOG = logOf(
 )
 
 /** Everything the pages show for a log, plus the problems reported while reading it. */
-async function displayed(text: string | Buffer) {
+async function displayOf(text: string | Buffer) {
   const { pages, skipped, problems } = await write(text)
   const runs = []
   for (const { file, test, status, failure } of pages) {
@@ -45,31 +45,31 @@ async function displayed(text: string | Buffer) {
   return { runs, skipped, problems }
 }
 
-const eachLine = (change: (line: string, i: number) => string) => (log: string) =>
+const mapLines = (change: (line: string, i: number) => string) => (log: string) =>
   `${log.trimEnd().split('\n').map(change).join('\n')}\n`
 const timestamp = (i: number) => `2026-03-04T05:06:${10 + i}.${1234567 + i}Z`
 
 const VARIANTS: readonly (readonly [string, (log: string) => string])[] = [
-  ['colors', eachLine((line) => `\u001b[1;36m${line}\u001b[0m`)],
-  ['trailing spaces', eachLine((line) => `${line}   `)],
+  ['colors', mapLines((line) => `\u001b[1;36m${line}\u001b[0m`)],
+  ['trailing spaces', mapLines((line) => `${line}   `)],
   ['Windows line endings', (log) => log.replaceAll('\n', '\r\n')],
   ['carriage returns as line endings', (log) => log.replaceAll('\n', '\r')],
-  ['GitHub Actions timestamps', eachLine((line, i) => `${timestamp(i)} ${line}`)],
+  ['GitHub Actions timestamps', mapLines((line, i) => `${timestamp(i)} ${line}`)],
   [
     'gh run view prefixes',
-    eachLine((line, i) => `test\tRun tests\t${timestamp(i)} ${line}`),
+    mapLines((line, i) => `test\tRun tests\t${timestamp(i)} ${line}`),
   ],
-  ['Jenkins timestamps', eachLine((line, i) => `[${timestamp(i)}] ${line}`)],
+  ['Jenkins timestamps', mapLines((line, i) => `[${timestamp(i)}] ${line}`)],
   [
     'GitLab timestamps',
-    eachLine((line, i) => `${timestamp(i)} 0${i % 2}${i % 3 ? 'O' : 'E'} ${line}`),
+    mapLines((line, i) => `${timestamp(i)} 0${i % 2}${i % 3 ? 'O' : 'E'} ${line}`),
   ],
-  ['a container name', eachLine((line) => `raft-tests-1  | ${line}`)],
-  ['grep line numbers', eachLine((line, i) => `${i + 1}:${line}`)],
-  ['grep file names', eachLine((line, i) => `logs/run-1.log:${i + 1}:${line}`)],
-  ['cat line numbers', eachLine((line, i) => `${String(i + 1).padStart(6)}\t${line}`)],
-  ['quote markers', eachLine((line) => `> ${line}`)],
-  ['indentation', eachLine((line) => `    ${line}`)],
+  ['a container name', mapLines((line) => `raft-tests-1  | ${line}`)],
+  ['grep line numbers', mapLines((line, i) => `${i + 1}:${line}`)],
+  ['grep file names', mapLines((line, i) => `logs/run-1.log:${i + 1}:${line}`)],
+  ['cat line numbers', mapLines((line, i) => `${String(i + 1).padStart(6)}\t${line}`)],
+  ['quote markers', mapLines((line) => `> ${line}`)],
+  ['indentation', mapLines((line) => `    ${line}`)],
 ]
 
 describe.each([
@@ -77,15 +77,15 @@ describe.each([
   ['from the Go original', GO_LOG],
 ])('a log %s', (_source, log) => {
   test.each(VARIANTS)('reads the same with %s', async (_form, change) => {
-    expect(await displayed(change(log))).toEqual(await displayed(log))
+    expect(await displayOf(change(log))).toEqual(await displayOf(log))
   })
 })
 
 test('text that only looks like a prefix is kept', async () => {
   const message = '    votes_test.go:8: at 10:00:00.5 [0] it was late'
   const log = `=== RUN   TestA\n${message}\n2026/01/02 10:00:00 [INFO] up\n`
-  for (const change of [String, eachLine((line, i) => `${timestamp(i)} ${line}`)]) {
-    const { runs } = await displayed(change(log))
+  for (const change of [String, mapLines((line, i) => `${timestamp(i)} ${line}`)]) {
+    const { runs } = await displayOf(change(log))
     expect(runs[0]?.rows.map(([message]) => message)).toEqual([
       message.trim(),
       '2026/01/02 10:00:00 [INFO] up',
@@ -94,7 +94,7 @@ test('text that only looks like a prefix is kept', async () => {
 })
 
 test('a corrupt gzip file is shown up to the corruption', async () => {
-  const outDir = folder()
+  const outDir = newTempDir()
   // Hard-to-compress text, so that truncating the file leaves some of it readable.
   const noise = Array.from({ length: 5000 }, (_, i) => `10:00:01 [0] ${Math.sin(i)}\n`)
   const bytes = gzipSync(`=== RUN   TestA\n${noise.join('')}`)
@@ -105,8 +105,8 @@ test('a corrupt gzip file is shown up to the corruption', async () => {
 })
 
 test('non-breaking spaces, as copied from a web page, read like spaces', async () => {
-  expect(await displayed(GO_LOG.replaceAll(' ', '\u00a0'))).toEqual(
-    await displayed(GO_LOG),
+  expect(await displayOf(GO_LOG.replaceAll(' ', '\u00a0'))).toEqual(
+    await displayOf(GO_LOG),
   )
 })
 
@@ -119,7 +119,7 @@ test.each([
   ['an array over many lines', JSON.stringify(events, null, 2)],
   ['objects over many lines', events.map((e) => JSON.stringify(e, null, 4)).join('\n')],
 ])('%s reads like one event per line', async (_form, text) => {
-  expect(await displayed(text)).toEqual(await displayed(NATIVE_LOG))
+  expect(await displayOf(text)).toEqual(await displayOf(NATIVE_LOG))
 })
 
 /** Simulates `go test -json`, splitting a package's output at arbitrary points. */
@@ -132,16 +132,16 @@ function goJson(log: string, size: number, Package = 'example.org/votes'): strin
 describe('go test -json', () => {
   test('reads like go test -v, however the output is divided', async () => {
     for (const size of [7, 60, 1000]) {
-      expect(await displayed(goJson(GO_LOG, size).join('\n'))).toEqual(
-        await displayed(GO_LOG),
+      expect(await displayOf(goJson(GO_LOG, size).join('\n'))).toEqual(
+        await displayOf(GO_LOG),
       )
     }
   })
 
   test('reads like go test -v when the output has colors', async () => {
-    const colored = eachLine((line) => `\u001b[32m${line}\u001b[0m`)(GO_LOG)
-    expect(await displayed(goJson(colored, 50).join('\n'))).toEqual(
-      await displayed(GO_LOG),
+    const colored = mapLines((line) => `\u001b[32m${line}\u001b[0m`)(GO_LOG)
+    expect(await displayOf(goJson(colored, 50).join('\n'))).toEqual(
+      await displayOf(GO_LOG),
     )
   })
 
@@ -149,7 +149,7 @@ describe('go test -json', () => {
     const a = goJson(GO_LOG, 50, 'example.org/a')
     const b = goJson(GO_LOG.replaceAll('Test', 'TestOther'), 80, 'example.org/b')
     const mixed = a.flatMap((line, i) => [line, b[i] ?? ''])
-    const { runs } = await displayed(mixed.join('\n'))
+    const { runs } = await displayOf(mixed.join('\n'))
     expect(runs.map(({ test, rows }) => `${test} ${rows.length}`).sort()).toEqual([
       'TestOtherQuiet 2',
       'TestOtherVotes 7',
@@ -173,7 +173,7 @@ describe('go test -json', () => {
 describe('results', () => {
   test('are recognized after other text on the line, which is also shown', async () => {
     const log = 'half done...--- FAIL: TestA (0.10s)\n50%...=== RUN   TestB\n'
-    const { runs } = await displayed(`=== RUN   TestA\n${log}--- PASS: TestB (0.10s)\n`)
+    const { runs } = await displayOf(`=== RUN   TestA\n${log}--- PASS: TestB (0.10s)\n`)
     expect(runs).toMatchObject([
       { test: 'TestA', status: 'fail' },
       { test: 'TestB', status: 'pass' },
@@ -207,8 +207,8 @@ describe('lines wrapped by a terminal', () => {
 
   test.each([60, 80, 100])('are joined at a width of %i', async (width) => {
     for (const log of [GO_LOG, NATIVE_LOG]) {
-      const { problems, ...rest } = await displayed(wrapAt(width)(log))
-      expect({ ...rest, problems: [] }).toEqual(await displayed(log))
+      const { problems, ...rest } = await displayOf(wrapAt(width)(log))
+      expect({ ...rest, problems: [] }).toEqual(await displayOf(log))
       expect(problems).toEqual([
         expect.stringContaining(`had wrapped at ${width} characters`),
       ])
@@ -218,15 +218,15 @@ describe('lines wrapped by a terminal', () => {
   test('are joined with the trailing space that the terminal dropped', {
     tags: 'slow',
   }, async () => {
-    const { runs } = await displayed(GO_LOG)
+    const { runs } = await displayOf(GO_LOG)
     for (let width = 50; width < 90; width += 1) {
       const copied = wrapAt(width)(GO_LOG).replaceAll(/ +$/gm, '')
-      expect((await displayed(copied)).runs, `at ${width} characters`).toEqual(runs)
+      expect((await displayOf(copied)).runs, `at ${width} characters`).toEqual(runs)
     }
   })
 
   test('at several widths cause a warning', async () => {
-    const { problems } = await displayed(wrapAt(80)(GO_LOG) + wrapAt(100)(GO_LOG))
+    const { problems } = await displayOf(wrapAt(80)(GO_LOG) + wrapAt(100)(GO_LOG))
     expect(problems).toEqual([
       expect.stringContaining('had wrapped at 100 characters'),
       expect.stringContaining('save the output to a file'),
@@ -234,8 +234,8 @@ describe('lines wrapped by a terminal', () => {
   })
 
   test('are not detected just because text appears between events', async () => {
-    const log = eachLine((line) => `${line}\nsome text`)(GO_LOG)
-    const { runs, problems } = await displayed(log)
+    const log = mapLines((line) => `${line}\nsome text`)(GO_LOG)
+    const { runs, problems } = await displayOf(log)
     expect(runs[0]?.rows.filter(([message]) => message === 'some text')).toHaveLength(8)
     expect(problems).toEqual([])
   })
@@ -256,7 +256,7 @@ a test
 
 test log  /somewhere/else/a-test.log
 `
-  const { runs, problems } = await displayed(text)
+  const { runs, problems } = await displayOf(text)
   expect(problems).toEqual([])
   expect(runs).toMatchObject([{ test: 'a test', status: 'fail' }])
   expect(runs[0]?.failure).toContain('expected 1 to be 9')
@@ -285,15 +285,15 @@ testAtSizes(
     const word = fc.stringMatching(/^[a-z.[(*+-]{0,8}$/)
     const parts = fc.tuple(word, fc.constantFrom(' ', '\t', ''), fc.nat(), word)
     const end = fc.constantFrom(' ', ': ', '| ', '\t', '> ')
-    const expected = await displayed(GO_LOG)
+    const expected = await displayOf(GO_LOG)
     const expectSame = async (
       [a, blank, first, b]: [string, string, number, string],
-      e: string,
+      separator: string,
     ) => {
-      const prefixed = eachLine((line, i) => a + blank + (first + i) + b + e + line)(
-        GO_LOG,
-      )
-      expect(await displayed(prefixed)).toEqual(expected)
+      const prefixed = mapLines(
+        (line, i) => a + blank + (first + i) + b + separator + line,
+      )(GO_LOG)
+      expect(await displayOf(prefixed)).toEqual(expected)
     }
     await fc.assert(fc.asyncProperty(parts, end, expectSame), seeded(runs))
   },

@@ -22,13 +22,13 @@ export function logOf(...lines: object[]): string {
   return `${full.map((line) => JSON.stringify(line)).join('\n')}\n`
 }
 
-export function folder(): string {
+export function newTempDir(): string {
   const path = mkdtempSync(join(tmpdir(), 'viz test '))
   onTestFinished(() => rmSync(path, { recursive: true, force: true }))
   return path
 }
 
-export function input(text: string | Buffer, name = 'The log') {
+export function logInput(text: string | Buffer, name = 'The log') {
   return { name, stream: Readable.from([Buffer.from(text)]) }
 }
 
@@ -36,10 +36,10 @@ export function write(
   text: string | Buffer,
   options: Partial<WriteOptions> = {},
 ): Promise<WrittenTimelines> {
-  return writeTimelines({ inputs: [input(text)], outDir: folder(), ...options })
+  return writeTimelines({ inputs: [logInput(text)], outDir: newTempDir(), ...options })
 }
 
-export interface ReadPage {
+export interface DecodedPage {
   readonly html: string
   readonly data: TimelineData
   readonly timeline: Timeline
@@ -47,7 +47,7 @@ export interface ReadPage {
 }
 
 /** Decodes a written page the same way that its script does. */
-export async function readPage(file: string): Promise<ReadPage> {
+export async function readPage(file: string): Promise<DecodedPage> {
   const html = readFileSync(file, 'utf8')
   const [first = '', ...chunks] = [...html.matchAll(/<!--(.*?)-->/g)].map(
     ([, text]) => text,
@@ -62,7 +62,7 @@ export async function readPage(file: string): Promise<ReadPage> {
 export async function pageOf(
   text: string | Buffer,
   options: Partial<WriteOptions> = {},
-): Promise<ReadPage> {
+): Promise<DecodedPage> {
   const { pages } = await write(text, options)
   return readPage(pages[0]?.file ?? '')
 }

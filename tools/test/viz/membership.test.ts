@@ -10,8 +10,16 @@ const members = (...ids: number[]) => ids.map((id) => ({ id, address: `server-${
 /** A log line from a server whose current configuration has these IDs. */
 function line(server: number, event: string, ids: number[], extra: object = {}) {
   const { state, ...rest } = { state: {}, ...extra }
-  const full = { commitIndex: 0, lastLogIndex: 0, members: ids, ...state }
-  return { event, server, term: 1, role: 'Follower', msg: event, state: full, ...rest }
+  const fullState = { commitIndex: 0, lastLogIndex: 0, members: ids, ...state }
+  return {
+    event,
+    server,
+    term: 1,
+    role: 'Follower',
+    msg: event,
+    state: fullState,
+    ...rest,
+  }
 }
 
 /** A log line that appends a configuration entry with these IDs. */

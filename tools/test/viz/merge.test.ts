@@ -9,14 +9,14 @@ import { readLog } from '../../src/viz/read/reader.ts'
 import { RunRegistry } from '../../src/viz/read/runs.ts'
 import type { RunEvent, SourceLocation } from '../../src/viz/shared/event.ts'
 import { testAtSizes } from '../sizes.ts'
-import { folder, input, logOf } from './logs.ts'
+import { logInput, logOf, newTempDir } from './logs.ts'
 import { asText, asZap, type EtcdLine, election, memberLog } from './synthetic-etcd.ts'
 
 type Files = Record<string, string | Buffer>
 type Row = RunEvent & Partial<SourceLocation> & { raw: string }
 
 /** The rows of each timeline, without the cost of writing pages. */
-async function read(files: Files): Promise<Row[][]> {
+async function readRows(files: Files): Promise<Row[][]> {
   const timelines: Row[][] = []
   const runs = new RunRegistry((name) => {
     const rows: Row[] = []
@@ -35,7 +35,7 @@ async function read(files: Files): Promise<Row[][]> {
   const onSegment = (segment: Segment) => segments.push(segment)
   const ignore = async () => {}
   for (const [file, text] of Object.entries(files)) {
-    await readLog(input(text).stream, {
+    await readLog(logInput(text).stream, {
       runs,
       file,
       hasSiblings: true,
@@ -49,8 +49,8 @@ async function read(files: Files): Promise<Row[][]> {
 }
 
 async function summarize(files: Files) {
-  const inputs = Object.entries(files).map(([name, text]) => input(text, name))
-  const { pages, problems } = await writeTimelines({ inputs, outDir: folder() })
+  const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
+  const { pages, problems } = await writeTimelines({ inputs, outDir: newTempDir() })
   return {
     problems,
     statuses: pages.map(({ status }) => status),
@@ -92,7 +92,7 @@ describe('merging', () => {
           const lines = elections(...winnerIds).flatMap((line) =>
             delay([line], skews[line.member] ?? 0),
           )
-          const [rows = []] = await read(filesOf(lines, 'm#.log', format))
+          const [rows = []] = await readRows(filesOf(lines, 'm#.log', format))
           expect(rows).toHaveLength(lines.length)
           for (const [i, row] of rows.entries()) {
             const past = rows.slice(0, i + 1).filter(({ term }) => term === row.term)
@@ -123,14 +123,14 @@ describe('merging', () => {
   test('a log that spans many buffer blocks keeps every line', async () => {
     const files = { a: [...memberLog(0, 4000)].join('') }
     await expectEveryLine(files)
-    const rows = (await read(files)).flat()
+    const rows = (await readRows(files)).flat()
     expect(rows.map(({ time }) => time)).toEqual(
       rows.map(({ raw }) => Date.parse(JSON.parse(raw).ts)),
     )
   })
 
   async function expectEveryLine(files: Files): Promise<void> {
-    const rows = (await read(files)).flat()
+    const rows = (await readRows(files)).flat()
     for (const [name, text] of Object.entries(files)) {
       const fileRows = rows.filter(({ file }) => file === name)
       expect(fileRows.map(({ raw }) => `${raw}\n`).join('')).toBe(text)
@@ -144,16 +144,16 @@ describe('grouping', () => {
     'rotated files form one timeline wherever they were cut',
     { quick: 4, full: 40 },
     async (runs) => {
-      const cut = fc.nat(60)
+      const rotationPoint = fc.nat(60)
       const property = fc.asyncProperty(
         winners,
-        fc.tuple(cut, cut, cut),
+        fc.tuple(rotationPoint, rotationPoint, rotationPoint),
         fc.constantFrom('m#.log', 'm#/etcd.log'),
-        async (winnerIds, cuts, name) => {
+        async (winnerIds, rotationPoints, name) => {
           const lines = elections(...winnerIds)
-          const old = lines.filter(({ member }, i) => i < (cuts[member] ?? 0))
+          const old = lines.filter(({ member }, i) => i < (rotationPoints[member] ?? 0))
           const recent = lines.filter((line) => !old.includes(line))
-          const timelines = await read({
+          const timelines = await readRows({
             ...filesOf(recent, name),
             ...filesOf(old, `${name}.1`),
           })
@@ -175,7 +175,7 @@ describe('grouping', () => {
         fc.nat(20_000),
         name,
         async (a, b, ms, file) => {
-          const timelines = await read({
+          const timelines = await readRows({
             ...filesOf(elections(...a), `a${file}`),
             ...filesOf(delay(elections(...b), ms), `b${file}`),
           })
@@ -189,7 +189,7 @@ describe('grouping', () => {
   )
 
   test('a cluster that was recreated in the same files gets a second timeline', async () => {
-    const boot = election(1, 0)
+    const bootLines = election(1, 0)
       .filter(({ msg }) => msg.startsWith('raft.node'))
       .flatMap((line) => {
         const id = line.msg.split(' ')[1]
@@ -199,9 +199,9 @@ describe('grouping', () => {
         ].map((msg) => ({ ...line, msg }))
       })
     const lines = [
-      ...boot,
+      ...bootLines,
       ...elections(0, 1),
-      ...delay([...boot, ...elections(2, 0)], 60_000),
+      ...delay([...bootLines, ...elections(2, 0)], 60_000),
     ]
     expect(await summarize(filesOf(lines))).toMatchObject({
       statuses: ['log', 'log'],
@@ -236,9 +236,9 @@ describe('combined logs', () => {
     const lines = elections(2, 0).map(
       (line) => prefix(`m${line.member}`, line.time) + asText(line),
     )
-    const database = `${prefix('db', 0)}2025-06-01 12:00:01.000 UTC [7] LOG: commit\n`
+    const databaseLine = `${prefix('db', 0)}2025-06-01 12:00:01.000 UTC [7] LOG: commit\n`
     const result = await summarize({
-      'all.gz': gzipSync(`Attaching to m0\n${database}${lines.join('')}`),
+      'all.gz': gzipSync(`Attaching to m0\n${databaseLine}${lines.join('')}`),
     })
     expect(result).toMatchObject({
       statuses: ['log'],
@@ -266,7 +266,7 @@ describe('our own format', () => {
       a: stream({ server: 0, event: 'receive', time: 0 }),
       b: stream({ server: 1, event: 'send', time: 2000 }),
     }
-    expect(await read(files)).toMatchObject([
+    expect(await readRows(files)).toMatchObject([
       [
         { file: 'b', line: 3 },
         { file: 'a', time: 2000 },
@@ -299,13 +299,13 @@ describe('our own format', () => {
     [{ state: { log: [x, y], lastLogIndex: 9 } }, [8, 9], false],
   ])('%j has the indexes %j', async (fields, indexes, isIndexInferred) => {
     const entries = indexes.map((index) => ({ index }))
-    expect(await read({ a: logOf({ ...append, ...fields }) })).toMatchObject([
+    expect(await readRows({ a: logOf({ ...append, ...fields }) })).toMatchObject([
       [{ entries, isIndexInferred }],
     ])
   })
 
   test('only a logged index proves that a committed entry was replaced', async () => {
-    const check = async (fields: object) => {
+    const violationsFor = async (fields: object) => {
       const lines = [x, y].map((entry) => ({
         ...append,
         ...fields,
@@ -314,7 +314,7 @@ describe('our own format', () => {
       }))
       return (await summarize({ a: logOf(...lines) })).violations
     }
-    expect(await check({})).toEqual([])
-    expect(await check({ index: 1 })).toEqual(['State Machine Safety'])
+    expect(await violationsFor({})).toEqual([])
+    expect(await violationsFor({ index: 1 })).toEqual(['State Machine Safety'])
   })
 })

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { writeTimelines } from '../../src/viz/index.ts'
-import { folder, input, logOf, pageOf, readPage, write } from './logs.ts'
+import { logInput, logOf, newTempDir, pageOf, readPage, write } from './logs.ts'
 
 const start = { event: 'test-start', servers: 3, seed: 4, part: 'part1' }
 const end = { event: 'test-end', status: 'pass', durationMs: 3 }
@@ -163,7 +163,7 @@ describe('a test log', () => {
       for (let i = 0; i < log.length; i += 7) yield log.subarray(i, i + 7)
     })()
     const inputs = [{ name: 'bytes', stream }]
-    const { pages, skipped } = await writeTimelines({ inputs, outDir: folder() })
+    const { pages, skipped } = await writeTimelines({ inputs, outDir: newTempDir() })
     const { timeline } = await readPage(pages[0]?.file ?? '')
     expect([timeline.rows, skipped]).toEqual([3, 0])
     expect(timeline.message.at(1)).toBe('naïve → ü')
@@ -193,7 +193,7 @@ describe('files', () => {
   test('a test name never becomes a path, and two tests never share a file', async () => {
     const names = ['../../tmp/x', '/etc/passwd', 'tmp x', 'index', 'CON', '選挙', '票']
     const log = logOf(...names.map((test) => ({ test, ...end })))
-    const outDir = join(folder(), 'pages')
+    const outDir = join(newTempDir(), 'pages')
     const { pages } = await write(log, { outDir })
     const files = readdirSync(outDir).sort()
     expect(files).toHaveLength(names.length + 1)
@@ -203,7 +203,7 @@ describe('files', () => {
   })
 
   test('a suffix keeps the runs of several seeds apart', async () => {
-    const outDir = folder()
+    const outDir = newTempDir()
     await write(logOf(start, end), { outDir, suffix: 'seed 1' })
     await write(logOf(start, end), { outDir, suffix: 'seed 2' })
     expect(readdirSync(outDir).sort()).toEqual([
@@ -228,7 +228,7 @@ describe('files', () => {
   })
 
   test('an input that fails partway is shown up to that point', async () => {
-    const outDir = folder()
+    const outDir = newTempDir()
     const stream = (async function* () {
       yield Buffer.from(logOf(start, end))
       throw Object.assign(new Error('EIO: i/o error, read'), { syscall: 'read' })
@@ -240,12 +240,12 @@ describe('files', () => {
   })
 
   test('a device is rejected, because it may never end', async () => {
-    const failure = writeTimelines({ inputs: ['/dev/zero'], outDir: folder() })
+    const failure = writeTimelines({ inputs: ['/dev/zero'], outDir: newTempDir() })
     await expect(failure).rejects.toThrow('/dev/zero is a device, not a test log')
   })
 
   test('an unwritable page doesn’t block the others or leave a partial file', async () => {
-    const outDir = folder()
+    const outDir = newTempDir()
     mkdirSync(join(outDir, 'two.html/full'), { recursive: true })
     const log = logOf(...['one', 'two', 'three'].map((test) => ({ test, ...end })))
     await expect(write(log, { outDir })).rejects.toThrow(/two\.html cannot be written: /)
@@ -260,7 +260,7 @@ describe('files', () => {
   test('the pages of more than 100 tests share their script and style', {
     tags: 'slow',
   }, async () => {
-    const outDir = folder()
+    const outDir = newTempDir()
     const tests = Array.from({ length: 101 }, (_, i) => ({ test: `test ${i}`, ...end }))
     const { pages } = await write(logOf(...tests), { outDir })
     expect(pages.map(({ test }) => test)).toEqual(tests.map(({ test }) => test))
@@ -273,8 +273,12 @@ describe('files', () => {
   })
 
   test('one bad input doesn’t stop the others from being written', async () => {
-    const outDir = folder()
-    const inputs = [input(''), input(logOf(start, end)), join(outDir, 'no such file')]
+    const outDir = newTempDir()
+    const inputs = [
+      logInput(''),
+      logInput(logOf(start, end)),
+      join(outDir, 'no such file'),
+    ]
     const failure = await writeTimelines({ inputs, outDir }).catch((error) => error)
     expect(failure.message).toContain('is empty')
     expect(failure.message).toContain('no such file does not exist')

@@ -31,15 +31,15 @@ const lines = fc.record({
 })
 
 test('a record buffer returns the lines that it was given', () => {
-  const property = fc.property(fc.array(lines, { minLength: 30 }), (all) => {
+  const property = fc.property(fc.array(lines, { minLength: 30 }), (inputLines) => {
     const buffer = new RecordBuffer()
-    for (const line of all) buffer.push(line)
+    for (const line of inputLines) buffer.push(line)
     const drained = [...buffer.drain()]
     const withText = ({ bytes, ...rest }: (typeof drained)[number]) => ({
       ...rest,
       text: bytes.toString(),
     })
-    expect(drained.map(withText)).toEqual(all.map((line) => withText(line)))
+    expect(drained.map(withText)).toEqual(inputLines.map((line) => withText(line)))
     expect([...buffer.drain()]).toEqual([])
   })
   fc.assert(property, seeded(15))

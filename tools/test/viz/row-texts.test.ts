@@ -54,17 +54,17 @@ test('a text column keeps more strings than it remembers, and stores a run once'
 
 test('a row has the same texts whatever came before it', () => {
   const context = { changeAt: () => null, tellsSaved: false }
-  const property = fc.property(fc.array(rows, { minLength: 100 }), (all) => {
+  const property = fc.property(fc.array(rows, { minLength: 100 }), (inputRows) => {
     const texts = new RowTexts(true, context.changeAt)
     const { short, gist, message, state: states } = texts
-    const expected = all.map(({ prefix, state, ...rest }) => {
+    const expected = inputRows.map(({ prefix, state, ...rest }) => {
       const event: RunEvent = { time: 0, test: '', ...rest }
       texts.add(event, prefix, state)
       const label = prefix + shortLabel(event, context)
       return [label, summarizeEvent(event), prefix + event.msg, JSON.stringify(state)]
     })
     const columns = [short, gist, message, states].map(readBack)
-    const actual = all.map((_, row) => columns.map((column) => column[row]))
+    const actual = inputRows.map((_, row) => columns.map((column) => column[row]))
     expect(actual).toEqual(expected)
   })
   fc.assert(property, seeded(20))

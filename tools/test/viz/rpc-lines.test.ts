@@ -26,7 +26,7 @@ test("the shortcut reads our logger's messages as the general path does", () => 
 
 test('the shortcut never misreads a changed line', () => {
   const parser = new RpcLineParser()
-  const insert = fc.constantFrom(
+  const insertion = fc.constantFrom(
     '',
     '0',
     '9999999999',
@@ -41,11 +41,11 @@ test('the shortcut never misreads a changed line', () => {
     fc.constantFrom(...lines.slice(0, 40)),
     fc.nat(300),
     fc.nat(1),
-    insert,
+    insertion,
   )
-  const property = fc.property(edit, ([line, at, removed, text]) => {
+  const property = fc.property(edit, ([line, at, removedCount, text]) => {
     expectSameEvent(parser, line)
-    expectSameEvent(parser, line.slice(0, at) + text + line.slice(at + removed))
+    expectSameEvent(parser, line.slice(0, at) + text + line.slice(at + removedCount))
   })
   fc.assert(property, seeded(1000))
 })

@@ -21,16 +21,18 @@ import {
 
 const logger = fc.constantFrom(...(Object.keys(LOGGERS) as LoggerName[]))
 const winners = fc.array(fc.nat(2), { minLength: 2, maxLength: 6 })
-const inner = fc.constantFrom(...(Object.keys(WRAPPERS) as WrapperName[]))
-const outer = fc.constantFrom<WrapperName>(
+const innerWrapper = fc.constantFrom(...(Object.keys(WRAPPERS) as WrapperName[]))
+const outerWrapper = fc.constantFrom<WrapperName>(
   'grep -H',
   'logcli JSON',
   'journal JSON',
   'Grafana',
 )
 const wrappers = fc.oneof(
-  fc.array(inner, { maxLength: 1 }),
-  fc.tuple(inner, outer).filter(([a, b]) => a.slice(0, 4) !== b.slice(0, 4)),
+  fc.array(innerWrapper, { maxLength: 1 }),
+  fc
+    .tuple(innerWrapper, outerWrapper)
+    .filter(([a, b]) => a.slice(0, 4) !== b.slice(0, 4)),
 )
 
 /** How one log is cut up. A cut is a percentage, and an overlap is a number of lines. */
@@ -43,7 +45,7 @@ const saveOptions = fc.record({
 })
 type SaveOptions = typeof saveOptions extends fc.Arbitrary<infer Value> ? Value : never
 
-function save(
+function toSavedFiles(
   name: string,
   lines: readonly Line[],
   layers: readonly WrapperName[],
@@ -91,11 +93,11 @@ testAtSizes(
         expect(clean.verdict.violations).toEqual(isSplit ? ['Election Safety'] : [])
         const files: Files =
           isCentral && layers.some((layer) => layer in NAMING_WRAPPERS)
-            ? save('all.log', lines, layers, memberOptions[0])
+            ? toSavedFiles('all.log', lines, layers, memberOptions[0])
             : Object.assign(
                 {},
                 ...memberOptions.map((options, id) =>
-                  save(`m${id}.log`, linesOf(lines, id), layers, options),
+                  toSavedFiles(`m${id}.log`, linesOf(lines, id), layers, options),
                 ),
               )
         const { verdict, notes } = await analyzeLogs(files)
@@ -113,13 +115,13 @@ testAtSizes(
     const partialLogs = fc.tuple(logger, winners).chain(([name, winnerIds]) => {
       const lines = clusterLog(name, winnerIds)
       // A file without any change of role may not be recognized at all.
-      const roles = [0, 1, 2].map((id) =>
+      const roleLines = [0, 1, 2].map((id) =>
         linesOf(lines, id).find(({ text }) => /became|entering/.test(text)),
       )
       return fc
         .subarray(lines)
-        .map((some) =>
-          lines.filter((line) => some.includes(line) || roles.includes(line)),
+        .map((subset) =>
+          lines.filter((line) => subset.includes(line) || roleLines.includes(line)),
         )
     })
     const property = fc.asyncProperty(
@@ -128,7 +130,7 @@ testAtSizes(
       saveOptions,
       async (lines, layers, options) => {
         const files = [0, 1, 2].map((id) =>
-          save(`m${id}.log`, linesOf(lines, id), layers, options),
+          toSavedFiles(`m${id}.log`, linesOf(lines, id), layers, options),
         )
         expect(
           (await analyzeLogs(Object.assign({}, ...files))).verdict.violations,
@@ -158,7 +160,7 @@ testAtSizes(
           return { ...line, text: JSON.stringify({ ...JSON.parse(line.text), ts }) }
         })
         const files = [0, 1, 2].map((id) =>
-          save(`m${id}.log`, linesOf(lines, id), [], {
+          toSavedFiles(`m${id}.log`, linesOf(lines, id), [], {
             ...options,
             isConcatenated: true,
           }),

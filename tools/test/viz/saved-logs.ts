@@ -1,6 +1,6 @@
 /** Generates cluster logs, and the forms in which operators save them. */
 import { type WriteOptions, writeTimelines } from '../../src/viz/index.ts'
-import { folder, input } from './logs.ts'
+import { logInput, newTempDir } from './logs.ts'
 import { election } from './synthetic-etcd.ts'
 
 export interface Line {
@@ -13,7 +13,7 @@ type Message = Omit<Line, 'text'> & { readonly msg: string }
 export type Files = Record<string, string>
 
 const iso = (time: number) => new Date(time).toISOString()
-const nanos = (time: number) => iso(time).replace('Z', '000417Z')
+const isoNanos = (time: number) => iso(time).replace('Z', '000417Z')
 const slashDate = (time: number) => iso(time).replaceAll('-', '/').replace('T', ' ')
 const spaceDate = (time: number) => iso(time).slice(0, -1).replace('T', ' ')
 const json = JSON.stringify
@@ -61,7 +61,8 @@ export const LOGGERS = {
   capnslog: [election, ({ time, msg }) => `${spaceDate(time)}000 I | raft: ${msg}`],
   logrus: [
     election,
-    ({ time, msg }) => `time="${nanos(time)}" level=info msg=${json(msg)} module=raft`,
+    ({ time, msg }) =>
+      `time="${isoNanos(time)}" level=info msg=${json(msg)} module=raft`,
   ],
   slog: [
     election,
@@ -105,17 +106,19 @@ export function clusterLog(
   isSplit = false,
 ): Line[] {
   const [elect, format] = LOGGERS[logger]
-  const last = winners.length + 1
+  const lastTerm = winners.length + 1
   const rival = ((winners.at(-1) ?? 0) + 1) % 3
   const messages = winners.flatMap((winner, i) =>
     elect(i + 2, winner).filter(
-      ({ member }) => !isSplit || i + 2 < last || member !== rival,
+      ({ member }) => !isSplit || i + 2 < lastTerm || member !== rival,
     ),
   )
-  const rivals = elect(last, rival).filter(({ member }) => isSplit && member === rival)
+  const rivalMessages = elect(lastTerm, rival).filter(
+    ({ member }) => isSplit && member === rival,
+  )
   return [
     ...messages,
-    ...rivals.map((line) => ({ ...line, time: line.time + 100 })),
+    ...rivalMessages.map((line) => ({ ...line, time: line.time + 100 })),
   ].map((message) => ({ ...message, text: format(message) }))
 }
 
@@ -128,8 +131,8 @@ const journalFields = (line: Line) => ({
   _HOSTNAME: host(line),
   SYSLOG_IDENTIFIER: 'raftd',
 })
-const docker = (log: string, { time }: Line) =>
-  json({ log, stream: 'stderr', time: nanos(time) })
+const dockerLine = (log: string, { time }: Line) =>
+  json({ log, stream: 'stderr', time: isoNanos(time) })
 
 type Wrapper = (line: Line) => string | string[]
 
@@ -159,30 +162,34 @@ export const NAMING_WRAPPERS = {
   logcli: (line) =>
     `${iso(line.time).slice(0, 19)}Z {pod="${host(line)}", stream="stderr"}  ${line.text}`,
   'logcli JSON': (line) =>
-    json({ labels: { pod: host(line) }, line: line.text, timestamp: nanos(line.time) }),
+    json({
+      labels: { pod: host(line) },
+      line: line.text,
+      timestamp: isoNanos(line.time),
+    }),
   'grep -H': (line) => `logs/${host(line)}.log:${line.text}`,
   'grep -rn': (line) => `./${host(line)}/raftd.log:${line.time % 1000}:${line.text}`,
   stern: (line) => `${host(line)} raftd ${line.text}`,
   'stern with namespaces': (line) =>
-    `prod \u001b[32m${host(line)}\u001b[0m raftd ${nanos(line.time)} ${line.text}`,
+    `prod \u001b[32m${host(line)}\u001b[0m raftd ${isoNanos(line.time)} ${line.text}`,
   'stern JSON': (line) =>
     json({ message: line.text, podName: host(line), containerName: 'raftd' }),
   kubectl: (line) => `[pod/${host(line)}/raftd] ${line.text}`,
-  compose: (line) => `${host(line)}  | ${nanos(line.time)} ${line.text}`,
+  compose: (line) => `${host(line)}  | ${isoNanos(line.time)} ${line.text}`,
 } as const satisfies Record<string, Wrapper>
 
 export const WRAPPERS = {
   ...NAMING_WRAPPERS,
-  CRI: ({ time, text }) => `${nanos(time)} stderr F ${text}`,
+  CRI: ({ time, text }) => `${isoNanos(time)} stderr F ${text}`,
   'CRI fragments': ({ time, text }) => [
-    `${nanos(time)} stderr P ${text.slice(0, 30)}`,
-    `${nanos(time)} stderr P ${text.slice(30, 50)}`,
-    `${nanos(time)} stderr F ${text.slice(50)}`,
+    `${isoNanos(time)} stderr P ${text.slice(0, 30)}`,
+    `${isoNanos(time)} stderr P ${text.slice(30, 50)}`,
+    `${isoNanos(time)} stderr F ${text.slice(50)}`,
   ],
-  Docker: (line) => docker(`${line.text}\n`, line),
+  Docker: (line) => dockerLine(`${line.text}\n`, line),
   'Docker fragments': (line) => [
-    docker(line.text.slice(0, 40), line),
-    docker(`${line.text.slice(40)}\n`, line),
+    dockerLine(line.text.slice(0, 40), line),
+    dockerLine(`${line.text.slice(40)}\n`, line),
   ],
   Grafana: ({ time, text }) => `${spaceDate(time)}\t${text}`,
   'Grafana with epochs': ({ time, text }) => `${time}\t${iso(time)}\t${text}`,
@@ -212,10 +219,10 @@ export function memberFiles(lines: readonly Line[]): Files {
 }
 
 export async function analyzeLogs(files: Files, options: Partial<WriteOptions> = {}) {
-  const inputs = Object.entries(files).map(([name, text]) => input(text, name))
+  const inputs = Object.entries(files).map(([name, text]) => logInput(text, name))
   const { pages, problems } = await writeTimelines({
     inputs,
-    outDir: folder(),
+    outDir: newTempDir(),
     ...options,
   })
   const terms = pages.flatMap(({ analysis }) => analysis.terms)

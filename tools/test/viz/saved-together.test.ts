@@ -11,19 +11,22 @@ import {
   summarize,
   summarizeFiles,
 } from './cluster-logs.ts'
-import { folder, input } from './logs.ts'
+import { logInput, newTempDir } from './logs.ts'
 
 const textOf = (lines: readonly Line[], format: (line: Line) => string) =>
   `${lines.map(format).join('\n')}\n`
 
-const outline = (pages: readonly Analysis[]) =>
+const termsAndViolations = (pages: readonly Analysis[]) =>
   pages.map(({ terms, violations }) => [
     ...terms.flatMap(({ term, leader }) => (leader ? term : [])),
     ...violations.map(({ invariant }) => invariant),
   ])
 
 async function notesFor(text: string) {
-  const { problems } = await writeTimelines({ inputs: [input(text)], outDir: folder() })
+  const { problems } = await writeTimelines({
+    inputs: [logInput(text)],
+    outDir: newTempDir(),
+  })
   return problems.join('\n')
 }
 
@@ -32,12 +35,12 @@ test('a restore shows wherever the log was rotated', async () => {
   const before = [...wins(1, 1, 2), ...wins(1, 10, 3), ...wins(1, 20, 4)]
   const after = [...wins(1, 70, 2), ...wins(1, 90, 3)]
   const lines = [...before, ...starts(1, 60, 1), ...after]
-  for (const cut of [before.length + 2, before.length + 4]) {
+  for (const splitIndex of [before.length + 2, before.length + 4]) {
     const pages = await summarizeFiles({
-      's1.log': textOf(lines.slice(cut), asZap),
-      's1.log.1': textOf(lines.slice(0, cut), asZap),
+      's1.log': textOf(lines.slice(splitIndex), asZap),
+      's1.log.1': textOf(lines.slice(0, splitIndex), asZap),
     })
-    expect(outline(pages)).toEqual([
+    expect(termsAndViolations(pages)).toEqual([
       [2, 3, 4],
       [2, 3],
     ])
@@ -54,7 +57,9 @@ test.each([
   [4, [3, 4]],
 ])('two servers in one file win terms 3 and %d', async (term, expected) => {
   const lines = [...hashicorp.wins(1, 1, 3), ...hashicorp.wins(2, 6, term)]
-  expect(outline(await summarize(lines, asHclog, () => 'all.log'))).toEqual([expected])
+  expect(termsAndViolations(await summarize(lines, asHclog, () => 'all.log'))).toEqual([
+    expected,
+  ])
 })
 
 test('in a shared file, another server’s victory proves no term', async () => {

@@ -9,7 +9,7 @@ const entries = (first: number, last: number) =>
   Array.from({ length: last - first + 1 }, (_, i) => {
     return { index: first + i, term: 1, command: `${first + i}` }
   })
-const installed = {
+const installEvent = {
   event: 'snapshot',
   server: 1,
   term: 1,
@@ -24,7 +24,7 @@ test('after installing a snapshot, a follower’s log matches the leader’s', a
       { event: 'append', server: 0, entries: entries(1, 3) },
       // This entry was never committed.
       { event: 'append', server: 1, entries: [{ index: 1, term: 0, command: 'x' }] },
-      installed,
+      installEvent,
       { event: 'append', server: 0, entries: entries(4, 4) },
       { event: 'append', server: 1, entries: entries(4, 4) },
     ),
@@ -36,7 +36,7 @@ test('after installing a snapshot, a follower’s log matches the leader’s', a
 
 test('an entry that appears in no log is labeled as being in a snapshot', async () => {
   const { timeline } = await pageOf(
-    logOf(start, installed, { event: 'append', server: 1, entries: entries(4, 4) }),
+    logOf(start, installEvent, { event: 'append', server: 1, entries: entries(4, 4) }),
   )
   const { log } = timeline.snapshot(timeline.laneOfServer(1), 2)
   const [before, last] = timeline.entries(log, 3, 4)
@@ -45,7 +45,7 @@ test('an entry that appears in no log is labeled as being in a snapshot', async 
 })
 
 test('a snapshot event without state leaves the log unchanged', async () => {
-  const { state: _, ...stateless } = installed
+  const { state: _, ...stateless } = installEvent
   const { timeline } = await pageOf(
     logOf(start, { event: 'append', server: 1, entries: entries(1, 2) }, stateless),
   )
@@ -62,39 +62,41 @@ const chunk = {
   data: '{"x":"1"}',
   done: false,
 }
-const received = { term: 3, installed: false, received: 55 }
+const chunkReply = { term: 3, installed: false, received: 55 }
 
-function gist(args: object, kind: 'request' | 'reply' = 'request'): string {
+function summaryOf(args: object, kind: 'request' | 'reply' = 'request'): string {
   const rpc = { id: '1', method: 'InstallSnapshot', kind, from: 0, to: 1, args }
   return summarizeEvent({ event: 'receive', server: 1, time: 0, msg: '', rpc } as never)
 }
 
 test('a chunk’s summary gives its snapshot, size and offset', () => {
   const prefix = 'term 3, snapshot up to entry 52 of term 2'
-  expect(gist(chunk)).toBe(`${prefix}, 9 characters at offset 46`)
-  expect(gist({ ...chunk, done: true })).toBe(
+  expect(summaryOf(chunk)).toBe(`${prefix}, 9 characters at offset 46`)
+  expect(summaryOf({ ...chunk, done: true })).toBe(
     `${prefix}, 9 characters at offset 46, last chunk`,
   )
-  expect(gist({ ...chunk, data: '', done: true })).toBe(
+  expect(summaryOf({ ...chunk, data: '', done: true })).toBe(
     `${prefix}, 0 characters at offset 46, last chunk`,
   )
-  expect(gist({ ...chunk, data: '' })).toBe(`${prefix}, progress probe`)
-  expect(gist({ ...chunk, more: 1 })).toBe(
+  expect(summaryOf({ ...chunk, data: '' })).toBe(`${prefix}, progress probe`)
+  expect(summaryOf({ ...chunk, more: 1 })).toBe(
     `${prefix}, 9 characters at offset 46, more 1`,
   )
 })
 
 test('a reply’s summary gives the progress, or says the snapshot is installed', () => {
-  expect(gist(received, 'reply')).toBe('term 3, received 55 characters')
-  expect(gist({ ...received, installed: true }, 'reply')).toBe(
+  expect(summaryOf(chunkReply, 'reply')).toBe('term 3, received 55 characters')
+  expect(summaryOf({ ...chunkReply, installed: true }, 'reply')).toBe(
     'term 3, snapshot installed',
   )
 })
 
 test('an incomplete snapshot message is summarized by its field names', () => {
-  expect(gist({ term: 3, lastIncludedIndex: 7 })).toBe('term 3, lastIncludedIndex 7')
-  expect(gist({ ...chunk, data: 4 })).toContain('lastIncludedIndex 52')
-  expect(gist({ installed: 'x', received: 5 })).toBe('installed x, received 5')
+  expect(summaryOf({ term: 3, lastIncludedIndex: 7 })).toBe(
+    'term 3, lastIncludedIndex 7',
+  )
+  expect(summaryOf({ ...chunk, data: 4 })).toContain('lastIncludedIndex 52')
+  expect(summaryOf({ installed: 'x', received: 5 })).toBe('installed x, received 5')
 })
 
 test('a chunk’s explanation says whether the snapshot has anything new', async () => {

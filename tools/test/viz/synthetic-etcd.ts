@@ -1,6 +1,6 @@
 /** Generates the logs of a three-member etcd cluster that elects one leader after another. */
 const IDS = ['8e9e05c52164694d', '91bc3c398fb3c146', 'fd422379fda50e48']
-const START = Date.UTC(2025, 5, 1, 12)
+const START_TIME = Date.UTC(2025, 5, 1, 12)
 
 export interface EtcdLine {
   readonly member: number
@@ -12,18 +12,18 @@ export interface EtcdLine {
 export function election(term: number, winner: number): EtcdLine[] {
   const leader = IDS[winner]
   const voters = [0, 1, 2].filter((member) => member !== winner)
-  const log = `logterm: ${term - 1}, index: ${term * 7}`
+  const logPosition = `logterm: ${term - 1}, index: ${term * 7}`
   const lines: EtcdLine[] = []
   const add = (member: number, text: string, prefix = '') => {
-    const time = START + term * 1700 + lines.length * 3
+    const time = START_TIME + term * 1700 + lines.length * 3
     lines.push({ member, time, msg: `${prefix}${IDS[member]} ${text} at term ${term}` })
   }
   add(winner, 'became candidate')
   for (const voter of voters)
-    add(winner, `[${log}] sent MsgVote request to ${IDS[voter]}`)
+    add(winner, `[${logPosition}] sent MsgVote request to ${IDS[voter]}`)
   for (const voter of voters) {
     add(voter, 'became follower')
-    add(voter, `[${log}, vote: 0] cast MsgVote for ${leader} [${log}]`)
+    add(voter, `[${logPosition}, vote: 0] cast MsgVote for ${leader} [${logPosition}]`)
     add(winner, `received MsgVoteResp from ${IDS[voter]}`)
   }
   add(winner, 'became leader')
@@ -60,7 +60,7 @@ export function* memberLog(member: number, total: number): Generator<string> {
     for (let i = lines.length + member; i < LINES_PER_TERM; i += 3) {
       const line = {
         member,
-        time: START + term * 1700 + i * 30,
+        time: START_TIME + term * 1700 + i * 30,
         msg: 'apply request took too long',
       }
       const request = `key:"/registry/leases/${term * i}"`

@@ -1,6 +1,6 @@
 import type { Fault, LoggedEntry, Role, Rpc } from '../../src/testlog/event.ts'
 
-const SERVERS = 5
+const SERVER_COUNT = 5
 const HEARTBEAT_MS = 50
 const ELECTION_MS = 220
 /** The leader is disconnected after this many lines. */
@@ -26,16 +26,16 @@ type Fields = Record<string, unknown>
 export class SyntheticLog {
   readonly test: string
   private lines: string[] = []
-  private written = 0
+  private flushedCount = 0
   private time = 0
-  private calls = 0
-  private leader = 0
+  private callCount = 0
+  private leaderId = 0
   private readonly servers: Server[]
   private seed = 7
 
   constructor(test = 'a long run under load') {
     this.test = test
-    this.servers = Array.from({ length: SERVERS }, (_, id) => ({
+    this.servers = Array.from({ length: SERVER_COUNT }, (_, id) => ({
       id,
       role: 'Follower' as Role,
       term: 0,
@@ -48,22 +48,27 @@ export class SyntheticLog {
 
   /** Yields the log in chunks until it has `count` lines. */
   *chunks(count: number): Generator<string> {
-    this.line({ event: 'test-start', ...START, servers: SERVERS, msg: '5 servers' })
+    this.addLine({
+      event: 'test-start',
+      ...START_FIELDS,
+      servers: SERVER_COUNT,
+      msg: '5 servers',
+    })
     for (const server of this.servers)
       this.logEvent(server, 'role', 'starts as a follower')
     this.elect(0)
     let termStart = 0
-    while (this.written + this.lines.length < count) {
+    while (this.flushedCount + this.lines.length < count) {
       this.commitOne()
       for (let beats = 0; beats < 3; beats += 1) this.heartbeat()
-      if (this.written + this.lines.length - termStart > LINES_PER_TERM) {
+      if (this.flushedCount + this.lines.length - termStart > LINES_PER_TERM) {
         this.replaceLeader()
-        termStart = this.written + this.lines.length
+        termStart = this.flushedCount + this.lines.length
       }
       if (this.lines.length > 500) yield this.flush(count)
     }
-    this.lines.length = count - this.written - 1
-    this.line({
+    this.lines.length = count - this.flushedCount - 1
+    this.addLine({
       event: 'test-end',
       status: 'pass',
       durationMs: this.time,
@@ -73,13 +78,13 @@ export class SyntheticLog {
   }
 
   private flush(count: number): string {
-    const lines = this.lines.slice(0, count - this.written)
-    this.written += lines.length
+    const lines = this.lines.slice(0, count - this.flushedCount)
+    this.flushedCount += lines.length
     this.lines = []
     return `${lines.join('\n')}\n`
   }
 
-  private line(fields: Fields): void {
+  private addLine(fields: Fields): void {
     const { msg, ...rest } = fields
     const time = Math.round(this.time * 1000) / 1000
     this.lines.push(JSON.stringify({ level: 30, time, test: this.test, ...rest, msg }))
@@ -106,7 +111,7 @@ export class SyntheticLog {
       matchIndex: perPeer(commitIndex),
     }
     const isMessage = fields.rpc !== undefined
-    this.line({
+    this.addLine({
       server: id,
       event,
       term,
@@ -118,15 +123,15 @@ export class SyntheticLog {
   }
 
   /** Logs a request, its effect on the receiver, and the reply. */
-  private call(
+  private logRpc(
     from: Server,
     to: Server,
     method: string,
     args: Fields,
     reply: Fields,
   ): void {
-    this.calls += 1
-    const id = String(this.calls)
+    this.callCount += 1
+    const id = String(this.callCount)
     const request: Rpc = { id, method, kind: 'request', from: from.id, to: to.id, args }
     this.logEvent(from, 'send', `sends ${method} to ${to.id}`, { rpc: request })
     this.advanceByLatency()
@@ -159,7 +164,7 @@ export class SyntheticLog {
   }
 
   private commitOne(): void {
-    const leader = this.servers[this.leader] as Server
+    const leader = this.servers[this.leaderId] as Server
     const index = leader.lastLogIndex + 1
     const command = `set key${index % 97} value${index}`
     this.logEvent(leader, 'submit', `accepts entry ${index}: ${command}`, {
@@ -170,7 +175,7 @@ export class SyntheticLog {
     this.append(leader, entries)
     for (const peer of this.peersOf(leader)) {
       const reply = { term: leader.term, success: true }
-      this.call(leader, peer, 'AppendEntries', this.appendArgs(leader, entries), reply)
+      this.logRpc(leader, peer, 'AppendEntries', this.appendArgs(leader, entries), reply)
     }
     for (const server of this.servers) {
       server.commitIndex = index
@@ -183,11 +188,11 @@ export class SyntheticLog {
   }
 
   private heartbeat(): void {
-    const leader = this.servers[this.leader] as Server
+    const leader = this.servers[this.leaderId] as Server
     this.time += HEARTBEAT_MS
     for (const peer of this.peersOf(leader)) {
       const reply = { term: leader.term, success: true }
-      this.call(leader, peer, 'AppendEntries', this.appendArgs(leader, []), reply)
+      this.logRpc(leader, peer, 'AppendEntries', this.appendArgs(leader, []), reply)
     }
   }
 
@@ -206,22 +211,22 @@ export class SyntheticLog {
       peer.votedFor = id
       const { lastLogIndex, lastLogTerm } = candidate
       const args = { term, candidateId: id, lastLogIndex, lastLogTerm }
-      this.call(candidate, peer, 'RequestVote', args, { term, voteGranted: true })
+      this.logRpc(candidate, peer, 'RequestVote', args, { term, voteGranted: true })
     }
     candidate.role = 'Leader'
-    this.leader = id
+    this.leaderId = id
     this.logEvent(candidate, 'role', `becomes Leader of term ${term}`)
   }
 
   private replaceLeader(): void {
-    const old = this.leader
-    this.fault({ kind: 'disconnect', peer: old }, `server ${old} is disconnected`)
-    this.elect((old + 1) % SERVERS)
-    this.fault({ kind: 'reconnect', peer: old }, `server ${old} is reconnected`)
+    const old = this.leaderId
+    this.logFault({ kind: 'disconnect', peer: old }, `server ${old} is disconnected`)
+    this.elect((old + 1) % SERVER_COUNT)
+    this.logFault({ kind: 'reconnect', peer: old }, `server ${old} is reconnected`)
   }
 
-  private fault(fault: Fault, msg: string): void {
-    this.line({ event: 'fault', fault, msg })
+  private logFault(logFault: Fault, msg: string): void {
+    this.addLine({ event: 'fault', fault: logFault, msg })
   }
 
   private peersOf({ id }: Server): Server[] {
@@ -235,7 +240,7 @@ export class SyntheticLog {
   }
 }
 
-const START = {
+const START_FIELDS = {
   part: 'part3',
   seed: 7,
   network: 'simulated',

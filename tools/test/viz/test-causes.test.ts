@@ -110,11 +110,11 @@ test('a fault that is over, or on another link, is not the cause', async () => {
 
 test('a line printed in the middle of a role change leaves the causes alone', async () => {
   const log = realLog({ test: 'causes' }, (simulation) => simulation.advance(400))
-  const printed = log.replace(/^.*"event":"timer".*$/m, (line) => {
+  const logWithPrint = log.replace(/^.*"event":"timer".*$/m, (line) => {
     const print = { ...JSON.parse(line), event: 'console', role: 'Candidate' }
     return `${line}\n${JSON.stringify(print)}`
   })
-  expect(printed).not.toBe(log)
-  const { pages } = await write(printed)
+  expect(logWithPrint).not.toBe(log)
+  const { pages } = await write(logWithPrint)
   expect(pages[0]?.analysis.terms[0]?.cause).toContain('timed out')
 })

@@ -82,7 +82,7 @@ describe('an unknown event kind', () => {
 })
 
 describe('an unknown RPC method', () => {
-  const sent = (method: string, args: object, kind = 'request') => {
+  const sendEvent = (method: string, args: object, kind = 'request') => {
     const rpc = { id: `${method} ${kind}`, method, kind, from: 0, to: 1, args }
     return { event: 'send', server: 0, rpc, msg: `sends ${method}` }
   }
@@ -90,13 +90,13 @@ describe('an unknown RPC method', () => {
   test('is summarized by its fields, with those from Figure 2 in words', async () => {
     const log = logOf(
       start,
-      sent('PreVote', { term: 4, candidateId: 0, lastLogIndex: 9, lastLogTerm: 3 }),
-      sent('PreVote', { term: 4, voteGranted: false }, 'reply'),
-      sent('InstallSnapshot', { term: 4, leaderId: 0, lastIncludedIndex: 7 }),
-      sent('InstallSnapshot', { term: 4 }, 'reply'),
-      sent('AppendConfig', { term: 4, leaderId: 0, entries: [] }),
-      sent('TimeoutNow', { term: 4, leaderId: 0 }),
-      sent('Gossip', {}),
+      sendEvent('PreVote', { term: 4, candidateId: 0, lastLogIndex: 9, lastLogTerm: 3 }),
+      sendEvent('PreVote', { term: 4, voteGranted: false }, 'reply'),
+      sendEvent('InstallSnapshot', { term: 4, leaderId: 0, lastIncludedIndex: 7 }),
+      sendEvent('InstallSnapshot', { term: 4 }, 'reply'),
+      sendEvent('AppendConfig', { term: 4, leaderId: 0, entries: [] }),
+      sendEvent('TimeoutNow', { term: 4, leaderId: 0 }),
+      sendEvent('Gossip', {}),
     )
     const { timeline } = await pageOf(log)
     expect([1, 2, 3, 4, 5, 6, 7].map((row) => rowSummary(timeline, row))).toEqual([

@@ -7,7 +7,7 @@ import { readShortestCases } from '../../src/explore/shortest.ts'
 import { logCase } from '../../src/explore/timeline.ts'
 import { compileWithBug, findGalleryBug } from '../../src/parts/gallery-bugs.ts'
 import { formatJson, formatText } from '../../src/viz/report.ts'
-import { folder, logOf, write } from './logs.ts'
+import { logOf, newTempDir, write } from './logs.ts'
 
 const start = { event: 'test-start', servers: 2, seed: 1, msg: 'starts' }
 const leader = (server: number, term: number) => ({
@@ -17,7 +17,7 @@ const leader = (server: number, term: number) => ({
   term,
   msg: 'leads',
 })
-const check = (invariant: string) => ({
+const checkEvent = (invariant: string) => ({
   event: 'check',
   invariant,
   msg: `${invariant}: it broke`,
@@ -30,7 +30,7 @@ const fail = (message: string) => ({
 })
 const PASS = { event: 'test-end', status: 'pass', msg: 'passes' }
 
-async function reports(log: string) {
+async function reportFor(log: string) {
   const written = await write(log)
   const [json] = JSON.parse(formatJson(written))
   const names = (list: { invariant: string }[]) => list.map(({ invariant }) => invariant)
@@ -43,9 +43,9 @@ async function reports(log: string) {
 }
 
 const cases = new Map(
-  Object.entries(readShortestCases()).map(([name, found]) => [
-    found.violation.invariant,
-    { name, found },
+  Object.entries(readShortestCases()).map(([name, savedCase]) => [
+    savedCase.violation.invariant,
+    { name, found: savedCase },
   ]),
 )
 
@@ -53,14 +53,14 @@ test.for([...cases])(
   'a gallery bug that violates %s',
   { tags: 'slow', timeout: 60_000 },
   async ([invariant, { name, found }]) => {
-    const log = join(folder(), 'run.log')
+    const log = join(newTempDir(), 'run.log')
     await logCase(
       await loadPart(await compileWithBug(findGalleryBug(name))),
       found,
       log,
       '',
     )
-    const { text, violated, warned, unchecked } = await reports(
+    const { text, violated, warned, unchecked } = await reportFor(
       readFileSync(log, 'utf8'),
     )
     expect(violated).toContain(invariant)
@@ -71,13 +71,13 @@ test.for([...cases])(
 
 describe('a violation is listed once', () => {
   test.each<[string, object[]]>([
-    ['from a check', [check('Election Safety'), fail('Election Safety: it broke')]],
+    ['from a check', [checkEvent('Election Safety'), fail('Election Safety: it broke')]],
     ['from a failure alone', [fail('Election Safety: it broke\n  replay: x')]],
-    ['if the test passes', [check('Election Safety'), PASS]],
-    ['if the log is cut short', [check('Election Safety')]],
-    ['if the log proves it too', [leader(1, 1), check('Election Safety'), PASS]],
+    ['if the test passes', [checkEvent('Election Safety'), PASS]],
+    ['if the log is cut short', [checkEvent('Election Safety')]],
+    ['if the log proves it too', [leader(1, 1), checkEvent('Election Safety'), PASS]],
   ])('%s', async (_, lines) => {
-    const { text, violated } = await reports(logOf(start, leader(0, 1), ...lines))
+    const { text, violated } = await reportFor(logOf(start, leader(0, 1), ...lines))
     expect(violated).toEqual(['Election Safety'])
     expect(text.match(/^ +(\S+ )?Election Safety: /gm)).toHaveLength(1)
     expect(text).not.toContain('no violations')
@@ -89,7 +89,7 @@ test.each<[object[], string]>([
   [[fail('an infinite loop')], 'an infinite loop\n      Checked until the test failed:'],
   [[], 'Checked until the log ended: Election Safety'],
 ])('only a run that finishes is called clean: %j', async (end, expected) => {
-  const { text, violated } = await reports(logOf(start, leader(0, 1), ...end))
+  const { text, violated } = await reportFor(logOf(start, leader(0, 1), ...end))
   expect(violated).toEqual([])
   expect(text).toContain(expected)
 })
@@ -120,7 +120,7 @@ describe('the log analyzer uses the simulator’s names', () => {
       [],
     ],
   ])('%s', async (_, lines, violated, warned) => {
-    expect(await reports(logOf(start, commit(2), ...lines, PASS))).toMatchObject({
+    expect(await reportFor(logOf(start, commit(2), ...lines, PASS))).toMatchObject({
       violated,
       warned,
     })
@@ -131,8 +131,8 @@ test('the index shows a violation as such, and names it once', async () => {
   const run = (name: string, ...lines: object[]) =>
     logOf(...[start, ...lines].map((line) => ({ ...line, test: name })))
   const { index = '' } = await write(
-    run('a', check('Log Matching'), PASS) +
-      run('b', check('Availability'), fail('Availability: it broke')),
+    run('a', checkEvent('Log Matching'), PASS) +
+      run('b', checkEvent('Availability'), fail('Availability: it broke')),
   )
   const [, body = ''] = readFileSync(index, 'utf8').split('<tbody>')
   expect(body.match(/Log Matching|Availability|(?<=class="status fail">)\w+/g)).toEqual([

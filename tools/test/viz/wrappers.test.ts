@@ -16,25 +16,25 @@ import {
 } from './saved-logs.ts'
 import { election } from './synthetic-etcd.ts'
 
-const SPLIT = {
+const SPLIT_VERDICT = {
   pages: 1,
   leaders: ['2 m0', '3 m1', '3 m2'],
   violations: ['Election Safety'],
 }
-const split = (logger: LoggerName) => clusterLog(logger, [0, 1], true)
+const splitBrainLog = (logger: LoggerName) => clusterLog(logger, [0, 1], true)
 const iso = (time: number) => new Date(time).toISOString()
 
 test.each(Object.keys(WRAPPERS) as WrapperName[])(
   'a split brain is found behind %s',
   async (wrapper) => {
     for (const logger of ['zap', 'hclog'] as const) {
-      const clean = await analyzeLogs(memberFiles(split(logger)))
-      const lines = wrap(split(logger), wrapper)
+      const clean = await analyzeLogs(memberFiles(splitBrainLog(logger)))
+      const lines = wrap(splitBrainLog(logger), wrapper)
       // The names and the separation of the members must come from the wrapper.
       const files =
         wrapper in NAMING_WRAPPERS ? { all: toText(lines) } : memberFiles(lines)
       expect(await analyzeLogs(files)).toMatchObject({
-        verdict: SPLIT,
+        verdict: SPLIT_VERDICT,
         times: clean.times,
         rows: clean.rows,
         notes: clean.notes,
@@ -46,14 +46,14 @@ test.each(Object.keys(WRAPPERS) as WrapperName[])(
 test.each(Object.keys(LOGGERS) as LoggerName[])(
   'messages are found under %s',
   async (logger) => {
-    const { verdict, times } = await analyzeLogs(memberFiles(split(logger)))
-    expect(verdict).toEqual(SPLIT)
+    const { verdict, times } = await analyzeLogs(memberFiles(splitBrainLog(logger)))
+    expect(verdict).toEqual(SPLIT_VERDICT)
     expect(iso(times[0] ?? 0)).toMatch(/-06-01T12:00:03\.4\d\dZ/)
   },
 )
 
 describe('exports with records', () => {
-  const lines = split('zap')
+  const lines = splitBrainLog('zap')
   const fields = ({ member, text }: Line) => [`MESSAGE=${text}`, `_HOSTNAME=m${member}`]
   const quote = (text: string) => `"${text.replaceAll('"', '""')}"`
   const streams = [0, 1, 2].map((member) => ({
@@ -130,39 +130,39 @@ describe('exports with records', () => {
     ],
   ])('%s', async (_, saved) => {
     expect(await analyzeLogs({ all: saved.join('\n') })).toMatchObject({
-      verdict: SPLIT,
+      verdict: SPLIT_VERDICT,
       rows: lines.length,
     })
   })
 })
 
 test('evidence points at the line in the saved file', async () => {
-  const lines = wrap(split('zap'), 'journalctl')
+  const lines = wrap(splitBrainLog('zap'), 'journalctl')
   const { evidence } = await analyzeLogs({ all: toText(lines) })
   expect(evidence).toHaveLength(2)
   for (const { line, text } of evidence) expect(lines[line - 1]?.text).toContain(text)
 })
 
 describe('times', () => {
-  const bare = election(2, 0).map((line) => ({ ...line, text: line.msg }))
-  const elected = bare.find(({ msg }) => msg.includes('became leader'))?.time
+  const bareLines = election(2, 0).map((line) => ({ ...line, text: line.msg }))
+  const electedAt = bareLines.find(({ msg }) => msg.includes('became leader'))?.time
 
   test("a line without a time gets the wrapper's", async () => {
-    expect((await analyzeLogs({ all: toText(wrap(bare, 'rsyslog')) })).times).toEqual([
-      elected,
-    ])
+    expect(
+      (await analyzeLogs({ all: toText(wrap(bareLines, 'rsyslog')) })).times,
+    ).toEqual([electedAt])
   })
 
   test("a wrapper's local time is put on the log's clock", async () => {
-    const own = clusterLog('capnslog', [0])
-    const mixed = bare.map((line, i) =>
-      line.time === elected || i === 0 ? line : (own[i] as Line),
+    const timestamped = clusterLog('capnslog', [0])
+    const mixed = bareLines.map((line, i) =>
+      line.time === electedAt || i === 0 ? line : (timestamped[i] as Line),
     )
     const local = mixed.map((line) => ({ ...line, time: line.time + 7_200_000 }))
     expect(
       await analyzeLogs({ all: toText(wrap(local, 'short-precise')) }),
     ).toMatchObject({
-      times: [elected],
+      times: [electedAt],
       notes: '',
     })
   })
@@ -172,26 +172,28 @@ describe('times', () => {
       ...line,
       text: line.text.replace(' 12:', ' 14:'),
     }))
-    expect((await analyzeLogs(memberFiles(wrap(local, 'CRI')))).times).toEqual([elected])
+    expect((await analyzeLogs(memberFiles(wrap(local, 'CRI')))).times).toEqual([
+      electedAt,
+    ])
   })
 })
 
 describe('a system log', () => {
-  const other = (text: string) => `Jun  1 12:00:03 m0 ${text}\n`
+  const syslogLine = (text: string) => `Jun  1 12:00:03 m0 ${text}\n`
 
   test('may hold other programs', async () => {
     const log =
-      other('systemd[1]: Started.') +
-      other('kubelet[9]: 12:00:03 node 4 is leader in term 9') +
-      toText(wrap(split('hclog'), 'journalctl'))
+      syslogLine('systemd[1]: Started.') +
+      syslogLine('kubelet[9]: 12:00:03 node 4 is leader in term 9') +
+      toText(wrap(splitBrainLog('hclog'), 'journalctl'))
     const { verdict, notes } = await analyzeLogs({ log })
-    expect(verdict).toEqual(SPLIT)
+    expect(verdict).toEqual(SPLIT_VERDICT)
     expect(notes).toContain('without Raft logs: m0 systemd, m0 kubelet')
   })
 
   test('may hold several members on one host', async () => {
     const lines = clusterLog('hclog', [0, 1, 2, 1], true).map(({ member, text }) =>
-      other(`raftd[${member + 7}]: ${text}`),
+      syslogLine(`raftd[${member + 7}]: ${text}`),
     )
     expect((await analyzeLogs({ log: lines.join('') })).verdict).toMatchObject({
       leaders: [
@@ -206,22 +208,22 @@ describe('a system log', () => {
   })
 
   test("doesn't give one host's name to several members", async () => {
-    const lines = split('zap').map((line) => ({
+    const lines = splitBrainLog('zap').map((line) => ({
       ...line,
-      text: other(`raftd[7]: ${line.text}`).trim(),
+      text: syslogLine(`raftd[7]: ${line.text}`).trim(),
     }))
-    expect((await analyzeLogs(memberFiles(lines))).verdict).toEqual(SPLIT)
+    expect((await analyzeLogs(memberFiles(lines))).verdict).toEqual(SPLIT_VERDICT)
   })
 })
 
 test('a fragment continues on its own channel', async () => {
-  const [first, ...rest] = wrap(linesOf(split('zap'), 0), 'CRI fragments')
+  const [first, ...rest] = wrap(linesOf(splitBrainLog('zap'), 0), 'CRI fragments')
   const noise = '2025-06-01T12:00:03.400000417Z stdout F hello\n'
   const { rows, notes } = await analyzeLogs({
     log: `${first?.text}\n${noise}${toText(rest)}`,
   })
   expect({ rows, notes }).toEqual({
-    rows: linesOf(split('zap'), 0).length + 1,
+    rows: linesOf(splitBrainLog('zap'), 0).length + 1,
     notes: '',
   })
 })

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { seeded } from '../../src/harness/seeded.ts'
 import { readZapBasics } from '../../src/viz/read/formats/zap.ts'
 
-const plain = fc.constantFrom('"a"', '""', '"€ {,}"')
+const plainValue = fc.constantFrom('"a"', '""', '"€ {,}"')
 const unusualValue = fc.constantFrom(
   '"a\\"b"',
   '"\\\\"',
@@ -21,19 +21,19 @@ const unusualValue = fc.constantFrom(
   '{"msg":"b"}',
   '',
 )
-const value = fc.oneof({ arbitrary: plain, weight: 4 }, unusualValue)
-const name = fc.constantFrom('took', 'a-b', 'msgs', 'msg', 'ts', 'caller', 'error')
-const others = fc
-  .array(fc.tuple(name, fc.oneof(plain, unusualValue)), { maxLength: 1 })
+const value = fc.oneof({ arbitrary: plainValue, weight: 4 }, unusualValue)
+const fieldName = fc.constantFrom('took', 'a-b', 'msgs', 'msg', 'ts', 'caller', 'error')
+const extraFields = fc
+  .array(fc.tuple(fieldName, fc.oneof(plainValue, unusualValue)), { maxLength: 1 })
   .map((fields) => fields.map(([key, text]) => `,"${key}":${text}`).join(''))
 const lines = fc
   .tuple(
     value,
-    others,
+    extraFields,
     value,
-    others,
+    extraFields,
     value,
-    others,
+    extraFields,
     fc.constantFrom('}', '}', '', '}}'),
   )
   .map(

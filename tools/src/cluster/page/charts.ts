@@ -27,17 +27,17 @@ export class Charts {
     const latest = samples.at(-1)
     const max = Math.max(1, ...samples.map(({ done, unknown }) => done + unknown))
     this.throughput.show(latest ? String(latest.done) : '–', `max ${max}`, [
-      bars(samples, (s) => s.done + s.unknown, max, 'unknown'),
-      bars(samples, (s) => s.done, max, 'done'),
+      renderBars(samples, (s) => s.done + s.unknown, max, 'unknown'),
+      renderBars(samples, (s) => s.done, max, 'done'),
     ])
-    const slowest = Math.max(1, ...samples.map(({ p99 }) => p99 ?? 0))
-    const current = latest?.median ?? null
+    const maxLatency = Math.max(1, ...samples.map(({ p99 }) => p99 ?? 0))
+    const latestMedian = latest?.median ?? null
     this.latency.show(
-      current === null ? '–' : durationText(current),
-      `max ${durationText(slowest)}`,
+      latestMedian === null ? '–' : durationText(latestMedian),
+      `max ${durationText(maxLatency)}`,
       [
-        bars(samples, (s) => s.p99 ?? 0, slowest, 'p99'),
-        bars(samples, (s) => s.median ?? 0, slowest, 'median'),
+        renderBars(samples, (s) => s.p99 ?? 0, maxLatency, 'p99'),
+        renderBars(samples, (s) => s.median ?? 0, maxLatency, 'median'),
       ],
     )
   }
@@ -45,8 +45,8 @@ export class Charts {
 
 class Chart {
   readonly element: HTMLElement
-  private readonly current = h('b')
-  private readonly max = h('small')
+  private readonly valueLabel = h('b')
+  private readonly maxLabel = h('small')
   private readonly drawing = svg('svg', {
     viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
     preserveAspectRatio: 'none',
@@ -54,33 +54,33 @@ class Chart {
   })
 
   constructor(name: string) {
-    const current = h('div', {}, this.current, ' ', this.max)
-    const caption = h('figcaption', {}, name, current)
+    const labels = h('div', {}, this.valueLabel, ' ', this.maxLabel)
+    const caption = h('figcaption', {}, name, labels)
     this.element = h('figure', {}, caption)
     this.element.append(this.drawing)
   }
 
   show(current: string, max: string, paths: readonly SVGElement[]): void {
-    this.current.textContent = current
-    this.max.textContent = max
+    this.valueLabel.textContent = current
+    this.maxLabel.textContent = max
     this.drawing.replaceChildren(...paths)
   }
 }
 
 /** One bar per second, with the latest on the right. */
-function bars(
+function renderBars(
   samples: readonly MeterSample[],
   getValue: (sample: MeterSample) => number,
   max: number,
-  name: string,
+  className: string,
 ): SVGElement {
-  const first = BAR_COUNT - samples.length
+  const firstSlot = BAR_COUNT - samples.length
   const path = samples.map((sample, i) => {
     const height = (HEIGHT * getValue(sample)) / max
-    const x = (first + i) * BAR_WIDTH
+    const x = (firstSlot + i) * BAR_WIDTH
     return height === 0 ? '' : `M${x} ${HEIGHT}v${-height}h${BAR_WIDTH - 1}v${height}z`
   })
-  return svg('path', { d: path.join(''), class: name })
+  return svg('path', { d: path.join(''), class: className })
 }
 
 function svg(tag: string, attributes: Readonly<Record<string, string>>): SVGElement {

@@ -9,21 +9,21 @@ const MAX_RESPONSES = 5
 /** Sends operations to the service and shows their outcomes. */
 export class KvConsole {
   readonly element: HTMLElement
-  private readonly op = selectField('Operation', OPERATIONS)
-  private readonly key = textField('Key', 'color')
-  private readonly value = textField('Value', 'blue')
-  private readonly server = selectField('Server to try first', ['any server'])
+  private readonly opSelect = selectField('Operation', OPERATIONS)
+  private readonly keyInput = textField('Key', 'color')
+  private readonly valueInput = textField('Value', 'blue')
+  private readonly serverSelect = selectField('Server to try first', ['any server'])
   private readonly responses = h('ol', { class: 'answers', 'aria-live': 'polite' })
 
   constructor() {
-    listen(this.op, { onchange: () => this.toggleValueField() })
+    listen(this.opSelect, { onchange: () => this.toggleValueField() })
     const form = h(
       'form',
       { 'aria-label': 'Send a request' },
-      this.op,
-      this.key,
-      this.value,
-      this.server,
+      this.opSelect,
+      this.keyInput,
+      this.valueInput,
+      this.serverSelect,
       h('button', { type: 'submit' }, 'Send'),
     )
     listen(form, {
@@ -43,26 +43,32 @@ export class KvConsole {
 
   /** Updates the choices in the server menu. */
   setServers(ids: readonly number[]): void {
-    const [anyServer, ...serverOptions] = this.server.options
+    const [anyServer, ...serverOptions] = this.serverSelect.options
     const isSame = ids.every((id, i) => serverOptions[i]?.value === String(id))
     if (!anyServer || (isSame && ids.length === serverOptions.length)) return
-    const chosen = this.server.value
+    const chosen = this.serverSelect.value
     const options = ids.map((id) => h('option', { value: id }, `server ${id}`))
-    this.server.replaceChildren(anyServer, ...options)
+    this.serverSelect.replaceChildren(anyServer, ...options)
     // The chosen server may be gone.
-    this.server.value = options.some(({ value }) => value === chosen)
+    this.serverSelect.value = options.some(({ value }) => value === chosen)
       ? chosen
       : anyServer.value
   }
 
   private toggleValueField(): void {
-    this.value.hidden = this.op.value === 'get' || this.op.value === 'delete'
+    this.valueInput.hidden =
+      this.opSelect.value === 'get' || this.opSelect.value === 'delete'
   }
 
   private async submit(): Promise<void> {
-    const [op, key, value] = [this.op.value, this.key.value, this.value.value]
-    const server = this.server.selectedIndex === 0 ? null : Number(this.server.value)
-    const summary = `${op} ${key}${this.value.hidden ? '' : ` ${value}`}`
+    const [op, key, value] = [
+      this.opSelect.value,
+      this.keyInput.value,
+      this.valueInput.value,
+    ]
+    const server =
+      this.serverSelect.selectedIndex === 0 ? null : Number(this.serverSelect.value)
+    const summary = `${op} ${key}${this.valueInput.hidden ? '' : ` ${value}`}`
     const badge = h('b', { class: 'outcome' }, '…')
     const text = h('span', {}, 'pending')
     const row = h('li', {}, badge, h('code', {}, summary), text)
@@ -79,11 +85,11 @@ export class KvConsole {
       badge.textContent = outcome
       badge.classList.add(`outcome-${outcome.replace(' ', '-')}`)
       // The outcome has its own badge, so don't repeat it.
-      const rest = message.startsWith(`${outcome}: `)
+      const detail = message.startsWith(`${outcome}: `)
         ? message.slice(outcome.length + 2)
         : message
       // Keeps the duration on one line.
-      text.textContent = `${rest} ·\u00a0${durationText(ms).replace(' ', '\u00a0')}`
+      text.textContent = `${detail} ·\u00a0${durationText(ms).replace(' ', '\u00a0')}`
     } catch (error) {
       badge.textContent = 'not sent'
       text.textContent = (error as Error).message

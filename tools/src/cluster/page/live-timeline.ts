@@ -117,28 +117,28 @@ class PlainLines implements LineSource {
   private readonly timeline: Timeline
   private readonly bytes: Uint8Array
   /** The byte offset of each row's line. */
-  private readonly starts: Float64Array
+  private readonly lineOffsets: Float64Array
 
   constructor(timeline: Timeline, bytes: Uint8Array) {
     this.timeline = timeline
     this.bytes = bytes
-    this.starts = new Float64Array(timeline.rows)
-    let at = 0
+    this.lineOffsets = new Float64Array(timeline.rows)
+    let offset = 0
     for (const [row, length] of timeline.rawLength.entries()) {
-      this.starts[row] = at
-      at += length
+      this.lineOffsets[row] = offset
+      offset += length
     }
   }
 
   async line(row: number): Promise<string> {
-    const start = this.starts[row] ?? 0
+    const start = this.lineOffsets[row] ?? 0
     const end = start + (this.timeline.rawLength[row] ?? 0)
     return utf8.decode(this.bytes.subarray(start, end))
   }
 
   async find(text: string): Promise<Uint8Array> {
-    const found = new Uint8Array(this.timeline.rows)
-    markMatches(toSearchable(this.bytes), this.timeline.rawLength, text, found)
-    return found
+    const matchFlags = new Uint8Array(this.timeline.rows)
+    markMatches(toSearchable(this.bytes), this.timeline.rawLength, text, matchFlags)
+    return matchFlags
   }
 }

@@ -21,43 +21,54 @@ const MEMBERSHIP_LABELS: Readonly<Record<MembershipState, string>> = {
 export class ServerCard {
   readonly element: HTMLElement
   private readonly badge = h('b', { class: 'badge', 'aria-hidden': 'true' })
-  private readonly role = h('span', { class: 'what' })
-  private readonly standing = h('span', { class: 'standing' })
-  private readonly location = h('small')
-  private readonly indexes = h('dl', { class: 'indexes' })
-  private readonly kill: HTMLButtonElement
-  private readonly stop: HTMLButtonElement
-  private readonly block: HTMLButtonElement
-  private readonly lead: HTMLButtonElement
-  private readonly remove: HTMLButtonElement
-  private readonly cuts = new LinkRow('Cut to', 'cut', 'mend')
-  private readonly delays = new LinkRow('Delay to', 'slow', 'fast')
+  private readonly stateLabel = h('span', { class: 'what' })
+  private readonly membershipLabel = h('span', { class: 'standing' })
+  private readonly addressLabel = h('small')
+  private readonly indexList = h('dl', { class: 'indexes' })
+  private readonly killButton: HTMLButtonElement
+  private readonly pauseButton: HTMLButtonElement
+  private readonly isolateButton: HTMLButtonElement
+  private readonly transferButton: HTMLButtonElement
+  private readonly removeButton: HTMLButtonElement
+  private readonly cutRow = new LinkRow('Cut to', 'cut', 'mend')
+  private readonly delayRow = new LinkRow('Delay to', 'slow', 'fast')
   private readonly act: SendAction
-  private latest: ServerView | null = null
+  private latestView: ServerView | null = null
 
   constructor(id: number, hasMembers: boolean, act: SendAction) {
     this.act = act
     const server = id
-    this.kill = button('', () =>
-      act({ act: this.latest?.condition === 'is down' ? 'restart' : 'kill', server }),
-    )
-    this.stop = button('', () =>
+    this.killButton = button('', () =>
       act({
-        act: this.latest?.condition === 'stands still' ? 'continue' : 'stop',
+        act: this.latestView?.condition === 'is down' ? 'restart' : 'kill',
         server,
       }),
     )
-    this.block = button('', () =>
-      act({ act: this.latest?.isBlocked ? 'unblock' : 'block', server }),
+    this.pauseButton = button('', () =>
+      act({
+        act: this.latestView?.condition === 'stands still' ? 'continue' : 'stop',
+        server,
+      }),
     )
-    this.lead = button('Make leader', () => act({ act: 'lead', server }), {
+    this.isolateButton = button('', () =>
+      act({ act: this.latestView?.isBlocked ? 'unblock' : 'block', server }),
+    )
+    this.transferButton = button('Make leader', () => act({ act: 'lead', server }), {
       title: 'Transfer leadership to this server',
     })
-    this.remove = button('Remove', () => act({ act: 'remove', server }), {
+    this.removeButton = button('Remove', () => act({ act: 'remove', server }), {
       title: 'Permanently remove this server from the cluster',
     })
-    const membershipButtons = hasMembers ? [this.lead, this.remove] : []
-    const { badge, role, standing, location, kill, stop, block } = this
+    const membershipButtons = hasMembers ? [this.transferButton, this.removeButton] : []
+    const {
+      badge,
+      stateLabel: role,
+      membershipLabel: standing,
+      addressLabel: location,
+      killButton: kill,
+      pauseButton: stop,
+      isolateButton: block,
+    } = this
     this.element = h(
       'article',
       { class: 'card', 'aria-label': `Server ${id}`, 'data-server': id },
@@ -69,44 +80,44 @@ export class ServerCard {
         role,
         h('div', { class: 'where' }, location, standing),
       ),
-      this.indexes,
+      this.indexList,
       h('div', { class: 'do' }, kill, stop, block, ...membershipButtons),
-      h('div', { class: 'links' }, this.cuts.element, this.delays.element),
+      h('div', { class: 'links' }, this.cutRow.element, this.delayRow.element),
     )
   }
 
   /** @param others the server's peers. */
   show(server: ServerView, others: readonly number[]): void {
-    this.latest = server
+    this.latestView = server
     const { condition, status, isBlocked, address, pid, standing } = server
     const isDown = condition === 'is down' || condition === 'is gone'
     const role = isDown ? 'Dead' : (status?.role ?? 'Unknown')
     this.element.className = `card role-${role.toLowerCase()}`
     this.element.dataset.condition = isBlocked ? 'cut off' : condition
     this.badge.textContent = isDown ? '†' : (ROLE_LETTERS[role] ?? '·')
-    this.role.textContent = describeState(server)
+    this.stateLabel.textContent = describeState(server)
     this.showMembership(standing)
-    this.location.textContent = `${address}${pid === null ? '' : ` · pid ${pid}`}`
-    this.indexes.replaceChildren(
+    this.addressLabel.textContent = `${address}${pid === null ? '' : ` · pid ${pid}`}`
+    this.indexList.replaceChildren(
       ...definitionPair('last', status?.log.last),
       ...definitionPair('committed', status?.commitIndex),
       ...definitionPair('applied', status?.lastApplied),
     )
-    setLabel(this.kill, isDown ? 'Restart' : 'Kill −9')
-    setLabel(this.stop, condition === 'stands still' ? 'Resume' : 'Pause')
-    setLabel(this.block, isBlocked ? 'Reconnect' : 'Isolate')
-    this.stop.disabled = isDown
-    this.block.disabled = condition !== 'runs'
-    this.lead.disabled = standing !== 'member' || role === 'Leader'
-    this.remove.disabled = standing !== 'member'
-    this.cuts.show(server.id, { others, faultyPeers: server.cutTo, act: this.act })
-    this.delays.show(server.id, { others, faultyPeers: server.slowTo, act: this.act })
+    setLabel(this.killButton, isDown ? 'Restart' : 'Kill −9')
+    setLabel(this.pauseButton, condition === 'stands still' ? 'Resume' : 'Pause')
+    setLabel(this.isolateButton, isBlocked ? 'Reconnect' : 'Isolate')
+    this.pauseButton.disabled = isDown
+    this.isolateButton.disabled = condition !== 'runs'
+    this.transferButton.disabled = standing !== 'member' || role === 'Leader'
+    this.removeButton.disabled = standing !== 'member'
+    this.cutRow.show(server.id, { others, faultyPeers: server.cutTo, act: this.act })
+    this.delayRow.show(server.id, { others, faultyPeers: server.slowTo, act: this.act })
   }
 
-  private showMembership(standing: MembershipState | null): void {
-    this.standing.textContent = standing && MEMBERSHIP_LABELS[standing]
-    this.standing.hidden = standing === null
-    this.standing.dataset.standing = standing ?? ''
+  private showMembership(membership: MembershipState | null): void {
+    this.membershipLabel.textContent = membership && MEMBERSHIP_LABELS[membership]
+    this.membershipLabel.hidden = membership === null
+    this.membershipLabel.dataset.standing = membership ?? ''
   }
 }
 
@@ -120,13 +131,13 @@ interface LinkRowState {
 /** One toggle per outgoing link, which injects or heals a fault. */
 class LinkRow {
   readonly element: HTMLElement
-  private readonly begin: string
-  private readonly end: string
+  private readonly injectAction: string
+  private readonly healAction: string
   private readonly toggles = new Map<number, HTMLButtonElement>()
 
-  constructor(name: string, begin: string, end: string) {
-    this.begin = begin
-    this.end = end
+  constructor(name: string, injectAction: string, healAction: string) {
+    this.injectAction = injectAction
+    this.healAction = healAction
     this.element = h('div', { class: 'link-row' }, h('span', {}, name))
   }
 
@@ -138,20 +149,23 @@ class LinkRow {
       this.toggles.delete(to)
     }
     for (const to of others) {
-      const toggle = this.toggles.get(to) ?? this.add({ from, to }, act)
+      const toggle = this.toggles.get(to) ?? this.addToggle({ from, to }, act)
       toggle.setAttribute('aria-pressed', String(faultyPeers.includes(to)))
     }
   }
 
-  private add(link: { from: number; to: number }, act: SendAction): HTMLButtonElement {
-    const { begin, end } = this
+  private addToggle(
+    link: { from: number; to: number },
+    act: SendAction,
+  ): HTMLButtonElement {
+    const { injectAction, healAction } = this
     const { from, to } = link
     const toggle: HTMLButtonElement = button(`→ ${to}`, () => {
       const isOn = toggle.getAttribute('aria-pressed') === 'true'
-      act({ act: isOn ? end : begin, ...link })
+      act({ act: isOn ? healAction : injectAction, ...link })
     })
-    toggle.setAttribute('aria-label', `${begin} the link from ${from} to ${to}`)
-    toggle.dataset.link = `${begin} ${from} ${to}`
+    toggle.setAttribute('aria-label', `${injectAction} the link from ${from} to ${to}`)
+    toggle.dataset.link = `${injectAction} ${from} ${to}`
     this.element.append(toggle)
     this.toggles.set(to, toggle)
     return toggle

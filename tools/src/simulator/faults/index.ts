@@ -112,13 +112,13 @@ export function retargetFault<F extends object>(
 }
 
 /** Restricts a fault to a cluster of this size. Returns [] if it doesn't fit. */
-export function fitFaultToCluster<F extends object>(fault: F, servers: number): F[] {
+export function fitFaultToCluster<F extends object>(fault: F, clusterSize: number): F[] {
   const { groups } = fault as Partial<TargetFields>
   if (groups) {
-    const remaining = groups.map((group) => group.filter((id) => id < servers))
+    const remaining = groups.map((group) => group.filter((id) => id < clusterSize))
     return [{ ...fault, groups: remaining.filter((group) => group.length > 0) }]
   }
-  return faultTargets(fault).every((id) => id < servers) ? [fault] : []
+  return faultTargets(fault).every((id) => id < clusterSize) ? [fault] : []
 }
 
 /** The fields in which faults name their targets. */

@@ -7,7 +7,7 @@ import type { FaultKind } from './fault.ts'
 /** No servers are added beyond this cluster size. */
 const MAX_SERVERS = 9
 
-const appliesTo = (part: Part) => part.members !== undefined
+const hasMembership = (part: Part) => part.members !== undefined
 
 interface JoiningServer {
   /**
@@ -18,7 +18,7 @@ interface JoiningServer {
 
 export const addServer: FaultKind<JoiningServer> = {
   drawn: 'apart',
-  appliesTo,
+  appliesTo: hasMembership,
   chance: 0.4,
   fields: { server: 'server?' },
   draw: (sampler) => (sampler.random() < 0.25 ? { server: sampler.server(0.4) } : {}),
@@ -41,13 +41,13 @@ export const addServer: FaultKind<JoiningServer> = {
       : `the operator asks to add ${serverName(server)}`,
 }
 
-interface AtServer {
+interface ServerTarget {
   readonly server: number
 }
 
-export const removeServer: FaultKind<AtServer> = {
+export const removeServer: FaultKind<ServerTarget> = {
   drawn: 'apart',
-  appliesTo,
+  appliesTo: hasMembership,
   chance: 0.4,
   fields: { server: 'server' },
   draw: (sampler) => ({ server: sampler.server(0.4) }),
@@ -62,9 +62,9 @@ export const removeServer: FaultKind<AtServer> = {
     `the operator asks to remove ${serverName(server)}`,
 }
 
-export const transfer: FaultKind<AtServer> = {
+export const transfer: FaultKind<ServerTarget> = {
   drawn: 'apart',
-  appliesTo,
+  appliesTo: hasMembership,
   chance: 0.3,
   fields: { server: 'server' },
   draw: (sampler) => ({ server: sampler.server(0) }),

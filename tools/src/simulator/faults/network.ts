@@ -57,14 +57,14 @@ export const partition: FaultKind<Partition> = {
 
 /** Usually puts server 0, which may be the leader, in a minority. */
 function randomGroups({ random, servers }: FaultSampler): number[][] {
-  const others = Array.from({ length: servers - 1 }, (_, i) => i + 1)
+  const otherIds = Array.from({ length: servers - 1 }, (_, i) => i + 1)
   const maxMinority = Math.floor((servers - 1) / 2)
   const maxGroupSize = random() < 0.7 ? maxMinority : servers - 1
-  const companions = randomSubset(random, others, Math.floor(random() * maxGroupSize))
-  const rest = others.filter((id) => !companions.includes(id))
-  if (random() < 0.8) return [[0, ...companions], rest]
-  const third = randomSubset(random, rest, Math.ceil(rest.length / 2))
-  return [[0, ...companions], rest.filter((id) => !third.includes(id)), third]
+  const groupPeers = randomSubset(random, otherIds, Math.floor(random() * maxGroupSize))
+  const rest = otherIds.filter((id) => !groupPeers.includes(id))
+  if (random() < 0.8) return [[0, ...groupPeers], rest]
+  const thirdGroup = randomSubset(random, rest, Math.ceil(rest.length / 2))
+  return [[0, ...groupPeers], rest.filter((id) => !thirdGroup.includes(id)), thirdGroup]
 }
 
 interface Probability {
@@ -76,7 +76,7 @@ function randomProbability(sampler: FaultSampler): Probability {
   return { chance: sampler.between(0.02, 0.5) }
 }
 
-function percent(chance: number): string {
+function formatPercent(chance: number): string {
   return `${Math.round(chance * 100)}%`
 }
 
@@ -114,14 +114,14 @@ export const loss = networkDegradation(
   { chance: 'chance' },
   randomProbability,
   ({ chance }) => ({ loss: chance }),
-  ({ chance }) => `${percent(chance)} of messages are dropped`,
+  ({ chance }) => `${formatPercent(chance)} of messages are dropped`,
 )
 
 export const duplication = networkDegradation(
   { chance: 'chance' },
   randomProbability,
   ({ chance }) => ({ duplication: chance }),
-  ({ chance }) => `${percent(chance)} of messages are duplicated`,
+  ({ chance }) => `${formatPercent(chance)} of messages are duplicated`,
 )
 
 /** The simulated network's minimum latency. */
@@ -135,7 +135,7 @@ export const delay = networkDegradation(
   }),
   ({ chance, maxMs }) => ({ longDelay: chance, longDelayMs: [MIN_DELAY_MS, maxMs] }),
   ({ chance, maxMs }) =>
-    `${percent(chance)} of messages are delayed by up to ${maxMs} ms`,
+    `${formatPercent(chance)} of messages are delayed by up to ${maxMs} ms`,
 )
 
 /** Loss, duplication and delay together, for tests. */

@@ -3,11 +3,11 @@ import type { CrashTrigger } from '../crash-triggers.ts'
 import { nodeName, type Simulation } from '../simulation.ts'
 import type { FaultKind } from './fault.ts'
 
-interface AtServer {
+interface ServerTarget {
   readonly server: number
 }
 
-type Crash = AtServer & {
+type Crash = ServerTarget & {
   /** Immediately by default. */
   readonly moment?: CrashTrigger
   /** How long until the server restarts. If omitted, it stays down. */
@@ -72,7 +72,7 @@ function describeTrigger(trigger: CrashTrigger = { on: 'time' }): string {
   }
 }
 
-export const pause: FaultKind<AtServer, 'pause' | 'resume'> = {
+export const pause: FaultKind<ServerTarget, 'pause' | 'resume'> = {
   drawn: 'temper',
   fields: { server: 'server' },
   draw: (sampler) => ({ server: sampler.server() }),
@@ -95,7 +95,7 @@ export const pause: FaultKind<AtServer, 'pause' | 'resume'> = {
   },
 }
 
-export const disconnect: FaultKind<AtServer, 'disconnect' | 'reconnect'> = {
+export const disconnect: FaultKind<ServerTarget, 'disconnect' | 'reconnect'> = {
   drawn: 'temper',
   mayStay: true,
   fields: { server: 'server' },
@@ -127,7 +127,7 @@ const MIN_CLOCK_RATE = 0.6
 export const MAX_CLOCK_RATE = 1.9
 
 /** Clock drift: at a rate of 2, the server's clock runs twice as fast as global time. */
-export const clock: FaultKind<AtServer & { readonly rate: number }> = {
+export const clock: FaultKind<ServerTarget & { readonly rate: number }> = {
   drawn: 'temper',
   mayStay: true,
   fields: { server: 'server', rate: 'clock rate' },
@@ -140,16 +140,16 @@ export const clock: FaultKind<AtServer & { readonly rate: number }> = {
     }
   },
   canBegin: (simulation, { server }) => !simulation.machine(server).crashed,
-  begin: setRate,
+  begin: setClockRate,
   endsWithCrash: true,
-  end: (simulation, { server }) => setRate(simulation, { server, rate: 1 }),
+  end: (simulation, { server }) => setClockRate(simulation, { server, rate: 1 }),
   sentence: ({ server, rate }, serverName) =>
     `the clock on ${serverName(server)} runs at ${rate}x speed`,
 }
 
-function setRate(
+function setClockRate(
   simulation: Simulation,
-  fault: AtServer & { readonly rate: number },
+  fault: ServerTarget & { readonly rate: number },
 ): void {
   const { server, rate } = fault
   simulation.machine(server).setClockRate(rate)

@@ -9,16 +9,16 @@ import type { FaultSampler } from './sampler.ts'
 const MIN_BYTES_PER_SECOND = { link: 20_000, machine: 100_000, disk: 20_000 } as const
 
 /** How long it takes to send the whole workload over one link. */
-const LINK_MS = [2_000, 20_000] as const
+const LINK_TRANSFER_MS = [2_000, 20_000] as const
 /**
  * How long the whole workload keeps one machine busy, even as a single message. It must
  * be below an election timeout, or leaders would legitimately keep being deposed (§5.6).
  */
-const MACHINE_MS = [10, 80] as const
+const MACHINE_BUSY_MS = [10, 80] as const
 /** Fast enough to process hundreds of entries within MACHINE_MS. */
 const ENTRIES_PER_SECOND = [10_000, 100_000] as const
 /** How long it takes to write the whole workload to one disk. */
-const DISK_MS = [10, 400] as const
+const DISK_WRITE_MS = [10, 400] as const
 /** The fsync latency. A vote needs three, and the fastest clock allows it 80 ms. */
 const SYNC_MS = [1, 20] as const
 
@@ -39,7 +39,11 @@ export const slowLink: FaultKind<SlowLink> = {
   draw(sampler) {
     const from = sampler.server(FIRST_SERVER_BIAS)
     const to = sampler.other(from)
-    const bytesPerSecond = randomRate(sampler, LINK_MS, MIN_BYTES_PER_SECOND.link)
+    const bytesPerSecond = randomRate(
+      sampler,
+      LINK_TRANSFER_MS,
+      MIN_BYTES_PER_SECOND.link,
+    )
     return { from, to, bytesPerSecond }
   },
   begin(simulation, { from, to, bytesPerSecond }) {
@@ -71,7 +75,11 @@ export const slowMachine: FaultKind<SlowMachine> = {
     speed: { bytesPerSecond: 'speed?', entriesPerSecond: 'speed?' },
   },
   draw(sampler) {
-    const bytesPerSecond = randomRate(sampler, MACHINE_MS, MIN_BYTES_PER_SECOND.machine)
+    const bytesPerSecond = randomRate(
+      sampler,
+      MACHINE_BUSY_MS,
+      MIN_BYTES_PER_SECOND.machine,
+    )
     const entriesPerSecond = Math.round(
       logUniform(sampler.random, ...ENTRIES_PER_SECOND),
     )
@@ -106,7 +114,7 @@ export const slowDisk: FaultKind<SlowDisk> = {
   appliesTo: (part) => part.storage !== undefined,
   fields: { server: 'server', speed: { bytesPerSecond: 'speed?', syncMs: 'speed?' } },
   draw(sampler) {
-    const bytesPerSecond = randomRate(sampler, DISK_MS, MIN_BYTES_PER_SECOND.disk)
+    const bytesPerSecond = randomRate(sampler, DISK_WRITE_MS, MIN_BYTES_PER_SECOND.disk)
     const syncMs = Math.round(logUniform(sampler.random, ...SYNC_MS))
     return {
       server: sampler.server(FIRST_SERVER_BIAS),

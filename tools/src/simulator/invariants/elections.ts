@@ -12,10 +12,10 @@ export const electionSafety: Invariant = {
     return {
       memory: leaders,
       elected({ id, now: { term } }) {
-        const other = leaders.get(term) ?? id
+        const firstLeader = leaders.get(term) ?? id
         leaders.set(term, id)
-        if (other === id) return
-        return `servers ${other} and ${id} were both elected leader of term ${term}`
+        if (firstLeader === id) return
+        return `servers ${firstLeader} and ${id} were both elected leader of term ${term}`
       },
     }
   },
@@ -61,10 +61,10 @@ export const leaseSafety: Invariant = {
   ofLogs: false,
   watch: (servers) => ({
     elected({ id, now: { term } }) {
-      for (const { id: other, now } of servers.values()) {
+      for (const { id: otherId, now } of servers.values()) {
         if (now.term >= term || !now.hasLease) continue
         return (
-          `server ${id} became leader of term ${term} while server ${other} ` +
+          `server ${id} became leader of term ${term} while server ${otherId} ` +
           `still held its lease from term ${now.term}`
         )
       }

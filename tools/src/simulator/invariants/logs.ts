@@ -33,15 +33,18 @@ export const logMatching: Invariant = {
       memory: entries,
       added({ id, before }, index, { term, command }) {
         const key = `${index} of ${term}`
-        const known = entries.get(key)
+        const existing = entries.get(key)
         // The previous term is unknown if that entry has been compacted.
         const prevTerm = index === 1 ? 0 : before.entryAt(index - 1)?.term
-        if (!known) {
+        if (!existing) {
           entries.set(key, { term, command, prevTerm })
           return
         }
-        const isPrevUnknown = prevTerm === undefined || known.prevTerm === undefined
-        if (known.command === command && (isPrevUnknown || known.prevTerm === prevTerm))
+        const isPrevUnknown = prevTerm === undefined || existing.prevTerm === undefined
+        if (
+          existing.command === command &&
+          (isPrevUnknown || existing.prevTerm === prevTerm)
+        )
           return
         return (
           `server ${id} and another server both have entry ${index} with ` +
@@ -78,12 +81,16 @@ export const leaderCompleteness: Invariant = {
       elected({ id, now }) {
         let index = committed.length
         while (index > 0 && (committed[index - 1]?.inTerm ?? 0) >= now.term) index -= 1
-        const last = committed[index - 1]
-        if (!last || index < now.firstIndex || isSameEntry(now.entryAt(index), last))
+        const lastCommitted = committed[index - 1]
+        if (
+          !lastCommitted ||
+          index < now.firstIndex ||
+          isSameEntry(now.entryAt(index), lastCommitted)
+        )
           return
         return (
           `server ${id} is leader of term ${now.term} without entry ${index}, ` +
-          `which was committed in term ${last.inTerm}`
+          `which was committed in term ${lastCommitted.inTerm}`
         )
       },
     }

@@ -6,9 +6,9 @@ import type { Invariant, ObservedServer } from './invariant.ts'
 /** Returns the first pair of lines that differ. The strings must not be equal. */
 function firstDifference(a: string, b: string): [string, string] {
   const [linesA, linesB] = [a.split('\n'), b.split('\n')]
-  let at = 0
-  while (linesA[at] === linesB[at]) at += 1
-  return [linesA[at] || 'nothing more', linesB[at] || 'nothing more']
+  let index = 0
+  while (linesA[index] === linesB[index]) index += 1
+  return [linesA[index] || 'nothing more', linesB[index] || 'nothing more']
 }
 
 const equalStates: Invariant = {
@@ -19,7 +19,7 @@ const equalStates: Invariant = {
   watch() {
     /** By index, the state of the first server that applied the entry. */
     const states = new Map<number, { readonly id: number; readonly state: string }>()
-    const compare = ({ id, now: { state } }: ObservedServer, index: number) => {
+    const compareState = ({ id, now: { state } }: ObservedServer, index: number) => {
       if (state === undefined) return
       const first = states.get(index)
       if (!first) states.set(index, { id, state })
@@ -30,11 +30,12 @@ const equalStates: Invariant = {
       return
     }
     return {
-      applied: compare,
+      applied: compareState,
       /** A snapshot must produce the same state as the entries that it replaces. */
       advanced(server) {
         const { now, before } = server
-        if (now.lastApplied > before.lastApplied) return compare(server, now.lastApplied)
+        if (now.lastApplied > before.lastApplied)
+          return compareState(server, now.lastApplied)
         return
       },
     }
@@ -52,16 +53,16 @@ const notDoneNeverApplied: Invariant = {
     const committed = new Set<string>()
     return {
       denied({ id }, index, entry) {
-        const name = describeEntry(index, entry)
-        denied.add(name)
-        if (!committed.has(name)) return
-        return `server ${id} told a client that entry ${name} was not done, but it was committed`
+        const entryLabel = describeEntry(index, entry)
+        denied.add(entryLabel)
+        if (!committed.has(entryLabel)) return
+        return `server ${id} told a client that entry ${entryLabel} was not done, but it was committed`
       },
       committed({ id }, index, entry) {
-        const name = describeEntry(index, entry)
-        committed.add(name)
-        if (!denied.has(name)) return
-        return `server ${id} committed entry ${name} after a client was told that it was not done`
+        const entryLabel = describeEntry(index, entry)
+        committed.add(entryLabel)
+        if (!denied.has(entryLabel)) return
+        return `server ${id} committed entry ${entryLabel} after a client was told that it was not done`
       },
     }
   },

@@ -8,17 +8,17 @@ export const snapshotSafety: Invariant = {
   ofLogs: true,
   watch() {
     /** The last index in each server's latest snapshot, across restarts. */
-    const latest = new Map<number, number>()
+    const snapshotIndexes = new Map<number, number>()
     return {
-      memory: latest,
+      memory: snapshotIndexes,
       advanced({ id, now }) {
         const { snapshots, firstIndex, commitIndex } = now
         if (!snapshots) return
         const { lastIndex } = snapshots
-        const before = latest.get(id) ?? 0
-        latest.set(id, lastIndex)
-        if (lastIndex < before) {
-          return `server ${id}’s snapshot moved backward from entry ${before} to ${lastIndex}`
+        const previousIndex = snapshotIndexes.get(id) ?? 0
+        snapshotIndexes.set(id, lastIndex)
+        if (lastIndex < previousIndex) {
+          return `server ${id}’s snapshot moved backward from entry ${previousIndex} to ${lastIndex}`
         }
         if (lastIndex > commitIndex) {
           return (

@@ -17,12 +17,12 @@ export const stateMachineSafety: Invariant = {
         return `server ${id} removed entry ${index}, which it had already committed`
       },
       committed({ id }, index, entry) {
-        const known = committed[index - 1] ?? entry
-        committed[index - 1] = known
-        if (isSameEntry(known, entry)) return
+        const existing = committed[index - 1] ?? entry
+        committed[index - 1] = existing
+        if (isSameEntry(existing, entry)) return
         return (
           `server ${id} committed ${formatEntry(entry)} as entry ${index}, ` +
-          `but ${formatEntry(known)} was already committed there`
+          `but ${formatEntry(existing)} was already committed there`
         )
       },
       applied({ id, before: { lastApplied } }, index) {

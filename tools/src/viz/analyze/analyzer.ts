@@ -37,8 +37,8 @@ interface Server {
 export class Analyzer {
   private readonly source: TimelineHeader['source']
   private readonly findings = new Findings()
-  private leaders = new LeaderCheck()
-  private applies = new ApplyCheck(this.findings)
+  private leaderCheck = new LeaderCheck()
+  private applyCheck = new ApplyCheck(this.findings)
   private readonly faults = new InjectedFaults()
   /** One table per cluster, since a restored cluster uses the same terms again. */
   private readonly tables: TermTable[] = []
@@ -68,7 +68,7 @@ export class Analyzer {
     server.role = event.role ?? server.role
     if (event.isProse) return
     server.commits.add(line)
-    if (event.event === 'apply') this.applies.add(server.id, line)
+    if (event.event === 'apply') this.applyCheck.add(server.id, line)
   }
 
   finish(name: ServerName): Analysis {
@@ -89,11 +89,11 @@ export class Analyzer {
 
   /** Completes the checks. Any later lines come from a new cluster. */
   private endCluster(): void {
-    this.leaders.finish(this.findings)
+    this.leaderCheck.finish(this.findings)
     for (const server of this.servers.values()) server.commits.finish()
     this.servers.clear()
-    this.leaders = new LeaderCheck()
-    this.applies = new ApplyCheck(this.findings)
+    this.leaderCheck = new LeaderCheck()
+    this.applyCheck = new ApplyCheck(this.findings)
   }
 
   private addElectionFacts(server: Server, term: number, line: LogLine): void {
@@ -125,7 +125,7 @@ export class Analyzer {
 
   private addLeader(id: number, term: number, line: LogLine, isProven: boolean): void {
     this.table.addLeader(id, term, line, isProven)
-    if (isProven) this.leaders.add(id, term, line)
+    if (isProven) this.leaderCheck.add(id, term, line)
   }
 
   private grantsVote({ kind, args }: Rpc, term: number): boolean {
@@ -167,8 +167,8 @@ export class Analyzer {
 
   private server(id: number | undefined): Server | undefined {
     if (id === undefined) return undefined
-    const known = this.servers.get(id)
-    if (known || this.servers.size >= MAX_SERVERS) return known
+    const existing = this.servers.get(id)
+    if (existing || this.servers.size >= MAX_SERVERS) return existing
     const server: Server = {
       id,
       termAndVote: new TermAndVoteCheck(id, this.findings),

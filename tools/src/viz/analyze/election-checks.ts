@@ -1,28 +1,28 @@
 import type { Evidence } from '../shared/analysis.ts'
 import { type Findings, type LogLine, toEvidence } from './findings.ts'
 
-const ACROSS_RESTART = ' across a restart; it may have been wiped or restored'
+const RESTART_NOTE = ' across a restart; it may have been wiped or restored'
 
 /** Election Safety. Only terms matter: leaders of different terms may overlap in time. */
 export class LeaderCheck {
-  private readonly terms = new Map<
+  private readonly claimsByTerm = new Map<
     number,
     { leader: number; evidence: Evidence; isOwnLine: boolean }[]
   >()
 
   add(leader: number, term: number, line: LogLine): void {
-    const claims = this.terms.get(term) ?? []
-    const known = claims.find((claim) => claim.leader === leader)
+    const claims = this.claimsByTerm.get(term) ?? []
+    const existing = claims.find((claim) => claim.leader === leader)
     const isOwnLine = line.event.server === leader
-    if (known && (known.isOwnLine || !isOwnLine)) return
+    if (existing && (existing.isOwnLine || !isOwnLine)) return
     const claim = { leader, evidence: toEvidence(line), isOwnLine }
-    if (known) Object.assign(known, claim)
-    else this.terms.set(term, [...claims, claim])
+    if (existing) Object.assign(existing, claim)
+    else this.claimsByTerm.set(term, [...claims, claim])
   }
 
   finish(findings: Findings): void {
-    if (this.terms.size > 0) findings.checked.add('Election Safety')
-    for (const [term, [first, ...others]] of this.terms) {
+    if (this.claimsByTerm.size > 0) findings.checked.add('Election Safety')
+    for (const [term, [first, ...others]] of this.claimsByTerm) {
       if (!first) continue
       for (const other of others) {
         findings.add({
@@ -88,7 +88,7 @@ export class TermAndVoteCheck {
       evidence: [before.evidence, after.evidence],
       describe: (name) =>
         `server ${name(this.id)} went from term ${before.value} back to term ` +
-        `${after.value}${isWarning ? ACROSS_RESTART : ''}`,
+        `${after.value}${isWarning ? RESTART_NOTE : ''}`,
     })
   }
 
@@ -100,7 +100,7 @@ export class TermAndVoteCheck {
       evidence: [before.evidence, after.evidence],
       describe: (name) =>
         `server ${name(this.id)} voted for both ${name(before.value)} and ` +
-        `${name(after.value)} in term ${term}${isWarning ? ACROSS_RESTART : ''}`,
+        `${name(after.value)} in term ${term}${isWarning ? RESTART_NOTE : ''}`,
     })
   }
 }

@@ -10,7 +10,7 @@ const MAX_COMMAND_LENGTH = 60
 /** State Machine Safety: every server applies the same command at an index. */
 export class ApplyCheck {
   private readonly findings: Findings
-  private readonly applied = new Map<
+  private readonly firstApplies = new Map<
     number,
     { server: number; command: unknown; evidence: Evidence; isReported: boolean }
   >()
@@ -22,13 +22,13 @@ export class ApplyCheck {
   add(server: number, line: LogLine): void {
     const { index, command, msg } = line.event
     if (index === undefined || command === undefined) return
-    const first = this.applied.get(index)
+    const first = this.firstApplies.get(index)
     if (!first) {
       this.findings.checked.add('State Machine Safety')
       const text =
-        this.applied.size < MAX_RETAINED_APPLY_LINES ? undefined : msg || 'apply'
+        this.firstApplies.size < MAX_RETAINED_APPLY_LINES ? undefined : msg || 'apply'
       const evidence = toEvidence(line, text)
-      this.applied.set(index, { server, command, evidence, isReported: false })
+      this.firstApplies.set(index, { server, command, evidence, isReported: false })
     } else if (!first.isReported && commandsDiffer(first.command, command)) {
       first.isReported = true
       this.findings.add({
@@ -58,11 +58,11 @@ export class CommitCheck {
   /** By index, counted from `origin`; sparse where lines are missing. */
   private entries: (LoggedEntry | undefined)[] = []
   /** Above 0 in a restored cluster, whose indexes are too large for an array. */
-  private origin = 0
+  private baseIndex = 0
   private commitIndex = 0
   private commitLine: LogLine | null = null
   /** The last line that stated the commit index, and didn't merely imply it. */
-  private lastStated: { commitIndex: number; line: LogLine } | null = null
+  private lastLoggedCommit: { commitIndex: number; line: LogLine } | null = null
   /** Harmless if later appends write the same entries again. */
   private truncation: Truncation | null = null
 
@@ -84,8 +84,8 @@ export class CommitCheck {
     } else if (entries && event === 'append') this.append(entries, line)
     if (event === 'apply' && index !== undefined) {
       // The line that replaced this entry before it committed may be missing.
-      if (commandsDiffer(this.entries[index - this.origin]?.command, command)) {
-        this.entries[index - this.origin] = undefined
+      if (commandsDiffer(this.entries[index - this.baseIndex]?.command, command)) {
+        this.entries[index - this.baseIndex] = undefined
       }
     }
     const statedIndex = state?.commitIndex ?? (event === 'commit' ? index : undefined)
@@ -105,23 +105,24 @@ export class CommitCheck {
     this.entries = []
     this.commitIndex = 0
     this.commitLine = null
-    this.lastStated = null
+    this.lastLoggedCommit = null
   }
 
   private checkMonotonic(commitIndex: number, line: LogLine): void {
-    const { line: before, commitIndex: previous = 0 } = this.lastStated ?? {}
-    this.lastStated = { commitIndex, line }
-    if (commitIndex > 0 && (previous > 0 || this.entries.length > 0))
+    const { line: previousLine, commitIndex: previousIndex = 0 } =
+      this.lastLoggedCommit ?? {}
+    this.lastLoggedCommit = { commitIndex, line }
+    if (commitIndex > 0 && (previousIndex > 0 || this.entries.length > 0))
       this.findings.checked.add('Monotonic Commit')
-    if (!before || commitIndex >= previous) return
+    if (!previousLine || commitIndex >= previousIndex) return
     // A restart resets the index, and its line may be missing. It also ends a leadership.
-    const isWarning = !isSameLeadership(before.event, line.event)
+    const isWarning = !isSameLeadership(previousLine.event, line.event)
     this.findings.add({
       invariant: 'Monotonic Commit',
       isWarning,
-      evidence: [toEvidence(before), toEvidence(line)],
+      evidence: [toEvidence(previousLine), toEvidence(line)],
       describe: (name) =>
-        `server ${name(this.id)}’s commit index decreased from ${previous} to ` +
+        `server ${name(this.id)}’s commit index decreased from ${previousIndex} to ` +
         `${commitIndex}${isWarning ? '; the log shows no restart' : ''}`,
     })
   }
@@ -133,7 +134,10 @@ export class CommitCheck {
   }
 
   private dropFrom(index: number): void {
-    this.entries.length = Math.min(this.entries.length, Math.max(index - this.origin, 0))
+    this.entries.length = Math.min(
+      this.entries.length,
+      Math.max(index - this.baseIndex, 0),
+    )
   }
 
   private append(entries: readonly LoggedEntry[], line: LogLine): void {
@@ -141,19 +145,23 @@ export class CommitCheck {
       const index = this.truncation.index + entries.length
       this.truncation = index > this.commitIndex ? null : { ...this.truncation, index }
     }
-    let replaced: number | undefined
+    let replacedIndex: number | undefined
     for (const entry of entries) {
       const { index, term, command } = entry
-      if (this.entries.length === 0) this.origin = Math.max(index - 2 ** 30, 0)
-      const old = this.entries[index - this.origin]
+      if (this.entries.length === 0) this.baseIndex = Math.max(index - 2 ** 30, 0)
+      const old = this.entries[index - this.baseIndex]
       if (old && (old.term !== term || commandsDiffer(old.command, command))) {
-        replaced ??= index
+        replacedIndex ??= index
         this.dropFrom(index)
       }
-      this.entries[index - this.origin] = entry
+      this.entries[index - this.baseIndex] = entry
     }
-    if (replaced !== undefined && replaced <= this.commitIndex && this.commitLine) {
-      this.report('replaced', { index: replaced, commit: this.commitLine, line })
+    if (
+      replacedIndex !== undefined &&
+      replacedIndex <= this.commitIndex &&
+      this.commitLine
+    ) {
+      this.report('replaced', { index: replacedIndex, commit: this.commitLine, line })
     }
   }
 

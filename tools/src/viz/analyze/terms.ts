@@ -38,18 +38,18 @@ export class TermTable {
     this.explainer.add(line)
   }
 
-  addTerm(number: number, { row, event }: LogLine): Term {
-    let term = this.terms.get(number)
+  addTerm(termNumber: number, { row, event }: LogLine): Term {
+    let term = this.terms.get(termNumber)
     if (!term) {
       term = { row, time: event.time, winners: [], votes: [], campaigns: [] }
-      this.terms.set(number, term)
+      this.terms.set(termNumber, term)
     }
     return term
   }
 
   addCandidate(server: number, term: number, line: LogLine): void {
     const { campaigns } = this.addTerm(term, line)
-    if (campaigns.some((known) => known.server === server)) return
+    if (campaigns.some((existing) => existing.server === server)) return
     campaigns.push({ term, server, isWon: false, row: line.row, time: line.event.time })
     this.explainer.addCampaign?.(server, term, line)
   }
@@ -66,10 +66,11 @@ export class TermTable {
     const { row, event } = line
     const { time } = event
     const isOwnLine = event.server === server
-    const known = winners.find((winner) => winner.server === server)
-    if (known) {
-      known.isProven ||= isProven
-      if (isOwnLine && !known.isOwnLine) Object.assign(known, { row, time, isOwnLine })
+    const existing = winners.find((winner) => winner.server === server)
+    if (existing) {
+      existing.isProven ||= isProven
+      if (isOwnLine && !existing.isOwnLine)
+        Object.assign(existing, { row, time, isOwnLine })
       return
     }
     this.addCandidate(server, term, line)
@@ -79,11 +80,11 @@ export class TermTable {
 
   finish(name: ServerName): TermSummary[] {
     const terms = [...this.terms]
-      .filter(([number, { winners }]) => number > 0 || winners.length > 0)
+      .filter(([termNumber, { winners }]) => termNumber > 0 || winners.length > 0)
       .sort(([a], [b]) => a - b)
-    const all = terms.flatMap(([, facts]) => electionsOf(facts))
-    const explanations = this.explainer.explain(all, name)
-    let next = 0
+    const allElections = terms.flatMap(([, facts]) => electionsOf(facts))
+    const explanations = this.explainer.explain(allElections, name)
+    let explanationIndex = 0
     return terms.flatMap(([term, facts]): TermSummary[] => {
       const { row, time, votes } = facts
       const emptySummary = {
@@ -101,7 +102,7 @@ export class TermTable {
           cause,
           leaderlessMs = null,
           isLowerBound = false,
-        } = explanations[next++] ?? {}
+        } = explanations[explanationIndex++] ?? {}
         const causeFields = {
           cause: cause?.text ?? NO_CAUSE,
           causeRows: [...new Set(cause?.rows)].sort((a, b) => a - b),

@@ -25,14 +25,16 @@ export class ReportedViolations {
   combine(analysis: Analysis): Analysis {
     const reported = this.withFailure([...analysis.checked, ...analysis.unchecked])
     if (reported.size === 0) return analysis
-    const proven = new Set(analysis.violations.map(({ invariant }) => invariant))
-    const others = [...reported.values()].filter(
-      ({ invariant }) => !proven.has(invariant),
+    const provenInvariants = new Set(
+      analysis.violations.map(({ invariant }) => invariant),
+    )
+    const reportedOnly = [...reported.values()].filter(
+      ({ invariant }) => !provenInvariants.has(invariant),
     )
     const lastRow = ({ evidence }: Violation) => evidence.at(-1)?.row ?? 0
     return {
       ...analysis,
-      violations: [...analysis.violations, ...others].sort(
+      violations: [...analysis.violations, ...reportedOnly].sort(
         (a, b) => lastRow(a) - lastRow(b),
       ),
       warnings: analysis.warnings.filter(({ invariant }) => !reported.has(invariant)),
@@ -43,12 +45,13 @@ export class ReportedViolations {
 
   /** A check that runs as the test ends leaves no line but the failure. */
   private withFailure(names: readonly string[]): Map<string, Violation> {
-    const all = new Map(this.reported)
-    if (!this.failure) return all
+    const byInvariant = new Map(this.reported)
+    if (!this.failure) return byInvariant
     const { message, evidence } = this.failure
     const name = names.find((invariant) => message.startsWith(`${invariant}: `))
-    if (name && !all.has(name)) all.set(name, toViolation(name, message, evidence))
-    return all
+    if (name && !byInvariant.has(name))
+      byInvariant.set(name, toViolation(name, message, evidence))
+    return byInvariant
   }
 }
 

@@ -57,7 +57,7 @@ export class App {
   private readonly overview: Overview
   private readonly toolbar: Toolbar
   private readonly table: EventTable
-  private readonly side = new SidePanel({
+  private readonly sidePanel = new SidePanel({
     select: (row) => this.select(row),
     selectTerm: (row) => this.onTapped(row, true),
     togglePin: (row) => this.togglePin(row),
@@ -100,14 +100,14 @@ export class App {
 
   /** Renders the page and restores the view from the URL. */
   mount(root: HTMLElement): void {
-    this.main.append(this.table.element, sheetHandle(this.main), this.side.element)
+    this.main.append(this.table.element, sheetHandle(this.main), this.sidePanel.element)
     root.replaceChildren(this.overview.element, this.toolbar.element, this.main)
     root.append(this.toast, this.help)
     // A live run has no final result, and its view isn't stored in the URL.
     if (this.live) return
     root.prepend(this.renderHeader())
-    void this.restore()
-    window.addEventListener('hashchange', () => void this.restore())
+    void this.restoreView()
+    window.addEventListener('hashchange', () => void this.restoreView())
   }
 
   /** Shows the current state of a live run, and scrolls to its latest event. */
@@ -133,15 +133,15 @@ export class App {
 
   private renderHeader(): HTMLElement {
     const { chapter = null, index = null } = document.body.dataset
-    const title = renderBanner(this.timeline, index, (row) => this.onTapped(row))
-    title.append(
+    const banner = renderBanner(this.timeline, index, (row) => this.onTapped(row))
+    banner.append(
       button('Summary of terms', () => this.showSummary(), { class: 'summary-link' }),
     )
-    return h('header', {}, title, renderLegend(chapter, this.timeline.header))
+    return h('header', {}, banner, renderLegend(chapter, this.timeline.header))
   }
 
   /** Restores the view from the URL hash. Without one, opens at the failure. */
-  private async restore(): Promise<void> {
+  private async restoreView(): Promise<void> {
     if (location.hash === this.knownHash) return
     this.knownHash = location.hash
     const view = readHash(
@@ -229,10 +229,10 @@ export class App {
   private onResized(): void {
     const [top] = this.table.inSight
     const viewMode = this.chosenViewMode ?? this.table.lookThatFits
-    const isSame =
+    const isSameLayout =
       viewMode === this.viewMode &&
       this.table.rowHeightOf(viewMode) === this.layout.rowHeight
-    if (isSame) this.table.refresh()
+    if (isSameLayout) this.table.refresh()
     else {
       this.relayout()
       this.scrollToRow(top)
@@ -267,21 +267,21 @@ export class App {
 
   private renderSide(withSummary = false): void {
     if (this.selected < 0) return
-    if (this.isFollowing) this.side.showLive(this.timeline, this.selected)
-    else this.side.show(this.timeline, this.selected, withSummary)
+    if (this.isFollowing) this.sidePanel.showLive(this.timeline, this.selected)
+    else this.sidePanel.show(this.timeline, this.selected, withSummary)
   }
 
   private showSummary(): void {
     this.stopFollowing()
-    this.side.focusSummary()
+    this.sidePanel.focusSummary()
   }
 
   private goTo(row: number): void {
     this.stopFollowing()
     this.scrollToRow(row)
     const position = Math.max(0, this.layout.positionOf(row))
-    const shown = this.layout.rows[position]
-    if (shown !== undefined) this.setSelected(shown)
+    const visibleRow = this.layout.rows[position]
+    if (visibleRow !== undefined) this.setSelected(visibleRow)
   }
 
   private scrollToRow(row: number): void {
@@ -295,7 +295,7 @@ export class App {
   }
 
   /** Moves the selection by this many visible rows. */
-  private move(offset: number): void {
+  private moveSelection(offset: number): void {
     const { layout } = this
     if (layout.count === 0) return
     const at = layout.positionOf(this.selected)
@@ -403,12 +403,14 @@ export class App {
     })
     const jump = (kind: MarkKind, direction: 1 | -1) => () => this.jump(kind, direction)
     return [
-      command(['ArrowDown', 'j'], 'next event', () => this.move(1)),
-      command(['ArrowUp', 'k'], 'previous event', () => this.move(-1)),
-      command('PageDown', 'next page', () => this.move(this.rowsPerPage)),
-      command('PageUp', 'previous page', () => this.move(-this.rowsPerPage)),
-      command(['Home', 'g'], 'first event', () => this.move(-this.timeline.rows)),
-      command(['End', 'G'], 'last event', () => this.move(this.timeline.rows)),
+      command(['ArrowDown', 'j'], 'next event', () => this.moveSelection(1)),
+      command(['ArrowUp', 'k'], 'previous event', () => this.moveSelection(-1)),
+      command('PageDown', 'next page', () => this.moveSelection(this.rowsPerPage)),
+      command('PageUp', 'previous page', () => this.moveSelection(-this.rowsPerPage)),
+      command(['Home', 'g'], 'first event', () =>
+        this.moveSelection(-this.timeline.rows),
+      ),
+      command(['End', 'G'], 'last event', () => this.moveSelection(this.timeline.rows)),
       command('s', 'summary of terms', () => this.showSummary()),
       command('l', 'next leader', jump('leader', 1)),
       command('L', 'previous leader', jump('leader', -1)),

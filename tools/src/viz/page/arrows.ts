@@ -29,15 +29,15 @@ export function messageArrows(timeline: Timeline, rows: Iterable<number>): Arrow
       arrows.push(arrowFrom(timeline, row, timeline.otherEnd[row] ?? NONE))
       continue
     }
-    const from = timeline.otherEnd[row] ?? NONE
-    if (from === NONE) {
+    const sendRow = timeline.otherEnd[row] ?? NONE
+    if (sendRow === NONE) {
       if (event === EVENT.drop) arrows.push(arrowFrom(timeline, row, row))
       continue
     }
-    const isFirst = timeline.otherEnd[from] === row
-    if (isFirst && seenSends.has(from)) continue
-    if (isFirst) seenSends.add(from)
-    arrows.push(arrowFrom(timeline, from, row))
+    const isFirstArrival = timeline.otherEnd[sendRow] === row
+    if (isFirstArrival && seenSends.has(sendRow)) continue
+    if (isFirstArrival) seenSends.add(sendRow)
+    arrows.push(arrowFrom(timeline, sendRow, row))
   }
   return arrows
 }

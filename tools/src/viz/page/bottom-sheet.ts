@@ -46,7 +46,7 @@ export function sheetHandle(main: HTMLElement): HTMLElement {
       setHeight((100 * (bottom - event.clientY)) / totalHeight)
     },
     onpointerup: (event) => {
-      if (isTap(event)) setHeight(toggled(height))
+      if (isTap(event)) setHeight(toggledHeight(height))
     },
     onkeydown: (event) => {
       const newHeight = heightAfterKey(event.key, height)
@@ -71,12 +71,12 @@ function heightAfterKey(key: string, height: number): number | null {
       return MAX_PERCENT
     case 'Enter':
     case ' ':
-      return toggled(height)
+      return toggledHeight(height)
     default:
       return null
   }
 }
 
-function toggled(height: number): number {
+function toggledHeight(height: number): number {
   return height > MIN_PERCENT ? MIN_PERCENT : DEFAULT_PERCENT
 }

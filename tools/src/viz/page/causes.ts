@@ -63,22 +63,23 @@ function isReply(timeline: Timeline, row: number): boolean {
 
 /** Finds the request behind a reply: its most recent arrival at this server. */
 function findRequest(timeline: Timeline, row: number): number {
-  let at = timeline.previousInLane[row] ?? NONE
-  while (at !== NONE) {
+  let earlierRow = timeline.previousInLane[row] ?? NONE
+  while (earlierRow !== NONE) {
     const isArrival =
-      timeline.event[at] === EVENT.receive && !timeline.has(at, FLAG.reply)
-    if (isArrival && timeline.rpc[at] === timeline.rpc[row]) return at
-    at = timeline.previousInLane[at] ?? NONE
+      timeline.event[earlierRow] === EVENT.receive &&
+      !timeline.has(earlierRow, FLAG.reply)
+    if (isArrival && timeline.rpc[earlierRow] === timeline.rpc[row]) return earlierRow
+    earlierRow = timeline.previousInLane[earlierRow] ?? NONE
   }
   return NONE
 }
 
 /** Finds the event that triggered this row's turn. */
 function findTrigger(timeline: Timeline, row: number): number {
-  let at = timeline.previousInLane[row] ?? NONE
-  while (at !== NONE && isSameTurn(timeline, at, row)) {
-    if (TRIGGER_EVENTS.has(timeline.event[at] ?? EVENT.note)) return at
-    at = timeline.previousInLane[at] ?? NONE
+  let earlierRow = timeline.previousInLane[row] ?? NONE
+  while (earlierRow !== NONE && isSameTurn(timeline, earlierRow, row)) {
+    if (TRIGGER_EVENTS.has(timeline.event[earlierRow] ?? EVENT.note)) return earlierRow
+    earlierRow = timeline.previousInLane[earlierRow] ?? NONE
   }
   return NONE
 }

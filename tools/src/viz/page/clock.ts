@@ -35,12 +35,12 @@ export class Clock {
   /** The time alone, for the column under `heading`. */
   time(row: number): string {
     if (!this.isWallClock) return timeText(this.times[row] ?? 0)
-    return this.iso(row).slice(11, this.hasMilliseconds ? 23 : 19)
+    return this.isoTimestamp(row).slice(11, this.hasMilliseconds ? 23 : 19)
   }
 
   /** Empty if the log has no dates. */
   date(row: number): string {
-    return this.hasDate ? this.iso(row).slice(0, 10) : ''
+    return this.hasDate ? this.isoTimestamp(row).slice(0, 10) : ''
   }
 
   /** The time with its unit, or with its date if the log spans several days. */
@@ -50,7 +50,7 @@ export class Clock {
     return isOneDay ? this.time(row) : `${this.date(row)} ${this.time(row)}`
   }
 
-  private iso(row: number): string {
+  private isoTimestamp(row: number): string {
     return new Date(this.startTime + (this.times[row] ?? 0)).toISOString()
   }
 }

@@ -42,19 +42,19 @@ function fromBase64(base64: string): Uint8Array<ArrayBuffer> {
 export async function decodeTimeline(
   stream: ReadableStream<Uint8Array>,
 ): Promise<TimelineData> {
-  const bytes = new ByteReader(stream)
-  const [headerLength = 0] = new Uint32Array((await bytes.take(4)).buffer)
+  const reader = new ByteReader(stream)
+  const [headerLength = 0] = new Uint32Array((await reader.take(4)).buffer)
   const header = JSON.parse(
-    utf8.decode(await bytes.take(headerLength)),
+    utf8.decode(await reader.take(headerLength)),
   ) as TimelineHeader
   const columns: Record<string, IntArray> = {}
   for (const column of header.columns) {
-    columns[column.name] = await joinPlanes(bytes, column)
+    columns[column.name] = await joinPlanes(reader, column)
   }
   const texts: Record<string, TextColumn> = {}
   for (const { name, bytes: size } of header.tables) {
     const lengths = columns[lengthsColumnName(name)] ?? EMPTY_COLUMN
-    const strings = new PackedStrings(await bytes.take(size), lengths)
+    const strings = new PackedStrings(await reader.take(size), lengths)
     texts[name] = new TextColumn(columns[name] ?? EMPTY_COLUMN, strings)
   }
   return { header, columns, texts }
@@ -64,14 +64,14 @@ const EMPTY_COLUMN = new Int8Array()
 
 /** Reassembles a column from its byte planes, low byte first as in memory. */
 async function joinPlanes(
-  bytes: ByteReader,
+  reader: ByteReader,
   { type, length }: ColumnSpec,
 ): Promise<IntArray> {
   const values = new ARRAY_TYPES[type](length)
   const target = new Uint8Array(values.buffer)
   const step = values.BYTES_PER_ELEMENT
   for (let plane = 0; plane < NUMBER_TYPES[type].bytes; plane += 1) {
-    await bytes.each(length, (chunk, at) =>
+    await reader.each(length, (chunk, at) =>
       copyStrided(chunk, target, plane + at * step, step),
     )
   }
@@ -98,7 +98,7 @@ const ARRAY_TYPES = {
 /** Reads exact numbers of bytes from a stream. */
 class ByteReader {
   private readonly reader: ReadableStreamDefaultReader<Uint8Array>
-  private rest: Uint8Array = new Uint8Array()
+  private unreadBytes: Uint8Array = new Uint8Array()
 
   constructor(stream: ReadableStream<Uint8Array>) {
     this.reader = stream.getReader()
@@ -117,15 +117,15 @@ class ByteReader {
     onChunk: (chunk: Uint8Array, at: number) => void,
   ): Promise<void> {
     for (let at = 0; at < length; ) {
-      if (this.rest.length === 0) this.rest = await this.next()
-      const chunk = this.rest.subarray(0, length - at)
+      if (this.unreadBytes.length === 0) this.unreadBytes = await this.readChunk()
+      const chunk = this.unreadBytes.subarray(0, length - at)
       onChunk(chunk, at)
       at += chunk.length
-      this.rest = this.rest.subarray(chunk.length)
+      this.unreadBytes = this.unreadBytes.subarray(chunk.length)
     }
   }
 
-  private async next(): Promise<Uint8Array> {
+  private async readChunk(): Promise<Uint8Array> {
     const { done, value } = await this.reader.read()
     if (done) throw new Error('its data is truncated')
     return value

@@ -27,8 +27,8 @@ export function expandableValue(value: unknown): (Node | string)[] {
   const details = h('details', { class: 'unfolding' })
   details.append(h('summary', {}, size, h('small', {}, ` ${preview}…`)))
   // There may be thousands of items, so build the list only when it is opened.
-  const fill = () => details.append(renderItems(items, isList))
-  details.addEventListener('toggle', fill, { once: true })
+  const appendItems = () => details.append(renderItems(items, isList))
+  details.addEventListener('toggle', appendItems, { once: true })
   return [details]
 }
 
@@ -42,18 +42,21 @@ function renderItems(items: readonly [string, unknown][], isList: boolean): HTML
       ...expandableText(text),
     )
   })
-  const more = items.length - lines.length
-  if (more > 0) lines.push(h('li', {}, `and ${formatCount(more)} more, in the raw line`))
+  const omittedCount = items.length - lines.length
+  if (omittedCount > 0)
+    lines.push(h('li', {}, `and ${formatCount(omittedCount)} more, in the raw line`))
   return h(isList ? 'ol' : 'ul', { class: 'list' }, ...lines)
 }
 
 /** Renders a string, or its start and a button that reveals the rest. */
 export function expandableText(text: string): (Node | string)[] {
   if (text.length <= PREVIEW_LENGTH) return [escapeControlChars(text)]
-  const rest = button(`show all ${formatCount(text.length)} characters`, () => {
-    rest.replaceWith(...splitIntoBlocks(escapeControlChars(text.slice(PREVIEW_LENGTH))))
+  const showAllButton = button(`show all ${formatCount(text.length)} characters`, () => {
+    showAllButton.replaceWith(
+      ...splitIntoBlocks(escapeControlChars(text.slice(PREVIEW_LENGTH))),
+    )
   })
-  return [escapeControlChars(text.slice(0, PREVIEW_LENGTH)), rest]
+  return [escapeControlChars(text.slice(0, PREVIEW_LENGTH)), showAllButton]
 }
 
 /**

@@ -68,10 +68,10 @@ function explanationParagraphs({
 }
 
 /** Draws the members, filling in those that make up the quorum. */
-function quorumDiagram(counted: EventExplanation['counted']): HTMLElement {
-  const count = counted.filter(({ isIn }) => isIn).length
-  const text = `${count} of ${counted.length}`
-  const badges = counted.map(({ id, isIn }) =>
+function quorumDiagram(members: EventExplanation['counted']): HTMLElement {
+  const count = members.filter(({ isIn }) => isIn).length
+  const text = `${count} of ${members.length}`
+  const badges = members.map(({ id, isIn }) =>
     h('span', { class: isIn ? 'in' : 'out' }, String(id)),
   )
   return h('p', { class: 'majority', role: 'img', 'aria-label': text }, ...badges)
@@ -97,15 +97,16 @@ function causalLinks(
   }
   const cause = findCause(timeline, row)
   const effects = findEffects(timeline, row)
-  const shown = effects.slice(0, MAX_EFFECTS).map(linkTo)
-  const more = effects.length - shown.length
-  if (more > 0) shown.push(h('li', {}, `and ${formatCount(more)} more`))
+  const effectLinks = effects.slice(0, MAX_EFFECTS).map(linkTo)
+  const omittedCount = effects.length - effectLinks.length
+  if (omittedCount > 0)
+    effectLinks.push(h('li', {}, `and ${formatCount(omittedCount)} more`))
   return [
-    ...(cause === NONE ? [] : [list('Cause (M)', [linkTo(cause)])]),
-    ...(shown.length === 0 ? [] : [list('Effects (m)', shown)]),
+    ...(cause === NONE ? [] : [linkSection('Cause (M)', [linkTo(cause)])]),
+    ...(effectLinks.length === 0 ? [] : [linkSection('Effects (m)', effectLinks)]),
   ]
 }
 
-function list(title: string, items: HTMLElement[]): HTMLElement {
+function linkSection(title: string, items: HTMLElement[]): HTMLElement {
   return h('div', { class: 'chain' }, h('h3', {}, title), h('ul', {}, ...items))
 }

@@ -95,7 +95,7 @@ export function explainEvent(
     entries,
     ...(snapshot !== undefined && { snapshot }),
   }
-  const name = ruleNameForEvent(event, hasLog(timeline, row))
+  const ruleName = ruleNameForEvent(event, hasLog(timeline, row))
   const priorFacts = timeline.isServer(timeline.lane[row] ?? 0)
     ? [
         describePriorState(timeline, row),
@@ -104,8 +104,8 @@ export function explainEvent(
     : []
   const quorum = quorumAt(timeline, row)
   // A test's own assertion says nothing about the invariants of Figure 3.
-  const isAssertion = name === 'broken' && invariant === undefined
-  const rule = name === null || isAssertion ? null : getPaperRule(name)
+  const isAssertion = ruleName === 'broken' && invariant === undefined
+  const rule = ruleName === null || isAssertion ? null : getPaperRule(ruleName)
   return { rule, knew: priorFacts.filter(Boolean), counted: quorum }
 }
 
@@ -123,12 +123,12 @@ function explainPartial(timeline: Timeline, row: number): EventExplanation {
   const election = timeline.header.analysis?.terms.find((summary) => summary.row === row)
   if (election?.voters.some((voter) => voter !== election.leader))
     priorFacts.push(`The log shows votes from ${election.voters.join(', ')}.`)
-  const name = partialRule(timeline, row)
-  return { rule: name && getPaperRule(name), knew: priorFacts, counted: [] }
+  const ruleName = ruleForPartialLog(timeline, row)
+  return { rule: ruleName && getPaperRule(ruleName), knew: priorFacts, counted: [] }
 }
 
 /** Only rules that apply whatever the reason for the event was. */
-function partialRule(timeline: Timeline, row: number): RuleName | null {
+function ruleForPartialLog(timeline: Timeline, row: number): RuleName | null {
   const event = timeline.event[row]
   if (event === EVENT.apply) return 'apply'
   if (event === EVENT.vote) return 'vote'
@@ -174,9 +174,9 @@ function describePriorState(timeline: Timeline, row: number): string {
 
 const ROLE_PHRASES = ['', 'a follower', 'a candidate', 'the leader', 'dead'] as const
 
-function describeLogEnd(timeline: Timeline, log: number): string {
-  if (log === 0) return 'was empty'
-  const { index, term } = timeline.entry(log)
+function describeLogEnd(timeline: Timeline, logHead: number): string {
+  if (logHead === 0) return 'was empty'
+  const { index, term } = timeline.entry(logHead)
   return `ended with entry ${index} of term ${term}`
 }
 
@@ -198,11 +198,12 @@ function describeDecision(
   const isAtReceiver = isReply ? event === EVENT.send : event === EVENT.receive
   if (rpc && requestArgs && isAtReceiver) {
     const family = rpcFamily(rpc.method)
-    const terms = compareTerms(timeline, row, requestArgs, rpc.method)
-    if (family === 'vote') return [terms, compareLogs(timeline, row, requestArgs)]
+    const termComparison = compareTerms(timeline, row, requestArgs, rpc.method)
+    if (family === 'vote')
+      return [termComparison, compareLogs(timeline, row, requestArgs)]
     if (family === 'append')
-      return [terms, describeConsistencyCheck(timeline, row, requestArgs)]
-    return [terms, describeSnapshot(timeline, row, requestArgs)]
+      return [termComparison, describeConsistencyCheck(timeline, row, requestArgs)]
+    return [termComparison, describeSnapshot(timeline, row, requestArgs)]
   }
   if (event === EVENT.role) return [describeVotes(timeline, row)]
   if (event === EVENT.commit) return [describeReplicas(timeline, row)]
@@ -287,14 +288,15 @@ function votersAt(timeline: Timeline, row: number): Set<number> | null {
 /** The servers whose vote replies have arrived during this row's term. */
 function voteResponders(timeline: Timeline, row: number): Set<number> {
   const responders = new Set<number>()
-  let at = timeline.previousInLane[row] ?? NONE
-  while (at !== NONE && timeline.term[at] === timeline.term[row]) {
-    const method = timeline.header.methods[timeline.method[at] ?? 0] ?? ''
+  let earlierRow = timeline.previousInLane[row] ?? NONE
+  while (earlierRow !== NONE && timeline.term[earlierRow] === timeline.term[row]) {
+    const method = timeline.header.methods[timeline.method[earlierRow] ?? 0] ?? ''
     const isVoteReply =
-      timeline.event[at] === EVENT.receive && timeline.has(at, FLAG.reply)
+      timeline.event[earlierRow] === EVENT.receive &&
+      timeline.has(earlierRow, FLAG.reply)
     if (isVoteReply && rpcFamily(method) === 'vote')
-      responders.add(timeline.peer[at] ?? NONE)
-    at = timeline.previousInLane[at] ?? NONE
+      responders.add(timeline.peer[earlierRow] ?? NONE)
+    earlierRow = timeline.previousInLane[earlierRow] ?? NONE
   }
   return responders
 }

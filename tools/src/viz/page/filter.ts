@@ -63,17 +63,18 @@ export function defaultFilters(timeline: Timeline): Filters {
   for (const flags of timeline.flags) if (flags & FLAG.heartbeat) heartbeats += 1
   const isNoisy =
     timeline.rows > NOISY_MIN_ROWS && heartbeats > NOISY_HEARTBEAT_RATIO * timeline.rows
-  const unrecognized = timeline.header.events.indexOf(UNRECOGNIZED)
+  const unrecognizedKind = timeline.header.events.indexOf(UNRECOGNIZED)
   // If no server line was recognized, hiding them would leave the table empty.
-  const hideOther =
-    unrecognized !== -1 &&
+  const hideUnrecognized =
+    unrecognizedKind !== -1 &&
     timeline.event.some(
-      (kind, row) => kind !== unrecognized && timeline.isServer(timeline.lane[row] ?? 0),
+      (kind, row) =>
+        kind !== unrecognizedKind && timeline.isServer(timeline.lane[row] ?? 0),
     )
   return {
     ...NO_FILTERS,
     hideHeartbeats: isNoisy,
-    events: hideOther ? [UNRECOGNIZED] : [],
+    events: hideUnrecognized ? [UNRECOGNIZED] : [],
   }
 }
 
@@ -97,7 +98,7 @@ export function applyFilters(
   const eventHidden = events.map((name) => filters.events.includes(name))
   const hidden = { heartbeats: 0, servers: 0, methods: 0, events: 0, text: 0 }
   const rows = new Int32Array(timeline.rows)
-  const found = new Int32Array(hits ? timeline.rows : 0)
+  const matchRows = new Int32Array(hits ? timeline.rows : 0)
   let shownCount = 0
   let shownMatches = 0
   let totalMatches = 0
@@ -114,13 +115,13 @@ export function applyFilters(
       rows[shownCount] = row
       shownCount += 1
       if (!isHit) continue
-      found[shownMatches] = row
+      matchRows[shownMatches] = row
       shownMatches += 1
     }
   }
   return {
     rows: rows.subarray(0, shownCount),
-    found: found.subarray(0, shownMatches),
+    found: matchRows.subarray(0, shownMatches),
     foundHidden: totalMatches - shownMatches,
     hidden,
   }

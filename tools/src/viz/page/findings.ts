@@ -106,10 +106,12 @@ export function coverage(
   const isClean = stopReason === null && violations.length === 0
   const [reason] =
     violations.length === 0 && failure ? failure.message.split('\n', 1) : []
-  const violated = new Set(violations.map(({ invariant }) => invariant))
-  const suspect = new Set(warnings.map(({ invariant }) => invariant))
-  const clean = checked.filter((name) => !violated.has(name) && !suspect.has(name))
-  const group = (title: string, style: string, names: readonly string[]) =>
+  const violatedNames = new Set(violations.map(({ invariant }) => invariant))
+  const warnedNames = new Set(warnings.map(({ invariant }) => invariant))
+  const passedNames = checked.filter(
+    (name) => !violatedNames.has(name) && !warnedNames.has(name),
+  )
+  const renderGroup = (title: string, style: string, names: readonly string[]) =>
     names.length === 0
       ? []
       : [
@@ -119,18 +121,18 @@ export function coverage(
   return h(
     'dl',
     { class: 'coverage' },
-    ...group(
+    ...renderGroup(
       'The test failed',
       'violated',
       reason ? [shorten(reason, MAX_LINE_LENGTH)] : [],
     ),
-    ...group('Violated', 'violated', [...violated]),
-    ...group('Warning', 'suspect', [...suspect]),
-    ...group(
+    ...renderGroup('Violated', 'violated', [...violatedNames]),
+    ...renderGroup('Warning', 'suspect', [...warnedNames]),
+    ...renderGroup(
       stopReason === null ? 'No violation found' : `Checked until ${stopReason}`,
       isClean ? 'clean' : 'muted',
-      clean,
+      passedNames,
     ),
-    ...group('Not checked: this log lacks the evidence', 'muted', unchecked),
+    ...renderGroup('Not checked: this log lacks the evidence', 'muted', unchecked),
   )
 }

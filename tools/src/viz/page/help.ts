@@ -67,7 +67,7 @@ export function renderLegend(
 }
 
 function cellLegend(hasClients: boolean, hasNonMembers: boolean): HTMLElement[] {
-  const cell = (className: string, content: HTMLElement, meaning: string) => [
+  const legendRow = (className: string, content: HTMLElement, meaning: string) => [
     h('dt', {}, h('span', { class: `cell lane ${className} sample` }, content)),
     h('dd', {}, meaning),
   ]
@@ -75,36 +75,44 @@ function cellLegend(hasClients: boolean, hasNonMembers: boolean): HTMLElement[] 
     h('span', { class: `chip ${className}` }, text)
   const faultMark = h('span', { class: 'mark' }, 'cut')
   return [
-    ...cell('role-follower on', chip('F1'), 'Follower: waits to hear from a leader.'),
-    ...cell(
+    ...legendRow(
+      'role-follower on',
+      chip('F1'),
+      'Follower: waits to hear from a leader.',
+    ),
+    ...legendRow(
       'role-candidate on',
       chip('C2'),
       'Candidate: timed out, and is requesting votes in a new term.',
     ),
-    ...cell(
+    ...legendRow(
       'role-leader on',
       chip('L2'),
       'Leader: won a majority of the votes, and sends AppendEntries.',
     ),
-    ...cell(
+    ...legendRow(
       'role-leader on deposed',
       chip('L1'),
       'Hatched: deposed, but doesn’t know yet. Another server leads a higher term.',
     ),
-    ...cell('role-dead on', chip('†2'), 'Dead: stopped or crashed.'),
-    ...cell('role-follower on', chip('F2', 'new-term'), 'The server enters this term.'),
-    ...cell(
+    ...legendRow('role-dead on', chip('†2'), 'Dead: stopped or crashed.'),
+    ...legendRow(
+      'role-follower on',
+      chip('F2', 'new-term'),
+      'The server enters this term.',
+    ),
+    ...legendRow(
       'role-leader on',
       chip('L2', 'new-role'),
       'The server changes to this role.',
     ),
-    ...cell(
+    ...legendRow(
       'role-follower broken',
       faultMark,
       'Red: a fault, such as a partition or a crash.',
     ),
     ...(hasNonMembers
-      ? cell(
+      ? legendRow(
           'role-follower on outsider',
           chip('F1'),
           'Pale: not a member (new, a learner or removed), so it is part of no quorum.',
@@ -112,17 +120,17 @@ function cellLegend(hasClients: boolean, hasNonMembers: boolean): HTMLElement[] 
       : []),
     ...(hasClients
       ? [
-          ...cell(
+          ...legendRow(
             'operation outcome-done on',
             emptySpan(),
             'A client operation that was done.',
           ),
-          ...cell(
+          ...legendRow(
             'operation outcome-not-done on',
             emptySpan(),
             'An operation that was definitely not done.',
           ),
-          ...cell(
+          ...legendRow(
             'operation outcome-unknown on',
             emptySpan(),
             'An operation with an unknown outcome.',
@@ -141,24 +149,32 @@ const RPC_DESCRIPTIONS: Readonly<Record<RpcFamily, string>> = {
 }
 
 function arrowLegend(methods: readonly string[]): HTMLElement[] {
-  const line = (className: string, text: string, meaning: string) => [
+  const legendRow = (className: string, text: string, meaning: string) => [
     h('dt', { class: `line-sign ${className}` }, text),
     h('dd', {}, meaning),
   ]
   const rpcs = methods.filter(Boolean).flatMap((method) => {
     const family = rpcFamily(method)
     const className = family === 'other' ? `other-${rpcColorIndex(method)}` : family
-    return line(className, '──▸', escapeControlChars(method) + RPC_DESCRIPTIONS[family])
+    return legendRow(
+      className,
+      '──▸',
+      escapeControlChars(method) + RPC_DESCRIPTIONS[family],
+    )
   })
   return [
     ...rpcs,
-    ...line(
+    ...legendRow(
       '',
       '╌╌▸',
       'A reply. Dotted arrows are inferred, because the log has no message IDs.',
     ),
-    ...line('lost', '─✕', 'A lost message.'),
-    ...line('', '──○', 'A message whose arrival isn’t in the log.'),
-    ...line('', '△ ★ ⚡ ✖', 'In the overview: election, new leader, fault, failure.'),
+    ...legendRow('lost', '─✕', 'A lost message.'),
+    ...legendRow('', '──○', 'A message whose arrival isn’t in the log.'),
+    ...legendRow(
+      '',
+      '△ ★ ⚡ ✖',
+      'In the overview: election, new leader, fault, failure.',
+    ),
   ]
 }

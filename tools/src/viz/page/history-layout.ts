@@ -60,23 +60,23 @@ export function layOutHistory(
       x = Math.max(x, left + measureBar({ from, to, ...bar }))
     }
     xs.push(x)
-    const isEmpty = slots[step] !== rank
-    for (x += isEmpty ? 0 : STEP_PAD; slots[step] === rank; step += 1) {
+    const hasNoSteps = slots[step] !== rank
+    for (x += hasNoSteps ? 0 : STEP_PAD; slots[step] === rank; step += 1) {
       points.push(x)
       x += widthOfStep(steps[step] as LinearizationStep)
     }
-    x += isEmpty ? GAP : 0
+    x += hasNoSteps ? GAP : 0
   }
-  const open = bars.filter(({ to }) => to === null)
-  const openEnds = open.map(
+  const pendingBars = bars.filter(({ to }) => to === null)
+  const pendingEnds = pendingBars.map(
     (bar) => (xs[ranks.get(bar.from) ?? 0] ?? 0) + measureBar(bar),
   )
   const deadEnds = picture.deadEnds.map((bar) => {
     const left = xs[ranks.get(bars[bar]?.from ?? 0) ?? 0] ?? 0
     return Math.max((points.at(-1) ?? 0) + STEP_WIDTH, left + STEP_PAD)
   })
-  const widths = [x, ...openEnds, ...deadEnds.map((end) => end + STEP_WIDTH)]
-  const width = Math.max(...widths.map((edge) => edge + GAP), minWidth)
+  const rightEdges = [x, ...pendingEnds, ...deadEnds.map((end) => end + STEP_WIDTH)]
+  const width = Math.max(...rightEdges.map((edge) => edge + GAP), minWidth)
   const boxes = bars.map(({ from, to }) => {
     const left = xs[ranks.get(from) ?? 0] ?? 0
     const right = to === null ? width : (xs[ranks.get(to) ?? 0] ?? 0)
@@ -112,10 +112,10 @@ function chooseTicks(
       place === null || ms === null ? [] : [{ x: xs[ranks.get(place) ?? 0] ?? 0, ms }],
     )
     .sort((a, b) => a.x - b.x)
-  let last = Number.NEGATIVE_INFINITY
+  let lastTickX = Number.NEGATIVE_INFINITY
   return candidates.filter(({ x }) => {
-    if (x - last < MIN_TICK_SPACING) return false
-    last = x
+    if (x - lastTickX < MIN_TICK_SPACING) return false
+    lastTickX = x
     return true
   })
 }

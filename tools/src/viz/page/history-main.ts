@@ -3,7 +3,7 @@ import { HistoryPage } from './history-page.ts'
 /** The combined space to the left and right of the operation bars. */
 const HORIZONTAL_MARGIN_PX = 122
 
-const history = document.getElementById('history') as HTMLElement
+const container = document.getElementById('history') as HTMLElement
 const picture = JSON.parse(document.getElementById('picture')?.textContent ?? '')
-new HistoryPage(picture, history.clientWidth - HORIZONTAL_MARGIN_PX).mount(history)
+new HistoryPage(picture, container.clientWidth - HORIZONTAL_MARGIN_PX).mount(container)
 document.body.dataset.ready = 'true'

@@ -29,7 +29,7 @@ export class HistoryPage {
   private readonly rows: readonly HTMLElement[]
   private readonly cursor = h('div', { class: 'cursor', 'aria-hidden': 'true' })
   private readonly details = h('section', { class: 'details', 'aria-live': 'polite' })
-  private readonly list = h('div', { class: 'steps' })
+  private readonly stepList = h('div', { class: 'steps' })
   private readonly scroller = h('div', { class: 'scroller' })
 
   /** @param availableWidth the width in px that fits without scrolling. */
@@ -76,12 +76,12 @@ export class HistoryPage {
       this.chart(),
       h('div', { class: 'explained' }, this.details, this.orderList()),
     )
-    const first = this.picture.stuck[0] ?? this.picture.steps.at(-1)?.bar ?? 0
-    if (this.picture.bars.length > 0) this.select(first)
-    const x = this.layout.bars[first]?.left ?? 0
-    const isAtEnd = this.picture.stuck.length > 0
-    this.scroller.scrollLeft = isAtEnd ? x - this.scroller.clientWidth / 3 : 0
-    if (isAtEnd) this.list.scrollTop = this.list.scrollHeight
+    const initialBar = this.picture.stuck[0] ?? this.picture.steps.at(-1)?.bar ?? 0
+    if (this.picture.bars.length > 0) this.select(initialBar)
+    const x = this.layout.bars[initialBar]?.left ?? 0
+    const hasStuckBar = this.picture.stuck.length > 0
+    this.scroller.scrollLeft = hasStuckBar ? x - this.scroller.clientWidth / 3 : 0
+    if (hasStuckBar) this.stepList.scrollTop = this.stepList.scrollHeight
   }
 
   private chart(): HTMLElement {
@@ -212,12 +212,12 @@ export class HistoryPage {
     const title = isComplete ? 'Linearization' : 'Longest partial linearization'
     const deadEndRows = this.deadEnds.map((bar) => this.stepRow(bar))
     const heads = COLUMN_HEADINGS.map((text) => h('span', {}, text))
-    this.list.append(
+    this.stepList.append(
       h('div', { class: 'step head' }, ...heads),
       ...this.rows,
       ...deadEndRows,
     )
-    return h('section', { class: 'order' }, h('h2', {}, title), this.list)
+    return h('section', { class: 'order' }, h('h2', {}, title), this.stepList)
   }
 
   private stepRow(bar: number): HTMLElement {
@@ -231,11 +231,11 @@ export class HistoryPage {
       h('span', { class: 'what' }, asks, h('b', {}, ` → ${told}`)),
       h('span', { class: 'after' }, step ? step.after : ''),
     )
-    const show = () => {
+    const revealBar = () => {
       this.select(bar)
       this.buttons[bar]?.scrollIntoView({ block: 'nearest', inline: 'center' })
     }
-    return listen(row, { onclick: show, onfocus: () => this.select(bar) })
+    return listen(row, { onclick: revealBar, onfocus: () => this.select(bar) })
   }
 
   private select(barIndex: number): void {
@@ -261,7 +261,7 @@ export class HistoryPage {
     return [
       h('h2', {}, bar.detail),
       h('p', { class: 'muted' }, describeTimes(bar)),
-      ...(before === null ? [] : [transition(before, bar, step?.after ?? null)]),
+      ...(before === null ? [] : [renderTransition(before, bar, step?.after ?? null)]),
       h('p', {}, this.explainPosition(barIndex)),
     ]
   }
@@ -296,7 +296,7 @@ export class HistoryPage {
   }
 }
 
-function transition(
+function renderTransition(
   before: string,
   bar: OperationBar,
   after: string | null,
@@ -332,13 +332,13 @@ function statusClass(verdict: HistoryPicture['verdict']): string {
 
 /** The legend lists only the kinds of operation that appear. */
 function legend({ bars, stuck, fault, steps }: HistoryPicture): HTMLElement {
-  const has = (outcome: OperationBar['outcome']) =>
+  const hasOutcome = (outcome: OperationBar['outcome']) =>
     bars.some((bar) => bar.outcome === outcome)
   const items: [boolean, string, string][] = [
-    [has('done'), 'done', 'done'],
-    [has('unknown'), 'unknown', 'unknown: may take effect later, or never'],
-    [has('not done'), 'not-done', 'definitely not done'],
-    [has('stale'), 'stale', 'stale read'],
+    [hasOutcome('done'), 'done', 'done'],
+    [hasOutcome('unknown'), 'unknown', 'unknown: may take effect later, or never'],
+    [hasOutcome('not done'), 'not-done', 'definitely not done'],
+    [hasOutcome('stale'), 'stale', 'stale read'],
     [stuck.length > 0, 'stuck', fault ? 'impossible' : 'cannot be linearized'],
   ]
   return h(

@@ -60,8 +60,8 @@ export class RowLayout {
    */
   breakBefore(position: number): number {
     if (this.spacing === 'time') return 0
-    const gap = this.gap(position)
-    return gap >= IDLE_MS ? gap : 0
+    const gapMs = this.gapMs(position)
+    return gapMs >= IDLE_MS ? gapMs : 0
   }
 
   top(position: number): number {
@@ -87,25 +87,25 @@ export class RowLayout {
 
   /** Converts the browser's scroll offset to a layout y coordinate. */
   fromScroll(scrollTop: number, viewport: number): number {
-    return scrollTop * this.scale(viewport)
+    return scrollTop * this.scrollScale(viewport)
   }
 
   toScroll(y: number, viewport: number): number {
-    return y / this.scale(viewport)
+    return y / this.scrollScale(viewport)
   }
 
-  private scale(viewport: number): number {
+  private scrollScale(viewport: number): number {
     if (this.height === this.scrollHeight) return 1
     return (this.height - viewport) / (this.scrollHeight - viewport)
   }
 
   private longestGap(): number {
     let longest = 0
-    for (let i = 1; i < this.count; i += 1) longest = Math.max(longest, this.gap(i))
+    for (let i = 1; i < this.count; i += 1) longest = Math.max(longest, this.gapMs(i))
     return longest
   }
 
-  private gap(position: number): number {
+  private gapMs(position: number): number {
     if (position === 0) return 0
     const before = this.times[this.rows[position - 1] ?? 0] ?? 0
     return (this.times[this.rows[position] ?? 0] ?? 0) - before
@@ -113,6 +113,6 @@ export class RowLayout {
 
   private spaceAbove(position: number): number {
     if (this.spacing === 'even') return this.breakBefore(position) > 0 ? BREAK_HEIGHT : 0
-    return Math.max(0, this.gap(position) * this.pxPerMs - this.rowHeight)
+    return Math.max(0, this.gapMs(position) * this.pxPerMs - this.rowHeight)
   }
 }

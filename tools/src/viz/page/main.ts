@@ -5,10 +5,10 @@ import { RawLines } from './raw-lines.ts'
 import { Timeline } from './timeline.ts'
 
 /** One HTML comment holds the run's data, and one more holds each chunk of raw lines. */
-const packed = document.getElementById('packed')?.childNodes
+const packedNodes = document.getElementById('packed')?.childNodes
 
 function packedBlock(index: number): string {
-  return packed?.[index]?.nodeValue ?? ''
+  return packedNodes?.[index]?.nodeValue ?? ''
 }
 
 function whenIdle(): Promise<void> {
@@ -23,18 +23,18 @@ async function main(root: HTMLElement): Promise<void> {
   const timeline = new Timeline(await decodeTimeline(inflateBase64(packedBlock(0))))
   // A canvas does not wait for its font.
   await document.fonts.load('12px Symbols', '★')
-  const raw = new RawLines(timeline, (chunk) => packedBlock(1 + chunk))
+  const rawLines = new RawLines(timeline, (chunk) => packedBlock(1 + chunk))
   const { news } = document.body.dataset
   if (news !== undefined) enableLiveReload(timeline, news)
-  new App(timeline, raw).mount(root)
+  new App(timeline, rawLines).mount(root)
   document.body.dataset.ready = 'true'
   // Decompressed lines take ten times the memory, so wait until someone searches.
   const search = root.querySelector('input[type=search]')
-  search?.addEventListener('focus', () => void raw.warmUp(whenIdle), { once: true })
+  search?.addEventListener('focus', () => void rawLines.warmUp(whenIdle), { once: true })
 }
 
 const root = document.getElementById('app')
-if (root && packed) {
+if (root && packedNodes) {
   main(root).catch((error: unknown) => {
     // The file is truncated or the browser can't inflate it. Don't leave a blank page.
     const status = document.getElementById('loading')

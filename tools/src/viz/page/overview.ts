@@ -30,7 +30,7 @@ export class Overview {
   private matchRows: Int32Array = new Int32Array()
   private drawnWidth = -1
   private readonly canvas = h('canvas', { 'aria-hidden': 'true' })
-  private readonly frame = h('div', { class: 'frame' })
+  private readonly viewportFrame = h('div', { class: 'frame' })
   private readonly strip: HTMLElement
 
   constructor(timeline: Timeline, compress: boolean, actions: OverviewActions) {
@@ -48,10 +48,10 @@ export class Overview {
         'aria-valuemin': 1,
       },
       this.canvas,
-      this.frame,
+      this.viewportFrame,
     )
     this.element = h('div', { class: 'overview' })
-    this.measure()
+    this.updateSizes()
     this.listenToPointer()
     this.listenToKeys()
     new ResizeObserver(() => this.onResize()).observe(this.strip)
@@ -65,12 +65,12 @@ export class Overview {
     this.timeline = timeline
     this.matchRows = new Int32Array()
     this.scale = new TimeScale(timeline.times, this.isCompressed, timeline.isPartial)
-    this.measure()
+    this.updateSizes()
     this.setCompressed(this.isCompressed)
   }
 
   /** Computes the sizes that depend on the number of servers and events. */
-  private measure(): void {
+  private updateSizes(): void {
     this.strip.style.height = `${this.height}px`
     this.strip.setAttribute('aria-valuemax', String(Math.max(this.timeline.rows, 1)))
     this.element.replaceChildren(this.rowLabels(), this.strip)
@@ -98,8 +98,8 @@ export class Overview {
     const [first, last] = rows
     const left = 100 * this.rowFraction(first)
     const right = 100 * this.rowFraction(last)
-    this.frame.style.left = `${left}%`
-    this.frame.style.width = `max(6px, ${Math.max(0, right - left)}%)`
+    this.viewportFrame.style.left = `${left}%`
+    this.viewportFrame.style.width = `max(6px, ${Math.max(0, right - left)}%)`
     this.strip.setAttribute('aria-valuenow', String(first + 1))
     const time = this.timeline.clock.label(first)
     const valueText = `event ${formatCount(first + 1)} of ${formatCount(this.timeline.rows)}, ${time}`
@@ -113,24 +113,24 @@ export class Overview {
   }
 
   private get height(): number {
-    const lanes = this.serverLanes.length * LANE_HEIGHT
-    return TERMS_HEIGHT + GAP + lanes + GAP + MARKS_HEIGHT
+    const lanesHeight = this.serverLanes.length * LANE_HEIGHT
+    return TERMS_HEIGHT + GAP + lanesHeight + GAP + MARKS_HEIGHT
   }
 
   /** The row labels to the left of the strip. */
   private rowLabels(): HTMLElement {
-    const name = (text: string, height: number) => {
+    const makeLabel = (text: string, height: number) => {
       const element = h('div', {}, text)
       element.style.height = `${height}px`
       return element
     }
     const lanes = this.serverLanes.map((lane) =>
-      name(abbreviate(this.timeline.header.lanes[lane]?.label ?? ''), LANE_HEIGHT),
+      makeLabel(abbreviate(this.timeline.header.lanes[lane]?.label ?? ''), LANE_HEIGHT),
     )
     const names = [
-      name('Terms', TERMS_HEIGHT + GAP),
+      makeLabel('Terms', TERMS_HEIGHT + GAP),
       ...lanes,
-      name('Marks', MARKS_HEIGHT),
+      makeLabel('Marks', MARKS_HEIGHT),
     ]
     return h('div', { class: 'names', 'aria-hidden': 'true' }, ...names)
   }
@@ -342,23 +342,23 @@ export class Overview {
   /** Draws a vertical line at each search match, at most one per pixel. */
   private drawMatches(context: CanvasRenderingContext2D, width: number): void {
     context.fillStyle = this.color('--found')
-    let last = -1
-    let lines = 0
+    let lastX = -1
+    let lineCount = 0
     for (const row of this.matchRows) {
       const x = Math.min(Math.round(this.rowFraction(row) * width), width - 1)
-      if (x === last) continue
+      if (x === lastX) continue
       context.fillRect(x, TERMS_HEIGHT, 1.5, this.height - TERMS_HEIGHT)
-      last = x
-      lines += 1
+      lastX = x
+      lineCount += 1
     }
-    this.canvas.dataset.found = String(lines)
+    this.canvas.dataset.found = String(lineCount)
   }
 
   private drawBreaks(context: CanvasRenderingContext2D, width: number): void {
     context.strokeStyle = this.color('--surface')
     context.lineWidth = 3
-    const longest = this.scale.breaks.toSorted((a, b) => b.ms - a.ms)
-    for (const { at } of longest.slice(0, width / MIN_BREAK_SPACING)) {
+    const sortedBreaks = this.scale.breaks.toSorted((a, b) => b.ms - a.ms)
+    for (const { at } of sortedBreaks.slice(0, width / MIN_BREAK_SPACING)) {
       const x = (at / this.scale.length) * width
       context.beginPath()
       for (let y = 0, side = 1; y <= this.height; y += 5, side = -side) {

@@ -24,7 +24,7 @@ export class RawLines implements LineSource {
   private readonly source: ChunkSource
   /** The first row of each chunk. */
   private readonly firstRows: number[]
-  private readonly searchable = new Map<number, string>()
+  private readonly searchCache = new Map<number, string>()
   private readonly cache = new Map<number, Promise<Uint8Array>>()
 
   constructor(timeline: Timeline, source: ChunkSource) {
@@ -39,7 +39,7 @@ export class RawLines implements LineSource {
 
   async line(row: number): Promise<string> {
     const chunk = floorIndex(this.firstRows, row)
-    const bytes = await this.chunk(chunk)
+    const bytes = await this.loadChunk(chunk)
     let start = 0
     for (
       let earlierRow = this.firstRows[chunk] ?? 0;
@@ -56,7 +56,7 @@ export class RawLines implements LineSource {
   async find(text: string): Promise<Uint8Array> {
     const found = new Uint8Array(this.timeline.rows)
     for (const [chunk, first] of this.firstRows.entries()) {
-      const haystack = this.searchable.get(chunk) ?? (await this.searchableChunk(chunk))
+      const haystack = this.searchCache.get(chunk) ?? (await this.searchableChunk(chunk))
       markMatches(haystack, this.timeline.rawLength, text, found, first)
     }
     return found
@@ -66,13 +66,13 @@ export class RawLines implements LineSource {
    * Inflates the lines during idle time, while the user starts typing a search. A log
    * too large to cache is inflated on each search instead.
    */
-  async warmUp(pause: () => Promise<void>): Promise<void> {
+  async warmUp(whenIdle: () => Promise<void>): Promise<void> {
     let bytes = 0
     for (const length of this.timeline.rawLength) bytes += length
     if (bytes > MAX_SEARCH_CACHE_BYTES) return
     for (const chunk of this.firstRows.keys()) {
-      await pause()
-      this.searchable.set(chunk, await this.searchableChunk(chunk))
+      await whenIdle()
+      this.searchCache.set(chunk, await this.searchableChunk(chunk))
     }
   }
 
@@ -80,7 +80,7 @@ export class RawLines implements LineSource {
     return toSearchable(await readAll(inflateBase64(this.source(chunk))))
   }
 
-  private chunk(index: number): Promise<Uint8Array> {
+  private loadChunk(index: number): Promise<Uint8Array> {
     let bytes = this.cache.get(index)
     if (bytes) this.cache.delete(index)
     else bytes = readAll(inflateBase64(this.source(index)))

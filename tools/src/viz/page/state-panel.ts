@@ -46,7 +46,7 @@ export function renderStatePanel(timeline: Timeline, row: number): HTMLElement {
       ),
     ),
     serverTable(timeline, servers, row),
-    ...configurations(timeline, servers),
+    ...renderMembers(timeline, servers),
     ...deposedNotes(timeline, row),
     timeline.hasLogs ? logTable(timeline, servers) : null,
   )
@@ -80,7 +80,7 @@ function deposedNotes(timeline: Timeline, row: number): HTMLElement[] {
 }
 
 /** Lists the latest configuration in each server's log. They can differ. */
-function configurations(timeline: Timeline, servers: readonly Server[]): HTMLElement[] {
+function renderMembers(timeline: Timeline, servers: readonly Server[]): HTMLElement[] {
   const serversByConfig = new Map<string, string[]>()
   for (const { label, now } of servers) {
     const { members } = now.state
@@ -106,21 +106,21 @@ function serverTable(
   if (timeline.hasLogs) head.push('Commit', 'Applied')
   const rows = servers.map(({ id, label, now }) => {
     const { role, term, state } = now
-    const name = h('span', { class: `role role-${roleName(role).toLowerCase()}` })
-    name.append(
+    const roleLabel = h('span', { class: `role role-${roleName(role).toLowerCase()}` })
+    roleLabel.append(
       h('b', { 'aria-hidden': 'true' }, roleLetter(role)),
       ` ${roleName(role)}`,
     )
     const lane = timeline.laneOfServer(id)
-    if (timeline.deposedAt(lane, row)) name.classList.add('deposed')
+    if (timeline.deposedAt(lane, row)) roleLabel.classList.add('deposed')
     const nonMember = timeline.outsiderAt(lane, row)
     if (nonMember) {
-      name.classList.add('outsider')
-      name.append(h('small', {}, ` ${NON_MEMBER_LABELS[nonMember.kind]}`))
+      roleLabel.classList.add('outsider')
+      roleLabel.append(h('small', {}, ` ${NON_MEMBER_LABELS[nonMember.kind]}`))
     }
     const cells = [
       h('th', { scope: 'row', title: label }, abbreviate(label)),
-      h('td', {}, name),
+      h('td', {}, roleLabel),
       h(
         'td',
         { class: 'number' },
@@ -152,12 +152,12 @@ function columnHead(text: string, column: number): HTMLElement {
 }
 
 /** A restored cluster's indexes are too wide for a table. Null for any other. */
-function lastDigits(index = 0): string | null {
+function abbreviateIndex(index = 0): string | null {
   return index < 1e9 ? null : `…${String(index).slice(-4)}`
 }
 
 function indexOrDash(index: number | undefined): string {
-  return lastDigits(index) ?? valueOrDash(index)
+  return abbreviateIndex(index) ?? valueOrDash(index)
 }
 
 function valueOrDash(value: unknown): string {
@@ -196,19 +196,23 @@ function logTable(timeline: Timeline, servers: readonly Server[]): HTMLElement {
       // A missing entry isn't flagged without a leader, or if a dead server's log is
       // unknown.
       const isIgnorable = isMissing && (!leader || roleName(now.role) === 'Dead')
-      const isSame = referenceNodes.get(index) === node || isIgnorable
+      const matchesReference = referenceNodes.get(index) === node || isIgnorable
       return index <= marks.snapshot
         ? snapshotCell(index, entry)
-        : entryCell(entry, isSame, marks)
+        : entryCell(entry, matchesReference, marks)
     })
-    const more = lastIndex(timeline, now) - to
-    const rest = h('td', { class: 'more' }, more > 0 ? `+${formatCount(more)}` : '')
+    const omittedCount = lastIndex(timeline, now) - to
+    const overflowCell = h(
+      'td',
+      { class: 'more' },
+      omittedCount > 0 ? `+${formatCount(omittedCount)}` : '',
+    )
     const name = `${leader === server ? '★ ' : ''}${abbreviate(label)}`
-    return h('tr', {}, h('th', { scope: 'row' }, name), ...cells, rest)
+    return h('tr', {}, h('th', { scope: 'row' }, name), ...cells, overflowCell)
   })
   const hasSnapshot = servers.some(({ now }) => (now.state.firstLogIndex ?? 0) > from)
   const head = indexes.map((index) =>
-    h('th', { scope: 'col' }, lastDigits(index) ?? formatCount(index)),
+    h('th', { scope: 'col' }, abbreviateIndex(index) ?? formatCount(index)),
   )
   return h(
     'div',
@@ -318,11 +322,11 @@ function abbreviateChange(command: string): string {
 
 function entryCell(
   entry: LogEntry | null,
-  isSame: boolean,
+  matchesReference: boolean,
   { commit, applied, reference }: LogMarkers,
 ): HTMLElement {
   if (!entry) {
-    if (isSame) return h('td', {})
+    if (matchesReference) return h('td', {})
     const placeholder = h('div', { class: 'entry lacks' }, h('b', {}, '–'))
     placeholder.title = `missing, compared with ${reference}`
     return h('td', {}, placeholder)
@@ -339,7 +343,7 @@ function entryCell(
     box.classList.add('committed')
     titleParts.push(isApplied ? '(committed and applied)' : '(committed)')
   }
-  if (!isSame) {
+  if (!matchesReference) {
     box.classList.add('differs')
     titleParts.push(`(differs from ${reference})`)
   }

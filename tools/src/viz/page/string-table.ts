@@ -33,7 +33,7 @@ export class PackedStrings {
   private readonly bytes: Uint8Array
   private readonly lengths: ArrayLike<number>
   private readonly starts: Uint32Array
-  private searchable: string | null = null
+  private searchText: string | null = null
 
   /** @param lengths each string's length in UTF-8 bytes. */
   constructor(bytes: Uint8Array, lengths: ArrayLike<number>) {
@@ -52,8 +52,8 @@ export class PackedStrings {
   /** A 1 for each string that contains `text`; ASCII letters match in any case. */
   find(text: string): Uint8Array {
     const found = new Uint8Array(this.lengths.length)
-    this.searchable ??= toSearchable(this.bytes)
-    markMatches(this.searchable, this.lengths, text, found)
+    this.searchText ??= toSearchable(this.bytes)
+    markMatches(this.searchText, this.lengths, text, found)
     return found
   }
 }

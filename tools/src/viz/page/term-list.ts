@@ -24,7 +24,7 @@ export class TermList {
   private readonly timeline: Timeline
   private readonly select: (row: number) => void
   private readonly list = h('ol', { class: 'term-list', 'aria-label': 'Terms' })
-  private readonly pages = h('select', { 'aria-label': 'Range of terms' })
+  private readonly pageSelect = h('select', { 'aria-label': 'Range of terms' })
   private readonly causeLines = h('div', { class: 'cause-lines' })
   private terms: readonly TermSummary[] = []
   private buttons: HTMLElement[] = []
@@ -39,12 +39,12 @@ export class TermList {
     const controls = h(
       'div',
       { class: 'term-controls' },
-      this.pages,
+      this.pageSelect,
       this.leaderFilter(allTerms),
     )
     this.element = h('div', {}, controls, this.list)
-    listen(this.pages, {
-      onchange: () => this.moveTo(this.pages.selectedIndex * PAGE_SIZE),
+    listen(this.pageSelect, {
+      onchange: () => this.moveTo(this.pageSelect.selectedIndex * PAGE_SIZE),
     })
     listen(this.list, { onkeydown: (event) => this.onKey(event) })
     this.setTerms(allTerms)
@@ -81,12 +81,14 @@ export class TermList {
 
   private setTerms(terms: readonly TermSummary[]): void {
     this.terms = terms
-    this.pages.replaceChildren()
+    this.pageSelect.replaceChildren()
     for (let start = 0; start < terms.length; start += PAGE_SIZE) {
       const last = terms[start + PAGE_SIZE - 1] ?? terms.at(-1)
-      this.pages.append(h('option', {}, `Terms ${terms[start]?.term}–${last?.term}`))
+      this.pageSelect.append(
+        h('option', {}, `Terms ${terms[start]?.term}–${last?.term}`),
+      )
     }
-    this.pages.hidden = terms.length <= PAGE_SIZE
+    this.pageSelect.hidden = terms.length <= PAGE_SIZE
     this.page = -1
     this.moveTo(0)
   }
@@ -102,18 +104,18 @@ export class TermList {
 
   private renderPage(page: number): void {
     this.page = page
-    this.pages.selectedIndex = page
+    this.pageSelect.selectedIndex = page
     const start = page * PAGE_SIZE
     this.buttons = this.terms.slice(start, start + PAGE_SIZE).map((term) => {
       const item = termButton(this.timeline, term)
-      return listen(item, { onclick: (event) => this.open(term, item, event) })
+      return listen(item, { onclick: (event) => this.openTerm(term, item, event) })
     })
     this.list.replaceChildren(...this.buttons.map((item) => h('li', {}, item)))
     this.list.scrollTop = 0
   }
 
   /** Goes to a term's election, and lists the lines that its cause rests on. */
-  private open(term: TermSummary, item: HTMLElement, { target }: Event): void {
+  private openTerm(term: TermSummary, item: HTMLElement, { target }: Event): void {
     const { row, causeRows = [] } = term
     this.causeLines.previousElementSibling?.setAttribute('aria-expanded', 'false')
     this.causeLines.remove()
@@ -156,17 +158,19 @@ function termButton(timeline: Timeline, summary: TermSummary): HTMLElement {
   const votes = isOwnVoteOnly
     ? 'no votes from others logged'
     : `votes from ${voters.join(', ')}`
-  const bound = isLowerBound ? 'at least ' : ''
+  const boundPrefix = isLowerBound ? 'at least ' : ''
   const facts = [
     ...(voters.length > 0 ? [votes] : []),
-    ...(leaderlessMs ? [`leaderless for ${bound}${durationText(leaderlessMs)}`] : []),
+    ...(leaderlessMs
+      ? [`leaderless for ${boundPrefix}${durationText(leaderlessMs)}`]
+      : []),
   ]
-  const hasLines = (summary.causeRows?.length ?? 0) > 0
-  const note = (text: string, style = '') =>
-    h('span', { class: `term-note${style}` }, escapeControlChars(text))
+  const hasCauseRows = (summary.causeRows?.length ?? 0) > 0
+  const renderNote = (text: string, extraClass = '') =>
+    h('span', { class: `term-note${extraClass}` }, escapeControlChars(text))
   return h(
     'button',
-    { type: 'button', ...(hasLines && { 'aria-expanded': 'false' }) },
+    { type: 'button', ...(hasCauseRows && { 'aria-expanded': 'false' }) },
     h('span', { class: `term-number term-${term % TERM_COLORS}` }, `Term ${term}`),
     h(
       'span',
@@ -176,7 +180,9 @@ function termButton(timeline: Timeline, summary: TermSummary): HTMLElement {
       timeline.evidenceRows.has(row) ? h('span', { class: 'mark' }, 'violation') : null,
     ),
     h('small', {}, timeline.clock.label(row)),
-    cause === null ? null : note(`Cause: ${cause}`, hasLines ? ' term-cause' : ''),
-    ...facts.map((fact) => note(fact)),
+    cause === null
+      ? null
+      : renderNote(`Cause: ${cause}`, hasCauseRows ? ' term-cause' : ''),
+    ...facts.map((fact) => renderNote(fact)),
   )
 }

@@ -1,10 +1,10 @@
 /** Finds the table's text on the screen, so that arrows can pass behind it. */
 
 /** The cells that have text and that an arrow can cross, and the texts in them. */
-const CELLS = '.cell.on, .cell:has(.mark)'
-const TEXTS = '.chip, .sign, .mark, .kind, .text, .gist'
+const CELL_SELECTOR = '.cell.on, .cell:has(.mark)'
+const TEXT_SELECTOR = '.chip, .sign, .mark, .kind, .text, .gist'
 /** The label of an idle period, in px. Must match the CSS. */
-const BREAK = { height: 22, indent: 10, font: '11.5px', letterSpacing: 0.23 }
+const BREAK_LABEL = { height: 22, indent: 10, font: '11.5px', letterSpacing: 0.23 }
 
 /** The box of each text in the rows, relative to the canvas that lies over them. */
 export function textBoxes(
@@ -12,14 +12,20 @@ export function textBoxes(
   context: CanvasRenderingContext2D,
 ): DOMRect[] {
   const boxes: DOMRect[] = []
-  for (const cell of rows.querySelectorAll(CELLS)) boxes.push(...lineBoxes(cell))
-  context.font = `${BREAK.font} ${getComputedStyle(rows).fontFamily}`
+  for (const cell of rows.querySelectorAll(CELL_SELECTOR)) boxes.push(...lineBoxes(cell))
+  context.font = `${BREAK_LABEL.font} ${getComputedStyle(rows).fontFamily}`
   for (const row of rows.querySelectorAll<HTMLElement>('[data-break]')) {
     const label = row.dataset.break ?? ''
-    const width = context.measureText(label).width + label.length * BREAK.letterSpacing
+    const width =
+      context.measureText(label).width + label.length * BREAK_LABEL.letterSpacing
     const { x, y } = row.getBoundingClientRect()
     boxes.push(
-      new DOMRect(x + BREAK.indent, y - BREAK.height + 3, width, BREAK.height - 6),
+      new DOMRect(
+        x + BREAK_LABEL.indent,
+        y - BREAK_LABEL.height + 3,
+        width,
+        BREAK_LABEL.height - 6,
+      ),
     )
   }
   const { x, y } = context.canvas.getBoundingClientRect()
@@ -30,7 +36,7 @@ export function textBoxes(
 function lineBoxes(cell: Element): DOMRect[] {
   const lines: DOMRect[] = []
   const range = document.createRange()
-  for (const element of cell.querySelectorAll(TEXTS)) {
+  for (const element of cell.querySelectorAll(TEXT_SELECTOR)) {
     range.selectNodeContents(element)
     const { left, top, right, bottom } = range.getBoundingClientRect()
     // Text that doesn't fit is cut off, or wraps onto a hidden line.

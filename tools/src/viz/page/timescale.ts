@@ -23,14 +23,14 @@ export class TimeScale {
     for (const time of times) {
       const idle = time - latest
       if (compress && idle > IDLE_MS * factor) {
-        this.add(latest, latest - removedMs)
+        this.addPoint(latest, latest - removedMs)
         removedMs += idle - shownMs
-        this.add(time, time - removedMs)
+        this.addPoint(time, time - removedMs)
         breaks.push({ at: time - removedMs - shownMs / 2, ms: idle })
       }
       latest = Math.max(latest, time)
     }
-    this.add(latest, latest - removedMs)
+    this.addPoint(latest, latest - removedMs)
     this.breaks = breaks
     this.length = Math.max(latest - removedMs, 1e-3)
   }
@@ -45,7 +45,7 @@ export class TimeScale {
     return interpolate(this.axisMs, this.realMs, fraction * this.length)
   }
 
-  private add(from: number, to: number): void {
+  private addPoint(from: number, to: number): void {
     this.realMs.push(from)
     this.axisMs.push(to)
   }

@@ -32,7 +32,7 @@ export interface ToolbarState {
   readonly note: string
 }
 
-const JUMPS: readonly (readonly [MarkKind, string])[] = [
+const JUMP_TARGETS: readonly (readonly [MarkKind, string])[] = [
   ['leader', 'leader'],
   ['fault', 'fault'],
   ['commit', 'commit'],
@@ -45,16 +45,16 @@ export class Toolbar {
   readonly search: HTMLInputElement
   private timeline: Timeline
   private readonly actions: ToolbarActions
-  private readonly onlyFound: HTMLInputElement
+  private readonly onlyMatchesBox: HTMLInputElement
   private readonly searchControls: HTMLElement
   private readonly matchStatus = h('span', { role: 'status' })
-  private readonly heartbeats: HTMLInputElement
-  private readonly toScale: HTMLInputElement
-  private readonly inLanes: HTMLInputElement
+  private readonly heartbeatsBox: HTMLInputElement
+  private readonly toScaleBox: HTMLInputElement
+  private readonly lanesBox: HTMLInputElement
   private filters = NO_FILTERS
-  private readonly otherLines = this.checkbox(() => {
+  private readonly otherLinesBox = this.checkbox(() => {
     const events = this.filters.events.filter((name) => name !== UNRECOGNIZED)
-    if (!this.otherLines.checked) events.push(UNRECOGNIZED)
+    if (!this.otherLinesBox.checked) events.push(UNRECOGNIZED)
     this.actions.setFilters({ events })
   })
   private boxes: {
@@ -62,7 +62,7 @@ export class Toolbar {
     isHidden: (f: Filters) => boolean
   }[] = []
   private readonly menus = h('span', { class: 'menus' })
-  private readonly jumps = h('span', { class: 'jumps' })
+  private readonly jumpBar = h('span', { class: 'jumps' })
   private readonly status = h('p', { class: 'count', role: 'status' })
 
   constructor(timeline: Timeline, actions: ToolbarActions) {
@@ -80,8 +80,8 @@ export class Toolbar {
         if (event.key === 'Enter') actions.step(event.shiftKey ? -1 : 1)
       },
     })
-    this.onlyFound = this.checkbox(() => {
-      actions.setFilters({ onlyFound: this.onlyFound.checked })
+    this.onlyMatchesBox = this.checkbox(() => {
+      actions.setFilters({ onlyFound: this.onlyMatchesBox.checked })
     })
     this.searchControls = h(
       'span',
@@ -89,16 +89,16 @@ export class Toolbar {
       button('‹', () => actions.step(-1), { 'aria-label': 'Previous match' }),
       this.matchStatus,
       button('›', () => actions.step(1), { 'aria-label': 'Next match' }),
-      label(this.onlyFound, 'Only these'),
+      label(this.onlyMatchesBox, 'Only these'),
     )
-    this.heartbeats = this.checkbox(() => {
-      actions.setFilters({ hideHeartbeats: this.heartbeats.checked })
+    this.heartbeatsBox = this.checkbox(() => {
+      actions.setFilters({ hideHeartbeats: this.heartbeatsBox.checked })
     })
-    this.toScale = this.checkbox(() => {
-      actions.setSpacing(this.toScale.checked ? 'time' : 'even')
+    this.toScaleBox = this.checkbox(() => {
+      actions.setSpacing(this.toScaleBox.checked ? 'time' : 'even')
     })
-    this.inLanes = this.checkbox(() => {
-      actions.setLook(this.inLanes.checked ? 'lanes' : 'columns')
+    this.lanesBox = this.checkbox(() => {
+      actions.setLook(this.lanesBox.checked ? 'lanes' : 'columns')
     })
     this.element = h(
       'div',
@@ -107,12 +107,12 @@ export class Toolbar {
       this.searchControls,
       this.menus,
       timeline.header.events.includes(UNRECOGNIZED)
-        ? label(this.otherLines, 'Show other lines')
+        ? label(this.otherLinesBox, 'Show other lines')
         : null,
-      mayHaveHeartbeats(timeline) ? label(this.heartbeats, 'Hide heartbeats') : null,
-      label(this.toScale, 'Time to scale'),
-      label(this.inLanes, 'Lanes'),
-      this.jumps,
+      mayHaveHeartbeats(timeline) ? label(this.heartbeatsBox, 'Hide heartbeats') : null,
+      label(this.toScaleBox, 'Time to scale'),
+      label(this.lanesBox, 'Lanes'),
+      this.jumpBar,
       button('?', actions.help, {
         'aria-label': 'Keyboard shortcuts',
         title: 'Keyboard shortcuts (?)',
@@ -132,7 +132,7 @@ export class Toolbar {
     const isInUse =
       this.menus.querySelector('details[open]') !== null ||
       this.menus.contains(activeElement) ||
-      this.jumps.contains(activeElement)
+      this.jumpBar.contains(activeElement)
     if (!isInUse) this.renderMenus()
   }
 
@@ -141,29 +141,31 @@ export class Toolbar {
     this.boxes = []
     const menus = [this.serverMenu(), this.methodMenu(), this.eventMenu()]
     this.menus.replaceChildren(...menus.filter((menu) => menu !== null))
-    this.jumps.replaceChildren(...this.jumpButtons())
+    this.jumpBar.replaceChildren(...this.jumpButtons())
   }
 
   /** Describes what is visible and what is hidden, and why. */
   show({ filters, filtered, spacing, look, note }: ToolbarState): void {
     if (this.search.value !== filters.text) this.search.value = filters.text
     this.filters = filters
-    this.otherLines.checked = !filters.events.includes(UNRECOGNIZED)
-    this.onlyFound.checked = filters.onlyFound
+    this.otherLinesBox.checked = !filters.events.includes(UNRECOGNIZED)
+    this.onlyMatchesBox.checked = filters.onlyFound
     this.searchControls.hidden = filters.text === ''
-    this.heartbeats.checked = filters.hideHeartbeats
-    this.toScale.checked = spacing === 'time'
-    this.inLanes.checked = look === 'lanes'
+    this.heartbeatsBox.checked = filters.hideHeartbeats
+    this.toScaleBox.checked = spacing === 'time'
+    this.lanesBox.checked = look === 'lanes'
     for (const { box, isHidden } of this.boxes) box.checked = !isHidden(filters)
-    const shown = filtered.rows.length
-    const text = `${formatCount(shown)} of ${formatCount(this.timeline.rows)} events`
-    const hidden = HIDE_REASONS.filter((reason) => filtered.hidden[reason] > 0).map(
-      (reason) => hiddenText(this.timeline, reason, filtered.hidden[reason], filters),
+    const shownCount = filtered.rows.length
+    const text = `${formatCount(shownCount)} of ${formatCount(this.timeline.rows)} events`
+    const hiddenLabels = HIDE_REASONS.filter(
+      (reason) => filtered.hidden[reason] > 0,
+    ).map((reason) =>
+      hiddenText(this.timeline, reason, filtered.hidden[reason], filters),
     )
     this.status.replaceChildren(h('b', {}, text))
-    if (hidden.length > 0) {
+    if (hiddenLabels.length > 0) {
       this.status.append(
-        ` · hidden: ${hidden.join(', ')} `,
+        ` · hidden: ${hiddenLabels.join(', ')} `,
         button('Show all', () => {
           this.actions.setFilters({ ...NO_FILTERS, text: filters.text })
         }),
@@ -176,8 +178,8 @@ export class Toolbar {
   showFound({ found, foundHidden }: FilterResult, selected: number): void {
     const at = found.indexOf(selected)
     const position = at === -1 ? '' : `${formatCount(at + 1)} of `
-    const more = foundHidden > 0 ? `, ${formatCount(foundHidden)} hidden` : ''
-    this.matchStatus.textContent = `${position}${formatCount(found.length)} found${more}`
+    const hiddenNote = foundHidden > 0 ? `, ${formatCount(foundHidden)} hidden` : ''
+    this.matchStatus.textContent = `${position}${formatCount(found.length)} found${hiddenNote}`
   }
 
   closeMenus(): void {
@@ -208,7 +210,7 @@ export class Toolbar {
 
   private eventMenu(): HTMLElement {
     const { event, header } = this.timeline
-    const names = header.events.filter((_, number) => event.includes(number))
+    const names = header.events.filter((_, eventCode) => event.includes(eventCode))
     return this.menu('Events', names, (name) => name, 'events')
   }
 
@@ -239,7 +241,7 @@ export class Toolbar {
   }
 
   private jumpButtons(): HTMLElement[] {
-    const groups = JUMPS.filter(([kind]) => this.timeline.marks[kind].length > 0)
+    const groups = JUMP_TARGETS.filter(([kind]) => this.timeline.marks[kind].length > 0)
     return groups.map(([kind, name]) => {
       const jump = (direction: 1 | -1) => () => this.actions.go(kind, direction)
       return h(
@@ -269,7 +271,7 @@ function label(box: HTMLInputElement, text: string): HTMLElement {
 function hiddenText(
   timeline: Timeline,
   reason: HideReason,
-  rows: number,
+  count: number,
   filters: Filters,
 ): string {
   const names: Record<HideReason, string> = {
@@ -278,9 +280,9 @@ function hiddenText(
     methods: `in ${filters.methods.join(', ')}`,
     events:
       filters.events.join() === UNRECOGNIZED
-        ? `other line${rows === 1 ? '' : 's'}`
+        ? `other line${count === 1 ? '' : 's'}`
         : `${filters.events.join(', ')} events`,
     text: `not matching “${filters.text}”`,
   }
-  return `${formatCount(rows)} ${names[reason]}`
+  return `${formatCount(count)} ${names[reason]}`
 }

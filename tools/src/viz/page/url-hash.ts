@@ -34,19 +34,21 @@ export function writeHash(view: ViewState): string {
 }
 
 /** Parses a hash for a run with this many rows, ignoring anything invalid. */
-export function readHash(hash: string, rows: number, defaults: Filters): ViewState {
+export function readHash(hash: string, rowCount: number, defaults: Filters): ViewState {
   const fields = new URLSearchParams(hash.replace(/^#/, ''))
-  const row = (text: string | null) => {
+  const parseRow = (text: string | null) => {
     const number = Number(text)
-    return Number.isInteger(number) && number >= 1 && number <= rows ? number - 1 : null
+    return Number.isInteger(number) && number >= 1 && number <= rowCount
+      ? number - 1
+      : null
   }
-  const list = (name: string) => fields.get(name)?.split(',').filter(Boolean) ?? []
-  const heartbeats = fields.get('hb')
+  const parseList = (name: string) => fields.get(name)?.split(',').filter(Boolean) ?? []
+  const heartbeatParam = fields.get('hb')
   return {
-    selected: row(fields.get('e')),
-    top: row(fields.get('top')),
-    pinned: list('pin')
-      .map(row)
+    selected: parseRow(fields.get('e')),
+    top: parseRow(fields.get('top')),
+    pinned: parseList('pin')
+      .map(parseRow)
       .filter((pin) => pin !== null),
     spacing: fields.get('space') === 'time' ? 'time' : 'even',
     look: parseViewMode(fields.get('look')),
@@ -54,11 +56,13 @@ export function readHash(hash: string, rows: number, defaults: Filters): ViewSta
       ...NO_FILTERS,
       text: fields.get('q') ?? '',
       onlyFound: fields.get('only') === '1',
-      hideHeartbeats: heartbeats === null ? defaults.hideHeartbeats : heartbeats === '0',
-      servers: list('hs').map(Number).filter(Number.isInteger),
+      hideHeartbeats:
+        heartbeatParam === null ? defaults.hideHeartbeats : heartbeatParam === '0',
+      servers: parseList('hs').map(Number).filter(Number.isInteger),
       methods: fields.getAll('hm'),
       // `writeHash` always writes `hb`, so without it the defaults apply.
-      events: heartbeats === null && !fields.has('he') ? defaults.events : list('he'),
+      events:
+        heartbeatParam === null && !fields.has('he') ? defaults.events : parseList('he'),
     },
   }
 }

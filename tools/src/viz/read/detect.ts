@@ -16,21 +16,21 @@ const TEST_FIELD = /[{,] ?"test": ?"/
 const TIME_FIELD = /[{,] ?"time": ?-?\d/
 const TEST_OUTPUT =
   /"Action":"(?:start|run|output)"|time {2}server {2}role +term {2}what happens/
-const GO_ORIGINAL =
+const GO_ORIGINAL_LINE =
   /:\d\d(?:\.\d+)? (?:\S+\.go:\d+: )?\[(?:TEST\] |kv \d+\] |\d+\] (?:election timer started \(|listening at |becomes (?:Follower with term=|Candidate \(currentTerm=|Leader; term=|Dead)|(?:RequestVote|AppendEntries): \{Term:))/
 /** The layout of the Go original, which its forks fill with their own messages. */
 const GO_LAYOUT = /(?<!\d{4}[-/]\d\d[-/]\d\d[ T])\d\d:\d\d:\d\d(?:\.\d+)? \[\d+\]/
-const GO_TEST = /=== RUN |--- (?:PASS|FAIL|SKIP): /
-const COURSE_TEST = /^Test(?: \(\d[A-Z]\))?: /
+const GO_TEST_LINE = /=== RUN |--- (?:PASS|FAIL|SKIP): /
+const COURSE_TEST_LINE = /^Test(?: \(\d[A-Z]\))?: /
 
 export type StreamFormat = LogFormat | typeof TEST_LOG | typeof LIVE_LOG
 
 /** Detects the format of a stream from its first lines. */
 export class FormatDetector {
   private readonly options: FormatOptions
-  private best: LogFormat | undefined
-  private confirmed: StreamFormat | undefined
-  private sampled = 0
+  private bestFormat: LogFormat | undefined
+  private confirmedFormat: StreamFormat | undefined
+  private sampledCount = 0
   private hasGoLayout = false
   private hasGoTest = false
   private hasCourseTest = false
@@ -41,42 +41,43 @@ export class FormatDetector {
 
   /** The best match so far. */
   get format(): StreamFormat | undefined {
-    if (this.confirmed) return this.confirmed
+    if (this.confirmedFormat) return this.confirmedFormat
     if (this.hasGoLayout && !this.hasCourseTest && !this.isSpecific) return TEST_LOG
-    return this.best ?? (this.hasGoTest || this.hasGoLayout ? TEST_LOG : undefined)
+    return this.bestFormat ?? (this.hasGoTest || this.hasGoLayout ? TEST_LOG : undefined)
   }
 
   get isDone(): boolean {
-    const needed = this.isSpecific ? SPECIFIC_SAMPLE_LINES : GENERIC_SAMPLE_LINES
-    return this.confirmed !== undefined || this.sampled >= needed
+    const sampleSize = this.isSpecific ? SPECIFIC_SAMPLE_LINES : GENERIC_SAMPLE_LINES
+    return this.confirmedFormat !== undefined || this.sampledCount >= sampleSize
   }
 
   add(text: string, fields: Fields | null): void {
     const { options } = this
-    this.best = FORMATS.find(
-      (format) => format === this.best || looksLikeFormat(format, text, fields, options),
+    this.bestFormat = FORMATS.find(
+      (format) =>
+        format === this.bestFormat || looksLikeFormat(format, text, fields, options),
     )
-    const start = text.slice(0, SEARCHED_CHARACTERS)
-    this.hasGoLayout ||= !fields && GO_LAYOUT.test(start)
-    this.hasGoTest ||= GO_TEST.test(start)
-    this.hasCourseTest ||= COURSE_TEST.test(start)
-    if (this.format) this.sampled += 1
+    const prefix = text.slice(0, SEARCHED_CHARACTERS)
+    this.hasGoLayout ||= !fields && GO_LAYOUT.test(prefix)
+    this.hasGoTest ||= GO_TEST_LINE.test(prefix)
+    this.hasCourseTest ||= COURSE_TEST_LINE.test(prefix)
+    if (this.format) this.sampledCount += 1
     const hasMappedField = Object.values(options.fields ?? {}).some(
       (name) => fields?.[name] !== undefined,
     )
-    if (this.best === pattern || (this.best === json && hasMappedField))
-      this.confirmed = this.best
+    if (this.bestFormat === pattern || (this.bestFormat === json && hasMappedField))
+      this.confirmedFormat = this.bestFormat
     else if (TEST_FIELD.test(text) && TIME_FIELD.test(text)) {
-      this.confirmed = text.startsWith('data:') ? LIVE_LOG : TEST_LOG
+      this.confirmedFormat = text.startsWith('data:') ? LIVE_LOG : TEST_LOG
     } else if (
-      TEST_OUTPUT.test(start) ||
-      (!this.hasCourseTest && GO_ORIGINAL.test(start))
+      TEST_OUTPUT.test(prefix) ||
+      (!this.hasCourseTest && GO_ORIGINAL_LINE.test(prefix))
     ) {
-      this.confirmed = TEST_LOG
+      this.confirmedFormat = TEST_LOG
     }
   }
 
   get isSpecific(): boolean {
-    return this.best !== undefined && SPECIFIC_FORMATS.includes(this.best)
+    return this.bestFormat !== undefined && SPECIFIC_FORMATS.includes(this.bestFormat)
   }
 }

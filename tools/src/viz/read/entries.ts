@@ -17,7 +17,7 @@ const asIndex = (value: unknown): number | undefined =>
 /** Numbers the entries that have no `index`, and reads whole logs from `state.log`. */
 export class EntryIndexer {
   /** By test, then by server. */
-  private readonly tests = new Map<
+  private readonly logsByTest = new Map<
     unknown,
     Map<unknown, { next: number; log: string[] }>
   >()
@@ -25,7 +25,8 @@ export class EntryIndexer {
   /** Returns null if the line has no entries, or if they have their own indexes. */
   read(fields: Fields): IndexedEntries | null {
     const { event, entries } = fields
-    if (event === 'test-start' || event === 'test-end') this.tests.delete(fields.test)
+    if (event === 'test-start' || event === 'test-end')
+      this.logsByTest.delete(fields.test)
     const state = isObject(fields.state) ? fields.state : NO_STATE
     if (entries === undefined && state.log === undefined && event !== 'truncate')
       return null
@@ -56,9 +57,9 @@ export class EntryIndexer {
   }
 
   private serverOf({ test, server }: Fields): { next: number; log: string[] } {
-    const servers = this.tests.get(test) ?? new Map()
+    const servers = this.logsByTest.get(test) ?? new Map()
     if (!servers.has(server))
-      this.tests.set(test, servers.set(server, { next: 1, log: [] }))
+      this.logsByTest.set(test, servers.set(server, { next: 1, log: [] }))
     return servers.get(server)
   }
 }
@@ -70,7 +71,7 @@ function indexLog(log: readonly Fields[], state: Fields): IndexedEntries {
     asIndex(log[0]?.index) ??
     (last === undefined ? asIndex(state.firstLogIndex) : last - log.length + 1)
   const hasSentinel = log[0]?.term === 0
-  const entries = numberFrom(first ?? (hasSentinel ? 0 : 1), log)
+  const entries = assignIndexes(first ?? (hasSentinel ? 0 : 1), log)
   return {
     entries: hasSentinel ? entries.slice(1) : entries,
     isIndexInferred: first === undefined,
@@ -83,22 +84,22 @@ function indexAppend(
   index: number | undefined,
   log: IndexedEntries | null,
   lastLogIndex: number | undefined,
-  next: number,
+  nextIndex: number,
 ): IndexedEntries {
   if (index !== undefined && entries.length === 1)
-    return { entries: numberFrom(index, entries), isIndexInferred: false }
+    return { entries: assignIndexes(index, entries), isIndexInferred: false }
   const last = lastLogIndex ?? log?.entries.at(-1)?.index
   if (last === undefined)
-    return { entries: numberFrom(index ?? next, entries), isIndexInferred: true }
+    return { entries: assignIndexes(index ?? nextIndex, entries), isIndexInferred: true }
   const first = last - entries.length + 1
   const isConfirmed = index === first || index === last
   return {
-    entries: numberFrom(isConfirmed ? first : (index ?? first), entries),
+    entries: assignIndexes(isConfirmed ? first : (index ?? first), entries),
     isIndexInferred: !isConfirmed,
   }
 }
 
-function numberFrom(first: number, entries: readonly Fields[]): LoggedEntry[] {
+function assignIndexes(first: number, entries: readonly Fields[]): LoggedEntry[] {
   return entries.map((entry, i) => ({
     ...entry,
     index: Math.max(0, first) + i,

@@ -19,13 +19,13 @@ export class GoProcess {
   /** The ids of servers that came back to life after they were stopped. */
   readonly revived = new Set<number>()
   /** By server id: the clusters in which that server has not stopped. */
-  private readonly running = new Map<number, Set<GoCluster>>()
+  private readonly liveClusters = new Map<number, Set<GoCluster>>()
   private readonly firstCluster = new Map<number, GoCluster>()
 
   record(id: number, cluster: GoCluster, isRunning: boolean): void {
     if (!this.firstCluster.has(id)) this.firstCluster.set(id, cluster)
-    const clusters = this.running.get(id) ?? new Set()
-    this.running.set(id, clusters)
+    const clusters = this.liveClusters.get(id) ?? new Set()
+    this.liveClusters.set(id, clusters)
     if (isRunning) clusters.add(cluster)
     else clusters.delete(cluster)
   }
@@ -36,7 +36,7 @@ export class GoProcess {
 
   runsElsewhere(id: number, cluster: GoCluster): boolean {
     if (this.revived.has(id)) return true
-    const clusters = this.running.get(id)
+    const clusters = this.liveClusters.get(id)
     return clusters !== undefined && clusters.size > (clusters.has(cluster) ? 1 : 0)
   }
 }

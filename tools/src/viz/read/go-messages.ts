@@ -25,33 +25,33 @@ export interface ParsedGoRpc {
   readonly body: string | null
 }
 
-const BECOMES = /^becomes (Follower|Candidate|Leader|Dead)\b/
-const TERM = /(?:\bterm=|\bcurrentTerm=|\{Term:)(\d+)/
+const ROLE_CHANGE = /^becomes (Follower|Candidate|Leader|Dead)\b/
+const TERM_PATTERN = /(?:\bterm=|\bcurrentTerm=|\{Term:)(\d+)/
 const REQUEST_SENT = /^sending (\w+) to (\d+): (?:ni=-?\d+, args=)?(.*)$/
 const REQUEST_RECEIVED = /^(RequestVote|AppendEntries|InstallSnapshot): (\{.*\})/
 const REPLY_SENT = /^(?:\.\.\. )?(\w+) reply: &?(\{.*\})$/
 const REPLY_RECEIVED = /^received (\w+?)Reply (\{.*\})$/
 const APPEND_REPLY_RECEIVED = /^(\w+) reply from (\d+) (?:!?success)/
-const SENDER = /(?:CandidateId|LeaderId):(\d+)/
-const DROPPED = /^(drop|delay) (RequestVote|AppendEntries)/
-const COMMITS = /(?:setting commitIndex=|leader sets commitIndex := )(-?\d+)/
-const SUBMITS = /^Submit received by /
+const SENDER_PATTERN = /(?:CandidateId|LeaderId):(\d+)/
+const DROP_LINE = /^(drop|delay) (RequestVote|AppendEntries)/
+const COMMIT_LINE = /(?:setting commitIndex=|leader sets commitIndex := )(-?\d+)/
+const SUBMIT_LINE = /^Submit received by /
 
 /** Parses the free-form text that a server logs. */
 export function parseServerMessage(text: string): ParsedGoLine {
   const message = readMessage(text)
   if (message)
     return { event: message.isSent ? 'send' : 'receive', ...readTerm(text), message }
-  const [, role] = BECOMES.exec(text) ?? []
+  const [, role] = ROLE_CHANGE.exec(text) ?? []
   const entries = readLog(text)
   if (role) return { event: 'role', role: role as Role, ...readTerm(text), ...entries }
-  const [, commitIndex] = COMMITS.exec(text) ?? []
+  const [, commitIndex] = COMMIT_LINE.exec(text) ?? []
   if (commitIndex !== undefined) {
     return { event: 'commit', commitIndex: Number(commitIndex) }
   }
   if (text.startsWith('listening at ')) return { event: 'start' }
-  if (SUBMITS.test(text)) return { event: 'submit' }
-  if (DROPPED.test(text)) return { event: 'drop' }
+  if (SUBMIT_LINE.test(text)) return { event: 'submit' }
+  if (DROP_LINE.test(text)) return { event: 'drop' }
   if (text.startsWith('election timer started')) {
     return { event: 'timer', ...readTerm(text) }
   }
@@ -76,14 +76,14 @@ function readLog(text: string): { entries?: LoggedEntry[] } {
 /** Extracts the server's own term, which can differ from an incoming message's. */
 function readTerm(text: string): { term?: number } {
   const isIncoming = REQUEST_RECEIVED.test(text) || REPLY_RECEIVED.test(text)
-  const match = isIncoming ? /\bcurrentTerm=(\d+)/.exec(text) : TERM.exec(text)
+  const match = isIncoming ? /\bcurrentTerm=(\d+)/.exec(text) : TERM_PATTERN.exec(text)
   return match ? { term: Number(match[1]) } : {}
 }
 
 function readMessage(text: string): ParsedGoRpc | null {
   const requestSent = REQUEST_SENT.exec(text)
   if (requestSent)
-    return request(
+    return parsedRequest(
       requestSent[1] ?? '',
       true,
       Number(requestSent[2]),
@@ -92,21 +92,21 @@ function readMessage(text: string): ParsedGoRpc | null {
   const requestReceived = REQUEST_RECEIVED.exec(text)
   if (requestReceived) {
     const [, method = '', body = ''] = requestReceived
-    const sender = SENDER.exec(body)
+    const sender = SENDER_PATTERN.exec(body)
     const peer = sender ? Number(sender[1]) : null
-    return request(method, false, peer, body)
+    return parsedRequest(method, false, peer, body)
   }
   const replySent = REPLY_SENT.exec(text)
-  if (replySent) return reply(replySent[1] ?? '', true, null, replySent[2] ?? null)
+  if (replySent) return parsedReply(replySent[1] ?? '', true, null, replySent[2] ?? null)
   const replyReceived = REPLY_RECEIVED.exec(text)
   if (replyReceived)
-    return reply(replyReceived[1] ?? '', false, null, replyReceived[2] ?? null)
+    return parsedReply(replyReceived[1] ?? '', false, null, replyReceived[2] ?? null)
   const acked = APPEND_REPLY_RECEIVED.exec(text)
-  if (acked) return reply(acked[1] ?? '', false, Number(acked[2]), null)
+  if (acked) return parsedReply(acked[1] ?? '', false, Number(acked[2]), null)
   return null
 }
 
-function request(
+function parsedRequest(
   method: string,
   isSent: boolean,
   peer: number | null,
@@ -115,7 +115,7 @@ function request(
   return { method, kind: 'request', isSent, peer, body }
 }
 
-function reply(
+function parsedReply(
   method: string,
   isSent: boolean,
   peer: number | null,
@@ -124,7 +124,7 @@ function reply(
   return { method, kind: 'reply', isSent, peer, body }
 }
 
-const HARNESS =
+const HARNESS_FAULT =
   /^(Disconnect|Reconnect|Crash|Restart|PeerDropCallsAfterN|PeerDontDropCalls) (\d+)/
 
 const FAULT_KINDS: Readonly<Record<string, string>> = {
@@ -136,7 +136,7 @@ const FAULT_KINDS: Readonly<Record<string, string>> = {
 
 /** Parses the free-form text that the test harness logs. */
 export function parseHarnessMessage(text: string): ParsedGoLine {
-  const [, verb = '', peer] = HARNESS.exec(text) ?? []
+  const [, verb = '', peer] = HARNESS_FAULT.exec(text) ?? []
   const kind = FAULT_KINDS[verb]
   if (kind) return { event: 'fault', fault: { kind, peer: Number(peer) } }
   if (text.startsWith('submitting')) return { event: 'submit' }

@@ -29,7 +29,7 @@ export class GoRpcMatcher {
   /** Returns the RPC that a server's line refers to, or null if none matches. */
   match(server: number, message: ParsedGoRpc): Rpc | null {
     const { method, kind, body } = message
-    const call = this.find(server, message)
+    const call = this.resolveCall(server, message)
     if (!call) return null
     const isFromCaller = kind === 'request'
     return {
@@ -42,7 +42,7 @@ export class GoRpcMatcher {
     }
   }
 
-  private find(server: number, message: ParsedGoRpc): Call | null {
+  private resolveCall(server: number, message: ParsedGoRpc): Call | null {
     const { kind, isSent } = message
     if (kind === 'request') {
       return isSent

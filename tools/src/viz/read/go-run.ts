@@ -18,7 +18,7 @@ interface PendingRow {
   readonly isMessage: boolean
 }
 
-const MESSAGE = /^\s+\S+\.go:\d+:(?: |$)/
+const MESSAGE_LINE = /^\s+\S+\.go:\d+:(?: |$)/
 const CONTINUATION = /^ {4}/
 const DAY_MS = 24 * 60 * 60 * 1000
 const MAX_PENDING_ROWS = 50_000
@@ -32,7 +32,7 @@ const MAX_ROWS_AFTER_FATAL = 5
 export class GoRun {
   readonly name: string
   status: RunStatus = 'unfinished'
-  private readonly run: RunSink
+  private readonly sink: RunSink
   private durationMs: number | null = null
   private pending: PendingRow[] = []
   private readonly messages: string[] = []
@@ -41,13 +41,13 @@ export class GoRun {
   private crashReason: string | null = null
   private lastOutput = ''
   private lastUntagged: { text: string; row: number } | null = null
-  private rows = 0
+  private rowCount = 0
   private time: number | null = null
-  private days = 0
+  private daysElapsed = 0
 
-  constructor(run: RunSink) {
-    this.run = run
-    this.name = run.test
+  constructor(sink: RunSink) {
+    this.sink = sink
+    this.name = sink.test
   }
 
   get hasMessages(): boolean {
@@ -61,9 +61,10 @@ export class GoRun {
 
   /** Treats a backward jump of more than 12 hours as passing midnight. */
   setTimeOfDay(ms: number): void {
-    if (ms + this.days * DAY_MS < (this.time ?? 0) - DAY_MS / 2) this.days += 1
+    if (ms + this.daysElapsed * DAY_MS < (this.time ?? 0) - DAY_MS / 2)
+      this.daysElapsed += 1
     const isFirst = this.time === null
-    const time = ms + this.days * DAY_MS
+    const time = ms + this.daysElapsed * DAY_MS
     if (isFirst) this.pending = this.pending.map((row) => ({ ...row, time }))
     this.time = time
   }
@@ -77,10 +78,10 @@ export class GoRun {
   /** Adds a line that no server, client or harness has tagged. */
   addText(line: GoLine): void {
     const msg = line.text.trim()
-    const isMessage = MESSAGE.test(line.text)
+    const isMessage = MESSAGE_LINE.test(line.text)
     if (!isMessage && !(this.isInBlock && CONTINUATION.test(line.text))) {
       this.add({ event: 'note', msg }, line)
-      this.lastUntagged = { text: msg, row: this.rows }
+      this.lastUntagged = { text: msg, row: this.rowCount }
       return
     }
     if (!this.isInBlock) {
@@ -97,7 +98,7 @@ export class GoRun {
   exitReason(): string {
     if (this.crashReason !== null) return this.crashReason
     const last = this.lastUntagged
-    if (last && this.rows - last.row <= MAX_ROWS_AFTER_FATAL) return last.text
+    if (last && this.rowCount - last.row <= MAX_ROWS_AFTER_FATAL) return last.text
     const output = this.isInBlock ? this.messages[this.blockStart] : this.lastOutput
     return `The test binary exited ${output ? `after: ${output}` : 'during this test'}`
   }
@@ -121,11 +122,11 @@ export class GoRun {
     const allMessages = this.messages.join('\n')
     const stack = allMessages === '' || allMessages === message ? null : allMessages
     const failure = this.status === 'fail' && message ? { message, stack } : null
-    this.run.setResult(this.status, this.durationMs, failure)
+    this.sink.setResult(this.status, this.durationMs, failure)
   }
 
   private push(event: GoEvent, line: GoLine, isMessage: boolean): void {
-    this.rows += 1
+    this.rowCount += 1
     this.pending.push({ event, line, time: this.time, isMessage })
     const mustWait =
       this.status === 'unfinished' && (this.time === null || this.hasMessages)
@@ -137,7 +138,7 @@ export class GoRun {
     for (const { event, line, time, isMessage } of this.pending) {
       const failure = isMessage && blamesMessages && { event: 'check', isFailure: true }
       const row = { time: time ?? 0, test: this.name, ...event, ...failure }
-      this.run.add(row, line.bytes, line.location)
+      this.sink.add(row, line.bytes, line.location)
     }
     this.pending = []
   }

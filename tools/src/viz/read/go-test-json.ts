@@ -4,7 +4,7 @@ import type { Fields } from './ndjson.ts'
 import { plainText } from './plain-text.ts'
 import type { RunRegistry } from './runs.ts'
 
-const RESULTS: ReadonlyMap<unknown, string> = new Map([
+const RESULT_BY_ACTION: ReadonlyMap<unknown, string> = new Map([
   ['pass', 'PASS'],
   ['fail', 'FAIL'],
   ['skip', 'SKIP'],
@@ -35,7 +35,7 @@ export class GoJsonReader {
     // The Test field replaces the `=== NAME` lines of `go test -v`.
     if (typeof Test === 'string' && pkg.line === '') pkg.reader.switchTo(Test)
     if (typeof Output === 'string') this.appendOutput(pkg, Output, location)
-    const result = RESULTS.get(Action)
+    const result = RESULT_BY_ACTION.get(Action)
     if (result === undefined || typeof Test !== 'string') return true
     this.appendOutput(pkg, pkg.line && '\n')
     // A program that dies prints no result.

@@ -7,17 +7,18 @@ import type { RunRegistry } from './runs.ts'
 /** The header of Go's `log` package (date, time, file), and the rest of the line. */
 const LOG_LINE =
   /^(\d{4}\/\d\d\/\d\d )?(\d\d):(\d\d):(\d\d(?:\.\d+)?) (\S+\.go:\d+: )?(.*)$/s
-const TAGGED = /^\[([^\]]*)\] ?(.*)$/s
+const TAGGED_LINE = /^\[([^\]]*)\] ?(.*)$/s
 const KNOWN_TAG = /^(?:(?:kv |client)?\d+|TEST)$/
 const TEST_MARKER = /^=== (RUN|CONT|NAME|PAUSE)(?:\s+(.*))?$/
 const RUN_MARKER = /^=== RUN\s/
-const RESULT = /^\s*--- (PASS|FAIL|SKIP): (.*) \(([\d.]+)s\)\s*$/
+const RESULT_LINE = /^\s*--- (PASS|FAIL|SKIP): (.*) \(([\d.]+)s\)\s*$/
 /** The summary of the package, which `go test` prints after its tests. */
 const TRAILER = /^(?:PASS|FAIL|ok\s|\?\s|exit status|coverage:|testing:|go: )/
-const EXIT = /^(?:exit status [1-9]\d*|Process completed with exit code [1-9]\d*\.)$/
-const PANIC = /^(?:panic: |fatal error: )/
+const EXIT_LINE =
+  /^(?:exit status [1-9]\d*|Process completed with exit code [1-9]\d*\.)$/
+const PANIC_LINE = /^(?:panic: |fatal error: )/
 /** The last line of a package, after which no line belongs to its tests. */
-const PACKAGE = /^(ok|FAIL|\?)\s+\S+\s+(?:[\d.]+s|\(cached\)|\[)/
+const PACKAGE_RESULT = /^(ok|FAIL|\?)\s+\S+\s+(?:[\d.]+s|\(cached\)|\[)/
 /** GitHub Actions puts this before anything that looks like a compiler error. */
 const ANNOTATION = /^##\[(?:error|warning)\]/
 
@@ -33,8 +34,8 @@ export class GoTestReader {
   private readonly paused = new Set<GoRun>()
   /** Tests that have resumed after `t.Parallel()` and have no result yet. */
   private readonly parallel = new Set<GoRun>()
-  private readonly interleaved = new Set<string>()
-  private readonly mixed = new Set<string>()
+  private readonly interleavedTests = new Set<string>()
+  private readonly mixedTests = new Set<string>()
   /** Go can print the reason for these failures after their results. */
   private recentFailures: GoRun[] = []
   private process = new GoProcess()
@@ -79,15 +80,17 @@ export class GoTestReader {
 
   /** Warnings about the log as a whole. */
   notes(): string[] {
-    const mixed = [...this.mixed].filter((name) => !this.interleaved.has(name))
+    const mixedTests = [...this.mixedTests].filter(
+      (name) => !this.interleavedTests.has(name),
+    )
     return [
       ...warning(
-        [...this.interleaved],
+        [...this.interleavedTests],
         'parallel tests share one output, so lines may appear under the wrong test and are not checked',
         'rerun with go test -parallel 1',
       ),
       ...warning(
-        mixed,
+        mixedTests,
         'some lines seem to come from a second cluster or an earlier test, so the checks stop there',
         'run one test at a time with go test -v -run',
       ),
@@ -119,14 +122,14 @@ export class GoTestReader {
     const at = Math.max(line.lastIndexOf('--- '), line.lastIndexOf('=== '))
     if (at <= 0 || line.slice(0, at).trim() === '') return 0
     const rest = line.slice(at)
-    const [, , test = ''] = RESULT.exec(rest) ?? []
+    const [, , test = ''] = RESULT_LINE.exec(rest) ?? []
     return this.isRunning(test) || RUN_MARKER.test(rest) ? at : 0
   }
 
   private handleLogLine(line: GoLine): boolean {
     const [, date, hours, minutes, seconds, file, rest] = LOG_LINE.exec(line.text) ?? []
     if (rest === undefined) return false
-    const [, tag, text = ''] = TAGGED.exec(rest) ?? []
+    const [, tag, text = ''] = TAGGED_LINE.exec(rest) ?? []
     // Libraries use the default header too, with tags such as [INFO].
     const isEvent = tag !== undefined && (!(date || file) || KNOWN_TAG.test(tag))
     if (!isEvent && !this.current) return false
@@ -137,7 +140,7 @@ export class GoTestReader {
     if (isEvent) {
       const cluster = this.clusterOf(run)
       run.add(cluster.read(tag, text), line)
-      if (cluster.isMixed) this.mixed.add(run.name)
+      if (cluster.isMixed) this.mixedTests.add(run.name)
     } else run.addText(line)
     return true
   }
@@ -146,7 +149,7 @@ export class GoTestReader {
     for (const other of this.parallel) {
       if (other.contains(run) || run.contains(other)) continue
       for (const test of [other, run]) {
-        this.interleaved.add(test.name)
+        this.interleavedTests.add(test.name)
         this.clusterOf(test).isMixed = true
       }
     }
@@ -164,7 +167,7 @@ export class GoTestReader {
   }
 
   private handleResult(line: GoLine): boolean {
-    const [, verdict, test, seconds] = RESULT.exec(line.text) ?? []
+    const [, verdict, test, seconds] = RESULT_LINE.exec(line.text) ?? []
     if (verdict === undefined || test === undefined) return false
     const run = this.unfinished.get(test) ?? this.begin(test)
     this.unfinished.delete(test)
@@ -182,7 +185,7 @@ export class GoTestReader {
 
   private handleText(line: GoLine): boolean {
     const { text } = line
-    const [, verdict] = PACKAGE.exec(text) ?? []
+    const [, verdict] = PACKAGE_RESULT.exec(text) ?? []
     if (verdict !== undefined) {
       this.hasFailed = verdict === 'FAIL'
       this.finish()
@@ -190,8 +193,8 @@ export class GoTestReader {
     }
     const run = this.current?.status === 'fail' ? this.current : this.activeRun()
     if (!run) return TRAILER.test(text)
-    if (EXIT.test(text)) this.hasFailed = true
-    else if (PANIC.test(text)) {
+    if (EXIT_LINE.test(text)) this.hasFailed = true
+    else if (PANIC_LINE.test(text)) {
       run.add({ event: 'check', msg: text, isFailure: true }, line)
       this.crash(run, text)
     } else if (!TRAILER.test(text)) run.addText(line)

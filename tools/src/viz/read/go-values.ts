@@ -3,9 +3,9 @@ export function readGoFields(text: string): Record<string, unknown> {
   const fields: Record<string, unknown> = {}
   let rest = text.startsWith('{') ? text.slice(1, -1) : text
   for (;;) {
-    const [match, name = '', start = ''] = /^\s*([A-Za-z]\w*):(.?)/s.exec(rest) ?? []
+    const [match, name = '', firstChar = ''] = /^\s*([A-Za-z]\w*):(.?)/s.exec(rest) ?? []
     if (match === undefined) return fields
-    const valueStart = match.length - start.length
+    const valueStart = match.length - firstChar.length
     const length = valueLength(rest.slice(valueStart))
     const value = rest.slice(valueStart, valueStart + length)
     fields[name.charAt(0).toLowerCase() + name.slice(1)] = readGoValue(value)

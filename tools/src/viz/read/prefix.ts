@@ -9,7 +9,7 @@ const SEARCH_LENGTH = 2000
 /**
  * Indentation, a file name, or text with a digit, `|` or `>` that ends in a separator.
  */
-const PREFIX = /^(?:\s*|[^"{}]*[\d|>][^"{}]*[\s:>|\]]|[^\s"{}]+:)$/
+const PLAUSIBLE_PREFIX = /^(?:\s*|[^"{}]*[\d|>][^"{}]*[\s:>|\]]|[^\s"{}]+:)$/
 
 /**
  * Strips the prefix that another program added to each line, such as a CI timestamp, a
@@ -28,7 +28,8 @@ export class PrefixStripper {
     const start = LINE_START.exec(line.slice(0, SEARCH_LENGTH))?.index ?? -1
     if (start === 0) this.hasNoPrefix = this.pattern === null
     const prefix = line.slice(0, start)
-    if (start <= 0 || start > MAX_PREFIX_LENGTH || !PREFIX.test(prefix)) return line
+    if (start <= 0 || start > MAX_PREFIX_LENGTH || !PLAUSIBLE_PREFIX.test(prefix))
+      return line
     this.pattern = prefixPattern(prefix)
     return line.slice(start)
   }

@@ -38,23 +38,24 @@ export async function readLog(
   const unwrapper = new Unwrapper(
     (text) => options.pattern !== undefined && pattern.recognizes(text, null, options),
   )
-  const input = new Demultiplexer(file, options, collector)
-  let number = 0
+  const demux = new Demultiplexer(file, options, collector)
+  let lineNumber = 0
   try {
     for await (const lines of readLines(source, options.limits)) {
-      input.take(unwrapper.take(lines.map((bytes) => ({ bytes, number: ++number }))))
+      demux.take(unwrapper.take(lines.map((bytes) => ({ bytes, number: ++lineNumber }))))
       await options.onBytes(lines.reduce((bytes, line) => bytes + line.length + 1, 0))
     }
   } finally {
     // A corrupt file still shows the events before the corruption.
-    input.take(unwrapper.finish())
-    input.finish(isOptional)
-    if (!options.collector) input.notes.push(...(await finishAlone(collector, options)))
+    demux.take(unwrapper.finish())
+    demux.finish(isOptional)
+    if (!options.collector)
+      demux.notes.push(...(await finishStandalone(collector, options)))
   }
-  return { notes: [...new Set(input.notes)], other: input.other.describe() }
+  return { notes: [...new Set(demux.notes)], other: demux.other.describe() }
 }
 
-async function finishAlone(
+async function finishStandalone(
   collector: LogCollector,
   options: ReadOptions,
 ): Promise<string[]> {

@@ -20,7 +20,7 @@ const RPC_LINE = new RegExp(
 const MAX_LINE_BYTES = 900
 const MAX_SENDERS = 1000
 const MAX_LINKS = 100
-const RECENT_ARGS = 4
+const MAX_RECENT_ARGS = 4
 
 type RpcEvent = Required<
   Pick<RunEvent, 'time' | 'test' | 'server' | 'event' | 'term' | 'role' | 'rpc' | 'msg'>
@@ -79,7 +79,7 @@ export class RpcLineParser {
     try {
       const args: Fields = JSON.parse(text)
       dropInvalidArgs(args)
-      if (recentArgs.unshift({ text, args }) > RECENT_ARGS) recentArgs.pop()
+      if (recentArgs.unshift({ text, args }) > MAX_RECENT_ARGS) recentArgs.pop()
       return args
     } catch {
       return null

@@ -47,7 +47,7 @@ export class LogStream {
   private readonly detector: FormatDetector
   private reader: FormatReader | TestLogReader | undefined
   private lines: InputLine[] = []
-  private bytes = 0
+  private sampleBytes = 0
 
   constructor(context: StreamContext, options: StreamOptions) {
     this.source = context.source
@@ -74,9 +74,9 @@ export class LogStream {
     if (this.reader) return
     const { text, fields } = decodeLine(line.bytes)
     this.detector.add(text, fields)
-    this.bytes += line.bytes.length
+    this.sampleBytes += line.bytes.length
     const maxLines = this.source ? MAX_PROGRAM_SAMPLE_LINES : MAX_SAMPLE_LINES
-    const isFull = this.lines.length >= maxLines || this.bytes >= MAX_SAMPLE_BYTES
+    const isFull = this.lines.length >= maxLines || this.sampleBytes >= MAX_SAMPLE_BYTES
     if (isFull && !this.isRecognized) this.skipSample()
     else if (isFull || this.detector.isDone) this.reader = this.createReader()
   }
@@ -113,7 +113,7 @@ export class LogStream {
       this.context.other.add(bytes.toString('utf8'))
       this.options.onSkip(this.source ? null : invalidEventReason(bytes), number)
     }
-    this.bytes = 0
+    this.sampleBytes = 0
   }
 
   private createReader(): FormatReader | TestLogReader {

@@ -1,11 +1,11 @@
 import type { Role, RunEvent, SourceLocation } from '../shared/event.ts'
 import type { RunRegistry, RunSink } from './runs.ts'
 
-const HEADING = /^\s*time {2}server {2}role +term {2}what happens$/
-const ROW =
+const HEADING_LINE = /^\s*time {2}server {2}role +term {2}what happens$/
+const EVENT_LINE =
   /^\s*(\d+\.\d{3}) {2}(?:TEST|c(\d+)|(\d+)) +(Follower|Candidate|Leader|Dead)? *(?:t(\d+))? +(\S.*)$/
-const RESULT = /^(PASS|FAIL) {2}(.*) \((\d+) ms\)$/
-const ERROR = /^ {2}(\S.*)$/
+const RESULT_LINE = /^(PASS|FAIL) {2}(.*) \((\d+) ms\)$/
+const ERROR_LINE = /^ {2}(\S.*)$/
 
 interface TerminalRun {
   readonly run: RunSink
@@ -29,15 +29,15 @@ export class TerminalReader {
   }
 
   take(text: string, location?: SourceLocation): boolean {
-    const before = this.previousLine
+    const testName = this.previousLine
     this.previousLine = text
-    if (HEADING.test(text) && before !== '') {
+    if (HEADING_LINE.test(text) && testName !== '') {
       this.current = {
-        run: this.runs.begin(before, 'raft'),
+        run: this.runs.begin(testName, 'raft'),
         failedAfterMs: null,
         errors: [],
       }
-      this.byTest.set(before, this.current)
+      this.byTest.set(testName, this.current)
       return true
     }
     if (!this.current) return false
@@ -53,7 +53,7 @@ export class TerminalReader {
   }
 
   private handleRow(run: RunSink, text: string, location?: SourceLocation): boolean {
-    const [, time, client, server, role, term, msg = ''] = ROW.exec(text) ?? []
+    const [, time, client, server, role, term, msg = ''] = EVENT_LINE.exec(text) ?? []
     if (time === undefined) return false
     const event: RunEvent = {
       time: Number(time),
@@ -70,12 +70,12 @@ export class TerminalReader {
   }
 
   private handleResult(text: string): boolean {
-    const [, verdict, test = '', ms] = RESULT.exec(text) ?? []
+    const [, verdict, test = '', ms] = RESULT_LINE.exec(text) ?? []
     const endedRun = this.byTest.get(test)
     if (endedRun && verdict === 'PASS') endedRun.run.setResult('pass', Number(ms), null)
     if (endedRun && verdict === 'FAIL') endedRun.failedAfterMs = Number(ms)
     if (endedRun) this.current = endedRun
-    const [, error] = ERROR.exec(text) ?? []
+    const [, error] = ERROR_LINE.exec(text) ?? []
     if (error !== undefined && this.current?.failedAfterMs != null) {
       this.current.errors.push(error)
     }

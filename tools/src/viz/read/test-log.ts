@@ -44,10 +44,10 @@ export class TestLogReader {
   private readonly goReader: GoTestReader
   private readonly goJsonReader: GoJsonReader
   private readonly terminalReader: TerminalReader
-  private readonly prefix = new PrefixStripper()
+  private readonly prefixStripper = new PrefixStripper()
   private readonly unwrapper = new LineUnwrapper()
   private pending: PendingLine | null = null
-  private readonly rpcLines = new RpcLineParser()
+  private readonly rpcParser = new RpcLineParser()
   private readonly indexer = new EntryIndexer()
 
   constructor(options: TestLogOptions) {
@@ -60,7 +60,7 @@ export class TestLogReader {
   /** @param lines the batch that contains the line. */
   take({ bytes: line, number }: InputLine, lines: readonly InputLine[]): void {
     const decoded = line.toString('utf8')
-    const message = this.rpcLines.parse(line, decoded)
+    const message = this.rpcParser.parse(line, decoded)
     if (message) {
       this.flushPending()
       this.options.events.add(message, line, number)
@@ -103,7 +103,7 @@ export class TestLogReader {
 
   /** Strips color codes and any prefix that another program added. */
   private cleanText(line: Buffer): string {
-    return this.prefix.remove(plainText(line.toString('utf8')))
+    return this.prefixStripper.remove(plainText(line.toString('utf8')))
   }
 
   private flushPending(): void {
@@ -120,13 +120,13 @@ export class TestLogReader {
   private handleLine(
     fields: Fields | null,
     line: Buffer,
-    number: number,
+    lineNumber: number,
     knownText?: string,
   ): void {
-    if (fields && this.handleFields(fields, line, number)) return
+    if (fields && this.handleFields(fields, line, lineNumber)) return
     if (line !== OVERSIZED_LINE) {
       const text = knownText ?? line.toString('utf8')
-      const location = { file: this.options.file, line: number }
+      const location = { file: this.options.file, line: lineNumber }
       if (
         this.terminalReader.take(text, location) ||
         this.goReader.take(text, line, location)
@@ -134,14 +134,14 @@ export class TestLogReader {
         return
       this.options.other.add(text)
     }
-    this.options.onSkip(invalidEventReason(line), number)
+    this.options.onSkip(invalidEventReason(line), lineNumber)
   }
 
-  private handleFields(fields: Fields, line: Buffer, number: number): boolean {
+  private handleFields(fields: Fields, line: Buffer, lineNumber: number): boolean {
     const { events, file } = this.options
     const entries = this.indexer.read(fields)
     const event = toTestLogEvent(fields)
-    if (event) events.add(entries ? { ...event, ...entries } : event, line, number)
-    return event !== null || this.goJsonReader.take(fields, { file, line: number })
+    if (event) events.add(entries ? { ...event, ...entries } : event, line, lineNumber)
+    return event !== null || this.goJsonReader.take(fields, { file, line: lineNumber })
   }
 }

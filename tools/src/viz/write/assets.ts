@@ -37,15 +37,15 @@ export const HISTORY_PAGE: PageKind = {
   entries: ['history-main.ts', 'history-style.css'],
 }
 
-const assets = new Map<string, Promise<Assets>>()
+const assetCache = new Map<string, Promise<Assets>>()
 
 /**
  * Returns a page's bundled, minified script and stylesheet. For a small page, bundling
  * takes longer than everything else, so the result is cached until a source changes.
  */
 export function loadAssets(kind: PageKind): Promise<Assets> {
-  const loading = assets.get(kind.name) ?? cachedBundle(kind)
-  assets.set(kind.name, loading)
+  const loading = assetCache.get(kind.name) ?? cachedBundle(kind)
+  assetCache.set(kind.name, loading)
   return loading
 }
 
@@ -95,7 +95,7 @@ async function bundle({ folder, entries }: PageKind): Promise<Assets> {
     target: ['chrome110', 'firefox115', 'safari17'],
     tsconfigRaw: '{}',
   })
-  const text = (extension: string) =>
+  const outputText = (extension: string) =>
     result.outputFiles.find(({ path }) => path.endsWith(extension))?.text ?? ''
-  return { script: text('.js'), style: text('.css') }
+  return { script: outputText('.js'), style: outputText('.css') }
 }

@@ -20,14 +20,14 @@ const NO_BYTES = Buffer.alloc(0)
 /** Compresses buffers on the thread pool, a few at a time. */
 export class Compressor {
   private readonly pending = new Set<Promise<Buffer>>()
-  private total = 0
+  private totalBytes = 0
 
   /** Compresses the buffers as one, without copying large ones. */
   pack(...parts: Buffer[]): Promise<Buffer> {
     const size = parts.reduce((sum, { length }) => sum + length, 0)
-    this.total += size
+    this.totalBytes += size
     const level =
-      this.total > LARGE_INPUT_BYTES ? FAST_LEVEL : constants.Z_DEFAULT_COMPRESSION
+      this.totalBytes > LARGE_INPUT_BYTES ? FAST_LEVEL : constants.Z_DEFAULT_COMPRESSION
     const isSmall = parts.length > 1 && size <= LARGE_INPUT_BYTES
     const packed = deflateAll(isSmall ? [Buffer.concat(parts)] : parts, level)
     this.pending.add(packed)
@@ -66,9 +66,9 @@ export class RawChunks {
   readonly packed: Promise<Buffer>[] = []
   private bytes: Buffer = NO_BYTES
   /** Buffers free for reuse, since touching new memory is slow. */
-  private readonly spare: Buffer[] = []
-  private used = 0
-  private lines = 0
+  private readonly spareBuffers: Buffer[] = []
+  private usedBytes = 0
+  private lineCount = 0
   private readonly compressor: CompressorLike
 
   constructor(compressor: CompressorLike) {
@@ -77,32 +77,37 @@ export class RawChunks {
 
   /** Copies the line, because the caller reuses its buffer. */
   add(line: Buffer): void {
-    if (this.used + line.length > this.bytes.length) this.ensureCapacity(line.length)
-    this.bytes.set(line, this.used)
-    this.used += line.length
-    this.lines += 1
+    if (this.usedBytes + line.length > this.bytes.length)
+      this.ensureCapacity(line.length)
+    this.bytes.set(line, this.usedBytes)
+    this.usedBytes += line.length
+    this.lineCount += 1
   }
 
   flush(): void {
-    if (this.lines === 0) return
+    if (this.lineCount === 0) return
     const { bytes } = this
-    const packed = this.compressor.pack(bytes.subarray(0, this.used))
-    const recycle = () => this.spare.push(bytes)
+    const packed = this.compressor.pack(bytes.subarray(0, this.usedBytes))
+    const recycle = () => this.spareBuffers.push(bytes)
     packed.then(recycle, recycle)
-    this.rows.push(this.lines)
+    this.rows.push(this.lineCount)
     this.packed.push(packed)
-    this.bytes = this.spare.pop() ?? NO_BYTES
-    this.used = 0
-    this.lines = 0
+    this.bytes = this.spareBuffers.pop() ?? NO_BYTES
+    this.usedBytes = 0
+    this.lineCount = 0
   }
 
   /** Flushes a full chunk. The buffer grows by doubling, so short runs stay small. */
   private ensureCapacity(length: number): void {
-    if (this.used + length > CHUNK_BYTES) this.flush()
-    if (this.used + length <= this.bytes.length) return
-    const capacity = Math.max(this.used + length, 2 * this.bytes.length, INITIAL_BYTES)
+    if (this.usedBytes + length > CHUNK_BYTES) this.flush()
+    if (this.usedBytes + length <= this.bytes.length) return
+    const capacity = Math.max(
+      this.usedBytes + length,
+      2 * this.bytes.length,
+      INITIAL_BYTES,
+    )
     const grown = Buffer.allocUnsafeSlow(capacity)
-    this.bytes.copy(grown, 0, 0, this.used)
+    this.bytes.copy(grown, 0, 0, this.usedBytes)
     this.bytes = grown
   }
 }

@@ -8,7 +8,7 @@ import {
 
 /** Small, because a run has twenty columns and a log can have ten thousand runs. */
 const INITIAL_CAPACITY = 16
-const OTHER = 'other'
+const OVERFLOW_STRING = 'other'
 const MAX_BUFFER_BYTES = 1024 * 1024
 /** Few enough for the strings to die young, which makes them cheap to collect. */
 const MAX_RECENT_STRINGS = 1000
@@ -46,7 +46,7 @@ export class Column {
 
 /** Interns strings, identifying each by its index. */
 export class StringTable {
-  private readonly numbers = new Map<string, number>()
+  private readonly indexByText = new Map<string, number>()
   readonly strings: string[] = []
   private readonly maxSize: number
 
@@ -57,13 +57,14 @@ export class StringTable {
   }
 
   add(text: string): number {
-    const existing = this.numbers.get(text)
+    const existing = this.indexByText.get(text)
     if (existing !== undefined) return existing
-    if (this.strings.length >= this.maxSize && text !== OTHER) return this.add(OTHER)
-    const number = this.strings.length
-    this.numbers.set(text, number)
+    if (this.strings.length >= this.maxSize && text !== OVERFLOW_STRING)
+      return this.add(OVERFLOW_STRING)
+    const index = this.strings.length
+    this.indexByText.set(text, index)
     this.strings.push(text)
-    return number
+    return index
   }
 }
 
@@ -123,12 +124,12 @@ export class EncodedTextColumn {
   }
 
   numberOf(text: string): number {
-    let number = text === '' ? 0 : this.recent.get(text)
-    if (number !== undefined) return number
+    let index = text === '' ? 0 : this.recent.get(text)
+    if (index !== undefined) return index
     if (this.recent.size === MAX_RECENT_STRINGS) this.recent.clear()
-    number = this.texts.append(text)
-    this.recent.set(text, number)
-    return number
+    index = this.texts.append(text)
+    this.recent.set(text, index)
+    return index
   }
 }
 

@@ -22,8 +22,8 @@ type Span = Omit<FaultSpan, 'lane'> & { readonly place: FaultTarget }
 
 /** Pairs the simulator's fault events into spans with a first and a last row. */
 export class FaultSpans {
-  private readonly open = new Map<string, ActiveFault & { fromRow: number }>()
-  private readonly closed: Span[] = []
+  private readonly openSpans = new Map<string, ActiveFault & { fromRow: number }>()
+  private readonly closedSpans: Span[] = []
   private readonly servers: () => readonly number[]
 
   /** @param servers returns every server ID, since a partition marks all their lanes. */
@@ -57,11 +57,11 @@ export class FaultSpans {
 
   /** Returns all spans. Faults still active last until the end of the run. */
   finish(rows: number): Span[] {
-    const ongoing = [...this.open.values()].map((active) => ({
+    const ongoing = [...this.openSpans.values()].map((active) => ({
       ...active,
       toRow: rows,
     }))
-    return [...this.closed, ...ongoing].sort((a, b) => a.fromRow - b.fromRow)
+    return [...this.closedSpans, ...ongoing].sort((a, b) => a.fromRow - b.fromRow)
   }
 
   private begin(
@@ -72,15 +72,15 @@ export class FaultSpans {
   ): void {
     const [label, endLabel] = labels
     const key = `${target} ${kind} ${label}`
-    if (this.open.has(key)) return
-    this.open.set(key, { place: target, kind, to, label, endLabel, fromRow: row })
+    if (this.openSpans.has(key)) return
+    this.openSpans.set(key, { place: target, kind, to, label, endLabel, fromRow: row })
   }
 
   private endWhere(row: number, shouldEnd: FaultPredicate, endLabel?: string): void {
-    for (const [key, active] of [...this.open]) {
+    for (const [key, active] of [...this.openSpans]) {
       if (!shouldEnd(active)) continue
-      this.open.delete(key)
-      this.closed.push({ ...active, ...(endLabel && { endLabel }), toRow: row })
+      this.openSpans.delete(key)
+      this.closedSpans.push({ ...active, ...(endLabel && { endLabel }), toRow: row })
     }
   }
 
@@ -113,7 +113,7 @@ export function faultText(fault: Fault): string {
 
 /** The labels for a fault's start and end markers. */
 /** The faults that chaos testing injects into a machine, by their kind in a log. */
-const MACHINE_FAULTS: ReadonlyMap<string, string> = new Map([
+const MACHINE_FAULT_LABELS: ReadonlyMap<string, string> = new Map([
   ['pull-cable', 'network down'],
   ['put-cable', 'network up'],
   ['narrow-cable', 'bandwidth limited'],
@@ -154,7 +154,7 @@ function faultLabels(fault: Fault, direction = destinationSuffix(fault.to)): Lab
     case 'slow-disk':
       return ['slow disk', 'fast disk']
     default: {
-      const name = `${MACHINE_FAULTS.get(kind) ?? kind}${direction}`
+      const name = `${MACHINE_FAULT_LABELS.get(kind) ?? kind}${direction}`
       return [label ?? name, `${name} ends`]
     }
   }

@@ -1,7 +1,7 @@
 const MAX_NAME_LENGTH = 100
 
 /** Windows device names, which are reserved with any extension, and the index page. */
-const RESERVED = /^(?:index|con|prn|aux|nul|com\d|lpt\d)$/
+const RESERVED_NAME = /^(?:index|con|prn|aux|nul|com\d|lpt\d)$/
 
 /** Turns a test's name into a file name: letters, digits and hyphens, never a path. */
 export function slugify(text: string): string {
@@ -13,7 +13,7 @@ export function slugify(text: string): string {
     .slice(0, MAX_NAME_LENGTH)
     .replace(/^-+|-+$/g, '')
   if (slug === '') return 'test'
-  return RESERVED.test(slug) ? `test-${slug}` : slug
+  return RESERVED_NAME.test(slug) ? `test-${slug}` : slug
 }
 
 /** Hands out unique page file names within a directory. */

@@ -64,11 +64,14 @@ export function summarizePages(
   pages: readonly (Pick<TimelinePage, 'status'> & Partial<TimelinePage>)[],
 ): string {
   const tests = pages.filter(({ status }) => status !== 'log')
-  const logs = pages.length - tests.length
-  const violated = pages.filter(({ analysis }) => analysis?.violations.length).length
+  const logCount = pages.length - tests.length
+  const violatedCount = pages.filter(
+    ({ analysis }) => analysis?.violations.length,
+  ).length
   const parts = tests.length > 0 ? [testCounts(tests)] : []
-  if (logs > 0) parts.push(logs === 1 ? '1 cluster log' : `${logs} cluster logs`)
-  if (violated > 0) parts.push(`${violated} with invariant violations`)
+  if (logCount > 0)
+    parts.push(logCount === 1 ? '1 cluster log' : `${logCount} cluster logs`)
+  if (violatedCount > 0) parts.push(`${violatedCount} with invariant violations`)
   return parts.join('; ')
 }
 

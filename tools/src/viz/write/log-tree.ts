@@ -8,7 +8,7 @@ import { Column, TextColumn } from './columns.ts'
 import { commandText } from './event-summary.ts'
 
 /** Node 0: the empty log. */
-const EMPTY = 0
+const EMPTY_LOG = 0
 
 /**
  * Stores every server's log at every point in time as one tree. A node is an entry, its
@@ -44,10 +44,11 @@ export class LogTree {
     for (const entry of entries) {
       const { index, term, command } = entry
       const configuration = entryConfiguration(entry)
-      if (!configuration) node = this.child(node, index, term, commandText(command))
+      if (!configuration)
+        node = this.ensureChild(node, index, term, commandText(command))
       else {
         const change = describeMembershipChange(configuration, this.membersAt(node))
-        node = this.child(node, index, term, change)
+        node = this.ensureChild(node, index, term, change)
         const ids = configuration.members.map(({ id }) => id)
         this.members.set(node, ids)
       }
@@ -66,14 +67,14 @@ export class LogTree {
   private membersAt(head: number): readonly number[] | undefined {
     if (this.members.size === 0) return undefined
     let node = head
-    while (node !== EMPTY && !this.members.has(node)) node = this.parents.at(node)
+    while (node !== EMPTY_LOG && !this.members.has(node)) node = this.parents.at(node)
     return this.members.get(node)
   }
 
   /** The log ending at this entry, for a server that received it through a snapshot. */
   endingWith(index: number, term: number): number {
     const existing = this.nodesByEntry.get(`${index} ${term}`)
-    return existing ?? this.child(EMPTY, index, term, 'in a snapshot')
+    return existing ?? this.ensureChild(EMPTY_LOG, index, term, 'in a snapshot')
   }
 
   /** Whether a log ends with this entry. */
@@ -84,7 +85,8 @@ export class LogTree {
   /** Truncates the log, dropping entry `index` and everything after it. */
   before(head: number, index: number): number {
     let node = head
-    while (node !== EMPTY && this.indexOf(node) >= index) node = this.parents.at(node)
+    while (node !== EMPTY_LOG && this.indexOf(node) >= index)
+      node = this.parents.at(node)
     return node
   }
 
@@ -92,9 +94,14 @@ export class LogTree {
     return this.highIndexes.at(node) * INDEX_RADIX + this.indexes.at(node)
   }
 
-  private child(parent: number, index: number, term: number, command: string): number {
+  private ensureChild(
+    parent: number,
+    index: number,
+    term: number,
+    command: string,
+  ): number {
     const first = this.firstChildren.at(parent)
-    if (first === EMPTY) {
+    if (first === EMPTY_LOG) {
       this.firstChildren.set(parent, this.parents.length)
       return this.addNode(parent, index, term, command)
     }

@@ -8,32 +8,33 @@ type Span = Omit<NonMemberSpan, 'lane'> & { readonly id: number }
 
 /** Tracks when each server is not a member, according to its own configuration. */
 export class NonMemberSpans {
-  private readonly open = new Map<number, { kind: Kind; fromRow: number }>()
-  private readonly everMembers = new Set<number>()
+  private readonly openSpans = new Map<number, { kind: Kind; fromRow: number }>()
+  private readonly seenAsMember = new Set<number>()
   private readonly spans: Span[] = []
 
   add(row: number, id: number, { members, lastLogIndex = 0 }: State): void {
     if (!Array.isArray(members)) return
     const kind = this.classify(id, members, lastLogIndex)
-    const current = this.open.get(id)
+    const current = this.openSpans.get(id)
     if (kind === (current?.kind ?? null)) return
     if (current) this.spans.push({ id, ...current, toRow: row })
-    this.open.delete(id)
-    if (kind) this.open.set(id, { kind, fromRow: row })
+    this.openSpans.delete(id)
+    if (kind) this.openSpans.set(id, { kind, fromRow: row })
   }
 
   /** Nothing can be added after this. */
   finish(rows: number): Span[] {
-    for (const [id, span] of this.open) this.spans.push({ id, ...span, toRow: rows })
+    for (const [id, span] of this.openSpans)
+      this.spans.push({ id, ...span, toRow: rows })
     return this.spans.sort((a, b) => a.fromRow - b.fromRow)
   }
 
   private classify(id: number, members: readonly unknown[], lastLogIndex: number) {
     if (members.includes(id)) {
-      this.everMembers.add(id)
+      this.seenAsMember.add(id)
       return null
     }
-    if (this.everMembers.has(id)) return 'gone'
+    if (this.seenAsMember.has(id)) return 'gone'
     return lastLogIndex > 0 ? 'learns' : 'new'
   }
 }

@@ -86,19 +86,19 @@ async function renderShell(
   header: TimelineHeader,
   { indexHref, chapterHref, shared }: PageOptions,
 ): Promise<[string, string]> {
-  const mark = `data ${randomUUID()}`
+  const placeholder = `data ${randomUUID()}`
   const fields = {
     title: escapeControlChars(header.test),
     status: header.status,
     verdict: verdict(header.status, header.analysis),
-    mark,
+    mark: placeholder,
     indexHref,
     chapterHref,
   }
   const html = shared
     ? await renderWith(shared, 'timeline', fields)
     : await render('timeline', fields)
-  const [before = '', after = ''] = html.split(mark)
+  const [before = '', after = ''] = html.split(placeholder)
   return [before, after]
 }
 

@@ -14,7 +14,7 @@ interface CachedRpc {
 }
 
 /** An entry moves a server through three states: appended, committed and applied. */
-const RECENT_STATES = 3
+const MAX_RECENT_STATES = 3
 
 /**
  * The texts of each row. Building and interning them is the costliest part of writing a
@@ -29,7 +29,7 @@ export class RowTexts {
   private readonly context: { changeAt: MembershipChangeLookup; tellsSaved: boolean }
   private lastRequest: CachedRpc | null = null
   private lastReply: CachedRpc | null = null
-  private readonly states: { fields: Fields; number: number }[] = []
+  private readonly recentStates: { fields: Fields; number: number }[] = []
 
   /** @param useShortLabels shortens labels. Other projects keep the wording their users know. */
   constructor(useShortLabels: boolean, changeAt: MembershipChangeLookup) {
@@ -88,11 +88,11 @@ export class RowTexts {
   }
 
   private stateNumber(state: State): number {
-    for (const { fields, number } of this.states)
+    for (const { fields, number } of this.recentStates)
       if (fields.matches(state)) return number
-    const number = this.state.numberOf(JSON.stringify(state))
-    this.states.unshift({ fields: new Fields(state), number })
-    if (this.states.length > RECENT_STATES) this.states.pop()
-    return number
+    const textIndex = this.state.numberOf(JSON.stringify(state))
+    this.recentStates.unshift({ fields: new Fields(state), number: textIndex })
+    if (this.recentStates.length > MAX_RECENT_STATES) this.recentStates.pop()
+    return textIndex
   }
 }

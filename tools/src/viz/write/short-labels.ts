@@ -39,7 +39,7 @@ const FORMATTERS: Readonly<Record<KnownEvent, LabelFormatter>> = {
   // Without a seed this isn't a test, and the message says what is starting.
   'test-start': ({ servers, seed }) =>
     servers === undefined || seed === undefined ? null : pluralize(servers, 'server'),
-  'test-end': ({ status }) => (status ? RESULTS[status] : null),
+  'test-end': ({ status }) => (status ? RESULT_LABELS[status] : null),
   start: () => 'starts as follower',
   role: ({ role, term }) => {
     // The server was often a follower already, so the news is the term.
@@ -71,7 +71,7 @@ const FORMATTERS: Readonly<Record<KnownEvent, LabelFormatter>> = {
   return: ({ outcome }) => (isString(outcome) ? outcome : null),
 }
 
-const RESULTS = { pass: 'passes', fail: 'fails', skip: 'is skipped' } as const
+const RESULT_LABELS = { pass: 'passes', fail: 'fails', skip: 'is skipped' } as const
 
 /** Labels a message. The icon shows whether it was sent, received or lost. */
 function messageText({ event, rpc }: RunEvent): string | null {

@@ -10,7 +10,7 @@ const MAX_OFFSET = 2 ** 52
 export class TimeColumn {
   /** The first row's time in ms. */
   startTime = 0
-  private previous = 0
+  private previousOffset = 0
   private readonly elapsed = new Column()
   /** The few rows whose gap overflows `elapsed`, and the overflow in units of 2³¹ µs. */
   private readonly gapRow = new Column()
@@ -22,9 +22,9 @@ export class TimeColumn {
     // Measured from the start, so that rounding errors don't accumulate.
     const rawOffset = Math.round((timeMs - this.startTime) * MICROSECONDS_PER_MS)
     const offset = Math.max(-MAX_OFFSET, Math.min(MAX_OFFSET, rawOffset))
-    const gap = offset - this.previous
+    const gap = offset - this.previousOffset
     const high = Math.trunc(gap / COLUMN_RANGE)
-    this.previous = offset
+    this.previousOffset = offset
     this.elapsed.push(gap - high * COLUMN_RANGE)
     if (high === 0) return
     this.gapRow.push(row)

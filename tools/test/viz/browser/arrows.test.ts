@@ -46,7 +46,7 @@ function findTextOverlaps(canvas: HTMLCanvasElement): { ink: number; struck: str
       ?.getImageData(left ?? 0, top ?? 0, w ?? 1, h ?? 1)
     return image?.data.filter((alpha, i) => i % 4 === 3 && alpha > 0).length ?? 0
   }
-  const struck: string[] = []
+  const overlapped: string[] = []
   const body = document.querySelector('.sheet .body') as Element
   const walker = document.createTreeWalker(body, NodeFilter.SHOW_TEXT)
   const range = document.createRange()
@@ -57,14 +57,17 @@ function findTextOverlaps(canvas: HTMLCanvasElement): { ink: number; struck: str
     const clip = node.parentElement?.closest('.words, .cell')?.getBoundingClientRect()
     if (!clip || y >= clip.bottom || right === x) continue
     if (countPixels(x, y, Math.min(right, clip.right) - x, height) > 0)
-      struck.push(`${node.textContent}`)
+      overlapped.push(`${node.textContent}`)
   }
   for (const row of body.querySelectorAll<HTMLElement>('[data-break]')) {
     const { x, y } = row.getBoundingClientRect()
     const label = row.dataset.break ?? ''
-    if (countPixels(x + 10, y - 16, 5 * label.length, 10) > 0) struck.push(label)
+    if (countPixels(x + 10, y - 16, 5 * label.length, 10) > 0) overlapped.push(label)
   }
-  return { ink: countPixels(origin.x, origin.y, origin.width, origin.height), struck }
+  return {
+    ink: countPixels(origin.x, origin.y, origin.width, origin.height),
+    struck: overlapped,
+  }
 }
 
 test.each([

@@ -8,7 +8,7 @@ import { compareRuns } from '../../../src/viz/compare.ts'
 import { seriousAccessibilityProblems } from '../../accessibility.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
 import { currentLeader, realLog } from '../real-logs.ts'
-import { browser, dir, textOf, usePageFixture } from './page-fixture.ts'
+import { browser, pageDir, textOf, usePageFixture } from './page-fixture.ts'
 
 usePageFixture()
 
@@ -24,16 +24,22 @@ function logForSeed(seed: number, name = 'two commands'): string {
   })
 }
 
-function write(name: string, log: string): string {
-  const file = join(dir, name)
+function writeLog(name: string, log: string): string {
+  const file = join(pageDir, name)
   writeFileSync(file, log)
   return file
 }
 
 describe('comparing two runs', () => {
   test('shows them side by side at the first difference', async () => {
-    const logs = [write('a.log', logForSeed(7)), write('b.log', logForSeed(8))] as const
-    const { file, differences } = await compareRuns({ logs, outDir: join(dir, 'ab') })
+    const logs = [
+      writeLog('a.log', logForSeed(7)),
+      writeLog('b.log', logForSeed(8)),
+    ] as const
+    const { file, differences } = await compareRuns({
+      logs,
+      outDir: join(pageDir, 'ab'),
+    })
     expect(differences.map(({ what, a, b }) => [what, a.text, b.text])).toEqual([
       [
         'First differing event',
@@ -68,13 +74,13 @@ describe('comparing two runs', () => {
   })
 
   test('finds no difference in identical runs, and finds where a log is truncated', async () => {
-    const complete = write('whole.log', logForSeed(7))
+    const complete = writeLog('whole.log', logForSeed(7))
     const lines = logForSeed(7).split('\n')
-    const truncated = write('cut.log', lines.slice(0, 60).join('\n'))
-    const outDir = join(dir, 'same')
+    const truncated = writeLog('cut.log', lines.slice(0, 60).join('\n'))
+    const outDir = join(pageDir, 'same')
     const same = await compareRuns({ logs: [complete, complete], outDir })
     expect(same.differences).toEqual([])
-    const slower = write(
+    const slower = writeLog(
       'slower.log',
       logForSeed(7).replace(/after \d+ ms/, 'after 9 ms'),
     )
@@ -89,14 +95,14 @@ describe('comparing two runs', () => {
 
   test('requires exactly one test that both logs share', async () => {
     const [a, b] = [
-      write('x.log', logForSeed(7, 'x')),
-      write('y.log', logForSeed(7, 'y')),
+      writeLog('x.log', logForSeed(7, 'x')),
+      writeLog('y.log', logForSeed(7, 'y')),
     ]
-    const outDir = join(dir, 'none')
+    const outDir = join(pageDir, 'none')
     await expect(compareRuns({ logs: [a, b], outDir })).rejects.toThrow(
       /x\.log and .*y\.log have no matching test in common/,
     )
-    const both = write('both.log', logForSeed(7, 'x') + logForSeed(7, 'y'))
+    const both = writeLog('both.log', logForSeed(7, 'x') + logForSeed(7, 'y'))
     await expect(compareRuns({ logs: [both, both], outDir })).rejects.toThrow(
       /Pick one with --test:\n {2}x\n {2}y/,
     )

@@ -11,23 +11,29 @@ import type { HistoryRow } from '../../../src/histories/rows.ts'
 import { HistoryPages } from '../../../src/viz/history-pages.ts'
 import { seriousAccessibilityProblems } from '../../accessibility.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
-import { dir, open, textOf, usePageFixture, writeTimelinePage } from './page-fixture.ts'
+import {
+  open,
+  pageDir,
+  textOf,
+  usePageFixture,
+  writeTimelinePage,
+} from './page-fixture.ts'
 
 usePageFixture()
 
 const put = { process: 0, f: 'put', key: 'x', value: '1' }
-const lost = { process: 3, f: 'append', key: 'x', value: '</script>' }
-const rejected = { process: 4, f: 'delete', key: 'x' }
+const lostAppend = { process: 3, f: 'append', key: 'x', value: '</script>' }
+const rejectedDelete = { process: 4, f: 'delete', key: 'x' }
 const get = (process: number) => ({ process, f: 'get', key: 'x' })
 
 /** The second get starts after the first has seen the put, yet finds no value. */
-const STALE: readonly HistoryRow[] = [
+const STALE_HISTORY: readonly HistoryRow[] = [
   { type: 'invoke', time: 0, ...put },
-  { type: 'invoke', time: 1, ...lost },
+  { type: 'invoke', time: 1, ...lostAppend },
   { type: 'invoke', time: 2, ...get(1) },
   { type: 'ok', time: 5, ...get(1), value: '1', version: 1 },
-  { type: 'invoke', time: 5, ...rejected },
-  { type: 'fail', time: 6, ...rejected },
+  { type: 'invoke', time: 5, ...rejectedDelete },
+  { type: 'fail', time: 6, ...rejectedDelete },
   { type: 'invoke', time: 6, ...get(2) },
   { type: 'ok', time: 9, ...get(2), value: null },
   { type: 'ok', time: 9.5, ...put, version: 1, previous: null },
@@ -37,21 +43,24 @@ async function openHistory(
   rows: readonly HistoryRow[],
   options: Parameters<typeof open>[1] = {},
 ): Promise<Page> {
-  const file = join(dir, `${crypto.randomUUID()}.ndjson`)
+  const file = join(pageDir, `${crypto.randomUUID()}.ndjson`)
   writeFileSync(file, rows.map((row) => `${JSON.stringify(row)}\n`).join(''))
   const { history, model } = await readHistory(file)
   const limits = { deadline: Number.POSITIVE_INFINITY, maxSteps: 1_000 }
-  const found = checkLinearizability(history, { model, split: true, limits })
-  const pages = new HistoryPages(dir)
-  return open(await pages.draw('a <b>history</b>', { history, model, found }), options)
+  const checkResult = checkLinearizability(history, { model, split: true, limits })
+  const pages = new HistoryPages(pageDir)
+  return open(
+    await pages.draw('a <b>history</b>', { history, model, found: checkResult }),
+    options,
+  )
 }
 
 const bar = (page: Page, name: string) =>
   page.getByRole('region', { name: 'Operations' }).getByRole('button', { name })
-const details = (page: Page) => textOf(page.locator('.details'))
+const detailsText = (page: Page) => textOf(page.locator('.details'))
 
 test('draws each operation as a bar, and highlights the one that cannot be linearized', async () => {
-  const page = await openHistory(STALE)
+  const page = await openHistory(STALE_HISTORY)
   expect(await textOf(page.locator('h1'))).toContain('a <b>history</b>')
   const kinds = await page
     .locator('.field .bar')
@@ -64,7 +73,7 @@ test('draws each operation as a bar, and highlights the one that cannot be linea
     'bar unknown',
   ])
   // The page opens at the stuck operation, showing the state that contradicts it.
-  const text = await details(page)
+  const text = await detailsText(page)
   expect(text).toContain('process 2: get x → nothing')
   expect(text).toMatch(/before\s+"1"/)
   expect(text).toContain('✗ nothing')
@@ -72,17 +81,17 @@ test('draws each operation as a bar, and highlights the one that cannot be linea
 })
 
 test('hover and arrow keys show the state before and after each operation', async () => {
-  const page = await openHistory(STALE)
+  const page = await openHistory(STALE_HISTORY)
   await bar(page, 'put').hover()
-  expect(await details(page)).toMatch(/before\s+nothing\s+put "1"\s+after\s+"1"/)
-  expect(await details(page)).toContain('step 1 of the linearization')
+  expect(await detailsText(page)).toMatch(/before\s+nothing\s+put "1"\s+after\s+"1"/)
+  expect(await detailsText(page)).toContain('step 1 of the linearization')
   await bar(page, 'append').focus()
-  expect(await details(page)).toContain('In this linearization it never does')
+  expect(await detailsText(page)).toContain('In this linearization it never does')
   await bar(page, 'put').focus()
   await page.keyboard.press('ArrowRight')
-  expect(await details(page)).toContain('process 1: get x')
+  expect(await detailsText(page)).toContain('process 1: get x')
   await page.keyboard.press('ArrowRight')
-  expect(await details(page)).toContain('No linearization continues from here')
+  expect(await detailsText(page)).toContain('No linearization continues from here')
 })
 
 test('a stale read that goes back in time is shown with the newer read', async () => {
@@ -99,7 +108,7 @@ test('a stale read that goes back in time is shown with the newer read', async (
     'older state than an earlier read',
   )
   expect(await page.locator('.bar.newer').count()).toBe(1)
-  expect(await details(page)).toContain('older state than an earlier read')
+  expect(await detailsText(page)).toContain('older state than an earlier read')
 })
 
 test('a write with a lower version is shown with the operation it contradicts', async () => {
@@ -111,9 +120,9 @@ test('a write with a lower version is shown with the operation it contradicts', 
     { type: 'ok', ...other, version: 3, previous: null },
   ])
   expect(await textOf(page.locator('.facts'))).toContain('no higher than one observed')
-  expect(await details(page)).toContain('no higher than one observed')
+  expect(await detailsText(page)).toContain('no higher than one observed')
   await bar(page, 'put x').focus()
-  expect(await details(page)).toContain('contradicts this one')
+  expect(await detailsText(page)).toContain('contradicts this one')
 })
 
 test('the timeline of a linearizability failure links to the history page', async () => {
@@ -137,7 +146,7 @@ test('the timeline of a linearizability failure links to the history page', asyn
 })
 
 test('a linearizable history shows its linearization', async () => {
-  const page = await openHistory(STALE.filter(({ process }) => process !== 2))
+  const page = await openHistory(STALE_HISTORY.filter(({ process }) => process !== 2))
   expect(await textOf(page.locator('.status'))).toMatch(/^linearizable$/i)
   expect(await page.locator('.step:not(.head)').count()).toBe(2)
 })
@@ -146,7 +155,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
   test(`is accessible in ${colorScheme} mode, on a desktop and on a phone`, async () => {
     for (const width of [1280, 390]) {
       const viewport = { width, height: 800 }
-      const page = await openHistory(STALE, { colorScheme, viewport })
+      const page = await openHistory(STALE_HISTORY, { colorScheme, viewport })
       expect(await seriousAccessibilityProblems(page)).toEqual([])
       // Only the chart scrolls horizontally, not the page.
       const { scrollWidth } = await page.evaluate(() => document.documentElement)

@@ -22,12 +22,12 @@ const LAPTOP = { viewport: { width: 1280, height: 800 } }
 const PHONE = { viewport: { width: 390, height: 844 } }
 
 /** Page URLs by cluster size, and the URL of a run with every kind of fault. */
-const pages = new Map<number, string>()
+const urlsBySize = new Map<number, string>()
 let eventfulUrl: string
 
 beforeAll(async () => {
   for (const servers of [3, 5, 7]) {
-    pages.set(
+    urlsBySize.set(
       servers,
       await writeTimelinePage(`${servers} servers`, logForClusterSize(servers)),
     )
@@ -90,14 +90,14 @@ async function measureOverflow(page: Page): Promise<TextOverflow> {
 }
 
 test.each([5, 7])('no text is clipped on a laptop with %i servers', async (servers) => {
-  const page = await open(`${pages.get(servers)}#hb=1`, LAPTOP)
+  const page = await open(`${urlsBySize.get(servers)}#hb=1`, LAPTOP)
   expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
   const { all, cut } = await measureOverflow(page)
   expect(all).toBeGreaterThan(400)
   expect(cut).toEqual([])
-  const inColumns = await open(`${pages.get(servers)}#hb=1&look=columns`, LAPTOP)
-  const before = await measureOverflow(inColumns)
-  expect(before.cut.length).toBeGreaterThan(before.all / 2)
+  const inColumns = await open(`${urlsBySize.get(servers)}#hb=1&look=columns`, LAPTOP)
+  const columnOverflow = await measureOverflow(inColumns)
+  expect(columnOverflow.cut.length).toBeGreaterThan(columnOverflow.all / 2)
 })
 
 test('no fault description is clipped on a laptop', async () => {
@@ -120,14 +120,14 @@ test('nothing is clipped in the tutorial’s first timeline', async () => {
 })
 
 test('three servers each get a column on a laptop', async () => {
-  const page = await open(pages.get(3) ?? '', LAPTOP)
+  const page = await open(urlsBySize.get(3) ?? '', LAPTOP)
   expect(await page.getByLabel('Lanes').isChecked()).toBe(false)
-  const heads = await page.locator('.head .cell').allInnerTexts()
-  expect(heads).toEqual(['ms', 'TEST', 'Server 0', 'Server 1', 'Server 2'])
+  const headers = await page.locator('.head .cell').allInnerTexts()
+  expect(headers).toEqual(['ms', 'TEST', 'Server 0', 'Server 1', 'Server 2'])
 })
 
 test.each([3, 5, 7])('no message is clipped on a phone with %i servers', async (n) => {
-  const page = await open(`${pages.get(n)}#hb=1`, PHONE)
+  const page = await open(`${urlsBySize.get(n)}#hb=1`, PHONE)
   expect(await page.getByLabel('Lanes').isChecked()).toBe(true)
   const { cut, words } = await measureOverflow(page)
   expect(words).toEqual([])
@@ -141,10 +141,10 @@ test.each([3, 5, 7])('no message is clipped on a phone with %i servers', async (
 })
 
 test('a checkbox or a key switches the view mode, which is saved in the URL', async () => {
-  const page = await open(pages.get(3) ?? '', LAPTOP)
+  const page = await open(urlsBySize.get(3) ?? '', LAPTOP)
   await page.getByLabel('Lanes').check()
-  const heads = await page.locator('.head .cell').allInnerTexts()
-  expect(heads).toEqual(['ms', 'TEST', 'S0', 'S1', 'S2', 'What happened'])
+  const headers = await page.locator('.head .cell').allInnerTexts()
+  expect(headers).toEqual(['ms', 'TEST', 'S0', 'S1', 'S2', 'What happened'])
   await page.waitForFunction(() => location.hash.includes('look=lanes'))
   const sharedPage = await open(page.url(), LAPTOP)
   expect(await sharedPage.getByLabel('Lanes').isChecked()).toBe(true)
@@ -153,7 +153,7 @@ test('a checkbox or a key switches the view mode, which is saved in the URL', as
 })
 
 test('the view mode adapts to the width unless the user chose one', async () => {
-  const page = await open(pages.get(3) ?? '', LAPTOP)
+  const page = await open(urlsBySize.get(3) ?? '', LAPTOP)
   await page.keyboard.press('l')
   const row = await selectedRow(page).getAttribute('id')
   await page.setViewportSize(PHONE.viewport)
@@ -205,11 +205,11 @@ test('rows rendered while scrolling stay in order and leave no gaps', async () =
       const before = rows[i] ?? { row: 0, top: 0 }
       expect([row, top]).toEqual([before.row + 1, before.top + 31 + gap])
     }
-    const strip = page.getByRole('slider')
-    const first = Number(await strip.getAttribute('aria-valuenow')) - 1
+    const overview = page.getByRole('slider')
+    const firstVisibleRow = Number(await overview.getAttribute('aria-valuenow')) - 1
     const head = await page.locator('.headgroup').boundingBox()
     const bottom = (head?.y ?? 0) + (head?.height ?? 0)
-    expect(rows.filter(({ top }) => top <= bottom + 1).at(-1)?.row).toBe(first)
+    expect(rows.filter(({ top }) => top <= bottom + 1).at(-1)?.row).toBe(firstVisibleRow)
   }
 })
 

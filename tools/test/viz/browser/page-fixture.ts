@@ -6,11 +6,11 @@ import type { Browser, BrowserContextOptions, Locator, Page } from 'playwright-c
 import { afterAll, beforeAll, expect, onTestFinished, vi } from 'vitest'
 import { launchBrowser } from '../../../src/browser/launch.ts'
 import { writeTimelines } from '../../../src/viz/index.ts'
-import { input } from '../logs.ts'
+import { logInput } from '../logs.ts'
 
 /** Shared by the tests in a file: a browser, and a directory for the pages. */
 export let browser: Browser
-export let dir: string
+export let pageDir: string
 
 const TIMEOUT_MS = 120_000
 
@@ -19,19 +19,19 @@ export function usePageFixture(): void {
   // Don't fail just because the machine is busy.
   vi.setConfig({ testTimeout: TIMEOUT_MS, hookTimeout: TIMEOUT_MS })
   beforeAll(async () => {
-    dir = mkdtempSync(join(tmpdir(), 'viz page '))
+    pageDir = mkdtempSync(join(tmpdir(), 'viz page '))
     browser = await launchBrowser()
   })
   afterAll(async () => {
     await browser?.close()
-    rmSync(dir, { recursive: true, force: true })
+    rmSync(pageDir, { recursive: true, force: true })
   })
 }
 
 /** Writes a log's page. @returns its URL. */
 export async function writeTimelinePage(name: string, log: string): Promise<string> {
-  const outDir = join(dir, name)
-  const { pages } = await writeTimelines({ inputs: [input(log)], outDir })
+  const outDir = join(pageDir, name)
+  const { pages } = await writeTimelines({ inputs: [logInput(log)], outDir })
   return pathToFileURL(pages[0]?.file ?? '').href
 }
 
@@ -67,5 +67,5 @@ export async function open(
 /** An element's visible text. */
 // biome-ignore lint/performance/useDomNodeTextContent: hidden text must be excluded
 export const textOf = (element: Locator) => element.innerText()
-export const rows = (page: Page) => page.locator('.row')
+export const rowsOf = (page: Page) => page.locator('.row')
 export const selectedRow = (page: Page) => page.locator('.row[aria-selected=true]')

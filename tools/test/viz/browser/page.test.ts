@@ -7,14 +7,14 @@ import { beforeAll, describe, expect, onTestFinished } from 'vitest'
 import { writeTimelines } from '../../../src/viz/index.ts'
 import { seriousAccessibilityProblems } from '../../accessibility.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
-import { input, logOf } from '../logs.ts'
+import { logInput, logOf } from '../logs.ts'
 import { eventfulLog, realLog } from '../real-logs.ts'
 import { SyntheticLog } from '../synthetic-log.ts'
 import {
   browser,
-  dir,
   open,
-  rows,
+  pageDir,
+  rowsOf,
   selectedRow,
   textOf,
   usePageFixture,
@@ -35,7 +35,7 @@ beforeAll(async () => {
     writeTimelinePage('failed', eventfulLog('a run that fails', error)),
     writeTimelinePage(
       'election',
-      realLog({ test: 'an election' }, (w) => w.advance(250)),
+      realLog({ test: 'an election' }, (simulation) => simulation.advance(250)),
     ),
   ])
   eventfulUrl = eventfulHref
@@ -47,15 +47,21 @@ const shownCount = async (page: Page) =>
   Number((await textOf(page.locator('.count b'))).split(' of ')[0]?.replace(',', ''))
 
 /** Clicks the first row that contains this text. */
-async function select(page: Page, text: string): Promise<void> {
+async function selectRow(page: Page, text: string): Promise<void> {
   await page.locator('.row', { hasText: text }).first().click()
 }
 
 describe('the table', () => {
   test('has a column for the time, TEST and every server', async () => {
     const page = await open(electionUrl)
-    const heads = await page.getByRole('columnheader').allInnerTexts()
-    expect(heads.slice(0, 5)).toEqual(['ms', 'TEST', 'Server 0', 'Server 1', 'Server 2'])
+    const headers = await page.getByRole('columnheader').allInnerTexts()
+    expect(headers.slice(0, 5)).toEqual([
+      'ms',
+      'TEST',
+      'Server 0',
+      'Server 1',
+      'Server 2',
+    ])
   })
 
   test('shows roles by color, letter and line style, and highlights a new term', async () => {
@@ -200,7 +206,7 @@ function faultPattern([row, kind]: readonly [number, string]): string {
 describe('a selected event', () => {
   test('shows its fields, its RPC, and both servers before and after', async () => {
     const page = await open(`${electionUrl}#hb=1`)
-    await select(page, 'RequestVote from 1')
+    await selectRow(page, 'RequestVote from 1')
     const sidePanel = page.locator('aside')
     const steps = sidePanel.locator('.rpc li')
     expect((await steps.allInnerTexts()).map((text) => text.split('\n')[0])).toEqual([
@@ -218,14 +224,14 @@ describe('a selected event', () => {
 
   test('marks what the event changed', async () => {
     const page = await open(electionUrl)
-    await select(page, 'becomes Leader')
+    await selectRow(page, 'becomes Leader')
     const changed = page.locator('.changes tr.changed')
     expect(await textOf(changed.first())).toMatch(/role\s+Candidate\s+Leader/)
   })
 
   test('shows every server’s role, term, vote, commit index and log at that row', async () => {
     const page = await open(`${eventfulUrl}#q=commits+up+to+entry+2&only=1`)
-    await rows(page).last().click()
+    await rowsOf(page).last().click()
     const leader = page.locator('.servers tbody tr', { hasText: 'Leader' }).last()
     expect(await textOf(leader)).toMatch(/Leader\s+\d\s+\d\s+2\s+\d/)
     const boxes = page.locator('.logs .entry')
@@ -294,7 +300,7 @@ describe('unknown names', () => {
     expect(await textOf(page.locator('.legend'))).toContain('InstallSnapshot')
     await page.getByText('Events', { exact: true }).click()
     await page.getByLabel('lease', { exact: true }).uncheck()
-    expect(await rows(page).count()).toBe(3)
+    expect(await rowsOf(page).count()).toBe(3)
     expect(await seriousAccessibilityProblems(page)).toEqual([])
   })
 })
@@ -302,8 +308,8 @@ describe('unknown names', () => {
 describe('moving through time', () => {
   test('dragging the overview or pressing keys scrolls the table', async () => {
     const page = await open(`${eventfulUrl}#hb=1`)
-    const strip = page.getByRole('slider')
-    const { x, y, width } = (await strip.boundingBox()) ?? { x: 0, y: 0, width: 0 }
+    const overview = page.getByRole('slider')
+    const { x, y, width } = (await overview.boundingBox()) ?? { x: 0, y: 0, width: 0 }
     const time = async () =>
       Number((await textOf(selectedRow(page).locator('.time'))).replace(',', ''))
     await page.mouse.move(x + 0.25 * width, y + 10)
@@ -313,9 +319,9 @@ describe('moving through time', () => {
     const late = await time()
     await page.mouse.up()
     expect(late).toBeGreaterThan(2 * early)
-    await strip.focus()
+    await overview.focus()
     await page.keyboard.press('Home')
-    expect(await strip.getAttribute('aria-valuenow')).toBe('1')
+    expect(await overview.getAttribute('aria-valuenow')).toBe('1')
     expect(await time()).toBe(0)
   })
 
@@ -360,14 +366,14 @@ describe('filters', () => {
 
   test('apply by text, server, RPC and event kind', async () => {
     const page = await open(`${eventfulUrl}#hb=1`)
-    const all = await shownCount(page)
+    const totalCount = await shownCount(page)
     await page.getByLabel('Search the events').fill('BECOMES LEADER')
-    expect(await shownCount(page)).toBe(all)
+    expect(await shownCount(page)).toBe(totalCount)
     await page.getByLabel('Only these').check()
     expect(await shownCount(page)).toBeLessThan(10)
-    expect(await textOf(rows(page).first())).toContain('becomes Leader')
+    expect(await textOf(rowsOf(page).first())).toContain('becomes Leader')
     await page.getByLabel('Search the events').fill('')
-    expect(await shownCount(page)).toBe(all)
+    expect(await shownCount(page)).toBe(totalCount)
     await page
       .getByText('Servers ▾')
       .or(page.locator('.menu summary').first())
@@ -382,7 +388,7 @@ describe('filters', () => {
     await server1.check()
     await page.locator('.menu summary', { hasText: 'RPCs' }).click()
     await page.getByLabel('AppendEntries').uncheck()
-    expect(await shownCount(page)).toBeLessThan(all / 2)
+    expect(await shownCount(page)).toBeLessThan(totalCount / 2)
     expect(await page.locator('.row', { hasText: 'AppendEntries' }).count()).toBe(0)
     await page.locator('.menu summary', { hasText: 'Events' }).click()
     await page.getByLabel('persist').uncheck()
@@ -396,7 +402,7 @@ describe('filters', () => {
       () => !document.querySelector('.count')?.textContent?.startsWith('1,'),
     )
     expect(await shownCount(page)).toBeGreaterThan(5)
-    expect(await textOf(rows(page).first())).toContain('commit 2')
+    expect(await textOf(rowsOf(page).first())).toContain('commit 2')
   })
 })
 
@@ -426,8 +432,8 @@ describe('a failed test', () => {
   })
 
   test('opens at another row if openAt is set', async () => {
-    const outDir = join(dir, 'elsewhere')
-    const inputs = [input(eventfulLog())]
+    const outDir = join(pageDir, 'elsewhere')
+    const inputs = [logInput(eventfulLog())]
     const { pages } = await writeTimelines({ inputs, outDir, openAt: 9 })
     const page = await open(pathToFileURL(pages[0]?.file ?? '').href)
     expect(await selectedRow(page).getAttribute('data-row')).toBe('9')
@@ -510,14 +516,14 @@ describe('accessibility and printing', () => {
 
   test('printing lays out all rows in order and states their range', async () => {
     const page = await open(eventfulUrl)
-    const onScreen = await rows(page).count()
+    const onScreen = await rowsOf(page).count()
     await page.emulateMedia({ media: 'print' })
     await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')))
-    expect(await rows(page).count()).toBe(await shownCount(page))
-    expect(await rows(page).count()).toBeGreaterThan(onScreen)
+    expect(await rowsOf(page).count()).toBe(await shownCount(page))
+    expect(await rowsOf(page).count()).toBeGreaterThan(onScreen)
     const printed = await page.getByRole('grid').getAttribute('data-printed')
     expect(printed).toMatch(/^events 1 to 1,\d+ of 1,\d+$/)
-    const tops = await rows(page).evaluateAll((all) =>
+    const tops = await rowsOf(page).evaluateAll((all) =>
       all.map((row) => row.getBoundingClientRect().top),
     )
     expect(Math.min(...differences(tops))).toBeGreaterThanOrEqual(26)
@@ -544,7 +550,7 @@ describe('a view', () => {
     await page.getByLabel('Search the events').fill('becomes')
     await page.getByLabel('Only these').check()
     await page.getByLabel('Time to scale').check()
-    await rows(page).nth(4).click()
+    await rowsOf(page).nth(4).click()
     await page.keyboard.press('p')
     await page.waitForFunction(() => location.hash.includes('pin='))
     const sharedPage = await open(page.url())
@@ -614,11 +620,11 @@ function stubClipboard(): void {
 
 test('several tests get an index page with each one’s result', async () => {
   const log = [
-    realLog({ test: 'good <b>' }, (w) => w.advance(300)),
+    realLog({ test: 'good <b>' }, (simulation) => simulation.advance(300)),
     eventfulLog('bad', new Error('no <i>good</i>')),
   ].join('')
-  const inputs = [input(log)]
-  const { index } = await writeTimelines({ inputs, outDir: join(dir, 'several') })
+  const inputs = [logInput(log)]
+  const { index } = await writeTimelines({ inputs, outDir: join(pageDir, 'several') })
   const context = await browser.newContext()
   onTestFinished(() => context.close())
   const page = await context.newPage()

@@ -7,7 +7,7 @@ import { pageTest as test } from '../../browser/page-test.ts'
 import { currentLeader, eventfulLog, realLog } from '../real-logs.ts'
 import {
   open,
-  rows,
+  rowsOf,
   selectedRow,
   textOf,
   usePageFixture,
@@ -42,7 +42,7 @@ async function boundingBox(page: Page, selector: string) {
 describe('on a phone', () => {
   test('the details sheet doesn’t cover the selected row', async () => {
     const page = await open(`${eventfulUrl}#e=300`, PHONE)
-    await rows(page).nth(12).tap()
+    await rowsOf(page).nth(12).tap()
     const row = await boundingBox(page, '.row[aria-selected=true]')
     const sheet = await boundingBox(page, 'aside')
     expect(row.y).toBeGreaterThan(0)
@@ -54,25 +54,25 @@ describe('on a phone', () => {
 
   test('the sheet can be dragged, tapped closed and resized with the keyboard', async () => {
     const page = await open(`${eventfulUrl}#e=300`, PHONE)
-    await rows(page).nth(12).tap()
+    await rowsOf(page).nth(12).tap()
     const height = async () => (await boundingBox(page, 'aside')).height
-    const half = await height()
+    const halfHeight = await height()
     const handle = await boundingBox(page, '.handle')
     await page.mouse.move(200, handle.y + 12)
     await page.mouse.down()
     await page.mouse.move(200, handle.y - 200)
     await page.mouse.up()
-    expect(await height()).toBeGreaterThan(half + 150)
+    expect(await height()).toBeGreaterThan(halfHeight + 150)
     const separator = page.getByRole('separator', { name: 'Height of the details' })
     expect(Number(await separator.getAttribute('aria-valuenow'))).toBeGreaterThan(60)
     await page.locator('.handle').click()
     expect(await height()).toBeLessThan(100)
     await separator.focus()
     await page.keyboard.press('Enter')
-    expect(await height()).toBeCloseTo(half, -1)
+    expect(await height()).toBeCloseTo(halfHeight, -1)
     const row = await selectedRow(page).getAttribute('id')
     await page.keyboard.press('ArrowUp')
-    expect(await height()).toBeGreaterThan(half + 50)
+    expect(await height()).toBeGreaterThan(halfHeight + 50)
     expect(await selectedRow(page).getAttribute('id')).toBe(row)
   })
 
@@ -80,7 +80,7 @@ describe('on a phone', () => {
     'axe finds no serious problems in %s mode',
     async (theme) => {
       const page = await open(`${eventfulUrl}#e=300`, { ...PHONE, colorScheme: theme })
-      await rows(page).nth(12).tap()
+      await rowsOf(page).nth(12).tap()
       await page.locator('.legend summary').click()
       expect(await seriousAccessibilityProblems(page)).toEqual([])
     },

@@ -7,7 +7,7 @@ import { logOf } from '../logs.ts'
 import { eventfulLog } from '../real-logs.ts'
 import {
   open,
-  rows,
+  rowsOf,
   selectedRow,
   textOf,
   usePageFixture,
@@ -101,12 +101,14 @@ test('a cluster log shows names, the time of day and only logged facts', async (
     'What happened',
   ])
   expect(await textOf(page.locator('header'))).not.toMatch(/unfinished|log ends/i)
-  expect(await rows(page).count()).toBe(3)
-  expect(await rows(page).last().getAttribute('data-break')).toMatch(/^21 days.*03-22$/)
+  expect(await rowsOf(page).count()).toBe(3)
+  expect(await rowsOf(page).last().getAttribute('data-break')).toMatch(
+    /^21 days.*03-22$/,
+  )
   await page.keyboard.press('l')
   expect(await textOf(selectedRow(page))).toContain('08:00:01')
   expect(await textOf(page.locator('.knew'))).toContain('last seen as a candidate')
   expect(await textOf(page.locator('aside'))).not.toMatch(/nobody else|Server \d/)
   await page.getByLabel('Show other lines').check()
-  expect(await rows(page).count()).toBe(4)
+  expect(await rowsOf(page).count()).toBe(4)
 })

@@ -11,8 +11,12 @@ const START = { event: 'test-start', servers: 2, seed: 1, replay: './again', msg
 const LEADER = { event: 'role', role: 'Leader', server: 0, term: 1, msg: 'leads' }
 const APPLY = { event: 'apply', server: 0, index: 1, command: 'x', msg: 'applies' }
 const PASS = { event: 'test-end', status: 'pass', msg: 'passes' }
-const NAME = 'State Machine Safety'
-const CHECK = { event: 'check', invariant: NAME, msg: `${NAME}: entry 1 is gone` }
+const INVARIANT = 'State Machine Safety'
+const CHECK = {
+  event: 'check',
+  invariant: INVARIANT,
+  msg: `${INVARIANT}: entry 1 is gone`,
+}
 const fail = (message: string) => ({
   event: 'test-end',
   status: 'fail',
@@ -20,29 +24,32 @@ const fail = (message: string) => ({
   msg: 'fails',
 })
 
-const BOTH = `Election Safety, ${NAME}`
+const BOTH_INVARIANTS = `Election Safety, ${INVARIANT}`
 
 test.each<[string, object[], string[]]>([
-  ['a pass', [PASS], [`clean No violation found: ${BOTH}`]],
+  ['a pass', [PASS], [`clean No violation found: ${BOTH_INVARIANTS}`]],
   [
     'a violation',
     [CHECK, fail(CHECK.msg)],
     [
-      `violated Violated: ${NAME}`,
+      `violated Violated: ${INVARIANT}`,
       'muted Checked until the test failed: Election Safety',
     ],
   ],
   [
     'an ignored violation',
     [CHECK, PASS],
-    [`violated Violated: ${NAME}`, 'muted No violation found: Election Safety'],
+    [`violated Violated: ${INVARIANT}`, 'muted No violation found: Election Safety'],
   ],
   [
     'another failure',
     [fail('a loop')],
-    ['violated The test failed: a loop', `muted Checked until the test failed: ${BOTH}`],
+    [
+      'violated The test failed: a loop',
+      `muted Checked until the test failed: ${BOTH_INVARIANTS}`,
+    ],
   ],
-  ['no result', [], [`muted Checked until the log ended: ${BOTH}`]],
+  ['no result', [], [`muted Checked until the log ended: ${BOTH_INVARIANTS}`]],
 ])('the summary of %s', async (name, end, expected) => {
   const page = await open(
     await writeTimelinePage(name, logOf(START, LEADER, APPLY, ...end)),
@@ -66,7 +73,7 @@ test.each([1400, 390])(
     )
     const page = await open(url, { viewport: { width, height: 900 } })
     for (const selector of ['.banner', '.row[data-event=check]']) {
-      expect((await textOf(page.locator(selector))).split(NAME)).toHaveLength(2)
+      expect((await textOf(page.locator(selector))).split(INVARIANT)).toHaveLength(2)
     }
   },
 )

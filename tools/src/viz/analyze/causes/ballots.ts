@@ -23,7 +23,7 @@ const OUTCOME_LABELS: readonly (readonly [RequestOutcome, string, string])[] = [
 ]
 
 export class Ballots {
-  private readonly terms = new Map<number, Request[]>()
+  private readonly requestsByTerm = new Map<number, Request[]>()
   /** By candidate and RPC ID: the requests of the campaigns that are still running. */
   private readonly activeRequests = new Map<number, Map<string, Request>>()
   /** By term and candidate. */
@@ -62,18 +62,18 @@ export class Ballots {
 
   /** Null if the log doesn't show why. "Its" refers to the term's first candidate. */
   whyNoWinner(term: number): Cause | null {
-    const requests = this.terms.get(term) ?? []
+    const requests = this.requestsByTerm.get(term) ?? []
     const candidates = [...new Set(requests.map(({ candidate }) => candidate))]
-    const outvoted = requests.filter(
+    const rivalRejections = requests.filter(
       (request) => request.isOutvoted && candidates.includes(request.voter),
     )
-    if (outvoted.length > 0) {
+    if (rivalRejections.length > 0) {
       const text = `split vote among servers ${candidates.toSorted((a, b) => a - b).join(', ')}`
-      return { text, rows: outvoted.map(({ row }) => row) }
+      return { text, rows: rivalRejections.map(({ row }) => row) }
     }
     const causes = candidates.flatMap((id, i) => {
       const ownRequests = requests.filter(({ candidate }) => candidate === id)
-      const cause = this.crashes.get(`${term} ${id}`) ?? summarize(ownRequests)
+      const cause = this.crashes.get(`${term} ${id}`) ?? describeFailures(ownRequests)
       if (!cause || i === 0) return cause ?? []
       return { ...cause, text: `server ${id} campaigned too, but ${cause.text}` }
     })
@@ -82,16 +82,16 @@ export class Ballots {
 
   private addRequest(id: string, request: Request): void {
     const { candidate, term } = request
-    const requests = this.terms.get(term) ?? []
+    const requests = this.requestsByTerm.get(term) ?? []
     requests.push(request)
-    this.terms.set(term, requests)
+    this.requestsByTerm.set(term, requests)
     const activeRequests = this.activeRequests.get(candidate) ?? new Map()
     this.activeRequests.set(candidate, activeRequests.set(id, request))
   }
 }
 
 /** What went wrong with one candidate's requests. */
-function summarize(requests: readonly Request[]): Cause | undefined {
+function describeFailures(requests: readonly Request[]): Cause | undefined {
   const failed = requests.filter(({ outcome }) => outcome !== 'granted')
   const counts = OUTCOME_LABELS.flatMap(([outcome, one, many]) => {
     const { length } = failed.filter((request) => request.outcome === outcome)

@@ -95,11 +95,11 @@ export class ClusterExplainer implements Explainer {
 
   private explainOne(election: Election, lookback: Lookback, name: ServerName): Finding {
     const marks = this.marks.between(lookback.row, election.row)
-    const forced = marks.findLast(({ kind }) => kind === 'forced')
-    if (forced?.server === election.server) {
-      const text = `${name(forced.server)} was restarted with a forced new membership`
+    const forcedMark = marks.findLast(({ kind }) => kind === 'forced')
+    if (forcedMark?.server === election.server) {
+      const text = `${name(forcedMark.server)} was restarted with a forced new membership`
       return {
-        cause: { text, rows: [forced.row] },
+        cause: { text, rows: [forcedMark.row] },
         lostAt: undefined,
         ...UNKNOWN_OUTAGE,
       }
@@ -122,13 +122,13 @@ export class ClusterExplainer implements Explainer {
     const lastHeard = heardMarks.sort((a, b) => a.time - b.time).at(-1)
     const start = earlierStart(
       loss?.start ?? startAt(lastHeard),
-      missedSince(search, election, loss !== undefined && !loss.start),
+      inferLossStart(search, election, loss !== undefined && !loss.start),
     )
     const rows = lines.flatMap((mark) => mark?.row ?? [])
     return {
       cause: text === undefined ? null : { text, rows },
       lostAt: loss && Math.min(start?.time ?? Infinity, search.onset?.time ?? Infinity),
-      ...this.outage(start, election, lookback),
+      ...this.measureOutage(start, election, lookback),
     }
   }
 
@@ -142,15 +142,18 @@ export class ClusterExplainer implements Explainer {
     const { end } = reign
     const aftermath =
       end && end.kind !== 'start' ? this.marks.after(end, AFTERMATH_MS) : []
-    const later = this.marks.following(election.row, election.time + REPORT_DELAY_MS)
-    const reports = [...marks, ...later].filter(
+    const laterMarks = this.marks.following(
+      election.row,
+      election.time + REPORT_DELAY_MS,
+    )
+    const reports = [...marks, ...laterMarks].filter(
       ({ server, peer, kind }) =>
         server !== id && (peer === id || kind === 'shutdown' || kind === 'start'),
     )
     return explainLoss({ leader: id, term, reign, aftermath, reports, search, election })
   }
 
-  private outage(
+  private measureOutage(
     start: Start | undefined,
     election: Election,
     lookback: Lookback,
@@ -199,7 +202,7 @@ function explainTimeout(
   marks: readonly Mark[],
   { trigger }: Search,
   { server }: Election,
-  isFirst: boolean,
+  isFirstElection: boolean,
   name: ServerName,
 ): Loss | undefined {
   if (trigger?.kind === 'transfer')
@@ -210,13 +213,13 @@ function explainTimeout(
   )
   const start = ownMarks.findLast(({ kind }) => kind === 'start')
   const hadLeader = ownMarks.some((mark) => leaderNamedBy(mark) !== undefined)
-  return isFirst && start && !hadLeader
+  return isFirstElection && start && !hadLeader
     ? { text: `${name(server)} timed out with no leader yet`, marks: [start, trigger] }
     : { text: `${name(server)} timed out; the log doesn't show why`, marks: [trigger] }
 }
 
 /** If the leader is known to have failed, it did so before the timeout began to run. */
-function missedSince(
+function inferLossStart(
   { onset }: Search,
   { time }: Election,
   hasFailed: boolean,
@@ -228,10 +231,11 @@ function missedSince(
 
 /** The moment of a known loss stands, unless it is itself only a lower bound. */
 function earlierStart(
-  known: Start | undefined,
-  bound: Start | undefined,
+  knownStart: Start | undefined,
+  lowerBound: Start | undefined,
 ): Start | undefined {
-  return !known || (known.isLowerBound && bound && bound.time < known.time)
-    ? bound
-    : known
+  return !knownStart ||
+    (knownStart.isLowerBound && lowerBound && lowerBound.time < knownStart.time)
+    ? lowerBound
+    : knownStart
 }

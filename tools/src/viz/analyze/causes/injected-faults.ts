@@ -14,7 +14,7 @@ export interface InjectedFault extends Fault {
 }
 
 /** The faults that stop messages, rather than delay or lose some of them. */
-const BLOCKING = new Set([
+const BLOCKING_KINDS = new Set([
   'crash',
   'pause',
   'disconnect',
@@ -62,30 +62,30 @@ export class InjectedFaults {
       return
     if (this.faults.push({ ...fault, row, start: time, end: Infinity }) <= MAX_FAULTS)
       return
-    const oldest = this.faults.findIndex(({ end }) => end !== Infinity)
-    this.faults.splice(Math.max(0, oldest), 1)
+    const oldestIndex = this.faults.findIndex(({ end }) => end !== Infinity)
+    this.faults.splice(Math.max(0, oldestIndex), 1)
   }
 
   /** The faults, past and present, that stop requests from one server to another. */
   blocking(from: number, to: number): InjectedFault[] {
     return this.faults.filter(
-      (fault) => BLOCKING.has(fault.kind) && affects(fault, from, to),
+      (fault) => BLOCKING_KINDS.has(fault.kind) && affects(fault, from, to),
     )
   }
 
   /** The faults that can make such a request late, or lose it by chance. */
   slowing(from: number, to: number): InjectedFault[] {
     return this.faults.filter(
-      (fault) => !BLOCKING.has(fault.kind) && affects(fault, from, to),
+      (fault) => !BLOCKING_KINDS.has(fault.kind) && affects(fault, from, to),
     )
   }
 
   /** A fault that now keeps a server from getting a peer's reply, if there is one. */
   separating(server: number, peer: number): InjectedFault | undefined {
-    const replies = this.blocking(peer, server).filter(
+    const replyFaults = this.blocking(peer, server).filter(
       ({ kind }) => kind !== 'drop-calls',
     )
-    return [...this.blocking(server, peer), ...replies].find(
+    return [...this.blocking(server, peer), ...replyFaults].find(
       ({ end }) => end === Infinity,
     )
   }

@@ -151,24 +151,25 @@ function isReplayed({ kind, server, time }: Mark, reports: readonly Mark[]): boo
 function detectStall(change: Change): Loss | undefined {
   const { reign, aftermath, search } = change
   const missedTime = Math.min(missedAt(change), stepDownMark(change)?.time ?? Infinity)
-  const latest = missedTime + (search.onset?.slackMs ?? reign.end?.slackMs ?? 0)
+  const latestMissedTime =
+    missedTime + (search.onset?.slackMs ?? reign.end?.slackMs ?? 0)
   const stalls = [...reign.marks, ...aftermath].filter(
     ({ time, stallMs = 0 }) =>
       stallMs >= MIN_STALL_MS &&
-      time - stallMs <= latest &&
+      time - stallMs <= latestMissedTime &&
       time >= missedTime - MIN_STALL_MS,
   )
-  const [disk] = ofKind(stalls, 'slowDisk')
-  const [late] = ofKind(stalls, 'lateHeartbeat')
-  const stall = disk ?? late
+  const [slowDisk] = ofKind(stalls, 'slowDisk')
+  const [lateHeartbeat] = ofKind(stalls, 'lateHeartbeat')
+  const stall = slowDisk ?? lateHeartbeat
   if (!stall) return undefined
   const { time, stallMs = 0 } = stall
   const duration = `${Math.round(stallMs / 100) / 10} s`
   return {
-    text: disk
+    text: slowDisk
       ? `leader stalled for ${duration} on a slow disk`
       : `leader was frozen or overloaded: its heartbeat was ${duration} late`,
-    marks: [disk, late, search.onset],
+    marks: [slowDisk, lateHeartbeat, search.onset],
     start: { time: time - stallMs, isLowerBound: true },
   }
 }
@@ -181,8 +182,9 @@ function detectStaleLeader(change: Change): Loss | undefined {
   if (election.isHearsay || end.time + end.slackMs - election.time <= JITTER_MS)
     return undefined
   // If the lines about a restart are missing, this may be a new process's first line.
-  const mayBeNew = end.term === term && ofKind(reign.marks, 'lostQuorum').length === 0
-  if (mayBeNew || lostConnections(change).length > 0) return undefined
+  const mayBeRestart =
+    end.term === term && ofKind(reign.marks, 'lostQuorum').length === 0
+  if (mayBeRestart || lostConnections(change).length > 0) return undefined
   return {
     text: 'leader was unresponsive (frozen or partitioned) until after the election',
     marks: [search.onset, end],
@@ -225,42 +227,42 @@ function lostConnections(change: Change): Mark[] {
   const { reign, reports, search, election } = change
   if (election.isHearsay) return []
   const earliest = (search.attempts[0]?.time ?? election.time) - MAX_TIMEOUT_MS
-  const restart = reign.end?.kind === 'start' ? reign.end.time : Infinity
-  const lost = new Map<number, Mark>()
-  const stopping = new Set<number>()
+  const restartTime = reign.end?.kind === 'start' ? reign.end.time : Infinity
+  const disconnects = new Map<number, Mark>()
+  const stoppingServers = new Set<number>()
   for (const mark of reports) {
     const { kind, server, time, row } = mark
     if (row > (search.onset ?? election).row && time > missedAt(change)) break
-    if (kind === 'shutdown') stopping.add(server)
-    if (kind === 'start') stopping.delete(server)
-    if (time >= restart) continue
-    if (kind === 'connected' || kind === 'unresponsive') lost.delete(server)
-    if (kind === 'disconnected' && time >= earliest && !stopping.has(server))
-      lost.set(server, mark)
+    if (kind === 'shutdown') stoppingServers.add(server)
+    if (kind === 'start') stoppingServers.delete(server)
+    if (time >= restartTime) continue
+    if (kind === 'connected' || kind === 'unresponsive') disconnects.delete(server)
+    if (kind === 'disconnected' && time >= earliest && !stoppingServers.has(server))
+      disconnects.set(server, mark)
   }
-  return [...lost.values()].sort((a, b) => a.row - b.row)
+  return [...disconnects.values()].sort((a, b) => a.row - b.row)
 }
 
 /** The leader's ports closed, and its process wrote nothing more. */
 function detectCrash(change: Change): Loss | undefined {
   const { reign, reports, search, election } = change
   if (election.isHearsay || (reign.end && reign.end.kind !== 'start')) return undefined
-  const lost = lostConnections(change)
+  const disconnects = lostConnections(change)
   const refusedConnection = ofKind(reports, 'refused').find(
     (mark) => mark.time >= missedAt(change) && precedes(mark, election),
   )
-  const proof = lost.at(-1) ?? refusedConnection
+  const proof = disconnects.at(-1) ?? refusedConnection
   const lastSeen = reign.marks.at(-1)?.time ?? -Infinity
   if (!proof || lastSeen > proof.time + JITTER_MS) return undefined
   const name = reign.isLogged ? 'it' : 'the leader'
   const symptom =
-    lost.length > 0
+    disconnects.length > 0
       ? `peers lost their connections to ${name}`
       : `${name} refused connections`
   return {
     text: reign.isLogged ? `leader crashed or was killed: ${symptom}` : symptom,
-    marks: [...lost, refusedConnection, search.onset, reign.end],
-    start: startAt(lost.at(-1)),
+    marks: [...disconnects, refusedConnection, search.onset, reign.end],
+    start: startAt(disconnects.at(-1)),
   }
 }
 

@@ -61,7 +61,7 @@ interface Server {
 export class Marks {
   /** Every term that a line shows. */
   readonly terms = new Set<number>()
-  private readonly all: Mark[] = []
+  private readonly allMarks: Mark[] = []
   private readonly servers = new Map<number, Server>()
 
   add(line: LogLine): void {
@@ -76,21 +76,21 @@ export class Marks {
     const isNewTerm = term !== undefined && term !== server.term
     if (isNewTerm) this.terms.add(term)
     const isCampaign = event.event === 'role' && role === 'Candidate'
-    if (event.clue) this.push(server, line, event.clue.kind, event.clue)
+    if (event.clue) this.addMark(server, line, event.clue.kind, event.clue)
     else if (event.electionCause === 'leadership transfer')
-      this.push(server, line, 'transfer')
+      this.addMark(server, line, 'transfer')
     // In other formats, a timer that no campaign follows may only have been reset.
-    else if (server.hasTimer && isCampaign) this.push(server, line, 'timeout')
+    else if (server.hasTimer && isCampaign) this.addMark(server, line, 'timeout')
     else if (event.event === 'receive') this.addRequest(server, line)
     server.hasTimer = event.event === 'timer' && !event.clue
-    if (event.event === 'start') this.push(server, line, 'start')
+    if (event.event === 'start') this.addMark(server, line, 'start')
     else if (role === 'Follower') {
       // A server that lost a pre-vote returns to its leader without a change of role.
       const isRoleChange = role !== server.role || event.event === 'role'
       if (isRoleChange && server.marks.at(-1)?.kind !== 'follower')
-        this.push(server, line, 'follower')
+        this.addMark(server, line, 'follower')
     } else if (role && (role !== server.role || isNewTerm || isCampaign))
-      this.push(server, line, ROLE_MARKS[role])
+      this.addMark(server, line, ROLE_MARKS[role])
     if (role === undefined) return
     server.role = role
     server.term = term ?? server.term
@@ -100,15 +100,15 @@ export class Marks {
     const { rpc, term, time } = line.event
     if (rpc?.kind !== 'request') return
     if (rpc.method === 'TimeoutNow')
-      this.push(server, line, 'transfer', { peer: rpc.from })
+      this.addMark(server, line, 'transfer', { peer: rpc.from })
     if (rpc.method !== 'AppendEntries') return
     const last = server.marks.at(-1)
     if (last?.kind === 'heard' && last.peer === rpc.from && last.term === term)
       last.time = time
-    else this.push(server, line, 'heard', { peer: rpc.from })
+    else this.addMark(server, line, 'heard', { peer: rpc.from })
   }
 
-  private push(
+  private addMark(
     server: Server,
     { event, row }: LogLine,
     kind: MarkKind,
@@ -119,7 +119,7 @@ export class Marks {
     const mark = { kind, server: server.id, peer, term, stallMs, row, time, slackMs }
     server.marks.push(mark)
     if (REIGN_END_KINDS.has(kind)) server.ends.push(mark)
-    this.all.push(mark)
+    this.allMarks.push(mark)
   }
 
   /** How many servers have lines. */
@@ -128,27 +128,31 @@ export class Marks {
   }
 
   /** The marks after one row, up to and including another. */
-  between(after: number, last: number): Mark[] {
-    const end = indexAfter(this.all, last)
-    return this.all.slice(Math.max(indexAfter(this.all, after), end - MAX_SCANNED), end)
+  between(afterRow: number, lastRow: number): Mark[] {
+    const end = indexAfter(this.allMarks, lastRow)
+    return this.allMarks.slice(
+      Math.max(indexAfter(this.allMarks, afterRow), end - MAX_SCANNED),
+      end,
+    )
   }
 
   /** The marks that follow a row, up to a time. */
   following(row: number, until: number): Mark[] {
-    const start = indexAfter(this.all, row)
+    const start = indexAfter(this.allMarks, row)
     let end = start
-    while (end - start < MAX_SCANNED && (this.all[end]?.time ?? Infinity) <= until) end++
-    return this.all.slice(start, end)
+    while (end - start < MAX_SCANNED && (this.allMarks[end]?.time ?? Infinity) <= until)
+      end++
+    return this.allMarks.slice(start, end)
   }
 
   /** A leader's own marks, from its election at a row until near another row. */
   reign(id: number, term: number, electedRow: number, row: number): Reign {
     const { marks = [], ends = [] } = this.servers.get(id) ?? {}
-    const next = indexAfter(ends, electedRow)
+    const firstEndIndex = indexAfter(ends, electedRow)
     // A follower's line may announce the leader before its own campaign is merged.
     const end = ends
-      .slice(next, next + MAX_SCANNED)
-      .find((mark) => mark.kind === 'start' || !isBefore(mark, term))
+      .slice(firstEndIndex, firstEndIndex + MAX_SCANNED)
+      .find((mark) => mark.kind === 'start' || !precedesReign(mark, term))
     const first = indexAfter(marks, electedRow)
     const last = end ? indexAfter(marks, end.row) : marks.length
     const middle = Math.min(last, indexAfter(marks, row))
@@ -170,7 +174,7 @@ export class Marks {
   }
 }
 
-function isBefore({ kind, term = Infinity }: Mark, ledTerm: number): boolean {
+function precedesReign({ kind, term = Infinity }: Mark, ledTerm: number): boolean {
   return term < ledTerm || (term === ledTerm && kind === 'candidate')
 }
 

@@ -27,21 +27,25 @@ export function findSearch(
   const lastWinIndex = marks.findLastIndex(
     (mark) => mark.kind === 'leader' && mark.row < row,
   )
-  const all = campaignStarts(marks.slice(lastWinIndex + 1))
-  const recent = all.filter((mark) => time - mark.time <= MAX_TIMEOUT_MS)
-  const trigger = recent.findLast((mark) => mark.server === server)
-  const last = trigger ?? recent.at(-1)
-  if (!last) return { trigger, attempts: [], onset: undefined }
+  const campaigns = campaignStarts(marks.slice(lastWinIndex + 1))
+  const recentCampaigns = campaigns.filter((mark) => time - mark.time <= MAX_TIMEOUT_MS)
+  const trigger = recentCampaigns.findLast((mark) => mark.server === server)
+  const lastCampaign = trigger ?? recentCampaigns.at(-1)
+  if (!lastCampaign) return { trigger, attempts: [], onset: undefined }
   // A server that went back to the old leader, or restarted, gave up its earlier attempts.
   const gaveUpAt = new Map<number, number>()
   for (const { kind, server, row, term = lastTerm } of marks) {
-    if (kind === 'start' || (kind === 'follower' && term <= lastTerm && row < last.row))
+    if (
+      kind === 'start' ||
+      (kind === 'follower' && term <= lastTerm && row < lastCampaign.row)
+    )
       gaveUpAt.set(server, row)
   }
   const attempts: Mark[] = []
-  for (const mark of all.toReversed()) {
-    if (mark.row > last.row || mark.row < (gaveUpAt.get(mark.server) ?? -1)) continue
-    if ((attempts.at(-1) ?? last).time - mark.time > MAX_TIMEOUT_MS) break
+  for (const mark of campaigns.toReversed()) {
+    if (mark.row > lastCampaign.row || mark.row < (gaveUpAt.get(mark.server) ?? -1))
+      continue
+    if ((attempts.at(-1) ?? lastCampaign).time - mark.time > MAX_TIMEOUT_MS) break
     attempts.push(mark)
   }
   attempts.reverse()
@@ -57,11 +61,12 @@ function campaignStarts(marks: readonly Mark[]): Mark[] {
     if (kind !== 'timeout' && kind !== 'transfer' && kind !== 'candidate') continue
     // A leader's offer to transfer starts nothing, unless the target receives it.
     if (kind === 'transfer' && (mark.peer ?? server) === server) continue
-    const before = pending.get(server)
-    const isSame = before && time - before.time <= CAMPAIGN_DELAY_MS
+    const pendingTrigger = pending.get(server)
+    const isSameCampaign =
+      pendingTrigger && time - pendingTrigger.time <= CAMPAIGN_DELAY_MS
     if (kind === 'candidate') pending.delete(server)
     else pending.set(server, mark)
-    if (kind !== 'candidate' || !isSame) starts.push(mark)
+    if (kind !== 'candidate' || !isSameCampaign) starts.push(mark)
   }
   return starts
 }

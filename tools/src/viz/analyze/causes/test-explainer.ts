@@ -18,7 +18,7 @@ import {
 } from './injected-faults.ts'
 
 /** An older reason, such as an aborted transfer, doesn't explain an election. */
-const STATED_LIFETIME_MS = 5000
+const MAX_CAUSE_AGE_MS = 5000
 
 interface LogPoint {
   readonly row: number
@@ -65,7 +65,7 @@ export class TestExplainer implements Explainer {
   private readonly campaigns = new Map<string, { time: number; cause: Cause | null }>()
   private readonly outages = new Map<string, Outage>()
   /** By term: why its first candidate campaigned. */
-  private readonly origins = new Map<number, Cause>()
+  private readonly rootCauses = new Map<number, Cause>()
   private firstTime: number | undefined
   private reign: Reign | undefined
 
@@ -104,8 +104,8 @@ export class TestExplainer implements Explainer {
       this.explainTimeout(candidate, server) ??
       this.explainCampaign(candidate, server, { row, time: event.time })
     // A chain of depositions would otherwise repeat its whole history in every term.
-    if (cause && !this.origins.has(term) && !this.reign?.end?.deposedBy)
-      this.origins.set(term, cause)
+    if (cause && !this.rootCauses.has(term) && !this.reign?.end?.deposedBy)
+      this.rootCauses.set(term, cause)
     const end = this.reign?.end
     if (cause && end?.deposedBy && !cause.text.includes(end.cause.text))
       cause = joinCauses(cause, '; ', end.cause)
@@ -157,7 +157,7 @@ export class TestExplainer implements Explainer {
 
   private statedCause(id: number | undefined, time: number): Cause | undefined {
     const statedCause = this.servers.get(id ?? -1)?.statedCause
-    return statedCause && time - statedCause.time <= STATED_LIFETIME_MS
+    return statedCause && time - statedCause.time <= MAX_CAUSE_AGE_MS
       ? statedCause
       : undefined
   }
@@ -188,7 +188,7 @@ export class TestExplainer implements Explainer {
     server.lastReceived = { row, time }
     server.lastDropped = undefined
     reign.lastHeard = time
-    if (reign.isolatedBy && !reign.end && !this.majorityFault(reign))
+    if (reign.isolatedBy && !reign.end && !this.isolatingFault(reign))
       reign.isolatedBy = undefined
   }
 
@@ -221,15 +221,15 @@ export class TestExplainer implements Explainer {
     } else if (isolatedBy) {
       reign.end = {
         time,
-        cause: andThen(this.faults.cause(isolatedBy), endCause('stepped down')),
+        cause: chainCauses(this.faults.cause(isolatedBy), endCause('stepped down')),
       }
     } else
-      reign.end = { time, cause: this.withSlowness(endCause('stepped down'), reign) }
+      reign.end = { time, cause: this.withSlowFault(endCause('stepped down'), reign) }
     restartTimer(server, time)
   }
 
   /** A leader's own slowness, or the network's, may be why its quorum didn't respond. */
-  private withSlowness(cause: Cause, { leader }: Reign): Cause {
+  private withSlowFault(cause: Cause, { leader }: Reign): Cause {
     const fault = [...this.servers.keys()]
       .flatMap((id) =>
         this.faults.slowing(leader, id).concat(this.faults.slowing(id, leader)),
@@ -240,11 +240,11 @@ export class TestExplainer implements Explainer {
 
   private checkMajority(): void {
     const { reign } = this
-    if (reign && !reign.end) reign.isolatedBy ??= this.majorityFault(reign)
+    if (reign && !reign.end) reign.isolatedBy ??= this.isolatingFault(reign)
   }
 
   /** The latest of the faults that leave the leader without a majority, if they do. */
-  private majorityFault({ leader, members }: Reign): InjectedFault | undefined {
+  private isolatingFault({ leader, members }: Reign): InjectedFault | undefined {
     const voters = members ?? [...this.servers.keys()]
     const faults = voters
       .flatMap((id) => (id === leader ? [] : (this.faults.separating(leader, id) ?? [])))
@@ -256,21 +256,22 @@ export class TestExplainer implements Explainer {
     const { timeout, lastReceived, lastDropped } = server
     if (!timeout) return null
     const { reign } = this
-    const timedOut = { text: `server ${id} timed out`, rows: [timeout.row] }
-    const detail = (text: string, line?: LogPoint) =>
-      joinCauses(timedOut, ' ', { text, rows: rowsOf(line) })
+    const timeoutCause = { text: `server ${id} timed out`, rows: [timeout.row] }
+    const withDetail = (text: string, line?: LogPoint) =>
+      joinCauses(timeoutCause, ' ', { text, rows: rowsOf(line) })
     if (!reign) {
-      return this.faults.isTest ? detail('with no leader yet') : timedOut
+      return this.faults.isTest ? withDetail('with no leader yet') : timeoutCause
     }
     const since = Math.max(server.waitingSince, reign.time)
     const [blocker] = this.obstacles(id, reign, since, timeout.time)
     if (blocker) {
       const { cause: ending, deposedBy = -1 } = reign.end ?? {}
-      const origin = blocker.cause === ending ? this.origins.get(deposedBy) : undefined
-      const cause = andThen(blocker.cause, timedOut)
-      return origin ? joinCauses(origin, '; ', cause) : cause
+      const rootCause =
+        blocker.cause === ending ? this.rootCauses.get(deposedBy) : undefined
+      const cause = chainCauses(blocker.cause, timeoutCause)
+      return rootCause ? joinCauses(rootCause, '; ', cause) : cause
     }
-    const leader = `server ${reign.leader}`
+    const leaderLabel = `server ${reign.leader}`
     const isLost = lastDropped !== undefined && lastDropped.time >= since
     const slowFault = this.faults
       .slowing(reign.leader, id)
@@ -280,16 +281,16 @@ export class TestExplainer implements Explainer {
           2 * overlap(fault, since, timeout.time) > timeout.time - since,
       )
     const cause = isLost
-      ? detail(`after heartbeats from ${leader} were lost`, lastDropped)
+      ? withDetail(`after heartbeats from ${leaderLabel} were lost`, lastDropped)
       : lastReceived
-        ? detail(
-            `${Math.round(timeout.time - lastReceived.time)} ms after it last heard ${leader}`,
+        ? withDetail(
+            `${Math.round(timeout.time - lastReceived.time)} ms after it last heard ${leaderLabel}`,
             lastReceived,
           )
         : id === reign.leader
-          ? timedOut
-          : detail(`before it heard from ${leader}`)
-    return slowFault ? andThen(this.faults.cause(slowFault), cause) : cause
+          ? timeoutCause
+          : withDetail(`before it heard from ${leaderLabel}`)
+    return slowFault ? chainCauses(this.faults.cause(slowFault), cause) : cause
   }
 
   /** Some implementations don't log their timeouts. */
@@ -306,8 +307,8 @@ export class TestExplainer implements Explainer {
       Math.max(server.waitingSince, reign.time),
       time,
     )
-    const campaigned = { text: `server ${id} campaigned`, rows: [row] }
-    return blocker ? andThen(blocker.cause, campaigned) : null
+    const campaignCause = { text: `server ${id} campaigned`, rows: [row] }
+    return blocker ? chainCauses(blocker.cause, campaignCause) : null
   }
 
   /** Longest first. Empty unless they silenced the leader for most of the timeout. */
@@ -338,7 +339,7 @@ function overlap({ start, end }: InjectedFault, from: number, to: number): numbe
 }
 
 /** Joins two clauses, and names their subject only once if they share it. */
-function andThen(first: Cause, second: Cause): Cause {
+function chainCauses(first: Cause, second: Cause): Cause {
   if (first.text.includes(' and ')) return joinCauses(first, '; then ', second)
   const [subject] = /^server \d+ /.exec(second.text) ?? []
   if (!subject || !first.text.startsWith(subject))

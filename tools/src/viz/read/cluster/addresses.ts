@@ -18,19 +18,20 @@ export function replaceAddresses(segments: readonly Segment[]): void {
   }))
   const tracks = logs.flatMap((log) => log.tracks).sort(byStart)
   const names = statedNames(tracks)
-  const logCounts = groupBy(
+  const addressUses = groupBy(
     logs.flatMap((log) => [...addressesOf(log.tracks)]),
     (address) => address,
   )
   for (const { stem, tracks: logTracks } of logs) {
     const claimedNames = new Set(logTracks.flatMap((track) => names.get(track) ?? []))
     const addresses = [...addressesOf(logTracks)]
-    const hasSwapped =
-      addresses.length > 1 && addresses.some((id) => logCounts.get(id)?.length !== 1)
-    const isUnique = logs.filter((log) => log.stem === stem).length === 1
-    const name = [...claimedNames][0] ?? (hasSwapped && isUnique ? stem : undefined)
+    const hasReusedAddress =
+      addresses.length > 1 && addresses.some((id) => addressUses.get(id)?.length !== 1)
+    const isStemUnique = logs.filter((log) => log.stem === stem).length === 1
+    const name =
+      [...claimedNames][0] ?? (hasReusedAddress && isStemUnique ? stem : undefined)
     // A log whose processes never overlap is one server's, unless it moved without cause.
-    const isOneServer = addresses.length <= 1 || hasSwapped
+    const isOneServer = addresses.length <= 1 || hasReusedAddress
     if (
       name === undefined ||
       claimedNames.size > 1 ||
@@ -103,14 +104,14 @@ function nameByAddress(
 ): void {
   const knownNames = new Set(tracks.flatMap((track) => names.get(track) ?? []))
   const [soleName] = knownNames.size === 1 ? knownNames : []
-  let previous: string | undefined
+  let currentName: string | undefined
   for (const track of tracks) {
     // In a log that servers share, a new process could be any of them.
     const isNew = track.hasStart && sharedTracks.has(track)
-    previous =
+    currentName =
       names.get(track) ??
       (isNew ? undefined : soleName) ??
-      (track.hasStart ? undefined : previous)
-    if (previous !== undefined) names.set(track, previous)
+      (track.hasStart ? undefined : currentName)
+    if (currentName !== undefined) names.set(track, currentName)
   }
 }

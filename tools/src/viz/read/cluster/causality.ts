@@ -12,7 +12,7 @@ const MAX_FACTS = 2000
  */
 type Fact = number
 
-const [BEGAN, CAMPAIGNED, WON, GOT_VOTE] = [0, 1, 2, 3]
+const [TERM_BEGAN, CAMPAIGNED, WON, GOT_VOTE] = [0, 1, 2, 3]
 /** Facts that differ only beyond these ranges are too far apart to be confused. */
 const TERM_RANGE = 2 ** 14
 const SERVER_RANGE = 2 ** 7
@@ -31,9 +31,9 @@ export class ServerIndex {
   }
 }
 
-const ANY_CLUSTER = new ServerIndex()
+const DEFAULT_SERVER_INDEX = new ServerIndex()
 
-function fact(term: number, kind: number, server = 0, voter = 0): Fact {
+function encodeFact(term: number, kind: number, server = 0, voter = 0): Fact {
   return (
     (((term % TERM_RANGE) * 4 + kind) * SERVER_RANGE + server) * SERVER_RANGE + voter
   )
@@ -55,11 +55,11 @@ export class DependencyScanner {
   private readonly serverIndex: ServerIndex
   private readonly self: number
   private term: number | undefined
-  private voteReceivedIn: number | undefined
+  private voteReceivedTerm: number | undefined
   private role: string | undefined
   private votedFor: string | undefined
 
-  constructor(server: string, serverIndex = ANY_CLUSTER) {
+  constructor(server: string, serverIndex = DEFAULT_SERVER_INDEX) {
     this.serverIndex = serverIndex
     this.self = serverIndex.of(server)
     this.server = server
@@ -91,30 +91,30 @@ export class DependencyScanner {
     const isChange = this.term !== undefined || record.event === 'role'
     if (term !== this.term) {
       if (role === 'Candidate' && isChange)
-        provides.push(fact(term, BEGAN), fact(term, CAMPAIGNED, self))
-      else requires.push(fact(term, BEGAN))
+        provides.push(encodeFact(term, TERM_BEGAN), encodeFact(term, CAMPAIGNED, self))
+      else requires.push(encodeFact(term, TERM_BEGAN))
       this.term = term
       this.role = this.votedFor = undefined
     }
     if (role === 'Leader' && this.role !== role && isChange) {
-      provides.push(fact(term, WON, self))
-      if (this.voteReceivedIn !== term) requires.push(fact(term, GOT_VOTE, self))
+      provides.push(encodeFact(term, WON, self))
+      if (this.voteReceivedTerm !== term) requires.push(encodeFact(term, GOT_VOTE, self))
     }
     if (votedFor !== undefined && votedFor !== server && votedFor !== this.votedFor) {
       const candidate = serverIndex.of(votedFor)
       provides.push(
-        fact(term, GOT_VOTE, candidate),
-        fact(term, GOT_VOTE, candidate, self),
+        encodeFact(term, GOT_VOTE, candidate),
+        encodeFact(term, GOT_VOTE, candidate, self),
       )
-      requires.push(fact(term, CAMPAIGNED, candidate))
+      requires.push(encodeFact(term, CAMPAIGNED, candidate))
       this.votedFor = votedFor
     }
     if (voteFrom !== undefined && voteFrom !== server) {
-      this.voteReceivedIn = term
-      requires.push(fact(term, GOT_VOTE, self, serverIndex.of(voteFrom)))
+      this.voteReceivedTerm = term
+      requires.push(encodeFact(term, GOT_VOTE, self, serverIndex.of(voteFrom)))
     }
     if (knownLeader !== undefined && knownLeader !== server)
-      requires.push(fact(term, WON, serverIndex.of(knownLeader)))
+      requires.push(encodeFact(term, WON, serverIndex.of(knownLeader)))
     this.role = role ?? this.role
   }
 }
@@ -131,13 +131,13 @@ function messageKey(
 /** Loggers drop lines, so an effect only waits for a cause that is known to be coming. */
 export class PendingCauses {
   /** The server that will establish each fact. */
-  private readonly upcoming = new Map<Fact, string>()
-  private readonly established = new Set<Fact>()
+  private readonly upcomingFacts = new Map<Fact, string>()
+  private readonly establishedFacts = new Set<Fact>()
   private readonly messages = new Map<string, { upcoming: number; inFlight: number }>()
 
   expect({ server, provides, message, isSend }: Dependencies): void {
     for (const provided of provides) {
-      if (!this.established.has(provided)) this.upcoming.set(provided, server)
+      if (!this.establishedFacts.has(provided)) this.upcomingFacts.set(provided, server)
     }
     if (message === undefined || !isSend) return
     const counts = this.messages.get(message)
@@ -147,7 +147,7 @@ export class PendingCauses {
 
   awaitsFact({ server, requires }: Dependencies): boolean {
     for (const required of requires) {
-      if ((this.upcoming.get(required) ?? server) !== server) return true
+      if ((this.upcomingFacts.get(required) ?? server) !== server) return true
     }
     return false
   }
@@ -157,17 +157,17 @@ export class PendingCauses {
   }
 
   private prune(): void {
-    this.established.clear()
+    this.establishedFacts.clear()
     for (const [key, { upcoming }] of this.messages) {
       if (upcoming === 0) this.messages.delete(key)
     }
   }
 
   complete({ provides, message, isSend }: Dependencies): void {
-    if (this.established.size > MAX_FACTS) this.prune()
+    if (this.establishedFacts.size > MAX_FACTS) this.prune()
     for (const provided of provides) {
-      this.upcoming.delete(provided)
-      this.established.add(provided)
+      this.upcomingFacts.delete(provided)
+      this.establishedFacts.add(provided)
     }
     if (message === undefined) return
     const counts = this.messages.get(message)

@@ -18,7 +18,7 @@ export class EventConverter {
   private readonly serverNumbers: ServerNumbers
   private readonly inFlight = new Map<string, { id: string; time: number }[]>()
   /** The latest request on each link, whose ID the reply shares. */
-  private readonly requests = new Map<string, string>()
+  private readonly requestIds = new Map<string, string>()
   private nextId = 0
 
   constructor(test: string, serverNumbers: ServerNumbers) {
@@ -82,32 +82,32 @@ export class EventConverter {
     const key = line.dependencies?.message ?? ''
     const link =
       kind === 'request' ? `${from} ${to} ${method}` : `${to} ${from} ${method}`
-    let id = isReceive ? this.receive(key) : undefined
+    let id = isReceive ? this.matchReceive(key) : undefined
     if (id === undefined && kind === 'reply') {
-      id = this.requests.get(link)
-      this.requests.delete(link)
+      id = this.requestIds.get(link)
+      this.requestIds.delete(link)
     }
     id ??= `${this.nextId++}`
-    if (kind === 'request') this.requests.set(link, id)
-    if (!isReceive) this.send(key, id, line.time)
+    if (kind === 'request') this.requestIds.set(link, id)
+    if (!isReceive) this.recordSend(key, id, line.time)
     return { id, method, kind, from, to, args: term === undefined ? {} : { term } }
   }
 
-  private send(key: string, id: string, time: number): void {
+  private recordSend(key: string, id: string, time: number): void {
     if (this.inFlight.size > MAX_UNMATCHED_LINKS) this.inFlight.clear()
-    const sent = this.inFlight.get(key)
-    if (!sent) this.inFlight.set(key, [{ id, time }])
-    else if (sent.push({ id, time }) > MAX_IN_FLIGHT) sent.shift()
+    const pendingSends = this.inFlight.get(key)
+    if (!pendingSends) this.inFlight.set(key, [{ id, time }])
+    else if (pendingSends.push({ id, time }) > MAX_IN_FLIGHT) pendingSends.shift()
   }
 
-  private receive(key: string): string | undefined {
-    const sent = this.inFlight.get(key) ?? []
-    const latest = sent.at(-1)?.time ?? 0
-    const [match] = sent.splice(
-      sent.findIndex(({ time }) => time >= latest - BURST_MS),
+  private matchReceive(key: string): string | undefined {
+    const pendingSends = this.inFlight.get(key) ?? []
+    const latest = pendingSends.at(-1)?.time ?? 0
+    const [match] = pendingSends.splice(
+      pendingSends.findIndex(({ time }) => time >= latest - BURST_MS),
       1,
     )
-    if (sent.length === 0) this.inFlight.delete(key)
+    if (pendingSends.length === 0) this.inFlight.delete(key)
     return match?.id
   }
 }

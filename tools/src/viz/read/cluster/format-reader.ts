@@ -99,9 +99,9 @@ export class FormatReader {
   private readonly builder: SegmentBuilder
   private readonly onSkip: SkipHandler
   private readonly clock = new WrapperClock()
-  private readonly unstamped: (ParsedLine & { time: WrapperTime })[] = []
+  private readonly unstampedLines: (ParsedLine & { time: WrapperTime })[] = []
   private lastTime = 0
-  private days = 0
+  private dayOffset = 0
   private hasEvents = false
   /** The first line that looks like a change of role, but wasn't read as one. */
   private missedRoleLine: ParsedLine | undefined
@@ -121,13 +121,18 @@ export class FormatReader {
     const parsed = this.parser.parse(bytes)
     const record = time
       ? this.clock.reconcile(parsed, time, bytes)
-      : this.withDay(parsed)
+      : this.withDayOffset(parsed)
     if (time && !record) {
-      const pendingCount = this.unstamped.push({ record: parsed, bytes, number, time })
+      const pendingCount = this.unstampedLines.push({
+        record: parsed,
+        bytes,
+        number,
+        time,
+      })
       if (this.clock.offsetMs !== undefined || pendingCount > MAX_UNSTAMPED_LINES)
         this.flushUnstamped()
     } else if (record) {
-      if (this.unstamped.length > 0) this.flushUnstamped()
+      if (this.unstampedLines.length > 0) this.flushUnstamped()
       this.add({ record, bytes, number })
     }
   }
@@ -164,7 +169,7 @@ export class FormatReader {
   }
 
   private flushUnstamped(): void {
-    for (const { record, bytes, number, time } of this.unstamped.splice(0))
+    for (const { record, bytes, number, time } of this.unstampedLines.splice(0))
       this.add({ record: this.clock.stamp(record, time), bytes, number })
   }
 
@@ -180,12 +185,14 @@ export class FormatReader {
   }
 
   /** A time of day that falls by half a day has passed midnight. */
-  private withDay(record: LogRecord): LogRecord {
+  private withDayOffset(record: LogRecord): LogRecord {
     const { time } = record
     if (time === undefined || time >= DAY_MS) return record
-    this.days += Math.round((this.lastTime - time) / DAY_MS)
-    this.days = Math.max(0, this.days)
+    this.dayOffset += Math.round((this.lastTime - time) / DAY_MS)
+    this.dayOffset = Math.max(0, this.dayOffset)
     this.lastTime = time
-    return this.days === 0 ? record : { ...record, time: time + this.days * DAY_MS }
+    return this.dayOffset === 0
+      ? record
+      : { ...record, time: time + this.dayOffset * DAY_MS }
   }
 }

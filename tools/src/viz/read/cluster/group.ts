@@ -31,11 +31,11 @@ interface Group {
 /** Returns the segments of each timeline, oldest first. Timelines are in input order. */
 export function groupSegments(segments: readonly Segment[]): (readonly Segment[])[] {
   const groups = new Map(segments.map((segment) => [segment, createGroup([segment])]))
-  const partial = segments.filter(
+  const partialSegments = segments.filter(
     ({ test, tracks }) => test === undefined || serverIds(tracks).size <= 1,
   )
   for (const candidates of groupBy(
-    partial,
+    partialSegments,
     ({ format, test }) => `${format} ${test}`,
   ).values()) {
     const pairs = closestPairs(candidates)
@@ -106,8 +106,8 @@ function areUnrelated(a: Group, b: Group): boolean {
     return true
   if (a.clusterId !== undefined && b.clusterId !== undefined)
     return a.clusterId !== b.clusterId
-  const members = ({ servers, peers }: Group) => new Set([...servers, ...peers])
-  if (intersects(members(a), members(b))) return false
+  const membersOf = ({ servers, peers }: Group) => new Set([...servers, ...peers])
+  if (intersects(membersOf(a), membersOf(b))) return false
   if (a.peers.size > 0 && b.peers.size > 0) return true
   const isSelfContained = ({ servers, parents }: Group) =>
     servers.size > 1 && parents.size === 1
@@ -128,18 +128,20 @@ function areConcurrent(earlier: Group, later: Group): boolean {
 /** Whether `later` continues `earlier`, after a log rotation or a restart. */
 function areConsecutive(earlier: Group, later: Group): boolean {
   if (earlier.servers.size === 0 || later.servers.size === 0) return false
-  const keptRunning = earlier.tracks.some(
+  const hasSurvivor = earlier.tracks.some(
     ({ server = '', endTime }) => !later.servers.has(server) && endTime > later.start,
   )
-  const isNearby = intersects(earlier.parents, later.parents)
-  const shared = [...later.servers].filter((server) => earlier.servers.has(server))
+  const isSameLocation = intersects(earlier.parents, later.parents)
+  const sharedServers = [...later.servers].filter((server) =>
+    earlier.servers.has(server),
+  )
   if (
-    !shared.every((server) =>
-      isOneHistory(server, earlier, later, keptRunning && isNearby),
+    !sharedServers.every((server) =>
+      isOneHistory(server, earlier, later, hasSurvivor && isSameLocation),
     )
   )
     return false
-  if (keptRunning) return true
+  if (hasSurvivor) return true
   const isRotated = (id: string) =>
     !later.tracks.find(({ server }) => server === id)?.hasStart
   const lastTerm = earlier.tracks.reduce(
@@ -147,11 +149,15 @@ function areConsecutive(earlier: Group, later: Group): boolean {
     0,
   )
   if (
-    shared.length === 0 &&
+    sharedServers.length === 0 &&
     later.tracks.some(({ firstTerm = Infinity }) => firstTerm < lastTerm)
   )
     return false
-  if (isNearby && shared.some(isRotated) && later.start <= earlier.end + MAX_SKEW_MS)
+  if (
+    isSameLocation &&
+    sharedServers.some(isRotated) &&
+    later.start <= earlier.end + MAX_SKEW_MS
+  )
     return true
   // After a gap, a second election in the same term means that the cluster was recreated.
   const recent = sinceLastRestore(earlier.tracks)
@@ -164,12 +170,14 @@ function areConsecutive(earlier: Group, later: Group): boolean {
 
 /** A restored member starts in term 1 or below, and the terms before it are used again. */
 function sinceLastRestore(tracks: readonly Track[]): readonly Track[] {
-  const restored = tracks.findLast(
+  const restoredTrack = tracks.findLast(
     ({ hasStart, firstTerm = Infinity }) => hasStart && firstTerm <= 1,
   )
   return tracks.filter(
     ({ endTime, lastTerm }) =>
-      !restored || endTime >= restored.startTime || lastTerm <= restored.lastTerm,
+      !restoredTrack ||
+      endTime >= restoredTrack.startTime ||
+      lastTerm <= restoredTrack.lastTerm,
   )
 }
 
@@ -181,15 +189,17 @@ function isOneHistory(server: string, a: Group, b: Group, allowWipe: boolean): b
     .filter((tracks) => tracks.length > 0)
   let [start, end, term] = [-Infinity, -Infinity, 0]
   for (const tracks of logs) {
-    const first = earliestStart(tracks)
+    const logStart = earliestStart(tracks)
     const tolerance =
-      first % ROTATION_OVERLAP_MS === 0 && first !== start ? ROTATION_OVERLAP_MS : 0
-    if (first < end - tolerance) return false
+      logStart % ROTATION_OVERLAP_MS === 0 && logStart !== start
+        ? ROTATION_OVERLAP_MS
+        : 0
+    if (logStart < end - tolerance) return false
     const withTerms = tracks.filter(({ firstTerm }) => firstTerm !== undefined)
-    const [next] = withTerms
-    const isWiped = next?.hasStart && (allowWipe || next !== tracks[0])
-    if ((next?.firstTerm ?? term) < term && !isWiped) return false
-    start = first
+    const [firstWithTerm] = withTerms
+    const isWiped = firstWithTerm?.hasStart && (allowWipe || firstWithTerm !== tracks[0])
+    if ((firstWithTerm?.firstTerm ?? term) < term && !isWiped) return false
+    start = logStart
     end = latestEnd(tracks)
     term = withTerms.at(-1)?.lastTerm ?? term
   }

@@ -28,10 +28,10 @@ export function identifyByHost(logs: readonly ServerLog[]): void {
       ({ order }, i) => order.start < (hostLogs[i - 1]?.order.end ?? 0),
     )
     if (secondServer !== undefined || areConcurrent) continue
-    const isOpaque = !segments[0]?.isGeneric && !/^\d{1,6}$/.test(server)
+    const isOpaqueId = !segments[0]?.isGeneric && !/^\d{1,6}$/.test(server)
     for (const track of tracks) {
       track.server = server
-      if (isOpaque && !namedServers.has(server)) track.serverName = host
+      if (isOpaqueId && !namedServers.has(server)) track.serverName = host
     }
   }
 }

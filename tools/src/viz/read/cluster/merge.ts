@@ -55,29 +55,34 @@ export function* mergeSegments(
         causes,
       ),
   )
-  const hasFacts = ({ dependencies }: MergedLine) =>
+  const areCausesMerged = ({ dependencies }: MergedLine) =>
     !dependencies || !causes.awaitsFact(dependencies)
   // Guesses from prose must not reorder a single file.
   const isReady = (line: MergedLine) =>
     !line.dependencies ||
     (line.record.isProse === true && segments.length === 1) ||
-    (hasFacts(line) && !causes.awaitsMessage(line.dependencies))
-  for (let first = earliest(queues); first?.head; first = earliest(queues)) {
-    const horizon = first.head.time + MAX_SKEW_MS
+    (areCausesMerged(line) && !causes.awaitsMessage(line.dependencies))
+  for (
+    let firstQueue = earliestQueue(queues);
+    firstQueue?.head;
+    firstQueue = earliestQueue(queues)
+  ) {
+    const horizon = firstQueue.head.time + MAX_SKEW_MS
     // Only a line with dependencies can have to wait.
-    if (first.head.dependencies) for (const queue of queues) queue.readUntil(horizon)
+    if (firstQueue.head.dependencies)
+      for (const queue of queues) queue.readUntil(horizon)
     // Missing lines can create a cycle. Message pairs are the least certain part of it.
-    const queue = isReady(first.head)
-      ? first
-      : (earliest(queues, horizon, isReady) ??
-        earliest(queues, horizon, hasFacts) ??
-        first)
+    const queue = isReady(firstQueue.head)
+      ? firstQueue
+      : (earliestQueue(queues, horizon, isReady) ??
+        earliestQueue(queues, horizon, areCausesMerged) ??
+        firstQueue)
     const line = queue.shift()
     if (line) yield line
   }
 }
 
-function earliest(
+function earliestQueue(
   queues: readonly Queue[],
   horizon = Infinity,
   accepts?: (line: MergedLine) => boolean,
@@ -94,8 +99,8 @@ function earliest(
 
 function compare(a: MergedLine, b: MergedLine): number {
   if (a.time !== b.time) return a.time - b.time
-  const terms = a.file === b.file ? 0 : (a.record.term ?? 0) - (b.record.term ?? 0)
-  return terms || a.number - b.number
+  const termOrder = a.file === b.file ? 0 : (a.record.term ?? 0) - (b.record.term ?? 0)
+  return termOrder || a.number - b.number
 }
 
 /** Reads a server's tracks, one after another. */
@@ -151,18 +156,18 @@ class Queue {
   head: MergedLine | undefined
   private tail: MergedLine | undefined
   private length = 0
-  private readonly lines: ServerReader
+  private readonly reader: ServerReader
   private readonly causes: PendingCauses
 
-  constructor(lines: ServerReader, causes: PendingCauses) {
-    this.lines = lines
+  constructor(reader: ServerReader, causes: PendingCauses) {
+    this.reader = reader
     this.causes = causes
     this.readUntil(-Infinity)
   }
 
   readUntil(time: number): void {
     while (!this.tail || (this.tail.time <= time && this.length < MAX_LOOKAHEAD)) {
-      const line = this.lines.next()
+      const line = this.reader.next()
       if (!line) return
       if (line.dependencies) this.causes.expect(line.dependencies)
       if (this.tail) this.tail.next = line

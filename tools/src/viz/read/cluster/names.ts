@@ -25,13 +25,13 @@ export function rotationStem({ file, container }: LogOrigin): string {
  */
 export function identifyServers(segments: readonly Segment[]): string[] {
   const notes: string[] = []
-  const parents = groupBy(segments, ({ origin }) => siblingLocation(origin))
-  for (const [parent, siblings] of parents) {
+  const byLocation = groupBy(segments, ({ origin }) => siblingLocation(origin))
+  for (const [parent, siblings] of byLocation) {
     const logs = groupBy(siblings, ({ origin }) => rotationStem(origin))
     for (const [stem, files] of logs) {
       const knownIds = [...serverIds(files.flatMap(({ tracks }) => tracks))]
       const label =
-        logs.size === 1 && parents.size > 1 ? `${basename(parent)}/${stem}` : stem
+        logs.size === 1 && byLocation.size > 1 ? `${basename(parent)}/${stem}` : stem
       const server = knownIds.length === 1 ? knownIds[0] : label
       for (const { tracks, test, origin } of files) {
         if (test !== undefined || serverIds(tracks).size > 0) continue
@@ -58,7 +58,7 @@ export function timelineName(segments: readonly Segment[]): string {
 export class ServerNumbers {
   private readonly numbers = new Map<string, number>()
   private readonly names: Map<number, string>
-  private next = 0
+  private nextNumber = 0
 
   /** @param names receives the display names. */
   constructor(segments: readonly Segment[], names: Map<number, string>) {
@@ -74,9 +74,9 @@ export class ServerNumbers {
   get(id: string): number {
     const existing = this.numbers.get(id)
     if (existing !== undefined) return existing
-    while (this.names.has(this.next)) this.next += 1
+    while (this.names.has(this.nextNumber)) this.nextNumber += 1
     const number =
-      isSmallNumber(id) && !this.names.has(Number(id)) ? Number(id) : this.next
+      isSmallNumber(id) && !this.names.has(Number(id)) ? Number(id) : this.nextNumber
     this.numbers.set(id, number)
     this.names.set(number, id)
     return number

@@ -9,7 +9,7 @@ export const MAX_JITTER_MS = 1000
 const MAX_SEARCHED_LINES = 1000
 const HASH_STRIDE = 11
 /** What is left of a double's precision after a time in ms. */
-const HASH_VALUES = 2048
+const HASH_BUCKETS = 2048
 
 /** A whole-second timestamp may mean any moment in that second. */
 function toleranceMs({ timeResolutionMs = 0 }: LogRecord): number {
@@ -46,8 +46,8 @@ export class OrderMonitor {
   start = Infinity
   end = -Infinity
   isPrecise = false
-  private isSuspect = false
-  private direction = 0
+  private mayBeOutOfOrder = false
+  private timeTrend = 0
   private previous: LogRecord | undefined
   private server: string | undefined
   /** The time stepped back, which is fine if another server's file begins here. */
@@ -60,10 +60,10 @@ export class OrderMonitor {
 
   get needsRestoring(): boolean {
     return (
-      this.isSuspect ||
+      this.mayBeOutOfOrder ||
       this.hasSteppedBack ||
       this.overlapStart !== undefined ||
-      this.direction < 0 ||
+      this.timeTrend < 0 ||
       this.falls.length > 0
     )
   }
@@ -73,14 +73,14 @@ export class OrderMonitor {
     const fingerprint =
       time === undefined ? undefined : this.addTime(record, time, bytes)
     if (record.server !== undefined) {
-      this.isSuspect ||=
+      this.mayBeOutOfOrder ||=
         this.hasSteppedBack && (this.server === undefined || this.servers.has(server))
       this.hasSteppedBack = false
       this.server = server
     } else if (record.event === 'other') return
     const state = this.servers.get(server) ?? this.addServer(server)
     if (fingerprint !== undefined && isUnique(record)) {
-      this.isSuspect ||= fingerprint === state.role
+      this.mayBeOutOfOrder ||= fingerprint === state.role
       state.role = fingerprint
     }
     const { term } = record
@@ -88,9 +88,10 @@ export class OrderMonitor {
     this.trend += Math.sign(term - (state.term ?? term))
     state.term = term
     const { highest } = state
-    const isFall = term < (highest?.term ?? 0) && compareTimes(record, highest) <= 0
-    if (isFall) this.falls.push(number)
-    if (!isFall || record.event === 'start') state.highest = record
+    const isTermDecrease =
+      term < (highest?.term ?? 0) && compareTimes(record, highest) <= 0
+    if (isTermDecrease) this.falls.push(number)
+    if (!isTermDecrease || record.event === 'start') state.highest = record
   }
 
   private addServer(server: string | undefined): ServerState {
@@ -103,10 +104,10 @@ export class OrderMonitor {
   private addTime(record: LogRecord, time: number, bytes: Buffer): number {
     const { previous } = this
     const { timeResolutionMs = 0 } = record
-    const step = compareTimes(record, previous)
-    this.direction += step
+    const timeOrder = compareTimes(record, previous)
+    this.timeTrend += timeOrder
     if (time + timeResolutionMs + MAX_JITTER_MS < (previous?.time ?? time)) {
-      this.isSuspect ||= this.overlapStart !== undefined
+      this.mayBeOutOfOrder ||= this.overlapStart !== undefined
       this.hasSteppedBack = true
       this.overlapStart = this.start
     }
@@ -120,9 +121,9 @@ export class OrderMonitor {
     for (let i = bytes.length - 3; i >= 0; i -= HASH_STRIDE)
       hash = (hash * 31 + (bytes[i] ?? 0)) | 0
     const fingerprint =
-      Math.floor(time) + ((hash >>> 0) % (HASH_VALUES - 1)) / HASH_VALUES
-    this.isSuspect ||= fingerprint === this.expectedRepeat
-    this.expectedRepeat = step < 0 ? this.successorOf(fingerprint) : undefined
+      Math.floor(time) + ((hash >>> 0) % (HASH_BUCKETS - 1)) / HASH_BUCKETS
+    this.mayBeOutOfOrder ||= fingerprint === this.expectedRepeat
+    this.expectedRepeat = timeOrder < 0 ? this.successorOf(fingerprint) : undefined
     this.fingerprints.push(fingerprint)
     return fingerprint
   }

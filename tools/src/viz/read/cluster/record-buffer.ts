@@ -28,7 +28,7 @@ const [NUMBER_OFFSET, TIME_OFFSET, RECORD_OFFSET, LENGTH_OFFSET, HEADER_BYTES] =
   0, 8, 16, 20, 24,
 ]
 /** Ends a record's fields. */
-const END = -1
+const END_OF_RECORD = -1
 
 interface Block {
   /** The lines, followed by the records in JSON, compressed together. */
@@ -70,13 +70,13 @@ export class RecordBuffer {
       for (let at = 0; at < linesSize; ) {
         const time = view.getFloat64(at + TIME_OFFSET)
         const record = toRecord(values, view.getInt32(at + RECORD_OFFSET), names, time)
-        const number = view.getFloat64(at + NUMBER_OFFSET)
+        const lineNumber = view.getFloat64(at + NUMBER_OFFSET)
         const start = at + HEADER_BYTES
         at = start + view.getInt32(at + LENGTH_OFFSET)
         yield {
           record: this.transform?.(record) ?? record,
           bytes: bytes.subarray(start, at),
-          number,
+          number: lineNumber,
         }
       }
     }
@@ -101,7 +101,7 @@ class BlockWriter {
     const { view } = this
     view.setFloat64(at + NUMBER_OFFSET, number)
     view.setFloat64(at + TIME_OFFSET, record.time ?? Number.NaN)
-    view.setInt32(at + RECORD_OFFSET, this.positionOf(record))
+    view.setInt32(at + RECORD_OFFSET, this.storeRecord(record))
     view.setInt32(at + LENGTH_OFFSET, bytes.length)
     this.bytes.set(bytes, at + HEADER_BYTES)
   }
@@ -119,7 +119,7 @@ class BlockWriter {
     return { data, linesSize, size, names: [...this.names.keys()] }
   }
 
-  private positionOf(record: ClusterRecord): number {
+  private storeRecord(record: ClusterRecord): number {
     const { event, msg, time, timeResolutionMs: resolutionMs } = record
     const isTimed = time !== undefined && resolutionMs !== undefined
     if (event !== 'other' || !isTimed || Object.keys(record).length > 4)
@@ -140,7 +140,7 @@ class BlockWriter {
       if (!names.has(name)) names.set(name, names.size)
       values.push(names.get(name), value)
     }
-    values.push(END)
+    values.push(END_OF_RECORD)
     return at
   }
 
@@ -169,7 +169,7 @@ function toRecord(
   if (typeof msg === 'string')
     return { event: 'other', time, timeResolutionMs: values[start + 1] as number, msg }
   const record: Record<string, unknown> = blankRecord()
-  for (let at = start; values[at] !== END; at += 2)
+  for (let at = start; values[at] !== END_OF_RECORD; at += 2)
     record[names[values[at] as number] as string] = values[at + 1]
   if (!Number.isNaN(time)) record.time = time
   return record as unknown as ClusterRecord

@@ -4,7 +4,7 @@ import { groupBy } from './group-by.ts'
 import { type LeaderSighting, type Segment, Track } from './track.ts'
 
 /** A running server notices a missing peer well within this time, and says so. */
-const QUIET_MS = 30_000
+const MAX_SILENCE_MS = 30_000
 
 /** One server's tracks on both sides of a moment. */
 interface TrackPair {
@@ -17,18 +17,18 @@ export function splitRecreated(segments: readonly Segment[]): (readonly Segment[
   const [first] = segments
   if (!first || first.test !== undefined) return [segments]
   const tracks = segments.flatMap((segment) => segment.tracks)
-  const parts = new Map<Track, Track[]>()
-  const servers = [...groupBy(tracks, ({ server }) => server).values()].map(
-    (serverTracks) => joinRotated(serverTracks, parts),
+  const sourceTracks = new Map<Track, Track[]>()
+  const serverHistories = [...groupBy(tracks, ({ server }) => server).values()].map(
+    (serverTracks) => joinRotated(serverTracks, sourceTracks),
   )
-  const splitTime = servers
+  const splitTime = serverHistories
     .flatMap((serverTracks) =>
       serverTracks.filter((track, i) => mayStartOver(serverTracks[i - 1], track)),
     )
     .map(({ startTime }) => startTime)
     .sort((a, b) => a - b)
     .find((time) => {
-      const pairs = servers.map((serverTracks) => ({
+      const pairs = serverHistories.map((serverTracks) => ({
         before: serverTracks.findLast(({ startTime }) => startTime < time),
         after: serverTracks.find(({ startTime }) => startTime >= time),
       }))
@@ -38,28 +38,28 @@ export function splitRecreated(segments: readonly Segment[]): (readonly Segment[
     })
   if (splitTime === undefined) return [segments]
   const oldHistory = new Set(
-    servers
+    serverHistories
       .flatMap((serverTracks) => oldTracks(serverTracks, splitTime))
-      .flatMap((track) => parts.get(track) ?? []),
+      .flatMap((track) => sourceTracks.get(track) ?? []),
   )
-  const select = (isOld: boolean) =>
+  const selectSegments = (isOld: boolean) =>
     segments
       .map((segment) => ({
         ...segment,
         tracks: segment.tracks.filter((track) => isOld === oldHistory.has(track)),
       }))
       .filter((segment) => segment.tracks.length > 0)
-  return [select(true), ...splitRecreated(select(false))]
+  return [selectSegments(true), ...splitRecreated(selectSegments(false))]
 }
 
 /**
  * Summarizes each process in one track, although its log may span several files.
  *
- * @param parts receives the original tracks of each summary.
+ * @param sourceTracks receives the original tracks of each summary.
  */
 function joinRotated(
   serverTracks: readonly Track[],
-  parts: Map<Track, Track[]>,
+  sourceTracks: Map<Track, Track[]>,
 ): Track[] {
   const processes: Track[] = []
   for (const track of serverTracks) {
@@ -68,13 +68,13 @@ function joinRotated(
       last && !track.hasStart && (track.firstTerm ?? Infinity) >= last.lastTerm
     if (isRotated) {
       last.extendSummary(track)
-      parts.get(last)?.push(track)
+      sourceTracks.get(last)?.push(track)
     } else {
       const summary = Object.assign(new Track(), track, {
         termsLed: new Set(track.termsLed),
       })
       processes.push(summary)
-      parts.set(summary, [track])
+      sourceTracks.set(summary, [track])
     }
   }
   return processes
@@ -138,31 +138,34 @@ function isRestored(time: number, pairs: readonly TrackPair[]): boolean {
   const leader = founder?.firstLeader
   if (!founder || !leader) return false
   const oldServers = pairs.filter(({ before }) => before !== undefined)
-  const isEarly = ({ after }: TrackPair) => after && after.startTime <= leader.time
-  const wiped = oldServers.filter((pair) => isEarly(pair) && hasLostData(pair))
-  const isReused = reusesTerm(leader, oldServers)
-  if (isReused && wiped.length > 1 && 2 * wiped.length > oldServers.length) return true
-  const first = oldServers.find(({ after }) => after?.startTime === time)
+  const startedEarly = ({ after }: TrackPair) => after && after.startTime <= leader.time
+  const wiped = oldServers.filter((pair) => startedEarly(pair) && hasLostData(pair))
+  const isTermReused = reusesTerm(leader, oldServers)
+  if (isTermReused && wiped.length > 1 && 2 * wiped.length > oldServers.length)
+    return true
+  const firstRestarted = oldServers.find(({ after }) => after?.startTime === time)
   if (
-    !first ||
+    !firstRestarted ||
     oldServers.some(({ before }) => (before?.lastRaftTime ?? 0) > leader.time)
   )
     return false
-  if (wiped.includes(first)) return isReused
-  const isRecovered = first.after?.startsFrom === 'recovery'
-  if (!isReused) return isRecovered
+  if (wiped.includes(firstRestarted)) return isTermReused
+  const isRecovered = firstRestarted.after?.startsFrom === 'recovery'
+  if (!isTermReused) return isRecovered
   // Without proof of lost data, a reused term is a split brain unless the rest were gone.
-  const isGone = (pair: TrackPair) =>
-    isEarly(pair) ||
+  const wasDown = (pair: TrackPair) =>
+    startedEarly(pair) ||
     pair.before?.hasShutdown ||
-    (pair.before?.lastRaftTime ?? 0) < time - QUIET_MS
-  const isRewound =
-    first.after === founder && leadsFirstTerm(founder) && isBehind(leader, oldServers)
-  return (isRecovered || isRewound) && oldServers.every(isGone)
+    (pair.before?.lastRaftTime ?? 0) < time - MAX_SILENCE_MS
+  const hasTermDecrease =
+    firstRestarted.after === founder &&
+    leadsFirstTerm(founder) &&
+    hasStaleTerm(leader, oldServers)
+  return (isRecovered || hasTermDecrease) && oldServers.every(wasDown)
 }
 
 /** Whether the old servers had gone past this leader's term before it was elected. */
-function isBehind(
+function hasStaleTerm(
   { term, time }: LeaderSighting,
   oldServers: readonly TrackPair[],
 ): boolean {
@@ -173,7 +176,7 @@ function isBehind(
 
 /** Whether a term was won anew, although the old servers had won or passed it. */
 function reusesTerm(leader: LeaderSighting, oldServers: readonly TrackPair[]): boolean {
-  if (isBehind(leader, oldServers)) return true
+  if (hasStaleTerm(leader, oldServers)) return true
   return oldServers.some(({ before }) => {
     const lastLeader = before?.lastLeader
     if (lastLeader?.term !== leader.term || lastLeader.time > leader.time) return false

@@ -38,11 +38,16 @@ export class SegmentBuilder {
 
   private trackFor({ server, event }: ClusterRecord): Track {
     const { current, byServer } = this
-    const isSame =
+    const isSameServer =
       server === undefined || current?.server === undefined || current.server === server
-    if (current && !isSame && byServer.size >= MAX_SERVERS && !byServer.has(server))
+    if (
+      current &&
+      !isSameServer &&
+      byServer.size >= MAX_SERVERS &&
+      !byServer.has(server)
+    )
       return current
-    let track = isSame ? current : byServer.get(server)
+    let track = isSameServer ? current : byServer.get(server)
     const isRestart =
       event === 'start' && (track?.server ?? track?.firstTerm) !== undefined
     if (!track || isRestart) {

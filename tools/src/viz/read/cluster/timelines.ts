@@ -55,7 +55,7 @@ async function addTimeline(
   const converter = new EventConverter(name, new ServerNumbers(group, run.serverNames))
   let time = -Infinity
   let shiftMs = 0
-  let end: RunEvent | undefined
+  let endEvent: RunEvent | undefined
   for (const line of mergeSegments(group)) {
     const { record, bytes, file, number } = line
     time = Math.max(time, line.time)
@@ -66,13 +66,13 @@ async function addTimeline(
     let event = converter.convert(line, time)
     if (event.event === 'test-end') {
       // One server's pass must not hide another's failure.
-      if (end?.status === 'fail') event = { ...end, time, msg: event.msg }
-      end = event
+      if (endEvent?.status === 'fail') event = { ...endEvent, time, msg: event.msg }
+      endEvent = event
     }
     run.add(event, bytes, { file, line: number })
     if (run.rows % BATCH_LINES === 0) await drain()
   }
-  const isTest = run.isStarted || end || (format === TEST_LOG && group.length === 1)
+  const isTest = run.isStarted || endEvent || (format === TEST_LOG && group.length === 1)
   if (!isTest) run.setResult('log', null, null)
   return shiftMs
 }

@@ -40,8 +40,11 @@ const RULES: readonly Rule[] = [
   ],
   [
     /^(?:leader )?failed to send out heartbeat on time(?: \(exceeded the \S+ timeout for ([^\s,)]+))?/,
-    ([, late], field) => ({
-      clue: { kind: 'lateHeartbeat', stallMs: toMs(late ?? field('exceeded-duration')) },
+    ([, delay], field) => ({
+      clue: {
+        kind: 'lateHeartbeat',
+        stallMs: toMs(delay ?? field('exceeded-duration')),
+      },
     }),
   ],
   [

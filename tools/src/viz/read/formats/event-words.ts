@@ -8,7 +8,7 @@ import { toRole } from './values.ts'
 export const MAX_MESSAGE_LENGTH = 200
 
 /** Anchored, because "n2 became leader" may be about a peer. */
-const TRANSITION =
+const ROLE_CHANGE_PATTERN =
   /^(?:(?:raft|node|server|i) )?(?:bec[ao]m\w+|am|is now|now|elected|(?:convert|transition|switch|chang|promot|revert|enter|turn)\w*|(?:(?:state|role) (?:\w+ )?)?(?:from )?(?:follower|candidate|leader) to|(?:state|role) \w+ to)(?: state| role)?(?: from \w+)?(?: to| into| as)?(?: an?| the)? (follower|candidate|leader)(?: state)?(?:$| (?:at|in|for|of|with|after|because|due|term|t\d+)\b)/
 const IMPLIED_ROLES: readonly (readonly [RegExp, Role])[] = [
   [/^(?:won (?:the )?election|election won(?! by))\b/, 'Leader'],
@@ -18,7 +18,7 @@ const IMPLIED_ROLES: readonly (readonly [RegExp, Role])[] = [
     'Candidate',
   ],
 ]
-const EVENTS: readonly (readonly [RegExp, EventName])[] = [
+const EVENT_PATTERNS: readonly (readonly [RegExp, EventName])[] = [
   [
     /^(?:raft )?(?:node |server )?(?:(?:re)?start(?:ed|ing| ?up)?|boot(?:ed|ing)?|init(?:ialized)?|recovered)(?: raft| node| server| up)*(?:$| as | from )/,
     'start',
@@ -38,7 +38,7 @@ const EVENTS: readonly (readonly [RegExp, EventName])[] = [
   [/^(?:log )?(?:entry )?append(?! entries)/, 'append'],
   [/^persist/, 'persist'],
 ]
-const METHODS: readonly (readonly [RegExp, string])[] = [
+const METHOD_PATTERNS: readonly (readonly [RegExp, string])[] = [
   [/\bpre ?vote/, 'PreVote'],
   [/\b(?:request)?vote\b/, 'RequestVote'],
   [/\bappend ?entr|\bheartbeat/, 'AppendEntries'],
@@ -46,7 +46,7 @@ const METHODS: readonly (readonly [RegExp, string])[] = [
 ]
 const NEGATION =
   /\b(?:not|no(?! op)|false|cannot|\w+n t|already|against|stale|(?:reject|den[yi]|refus|declin|ignor|fail|skip|abort)\w*)\b/
-const ABOUT_PEERS =
+const PEER_WORDS =
   /\b(?:from|peer|higher|newer|greater|lower|old|reply|response|request|rpc|heartbeat|append entries|(?:receiv|recv|discover|observ|connect|replicat|add|remov|join)\w*)\b/
 
 /** Turns "becameLeader" and "BECAME_LEADER!" into "became leader". */
@@ -72,14 +72,15 @@ export function extractWords({ event, method, msg }: FieldValues): string {
 }
 
 export const isNegated = (words: string): boolean => NEGATION.test(words)
-export const isAboutOthers = (words: string): boolean => ABOUT_PEERS.test(words)
+export const isAboutOthers = (words: string): boolean => PEER_WORDS.test(words)
 export const isReply = (words: string): boolean =>
   /\b(?:reply|resp|response|ack)\b/.test(words)
 
 /** The role that the writer says it is taking. */
 export function announcedRole({ event, msg }: FieldValues): Role | undefined {
   for (const words of [toWords(event), toWords(msg)]) {
-    const role = toRole(TRANSITION.exec(words)?.[1]) ?? lookUp(IMPLIED_ROLES, words)
+    const role =
+      toRole(ROLE_CHANGE_PATTERN.exec(words)?.[1]) ?? lookUp(IMPLIED_ROLES, words)
     if (role && (role !== 'Leader' || !isNegated(words))) return role
   }
   return undefined
@@ -88,8 +89,8 @@ export function announcedRole({ event, msg }: FieldValues): Role | undefined {
 export function classify(values: FieldValues): EventName {
   if (announcedRole(values) || (values.newRole && values.to === undefined)) return 'role'
   return (
-    lookUp(EVENTS, toWords(values.event)) ??
-    lookUp(EVENTS, toWords(values.msg)) ??
+    lookUp(EVENT_PATTERNS, toWords(values.event)) ??
+    lookUp(EVENT_PATTERNS, toWords(values.msg)) ??
     'note'
   )
 }
@@ -100,7 +101,7 @@ export function inferRpc(
   peer: string | undefined,
 ): LogRecord['rpc'] {
   if (peer === undefined || (event !== 'send' && event !== 'receive')) return undefined
-  const method = lookUp(METHODS, words)
+  const method = lookUp(METHOD_PATTERNS, words)
   return method
     ? { method, kind: isReply(words) ? 'reply' : 'request', peer }
     : undefined

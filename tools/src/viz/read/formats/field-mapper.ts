@@ -13,28 +13,31 @@ import {
 import type { FormatOptions } from './format.ts'
 
 /** Objects that describe the writer. Others, such as `args` or `peer`, may describe anyone. */
-const OWN_PREFIX =
+const WRITER_PREFIX =
   /^(?:(?:fields|attrs|attributes|context|ctx|data|extra|record|span|properties|mdc|labels|meta|metadata|jsonpayload|state|status|self|node|server)\.|raft[._-]?)/i
 const MAX_DEPTH = 5
 /** Bounds memory when a log uses data as keys. */
 const MAX_PATHS = 1000
 const MAX_LISTED = 12
-const EXPLICIT = -1
+const EXPLICIT_RANK = -1
 
-interface Meaning {
+interface FieldMeaning {
   readonly name: FieldName
   readonly path: string
   /** The lowest rank wins when a line has several synonyms. */
   readonly rank: number
 }
-type Matches = Map<FieldName, { readonly meaning: Meaning; readonly value: unknown }>
+type Matches = Map<
+  FieldName,
+  { readonly meaning: FieldMeaning; readonly value: unknown }
+>
 
 const SYNONYMS = FIELD_NAMES.map((name) => ({
   name,
   synonyms: FIELDS[name][1].split(' ').map(normalizeFieldName),
 }))
 
-function inferMeanings(path: string): Meaning[] {
+function inferMeanings(path: string): FieldMeaning[] {
   let rest = path
   for (let depth = 0; depth < MAX_DEPTH; depth += 1) {
     const key = normalizeFieldName(rest)
@@ -45,31 +48,31 @@ function inferMeanings(path: string): Meaning[] {
         rank: synonyms.indexOf(key) * MAX_DEPTH + depth,
       }),
     )
-    if (meanings.length > 0 || !OWN_PREFIX.test(rest)) return meanings
-    rest = rest.replace(OWN_PREFIX, '')
+    if (meanings.length > 0 || !WRITER_PREFIX.test(rest)) return meanings
+    rest = rest.replace(WRITER_PREFIX, '')
   }
   return []
 }
 
 /** @throws UsageError for an invalid --field. */
-function explicitFields({ fields = {} }: FormatOptions): Meaning[] {
+function explicitFields({ fields = {} }: FormatOptions): FieldMeaning[] {
   return Object.entries(fields).map(([givenName, path]) => {
     const name = resolveFieldName(givenName, '--field')
     if (path === '')
       throw new UsageError(`--field ${name} needs a path, as in --field server=node.id`)
-    return { name, path, rank: EXPLICIT }
+    return { name, path, rank: EXPLICIT_RANK }
   })
 }
 
 export class FieldMapper {
-  private readonly explicit: readonly Meaning[]
-  private readonly meanings = new Map<string, readonly Meaning[]>()
-  private readonly used = new Set<Meaning>()
+  private readonly explicitMeanings: readonly FieldMeaning[]
+  private readonly meanings = new Map<string, readonly FieldMeaning[]>()
+  private readonly usedMeanings = new Set<FieldMeaning>()
   /** Once one field identifies the writer, its synonyms probably identify peers. */
-  private serverField: Meaning | undefined
+  private serverField: FieldMeaning | undefined
 
   constructor(options: FormatOptions) {
-    this.explicit = explicitFields(options)
+    this.explicitMeanings = explicitFields(options)
   }
 
   read(fields: Fields): FieldValues {
@@ -85,35 +88,38 @@ export class FieldMapper {
       matches.delete('server')
     }
     for (const { meaning } of matches.values()) {
-      if (meaning.rank === EXPLICIT || this.used.size < MAX_PATHS) this.used.add(meaning)
+      if (meaning.rank === EXPLICIT_RANK || this.usedMeanings.size < MAX_PATHS)
+        this.usedMeanings.add(meaning)
     }
     return values
   }
 
   notes(): string[] {
-    const used = [...this.used]
-    const assignment = ({ name, path }: Meaning): string => `${name}=${path}`
-    const inferred = used.filter(
-      ({ name, path, rank }) => rank !== EXPLICIT && name !== path,
+    const usedMeanings = [...this.usedMeanings]
+    const toAssignment = ({ name, path }: FieldMeaning): string => `${name}=${path}`
+    const inferred = usedMeanings.filter(
+      ({ name, path, rank }) => rank !== EXPLICIT_RANK && name !== path,
     )
     const ignored = [...this.meanings.keys()].filter(
       (key) =>
-        !used.some(
+        !usedMeanings.some(
           ({ path }) => `${key}.`.startsWith(`${path}.`) || path.startsWith(`${key}.`),
         ),
     )
     const missing = ['time', 'server', 'term'].filter(
       (wanted) =>
-        !used.some(
+        !usedMeanings.some(
           ({ name }) => name === wanted || (wanted === 'term' && name === 'currentTerm'),
         ),
     )
     return [
-      ...listNote('inferred fields', inferred.map(assignment)),
+      ...listNote('inferred fields', inferred.map(toAssignment)),
       ...listNote('ignored fields', ignored),
       ...listNote(
         'no line has a usable value for --field',
-        this.explicit.filter((field) => !this.used.has(field)).map(assignment),
+        this.explicitMeanings
+          .filter((field) => !this.usedMeanings.has(field))
+          .map(toAssignment),
       ),
       ...missing.map(
         (name) => `found no ${name} field; name it with --field ${name}=PATH`,
@@ -121,8 +127,9 @@ export class FieldMapper {
     ]
   }
 
-  private identifiesWriter(field: Meaning, values: FieldValues): boolean {
-    if (field.rank === EXPLICIT || field.path === this.serverField?.path) return true
+  private identifiesWriter(field: FieldMeaning, values: FieldValues): boolean {
+    if (field.rank === EXPLICIT_RANK || field.path === this.serverField?.path)
+      return true
     if (this.serverField && this.serverField.rank < field.rank) return false
     const event = classify(values)
     // A bare `id` is just as often a request's.
@@ -155,23 +162,25 @@ export class FieldMapper {
         matches.set(meaning.name, { meaning, value })
       }
       if (typeof raw !== 'object' || raw === null) continue
-      const inner = `${path}.`
-      const isNamed = this.explicit.some((field) => field.path.startsWith(inner))
-      if (isNamed || (depth < MAX_DEPTH && !Array.isArray(raw)))
-        this.collect(raw, inner, depth + 1, matches)
+      const innerPrefix = `${path}.`
+      const hasExplicitPath = this.explicitMeanings.some((field) =>
+        field.path.startsWith(innerPrefix),
+      )
+      if (hasExplicitPath || (depth < MAX_DEPTH && !Array.isArray(raw)))
+        this.collect(raw, innerPrefix, depth + 1, matches)
     }
   }
 
-  private rankOf(meaning: Meaning): number {
-    return meaning === this.serverField ? EXPLICIT : meaning.rank
+  private rankOf(meaning: FieldMeaning): number {
+    return meaning === this.serverField ? EXPLICIT_RANK : meaning.rank
   }
 
-  private meaningsOf(path: string): readonly Meaning[] {
+  private meaningsOf(path: string): readonly FieldMeaning[] {
     const cached = this.meanings.get(path)
     if (cached) return cached
-    const overrides = this.explicit.filter((field) => field.path === path)
-    const isUnmapped = ({ name }: Meaning): boolean =>
-      this.explicit.every(
+    const overrides = this.explicitMeanings.filter((field) => field.path === path)
+    const isUnmapped = ({ name }: FieldMeaning): boolean =>
+      this.explicitMeanings.every(
         (field) =>
           field.name !== name && !(field.name === 'term' && name === 'currentTerm'),
       )
@@ -188,6 +197,7 @@ function listNote(title: string, items: readonly string[]): string[] {
     .sort()
     .slice(0, MAX_LISTED)
     .map((item) => JSON.stringify(item.slice(0, 60)).slice(1, -1))
-  const more = items.length > MAX_LISTED ? ` and ${items.length - MAX_LISTED} more` : ''
-  return [`${title}: ${shown.join(', ')}${more}`]
+  const moreNote =
+    items.length > MAX_LISTED ? ` and ${items.length - MAX_LISTED} more` : ''
+  return [`${title}: ${shown.join(', ')}${moreNote}`]
 }

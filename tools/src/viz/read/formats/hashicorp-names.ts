@@ -6,10 +6,10 @@ const OWN_ADDRESS =
 const PEER_ADDRESS =
   /(?: ID:|\{Voter | from=)(\S+) (?:Address:|address=)?([^\s}=]+)(?:\}|$)/g
 const OWN_NAME = /(?:Node name: '|LocalID:\\?")([^'"\\]+)/
-const ADDED_SERVER = /^adding (?:LAN )?server/i
+const ADDED_SERVER_LINE = /^adding (?:LAN )?server/i
 const NAME_AND_ADDRESS = /[ ="]([^\s="]+) \(Addr: (?:tcp\/)?([^\s)]+)\)/
 /** Lets most lines skip all of the patterns above. */
-const ANY_NAME =
+const NAME_PREFILTER =
   /Node at |Node name: |Advertise Addrs|LocalID:|Voter |^asking for vote|EventMemberJoin|^[Aa]dding /
 
 export interface Identity {
@@ -56,7 +56,7 @@ export class HashicorpNames {
 
   /** @param text the whole line, whose logger tells whether names end in a region. */
   read(msg: string, text: string, identity: Identity): void {
-    if (!ANY_NAME.test(msg)) return
+    if (!NAME_PREFILTER.test(msg)) return
     const name = OWN_NAME.exec(msg)?.[1]
     if (name !== undefined) {
       this.#bannerNames.add(name)
@@ -69,17 +69,17 @@ export class HashicorpNames {
     // During initialization, Vault shows its ID in place of its address.
     if (loggedAddress)
       this.#setAddress(this.#addressesById.get(loggedAddress) ?? loggedAddress, identity)
-    else if (ADDED_SERVER.test(msg)) this.#readAddedServer(msg, text, identity)
+    else if (ADDED_SERVER_LINE.test(msg)) this.#readAddedServer(msg, text, identity)
     else this.#readJoin(msg, text, identity)
   }
 
   /**
    * Names the server on a line that shows its role.
    *
-   * @param isFirst it is a follower, and the previous Raft line was a start.
+   * @param isFirstRole it is a follower, and the previous Raft line was a start.
    */
-  nameRole(identity: Identity, isFirst: boolean): void {
-    const isOwnBanner = !this.#isAmbiguous && (isFirst || !this.isShared)
+  nameRole(identity: Identity, isFirstRole: boolean): void {
+    const isOwnBanner = !this.#isAmbiguous && (isFirstRole || !this.isShared)
     const address = this.#expectsAddress ? undefined : this.address
     const name =
       (isOwnBanner ? [...this.#starting][0] : undefined) ??

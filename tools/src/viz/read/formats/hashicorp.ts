@@ -19,20 +19,21 @@ interface Rule {
 }
 
 /** A time, a level, and the logger's names. */
-const HEADER =
+const HEADER_PATTERN =
   /^\s*(?:\[[\w-]+\] )?(?:(\d[\d/:.TZ+-]+(?: [\d:.]+)?) )?\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] +(?:(?!Caught:|EventMember)[\w.-]+: )*/
 const SIGNATURE =
   /Node at \S+ \[(?:Follower|Candidate|Leader)\]|\] +(?:agent\.server|nomad|storage)\.raft: |\] +raft: [Ii]nitial configuration|"@module": ?"(?:[\w.]+\.raft|nomad|agent)[".]|"@message": ?"(?:entering \w+ state|initial configuration)"|election won: (?:term=\d+ )?tally=/
-const BANNER = /^(?:==> )?(?:Starting (?:Consul|Nomad) agent|Vault server configuration)/
-const TERM = /(?: term=| in term | same term: )(\d{1,15})\b/
+const STARTUP_BANNER =
+  /^(?:==> )?(?:Starting (?:Consul|Nomad) agent|Vault server configuration)/
+const TERM_PATTERN = /(?: term=| in term | same term: )(\d{1,15})\b/
 /** Wording that had disappeared by the time v1.7 introduced pre-votes. */
 const LEGACY_WORDING = /\] entering |[ -]leader=/
 const LAST_LEADER = /(?:last-leader(?:-addr)?=|timeout from )"?([^\s"]+)/
-const TARGET =
+const RPC_TARGET_PATTERN =
   /(?:\{Voter \S+ |(?:target|peer)=(?!")|heartbeat to (?=\S+: ))([^\s}]+?)(?:\}|:? |$)/
 const NO_LEADER = /\bleader(?:-address)?=(?:"")?(?: |$)/
 const MAX_WIN_TO_LEADER_MS = 100
-const STARTS_FROM: readonly (readonly [RegExp, Facts['startsFrom']])[] = [
+const ORIGIN_RULES: readonly (readonly [RegExp, Facts['startsFrom']])[] = [
   [/^(?:found peers\.json|raft recovery initiated)/i, 'recovery'],
   [/^(?:security barrier not initialized|attempting to join possible raft)/i, 'nothing'],
 ]
@@ -99,14 +100,14 @@ const RULES: readonly Rule[] = [
 ]
 
 const FAILED_RPC = /^failed to (?:make requestVote|heartbeat to|appendEntries to)/i
-const SUSPECT = /^(?:memberlist: )?Suspect (\S+) has failed/
+const SUSPECT_PATTERN = /^(?:memberlist: )?Suspect (\S+) has failed/
 const ANY_RULE = anyPrefix(
   [
     ...RULES.map(({ pattern }) => pattern),
-    ...STARTS_FROM.map(([pattern]) => pattern),
+    ...ORIGIN_RULES.map(([pattern]) => pattern),
     FAILED_RPC,
-    SUSPECT,
-    BANNER,
+    SUSPECT_PATTERN,
+    STARTUP_BANNER,
   ],
   'i',
 )
@@ -149,7 +150,7 @@ class HashicorpParser implements StreamParser {
   #anonymousWin: { readonly term: number; readonly time: number } | undefined
 
   parse(text: string, fields: Fields | null): LogRecord {
-    const header = fields === null ? HEADER.exec(text) : null
+    const header = fields === null ? HEADER_PATTERN.exec(text) : null
     const msg =
       typeof fields?.['@message'] === 'string'
         ? toText(fields)
@@ -163,7 +164,7 @@ class HashicorpParser implements StreamParser {
     if (rule === undefined) this.#readAgentLine(msg, facts)
     else if (isAnonymous) {
       facts.event = 'note'
-      const term = rule.facts.role === 'Leader' && TERM.exec(msg)?.[1]
+      const term = rule.facts.role === 'Leader' && TERM_PATTERN.exec(msg)?.[1]
       if (term)
         this.#anonymousWin = { term: Number(term), time: facts.time ?? Number.NaN }
     } else {
@@ -186,11 +187,11 @@ class HashicorpParser implements StreamParser {
   }
 
   #readAgentLine(msg: string, facts: Facts): void {
-    if (BANNER.test(msg)) {
+    if (STARTUP_BANNER.test(msg)) {
       this.#expectsStart = true
       this.#names.expectAddress()
     }
-    const origin = STARTS_FROM.find(([pattern]) => pattern.test(msg))?.[1]
+    const origin = ORIGIN_RULES.find(([pattern]) => pattern.test(msg))?.[1]
     if (origin) this.#startsFrom = origin
     if (origin === 'recovery')
       Object.assign(facts, { event: 'note', startsFrom: origin })
@@ -207,8 +208,8 @@ class HashicorpParser implements StreamParser {
     const isFailure = isRefused || /timeout|timed out|no route/.test(msg)
     const peer =
       FAILED_RPC.test(msg) && isFailure
-        ? TARGET.exec(msg)?.[1]
-        : this.#names.addressOfName(SUSPECT.exec(msg)?.[1] ?? '')
+        ? RPC_TARGET_PATTERN.exec(msg)?.[1]
+        : this.#names.addressOfName(SUSPECT_PATTERN.exec(msg)?.[1] ?? '')
     const kind = isRefused ? 'refused' : 'unresponsive'
     // A leader repeats these many times per second.
     if (peer === undefined || this.#failures.has(kind + peer)) return
@@ -263,7 +264,7 @@ class HashicorpParser implements StreamParser {
     if (facts.event !== 'note' && facts.role !== 'Leader' && LEGACY_WORDING.test(msg)) {
       this.#mayPreVote = false
     }
-    const statedTerm = rule.term && TERM.exec(msg)?.[1]
+    const statedTerm = rule.term && TERM_PATTERN.exec(msg)?.[1]
     const inferredTerm =
       facts.role === 'Leader' ? this.#electionTerms.get(this.#names.address) : undefined
     if (facts.role === 'Leader' && this.#claimsWin(inferredTerm, facts)) return
@@ -293,6 +294,6 @@ class HashicorpParser implements StreamParser {
 
 export const hashicorp: LogFormat = {
   name: 'hashicorp/raft',
-  recognizes: (text) => SIGNATURE.test(text) || BANNER.test(text),
+  recognizes: (text) => SIGNATURE.test(text) || STARTUP_BANNER.test(text),
   createParser: () => new HashicorpParser(),
 }

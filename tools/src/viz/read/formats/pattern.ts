@@ -10,7 +10,7 @@ import { toRecord } from './values.ts'
 
 type Extractor = (line: string) => FieldValues | null
 
-const EXAMPLE = String.raw`'^(?<time>\S+) (?<server>\S+) (?<msg>.*)'`
+const EXAMPLE_PATTERN = String.raw`'^(?<time>\S+) (?<server>\S+) (?<msg>.*)'`
 const extractors = new WeakMap<FormatOptions, Extractor>()
 
 function compile(source: string): RE2JS {
@@ -33,7 +33,7 @@ function patternExtractor(options: FormatOptions): Extractor {
     name: resolveFieldName(group, '--pattern'),
   }))
   if (groups.length === 0)
-    throw new UsageError(`--pattern needs named groups, as in ${EXAMPLE}`)
+    throw new UsageError(`--pattern needs named groups, as in ${EXAMPLE_PATTERN}`)
   const extract: Extractor = (line) => {
     const matcher = expression.matcher(line)
     if (!matcher.find()) return null

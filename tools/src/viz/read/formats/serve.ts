@@ -11,7 +11,7 @@ import {
   toTime,
 } from './values.ts'
 
-const MESSAGES: readonly (readonly [RegExp, (fields: Fields) => DraftRecord])[] = [
+const MESSAGE_RULES: readonly (readonly [RegExp, (fields: Fields) => DraftRecord])[] = [
   [
     /^(?:leads term \d+|is a \w+ in term \d+|no longer takes part|takes no part any more)$/,
     ({ role, term }) => ({ event: 'role', role: toRole(role), term: toCount(term) }),
@@ -26,7 +26,7 @@ export const serve: LogFormat = {
   recognizes: (_text, fields) =>
     typeof fields?.pid === 'number' &&
     fields.test === undefined &&
-    MESSAGES.some(([message]) => message.test(toText(fields.msg) ?? '')),
+    MESSAGE_RULES.some(([pattern]) => pattern.test(toText(fields.msg) ?? '')),
   createParser() {
     let pid: unknown
     let term = 0
@@ -35,7 +35,8 @@ export const serve: LogFormat = {
       parse(text, fields) {
         const msg = toText(fields?.msg)
         if (!fields || msg === undefined) return { event: 'other', msg: text }
-        const draft = MESSAGES.find(([message]) => message.test(msg))?.[1](fields) ?? {}
+        const draft =
+          MESSAGE_RULES.find(([pattern]) => pattern.test(msg))?.[1](fields) ?? {}
         // A restarted container reuses its PID, but announces its address again. If it was
         // wiped or restored, it first reports an older term.
         const isRewound = draft.role === 'Follower' && (draft.term ?? term) < term

@@ -13,7 +13,7 @@ import type { FieldValues } from './field-names.ts'
 import type { LogRecord } from './format.ts'
 import { type DraftRecord, toRecord } from './values.ts'
 
-interface Line {
+interface ClassifiedLine {
   readonly values: FieldValues
   readonly event: EventName
   readonly words: string
@@ -24,7 +24,7 @@ interface Line {
 const PRE_VOTE = /(?<![a-z])pre[-_ ]?(?:vot|candidate|elect)[a-z]*\b(?!"\s*:|=)/i
 const NEW_LEADER = /\b(?:new leader|leader (?:elected|changed?)|elected leader)\b/
 
-const MIXED_SERVERS =
+const MIXED_SERVERS_NOTE =
   'this log seems to mix servers without naming them, so it was not fully checked'
 
 export class StructuredReader {
@@ -42,7 +42,7 @@ export class StructuredReader {
 
   read(values: FieldValues, text: string): LogRecord {
     const words = extractWords(values)
-    const line: Line = {
+    const line: ClassifiedLine = {
       values,
       words,
       event: classify(values),
@@ -72,7 +72,7 @@ export class StructuredReader {
       clusterId: values.cluster,
       event: isRaft ? line.event : 'other',
       rpc: inferRpc(line.event, words, peer),
-      ...this.state(line),
+      ...this.stateFacts(line),
       ...voteFacts(line),
       ...logFacts(line),
     }
@@ -87,7 +87,10 @@ export class StructuredReader {
   }
 
   /** Without IDs, several healthy servers look like one that contradicts itself. */
-  private mixesServers({ values, event, words }: Line, term = Infinity): boolean {
+  private mixesServers(
+    { values, event, words }: ClassifiedLine,
+    term = Infinity,
+  ): boolean {
     this.hasServer ||= values.server !== undefined
     if (this.hasServer) return false
     const isSuspect =
@@ -95,11 +98,11 @@ export class StructuredReader {
         ? words === this.previousWords
         : term < (this.terms.get(undefined) ?? 0)
     this.previousWords = words
-    if (isSuspect) this.warnings.add(MIXED_SERVERS)
-    return this.warnings.has(MIXED_SERVERS)
+    if (isSuspect) this.warnings.add(MIXED_SERVERS_NOTE)
+    return this.warnings.has(MIXED_SERVERS_NOTE)
   }
 
-  private state(line: Line): DraftRecord {
+  private stateFacts(line: ClassifiedLine): DraftRecord {
     const { values, event, words } = line
     const { leader, server } = values
     const term =
@@ -123,7 +126,11 @@ export class StructuredReader {
   }
 
   /** A plain `term` may belong to a message, a log entry, or an election that never starts. */
-  private isOwnTerm(line: Line, term: number, role: DraftRecord['role']): boolean {
+  private isOwnTerm(
+    line: ClassifiedLine,
+    term: number,
+    role: DraftRecord['role'],
+  ): boolean {
     const { values, event, words } = line
     const previous = this.terms.get(values.server)
     if (term === previous || event === 'start') return true
@@ -146,14 +153,20 @@ export class StructuredReader {
 }
 
 /** A transition may be logged just before the role field changes, so its message wins. */
-function inferRole({ values, event }: Line): DraftRecord['role'] {
+function inferRole({ values, event }: ClassifiedLine): DraftRecord['role'] {
   if (event !== 'role') return values.role
   const announced = announcedRole(values)
   const isAboutPeer = announced === 'Leader' && values.role === 'Follower'
   return values.newRole ?? (isAboutPeer ? undefined : announced) ?? values.role
 }
 
-function voteFacts({ values, event, words, isPreVote, isRejected }: Line): DraftRecord {
+function voteFacts({
+  values,
+  event,
+  words,
+  isPreVote,
+  isRejected,
+}: ClassifiedLine): DraftRecord {
   const noVote = event === 'vote' ? { event: 'note' } : {}
   if (isPreVote || isRejected) return noVote
   const isGrant = values.granted === true && /vot/.test(words)
@@ -179,7 +192,7 @@ function voteFacts({ values, event, words, isPreVote, isRejected }: Line): Draft
   }
 }
 
-function logFacts({ values, event, words }: Line): DraftRecord {
+function logFacts({ values, event, words }: ClassifiedLine): DraftRecord {
   if (event !== 'apply' && event !== 'commit' && event !== 'append') return {}
   const { index, command, entryTerm: term } = values
   const isFailedAppend = event === 'append' && values.granted === false

@@ -2,32 +2,35 @@
 import type { LogRecord } from './format.ts'
 
 export const TEST_BANNER = /^(Test(?: \(\w+\))?: .*)\.\.\.$/
-const RUN = /^=== RUN +(\S+)/
-const RESULT = /^--- (PASS|FAIL|SKIP): /
-const PASSED = /^ *\.\.\. Passed\b/
-const REASON = /^(?:Fatal: |panic: |fatal error: | +\w+\.go:\d+: )/
-const EXIT = /^(?:FAIL\b|exit status \d)/
+const RUN_LINE = /^=== RUN +(\S+)/
+const RESULT_LINE = /^--- (PASS|FAIL|SKIP): /
+const PASSED_LINE = /^ *\.\.\. Passed\b/
+const REASON_LINE = /^(?:Fatal: |panic: |fatal error: | +\w+\.go:\d+: )/
+const EXIT_LINE = /^(?:FAIL\b|exit status \d)/
 
 export class TestFraming {
   /** The program that announced the test. With -v both do, and Go takes precedence. */
   private openedBy: 'go' | 'tester' | null = null
-  private reason: string | undefined
+  private failureReason: string | undefined
 
   /** Returns null for a line that is not part of the framing. */
   parse(msg: string): LogRecord | null {
-    const name = RUN.exec(msg)?.[1]
+    const name = RUN_LINE.exec(msg)?.[1]
     const test = name ?? TEST_BANNER.exec(msg)?.[1]?.trim()
     if (test !== undefined && (name !== undefined || this.openedBy !== 'go')) {
       this.openedBy = name === undefined ? 'tester' : 'go'
-      this.reason = undefined
+      this.failureReason = undefined
       return { event: 'test-start', test, msg }
     }
     if (this.openedBy === null) return null
-    if (REASON.test(msg)) this.reason = msg.trim()
-    const result = RESULT.exec(msg)?.[1]
-    if (result === 'FAIL' || EXIT.test(msg)) return this.end('fail', this.reason ?? msg)
+    if (REASON_LINE.test(msg)) this.failureReason = msg.trim()
+    const result = RESULT_LINE.exec(msg)?.[1]
+    if (result === 'FAIL' || EXIT_LINE.test(msg))
+      return this.end('fail', this.failureReason ?? msg)
     if (result) return this.end(result === 'PASS' ? 'pass' : 'skip', msg)
-    return this.openedBy === 'tester' && PASSED.test(msg) ? this.end('pass', msg) : null
+    return this.openedBy === 'tester' && PASSED_LINE.test(msg)
+      ? this.end('pass', msg)
+      : null
   }
 
   private end(status: 'pass' | 'fail' | 'skip', msg: string): LogRecord {

@@ -5,7 +5,10 @@ import { guessEvent, PROSE_NOTE } from './prose.ts'
 import { TEST_BANNER, TestFraming } from './test-framing.ts'
 import { type Timestamp, toRecord, toTime } from './values.ts'
 
-const TIMES: readonly (readonly [RegExp, (time: string) => Timestamp | undefined])[] = [
+const TIME_FORMATS: readonly (readonly [
+  RegExp,
+  (time: string) => Timestamp | undefined,
+])[] = [
   // 6.5840's suggested logger counts tenths of a millisecond.
   [
     /^(\d{6,8}) (?=\[?[A-Z])/,
@@ -21,7 +24,7 @@ const TIMES: readonly (readonly [RegExp, (time: string) => Timestamp | undefined
   ],
 ]
 /** The earliest match names the writer; later ones name its peers. */
-const SERVERS: readonly RegExp[] = [
+const SERVER_PATTERNS: readonly RegExp[] = [
   /[[({]?\b(?<!(?:to|from|for|by) [[({]?)(?:(?:server|node|peer|raft|replica|rf|me|id|leader|follower|candidate)(?:_?id)?[-_ :=#[(]{0,2}[sn]?|[snpr])(\d{1,5})\b(?!\.\d)[\])}]?/i,
   /(?<!\w|(?:term|index|to|from|for|by) )[[({<] ?(\d{1,3})(?:[\])}>]|(?=[ :|,/@-]+[a-z]))/i,
   /^(?:\S+\.go:\d+: )?(\d{1,2})(?::| (?=[a-z]))/i,
@@ -29,14 +32,14 @@ const SERVERS: readonly RegExp[] = [
 const RAFT_WORDS =
   /\b(?:term|T\d+)\b|leader|candidate|follower|election|vot(?:e|ing)|heartbeat|append|commit/i
 
-interface Parts {
+interface LineParts {
   readonly time: Timestamp | undefined
   readonly server: string | undefined
   readonly msg: string
 }
 
 function splitTime(line: string): [Timestamp | undefined, string] {
-  for (const [expression, convert] of TIMES) {
+  for (const [expression, convert] of TIME_FORMATS) {
     const match = expression.exec(line.slice(0, MAX_MESSAGE_LENGTH))
     const time = match && convert(match[1] ?? '')
     if (match && time) return [time, line.replace(match[0], '').trim()]
@@ -44,9 +47,9 @@ function splitTime(line: string): [Timestamp | undefined, string] {
   return [undefined, line]
 }
 
-function split(line: string): Parts {
+function splitLine(line: string): LineParts {
   const [time, rest] = splitTime(line)
-  const [match] = SERVERS.map((expression) =>
+  const [match] = SERVER_PATTERNS.map((expression) =>
     expression.exec(rest.slice(0, MAX_MESSAGE_LENGTH)),
   )
     .filter((candidate) => candidate !== null)
@@ -69,7 +72,7 @@ export const text: LogFormat = {
     if (fields || line.startsWith('{"')) return false
     if (TEST_BANNER.test(line)) return true
     if (!RAFT_WORDS.test(line)) return false
-    const { time, server } = split(line)
+    const { time, server } = splitLine(line)
     return time !== undefined && server !== undefined
   },
   createParser() {
@@ -78,7 +81,7 @@ export const text: LogFormat = {
       parse(line) {
         const frame = framing.parse(line)
         if (frame) return frame
-        const { time, server, msg } = split(line)
+        const { time, server, msg } = splitLine(line)
         if (server === undefined) return { ...time, event: 'other', msg }
         return toRecord({ ...time, server, ...guessEvent(msg) })
       },

@@ -9,12 +9,12 @@ interface Timestamp {
 const DATE_TIME =
   /^((?:\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d?:[0-5]\d):([0-5]\d|60)(?:[.,](\d{1,12}))? ?(?:Z|UTC|GMT|([+-]\d\d(?::?\d\d)?)(?: [\w+-]+)?(?: m=\S+)?)?$/i
 const DECIMAL = /^\d+(?:\.\d+)?$/
-const ZERO = 48
+const ZERO_CHAR_CODE = 48
 /** Indexed by the number of digits after the seconds. */
 const RESOLUTIONS_MS = Array.from({ length: 13 }, (_, digits) => 1000 / 10 ** digits)
 
 /** Consecutive lines mostly share their minute, and parsing a date is slow. */
-let cached = { minute: '', zone: '', time: Number.NaN }
+let cachedMinute = { minute: '', zone: '', time: Number.NaN }
 
 /**
  * Accepts ISO 8601 and its Python and Go variants (UTC if there is no zone), a time of
@@ -30,31 +30,31 @@ export function parseTimestamp(value: unknown): Timestamp | null {
   const minute = match[1] ?? ''
   const fraction = match[3] ?? ''
   const zone = match[4] ?? '+00'
-  if (minute !== cached.minute || zone !== cached.zone) {
-    cached = { minute, zone, time: parseMinute(minute, zone) }
+  if (minute !== cachedMinute.minute || zone !== cachedMinute.zone) {
+    cachedMinute = { minute, zone, time: parseMinute(minute, zone) }
   }
-  if (Number.isNaN(cached.time)) return null
+  if (Number.isNaN(cachedMinute.time)) return null
   const timeResolutionMs = RESOLUTIONS_MS[fraction.length] ?? 0
   const offsetMs = Number(match[2]) * 1000 + Number(fraction) * timeResolutionMs
-  return { time: cached.time + offsetMs, timeResolutionMs }
+  return { time: cachedMinute.time + offsetMs, timeResolutionMs }
 }
 
 /** The usual case, `…:SS.fffZ` in the same minute as the line before, needs no regex. */
 function parseInCachedMinute(text: string): Timestamp | null {
-  const { minute, zone, time } = cached
-  const start = minute.length + 1
-  const digits = text.length - start - 4
+  const { minute, zone, time } = cachedMinute
+  const secondsOffset = minute.length + 1
+  const digits = text.length - secondsOffset - 4
   if (zone !== '+00' || Number.isNaN(time) || digits < 1 || digits > 9) return null
   if (
-    text[start - 1] !== ':' ||
-    text[start + 2] !== '.' ||
+    text[secondsOffset - 1] !== ':' ||
+    text[secondsOffset + 2] !== '.' ||
     text[text.length - 1] !== 'Z'
   )
     return null
   // Faster than startsWith, if the text is a slice of its line.
   if (text.indexOf(minute) !== 0) return null
-  const seconds = parseDigits(text, start, 2)
-  const fraction = parseDigits(text, start + 3, digits)
+  const seconds = parseDigits(text, secondsOffset, 2)
+  const fraction = parseDigits(text, secondsOffset + 3, digits)
   if (!(seconds < 60 && fraction >= 0)) return null
   const timeResolutionMs = RESOLUTIONS_MS[digits] ?? 0
   return {
@@ -66,7 +66,7 @@ function parseInCachedMinute(text: string): Timestamp | null {
 function parseDigits(text: string, start: number, count: number): number {
   let value = 0
   for (let i = start; i < start + count; i += 1) {
-    const digit = text.charCodeAt(i) - ZERO
+    const digit = text.charCodeAt(i) - ZERO_CHAR_CODE
     if (digit < 0 || digit > 9) return Number.NaN
     value = 10 * value + digit
   }

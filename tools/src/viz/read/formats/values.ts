@@ -12,9 +12,9 @@ export type Timestamp = Required<Pick<LogRecord, 'time' | 'timeResolutionMs'>>
 
 const NO_SERVER =
   /^(?:|-\d*|none|null|<?nil>?|undefined|unknown|nobody|n\/a|4294967295|1844674407370955\d{4})$/i
-const ROLE =
+const ROLE_PATTERN =
   /^(?:(?:raft|node|server)?_?(?:state|role)[_.:]*)?(?:pre[-_]?(?=c))?([a-z]+?)(?:_?state)?$/
-const ROLES: ReadonlyMap<string, Role> = new Map([
+const ROLES_BY_NAME: ReadonlyMap<string, Role> = new Map([
   ['follower', 'Follower'],
   ['learner', 'Follower'],
   ['candidate', 'Candidate'],
@@ -52,7 +52,7 @@ export function toCount(value: unknown): number | undefined {
 
 export function toRole(value: unknown): Role | undefined {
   if (typeof value !== 'string') return undefined
-  return ROLES.get(ROLE.exec(value.trim().toLowerCase())?.[1] ?? '')
+  return ROLES_BY_NAME.get(ROLE_PATTERN.exec(value.trim().toLowerCase())?.[1] ?? '')
 }
 
 /** A number too small to be a date counts ms since the start of the run. */

@@ -17,8 +17,8 @@ import { mergeExcerpts, type Restored, restoreOrder } from './restore.ts'
 /** Why the order of a file's line is unknown, by the number of the line. */
 export type OrderDoubts = Map<string, Map<number, string>>
 
-const NO_TIMES = 'they have no timestamps'
-const TIED_TIMES = 'their timestamps are tied or step back'
+const CAUSE_NO_TIMES = 'they have no timestamps'
+const CAUSE_TIED_TIMES = 'their timestamps are tied or step back'
 
 export class LogCollector {
   readonly notes: string[] = []
@@ -68,7 +68,7 @@ export class LogCollector {
       lines = merged.lines
       this.notes.push(
         `${excerpts.map((log) => describeOrigin(originOf(log))).join(', ')}: merged these ` +
-          `overlapping excerpts of one log, and dropped ${countRepeats(merged)}`,
+          `overlapping excerpts of one log, and dropped ${describeRepeats(merged)}`,
       )
     }
     const builder = createSegmentBuilder(originOf(main), main.format)
@@ -104,7 +104,7 @@ export class LogCollector {
     const actions = [
       isReversed && 'its lines were newest first, so they were put back in order',
       isSorted && 'its parts were out of order, so the lines were sorted by time',
-      repeats > 0 && `dropped ${countRepeats(restored)}`,
+      repeats > 0 && `dropped ${describeRepeats(restored)}`,
       step &&
         `warning: the time steps back at line ${step.number}, as after a clock change; ` +
           'the lines stay as they are in the file',
@@ -129,7 +129,7 @@ export class LogCollector {
       restored.isReversed || restored.isSorted || restored.repeats > 0 || restored.step
     const isTrusted = log.segments[0]?.isGeneric && !isDisordered && order.trend >= 0
     if (termDrops.size === 0 || isTrusted) return
-    const cause = order.start === Infinity ? NO_TIMES : TIED_TIMES
+    const cause = order.start === Infinity ? CAUSE_NO_TIMES : CAUSE_TIED_TIMES
     for (const { record, number } of lines) {
       if (!termDrops.has(number)) continue
       const { file = originOf(log).file } = record as MergedRecord
@@ -164,7 +164,7 @@ function describeOrigin({ file, container }: LogOrigin): string {
   return container === undefined ? file : `${file} (${container})`
 }
 
-function countRepeats({ repeats }: Restored): string {
+function describeRepeats({ repeats }: Restored): string {
   return `${repeats.toLocaleString('en-US')} repeated ${repeats === 1 ? 'line' : 'lines'}`
 }
 

@@ -13,7 +13,8 @@ export function groupExcerpts(logs: readonly ServerLog[]): ServerLog[][] {
   for (const [i, a] of logs.entries()) {
     for (const b of logs.slice(i + 1)) {
       const [first = [], second = []] = [groups.get(a), groups.get(b)]
-      if (first === second || !overlap(a, b, [servers.get(a), servers.get(b)])) continue
+      if (first === second || !areSameLog(a, b, [servers.get(a), servers.get(b)]))
+        continue
       const joined = [...first, ...second]
       for (const log of joined) groups.set(log, joined)
     }
@@ -27,7 +28,7 @@ function namesOf({ segments }: ServerLog): string[] {
   )
 }
 
-function overlap(
+function areSameLog(
   a: ServerLog,
   b: ServerLog,
   servers: readonly (Set<string> | undefined)[],
@@ -42,12 +43,12 @@ function overlap(
     !names.some((name) => otherNames.includes(name))
   )
     return false
-  const [ours = new Set<string>(), theirs = new Set<string>()] = servers
-  const isSameServer = [...ours].some((server) => theirs.has(server))
+  const [serversA = new Set<string>(), serversB = new Set<string>()] = servers
+  const isSameServer = [...serversA].some((server) => serversB.has(server))
   // Simulated or coarse clocks give different servers identical lines.
   const isReliable = !a.segments[0]?.isGeneric && a.order.isPrecise && b.order.isPrecise
   const mayBeSame =
-    ours.size * theirs.size === 0 && (a.host ?? b.host) === (b.host ?? a.host)
+    serversA.size * serversB.size === 0 && (a.host ?? b.host) === (b.host ?? a.host)
   if (!isSameServer && !(mayBeSame && isReliable)) return false
   const inOverlap = ({ order }: ServerLog) =>
     order.fingerprints.filter((time) => time >= start && time < end + 1)

@@ -25,18 +25,21 @@ const MAX_CLOCK_STEPS = 2
 
 export function restoreOrder(saved: readonly ParsedLine[], reparse: Reparse): Restored {
   const forward = restoreRuns([saved])
-  const steps = timeDirection(saved)
-  if (steps >= 0) return forward
+  const direction = timeDirection(saved)
+  if (direction >= 0) return forward
   const flipped = repairTies(reparse(saved.toReversed()))
-  const backward = restoreRuns([flipped.some(isMoved) ? reparse(flipped) : flipped])
+  const backward = restoreRuns([flipped.some(wasReordered) ? reparse(flipped) : flipped])
   const isClockStep =
-    steps >= -MAX_CLOCK_STEPS &&
+    direction >= -MAX_CLOCK_STEPS &&
     countConflicts(toEntries(backward.lines)) > countConflicts(toEntries(saved))
   return isClockStep ? forward : { ...backward, isReversed: true }
 }
 
-const isMoved = (line: ParsedLine, i: number, lines: readonly ParsedLine[]): boolean =>
-  line.number > (lines[i - 1]?.number ?? Infinity)
+const wasReordered = (
+  line: ParsedLine,
+  i: number,
+  lines: readonly ParsedLine[],
+): boolean => line.number > (lines[i - 1]?.number ?? Infinity)
 
 /** Merges excerpts of one log, each of which is in order. */
 export function mergeExcerpts(excerpts: readonly (readonly ParsedLine[])[]): Restored {
@@ -47,7 +50,7 @@ function restoreRuns(excerpts: readonly (readonly ParsedLine[])[]): Restored {
   const allRuns = splitRuns(...excerpts)
   const runs = dropRepeats(allRuns)
   const deduped = runs.flat()
-  const step = findStep(deduped)
+  const step = findBackwardStep(deduped)
   const isRotated = areContiguous(deduped)
   const repaired =
     runs.length > 1 ? toEntries(repairTies(sortRuns(runs, isRotated))) : deduped
@@ -66,26 +69,26 @@ function restoreRuns(excerpts: readonly (readonly ParsedLine[])[]): Restored {
 /** Negative if most of each server's steps in time go backward. */
 function timeDirection(lines: readonly ParsedLine[]): number {
   const latest = new Map<string | undefined, ParsedLine>()
-  let sum = 0
-  let overall = 0
+  let perServerSum = 0
+  let overallSum = 0
   let previous: ParsedLine | undefined
   for (const line of lines) {
     const { record } = line
     if (record.time === undefined) continue
-    sum += compareTimes(record, latest.get(record.server)?.record)
-    overall += compareTimes(record, previous?.record)
+    perServerSum += compareTimes(record, latest.get(record.server)?.record)
+    overallSum += compareTimes(record, previous?.record)
     latest.set(record.server, line)
     previous = line
   }
-  return sum || overall
+  return perServerSum || overallSum
 }
 
 function toEntries(lines: readonly ParsedLine[]): Entry[] {
   return splitRuns(lines).flat()
 }
 
-function sortRuns(saved: readonly Run[], isRotated: boolean): ParsedLine[] {
-  const runs = saved.map((run) => run.map((entry) => ({ ...entry })))
+function sortRuns(inputRuns: readonly Run[], isRotated: boolean): ParsedLine[] {
+  const runs = inputRuns.map((run) => run.map((entry) => ({ ...entry })))
   const entries = runs.flat()
   // Servers whose files were concatenated stay apart, or their lines could be confused.
   const byServer = groupBy(entries, ({ server }) => server)
@@ -196,7 +199,7 @@ function stepsBack({ record }: ParsedLine, time: number, before: number): boolea
   return time + (record.timeResolutionMs ?? 0) + MAX_JITTER_MS < before
 }
 
-function findStep(entries: readonly Entry[]): ParsedLine | undefined {
+function findBackwardStep(entries: readonly Entry[]): ParsedLine | undefined {
   const latest = new Map<string | undefined, number>()
   return entries.find(({ line, time, server }) => {
     const before = latest.get(server) ?? time

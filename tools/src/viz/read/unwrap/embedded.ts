@@ -50,10 +50,10 @@ const DATE = raw`\d{4}[-/]\d\d[-/]\d\d[T ][\d:.]+(?:Z|[+-][\d:]+)?`
 /** The headers that the parsers know: capnslog's, raft's own, zap's and hclog's. */
 const ETCD_HEADER = raw`(?:raft ?)?${DATE}(?: [A-Z] \| | [A-Z]+: |\t[a-zA-Z]+\t)`
 const HASHICORP_HEADER = raw`\s{0,9}(?:\[[a-z_-]+\] )?(?:${DATE} )?${LEVEL}`
-const HEADER = new RegExp(`^(?:${ETCD_HEADER}|${HASHICORP_HEADER})`)
+const LOGGER_HEADER = new RegExp(`^(?:${ETCD_HEADER}|${HASHICORP_HEADER})`)
 const INNER_HEADER = new RegExp(raw`${ETCD_HEADER}|${DATE} \[[A-Z]{3,5}\] `)
 
-const TIME =
+const DATE_TIME_PATTERN =
   /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d(?:[.,]\d{1,9})?(?: ?(?:Z|[+-]\d\d:?\d\d))?/
 /** glog and klog, and CockroachDB's variant with a year. */
 const GLOG_TIME = /^[IWEF](\d\d)?(\d\d)(\d\d) (\d\d:\d\d:\d\d\.\d+) /
@@ -64,16 +64,15 @@ const MESSAGE_KEYS = ['msg', 'message', '@message', 'Message', 'M', 'body', 'log
 const TIME_KEYS = ['ts', 'time', 'timestamp', '@timestamp', 'Time', 'T', 't', 'date']
 const LOGGER_KEYS = new Set([...MESSAGE_KEYS, ...TIME_KEYS, 'level', 'caller', 'logger'])
 /** Messages start early, and this bounds the searches. */
-const SEARCHED_CHARACTERS = 2000
+const MAX_SEARCH_LENGTH = 2000
 
-export const hasLoggerHeader = (text: string): boolean => HEADER.test(text)
+export const hasLoggerHeader = (text: string): boolean => LOGGER_HEADER.test(text)
 
 export function startsWithMessage(text: string): boolean {
-  const start = text.slice(0, 100).replace(/^(?:raft(?:\.node)?: |newRaft )+/, '')
+  const head = text.slice(0, 100).replace(/^(?:raft(?:\.node)?: |newRaft )+/, '')
   return (
-    ETCD_SIGNATURE.exec(start)?.index === 0 ||
-    (HASHICORP_MESSAGE.exec(start)?.index === 0 &&
-      looksLikeFormat(hashicorp, text, null))
+    ETCD_SIGNATURE.exec(head)?.index === 0 ||
+    (HASHICORP_MESSAGE.exec(head)?.index === 0 && looksLikeFormat(hashicorp, text, null))
   )
 }
 
@@ -99,18 +98,18 @@ export function findMessage(
 ): Message | null {
   if (format !== etcd && format !== hashicorp) return null
   if (fields) return isUsualJson(format, fields) ? null : fromFields(format, fields)
-  if (HEADER.test(text)) {
+  if (LOGGER_HEADER.test(text)) {
     // The columns of zap's console output vary from program to program.
     return format === etcd && text.includes('\t') ? fromText(format, text) : null
   }
-  const start = text.slice(0, SEARCHED_CHARACTERS)
-  const brace = start.indexOf('{"')
-  const json = brace === -1 ? '' : text.slice(brace).trimEnd()
+  const head = text.slice(0, MAX_SEARCH_LENGTH)
+  const braceIndex = head.indexOf('{"')
+  const json = braceIndex === -1 ? '' : text.slice(braceIndex).trimEnd()
   const inner =
     parseObject(Buffer.from(json), json) ??
-    (LOGFMT.test(start) ? parseLogfmt(text) : null)
+    (LOGFMT.test(head) ? parseLogfmt(text) : null)
   const message = inner && fromFields(format, inner)
-  if (message) return { ...message, time: message.time ?? findTime(start) }
+  if (message) return { ...message, time: message.time ?? findTime(head) }
   return fromText(format, text)
 }
 
@@ -131,9 +130,10 @@ function fromFields(format: LogFormat, fields: Fields): Message | null {
   if (message === undefined) return null
   const outerTime = TIME_KEYS.map((key) => parseWrapperTime(fields[key])).find(Boolean)
   const trimmed = message.trimEnd()
-  if (HEADER.test(trimmed)) return { text: trimmed, fields: null, time: outerTime }
+  if (LOGGER_HEADER.test(trimmed))
+    return { text: trimmed, fields: null, time: outerTime }
   const { text, time = outerTime } = fromText(format, trimmed) ?? { text: trimmed }
-  if (HEADER.test(text)) return { text, fields: null, time }
+  if (LOGGER_HEADER.test(text)) return { text, fields: null, time }
   const details = Object.entries(fields).filter(([key]) => !LOGGER_KEYS.has(key))
   const rewritten = Object.fromEntries([
     [format === etcd ? 'msg' : '@message', text],
@@ -143,25 +143,26 @@ function fromFields(format: LogFormat, fields: Fields): Message | null {
 }
 
 function fromText(format: LogFormat, text: string): Message | null {
-  const start = text.slice(0, SEARCHED_CHARACTERS)
-  const header = INNER_HEADER.exec(start)?.index ?? 0
-  if (header > 0 && !HEADER.test(text)) return { text: text.slice(header), fields: null }
+  const head = text.slice(0, MAX_SEARCH_LENGTH)
+  const headerIndex = INNER_HEADER.exec(head)?.index ?? 0
+  if (headerIndex > 0 && !LOGGER_HEADER.test(text))
+    return { text: text.slice(headerIndex), fields: null }
   const index =
     format === etcd
-      ? ETCD_MESSAGE.exec(start)?.index
-      : (HASHICORP_LEVEL.exec(start)?.index ??
-        afterModule(start) ??
-        HASHICORP_MESSAGE.exec(start)?.index)
-  if (index === undefined && BANNER_FIELD.test(start)) return null
-  const time = findTime(start.slice(0, index))
+      ? ETCD_MESSAGE.exec(head)?.index
+      : (HASHICORP_LEVEL.exec(head)?.index ??
+        indexAfterModule(head) ??
+        HASHICORP_MESSAGE.exec(head)?.index)
+  if (index === undefined && BANNER_FIELD.test(head)) return null
+  const time = findTime(head.slice(0, index))
   if (index === undefined)
-    return time && !HEADER.test(text) ? { text, fields: null, time } : null
+    return time && !LOGGER_HEADER.test(text) ? { text, fields: null, time } : null
   // A quote, a tab or an attribute ends a message of etcd's, which has none of them.
-  const end = format === etcd ? /["\t]| +[a-z][\w.-]*=(?!\()| \{/ : /"\]/
-  return { text: text.slice(index).split(end, 1)[0] ?? '', fields: null, time }
+  const terminator = format === etcd ? /["\t]| +[a-z][\w.-]*=(?!\()| \{/ : /"\]/
+  return { text: text.slice(index).split(terminator, 1)[0] ?? '', fields: null, time }
 }
 
-function afterModule(text: string): number | undefined {
+function indexAfterModule(text: string): number | undefined {
   const match = /\braft: /.exec(text)
   return match ? match.index + match[0].length : undefined
 }
@@ -170,16 +171,17 @@ function findTime(prefix: string): WrapperTime | undefined {
   const [, year, month, day = '', clock = ''] = GLOG_TIME.exec(prefix) ?? []
   if (year !== undefined) return parseWrapperTime(`20${year}-${month}-${day} ${clock}`)
   if (month !== undefined) return parseSyslogTime(month, day, clock)
-  const dated = TIME.exec(prefix)?.[0]
+  const dated = DATE_TIME_PATTERN.exec(prefix)?.[0]
   if (dated !== undefined) return parseWrapperTime(dated)
-  const [, name, ...rest] = SYSLOG_TIME.exec(prefix) ?? []
-  if (name !== undefined) return parseSyslogTime(name, rest[0] ?? '', rest[1] ?? '')
+  const [, monthName, ...rest] = SYSLOG_TIME.exec(prefix) ?? []
+  if (monthName !== undefined)
+    return parseSyslogTime(monthName, rest[0] ?? '', rest[1] ?? '')
   const timeOfDay = parseTimestamp(/\b\d\d:\d\d:\d\d(?:\.\d+)?/.exec(prefix)?.[0])
   return timeOfDay ? { ...timeOfDay, hasZone: false } : undefined
 }
 
 function parseLogfmt(text: string): Fields {
-  const pairs = [...text.slice(0, 10 * SEARCHED_CHARACTERS).matchAll(LOGFMT_PAIR)]
+  const pairs = [...text.slice(0, 10 * MAX_SEARCH_LENGTH).matchAll(LOGFMT_PAIR)]
   return Object.fromEntries(
     pairs.map(([, key, quoted, plain]) => [
       key,

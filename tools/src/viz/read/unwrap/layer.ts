@@ -38,10 +38,10 @@ const PROGRAM_LABELS =
   )
 
 export function sourceOfLabels(labels: Record<string, unknown>): LineSource | undefined {
-  const find = (keys: readonly string[]) =>
+  const firstLabel = (keys: readonly string[]) =>
     keys.map((key) => labels[key]).find((value) => typeof value === 'string' && value)
-  const program = find(PROGRAM_LABELS) as string | undefined
-  const name = find(NAME_LABELS) as string | undefined
+  const program = firstLabel(PROGRAM_LABELS) as string | undefined
+  const name = firstLabel(NAME_LABELS) as string | undefined
   if (name !== undefined) return { name, program }
   if (typeof labels.filename === 'string') return sourceOfPath(labels.filename)
   return program === undefined ? undefined : { name: program.replace(/^\//, '') }

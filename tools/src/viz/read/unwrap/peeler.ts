@@ -16,7 +16,7 @@ export interface Peeled extends Layer {
 }
 
 const MAX_KINDS_LENGTH = 80
-const MAX_CONFIRMED = 10_000
+const MAX_CONFIRMED_KEYS = 10_000
 /** What journalctl's `json-seq` and `json-sse` modes put in front of a record. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: json-seq uses this one
 const RECORD_START = /^(?:\u001e|data: )?(?=\{)/
@@ -41,7 +41,7 @@ export class Peeler {
     if (kinds.length > MAX_KINDS_LENGTH || hasLoggerHeader(text)) return [line]
     const start = RECORD_START.exec(text)?.[0].length
     if (start === undefined) return this.peelPrefix(line)
-    const fields = ENVELOPE_FIELD.test(text) ? parseText(text.slice(start)) : null
+    const fields = ENVELOPE_FIELD.test(text) ? parseJsonText(text.slice(start)) : null
     const layers = fields && !this.matchesPattern(text) && this.envelopes.open(fields)
     if (!layers) return [line]
     return layers.flatMap((layer) => this.descend(combine(line, layer, 'envelope')))
@@ -69,7 +69,8 @@ export class Peeler {
       const peeled = this.descend(inner)
       const prefixKey = needsProof === 'once' ? inner.kinds : inner.kinds + inner.stream
       if (!needsProof || this.confirmedKeys.has(prefixKey)) return peeled
-      if (this.confirmedKeys.size >= MAX_CONFIRMED || !peeled.some(isLogLine)) continue
+      if (this.confirmedKeys.size >= MAX_CONFIRMED_KEYS || !peeled.some(isLogLine))
+        continue
       this.confirmedKeys.add(prefixKey)
       return peeled
     }
@@ -77,7 +78,7 @@ export class Peeler {
   }
 }
 
-function parseText(text: string): Fields | null {
+function parseJsonText(text: string): Fields | null {
   return parseObject(Buffer.from(text), text)
 }
 

@@ -30,9 +30,9 @@ const EPOCH = raw`\d{10}(?:\.\d{1,9}|\d{3}|\d{6}|\d{9})?`
 const NOT_A_DATE = raw`(?!\d{4}-\d\d-\d\d[T ]|\d\d:\d\d:\d\d[ .,])`
 const LEVELS = 'trace|debug|info|notice|warn|warning|error|fatal'
 const NOT_A_LEVEL = raw`(?!(?:${LEVELS}|${LEVELS.toUpperCase()})\b)`
-const END = '(?: |$)'
+const PREFIX_END = '(?: |$)'
 /** A name in Kubernetes. */
-const NAME = raw`(?!raft \d{4}/)${NOT_A_LEVEL}[a-z][a-z\d.-]{0,252}`
+const K8S_NAME = raw`(?!raft \d{4}/)${NOT_A_LEVEL}[a-z][a-z\d.-]{0,252}`
 
 /** The times of rsyslog and of journalctl's `short` modes. */
 const SYSLOG_TIME = [
@@ -70,7 +70,7 @@ function readLoki({ time, labels = '' }: Groups): Omit<Layer, 'text'> {
 
 const sternPrefix = (words: string): Prefix => ({
   kind: 'pod',
-  pattern: regex(words, END),
+  pattern: regex(words, PREFIX_END),
   needsProof: 'per source',
   read: readPod,
 })
@@ -79,21 +79,24 @@ const sternPrefix = (words: string): Prefix => ({
 export const PREFIXES: readonly Prefix[] = [
   {
     kind: 'container',
-    pattern: regex(raw`\[pod/(?<name>[^\s/\]]+)/(?<program>[^\s\]]+)\]`, END),
+    pattern: regex(raw`\[pod/(?<name>[^\s/\]]+)/(?<program>[^\s\]]+)\]`, PREFIX_END),
     read: readPod,
   },
   {
     // Compose, and Swarm's `service.1.task@node |`.
     kind: 'container',
     pattern: new RegExp(
-      raw`^(?!(?:${LEVELS}) +\|)(?<name>[\d_.-]{0,64}[a-z][\w.@-]{0,200}) +\|${END}`,
+      raw`^(?!(?:${LEVELS}) +\|)(?<name>[\d_.-]{0,64}[a-z][\w.@-]{0,200}) +\|${PREFIX_END}`,
       'i',
     ),
     read: readPod,
   },
   {
     kind: 'CRI',
-    pattern: regex(raw`(?<time>${ISO}) (?<channel>std(?:out|err)) (?<tag>[FP])`, END),
+    pattern: regex(
+      raw`(?<time>${ISO}) (?<channel>std(?:out|err)) (?<tag>[FP])`,
+      PREFIX_END,
+    ),
     read: ({ time, channel = '', tag }) => ({
       time: parseWrapperTime(time),
       channel,
@@ -116,7 +119,7 @@ export const PREFIXES: readonly Prefix[] = [
       raw`(?:<\d{1,3}>)?(?:${SYSLOG_TIME}) (?![^\s[]{1,100}: )`,
       raw`(?:${NOT_A_LEVEL}(?<host>\w[\w.-]{0,252}) (?:[a-z\d]+\.[a-z]+ )?)?`,
       raw`(?<tag>[\w(/][\w()@./-]{0,200})(?:\[(?<pid>\d+)\])?:`,
-      END,
+      PREFIX_END,
     ),
     needsProof: 'once',
     read: readSyslog,
@@ -130,7 +133,7 @@ export const PREFIXES: readonly Prefix[] = [
   // The --timestamps option of Docker, kubectl and stern
   {
     kind: 'runtime',
-    pattern: regex(RUNTIME_TIME, END),
+    pattern: regex(RUNTIME_TIME, PREFIX_END),
     after: 'container',
     read: readTime,
   },
@@ -173,9 +176,9 @@ export const PREFIXES: readonly Prefix[] = [
     needsProof: 'per source',
     read: readPath,
   },
-  sternPrefix(raw`${NAME} (?<name>${NAME}) (?<program>${NAME})`),
-  sternPrefix(raw`(?<name>${NAME}) (?<program>${NAME})`),
+  sternPrefix(raw`${K8S_NAME} (?<name>${K8S_NAME}) (?<program>${K8S_NAME})`),
+  sternPrefix(raw`(?<name>${K8S_NAME}) (?<program>${K8S_NAME})`),
   sternPrefix(
-    raw`\[?(?=[a-z.-]{1,252}\d)(?<name>${NAME})(?: (?<program>${NAME})\]|\])?`,
+    raw`\[?(?=[a-z.-]{1,252}\d)(?<name>${K8S_NAME})(?: (?<program>${K8S_NAME})\]|\])?`,
   ),
 ]

@@ -11,8 +11,8 @@ export interface RecordReader {
 const VERBOSE_HEADER = /^\S{1,5} (\d{4}-\d\d-\d\d [\d:.]+ \S+) \[s=/
 const JOURNAL_FIELD =
   /^(?: {4})?(MESSAGE|_HOSTNAME|_PID|_COMM|SYSLOG_IDENTIFIER|CONTAINER_NAME|__REALTIME_TIMESTAMP)=/
-const CSV_TEXT = /^(?:line|message|log|textPayload)$/i
-const CSV_TIME = /^(?:tsNs|@?timestamp|time|date)$/i
+const CSV_TEXT_COLUMN = /^(?:line|message|log|textPayload)$/i
+const CSV_TIME_COLUMN = /^(?:tsNs|@?timestamp|time|date)$/i
 const CSV_HEADER = /^(?:"?[\w@. ]{1,60}"?[,;]){1,99}"?[\w@. ]{1,60}"?$/
 
 /** Recognizes an export by one of its first lines. */
@@ -22,8 +22,8 @@ export function createRecordReader(text: string): RecordReader | null {
   if (!CSV_HEADER.test(text)) return null
   const separator = text.includes(',') ? ',' : ';'
   const columns = splitCsv(text, separator)
-  const textColumn = columns.find((name) => CSV_TEXT.test(name))
-  const timeColumn = columns.find((name) => CSV_TIME.test(name))
+  const textColumn = columns.find((name) => CSV_TEXT_COLUMN.test(name))
+  const timeColumn = columns.find((name) => CSV_TIME_COLUMN.test(name))
   if (textColumn === undefined || timeColumn === undefined) return null
   return {
     take({ bytes, number }) {
@@ -63,7 +63,7 @@ function splitCsv(row: string, separator: string): string[] {
 /** journalctl's `export` and `verbose` modes, which print one field per line. */
 class JournalReader implements RecordReader {
   private fields: Fields = {}
-  private number = 0
+  private lineNumber = 0
 
   take({ bytes, number }: InputLine): InputLine[] {
     const text = bytes.toString('utf8')
@@ -75,15 +75,17 @@ class JournalReader implements RecordReader {
     }
     const [prefix = '', name] = JOURNAL_FIELD.exec(text) ?? []
     if (name !== undefined) this.fields[name] = text.slice(prefix.length)
-    if (name === 'MESSAGE') this.number = number
+    if (name === 'MESSAGE') this.lineNumber = number
     return []
   }
 
   finish(): InputLine[] {
-    return this.fields.MESSAGE === undefined ? [] : [toLine(this.fields, this.number)]
+    return this.fields.MESSAGE === undefined
+      ? []
+      : [toLine(this.fields, this.lineNumber)]
   }
 }
 
-function toLine(fields: Fields, number: number): InputLine {
-  return { bytes: Buffer.from(JSON.stringify(fields)), number }
+function toLine(fields: Fields, lineNumber: number): InputLine {
+  return { bytes: Buffer.from(JSON.stringify(fields)), number: lineNumber }
 }

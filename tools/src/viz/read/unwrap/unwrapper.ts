@@ -34,14 +34,14 @@ export class Unwrapper {
   /** Null once the survey is over. */
   private sample: InputLine[] | null = []
   private sampleBytes = 0
-  private records: RecordReader | null = null
+  private recordReader: RecordReader | null = null
   private outermost = { kinds: '', stream: '' } as Omit<Peeled, 'text'>
   /** The start of the latest JSON line that had no wrapper. */
-  private bareStart: Buffer | null = null
+  private bareJsonPrefix: Buffer | null = null
   private readonly fragments = new Map<string, Fragments>()
   private isNewestFirst = false
   /** Streams in which several processes write at once, such as members on one host. */
-  private readonly multiProcess = new Set<string>()
+  private readonly sharedStreams = new Set<string>()
 
   constructor(matchesPattern: (text: string) => boolean) {
     this.peeler = new Peeler(matchesPattern)
@@ -60,7 +60,7 @@ export class Unwrapper {
 
   finish(): UnwrappedLine[] {
     const lines = this.sample ? this.endSampling(this.sample) : []
-    lines.push(...this.unwrap(this.records?.finish() ?? []))
+    lines.push(...this.unwrap(this.recordReader?.finish() ?? []))
     for (const fragments of this.fragments.values()) this.emitJoined(fragments, lines)
     return lines
   }
@@ -68,8 +68,8 @@ export class Unwrapper {
   private endSampling(sample: InputLine[]): UnwrappedLine[] {
     this.sample = null
     const start = sample.slice(0, HEADER_LINES).findIndex(({ bytes }) => {
-      this.records = createRecordReader(bytes.toString('utf8', 0, 2000))
-      return this.records !== null
+      this.recordReader = createRecordReader(bytes.toString('utf8', 0, 2000))
+      return this.recordReader !== null
     })
     const lines = this.toRecords(sample.slice(Math.max(0, start)))
     // This trial run teaches the peeler the prefixes that only a later line proves.
@@ -79,13 +79,13 @@ export class Unwrapper {
     // If the times don't tell, a last line that is left incomplete does.
     this.isNewestFirst = (timeDirection(trial) || -this.fragments.size) < 0
     this.fragments.clear()
-    for (const stream of multiProcessStreams(trial)) this.multiProcess.add(stream)
+    for (const stream of multiProcessStreams(trial)) this.sharedStreams.add(stream)
     return this.unwrap(lines)
   }
 
   private toRecords(lines: InputLine[]): InputLine[] {
-    const { records } = this
-    return records ? lines.flatMap((line) => records.take(line)) : lines
+    const { recordReader } = this
+    return recordReader ? lines.flatMap((line) => recordReader.take(line)) : lines
   }
 
   private unwrap(lines: readonly InputLine[]): UnwrappedLine[] {
@@ -100,7 +100,7 @@ export class Unwrapper {
       const path = FILE_HEADER.exec(text)?.[1]
       if (path !== undefined) {
         this.outermost = { kinds: '<file>', stream: path, source: sourceOfPath(path) }
-        this.bareStart = null
+        this.bareJsonPrefix = null
         continue
       }
       const { kinds, stream, source } = this.outermost
@@ -108,7 +108,7 @@ export class Unwrapper {
         if (peeled.kinds !== '') this.emit(peeled, line, output)
         else output.push(line)
         if (peeled.kinds === '' && bytes[0] === OPENING_BRACE && text.endsWith('}'))
-          this.bareStart = Buffer.from(bytes.subarray(0, KEY_BYTES))
+          this.bareJsonPrefix = Buffer.from(bytes.subarray(0, KEY_BYTES))
       }
     }
     return output
@@ -116,9 +116,10 @@ export class Unwrapper {
 
   /** Spares a JSON log the cost of decoding each line twice. */
   private isBareJson(bytes: Buffer): boolean {
-    const { bareStart } = this
-    if (bareStart === null) return false
-    for (let i = 0; i < KEY_BYTES; i += 1) if (bytes[i] !== bareStart[i]) return false
+    const { bareJsonPrefix } = this
+    if (bareJsonPrefix === null) return false
+    for (let i = 0; i < KEY_BYTES; i += 1)
+      if (bytes[i] !== bareJsonPrefix[i]) return false
     return true
   }
 
@@ -128,7 +129,7 @@ export class Unwrapper {
       return
     }
     const { text, time, source } = line
-    const isMultiProcess = this.multiProcess.has(line.stream)
+    const isMultiProcess = this.sharedStreams.has(line.stream)
     output.push({
       bytes: Buffer.from(text),
       number: wrapped.number,

@@ -19,7 +19,7 @@ const ENDS_IN_ZONE = /(?:Z|UTC|GMT|:\d\d(?:\.\d+)? ?[+-]\d\d:?\d\d|^[\d.]+)$/
 const HAS_ZONE = /:\d\d(?:\.\d+)? ?(?:Z|[+-]\d\d:?\d\d)/
 
 /** journalctl follows the locale. These cover English and much of Europe. */
-const MONTHS = [
+const MONTH_PATTERNS = [
   /^(?:jan|ene|gen|янв)/i,
   /^(?:f[eé][bv]|фев)/i,
   /^(?:m[aä]r|mrt|мар)/i,
@@ -49,7 +49,8 @@ export function parseSyslogTime(
   clock: string,
 ): WrapperTime | undefined {
   const monthIndex =
-    (Number.parseInt(month, 10) || MONTHS.findIndex((m) => m.test(month)) + 1) - 1
+    (Number.parseInt(month, 10) || MONTH_PATTERNS.findIndex((m) => m.test(month)) + 1) -
+    1
   const timeOfDay = parseTimestamp(clock)
   if (monthIndex < 0 || !timeOfDay) return undefined
   const now = new Date()
