@@ -111,7 +111,7 @@ export class Server {
       AppendEntries: (args) => this.consensus.appendEntries(args as AppendEntriesArgs),
     }
     this.grpcServer.addService(TransportService.service, {
-      Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.acceptStream(duplex),
+      Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.serve(duplex),
     })
   }
 
@@ -263,7 +263,7 @@ export class Server {
     request.onReply(args)
   }
 
-  private acceptStream(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
+  private serve(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
     const from = Number(duplex.metadata.get('rpc-from')[0])
     duplex.on('error', () => {}) // The peer will open a new stream.
     duplex.on('end', () => duplex.end())

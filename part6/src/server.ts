@@ -131,7 +131,7 @@ export class Server {
       },
     }
     this.grpcServer.addService(TransportService.service, {
-      Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.acceptStream(duplex),
+      Open: (duplex: grpc.ServerDuplexStream<Piece, Piece>) => this.serve(duplex),
     })
   }
 
@@ -286,7 +286,7 @@ export class Server {
     request.onReply(args)
   }
 
-  private acceptStream(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
+  private serve(duplex: grpc.ServerDuplexStream<Piece, Piece>): void {
     const from = Number(duplex.metadata.get('rpc-from')[0])
     duplex.on('error', () => {}) // The peer will open a new stream.
     duplex.on('end', () => duplex.end())

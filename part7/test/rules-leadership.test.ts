@@ -123,25 +123,25 @@ test('pre-vote replies are ignored after a heartbeat, a vote or a stop', () => {
   const withLeader = oneServerOf([0, 1, 2])
   withLeader.clock.advance(TIMEOUT_MS)
   withLeader.server.appendEntries(heartbeat(0, 1))
-  withLeader.answer(1, 2)
+  withLeader.replyFrom(1, 2)
   expect(withLeader.server.report()).toMatchObject({ role: 'Follower', term: 0 })
 
   const voted = oneServerOf([0, 1, 2])
   voted.clock.advance(TIMEOUT_MS)
   voted.server.requestVote(vote(1, 1))
-  voted.answer(1, 2)
+  voted.replyFrom(1, 2)
   expect(voted.server.report()).toMatchObject({ role: 'Follower', term: 1 })
 
   const stopped = oneServerOf([0, 1, 2])
   stopped.clock.advance(TIMEOUT_MS)
   stopped.server.stop()
-  stopped.answer(1, 2)
+  stopped.replyFrom(1, 2)
   expect(stopped.server.report()).toMatchObject({ role: 'Dead', term: 0 })
   expect(stopped.server.preVote(vote(1, 1))).toBeNull()
 })
 
 test('a candidate that times out runs a new pre-vote first (9.6)', () => {
-  const { server, clock, answer, preVotes, votes } = oneServerOf([0, 1, 2])
+  const { server, clock, replyFrom: answer, preVotes, votes } = oneServerOf([0, 1, 2])
   clock.advance(TIMEOUT_MS)
   preVotes[0]?.reply({ term: 0, voteGranted: true })
   expect(server.report()).toMatchObject({ role: 'Candidate', term: 1 })
@@ -167,13 +167,13 @@ test('a leader steps down after an election timeout without a quorum (6.2)', () 
 })
 
 test('replies from a minority do not satisfy CheckQuorum (6.2)', () => {
-  const { server, pass } = leaderOf([0, 1, 2, 3])
+  const { server, advance: pass } = leaderOf([0, 1, 2, 3])
   pass(MAX_TIMEOUT_MS + HEARTBEAT_MS, 1)
   expect(server.report()).toMatchObject({ role: 'Follower', term: 1 })
 })
 
 test('replies from any majority satisfy CheckQuorum (6.2)', () => {
-  const { server, pass } = leaderOf([0, 1, 2, 3, 4])
+  const { server, advance: pass } = leaderOf([0, 1, 2, 3, 4])
   pass(MAX_TIMEOUT_MS, 1, 2)
   pass(MAX_TIMEOUT_MS, 3, 4)
   pass(MAX_TIMEOUT_MS, 1, 4)
@@ -203,7 +203,7 @@ test('the leader of a cluster of one never steps down (6.2)', () => {
 
 test('a leader sends TimeoutNow once the target has caught up (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { server, clock, answer, elections } = leader
+  const { server, clock, replyFrom: answer, elections } = leader
   server.submit('x')
   clock.advance(0)
   requestTransfer(leader, 1)
@@ -228,7 +228,7 @@ test('a transfer without a target picks the most up-to-date follower (3.10)', ()
   const leader = leaderOf([0, 1, 2])
   leader.server.submit('x')
   leader.clock.advance(0)
-  leader.answer(2)
+  leader.replyFrom(2)
   requestTransfer(leader)
   expect(leader.elections.map(({ to }) => to)).toEqual([2])
 })
@@ -255,7 +255,7 @@ test('a transfer is not done if another server becomes leader (3.10)', () => {
 
 test('a transfer aborts after an election timeout, and commands resume (3.10)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { server, clock, pass, elections } = leader
+  const { server, clock, advance: pass, elections } = leader
   const outcomes = requestTransfer(leader, 1)
   pass(MAX_TIMEOUT_MS - HEARTBEAT_MS, 1, 2)
   clock.advance(HEARTBEAT_MS - 1)
@@ -265,7 +265,7 @@ test('a transfer aborts after an election timeout, and commands resume (3.10)', 
   const reason = 'server 1 did not become leader in time'
   // The target was sent TimeoutNow, so it may still start an election.
   expect(outcomes).toEqual([{ outcome: 'unknown', reason }])
-  leader.answer(2)
+  leader.replyFrom(2)
   expect(server.submit('x')).toBe(2)
   elections.length = 0
 
@@ -277,7 +277,7 @@ test('a transfer aborts after an election timeout, and commands resume (3.10)', 
 
 test('sending TimeoutNow ends the lease for the rest of the term (3.10, 6.4.1)', () => {
   const leader = leaderOf([0, 1, 2], { lease: true })
-  const { server, clock, pass } = leader
+  const { server, clock, advance: pass } = leader
   const startRead = () => {
     const reads: number[] = []
     server.readIndex((index) => reads.push(index))
@@ -285,7 +285,7 @@ test('sending TimeoutNow ends the lease for the rest of the term (3.10, 6.4.1)',
   }
   server.submit('x')
   clock.advance(0)
-  leader.answer(2)
+  leader.replyFrom(2)
   expect(startRead()).toEqual([2])
   const outcomes = requestTransfer(leader, 1)
   // The target is one entry behind, so TimeoutNow hasn't been sent yet.
@@ -309,7 +309,7 @@ test('TimeoutNow starts an election at once, marked as a transfer (3.10)', () =>
 })
 
 test('only the first election after TimeoutNow is marked as a transfer (3.10)', () => {
-  const { server, clock, votes, preVotes, answer } = followerWith()
+  const { server, clock, votes, preVotes, replyFrom: answer } = followerWith()
   server.timeoutNow({ term: 1 })
   votes.length = 0
   clock.advance(TIMEOUT_MS)

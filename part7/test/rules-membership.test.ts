@@ -25,9 +25,13 @@ import { noOpStateMachine } from './support/single-server.ts'
 // When a configuration takes effect (§4.1).
 
 test('a configuration applies to elections as soon as it is in the log (4.1)', () => {
-  const { server, clock, elect, preVotes, membersNow } = followerWith(
-    entry(1, configurationOf([0, 1, 2, 3])),
-  )
+  const {
+    server,
+    clock,
+    grantVotes: elect,
+    preVotes,
+    membersNow,
+  } = followerWith(entry(1, configurationOf([0, 1, 2, 3])))
   expect(membersNow()).toEqual([0, 1, 2, 3])
   expect(server.commitIndex).toBe(1)
   clock.advance(TIMEOUT_MS)
@@ -43,9 +47,9 @@ test('a configuration applies to elections as soon as it is in the log (4.1)', (
 
 test('a configuration applies to commits as soon as it is in the log (4.1)', () => {
   const leader = leaderOf([0, 1])
-  const { server, clock, answer, membersNow } = leader
+  const { server, clock, replyFrom: answer, membersNow } = leader
   requestChange(leader, { add: member(2) })
-  leader.pass(HEARTBEAT_MS, 2)
+  leader.advance(HEARTBEAT_MS, 2)
   expect(membersNow()).toEqual([0, 1, 2])
   server.submit('x')
   clock.advance(0)
@@ -148,7 +152,7 @@ test('only the first entry of the first leader carries the initial configuration
   expect(first.server.log).toEqual([entry(1, configurationOf([0, 1, 2]))])
   const next = followerWith()
   next.clock.advance(TIMEOUT_MS)
-  next.answer(1, 2)
+  next.replyFrom(1, 2)
   expect(next.server.log).toEqual([entry(1, configurationOf([0, 1, 2])), entry(2)])
 })
 
@@ -174,9 +178,13 @@ test('a server that was never a member starts no election', () => {
 })
 
 test('a server can start an election until it knows its removal committed (4.2.2)', () => {
-  const { server, clock, elect, answer, sentTo } = followerWith(
-    entry(1, configurationOf([1, 2], [0])),
-  )
+  const {
+    server,
+    clock,
+    grantVotes: elect,
+    replyFrom: answer,
+    sentTo,
+  } = followerWith(entry(1, configurationOf([1, 2], [0])))
   clock.advance(TIMEOUT_MS)
   // It isn't a member, so it needs the votes of both others.
   elect(1)
@@ -214,12 +222,12 @@ test('a server that knows its removal committed starts no election (4.2.2)', () 
 
 test('a change can start only after the previous one commits (4.1)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { clock, answer, membersNow } = leader
+  const { clock, replyFrom: answer, membersNow } = leader
   const firstOutcomes = requestChange(leader, { add: member(3) })
   const busyRejection = notDone('another membership change is in progress')
   expect(requestChange(leader, { add: member(4) })).toEqual(busyRejection)
   expect(requestChange(leader, { remove: 1 })).toEqual(busyRejection)
-  leader.pass(HEARTBEAT_MS, 3)
+  leader.advance(HEARTBEAT_MS, 3)
   // The change is in effect but not yet committed.
   expect(membersNow()).toEqual([0, 1, 2, 3])
   expect(requestChange(leader, { add: member(4) })).toEqual(busyRejection)
@@ -234,7 +242,7 @@ test('a change can start only after the previous one commits (4.1)', () => {
 
 test('a leader rejects changes until it commits an entry in its term (2015)', () => {
   const next = followerWith(entry(1))
-  const { clock, elect, pass } = next
+  const { clock, grantVotes: elect, advance: pass } = next
   clock.advance(TIMEOUT_MS)
   elect(2)
   // It can't know yet whether an earlier leader's change has committed.
@@ -248,11 +256,11 @@ test('a leader rejects changes until it commits an entry in its term (2015)', ()
 test('a leader rejects changes while an inherited one is uncommitted (4.1)', () => {
   const next = followerWith(entry(1, configurationOf([0, 1, 2, 3])))
   next.clock.advance(TIMEOUT_MS)
-  next.elect(1, 2, 3)
+  next.grantVotes(1, 2, 3)
   expect(requestChange(next, { remove: 1 })).toEqual(
     notDone('the leader has just been elected'),
   )
-  next.pass(HEARTBEAT_MS, 1, 2, 3)
+  next.advance(HEARTBEAT_MS, 1, 2, 3)
   expect(next.server.commitIndex).toBe(3)
   expect(requestChange(next, { remove: 1 })).toEqual([])
 })
@@ -260,7 +268,7 @@ test('a leader rejects changes while an inherited one is uncommitted (4.1)', () 
 test('an id is never used twice', () => {
   const leader = leaderOf([0, 1, 2])
   requestChange(leader, { remove: 2 })
-  leader.pass(HEARTBEAT_MS, 1)
+  leader.advance(HEARTBEAT_MS, 1)
   const [{ outcome, reason } = {}] = requestChange(leader, { add: member(2) })
   expect(outcome).toBe('not done')
   expect(reason).toContain('server 2 was removed. IDs are never reused')
@@ -270,7 +278,7 @@ test('an id is never used twice', () => {
 test('the last server cannot be removed', () => {
   const leader = leaderOf([0, 1])
   requestChange(leader, { remove: 1 })
-  leader.pass(HEARTBEAT_MS, 1)
+  leader.advance(HEARTBEAT_MS, 1)
   expect(leader.membersNow()).toEqual([0])
   expect(requestChange(leader, { remove: 0 })).toEqual(
     finalRejection('the last server cannot be removed'),
@@ -283,7 +291,7 @@ test('requesting a change that is already in effect succeeds as a no-op', () => 
   expect(requestChange(leader, { add: member(1) })).toEqual(DONE)
   expect(requestChange(leader, { add: member(0) })).toEqual(DONE)
   requestChange(leader, { remove: 2 })
-  leader.pass(HEARTBEAT_MS, 1)
+  leader.advance(HEARTBEAT_MS, 1)
   const { lastLogIndex } = leader.server.report()
   expect(requestChange(leader, { remove: 2 })).toEqual(DONE)
   expect(leader.server.report().lastLogIndex).toBe(lastLogIndex)
@@ -292,9 +300,9 @@ test('requesting a change that is already in effect succeeds as a no-op', () => 
 test('duplicate requests for a pending change all get its outcome', () => {
   const leader = leaderOf([0, 1, 2])
   const outcomes = [1, 2, 3].map(() => requestChange(leader, { add: member(3) }))
-  leader.pass(HEARTBEAT_MS, 3)
+  leader.advance(HEARTBEAT_MS, 3)
   outcomes.push(requestChange(leader, { add: member(3) }))
-  leader.pass(HEARTBEAT_MS, 1, 2)
+  leader.advance(HEARTBEAT_MS, 1, 2)
   expect(outcomes).toEqual(Array(4).fill(DONE))
   expect(leader.server.log.filter(({ configuration }) => configuration)).toHaveLength(2)
 })
@@ -308,7 +316,7 @@ test('changing the address of a member needs no catch-up phase', () => {
     movedMember,
     member(2),
   ])
-  leader.pass(HEARTBEAT_MS, 2)
+  leader.advance(HEARTBEAT_MS, 2)
   expect(outcomes).toEqual(DONE)
 })
 
@@ -334,7 +342,7 @@ test('the outcome of a change is unknown if its leader is deposed', () => {
 
 test('a learner becomes a member once it has caught up (4.2.1)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { server, clock, appends, answer, membersNow, sentTo } = leader
+  const { server, clock, appends, replyFrom: answer, membersNow, sentTo } = leader
   const outcomes = requestChange(leader, { add: member(3) })
   expect(membersNow()).toEqual([0, 1, 2])
   sentTo()
@@ -381,7 +389,7 @@ test('a learner does not count toward commits, reads or CheckQuorum (4.2.1)', ()
 /** A leader that is adding server 3, and has sent the first entry to its empty log. */
 function leaderWithLearner() {
   const leader = leaderOf([0, 1, 2])
-  const { server, appends, pass } = leader
+  const { server, appends, advance: pass } = leader
   const outcomes = requestChange(leader, { add: member(3) })
   pass(HEARTBEAT_MS, 1, 2)
   const rejection = { success: false, conflictTerm: 0, conflictIndex: 1 }
@@ -396,11 +404,11 @@ function leaderWithLearner() {
     expect(withEntries).toHaveLength(1)
     withEntries[0]?.reply({ term: 1, success: true })
   }
-  return { ...leader, outcomes, learn: runRound }
+  return { ...leader, outcomes, runRound }
 }
 
 test('a catch-up round that takes an election timeout is followed by another (4.2.1)', () => {
-  const { learn: runRound, pass, membersNow, outcomes } = leaderWithLearner()
+  const { runRound, advance: pass, membersNow, outcomes } = leaderWithLearner()
   runRound(MAX_TIMEOUT_MS)
   runRound(MAX_TIMEOUT_MS)
   expect(membersNow()).toEqual([0, 1, 2])
@@ -419,14 +427,14 @@ test('a catch-up round covers only the entries that existed at its start (4.2.1)
   server.submit('x')
   server.submit('y')
   clock.advance(0)
-  leader.answer(1, 2)
+  leader.replyFrom(1, 2)
   // The learner is now two entries behind.
   first?.reply({ term: 1, success: true })
   expect(leader.membersNow()).toEqual([0, 1, 2, 3])
 })
 
 test('a leader gives up on a learner that is too slow in every round (4.2.1)', () => {
-  const { learn: runRound, pass, membersNow, outcomes } = leaderWithLearner()
+  const { runRound, advance: pass, membersNow, outcomes } = leaderWithLearner()
   for (let round = 0; round < 10; round += 1) {
     expect(outcomes).toEqual([])
     runRound(MAX_TIMEOUT_MS)
@@ -439,7 +447,7 @@ test('a leader gives up on a learner that is too slow in every round (4.2.1)', (
 
 test('a leader gives up on a stalled learner and stops sending to it (4.2.1)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { pass, sentTo } = leader
+  const { advance: pass, sentTo } = leader
   const outcomes = requestChange(leader, { add: member(3) })
   pass(10 * MAX_TIMEOUT_MS - HEARTBEAT_MS, 1, 2)
   expect(outcomes).toEqual([])
@@ -456,7 +464,7 @@ test('a leader gives up on a stalled learner and stops sending to it (4.2.1)', (
 })
 
 test('replies to heartbeats alone do not count as learner progress (4.2.1)', () => {
-  const { server, appends, pass, outcomes, membersNow } = leaderWithLearner()
+  const { server, appends, advance: pass, outcomes, membersNow } = leaderWithLearner()
   for (let ms = HEARTBEAT_MS; ms < 10 * MAX_TIMEOUT_MS; ms += HEARTBEAT_MS) {
     expect(outcomes).toEqual([])
     pass(HEARTBEAT_MS, 1, 2)
@@ -479,7 +487,7 @@ test('receiving snapshot chunks counts as learner progress (4.2.1)', () => {
     snapshot: () => Array(40).fill(chunk).values(),
   }
   const leader = leaderOf([0, 1, 2], { storage, stateMachine })
-  const { server, clock, appends, chunks, pass } = leader
+  const { server, clock, appends, chunks, advance: pass } = leader
   for (let i = 0; i < 10; i += 1) server.submit('x'.repeat(500_000))
   pass(HEARTBEAT_MS, 1, 2)
   server.takeSnapshot()
@@ -522,14 +530,14 @@ test('a deposed leader abandons its learner', () => {
 test('a late reply from an abandoned learner does not promote it', () => {
   const leader = leaderOf([0, 1, 2])
   requestChange(leader, { add: member(3) })
-  leader.pass(10 * MAX_TIMEOUT_MS, 1, 2)
-  leader.answer(3)
+  leader.advance(10 * MAX_TIMEOUT_MS, 1, 2)
+  leader.replyFrom(3)
   expect(leader.membersNow()).toEqual([0, 1, 2])
 })
 
 test('an abandoned learner can be added again with an empty log (4.2.1)', () => {
   const leader = leaderWithLearner()
-  const { server, appends, learn: runRound, pass } = leader
+  const { server, appends, runRound, advance: pass } = leader
   runRound(MAX_TIMEOUT_MS)
   expect(server.matchIndex.get(3)).toBe(1)
   pass(10 * MAX_TIMEOUT_MS, 1, 2)
@@ -551,7 +559,7 @@ test('an abandoned learner can be added again with an empty log (4.2.1)', () => 
 
 test('a leader that removes itself does not count itself, then steps down (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { server, clock, answer, appends, sentTo } = leader
+  const { server, clock, replyFrom: answer, appends, sentTo } = leader
   const outcomes = requestChange(leader, { remove: 0 })
   server.submit('x')
   clock.advance(0)
@@ -576,7 +584,7 @@ test('a leader that removes itself does not count itself, then steps down (4.2.2
 
 test('a removed server stops counting toward the quorum immediately (4.1)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { server, clock, answer } = leader
+  const { server, clock, replyFrom: answer } = leader
   requestChange(leader, { remove: 2 })
   clock.advance(0)
   answer(2)
@@ -596,7 +604,7 @@ test('when two servers shrink to one, the survivor commits the change alone (4.1
 
 test('a leader contacts a removed server until it acknowledges the commit (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { clock, answer, appends, sentTo } = leader
+  const { clock, replyFrom: answer, appends, sentTo } = leader
   requestChange(leader, { remove: 2 })
   clock.advance(0)
   // It has the entry, but doesn't know yet that it is committed.
@@ -615,7 +623,7 @@ test('a leader contacts a removed server until it acknowledges the commit (4.2.2
 
 test('a removed server that lacks the entry is not considered informed (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { clock, answer, appends, sentTo } = leader
+  const { clock, replyFrom: answer, appends, sentTo } = leader
   requestChange(leader, { remove: 2 })
   clock.advance(0)
   answer(1)
@@ -633,7 +641,7 @@ test('a removed server that lacks the entry is not considered informed (4.2.2)',
 
 test('a reply to an older heartbeat does not mark a removed server informed (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { clock, answer, appends, sentTo } = leader
+  const { clock, replyFrom: answer, appends, sentTo } = leader
   requestChange(leader, { remove: 2 })
   clock.advance(0)
   answer(1)
@@ -649,7 +657,7 @@ test('a reply to an older heartbeat does not mark a removed server informed (4.2
 
 test('a leader contacts a silent removed server for a bounded time (4.2.2)', () => {
   const leader = leaderOf([0, 1, 2])
-  const { pass, sentTo } = leader
+  const { advance: pass, sentTo } = leader
   requestChange(leader, { remove: 2 })
   pass(10 * MAX_TIMEOUT_MS - HEARTBEAT_MS, 1)
   expect(sentTo()).toEqual([2])
@@ -659,7 +667,7 @@ test('a leader contacts a silent removed server for a bounded time (4.2.2)', () 
 
 test('a leader keeps contacting removed servers during later changes', () => {
   const leader = leaderOf([0, 1, 2, 3, 4])
-  const { pass, sentTo } = leader
+  const { advance: pass, sentTo } = leader
   requestChange(leader, { remove: 4 })
   pass(HEARTBEAT_MS, 1, 2, 3)
   requestChange(leader, { remove: 3 })
@@ -676,7 +684,7 @@ test('a leader keeps contacting removed servers during later changes', () => {
 
 test('a change is done only when its own entry commits', () => {
   const leader = leaderOf([0, 1, 2])
-  const { server, clock, appends, answer } = leader
+  const { server, clock, appends, replyFrom: answer } = leader
   server.submit('x')
   clock.advance(0)
   const [withEntries] = takeRequestsTo(appends, [1])
@@ -692,7 +700,7 @@ test('a change is done only when its own entry commits', () => {
 
 test('a deposed leader stops contacting removed servers', () => {
   const leader = leaderOf([0, 1, 2])
-  const { server, clock, pass, sentTo } = leader
+  const { server, clock, advance: pass, sentTo } = leader
   requestChange(leader, { remove: 2 })
   pass(HEARTBEAT_MS, 1)
   const { commitIndex: prevLogIndex } = server
@@ -704,7 +712,7 @@ test('a deposed leader stops contacting removed servers', () => {
 
 test('a new leader informs servers whose removal it inherited uncommitted (4.2.2)', () => {
   const next = followerWith(entry(1, configurationOf([0, 1], [2])))
-  const { clock, answer, pass, sentTo } = next
+  const { clock, replyFrom: answer, advance: pass, sentTo } = next
   clock.advance(TIMEOUT_MS)
   answer(1)
   expect(next.server.report().role).toBe('Leader')

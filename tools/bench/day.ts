@@ -62,12 +62,12 @@ Examples:
       .option('--share <x>', 'load, as a fraction of the peak', parseFraction, 0.5)
       .option('--plot <file>', 'where to write the plot', 'timelines/bench-day.svg'),
   steps: ({ minutes }) => 60 * minutes + CALIBRATION_MS / 1000,
-  async measure({ minutes, share, plot }: Options, onStep: OnStep) {
+  async measure({ minutes, share: loadFraction, plot }: Options, onStep: OnStep) {
     const { part } = findServerProgram(undefined)
     const cluster = await startPart(part)
     try {
       const peakRate = await measurePeakThroughput(cluster, onStep)
-      const rate = share * peakRate
+      const rate = loadFraction * peakRate
       const loadGenerator = await startLoad(cluster, rate)
       const phases = await runPhases(cluster, loadGenerator, minutes, onStep).finally(
         loadGenerator.end,

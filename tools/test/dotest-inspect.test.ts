@@ -72,7 +72,7 @@ async function attachDebugger(part: string, name: string) {
   await send('Debugger.enable')
   await send('Runtime.runIfWaitingForDebugger')
   await waitForPause()
-  return { child, socket, take: waitForMessage, send, paused: waitForPause }
+  return { child, socket, waitForMessage, send, waitForPause }
 }
 
 /** Runs to the first line of a file that contains a text. Returns an evaluator. */
@@ -84,7 +84,7 @@ async function runTo(
   const url = pathToFileURL(join(ROOT, file)).href
   const lines = readFileSync(join(ROOT, file), 'utf8').split('\n')
   const line = lines.findIndex((candidate) => candidate.includes(text))
-  const script = await client.take(({ params }) => params?.url === url)
+  const script = await client.waitForMessage(({ params }) => params?.url === url)
   const [, base64 = ''] = script.params?.sourceMapURL?.split(',') ?? []
   const payload = JSON.parse(Buffer.from(base64, 'base64').toString())
   // Debuggers find the file on disk by this URL. Chrome shows the embedded source.
@@ -102,7 +102,7 @@ async function runTo(
     lineNumber,
   })
   await client.send('Debugger.resume')
-  const { params } = await client.paused()
+  const { params } = await client.waitForPause()
   expect(params?.hitBreakpoints).toEqual([breakpoint?.breakpointId])
   await client.send('Debugger.removeBreakpoint', breakpoint)
   const callFrameId = params?.callFrames?.[0]?.callFrameId

@@ -58,8 +58,8 @@ async function watch(...args: readonly string[]) {
   return {
     command,
     address,
-    untilRuns: waitForRuns,
-    runs: runCount,
+    waitForRuns,
+    runCount,
     output: () => output,
   }
 }
@@ -88,7 +88,7 @@ test(
   'reruns on every save, and Ctrl-C leaves no processes behind',
   LONG_WAIT,
   async () => {
-    const { command, output, untilRuns: waitForRuns } = await watch('comes back')
+    const { command, output, waitForRuns } = await watch('comes back')
     writeFileSync(raftFile, withTraceMessage('written in place'))
     await waitForRuns(2)
     expect(output()).toContain('written in place')
@@ -105,7 +105,7 @@ test(
 )
 
 test('a save cancels a run that is stuck in a loop', LONG_WAIT, async () => {
-  const { output, untilRuns: waitForRuns } = await watch('comes back')
+  const { output, waitForRuns } = await watch('comes back')
   writeFileSync(raftFile, withLine('while (true) {}', 'Leader'))
   const isLooping = () => output().split('becomes Candidate in term 1').length > 2
   await vi.waitUntil(isLooping, LONG_WAIT)

@@ -136,7 +136,7 @@ export function startLeader(size: number, options: ServerOptions = {}) {
 }
 
 /** One server of three, with its own timing or random numbers. */
-export function serverWith(options: ServerOptions) {
+export function startServerWith(options: ServerOptions) {
   return startServer(3, new MemoryStorage(), options)
 }
 

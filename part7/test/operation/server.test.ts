@@ -259,12 +259,12 @@ async function startLaggingFollower(
     await eventually(() => expect(consensus.base.index).toBeGreaterThan(0))
   }
   latecomer.start()
-  return { latecomer, brought: receivedChunks }
+  return { latecomer, receivedChunks }
 }
 
 test('a snapshot arrives intact over the wire', async () => {
   const chunks = ['not ASCII: ☃ 😀\n', '\u0000\r\n', '\ufeffmark\n']
-  const { latecomer, brought: receivedChunks } = await startLaggingFollower(chunks, {
+  const { latecomer, receivedChunks } = await startLaggingFollower(chunks, {
     minSnapshotLength: 0,
   })
   await eventually(() => expect(latecomer.consensus.commitIndex).toBeGreaterThan(0))
@@ -284,7 +284,7 @@ test('a chunk with a bad checksum is rejected and resent', async () => {
   zlib.crc32 = () => nextChecksum++
   syncBuiltinESMExports()
   const options = { logger, minSnapshotLength: 0 }
-  const { latecomer, brought: receivedChunks } = await startLaggingFollower(
+  const { latecomer, receivedChunks } = await startLaggingFollower(
     ['a chunk\n'],
     options,
   )

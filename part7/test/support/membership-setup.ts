@@ -128,9 +128,9 @@ export function oneServerOf(
     clock,
     storage,
     ...sent,
-    elect: grantVotes,
-    answer: replyFrom,
-    pass: advance,
+    grantVotes,
+    replyFrom,
+    advance,
     sentTo,
     membersNow,
   }
@@ -151,7 +151,7 @@ export function leaderOf(
   options: Partial<ConsensusModuleOptions> = {},
 ) {
   const cluster = oneServerOf(ids, options)
-  const { server, clock, answer: replyFrom, pass: advance } = cluster
+  const { server, clock, replyFrom, advance } = cluster
   const others = ids.filter((id) => id !== 0)
   clock.advance(TIMEOUT_MS)
   replyFrom(...others)

@@ -16,14 +16,14 @@ const UNSIMULATED_PATH =
 const VALUE_IMPORT = /^(?:import|export) (?!type\b)[^'"]*['"](\.[^'"]+\.ts)['"]/gm
 const COMMENT_LINE = /^\s*(\/\/|\/?\*).*/gm
 /** Code without any of these words needs no parser, which is slow to load. */
-const ESCAPE_PATTERN =
+const NONDETERMINISM_PATTERN =
   /(?<!clock\.)\b(set|clear)(Timeout|Interval|Immediate)\b(?!\(\w+: )|\b(await|async|then|Date|performance|process|crypto|queueMicrotask)\b|Math\.random/
 
 /** @param folder a part or an exercise. */
 export async function findEscapes(folder: string): Promise<Escape[]> {
   const raftModules = collectModules(folder, RAFT_FILE)
   const suspects = [...simulatedSources(folder)].filter(([, text]) =>
-    ESCAPE_PATTERN.test(text.replaceAll(COMMENT_LINE, '')),
+    NONDETERMINISM_PATTERN.test(text.replaceAll(COMMENT_LINE, '')),
   )
   if (suspects.length === 0) return []
   const { escapesIn } = await import('./escape-rules.ts')

@@ -22,7 +22,7 @@ const selectedBugs = COMMON_BUGS.filter(
 )
 
 let explainedCount = 0
-let shownCount = 0
+let explainedRuns = 0
 
 describe.each(selectedBugs)('$name', ({ name, part, inject, explainedIn, hint }) => {
   test('gets an explanation and a counterexample', SLOW, async () => {
@@ -44,7 +44,7 @@ describe.each(selectedBugs)('$name', ({ name, part, inject, explainedIn, hint })
     if (hint) expect(failure?.why).toMatch(hint)
     const isExplained = explainedIn.some((heading) => failure?.read.includes(heading))
     if (isExplained) explainedCount += 1
-    if (failure?.run) shownCount += 1
+    if (failure?.run) explainedRuns += 1
     if (RUN_ALL) {
       const run = failure?.run ? `${failure.run.what}` : 'no run'
       console.log([name, failure?.why, failure?.read, run, isExplained].join('\n    '))
@@ -58,8 +58,8 @@ describe.each(selectedBugs)('$name', ({ name, part, inject, explainedIn, hint })
 afterAll(() => {
   if (!RUN_ALL) return
   console.log(
-    `${explainedCount} of ${selectedBugs.length} explained, ${shownCount} shown in a run`,
+    `${explainedCount} of ${selectedBugs.length} explained, ${explainedRuns} shown in a run`,
   )
   expect(explainedCount).toBeGreaterThanOrEqual(30)
-  expect(shownCount).toBeGreaterThanOrEqual(20)
+  expect(explainedRuns).toBeGreaterThanOrEqual(20)
 })

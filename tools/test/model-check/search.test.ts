@@ -45,7 +45,7 @@ test.each([
       2_000,
     )
     expect(comparison.compared).toBeGreaterThan(200)
-    expect(comparison.different).toEqual([])
+    expect(comparison.mismatches).toEqual([])
   },
 )
 
@@ -53,7 +53,7 @@ test('states with equal keys have equal successors near the start', async () => 
   const bounds = boundsWith({ timeouts: 1, commands: 1, crashes: 1 })
   const comparison = comparePaths(await loadNamedPart('part3'), bounds, null, 15)
   expect(comparison.compared).toBeGreaterThan(5)
-  expect(comparison.different).toEqual([])
+  expect(comparison.mismatches).toEqual([])
 })
 
 /**
@@ -92,7 +92,7 @@ function comparePaths(
     }
     frontier = nextFrontier
   }
-  return { compared, different: mismatches }
+  return { compared, mismatches }
 }
 
 test.each([

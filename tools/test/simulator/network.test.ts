@@ -43,7 +43,7 @@ function newNetwork({ seed = 1, faults = RELIABLE, simulated = true } = {}) {
     clock.advance(10)
     return arrived.map(({ from, to }) => `${from}>${to}`).sort()
   }
-  return { network, clock, arrived, dropped, send, sendMany, links: workingLinks }
+  return { network, clock, arrived, dropped, send, sendMany, workingLinks }
 }
 
 const ALL_LINKS = ['0>1', '0>2', '1>0', '1>2', '2>0', '2>1']
@@ -124,7 +124,7 @@ test('messages are copied, so later changes by the sender are not delivered', ()
 })
 
 test('cutting a link blocks only one direction', () => {
-  const { network, dropped, links: workingLinks } = newNetwork()
+  const { network, dropped, workingLinks } = newNetwork()
   network.cut(0, 1)
   expect(workingLinks()).toEqual(ALL_LINKS.filter((link) => link !== '0>1'))
   expect(dropped).toEqual(['no link'])
@@ -133,7 +133,7 @@ test('cutting a link blocks only one direction', () => {
 })
 
 test('partitioned servers reach only their own group until the partition heals', () => {
-  const { network, links: workingLinks } = newNetwork()
+  const { network, workingLinks } = newNetwork()
   network.partition([[0, 2], [1]])
   network.cut(2, 0)
   expect(workingLinks()).toEqual(['0>2'])
@@ -142,7 +142,7 @@ test('partitioned servers reach only their own group until the partition heals',
 })
 
 test('a disconnected server neither sends nor receives, even after healing', () => {
-  const { network, links: workingLinks } = newNetwork()
+  const { network, workingLinks } = newNetwork()
   network.disconnect(1)
   network.heal()
   expect(network.isConnected(1)).toBe(false)

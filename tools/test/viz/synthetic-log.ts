@@ -141,8 +141,8 @@ export class SyntheticLog {
     const response = { ...request, kind: 'reply', from: to.id, to: from.id, args: reply }
     this.logEvent(to, 'send', `replies to ${method} from ${from.id}`, { rpc: response })
     this.advanceByLatency()
-    const receivedMessage = `receives ${method} reply from ${to.id}`
-    this.logEvent(from, 'receive', receivedMessage, { rpc: response })
+    const receiveText = `receives ${method} reply from ${to.id}`
+    this.logEvent(from, 'receive', receiveText, { rpc: response })
   }
 
   private append(server: Server, entries: readonly LoggedEntry[]): void {
@@ -225,8 +225,8 @@ export class SyntheticLog {
     this.logFault({ kind: 'reconnect', peer: old }, `server ${old} is reconnected`)
   }
 
-  private logFault(logFault: Fault, msg: string): void {
-    this.addLine({ event: 'fault', fault: logFault, msg })
+  private logFault(fault: Fault, msg: string): void {
+    this.addLine({ event: 'fault', fault, msg })
   }
 
   private peersOf({ id }: Server): Server[] {

@@ -43,7 +43,7 @@ export function layOutHistory(
   const positions = [...new Set(bars.flatMap(({ from, to }) => [from, to ?? from]))]
   positions.sort((a, b) => a - b)
   const ranks = new Map(positions.map((position, rank) => [position, rank]))
-  const slots = assignSlots(bars, steps, ranks)
+  const slots = assignSteps(bars, steps, ranks)
   const widthOfStep = ({ before, after }: LinearizationStep) =>
     before === after
       ? STEP_WIDTH
@@ -86,7 +86,7 @@ export function layOutHistory(
 }
 
 /** For each step, the event it follows. Steps go as early as the order allows. */
-function assignSlots(
+function assignSteps(
   bars: readonly OperationBar[],
   steps: readonly LinearizationStep[],
   ranks: ReadonlyMap<number, number>,
