@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest'
-import { applyDiff, createDiff } from '../src/own/change.ts'
+import { createDiff, withDifference } from '../src/own/change.ts'
 
 /** Applies the edit from `old` to `edited` to `current`. A bar separates lines. */
 function rebase(old: string, edited: string, current: string): string {
   const toFileText = (text: string) => `${text.replaceAll('|', '\n')}\n`
   const diff = createDiff('raft.ts', toFileText(old), toFileText(edited))
-  return applyDiff(toFileText(current), diff).trimEnd().replaceAll('\n', '|')
+  return withDifference(toFileText(current), diff).trimEnd().replaceAll('\n', '|')
 }
 
 test('an edit survives every combination of comments around it', () => {

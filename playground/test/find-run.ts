@@ -3,7 +3,7 @@ import { randomStreams } from 'tools/simulator/random'
 import type { Action, Recording, UntimedAction } from '../src/sim/action.ts'
 import type { GalleryBug } from '../src/sim/gallery.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
-import { loadBuggyPart, type Part } from '../src/sim/part.ts'
+import { type Part, withMistake } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import { PlaygroundSimulation } from '../src/sim/simulation.ts'
 import { healingActions } from '../src/view/shortcuts.ts'
@@ -28,7 +28,7 @@ export async function findRun(
   timeoutMs: number,
 ): Promise<FailingRun | null> {
   if (NONDETERMINISTIC_BUGS.includes(bug.name)) return null
-  const part = await loadBuggyPart(bug)
+  const part = await withMistake(bug)
   if (savedRun !== undefined) {
     const target = fromHash(savedRun)
     const recording = target && 'recording' in target ? target.recording : null

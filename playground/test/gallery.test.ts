@@ -15,7 +15,7 @@ import cases from '../src/explorer/cases.json' with { type: 'json' }
 import { GALLERY, type GalleryBug } from '../src/sim/gallery.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
 import { QUIET_PERIOD_MS } from '../src/sim/liveness.ts'
-import { loadBuggyPart, loadedPart, type Part } from '../src/sim/part.ts'
+import { loadedPart, type Part, withMistake } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import runs from '../src/sim/runs.json' with { type: 'json' }
 import { decodeTrace, encodeTrace } from '../src/sim/trace-codec.ts'
@@ -101,7 +101,7 @@ test.each(['figure-8', 'rename-not-synced', 'learners-counted'])(
   { tags: 'slow' },
   async (name) => {
     const bug = findBug(name)
-    const buggy = await loadBuggyPart(bug)
+    const buggy = await withMistake(bug)
     const { sources } = loadedPart(bug.part)
     expect(buggy.sources.filter((source) => !sources.includes(source))).toEqual([
       { file: findGalleryBug(name).path, text: applyBug(findGalleryBug(name)) },
@@ -113,7 +113,7 @@ test.each(['figure-8', 'rename-not-synced', 'learners-counted'])(
 
 test('playback stops at a violation, and the original can continue', async () => {
   const bug = findBug('half-is-enough')
-  const playback = new Playback(failingRecording(bug), await loadBuggyPart(bug))
+  const playback = new Playback(failingRecording(bug), await withMistake(bug))
   await playback.runToViolation()
   const { simulation, modifiedRun } = playback
   expect(modifiedRun?.violation?.message).toContain('were both elected leader of term 1')
@@ -133,7 +133,7 @@ test('without a violation, playback stops at the time limit', {
 }, async () => {
   const bug = findBug('file-not-locked')
   const recording = { part: 3, servers: 3, seed: 1, actions: [], mistake: bug.name }
-  const playback = new Playback(recording, await loadBuggyPart(bug))
+  const playback = new Playback(recording, await withMistake(bug))
   await playback.runToViolation()
   expect(playback.modifiedRun?.violation).toBeNull()
   expect(playback.time).toBe(30_000)

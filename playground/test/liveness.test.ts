@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { GALLERY, type GalleryBug } from '../src/sim/gallery.ts'
-import { loadBuggyPart, loadedPart, type Part } from '../src/sim/part.ts'
+import { loadedPart, type Part, withMistake } from '../src/sim/part.ts'
 import { PlaygroundSimulation } from '../src/sim/simulation.ts'
 import './parts.ts'
 
@@ -22,7 +22,7 @@ test.each(['same-timeout', 'heartbeats-once', 'leader-times-out'])(
   'endless elections violate Availability (%s)',
   async (name) => {
     const bug = GALLERY.find((entry) => entry.name === name) as GalleryBug
-    const { violation } = await runBareMajority(await loadBuggyPart(bug), 454)
+    const { violation } = await runBareMajority(await withMistake(bug), 454)
     expect(violation?.invariant).toBe('Availability')
   },
 )

@@ -5,7 +5,7 @@
 import './globals.ts'
 import { runSchedule } from 'tools/explore/run'
 import type { GalleryBug } from '../sim/gallery.ts'
-import { loadBuggyPart, loadedPart, type Part } from '../sim/part.ts'
+import { loadedPart, type Part, withMistake } from '../sim/part.ts'
 import cases from './cases.json'
 
 /** The violation message with and without the bug; null if the run passes. */
@@ -24,6 +24,6 @@ export async function runCase(bug: GalleryBug): Promise<CaseOutcomes> {
     const { violation } = await runSchedule(lab, schedule)
     return violation?.message ?? null
   }
-  const buggyViolation = await violationIn(await loadBuggyPart(bug))
+  const buggyViolation = await violationIn(await withMistake(bug))
   return { changed: buggyViolation, original: await violationIn(loadedPart(bug.part)) }
 }

@@ -25,7 +25,7 @@ export function createDiff(file: string, before: string, after: string): string 
 }
 
 /** Compresses a diff and encodes it as base64url. */
-export async function packDiff(difference: string): Promise<string> {
+export async function pack(difference: string): Promise<string> {
   const stream = new Blob([difference])
     .stream()
     .pipeThrough(new CompressionStream('deflate-raw'))
@@ -35,7 +35,7 @@ export async function packDiff(difference: string): Promise<string> {
 }
 
 /** @throws LinkError if the input is corrupt or too long. */
-export async function unpackDiff(packed: string): Promise<string> {
+export async function unpack(packed: string): Promise<string> {
   try {
     const binary = atob(packed.replaceAll('-', '+').replaceAll('_', '/'))
     const bytes = Uint8Array.from(binary, (char) => char.charCodeAt(0))
@@ -60,7 +60,7 @@ export class ChangeConflict extends LinkError {
 }
 
 /** @throws ChangeConflict if the diff doesn't apply. */
-export function applyDiff(before: string, difference: string): string {
+export function withDifference(before: string, difference: string): string {
   const after = difference === '' ? before : tryApplyDiff(before, difference)
   if (after !== false && after.length <= MAX_FILE_LENGTH) return after
   throw new ChangeConflict(difference)

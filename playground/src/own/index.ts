@@ -3,7 +3,7 @@
 import { LinkError } from '../sim/link.ts'
 import { fetchPart, loadedPart } from '../sim/part.ts'
 import type { RemotePart } from '../sim/remote-part.ts'
-import { applyDiff, createDiff, packDiff, unpackDiff } from './change.ts'
+import { createDiff, pack, unpack, withDifference } from './change.ts'
 import type { LoadProblem } from './protocol.ts'
 import { RemoteRun, WorkerClient, type WorkerPort } from './remote.ts'
 import { loadSources } from './sources.ts'
@@ -36,14 +36,14 @@ export async function createChange(
   const file = raftFilePath(part)
   const difference = createDiff(file, originalSource(part), text)
   if (difference === '') return null
-  return { part, file, text, difference, packed: await packDiff(difference) }
+  return { part, file, text, difference, packed: await pack(difference) }
 }
 
 /** Decodes a link's code change without running it. @throws LinkError */
 export async function decodeChange(packed: string, part: number): Promise<CodeChange> {
-  const difference = await unpackDiff(packed)
+  const difference = await unpack(packed)
   await fetchPart(part)
-  const text = applyDiff(originalSource(part), difference)
+  const text = withDifference(originalSource(part), difference)
   const change = await createChange(part, text)
   if (change) return { ...change, packed }
   throw new LinkError('its code change is empty')

@@ -50,7 +50,7 @@ export function loadedPart(number: number): Part {
 }
 
 /** Loads a part with a gallery bug applied. */
-export async function loadBuggyPart(bug: GalleryBug): Promise<Part> {
+export async function withMistake(bug: GalleryBug): Promise<Part> {
   const { part: lab, changed } = await bug.load()
   const original = await fetchPart(bug.part)
   const sources = original.sources.map((source) =>

@@ -1,7 +1,7 @@
 import type { CaseOutcomes } from '../explorer/run.ts'
 import type { Recording } from '../sim/action.ts'
 import type { GalleryBug } from '../sim/gallery.ts'
-import { loadBuggyPart, type Part } from '../sim/part.ts'
+import { type Part, withMistake } from '../sim/part.ts'
 import type { RemotePart } from '../sim/remote-part.ts'
 
 /** A modified part that runs side by side with the original. */
@@ -63,6 +63,6 @@ export function variantForBug(bug: GalleryBug): Variant {
     linkParams: { mistake: name },
     note: `Violates ${breaks}.${lease ? LEASE_NOTE : ''}${run === null ? EXPLORER_NOTE : ''}`,
     difference: diff,
-    load: () => loadBuggyPart(bug),
+    load: () => withMistake(bug),
   }
 }

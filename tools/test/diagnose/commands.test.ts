@@ -38,7 +38,10 @@ test.each([DOTEST, EXPLORE])('%s names a loop, and shows the run', async (comman
     'for (;;) for (const p of this.peers) console.log(this.sendAppendEntries(p))',
   )
   const { output, exitCode } = await run(command)
-  expect(output).toContain(`becomeLeader is stuck in an infinite loop, at ${LOCATION}`)
+  // This loop also allocates, so either the CPU limit or the memory limit can stop it.
+  expect(output.replace(' that keeps allocating memory', '')).toContain(
+    `becomeLeader is stuck in an infinite loop, at ${LOCATION}`,
+  )
   expect(output.split('\n').length).toBeLessThan(2_000)
   expect(readPage(output)).toContain('data-status="fail"')
   expect(exitCode).toBe(1)
