@@ -43,12 +43,12 @@ export const DEFINITIONS = {
 } as const
 
 /** A sentence that defines an invariant; null if it isn't one of ours. */
-export function defineInvariant(name: string): string | null {
+export function defineInvariant(name: string, subject = name): string | null {
   if (!Object.hasOwn(DEFINITIONS, name)) return null
-  return `${name} requires that ${DEFINITIONS[name as keyof typeof DEFINITIONS]}.`
+  return `${subject} requires that ${DEFINITIONS[name as keyof typeof DEFINITIONS]}.`
 }
 
-/** The definition that belongs below a violation's message, which starts with the name. */
-export function definitionFor(message: string): string | null {
-  return defineInvariant(/^(?:InvariantViolation: )?([^:]*):/.exec(message)?.[1] ?? '')
+/** The name that a violation's message starts with; empty for most other messages. */
+export function invariantIn(message: string): string {
+  return /^(?:InvariantViolation: )?([^:]*):/.exec(message)?.[1] ?? ''
 }

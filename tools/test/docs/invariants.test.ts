@@ -5,7 +5,13 @@ import { expect, test } from 'vitest'
 import cases from '../../../playground/src/explorer/cases.json' with { type: 'json' }
 import { ROOT } from '../../src/cli/root.ts'
 import type { Part } from '../../src/simulator/part.ts'
-import { DEFINITIONS, definitionFor } from '../../src/testlog/invariants.ts'
+import {
+  DEFINITIONS,
+  defineInvariant,
+  invariantIn,
+} from '../../src/testlog/invariants.ts'
+
+const definitionFor = (message: string) => defineInvariant(invariantIn(message))
 
 test('the docs list each definition', () => {
   const page = readFileSync(join(ROOT, 'docs/invariants.md'), 'utf8')

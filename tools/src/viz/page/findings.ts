@@ -73,12 +73,13 @@ function renderFinding(
       h('b', {}, `${escapeControlChars(invariant)}: `),
       escapeControlChars(message),
     ),
-    definitionLine(defineInvariant(invariant)),
+    definitionLine(invariant),
     ...evidence.map((line) => evidenceLine(line, select)),
   )
 }
 
-export function definitionLine(definition: string | null): HTMLElement | null {
+export function definitionLine(invariant: string): HTMLElement | null {
+  const definition = defineInvariant(invariant, 'This invariant')
   return definition === null ? null : h('p', { class: 'definition' }, definition)
 }
 

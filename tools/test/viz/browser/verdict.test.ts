@@ -75,6 +75,7 @@ test.each([1400, 390])(
     for (const selector of ['.banner', '.row[data-event=check]']) {
       expect((await textOf(page.locator(selector))).split(INVARIANT)).toHaveLength(2)
     }
+    expect(await textOf(page.locator('.banner'))).toContain('This invariant requires')
   },
 )
 
