@@ -2,12 +2,13 @@
 import { RULE_NAMES, type RuleName, ruleNameForEvent } from 'tools/testlog/rules'
 import { expect, test } from 'vitest'
 import type { Recording } from '../src/sim/action.ts'
-import { excerptContaining, methodExcerpt } from '../src/sim/excerpt.ts'
+import { excerptAtAnchor, excerptContaining, methodExcerpt } from '../src/sim/excerpt.ts'
 import { explain } from '../src/sim/explain.ts'
 import { loadedPart, type Part } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
-import { anchorForRule, isClientRpc } from '../src/sim/rules.ts'
+import { anchorForRule } from '../src/sim/rules.ts'
 import { SCENES } from '../src/sim/scenes.ts'
+import { isClientRpc } from '../src/sim/significance.ts'
 import type { PlayEvent, PlaygroundSimulation } from '../src/sim/simulation.ts'
 import { testEachPart } from './each-part.ts'
 import { PARTS } from './parts.ts'
@@ -393,6 +394,13 @@ test('an unknown RPC is explained by its call site and its handler', () => {
     `The WakeUp reply is sent: ${fields}, wakeUp`,
     `The WakeUp reply arrives: ${fields}, handOver`,
   ])
+})
+
+test('a line that has moved to a helper is marked by the helper’s call', () => {
+  const text = FUTURE_SOURCE.text.replace('this.load(args)', 'this.handOver()')
+  const anchor = { symbol: 'wakeUp', line: 'this.trace(' }
+  expect(excerptAtAnchor(anchor, [FUTURE_SOURCE])?.markedLine).toBeNull()
+  expect(excerptAtAnchor(anchor, [{ ...FUTURE_SOURCE, text }])?.markedLine).toBe(13)
 })
 
 test('an excerpt is a whole method, or null', () => {

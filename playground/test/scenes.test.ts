@@ -1,8 +1,8 @@
 /** The built-in scenes do what their captions say. */
 import { expect, test } from 'vitest'
 import { Playback } from '../src/sim/playback.ts'
-import { mostSignificantEvent } from '../src/sim/rules.ts'
 import { findScene, SCENES } from '../src/sim/scenes.ts'
+import { mostSignificantEvent } from '../src/sim/significance.ts'
 import './parts.ts'
 
 /** A server's role, term and log. A star marks entries it knows are committed. */

@@ -15,9 +15,38 @@ export interface Excerpt {
   readonly markedLine: number | null
 }
 
+/** Identifies a line in a part's source. `file` defaults to raft.ts. */
+export interface CodeAnchor {
+  readonly file?: string
+  /** A method of the file's only class. */
+  readonly symbol: string
+  /** A substring of the line. Leave out local names, which may differ between parts. */
+  readonly line: string
+  /** The fallback for earlier parts that lack this method. */
+  readonly fallback?: CodeAnchor
+}
+
 const INDENT = '  '
 const CLASS_PATTERN = /^(export )?class /
 const METHOD_PATTERN = /^ {2}(?:(?:private|async) )*(\w+)(?:<.*>)?\(/
+
+/** If the anchor's line is in a helper method, this marks the call of that helper. */
+export function excerptAtAnchor(
+  anchor: CodeAnchor | null,
+  sources: readonly PartSourceFile[],
+): Excerpt | null {
+  if (!anchor) return null
+  const { file = 'raft.ts', symbol, line, fallback = null } = anchor
+  const source = sources.find((each) => each.file.endsWith(`/${file}`))
+  const found = source && methodExcerpt(source, symbol, line)
+  if (!found) return excerptAtAnchor(fallback, sources)
+  if (found.markedLine) return found
+  const calls = found.lines.join().matchAll(/this\.(\w+)\(/g)
+  const call = [...calls].find(
+    ([, name = '']) => methodExcerpt(source, name, line)?.markedLine,
+  )
+  return methodExcerpt(source, symbol, call?.[0])
+}
 
 /** Extracts a method from the file's only class. @returns null if there is none. */
 export function methodExcerpt(

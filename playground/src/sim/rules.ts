@@ -1,18 +1,6 @@
-/** Maps the rules of Figure 2 to source lines, and ranks events by significance. */
-import { isHeartbeat, rpcFamily } from 'tools/testlog/rpc'
+/** Maps the rules of Figure 2 to source lines. */
 import type { RuleName } from 'tools/testlog/rules'
-import type { PlayEvent } from './simulation.ts'
-
-/** Identifies a line in a part's source. `file` defaults to raft.ts. */
-interface CodeAnchor {
-  readonly file?: string
-  /** A method of the file's only class. */
-  readonly symbol: string
-  /** A substring of the line. */
-  readonly line: string
-  /** The fallback for earlier parts that lack this method. */
-  readonly fallback?: CodeAnchor
-}
+import type { CodeAnchor } from './excerpt.ts'
 
 /** Null for events outside the servers' code. */
 const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
@@ -22,25 +10,25 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   candidate: { symbol: 'startElection', line: "this.role = 'Candidate'" },
   askVote: {
     symbol: 'askForVotes',
-    line: 'peer[method](args',
-    fallback: { symbol: 'startElection', line: 'peer.requestVote(args' },
+    line: 'this.onVoteReply(',
+    fallback: { symbol: 'startElection', line: '.requestVote(' },
   },
-  hearVoteRequest: { symbol: 'requestVote', line: 'this.observeTerm(args.term)' },
-  vote: { symbol: 'requestVote', line: 'this.votedFor = args.candidateId' },
-  grant: { symbol: 'requestVote', line: 'return { term: this.currentTerm, voteGranted' },
-  refuse: { symbol: 'requestVote', line: 'const voteGranted =' },
+  hearVoteRequest: { symbol: 'requestVote', line: 'this.observeTerm(' },
+  vote: { symbol: 'requestVote', line: 'this.votedFor = ' },
+  grant: { symbol: 'requestVote', line: 'return { term:' },
+  refuse: { symbol: 'requestVote', line: '=== this.currentTerm' },
   countVotes: { symbol: 'onVoteReply', line: 'this.countVotes(' },
-  askPreVote: { symbol: 'askForVotes', line: 'peer[method](args' },
+  askPreVote: { symbol: 'askForVotes', line: 'this.onVoteReply(' },
   hearPreVote: { symbol: 'preVote', line: 'this.heardLeaderRecently()' },
-  wouldVote: { symbol: 'preVote', line: 'args.term > this.currentTerm' },
-  wouldNotVote: { symbol: 'preVote', line: 'args.term > this.currentTerm' },
+  wouldVote: { symbol: 'preVote', line: '> this.currentTerm' },
+  wouldNotVote: { symbol: 'preVote', line: '> this.currentTerm' },
   countPreVotes: { symbol: 'onVoteReply', line: 'this.countVotes(' },
   handOver: { file: 'handover.ts', symbol: 'askForElection', line: 'timeoutNow(' },
   standAtOnce: { symbol: 'timeoutNow', line: 'this.startElection(true)' },
-  handedOver: { symbol: 'observeTerm', line: 'this.becomeFollower(term)' },
+  handedOver: { symbol: 'observeTerm', line: 'this.becomeFollower(' },
   leader: { symbol: 'becomeLeader', line: "this.role = 'Leader'" },
-  heartbeat: { symbol: 'sendAppendEntries', line: 'peer.appendEntries(' },
-  sendEntries: { symbol: 'sendAppendEntries', line: 'peer.appendEntries(args' },
+  heartbeat: { symbol: 'sendAppendEntries', line: '.appendEntries(' },
+  sendEntries: { symbol: 'sendAppendEntries', line: '.appendEntries(' },
   hearLeader: {
     symbol: 'hearLeader',
     line: 'this.resetElectionTimer()',
@@ -48,11 +36,11 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   },
   acceptEntries: { symbol: 'appendEntries', line: 'success: true' },
   refuseEntries: { symbol: 'appendEntries', line: 'success: false' },
-  hearFollower: { symbol: 'onAppendReply', line: 'const matchIndex' },
+  hearFollower: { symbol: 'onAppendReply', line: '.entries.length' },
   progress: { symbol: 'noteProgress', line: 'this.matchIndex.set(' },
   hearHeartbeatReply: {
     symbol: 'sendAppendEntries',
-    line: 'this.observeTerm(reply.term)',
+    line: 'this.observeTerm(',
   },
   follower: { symbol: 'becomeFollower', line: "this.role = 'Follower'" },
   giveUp: {
@@ -63,11 +51,11 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   stepDown: { symbol: 'sendHeartbeats', line: 'this.becomeFollower(' },
   leaveLead: { symbol: 'commitUpTo', line: 'this.becomeFollower(' },
   configure: { symbol: 'replaceFrom', line: 'this.configurations.replaceFrom(' },
-  submit: { symbol: 'submit', line: 'this.replaceFrom(index' },
-  append: { symbol: 'replaceFrom', line: 'this.log.push(entry)' },
-  appendOwn: { symbol: 'replaceFrom', line: 'this.log.push(entry)' },
-  truncate: { symbol: 'replaceFrom', line: 'this.log.length = firstIndex - 1' },
-  commitAsLeader: { symbol: 'advanceCommitIndex', line: 'if (this.termAt(onMajority)' },
+  submit: { symbol: 'submit', line: 'this.replaceFrom(' },
+  append: { symbol: 'replaceFrom', line: 'this.log.push(' },
+  appendOwn: { symbol: 'replaceFrom', line: 'this.log.push(' },
+  truncate: { symbol: 'replaceFrom', line: 'this.log.length = ' },
+  commitAsLeader: { symbol: 'advanceCommitIndex', line: 'this.commitUpTo(' },
   commitAsFollower: { symbol: 'appendEntries', line: 'this.commitUpTo(' },
   apply: { symbol: 'commitUpTo', line: 'this.apply({' },
   saveVote: { symbol: 'saveTermAndVote', line: 'this.storage.saveTermAndVote' },
@@ -76,11 +64,11 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   stop: { symbol: 'stop', line: "this.role = 'Dead'" },
   lost: null,
   world: null,
-  takeSnapshot: { symbol: 'takeSnapshot', line: 'this.snapshots.begin(last)' },
-  dropEntries: { symbol: 'compactBefore', line: 'this.log = log' },
-  haveSnapshot: { symbol: 'noteSnapshot', line: 'this.lastApplied = last.index' },
-  sendSnapshot: { symbol: 'sendChunk', line: 'peer.installSnapshot(args' },
-  hearSnapshot: { symbol: 'installSnapshot', line: 'this.hearLeader(args.leaderId)' },
+  takeSnapshot: { symbol: 'takeSnapshot', line: 'this.snapshots.begin(' },
+  dropEntries: { symbol: 'compactBefore', line: 'this.log = ' },
+  haveSnapshot: { symbol: 'noteSnapshot', line: 'this.lastApplied = ' },
+  sendSnapshot: { symbol: 'sendChunk', line: '.installSnapshot(' },
+  hearSnapshot: { symbol: 'installSnapshot', line: 'this.hearLeader(' },
   answerSnapshot: { symbol: 'installSnapshot', line: 'received: this.snapshots' },
   hearReceived: { symbol: 'onSnapshotReply', line: 'this.snapshots.noteReceived(' },
   refuseCommand: { symbol: 'submit', line: 'return null' },
@@ -88,11 +76,11 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   request: {
     file: 'service.ts',
     symbol: 'request',
-    line: 'this.consensus().submit(command)',
+    line: 'this.consensus().submit(',
   },
-  answerDone: { file: 'service.ts', symbol: 'apply', line: "outcome: 'done', result }" },
+  answerDone: { file: 'service.ts', symbol: 'apply', line: "outcome: 'done'" },
   answerNotDone: { file: 'service.ts', symbol: 'request', line: 'notDone(' },
-  answerUnknown: { file: 'service.ts', symbol: 'onChange', line: 'unknown(reason)' },
+  answerUnknown: { file: 'service.ts', symbol: 'onChange', line: 'unknown(' },
   toldDone: null,
   toldNotDone: null,
   toldUnknown: null,
@@ -101,64 +89,4 @@ const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
 
 export function anchorForRule(name: RuleName): CodeAnchor | null {
   return RULE_ANCHORS[name]
-}
-
-/** The simulator assigns client IDs starting here. */
-const FIRST_CLIENT_ID = 100
-
-/** Whether an RPC is a client's request or the reply to one. */
-export function isClientRpc({ from, to }: { from: number; to: number }): boolean {
-  return from >= FIRST_CLIENT_ID || to >= FIRST_CLIENT_ID
-}
-
-/** Whether an event is background noise, such as a heartbeat. */
-export function isRoutine({ event, rpc }: PlayEvent): boolean {
-  if (event === 'persist') return true
-  if (rpc && isClientRpc(rpc)) return false
-  if (!rpc || rpcFamily(rpc.method) !== 'append') return false
-  if (event === 'drop') return rpc.kind === 'reply' || isHeartbeat(rpc)
-  if (event !== 'send' && event !== 'receive') return false
-  return rpc.kind === 'reply' ? rpc.args.success === true : isHeartbeat(rpc)
-}
-
-/** Among simultaneous events, the one with the highest weight gets explained. */
-const EVENT_WEIGHTS: ReadonlyMap<string, number> = new Map(
-  Object.entries({
-    check: 9,
-    return: 8,
-    invoke: 6,
-    role: 8,
-    start: 8,
-    commit: 7,
-    truncate: 6,
-    submit: 5,
-    vote: 5,
-    progress: 3,
-    timer: 4,
-    append: 4,
-    fault: 4,
-    apply: 3,
-    receive: 2,
-    send: 1,
-    drop: 0,
-  }),
-)
-/** Unlisted kinds are specific to a part, and usually worth a look. */
-const DEFAULT_WEIGHT = 5
-
-/** The most significant event among those with the latest timestamp. */
-export function mostSignificantEvent(events: readonly PlayEvent[]): PlayEvent | null {
-  const last = events.at(-1)
-  if (!last) return null
-  let best = last
-  for (let at = events.length - 1; at >= 0; at -= 1) {
-    const event = events[at]
-    if (!event || event.time !== last.time) break
-    if (weightOf(event) > weightOf(best)) best = event
-  }
-  return best
-}
-
-function weightOf(event: PlayEvent): number {
-  return isRoutine(event) ? 0 : (EVENT_WEIGHTS.get(event.event) ?? DEFAULT_WEIGHT)
 }
