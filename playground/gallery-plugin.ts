@@ -93,7 +93,7 @@ function galleryModule(): string {
     const { name } = bug
     const partNumber = Number(part.slice('part'.length))
     const adapterId = buggyAdapterId(part, name)
-    const details = { run: runs[name] ?? null, steps: describeCase(cases[name]) }
+    const details = { run: runs[name]?.link ?? null, steps: describeCase(cases[name]) }
     const fields = JSON.stringify({ ...bug, part: partNumber, ...details })
     const load =
       `async () => ({ ...await import(${JSON.stringify(adapterId)}), ` +
@@ -152,7 +152,7 @@ function puzzleModule(puzzles: readonly Puzzle[], number: number): string {
   const solution = solutionForBug(bug)
   const hints = hintsFor(solution, bug)
   const explanation = explainPuzzle(bug, solution)
-  const run = shortestRunLink(bug.name) ?? readRuns()[bug.name]
+  const run = shortestRunLink(bug.name) ?? readRuns()[bug.name]?.link
   const text = withoutDeprecated(solution.text)
   const puzzle = { ...solution, text, hints, explanation, run }
   return `export const puzzle = ${JSON.stringify(puzzle)}`
@@ -169,7 +169,7 @@ function shortestRunLink(bugName: string): string | null {
   return `part=${part}&servers=${servers}&story=${encodeTrace(trace)}`
 }
 
-function readRuns(): Record<string, string> {
+function readRuns(): Record<string, { readonly link: string }> {
   return JSON.parse(readFileSync(RUNS_FILE, 'utf8'))
 }
 

@@ -1,9 +1,9 @@
 /** Searches for a run that exposes a bug by trying random user actions. */
+import type { GalleryBug } from 'tools/parts/gallery-bugs'
 import { randomStreams } from 'tools/simulator/random'
 import type { Action, Recording, UntimedAction } from '../src/sim/action.ts'
-import type { GalleryBug } from '../src/sim/gallery.ts'
 import { fromHash, toHash } from '../src/sim/link.ts'
-import { type Part, withMistake } from '../src/sim/part.ts'
+import { loadedPart, type Part } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import { PlaygroundSimulation } from '../src/sim/simulation.ts'
 import { healingActions } from '../src/view/shortcuts.ts'
@@ -16,49 +16,50 @@ const NONDETERMINISTIC_BUGS = ['lease-by-time-of-day']
 /** How long the cluster gets to recover after all faults are healed. */
 const SETTLE_MS = 6_000
 
-interface FailingRun {
-  readonly run: string
-  readonly summary: string
-}
-
-/** @param timeoutMs how long to search, in real time, if no run is known. */
+/** @param invariant the one that the run must violate, if it matters. */
 export async function findRun(
   bug: GalleryBug,
-  savedRun: string | undefined,
+  lab: Part['lab'],
+  invariant: string | undefined,
   timeoutMs: number,
-): Promise<FailingRun | null> {
+): Promise<{ readonly invariant: string; readonly link: string } | null> {
   if (NONDETERMINISTIC_BUGS.includes(bug.name)) return null
-  const part = await withMistake(bug)
-  if (savedRun !== undefined) {
-    const target = fromHash(savedRun)
-    const recording = target && 'recording' in target ? target.recording : null
-    const failure = recording && (await findViolation(part, recording))
-    if (failure) return { run: savedRun, summary: failure.text }
-  }
-  const deadline = Date.now() + timeoutMs
-  for (let seed = 1; Date.now() < deadline; seed += 1) {
+  const part = withLab(Number(bug.part.slice('part'.length)), lab)
+  const deadline = performance.now() + timeoutMs
+  for (let seed = 1; performance.now() < deadline; seed += 1) {
     const generated = await generateRun(bug, part, seed)
-    if (generated && (await findViolation(part, generated)))
-      return shrink(part, generated)
+    const violated = generated && (await findViolation(part, generated))
+    if (!violated || violated !== (invariant ?? violated)) continue
+    const link = toHash(await shrink(part, generated, violated), 0)
+    return { invariant: violated, link }
   }
   return null
 }
 
-/** The buggy part's violation, provided that the original passes the same run. */
-export async function findViolation(
-  part: Part,
-  recording: Recording,
-): Promise<{ readonly text: string; readonly at: number } | null> {
+export async function invariantViolatedBy(
+  link: string,
+  lab: Part['lab'],
+): Promise<string | null> {
+  const target = fromHash(link)
+  if (!target || !('recording' in target)) return null
+  return findViolation(withLab(target.recording.part, lab), target.recording)
+}
+
+function withLab(partNumber: number, lab: Part['lab']): Part {
+  return { ...loadedPart(partNumber), lab, variantLabel: 'with the bug' }
+}
+
+/** The invariant that the buggy part violates, if the original passes the same run. */
+async function findViolation(part: Part, recording: Recording): Promise<string | null> {
   const playback = new Playback(recording, part)
   const lastActionAt = Math.max(0, ...recording.actions.map(({ at }) => at))
   await playback.goTo(lastActionAt + SETTLE_MS)
   const { simulation, modifiedRun } = playback
-  if (simulation.violation || !modifiedRun?.violation) return null
-  return { text: modifiedRun.violation.message, at: modifiedRun.now }
+  return simulation.violation ? null : (modifiedRun?.violation?.invariant ?? null)
 }
 
 async function generateRun(
-  { name, part: partNumber, lease }: GalleryBug,
+  { name, lease }: GalleryBug,
   part: Part,
   seed: number,
 ): Promise<Recording | null> {
@@ -68,7 +69,7 @@ async function generateRun(
     items[Math.floor(random() * items.length)] as T
   const servers = pick(SERVER_COUNTS)
   const leaseOption = lease ? { lease: 'yes' as const } : {}
-  const setup = { part: partNumber, servers, seed, mistake: name, ...leaseOption }
+  const setup = { part: part.number, servers, seed, mistake: name, ...leaseOption }
   const simulation = new PlaygroundSimulation(setup, part)
   const actions: Action[] = []
   const count = 2 + Math.floor(random() * 14)
@@ -168,19 +169,20 @@ function randomAction(
 }
 
 /** Removes actions for as long as the run still fails. */
-async function shrink(part: Part, generated: Recording): Promise<FailingRun | null> {
+async function shrink(
+  part: Part,
+  generated: Recording,
+  invariant: string,
+): Promise<Recording> {
   let best = generated
   for (let progressed = true; progressed; ) {
     progressed = false
     for (let i = best.actions.length - 1; i >= 0; i -= 1) {
       const smallerRun = { ...best, actions: best.actions.filter((_, at) => at !== i) }
-      if (!(await findViolation(part, smallerRun))) continue
+      if ((await findViolation(part, smallerRun)) !== invariant) continue
       best = smallerRun
       progressed = true
     }
   }
-  const failure = await findViolation(part, best)
-  return (
-    failure && { run: toHash(best, 0), summary: `${failure.text} (${failure.at} ms)` }
-  )
+  return best
 }

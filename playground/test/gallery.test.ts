@@ -1,4 +1,4 @@
-/** Every stored run still shows its bug. The page's puzzles replay these same runs. */
+/** The page plays the gallery's stored runs. `npm run check` replays every one of them. */
 import type { FailingCase } from 'tools/explore/case'
 import { runSchedule } from 'tools/explore/run'
 import type { TraceEvent } from 'tools/model-check/trace'
@@ -19,7 +19,7 @@ import { loadedPart, type Part, withMistake } from '../src/sim/part.ts'
 import { Playback } from '../src/sim/playback.ts'
 import runs from '../src/sim/runs.json' with { type: 'json' }
 import { decodeTrace, encodeTrace } from '../src/sim/trace-codec.ts'
-import { findViolation } from './find-run.ts'
+import { invariantViolatedBy } from './find-run.ts'
 import './parts.ts'
 
 type Cases = Partial<Record<string, FailingCase>>
@@ -53,7 +53,10 @@ async function expectStoredRunsToFail(name: string): Promise<void> {
   // One esbuild bundle is far cheaper than the page's copy of every file in the part.
   const lab = await loadPart(await compileWithBug(findGalleryBug(name)))
   const buggy = { ...loadedPart(bug.part), lab, variantLabel: 'with the bug' }
-  if (bug.run) expect(await findViolation(buggy, failingRecording(bug))).not.toBeNull()
+  if (bug.run)
+    expect(await invariantViolatedBy(bug.run, lab)).toBe(
+      runs[name as keyof typeof runs].invariant,
+    )
   if (EXPLORER_CASES[name]) await replayInExplorer(buggy, EXPLORER_CASES[name])
   if (SHORTEST_CASES[name]) {
     await replayInExplorer(buggy, SHORTEST_CASES[name])
@@ -88,9 +91,7 @@ async function replayTraceOnPage(buggy: Part, { schedule, violation }: FailingCa
 
 /** Between them, these have a playground run, a shortest trace and an explorer case. */
 const SAMPLE_BUGS = ['figure-8', 'torn-tail-left']
-const OTHER_BUGS = GALLERY.map(({ name }) => name).filter(
-  (name) => !SAMPLE_BUGS.includes(name),
-)
+const OTHER_BUGS = Object.keys(shortest).filter((name) => !SAMPLE_BUGS.includes(name))
 const TEST_NAME = '%s fails its stored runs, and the original passes them'
 
 test.each(SAMPLE_BUGS)(TEST_NAME, expectStoredRunsToFail)
@@ -107,7 +108,7 @@ test.each(['figure-8', 'rename-not-synced', 'learners-counted'])(
       { file: findGalleryBug(name).path, text: applyBug(findGalleryBug(name)) },
     ])
     if (EXPLORER_CASES[name]) await replayInExplorer(buggy, EXPLORER_CASES[name])
-    else expect(await findViolation(buggy, failingRecording(bug))).not.toBeNull()
+    else expect(await invariantViolatedBy(bug.run ?? '', buggy.lab)).not.toBeNull()
   },
 )
 

@@ -1,4 +1,4 @@
-/** The page's puzzles. gallery.test.ts replays the run behind every one of them. */
+/** The page's puzzles. `npm run check` replays the run behind every one of them. */
 import { checkGuess } from 'tools/puzzle/judge'
 import { readPuzzleSeeds, readPuzzles } from 'tools/puzzle/puzzles'
 import { expect, test } from 'vitest'

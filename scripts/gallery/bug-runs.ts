@@ -1,83 +1,163 @@
 /**
- * For each gallery bug, searches for a playground run that violates an invariant, and
- * saves it for the playground to replay:
+ * Keeps the gallery's stored runs up to date. Each bug has a playground run or else an
+ * explorer case, and some also have a shortest counterexample:
  *
- *     npm run mistake-runs -- [--seconds N] [name…]
+ *     npm run mistake-runs -- [--seconds N] [--check] [name…]
  *
- * Each search takes at most N seconds (default: 12). A saved run that still fails is
- * kept. Runs use only what a person can do in the playground: crashing servers and
- * cutting links. If no such run is found, the explorer's counterexample is saved.
+ * A run that still shows its violation is kept. Otherwise we search for one that violates
+ * the same invariant, for up to N seconds (default: 12) in the playground, and then with
+ * the explorer. With --check, it only reports the runs that are out of date.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parseArgs } from 'node:util'
-import { mistakes } from 'playground/mistakes'
+import { isDeepStrictEqual, parseArgs } from 'node:util'
 import { createServer } from 'vite'
+import { runMain, UsageError } from '../../tools/src/cli/exit.ts'
+import { printError, printLine } from '../../tools/src/cli/print.ts'
+import { ROOT } from '../../tools/src/cli/root.ts'
 import type { FailingCase } from '../../tools/src/explore/case.ts'
 import { loadPart } from '../../tools/src/explore/load.ts'
-import { compileWithBug, findGalleryBug } from '../../tools/src/parts/gallery-bugs.ts'
-import { findFailingRun as findCase } from '../../tools/src/puzzle/find.ts'
+import { runSchedule } from '../../tools/src/explore/run.ts'
+import {
+  findShortestCase,
+  readShortestCases,
+  saveShortestCase,
+} from '../../tools/src/explore/shortest.ts'
+import { compilePart } from '../../tools/src/parts/compile.ts'
+import {
+  compileWithBug,
+  findGalleryBug,
+  type GalleryBug,
+  readGallery,
+} from '../../tools/src/parts/gallery-bugs.ts'
+import { findFailingRun } from '../../tools/src/puzzle/find.ts'
 import { readPuzzleSeeds } from '../../tools/src/puzzle/puzzles.ts'
+import type { Part } from '../../tools/src/simulator/part.ts'
 
-const ROOT = join(import.meta.dirname, '../..')
 const RUNS_FILE = join(ROOT, 'playground/src/sim/runs.json')
 const CASES_FILE = join(ROOT, 'playground/src/explorer/cases.json')
 
-const { values, positionals: requestedNames } = parseArgs({
+interface PlaygroundRun {
+  readonly invariant: string
+  readonly link: string
+}
+
+/** The exports of playground/test/find-run.ts, which only Vite can load. */
+interface Playground {
+  invariantViolatedBy(link: string, buggy: Part): Promise<string | null>
+  findRun(
+    bug: GalleryBug,
+    buggy: Part,
+    invariant: string | undefined,
+    timeoutMs: number,
+  ): Promise<PlaygroundRun | null>
+}
+
+const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
-  options: { seconds: { type: 'string', default: '12' } },
+  options: { seconds: { type: 'string', default: '12' }, check: { type: 'boolean' } },
 })
-if (!(Number(values.seconds) > 0)) {
-  process.stderr.write(`--seconds ${values.seconds}: it must be a positive number\n`)
-  process.exit(2)
-}
+const runs: Record<string, PlaygroundRun> = JSON.parse(readFileSync(RUNS_FILE, 'utf8'))
+const cases: Record<string, FailingCase> = JSON.parse(readFileSync(CASES_FILE, 'utf8'))
+const originals = new Map<string, Part>()
+// One bug reads the wall clock, so freeze it.
+Date.now = () => Date.UTC(2026, 0)
 
-const viteServer = await createServer({
-  configFile: false,
-  root: join(ROOT, 'playground'),
-  plugins: [mistakes()],
-  server: { middlewareMode: true, ws: false, watch: null },
-  appType: 'custom',
-  logLevel: 'error',
-})
-try {
-  const load = (path: string) => viteServer.ssrLoadModule(join(ROOT, 'playground', path))
-  const { GALLERY } = await load('src/sim/gallery.ts')
-  const { findRun } = await load('test/find-run.ts')
-  const runs = JSON.parse(readFileSync(RUNS_FILE, 'utf8')) as Record<string, string>
-  const cases = JSON.parse(readFileSync(CASES_FILE, 'utf8')) as Record<
-    string,
-    FailingCase
-  >
-  for (const bug of GALLERY) {
-    const { name } = bug as { readonly name: string }
-    if (requestedNames.length > 0 && !requestedNames.includes(name)) continue
-    const found: { readonly run: string; readonly summary: string } | null =
-      await findRun(bug, runs[name], 1_000 * Number(values.seconds))
-    if (found) runs[name] = found.run
-    else delete runs[name]
-    if (found) delete cases[name]
-    else cases[name] = await findExplorerCase(name)
-    const summary =
-      found?.summary ?? `no playground run found; ${cases[name]?.violation.message}`
-    process.stdout.write(`${name}: ${summary}\n`)
-    writeFileSync(RUNS_FILE, `${JSON.stringify(sortByKey(runs), null, 2)}\n`)
-    writeFileSync(CASES_FILE, `${JSON.stringify(sortByKey(cases), null, 2)}\n`)
+process.exitCode = await runMain(async () => {
+  if (!(Number(options.seconds) > 0))
+    throw new UsageError(`--seconds ${options.seconds}: it must be a positive number`)
+  const bugs = names.length > 0 ? names.map(findGalleryBug) : readGallery().mistakes
+  const vite = await createServer({
+    configFile: false,
+    root: join(ROOT, 'playground'),
+    server: { middlewareMode: true, ws: false, watch: null },
+    appType: 'custom',
+    logLevel: 'error',
+  })
+  try {
+    printLine(`Replaying the stored runs of ${bugs.length} bugs …`)
+    const playground = (await vite.ssrLoadModule('/test/find-run.ts')) as Playground
+    let exitCode = 0
+    for (const bug of bugs) {
+      const problem = await update(bug, playground).catch((e: Error) => e.message)
+      if (problem === null) continue
+      printError(`  error: ${bug.name}: ${problem}`)
+      exitCode = 1
+    }
+    return exitCode
+  } finally {
+    await vite.close()
   }
-} finally {
-  await viteServer.close()
+})
+
+/** @returns what is left for a person to do, or null. */
+async function update(bug: GalleryBug, playground: Playground): Promise<string | null> {
+  const { name } = bug
+  const buggy = await loadPart(await compileWithBug(bug))
+  const [run, stored, shortest] = [runs[name], cases[name], readShortestCases()[name]]
+  const replayed = stored && (await replay(stored, buggy))
+  const isRunCurrent = run
+    ? (await playground.invariantViolatedBy(run.link, buggy)) === run.invariant
+    : stored !== undefined && isDeepStrictEqual(replayed, stored)
+  const replayedShortest = shortest && (await replay(shortest, buggy))
+  const isShortestCurrent = isDeepStrictEqual(replayedShortest, shortest)
+  if (isRunCurrent && isShortestCurrent) return null
+  if (options.check) return `a stored run is out of date; run npm run mistake-runs`
+  printLine(`refreshing the stored runs of ${name} …`)
+  const notFound = (invariant = 'an invariant'): string =>
+    `found no run that violates ${invariant}; if the edit masks this bug, ` +
+    `update tools/gallery/${name}.diff and run npm run mistake-runs`
+  if (!isRunCurrent) {
+    const invariant = run?.invariant ?? stored?.violation.invariant
+    const timeoutMs = 1_000 * Number(options.seconds)
+    const found =
+      replayed ??
+      (await playground.findRun(bug, buggy, invariant, timeoutMs)) ??
+      (await findExplorerCase(bug, buggy, invariant))
+    if (!found) return notFound(invariant)
+    save(name, found)
+  }
+  if (shortest && !isShortestCurrent) {
+    const { invariant } = shortest.violation
+    const found = replayedShortest ?? (await findShortestCase(bug, invariant))
+    if (!found) return notFound(invariant)
+    await saveShortestCase(name, found)
+  }
+  return null
 }
 
-/** The counterexample that the bug's puzzle uses. */
-async function findExplorerCase(name: string): Promise<FailingCase> {
-  const bug = findGalleryBug(name)
-  const part = await loadPart(await compileWithBug(bug))
-  const firstSeed = readPuzzleSeeds()[name]?.seed ?? 1
-  const found = await findCase(part, bug.part, firstSeed, bug.lease, bug.mixedTimeouts)
-  if (!found) throw new Error(`the explorer found no failing run for ${name}`)
-  return { ...found, mistake: name }
+/** The case as it runs now, if the bug is still what violates its invariant. */
+async function replay(stored: FailingCase, buggy: Part): Promise<FailingCase | null> {
+  const { part, schedule } = stored
+  const original = originals.get(part) ?? (await loadPart(await compilePart(part)))
+  originals.set(part, original)
+  const { violation } = await runSchedule(buggy, schedule)
+  if (violation?.invariant !== stored.violation.invariant) return null
+  if ((await runSchedule(original, schedule)).violation) return null
+  return JSON.parse(JSON.stringify({ ...stored, violation }))
 }
 
-function sortByKey<T>(rows: Record<string, T>): Record<string, T> {
-  return Object.fromEntries(Object.entries(rows).sort(([a], [b]) => (a < b ? -1 : 1)))
+/** Starts from the counterexample that the bug's puzzle uses. */
+async function findExplorerCase(
+  { name, part, lease, mixedTimeouts }: GalleryBug,
+  buggy: Part,
+  invariant?: string,
+): Promise<FailingCase | null> {
+  const seed = readPuzzleSeeds()[name]?.seed ?? 1
+  const found = await findFailingRun(buggy, part, seed, lease, mixedTimeouts, invariant)
+  return found && { ...found, mistake: name }
+}
+
+function save(name: string, found: PlaygroundRun | FailingCase): void {
+  delete runs[name]
+  delete cases[name]
+  if ('link' in found) runs[name] = found
+  else cases[name] = found
+  for (const [file, rows] of Object.entries({
+    [RUNS_FILE]: runs,
+    [CASES_FILE]: cases,
+  })) {
+    const sorted = Object.entries(rows).sort(([a], [b]) => (a < b ? -1 : 1))
+    writeFileSync(file, `${JSON.stringify(Object.fromEntries(sorted), null, 2)}\n`)
+  }
 }

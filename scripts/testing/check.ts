@@ -18,6 +18,8 @@ const CHECK_GROUPS: Record<string, readonly string[]> = {
   lint: ['biome check --error-on-warnings', 'knip'],
   consistency: [
     'tsx tools/src/checks/cli.ts',
+    'tsx scripts/testing/references.ts',
+    'tsx scripts/gallery/bug-runs.ts --check',
     'tsx scripts/docs/excerpts.ts --check',
     'tsx scripts/docs/cli-reference.ts --check',
   ],

@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** dotest.sh --inspect-brk, driven through the inspector protocol as a debugger would. */
+
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { SourceMap } from 'node:module'
@@ -13,6 +14,7 @@ import { WebSocket } from 'undici'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
 import { makeExercise } from '../src/exercise/make.ts'
+import { quote } from './quote.ts'
 
 interface Message {
   id?: number
@@ -121,7 +123,11 @@ async function expectToPass(client: Awaited<ReturnType<typeof attachDebugger>>) 
 
 test('a breakpoint in a part is hit, and the test still passes', async () => {
   const client = await attachDebugger('part1', 'comes back')
-  const evaluate = await runTo(client, 'part1/src/raft.ts', 'this.currentTerm += 1')
+  const evaluate = await runTo(
+    client,
+    'part1/src/raft.ts',
+    quote('part1', 'this.currentTerm += 1'),
+  )
   expect(await evaluate('[this.role, this.currentTerm]')).toEqual(['Candidate', 0])
   await expectToPass(client)
 })
@@ -172,7 +178,7 @@ test('an exercise has breakpoints, source names and no timeouts', async () => {
   const evaluateInRaft = await runTo(
     client,
     `${exercise}/src/raft.ts`,
-    'this.currentTerm += 1',
+    quote('part1', 'this.currentTerm += 1'),
   )
   expect(await evaluateInRaft('[this.role, this.currentTerm]')).toEqual(['Candidate', 0])
   await expectToPass(client)

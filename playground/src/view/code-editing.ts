@@ -144,7 +144,7 @@ async function findFailingRun(
   change: CodeChange,
 ): Promise<{ readonly found: Recording | null; readonly tried: number }> {
   const edited = await createEditedPart(change)
-  const targets = Object.values(runs).map((run) => fromHash(run))
+  const targets = Object.values(runs).map(({ link }) => fromHash(link))
   const recordings = targets.flatMap((target) => {
     return target && 'recording' in target && target.recording.part === change.part
       ? [target.recording]

@@ -3,7 +3,7 @@
  * leaves their diff alone, so a new fingerprint means either a new lesson or drift.
  */
 import { createHash } from 'node:crypto'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readFiles } from './copies.ts'
 
@@ -25,14 +25,14 @@ export function changedDiffs(root: string, before: string, part: string): string
 }
 
 /**
- * Accepts the diffs between consecutive `parts` as intended.
+ * The fingerprint file's text, with the diffs between consecutive `parts` accepted.
  * @param paths limits it to these files.
  */
-export function recordDiffs(
+export function withDiffsRecorded(
   root: string,
   parts: readonly string[],
   paths?: readonly string[],
-): void {
+): string {
   const current: Fingerprints = Object.assign(
     {},
     ...parts.slice(1).map((part, i) => fingerprintsOf(root, parts[i] as string, part)),
@@ -42,8 +42,7 @@ export function recordDiffs(
     ...Object.entries(readRecorded(root)).filter(([path]) => !isAccepted(path)),
     ...Object.entries(current).filter(([path]) => isAccepted(path)),
   ].sort(([a], [b]) => (a < b ? -1 : 1))
-  const json = JSON.stringify(Object.fromEntries(entries), null, 2)
-  writeFileSync(join(root, FINGERPRINT_FILE), `${json}\n`)
+  return `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`
 }
 
 function readRecorded(root: string): Fingerprints {

@@ -19,22 +19,31 @@ export function readShortestCases(): Readonly<Record<string, FailingCase>> {
 }
 
 /**
- * Finds and saves a counterexample. @returns null if there is none within the bounds.
+ * @param invariant the one that the counterexample must violate, if it matters.
+ * @returns null if there is none within the bounds.
  */
-export async function findShortestCase(bug: GalleryBug): Promise<FailingCase | null> {
-  const { name, part: partName } = bug
+export async function findShortestCase(
+  bug: GalleryBug,
+  invariant?: string,
+): Promise<FailingCase | null> {
   const code = await compileWithBug(bug)
-  let shortest: FailingCase | null = null
-  for (const task of presetTasks(partName, LIMIT_MS)) {
-    const failingCase = caseFromReport(
-      partName,
+  for (const task of presetTasks(bug.part, LIMIT_MS)) {
+    const found = caseFromReport(
+      bug.part,
       task,
-      await runModelCheck(name, code, task),
+      await runModelCheck(bug.name, code, task),
     )
-    if (!failingCase) continue
-    shortest = failingCase
-    break
+    if (found && (invariant === undefined || found.violation.invariant === invariant))
+      return found
   }
+  return null
+}
+
+/** @param shortest null removes the bug's counterexample. */
+export async function saveShortestCase(
+  name: string,
+  shortest: FailingCase | null,
+): Promise<void> {
   const otherCases = Object.entries(readShortestCases()).filter(
     ([other]) => other !== name,
   )
@@ -44,5 +53,4 @@ export async function findShortestCase(bug: GalleryBug): Promise<FailingCase | n
     ([key, failingCase]) => `  ${JSON.stringify(key)}: ${JSON.stringify(failingCase)}`,
   )
   await writeFileAtomic(SHORTEST_CASES_FILE, [`{\n${lines.join(',\n')}\n}\n`])
-  return shortest
 }

@@ -17,7 +17,11 @@ import {
 } from '../explore/options.ts'
 import { type Finding, showCounterexample, showFinding } from '../explore/report.ts'
 import { generatorOptionsFor, showSearchProgress } from '../explore/search.ts'
-import { findShortestCase, readShortestCases } from '../explore/shortest.ts'
+import {
+  findShortestCase,
+  readShortestCases,
+  saveShortestCase,
+} from '../explore/shortest.ts'
 import {
   compileWithBug,
   findGalleryBug,
@@ -98,6 +102,7 @@ async function findShortestRuns(bugs: readonly GalleryBug[]): Promise<number> {
   let missed = 0
   for (const bug of bugs) {
     const failingCase = await findShortestCase(bug)
+    await saveShortestCase(bug.name, failingCase)
     const summary =
       failingCase &&
       `${describeScheduleSize(failingCase.schedule)}: ${failingCase.violation.message}`

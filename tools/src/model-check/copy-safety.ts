@@ -6,11 +6,7 @@ import type { Part } from '../simulator/part.ts'
 import { EffectRecorder, Incarnation } from './incarnation.ts'
 import { Interner } from './interner.ts'
 
-/**
- * Before updating a fingerprint, check that the class keeps all state in ordinary fields,
- * never mutates an element of a collection, and reads no clock. Its reply callbacks may
- * capture only the peer, the request, and the objects in its per-peer maps.
- */
+/** When one is out of date, `npm run check` prints the checklist for a new review. */
 export const REVIEWED = {
   part1: 'c1887bb11265c661',
   part2: 'c0a464a5de31596f',

@@ -1,13 +1,16 @@
 /** Makes a change across parts with one command. */
 import { spawnSync } from 'node:child_process'
-import { FINGERPRINT_FILE, recordDiffs } from '../checks/part-diffs.ts'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { FINGERPRINT_FILE, withDiffsRecorded } from '../checks/part-diffs.ts'
 import { createProgram } from '../cli/command.ts'
 import { runMain, UsageError } from '../cli/exit.ts'
 import { printError, printLine } from '../cli/print.ts'
 import { ROOT } from '../cli/root.ts'
 import { listParts, resolvePart } from '../parts/find.ts'
-import { editsIn, type Propagation, propagate } from './propagate.ts'
-import { rebasePatches } from './rebase-patches.ts'
+import { readGallery } from '../parts/gallery-bugs.ts'
+import { editsIn, propagate } from './propagate.ts'
+import { hasConflictMarkers, Workspace } from './workspace.ts'
 
 interface Options {
   readonly base: string
@@ -16,19 +19,20 @@ interface Options {
 
 const HELP = `
 Edit the earliest part that has the code, then run this command. It merges the edit into each
-later part, rebases the patches in tools/gallery and tools/variations, records the new diffs
-between parts, and updates the excerpts in the chapters.
-Naming a part also accepts how its edited files differ from the previous part.
+later part, following renamed variables and moved lines. Then it updates what depends on the
+parts: the patches in tools/gallery and tools/variations, the chapters' excerpts and changes,
+other quotes of the code, and the gallery's stored runs. A conflict leaves markers in its file.
+Resolve it, and run the command again.
 
 Examples:
   npm run propagate                       start from the earliest edited part
-  npm run propagate -- part5              continue after resolving a conflict in part 5
+  npm run propagate -- part5              ignore the edits in parts 1 to 4
   npm run propagate -- --base HEAD~1      the edit is already committed
   npm run propagate -- --record           the parts are meant to differ in this way
 
 Exit codes:
   0  done
-  1  a conflict, patch or excerpt needs your attention
+  1  a conflict, excerpt or stored run needs your attention
   2  bad usage`
 
 process.exitCode = await runMain(async () => main())
@@ -44,59 +48,52 @@ function main(): number {
   const { base, record } = command.opts<Options>()
   const parts = listParts(ROOT)
   if (record) {
-    recordDiffs(ROOT, parts)
+    writeFileSync(join(ROOT, FINGERPRINT_FILE), withDiffsRecorded(ROOT, parts))
     printLine(`Recorded the diffs between parts in ${FINGERPRINT_FILE}.`)
     return 0
   }
-  const startPart = findStartPart(parts, base, command.args[0])
-  const propagation = propagate(ROOT, base, parts.slice(parts.indexOf(startPart)))
-  // After a conflict, the first part's own diff has changed too.
-  const resolvedFiles =
-    command.args[0] === undefined ? [] : editsIn(ROOT, base, startPart)
-  recordDiffs(ROOT, parts, [
-    ...propagation.merged,
-    ...resolvedFiles.map((f) => `${startPart}/${f}`),
-  ])
-  const resumeCommand = (path: string) => `npm run propagate -- ${path.split('/')[0]}`
-  if (
-    !reportResult(
-      propagation,
-      (path) => `resolve the conflict, then run ${resumeCommand(path)}`,
+  const workspace = new Workspace(ROOT, base)
+  const edited = parts.find((part) => editsIn(workspace, part).length > 0)
+  const [argument] = command.args
+  const start = argument === undefined ? edited : resolvePart(argument, parts)
+  if (!start || !parts.includes(start)) {
+    throw new UsageError(
+      argument === undefined
+        ? `no part differs from ${base}; edit one, or name an earlier commit with --base`
+        : `unknown part "${argument}"; choose from ${parts.join(', ')}`,
     )
-  )
+  }
+  propagate(workspace, parts, start)
+  for (const path of workspace.updated) printLine(`updated ${path}`)
+  for (const path of workspace.conflicts) printError(describeConflict(workspace, path))
+  if (workspace.conflicts.size > 0) {
+    printError('Then run this command again.')
     return 1
-  const patchesApply = reportResult(
-    rebasePatches(ROOT, base),
-    () =>
-      'no longer applies; redo its change by hand and save the new diff in this file',
-  )
-  const { status } = spawnSync('npm', ['run', '-s', 'excerpts'], {
-    cwd: ROOT,
-    stdio: 'inherit',
-  })
-  return patchesApply && status === 0 ? 0 : 1
+  }
+  const refreshed = [runScript('excerpts'), refreshStoredRuns(workspace, parts)]
+  if (refreshed.includes(false)) return 1
+  printLine('Next, run npm run check and npm test.')
+  return 0
 }
 
-function findStartPart(
-  parts: readonly string[],
-  base: string,
-  argument?: string,
-): string {
-  const part =
-    argument === undefined
-      ? parts.find((each) => editsIn(ROOT, base, each).length > 0)
-      : resolvePart(argument, parts)
-  if (part && parts.includes(part)) return part
-  throw new UsageError(
-    argument === undefined
-      ? `no part differs from ${base}; edit one, or name an earlier commit with --base`
-      : `unknown part "${argument}"; choose from ${parts.join(', ')}`,
-  )
+function describeConflict(workspace: Workspace, path: string): string {
+  if (hasConflictMarkers(workspace.read(path)))
+    return `${path}: resolve the conflict between the markers`
+  return path.startsWith('part')
+    ? `${path}: the previous part's version was deleted; delete this one too`
+    : `${path}: its diff no longer applies, or changes nothing; rewrite or delete it`
 }
 
-/** @returns whether there were no conflicts. */
-function reportResult(result: Propagation, advice: (path: string) => string): boolean {
-  for (const path of result.merged) printLine(`updated ${path}`)
-  for (const path of result.conflicts) printError(`${path}: ${advice(path)}`)
-  return result.conflicts.length === 0
+function refreshStoredRuns(workspace: Workspace, parts: readonly string[]): boolean {
+  const edited = parts.filter((part) =>
+    editsIn(workspace, part).some((path) => !path.endsWith('.test.ts')),
+  )
+  const bugs = readGallery().mistakes.filter(({ part }) => edited.includes(part))
+  return bugs.length === 0 || runScript('mistake-runs', ...bugs.map(({ name }) => name))
+}
+
+/** @returns whether it succeeded. */
+function runScript(name: string, ...args: string[]): boolean {
+  const options = { cwd: ROOT, stdio: 'inherit' } as const
+  return spawnSync('npm', ['run', '-s', name, '--', ...args], options).status === 0
 }

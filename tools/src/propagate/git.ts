@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { UsageError } from '../cli/exit.ts'
 
 export interface MergeInput {
@@ -16,23 +16,29 @@ export interface MergeResult {
   readonly hasConflicts: boolean
 }
 
+export function resolveCommit(root: string, name: string): string {
+  const args = ['rev-parse', '--verify', '--end-of-options', `${name}^{commit}`]
+  const { status, stdout, stderr } = git(root, args)
+  if (status === 0) return stdout.trim()
+  const [reason] = stderr.split('\n')
+  throw new UsageError(`cannot compare with ${name}; name a commit (${reason})`)
+}
+
+/** The path of a file in the checkout's `.git` directory. */
+export function gitPath(root: string, name: string): string {
+  return resolve(root, git(root, ['rev-parse', '--git-path', name]).stdout.trim())
+}
+
 /** The files below `folder` that differ from a commit, including new and deleted ones. */
 export function changedFiles(root: string, commit: string, folder: string): string[] {
-  const diffArgs = [
-    'diff',
-    '--name-only',
-    '--no-renames',
-    '-z',
-    '--end-of-options',
-    commit,
-  ]
-  const untrackedArgs = ['ls-files', '--others', '--exclude-standard', '-z']
-  return [diffArgs, untrackedArgs].flatMap((args) => {
-    const { status, stdout, stderr } = git(root, [...args, '--', folder])
-    if (status === 0) return stdout.split('\0').filter(Boolean)
-    const [reason] = stderr.split('\n')
-    throw new UsageError(`cannot compare with ${commit}; name a commit (${reason})`)
-  })
+  return [
+    ['diff', '--name-only', '--no-renames', '-z', commit],
+    ['ls-files', '--others', '--exclude-standard', '-z'],
+  ].flatMap((args) =>
+    git(root, [...args, '--', folder])
+      .stdout.split('\0')
+      .filter(Boolean),
+  )
 }
 
 /** @returns null if the commit has no such file. */

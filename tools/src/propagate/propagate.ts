@@ -1,72 +1,75 @@
-/** Carries the edits in one part through the later parts. */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
-import { PER_PART_FILES } from '../checks/part-diffs.ts'
-import { changedFiles, merge, textAt } from './git.ts'
+/** Carries the edits in the parts through everything that repeats or quotes their code. */
+import {
+  FINGERPRINT_FILE,
+  PER_PART_FILES,
+  withDiffsRecorded,
+} from '../checks/part-diffs.ts'
+import { format } from './edit.ts'
+import { followQuotes } from './follow-quotes.ts'
+import { rebaseChangeBlocks, rebasePatches } from './rebase-patches.ts'
+import { hasConflictMarkers, type Workspace } from './workspace.ts'
 
-export interface Propagation {
-  /** The files that have the edit now, relative to the repository. */
-  readonly merged: readonly string[]
-  /** The files where it stopped. Later parts don't have that edit yet. */
-  readonly conflicts: readonly string[]
-}
-
-/** The edited files of a part, relative to that part. */
-export function editsIn(root: string, base: string, part: string): string[] {
-  return changedFiles(root, base, part)
-    .map((path) => path.slice(part.length + 1))
-    .filter((file) => !PER_PART_FILES.includes(file))
+/** The edited files of a part, relative to the repository. */
+export function editsIn(workspace: Workspace, part: string): string[] {
+  return workspace
+    .changedIn(part)
+    .filter((path) => !PER_PART_FILES.includes(path.slice(part.length + 1)))
 }
 
 /**
- * Merges each file into the next part, that result into the part after it, and so on.
- * @param parts the edited part, followed by the later ones.
+ * Merges each edited file into the next part, that result into the part after it, and so
+ * on. A file's edit stops at a conflict, and continues from there in the next run.
+ *
+ * @param start the edits in earlier parts are ignored.
  */
 export function propagate(
-  root: string,
-  base: string,
+  workspace: Workspace,
   parts: readonly string[],
-): Propagation {
-  const merged: string[] = []
-  const conflicts: string[] = []
-  for (const file of editsIn(root, base, parts[0] as string)) {
-    for (const [i, part] of parts.slice(1).entries()) {
-      const target = `${part}/${file}`
-      const outcome = mergeInto(root, base, `${parts[i]}/${file}`, target)
-      if (outcome === 'conflict') conflicts.push(target)
-      if (outcome !== 'merged') break
-      merged.push(target)
+  start = parts[0] ?? '',
+): void {
+  // Merging on top of unresolved markers would nest them.
+  for (const path of workspace.changedIn('.')) {
+    if (hasConflictMarkers(workspace.read(path))) workspace.conflicts.add(path)
+  }
+  if (workspace.conflicts.size > 0) return
+  const edited: string[] = []
+  const later = parts.slice(parts.indexOf(start))
+  for (const [i, part] of later.entries()) {
+    const next = later[i + 1]
+    for (const path of editsIn(workspace, part)) {
+      if (workspace.conflicts.has(path)) continue
+      // A new name can make lines wrap differently.
+      const { renames, after } = workspace.editOf(path)
+      if (renames.length > 0) workspace.write(path, format(after, path))
+      if (next === undefined || mergeInto(workspace, path, path.replace(part, next)))
+        edited.push(path)
     }
   }
-  return { merged, conflicts }
-}
-
-function mergeInto(
-  root: string,
-  base: string,
-  source: string,
-  target: string,
-): 'merged' | 'conflict' | 'absent' {
-  const original = textAt(root, base, source)
-  const [edited, current] = [readIfPresent(root, source), readIfPresent(root, target)]
-  if (edited === null) {
-    if (current !== null && current !== original) return 'conflict'
-    rmSync(join(root, target), { force: true })
-    return 'merged'
-  }
-  if (current === null && original !== null) return 'absent'
-  // Merging on top of unresolved markers would nest them.
-  if (/^<{7} /m.test(`${edited}\n${current}`)) return 'conflict'
-  const { text, hasConflicts } = merge(
-    { label: target, text: current ?? '' },
-    original ?? '',
-    { label: source, text: edited },
+  const sources = edited.filter((path) => workspace.read(path) !== null)
+  rebasePatches(workspace, sources)
+  rebaseChangeBlocks(workspace, sources)
+  followQuotes(workspace, sources)
+  const accepted = later.flatMap((part, i) =>
+    editsIn(workspace, part).flatMap((p) => [p, p.replace(part, later[i + 1] ?? part)]),
   )
-  mkdirSync(dirname(join(root, target)), { recursive: true })
-  writeFileSync(join(root, target), text)
-  return hasConflicts ? 'conflict' : 'merged'
+  workspace.write(FINGERPRINT_FILE, withDiffsRecorded(workspace.root, parts, accepted))
+  workspace.save(edited)
 }
 
-function readIfPresent(root: string, path: string): string | null {
-  return existsSync(join(root, path)) ? readFileSync(join(root, path), 'utf8') : null
+/** @returns false if the edit remains to be made, because there is nowhere to mark it. */
+function mergeInto(workspace: Workspace, source: string, target: string): boolean {
+  const [before, after] = [workspace.propagated(source), workspace.read(source)]
+  const current = workspace.read(target)
+  if (before === after || (current === null && before !== null)) return true
+  if (after === null && current !== before) {
+    workspace.conflicts.add(target)
+    return false
+  }
+  if (after === null) {
+    workspace.write(target, null)
+    return true
+  }
+  const merged = workspace.editOf(source).applyTo({ label: target, text: current ?? '' })
+  workspace.write(target, merged.text)
+  return true
 }

@@ -18,6 +18,7 @@ const MAX_SHRINK_EVENTS = 1_000_000
  * @param partName the part's name, to record in the case.
  * @param lease whether lease reads are enabled.
  * @param mayMixTimeouts whether servers may have different election timeouts.
+ * @param invariant the one that the run must violate, if it matters.
  * @returns null if every seed tried passes.
  */
 export async function findFailingRun(
@@ -26,6 +27,7 @@ export async function findFailingRun(
   firstSeed: number,
   lease: boolean,
   mayMixTimeouts = false,
+  invariant?: string,
 ): Promise<FailingCase | null> {
   const options = {
     ...generatorOptionsFor(part, { duration: DURATION_S, lease }),
@@ -35,7 +37,8 @@ export async function findFailingRun(
   for (let seed = firstSeed; seed < firstSeed + MAX_SEEDS; seed += 1) {
     const schedule = generateSchedule(seed, options, part)
     const { violation } = await runSchedule(part, schedule)
-    if (!violation) continue
+    if (!violation || violation.invariant !== (invariant ?? violation.invariant))
+      continue
     const shrunk = await shrink(part, schedule, violation, MAX_SHRINK_EVENTS)
     return {
       part: partName,

@@ -1,14 +1,16 @@
 // @module-tag slow
 // @module-tag real-time
 /** What dotest.sh and the explorer print for a beginner's slips, end to end. */
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
+import { quote } from '../quote.ts'
 
 const RAFT_FILE = 'part1/src/raft.ts'
-const METHOD_HEADER = '  private becomeLeader(): void {'
+const METHOD_HEADER = quote('part1', '  private becomeLeader(): void {')
 const INSERTED_LINE =
   readFileSync(join(ROOT, RAFT_FILE), 'utf8').split('\n').indexOf(METHOD_HEADER) + 2
 const LOCATION = `${RAFT_FILE}:${INSERTED_LINE}`

@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { execa, execaNode, execaSync } from 'execa'
+import { applyChange } from '../../src/markdown/changes.ts'
 
 /** Far longer than any documented command takes, even on a busy machine. */
 export const COMMAND_TIMEOUT_MS = 120_000
@@ -64,18 +65,11 @@ export class ScratchRepo {
   change(file: string, diff: readonly string[]): void {
     const path = join(this.folder, file)
     const source = readFileSync(path, 'utf8')
-    const before = diffSide(diff, '-')
-    const matchCount = source.split(before).length - 1
-    if (matchCount !== 1) {
-      throw new Error(
-        `${file} matches the change in ${matchCount} places instead of one:\n${before}`,
-      )
-    }
+    const changed = applyChange(source, diff)
+    if (changed === false)
+      throw new Error(`${file} must match this in one place:\n${diff.join('\n')}`)
     if (!this.originals.has(file)) this.originals.set(file, source)
-    writeFileSync(
-      path,
-      source.replace(before, () => diffSide(diff, '+')),
-    )
+    writeFileSync(path, changed)
   }
 
   write(file: string, lines: readonly string[]): void {
@@ -205,9 +199,4 @@ function userShellOptions(folder: string) {
 /** Excludes the variables that the test runner sets. */
 function isUserVariable(name: string): boolean {
   return !/^(RAFT_|VITEST|NODE_ENV$|NODE_OPTIONS$|TEST$|FORCE_COLOR$|npm_)/.test(name)
-}
-
-function diffSide(diff: readonly string[], sign: '-' | '+'): string {
-  const lines = diff.filter((line) => line.startsWith(sign) || line.startsWith(' '))
-  return lines.map((line) => `${line.slice(1)}\n`).join('')
 }

@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** The grader blames the right method, and shows only failures that the code has. */
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -9,6 +10,7 @@ import { stubOutBodies } from '../../src/exercise/bodies.ts'
 import { readPlan } from '../../src/exercise/plan.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { SubmissionRunner } from '../../src/grade/submission-runner.ts'
+import { quote } from '../quote.ts'
 import { copySolution, replaceInFile, SLOW } from './copy.ts'
 
 const RAFT_FILE = 'src/raft.ts'
@@ -32,16 +34,19 @@ function gradeFolder(folder: string, counterexampleSeeds = 0, cpuLimitS?: number
 }
 
 const HALF_MAJORITY: [string, string] = [
-  'Math.floor(servers / 2) + 1',
+  quote('part1', 'Math.floor(servers / 2) + 1'),
   'Math.ceil(servers / 2)',
 ]
 
 test('a counterexample keeps the student’s constructor', SLOW, async () => {
   const folder = solutionWith(
     'part1',
-    ['this.id = options.id', 'this.id = options.id\nthis.#all = () => this.peers'],
+    [
+      quote('part1', 'this.id = options.id'),
+      'this.id = options.id\nthis.#all = () => this.peers',
+    ],
     ['private electionTimer: unknown', '$&\n#all: () => readonly Peer[]'],
-    ['this.peers.length + 1', 'this.#all().length + 1'],
+    [quote('part1', 'this.peers.length + 1'), 'this.#all().length + 1'],
     HALF_MAJORITY,
   )
   const { failure } = await gradeFolder(folder, 300)
@@ -53,9 +58,12 @@ test('another bug’s violation is not shown as a counterexample', SLOW, async (
   const folder = solutionWith(
     'part1',
     // This one fails a test, but breaks no cluster.
-    ['this.leaderId = this.id', ''],
+    [quote('part1', 'this.leaderId = this.id'), ''],
     // Only the explorer has clusters of seven.
-    ['this.peers.length + 1', 'this.peers.length === 6 ? 1 : this.peers.length + 1'],
+    [
+      quote('part1', 'this.peers.length + 1'),
+      'this.peers.length === 6 ? 1 : this.peers.length + 1',
+    ],
   )
   const { failure } = await gradeFolder(folder, 300)
   expect(failure?.mistake).toMatch(/, becomeLeader$/)
@@ -66,11 +74,11 @@ test('another bug’s violation is not shown as a counterexample', SLOW, async (
 const TICKER_EDITS: [string, string][] = [
   ['private electionTimer: unknown', '$&\nprivate deadline = 0'],
   [
-    'this.clock.clearTimeout(this.electionTimer)\n    this.noteChange',
+    quote('part1', 'this.clock.clearTimeout(this.electionTimer)\n    this.noteChange'),
     'this.noteChange',
   ],
   [
-    'private resetElectionTimer(): void {',
+    quote('part1', 'private resetElectionTimer(): void {'),
     `private tick(): void {
       this.electionTimer = this.clock.setTimeout(() => this.tick(), 10)
       if (this.role !== 'Leader' && this.clock.now() >= this.deadline) this.startElection()
@@ -102,7 +110,10 @@ test('a helper that shares a field with the blamed method is named', SLOW, async
 })
 
 test('methods that share a renamed field are blamed together', SLOW, async () => {
-  const folder = solutionWith('part1', ['if (!reply.voteGranted) return', ''])
+  const folder = solutionWith('part1', [
+    quote('part1', 'if (!reply.voteGranted) return'),
+    '',
+  ])
   const file = join(folder, RAFT_FILE)
   const text = readFileSync(file, 'utf8')
   writeFileSync(
@@ -113,8 +124,11 @@ test('methods that share a renamed field are blamed together', SLOW, async () =>
   expect(failure?.mistake).toMatch(/, onVoteReply \(also check .*countVotes/)
 })
 
-const MATCH_INDEX_CODE =
-  'Math.max(oldMatchIndex, args.prevLogIndex + args.entries.length)'
+const MATCH_INDEX_CODE: Record<string, string> = {
+  part2: quote('part2', 'oldMatchIndex, args.prevLogIndex + args.entries.length'),
+  part3: quote('part3', 'oldMatchIndex, args.prevLogIndex + args.entries.length'),
+  part4: quote('part4', 'oldMatchIndex, args.prevLogIndex + args.entries.length'),
+}
 
 test.each([
   ['part2', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
@@ -124,7 +138,7 @@ test.each([
   ['part4', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
 ])('in %s, matchIndex = %s is explained', SLOW, async (part, expression) => {
   const { failure } = await gradeFolder(
-    solutionWith(part, [MATCH_INDEX_CODE, expression]),
+    solutionWith(part, [MATCH_INDEX_CODE[part] ?? '', expression]),
   )
   expect(failure?.why).toMatch(
     /^onAppendReply: .*set matchIndex .* never from nextIndex/,
@@ -135,11 +149,11 @@ test.each([
 const HANGING_REGEX = "/(a+)+$/.test('a'.repeat(60) + '!')"
 
 test('a test that doesn’t finish is traced to its method', SLOW, async () => {
-  const methodHeader = 'private becomeLeader(): void {'
+  const methodHeader = quote('part1', 'private becomeLeader(): void {')
   const folder = solutionWith(
     'part1',
     [methodHeader, `${methodHeader}\n${HANGING_REGEX}`],
-    ['this.peers.length + 1', '1 + this.peers.length'],
+    [quote('part1', 'this.peers.length + 1'), '1 + this.peers.length'],
   )
   const { failure } = await gradeFolder(folder, 0, 4)
   expect(failure?.why).toMatch(/did not finish within 4 s/)
@@ -148,7 +162,7 @@ test('a test that doesn’t finish is traced to its method', SLOW, async () => {
 
 test('a test that doesn’t finish hides no earlier failure', SLOW, async () => {
   const folder = solutionWith('part1', [
-    'if (!reply.voteGranted) return',
+    quote('part1', 'if (!reply.voteGranted) return'),
     `if (this.peers.length === 3) ${HANGING_REGEX}`,
   ])
   const { failure } = await gradeFolder(folder)

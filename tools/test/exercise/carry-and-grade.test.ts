@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** Carries whole solutions over to the next part. EXERCISE_ALL=1 tries every variation. */
+
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
@@ -12,6 +13,7 @@ import { pendingUpdates } from '../../src/exercise/pending-updates.ts'
 import { typeErrorsIn } from '../../src/exercise/type-errors.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { findDefinitions } from '../../src/source/definitions.ts'
+import { quote } from '../quote.ts'
 import { copySolution, newFolderPath, replaceInFile, SLOW } from './copy.ts'
 import { readVariation, variationNames } from './variations.ts'
 
@@ -78,7 +80,12 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
     "import { ballot } from './ballot.ts'\n$&",
   )
   const studentCall = 'peer.requestVote(ballot(args.term, this.id) /* mine */'
-  replaceInFile(from, 'src/raft.ts', 'peer.requestVote(args', studentCall)
+  replaceInFile(
+    from,
+    'src/raft.ts',
+    quote('part1', 'peer.requestVote(args'),
+    studentCall,
+  )
   const { folder, typeErrors } = carryOver(from, 'part2')
   expect(typeErrors).toBe(1)
   expect(readText(join(folder, 'src/ballot.ts'))).toMatch(
@@ -90,7 +97,12 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
 
 test('the grader asks for an update first, and --give can make it', SLOW, async () => {
   const from = copySolution('part1')
-  replaceInFile(from, 'src/raft.ts', 'this.currentTerm += 1', 'this.currentTerm++')
+  replaceInFile(
+    from,
+    'src/raft.ts',
+    quote('part1', 'this.currentTerm += 1'),
+    'this.currentTerm++',
+  )
   const { folder } = carryOver(from, 'part2')
   const { percent, failure } = await grade({
     root: ROOT,

@@ -1,7 +1,9 @@
 /** Common bugs in parts 1 and 2, and the chapter sections that explain them. */
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { applyBug, readGallery } from '../../src/parts/gallery-bugs.ts'
+import { quote } from '../quote.ts'
 import { replaceInFile } from './copy.ts'
 
 export interface CommonBug {
@@ -69,77 +71,80 @@ const HANDWRITTEN_BUGS = [
   bugFromEdit(
     'a stale heartbeat resets the timer',
     ...(['part1', ['Heartbeats']] as const),
-    '// A term has at most one leader',
+    quote('part1', '// A term has at most one leader'),
     "if (this.role !== 'Leader') this.resetElectionTimer()\n// (5.2)",
     /reject a stale leader .* leave the election timer alone/,
   ),
   bugFromEdit(
     'a heartbeat resets the timer before the role is checked',
     ...(['part1', ['Heartbeats']] as const),
-    '// A term has at most one leader',
+    quote('part1', '// A term has at most one leader'),
     'this.resetElectionTimer()\n// (5.2)',
     /reject a stale leader .* leave the election timer alone/,
   ),
   bugFromEdit(
     'a granted vote does not reset the timer',
     ...(['part1', ['Granting a vote']] as const),
-    '      this.resetElectionTimer()\n    }\n    return { term',
+    quote('part1', '      this.resetElectionTimer()\n    }\n    return { term'),
     '    }\n    return { term',
     /restart the election timer when you grant the vote, but never when you deny it/,
   ),
   bugFromEdit(
     'the term of a late reply is ignored',
     ...(['part2', ['Handling replies']] as const),
-    "this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
+    quote('part2', "this.observeTerm(reply.term)\n    if (!this.isStill('Leader'"),
     "if (this.role === 'Leader') this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
     /term of every reply to observeTerm, even if the reply is late/,
   ),
   bugFromEdit(
     'a candidate sets no new timer',
     ...(['part1', ['Asking for votes']] as const),
-    'this.resetElectionTimer()\n    this.countVotes()',
+    quote('part1', 'this.resetElectionTimer()\n    this.countVotes()'),
     'this.countVotes()',
   ),
   bugFromEdit(
     'a real timer is used',
     ...(['part1', [ELECTION_TIMEOUT_HEADING]] as const),
-    'this.electionTimer = this.clock.setTimeout',
+    quote('part1', 'this.electionTimer = this.clock.setTimeout'),
     'this.electionTimer = setTimeout',
   ),
   bugFromEdit(
     'Math.random is used',
     ...(['part1', [ELECTION_TIMEOUT_HEADING]] as const),
-    'this.random() * (max',
+    quote('part1', 'this.random() * (max'),
     'Math.random() * (max',
   ),
   bugFromEdit(
     'a late reply wakes a stopped server',
     ...(['part1', ['votedFor is not reset in a new term']] as const),
-    "term > this.currentTerm && this.role !== 'Dead'",
+    quote('part1', "term > this.currentTerm && this.role !== 'Dead'"),
     'term > this.currentTerm',
   ),
   bugFromEdit(
     'the old timer is not cleared',
     ...(['part1', [ELECTION_TIMEOUT_HEADING]] as const),
-    'this.clock.clearTimeout(this.electionTimer)\n    this.electionTimer =',
+    quote(
+      'part1',
+      'this.clock.clearTimeout(this.electionTimer)\n    this.electionTimer =',
+    ),
     'this.electionTimer =',
   ),
   bugFromEdit(
     'a vote that never comes back in a new term',
     ...(['part1', ['votedFor is not reset in a new term', 'Granting a vote']] as const),
-    'this.votedFor = null\n      this.leaderId',
+    quote('part1', 'this.votedFor = null\n      this.leaderId'),
     'this.leaderId',
   ),
   bugFromEdit(
     'the consistency check ignores the log length',
     ...(['part2', ['Accepting entries']] as const),
-    'index <= this.lastLogIndex() && this.termAt(index) === term',
+    quote('part2', 'index <= this.lastLogIndex() && this.termAt(index) === term'),
     'this.termAt(index) === term',
   ),
   bugFromEdit(
     'nextIndex starts one too low',
     ...(['part2', ['Replication state', 'Sending entries']] as const),
-    'const nextIndex = this.lastLogIndex() + 1',
+    quote('part2', 'const nextIndex = this.lastLogIndex() + 1'),
     'const nextIndex = this.lastLogIndex()',
   ),
 ]

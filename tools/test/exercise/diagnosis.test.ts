@@ -1,12 +1,17 @@
 // @module-tag slow
 /** The grader names the line that escapes the simulator, and shows type errors. */
+
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { grade } from '../../src/grade/grade.ts'
+import { quote } from '../quote.ts'
 import { copySolution, replaceInFile, SLOW } from './copy.ts'
 
-const INSERTION_POINT = '  /** Logs and reports a change of role or term. */'
+const INSERTION_POINT = quote(
+  'part1',
+  '  /** Logs and reports a change of role or term. */',
+)
 
 function gradeWith(...edits: [from: string, to: string][]) {
   const folder = copySolution('part1')
@@ -30,7 +35,10 @@ test.each([
 ])('a helper that runs %s is blamed, not its caller', SLOW, async (code, name, fix) => {
   const head = `private ${name === 'await' ? 'async' : ''} after(f: () => void, ms: number)`
   const { failure } = await gradeWith(
-    ['this.electionTimer = this.clock.setTimeout', 'this.electionTimer = this.after'],
+    [
+      quote('part1', 'this.electionTimer = this.clock.setTimeout'),
+      'this.electionTimer = this.after',
+    ],
     [INSERTION_POINT, `${head} {\n${code}\n}\n${INSERTION_POINT}`],
   )
   expect(failure?.why).toContain(`after uses ${name},`)
@@ -42,8 +50,11 @@ test.each([
 
 test('the real time in another method does not hide a typo', SLOW, async () => {
   const { failure, diagnoses } = await gradeWith(
-    ['this.leaderId = this.id', 'this.leaderId = this.id; void Date.now()'],
-    ['this.currentTerm += 1', 'this.curentTerm += 1'],
+    [
+      quote('part1', 'this.leaderId = this.id'),
+      'this.leaderId = this.id; void Date.now()',
+    ],
+    [quote('part1', 'this.currentTerm += 1'), 'this.curentTerm += 1'],
   )
   expect(failure?.mistake).toContain('startElection')
   expect(diagnoses).toEqual([

@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** The grader's pages show the student's own code, and their commands reproduce them. */
+
 import {
   cpSync,
   mkdirSync,
@@ -18,6 +19,7 @@ import { makeExercise } from '../../src/exercise/make.ts'
 import type { GradeFailure } from '../../src/grade/failure.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { listFilesRecursively } from '../../src/parts/files.ts'
+import { quote } from '../quote.ts'
 import { replaceInFile, SLOW } from './copy.ts'
 
 /** The commands accept only exercises in the checkout. @param stage the first stub's. */
@@ -81,7 +83,7 @@ async function expectReplays(folder: string, page: 'failure' | 'run'): Promise<s
 const RAFT_FILE = 'src/raft.ts'
 
 function keepOldVotes(folder: string): void {
-  const from = 'this.votesReceived = new Set([this.id])'
+  const from = quote('part1', 'this.votesReceived = new Set([this.id])')
   replaceInFile(folder, RAFT_FILE, from, 'this.votesReceived.add(this.id)')
 }
 
@@ -108,7 +110,7 @@ test('an explorer failure and its counterexample replay', SLOW, async () => {
   replaceInFile(
     folder,
     RAFT_FILE,
-    '[peer.id, 0]',
+    quote('part2', '[peer.id, 0]'),
     '[peer.id, this.matchIndex.get(peer.id) ?? 0]',
   )
   // The exercise's own tests may be edited or old, and the grader doesn't use them.

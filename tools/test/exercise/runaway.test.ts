@@ -1,14 +1,16 @@
 // @module-tag slow
 // @module-tag real-time
 /** The grader stops code that never finishes, and says where it is. */
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { grade } from '../../src/grade/grade.ts'
+import { quote } from '../quote.ts'
 import { copySolution, replaceInFile, SLOW } from './copy.ts'
 
-const COUNT_VOTES_HEADER = 'private countVotes(): void {'
+const COUNT_VOTES_HEADER = quote('part1', 'private countVotes(): void {')
 /** The explorer bundles the code into one module, whose URL is that of lab.ts. */
 const ONLY_IN_EXPLORER = "if (import.meta.url.endsWith('lab.ts'))"
 
@@ -43,7 +45,7 @@ test('an endless chain of zero-delay timers is named', SLOW, async () => {
 
 test('an endless chain of RPCs is named', SLOW, async () => {
   const { failure, place: location } = await gradeWith(
-    'peer.appendEntries(args, (reply) => this.observeTerm(reply.term))',
+    quote('part1', 'peer.appendEntries(args, (reply) => this.observeTerm(reply.term))'),
     `/* here */ peer.appendEntries(args, (reply) => {
       this.observeTerm(reply.term)
       if (this.role === 'Leader') for (const p of this.peers) this.sendAppendEntries(p)

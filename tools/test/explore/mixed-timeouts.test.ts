@@ -8,6 +8,7 @@ import { type Schedule, STABLE_SEEDS } from '../../src/explore/schedule.ts'
 import { generatorOptionsFor } from '../../src/explore/search.ts'
 import { compilePart } from '../../src/parts/compile.ts'
 import type { Part } from '../../src/simulator/part.ts'
+import { quote } from '../quote.ts'
 import { defaultSchedule, loadEditedPart, SLOW } from './helpers.ts'
 
 const part5 = await loadPart(await compilePart('part5'))
@@ -81,7 +82,12 @@ test('the explorer finds a follower whose short timeout breaks a lease', {
   ...SLOW,
   tags: 'slow',
 }, async () => {
-  const part = await loadEditedPart('part5', 'raft.ts', /earliestMs - min/, '0')
+  const part = await loadEditedPart(
+    'part5',
+    'raft.ts',
+    new RegExp(quote('part5', 'earliestMs - min')),
+    '0',
+  )
   for (let seed = 1; seed <= 2_000; seed += 1) {
     const schedule = defaultSchedule(part, seed, 5, true)
     if (!schedule.electionTimeouts) continue

@@ -4,6 +4,7 @@ import { runSchedule } from '../../src/explore/run.ts'
 import type { Schedule } from '../../src/explore/schedule.ts'
 import { compilePart } from '../../src/parts/compile.ts'
 import { readVariation } from '../exercise/variations.ts'
+import { quote } from '../quote.ts'
 
 const RETRYING_SOURCE = readVariation('retry-immediately').files.get('src/raft.ts') ?? ''
 
@@ -34,7 +35,7 @@ test('a leader that sends again after every reply violates Bounded Work', {
   tags: 'slow',
 }, async () => {
   const loopingSource = RETRYING_SOURCE.replace(
-    'this.noteProgress(peer, matchIndex, matchIndex + 1)',
+    quote('part2', 'this.noteProgress(peer, matchIndex, matchIndex + 1)'),
     '$&; this.sendAppendEntries(peer)',
   )
   expect(await violationOf(loopingSource)).toMatchObject({ invariant: 'Bounded Work' })

@@ -1,18 +1,13 @@
 // @module-tag slow
 // @module-tag real-time
 /** The verdict must not depend on where a server keeps its state. */
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { loadPart } from '../../src/explore/load.ts'
-import {
-  buildServer,
-  diskFingerprint,
-  fingerprint,
-  isCopySafe,
-  REVIEWED,
-} from '../../src/model-check/copy-safety.ts'
+import { isCopySafe } from '../../src/model-check/copy-safety.ts'
 import {
   INCONCLUSIVE_REASONS,
   NondeterminismMonitor,
@@ -25,6 +20,7 @@ import {
 import { type ModelCheckReport, recheck, search } from '../../src/model-check/task.ts'
 import { compilePart } from '../../src/parts/compile.ts'
 import type { Part } from '../../src/simulator/part.ts'
+import { quote } from '../quote.ts'
 import { boundsWith, loadNamedPart, loadPartWithBug, SLOW } from './helpers.ts'
 
 type Edit = readonly [from: string, to: string]
@@ -51,17 +47,17 @@ function modelCheck(part: Part, timeouts: number, servers = 3): ModelCheckReport
 const inModule = (code: string): Edit => ['export class', `${code}\nexport class`]
 const inClass = (code: string): Edit => ['  constructor(', `${code}\nconstructor(`]
 const inElection = (code: string): Edit => [
-  'this.currentTerm += 1',
+  quote('part1', 'this.currentTerm += 1'),
   `this.currentTerm += 1;${code}`,
 ]
 const winsIf = (condition: string): Edit => [
-  'this.onVoteReply(peer.id, args, reply)',
+  quote('part1', 'this.onVoteReply(peer.id, args, reply)'),
   `{ this.observeTerm(reply.term)
      if (!reply.voteGranted || !this.isStill('Candidate', args.term)) return
      if (${condition}) this.becomeLeader() }`,
 ]
 const GRANTS_ALL: Edit = [
-  'this.currentTerm, voteGranted }',
+  quote('part1', 'this.currentTerm, voteGranted }'),
   'this.currentTerm, voteGranted: true }',
 ]
 
@@ -146,17 +142,6 @@ test('a counterexample must reproduce on fresh code', SLOW, async () => {
     isAll: false,
   })
 })
-
-test.each(['part1', 'part2', 'part3'] as const)(
-  '%s matches its reviewed fingerprint',
-  async (name) => {
-    const part = await loadNamedPart(name)
-    const hint = 'review the change and update REVIEWED in copy-safety.ts'
-    expect(fingerprint(`${buildServer(part).constructor}`), hint).toBe(REVIEWED[name])
-    if (part.storage)
-      expect(diskFingerprint(part.storage.newDisk()), hint).toBe(REVIEWED.disk)
-  },
-)
 
 test('comments, messages and renames keep a part safe to copy', async () => {
   const part = await loadEditedPart(

@@ -1,0 +1,129 @@
+/**
+ * Checks what refers to the parts' code, and would otherwise break only in a slow test.
+ * Each problem says how to fix it.
+ */
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { excerptAtAnchor } from '../../playground/src/sim/excerpt.ts'
+import { anchorForRule } from '../../playground/src/sim/rules.ts'
+import { stalePatches } from '../../tools/src/checks/patches.ts'
+import {
+  definitionsWith,
+  QUOTE_CALL,
+  quotedFile,
+  quotingTests,
+  unquote,
+} from '../../tools/src/checks/quotes.ts'
+import { printError, printLine } from '../../tools/src/cli/print.ts'
+import { ROOT } from '../../tools/src/cli/root.ts'
+import { loadPart } from '../../tools/src/explore/load.ts'
+import { applyChange, changeBlocks } from '../../tools/src/markdown/changes.ts'
+import { markdownFiles } from '../../tools/src/markdown/files.ts'
+import * as copySafety from '../../tools/src/model-check/copy-safety.ts'
+import {
+  EQUIVALENTS_FILE,
+  readEquivalents,
+} from '../../tools/src/mutants/equivalents.ts'
+import { compilePart } from '../../tools/src/parts/compile.ts'
+import { listFilesRecursively } from '../../tools/src/parts/files.ts'
+import { listParts } from '../../tools/src/parts/find.ts'
+import { RULE_NAMES } from '../../tools/src/testlog/rules.ts'
+
+const PROPAGATE = 'run npm run propagate'
+
+const CHECKLIST = `The model checker restores it by copying its fields, so make sure that it
+    - keeps all state in ordinary fields, not in closures, #private fields or the module,
+    - never mutates an element of an array, map or set,
+    - reads no clock, and
+    - has reply callbacks that capture only the peer, the request and objects in its
+      per-peer maps.`
+
+function read(file: string): string {
+  return existsSync(join(ROOT, file)) ? readFileSync(join(ROOT, file), 'utf8') : ''
+}
+
+function staleChangeBlocks(): string[] {
+  return markdownFiles(ROOT).flatMap((file) =>
+    changeBlocks(read(file))
+      .filter(({ path }) => path.startsWith('part'))
+      .filter(({ path, block }) => applyChange(read(path), block.lines) === false)
+      .map(({ block }) => `${file}:${block.firstLine} no longer applies; ${PROPAGATE}`),
+  )
+}
+
+function staleQuotes(): string[] {
+  const describe = (file: string, quote: string, path: string): string =>
+    `${file} quotes ${quote}, which is not in ${path}; ${PROPAGATE}, or edit the quote`
+  const inTests = quotingTests(ROOT).flatMap((file) =>
+    [...read(file).matchAll(QUOTE_CALL)].flatMap(([, source = '', literal = '']) =>
+      read(quotedFile(source)).includes(unquote(literal))
+        ? []
+        : describe(file, literal, source),
+    ),
+  )
+  const inEquivalents = readEquivalents().flatMap(({ files, symbol, from }) =>
+    files
+      .filter((path) => !definitionsWith(read(path), path, [from]).includes(symbol))
+      .map((path) => describe(EQUIVALENTS_FILE, `"${from}"`, `${path}#${symbol}`)),
+  )
+  return [...inTests, ...inEquivalents]
+}
+
+/** A rule's line appears in some part, and must then be in every later one. */
+function stalePlaygroundRules(): string[] {
+  const parts = listParts(ROOT)
+  const sources = parts.map((part) =>
+    listFilesRecursively(join(ROOT, part, 'src'))
+      .map((name) => `${part}/src/${name}`)
+      .map((file) => ({ file, text: read(file) })),
+  )
+  return RULE_NAMES.filter(anchorForRule).flatMap((name) => {
+    const lines = sources.map((s) => excerptAtAnchor(anchorForRule(name), s)?.markedLine)
+    const missing = parts
+      .filter((_, i) => !lines[i])
+      .slice(Math.max(0, lines.findIndex(Boolean)))
+    if (missing.length === 0) return []
+    return (
+      `the playground's rule ${name} matches no line in ${missing.join(', ')}; ` +
+      `${PROPAGATE}, or edit playground/src/sim/rules.ts`
+    )
+  })
+}
+
+/** A fingerprint certifies a person's review, so no command updates it. */
+async function unreviewedClasses(): Promise<string[]> {
+  const { REVIEWED, buildServer, diskFingerprint, fingerprint } = copySafety
+  const problems: string[] = []
+  for (const [key, reviewed] of Object.entries(REVIEWED)) {
+    const part = await loadPart(await compilePart(key === 'disk' ? 'part3' : key))
+    const current =
+      key === 'disk'
+        ? diskFingerprint(part.storage?.newDisk() ?? {})
+        : fingerprint(`${buildServer(part).constructor}`)
+    if (current === reviewed) continue
+    const name = key === 'disk' ? "part3's MemoryStorage" : `${key}'s ConsensusModule`
+    problems.push(
+      `${name} has changed. ${CHECKLIST}\n    Then set ${key}: '${current}' in ` +
+        'tools/src/model-check/copy-safety.ts.',
+    )
+  }
+  return problems
+}
+
+const CHECKS: Record<string, () => string[] | Promise<string[]>> = {
+  'gallery and variation patches': () => stalePatches(ROOT),
+  'changes in the chapters': staleChangeBlocks,
+  'quotes in tests and equivalent mutants': staleQuotes,
+  'the playground’s rules': stalePlaygroundRules,
+  'the model checker’s review': unreviewedClasses,
+}
+
+for (const [name, check] of Object.entries(CHECKS)) {
+  // Code that doesn't compile stops one check, but not the others.
+  const problems = await Promise.resolve()
+    .then(check)
+    .catch((error: Error) => [error.message])
+  printLine(`${name}: ${problems.length === 0 ? 'up to date' : 'out of date'}`)
+  for (const problem of problems) printError(`  error: ${problem}`)
+  if (problems.length > 0) process.exitCode = 1
+}

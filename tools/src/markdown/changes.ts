@@ -1,0 +1,26 @@
+/** The edits that a chapter asks its reader to make, as diffs without line numbers. */
+import { type CodeBlock, parseCodeBlocks } from './read.ts'
+
+export interface ChangeBlock {
+  /** The file to edit, relative to the repository. */
+  readonly path: string
+  readonly block: CodeBlock
+}
+
+export function changeBlocks(markdown: string): ChangeBlock[] {
+  return parseCodeBlocks(markdown).flatMap((block) => {
+    const path = /^change: (\S+)$/.exec(block.marker)?.[1]
+    return path ? [{ path, block }] : []
+  })
+}
+
+/** @returns false unless the diff matches in exactly one place. */
+export function applyChange(source: string, diff: readonly string[]): string | false {
+  const pieces = source.split(diffSide(diff, '-'))
+  return pieces.length === 2 && pieces.join(diffSide(diff, '+'))
+}
+
+function diffSide(diff: readonly string[], sign: '-' | '+'): string {
+  const lines = diff.filter((line) => line.startsWith(sign) || line.startsWith(' '))
+  return lines.map((line) => `${line.slice(1)}\n`).join('')
+}

@@ -1,0 +1,116 @@
+/** Detects the renames in an edit, and repeats them in another version of the file. */
+import { type Binding, findBindings } from '../source/bindings.ts'
+import { findDefinitions } from '../source/definitions.ts'
+
+/** A binding, with what identifies it in another version of its file. */
+interface Traits extends Binding {
+  /** The definition that declares it, such as `ConsensusModule.submit`. */
+  readonly owner: string
+  /** The lines that use it, with all bindings blanked out. */
+  readonly shapes: ReadonlySet<string>
+  /** What precedes the name in its declaration, such as `for (const `. */
+  readonly prefix: string
+}
+
+export interface Rename {
+  readonly from: Traits
+  readonly to: string
+  /** All the bindings that `from` must not be confused with. */
+  readonly among: readonly Traits[]
+}
+
+export function findRenames(before: string, after: string, file: string): Rename[] {
+  const [old, current] = [describeBindings(before, file), describeBindings(after, file)]
+  return old.flatMap((from) => {
+    const match = counterpart(from, current)
+    if (!match || match.name === from.name || counterpart(match, old) !== from) return []
+    // A binding that is still there wasn't renamed, even if another took over its lines.
+    const count = (bindings: readonly Traits[]): number =>
+      bindings.filter((b) => b.name === from.name && b.owner === from.owner).length
+    return count(current) < count(old) ? [{ from, to: match.name, among: old }] : []
+  })
+}
+
+/** Skips a rename whose new name is taken, since that could change what the code does. */
+export function applyRenames(
+  text: string,
+  file: string,
+  renames: readonly Rename[],
+): string {
+  if (renames.length === 0) return text
+  const bindings = describeBindings(text, file)
+  const replacements = renames.flatMap(({ from, to, among }) => {
+    const namesakes = bindings.filter(({ name }) => name === from.name)
+    const binding = counterpart(from, namesakes)
+    if (!binding || counterpart(binding, among) !== from) return []
+    const isTaken = bindings.some(
+      (other) =>
+        other.name === to &&
+        other.isMember === from.isMember &&
+        (other.isMember || other.owner === binding.owner) &&
+        !renames.some((rename) => rename.from.name === to),
+    )
+    if (isTaken) return []
+    return binding.uses.map(({ offset, isShorthand }) => ({
+      offset,
+      length: from.name.length,
+      text: isShorthand ? `${from.name}: ${to}` : to,
+    }))
+  })
+  let result = text
+  for (const { offset, length, text } of replacements.sort(
+    (a, b) => b.offset - a.offset,
+  )) {
+    const head = result.slice(0, offset)
+    // `{ index: i }` becomes `{ index }`, as its author would write it.
+    const key = /^(?:,|\s*\})/.test(result.slice(offset + length)) ? `${text}: ` : null
+    const isShorthand = key !== null && head.endsWith(` ${key}`)
+    result =
+      (isShorthand ? head.slice(0, -2) : head + text) + result.slice(offset + length)
+  }
+  return result
+}
+
+/** The candidate that is used in the most similar lines. Other traits break ties. */
+function counterpart(binding: Traits, candidates: readonly Traits[]): Traits | null {
+  let best: Traits | null = null
+  let bestScore = 0
+  for (const candidate of candidates) {
+    if (candidate.isMember !== binding.isMember) continue
+    const shared = [...binding.shapes].filter((shape) => candidate.shapes.has(shape))
+    const hasName = candidate.name === binding.name
+    const hasOwner = candidate.owner === binding.owner
+    if (shared.length === 0 && !(hasName && hasOwner)) continue
+    const hasPrefix = candidate.prefix === binding.prefix
+    const score =
+      shared.length +
+      (4 * Number(hasOwner) + 2 * Number(hasName) + Number(hasPrefix)) / 8
+    if (score > bestScore) [best, bestScore] = [candidate, score]
+  }
+  return best
+}
+
+function describeBindings(text: string, file: string): Traits[] {
+  const { declared } = findBindings(text, file)
+  if (declared.length === 0) return []
+  const definitions = findDefinitions(text, file)
+  const blanked = text.split('')
+  for (const { name, uses } of declared) {
+    for (const { offset } of uses) blanked.fill('', offset, offset + name.length)
+  }
+  const shapeAt = (offset: number): string => {
+    const start = text.lastIndexOf('\n', offset) + 1
+    const line = blanked.slice(start, text.indexOf('\n', offset))
+    return line
+      .with(offset - start, '\0')
+      .join('')
+      .trim()
+  }
+  return declared.map((binding) => {
+    const line = text.slice(0, binding.uses[0]?.offset).split('\n').length
+    const owner = definitions.findLast((d) => d.firstLine <= line && line <= d.lastLine)
+    const shapes = new Set(binding.uses.map(({ offset }) => shapeAt(offset)))
+    const [prefix = ''] = [...shapes][0]?.split('\0') ?? []
+    return { ...binding, owner: owner?.name ?? '', shapes, prefix }
+  })
+}

@@ -1,0 +1,96 @@
+/** Resolves the names in a TypeScript file to their declarations. */
+import { analyze } from '@typescript-eslint/scope-manager'
+import { type Program, parseSync, Visitor } from 'oxc-parser'
+
+/** A variable or a class member, with every place that names it. */
+export interface Binding {
+  readonly name: string
+  readonly isMember: boolean
+  readonly uses: readonly Use[]
+}
+
+export interface Use {
+  readonly offset: number
+  /** As in `{ index }`, where the name is also a property's. */
+  readonly isShorthand: boolean
+}
+
+export interface Bindings {
+  readonly declared: readonly Binding[]
+  /** Globals and inherited members, or mistakes. Members start with `this.`. */
+  readonly undeclared: ReadonlySet<string>
+}
+
+/** Leaves out imports, whose names belong to another file. */
+export function findBindings(text: string, file: string): Bindings {
+  if (!file.endsWith('.ts')) return { declared: [], undeclared: new Set() }
+  const { program } = parseSync(file, text, { range: true })
+  const { members, memberUses, shorthands } = findProperties(program)
+  const toBinding = (name: string, isMember: boolean, offsets: number[]): Binding => ({
+    name,
+    isMember,
+    uses: [...new Set(offsets)].map((offset) => ({
+      offset,
+      isShorthand: shorthands.has(offset),
+    })),
+  })
+  // Both libraries use the same syntax tree, but each declares its own types for it.
+  const tree = program as unknown as Parameters<typeof analyze>[0]
+  const { scopes, globalScope } = analyze(tree, { sourceType: 'module', lib: [] })
+  const variables = scopes
+    .flatMap((scope) => scope.variables)
+    .filter(({ defs }) => defs.some(({ type }) => type !== 'ImportBinding'))
+    .map(({ name, identifiers, references }) => {
+      const nodes = [...identifiers, ...references.map(({ identifier }) => identifier)]
+      const offsets = nodes.map(({ range }) => range[0])
+      return toBinding(name, false, offsets)
+    })
+  const offsetsOf = (member: string): number[] =>
+    [...members, ...memberUses].filter(({ name }) => name === member).map((n) => n.start)
+  const memberNames = new Set(members.map(({ name }) => name))
+  const globals = (globalScope?.through ?? []).filter((use) => !use.isTypeReference)
+  return {
+    declared: [
+      ...variables,
+      ...[...memberNames].map((name) => toBinding(name, true, offsetsOf(name))),
+    ],
+    undeclared: new Set([
+      ...globals.map(({ identifier }) => identifier.name),
+      ...memberUses.flatMap(({ name }) => (memberNames.has(name) ? [] : `this.${name}`)),
+    ]),
+  }
+}
+
+interface Name {
+  readonly name: string
+  readonly start: number
+}
+
+function findProperties(program: Program): {
+  members: Name[]
+  memberUses: Name[]
+  shorthands: Set<number>
+} {
+  const members: Name[] = []
+  const memberUses: Name[] = []
+  const shorthands = new Set<number>()
+  new Visitor({
+    ClassBody({ body }) {
+      for (const member of body) {
+        if ('key' in member && member.key.type === 'Identifier') members.push(member.key)
+      }
+    },
+    MemberExpression({ object, property, computed }) {
+      if (
+        object.type === 'ThisExpression' &&
+        property.type === 'Identifier' &&
+        !computed
+      )
+        memberUses.push(property)
+    },
+    Property({ shorthand, start }) {
+      if (shorthand) shorthands.add(start)
+    },
+  }).visit(program)
+  return { members, memberUses, shorthands }
+}
