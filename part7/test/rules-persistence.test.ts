@@ -8,6 +8,7 @@ import {
   afterCrash,
   entriesOf,
   heartbeat,
+  POLL_MS,
   startLeader,
   startServer,
   timeOut,
@@ -15,10 +16,12 @@ import {
 } from './support/rules-setup.ts'
 
 test('a candidate persists its term and vote before requesting votes', () => {
-  const { server, clock, votes, storage } = startServer(3)
+  const { server, clock, votes } = startServer(3)
   timeOut(server, clock)
   expect(votes).toHaveLength(2)
-  expect(afterCrash(storage)).toMatchObject({ currentTerm: 1, votedFor: 0 })
+  for (const { durable } of votes) {
+    expect(durable, 'when sent').toMatchObject({ currentTerm: 1, votedFor: 0 })
+  }
 })
 
 test('a vote is persisted before the reply is sent', () => {
@@ -81,18 +84,29 @@ test('a leader counts itself only after it syncs an entry (10.2.1)', () => {
   expect(server.commitIndex).toBe(last + 1)
 })
 
-test('a leader deposed before its sync does not commit the unsynced entries', () => {
-  const { server, clock, appends, storage, last, before } = startLeader(5)
+/** A leader of five, paused after it sends an entry and before it syncs it. */
+function leaderAboutToSync() {
+  const leader = startLeader(5)
+  const { server, clock, appends, storage, last } = leader
+  const sent = () => appends.filter(({ args }) => args.entries.length > 0)
   server.submit('x')
-  let durableLength = last
-  clock.setTimeout(() => {
-    durableLength = storage.load().log.length
-    const withEntries = appends.filter(({ args }) => args.entries.length > 0)
-    for (const { reply } of withEntries.slice(0, 2)) reply({ term: 1, success: true })
-    server.appendEntries({ ...heartbeat(2, 4), ...before, entries: entriesOf(2) })
-  }, 0)
+  const deadline = clock.now() + POLL_MS
+  while (sent().length < 2 && clock.step(deadline));
+  expect(sent().length, 'requests with the entry').toBeGreaterThanOrEqual(2)
+  // Syncing in the turn that sends is also correct, but leaves no gap to pause in.
+  const isSynced = storage.load().log.length > last
+  referenceOnly(() => expect(isSynced).toBe(false))
+  return { ...leader, inFlight: sent().slice(0, 2), isSynced }
+}
+
+test('a leader deposed before its sync does not commit the unsynced entries', () => {
+  const { server, clock, inFlight, isSynced, last, before } = leaderAboutToSync()
+  if (isSynced) return
+  // Two of five have the entry, so the leader's copy would make a majority.
+  for (const { reply } of inFlight) reply({ term: 1, success: true })
+  server.appendEntries({ ...heartbeat(2, 4), ...before, entries: entriesOf(2) })
   clock.advance(0)
-  expect(server.report()).toMatchObject({ role: 'Follower', commitIndex: durableLength })
+  expect(server.report()).toMatchObject({ role: 'Follower', commitIndex: last })
 })
 
 test('a leader persists every accepted entry, however large the batch', () => {
@@ -114,17 +128,11 @@ test('a heartbeat does not make a follower sync', () => {
 })
 
 test('a stopped server persists nothing more', () => {
-  const { server, clock, storage, last } = startLeader(3)
-  server.submit('x')
-  // Stop the server after it sends the entry but before it syncs.
-  let durableLength = last
-  clock.setTimeout(() => {
-    server.stop()
-    durableLength = storage.load().log.length
-  }, 0)
+  const { server, clock, storage } = leaderAboutToSync()
+  const { log } = storage.load()
+  server.stop()
   clock.advance(1_000)
-  expect(afterCrash(storage).log).toHaveLength(durableLength)
-  referenceOnly(() => expect(durableLength).toBe(last))
+  expect(afterCrash(storage).log).toEqual(log)
 })
 
 test('a majority of followers can commit an entry before the leader syncs it', () => {

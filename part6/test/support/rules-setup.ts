@@ -18,7 +18,7 @@ import {
   type RequestVoteArgs,
   type RequestVoteReply,
 } from '../../src/raft.ts'
-import { MemoryStorage } from '../../src/storage.ts'
+import { MemoryStorage, type PersistentState } from '../../src/storage.ts'
 import { noOpStateMachine } from './single-server.ts'
 
 export type ServerOptions = Partial<ConsensusModuleOptions>
@@ -31,7 +31,12 @@ export function startServer(
 ) {
   const clock = new VirtualClock()
   const changes: Report[] = []
-  const votes: { args: RequestVoteArgs; reply: (reply: RequestVoteReply) => void }[] = []
+  const votes: {
+    args: RequestVoteArgs
+    reply: (reply: RequestVoteReply) => void
+    /** What a crash would have left when the request was sent. */
+    durable: PersistentState
+  }[] = []
   const appends: {
     to: number
     args: AppendEntriesArgs
@@ -47,7 +52,7 @@ export function startServer(
   const peers = Array.from({ length: size - 1 }, (_, i) => ({
     id: i + 1,
     requestVote: (args: RequestVoteArgs, reply: (reply: RequestVoteReply) => void) => {
-      votes.push({ args, reply })
+      votes.push({ args, reply, durable: storage.load() })
     },
     appendEntries: (
       args: AppendEntriesArgs,
