@@ -42,7 +42,11 @@ export function startServer(
     args: AppendEntriesArgs
     reply: (reply: AppendEntriesReply) => void
   }[] = []
-  const reads: { args: ReadIndexArgs; reply: (reply: ReadIndexReply) => void }[] = []
+  const reads: {
+    to: number
+    args: ReadIndexArgs
+    reply: (reply: ReadIndexReply) => void
+  }[] = []
   const chunks: {
     args: InstallSnapshotArgs
     reply: (reply: InstallSnapshotReply) => void
@@ -61,7 +65,7 @@ export function startServer(
       appends.push({ to: i + 1, args, reply })
     },
     readIndex: (args: ReadIndexArgs, reply: (reply: ReadIndexReply) => void) => {
-      reads.push({ args, reply })
+      reads.push({ to: i + 1, args, reply })
     },
     installSnapshot: (
       args: InstallSnapshotArgs,
