@@ -677,6 +677,7 @@ test('entries applied while a snapshot is written stay in the log', () => {
   server.appendEntries({ ...appendArgs(1, 3, 1, 1), leaderCommit: 3 })
   clock.advance(SNAPSHOT_MS)
   expect(server.report()).toMatchObject({ snapshotIndex: 2, lastApplied: 3 })
+  expect(server.log).toEqual(entriesAfter(2, 1, 1))
   const { server: restarted, state } = startServer(storage)
   expect(state()).toBe('1 of 1\n2 of 1\n')
   expect(restarted.log).toEqual(entriesAfter(2, 1, 1))
@@ -716,9 +717,9 @@ test('a stopped server neither starts nor finishes a snapshot', () => {
 })
 
 test('a snapshot starts exactly when the applied entries reach the threshold', () => {
-  const { server } = startServer(new MemoryStorage(), MANUAL_THRESHOLD)
   const entryLength = 150 + '1 of 1'.length
-  const entryCount = Math.ceil(MANUAL_THRESHOLD / entryLength)
+  const entryCount = 4
+  const { server } = startServer(new MemoryStorage(), entryCount * entryLength)
   const args = appendArgs(1, 0, 0, ...Array(entryCount).fill(1))
   server.appendEntries({ ...args, leaderCommit: entryCount - 1 })
   expect(server.snapshots.isTaking).toBe(false)
