@@ -2,6 +2,7 @@
  * Single-server tests for pre-vote (thesis §9.6), CheckQuorum (§6.2) and leadership
  * transfer (§3.10).
  */
+import { wording } from 'tools/harness'
 import { expect, test } from 'vitest'
 import {
   afterCrash,
@@ -249,7 +250,10 @@ test('a transfer is not done if another server becomes leader (3.10)', () => {
   const outcomes = requestTransfer(leader, 1)
   leader.server.appendEntries(heartbeat(2, 2))
   expect(outcomes).toMatchObject([
-    { outcome: expect.not.stringMatching(/^done$/), reason: /server 1/ },
+    {
+      outcome: expect.not.stringMatching(/^done$/),
+      reason: expect.stringMatching(wording('server 1')),
+    },
   ])
 })
 

@@ -351,8 +351,13 @@ test('a learner becomes a member once it has caught up (4.2.1)', () => {
   const [first] = takeRequestsTo(appends, [3])
   const rejection = { success: false, conflictTerm: 0, conflictIndex: 1 }
   first?.reply({ term: 1, ...rejection })
-  expect(membersNow()).toEqual([0, 1, 2])
   expect(appends.find(({ to }) => to === 3)?.args.entries).toEqual(server.log)
+  // Accepting a heartbeat that overtook the entries is not catching up.
+  clock.advance(HEARTBEAT_MS)
+  const overtaking = appends.findLast(({ to }) => to === 3)
+  expect(overtaking?.args).toMatchObject({ prevLogIndex: 0, entries: [] })
+  overtaking?.reply({ term: 1, success: true })
+  expect(membersNow()).toEqual([0, 1, 2])
   answer(3)
   expect(membersNow()).toEqual([0, 1, 2, 3])
   expect(server.log).toEqual([
