@@ -11,16 +11,16 @@ import {
 import { findEscapes } from '../diagnose/escapes.ts'
 import { describeSuspects } from '../diagnose/index.ts'
 import { basePartName } from '../parts/find.ts'
-import type { GradeFailure } from './failure.ts'
+import type { TracedFailure } from './failure.ts'
 
 interface Diagnosed {
-  readonly failure: GradeFailure | null
+  readonly failure: TracedFailure | null
   /** Type errors and warnings, as paragraphs. */
   readonly diagnoses: readonly string[]
 }
 
 export async function diagnoseSubmission(
-  failure: GradeFailure | null,
+  failure: TracedFailure | null,
   code: LearnerCode,
 ): Promise<Diagnosed> {
   const escapes = await findEscapes(code.folder)
@@ -51,20 +51,22 @@ function warnIfSolutionIsEdited(part: string): string[] {
 }
 
 /** The real time may serve only for logging, so it needs other evidence against it. */
-function findCause({ mistake: suspect }: GradeFailure, escapes: readonly Escape[]) {
-  const suspects = suspect?.split(/[ ,()]+/)
+function findCause(
+  { suspects }: TracedFailure,
+  escapes: readonly Escape[],
+): Escape | undefined {
   return (
     escapes.find(({ isDeferring }) => isDeferring) ??
-    escapes.find(({ method }) => suspects?.includes(method) ?? true)
+    escapes.find(({ method }) => suspects.length === 0 || suspects.includes(method))
   )
 }
 
 function blameEscape(
-  failure: GradeFailure,
+  failure: TracedFailure,
   cause: Escape,
   escapes: readonly Escape[],
   { folder, name }: LearnerCode,
-): GradeFailure {
+): TracedFailure {
   const { file, line, method, problem, fix, heading } = cause
   const sameFix = escapes.filter((each) => each !== cause && each.fix === fix)
   const locations = sameFix.map((each) => `${each.file}:${each.line}`).join(', ')
@@ -80,7 +82,9 @@ function blameEscape(
     why: problem,
     details: details.filter(Boolean).join('\n'),
     mistake: `${name}/${file}:${line}, ${method}`,
+    suspects: [method],
     read: `docs/part1.md, “${heading}”`,
+    reading: { part: 'part1', chapter: heading },
     reason: '',
   }
 }
