@@ -5,7 +5,7 @@
 import { getHeapStatistics } from 'node:v8'
 import type { Site } from './diagnosis.ts'
 import { discardFlood } from './flood.ts'
-import { INFINITE_LOOP, type Runaway, RunawayError, writeRunaway } from './runaway.ts'
+import { type Runaway, RunawayError, writeRunaway } from './runaway.ts'
 
 /** Several times what a loop over every byte of the largest snapshot needs. */
 const MAX_ITERATIONS = 200_000_000
@@ -28,7 +28,7 @@ const BURST_MS = 100
 /** A loop this long, in the event that reaches `MAX_BURST`, is what caused the burst. */
 const LONG_LOOP_ITERATIONS = 5_000
 
-const STUCK_MESSAGE = `is stuck in an ${INFINITE_LOOP}`
+const STUCK_MESSAGE = 'is stuck in an infinite loop'
 const ALLOCATING_MESSAGE = `${STUCK_MESSAGE} that keeps allocating memory`
 
 /** A `Site` as JSON. */
@@ -36,6 +36,7 @@ type SiteKey = string
 
 /** The loops that were stopped in this thread. */
 const knownLoops = new Set<SiteKey>()
+let abortCount = 0
 
 /** Tracks one run of one loop. */
 class LoopGuard {
@@ -75,7 +76,7 @@ class LoopGuard {
     const grownBytes = heap - this.baseline.heap
     if (grownBytes > MAX_LOOP_BYTES) abort(this.site, ALLOCATING_MESSAGE)
     if (grownBytes > SUSPICIOUS_BYTES && !this.isReported) {
-      writeRunaway(toRunaway(this.site, ALLOCATING_MESSAGE))
+      writeRunaway(toRunaway(this.site, ALLOCATING_MESSAGE, 'loop'))
       this.isReported = true
     }
     // CPU time includes other threads. Elapsed time includes other processes, and any
@@ -125,6 +126,11 @@ export function runawayInTests(): RunawayError | null {
   return testState?.error ?? null
 }
 
+/** How often code was stopped in this thread, even if it caught or wrapped the error. */
+export function countAborts(): number {
+  return abortCount
+}
+
 /** Counts a timer or an RPC. @returns the call's first argument, which it wraps. */
 function countEvent<T>(site: SiteKey, kind: 'timers' | 'RPCs', argument: T): T {
   if (!testState) return argument
@@ -133,28 +139,29 @@ function countEvent<T>(site: SiteKey, kind: 'timers' | 'RPCs', argument: T): T {
   if (count > MAX_BURST) {
     if (testState.longLoop) abort(testState.longLoop, STUCK_MESSAGE)
     const rate = `${MAX_BURST.toLocaleString('en')} within ${BURST_MS} ms of virtual time`
-    abort(site, `is part of an endless chain of ${kind}: it started over ${rate}`)
+    abort(site, `is part of an endless chain of ${kind}: it started over ${rate}`, kind)
   }
   return argument
 }
 
-function abort(site: SiteKey, problem: string): never {
-  const runaway = toRunaway(site, problem)
+function abort(site: SiteKey, problem: string, kind: Runaway['kind'] = 'loop'): never {
+  const runaway = toRunaway(site, problem, kind)
   const isGraded = writeRunaway(runaway)
   // The grader needs no timeline, and would run into the loop in every further request.
   if (testState && isGraded) process.kill(process.pid, 'SIGKILL')
   knownLoops.add(site)
+  abortCount += 1
   discardFlood()
   const error = new RunawayError(runaway)
   if (testState) testState.error ??= error
   throw error
 }
 
-function toRunaway(key: SiteKey, problem: string): Runaway {
+function toRunaway(key: SiteKey, problem: string, kind: Runaway['kind']): Runaway {
   const site: Site = JSON.parse(key)
   const stack = (new Error().stack ?? '')
     .split('\n')
     .filter((frame) => frame.replaceAll('\\', '/').includes(`/${site.file}:`))
     .flatMap((frame) => /^ +at (?:async )?(?:\w+\.)?(#?\w+) \(/.exec(frame)?.[1] ?? [])
-  return { ...site, problem, stack: stack.toReversed() }
+  return { ...site, kind, problem, stack: stack.toReversed() }
 }

@@ -3,14 +3,13 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { Site } from './diagnosis.ts'
 
 export interface Runaway extends Site {
+  /** A loop, or an endless chain of timers or RPCs. */
+  readonly kind: 'loop' | 'timers' | 'RPCs'
   /** What the code does, as the rest of a sentence that starts with the method. */
   readonly problem: string
   /** The methods on the call stack, outermost first; empty if unknown. */
   readonly stack: readonly string[]
 }
-
-/** Part of the message of every error that ends a loop. */
-export const INFINITE_LOOP = 'infinite loop'
 
 /** The invariant that a run violates if it never finishes. */
 export const TERMINATION_INVARIANT = 'Comes to an End'

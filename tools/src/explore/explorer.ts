@@ -1,11 +1,10 @@
 import { availableParallelism } from 'node:os'
 import { Tinypool } from 'tinypool'
 import { UsageError } from '../cli/exit.ts'
-import { INFINITE_LOOP, TERMINATION_INVARIANT } from '../diagnose/runaway.ts'
+import { TERMINATION_INVARIANT } from '../diagnose/runaway.ts'
 import { compileWorker } from './bundle.ts'
-import type { Violation } from './run.ts'
 import type { GeneratorOptions, Schedule } from './schedule.ts'
-import type { Batch, SystemFailure, Tally } from './worker.ts'
+import type { Batch, FailingSeed, SystemFailure, Tally } from './worker.ts'
 
 export interface SeedSearch {
   /** The compiled part. */
@@ -44,8 +43,11 @@ const POLL_MS = 500
 export { TERMINATION_INVARIANT }
 
 /** Whether a run hangs where no loop guard stops it, so that rerunning it would too. */
-export function hadToBeKilled({ invariant, message }: Violation): boolean {
-  return invariant === TERMINATION_INVARIANT && !message.includes(INFINITE_LOOP)
+export function hadToBeKilled({
+  violation,
+  hasInfiniteLoop,
+}: Omit<FailingSeed, 'seed'>): boolean {
+  return violation.invariant === TERMINATION_INVARIANT && !hasInfiniteLoop
 }
 
 /** The current seed of a worker that is still starting, which can be slow under load. */
@@ -121,12 +123,12 @@ export class Explorer {
     return mergeTallies([tally], keepGoing)
   }
 
-  /** Runs one schedule. @returns the violation, or null. */
-  async runSchedule(code: string, schedule: Schedule): Promise<Violation | null> {
+  /** Runs one schedule. @returns null if it violates no invariant. */
+  async runSchedule(code: string, schedule: Schedule): Promise<FailingSeed | null> {
     const { seed } = schedule
     const search = { code, keepGoing: false, generatorOptions: UNUSED_OPTIONS, schedule }
     const { result } = await this.runRange(search, { from: seed, end: seed + 1 })
-    return result.found[0]?.violation ?? null
+    return result.found[0] ?? null
   }
 
   /** Runs a range of seeds in a worker, stopping if one hangs. */

@@ -11,9 +11,10 @@ import { loadPart } from './load.ts'
 import type { Schedule } from './schedule.ts'
 import { shrink } from './shrink.ts'
 import { caseFileName, logCase, writeHistoryDiagram, writeTimeline } from './timeline.ts'
+import type { FailingSeed } from './worker.ts'
 
 /** A seed that violated an invariant, with everything needed to report it. */
-export interface Finding extends FailingCase {
+export interface Finding extends FailingCase, Pick<FailingSeed, 'hasInfiniteLoop'> {
   /** The compiled part. */
   readonly code: string
   /** The command that replays the seed. */
@@ -102,11 +103,11 @@ export async function showCounterexample(
 
 /** Prints a finding, shrinks it, and opens its timeline if possible. */
 export async function showFinding(
-  finding: Finding,
+  { hasInfiniteLoop = false, ...finding }: Finding,
   options: ShowOptions,
 ): Promise<void> {
   const { violation, foundWithSeed, schedule, replay, part } = finding
-  const isHanging = hadToBeKilled(violation)
+  const isHanging = hadToBeKilled({ violation, hasInfiniteLoop })
   const timeSuffix = isHanging ? '' : ` after ${formatMs(violation.atMs)}`
   printLine(`\nSeed ${foundWithSeed} breaks ${part}${timeSuffix}:\n`)
   printLine(`  ${violation.message}`)

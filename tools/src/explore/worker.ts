@@ -1,4 +1,5 @@
 import { isSystemError } from '../cli/exit.ts'
+import { countAborts } from '../diagnose/guard.ts'
 import { sendConsoleToStderr } from '../diagnose/learner-log.ts'
 import { takeCoverage } from '../simulator/coverage.ts'
 import type { Part } from '../simulator/index.ts'
@@ -30,6 +31,8 @@ export interface SystemFailure {
 export interface FailingSeed {
   readonly seed: number
   readonly violation: Violation
+  /** Set if a loop guard fired. The violation may be only a consequence of that. */
+  readonly hasInfiniteLoop?: boolean
 }
 
 export interface Tally {
@@ -72,11 +75,15 @@ async function runSeeds(batch: Batch): Promise<Tally> {
     batch.at[0] = seed
     const schedule =
       batch.schedule ?? generateSchedule(seed, batch.generatorOptions, part)
+    const abortsBefore = countAborts()
     const outcome = await runSchedule(part, schedule)
     seeds += 1
     simulatedMs += outcome.simulatedMs
     events += outcome.events
-    if (outcome.violation) failingSeeds.push({ seed, violation: outcome.violation })
+    const { violation } = outcome
+    const hasInfiniteLoop = countAborts() > abortsBefore
+    if (violation)
+      failingSeeds.push({ seed, violation, ...(hasInfiniteLoop && { hasInfiniteLoop }) })
   }
   return { seeds, simulatedMs, events, found: failingSeeds, reached: takeCoverage(part) }
 }

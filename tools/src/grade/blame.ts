@@ -56,7 +56,7 @@ export async function blameStop(
   seeds: number,
 ): Promise<Blame> {
   // A loop's own location is known, but RPCs are often sent on another method's behalf.
-  if (test === null || (runaway && !runaway.problem.includes('RPCs'))) return NO_BLAME
+  if (test === null || (runaway && runaway.kind !== 'RPCs')) return NO_BLAME
   const trial = testTrial(trials, test, seeds)
   // Every trial that doesn't finish is slow, so first ask a test that fails at once.
   const quickBlame = await withRuleTests(

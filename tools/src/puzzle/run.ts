@@ -85,7 +85,8 @@ export async function rerunPuzzle(
   const code = await compileFolder(repoRelativePath(puzzleCodeDir(puzzle)))
   const part = await loadPart(code)
   const explorer = await Explorer.create(1, RUN_LIMITS)
-  const violation = await explorer.runSchedule(code, failingCase.schedule)
+  const failure = await explorer.runSchedule(code, failingCase.schedule)
+  const violation = failure?.violation ?? null
   await explorer.close()
   if (violation?.invariant === TERMINATION_INVARIANT) return { violation, shown: null }
   const outDir = join(puzzleRunsDir(puzzle), 'again')
