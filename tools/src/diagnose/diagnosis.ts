@@ -59,16 +59,19 @@ export function formatDiagnoses(
     : [...shown, `${label}: also ${otherLocations.join(', ')}`]
 }
 
+/** @returns no lines if the file cannot be read. */
+export function readLines(path: string): string[] {
+  try {
+    return readFileSync(path, 'utf8').split(/\r?\n/)
+  } catch {
+    return []
+  }
+}
+
 /** A line of a file with its neighbors; empty if the file cannot be read. */
 export function codeFrame(path: string, line: number): string {
-  let lines: string[]
-  try {
-    lines = readFileSync(path, 'utf8').split(/\r?\n/)
-  } catch {
-    return ''
-  }
   const first = Math.max(0, line - 1 - CONTEXT_LINES)
-  return lines
+  return readLines(path)
     .slice(first, line + CONTEXT_LINES)
     .map((text, i) => {
       const lineNumber = first + i + 1

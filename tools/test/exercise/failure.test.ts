@@ -16,7 +16,7 @@ const context = {
 }
 
 /** A failed assertion in a test named x. */
-function failedTest(error: { message: string; diff?: string }) {
+function failedTest(error: { message: string; diff?: string; replayNote?: string }) {
   return { name: 'x', seed: null, errors: [{ name: 'AssertionError', ...error }] }
 }
 
@@ -83,9 +83,9 @@ describe('a failure report', () => {
   })
 
   test('omits the replay command that would run the solution', async () => {
-    const message = 'wrong value\n  replay: ./dotest.sh part1 x --seed 1'
+    const replayNote = '\n  replay: ./dotest.sh part1 x --seed 1'
     const { why, details } = await explainTestFailure(
-      failedTest({ message }),
+      failedTest({ message: 'wrong value', replayNote }),
       null,
       context,
     )
