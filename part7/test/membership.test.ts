@@ -559,6 +559,9 @@ scenario(
   },
 )
 
+/** For scenarios that must act within a fraction of a millisecond. */
+const SIMULATOR_ONLY = { network: 'simulated' } as const
+
 // The bug found in 2015: leaders of two terms each change the same configuration by one
 // server, and the two results have majorities that don't overlap. The fix is that a
 // leader must commit an entry from its own term before it starts a change.
@@ -643,6 +646,7 @@ for (const [name, { first, second }] of Object.entries(TWO_CHANGES)) {
       const finalMembers = membersAfter(afterFirstChange, secondChange)
       await waitForMembers(h, finalMembers, finalMembers)
     },
+    SIMULATOR_ONLY,
   )
 }
 
@@ -725,26 +729,36 @@ scenario('a transfer fails if its target cannot catch up', 3, async (h) => {
   expect(await client.get('x')).toMatchObject({ value: 'meanwhile' })
 })
 
-scenario('writes continue when the target crashes during a transfer', 3, async (h) => {
-  const { id } = await waitForReadyLeader(h)
-  const [to] = otherMembers(h, id) as [number]
-  await underLoad(h, async () => {
-    const outcomes = await transferPartway(h, id, to)
-    await h.crashPeer(to)
-    await h.sleepMs(ELECTION_MS)
-    expect(outcomes).toHaveLength(1)
-  })
-})
+scenario(
+  'writes continue when the target crashes during a transfer',
+  3,
+  async (h) => {
+    const { id } = await waitForReadyLeader(h)
+    const [to] = otherMembers(h, id) as [number]
+    await underLoad(h, async () => {
+      const outcomes = await transferPartway(h, id, to)
+      await h.crashPeer(to)
+      await h.sleepMs(ELECTION_MS)
+      expect(outcomes).toHaveLength(1)
+    })
+  },
+  SIMULATOR_ONLY,
+)
 
-scenario('a leader that crashes during a transfer is replaced', 3, async (h) => {
-  const { id, term } = await waitForReadyLeader(h)
-  const [to] = otherMembers(h, id) as [number]
-  await underLoad(h, async () => {
-    await transferPartway(h, id, to)
-    await h.crashPeer(id)
-  })
-  expect((await h.checkSingleLeader()).term).toBeGreaterThan(term)
-})
+scenario(
+  'a leader that crashes during a transfer is replaced',
+  3,
+  async (h) => {
+    const { id, term } = await waitForReadyLeader(h)
+    const [to] = otherMembers(h, id) as [number]
+    await underLoad(h, async () => {
+      await transferPartway(h, id, to)
+      await h.crashPeer(id)
+    })
+    expect((await h.checkSingleLeader()).term).toBeGreaterThan(term)
+  },
+  SIMULATOR_ONLY,
+)
 
 scenario(
   'a leader serves no lease reads after starting a transfer',

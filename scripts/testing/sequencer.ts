@@ -20,7 +20,7 @@ export class LongestFirstSequencer extends BaseSequencer {
 
 /** Keeps each project's files together, since they share loaded modules. */
 function rank({ project, moduleId }: TestSpecification): number {
-  if (project.name !== 'tools') return SLOWEST_FILES.length + 1
+  if (project.name === 'playground') return SLOWEST_FILES.length + 1
   const position = SLOWEST_FILES.findIndex((name) =>
     moduleId.endsWith(`/${name}.test.ts`),
   )

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** Runs the real vitest configuration on a tiny checkout with glob syntax in its path. */
 import {
   cpSync,

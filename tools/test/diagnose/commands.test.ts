@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** What dotest.sh and the explorer print for a beginner's slips, end to end. */
 
 import { readFileSync } from 'node:fs'

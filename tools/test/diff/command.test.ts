@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** End-to-end tests of parts-diff, from the command line to the page in a browser. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** The grader blames the right method, and shows only failures that the code has. */
 
 import { readFileSync, writeFileSync } from 'node:fs'

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** Carries whole solutions over to the next part. EXERCISE_ALL=1 tries every variation. */
 
 import { mkdirSync, writeFileSync } from 'node:fs'

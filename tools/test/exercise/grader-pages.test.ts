@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** The grader's pages show the student's own code, and their commands reproduce them. */
 
 import {

@@ -1,6 +1,6 @@
 // @module-tag slow
-// @module-tag real-time
 /** Exercises outlive the release that created them, so its solutions must still pass. */
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,6 +14,7 @@ import { SolutionPatcher } from '../../src/exercise/solution-patcher.ts'
 import { translatorFor } from '../../src/exercise/upgrade.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { linkPackages } from '../../src/parts/packages.ts'
+import { exhaustiveUnless } from '../sizes.ts'
 import { newFolderPath, SLOW } from './copy.ts'
 import { rewordMessages } from './reword.ts'
 
@@ -22,8 +23,26 @@ const PARTS = ['part1', 'part2', 'part3', 'part4', 'part5', 'part6', 'part7']
 // If only the reworded solution fails, a graded test compares a message without
 // `wording` from tools/harness.
 const RELEASES = [
-  { commit: '5603cf0477fd7ce201ad28568f21389f15842abc', messages: 'original' },
-  { commit: 'a47c0902be72bd2574793c70205390cf68ebc42f', messages: 'reworded' },
+  {
+    commit: '5603cf0477fd7ce201ad28568f21389f15842abc',
+    messages: 'original',
+    sample: 'part7',
+  },
+  {
+    commit: 'a47c0902be72bd2574793c70205390cf68ebc42f',
+    messages: 'reworded',
+    sample: 'part5',
+  },
+  {
+    commit: 'c7b816b27e74f2b2eedd0526a092f6b615a8c310',
+    messages: 'original',
+    sample: 'part3',
+  },
+  {
+    commit: '342fefe01b58e04ca4dcaba98b9d5a2c9ea2aeca',
+    messages: 'original',
+    sample: 'part2',
+  },
 ]
 
 /** Every graded test runs, but an incompatibility doesn't take many seeds to show. */
@@ -46,24 +65,26 @@ function extractSolution(commit: string, part: string): string {
   return folder
 }
 
-describe.each(RELEASES)('$commit with $messages messages', ({ commit, messages }) => {
-  test.each(PARTS)('the solution of %s gets a full score', SLOW, async (part) => {
-    const folder = extractSolution(commit, part)
-    if (messages === 'reworded') rewordMessages(join(folder, 'src'))
-    const name = `exercises/${part}`
-    const outDir = join(folder, 'out')
-    const graded = await grade({ root: ROOT, name, folder, outDir, ...SEEDS })
-    expect(graded.failure).toBeNull()
-    expect(graded.percent).toBe(100)
-  })
-})
+describe.each(RELEASES)(
+  '$commit with $messages messages',
+  ({ commit, messages, sample }) => {
+    for (const part of PARTS)
+      test(`the solution of ${part} gets a full score`, {
+        ...SLOW,
+        ...exhaustiveUnless(part === sample),
+      }, async () => {
+        const folder = extractSolution(commit, part)
+        if (messages === 'reworded') rewordMessages(join(folder, 'src'))
+        const name = `exercises/${part}`
+        const outDir = join(folder, 'out')
+        const graded = await grade({ root: ROOT, name, folder, outDir, ...SEEDS })
+        expect(graded.failure).toBeNull()
+        expect(graded.percent).toBe(100)
+      })
+  },
+)
 
-const COMMITS = [
-  ...RELEASES.map(({ commit }) => commit),
-  'c7b816b27e74f2b2eedd0526a092f6b615a8c310',
-]
-
-describe.each(COMMITS)('the code of %s', (commit) => {
+describe.each(RELEASES)('the code of $commit', ({ commit }) => {
   test.each(PARTS.slice(1))('is not mistaken for the student’s code in %s', (part) => {
     const from = extractSolution(commit, PARTS[PARTS.indexOf(part) - 1] ?? '')
     const folder = newFolderPath(part)

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** The grader stops code that never finishes, and says where it is. */
 
 import { readFileSync } from 'node:fs'

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 import { realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { execa } from 'execa'

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** Misbehaving parts, case files and systems that the explorer must handle. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -34,7 +34,7 @@ export function fuzz<T>(
 ): void {
   const timeout = fuzzSeconds(process.env) * 1000 + BATCH_TIMEOUT_MS
   test(name, () => runFuzz(input, property, { env: {}, batchSize: QUICK_BATCH_SIZE }))
-  test(`${name}, at full size`, { tags: 'slow', timeout }, () =>
+  test(`${name}, at full size`, { tags: ['slow', 'exhaustive'], timeout }, () =>
     runFuzz(input, property),
   )
 }

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** The verdict must not depend on where a server keeps its state. */
 
 import { readFileSync } from 'node:fs'

@@ -1,6 +1,7 @@
 // @module-tag slow
 // @module-tag real-time
 /** Installs the package into an empty directory, as a user without a clone would. */
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
   cpSync,
@@ -16,6 +17,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
+import { exhaustiveUnless } from '../sizes.ts'
 import { commitWorkingTree, putAndGet } from './fixtures.ts'
 
 const TIMEOUT_MS = 300_000
@@ -60,9 +62,12 @@ test('a command that was installed without being built says what to do', () => {
   expect(String(stderr)).toMatch(/^error: .*--ignore-scripts=false.*\n$/)
 })
 
-test.each(['a tarball', 'a git URL'])(
-  'installing from %s provides working commands and types',
-  async (source) => {
+// From a git URL, npm also installs the development tools and builds the package again.
+for (const source of ['a tarball', 'a git URL'])
+  test(`installing from ${source} provides working commands and types`, {
+    timeout: TIMEOUT_MS,
+    ...exhaustiveUnless(source === 'a tarball'),
+  }, async () => {
     const home = mkdtempSync(join(folder, 'home-'))
     writeFileSync(join(home, 'package.json'), '{}')
     run(
@@ -100,6 +105,4 @@ test.each(['a tarball', 'a git URL'])(
     expect(run(home, 'node', example)).toContain('not linearizable')
     const types = readFileSync(join(example, '../index.d.ts'), 'utf8')
     expect(types).toContain('export declare function checkHistory')
-  },
-  TIMEOUT_MS,
-)
+  })

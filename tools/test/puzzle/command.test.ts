@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** Runs the puzzle CLI in a scratch copy, so that real progress is left alone. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag real-time
 /** For each kind of page with a Replay command, running it reproduces the page's events. */
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'

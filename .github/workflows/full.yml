@@ -1,0 +1,25 @@
+# The exhaustive variants, which are too slow for every push.
+name: Full CI
+on:
+  schedule:
+    - cron: "17 3 * * 1"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  full:
+    runs-on: ubuntu-24.04
+    # The network namespace tests need root and mounts. --init reaps killed servers.
+    container:
+      image: node:24-bookworm
+      options: --privileged --init
+    timeout-minutes: 240
+    steps:
+      - uses: actions/checkout@34e114876b0b11c390a56381ad16ebd13914f8d5 # v4.3.1
+        with:
+          persist-credentials: false
+          # The grader is tested against the solutions of earlier releases.
+          fetch-depth: 0
+      # Git rejects a checkout that belongs to another user.
+      - run: chown -R root:root . "$HOME"
+      - run: bash .ci/run --full
