@@ -18,9 +18,7 @@ export class LongestFirstSequencer extends BaseSequencer {
   }
 }
 
-/** Keeps each project's files together, since they share loaded modules. */
-function rank({ project, moduleId }: TestSpecification): number {
-  if (project.name === 'playground') return SLOWEST_FILES.length + 1
+function rank({ moduleId }: TestSpecification): number {
   const position = SLOWEST_FILES.findIndex((name) =>
     moduleId.endsWith(`/${name}.test.ts`),
   )

@@ -117,7 +117,7 @@ describe('a merge', () => {
   })
 })
 
-describe('in a checkout', () => {
+describe('in a checkout', { tags: 'slow' }, () => {
   const PARTS = ['part1', 'part2', 'part3']
   const [FIRST, SECOND, THIRD] = PARTS.map((part) => `${part}/src/raft.ts`) as [
     string,

@@ -98,8 +98,10 @@ function expectRestored({ chunks, snapshots }: Replica, text: string): void {
 
 describe.each<Backend>(['MemoryStorage', 'FileStorage'])('%s', (backend) => {
   const footer = '{"bytes":0,"crc32":"00000000"}\n'
+  // `unit: 'binary'` would first spend a second on a table of all code points.
+  const codePoint = fc.nat(0x10ffff).map((n) => String.fromCodePoint(n).toWellFormed())
   const chunk = fc.oneof(
-    fc.string({ unit: 'binary' }),
+    fc.string({ unit: codePoint }),
     fc.constantFrom('', '\n', 'a\r\nb', '\0', '\ufeff', '{', footer, '☃'.repeat(30_000)),
   )
 

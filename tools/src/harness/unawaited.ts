@@ -13,6 +13,9 @@ interface Call {
   isMisread: boolean
 }
 
+/** The call, and the scenario's line if a helper makes the call. */
+const CALLER_FRAMES = 2
+
 /** The file and line of a stack frame. */
 const STACK_FRAME_PATTERN = /(?:\(|at )(?:async )?(?:file:\/\/)?([^()]+):(\d+):\d+\)?$/
 
@@ -54,11 +57,16 @@ export class AwaitChecker {
    * wrapping the promise, leaves the order of all microtasks as it is.
    */
   private track(method: string, promise: Promise<unknown>, caller: () => unknown): void {
+    // This runs for every call, and Vitest's limit of 100 frames makes stacks expensive.
+    const { stackTraceLimit } = Error
+    Error.stackTraceLimit = 0
     const error = new Error(
       `${method}() returns a promise that the scenario never awaits; ` +
         'add "await", or "void" to let it run in the background',
     )
+    Error.stackTraceLimit = CALLER_FRAMES
     Error.captureStackTrace(error, caller)
+    Error.stackTraceLimit = stackTraceLimit
     const call = { method, promise, error, isMisread: false }
     this.unawaited.add(call)
     const get = (prototype: object, key: string | symbol): unknown => {
