@@ -4,6 +4,9 @@
  */
 import { diffArrays } from 'diff'
 
+/** A method or function, up to its parameters. */
+const METHOD_HEADER = /^ {0,2}\w[\w <>]*\(/
+
 /** Replaces the lines from `start` up to `end`. If they are equal, it inserts. */
 interface Hunk {
   readonly start: number
@@ -38,7 +41,7 @@ class LineMap {
   constructor(before: readonly string[], after: readonly string[]) {
     this.before = before
     this.after = after
-    this.kept = pairLines([...before.entries()], [...after.entries()])
+    this.kept = pairLines(withMethodNames(before), withMethodNames(after))
     const taken = new Set(this.kept.values())
     const trimmed = (lines: readonly string[]): NumberedLine[] =>
       lines.map((line, i) => [i, line.trim()])
@@ -97,6 +100,17 @@ class LineMap {
 
 type NumberedLine = readonly [index: number, text: string]
 
+/** Lines count as kept only within their method. Otherwise they have moved. */
+function withMethodNames(lines: readonly string[]): NumberedLine[] {
+  let method = ''
+  return lines.map((line, i) => {
+    method = METHOD_HEADER.exec(line)?.[0] ?? method
+    const key = `${method}\0${line}`
+    if (/^ {0,2}\}$/.test(line)) method = ''
+    return [i, key]
+  })
+}
+
 function pairLines(
   before: readonly NumberedLine[],
   after: readonly NumberedLine[],
@@ -126,9 +140,9 @@ function hunksBetween(before: readonly string[], after: readonly string[]): Hunk
   return hunks
 }
 
-/** Whole methods and functions come with a blank line, and are barely indented. */
+/** Whole methods and functions come with a blank line. */
 function methodHeaders(lines: readonly string[]): string[] {
-  return lines.includes('') ? lines.filter((line) => /^ {0,2}\w.*\(/.test(line)) : []
+  return lines.includes('') ? lines.filter((line) => METHOD_HEADER.test(line)) : []
 }
 
 function apply(lines: readonly string[], hunks: readonly Hunk[]): string {

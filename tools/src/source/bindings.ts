@@ -9,7 +9,7 @@ export interface Binding {
   readonly uses: readonly Use[]
 }
 
-export interface Use {
+interface Use {
   readonly offset: number
   /** As in `{ index }`, where the name is also a property's. */
   readonly isShorthand: boolean
@@ -17,7 +17,7 @@ export interface Use {
 
 export interface Bindings {
   readonly declared: readonly Binding[]
-  /** Globals and inherited members, or mistakes. Members start with `this.`. */
+  /** Globals and inherited members, or typos. Members start with `this.`. */
   readonly undeclared: ReadonlySet<string>
 }
 

@@ -123,11 +123,8 @@ test('methods that share a renamed field are blamed together', SLOW, async () =>
   expect(failure?.mistake).toMatch(/, onVoteReply \(also check .*countVotes/)
 })
 
-const MATCH_INDEX_CODE: Record<string, string> = {
-  part2: quote('part2', 'oldMatchIndex, args.prevLogIndex + args.entries.length'),
-  part3: quote('part3', 'oldMatchIndex, args.prevLogIndex + args.entries.length'),
-  part4: quote('part4', 'oldMatchIndex, args.prevLogIndex + args.entries.length'),
-}
+/** Its last occurrence computes matchIndex. */
+const LAST_NEW_INDEX = quote('part3', 'args.prevLogIndex + args.entries.length')
 
 test.each([
   ['part2', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
@@ -136,9 +133,11 @@ test.each([
   // Part 4 neither asks for this method nor grades its rule tests.
   ['part4', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
 ])('in %s, matchIndex = %s is explained', SLOW, async (part, expression) => {
-  const { failure } = await gradeFolder(
-    solutionWith(part, [MATCH_INDEX_CODE[part] ?? '', expression]),
-  )
+  const folder = copySolution(part)
+  const pieces = readFileSync(join(folder, RAFT_FILE), 'utf8').split(LAST_NEW_INDEX)
+  const tail = pieces.pop()
+  writeFileSync(join(folder, RAFT_FILE), pieces.join(LAST_NEW_INDEX) + expression + tail)
+  const { failure } = await gradeFolder(folder)
   expect(failure?.why).toMatch(
     /^onAppendReply: .*set matchIndex .* never from nextIndex/,
   )
