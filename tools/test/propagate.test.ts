@@ -88,6 +88,12 @@ describe('a merge', () => {
       'void {\n    for (const index of sorted) this.note(0)',
     ],
     [
+      'a line that the other side has extracted',
+      replace('note(index)', 'note(0)'),
+      extractLoop,
+      'void {\n    for (const index of sorted) this.note(0)',
+    ],
+    [
       'two new methods in one place',
       replace('  note(', '  a(): void {}\n\n$&'),
       replace('  note(', '  b(): void {}\n\n$&'),

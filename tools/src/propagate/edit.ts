@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { ROOT } from '../cli/root.ts'
 import { findBindings } from '../source/bindings.ts'
 import { type MergeInput, type MergeResult, merge } from './git.ts'
-import { shareHunks } from './hunks.ts'
+import { mergeHunks } from './hunks.ts'
 import { applyRenames, findRenames, type Rename } from './renames.ts'
 
 export class Edit {
@@ -31,10 +31,10 @@ export class Edit {
   applyTo({ label, text }: MergeInput): MergeResult {
     const renamed = applyRenames(text, this.path, this.renames)
     const target = { label, text: this.rewraps ? format(renamed, this.path) : renamed }
-    const plain = merge(target, this.base, { label: this.path, text: this.after })
+    const edit = { label: this.path, text: this.after }
+    const plain = merge(target, this.base, edit)
     if (!plain.hasConflicts) return plain
-    const { base, edited } = shareHunks(target.text, this.base, this.after)
-    const finer = merge(target, base, { label: this.path, text: edited })
+    const finer = mergeHunks(target, this.base, edit)
     // A line that moved to another method may have left its variables behind.
     const known = [target.text, this.after].flatMap((each) => this.undeclaredIn(each))
     const isBroken =

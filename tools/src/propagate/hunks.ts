@@ -3,9 +3,12 @@
  * that the other changes. This settles those cases, and leaves the real conflicts to git.
  */
 import { diffArrays } from 'diff'
+import { type MergeInput, type MergeResult, merge } from './git.ts'
 
 /** A method or function, up to its parameters. */
 const METHOD_HEADER = /^ {0,2}\w[\w <>]*\(/
+
+const TAG_SEPARATOR = '\u0001'
 
 /** Replaces the lines from `start` up to `end`. If they are equal, it inserts. */
 interface Hunk {
@@ -14,8 +17,30 @@ interface Hunk {
   readonly lines: readonly string[]
 }
 
+/** Like `merge`, but with conflicts only where both sides change the same lines. */
+export function mergeHunks(
+  target: MergeInput,
+  base: string,
+  edit: MergeInput,
+): MergeResult {
+  const first = shareHunks(target.text, base, edit.text)
+  // It may be the target that has moved the lines.
+  const second = shareHunks(first.edited, first.base, target.text)
+  const tag = (text: string): string =>
+    withMethodNames(text.split('\n'))
+      .map(([, line]) => line)
+      .join('\n')
+  const { text, hasConflicts } = merge(
+    { ...target, text: tag(second.edited) },
+    tag(second.base),
+    { ...edit, text: tag(first.edited) },
+  )
+  const lines = text.split('\n').map((line) => line.split(TAG_SEPARATOR)[0])
+  return { text: lines.join('\n'), hasConflicts }
+}
+
 /** Copies to both `base` and `edited` the target's hunks that don't overlap the edit. */
-export function shareHunks(
+function shareHunks(
   target: string,
   base: string,
   edited: string,
@@ -105,7 +130,7 @@ function withMethodNames(lines: readonly string[]): NumberedLine[] {
   let method = ''
   return lines.map((line, i) => {
     method = METHOD_HEADER.exec(line)?.[0] ?? method
-    const key = `${method}\0${line}`
+    const key = line + TAG_SEPARATOR + method
     if (/^ {0,2}\}$/.test(line)) method = ''
     return [i, key]
   })
