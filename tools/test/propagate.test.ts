@@ -23,6 +23,8 @@ const CODE = `export class Log {
   }
 }
 `
+const LONG_NAME = 's'.repeat(60)
+
 type Change = (text: string) => string
 const replace = (from: string | RegExp, to: string) => (text: string) => {
   expect(text).toMatch(from)
@@ -77,9 +79,16 @@ describe('a merge', () => {
     ],
     [
       'a rename that wraps a line',
-      (text) => format(text.replace(/\bsorted/g, 's'.repeat(60)), 'a.ts'),
+      (text) => format(text.replace(/\bsorted/g, LONG_NAME), 'a.ts'),
       replace('note(index)', 'note(-index)'),
       's)\n      this.note(-index)',
+    ],
+    [
+      'a rename that wraps every line with the name',
+      (text) =>
+        format(text.replace(/index( of.*)index/, `${LONG_NAME}$1${LONG_NAME}`), 'a.ts'),
+      replace('note(index)', 'note(-index)'),
+      `note(-${LONG_NAME})`,
     ],
     [
       'a line into an extracted method',

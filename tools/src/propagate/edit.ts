@@ -35,12 +35,13 @@ export class Edit {
     const plain = merge(target, this.base, edit)
     if (!plain.hasConflicts) return plain
     const finer = mergeHunks(target, this.base, edit)
+    // It may be the target that has moved the lines.
+    const attempts = [finer, mergeHunks(edit, this.base, target)]
     // A line that moved to another method may have left its variables behind.
     const known = [target.text, this.after].flatMap((each) => this.undeclaredIn(each))
-    const isBroken =
-      !finer.hasConflicts &&
-      this.undeclaredIn(finer.text).some((name) => !known.includes(name))
-    return isBroken ? plain : finer
+    const isSound = ({ text, hasConflicts }: MergeResult): boolean =>
+      !hasConflicts && this.undeclaredIn(text).every((name) => known.includes(name))
+    return attempts.find(isSound) ?? (finer.hasConflicts ? finer : plain)
   }
 
   private undeclaredIn(text: string): string[] {

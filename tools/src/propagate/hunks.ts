@@ -23,17 +23,15 @@ export function mergeHunks(
   base: string,
   edit: MergeInput,
 ): MergeResult {
-  const first = shareHunks(target.text, base, edit.text)
-  // It may be the target that has moved the lines.
-  const second = shareHunks(first.edited, first.base, target.text)
+  const shared = shareHunks(target.text, base, edit.text)
   const tag = (text: string): string =>
     withMethodNames(text.split('\n'))
       .map(([, line]) => line)
       .join('\n')
   const { text, hasConflicts } = merge(
-    { ...target, text: tag(second.edited) },
-    tag(second.base),
-    { ...edit, text: tag(first.edited) },
+    { ...target, text: tag(target.text) },
+    tag(shared.base),
+    { ...edit, text: tag(shared.edited) },
   )
   const lines = text.split('\n').map((line) => line.split(TAG_SEPARATOR)[0])
   return { text: lines.join('\n'), hasConflicts }

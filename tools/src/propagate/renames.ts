@@ -2,11 +2,14 @@
 import { type Binding, findBindings } from '../source/bindings.ts'
 import { findDefinitions } from '../source/definitions.ts'
 
+const MAX_LINE_LENGTH = 100
+const NEARBY_CHARS = 12
+
 /** A binding, with what identifies it in another version of its file. */
 interface Traits extends Binding {
   /** The definition that declares it, such as `ConsensusModule.submit`. */
   readonly owner: string
-  /** The lines that use it, with all bindings blanked out. */
+  /** The code around its uses, without the names of bindings of its kind. */
   readonly shapes: ReadonlySet<string>
   /** What precedes the name in its declaration, such as `for (const `. */
   readonly prefix: string
@@ -71,7 +74,7 @@ export function applyRenames(
   return result
 }
 
-/** The candidate that is used in the most similar lines. Other traits break ties. */
+/** The candidate that is used in the most similar code. Other traits break ties. */
 function counterpart(binding: Traits, candidates: readonly Traits[]): Traits | null {
   let best: Traits | null = null
   let bestScore = 0
@@ -94,23 +97,50 @@ function describeBindings(text: string, file: string): Traits[] {
   const { declared } = findBindings(text, file)
   if (declared.length === 0) return []
   const definitions = findDefinitions(text, file)
-  const blanked = text.split('')
-  for (const { name, uses } of declared) {
-    for (const { offset } of uses) blanked.fill('', offset, offset + name.length)
-  }
-  const shapeAt = (offset: number): string => {
-    const start = text.lastIndexOf('\n', offset) + 1
-    const line = blanked.slice(start, text.indexOf('\n', offset))
-    return line
-      .with(offset - start, '\0')
-      .join('')
-      .trim()
-  }
+  const variables = blankOut(
+    text,
+    declared.filter(({ isMember }) => !isMember),
+  )
+  const members = blankOut(
+    text,
+    declared.filter(({ isMember }) => isMember),
+  )
   return declared.map((binding) => {
+    const chars = binding.isMember ? members : variables
+    const uses = binding.uses.map(({ offset }) => surroundings(chars, offset))
     const line = text.slice(0, binding.uses[0]?.offset).split('\n').length
     const owner = definitions.findLast((d) => d.firstLine <= line && line <= d.lastLine)
-    const shapes = new Set(binding.uses.map(({ offset }) => shapeAt(offset)))
-    const [prefix = ''] = [...shapes][0]?.split('\0') ?? []
-    return { ...binding, owner: owner?.name ?? '', shapes, prefix }
+    const shapes = new Set(uses.flatMap(({ shapes }) => shapes))
+    return {
+      ...binding,
+      owner: owner?.name ?? '',
+      shapes,
+      prefix: uses[0]?.prefix ?? '',
+    }
   })
+}
+
+/** The text's characters, with empty strings in place of the bindings' names. */
+function blankOut(text: string, bindings: readonly Binding[]): string[] {
+  const chars = text.split('')
+  for (const { name, uses } of bindings) {
+    for (const { offset } of uses) chars.fill('', offset, offset + name.length)
+  }
+  return chars
+}
+
+/** One shape is the line. The other is the nearby code, however its lines are wrapped. */
+function surroundings(
+  chars: readonly string[],
+  offset: number,
+): { readonly prefix: string; readonly shapes: readonly string[] } {
+  const left = chars.slice(Math.max(0, offset - MAX_LINE_LENGTH), offset).join('')
+  const right = chars.slice(offset, offset + MAX_LINE_LENGTH).join('')
+  const prefix = left.slice(left.lastIndexOf('\n') + 1).trimStart()
+  const squeeze = (code: string): string => code.replace(/[\s,]/g, '')
+  const nearby = [
+    squeeze(left).slice(-NEARBY_CHARS),
+    squeeze(right).slice(0, NEARBY_CHARS),
+  ]
+  return { prefix, shapes: [`${prefix}\0${right.split('\n')[0]}`, nearby.join('\0')] }
 }
