@@ -124,7 +124,11 @@ function describeBindings(text: string, file: string): Traits[] {
 function blankOut(text: string, bindings: readonly Binding[]): string[] {
   const chars = text.split('')
   for (const { name, uses } of bindings) {
-    for (const { offset } of uses) chars.fill('', offset, offset + name.length)
+    for (const { offset, isShorthand } of uses) {
+      chars.fill('', offset, offset + name.length)
+      // After a rename, `{ term }` has to be spelled out as `{ term: newName }`.
+      if (isShorthand) chars[offset - 1] += `${name}: `
+    }
   }
   return chars
 }
