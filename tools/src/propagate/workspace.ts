@@ -2,7 +2,7 @@
  * The checkout, and the edits in it that still have to be propagated. It remembers the
  * last run, so that the next one neither repeats an edit nor reopens a resolved conflict.
  */
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Edit } from './edit.ts'
 import { changedFiles, gitPath, resolveCommit, textAt } from './git.ts'
@@ -46,7 +46,8 @@ export class Workspace {
 
   read(path: string): string | null {
     const file = join(this.root, path)
-    return existsSync(file) ? readFileSync(file, 'utf8') : null
+    const isFile = statSync(file, { throwIfNoEntry: false })?.isFile()
+    return isFile ? readFileSync(file, 'utf8') : null
   }
 
   committed(path: string): string | null {
