@@ -1,5 +1,5 @@
 /**
- * Marks a fragment of a part's code that a slow test relies on. `npm run check` reports it
+ * Marks a fragment of a part's code that a test relies on. `npm run check` reports it
  * when that code changes, and `npm run propagate` follows renames. Pass plain literals.
  *
  * @param _source a file, or a part's name for its `raft.ts`.

@@ -6,10 +6,10 @@ import { FAULT_KINDS, type Schedule } from '../../src/explore/schedule.ts'
 import { generatorOptionsFor } from '../../src/explore/search.ts'
 import { compilePart } from '../../src/parts/compile.ts'
 import { takeCoverage } from '../../src/simulator/coverage.ts'
-import { defaultSchedule, SLOW } from './helpers.ts'
+import { quote } from '../quote.ts'
+import { defaultSchedule, loadEditedPart, SLOW } from './helpers.ts'
 
-const code = await compilePart('part7')
-const part7 = await loadPart(code)
+const part7 = await loadPart(await compilePart('part7'))
 
 test('a removed server causes no Bounded Work violation', async () => {
   const schedule = defaultSchedule(part7, 548)
@@ -28,9 +28,8 @@ test('a leader that floods a follower is caught after a removal', SLOW, async ()
     file: null,
     forgets: true,
   }
-  const floodingPart = await loadPart(
-    code.replace('args.prevLogIndex > oldMatchIndex', 'true'),
-  )
+  const check = new RegExp(quote('part7', 'args.prevLogIndex > oldMatchIndex'))
+  const floodingPart = await loadEditedPart('part7', 'raft.ts', check, 'true')
   const { violation } = await runSchedule(floodingPart, schedule)
   expect(violation?.message).toMatch(/^Bounded Work: server [1-3] has lost/)
   expect((await runSchedule(part7, schedule)).violation).toBeNull()
