@@ -238,6 +238,13 @@ describe('in a checkout', { tags: 'slow' }, () => {
     expect(read(THIRD)).toContain('[3]')
   })
 
+  test('an edit that conflicts can be discarded', () => {
+    edit(SECOND, replace('[1]', '[2]'))
+    expect(run()).toEqual([THIRD])
+    git(`checkout -q ${SECOND} ${THIRD}`)
+    expect(run()).toEqual([])
+  })
+
   test('an edit can be revised, or discarded and made again', () => {
     for (const text of ['// one', '// two', '// two']) {
       if (read(THIRD).includes(text)) git('checkout -q .')

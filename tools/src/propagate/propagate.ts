@@ -61,6 +61,9 @@ function mergeInto(workspace: Workspace, source: string, target: string): boolea
   const [before, after] = [workspace.propagated(source), workspace.read(source)]
   const current = workspace.read(target)
   if (before === after || (current === null && before !== null)) return true
+  // Both were reverted by hand, so there is no edit left to undo.
+  if (after === workspace.committed(source) && current === workspace.committed(target))
+    return true
   if (after === null && current !== before) {
     workspace.conflicts.add(target)
     return false
