@@ -1,7 +1,8 @@
 // @module-tag slow
 // @module-tag real-time
 /** Membership changes and rolling restarts of real processes under load. */
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
+import { HttpTransport } from '../../src/operation/transport.ts'
 import { eventually, type ProcessCluster, run } from '../support/process-cluster.ts'
 import {
   expectReplicasEqual,
@@ -45,6 +46,19 @@ async function waitUntilMember(cluster: ProcessCluster, id: number): Promise<voi
     const status = await cluster.status(id)
     return status?.members.some((member) => member.id === id) || null
   })
+}
+
+/** Waits until every client has refreshed its server list, as it does every few seconds. */
+async function waitUntilDiscovered(address: string): Promise<void> {
+  const spy = vi.spyOn(HttpTransport.prototype, 'servers')
+  await eventually(`the clients did not discover ${address}`, async () => {
+    const { contexts, settledResults } = spy.mock
+    const informed = contexts.filter((_, i) => {
+      const result = settledResults[i]
+      return result?.type === 'fulfilled' && result.value.includes(address)
+    })
+    return new Set(informed).size === CLIENTS || null
+  }).finally(() => spy.mockRestore())
 }
 
 /** Removes a server with raft.sh, and waits for its process to exit. */
@@ -138,9 +152,11 @@ test(
     const load = new Load(cluster.addresses, CLIENTS, CLIENT_TIMEOUT_MS)
     await load.waitForOperations(OPERATIONS_PER_STEP)
     for (const oldId of [0, 1, 2]) {
-      const { id } = await cluster.reserveMember()
+      const { id, http } = await cluster.reserveMember()
       cluster.launch(id)
       await waitUntilMember(cluster, id)
+      // A client is stranded if all the servers it knows leave between two refreshes.
+      if (oldId === 2) await waitUntilDiscovered(http)
       await removeServer(cluster, oldId)
       await load.waitForOperations(OPERATIONS_PER_STEP)
     }
