@@ -4,12 +4,14 @@
  * How every command handles malicious arguments and unwritable output. Add new commands
  * to `COMMANDS`.
  */
+
 import { type SpawnOptions, spawn } from 'node:child_process'
 import { closeSync, openSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../src/cli/root.ts'
 import { runHere } from './run-here.ts'
+import { exhaustiveUnless } from './sizes.ts'
 
 /** Starting a process can be slow on a busy machine. */
 const SLOW = { timeout: 120_000 }
@@ -117,7 +119,8 @@ describe.each(COMMANDS)('%s', SLOW, (command, exitCode = 2) => {
 const PROGRAMS = COMMANDS.filter(([commandLine]) => !commandLine.includes(' '))
 
 describe.concurrent.each(PROGRAMS)('%s', SLOW, (command, exitCode = 2) => {
-  test('fails if it cannot write its output', async () => {
+  const options = exhaustiveUnless(command.startsWith('tools/bin/'))
+  test('fails if it cannot write its output', options, async () => {
     const result = await run(command, ['--help'], { path: '/dev/full' })
     expect(result.exitCode).toBe(exitCode)
     expect(result.stderr).toMatch(/^\S+: cannot write the results: ENOSPC.*\n$/)

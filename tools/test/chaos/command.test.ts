@@ -85,7 +85,7 @@ test('rejects a bug that calls code the later part lacks', async () => {
 describe.skipIf(skipReason !== null)(
   'with a network namespace for each server (needs root)',
   () => {
-    test('a short run is linearizable', async () => {
+    test('a short run is linearizable', { tags: 'exhaustive' }, async () => {
       const shortRun = ['--minutes', '0.1', '--network', 'namespaces', '--seed', '902']
       const { exitCode, stdout } = await runChaos('part6', ...shortRun)
       const { done, ...round } = JSON.parse(stdout)

@@ -7,6 +7,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
 import { quote } from '../quote.ts'
+import { exhaustiveUnless } from '../sizes.ts'
 
 const RAFT_FILE = 'part1/src/raft.ts'
 const METHOD_HEADER = quote('part1', '  private becomeLeader(): void {')
@@ -30,11 +31,19 @@ function injectCode(code: string) {
 /** The comment makes it run in a shell of its own, which must exit by itself. */
 const run = (command: string) => repo.run(`${command} # cold`)
 
+/** Both commands print the same diagnosis, so CI runs the explorer only with --full. */
+function withEachCommand(name: string, check: (command: string) => Promise<void>) {
+  for (const command of [DOTEST, EXPLORE])
+    test(`${command} ${name}`, exhaustiveUnless(command === DOTEST), () =>
+      check(command),
+    )
+}
+
 function readPage(output: string) {
   return readFileSync(new URL(/file:\/\/.*\.html$/m.exec(output)?.[0] ?? ''), 'utf8')
 }
 
-test.each([DOTEST, EXPLORE])('%s names a loop, and shows the run', async (command) => {
+withEachCommand('names a loop, and shows the run', async (command) => {
   injectCode(
     'for (;;) for (const p of this.peers) console.log(this.sendAppendEntries(p))',
   )
@@ -65,14 +74,14 @@ test('the explorer ends, although a real timer would keep it alive', async () =>
   expect(exitCode).toBe(1)
 })
 
-test.each([DOTEST, EXPLORE])('%s only warns if it passes anyway', async (command) => {
+withEachCommand('only warns if it passes anyway', async (command) => {
   injectCode('Math.random()')
   const { output, exitCode } = await run(command)
   expect(output).toContain(`warning: ${LOCATION}: becomeLeader uses Math.random,`)
   expect(exitCode).toBe(0)
 })
 
-test.each([DOTEST, EXPLORE])('%s shows a type error first', async (command) => {
+withEachCommand('shows a type error first', async (command) => {
   injectCode('this.votesRecieved.clear()')
   const { output } = await run(command)
   const [, after = ''] = output.split(
@@ -123,7 +132,7 @@ test('a vague failure lists the rules that the code breaks', async () => {
   expect(output).toMatch(/no single leader.*tests fail too.*needs a majority of votes/s)
 })
 
-test.each([DOTEST, EXPLORE])('%s says who called a crashing method', async (command) => {
+withEachCommand('says who called a crashing method', async (command) => {
   injectCode('[].length = -1')
   const { output } = await run(command)
   expect(output).toMatch(/Invalid array length.*becomeLeader.*called from countVotes/s)

@@ -10,6 +10,7 @@ import { readPlan } from '../../src/exercise/plan.ts'
 import { grade } from '../../src/grade/grade.ts'
 import { SubmissionRunner } from '../../src/grade/submission-runner.ts'
 import { quote } from '../quote.ts'
+import { exhaustiveUnless } from '../sizes.ts'
 import { copySolution, replaceInFile, SLOW } from './copy.ts'
 
 const RAFT_FILE = 'src/raft.ts'
@@ -126,22 +127,29 @@ test('methods that share a renamed field are blamed together', SLOW, async () =>
 /** Its last occurrence computes matchIndex. */
 const LAST_NEW_INDEX = quote('part3', 'args.prevLogIndex + args.entries.length')
 
-test.each([
+for (const [part, expression] of [
   ['part2', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
   ['part2', 'this.nextIndexOf(peer.id) - 1'],
   ['part3', 'this.nextIndexOf(peer.id) - 1'],
   // Part 4 neither asks for this method nor grades its rule tests.
   ['part4', 'this.nextIndexOf(peer.id) - 1 + args.entries.length'],
-])('in %s, matchIndex = %s is explained', SLOW, async (part, expression) => {
-  const folder = copySolution(part)
-  const pieces = readFileSync(join(folder, RAFT_FILE), 'utf8').split(LAST_NEW_INDEX)
-  const tail = pieces.pop()
-  writeFileSync(join(folder, RAFT_FILE), pieces.join(LAST_NEW_INDEX) + expression + tail)
-  const { failure } = await gradeFolder(folder)
-  expect(failure?.why).toMatch(
-    /^onAppendReply: .*set matchIndex .* never from nextIndex/,
-  )
-})
+] as const)
+  test(`in ${part}, matchIndex = ${expression} is explained`, {
+    ...SLOW,
+    ...exhaustiveUnless(part === 'part3'),
+  }, async () => {
+    const folder = copySolution(part)
+    const pieces = readFileSync(join(folder, RAFT_FILE), 'utf8').split(LAST_NEW_INDEX)
+    const tail = pieces.pop()
+    writeFileSync(
+      join(folder, RAFT_FILE),
+      pieces.join(LAST_NEW_INDEX) + expression + tail,
+    )
+    const { failure } = await gradeFolder(folder)
+    expect(failure?.why).toMatch(
+      /^onAppendReply: .*set matchIndex .* never from nextIndex/,
+    )
+  })
 
 /** Backtracks practically forever, with no loop to guard. */
 const HANGING_REGEX = "/(a+)+$/.test('a'.repeat(60) + '!')"

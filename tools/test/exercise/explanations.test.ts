@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { grade } from '../../src/grade/grade.ts'
+import { exhaustiveUnless } from '../sizes.ts'
 import { COMMON_BUGS } from './common-bugs.ts'
 import { copySolution, SLOW } from './copy.ts'
 
@@ -25,7 +26,10 @@ let explainedCount = 0
 let explainedRuns = 0
 
 describe.each(selectedBugs)('$name', ({ name, part, inject, explainedIn, hint }) => {
-  test('gets an explanation and a counterexample', SLOW, async () => {
+  test('gets an explanation and a counterexample', {
+    ...SLOW,
+    ...exhaustiveUnless(name === 'figure-8'),
+  }, async () => {
     const folder = copySolution(part)
     inject(folder)
     const exercise = `exercises/${part}`

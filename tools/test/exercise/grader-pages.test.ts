@@ -96,7 +96,10 @@ test('a failed test and its counterexample replay in the exercise', SLOW, async 
   await expectReplays(folder, 'run')
 })
 
-test('they also replay while later methods are stubs', SLOW, async () => {
+test('they also replay while later methods are stubs', {
+  ...SLOW,
+  tags: 'exhaustive',
+}, async () => {
   const folder = createExercise('part1', 3)
   keepOldVotes(folder)
   const { command } = await failureOf(folder, 300)
@@ -104,7 +107,10 @@ test('they also replay while later methods are stubs', SLOW, async () => {
   await expectReplays(folder, 'run')
 })
 
-test('an explorer failure and its counterexample replay', SLOW, async () => {
+test('an explorer failure and its counterexample replay', {
+  ...SLOW,
+  tags: 'exhaustive',
+}, async () => {
   const folder = createExercise('part2')
   replaceInFile(
     folder,

@@ -181,8 +181,10 @@ function compareWithOracle(runs: number): void {
 
 const FORMATS_TEST = 'every format gets the same verdict as the oracle'
 test(FORMATS_TEST, () => compareWithOracle(40))
-test(`${FORMATS_TEST}, at full size`, { tags: 'slow', timeout: RUNS * 120 }, () =>
-  compareWithOracle(RUNS),
+test(
+  `${FORMATS_TEST}, at full size`,
+  { tags: ['slow', 'exhaustive'], timeout: RUNS * 120 },
+  () => compareWithOracle(RUNS),
 )
 
 /** The order must be valid without any shortcuts, and a violation must really end it. */
@@ -243,7 +245,7 @@ function compareShortcutsWithOracle(runs: number): Map<string, number> {
 const SHORTCUTS_TEST = 'the shortcuts change no verdict'
 test(SHORTCUTS_TEST, () => void compareShortcutsWithOracle(60))
 test(`${SHORTCUTS_TEST}, at full size`, {
-  tags: 'slow',
+  tags: ['slow', 'exhaustive'],
   timeout: 300_000 + RUNS * 20,
 }, () => {
   const counts = compareShortcutsWithOracle(Math.max(RUNS, 10_000))

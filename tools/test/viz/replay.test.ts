@@ -63,11 +63,16 @@ function injectBug(name: string, file: string): void {
 test.each([
   "./dotest.sh part1 'follower that comes back' --seed 7",
   "RAFT_SEED=3 RAFT_UNRELIABLE_RPC=1 RAFT_FORCE_MORE_REELECTION=1 ./dotest.sh part1 'follower that comes back'",
-  'npm run gallery -- run truncate-always --servers 4 --duration 2 --faults loss,partition',
   'npm run gallery -- run lease-without-promise',
-])('%s', async (command) => {
+])('%s', expectPagesReplay)
+
+test.each([
+  'npm run gallery -- run truncate-always --servers 4 --duration 2 --faults loss,partition',
+])('%s', { tags: 'exhaustive' }, expectPagesReplay)
+
+async function expectPagesReplay(command: string) {
   await expectReplays(await pagesFrom(command))
-})
+}
 
 test('a bug in a part: a seed search, the explorer and the model checker', async () => {
   injectBug('second-vote', 'part1/src/raft.ts')

@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag real-time
+
 import { join } from 'node:path'
 import { execa } from 'execa'
 import type { Page } from 'playwright-core'
@@ -7,6 +8,7 @@ import { beforeAll, expect } from 'vitest'
 import { beginFault } from '../../../src/simulator/faults/index.ts'
 import { seriousAccessibilityProblems } from '../../accessibility.ts'
 import { pageTest as test } from '../../browser/page-test.ts'
+import { exhaustiveUnless } from '../../sizes.ts'
 import { currentLeader, eventfulLog, realLog } from '../real-logs.ts'
 import {
   open,
@@ -213,16 +215,18 @@ test('rows rendered while scrolling stay in order and leave no gaps', async () =
   }
 })
 
-test.each(['light', 'dark'] as const)(
-  'axe finds no serious problems in %s mode',
-  async (scheme) => {
-    for (const size of [LAPTOP, PHONE]) {
-      const page = await open(`${eventfulUrl}#hb=1&look=lanes`, {
-        ...size,
-        colorScheme: scheme,
-      })
-      for (const key of 'llff') await page.keyboard.press(key)
-      expect(await seriousAccessibilityProblems(page)).toEqual([])
-    }
-  },
-)
+for (const scheme of ['light', 'dark'] as const)
+  test(
+    `axe finds no serious problems in ${scheme} mode`,
+    exhaustiveUnless(scheme === 'dark'),
+    async () => {
+      for (const size of [LAPTOP, PHONE]) {
+        const page = await open(`${eventfulUrl}#hb=1&look=lanes`, {
+          ...size,
+          colorScheme: scheme,
+        })
+        for (const key of 'llff') await page.keyboard.press(key)
+        expect(await seriousAccessibilityProblems(page)).toEqual([])
+      }
+    },
+  )
