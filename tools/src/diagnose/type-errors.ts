@@ -49,6 +49,8 @@ export function runTypeChecker(
 ): Diagnosis[] {
   const tsc = join(root, 'node_modules/typescript/bin/tsc')
   const options = ['--pretty', 'false', '--typeRoots', join(root, 'node_modules/@types')]
+  // For one part, more threads cost CPU time and finish no sooner.
+  options.push('--singleThreaded')
   const { stdout } = spawnSync(process.execPath, [tsc, '-p', project, ...options], {
     cwd: realpathSync(folder),
     encoding: 'utf8',

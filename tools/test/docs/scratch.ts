@@ -178,7 +178,8 @@ export class WarmProcess {
 function startWarm(folder: string) {
   return execaNode(join(folder, 'tools/test/docs/warm.ts'), {
     ...userShellOptions(folder),
-    nodeOptions: ['--import', 'tsx'],
+    // The same V8 flags as `npm test`.
+    nodeOptions: ['--no-turbo-inlining', '--single-threaded-gc', '--import', 'tsx'],
     ipc: true,
     stdio: 'inherit',
     reject: false,
