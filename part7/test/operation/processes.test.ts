@@ -27,6 +27,8 @@ const CLIENTS = 8
 
 /** Generous enough for a busy machine. */
 const TIMEOUT_MS = 240_000
+/** The chaos tests are the short version. */
+const EXHAUSTIVE = { timeout: TIMEOUT_MS, tags: 'exhaustive' }
 
 /** Shared by tests that use default options and leave every server running. */
 let sharedCluster: ProcessCluster
@@ -39,6 +41,7 @@ afterAll(() => sharedCluster.remove())
 
 test(
   'the history is linearizable when the leader is killed with SIGKILL 20 times',
+  EXHAUSTIVE,
   async () => {
     const cluster = sharedCluster
     const load = new Load(cluster.addresses, CLIENTS)
@@ -61,7 +64,6 @@ test(
       'linearizable',
     )
   },
-  TIMEOUT_MS,
 )
 
 test(

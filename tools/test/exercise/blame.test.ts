@@ -154,7 +154,10 @@ for (const [part, expression] of [
 /** Backtracks practically forever, with no loop to guard. */
 const HANGING_REGEX = "/(a+)+$/.test('a'.repeat(60) + '!')"
 
-test('a test that doesn’t finish is traced to its method', SLOW, async () => {
+test('a test that doesn’t finish is traced to its method', {
+  ...SLOW,
+  tags: 'exhaustive',
+}, async () => {
   const methodHeader = quote('part1', 'private becomeLeader(): void {')
   const folder = solutionWith(
     'part1',
