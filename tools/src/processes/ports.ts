@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
-import { createServer } from 'node:net'
+import { connect, createServer } from 'node:net'
 import { LOOPBACK } from './members.ts'
 
 const FIRST_PORT = 10_000
@@ -17,7 +17,8 @@ export async function freePorts(
   const ports = new Set<number>()
   while (ports.size < count) {
     const port = randomInt(FIRST_PORT, LAST_PORT)
-    if (!reserved.includes(port) && (await isFree(port))) ports.add(port)
+    if (reserved.includes(port) || !(await isFree(port))) continue
+    if (await isReleased(port)) ports.add(port)
   }
   return [...ports]
 }
@@ -41,4 +42,15 @@ async function isFree(port: number): Promise<boolean> {
   )
   await new Promise((resolve) => listener.close(resolve))
   return didListen
+}
+
+/** A process that another thread is starting keeps a copy of `isFree`'s socket open. */
+async function isReleased(port: number): Promise<boolean> {
+  const socket = connect(port, LOOPBACK)
+  const error = await once(socket, 'connect').then(
+    () => null,
+    (error: NodeJS.ErrnoException) => error,
+  )
+  socket.destroy()
+  return error !== null && error.code !== 'ECONNRESET'
 }
