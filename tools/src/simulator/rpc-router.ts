@@ -160,7 +160,8 @@ function describeEvent(event: MessageEvent, rpc: Rpc, reason = ''): string {
   const { method, kind, from, to } = rpc
   const label = kind === 'request' ? method : `${method} reply`
   if (event === 'receive') return `receives ${label} from ${from}`
-  if (event === 'drop') return `${label} to ${to} is lost: ${reason}`
+  if (event === 'drop')
+    return `${label} to ${to} is lost${reason === 'lost' ? '' : `: ${reason}`}`
   return kind === 'request'
     ? `sends ${method} to ${to}`
     : `replies to ${method} from ${to}`
