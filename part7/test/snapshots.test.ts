@@ -136,6 +136,13 @@ scenario(
 )
 
 scenario(
+  'a follower that missed compacted entries installs a snapshot',
+  3,
+  async (h) => runSnapshotRounds(h, disconnect, 1),
+  MANUAL_SNAPSHOTS,
+)
+
+scenario(
   'a crashed follower catches up from a snapshot',
   3,
   async (h) => runSnapshotRounds(h, crash),
