@@ -1,7 +1,7 @@
 import { stripVTControlCharacters } from 'node:util'
 import { expect, test, vi } from 'vitest'
 import { supportsColor } from '../src/cli/print.ts'
-import { linePrinter } from '../src/dotest/print.ts'
+import { LogPrinter } from '../src/dotest/log-printer.ts'
 import type { TestLogLine } from '../src/testlog/event.ts'
 import { prettyLine } from '../src/testlog/pretty.ts'
 
@@ -50,7 +50,7 @@ test.each([
 ])('an invalid line is printed verbatim: %s', (text) => {
   const stdoutSpy = vi.spyOn(process.stdout, 'write').mockReturnValue(true)
   try {
-    for (const isVerbose of [true, false]) linePrinter(isVerbose)(text)
+    for (const mode of ['verbose', 'brief'] as const) new LogPrinter(mode).add(text)
     expect(stdoutSpy.mock.calls.map(([chunk]) => chunk)).toEqual([
       `${text}\n`,
       `${text}\n`,
@@ -78,7 +78,7 @@ test('an RPC shows its arguments in short form', () => {
   )
   const entries = [1, 2, 3, 4, 5].map((n) => ({ term: n, command: `set ${n}` }))
   expect(prettyLine({ ...LINE, ...sendFields({ entries }) })).toMatch(
-    / {2}entries=\["set 1"@t1, "set 2"@t2, "set 3"@t3, … 2 more\]$/,
+    / {2}entries=\[set 1@t1, set 2@t2, set 3@t3, … 2 more\]$/,
   )
   expect(prettyLine({ ...LINE, ...sendFields({ entries: [] }) })).toMatch(
     / {2}entries=\[\]$/,

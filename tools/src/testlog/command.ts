@@ -1,0 +1,81 @@
+/** Writes commands as people would, for the terminal, the timeline and the playground. */
+import type { TestLogLine } from './event.ts'
+
+const OPERATION_PREFIX = '{"op":'
+/** Longer text is cut off wherever it is shown, so quoting all of it is wasted work. */
+const MAX_VALUE_LENGTH = 200
+
+/** A log repeats each command a dozen times, and parsing it is the costly part. */
+const recentTexts = new Map<string, string>()
+const MAX_RECENT = 256
+
+/** A key/value operation becomes `append x "once "`. Any other string stays as it is. */
+export function describeCommand(command: unknown): string {
+  if (command === null) return 'no-op'
+  if (typeof command !== 'string') return JSON.stringify(command) ?? ''
+  if (!command.startsWith(OPERATION_PREFIX)) return command
+  let text = recentTexts.get(command)
+  if (text === undefined) {
+    const operation = parseOperation(command)
+    text = operation ? describeOperation(operation) : command
+    if (recentTexts.size >= MAX_RECENT) recentTexts.clear()
+    recentTexts.set(command, text)
+  }
+  return text
+}
+
+/** The fields of a key/value command; null for any other command. */
+export function parseOperation(command: unknown): Record<string, unknown> | null {
+  if (typeof command !== 'string' || !command.startsWith(OPERATION_PREFIX)) return null
+  try {
+    const fields = JSON.parse(command)
+    return typeof fields.op === 'string' ? fields : null
+  } catch {
+    return null
+  }
+}
+
+export function describeOperation(operation: Readonly<Record<string, unknown>>): string {
+  const { op, prefix, key = prefix, value, if: condition } = operation
+  let text = quoteIfNeeded(op)
+  if (key !== undefined) text += ` ${quoteIfNeeded(key)}`
+  if (value !== undefined) text += ` ${quote(value)}`
+  if (condition === undefined) return text
+  const { version, absent } = Object(condition)
+  if (version !== undefined) return `${text} if version ${quote(version)}`
+  return `${text} if ${absent === true ? 'absent' : quote(condition)}`
+}
+
+/** What a client's request asks for; null for a message between servers. */
+export function operationIn(
+  args: Readonly<Record<string, unknown>>,
+): Record<string, unknown> | null {
+  const operation = Object(args.operation ?? args.asked)
+  return typeof operation.op === 'string' ? operation : null
+}
+
+/**
+ * A line's message, with its command made readable. Saved logs and exercises may also
+ * have two older wordings, which are brought up to date.
+ *
+ * @param change the membership change in an entry that has no command.
+ */
+export function readableMessage(
+  { event, msg, command }: Pick<TestLogLine, 'event' | 'msg' | 'command'>,
+  change?: string | null,
+): string {
+  if (event === 'persist') return msg.replace(/ and its vote$/, '')
+  if (event === 'progress') return msg.replace(/^peer (\d+): (.*)/, 'sets $2 for $1')
+  const logged = command === null ? 'no command' : command
+  if (typeof logged !== 'string' || !msg.endsWith(logged)) return msg
+  return msg.slice(0, msg.length - logged.length) + (change ?? describeCommand(command))
+}
+
+function quoteIfNeeded(word: unknown): string {
+  return typeof word === 'string' && /^[^\s"]+$/.test(word) ? word : quote(word)
+}
+
+function quote(value: unknown): string {
+  const shown = typeof value === 'string' ? value.slice(0, MAX_VALUE_LENGTH) : value
+  return JSON.stringify(shown) ?? ''
+}

@@ -1,0 +1,151 @@
+/** The fields that follow an event's message in the terminal. */
+import {
+  describeCommand,
+  describeOperation,
+  operationIn,
+  parseOperation,
+} from './command.ts'
+import { describeMembers, entryConfiguration } from './configuration.ts'
+import {
+  eventSpecificFields,
+  isKnownEvent,
+  type LoggedEntry,
+  type Rpc,
+  type State,
+  type TestLogLine,
+} from './event.ts'
+import { informativeArgs, rpcFamily } from './rpc.ts'
+
+const MAX_VALUE_LENGTH = 40
+const MAX_ENTRIES = 3
+/** The largest number of servers in a cluster. */
+const MAX_IDS = 9
+
+/** The state that an event's message already gives, or that follows from it. */
+const STATED_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
+  ['vote', ['votedFor']],
+  ['append', ['lastLogIndex', 'lastLogTerm']],
+  ['truncate', ['lastLogIndex', 'lastLogTerm']],
+  ['progress', ['nextIndex', 'matchIndex']],
+  ['commit', ['commitIndex']],
+  ['apply', ['lastApplied']],
+  [
+    'snapshot',
+    ['commitIndex', 'lastApplied', 'firstLogIndex', 'lastLogIndex', 'lastLogTerm'],
+  ],
+])
+
+const INITIAL_STATE: State = {
+  votedFor: null,
+  commitIndex: 0,
+  lastApplied: 0,
+  firstLogIndex: 1,
+  lastLogIndex: 0,
+  lastLogTerm: 0,
+}
+
+/** An RPC's arguments or the new state. For a custom event, its own fields. */
+export function allDetails(line: TestLogLine): string {
+  if (!isKnownEvent(line.event)) return describeFields(eventSpecificFields(line))
+  if (line.event === 'invoke' || line.event === 'return') {
+    const { f: _f, key: _key, outcome: _outcome, ...rest } = eventSpecificFields(line)
+    return describeFields(rest)
+  }
+  return describeFields(line.rpc?.args ?? line.state ?? {})
+}
+
+/** Only what the event changed, and what the rest of the line doesn't say. */
+export function newDetails(line: TestLogLine, before: State): string {
+  const { event, rpc, state } = line
+  if (!isKnownEvent(event) || event === 'invoke') return allDetails(line)
+  if (event === 'return') return describeResult(eventSpecificFields(line).answer)
+  if (event === 'submit') return describeSession(parseOperation(line.command))
+  // The line that sent a lost message has its fields.
+  if (rpc) return event === 'drop' ? '' : describeRpc(rpc, line.term)
+  const stated = STATED_FIELDS.get(event) ?? []
+  const old: Record<string, unknown> = { ...INITIAL_STATE, ...before }
+  const changed = Object.entries(state ?? {}).filter(([name, value]) => {
+    const json = JSON.stringify(value)
+    // A leader's tables are emptied when it steps down, which its new role says.
+    return json !== '{}' && json !== JSON.stringify(old[name]) && !stated.includes(name)
+  })
+  return describeFields(Object.fromEntries(changed)).replace(/"(\d+)":/g, '$1:')
+}
+
+function describeRpc(rpc: Rpc, ownTerm: number | undefined): string {
+  const args = informativeArgs(rpc)
+  const operation = operationIn(args)
+  if (operation) {
+    const isStale = args.stale === true || args.consistency === 'stale'
+    const hasArguments = Object.keys(operation).length > 1
+    const words = [
+      hasArguments && shorten(describeOperation(operation)),
+      describeSession(operation),
+    ]
+    return [...words, isStale ? 'stale=true' : ''].filter(Boolean).join(' ')
+  }
+  if (typeof args.outcome === 'string') {
+    const { outcome, reason, result, leaderId } = args
+    const hint = typeof leaderId === 'number' ? `, try ${leaderId}` : ''
+    return `${outcome}: ${typeof reason === 'string' ? reason : describeResult(result)}${hint}`
+  }
+  // An election is about terms. Elsewhere, a term is news only if it differs.
+  if (args.term === ownTerm && rpcFamily(rpc.method) !== 'vote') delete args.term
+  if (args.leaderId === rpc.from) delete args.leaderId
+  if (args.isHandover === false) delete args.isHandover
+  if (typeof args.data === 'string') {
+    delete args.data
+    delete args.placed
+  }
+  return describeFields(args).replace(
+    /\b(\w+)Index=(\d+) \1Term=(\d+)/g,
+    '$1Index=$2@t$3',
+  )
+}
+
+/** A response's value and version. A write's previous value is rarely the point. */
+function describeResult(result: unknown): string {
+  const { kind, previous: _previous, held, ...rest } = Object(result)
+  const fields = describeFields(held === false ? { held, ...rest } : rest)
+  return [typeof kind === 'string' ? kind : '', fields].filter(Boolean).join(' ')
+}
+
+function describeSession(operation: Record<string, unknown> | null): string {
+  const { session } = operation ?? {}
+  return session === undefined ? '' : `session=${shorten(JSON.stringify(session))}`
+}
+
+function describeFields(fields: object): string {
+  return Object.entries(fields)
+    .map(([name, value]) => `${name}=${describeValue(value)}`)
+    .join(' ')
+}
+
+function describeValue(value: unknown): string {
+  if (Array.isArray(value)) return describeEntries(value)
+  return shorten(JSON.stringify(value) ?? 'undefined')
+}
+
+/** Formats the first few log entries as `command@tTERM`, and counts the rest. */
+function describeEntries(entries: readonly unknown[]): string {
+  const limit = entries.every((entry) => typeof entry === 'number')
+    ? MAX_IDS
+    : MAX_ENTRIES
+  const shown = entries.slice(0, limit).map((entry) => {
+    if (!isEntry(entry)) return describeValue(entry)
+    const ids = entryConfiguration(entry)?.members.map(({ id }) => id)
+    const text = ids ? `(${describeMembers(ids)})` : describeCommand(entry.command)
+    return `${shorten(text)}@t${entry.term}`
+  })
+  const omittedCount = entries.length - shown.length
+  return `[${[...shown, ...(omittedCount > 0 ? [`… ${omittedCount} more`] : [])].join(', ')}]`
+}
+
+function isEntry(value: unknown): value is Pick<LoggedEntry, 'term' | 'command'> {
+  return typeof value === 'object' && value !== null && 'term' in value
+}
+
+function shorten(text: string): string {
+  if (text.length <= MAX_VALUE_LENGTH) return text
+  return `${text.slice(0, MAX_VALUE_LENGTH - 1)}…`
+}
