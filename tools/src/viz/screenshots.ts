@@ -23,11 +23,10 @@ const outputDir = join(root, 'docs/public/shots')
 const SETTLE_MS = 300
 /** Time for the cluster page to catch up with the latest events. */
 const LIVE_SETTLE_MS = 1_500
-/**
- * In CSS px. Text must stay legible when scaled to a chapter's 690 px. At this width the
- * page also moves its side panel below the table.
- */
+/** In CSS px. Text must stay legible when scaled to a chapter's 690 px. */
 const WIDTH = 880
+/** The least that fits three columns and the summary side by side. */
+const TIMELINE_WIDTH = 1240
 const SCALE = 2
 
 interface Screenshot {
@@ -45,8 +44,9 @@ interface Screenshot {
 const SCREENSHOTS: readonly Screenshot[] = [
   {
     name: 'election',
-    height: 880,
-    windowHeight: 880,
+    width: TIMELINE_WIDTH,
+    height: 800,
+    windowHeight: 800,
     write: (directory) =>
       writeTestTimeline(
         directory,
@@ -54,29 +54,26 @@ const SCREENSHOTS: readonly Screenshot[] = [
         'a follower that comes back forces a new election',
       ),
     pose: async (page) => {
-      await page.keyboard.press('l')
+      await page.locator('.moment-leader').first().click()
       await page.evaluate("document.querySelector('.table').scrollTop = 0")
     },
   },
   {
     name: 'partition-heals',
+    width: TIMELINE_WIDTH,
     height: 820,
     windowHeight: 820,
     write: (directory) =>
       writeTestTimeline(directory, 'part3', 'the majority side of a partition'),
-    pose: async (page) => {
-      await page.keyboard.press('f')
-      await page.keyboard.press('f')
-      await page.evaluate("document.querySelector('.table').scrollTop += 190")
-    },
+    pose: (page) => page.locator('.moment-stepDown').first().click(),
   },
   {
     name: 'lost-entry',
-    height: 1240,
-    windowHeight: 600,
+    width: TIMELINE_WIDTH,
+    height: 800,
+    windowHeight: 800,
     write: writeBugTimeline,
-    // Collapse the summary, so that the servers' logs are in view.
-    pose: (page) => page.locator('.summary-toggle').dispatchEvent('click'),
+    pose: async () => {},
   },
   ...['fresh', 'stale'].map((name) => ({
     name: `${name}-history`,

@@ -167,7 +167,8 @@ pageTest(
 
     // The faults appear in the timeline, which stays live until one is selected.
     const faults = page.locator('.jump', { hasText: 'fault' })
-    const faultCount = async () => Number(await faults.locator('small').textContent())
+    const faultCount = async () =>
+      Number(/\d+/.exec((await faults.textContent()) ?? '')?.[0])
     await expect.poll(faultCount, LONG_WAIT).toBeGreaterThanOrEqual(4)
     await faults.getByRole('button', { name: 'Previous fault' }).click()
     await expect.poll(() => page.locator('.livebar').textContent()).toContain('Paused')

@@ -52,9 +52,9 @@ describe('causal chains', () => {
     expect(path.map((row) => describeRow(timeline, row))).toEqual([
       '2: sends RequestVote to 0',
       '1: receives RequestVote from 1',
-      '1: persists term 1 and its vote',
+      '1: persists term 1',
       '1: becomes Follower in term 1',
-      '1: persists term 1 and its vote',
+      '1: persists term 1',
       '1: votes for 1',
       '1: replies to RequestVote from 1',
       '2: receives RequestVote reply from 0',

@@ -80,12 +80,12 @@ test('a configuration entry is described by the change it makes', async () => {
   const gists = [2, 5, 6, 7].map((row) => rowText(timeline, row)[1])
   expect(gists).toEqual([
     '+1 [members 0, 1]',
-    '+1 [adds server 2]',
-    '+1 [adds server 2]',
-    '+1 [removes server 0]',
+    '+1 [add server 2]',
+    '+1 [add server 2]',
+    '+1 [remove server 0]',
   ])
   const last = timeline.entry(timeline.logAt(timeline.laneOfServer(0), 9))
-  expect(last.command).toBe('removes server 0')
+  expect(last.command).toBe('remove server 0')
 })
 
 test('a configuration entry has the same description in an RPC as in the log', async () => {
@@ -105,7 +105,7 @@ test('a configuration entry has the same description in an RPC as in the log', a
     msg: 'sends AppendEntries to 1',
   }
   const { timeline } = await pageOf(LOG + logOf(extra))
-  expect(rowText(timeline, timeline.rows - 1)[1]).toContain('+1 [removes server 0]')
+  expect(rowText(timeline, timeline.rows - 1)[1]).toContain('+1 [remove server 0]')
 })
 
 test('a leader that removes itself is left out of the quorum, and steps down', async () => {

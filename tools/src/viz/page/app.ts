@@ -1,7 +1,8 @@
 import { renderBanner } from './banner.ts'
 import { sheetHandle } from './bottom-sheet.ts'
 import { findCause, nextInChain } from './causes.ts'
-import { button, h } from './dom.ts'
+import { findConflict } from './conflict.ts'
+import { h } from './dom.ts'
 import {
   applyFilters,
   defaultFilters,
@@ -12,15 +13,17 @@ import {
 } from './filter.ts'
 import { helpDialog, renderLegend } from './help.ts'
 import { type KeyCommand, listenToKeys } from './keys.ts'
-import { countWithNoun } from './labels.ts'
+import { countWithNoun, formatCount } from './labels.ts'
 import { RowLayout, type RowSpacing } from './layout.ts'
+import { renderLogs } from './log-panel.ts'
 import { Overview } from './overview.ts'
 import type { LineSource } from './raw-lines.ts'
 import { SidePanel } from './side-panel.ts'
+import { rowAtTime, storyOf } from './story.ts'
 import { EventTable } from './table.ts'
 import { floorIndex, type MarkKind, NONE, type Timeline } from './timeline.ts'
 import { Toolbar } from './toolbar.ts'
-import { readHash, writeHash } from './url-hash.ts'
+import { readHash, readTime, writeHash } from './url-hash.ts'
 import type { ViewMode } from './view-mode.ts'
 
 /** Debounce delay for writing the view to the URL hash. */
@@ -58,14 +61,20 @@ export class App {
   private readonly toolbar: Toolbar
   private readonly table: EventTable
   private readonly sidePanel = new SidePanel({
-    select: (row) => this.select(row),
-    selectTerm: (row) => this.onTapped(row, true),
+    select: (row) => this.jumpTo(row),
+    selectTerm: (row) => this.jumpTo(row, true),
     togglePin: (row) => this.togglePin(row),
     copy: () => void this.copyRaw(),
     line: (row) => this.rawLines.line(row),
     isPinned: (row) => this.pinned.has(row),
   })
   private readonly main = h('main')
+  private readonly logs = h('section', {
+    class: 'logs',
+    tabindex: 0,
+    'aria-label': 'Logs',
+    hidden: true,
+  })
   private readonly toast = h('p', { class: 'toast', role: 'status' })
   private readonly help: HTMLDialogElement
 
@@ -78,8 +87,12 @@ export class App {
     this.rawLines = rawLines
     this.live = live
     this.filters = defaultFilters(timeline)
+    // A live run starts short, but it will soon consist mostly of heartbeats.
+    if (live) this.filters = { ...this.filters, hideHeartbeats: true }
     this.layout = this.newLayout(0)
-    this.overview = new Overview(timeline, true, { goTo: (row) => this.goTo(row) })
+    this.overview = new Overview(timeline, true, {
+      goTo: (row, isJump) => this.goTo(row, isJump),
+    })
     this.toolbar = new Toolbar(timeline, {
       setFilters: (filters) => void this.setFilters(filters),
       setSpacing: (spacing) => this.setSpacing(spacing),
@@ -89,7 +102,7 @@ export class App {
       help: () => this.help.showModal(),
     })
     this.table = new EventTable(timeline, this.layout, {
-      select: (row) => this.onTapped(row),
+      select: (row) => this.select(row),
       scrolled: () => this.onScrolled(),
       resized: () => this.onResized(),
     })
@@ -100,7 +113,12 @@ export class App {
 
   /** Renders the page and restores the view from the URL. */
   mount(root: HTMLElement): void {
-    this.main.append(this.table.element, sheetHandle(this.main), this.sidePanel.element)
+    this.main.append(
+      this.table.element,
+      this.logs,
+      sheetHandle(this.main),
+      this.sidePanel.element,
+    )
     root.replaceChildren(this.overview.element, this.toolbar.element, this.main)
     root.append(this.toast, this.help)
     // A live run has no final result, and its view isn't stored in the URL.
@@ -133,10 +151,7 @@ export class App {
 
   private renderHeader(): HTMLElement {
     const { chapter = null, index = null } = document.body.dataset
-    const banner = renderBanner(this.timeline, index, (row) => this.onTapped(row))
-    banner.append(
-      button('Summary of terms', () => this.showSummary(), { class: 'summary-link' }),
-    )
+    const banner = renderBanner(this.timeline, index, (row) => this.jumpTo(row, true))
     return h('header', {}, banner, renderLegend(chapter, this.timeline.header))
   }
 
@@ -154,12 +169,16 @@ export class App {
     this.chosenViewMode = view.look
     this.overview.setCompressed(view.spacing === 'even')
     this.filters = view.filters
-    const selected = view.selected ?? this.timeline.openingRow
+    const time = readTime(location.hash)
+    const linked =
+      time === null ? this.timeline.openingRow : rowAtTime(this.timeline, time)
+    const selected = view.selected ?? linked
     this.selected = Math.min(selected, this.timeline.rows - 1)
     // Set before the table is drawn, so that it is not drawn twice.
     this.table.choose(this.selected, this.pinned)
     await this.refilter()
-    this.renderSide(selected === this.timeline.openingRow)
+    const isMoment = storyOf(this.timeline).some(({ row }) => row === selected)
+    this.renderSide(selected === linked || isMoment)
     if (view.top !== null) this.scrollToRow(view.top)
     else if (this.selected !== NONE) this.table.reveal(this.selected)
   }
@@ -227,6 +246,7 @@ export class App {
 
   /** A new width may call for another view mode. Keep the same rows visible. */
   private onResized(): void {
+    this.renderLogs()
     const [top] = this.table.inSight
     const viewMode = this.chosenViewMode ?? this.table.lookThatFits
     const isSameLayout =
@@ -250,11 +270,19 @@ export class App {
     this.live?.onLook()
   }
 
-  /** On a phone, the explanation of a row appears below it. */
-  private onTapped(row: number, withSummary = false): void {
+  /** Selects a row that may be far away, so that the browser's Back returns from it. */
+  private jumpTo(row: number, withSummary = false): void {
+    const isNewPlace = row !== this.selected && this.rememberPlace()
     this.select(row, withSummary)
-    this.main.scrollIntoView({ block: 'nearest' })
-    this.table.element.scrollIntoView({ block: 'nearest' })
+    if (isNewPlace) this.writeView()
+  }
+
+  /** Starts a new history entry. @returns false for a live run, which has no history. */
+  private rememberPlace(): boolean {
+    if (this.live) return false
+    this.writeView()
+    history.pushState(null, '', location.hash)
+    return true
   }
 
   private setSelected(row: number, withSummary = false): void {
@@ -267,8 +295,30 @@ export class App {
 
   private renderSide(withSummary = false): void {
     if (this.selected < 0) return
+    this.renderLogs()
     if (this.isFollowing) this.sidePanel.showLive(this.timeline, this.selected)
     else this.sidePanel.show(this.timeline, this.selected, withSummary)
+  }
+
+  private renderLogs(): void {
+    const { timeline, selected } = this
+    this.logs.hidden = !timeline.hasLogs || selected < 0
+    if (this.logs.hidden) return
+    // At the first row every log is empty, so show how they end up.
+    const isOverview = selected === 0 && !this.live
+    const isFailure = selected > 0 && selected === timeline.openingRow
+    const row =
+      isOverview || isFailure
+        ? timeline.beforeShutdown(isOverview ? timeline.rows - 1 : selected)
+        : selected
+    const caption = isOverview
+      ? 'at the end of the run'
+      : isFailure
+        ? 'at the failure'
+        : `after event ${formatCount(row + 1)}, at ${timeline.clock.label(row)}`
+    const focus = isFailure ? findConflict(timeline).index : undefined
+    const width = this.logs.clientWidth
+    this.logs.replaceChildren(...renderLogs(timeline, row, { width, caption, focus }))
   }
 
   private showSummary(): void {
@@ -276,8 +326,10 @@ export class App {
     this.sidePanel.focusSummary()
   }
 
-  private goTo(row: number): void {
+  /** @param isJump false while a drag or a held key goes on. */
+  private goTo(row: number, isJump = false): void {
     this.stopFollowing()
+    if (isJump) this.rememberPlace()
     this.scrollToRow(row)
     const position = Math.max(0, this.layout.positionOf(row))
     const visibleRow = this.layout.rows[position]
@@ -326,7 +378,7 @@ export class App {
       )
       return
     }
-    this.select(target)
+    this.jumpTo(target)
     const position = this.layout.positionOf(target)
     if (this.layout.rows[position] !== target) {
       this.showToast('This event is hidden by a filter, so only its details are shown.')
@@ -337,14 +389,14 @@ export class App {
   private goToEffect(): void {
     const next = nextInChain(this.timeline, this.selected)
     if (next === NONE) this.showToast('The log shows no further effects of this event.')
-    else this.select(next)
+    else this.jumpTo(next)
   }
 
   /** Goes back to the event's cause. */
   private goToCause(): void {
     const cause = findCause(this.timeline, this.selected)
     if (cause === NONE) this.showToast('The log does not show the cause of this event.')
-    else this.select(cause)
+    else this.jumpTo(cause)
   }
 
   private togglePin(row: number): void {
@@ -374,21 +426,23 @@ export class App {
   private saveHash(): void {
     if (this.live) return
     clearTimeout(this.hashTimer)
-    this.hashTimer = window.setTimeout(() => {
-      // A hashchange event is pending. Don't overwrite the new hash before it's handled.
-      if (location.hash !== this.knownHash) return
-      const [top] = this.table.inSight
-      const hash = writeHash({
-        selected: this.selected === NONE ? null : this.selected,
-        top,
-        pinned: [...this.pinned],
-        spacing: this.spacing,
-        look: this.chosenViewMode,
-        filters: this.filters,
-      })
-      history.replaceState(null, '', hash)
-      this.knownHash = location.hash
-    }, HASH_DELAY_MS)
+    this.hashTimer = window.setTimeout(() => this.writeView(), HASH_DELAY_MS)
+  }
+
+  private writeView(): void {
+    // A hashchange event is pending. Don't overwrite the new hash before it's handled.
+    if (location.hash !== this.knownHash) return
+    const [top] = this.table.inSight
+    const hash = writeHash({
+      selected: this.selected === NONE ? null : this.selected,
+      top,
+      pinned: [...this.pinned],
+      spacing: this.spacing,
+      look: this.chosenViewMode,
+      filters: this.filters,
+    })
+    history.replaceState(null, '', hash)
+    this.knownHash = location.hash
   }
 
   private commands(): KeyCommand[] {
@@ -411,7 +465,7 @@ export class App {
         this.moveSelection(-this.timeline.rows),
       ),
       command(['End', 'G'], 'last event', () => this.moveSelection(this.timeline.rows)),
-      command('s', 'summary of terms', () => this.showSummary()),
+      command('s', 'summary', () => this.showSummary()),
       command('l', 'next leader', jump('leader', 1)),
       command('L', 'previous leader', jump('leader', -1)),
       command('f', 'next fault', jump('fault', 1)),

@@ -2,7 +2,7 @@ import { h, listen } from './dom.ts'
 
 /** The share of the screen that the details take on a phone. */
 const MIN_PERCENT = 8
-const DEFAULT_PERCENT = 45
+const DEFAULT_PERCENT = 40
 const MAX_PERCENT = 88
 const STEP_PERCENT = 10
 /** A pointer that moves no farther than this counts as a tap. */

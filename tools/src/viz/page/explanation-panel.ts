@@ -2,7 +2,7 @@ import { findCause, findEffects } from './causes.ts'
 import { rowSubject } from './cells.ts'
 import { button, h } from './dom.ts'
 import { type EventExplanation, explainEvent, parseEventFields } from './explanation.ts'
-import { formatCount, laneName, rowText, timeText } from './labels.ts'
+import { addsToMessage, formatCount, laneName, rowText, timeText } from './labels.ts'
 import { EVENT, NONE, type Timeline } from './timeline.ts'
 
 /** How many effects to list. One turn of a leader can have hundreds. */
@@ -21,7 +21,7 @@ export function renderExplanation(
 ): HTMLElement {
   const [, gist, message] = rowText(timeline, row)
   const time = timeline.clock.label(row)
-  const suffix = gist && !message.includes(gist) ? `: ${gist}` : ''
+  const suffix = addsToMessage(gist, message) ? `: ${gist}` : ''
   const reasonBox = h('div', { class: 'why' })
   void loadExplanation(timeline, row, actions).then((explanation) => {
     reasonBox.replaceChildren(...explanationParagraphs(explanation))
@@ -30,11 +30,7 @@ export function renderExplanation(
     'section',
     { class: 'telling', 'aria-label': 'What happened' },
     h('h2', {}, ...rowSubject(timeline, row), `${message}${suffix}`),
-    h(
-      'p',
-      { class: 'muted' },
-      `${timeline.eventName(row)}, event ${formatCount(row + 1)} at ${time}`,
-    ),
+    h('p', { class: 'muted' }, `Event ${formatCount(row + 1)} at ${time}`),
     reasonBox,
     ...causalLinks(timeline, row, actions),
   )

@@ -174,7 +174,7 @@ function arrowLegend(methods: readonly string[]): HTMLElement[] {
     ...legendRow(
       '',
       '△ ★ ⚡ ✖',
-      'In the overview: election, new leader, fault, failure.',
+      'In the overview, the moments of the summary: election, leader, fault, failure and more.',
     ),
   ]
 }

@@ -39,3 +39,13 @@ const SCROLL_KEYS: ReadonlySet<string> = new Set([
   'Home',
   'End',
 ])
+
+/** How far each key moves in a list. */
+export const KEY_STEPS: Readonly<Record<string, number>> = {
+  ArrowDown: 1,
+  ArrowUp: -1,
+  PageDown: 10,
+  PageUp: -10,
+  Home: Number.NEGATIVE_INFINITY,
+  End: Number.POSITIVE_INFINITY,
+}

@@ -1,22 +1,37 @@
 import { ROLES } from '../shared/page-format.ts'
 import { h, listen } from './dom.ts'
 import { abbreviate, durationText, formatCount, roleName } from './labels.ts'
+import { MOMENT_ICONS, type MomentKind } from './moments.ts'
+import { storyOf } from './story.ts'
 import { floorIndex, NONE, type Timeline } from './timeline.ts'
 import { TimeScale } from './timescale.ts'
 
 /** All in px. */
 const TERMS_HEIGHT = 18
 const LANE_HEIGHT = 11
+/** On a phone, all lanes share this height. */
+const PHONE_LANES_HEIGHT = 24
 const MARKS_HEIGHT = 16
-const MARK_WIDTH = 9
+const MARK_WIDTH = 11
 const GAP = 3
 const HATCH_SPACING = 4
 /** With less width per break, the zigzags would erase the strip. */
 const MIN_BREAK_SPACING = 40
 
+const MARK_COLORS: Readonly<Partial<Record<MomentKind, string>>> = {
+  failure: '--ink-lost',
+  fault: '--ink-lost',
+  truncation: '--ink-lost',
+  leader: '--ink-append',
+  campaign: '--ink-vote',
+  snapshot: '--ink-other-0',
+  install: '--ink-other-0',
+  membership: '--ink-other-1',
+}
+
 interface OverviewActions {
   /** Called when the user clicks or drags to a point in the run. */
-  readonly goTo: (row: number) => void
+  readonly goTo: (row: number, isJump?: boolean) => void
 }
 
 /** The whole run in one strip: terms and their leaders, elections, faults, failures. */
@@ -29,6 +44,7 @@ export class Overview {
   private visibleRows: readonly [number, number] = [0, 0]
   private matchRows: Int32Array = new Int32Array()
   private drawnWidth = -1
+  private readonly phoneQuery = matchMedia('(max-width: 640px)')
   private readonly canvas = h('canvas', { 'aria-hidden': 'true' })
   private readonly viewportFrame = h('div', { class: 'frame' })
   private readonly strip: HTMLElement
@@ -52,6 +68,7 @@ export class Overview {
     )
     this.element = h('div', { class: 'overview' })
     this.updateSizes()
+    this.phoneQuery.addEventListener('change', () => this.updateSizes())
     this.listenToPointer()
     this.listenToKeys()
     new ResizeObserver(() => this.onResize()).observe(this.strip)
@@ -112,8 +129,16 @@ export class Overview {
       .filter((lane) => this.timeline.isServer(lane))
   }
 
+  private get laneHeight(): number {
+    if (!this.phoneQuery.matches) return LANE_HEIGHT
+    return Math.min(
+      LANE_HEIGHT,
+      Math.max(3, PHONE_LANES_HEIGHT / this.serverLanes.length),
+    )
+  }
+
   private get height(): number {
-    const lanesHeight = this.serverLanes.length * LANE_HEIGHT
+    const lanesHeight = this.serverLanes.length * this.laneHeight
     return TERMS_HEIGHT + GAP + lanesHeight + GAP + MARKS_HEIGHT
   }
 
@@ -125,7 +150,10 @@ export class Overview {
       return element
     }
     const lanes = this.serverLanes.map((lane) =>
-      makeLabel(abbreviate(this.timeline.header.lanes[lane]?.label ?? ''), LANE_HEIGHT),
+      makeLabel(
+        abbreviate(this.timeline.header.lanes[lane]?.label ?? ''),
+        this.laneHeight,
+      ),
     )
     const names = [
       makeLabel('Terms', TERMS_HEIGHT + GAP),
@@ -144,7 +172,8 @@ export class Overview {
       const { left, width } = this.strip.getBoundingClientRect()
       const fraction = Math.min(1, Math.max(0, (event.clientX - left) / width))
       const time = this.scale.time(fraction)
-      this.actions.goTo(Math.max(0, floorIndex(this.timeline.times, time)))
+      const row = Math.max(0, floorIndex(this.timeline.times, time))
+      this.actions.goTo(row, event.type === 'pointerdown')
     }
     listen(this.strip, {
       onpointerdown: (event) => {
@@ -260,7 +289,7 @@ export class Overview {
     const roles = ROLES.map((role) => role.toLowerCase())
     const colors = new Map(roles.map((role) => [role, this.color(`--strip-${role}`)]))
     for (const [i, lane] of this.serverLanes.entries()) {
-      const y = TERMS_HEIGHT + GAP + i * LANE_HEIGHT
+      const y = TERMS_HEIGHT + GAP + i * this.laneHeight
       const rows = this.timeline.changes[lane] ?? []
       for (const [j, row] of rows.entries()) {
         const role = roleName(this.timeline.roleAt(lane, row)).toLowerCase()
@@ -270,8 +299,9 @@ export class Overview {
         context.fillStyle = colors.get(role) ?? ''
         // Height also encodes the role, so the strip is readable without color.
         const inset = role === 'leader' ? 0 : role === 'candidate' ? 1.5 : 3
-        const height = LANE_HEIGHT - 1 - 2 * inset
-        context.fillRect(x0, y + inset, Math.max(x1 - x0, 1), height)
+        const scaled = (inset * (this.laneHeight - 1)) / LANE_HEIGHT
+        const height = this.laneHeight - 1 - 2 * scaled
+        context.fillRect(x0, y + scaled, Math.max(x1 - x0, 1), height)
       }
     }
   }
@@ -280,11 +310,16 @@ export class Overview {
   private drawDeposed(context: CanvasRenderingContext2D, width: number): void {
     context.fillStyle = this.color('--surface')
     for (const [i, lane] of this.serverLanes.entries()) {
-      const y = TERMS_HEIGHT + GAP + i * LANE_HEIGHT
+      const y = TERMS_HEIGHT + GAP + i * this.laneHeight
       for (const { fromRow, toRow } of this.timeline.deposedIn(lane)) {
         const x1 = toRow >= this.timeline.rows ? width : this.rowFraction(toRow) * width
         for (let x = this.rowFraction(fromRow) * width; x < x1; x += HATCH_SPACING) {
-          context.fillRect(x, y, Math.min(HATCH_SPACING / 2, x1 - x), LANE_HEIGHT - 1)
+          context.fillRect(
+            x,
+            y,
+            Math.min(HATCH_SPACING / 2, x1 - x),
+            this.laneHeight - 1,
+          )
         }
       }
     }
@@ -300,7 +335,7 @@ export class Overview {
       const y =
         laneIndex === NONE
           ? TERMS_HEIGHT + 1
-          : TERMS_HEIGHT + GAP + laneIndex * LANE_HEIGHT + LANE_HEIGHT - 1.5
+          : TERMS_HEIGHT + GAP + laneIndex * this.laneHeight + this.laneHeight - 1.5
       context.setLineDash([3, 2])
       context.beginPath()
       context.moveTo(x0, y)
@@ -310,33 +345,43 @@ export class Overview {
     context.setLineDash([])
   }
 
+  /** Gives each moment a tick, and an icon if there is room for one nearby. */
   private drawMarks(context: CanvasRenderingContext2D, width: number): void {
-    const y = this.height - MARKS_HEIGHT / 2
-    const { election, leader, fault, failure } = this.timeline.marks
-    // Icons never overlap, so draw the most important ones first.
+    const top = this.height - MARKS_HEIGHT
+    const moments = this.moments
     const occupied = new Uint8Array(Math.ceil(width) + 1)
-    const draw = (rows: readonly number[], color: string, icon: string) => {
-      context.fillStyle = color
-      for (const row of rows) {
-        const x = Math.min(Math.max(this.rowFraction(row) * width, 5), width - 5)
-        if (occupied[Math.round(x)] === 1) continue
-        context.fillText(icon, x, y)
-        occupied.fill(
-          1,
-          Math.max(0, Math.round(x) - MARK_WIDTH),
-          Math.round(x) + MARK_WIDTH,
-        )
-      }
-    }
     context.textAlign = 'center'
     context.textBaseline = 'middle'
-    context.font = '700 15px Symbols, system-ui, sans-serif'
-    draw(failure, this.color('--ink-lost'), '✖')
-    context.font = '11px Symbols, system-ui, sans-serif'
-    draw(leader, this.color('--ink-append'), '★')
-    draw(election, this.color('--ink-vote'), '△')
-    draw(fault, this.color('--ink-lost'), '⚡')
+    // Icons never overlap, so draw the most important ones first.
+    for (const [kind, icon] of Object.entries(MOMENT_ICONS)) {
+      context.fillStyle = this.color(MARK_COLORS[kind as MomentKind] ?? '--muted')
+      context.font = `${kind === 'failure' ? '700 14px' : '11px'} Symbols, system-ui, sans-serif`
+      for (const moment of moments) {
+        if (moment.kind !== kind) continue
+        const exact = Math.round(
+          Math.min(this.rowFraction(moment.row) * width, width - 1),
+        )
+        context.fillRect(exact, top - GAP, 1, GAP + 1)
+        const near = Math.min(Math.max(exact, 5), Math.floor(width) - 5)
+        const x = [near, near + MARK_WIDTH, near - MARK_WIDTH].find(
+          (at) => occupied[at] === 0,
+        )
+        if (x === undefined) continue
+        context.fillText(icon, x, top + MARKS_HEIGHT / 2 + 1)
+        occupied.fill(1, Math.max(0, x - MARK_WIDTH + 1), x + MARK_WIDTH)
+      }
+    }
     context.textAlign = 'start'
+    this.canvas.dataset.marks = String(moments.length)
+  }
+
+  private get moments(): readonly { kind: MomentKind; row: number }[] {
+    const { marks, isPartial } = this.timeline
+    if (!isPartial) return storyOf(this.timeline)
+    const { failure, leader, fault, election: campaign } = marks
+    return Object.entries({ failure, leader, fault, campaign }).flatMap(([kind, rows]) =>
+      rows.map((row) => ({ kind: kind as MomentKind, row })),
+    )
   }
 
   /** Draws a vertical line at each search match, at most one per pixel. */

@@ -1,6 +1,7 @@
 import type { TermSummary } from '../shared/analysis.ts'
 import { escapeControlChars } from '../shared/text.ts'
 import { button, h, listen } from './dom.ts'
+import { KEY_STEPS } from './keys.ts'
 import { durationText, laneName, memberName, rowText } from './labels.ts'
 import type { Timeline } from './timeline.ts'
 
@@ -8,15 +9,6 @@ const PAGE_SIZE = 100
 const TERM_COLORS = 6
 /** A shorter list is easy to scan without a filter. */
 const MIN_TERMS_TO_FILTER = 12
-
-const KEY_STEPS: Readonly<Record<string, number>> = {
-  ArrowDown: 1,
-  ArrowUp: -1,
-  PageDown: 10,
-  PageUp: -10,
-  Home: Number.NEGATIVE_INFINITY,
-  End: Number.POSITIVE_INFINITY,
-}
 
 /** One button per term, a page at a time. The list is one tab stop; arrows move in it. */
 export class TermList {

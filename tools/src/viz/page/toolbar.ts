@@ -7,7 +7,13 @@ import {
   type HideReason,
   NO_FILTERS,
 } from './filter.ts'
-import { formatCount, memberName, serverLabel } from './labels.ts'
+import {
+  countWithNoun,
+  eventKindLabel,
+  formatCount,
+  memberName,
+  serverLabel,
+} from './labels.ts'
 import type { RowSpacing } from './layout.ts'
 import type { MarkKind, Timeline } from './timeline.ts'
 import type { ViewMode } from './view-mode.ts'
@@ -61,6 +67,15 @@ export class Toolbar {
     box: HTMLInputElement
     isHidden: (f: Filters) => boolean
   }[] = []
+  /** On a phone, the filters and jumps wait behind this button. */
+  private readonly filtersButton: HTMLElement = button(
+    'Filters',
+    () => {
+      const isOpen = this.element.classList.toggle('open')
+      this.filtersButton.setAttribute('aria-expanded', String(isOpen))
+    },
+    { class: 'filters-toggle', 'aria-expanded': 'false' },
+  )
   private readonly menus = h('span', { class: 'menus' })
   private readonly jumpBar = h('span', { class: 'jumps' })
   private readonly status = h('p', { class: 'count', role: 'status' })
@@ -105,6 +120,7 @@ export class Toolbar {
       { class: 'toolbar', role: 'toolbar', 'aria-label': 'Filters and jumps' },
       this.search,
       this.searchControls,
+      this.filtersButton,
       this.menus,
       timeline.header.events.includes(UNRECOGNIZED)
         ? label(this.otherLinesBox, 'Show other lines')
@@ -211,7 +227,7 @@ export class Toolbar {
   private eventMenu(): HTMLElement {
     const { event, header } = this.timeline
     const names = header.events.filter((_, eventCode) => event.includes(eventCode))
-    return this.menu('Events', names, (name) => name, 'events')
+    return this.menu('Events', names, eventKindLabel, 'events')
   }
 
   private menu<T extends string | number>(
@@ -248,12 +264,7 @@ export class Toolbar {
         'span',
         { class: 'jump', role: 'group', 'aria-label': `Jump to ${name}` },
         button('‹', jump(-1), { 'aria-label': `Previous ${name}` }),
-        h(
-          'span',
-          {},
-          `${name} `,
-          h('small', {}, formatCount(this.timeline.marks[kind].length)),
-        ),
+        h('span', {}, countWithNoun(this.timeline.marks[kind].length, name)),
         button('›', jump(1), { 'aria-label': `Next ${name}` }),
       )
     })
@@ -281,7 +292,7 @@ function hiddenText(
     events:
       filters.events.join() === UNRECOGNIZED
         ? `other line${count === 1 ? '' : 's'}`
-        : `${filters.events.join(', ')} events`,
+        : `events (${filters.events.map(eventKindLabel).join(', ').toLowerCase()})`,
     text: `not matching “${filters.text}”`,
   }
   return `${formatCount(count)} ${names[reason]}`

@@ -18,3 +18,52 @@ export function kindEndedBy({ kind, rate, over }: Fault): string | null {
   const marksEnd = over === true || (kind === 'clock' && rate === 1)
   return ENDED_KINDS.get(kind) ?? (marksEnd ? kind : null)
 }
+
+/**
+ * Says that a fault began or ended.
+ *
+ * @param otherwise what to say of an unfamiliar kind of fault.
+ */
+export function describeFault(
+  fault: Fault,
+  server = `server ${fault.peer}`,
+  otherwise = `the fault "${fault.label ?? fault.kind}" began`,
+): string {
+  const { kind, from, to, groups = [], rate } = fault
+  const link = `the link from ${from} to ${to}`
+  const sides = groups.filter((ids) => ids.length > 0)
+  switch (kind) {
+    case 'crash':
+      return `${server} crashed`
+    case 'pause':
+      return `${server} was paused`
+    case 'disconnect':
+      return `${server} was isolated`
+    case 'partition':
+      return `the network was partitioned into ${sides.map((ids) => `{${ids.join(', ')}}`).join(' ')}`
+    case 'cut':
+      return `${link} was cut`
+    case 'drop-calls':
+      return `${server} began to lose its requests`
+    case 'unreliable':
+      return 'the network became unreliable'
+    case 'clock':
+      return `${server}'s clock was set to ${rate}× speed`
+    case 'slow-link':
+      return `${link} became slow`
+    case 'slow-machine':
+      return `${server} became slow`
+    case 'slow-disk':
+      return `${server}'s disk became slow`
+    case 'reconnect':
+      return `${server} was reconnected`
+    case 'resume':
+      return `${server} resumed`
+    case 'heal':
+      return 'the network healed'
+    case 'reliable':
+      return 'the network became reliable'
+    default:
+      return otherwise
+  }
+}

@@ -5,7 +5,7 @@ import {
 import type { LoggedEntry } from '../shared/event.ts'
 import { INDEX_RADIX } from '../shared/page-format.ts'
 import { Column, TextColumn } from './columns.ts'
-import { commandText } from './event-summary.ts'
+import { entryCommandText } from './event-summary.ts'
 
 /** Node 0: the empty log. */
 const EMPTY_LOG = 0
@@ -45,7 +45,7 @@ export class LogTree {
       const { index, term, command } = entry
       const configuration = entryConfiguration(entry)
       if (!configuration)
-        node = this.ensureChild(node, index, term, commandText(command))
+        node = this.ensureChild(node, index, term, entryCommandText(command))
       else {
         const change = describeMembershipChange(configuration, this.membersAt(node))
         node = this.ensureChild(node, index, term, change)
@@ -61,6 +61,12 @@ export class LogTree {
     const node = this.nodesByEntry.get(`${index} ${term}`)
     if (node === undefined || !this.members.has(node)) return null
     return this.commands.at(node)
+  }
+
+  /** Like `changeAt`, for an entry of the log at `head`. */
+  changeIn(head: number, index: number): string | null {
+    const node = this.members.size === 0 ? EMPTY_LOG : this.before(head, index + 1)
+    return this.members.has(node) ? this.commands.at(node) : null
   }
 
   /** The members in a log's latest configuration, if known. */

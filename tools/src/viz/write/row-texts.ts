@@ -1,3 +1,4 @@
+import { readableMessage } from '../../testlog/command.ts'
 import type { Rpc, RunEvent, State } from '../shared/event.ts'
 import { EncodedTextColumn } from './columns.ts'
 import { type MembershipChangeLookup, summarizeEvent } from './event-summary.ts'
@@ -40,8 +41,14 @@ export class RowTexts {
   /**
    * @param prefix names the line's author when it has no lane of its own.
    * @param state the server's whole state, if the event changed it.
+   * @param change the membership change in the entry that the event applies.
    */
-  add(event: RunEvent, prefix: string, state: State | null): void {
+  add(
+    event: RunEvent,
+    prefix: string,
+    state: State | null,
+    change: string | null = null,
+  ): void {
     const { context } = this
     const kind = event.event
     // Both kinds of event arrived in the version that made this distinction.
@@ -55,7 +62,7 @@ export class RowTexts {
     }
     this.short.push(this.label(event, prefix))
     this.gist.push(summarizeEvent(event, context.changeAt))
-    this.message.push(prefix + event.msg)
+    this.message.push(prefix + readableMessage(event, change))
   }
 
   private label(event: RunEvent, prefix: string): string {

@@ -2,8 +2,8 @@ import { isKnownEvent, type KnownEvent } from '../../testlog/event.ts'
 import { isHeartbeat } from '../../testlog/rpc.ts'
 import type { RunEvent } from '../shared/event.ts'
 import {
-  commandText,
   configurationText,
+  entryCommandText,
   type MembershipChangeLookup,
 } from './event-summary.ts'
 import { faultText } from './faults.ts'
@@ -58,9 +58,10 @@ const FORMATTERS: Readonly<Record<KnownEvent, LabelFormatter>> = {
   commit: ({ state }) =>
     isInteger(state?.commitIndex) ? `commits up to ${state.commitIndex}` : null,
   apply: ({ index, command }) => entryText('applies', index, command),
-  persist: ({ index }, { tellsSaved }) => {
+  persist: ({ index, state }, { tellsSaved }) => {
     if (index !== undefined) return `saves log up to ${index}`
-    return tellsSaved ? 'saves term and vote' : null
+    if (!tellsSaved) return null
+    return state?.votedFor === null ? 'saves its term' : 'saves term and vote'
   },
   progress: progressText,
   snapshot: snapshotText,
@@ -97,7 +98,7 @@ function entryText(
   command: unknown,
 ): string | null {
   if (index === undefined) return null
-  const text = commandText(command)
+  const text = entryCommandText(command)
   const entry = `${verb} entry ${index}`
   if (!isString(command)) return entry
   const texts = [`${entry}: ${text}`, `${verb} ${index}: ${text}`]

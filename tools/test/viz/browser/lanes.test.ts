@@ -62,10 +62,9 @@ interface TextOverflow {
 /** Finds the texts that overflow their cells, across all unfiltered rows. */
 async function measureOverflow(page: Page): Promise<TextOverflow> {
   await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')))
-  return page.evaluate(() => {
-    const texts = [
-      ...document.querySelectorAll<HTMLElement>('.row .lines, .row .words > *'),
-    ]
+  return page.locator('.printout').evaluate((allRows: HTMLElement) => {
+    allRows.style.display = 'block'
+    const texts = [...allRows.querySelectorAll<HTMLElement>('.lines, .words > *')]
     // A column may hide the fields entirely by wrapping them below the visible line.
     const visibleTexts = texts.filter((text) => {
       const { bottom = Infinity } = text.closest('.words')?.getBoundingClientRect() ?? {}

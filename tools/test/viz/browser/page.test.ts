@@ -248,15 +248,17 @@ describe('a selected event', () => {
     await page.keyboard.press('k')
     const logs = page.locator('.logs')
     expect(await textOf(logs.locator('.entry.differs'))).toContain('lost command')
-    expect(await textOf(logs.locator('tbody th', { hasText: '★' }))).toBe('★ 4')
+    const leaderHead = logs.locator('tbody th', { hasText: 'leader' })
+    expect(await textOf(leaderHead)).toMatch(/^S4 leader/)
+    expect(await logs.locator('.pointer.next').count()).toBe(4)
     await page.keyboard.press('j')
     // After truncating, the server is missing that entry until it appends the leader's.
     expect(await logs.locator('.entry.differs').count()).toBe(0)
     const missingTitle = await logs.locator('.entry.lacks').getAttribute('title')
-    expect(missingTitle).toBe('missing, compared with the log of server 4, the leader')
+    expect(missingTitle).toBe('entry 2 is missing')
     const title = await logs.locator('.entry.committed').first().getAttribute('title')
     expect(title).toContain('(committed and applied)')
-    expect(await textOf(logs.locator('.entry.committed b').first())).toBe('t1 ✓')
+    expect(await textOf(logs.locator('.entry.committed b').first())).toBe('t1✓')
   })
 
   test('shows the 15-digit log indexes of a restored cluster', async () => {
@@ -268,7 +270,7 @@ describe('a selected event', () => {
       { event: 'append', server: 0, role: 'Leader', term: 1, entries, state },
     )
     const page = await open(`${await writeTimelinePage('restored', log)}#e=2`)
-    expect(await textOf(page.locator('.logs thead th').last())).toBe('…0123')
+    expect(await page.locator('.logs thead th').allTextContents()).toContain('…0123')
     expect(await textOf(page.locator('.logs .entry.committed'))).toContain('x=1')
   })
 
@@ -279,7 +281,7 @@ describe('a selected event', () => {
     )
     const page = await open(`${await writeTimelinePage('no log', log)}#e=2`)
     expect(await textOf(page.locator('.servers'))).toMatch(/Leader\s+1\s+0/)
-    expect(await page.locator('.logs').count()).toBe(0)
+    expect(await page.locator('.logs').isVisible()).toBe(false)
   })
 })
 
@@ -391,7 +393,7 @@ describe('filters', () => {
     expect(await shownCount(page)).toBeLessThan(totalCount / 2)
     expect(await page.locator('.row', { hasText: 'AppendEntries' }).count()).toBe(0)
     await page.locator('.menu summary', { hasText: 'Events' }).click()
-    await page.getByLabel('persist').uncheck()
+    await page.getByLabel('Writes to disk').uncheck()
     expect(await page.locator('.row[data-event=persist]').count()).toBe(0)
   })
 
@@ -514,19 +516,28 @@ describe('accessibility and printing', () => {
     expect(animatedCount).toBe(0)
   })
 
-  test('printing lays out all rows in order and states their range', async () => {
-    const page = await open(eventfulUrl)
-    const onScreen = await rowsOf(page).count()
-    await page.emulateMedia({ media: 'print' })
+  test('printing lays out all rows with their arrows, wherever the view is', async () => {
+    const page = await open(`${eventfulUrl}#e=900`)
     await page.evaluate(() => window.dispatchEvent(new Event('beforeprint')))
-    expect(await rowsOf(page).count()).toBe(await shownCount(page))
-    expect(await rowsOf(page).count()).toBeGreaterThan(onScreen)
+    await page.emulateMedia({ media: 'print' })
+    const rows = page.locator('.row:visible')
+    expect(await rows.count()).toBe(await shownCount(page))
+    const hasArrows = await page
+      .locator('canvas:visible')
+      .nth(2)
+      .evaluate((canvas: HTMLCanvasElement) => {
+        const image = canvas
+          .getContext('2d')
+          ?.getImageData(0, 0, canvas.width, canvas.height)
+        return image?.data.some((byte) => byte > 0)
+      })
+    expect(hasArrows).toBe(true)
     const printed = await page.getByRole('grid').getAttribute('data-printed')
     expect(printed).toMatch(/^events 1 to 1,\d+ of 1,\d+$/)
-    const tops = await rowsOf(page).evaluateAll((all) =>
+    const tops = await rows.evaluateAll((all) =>
       all.map((row) => row.getBoundingClientRect().top),
     )
-    expect(Math.min(...differences(tops))).toBeGreaterThanOrEqual(26)
+    expect(Math.min(...differences(tops))).toBeGreaterThan(15)
   })
 
   test('printing to PDF triggers the print layout', async () => {

@@ -47,7 +47,7 @@ describe('on a phone', () => {
     const sheet = await boundingBox(page, 'aside')
     expect(row.y).toBeGreaterThan(0)
     expect(row.y + row.height).toBeLessThanOrEqual(sheet.y)
-    expect(sheet.height).toBeGreaterThan(844 * 0.35)
+    expect(sheet.height).toBeGreaterThan(844 * 0.3)
     expect(sheet.y + sheet.height).toBeLessThanOrEqual(845)
     expect(await textOf(page.locator('aside'))).toContain('Servers after event')
   })

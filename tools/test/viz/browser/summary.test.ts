@@ -23,8 +23,36 @@ function elected(server: number, term: number): object {
   return { event: 'role', role: 'Leader', server, term, msg: `<i>wins</i> ${term}` }
 }
 
-test('a timeline opens with its terms, and s returns to them', async () => {
+test('a timeline opens on its story, and Back undoes a jump', async () => {
+  const viewport = { width: 1280, height: 800 }
+  const page = await open(await writeTimelinePage('story', eventfulLog()), { viewport })
+  const moments = page.locator('.story .moment')
+  const marks = await page.locator('.strip canvas').getAttribute('data-marks')
+  expect(Number(marks)).toBe(await moments.count())
+  await moments.filter({ hasText: 'crashed' }).click()
+  expect(await textOf(page.locator('.logs .on-disk'))).toContain('set y 2')
+  const { y = 0, height = 0 } = (await page.locator('.logs table').boundingBox()) ?? {}
+  expect(y + height).toBeLessThanOrEqual(viewport.height)
+  await page.keyboard.press('l')
+  expect(await textOf(selectedRow(page))).toContain('becomes Leader')
+  await page.goBack()
+  await expect.poll(() => textOf(selectedRow(page))).toContain('crashes')
+  await page.goBack()
+  await expect.poll(() => selectedRow(page).getAttribute('data-row')).toBe('0')
+})
+
+test('a failing page leaves two thirds of a phone’s screen for its content', async () => {
+  const log = eventfulLog('a long name '.repeat(9), new Error('a reason\n'.repeat(9)))
+  const viewport = { width: 380, height: 740 }
+  const page = await open(await writeTimelinePage('chrome', log), { viewport })
+  expect((await page.locator('main').boundingBox())?.y).toBeLessThanOrEqual(740 / 3)
+  await page.getByRole('button', { name: 'Filters' }).click()
+  expect(await page.getByLabel('Hide heartbeats').isVisible()).toBe(true)
+})
+
+test('the terms are one click away, and s returns to the story', async () => {
   const page = await open(await writeTimelinePage('summary', eventfulLog()))
+  await page.locator('.terms > summary').click()
   const terms = page.locator('.term-list li > button')
   expect(await textOf(terms.first())).toMatch(/Term 1\s+★ Server \d.*votes from/is)
   expect(await textOf(page.locator('aside'))).not.toContain('Unknown')
@@ -34,14 +62,14 @@ test('a timeline opens with its terms, and s returns to them', async () => {
   expect(await terms.first().isVisible()).toBe(true)
   await page.keyboard.press('j')
   expect(await terms.first().isVisible()).toBe(false)
-  for (const key of ['s', 'ArrowUp', 'Enter']) await page.keyboard.press(key)
+  for (const key of ['s', 'Home', 'Enter']) await page.keyboard.press(key)
   expect(await textOf(selectedRow(page))).toContain('becomes Leader of term 1')
 })
 
 test('clicking a cause lists its lines, which lead to the timeline', async () => {
   const viewport = { width: 390, height: 844 }
   const page = await open(await writeTimelinePage('causes', eventfulLog()), { viewport })
-  await page.keyboard.press('s')
+  await page.locator('.terms > summary').click()
   await page
     .getByText(/Cause: server \d was isolated at 550 ms/)
     .first()
@@ -64,7 +92,9 @@ test('thousands of terms are paged, and all can be reached', async () => {
   )
   const terms = page.locator('.term-list li > button')
   expect(await terms.count()).toBe(100)
-  for (const key of ['s', 'End', 'Enter']) await page.keyboard.press(key)
+  await page.locator('.terms > summary').click()
+  await terms.first().focus()
+  for (const key of ['End', 'Enter']) await page.keyboard.press(key)
   expect(await textOf(selectedRow(page))).toContain('3000')
   await page.getByLabel('Range of terms').selectOption('Terms 1501–1600')
   await terms.first().click()

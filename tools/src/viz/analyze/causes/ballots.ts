@@ -2,7 +2,13 @@
 import type { LogLine } from '../findings.ts'
 import { type Cause, joinCauses } from './explainer.ts'
 
-type RequestOutcome = 'lost' | 'rejected' | 'replyLost' | 'unanswered' | 'granted'
+type RequestOutcome =
+  | 'pending'
+  | 'lost'
+  | 'rejected'
+  | 'replyLost'
+  | 'unanswered'
+  | 'granted'
 
 interface Request {
   readonly candidate: number
@@ -26,25 +32,22 @@ export class Ballots {
   private readonly requestsByTerm = new Map<number, Request[]>()
   /** By candidate and RPC ID: the requests of the campaigns that are still running. */
   private readonly activeRequests = new Map<number, Map<string, Request>>()
-  /** By term and candidate. */
-  private readonly crashes = new Map<string, Cause>()
+  /** By term and candidate: what ended a campaign before its timeout did. */
+  private readonly interruptions = new Map<string, Cause>()
 
   add({ event, row }: LogLine): void {
     const { rpc, server, term, role, fault } = event
-    if (fault?.kind === 'crash' && fault.peer !== undefined) {
-      const [request] = this.activeRequests.get(fault.peer)?.values() ?? []
-      const text = 'it crashed as a candidate'
-      if (request)
-        this.crashes.set(`${request.term} ${fault.peer}`, { text, rows: [row] })
-      this.activeRequests.delete(fault.peer)
-    }
+    if (fault?.kind === 'crash' && fault.peer !== undefined)
+      this.endCampaign(fault.peer, { text: 'it crashed as a candidate', rows: [row] })
     if (server === undefined) return
-    if (event.event === 'role' && role !== 'Dead') this.activeRequests.delete(server)
+    if (event.event === 'role' && role === 'Follower')
+      this.endCampaign(server, { text: 'it stepped down', rows: [row] })
+    else if (event.event === 'role' && role !== 'Dead') this.endCampaign(server, null)
     if (rpc?.method !== 'RequestVote') return
     const isRequest = rpc.kind === 'request'
     if (isRequest && event.event === 'send') {
       if (role !== 'Candidate' || term === undefined) return
-      const outcome = 'unanswered'
+      const outcome = 'pending'
       this.addRequest(rpc.id, { candidate: server, voter: rpc.to, term, outcome, row })
       return
     }
@@ -54,7 +57,7 @@ export class Ballots {
     if (event.event === 'drop') request.outcome = isRequest ? 'lost' : 'replyLost'
     else if (event.event !== 'receive') return
     // A duplicate can arrive although the original was lost.
-    else if (isRequest) request.outcome = 'unanswered'
+    else if (isRequest) request.outcome = 'pending'
     else request.outcome = rpc.args.voteGranted === true ? 'granted' : 'rejected'
     request.isOutvoted = request.outcome === 'rejected' && rpc.args.term === request.term
     request.row = row
@@ -73,11 +76,39 @@ export class Ballots {
     }
     const causes = candidates.flatMap((id, i) => {
       const ownRequests = requests.filter(({ candidate }) => candidate === id)
-      const cause = this.crashes.get(`${term} ${id}`) ?? describeFailures(ownRequests)
+      const cause = this.whyItLost(term, id, ownRequests)
       if (!cause || i === 0) return cause ?? []
       return { ...cause, text: `server ${id} campaigned too, but ${cause.text}` }
     })
     return causes.length === 0 ? null : causes.reduce((a, b) => joinCauses(a, '; ', b))
+  }
+
+  /** @param interruption null if the candidate won, or gave up and campaigned again. */
+  private endCampaign(candidate: number, interruption: Cause | null): void {
+    const requests = [...(this.activeRequests.get(candidate)?.values() ?? [])]
+    this.activeRequests.delete(candidate)
+    for (const request of requests) {
+      if (interruption)
+        this.interruptions.set(`${request.term} ${candidate}`, interruption)
+      else if (request.outcome === 'pending') request.outcome = 'unanswered'
+    }
+  }
+
+  /** Names only what the log shows: a reply that was still on its way wasn't late. */
+  private whyItLost(term: number, candidate: number, requests: readonly Request[]) {
+    const interruption = this.interruptions.get(`${term} ${candidate}`)
+    const failures = describeFailures(requests)
+    const granted = requests.filter(({ outcome }) => outcome === 'granted')
+    // With its own vote, half of those that it asked should have been enough.
+    if (2 * granted.length < requests.length)
+      return interruption?.text.includes('crashed')
+        ? interruption
+        : (failures ?? interruption)
+    const votes = {
+      text: `it got ${granted.length + 1} of ${requests.length + 1} votes`,
+      rows: granted.map(({ row }) => row),
+    }
+    return interruption ? joinCauses(votes, ', but ', interruption) : votes
   }
 
   private addRequest(id: string, request: Request): void {
@@ -92,7 +123,9 @@ export class Ballots {
 
 /** What went wrong with one candidate's requests. */
 function describeFailures(requests: readonly Request[]): Cause | undefined {
-  const failed = requests.filter(({ outcome }) => outcome !== 'granted')
+  const failed = requests.filter(
+    ({ outcome }) => outcome !== 'granted' && outcome !== 'pending',
+  )
   const counts = OUTCOME_LABELS.flatMap(([outcome, one, many]) => {
     const { length } = failed.filter((request) => request.outcome === outcome)
     if (length === 0) return []

@@ -1,7 +1,9 @@
 /** Which of a test's faults stood between two servers, and when. */
 import type { Fault } from '../../shared/event.ts'
-import { kindEndedBy } from '../../shared/fault-kinds.ts'
+import { describeFault, kindEndedBy } from '../../shared/fault-kinds.ts'
 import type { Cause } from './explainer.ts'
+
+export { describeFault }
 
 /** Older faults are forgotten, which bounds the work per election. */
 const MAX_FAULTS = 200
@@ -120,38 +122,4 @@ function affects(fault: Fault, from: number, to: number): boolean {
   if (kind === 'drop-calls') return peer === from && from !== to
   if (kind === 'clock') return peer === (rate < 1 ? from : to)
   return peer === undefined || peer === from || peer === to
-}
-
-/** Says that a fault began. */
-export function describeFault(fault: Fault): string {
-  const { kind, peer, from, to, groups = [], rate, label = kind } = fault
-  const server = `server ${peer}`
-  const link = `the link from ${from} to ${to}`
-  const sides = groups.filter((ids) => ids.length > 0)
-  switch (kind) {
-    case 'crash':
-      return `${server} crashed`
-    case 'pause':
-      return `${server} was paused`
-    case 'disconnect':
-      return `${server} was isolated`
-    case 'partition':
-      return `the network was partitioned into ${sides.map((ids) => `{${ids.join(', ')}}`).join(' ')}`
-    case 'cut':
-      return `${link} was cut`
-    case 'drop-calls':
-      return `${server} began to lose its requests`
-    case 'unreliable':
-      return 'the network became unreliable'
-    case 'clock':
-      return `${server}'s clock was set to ${rate}× speed`
-    case 'slow-link':
-      return `${link} became slow`
-    case 'slow-machine':
-      return `${server} became slow`
-    case 'slow-disk':
-      return `${server}'s disk became slow`
-    default:
-      return `the fault "${label}" began`
-  }
 }

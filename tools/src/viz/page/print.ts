@@ -1,0 +1,36 @@
+/** Lays the table out for paper, where nothing scrolls and one canvas can't span pages. */
+import { h } from './dom.ts'
+
+/** In px: what fits between the margins of A4 and Letter. */
+const PAGE_WIDTH = 700
+
+/** A copy of the rendered rows with their arrows, which stays on one page. */
+export function copyForPrint(
+  rows: HTMLElement,
+  arrows: HTMLCanvasElement,
+  top: number,
+  height: number,
+): HTMLElement {
+  const width = Number.parseFloat(arrows.style.width) || 1
+  const canvas = h('canvas', { width, height })
+  const scale = arrows.width / width
+  if (arrows.width > 0 && arrows.height > 0)
+    canvas
+      .getContext('2d')
+      ?.drawImage(arrows, 0, 0, arrows.width, height * scale, 0, 0, width, height)
+  const copy = rows.cloneNode(true) as HTMLElement
+  for (const row of copy.children) row.removeAttribute('id')
+  const block = h('div', { class: 'printed' }, copy, canvas)
+  block.style.height = `${height}px`
+  block.style.marginTop = `${top}px`
+  return block
+}
+
+/** Scales the table as it is on the screen, so that the arrows still meet their cells. */
+export function fitToPaper(table: HTMLElement): void {
+  table.style.setProperty('--print-width', `${table.scrollWidth}px`)
+  table.style.setProperty(
+    '--print-zoom',
+    `${Math.min(1, PAGE_WIDTH / table.scrollWidth)}`,
+  )
+}

@@ -1,0 +1,106 @@
+import { escapeControlChars, shorten } from '../shared/text.ts'
+import { button, h, listen } from './dom.ts'
+import { KEY_STEPS } from './keys.ts'
+import { formatCount } from './labels.ts'
+import { MOMENT_ICONS, type Moment } from './moments.ts'
+import { floorIndex, type Timeline } from './timeline.ts'
+
+/** How many moments to show before and after the current one. */
+const REACH = 150
+const MAX_TEXT_LENGTH = 300
+
+/** One link per moment. The list is one tab stop; arrows move in it. */
+export class StoryList {
+  readonly element = h('ol', { class: 'story', 'aria-label': 'Moments of the run' })
+  private readonly timeline: Timeline
+  private readonly moments: readonly Moment[]
+  private readonly select: (row: number) => void
+  private readonly rows: readonly number[]
+  /** By position in `moments`, for those that are shown. */
+  private readonly links = new Map<number, HTMLElement>()
+  private cursor = 0
+
+  constructor(
+    timeline: Timeline,
+    moments: readonly Moment[],
+    select: (row: number) => void,
+  ) {
+    this.timeline = timeline
+    this.moments = moments
+    this.select = select
+    this.rows = moments.map(({ row }) => row)
+    listen(this.element, { onkeydown: (event) => this.onKey(event) })
+  }
+
+  /** Highlights the latest moment at or before a row, and scrolls to it. */
+  highlight(row: number): void {
+    const position = floorIndex(this.rows, row)
+    const current = this.moveTo(position)
+    for (const [at, link] of this.links)
+      link.setAttribute('aria-current', String(at === position))
+    // `scrollIntoView` would also scroll the panel, away from a failure at its top.
+    const { scrollTop, clientHeight } = this.element
+    const [top, height] = [current?.offsetTop ?? 0, current?.offsetHeight ?? 0]
+    if (top < scrollTop || top + height > scrollTop + clientHeight)
+      this.element.scrollTop = top - (2 * clientHeight) / 3
+  }
+
+  focus(): void {
+    this.moveTo(this.cursor)?.focus()
+  }
+
+  private moveTo(position: number): HTMLElement | undefined {
+    this.cursor = Math.max(0, Math.min(this.moments.length - 1, position))
+    if (!this.links.has(this.cursor)) this.render()
+    for (const [at, link] of this.links) link.tabIndex = at === this.cursor ? 0 : -1
+    return this.links.get(this.cursor)
+  }
+
+  private render(): void {
+    const from = Math.max(0, this.cursor - REACH)
+    const to = Math.min(this.moments.length, this.cursor + REACH)
+    this.links.clear()
+    for (const [i, moment] of this.moments.slice(from, to).entries())
+      this.links.set(from + i, momentLink(this.timeline, moment, this.select))
+    const more = (count: number, word: string, position: number) =>
+      count > 0
+        ? [
+            button(
+              `${formatCount(count)} ${word} moments`,
+              () => this.moveTo(position)?.focus(),
+              { class: 'more' },
+            ),
+          ]
+        : []
+    const items = [
+      ...more(from, 'earlier', from - 1),
+      ...this.links.values(),
+      ...more(this.moments.length - to, 'later', to),
+    ]
+    this.element.replaceChildren(...items.map((item) => h('li', {}, item)))
+  }
+
+  private onKey(event: KeyboardEvent): void {
+    const step = KEY_STEPS[event.key]
+    if (step === undefined) return
+    event.preventDefault()
+    event.stopPropagation()
+    this.moveTo(this.cursor + step)?.focus()
+  }
+}
+
+export function momentLink(
+  timeline: Timeline,
+  { kind, row, text }: Moment,
+  select: (row: number) => void,
+): HTMLElement {
+  const elapsed = `${formatCount(Math.round(timeline.times[row] ?? 0))} ms`
+  const link = h(
+    'button',
+    { type: 'button', class: `moment moment-${kind}` },
+    h('span', { class: 'icon', 'aria-hidden': 'true' }, MOMENT_ICONS[kind]),
+    h('span', {}, escapeControlChars(shorten(text, MAX_TEXT_LENGTH))),
+    h('small', {}, timeline.clock.isWallClock ? timeline.clock.label(row) : elapsed),
+  )
+  return listen(link, { onclick: () => select(row) })
+}

@@ -1,0 +1,211 @@
+import { expect, test } from 'vitest'
+import { beginFault } from '../../src/simulator/faults/index.ts'
+import { findConflict } from '../../src/viz/page/conflict.ts'
+import { rowText } from '../../src/viz/page/labels.ts'
+import { rowAtTime, storyOf } from '../../src/viz/page/story.ts'
+import { logOf, pageOf } from './logs.ts'
+import { currentLeader, eventfulLog, realLog } from './real-logs.ts'
+
+const START = { event: 'test-start', servers: 3 }
+const at = (server: number, role: string, term: number, event: string, more = {}) => ({
+  server,
+  role,
+  term,
+  event,
+  msg: event,
+  state: {},
+  ...more,
+})
+const entry = (index: number, term: number, command: string | null, more = {}) => ({
+  entries: [{ index, term, command, ...more }],
+})
+const rpc = (
+  id: string,
+  method: string,
+  kind: string,
+  args: object,
+  from = 0,
+  to = 1,
+) => ({
+  rpc: { id, method, kind, from, to, args },
+})
+
+async function tell(log: string): Promise<string[]> {
+  return storyOf((await pageOf(log)).timeline).map(({ text }) => text)
+}
+
+test('a story has the faults, leaders, lost entries and recoveries in order', async () => {
+  const { timeline } = await pageOf(eventfulLog())
+  const story = storyOf(timeline)
+  expect(story.map(({ text }) => text).join('\n')).toMatch(
+    new RegExp(
+      [
+        '^Server 1 became leader of term 1',
+        'Server 1 was isolated',
+        'accepted entry 2 \\(lost command\\), but did not commit it in term 1',
+        'became leader of term 2, before server 1 had stepped down',
+        'Server 1 removed entry 2 \\(lost command\\) from the log',
+        'restarted and recovered entries 1 and 2 from disk',
+        'The network healed',
+      ].join('.*'),
+      's',
+    ),
+  )
+  const isolation = story.find(({ kind }) => kind === 'fault')
+  expect(rowAtTime(timeline, 550)).toBe(isolation?.row)
+})
+
+test('failed campaigns collapse, and so does a flood of leaders', async () => {
+  const log = realLog({ test: 'isolated' }, (simulation) => {
+    simulation.advance(400)
+    beginFault(simulation, { kind: 'disconnect', server: 0 })
+    simulation.advance(1500)
+  })
+  expect((await tell(log)).at(-1)).toMatch(
+    /^Server 0, isolated, campaigned in terms 2 to \d without winning$/,
+  )
+  const leaders = Array.from({ length: 50 }, (_, i) => [
+    at(0, 'Leader', i + 1, 'role'),
+    at(0, 'Follower', i + 2, 'role'),
+  ])
+  expect(await tell(logOf(START, ...leaders.flat()))).toContain(
+    '48 more leaders were elected in terms 2 to 49',
+  )
+})
+
+test('snapshots, membership changes, transfers and retries are told', async () => {
+  const configuration = (...ids: number[]) => ({
+    configuration: { members: ids.map((id) => ({ id })) },
+  })
+  const put = { operation: { op: 'put', key: 'x', value: '1' } }
+  const request = { client: 100, f: 'put', key: 'x', value: '1' }
+  const send = (id: string) => ({
+    client: 100,
+    event: 'send',
+    ...rpc(id, 'Put', 'request', put),
+  })
+  const log = logOf(
+    START,
+    at(0, 'Leader', 1, 'append', entry(1, 1, null, configuration(0))),
+    at(0, 'Leader', 1, 'append', {
+      ...entry(2, 1, null, configuration(0, 1)),
+      state: { members: [0, 1] },
+    }),
+    at(0, 'Leader', 1, 'commit', { state: { commitIndex: 2, lastApplied: 2 } }),
+    at(0, 'Leader', 1, 'snapshot'),
+    at(0, 'Leader', 1, 'snapshot', { index: 3, snapshot: { index: 2 } }),
+    at(1, 'Follower', 1, 'snapshot', {
+      state: { lastApplied: 2 },
+      snapshot: { index: 2 },
+    }),
+    at(0, 'Leader', 1, 'send', rpc('9', 'TimeoutNow', 'request', {})),
+    { ...request, event: 'invoke' },
+    send('1'),
+    {
+      client: 100,
+      event: 'receive',
+      ...rpc('1', 'Put', 'reply', { outcome: 'not done' }),
+    },
+    send('2'),
+    send('3'),
+    { ...request, event: 'return', outcome: 'done' },
+  )
+  expect((await tell(log)).slice(1)).toEqual([
+    'Server 0 added server 1, making the members {0, 1}',
+    'Server 0 took a snapshot up to entry 2',
+    'Server 1 installed the leader’s snapshot, up to entry 2',
+    'Server 0 asked server 1 to take over as leader',
+    'Client 100 retried once, and put x "1" ended as done',
+  ])
+})
+
+test('a crashed server’s log has what it had synced, and no more', async () => {
+  const { timeline } = await pageOf(
+    realLog({ test: 'crash' }, (simulation) => {
+      simulation.advance(400)
+      const leader = currentLeader(simulation)
+      simulation.submit(leader, 'synced')
+      simulation.advance(100)
+      simulation.submit(leader, 'only in memory')
+      beginFault(simulation, { kind: 'crash', server: leader })
+    }),
+  )
+  const [{ lane = 0, fromRow = 0 } = {}] = timeline.header.faults
+  expect([fromRow - 1, fromRow].map((row) => timeline.lastIndexAt(lane, row))).toEqual([
+    2, 1,
+  ])
+})
+
+test('a violation is traced to the events that conflict, and a plain failure is not', async () => {
+  const events = [
+    at(1, 'Follower', 2, 'append', entry(1, 2, 'b')),
+    at(0, 'Leader', 3, 'append', entry(1, 1, 'a')),
+    at(0, 'Leader', 3, 'commit', { state: { commitIndex: 1 } }),
+    at(1, 'Leader', 4, 'role'),
+  ]
+  const conflictOf = async (end: object) =>
+    findConflict((await pageOf(logOf(START, ...events, end))).timeline).events
+  const msg = 'Leader Completeness: server 1 is leader of term 4 without entry 1'
+  expect(
+    await conflictOf({ event: 'check', invariant: 'Leader Completeness', msg }),
+  ).toEqual([
+    { row: 1, text: 'Server 1 stored entry 1 (“b”) from term 2' },
+    { row: 3, text: 'Server 0 committed entry 1 (“a”) in term 3' },
+    { row: 4, text: 'Server 1 became leader of term 4' },
+  ])
+  const error = { message: 'server 1 is Candidate in term 4' }
+  expect(await conflictOf({ event: 'test-end', status: 'fail', error })).toEqual([])
+})
+
+test.each([
+  ['Follower', 1, 'it got 2 of 3 votes, but it stepped down'],
+  ['Candidate', 2, 'it got 2 of 3 votes'],
+  [null, 1, 'it got 2 of 3 votes'],
+])(
+  'a reply that was still on its way isn’t called late: %s',
+  async (role, term, cause) => {
+    const vote = { term: 1, voteGranted: true }
+    const { timeline } = await pageOf(
+      logOf(
+        START,
+        at(0, 'Candidate', 1, 'role'),
+        at(0, 'Candidate', 1, 'send', rpc('1', 'RequestVote', 'request', { term: 1 })),
+        at(
+          0,
+          'Candidate',
+          1,
+          'send',
+          rpc('2', 'RequestVote', 'request', { term: 1 }, 0, 2),
+        ),
+        at(0, 'Candidate', 1, 'receive', rpc('1', 'RequestVote', 'reply', vote, 1, 0)),
+        ...(role ? [at(0, role, term, 'role')] : []),
+      ),
+    )
+    expect(timeline.header.analysis?.terms[0]?.cause).toBe(`no winner: ${cause}`)
+  },
+)
+
+test('rows read as sentences, in old logs too', async () => {
+  const command = '{"op":"append","key":"x","value":"once "}'
+  const success = { term: 1, success: true, conflictTerm: 0, conflictIndex: 0 }
+  const { timeline } = await pageOf(
+    logOf(
+      at(0, 'Leader', 1, 'progress', { msg: 'peer 1: matchIndex 14, nextIndex 15' }),
+      at(0, 'Leader', 1, 'submit', {
+        index: 1,
+        command,
+        msg: `accepts entry 1: ${command}`,
+      }),
+      at(0, 'Leader', 1, 'receive', rpc('1', 'AppendEntries', 'reply', success)),
+    ),
+  )
+  expect([
+    rowText(timeline, 0)[2],
+    rowText(timeline, 1)[2],
+    rowText(timeline, 2)[1],
+  ]).toEqual([
+    'sets matchIndex 14, nextIndex 15 for 1',
+    'accepts entry 1: append x "once "',
+    'term 1, success',
+  ])
+})
