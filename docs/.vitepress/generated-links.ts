@@ -45,6 +45,7 @@ export function addGeneratedLinks(state: State, pages: GeneratedPages): void {
         'timeline-link',
         example.path,
         timelineLabel(example) + suffix,
+        example.fragment,
       )
     })
     return [token, ...links]
@@ -77,14 +78,15 @@ function linkParagraph(
   className: string,
   path: string,
   text: string,
+  fragment = '',
 ): Token {
-  const link = `<a ${linkAttributes(path)}>${text}</a>`
+  const link = `<a ${linkAttributes(path, fragment)}>${text}</a>`
   return htmlToken(state, 'html_block', `<p class="${className}">${link}</p>\n`)
 }
 
 /** The target stops VitePress's router from treating the page as one of its own. */
-function linkAttributes(path: string): string {
-  return `href="${path}/index.html" target="_self"`
+function linkAttributes(path: string, fragment = ''): string {
+  return `href="${path}/index.html${fragment}" target="_self"`
 }
 
 function htmlToken({ Token }: State, type: string, content: string): Token {

@@ -15,6 +15,8 @@ export interface Example {
   /** The seed that stands in for a `--seeds` search, if there is one. */
   readonly seed: number | null
   readonly line: number
+  /** The URL fragment that opens the timeline at the event that the text discusses. */
+  readonly fragment: string
 }
 
 /** Captures the command without any pipeline after it, the part, and the pattern. */
@@ -57,7 +59,27 @@ function toExample(step: DocCommand): Example | null {
   const hash = createHash('sha256').update(identity).digest('hex').slice(0, 8)
   const words = pattern.toLowerCase().match(/[a-z0-9]+/g) ?? []
   const path = `timelines/${[part, ...words.slice(0, 8), hash].join('-')}`
-  return { path, part, command, changes, exitCode, seed, line }
+  return {
+    path,
+    part,
+    command,
+    changes,
+    exitCode,
+    seed,
+    line,
+    fragment: fragmentOf(step),
+  }
+}
+
+/** A failing run opens at its failure, and one without quoted events on its summary. */
+function fragmentOf({ output, openAt, exitCode, line }: DocCommand): string {
+  const times = output.flatMap((text) => /^ *(\d+\.\d{3}) {2}/.exec(text)?.[1] ?? [])
+  if (openAt && !times.includes(openAt))
+    throw new Error(
+      `line ${line}: "open at ${openAt}" must name an event that the block quotes`,
+    )
+  const time = openAt ?? (exitCode === 0 ? times.at(-1) : undefined)
+  return time ? `#at=${time}` : ''
 }
 
 /** Avoids repeating a search whose result the page already shows. */

@@ -17,6 +17,8 @@ export interface DocCommand {
    */
   readonly output: readonly string[]
   readonly exitCode: number
+  /** The time of the quoted event that its timeline opens at, if not the last one. */
+  readonly openAt?: string
   /** The command's line number. */
   readonly line: number
 }
@@ -38,14 +40,18 @@ export function parseDocCommands(text: string): DocCommand[] {
     }
     if (block.language !== 'console') continue
     if (/^not run: ./.test(block.marker)) continue
-    const run = /^run(?: exit (?<code>\d+))?$/.exec(block.marker)
+    const run = /^run(?: exit (?<code>\d+))?(?:, open at (?<time>[\d.]+))?$/.exec(
+      block.marker,
+    )
     if (!run) {
       throw new Error(
         `line ${block.firstLine - 1}: a console block must be preceded by ` +
           '<!-- run -->, <!-- run exit 1 --> or <!-- not run: why -->',
       )
     }
-    commands.push(...commandsIn(block, changes, Number(run.groups?.code ?? 0)))
+    const { code = 0, time } = run.groups ?? {}
+    for (const command of commandsIn(block, changes, Number(code)))
+      commands.push(time ? { ...command, openAt: time } : command)
     changes = []
   }
   if (changes.length > 0) throw new Error('the last change is not followed by a command')

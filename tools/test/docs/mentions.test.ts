@@ -21,7 +21,7 @@ function hasTest(part: string, pattern: string): boolean {
   const names = sources.flatMap((source) => [...source.matchAll(/(['`])(.+?)\1/g)])
   return names.some(([, , name = '']) => {
     // A generated name such as `topic: ${details}` can only be checked by its topic.
-    const topic = /^[\w ]+: (?=\$\{)/.exec(name)?.[0]
+    const topic = /^(?:[\w ]+:|[\w ]{20,}) (?=\$\{)/.exec(name)?.[0]
     return new RegExp(pattern, 'i').test(name) || (topic && pattern.startsWith(topic))
   })
 }
