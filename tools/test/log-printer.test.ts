@@ -90,6 +90,7 @@ test('a flood is cut, but keeps a learner’s lines and what led to a failure', 
   const log = logOf(
     ...flood('early'),
     { event: 'console', server: 0, msg: 'mine' },
+    { event: 'commit', server: 0, msg: 'my trace' },
     ...flood('middle'),
     { event: 'check', invariant: 'Election Safety', msg: 'two leaders' },
     ...flood('late'),
@@ -97,9 +98,9 @@ test('a flood is cut, but keeps a learner’s lines and what led to a failure', 
   const lines = print(log)
   expect(lines.length).toBeLessThan(400)
   expect(lines.join('\n')).toMatch(
-    /early 0\n.*2,660 lines are left out.*--verbose.*mine.*middle 999\n.*two leaders.*late 999$/s,
+    /early 0\n.*2,660 lines are left out.*--verbose.*mine.*my trace.*middle 999\n.*two leaders.*late 999$/s,
   )
-  expect(print(log, 'verbose')).toHaveLength(3004)
+  expect(print(log, 'verbose')).toHaveLength(3005)
 })
 
 test.each([

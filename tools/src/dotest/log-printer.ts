@@ -202,11 +202,14 @@ function importanceOf({
   return campaign && !campaign.hasMattered ? 'routine' : importance
 }
 
-/** A failure, or a line that a learner added. */
-function mustKeep({ event, status }: TestLogLine): boolean {
-  return (
-    !isKnownEvent(event) || event === 'note' || event === 'check' || status === 'fail'
-  )
+/** Our own server logs these kinds of event without its state. */
+const STATELESS_EVENTS: ReadonlySet<string> = new Set(['timer', 'submit'])
+
+/** A failure, or a line that a learner added, even under one of our kinds of event. */
+function mustKeep({ event, status, server, state, rpc }: TestLogLine): boolean {
+  if (!isKnownEvent(event) || event === 'note' || event === 'check') return true
+  const isBare = server !== undefined && !state && !rpc && !STATELESS_EVENTS.has(event)
+  return isBare || status === 'fail'
 }
 
 function isMergeable(event: RatedEvent | undefined): boolean {
