@@ -79,6 +79,7 @@ test('snapshots, membership changes, transfers and retries are told', async () =
   })
   const put = { operation: { op: 'put', key: 'x', value: '1' } }
   const request = { client: 100, f: 'put', key: 'x', value: '1' }
+  const read = { client: 100, f: 'get', key: 'x', stale: true }
   const send = (id: string) => ({
     client: 100,
     event: 'send',
@@ -109,6 +110,8 @@ test('snapshots, membership changes, transfers and retries are told', async () =
     send('2'),
     send('3'),
     { ...request, event: 'return', outcome: 'done' },
+    { ...read, event: 'invoke' },
+    { ...read, event: 'return', outcome: 'done', answer: { value: '0' } },
   )
   expect((await tell(log)).slice(1)).toEqual([
     'Server 0 added server 1, making the members {0, 1}',
@@ -116,6 +119,7 @@ test('snapshots, membership changes, transfers and retries are told', async () =
     'Server 1 installed the leader’s snapshot, up to entry 2',
     'Server 0 asked server 1 to take over as leader',
     'Client 100 retried once, and put x "1" ended as done',
+    'Client 100 completed get x (stale allowed) → "0"',
   ])
 })
 

@@ -71,7 +71,9 @@ export class OperationSpans {
 
 function describeReturn(line: RunEvent): string {
   const { value, answer } = line as { value?: unknown; answer?: { value?: unknown } }
-  const request = describeOperation({ op: line.f, key: line.key, value })
+  const operation = describeOperation({ op: line.f, key: line.key, value })
+  // Unless it says so, a read that asked for this looks like a bug.
+  const request = 'stale' in line ? `${operation} (stale allowed)` : operation
   const isRead = line.f === 'get' && answer?.value !== undefined
   const text = isRead ? `${request} → ${JSON.stringify(answer.value)}` : request
   return text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text
