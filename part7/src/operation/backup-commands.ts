@@ -71,7 +71,7 @@ export function addBackupCommands(program: Command): void {
     )
 }
 
-/** A download that stalls this long is abandoned, if there is another server to try. */
+/** How long a server may be silent before the next one is tried. */
 const STALL_TIMEOUT_MS = 5_000
 
 /** Tries each server once, starting with the quickest, which can't be a frozen one. */
@@ -89,12 +89,36 @@ async function backUpFromAny(
     return server
   })
   const quickest = await Promise.any(probes).catch(() => first)
-  return backUp(file, quickest, transport, signal, STALL_TIMEOUT_MS).catch(
-    (error: Error) => {
-      const others = servers.filter((server) => server !== quickest)
-      if (!(error instanceof NotDone) || signal.aborted || others.length === 0)
-        throw error
-      return backUpFromAny(file, others, transport, signal)
-    },
+  const others = servers.filter((server) => server !== quickest)
+  if (others.length === 0) return backUp(file, quickest, transport, signal)
+  const finished = new AbortController()
+  const untilFinished = AbortSignal.any([signal, finished.signal])
+  // A server sends nothing until its snapshot is written, which may take long. So we
+  // keep waiting for it while we try the others, and the first complete download wins.
+  let timer: NodeJS.Timeout | undefined
+  const silence = new Promise<null>((resolve) => {
+    timer = setTimeout(resolve, STALL_TIMEOUT_MS, null)
+  })
+  const stopTimer = () => clearTimeout(timer)
+  const download = backUp(
+    file,
+    quickest,
+    transport,
+    untilFinished,
+    STALL_TIMEOUT_MS,
+    stopTimer,
   )
+  const tryOthers = () => backUpFromAny(file, others, transport, untilFinished)
+  const fallback = Promise.race([download, silence]).then(
+    (lastIndex) => lastIndex ?? tryOthers(),
+    (error) => (error instanceof NotDone && !signal.aborted ? tryOthers() : download),
+  )
+  try {
+    return await Promise.any([download, fallback]).catch(() => fallback)
+  } finally {
+    stopTimer()
+    finished.abort()
+    // The loser deletes its partial file.
+    await Promise.allSettled([download, fallback])
+  }
 }

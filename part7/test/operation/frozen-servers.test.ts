@@ -2,8 +2,8 @@
 // @module-tag real-time
 /** Commands and checks that know several servers get past one that is frozen. */
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, rmSync } from 'node:fs'
-import { createServer, type RequestListener } from 'node:http'
+import { existsSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { createServer, type RequestListener, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ import { freePorts } from 'tools/processes/ports'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { parseMembers } from '../../src/operation/members.ts'
 import { startServer } from '../../src/operation/serve.ts'
-import { run } from '../support/process-cluster.ts'
+import { CliProcess, run } from '../support/process-cluster.ts'
 import { startCluster } from '../support/process-load.ts'
 
 /** Generous enough for a busy machine. */
@@ -64,6 +64,27 @@ test('a backup moves on if its download stalls', { timeout: TIMEOUT_MS }, async 
   const result = await run('backup', file, ...stalling.flags, ...healthy.flags)
   expect(result).toMatchObject({ code: 0 })
   expect(stalling.paths).toContain('/snapshot')
+})
+
+test('a backup asks a second server if the first is silent, and takes either', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const cluster = await startCluster(1)
+  const snapshot = await (await fetch(`http://${cluster.address(0)}/snapshot`)).text()
+  const backUpFrom = async (winner: 0 | 1) => {
+    const downloads: ServerResponse[] = []
+    const listener: RequestListener = ({ url }, response) => {
+      if (url === '/ready') response.end()
+      else if (downloads.push(response) === 2) downloads[winner]?.end(snapshot)
+    }
+    const servers = await Promise.all([0, 1].map(() => startFakeServer(listener)))
+    const directory = tempDirectory()
+    const flags = servers.flatMap((server) => server.flags)
+    const { code } = await new CliProcess(['backup', join(directory, 'b'), ...flags])
+      .ended
+    expect({ code, files: readdirSync(directory) }).toEqual({ code: 0, files: ['b'] })
+  }
+  await Promise.all([backUpFrom(0), backUpFrom(1)])
 })
 
 test('a server learns of its removal although a member is frozen', {
