@@ -37,6 +37,8 @@ export interface Configuration {
    * The IDs of former members. An ID is never reused: its first owner may have voted.
    */
   readonly removed: readonly number[]
+  /** The initial members that have stored no entries yet, and so may start empty. */
+  readonly unstarted?: readonly number[]
 }
 
 /** A configuration and its log index, which is 0 for the initial configuration. */

@@ -2,18 +2,12 @@
  * The procedures of docs/running.md, in virtual time, with clients running and faults
  * striking at random.
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { describe, expect } from 'vitest'
-import type { Pair } from '../src/kv.ts'
-import { restore } from '../src/operation/restore.ts'
 import type { Timing } from '../src/raft.ts'
-import { KeyValueService } from '../src/service.ts'
-import { Snapshots } from '../src/snapshots.ts'
-import { FileStorage, MemoryStorage, type Storage } from '../src/storage.ts'
+import { MemoryStorage } from '../src/storage.ts'
 import { adding } from './harness.ts'
 import { type Deployment, procedure } from './support/deployment.ts'
+import { copyDisk, pairsOf, replayDisk, restoreDisk } from './support/disks.ts'
 
 /** The server that a restore turns into the new cluster. */
 const RESTORED_ID = 0
@@ -23,68 +17,11 @@ const RESTORED_MEMBER = {
   http: '127.0.0.1:8000',
 }
 
-/** `restore` works on files, but only a simulated disk can lose power. */
-function copyDisk<T extends Storage>(from: Storage, to: T): T {
-  const { currentTerm, votedFor, base, log } = from.load()
-  to.load()
-  to.saveTermAndVote(currentTerm, votedFor)
-  const snapshot = from.openSnapshot()
-  if (snapshot) {
-    const copy = to.beginSnapshot(snapshot.last)
-    for (let offset = 0; offset < snapshot.length; ) {
-      const { data, end } = snapshot.read(offset)
-      copy.write(data)
-      offset = end
-    }
-    copy.end()
-    snapshot.close()
-    to.startLog(snapshot.last, [])
-  }
-  to.saveEntries(base.index + 1, log)
-  to.sync()
-  return to
-}
-
-/** The state that a disk's snapshot and all of its entries add up to. */
-function replayDisk(disk: Storage): KeyValueService {
-  const service = new KeyValueService({ clock: { now: () => 0 } } as never)
-  const { base, log } = disk.load()
-  new Snapshots(disk, service).recover()
-  for (const [i, entry] of log.entries())
-    service.apply({ ...entry, index: base.index + 1 + i })
-  return service
-}
-
-function pairsOf(service: KeyValueService): readonly Pair[] {
-  const { result } = service.readStale({ op: 'list', prefix: '' })
-  return result.kind === 'listed' ? result.pairs : []
-}
-
 /** Turns an old server's disk into the first disk of the new cluster. */
 type Restore = (d: Deployment, disk: MemoryStorage) => MemoryStorage
 
-/** Runs the real `restore`, on the disk's snapshot file or on the whole directory. */
 function restoreFrom(source: 'backup' | 'survivor'): Restore {
-  return ({ h }, disk) => {
-    const oldDirectory = mkdtempSync(join(tmpdir(), 'raft-old-'))
-    try {
-      copyDisk(disk, new FileStorage(join(oldDirectory, 'raft.log'))).close()
-      writeFileSync(join(oldDirectory, 'id'), `${RESTORED_ID}\n`)
-      const { base, log } = disk.load()
-      const backupFile =
-        source === 'backup' ? `${oldDirectory}/raft.log.snapshot-${base.index}` : null
-      const directory = backupFile ? join(oldDirectory, 'new') : oldDirectory
-      const seedServer = { id: RESTORED_ID, said: RESTORED_MEMBER, listed: undefined }
-      const { lastIndex } = restore(seedServer, directory, backupFile, () => h.nowMs())
-      expect(lastIndex).toBe(base.index + log.length)
-      const storage = new FileStorage(join(directory, 'raft.log'))
-      const restored = copyDisk(storage, new MemoryStorage())
-      storage.close()
-      return restored
-    } finally {
-      rmSync(oldDirectory, { recursive: true })
-    }
-  }
+  return ({ h }, disk) => restoreDisk(disk, source, RESTORED_MEMBER, h.nowMs()).storage
 }
 
 /** Earlier releases kept the log, and appended the new cluster's configuration. */
@@ -128,7 +65,7 @@ async function takeBackup(d: Deployment, id: number): Promise<MemoryStorage> {
 }
 
 /** Loses the old cluster, restores one server, and has the others join under old IDs. */
-async function recover(d: Deployment, restoreDisk: Restore, backup?: MemoryStorage) {
+async function recover(d: Deployment, restore: Restore, backup?: MemoryStorage) {
   const { h } = d
   for (const id of h.ids) await d.stop(id)
   await d.endFaults()
@@ -139,7 +76,7 @@ async function recover(d: Deployment, restoreDisk: Restore, backup?: MemoryStora
   const state = replayDisk(disk)
   d.splitHistory(pairsOf(state))
   for (const id of h.ids) d.disks[id] = new MemoryStorage()
-  d.disks[RESTORED_ID] = restoreDisk(d, disk)
+  d.disks[RESTORED_ID] = restore(d, disk)
   expect(replayDisk(d.disks[RESTORED_ID]).digest()).toBe(state.digest())
   for (const id of h.ids) await d.start(id)
 

@@ -2,9 +2,11 @@
  * A client for reading and changing a cluster's membership. It finds the leader like any
  * other client. Its requests are idempotent, so retries need no session.
  */
-import { KeyValueClient, type Reply } from '../client.ts'
-import { hostOf, type Member } from './members.ts'
+import { KeyValueClient, NotDone, type Reply, UnknownOutcome } from '../client.ts'
+import type { Clock } from '../messages.ts'
+import { type Member, toRaftMember } from './members.ts'
 import type { MembershipView } from './membership.ts'
+import type { PeerStatus } from './peer-checks.ts'
 import {
   classifyRequestError,
   type HttpRequest,
@@ -15,7 +17,9 @@ import {
 export interface AdminOptions {
   /** Server addresses. One reachable server is enough. */
   readonly servers: readonly string[]
-  readonly transport: HttpTransport
+  readonly transport: Pick<HttpTransport, 'request'>
+  readonly clock?: Clock
+  readonly random?: () => number
   /** Aborts every request in flight. */
   readonly signal: AbortSignal
   /** Called on a redirect, unless it names the same leader as last time. */
@@ -32,13 +36,16 @@ export class Admin {
   private readonly client: KeyValueClient
   private lastReason = ''
   private lastLeader = ''
+  /** The last reason that a server gave, unless it has become unreachable since. */
+  private rejection: { readonly server: string; readonly reason: string } | null = null
 
   constructor(options: AdminOptions) {
     this.options = options
     this.client = new KeyValueClient({
-      ...options,
       clock: realClock,
       random: Math.random,
+      ...options,
+      transport: options.transport as HttpTransport,
       // During a long catch-up, the followers name the same leader again and again.
       onRedirect: (from, to) => {
         if (to !== this.lastLeader) options.onRedirect?.(from, to)
@@ -53,22 +60,37 @@ export class Admin {
   }
 
   /**
-   * The cluster ID, from the first server that has a leader. One without a leader may be
-   * a survivor of a cluster that a restore has replaced.
+   * The status of the first server that has a leader. One without a leader may be a
+   * survivor of a cluster that a restore has replaced.
    */
-  async clusterId(): Promise<string> {
-    const { cluster } = await this.sendWithRetries(STATUS_REQUEST)
-    return cluster as string
+  statusWithLeader(): Promise<PeerStatus & { readonly cluster: string }> {
+    return this.sendWithRetries(STATUS_REQUEST) as Promise<never>
   }
 
-  add({ id, raft, http }: Member, force = false): Promise<MembershipView> {
-    const addresses = `${raft}/${http.slice(hostOf(http).length + 1)}`
-    const body = JSON.stringify({ id, addresses })
-    return this.sendWithRetries({
+  async clusterId(): Promise<string> {
+    return (await this.statusWithLeader()).cluster
+  }
+
+  async add(member: Member, force = false): Promise<MembershipView> {
+    const { id, address } = toRaftMember(member)
+    const body = JSON.stringify({ id, addresses: address })
+    const request = {
       method: 'POST',
       path: `/members${forceQuery(force)}`,
       body,
-    })
+    } as const
+    try {
+      return await this.sendWithRetries(request)
+    } catch (error) {
+      if (!this.options.signal.aborted) throw error
+      // The deadline usually cuts off a healthy leader that is waiting for the server.
+      const isUnknown = error instanceof UnknownOutcome
+      const reason =
+        this.rejection?.reason ?? (isUnknown ? 'check that it is running there' : null)
+      if (reason === null) throw error
+      const text = `timed out adding server ${id} at ${address}: ${reason}`
+      throw isUnknown ? new UnknownOutcome(text) : new NotDone(text)
+    }
   }
 
   remove(id: number, force = false): Promise<MembershipView> {
@@ -137,10 +159,12 @@ export class Admin {
         return { outcome: 'not done', reason: 'it is not the leader', leader: host }
       }
       const reason = parseErrorReason(text) ?? `${server} responded with ${statusCode}`
+      this.rejection = { server, reason }
       if (statusCode === 503) return { outcome: 'not done', reason, leader: null }
       if (statusCode >= 500) return { outcome: 'unknown', reason }
       return { outcome: 'not done', reason, leader: null, isFinal: true }
     } catch (error) {
+      if (!signal.aborted && this.rejection?.server === server) this.rejection = null
       return classifyRequestError(error as Error, server, signal)
     }
   }

@@ -24,7 +24,7 @@ export function addMembershipCommands(program: Command): void {
     'add-server <server>',
     'add a server: ID=HOST:RAFTPORT/HTTPPORT',
   )
-    .option('--force', FORCE_HELP)
+    .option('--force', `${FORCE_HELP}, or the member isn't at its new address`)
     .action(async (text: string, options: ChangeOptions) => {
       const member = parseMember(text)
       const view = await withAdmin(options, (admin) => admin.add(member, options.force))

@@ -50,11 +50,12 @@ export async function runServer(
     logger.info('removed from the cluster; shutting down')
     shutDown(0)
   }
-  server = await startServer({ ...options, logger, onRemoved })
-  server.join().catch((error) => {
-    logger.fatal(error.message)
+  const onRejected = (error: Error) => {
+    if (!isShuttingDown) logger.fatal(error.message)
     shutDown(EXIT_FAILED)
-  })
+  }
+  server = await startServer({ ...options, logger, onRemoved, onRejected })
+  server.join().catch(onRejected)
 }
 
 /** Logs to stderr: readable text in a terminal, otherwise one JSON object per line. */

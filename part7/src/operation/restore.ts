@@ -130,6 +130,11 @@ function restoreSurvivor(
   const marker = new RestoreMarker(directory, 'log')
   const result = withStorage(directory, (storage) => {
     const oldCluster = replay(storage)
+    if (oldCluster.lastIndex === 0 && identity.rejectedBy()) {
+      throw new StartError(
+        `${directory} has no entries; restore a server that kept its data, or a backup`,
+      )
+    }
     const writeCluster = planCluster(seed, oldCluster, now)
     // An interrupted restore may already have renumbered the log.
     const lastIndex = marker.lastIndex ?? oldCluster.lastIndex

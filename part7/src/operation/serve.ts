@@ -14,6 +14,7 @@ import { KeyValueService } from '../service.ts'
 import type { Restoration } from '../snapshots.ts'
 import { FileStorage, StorageError } from '../storage.ts'
 import { waitUntilListening } from './bind.ts'
+import { Bootstrap, type BootstrapOptions } from './bootstrap.ts'
 import { StartError, UsageError } from './errors.ts'
 import { TestLog } from './feed.ts'
 import { assertCompatibleDirectory, createDataDirectory, LOG_FILE } from './folder.ts'
@@ -25,10 +26,12 @@ import {
   hostOf,
   isLoopback,
   type Member,
+  portOf,
   toRaftMember,
 } from './members.ts'
 import { Membership } from './membership.ts'
 import { createMetrics } from './metrics.ts'
+import { checkNewAddress, realNetwork } from './peer-checks.ts'
 import { errorReply } from './reply.ts'
 import { assertNoUnfinishedRestore } from './restore-marker.ts'
 import { LocalMember, type LocalMemberOptions } from './self.ts'
@@ -37,9 +40,7 @@ import { ServerTls, type TlsFiles } from './tls.ts'
 import { realClock } from './transport.ts'
 import { RateLimitedWarnings } from './warnings.ts'
 
-export interface ServeOptions extends LocalMemberOptions {
-  /** The initial members, used until the log has its own. Empty for a joining server. */
-  readonly members: readonly Member[]
+export interface ServeOptions extends LocalMemberOptions, BootstrapOptions {
   /** Allows unencrypted traffic outside loopback. */
   readonly insecure: boolean
   /** Enables encryption, and authentication of peers and clients. */
@@ -111,7 +112,8 @@ export class KeyValueServer {
     this.testLog = new TestLog('part7', id)
     const warnings = new RateLimitedWarnings(logger)
     const consensus = () => this.raftServer.consensus
-    const getLocalMember = () => this.localMember
+    const network = realNetwork(tls)
+    const bootstrap = new Bootstrap(options, identity, consensus, network)
     this.service = new KeyValueService({ clock: realClock, consensus, timeoutMs })
     this.membership = new Membership({
       clock: realClock,
@@ -119,19 +121,22 @@ export class KeyValueServer {
       timeoutMs,
       objection: (member) =>
         checkTransportSecurity(member, options.insecure || tls !== null),
+      checkAddress: (member) => checkNewAddress(network, consensus(), member),
     })
     const { service, membership } = this
-    this.status = new StatusTracker({ consensus, service, membership, identity, logger })
+    this.status = new StatusTracker({
+      consensus,
+      service,
+      membership,
+      identity,
+      logger,
+      raftAddress: () => this.localMember.own.raft,
+    })
     this.raftServer = new Server({
       id,
       members: members.map(toRaftMember),
       raftAddressOf: (member) => fromRaftMember(member).raft,
-      identity: {
-        get cluster() {
-          return getLocalMember().cluster
-        },
-        join: (cluster) => identity.join(cluster),
-      },
+      identity: bootstrap,
       onRefusal: (text) => warnings.say(text),
       clock: realClock,
       random: Math.random,
@@ -148,12 +153,9 @@ export class KeyValueServer {
       ...(tls && { tls }),
       ...(timing && { timing }),
     })
-    const { configurations } = this.raftServer.consensus
-    configurations.cluster = identity.cluster
-    configurations.suggestId(randomBytes(8).toString('hex'))
-    this.localMember = new LocalMember(options, this.raftServer.consensus, identity, tls)
-    const { lastLogIndex } = this.raftServer.consensus.report()
-    identity.mustBeOf(id, options.join.length > 0 && lastLogIndex > 0)
+    consensus().configurations.suggestId(randomBytes(8).toString('hex'))
+    this.localMember = new LocalMember(options, consensus(), identity, tls, bootstrap)
+    bootstrap.prepare()
     this.http = this.buildHttpServer()
   }
 
@@ -383,10 +385,6 @@ function checkTransportSecurity({ raft }: Member, allowRemote: boolean): string 
   const host = hostOf(raft)
   if (allowRemote || isLoopback(host)) return null
   return `${host} is not on loopback, and this server runs without TLS or --insecure`
-}
-
-function portOf(address: string): number {
-  return Number(address.slice(address.lastIndexOf(':') + 1))
 }
 
 function describeRole(role: Report['role'], term: number): string {

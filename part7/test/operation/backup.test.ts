@@ -129,7 +129,18 @@ test(
       )
       return output === 'blue\n' || null
     })
-    for (const id of cluster.ids) await cluster.program(id).kill()
+    await cluster.converged()
+    // The other two lose their disks, and a supervisor restarts them.
+    for (const id of [0, 1]) {
+      await cluster.program(id).kill()
+      rmSync(cluster.dataDir(id), { recursive: true })
+    }
+    const exits = await Promise.all([0, 1].map((id) => cluster.launch(id).ended))
+    const rejected = { code: 1, errors: expect.stringContaining('has no data') }
+    expect(exits).toMatchObject([rejected, rejected])
+    const wrongSurvivor = await run('restore', '--id', '0', '--data', cluster.dataDir(0))
+    expect(wrongSurvivor.errors).toContain('has no entries')
+    await cluster.program(2).kill()
     // Without a restore, it would wait forever for a quorum. Its address comes from its
     // data directory.
     const survivorArgs = ['--id', '2', '--data', cluster.dataDir(2)]

@@ -2,6 +2,7 @@
 // @module-tag real-time
 /** Real processes, kills and files, over HTTP. These tests always run in real time. */
 import { execFileSync } from 'node:child_process'
+import { cpSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { request } from 'undici'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
@@ -164,7 +165,9 @@ function launchOnSmallDisk(cluster: ProcessCluster, id: number): CliProcess {
   }
   const directory = cluster.dataDir(id)
   const options = ['-t', 'tmpfs', '-o', `size=${SMALL_DISK_KIB}k`]
+  cpSync(directory, `${directory}-copy`, { recursive: true })
   execFileSync('mount', [...options, 'tmpfs', directory])
+  cpSync(`${directory}-copy`, directory, { recursive: true })
   onTestFinished(() => {
     execFileSync('umount', ['--lazy', directory])
   })

@@ -1,0 +1,143 @@
+/**
+ * What a server finds out from the `GET /status` of others before it founds a cluster or
+ * lets one take a member's place. cluster-identity.ts has the rule behind both.
+ */
+import { hasStarted } from '../cluster-identity.ts'
+import type { Clock, Outcome } from '../messages.ts'
+import type { ConsensusModule } from '../raft.ts'
+import { fromRaftMember, type Member, portOf, toRaftMember } from './members.ts'
+import type { ServerTls } from './tls.ts'
+import { HttpTransport, realClock } from './transport.ts'
+
+/** How a server reaches the HTTP API of others. The simulator has its own. */
+export interface PeerNetwork {
+  readonly clock: Clock
+  readonly random: () => number
+  connect(): Pick<HttpTransport, 'request' | 'close'>
+}
+
+export function realNetwork(tls: ServerTls | null): PeerNetwork {
+  const connect = () => new HttpTransport(tls?.secrets)
+  return { clock: realClock, random: Math.random, connect }
+}
+
+/** The fields of `GET /status` that matter here. Earlier releases lack the last two. */
+export interface PeerStatus {
+  readonly id: number
+  readonly cluster: string | null
+  readonly log: { readonly last: number }
+  readonly members: readonly Member[]
+  readonly removed: readonly number[]
+  readonly unstarted?: readonly number[]
+  readonly raft?: string
+}
+
+const RESPONSE_TIMEOUT_MS = 2_000
+
+/** Null unless a server of this part responds in time. */
+export async function fetchStatus(
+  network: PeerNetwork,
+  server: string,
+): Promise<PeerStatus | null> {
+  const status = await fetchJson<PeerStatus>(network, server, '/status')
+  const isValid =
+    Array.isArray(status?.members) && Array.isArray(status.removed) && status.log
+  return isValid ? status : null
+}
+
+/** Null unless JSON arrives in time. */
+export async function fetchJson<T>(
+  { clock, connect }: PeerNetwork,
+  server: string,
+  path: string,
+): Promise<T | null> {
+  const transport = connect()
+  const timeout = new AbortController()
+  const timer = clock.setTimeout(() => timeout.abort(), RESPONSE_TIMEOUT_MS)
+  try {
+    const { body } = await transport.request(
+      server,
+      { method: 'GET', path },
+      timeout.signal,
+    )
+    return JSON.parse(await body.text())
+  } catch {
+    return null
+  } finally {
+    clock.clearTimeout(timer)
+    await transport.close()
+  }
+}
+
+/**
+ * The leader's check before it adds a server or changes a member's address.
+ *
+ * @returns the reason to reject the change, or null.
+ */
+export async function checkNewAddress(
+  network: PeerNetwork,
+  consensus: ConsensusModule,
+  member: Member,
+): Promise<Outcome | null> {
+  const { id } = member
+  const { address } = toRaftMember(member)
+  const { configurations } = consensus
+  const findListed = () => configurations.members.find((each) => each.id === id)
+  const listed = findListed()
+  const isRemoved = configurations.latest.configuration.removed.includes(id)
+  if (consensus.role !== 'Leader')
+    return { outcome: 'not done', reason: 'this server is not the leader' }
+  if (isRemoved || listed?.address === address) return null
+  const [found, previous] = await Promise.all([
+    fetchStatus(network, member.http),
+    listed && fetchStatus(network, fromRaftMember(listed).http),
+  ])
+  // Another request may have added this ID in the meantime.
+  const isMove = (findListed()?.address ?? address) !== address
+  if (!found) {
+    // A new server needn't be running yet: it counts only once it has caught up.
+    if (!isMove) return null
+    const reason = `server ${id} is already a member, and nothing responds at ${address}`
+    return { outcome: 'not done', reason: `${reason}; ${MOVE_ADVICE}` }
+  }
+  const problem =
+    findMismatch(found, member, configurations.cluster) ??
+    (isMove ? findTakeover(found, previous, consensus) : null)
+  if (problem === null) return null
+  const reason = `the server at ${address} ${problem}`
+  return { outcome: 'not done', reason, isFinal: true }
+}
+
+const MOVE_ADVICE =
+  'to move a member, stop it and start it at the new address with its data directory; ' +
+  'to add a server, give it a new ID'
+
+function findMismatch(
+  found: PeerStatus,
+  { id, raft }: Member,
+  cluster: string | null,
+): string | null {
+  if (found.id !== id) return `is server ${found.id}, not server ${id}`
+  if (found.cluster !== null && cluster !== null && found.cluster !== cluster)
+    return `belongs to cluster ${found.cluster}; give it an empty directory and --join`
+  const port = portOf(found.raft ?? raft)
+  return port === portOf(raft) ? null : `has the Raft port ${port}`
+}
+
+/** @param previous the response from the member's current address, if any. */
+function findTakeover(
+  found: PeerStatus,
+  previous: PeerStatus | null | undefined,
+  { configurations, matchIndex }: ConsensusModule,
+): string | null {
+  const { id, cluster, raft } = found
+  const isSecond = previous?.id === id && previous.cluster && previous.raft !== raft
+  if (isSecond) return `is a second server ${id}; ${MOVE_ADVICE}`
+  if (!hasStarted(id, configurations.latest.configuration)) return null
+  // A learner that never became this member has entries too, and so does an old copy.
+  const hasData =
+    cluster !== null &&
+    found.members.some((member) => member.id === id) &&
+    found.log.last >= Math.max(1, matchIndex.get(id) ?? 0)
+  return hasData ? null : `lacks the data of server ${id}; ${MOVE_ADVICE}`
+}

@@ -1,0 +1,240 @@
+/**
+ * `serve` on a simulated machine. Unlike the harness's servers, it has an address and a
+ * data directory, and runs the real start-up decisions and identity checks.
+ */
+import type { Clock, ServerDependencies } from 'tools/simulator'
+import { IdentityCheck, type Introduction } from '../../src/cluster-identity.ts'
+import type { Peer } from '../../src/messages.ts'
+import { Bootstrap } from '../../src/operation/bootstrap.ts'
+import { StoredIdentity } from '../../src/operation/identity.ts'
+import {
+  fromRaftMember,
+  type Member,
+  parseMemberJson,
+  toRaftMember,
+} from '../../src/operation/members.ts'
+import { Membership, type MembershipAnswer } from '../../src/operation/membership.ts'
+import { checkNewAddress, type PeerNetwork } from '../../src/operation/peer-checks.ts'
+import { LocalMember } from '../../src/operation/self.ts'
+import { StatusTracker } from '../../src/operation/status.ts'
+import type { HttpRequest } from '../../src/operation/transport.ts'
+import { ConsensusModule } from '../../src/raft.ts'
+import { MemoryStorage } from '../../src/storage.ts'
+import { KeyValueNode, part } from '../lab.ts'
+
+export class Directory {
+  storage = new MemoryStorage()
+  /** The small files beside the log. */
+  readonly files = new Map<string, string>()
+}
+
+/** The options of `serve`. */
+export interface CommandLine {
+  readonly own: Member
+  readonly cluster?: readonly Member[]
+  readonly join?: readonly string[]
+}
+
+export interface HttpResponse {
+  readonly statusCode: number
+  readonly json?: object
+  readonly location?: string
+}
+
+/** What the machine provides. */
+export interface ProcessEnvironment {
+  readonly dependencies: ServerDependencies
+  readonly network: PeerNetwork
+  /** Sends a Raft request to whatever listens at this address. */
+  send(address: string, method: string, args: object, onReply: OnReply): void
+  log(message: string): void
+  exit(error?: Error): void
+}
+
+type OnReply = (reply: object) => void
+type Envelope = { sender: number; to: number; introduction: Introduction }
+
+export class SimulatedProcess {
+  readonly command: CommandLine
+  readonly directory: Directory
+  readonly node: KeyValueNode
+  private readonly environment: ProcessEnvironment
+  private readonly identityCheck: IdentityCheck
+  private readonly localMember: LocalMember
+  readonly membership: Membership
+  private readonly status: StatusTracker
+
+  /** Wired like KeyValueServer. @throws StartError */
+  constructor(
+    command: CommandLine,
+    directory: Directory,
+    environment: ProcessEnvironment,
+  ) {
+    this.command = command
+    this.directory = directory
+    this.environment = environment
+    const { own, cluster = [], join = [] } = command
+    const { id } = own
+    const { dependencies, network, log, exit } = environment
+    const isFounder = join.length === 0 && cluster.some((member) => member.id === id)
+    const members = isFounder ? cluster : []
+    const say = (...args: unknown[]) => log(String(args.at(-1)))
+    const logger = { info: say, warn: say } as never
+    const options = {
+      id,
+      own,
+      said: cluster,
+      members,
+      join,
+      logger,
+      onRemoved: exit,
+      onRejected: exit,
+    }
+    const consensus = () => this.node.consensus
+    const identity = storedIn(directory, (cluster) => {
+      consensus().configurations.cluster = cluster
+    })
+    const bootstrap = new Bootstrap(options, identity, consensus, network)
+    const apply: ServerDependencies['apply'] = ({ command }) => {
+      if (command === null) this.localMember.noteConfiguration()
+    }
+    this.node = new KeyValueNode(
+      { ...dependencies, id, apply, storage: directory.storage as never },
+      (base) =>
+        new ConsensusModule({
+          ...base,
+          members: members.map(toRaftMember),
+          connect: (others) => others.map((each) => this.peerAt(fromRaftMember(each))),
+        }),
+      { minSnapshotLength: 2_000 },
+    )
+    consensus().configurations.suggestId(dependencies.random().toString(16).slice(2))
+    this.identityCheck = new IdentityCheck(id, consensus(), bootstrap)
+    this.localMember = new LocalMember(options, consensus(), identity, null, bootstrap)
+    const checkAddress = (member: Member) =>
+      checkNewAddress(network, consensus(), member)
+    this.membership = new Membership({ clock: network.clock, consensus, checkAddress })
+    const {
+      node: { service },
+      membership,
+    } = this
+    const raftAddress = () => own.raft
+    this.status = new StatusTracker({
+      consensus,
+      service,
+      membership,
+      identity,
+      logger,
+      raftAddress,
+    })
+    bootstrap.prepare()
+  }
+
+  start(): void {
+    this.node.start()
+    this.localMember.start(() => false)
+    this.localMember.join().catch(this.environment.exit)
+  }
+
+  stop(): void {
+    this.localMember.stop()
+    this.node.stop()
+  }
+
+  /** Handles a Raft request, like Server. @returns whether it reached Raft. */
+  receive(method: string, request: object, onReply: OnReply): boolean {
+    const { sender, to, introduction, ...args } = request as Envelope
+    if (to !== this.command.own.id) return false
+    const objection = this.identityCheck.objectionTo(sender, introduction, args)
+    if (objection) {
+      this.node.trace('note', `rejects a message from ${sender}: ${objection}`)
+      return false
+    }
+    this.identityCheck.noteRequest(introduction, args)
+    const handler = Reflect.get(this.node, part.rpcs[method] as string)
+    const reply = handler.call(this.node, args, onReply)
+    if (reply) onReply(reply)
+    return true
+  }
+
+  /** The routes that servers and operators use for membership. */
+  serveHttp(
+    { method, path, body = '' }: HttpRequest,
+    respond: (response: HttpResponse) => void,
+  ): void {
+    const { membership } = this
+    const onAnswer = (answer: MembershipAnswer) => {
+      if (answer.outcome === 'done')
+        return respond({ statusCode: 200, json: membership.view() })
+      const json = { error: answer.reason }
+      if (answer.outcome === 'unknown') return respond({ statusCode: 504, json })
+      const leader = membership.httpOf(answer.leaderId ?? -1)
+      if (leader) respond({ statusCode: 307, location: `http://${leader}` })
+      else respond({ statusCode: answer.isFinal ? 409 : 503, json })
+    }
+    if (method === 'POST') membership.add(parseMemberJson(JSON.parse(body)), onAnswer)
+    else if (method === 'DELETE') membership.remove(Number(path.split('/')[2]), onAnswer)
+    else if (path === '/members') respond({ statusCode: 200, json: membership.view() })
+    else respond({ statusCode: 200, json: this.status.report(false) })
+  }
+
+  private peerAt({ id: to, raft }: Member): Peer {
+    const stubs = Object.entries(part.rpcs).map(([method, name]) => {
+      const stub = (args: object, onReply: OnReply) => {
+        const introduction = this.identityCheck.introduceTo(to)
+        const envelope: Envelope = { sender: this.command.own.id, to, introduction }
+        this.environment.send(raft, method, { ...args, ...envelope }, (reply) => {
+          onReply(reply)
+          this.identityCheck.recordStarts()
+        })
+      }
+      return [name, stub]
+    })
+    return { id: to, ...Object.fromEntries(stubs) }
+  }
+}
+
+function storedIn({ files }: Directory, onJoin: (cluster: string) => void) {
+  class MemoryIdentity extends StoredIdentity {
+    protected override read(name: string) {
+      return files.get(name) ?? null
+    }
+
+    protected override write(name: string, text: string) {
+      files.set(name, text)
+    }
+  }
+  return new MemoryIdentity('its directory', onJoin)
+}
+
+/** An HTTP client on the simulated network. `wake` lets the waiting code continue. */
+export function simulatedNetwork(
+  { clock, random }: { readonly clock: Clock; readonly random: () => number },
+  send: (
+    server: string,
+    request: HttpRequest,
+    respond: (response: HttpResponse) => void,
+  ) => void,
+  wake: () => void,
+): PeerNetwork {
+  const request = (server: string, request: HttpRequest, signal?: AbortSignal) =>
+    new Promise((resolve, reject) => {
+      const abort = () => reject(new Error('aborted'))
+      if (signal?.aborted) return abort()
+      signal?.addEventListener('abort', abort)
+      send(server, request, ({ statusCode, json, location }) => {
+        wake()
+        signal?.removeEventListener('abort', abort)
+        const body = { text: async () => JSON.stringify(json) }
+        if (statusCode > 0) resolve({ statusCode, headers: { location }, body })
+        else reject(Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }))
+      })
+    })
+  const setTimeout: Clock['setTimeout'] = (callback, ms) =>
+    clock.setTimeout(() => {
+      wake()
+      callback()
+    }, ms)
+  const transport = { request: request as never, close: async () => {} }
+  return { clock: { ...clock, setTimeout }, random, connect: () => transport }
+}
