@@ -78,11 +78,14 @@ spec:
           image: raft-tutorial
           imagePullPolicy: IfNotPresent
           command: [sh, -c]
-          # The pod's ordinal is the server ID.
+          # The pod's ordinal is the server ID, until it loses its volume. Then ID_ORDINAL
+          # in the ConfigMap raft-ids gives it a new one, with which it joins.
           args:
             - >-
-              exec node dist/main.js serve
-              --id "${HOSTNAME##*-}" --data /data --insecure --listen 0.0.0.0
+              new_id=$(printenv "ID_${HOSTNAME##*-}");
+              exec node dist/main.js serve --id "${new_id:-${HOSTNAME##*-}}"
+              ${new_id:+--address $HOSTNAME.raft:7000/8000 --join raft-clients:8000}
+              --data /data --insecure --listen 0.0.0.0
               --cluster 0=raft-0.raft:7000/8000,1=raft-1.raft:7000/8000,2=raft-2.raft:7000/8000
               --allow-host raft-clients --allow-host "$POD_IP"
               --allow-host "raft-clients.$NAMESPACE"
@@ -90,6 +93,8 @@ spec:
               --allow-host "raft-clients.$NAMESPACE.svc.$CLUSTER_DOMAIN"
               --allow-host "raft.$NAMESPACE.svc.$CLUSTER_DOMAIN"
               --allow-host "$HOSTNAME.raft.$NAMESPACE.svc.$CLUSTER_DOMAIN"
+          envFrom:
+            - configMapRef: { name: raft-ids, optional: true }
           env:
             - name: NAMESPACE
               valueFrom: { fieldRef: { fieldPath: metadata.namespace } }

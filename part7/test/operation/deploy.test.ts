@@ -1,4 +1,5 @@
 /** Checks that the files in deploy/ match the servers' options and metrics. */
+import { execFileSync } from 'node:child_process'
 import { EventEmitter } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -29,6 +30,22 @@ test.each(['compose.yaml', 'kubernetes.yaml'])(
     expect(text.match(/--insecure/g)).toHaveLength(serveCount ?? 0)
   },
 )
+
+test.each([
+  [{ ID_2: '3' }, '--id 1 --data'],
+  [
+    { ID_1: '3' },
+    '--id 3 --address raft-1.raft:7000/8000 --join raft-clients:8000 --data',
+  ],
+])('with %o in raft-ids, the pod raft-1 runs with %s', (ids, expected) => {
+  const [, lines = ''] =
+    />-\n(.*?)\n +env/s.exec(readDeployFile('kubernetes.yaml')) ?? []
+  const script = lines.replaceAll('\n', ' ').replace('exec node', 'echo')
+  const env = { PATH: process.env.PATH, HOSTNAME: 'raft-1', ...ids }
+  expect(execFileSync('sh', ['-c', script], { env, encoding: 'utf8' })).toContain(
+    expected,
+  )
+})
 
 test('the Grafana dashboard only queries metrics that exist', async () => {
   const { service, consensus, clock } = new SingleServer()
