@@ -86,8 +86,9 @@ export class Admin {
       // The deadline usually cuts off a healthy leader that is waiting for the server.
       const isUnknown = error instanceof UnknownOutcome
       const reason =
-        this.rejection?.reason ?? (isUnknown ? 'check that it is running there' : null)
-      if (reason === null) throw error
+        this.rejection?.reason ??
+        (isUnknown ? 'check that it is running there' : this.lastReason)
+      if (reason === '') throw error
       const text = `timed out adding server ${id} at ${address}: ${reason}`
       throw isUnknown ? new UnknownOutcome(text) : new NotDone(text)
     }
