@@ -93,7 +93,9 @@ function writeConfigurations(
   storage.close()
 }
 
-test('a server that only its own log lists as a member asks to be added', async () => {
+test('a server that only its own log lists as a member asks to be added', {
+  tags: 'slow',
+}, async () => {
   const { folder: directory, one, two } = await twoMembers()
   await start(directory, one, { members: [one], join: [] })
   const { cluster } = await vi.waitFor(async () => {
@@ -108,6 +110,15 @@ test('a server that only its own log lists as a member asks to be added', async 
   const { members } = await fetchMembership(one)
   expect(members.map(({ id }) => id)).toEqual([0, 1])
 })
+
+test('a server that leads at a new address records its own move', async () => {
+  const { folder: directory, one, two } = await twoMembers()
+  writeConfigurations(directory, one, 'ours', [[one]])
+  const moved = { ...two, id: one.id }
+  const timing = { electionTimeout: [20, 40] } as const
+  await (await start(directory, moved, { members: [], join: [one.http], timing })).join()
+  expect((await fetchMembership(moved)).members).toEqual([moved])
+}, 20_000)
 
 test("a joining server doesn't wait for an unresponsive contact", {
   tags: 'slow',
@@ -174,7 +185,7 @@ function countOpenSnapshots(directory: string): number {
 
 const testOnLinux = test.skipIf(process.platform !== 'linux')
 
-testOnLinux('HEAD /snapshot leaves no file open', async () => {
+testOnLinux('HEAD /snapshot leaves no file open', { tags: 'slow' }, async () => {
   const { folder: directory, one } = await twoMembers()
   await start(directory, one, { members: [one], join: [] })
   await vi.waitFor(
