@@ -1,10 +1,11 @@
 /**
  * Raft assumes that the server behind an ID remembers its votes and its log, and that
- * all servers share one history. An operator's slip can break both, so we check one rule
+ * all servers share one history. An operator can break both, so we check one rule
  * before Raft sees a request: only a server with a member's data may act as that member.
  *
  * Each request names the sender's cluster, and says whether the receiver has stored
- * entries for it. operation/peer-checks.ts applies the rule to first starts and moves.
+ * entries for it. In `operation`, bootstrap.ts applies the rule to first starts, and
+ * peer-checks.ts to moves.
  */
 import type { AppendEntriesArgs, RequestVoteArgs } from './messages.ts'
 import type { ConsensusModule } from './raft.ts'
@@ -16,16 +17,16 @@ export interface ClusterIdentity {
   join(cluster: string): void
   /** Until then, the only cluster that it may join, if it has chosen one. */
   readonly awaited?: string | null
-  /** True if it may neither vote nor found a cluster until a leader contacts it. */
+  /** True while an empty server is still asking its peers, or waiting to be added. */
   readonly isWaiting?: boolean
   /** Called when this server turns out to lack the data that its ID once had. */
-  onDataLoss?(cluster: string, witness: number): void
+  onDataLoss?(cluster: string, reportedBy: number): void
   /** Called when a server of another cluster takes this one for its peer. */
   onOtherCluster?(cluster: string): void
 }
 
 /** Sent with every request. */
-export interface Introduction {
+export interface RequestHeader {
   /** The sender's cluster ID, or '' if it has none. */
   readonly cluster: string
   /** If not, the ID comes from the sender's log, where it may still be overwritten. */
@@ -59,7 +60,7 @@ export class IdentityCheck {
     this.identity = identity
   }
 
-  introduceTo(peerId: number): Introduction {
+  headerFor(peerId: number): RequestHeader {
     const { cluster } = this
     const { configuration } = this.consensus.configurations.latest
     return {
@@ -74,7 +75,7 @@ export class IdentityCheck {
    * Earlier releases send only their committed cluster ID, and record no first starts.
    * An empty server takes itself for a started member, unless it has asked to join.
    */
-  assumeIntroduction(cluster: string): Introduction {
+  legacyHeader(cluster: string): RequestHeader {
     const isCommitted = cluster !== ''
     const isListed = this.consensus.configurations.isMember(this.id)
     const isNew = this.isEmpty && this.identity.awaited
@@ -82,7 +83,7 @@ export class IdentityCheck {
   }
 
   /** @returns why the request must be rejected, or null if Raft may handle it. */
-  objectionTo(from: number, sender: Introduction, args: object): string | null {
+  objectionTo(from: number, sender: RequestHeader, args: object): string | null {
     const { id, identity } = this
     const ownCluster = identity.cluster ?? identity.awaited ?? null
     if (ownCluster !== null && sender.cluster !== ownCluster) {
@@ -102,7 +103,7 @@ export class IdentityCheck {
   }
 
   /** Before Raft handles a request: a server joins the cluster of the leader it follows. */
-  noteRequest(sender: Introduction, args: object): void {
+  noteRequest(sender: RequestHeader, args: object): void {
     const { leaderId, term = 0 } = args as Partial<AppendEntriesArgs>
     const { currentTerm, role } = this.consensus
     const willFollow = term > currentTerm || (term === currentTerm && role !== 'Leader')

@@ -169,7 +169,7 @@ describe('an operator', () => {
       for (const host of lost) dc.stop(host)
       const isReachable = dc.pick(true, false)
       const server = survivor.number
-      if (isReachable) dc.calm()
+      if (isReachable) dc.endFaults()
       // It may only respond, like a server with a long election timeout.
       if (isReachable)
         dc.inject({ kind: 'drop-calls', server, after: 0 }, dc.pick(0, Infinity))
@@ -183,7 +183,7 @@ describe('an operator', () => {
         // They meet the survivor just before their own first entry commits.
         dc.hasFaults = false
         await dc.until('they elect a leader', () => op.hasRival(cluster), 2)
-        dc.calm()
+        dc.endFaults()
         dc.inject({ kind: 'cut', from: first.number, to: second.number }, 1_000)
       }
       const isTold = ({ output }: Host) =>
@@ -196,7 +196,7 @@ describe('an operator', () => {
       if (isReachable) expect(op.hasRival(cluster)).toBe(false)
       expect(keysOn(survivor.directory)).toEqual(expect.arrayContaining(keys))
       for (const host of lost) dc.stop(host)
-      dc.calm()
+      dc.endFaults()
       op.restore(survivor)
       dc.start(survivor, { own: memberAt(survivor.number), cluster: FOUNDERS })
       await op.restartEmpty(lost)
@@ -208,7 +208,7 @@ describe('an operator', () => {
     const { dc } = op
     const emptied = others.slice(0, 2)
     for (const host of op.members) dc.stop(host)
-    dc.calm()
+    dc.endFaults()
     op.restore(survivor)
     await op.restartEmpty(emptied)
     const isTooLate = dc.pick(true, false)
@@ -248,7 +248,7 @@ describe('an operator', () => {
   mistake('restores two servers', async (op, [first, second, third]) => {
     const { dc } = op
     for (const host of op.members) dc.stop(host)
-    dc.calm()
+    dc.endFaults()
     for (const host of [second, first]) {
       op.restore(host)
       await dc.wait(20, 500)
@@ -264,7 +264,7 @@ describe('an operator', () => {
     const command = toCommand({ op: 'put', key: 'old', value: '' })
     directory.storage.saveEntries(1, [{ term: 1, command }])
     directory.storage.saveTermAndVote(1, null)
-    dc.calm()
+    dc.endFaults()
     for (const host of dc.hosts)
       dc.start(host, { own: memberAt(host.number), cluster: FOUNDERS })
     await new Operator(dc).settle()

@@ -74,10 +74,10 @@ export class Bootstrap implements ClusterIdentity {
     return this.isBlank && !this.hasAsked
   }
 
-  onDataLoss(cluster: string, witness: number): void {
+  onDataLoss(cluster: string, reportedBy: number): void {
     // A supervisor will restart us, perhaps at a time when nobody is there to ask.
     this.stored.markRejected(cluster)
-    this.reject(this.dataLossError(cluster, `server ${witness}`))
+    this.reject(this.dataLossError(cluster, `server ${reportedBy}`))
   }
 
   onOtherCluster(cluster: string): void {

@@ -1,5 +1,5 @@
 // @module-tag real-time
-/** Requests without an Introduction, as earlier releases send them in a rolling upgrade. */
+/** Requests without a RequestHeader, as earlier releases send them in a rolling upgrade. */
 import { once } from 'node:events'
 import * as grpc from '@grpc/grpc-js'
 import { realClock, silentLogger } from 'tools/simulator'

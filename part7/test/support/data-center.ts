@@ -59,7 +59,7 @@ export class Host {
 }
 
 type OnReply = (reply: object) => void
-type Truth = { readonly cluster: string; readonly members: readonly number[] }
+type LogSummary = { readonly cluster: string; readonly members: readonly number[] }
 
 export class DataCenter {
   readonly run: TestRun
@@ -177,7 +177,7 @@ export class DataCenter {
   }
 
   /** Stops injecting faults, and ends those in effect. */
-  calm(): void {
+  endFaults(): void {
     this.hasFaults = false
     for (const { end } of this.activeFaults.splice(0)) end()
   }
@@ -218,7 +218,7 @@ export class DataCenter {
     const key = `${this.writes++}`
     this.simulation.machine(number).run(() => {
       process.node.service.request({ op: 'put', key, value: '' }, ({ outcome }) => {
-        const cluster = truthAbout(process).cluster
+        const cluster = logSummaryOf(process).cluster
         if (!this.acknowledged.has(cluster)) this.acknowledged.set(cluster, [])
         if (outcome === 'done') this.acknowledged.get(cluster)?.push(key)
       })
@@ -248,13 +248,13 @@ export class DataCenter {
     host.process = process
     const handlers = Object.keys(part.rpcs).map((method) => [
       method,
-      ({ truth, ...args }: { truth: Truth }, onReply: OnReply) => {
+      ({ senderLog, ...args }: { senderLog: LogSummary }, onReply: OnReply) => {
         const ownCluster = host.directory.files.get('cluster')
         const isHandled = process?.receive(method, args, (reply) => {
-          this.checkReply(truth, process, reply)
+          this.checkReply(senderLog, process, reply)
           onReply(reply)
         })
-        if (isHandled && ownCluster && truth.cluster !== ownCluster)
+        if (isHandled && ownCluster && senderLog.cluster !== ownCluster)
           throw new Error(`machine ${host.number} took a request from another cluster`)
       },
     ])
@@ -286,7 +286,7 @@ export class DataCenter {
       call(
         target.number,
         method,
-        { ...args, truth: truthAbout(host.process) },
+        { ...args, senderLog: logSummaryOf(host.process) },
         onReply as never,
       )
     }
@@ -327,7 +327,11 @@ export class DataCenter {
   }
 
   /** The invariant: a vote or an acknowledgment comes from the member's own directory. */
-  private checkReply(sender: Truth, receiver: SimulatedProcess, reply: object): void {
+  private checkReply(
+    sender: LogSummary,
+    receiver: SimulatedProcess,
+    reply: object,
+  ): void {
     const { voteGranted, success } = reply as { voteGranted?: true; success?: true }
     if (!voteGranted && !success) return
     const { command, directory } = receiver
@@ -348,7 +352,7 @@ export class DataCenter {
 }
 
 /** What a server's log says, whatever it tells others. */
-export function truthAbout({ node }: SimulatedProcess): Truth {
+export function logSummaryOf({ node }: SimulatedProcess): LogSummary {
   const { index, configuration } = node.consensus.configurations.latest
   const members = configuration.members.map(({ id }) => id)
   return { cluster: (index > 0 && configuration.cluster) || '', members }

@@ -1,7 +1,7 @@
 /** The steps of docs/running.md, in a simulated data center. */
 import { expect } from 'vitest'
 import type { Member } from '../../src/operation/members.ts'
-import { type DataCenter, type Host, memberAt, truthAbout } from './data-center.ts'
+import { type DataCenter, type Host, logSummaryOf, memberAt } from './data-center.ts'
 import { pairsOf, replayDisk, restoreDisk } from './disks.ts'
 import { type CommandLine, Directory } from './simulated-process.ts'
 
@@ -110,7 +110,7 @@ export class Operator {
   /** Whether some server has founded a cluster other than these. */
   hasRival(...clusters: readonly string[]): boolean {
     return this.dc.hosts.some(({ process }) => {
-      const cluster = process && truthAbout(process).cluster
+      const cluster = process && logSummaryOf(process).cluster
       return cluster && !clusters.includes(cluster)
     })
   }
@@ -129,7 +129,7 @@ export class Operator {
   /** Ends the faults, and waits until every member has applied a new write. */
   async settle(): Promise<void> {
     const { dc } = this
-    dc.calm()
+    dc.endFaults()
     await this.untilAgreed()
     const count = this.keysOf().length
     await dc.until('a write commits', () => this.keysOf().length > count)

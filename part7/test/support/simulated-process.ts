@@ -3,7 +3,7 @@
  * data directory, and runs the real start-up decisions and identity checks.
  */
 import type { Clock, ServerDependencies } from 'tools/simulator'
-import { IdentityCheck, type Introduction } from '../../src/cluster-identity.ts'
+import { IdentityCheck, type RequestHeader } from '../../src/cluster-identity.ts'
 import type { Peer } from '../../src/messages.ts'
 import { Bootstrap } from '../../src/operation/bootstrap.ts'
 import { StoredIdentity } from '../../src/operation/identity.ts'
@@ -52,7 +52,7 @@ export interface ProcessEnvironment {
 }
 
 type OnReply = (reply: object) => void
-type Envelope = { sender: number; to: number; introduction: Introduction }
+type Envelope = { sender: number; to: number; header: RequestHeader }
 
 export class SimulatedProcess {
   readonly command: CommandLine
@@ -143,14 +143,14 @@ export class SimulatedProcess {
 
   /** Handles a Raft request, like Server. @returns whether it reached Raft. */
   receive(method: string, request: object, onReply: OnReply): boolean {
-    const { sender, to, introduction, ...args } = request as Envelope
+    const { sender, to, header, ...args } = request as Envelope
     if (to !== this.command.own.id) return false
-    const objection = this.identityCheck.objectionTo(sender, introduction, args)
+    const objection = this.identityCheck.objectionTo(sender, header, args)
     if (objection) {
       this.node.trace('note', `rejects a message from ${sender}: ${objection}`)
       return false
     }
-    this.identityCheck.noteRequest(introduction, args)
+    this.identityCheck.noteRequest(header, args)
     const handler = Reflect.get(this.node, part.rpcs[method] as string)
     const reply = handler.call(this.node, args, onReply)
     if (reply) onReply(reply)
@@ -181,8 +181,8 @@ export class SimulatedProcess {
   private peerAt({ id: to, raft }: Member): Peer {
     const stubs = Object.entries(part.rpcs).map(([method, name]) => {
       const stub = (args: object, onReply: OnReply) => {
-        const introduction = this.identityCheck.introduceTo(to)
-        const envelope: Envelope = { sender: this.command.own.id, to, introduction }
+        const header = this.identityCheck.headerFor(to)
+        const envelope: Envelope = { sender: this.command.own.id, to, header }
         this.environment.send(raft, method, { ...args, ...envelope }, (reply) => {
           onReply(reply)
           this.identityCheck.recordStarts()
