@@ -1,7 +1,15 @@
 /** What counts as an escape from the simulator, and what to write instead. */
 import type { Node } from 'oxc-parser'
 import type { Escape } from './diagnosis.ts'
-import { isAwait, nameOf, suspends, type Visit, walk } from './syntax-tree.ts'
+import {
+  fieldsAt,
+  isAwait,
+  isInInitializer,
+  nameOf,
+  suspends,
+  type Visit,
+  walk,
+} from './syntax-tree.ts'
 
 interface Rule {
   /** Follows "METHOD uses NAME,". */
@@ -19,8 +27,9 @@ const TIMEOUT_RULE: Rule = {
 const INTERVAL_RULE: Rule = {
   ...TIMEOUT_RULE,
   fix: `Use the injected clock, and set the timer again each time it fires:
+  private tickTimer: unknown
   private tick(): void {
-    this.timer = this.clock.setTimeout(() => this.tick(), ms)
+    this.tickTimer = this.clock.setTimeout(() => this.tick(), ms)
     …
   }`,
 }
@@ -39,6 +48,9 @@ const TIME_RULE: Rule = {
   fix: 'Use the injected clock: this.clock.now()',
   isDeferring: false,
 }
+export const TIME_FIX_WITHOUT_NOW = `This part's Clock has only timers.
+To act after a delay: this.clock.setTimeout(() => { … }, ms)
+To log the virtual time of an event: console.log('a message')`
 const RANDOM_RULE: Rule = {
   why: 'which ignores the seed, so no run can be replayed',
   fix: 'Use the injected generator: this.random()',
@@ -73,8 +85,18 @@ const RULES_BY_GLOBAL: ReadonlyMap<string, Rule> = new Map([
   ['randomInt', RANDOM_RULE],
 ])
 
-/** @param mayAwait true for the service, whose handlers can return promises. */
-export function escapesIn(text: string, file: string, mayAwait: boolean): Escape[] {
+interface EscapeOptions {
+  /** True for the service, whose handlers can return promises. */
+  readonly mayAwait: boolean
+  /** Whether the part's Clock has `now`. */
+  readonly hasNow: boolean
+}
+
+export function escapesIn(
+  text: string,
+  file: string,
+  { mayAwait, hasNow }: EscapeOptions,
+): Escape[] {
   const visits = walk(text, file)
   const shadowed = new Set(visits.flatMap(declaredName))
   const escapes = visits.flatMap((visit) => {
@@ -83,13 +105,31 @@ export function escapesIn(text: string, file: string, mayAwait: boolean): Escape
     const rule = asyncKeyword ? AWAIT_RULE : RULES_BY_GLOBAL.get(name ?? '')
     if (!rule) return []
     const site = visit.site()
-    const { why, ...advice } = rule
+    const { why, isDeferring } = rule
+    const fix = adaptFix(
+      rule === TIME_RULE && !hasNow ? TIME_FIX_WITHOUT_NOW : rule.fix,
+      visit,
+    )
     const problem = `${site.method} uses ${name}, ${why}`
     const heading = asyncKeyword ? 'The event loop' : 'Election timeouts'
-    return [{ ...site, ...advice, problem, heading }]
+    return [{ ...site, fix, isDeferring, problem, heading }]
   })
   // One line may use the same thing twice.
   return [...new Map(escapes.map((each) => [each.line + each.problem, each])).values()]
+}
+
+/** The advice must compile where it is given, and `this.clock` isn't available everywhere. */
+function adaptFix(fix: string, visit: Visit): string {
+  const name = fix.includes('this.random') ? 'random' : 'clock'
+  const field = fieldsAt(visit)
+    .map(({ key }) => nameOf(key))
+    .find((each) => each === name || each === `#${name}`)
+  if (!field)
+    return `${fix.replaceAll(`this.${name}`, name)}\nPass in the \`${name}\` that ConsensusModule gets in its options.`
+  const note = isInInitializer(visit)
+    ? `\nDo that in the constructor, after it sets this.${field}.`
+    : ''
+  return fix.replaceAll(`this.${name}`, `this.${field}`) + note
 }
 
 function promiseUse(node: Node): string | null {

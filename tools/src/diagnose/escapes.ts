@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
-import type { Escape } from './diagnosis.ts'
+import { type Escape, readLines } from './diagnosis.ts'
 
 /** The modules that the simulator runs, along with whatever they import. */
 const RAFT_FILE = 'src/raft.ts'
@@ -27,8 +27,16 @@ export async function findEscapes(folder: string): Promise<Escape[]> {
   )
   if (suspects.length === 0) return []
   const { escapesIn } = await import('./escape-rules.ts')
+  const hasNow = clockHasNow(folder)
   return suspects.flatMap(([file, text]) =>
-    escapesIn(text, file, !raftModules.has(file)),
+    escapesIn(text, file, { mayAwait: !raftModules.has(file), hasNow }),
+  )
+}
+
+/** It does from part 3 on. An old exercise declares its Clock in raft.ts. */
+function clockHasNow(folder: string): boolean {
+  return ['src/messages.ts', RAFT_FILE].some((file) =>
+    /interface Clock \{[^}]*\bnow\(/.test(readLines(join(folder, file)).join('\n')),
   )
 }
 

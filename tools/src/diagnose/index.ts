@@ -33,12 +33,17 @@ export async function describeSuspects(
     ({ file, line }) =>
       !escapes.some((each) => each.file === file && each.line === line),
   )
+  const { TIME_FIX_WITHOUT_NOW } = await import('./escape-rules.ts')
+  const withFix = (error: Diagnosis): Diagnosis =>
+    error.problem.includes("'now' does not exist on type 'Clock'")
+      ? { ...error, fix: TIME_FIX_WITHOUT_NOW }
+      : error
   const { pitfallsIn } = await import('./pitfalls.ts')
   const pitfalls = [...simulatedSources(code.folder)].flatMap(([file, text]) =>
     pitfallsIn(text, file),
   )
   return [
-    ...formatDiagnoses('type error', typeErrors, code),
+    ...formatDiagnoses('type error', typeErrors.map(withFix), code),
     ...formatDiagnoses('warning', pitfalls, code),
   ]
 }

@@ -1,7 +1,7 @@
 /** JavaScript's classic pitfalls. They pass the type checker, and fail somewhere else. */
 import type { Node } from 'oxc-parser'
 import type { Diagnosis } from './diagnosis.ts'
-import { nameOf, type Visit, walk } from './syntax-tree.ts'
+import { fieldsAt, isInInitializer, nameOf, type Visit, walk } from './syntax-tree.ts'
 
 type Advice = Pick<Diagnosis, 'problem' | 'fix'>
 type Check = (visit: Visit, visits: readonly Visit[]) => Advice | null
@@ -66,6 +66,28 @@ const noEffect: Check = ({ node }) => {
   return isComparison ? { problem, fix: 'To change a value, assign it with =.' } : null
 }
 
+const discardedCopy: Check = ({ node }) => {
+  const method = node.type === 'ExpressionStatement' ? methodCalled(node.expression) : ''
+  if (!/^(concat|slice|filter|to(Sorted|Spliced|Reversed))$/.test(method)) return null
+  return {
+    problem: `discards the result of ${method}, which returns a new array and leaves the old one unchanged`,
+    fix: 'To change an array in place, use a method such as push or splice.',
+  }
+}
+
+const fieldReadTooEarly: Check = (visit) => {
+  const { node } = visit
+  if (node.type !== 'MemberExpression' || node.object.type !== 'ThisExpression')
+    return null
+  const name = nameOf(node.property)
+  const field = fieldsAt(visit).find(({ key }) => nameOf(key) === name)
+  if (!field || field.value || !isInInitializer(visit)) return null
+  return {
+    problem: `reads this.${name} before the constructor sets it`,
+    fix: `Assign the field in the constructor, after this.${name}.`,
+  }
+}
+
 const assignmentAsCondition: Check = (visit) => {
   const { node, parent } = visit
   if (node.type !== 'AssignmentExpression' || node.operator !== '=') return null
@@ -100,6 +122,8 @@ const CHECKS = [
   unboundMethod,
   defaultSort,
   noEffect,
+  discardedCopy,
+  fieldReadTooEarly,
   assignmentAsCondition,
   positionAsCondition,
 ]

@@ -1,5 +1,5 @@
 /** Walks a TypeScript file, keeping track of the function that each node is in. */
-import { type Node, parseSync, visitorKeys } from 'oxc-parser'
+import { type Node, type PropertyDefinition, parseSync, visitorKeys } from 'oxc-parser'
 import type { Site } from './diagnosis.ts'
 
 export interface Visit {
@@ -20,7 +20,7 @@ export function walk(text: string, file: string): Visit[] {
     })
     const visit = { node, parent, site }
     visits.push(visit)
-    const innerMethod = functionName(node) ?? method
+    const innerMethod = definedName(node) ?? method
     for (const child of childrenOf(node)) enter(child, visit, innerMethod)
   }
   if (errors.length === 0) enter(program, null, 'top-level code')
@@ -39,12 +39,30 @@ export function isAwait(node: Node): boolean {
   )
 }
 
+/** Whether the node runs as a field's initializer does, before the constructor's body. */
+export function isInInitializer({ parent }: Visit): boolean {
+  if (!parent || isFunction(parent.node)) return false
+  return parent.node.type === 'PropertyDefinition' || isInInitializer(parent)
+}
+
+/** The fields of the class that `this` refers to at the node. */
+export function fieldsAt({ node, parent }: Visit): PropertyDefinition[] {
+  if (node.type === 'ClassBody')
+    return node.body.filter(
+      (member): member is PropertyDefinition => member.type === 'PropertyDefinition',
+    )
+  const isStatic = 'static' in node && node.static
+  return parent && !isStatic && node.type !== 'FunctionDeclaration'
+    ? fieldsAt(parent)
+    : []
+}
+
 function isFunction(node: Node | null): boolean {
   return node?.type.includes('Function') ?? false
 }
 
-/** @returns null unless the node defines a named function or method. */
-function functionName(node: Node): string | null {
+/** @returns null unless the node defines a named function, method or field. */
+function definedName(node: Node): string | null {
   switch (node.type) {
     case 'FunctionDeclaration':
       return nameOf(node.id)
@@ -52,7 +70,7 @@ function functionName(node: Node): string | null {
       return isFunction(node.init) ? nameOf(node.id) : null
     case 'MethodDefinition':
     case 'PropertyDefinition':
-      return isFunction(node.value) ? nameOf(node.key) : null
+      return nameOf(node.key)
     default:
       return null
   }

@@ -19,7 +19,10 @@ function folderWith(files: Record<string, string>) {
 
 const escapesInMethod = (code: string, head = '') =>
   findEscapes(
-    folderWith({ 'raft.ts': `${head}\nclass A {\n  tick() {\n    ${code}\n  }\n}` }),
+    folderWith({
+      'raft.ts': `${head}\nclass A { clock; random\n  tick() {\n    ${code}\n  }\n}`,
+      'messages.ts': 'interface Clock { now(): number }',
+    }),
   )
 
 test.each([
@@ -44,6 +47,16 @@ test.each([
       fix: expect.stringContaining(replacement),
     },
   ])
+})
+
+test.each([
+  ['class A { random; jitter = Math.random() }', /^jitter .*in the constructor/s],
+  ['class A { #random; f() { Math.random() } }', /: this\.#random\(\)$/],
+  ['class A { clock; f() { Math.random() } }', /: random\(\)\nPass in/],
+  ['function f() { setTimeout(g) }', /: clock\.setTimeout.*\nPass in/],
+])('the advice fits its place in %s', async (code, advice) => {
+  const [found] = await findEscapes(folderWith({ 'raft.ts': code }))
+  expect(`${found?.problem} ${found?.fix}`).toMatch(advice)
 })
 
 test('a timer imported from Node is a real one', async () => {

@@ -15,6 +15,8 @@ const pitfallsInMethod = (code: string) =>
 test.each([
   ['clock.setTimeout(this.beat, 5)', 'passes this.beat as a callback'],
   ['const sorted = matches.toSorted().reverse()', 'sorts without a comparator'],
+  ['this.log.slice(0, 1)', 'discards the result of slice'],
+  ['class B { clock; tick = this.clock.now() }', 'reads this.clock before'],
   ['this.storage.flush', 'has a statement that does nothing'],
   ["this.role === 'Leader'", 'has a statement that does nothing'],
   ["if (this.role = 'Leader') f()", 'assigns in a condition'],
@@ -28,6 +30,8 @@ test.each([
 
 test.each([
   'f(this.pure, this.arrow, this.size, this.beat.bind(this), () => this.beat())',
+  'this.log = this.log.concat(entries); this.log.splice(1)',
+  'class B { clock; a = 1; b = this.a; c = () => this.clock }',
   'peers.forEach(this.beat, this)',
   'matches.sort((a, b) => a - b); ok && f(); this.timer?.cancel()',
   'while ((next = queue.pop())) f(next)',
