@@ -6,6 +6,7 @@ import { getHeapStatistics } from 'node:v8'
 import type { Site } from './diagnosis.ts'
 import { discardFlood } from './flood.ts'
 import { type Runaway, RunawayError, writeRunaway } from './runaway.ts'
+import { noteRpc, watchTimer } from './stale-timers.ts'
 
 /** Several times what a loop over every byte of the largest snapshot needs. */
 const MAX_ITERATIONS = 200_000_000
@@ -101,7 +102,11 @@ let testState: {
 /** Makes instrumented code work in this thread. */
 export function installGuard(): void {
   const loop = (site: SiteKey, suspends: boolean) => new LoopGuard(site, suspends)
-  Object.assign(globalThis, { __raftGuard: { loop, countEvent } })
+  const watchInTests: typeof watchTimer = (site, owner, callback, ms) =>
+    testState ? watchTimer(site, owner, callback, ms) : [callback, ms]
+  Object.assign(globalThis, {
+    __raftGuard: { loop, countEvent, watchTimer: watchInTests },
+  })
 }
 
 /** Call this before each test. */
@@ -134,6 +139,7 @@ export function countAborts(): number {
 /** Counts a timer or an RPC. @returns the call's first argument, which it wraps. */
 function countEvent<T>(site: SiteKey, kind: 'timers' | 'RPCs', argument: T): T {
   if (!testState) return argument
+  if (kind === 'RPCs') noteRpc()
   const count = (testState.counts.get(site) ?? 0) + 1
   testState.counts.set(site, count)
   if (count > MAX_BURST) {

@@ -1,4 +1,5 @@
 /** Compiles the checks of `guard.ts` into a learner's code, keeping line numbers. */
+import type { Node } from 'oxc-parser'
 import { nameOf, suspends, type Visit, walk } from './syntax-tree.ts'
 
 /** A loop this short only counts its iterations, so it runs at full speed. */
@@ -66,8 +67,18 @@ function guardEvent(visit: Visit): Insertion[] {
   const [firstArg] = node.arguments
   if (!kind || !firstArg || firstArg.type === 'SpreadElement') return []
   return [
+    ...(kind === 'timers' ? watchTimer(visit, node.arguments) : []),
     { at: firstArg.start, text: `__raftGuard.countEvent(${siteKey(visit)},'${kind}',(` },
     { at: firstArg.end, text: '))' },
+  ]
+}
+
+function watchTimer(visit: Visit, args: readonly Node[]): Insertion[] {
+  const [callback, delay] = args
+  if (!callback || !delay || args.length > 2) return []
+  return [
+    { at: callback.start, text: `...__raftGuard.watchTimer(${siteKey(visit)},this,` },
+    { at: delay.end, text: ')' },
   ]
 }
 

@@ -2,6 +2,13 @@
 import { afterEach, beforeEach } from 'vitest'
 import { VirtualClock } from '../simulator/clock.ts'
 import { installGuard, noteVirtualTime, resetBurst, runawayInTests } from './guard.ts'
+import { noteClock, staleTimerReport } from './stale-timers.ts'
+
+declare module 'vitest' {
+  interface TaskMeta {
+    staleTimer?: string | null
+  }
+}
 
 const { step } = VirtualClock.prototype
 
@@ -12,6 +19,7 @@ export function guardTests(): void {
   // Tests create their own clocks, so this is the one place to observe them all.
   VirtualClock.prototype.step = function (this: VirtualClock, end: number): boolean {
     noteVirtualTime(this.now())
+    noteClock(this)
     return step.call(this, end)
   }
   let isSkipped = false
@@ -19,8 +27,10 @@ export function guardTests(): void {
     isSkipped = runawayInTests() !== null
     if (isSkipped) skip('it would run into the same loop')
     resetBurst()
+    noteClock(null)
   })
   afterEach(({ task }) => {
+    task.meta.staleTimer = staleTimerReport()
     const error = runawayInTests()
     // The code under test may have caught it, or turned it into another failure.
     const isReported = task.result?.errors?.some(({ name }) => name === error?.name)

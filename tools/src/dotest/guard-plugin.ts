@@ -4,22 +4,33 @@ import type { Plugin } from 'vite'
 import type { VitestPluginContext } from 'vitest/node'
 import { GUARD_VERSION, isGuarded } from '../diagnose/guarded-sources.ts'
 
-/** Compiles loop guards into a part's sources. Vitest caches the result. */
-export function guardPlugin(folder: string, part: string): Plugin {
+/**
+ * Compiles loop guards into a part's sources. Vitest caches the result.
+ *
+ * @param overrides text to use instead of what is on disk, by path.
+ */
+export function guardPlugin(
+  folder: string,
+  part: string,
+  overrides: ReadonlyMap<string, string> = new Map(),
+): Plugin {
   const realFolder = realpathSync(folder)
   const fileOf = (id: string) => relative(realFolder, id).replaceAll(sep, '/')
   return {
     name: 'guard',
     enforce: 'pre',
     async load(id) {
-      if (!isGuarded(fileOf(id))) return null
+      if (!isGuarded(fileOf(id))) return overrides.get(id) ?? null
       const { instrument } = await import('../diagnose/instrument.ts')
-      return instrument(readFileSync(id, 'utf8'), `${part}/${fileOf(id)}`)
+      const text = overrides.get(id) ?? readFileSync(id, 'utf8')
+      return instrument(text, `${part}/${fileOf(id)}`)
     },
     configureVitest({ experimental_defineCacheKeyGenerator }: VitestPluginContext) {
-      experimental_defineCacheKeyGenerator(({ id }) =>
-        isGuarded(fileOf(id)) ? GUARD_VERSION : null,
-      )
+      experimental_defineCacheKeyGenerator(({ id }) => {
+        // The cache's key comes from the file on disk.
+        if (overrides.has(id)) return false
+        return isGuarded(fileOf(id)) ? GUARD_VERSION : null
+      })
     },
   }
 }

@@ -14,6 +14,8 @@ export interface SeedSearch {
   readonly generatorOptions: GeneratorOptions
   /** Whether to continue after a violation. */
   readonly keepGoing: boolean
+  /** No more seeds are started after this many simulated events. */
+  readonly maxEvents?: number
 }
 
 /** Seeds per batch, which is a few tens of ms of work. */
@@ -89,7 +91,7 @@ export class Explorer {
    * sorted by seed.
    */
   async search(search: SeedSearch, onProgress?: (tally: Tally) => void): Promise<Tally> {
-    const { keepGoing } = search
+    const { keepGoing, maxEvents = Infinity } = search
     const end = search.from + search.seeds
     let nextSeed = search.from
     let stopAt = end
@@ -97,7 +99,7 @@ export class Explorer {
     const retries: SeedRange[] = []
     const nextRange = (): SeedRange | null => {
       const retry = retries.pop()
-      if (retry || nextSeed >= stopAt) return retry ?? null
+      if (retry || nextSeed >= stopAt || tally.events >= maxEvents) return retry ?? null
       const from = nextSeed
       nextSeed = Math.min(from + BATCH_SEEDS, end)
       return { from, end: nextSeed }

@@ -1,7 +1,9 @@
 /** Traces a failure to the student's methods, by replacing them with ours. */
+
+import { bisectMethods } from '../diagnose/bisect.ts'
 import type { TestFailure } from '../dotest/tests.ts'
 import { plansUpTo } from '../exercise/plan.ts'
-import { bisectMethods } from './bisect.ts'
+import { sortByRelevance } from '../exercise/test-order.ts'
 import { type BugHint, findHint, type Symptom } from './hint.ts'
 import type { FailingSeed, RunnerStopped } from './protocol.ts'
 import { caseOf } from './replay.ts'
@@ -23,6 +25,8 @@ type Trial = (replaced: readonly string[]) => Promise<string | null>
 
 /** The outcome of a trial that didn't finish. */
 const STOPPED_OUTCOME = 'stopped'
+/** About ten seconds on two cores. Counting events gives a busy machine the same result. */
+const COUNTEREXAMPLE_EVENTS = 2_000_000
 /** The files whose tests each check one rule on one server. */
 const RULE_TEST_PATH = /^test\/rules\b/
 
@@ -111,7 +115,10 @@ export async function findCounterexample(
   { replaced }: Blame,
   seeds: number,
 ): Promise<FailingSeed | null> {
-  const reply = await trials.explore(seeds, [], true)
+  const reply = await trials.explore(seeds, [], {
+    shouldShrink: true,
+    maxEvents: COUNTEREXAMPLE_EVENTS,
+  })
   const failingSeed = reply.kind === 'explored' ? reply.found : null
   if (!failingSeed?.terminates) return null
   const failingCase = caseOf(failingSeed, trials.location.exercise)
@@ -123,7 +130,11 @@ export async function findCounterexample(
   })
   if (patchedRun.kind === 'stopped' || patchedRun.violation) return null
   // Any change can upset the timing of one schedule, so check others too.
-  const remainingViolation = await searchTrial(trials, failingSeed)(replaced)
+  const remainingViolation = await searchTrial(
+    trials,
+    failingSeed,
+    2 * COUNTEREXAMPLE_EVENTS,
+  )(replaced)
   return remainingViolation === failingSeed.violation.invariant ? null : failingSeed
 }
 
@@ -170,10 +181,14 @@ function testTrial(trials: Trials, test: string, seeds: number): Trial {
   }
 }
 
-function searchTrial(trials: Trials, { seed }: FailingSeed): Trial {
+function searchTrial(
+  trials: Trials,
+  { seed }: FailingSeed,
+  maxEvents = Infinity,
+): Trial {
   return async (replaced) => {
     // Allow extra seeds: with other methods swapped in, the bug may show up later.
-    const reply = await trials.explore(3 * seed + 100, replaced)
+    const reply = await trials.explore(3 * seed + 100, replaced, { maxEvents })
     return reply.kind === 'stopped'
       ? STOPPED_OUTCOME
       : (reply.found?.violation.invariant ?? null)
@@ -204,16 +219,7 @@ async function withRuleTests<T>(
       loaded.kind === 'loaded' &&
       (await ruleTrials.findFailures(loaded.names, fromSolution, 1))
     const failures = reply && reply.kind === 'ran' ? reply.failures : []
-    // Later rules build on earlier ones, so the first one broken is the likeliest cause.
-    const plannedTests = plansUpTo(root, part)
-      .toReversed()
-      .flatMap(({ plan }) => plan.stages.flatMap(({ tests = [] }) => tests))
-    const rank = ({ name }: TestFailure) =>
-      plannedTests.includes(name) ? plannedTests.indexOf(name) : plannedTests.length
-    return await use(
-      ruleTrials,
-      failures.toSorted((a, b) => rank(a) - rank(b)),
-    )
+    return await use(ruleTrials, sortByRelevance(failures, trials.location))
   } finally {
     ruleTrials.close()
   }

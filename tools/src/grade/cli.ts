@@ -26,12 +26,13 @@ interface Options {
 }
 
 const DEFAULT_SEEDS = 1_000
-/** Seeds to try when searching for a counterexample. This takes a few seconds. */
+/** The most seeds to try when searching for a counterexample. */
 const COUNTEREXAMPLE_SEEDS = 3_000
 /** Fewer with --watch, since another save may be waiting. */
 const WATCH_SEEDS = 500
 /** The same number as in `npm test`. */
 const SCENARIO_SEEDS = 10
+const PROGRESS_INTERVAL_MS = 2_000
 
 const HELP = `
 Runs the part's own tests stage by stage, each scenario with ten seeds, and then checks
@@ -96,6 +97,7 @@ async function gradeOnce(
     ...(runner && { runner }),
     ...(!options.json && {
       onMissing: (message) => printError(`${message}; testing what you have so far …`),
+      onSearchProgress: searchProgressPrinter(),
       onGrade: (graded) => {
         printGrade(graded)
         const { mistake: suspect, kind } = graded.failure ?? {}
@@ -115,6 +117,18 @@ async function gradeOnce(
   const { failure } = graded
   if (options.open && failure?.timeline) await openPage(failure.timeline)
   return graded
+}
+
+function searchProgressPrinter(): (schedules: number) => void {
+  let total = 0
+  let printedAt: number | null = null
+  return (schedules) => {
+    total += schedules
+    printedAt ??= performance.now()
+    if (performance.now() - printedAt < PROGRESS_INTERVAL_MS) return
+    printedAt = performance.now()
+    printError(`  ${total.toLocaleString('en')} fault schedules tried`)
+  }
 }
 
 /** Runs until the user interrupts it. */

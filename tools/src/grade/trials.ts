@@ -2,7 +2,12 @@
 import type { ExercisePlan } from '../exercise/plan.ts'
 import { type FileOverride, SolutionPatcher } from '../exercise/solution-patcher.ts'
 import type { ExerciseLocation } from './added-code.ts'
-import type { RunnerRequest, RunnerResponse, RunnerStopped } from './protocol.ts'
+import type {
+  ExploreOptions,
+  RunnerRequest,
+  RunnerResponse,
+  RunnerStopped,
+} from './protocol.ts'
 import { SubmissionRunner } from './submission-runner.ts'
 
 type Reply<Kind> = Extract<RunnerResponse, { kind: Kind }> | RunnerStopped
@@ -12,6 +17,8 @@ const RETRY_CPU_LIMIT_S = 8
 
 export class Trials {
   readonly location: ExerciseLocation & { readonly outDir: string }
+  /** Called with the size of each batch of schedules that a search finishes. */
+  onProgress: ((schedules: number) => void) | undefined
   private readonly plan: ExercisePlan
   private readonly patcher: SolutionPatcher | null
   private runner: SubmissionRunner | null
@@ -104,16 +111,15 @@ export class Trials {
       : this.runTests(names, fromSolution, seeds)
   }
 
-  /** @param shouldShrink whether to shrink the failing schedule. */
   explore(
     seeds: number,
     fromSolution: readonly string[],
-    shouldShrink = false,
+    options: ExploreOptions = {},
   ): Promise<Reply<'explored'>> {
     return this.send({
       kind: 'explore',
       seeds,
-      shouldShrink,
+      ...options,
       texts: this.textsWith(fromSolution),
     })
   }
@@ -122,7 +128,7 @@ export class Trials {
   async send<Kind>(request: RunnerRequest): Promise<Reply<Kind>> {
     await this.load()
     const runner = this.runner as SubmissionRunner
-    const reply = await runner.send(request)
+    const reply = await runner.send(request, this.onProgress)
     if (reply.kind === 'stopped') {
       this.close()
       const limitS = reply.failed.length === 0 ? RETRY_CPU_LIMIT_S : Infinity

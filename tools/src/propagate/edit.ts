@@ -1,9 +1,9 @@
 /** An edit to a file, which can be repeated in another version of that file. */
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
+import { type MergeInput, type MergeResult, merge } from '../cli/git.ts'
 import { ROOT } from '../cli/root.ts'
 import { findBindings } from '../source/bindings.ts'
-import { type MergeInput, type MergeResult, merge } from './git.ts'
 import { mergeHunks } from './hunks.ts'
 import { applyRenames, findRenames, type Rename } from './renames.ts'
 

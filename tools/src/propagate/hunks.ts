@@ -3,7 +3,7 @@
  * that the other changes. This settles those cases, and leaves the real conflicts to git.
  */
 import { diffArrays } from 'diff'
-import { type MergeInput, type MergeResult, merge } from './git.ts'
+import { type MergeInput, type MergeResult, merge } from '../cli/git.ts'
 
 /** A method or function, up to its parameters. */
 const METHOD_HEADER = /^ {0,2}\w[\w <>]*\(/

@@ -4,8 +4,8 @@
  */
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { changedFiles, gitPath, resolveCommit, textAt } from '../cli/git.ts'
 import { Edit } from './edit.ts'
-import { changedFiles, gitPath, resolveCommit, textAt } from './git.ts'
 
 interface LastRun {
   readonly commit: string

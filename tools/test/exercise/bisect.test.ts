@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
+import { bisectMethods } from '../../src/diagnose/bisect.ts'
 import { makeExercise } from '../../src/exercise/make.ts'
 import { readPlan } from '../../src/exercise/plan.ts'
 import { SolutionPatcher } from '../../src/exercise/solution-patcher.ts'
-import { bisectMethods } from '../../src/grade/bisect.ts'
 import {
   hideSolutionBlocks,
   writeSpoilerFreeChapter,

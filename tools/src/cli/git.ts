@@ -1,9 +1,9 @@
-/** The git commands that propagating an edit needs. */
+/** The git commands that the tools need. */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { UsageError } from '../cli/exit.ts'
+import { UsageError } from './exit.ts'
 
 export interface MergeInput {
   /** The name that conflict markers show. */

@@ -1,0 +1,57 @@
+/** A part's uncommitted edits, which can be undone in memory one declaration at a time. */
+import { join } from 'node:path'
+import { textAt } from '../cli/git.ts'
+import { readText } from '../cli/read-text.ts'
+import {
+  type Declaration,
+  leafDeclarations,
+  parseDeclarations,
+  printBlock,
+} from '../exercise/declarations.ts'
+import { withPrivateNames } from '../exercise/rename.ts'
+import { patchBlock } from '../exercise/solution-patcher.ts'
+import { editedSources } from '../parts/edited.ts'
+
+export interface Edits {
+  /**
+   * The `file:line` of each changed method, field and constant, by a symbol like
+   * `src/raft.ts#ConsensusModule.termAt`.
+   */
+  readonly locations: ReadonlyMap<string, string>
+  /** The text of the edited files, by path, with these symbols as they were committed. */
+  revert(symbols: readonly string[]): Map<string, string>
+}
+
+export function findEdits(root: string, part: string): Edits {
+  const files = editedSources(root, part).map((path) => compare(root, part, path))
+  return {
+    locations: new Map(files.flatMap(({ locations }) => [...locations])),
+    revert: (symbols) => new Map(files.flatMap((file) => [...file.revert(symbols)])),
+  }
+}
+
+function compare(root: string, part: string, path: string): Edits {
+  const text = readText(join(root, path))
+  const edited = parseDeclarations(text, path)
+  const committed = withPrivateNames(textAt(root, 'HEAD', `./${path}`) ?? '', text, path)
+  const leaves = leafDeclarations(parseDeclarations(committed, path))
+  const originals = new Map(leaves.map((leaf) => [leaf.name, leaf]))
+  const changed = leafDeclarations(edited).filter(({ name, key, fingerprint }) => {
+    const original = originals.get(name)
+    return original?.key === key && original.fingerprint !== fingerprint
+  })
+  const symbolOf = ({ name }: Declaration) => `${path.slice(part.length + 1)}#${name}`
+  const lineOf = (leaf: Declaration) =>
+    text.slice(0, text.indexOf(leaf.text)).split('\n').length
+  return {
+    locations: new Map(
+      changed.map((leaf) => [symbolOf(leaf), `${path}:${lineOf(leaf)}`]),
+    ),
+    revert(symbols) {
+      const isReverted = (leaf: Declaration) =>
+        changed.includes(leaf) && symbols.includes(symbolOf(leaf))
+      const block = patchBlock(edited, originals, isReverted, (leaf) => `${leaf.text}\n`)
+      return new Map([[join(root, path), printBlock(block)]])
+    },
+  }
+}
