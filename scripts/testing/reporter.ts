@@ -1,6 +1,14 @@
 import { writeFileSync } from 'node:fs'
 import { relative } from 'node:path'
-import { DefaultReporter, type TestCase, type TestModule } from 'vitest/node'
+import {
+  DefaultReporter,
+  type TestCase,
+  type TestModule,
+  type TestSpecification,
+  type Vitest,
+} from 'vitest/node'
+import { hideSlowShutdownWarning } from '../../tools/src/dotest/pool-warning.ts'
+import { isLesson, isQuickRun } from './sequencer.ts'
 
 /** What `--outputFile` saves about each file, for total.ts. */
 export interface FileResult {
@@ -16,9 +24,48 @@ export interface FileResult {
 
 /**
  * Keeps a run to one screen: live progress, failures, the totals, and then the tests that
- * needed a retry and the number of slow tests that didn't run.
+ * needed a retry and the number of slow tests that didn't run. A part's failure ends
+ * with its diagnosis.
  */
 export default class SummaryReporter extends DefaultReporter {
+  private pendingLessons = 0
+  private hasFailedLesson = false
+
+  override onInit(vitest: Vitest): void {
+    super.onInit(vitest)
+    hideSlowShutdownWarning(vitest)
+  }
+
+  override onTestRunStart(files: readonly TestSpecification[]): void {
+    super.onTestRunStart(files)
+    this.pendingLessons = files.filter(isLesson).length
+    this.hasFailedLesson = false
+  }
+
+  /** With Raft broken, each test on real sockets would only wait out its timeout. */
+  override onTestModuleEnd(module: TestModule): void {
+    super.onTestModuleEnd(module)
+    if (!isQuickRun(this.ctx) || !isLesson(module)) return
+    this.hasFailedLesson ||= !module.ok()
+    this.pendingLessons -= 1
+    if (this.pendingLessons > 0 || !this.hasFailedLesson) return
+    // The first cancel waits for the running tests, and the second stops them.
+    void this.ctx.cancelCurrentRun('test-failure')
+    void this.ctx.cancelCurrentRun('test-failure')
+  }
+
+  protected override printTestCase(
+    ...args: Parameters<DefaultReporter['printTestCase']>
+  ): void {
+    if (!isQuickRun(this.ctx) || !args[1].ok()) super.printTestCase(...args)
+  }
+
+  /** One slip fails dozens of tests, so only the most telling failure is shown in full. */
+  override reportSummary(...args: Parameters<DefaultReporter['reportSummary']>): void {
+    if (this.hasFailedLesson) this.reportTestSummary(...args, 0)
+    else super.reportSummary(...args)
+  }
+
   protected override printTestModule(module: TestModule): void {
     const isOnlyFile = this.ctx.state.getPaths().length === 1
     // Without live progress, a full run would be silent for many minutes.
@@ -26,23 +73,53 @@ export default class SummaryReporter extends DefaultReporter {
     if (isOnlyFile || listsFiles || !module.ok()) super.printTestModule(module)
   }
 
-  override onTestRunEnd(...args: Parameters<DefaultReporter['onTestRunEnd']>): void {
+  override async onTestRunEnd(
+    ...args: Parameters<DefaultReporter['onTestRunEnd']>
+  ): Promise<void> {
+    const { outputFile, root } = this.ctx.config
+    const failedInParts = args[0].filter(
+      (module) => !module.ok() && /^part\d/.test(relative(root, module.moduleId)),
+    )
+    for (const module of failedInParts) hideToolFrames(module)
     super.onTestRunEnd(...args)
     const tests = args[0].flatMap((module) => [...module.children.allTests()])
     for (const test of tests) {
       if (test.diagnostic()?.flaky) this.log(describeRetry(test))
     }
-    const { outputFile, root, tagsFilter, exclude } = this.ctx.config
     if (typeof outputFile === 'string') {
       const results = args[0].map((module) => toResult(module, root))
       writeFileSync(outputFile, JSON.stringify(results))
     }
-    if (!tagsFilter?.includes('!slow')) return
+    if (this.hasFailedLesson)
+      this.log(
+        'The run stopped after the scenarios and rule tests. Start with this failure:',
+      )
+    else if (isQuickRun(this.ctx)) this.printSlowCount(tests)
+    if (failedInParts.length === 0) return
+    const { explainPartFailures } = await import('./part-failures.ts')
+    await explainPartFailures(
+      this.hasFailedLesson ? failedInParts.filter(isLesson) : failedInParts,
+      this.hasFailedLesson,
+    )
+  }
+
+  private printSlowCount(tests: readonly TestCase[]): void {
+    const { exclude } = this.ctx.config
     const { length } = tests.filter(({ tags }) => tags.includes('slow'))
     const count = length === 1 ? '1 slow test was' : `${length} slow tests were`
     const fileCount = exclude.filter((path) => path.endsWith('.test.ts')).length
     const files = fileCount > 0 ? `, along with ${fileCount} whole files` : ''
     if (length > 0) this.log(`${count} left for npm run test:all${files}.`)
+  }
+}
+
+/** Vitest quotes the top frame, and the checker that noticed a bug is not where it is. */
+function hideToolFrames(module: TestModule): void {
+  for (const test of module.children.allTests('failed')) {
+    for (const error of test.result().errors ?? [])
+      error.stacks &&= error.stacks.filter(
+        ({ file }) => !/\/tools\/src\/(simulator|harness|diagnose)\//.test(file),
+      )
   }
 }
 

@@ -1,0 +1,111 @@
+/** What dotest.sh and `npm test` say when a test fails in an edited part. */
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { ROOT } from '../../src/cli/root.ts'
+import { findFixes } from '../../src/dotest/blame.ts'
+import { hideSlowShutdownWarning } from '../../src/dotest/pool-warning.ts'
+import { ScratchRepo } from '../docs/scratch.ts'
+import { quote } from '../quote.ts'
+
+test.each([[['bug', 'timing', 'style']], [['style', 'timing', 'bug']]])(
+  'an edit that only changes the timing is not blamed among %s',
+  async (edits) => {
+    const fixes = await findFixes(
+      edits,
+      async (reverted) => reverted.includes('bug') || reverted.includes('timing'),
+      async (fix) => Number(fix.includes('bug')),
+    )
+    expect(fixes).toEqual([['bug']])
+  },
+)
+
+describe('in a clone', { tags: 'slow' }, () => {
+  const DOTEST = "./dotest.sh part1 'elects one leader' --no-open"
+  const BECOME_LEADER = quote('part1', '  private becomeLeader(): void {')
+  const MAJORITY = quote('part1', '  private majority(): number {')
+  const RESET_TIMER = quote('part1', '  private resetElectionTimer(): void {')
+  const EXHAUSTIVE = { tags: 'exhaustive' }
+
+  let repo: ScratchRepo
+  beforeAll(async () => {
+    repo = new ScratchRepo(ROOT)
+    const git =
+      'git -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false'
+    await repo.run(`git add part1/src && ${git} commit -qm start`)
+  })
+  afterEach(() => repo.undo())
+  afterAll(() => repo.remove())
+
+  const insertAfter = (line: string, code: string) =>
+    repo.change('part1/src/raft.ts', [` ${line}`, `+${code}`])
+
+  async function failureOf(command: string) {
+    const { output, exitCode } = await repo.run(`${command} # cold`)
+    expect(exitCode, output).toBe(1)
+    return output
+  }
+
+  test('dotest.sh names the method and only the rules that it breaks', async () => {
+    insertAfter(BECOME_LEADER, 'this.electionTimer = null')
+    insertAfter(MAJORITY, 'if (this.peers.length === 3) return 2')
+    const output = await failureOf(DOTEST)
+    expect(output).toMatch(
+      /FAIL.*stale timer fired.*passes with the original `becomeLeader` \(part1\/src\/raft.ts:\d+\)\.\n.*the same edit/s,
+    )
+    expect(output).not.toContain('half of an even cluster')
+    // The swapped code must not stay in the compile cache.
+    expect(await failureOf("./dotest.sh part1 'half of an even'")).toContain(
+      'original `majority`',
+    )
+  })
+
+  test('nothing is named if the committed code fails too', async () => {
+    insertAfter(MAJORITY, 'void 0')
+    const line = quote('part1/test/support/rules-setup.ts', '  server.start()')
+    repo.change('part1/test/support/rules-setup.ts', [`-${line}`])
+    const output = await failureOf("./dotest.sh part1 'times out becomes'")
+    expect(output).toContain('fails with the original methods too')
+    expect(output).not.toContain('majority')
+  })
+
+  test('a bug that needs the test log is traced too', EXHAUSTIVE, async () => {
+    insertAfter(MAJORITY, "if (this.logger.isLevelEnabled('info')) return 9")
+    insertAfter(BECOME_LEADER, 'void 0')
+    expect(await failureOf(DOTEST)).toMatch(/passes with the original `majority` \S+\n/)
+  })
+
+  test('a swap that hangs ends the search', EXHAUSTIVE, async () => {
+    insertAfter(MAJORITY, 'if (this.id >= 0) return 9')
+    insertAfter(BECOME_LEADER, "void /(a+)+b/.test('a'.repeat(99))")
+    expect(await failureOf(DOTEST)).toMatch(/ran out of time.*timeline {2}file:/s)
+  })
+
+  test('npm test stops early, and ends with the diagnosis and a command', async () => {
+    insertAfter(RESET_TIMER, 'if (this.id >= 0) return void setTimeout(() => {})')
+    const output = await failureOf('npm test -- part1')
+    expect(output).toMatch(
+      /resetElectionTimer uses setTimeout.*\.\/dotest.sh part1 '[^\n]+$/s,
+    )
+    expect(output.split('\n').length).toBeLessThan(150)
+  })
+
+  test('npm test names an infinite loop', EXHAUSTIVE, async () => {
+    insertAfter(BECOME_LEADER, 'while (this.role);')
+    expect(await failureOf('npm test -- part1')).toContain('becomeLeader is stuck')
+  })
+
+  test('npm test quotes none of the checker', EXHAUSTIVE, async () => {
+    insertAfter(MAJORITY, 'if (this.id >= 0) return 1')
+    const output = await failureOf('npm test -- part1/test/election')
+    expect(output).toContain('InvariantViolation')
+    expect(output).not.toContain('tools/src')
+  })
+})
+
+test('a slow shutdown is hidden, but no other error of Vitest', () => {
+  const printed: unknown[] = []
+  const logger = { error: (text: unknown) => printed.push(text) }
+  hideSlowShutdownWarning({ logger } as never)
+  logger.error('[vitest-pool]: Timeout terminating threads worker for test files a.ts.')
+  logger.error('[vitest-pool]: Worker threads emitted error.')
+  expect(printed).toEqual(['[vitest-pool]: Worker threads emitted error.'])
+})
