@@ -10,11 +10,19 @@ interface Server {
   readonly currentTerm: number
 }
 
+interface FiredTimer {
+  readonly site: string
+  readonly roleWhenSet: string
+  /** Whether the same line has set another election timer since. */
+  readonly isReplaced: boolean
+}
+
 /** A shorter timer is a tick or a poll, and several of those may overlap. */
 const MIN_ELECTION_TIMEOUT_MS = 100
 
 /** The callback of each server's latest timer, by the line that set it. */
 const latestTimers = new WeakMap<Server, Map<string, unknown>>()
+let firing: FiredTimer | null = null
 let rpcCount = 0
 let clock: { now(): number } | null = null
 let report: string | null = null
@@ -47,23 +55,22 @@ export function watchTimer(
 ): [callback: () => void, ms: number] {
   if (!isServer(owner)) return [callback, ms]
   const latest = latestTimers.get(owner) ?? new Map()
+  // From part 3 on, a timeout defers its election with a zero-delay timer.
+  const deferredBy = ms === 0 ? firing : null
   const roleWhenSet = owner.role
   const watched = (): void => {
     const { role, currentTerm } = owner
     const isReplaced = latest.get(site) !== watched && ms >= MIN_ELECTION_TIMEOUT_MS
+    const timer = deferredBy ?? { site, roleWhenSet, isReplaced }
     const rpcsBefore = rpcCount
-    callback()
-    const hasCampaigned = owner.currentTerm > currentTerm
-    const hasSent = rpcCount > rpcsBefore
-    const roleChange = `the server became ${role}`
-    if (role === 'Leader' || role === 'Dead') {
-      if (hasCampaigned && role !== roleWhenSet)
-        note(site, 'started an election', roleChange)
-    } else if (hasCampaigned && isReplaced) {
-      note(site, 'started an election', 'a newer timer replaced it')
+    firing = timer
+    try {
+      callback()
+    } finally {
+      firing = null
     }
-    if (roleWhenSet === 'Leader' && role !== 'Leader' && hasSent && !hasCampaigned)
-      note(site, 'sent requests', roleChange)
+    const hasCampaigned = owner.currentTerm > currentTerm
+    if (hasCampaigned || rpcCount > rpcsBefore) checkAction(timer, role, hasCampaigned)
   }
   latestTimers.set(owner, latest.set(site, watched))
   return [watched, ms]
@@ -73,8 +80,20 @@ function isServer(owner: unknown): owner is Server {
   return typeof (owner as Server | undefined)?.currentTerm === 'number'
 }
 
-function note(site: string, action: string, cause: string): void {
-  if (report !== null || !clock) return
+/** For a timer that started an election or sent requests while its server had this role. */
+function checkAction(
+  { site, roleWhenSet, isReplaced }: FiredTimer,
+  role: string,
+  hasCampaigned: boolean,
+): void {
+  const hasOutlivedRole =
+    role !== roleWhenSet &&
+    (role === 'Dead' || (hasCampaigned ? role : roleWhenSet) === 'Leader')
+  // A follower's only requests are pre-votes.
+  const isEarly = isReplaced && (hasCampaigned || role === 'Follower')
+  if (report !== null || !clock || !(hasOutlivedRole || isEarly)) return
+  const action = hasCampaigned ? 'started an election' : 'sent requests'
+  const cause = isEarly ? 'a newer timer replaced it' : `the server became ${role}`
   const { file, line }: Site = JSON.parse(site)
   report =
     `A stale timer fired at ${clock.now()} ms: it ${action} after ${cause}.\n` +

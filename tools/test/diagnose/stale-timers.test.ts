@@ -16,8 +16,10 @@ function fire(role: string, meanwhile: string, action: string, ms = 150) {
   noteClock(clock)
   const server = { role, currentTerm: 1 }
   const act = () => {
-    if (action === 'campaigns') server.currentTerm += 1
-    if (action !== 'returns') noteRpc()
+    const campaign = () => server.currentTerm++
+    if (action === 'campaigns') campaign()
+    if (action === 'defers') clock.setTimeout(...watchTimer('{}', server, campaign, 0))
+    if (action === 'sends') noteRpc()
   }
   clock.setTimeout(...watchTimer(SITE, server, act, ms))
   if (meanwhile === 'replaced')
@@ -35,6 +37,7 @@ test.each([
     'campaigns',
     'started an election after the server became Leader',
   ],
+  ['Follower', 'replaced', 'defers', 'started an election after a newer timer'],
   ['Follower', 'Dead', 'campaigns', 'started an election after the server became Dead'],
   ['Leader', 'Follower', 'sends', 'sent requests after the server became Follower'],
 ])('%s, then %s: a timer that %s is stale', (role, meanwhile, action, message) => {
