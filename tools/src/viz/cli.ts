@@ -10,13 +10,14 @@ import { type Progress, showProgress } from '../cli/progress.ts'
 import type { RunComparison } from './compare.ts'
 import {
   DEFAULT_LIMITS,
-  DEFAULT_MAX_PAGES,
   InputError,
   type WrittenTimelines,
   writeTimelines,
 } from './index.ts'
 import { formatJson, formatText } from './report.ts'
 import { shorten, singleLine } from './shared/text.ts'
+
+const DEFAULT_MAX_PAGES = 2000
 
 interface Options extends InputLimits {
   readonly outDir: string

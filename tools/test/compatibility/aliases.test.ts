@@ -64,3 +64,11 @@ test('code that follows a deprecated name is never hidden', () => {
   const source = 'a()\n\n/** @deprecated */ \nexport { a as b }\n\nexport const c = {}\n'
   expect(withoutDeprecated(source)).toBe(source)
 })
+
+test('drawArrows still takes four arguments', async () => {
+  // A variable hides the module from the type checker, which has no DOM types here.
+  const specifier = 'tools/viz/page/draw-arrows'
+  const { drawArrows } = await import(specifier)
+  const context = { canvas: {}, clearRect() {} }
+  expect(() => drawArrows(context, [], {}, 0)).not.toThrow()
+})

@@ -50,6 +50,14 @@ test('the terminal and the index show a violation in a passing test', async () =
   expect(index.match(/Violates [\w ]*/g)).toEqual(['Violates Election Safety'])
 })
 
+test('checkLogs has no limit on pages', { tags: ['slow', 'exhaustive'] }, async () => {
+  const outDir = newTempDir()
+  const file = join(outDir, 'run.log')
+  const tests = Array.from({ length: 2001 }, (_, i) => ({ ...PASS, test: `t${i}` }))
+  writeFileSync(file, logOf(...tests))
+  expect(await checkLogs(file, { outDir })).toHaveLength(2001)
+})
+
 test('--json and checkLogs give the same report', async () => {
   const { stdout, file, outDir } = await runViz(SPLIT_BRAIN, '--json')
   const reports = await checkLogs(file, { outDir })
