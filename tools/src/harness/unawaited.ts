@@ -3,6 +3,8 @@
  * early or never, and it may pass without testing anything.
  */
 import { readFileSync } from 'node:fs'
+import { relative } from 'node:path'
+import { ROOT } from '../cli/root.ts'
 
 interface Call {
   readonly method: string
@@ -11,6 +13,13 @@ interface Call {
   readonly error: Error
   /** Whether the scenario read a field of the promise, taking it for its result. */
   isMisread: boolean
+}
+
+interface AwaitReport {
+  /** For the first call that is still pending, was rejected, or was misread. */
+  readonly error: Error | null
+  /** For calls that completed in the background, which may be what the author meant. */
+  readonly warnings: readonly string[]
 }
 
 /** The call, and the scenario's line if a helper makes the call. */
@@ -40,16 +49,18 @@ export class AwaitChecker {
 
   /**
    * @param hasFailed whether the scenario stopped early, perhaps on its way to an `await`.
-   * @returns the error for the first call whose `await` is missing, or null.
    */
-  finish(hasFailed: boolean): Error | null {
-    const unawaitedCall = [...this.unawaited].find((call) =>
-      isMissingAwait(call, hasFailed),
+  async finish(hasFailed: boolean): Promise<AwaitReport> {
+    const calls = [...this.unawaited]
+    const missing = calls.filter((call) => isMissingAwait(call, hasFailed))
+    const fulfilled = await Promise.all(
+      missing.map(({ promise }) => isFulfilled(promise)),
     )
-    if (!unawaitedCall) return null
+    const failed = missing.find(({ isMisread }, i) => isMisread || !fulfilled[i])
+    if (!failed) return { error: null, warnings: missing.map(warningFor) }
     // Whatever the calls go on to throw is only a consequence.
-    for (const { promise } of [...this.unawaited]) promise.catch(() => {})
-    return unawaitedCall.error
+    for (const { promise } of calls) promise.catch(() => {})
+    return { error: failed.error, warnings: [] }
   }
 
   /**
@@ -97,10 +108,31 @@ function isMissingAwait(
   return !hasFailed || isMisread || (isStatement && line.includes(`.${method}(`))
 }
 
-function sourceLine({ stack = '' }: Error): string {
+/** Doesn't wait: the callbacks of a settled promise run before the `await` resumes. */
+async function isFulfilled(promise: Promise<unknown>): Promise<boolean> {
+  let fulfilled = false
+  const onFulfilled = (): void => {
+    fulfilled = true
+  }
+  promise.then(onFulfilled, () => {})
+  await Promise.resolve()
+  return fulfilled
+}
+
+function warningFor({ error }: Call): string {
+  const { file, line } = callSite(error)
+  return `warning: ${relative(ROOT, file)}:${line}: ${error.message}`
+}
+
+function callSite({ stack = '' }: Error): { file: string; line: number } {
   const [, file = '', line] = STACK_FRAME_PATTERN.exec(stack.split('\n')[1] ?? '') ?? []
+  return { file, line: Number(line) }
+}
+
+function sourceLine(error: Error): string {
+  const { file, line } = callSite(error)
   try {
-    return readFileSync(file, 'utf8').split('\n')[Number(line) - 1] ?? ''
+    return readFileSync(file, 'utf8').split('\n')[line - 1] ?? ''
   } catch {
     return ''
   }

@@ -108,7 +108,12 @@ test('console output appears among the events of its server', async () => {
 })
 
 test('a scenario fails for a missing await or an unknown server', async () => {
-  const bodies = ['h.sleepMs(9)', 'h.pausePeer(undefined)', "h.cutLink(0, '1')"]
+  const bodies = [
+    'h.sleepMs(9)',
+    'h.pausePeer(undefined)',
+    "h.cutLink(0, '1')",
+    'h.sleepMs(1); await h.sleepMs(9)',
+  ]
   repo.write('part1/test/own.test.ts', [
     "import { scenario } from './harness.ts'",
     ...bodies.map((body, i) => `scenario('own ${i}', 3, async (h) => { ${body} })`),
@@ -116,6 +121,7 @@ test('a scenario fails for a missing await or an unknown server', async () => {
   const { output } = await run("./dotest.sh part1 '^own' --no-open")
   expect(output.match(/^FAIL/gm)).toHaveLength(3)
   expect(output).toContain('sleepMs() returns a promise that the scenario never awaits')
+  expect(output).toContain('warning: part1/test/own.test.ts:5: sleepMs()')
   expect(output).toContain('no server undefined in this cluster; the IDs are 0, 1, 2')
   expect(output).toContain('no server "1" in this cluster')
 })

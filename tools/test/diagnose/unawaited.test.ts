@@ -1,14 +1,16 @@
 /** A scenario's missing `await` is reported, and every way of awaiting is accepted. */
+import { setImmediate } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { AwaitChecker, findAsyncForEach } from '../../src/harness/unawaited.ts'
 
 class Harness {
   #id = 1
   async leader() {
+    await setImmediate()
     return { id: this.#id }
   }
   client() {
-    return { put: async () => {} }
+    return { put: () => setImmediate(), get: () => Promise.reject(new Error('lost')) }
   }
 }
 
@@ -18,12 +20,32 @@ async function findUnawaited(body: (h: Harness) => Promise<unknown>) {
     () => false,
     () => true,
   )
-  return checker.finish(hasFailed)?.message.split(' ')[0] ?? null
+  return (await checker.finish(hasFailed)).error?.message.split(' ')[0] ?? null
 }
 
 test('a promise that is dropped is reported, also a client’s', async () => {
   expect(await findUnawaited(async (h) => [h.leader()])).toBe('leader()')
   expect(await findUnawaited(async (h) => [h.client().put()])).toBe('put()')
+})
+
+test.each([false, true])(
+  'a completed call is a warning (failed: %s)',
+  async (failed) => {
+    const checker = new AwaitChecker()
+    const h = checker.watch(new Harness())
+    h.leader()
+    await h.leader()
+    expect(await checker.finish(failed)).toEqual({
+      error: null,
+      warnings: [expect.stringMatching(/unawaited\.test\.ts:\d+: leader\(\) returns/)],
+    })
+  },
+)
+
+test('a completed call is an error if it was rejected or misread', async () => {
+  expect(await findUnawaited(async (h) => [h.client().get()])).toBe('get()')
+  const misread = async (h: Harness) => [Reflect.get(h.leader(), 'id'), await h.leader()]
+  expect(await findUnawaited(misread)).toBe('leader()')
 })
 
 test('it explains the failure that it causes', async () => {
@@ -61,7 +83,7 @@ test('awaiting later, indirectly or never on purpose is accepted', async () => {
   }
   const checker = new AwaitChecker()
   expect(await body(checker.watch(new Harness()))).toEqual({ id: 1 })
-  expect(checker.finish(false)).toBeNull()
+  expect(await checker.finish(false)).toEqual({ error: null, warnings: [] })
 })
 
 test('an async callback is reported in forEach, but not in an awaited map', () => {
