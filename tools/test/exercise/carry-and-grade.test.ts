@@ -86,12 +86,25 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
     studentCall,
   )
   const { folder, typeErrors } = carryOver(from, 'part2')
-  expect(typeErrors).toBe(1)
+  // The other one is the `args` object in the student's startElection.
+  expect(typeErrors).toBe(2)
   expect(readText(join(folder, 'src/ballot.ts'))).toMatch(
     /TODO\(part2\): .*lastLogIndex.*\n {2}return \{ term/,
   )
   expect(readText(join(folder, 'src/raft.ts'))).toContain('/* mine */')
   expect(unmarkedErrors(folder)).toEqual([])
+})
+
+test('a call that needs a new argument is marked in a method to update', SLOW, () => {
+  const from = copySolution('part4')
+  const line = quote('part4/src/service.ts', 'const command = toCommand(operation)')
+  // The second statement has a type error only while it is unreachable.
+  const own = 'const mine = this.refusalOf()\nif (mine) void mine.reason'
+  replaceInFile(from, 'src/service.ts', line, `${own}\n${line}`)
+  const { folder } = carryOver(from, 'part5')
+  const text = readText(join(folder, 'src/service.ts'))
+  expect(text).toContain(`TODO(part5): Expected 1 arguments, but got 0.\n    ${own}`)
+  expect(text).toMatch(/^ *throw new Error\('not yet: request/m)
 })
 
 test('the grader asks for an update first, and --give can make it', SLOW, async () => {

@@ -148,10 +148,13 @@ describe('the command', () => {
       ['part1', '--stage', '9', '--force'],
       'part1 has nothing left to write from stage 9 on',
     ],
-    [['part2', '--from', 'part1'], 'part1 is not an exercise for a part before part2'],
+    [
+      ['part2', '--from', 'part1'],
+      'part1 is not an exercise for part2 or an earlier part',
+    ],
     [
       ['part1', '--from', 'exercises/nosuch'],
-      'exercises/nosuch is not an exercise for a part',
+      'exercises/nosuch is not an exercise for part1',
     ],
   ])('rejects %j with a clear error', async (args, message) => {
     const program = 'tools/src/exercise/cli.ts'
@@ -176,7 +179,9 @@ describe('the command', () => {
     expect(makeExercise({ ...options, force: true }).kept).toBe(`${folder}-before-2`)
   })
 
-  test('--give fills in one method and backs up the student’s version', () => {
+  test('--give fills in one method and backs up the student’s version', {
+    tags: 'slow',
+  }, () => {
     const folder = newFolderPath('part1')
     makeExercise({ root: ROOT, part: 'part1', folder, stage: 1, force: false })
     const file = join(folder, 'src/raft.ts')

@@ -1,0 +1,48 @@
+// @module-tag slow
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { readText } from '../../src/cli/read-text.ts'
+import { ROOT } from '../../src/cli/root.ts'
+import { giveMethod } from '../../src/exercise/give.ts'
+import { makeExercise } from '../../src/exercise/make.ts'
+import { quote } from '../quote.ts'
+import { newFolderPath, replaceInFile } from './copy.ts'
+
+function newExercise(part: string, stage = 1): string {
+  const folder = newFolderPath(part)
+  makeExercise({ root: ROOT, part, folder, stage, force: false })
+  return folder
+}
+
+test('a shared name selects the stub, unless a class qualifies it', () => {
+  const folder = newExercise('part3', 6)
+  expect(giveMethod(ROOT, 'part3', folder, 'ConsensusModule.sync').file).toBe(
+    'src/raft.ts',
+  )
+  expect(giveMethod(ROOT, 'part3', folder, 'saveTermAndVote')).toEqual({
+    file: 'src/storage.ts',
+    kept: null,
+    otherMatches: ['ConsensusModule.saveTermAndVote'],
+  })
+})
+
+test('nothing changes if the method uses a field that the student renamed', () => {
+  const folder = newExercise('part1')
+  replaceInFile(folder, 'src/raft.ts', quote('part1', 'private votesReceived'), 'tally')
+  const before = readText(join(folder, 'src/raft.ts'))
+  expect(() => giveMethod(ROOT, 'part1', folder, 'countVotes')).toThrow(
+    /nothing was changed\n.*'votesReceived' does not exist/,
+  )
+  expect(readText(join(folder, 'src/raft.ts'))).toBe(before)
+  expect(existsSync(`${folder}-before-1`)).toBe(false)
+})
+
+test('a renamed parameter is restored, despite a type error elsewhere', () => {
+  const folder = newExercise('part1')
+  const header = quote('part1', 'requestVote(args: RequestVoteArgs): ')
+  const edited = `mine: number = ''\n${header.replace('args', 'request')}`
+  replaceInFile(folder, 'src/raft.ts', header, edited)
+  giveMethod(ROOT, 'part1', folder, 'requestVote')
+  expect(readText(join(folder, 'src/raft.ts'))).toContain(`mine: number = ''\n${header}`)
+})
