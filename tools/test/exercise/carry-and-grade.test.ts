@@ -95,13 +95,16 @@ export function ballot(term: number, candidateId: number): RequestVoteArgs {
   expect(unmarkedErrors(folder)).toEqual([])
 })
 
-test('a call that needs a new argument is marked in a method to update', SLOW, () => {
+test('a method to update stays async, and its type errors are marked', SLOW, () => {
   const from = copySolution('part4')
   const line = quote('part4/src/service.ts', 'const command = toCommand(operation)')
   // The second statement has a type error only while it is unreachable.
   const own = 'const mine = this.refusalOf()\nif (mine) void mine.reason'
   replaceInFile(from, 'src/service.ts', line, `${own}\n${line}`)
+  const call = quote('part4/src/client.ts', 'await this.attempt(')
+  replaceInFile(from, 'src/client.ts', call, `await ${call}`)
   const { folder } = carryOver(from, 'part5')
+  expect(readText(join(folder, 'src/client.ts'))).toContain('async execute(')
   const text = readText(join(folder, 'src/service.ts'))
   expect(text).toContain(`TODO(part5): Expected 1 arguments, but got 0.\n    ${own}`)
   expect(text).toMatch(/^ *throw new Error\('not yet: request/m)
