@@ -3,7 +3,7 @@ import { wording } from 'tools/harness'
 import { VirtualClock } from 'tools/simulator'
 import { expect, test } from 'vitest'
 import type { Read } from '../src/kv.ts'
-import type { Report } from '../src/raft.ts'
+import type { LogEntry, Report } from '../src/raft.ts'
 import {
   type Answer,
   type Consistency,
@@ -16,7 +16,10 @@ import { SingleServer } from './support/single-server.ts'
 const PUT: Request = { op: 'put', key: 'x', value: '1' }
 const GET: Read = { op: 'get', key: 'x' }
 
-/** A fake leader. The test decides what happens to each entry in its log. */
+/**
+ * A fake ConsensusModule that starts as the leader. The test decides what happens to each
+ * entry, but only through steps that a real server can take.
+ */
 class ScriptedLeader {
   readonly clock = new VirtualClock()
   readonly submitted: string[] = []
@@ -24,20 +27,28 @@ class ScriptedLeader {
   readonly responses: Answer[] = []
   /** Pending ReadIndex callbacks, which the test answers on the leader's behalf. */
   readonly readCallbacks: ((index: number) => void)[] = []
-  role: Report['role'] = 'Leader'
-  term = 3
-  leaderId: number | null = 0
+  private readonly log: LogEntry[] = []
+  private role: Report['role'] = 'Follower'
+  private term = 0
+  private leaderId: number | null = null
+  private lastApplied = 0
+  private snapshotIndex = 0
 
-  constructor(limits?: Partial<Limits>) {
+  constructor(limits?: Partial<Limits>, timeoutMs?: number) {
     this.service = new KeyValueService({
       clock: this.clock,
       consensus: () => this,
       ...(limits && { limits: { entries: 100, length: 1_000, reads: 100, ...limits } }),
+      ...(timeoutMs && { timeoutMs }),
     })
+    this.elect()
+    this.commit()
   }
 
   submit(command: string): number | null {
-    return this.role === 'Leader' ? this.submitted.push(command) : null
+    if (this.role !== 'Leader') return null
+    this.submitted.push(command)
+    return this.log.push({ term: this.term, command })
   }
 
   readIndex(onIndex: (index: number) => void): void {
@@ -45,13 +56,13 @@ class ScriptedLeader {
   }
 
   report(): Report {
-    const { role, term, leaderId } = this
+    const { role, term, leaderId, lastApplied } = this
     const indexes = {
-      commitIndex: 0,
-      lastApplied: 0,
-      firstLogIndex: 1,
-      lastLogIndex: 0,
-      snapshotIndex: 0,
+      commitIndex: lastApplied,
+      lastApplied,
+      lastLogIndex: this.log.length,
+      firstLogIndex: this.snapshotIndex + 1,
+      snapshotIndex: this.snapshotIndex,
     }
     return { id: 0, term, role, isLeader: role === 'Leader', leaderId, ...indexes }
   }
@@ -66,14 +77,65 @@ class ScriptedLeader {
     })
   }
 
-  changeRole(role: Report['role'], term: number, leaderId: number | null = null): void {
-    Object.assign(this, { role, term, leaderId })
-    this.service.onChange(this.report())
+  campaign(): void {
+    if (this.role === 'Leader') this.stepDown()
+    this.term += 1
+    this.become('Candidate', null)
   }
 
-  apply(index: number, term: number, request: Request | null): void {
-    const command = request && toCommand({ ...request, elapsed: 0 })
-    this.service.apply({ index, term, command })
+  elect(): void {
+    this.campaign()
+    this.become('Leader', 0)
+    this.log.push({ term: this.term, command: null })
+  }
+
+  /** Follows in the next term. @param meanwhile runs before the service is told. */
+  stepDown(leaderId: 1 | 2 | null = null, meanwhile?: () => void): void {
+    this.term += 1
+    this.become('Follower', leaderId, meanwhile)
+  }
+
+  stop(): void {
+    this.become('Dead', null)
+  }
+
+  /** Commits and applies the next entry in the log. */
+  commit(): void {
+    const entry = this.log[this.lastApplied]
+    if (!entry || this.leaderId === null) throw new Error('nothing can commit')
+    this.lastApplied += 1
+    this.service.apply({ ...entry, index: this.lastApplied })
+  }
+
+  /** Applies an entry from another leader, in place of the uncommitted ones. */
+  accept(request: Request): void {
+    if (this.role !== 'Follower') throw new Error('only a follower accepts entries')
+    this.log.length = this.lastApplied
+    this.log.push({ term: this.term, command: toCommand(request) })
+    this.commit()
+  }
+
+  /** Receives all of another server's snapshot. @returns a function that installs it. */
+  receiveSnapshot(source: ScriptedLeader): () => void {
+    const restorer = this.service.restore()
+    for (const chunk of snapshotChunks(source)) restorer.add(chunk)
+    return () => {
+      this.log.splice(0, this.log.length, ...source.log)
+      this.lastApplied = source.lastApplied
+      this.snapshotIndex = source.lastApplied
+      restorer.end(source.lastApplied)
+    }
+  }
+
+  private become(
+    role: Report['role'],
+    leaderId: number | null,
+    meanwhile?: () => void,
+  ): void {
+    this.role = role
+    this.leaderId = leaderId
+    meanwhile?.()
+    this.service.onChange(this.report())
   }
 }
 
@@ -92,7 +154,7 @@ test('a client is answered when its command is applied, and not before', () => {
 test('an answered request leaves no timer behind', () => {
   const leader = new ScriptedLeader()
   leader.send(PUT)
-  leader.apply(1, 3, PUT)
+  leader.commit()
   expect(leader.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
 })
 
@@ -111,49 +173,82 @@ test('a read bypasses the log and sees all earlier writes', () => {
 })
 
 test('a read waits for its read index, and for that index to be applied', () => {
-  const leader = new ScriptedLeader()
-  leader.read()
-  leader.apply(1, 3, PUT)
-  expect(leader.responses).toEqual([])
-  leader.readCallbacks[0]?.(2)
-  expect(leader.responses).toEqual([])
-  leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
-  const result = { kind: 'found', value: '2', version: 2 }
-  expect(leader.responses).toEqual([{ outcome: 'done', result }])
+  const follower = new ScriptedLeader()
+  follower.stepDown(1)
+  follower.read('follower')
+  follower.accept(PUT)
+  expect(follower.responses).toEqual([])
+  follower.readCallbacks[0]?.(3)
+  expect(follower.responses).toEqual([])
+  follower.accept({ op: 'put', key: 'x', value: '2' })
+  const result = { kind: 'found', value: '2', version: 3 }
+  expect(follower.responses).toEqual([{ outcome: 'done', result }])
   // The ReadIndex reply may be duplicated.
-  leader.readCallbacks[0]?.(2)
-  leader.readCallbacks[0]?.(3)
-  leader.apply(3, 3, null)
-  expect(leader.responses).toHaveLength(1)
-  expect(leader.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
+  follower.readCallbacks[0]?.(3)
+  follower.readCallbacks[0]?.(4)
+  follower.accept(PUT)
+  expect(follower.responses).toHaveLength(1)
+  expect(follower.clock.step(Number.POSITIVE_INFINITY)).toBe(false)
+})
+
+test('reads that share a read index are answered together, despite later replies', () => {
+  const follower = new ScriptedLeader()
+  follower.stepDown(1)
+  follower.read('follower')
+  follower.read('follower')
+  for (const onIndex of follower.readCallbacks) onIndex(2)
+  // A duplicated request gets a second reply, which may have a later index.
+  follower.readCallbacks[0]?.(3)
+  follower.accept(PUT)
+  expect(follower.responses).toMatchObject([{ outcome: 'done' }, { outcome: 'done' }])
+})
+
+test('a read index that arrives after its read has ended leaks nothing', () => {
+  const follower = new ScriptedLeader()
+  follower.stepDown(1)
+  const disconnect = follower.read('follower')
+  disconnect()
+  follower.readCallbacks[0]?.(2)
+  expect(Reflect.get(follower.service, 'readsAt')?.get(2)?.size ?? 0).toBe(0)
+})
+
+test('a confirmed read is not done if the server stops', () => {
+  const follower = new ScriptedLeader()
+  follower.stepDown(1)
+  follower.read('follower')
+  follower.readCallbacks[0]?.(2)
+  follower.stop()
+  expect(follower.responses).toMatchObject([{ outcome: 'not done' }])
 })
 
 test('a follower serves a read once the leader has sent the read index', () => {
   const follower = new ScriptedLeader()
-  follower.changeRole('Follower', 3, 1)
-  follower.apply(1, 3, PUT)
+  follower.stepDown(1)
+  follower.accept(PUT)
   follower.read()
   follower.read('follower')
-  follower.readCallbacks[0]?.(1)
+  follower.readCallbacks[0]?.(2)
   expect(follower.responses).toEqual([
     {
       outcome: 'not done',
       reason: expect.stringMatching(wording('this server is not the leader')),
       leaderId: 1,
     },
-    { outcome: 'done', result: { kind: 'found', value: '1', version: 1 } },
+    { outcome: 'done', result: { kind: 'found', value: '1', version: 2 } },
   ])
-  follower.changeRole('Follower', 4, null)
+  follower.stepDown()
   follower.read('follower')
   expect(follower.responses[2]).toMatchObject({ outcome: 'not done', leaderId: null })
 })
 
 test('an unconfirmed read is not done when leadership changes', () => {
   const leader = new ScriptedLeader()
+  // Reads wait for the new term's no-op entry.
+  leader.elect()
   leader.read()
   leader.read()
-  leader.readCallbacks[1]?.(1)
-  leader.changeRole('Follower', 4, 1)
+  leader.readCallbacks[0]?.(2)
+  leader.stepDown(1)
   const notDone = {
     outcome: 'not done',
     reason: expect.stringMatching(wording('leadership has changed')),
@@ -161,8 +256,8 @@ test('an unconfirmed read is not done when leadership changes', () => {
   }
   expect(leader.responses).toEqual([notDone])
   // A late confirmation is ignored, but one that arrived in time still counts.
-  leader.readCallbacks[0]?.(1)
-  leader.apply(1, 4, PUT)
+  leader.readCallbacks[1]?.(2)
+  leader.commit()
   expect(leader.responses.slice(1)).toMatchObject([{ outcome: 'done' }])
 })
 
@@ -183,14 +278,14 @@ test('pending reads are limited, and a client that disconnects frees its slot', 
   expect(leader.responses).toEqual([{ outcome: 'not done', reason, leaderId: null }])
   disconnect()
   expect(leader.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
-  leader.readCallbacks[0]?.(0)
+  leader.readCallbacks[0]?.(1)
   expect(leader.responses).toHaveLength(1)
 })
 
 test('session time adds up each leader’s time since its election', () => {
   const leader = new ScriptedLeader()
   leader.clock.advance(100)
-  leader.changeRole('Leader', 4)
+  leader.elect()
   leader.clock.advance(2_500)
   leader.send(PUT)
   expect(JSON.parse(leader.submitted[0] as string)).toEqual({ ...PUT, elapsed: 2_500 })
@@ -198,8 +293,8 @@ test('session time adds up each leader’s time since its election', () => {
 
 test('a leader timestamps its first entry, and then one every 100 ms', () => {
   const leader = new ScriptedLeader()
-  for (const term of [4, 5]) {
-    leader.changeRole('Leader', term)
+  for (let i = 0; i < 2; i += 1) {
+    leader.elect()
     for (const ms of [99, 1, 250]) {
       leader.send(PUT)
       leader.clock.advance(ms)
@@ -212,11 +307,11 @@ test('a leader timestamps its first entry, and then one every 100 ms', () => {
 
 test('a follower rejects a request and names the leader', () => {
   const leader = new ScriptedLeader()
-  leader.changeRole('Follower', 4, 2)
+  leader.stepDown(2)
   leader.send(PUT)
   const reason = expect.stringMatching(wording('this server is not the leader'))
   expect(leader.responses).toEqual([{ outcome: 'not done', reason, leaderId: 2 }])
-  leader.changeRole('Candidate', 5)
+  leader.campaign()
   leader.send(PUT)
   expect(leader.responses[1]).toEqual({ outcome: 'not done', reason, leaderId: null })
   expect(leader.submitted).toEqual([])
@@ -227,14 +322,14 @@ test('a deposed leader reports its pending writes as unknown', () => {
   const leader = new ScriptedLeader()
   leader.send(PUT)
   leader.send(PUT)
-  leader.changeRole('Follower', 4)
+  leader.stepDown(1)
   const reason = expect.stringMatching(wording('this server is no longer the leader'))
   expect(leader.responses).toEqual([
     { outcome: 'unknown', reason },
     { outcome: 'unknown', reason },
   ])
   // The entry commits anyway (Figure 8), and no client gets a second response.
-  leader.apply(1, 3, PUT)
+  leader.commit()
   expect(leader.responses).toHaveLength(2)
   expect(leader.service.readStale(GET).result).toMatchObject({ value: '1' })
 })
@@ -260,7 +355,8 @@ test('a server that stops answers all waiting clients', () => {
 test('a write is not reported done when another term’s entry takes its index', () => {
   const leader = new ScriptedLeader()
   leader.send(PUT)
-  leader.apply(1, 4, { op: 'put', key: 'x', value: 'of another' })
+  // One AppendEntries deposes it and replaces the entry. Either callback may come first.
+  leader.stepDown(1, () => leader.accept({ op: 'put', key: 'x', value: 'of another' }))
   const reason = expect.stringMatching(wording('another entry was applied at its index'))
   // "Not done" is certain here, but "unknown" is never wrong.
   const outcome = expect.stringMatching(/^(not done|unknown)$/)
@@ -268,15 +364,28 @@ test('a write is not reported done when another term’s entry takes its index',
   expect(leader.service.readStale(GET).result).toMatchObject({ value: 'of another' })
 })
 
+// Not as in part4: the new term's no-op entry commits first.
 test('an entry that takes the index after the leader is deposed answers no client', () => {
   const leader = new ScriptedLeader()
   leader.send(PUT)
-  leader.changeRole('Follower', 4)
-  leader.changeRole('Leader', 5)
-  leader.submitted.length = 0
+  leader.stepDown(1)
+  leader.accept(PUT)
+  leader.elect()
+  leader.commit()
   leader.send({ op: 'put', key: 'x', value: '2' })
-  leader.apply(1, 5, { op: 'put', key: 'x', value: '2' })
+  leader.commit()
   expect(leader.responses.map(({ outcome }) => outcome)).toEqual(['unknown', 'done'])
+})
+
+test('an entry from an earlier term does not answer a later request', () => {
+  const leader = new ScriptedLeader()
+  leader.send(PUT)
+  leader.elect()
+  leader.send(PUT)
+  leader.commit()
+  expect(leader.responses).toMatchObject([{ outcome: 'unknown' }])
+  while (leader.report().lastApplied < leader.report().lastLogIndex) leader.commit()
+  expect(leader.responses[1]).toMatchObject({ outcome: 'done' })
 })
 
 test('the outcome is unknown at the deadline, and a late commit sends no second response', () => {
@@ -287,9 +396,16 @@ test('the outcome is unknown at the deadline, and a late commit sends no second 
   leader.clock.advance(1)
   const reason = expect.stringMatching(wording('it was not committed within 5000 ms'))
   expect(leader.responses).toEqual([{ outcome: 'unknown', reason }])
-  leader.apply(1, 3, PUT)
+  leader.commit()
   expect(leader.responses).toHaveLength(1)
   expect(leader.service.gauge()).toMatchObject({ clients: 0, entries: 0, keys: 1 })
+})
+
+test('a request times out after the configured time', () => {
+  const leader = new ScriptedLeader(undefined, 100)
+  leader.send(PUT)
+  leader.clock.advance(100)
+  expect(leader.responses).toMatchObject([{ outcome: 'unknown' }])
 })
 
 // Not as in part4: there is more state that could leak.
@@ -300,7 +416,7 @@ test('a client that disconnects leaks nothing', () => {
   disconnect()
   expect(leader.service.gauge().clients).toBe(0)
   // Its command stays in the log, because a proposal cannot be withdrawn.
-  leader.apply(1, 3, PUT)
+  leader.commit()
   leader.clock.advance(10_000)
   expect(leader.responses).toEqual([])
   expect(leader.service.gauge()).toMatchObject({ clients: 0, entries: 0, keys: 1 })
@@ -308,7 +424,7 @@ test('a client that disconnects leaks nothing', () => {
   disconnect()
   leader.send(PUT)
   expect(leader.service.gauge().clients).toBe(1)
-  leader.apply(2, 3, PUT)
+  leader.commit()
   expect(leader.responses).toMatchObject([{ outcome: 'done' }])
 })
 
@@ -320,7 +436,7 @@ test('the number of unapplied entries is limited, even if their clients have lef
   const reason = expect.stringMatching(wording('too many operations are waiting'))
   expect(leader.responses).toEqual([{ outcome: 'not done', reason, leaderId: null }])
   expect(leader.submitted).toHaveLength(3)
-  leader.apply(1, 3, PUT)
+  leader.commit()
   leader.send(PUT)
   expect(leader.submitted).toHaveLength(4)
 })
@@ -333,21 +449,26 @@ test('the total length of unapplied entries is limited', () => {
   leader.send(PUT)
   leader.send(PUT)
   expect(leader.responses).toMatchObject([{ outcome: 'not done' }])
-  leader.apply(1, 3, PUT)
+  leader.commit()
   leader.send(PUT)
   expect(leader.submitted).toHaveLength(3)
   // The count resets in a new term.
-  leader.changeRole('Follower', 4)
-  leader.changeRole('Leader', 5)
-  leader.submitted.length = 0
+  leader.elect()
   leader.send(PUT)
   leader.send(PUT)
-  expect(leader.submitted).toHaveLength(2)
+  expect(leader.submitted).toHaveLength(5)
+})
+
+test('a command that would exceed the length limit is rejected', () => {
+  const leader = new ScriptedLeader({ entries: 100, length: 100 })
+  leader.send(PUT)
+  leader.send({ op: 'put', key: 'x', value: 'x'.repeat(60) })
+  expect(leader.responses).toMatchObject([{ outcome: 'not done' }])
 })
 
 test('a full server that is not the leader still redirects', () => {
   const leader = new ScriptedLeader({ entries: 0, length: 0 })
-  leader.changeRole('Follower', 4, 1)
+  leader.stepDown(1)
   leader.send(PUT)
   expect(leader.responses).toMatchObject([{ outcome: 'not done', leaderId: 1 }])
 })
@@ -370,19 +491,20 @@ test('an invalid operation is rejected before it reaches the log', () => {
 // Not as in part4: the result includes lastApplied.
 test('a stale read needs no leader and returns this server’s applied state', () => {
   const follower = new ScriptedLeader()
-  follower.changeRole('Follower', 4)
+  follower.stepDown()
   expect(follower.service.readStale(GET)).toEqual({
     result: { kind: 'absent' },
-    lastApplied: 0,
+    lastApplied: 1,
   })
-  follower.apply(1, 3, PUT)
+  follower.stepDown(1)
+  follower.accept(PUT)
   expect(follower.service.readStale(GET)).toMatchObject({
     result: { value: '1' },
-    lastApplied: 1,
+    lastApplied: 2,
   })
   expect(follower.service.readStale({ op: 'list', prefix: '' }).result).toEqual({
     kind: 'listed',
-    pairs: [{ key: 'x', value: '1', version: 1 }],
+    pairs: [{ key: 'x', value: '1', version: 2 }],
   })
 })
 
@@ -397,41 +519,42 @@ test('commands submitted in one tick share one fsync', () => {
 })
 
 test('a pending read is served when a snapshot covers its read index', () => {
-  const leader = new ScriptedLeader()
-  leader.apply(1, 3, PUT)
-  leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
+  const source = new ScriptedLeader()
+  source.stepDown(1)
+  source.accept(PUT)
+  source.accept({ op: 'put', key: 'x', value: '2' })
   const follower = new ScriptedLeader()
-  follower.changeRole('Follower', 3, 1)
-  for (const index of [1, 2, 3]) {
+  follower.stepDown(1)
+  for (const index of [2, 3, 4]) {
     follower.read('follower')
-    follower.readCallbacks[index - 1]?.(index)
+    follower.readCallbacks.at(-1)?.(index)
   }
-  const restorer = follower.service.restore()
-  for (const chunk of snapshotChunks(leader)) restorer.add(chunk)
+  const install = follower.receiveSnapshot(source)
   expect(follower.responses).toEqual([])
-  restorer.end(2)
-  const found = { outcome: 'done', result: { kind: 'found', value: '2', version: 2 } }
+  install()
+  const found = { outcome: 'done', result: { kind: 'found', value: '2', version: 3 } }
   expect(follower.responses).toEqual([found, found])
-  expect(follower.service.readStale(GET).lastApplied).toBe(2)
-  follower.apply(3, 3, null)
+  expect(follower.service.readStale(GET).lastApplied).toBe(3)
+  follower.accept({ op: 'register' })
   expect(follower.responses).toEqual([found, found, found])
   expect(follower.service.gauge()).toMatchObject({ clients: 0, reads: 0 })
 })
 
 test('a partially restored snapshot is not visible', () => {
-  const leader = new ScriptedLeader()
-  leader.apply(1, 3, PUT)
-  leader.apply(2, 3, { op: 'put', key: 'x', value: '2' })
+  const source = new ScriptedLeader()
+  source.stepDown(1)
+  source.accept(PUT)
+  source.accept({ op: 'put', key: 'x', value: '2' })
   const follower = new ScriptedLeader()
-  follower.apply(1, 3, PUT)
-  const restorer = follower.service.restore()
-  for (const chunk of snapshotChunks(leader)) restorer.add(chunk)
-  const before = { result: { value: '1', version: 1 }, lastApplied: 1 }
+  follower.stepDown(1)
+  follower.accept(PUT)
+  const install = follower.receiveSnapshot(source)
+  const before = { result: { value: '1', version: 2 }, lastApplied: 2 }
   expect(follower.service.readStale(GET)).toMatchObject(before)
-  restorer.end(2)
-  const after = { result: { value: '2', version: 2 }, lastApplied: 2 }
+  install()
+  const after = { result: { value: '2', version: 3 }, lastApplied: 3 }
   expect(follower.service.readStale(GET)).toMatchObject(after)
-  expect(follower.service.digest()).toBe(leader.service.digest())
+  expect(follower.service.digest()).toBe(source.service.digest())
 })
 
 test('a server that restarts from a snapshot recovers its state', async () => {
