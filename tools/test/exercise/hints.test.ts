@@ -1,7 +1,9 @@
 /** Which hint a failing test selects for a method. */
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
+import { partsWithExercise, readPlan } from '../../src/exercise/plan.ts'
 import { findHint } from '../../src/grade/hint.ts'
 
 function hintFor(
@@ -11,7 +13,9 @@ function hintFor(
   { error = undefined }: HintOptions = {},
 ) {
   const location = { root: ROOT, part, exercise: part, folder: join(ROOT, part) }
-  const symbols = methods.map((method) => `src/raft.ts#ConsensusModule.${method}`)
+  const symbols = methods.map((method) =>
+    method.includes('#') ? method : `src/raft.ts#ConsensusModule.${method}`,
+  )
   return findHint(location, symbols, { name, error })
 }
 
@@ -56,3 +60,32 @@ test('of several suspects, the one with a hint leads, and the rest are listed', 
     related: ['startElection'],
   })
 })
+
+const ON_CHANGE = 'src/service.ts#KeyValueService.onChange'
+const CHANGE = 'src/changes.ts#Changes.change'
+const TRACK_DEPARTING = 'src/changes.ts#Changes.trackDeparting'
+
+test.each([
+  ['part5', ON_CHANGE, 'session time adds up', 'part5: The session table'],
+  ['part5', ON_CHANGE, 'a read is not done at the deadline', 'part5: ReadIndex'],
+  ['part5', ON_CHANGE, 'pending writes are unknown', 'part4: The three outcomes'],
+  ['part5', 'becomeLeader', 'a lease serves reads', 'part5: Leader leases'],
+  ['part7', CHANGE, 'a removed server stays quiet', 'part7: Removing a server'],
+  ['part7', CHANGE, 'a cluster grows', 'part7: One server at a time'],
+  // This method has one topic, whichever test it fails.
+  ['part7', TRACK_DEPARTING, 'a new server catches up', 'part7: Removing a server'],
+])('%s, %s: the section to review for “%s”', (part, method, name, section) => {
+  const read = hintFor(part, [method], name)?.read
+  expect(`${read?.part}: ${read?.chapter}`).toBe(section)
+})
+
+test.each(partsWithExercise(ROOT))(
+  '%s has every section that its hints name',
+  (part) => {
+    const text = readFileSync(join(ROOT, `docs/${part}.md`), 'utf8')
+    const missing = readPlan(ROOT, part)
+      .stages.flatMap(({ write, topics = [] }) => [...write, ...topics])
+      .filter(({ chapter }) => chapter && !text.includes(`# ${chapter}\n`))
+    expect(missing).toEqual([])
+  },
+)
