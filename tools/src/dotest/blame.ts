@@ -24,25 +24,25 @@ export interface BlameOptions {
 type Fix = readonly string[]
 
 /** The environment must still have the settings that the test failed with. */
-export async function printBlame(test: string, options: BlameOptions): Promise<void> {
+export async function printBlame(
+  failure: TestFailure,
+  options: BlameOptions,
+): Promise<void> {
   const { root, part, tests, maySwap, ruleTests } = options
   const edits = maySwap ? findEdits(root, part) : null
   const symbols = [...(edits?.locations.keys() ?? [])]
   const runner = new TrialRunner(tests, edits)
   let isSearching = symbols.length > 0
   if (isSearching)
-    printLine(colorize('dim', `\nRerunning “${test}” with your edits undone in turn …`))
-  try {
-    const fixes = await findFixes(
-      symbols,
-      (reverted) => runner.passes(test, reverted),
-      async (fix) => (await runner.ruleTestsFixedBy(fix)).length,
+    printLine(
+      colorize('dim', `\nRerunning “${failure.name}” with your edits undone in turn …`),
     )
-    if (edits && isSearching) printLine(describeFixes(fixes, edits))
+  try {
+    const fix = await findFix(failure, symbols, runner)
+    if (edits && isSearching) printLine(describeFix(fix, edits))
     isSearching = false
     if (ruleTests.length === 0) return
-    const [fix] = fixes
-    const failing = await (fix
+    const failing = await (fix.length > 0
       ? runner.ruleTestsFixedBy(fix)
       : runner.failingRuleTests())
     const listed = failing.filter(({ name }) => ruleTests.includes(name))
@@ -57,41 +57,49 @@ export async function printBlame(test: string, options: BlameOptions): Promise<v
 }
 
 /**
- * Undoing a harmless edit can shift the timing so that one seed misses the bug. So this
- * looks for every separate fix, and keeps those that also repair the most rule tests.
+ * Undoing a harmless edit can shift a scenario's timing so that one seed misses the bug.
+ * Among several edits, a fix must therefore also repair a rule test, or pass other seeds.
+ *
+ * @returns no symbols if there is no such fix.
  */
-export async function findFixes(
+export async function findFix(
+  { name, seed }: Pick<TestFailure, 'name' | 'seed'>,
   symbols: readonly string[],
-  passesWith: (reverted: Fix) => Promise<boolean>,
-  countFixedRules: (fix: Fix) => Promise<number>,
-): Promise<Fix[]> {
-  const fixes: Fix[] = []
-  for (;;) {
-    const remaining = symbols.filter((symbol) => !fixes.flat().includes(symbol))
-    const fix = await bisectMethods(remaining, passesWith)
-    if (fix.length === 0) break
-    fixes.push(fix)
-  }
-  if (fixes.length <= 1) return fixes
-  const counts: number[] = []
-  for (const fix of fixes) counts.push(await countFixedRules(fix))
-  return fixes.filter((_, i) => counts[i] === Math.max(...counts))
+  runner: Pick<
+    TrialRunner,
+    'passes' | 'passesOtherSeeds' | 'failingRuleTests' | 'ruleTestsFixedBy'
+  >,
+): Promise<Fix> {
+  const passes = (fix: Fix) => runner.passes(name, fix)
+  if (seed === null || symbols.length <= 1) return bisectMethods(symbols, passes)
+  if (!(await passes(symbols))) return []
+  const { length: failingCount } = await runner.failingRuleTests()
+  const ruleBreakers = await bisectMethods(
+    failingCount > 0 ? symbols : [],
+    async (fix) => (await runner.ruleTestsFixedBy(fix)).length === failingCount,
+  )
+  const passesReliably = async (fix: Fix) =>
+    (await passes(fix)) && runner.passesOtherSeeds(name, fix)
+  const fix = await bisectMethods(
+    ruleBreakers,
+    ruleBreakers.length > 1 ? passesReliably : passes,
+  )
+  return fix.length > 0 ? fix : bisectMethods(symbols, passesReliably)
 }
 
-function describeFixes(fixes: readonly Fix[], { locations }: Edits): string {
-  if (fixes.length === 0) return 'This test fails with the original methods too.'
-  const describe = (symbol: string) =>
-    `${colorize('bold', `\`${shortName(symbol)}\``)} (${locations.get(symbol)})`
-  const choices = fixes.map(
-    (fix) => `with the original ${fix.map(describe).join(' and ')}`,
+function describeFix(fix: Fix, { locations }: Edits): string {
+  if (fix.length === 0) return 'The search could not trace this failure to your edits.'
+  const methods = fix.map(
+    (symbol) =>
+      `${colorize('bold', `\`${shortName(symbol)}\``)} (${locations.get(symbol)})`,
   )
-  return `This test passes ${choices.join(', or ')}.`
+  return `This test passes with the original ${methods.join(' and ')}.`
 }
 
 /** A scenario's symptom can be far from its cause. A rule test's name states it. */
-function printRuleTests(failures: readonly TestFailure[], fix: Fix | undefined): void {
+function printRuleTests(failures: readonly TestFailure[], fix: Fix): void {
   if (failures.length === 0) return
-  const verdict = fix ? 'fail because of the same edit' : 'fail too'
+  const verdict = fix.length > 0 ? 'fail because of the same edit' : 'fail too'
   printLine(`\nThese single-server tests ${verdict}, and may be easier to debug:`)
   for (const { name } of failures.slice(0, MAX_LISTED_TESTS)) printLine(`  ${name}`)
   const omittedCount = failures.length - MAX_LISTED_TESTS

@@ -10,6 +10,7 @@ const CPU_LIMIT_MS = 8_000
 /** For a test that waits instead of computing. */
 const TIME_LIMIT_MS = 30_000
 const POLL_MS = 100
+const OTHER_SEEDS = 20
 
 /** Runs tests with some edits undone. Out of time, its methods throw CancelledError. */
 export class TrialRunner {
@@ -20,8 +21,13 @@ export class TrialRunner {
   private cancellation: Promise<void> | null = null
   private ruleFailures: TestFailure[] | null = null
   /** Some code runs only with the log on, so a logged test is rerun with one. */
-  private readonly log =
-    process.env.RAFT_LOG && join(createTempDir('raft-trial-'), 'test.log')
+  private readonly log = process.env.RAFT_LOG
+    ? join(createTempDir('raft-trial-'), 'test.log')
+    : ''
+  private readonly seeds = {
+    RAFT_SEED: process.env.RAFT_SEED ?? '',
+    RAFT_SEEDS: process.env.RAFT_SEEDS ?? '',
+  }
 
   constructor(tests: PartTests, edits: Edits | null) {
     this.tests = tests
@@ -37,8 +43,13 @@ export class TrialRunner {
   }
 
   async passes(test: string, reverted: readonly string[]): Promise<boolean> {
-    const { passed, failures } = await this.run([test], reverted, this.log)
+    const { passed, failures } = await this.run([test], reverted, { RAFT_LOG: this.log })
     return passed.has(test) && failures.length === 0
+  }
+
+  async passesOtherSeeds(test: string, reverted: readonly string[]): Promise<boolean> {
+    const settings = { RAFT_SEED: '', RAFT_SEEDS: `${OTHER_SEEDS}` }
+    return (await this.run([test], reverted, settings)).passed.has(test)
   }
 
   async failingRuleTests(): Promise<TestFailure[]> {
@@ -68,10 +79,10 @@ export class TrialRunner {
   private async run(
     names: readonly string[],
     reverted: readonly string[],
-    log = '',
+    settings: NodeJS.ProcessEnv = {},
   ): Promise<{ passed: ReadonlySet<string>; failures: TestFailure[] }> {
     if (this.isOutOfTime) throw new CancelledError()
-    process.env.RAFT_LOG = log
+    Object.assign(process.env, this.seeds, { RAFT_LOG: '' }, settings)
     if (this.edits) this.tests.overrideSources(this.edits.revert(reverted))
     const passed = new Set<string>()
     const failures = await this.tests.run(names, {

@@ -1,20 +1,28 @@
 /** What dotest.sh and `npm test` say when a test fails in an edited part. */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
-import { findFixes } from '../../src/dotest/blame.ts'
+import { findFix } from '../../src/dotest/blame.ts'
 import { hideSlowShutdownWarning } from '../../src/dotest/pool-warning.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
 import { quote } from '../quote.ts'
 
-test.each([[['bug', 'timing', 'style']], [['style', 'timing', 'bug']]])(
-  'an edit that only changes the timing is not blamed among %s',
-  async (edits) => {
-    const fixes = await findFixes(
-      edits,
-      async (reverted) => reverted.includes('bug') || reverted.includes('timing'),
-      async (fix) => Number(fix.includes('bug')),
-    )
-    expect(fixes).toEqual([['bug']])
+describe.each(['bug timing style', 'style timing bug'])(
+  'among the edits %s',
+  (edits) => {
+    const brokenRule = { name: 'a rule', seed: null, errors: [] }
+
+    test.each([
+      ['a rule test', [brokenRule]],
+      ['another seed', []],
+    ])('%s tells the bug from lucky timing', async (_, rules) => {
+      const found = await findFix({ name: 'a scenario', seed: 1 }, edits.split(' '), {
+        passes: async (_, fix) => fix.includes('bug') || fix.includes('timing'),
+        passesOtherSeeds: async (_, fix) => rules.length > 0 || fix.includes('bug'),
+        failingRuleTests: async () => rules,
+        ruleTestsFixedBy: async (fix) => (fix.includes('bug') ? rules : []),
+      })
+      expect(found).toEqual(['bug'])
+    })
   },
 )
 
@@ -63,7 +71,7 @@ describe('in a clone', { tags: 'slow' }, () => {
     const line = quote('part1/test/support/rules-setup.ts', '  server.start()')
     repo.change('part1/test/support/rules-setup.ts', [`-${line}`])
     const output = await failureOf("./dotest.sh part1 'times out becomes'")
-    expect(output).toContain('fails with the original methods too')
+    expect(output).toContain('could not trace this failure')
     expect(output).not.toContain('majority')
   })
 
