@@ -44,7 +44,7 @@ test('a higher term is persisted as soon as it is seen', () => {
 })
 
 test('a follower persists entries before it acknowledges them', () => {
-  const { server, storage } = startServer(3)
+  const { server, storage } = startServer(5)
   server.appendEntries({ ...heartbeat(1, 1), entries: entriesOf(1, 1, 1) })
   server.appendEntries({ ...heartbeat(2, 2), entries: entriesOf(1, 2) })
   expect(afterCrash(storage).log).toEqual(entriesOf(1, 2))
@@ -127,6 +127,17 @@ test('a heartbeat does not make a follower sync', () => {
   referenceOnly(() => expect(sync).not.toHaveBeenCalled())
 })
 
+test('a follower saves each entry once, despite late messages', () => {
+  const { server, storage } = startServer(3)
+  const saveEntries = vi.spyOn(storage, 'saveEntries')
+  const log = entriesOf(1, 1, 1, 1)
+  for (const length of [3, 1, 2, 4]) {
+    server.appendEntries({ ...heartbeat(1, 1), entries: log.slice(0, length) })
+  }
+  // Saving an entry again would delete the acknowledged entries after it.
+  expect(saveEntries.mock.calls.flatMap(([, entries]) => entries)).toEqual(log)
+})
+
 test('a stopped server persists nothing more', () => {
   const { server, clock, storage } = leaderAboutToSync()
   const { log } = storage.load()
@@ -187,12 +198,19 @@ test('a leader syncs the entries that a snapshot covers before taking it (10.2.1
 })
 
 test('a deposed leader syncs its own entries before it acknowledges them', () => {
-  const { server, storage, last } = startLeader(3)
-  server.submit('x')
+  const { server, storage, last } = leaderAboutToSync()
   // The new leader has the entry too, and its heartbeat arrives before our sync.
   const newHeartbeat = { ...heartbeat(2, 2), prevLogIndex: last + 1, prevLogTerm: 1 }
   expect(server.appendEntries(newHeartbeat)).toMatchObject({ success: true })
   expect(afterCrash(storage).log).toHaveLength(last + 1)
+})
+
+test('truncating the log does not mark earlier entries as synced', () => {
+  const { server, storage, last } = leaderAboutToSync()
+  server.submit('overwritten')
+  const previous = { prevLogIndex: last + 1, prevLogTerm: 1 }
+  server.appendEntries({ ...heartbeat(2, 2), ...previous, entries: entriesOf(2) })
+  expect(afterCrash(storage).log.slice(last)).toMatchObject([{ term: 1 }, { term: 2 }])
 })
 
 test('a restarted server loads its log, then commits and applies it again', () => {
@@ -223,4 +241,15 @@ test('a storage failure stops the server before it replies', () => {
   expect(() => server.requestVote(vote(1, 1))).toThrow('no space left on device')
   expect(server.report().role).toBe('Dead')
   expect(server.requestVote(vote(1, 1))).toBeNull()
+})
+
+test.each(['saveEntries', 'sync'] as const)('a follower stops if %s fails', (method) => {
+  const { server, storage } = startServer(3)
+  server.appendEntries(heartbeat(1, 1))
+  storage[method] = () => {
+    throw new Error('no space left on device')
+  }
+  const args = { ...heartbeat(1, 1), entries: entriesOf(1) }
+  expect(() => server.appendEntries(args)).toThrow('no space left on device')
+  expect(server.report().role).toBe('Dead')
 })
