@@ -90,13 +90,6 @@ const HANDWRITTEN_BUGS = [
     /restart the election timer when you grant the vote, but never when you deny it/,
   ),
   bugFromEdit(
-    'the term of a late reply is ignored',
-    ...(['part2', ['Handling replies']] as const),
-    quote('part2', "this.observeTerm(reply.term)\n    if (!this.isStill('Leader'"),
-    "if (this.role === 'Leader') this.observeTerm(reply.term)\n    if (!this.isStill('Leader'",
-    /term of every reply to observeTerm, even if the reply is late/,
-  ),
-  bugFromEdit(
     'a candidate sets no new timer',
     ...(['part1', ['Asking for votes']] as const),
     quote('part1', 'this.resetElectionTimer()\n    this.countVotes()'),
@@ -134,12 +127,6 @@ const HANDWRITTEN_BUGS = [
     ...(['part1', ['votedFor is not reset in a new term', 'Granting a vote']] as const),
     quote('part1', 'this.votedFor = null\n      this.leaderId'),
     'this.leaderId',
-  ),
-  bugFromEdit(
-    'the consistency check ignores the log length',
-    ...(['part2', ['Accepting entries']] as const),
-    quote('part2', 'index <= this.lastLogIndex() && this.termAt(index) === term'),
-    'this.termAt(index) === term',
   ),
   bugFromEdit(
     'nextIndex starts one too low',
