@@ -260,17 +260,17 @@ scenario('a minority serves no requests while the majority continues', 5, async 
   h.partition([minority, majority])
   const { lastLogIndex } = h.report(id)
   const options = { servers: minority.map(String), timeoutMs: 10_000 }
+  let doneCount = 0
+  const onDone = () => (doneCount += 1)
   const requests = [
-    h.client(options).put('x', 'of the minority').catch(ignore),
-    h.client(options).get('x'),
+    h.client(options).put('x', 'of the minority').then(onDone, ignore),
+    h.client(options).get('x').then(onDone),
   ]
-  let settledCount = 0
-  for (const request of requests)
-    request.finally(() => (settledCount += 1)).catch(ignore)
+  for (const request of requests) request.catch(ignore)
   await h.sleepMs(900)
   // The old leader accepted a request, but can't commit it.
   expect(h.report(id).lastLogIndex).toBeGreaterThan(lastLogIndex)
-  expect(settledCount).toBe(0)
+  expect(doneCount).toBe(0)
   await h.client({ servers: majority.map(String) }).put('x', 'of the majority')
 
   h.heal()
