@@ -98,6 +98,7 @@ export default class SummaryReporter extends DefaultReporter {
     if (failedInParts.length === 0) return
     const { explainPartFailures } = await import('./part-failures.ts')
     await explainPartFailures(
+      root,
       this.hasFailedLesson ? failedInParts.filter(isLesson) : failedInParts,
       this.hasFailedLesson,
     )

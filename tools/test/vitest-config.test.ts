@@ -77,7 +77,7 @@ test.each([
 test('CI retries only real-time tests, and lists those that needed it', async () => {
   const output = await run(['part2'], { CI: 'true' })
   expect(output).toContain('Test Files  1 failed | 1 passed (2)')
-  expect(output).toMatch(/FAIL .*rules\.test\.ts/)
+  expect(output).toMatch(/Start with this failure:.*at part2\/test\/rules\.test\.ts/s)
   expect(output).toMatch(/only on a retry.*server\.test\.ts > a suite > fails once/)
 })
 
