@@ -104,11 +104,13 @@ test(
   },
 )
 
-test('a save cancels a run that is stuck in a loop', LONG_WAIT, async () => {
+test('a save cancels a run that hangs', LONG_WAIT, async () => {
   const { output, waitForRuns } = await watch('comes back')
-  writeFileSync(raftFile, withLine('while (true) {}', 'Leader'))
-  const isLooping = () => output().split('becomes Candidate in term 1').length > 2
-  await vi.waitUntil(isLooping, LONG_WAIT)
+  // Not a loop, which its guard could stop before the save does.
+  const hang = 'Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)'
+  writeFileSync(raftFile, withLine(hang, 'Leader'))
+  const hasStarted = () => output().split('becomes Candidate in term 1').length > 2
+  await vi.waitUntil(hasStarted, LONG_WAIT)
   writeFileSync(raftFile, source)
   await waitForRuns(3)
   expect(output().match(/^(?:PASS|FAIL) /gm)).toEqual(['PASS ', 'PASS '])
