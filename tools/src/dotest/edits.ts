@@ -5,10 +5,11 @@ import { readText } from '../cli/read-text.ts'
 import {
   type Declaration,
   leafDeclarations,
+  memberName,
   parseDeclarations,
   printBlock,
 } from '../exercise/declarations.ts'
-import { withPrivateNames } from '../exercise/rename.ts'
+import { type Renames, rename, withPrivateNames } from '../exercise/rename.ts'
 import { patchBlock } from '../exercise/solution-patcher.ts'
 import { editedSources } from '../parts/edited.ts'
 
@@ -34,7 +35,8 @@ function compare(root: string, part: string, path: string): Edits {
   const text = readText(join(root, path))
   const edited = parseDeclarations(text, path)
   const committed = withPrivateNames(textAt(root, 'HEAD', `./${path}`) ?? '', text, path)
-  const leaves = leafDeclarations(parseDeclarations(committed, path))
+  const renamed = rename(committed, path, findRenames(committed, text, path))
+  const leaves = leafDeclarations(parseDeclarations(renamed, path))
   const originals = new Map(leaves.map((leaf) => [leaf.name, leaf]))
   const changed = leafDeclarations(edited).filter(({ name, key, fingerprint }) => {
     const original = originals.get(name)
@@ -54,4 +56,29 @@ function compare(root: string, part: string, path: string): Edits {
       return new Map([[join(root, path), printBlock(block)]])
     },
   }
+}
+
+/**
+ * Pairs each declaration that is gone with the new name that took its place on the most
+ * lines. Otherwise, every method that uses it would count as edited.
+ */
+function findRenames(committed: string, text: string, path: string): Renames {
+  const namesIn = (source: string): string[] =>
+    leafDeclarations(parseDeclarations(source, path)).map(({ name }) => name)
+  const [before, after] = [namesIn(committed), namesIn(text)]
+  const added = after.filter((name) => !before.includes(name)).map(memberName)
+  const editedLines = new Set(text.split('\n').map((line) => line.trim()))
+  const oldLines = committed.split('\n').map((line) => line.trim().split(/([#\w$]+)/))
+  const renames = new Map<string, string>()
+  for (const name of before.filter((each) => !after.includes(each))) {
+    const from = memberName(name)
+    const uses = oldLines.filter((words) => words.includes(from))
+    const counts = added.map((to) => {
+      const lines = uses.map((words) => words.map((w) => (w === from ? to : w)).join(''))
+      return lines.filter((line) => editedLines.has(line)).length
+    })
+    const to = added[counts.indexOf(Math.max(1, ...counts))]
+    if (to && ![...renames.values()].includes(to)) renames.set(name, to)
+  }
+  return renames
 }

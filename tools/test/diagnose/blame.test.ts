@@ -1,7 +1,10 @@
 /** What dotest.sh and `npm test` say when a test fails in an edited part. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { ROOT } from '../../src/cli/root.ts'
 import { findFix } from '../../src/dotest/blame.ts'
+import { findEdits } from '../../src/dotest/edits.ts'
 import { hideSlowShutdownWarning } from '../../src/dotest/pool-warning.ts'
 import { ScratchRepo } from '../docs/scratch.ts'
 import { quote } from '../quote.ts'
@@ -64,6 +67,21 @@ describe('in a clone', { tags: 'slow' }, () => {
     expect(await failureOf("./dotest.sh part1 'half of an even'")).toContain(
       'original `majority`',
     )
+  })
+
+  test('a rename is no edit, and the swapped method uses the new names', () => {
+    const COUNT_VOTES = quote('part1', '  private countVotes(): void {')
+    insertAfter(COUNT_VOTES, 'if (this.id > 0) return')
+    const file = join(repo.folder, 'part1/src/raft.ts')
+    const edited = readFileSync(file, 'utf8')
+      .replaceAll('votesReceived', 'voters')
+      .replaceAll('countVotes', 'tally')
+      .replace(MAJORITY, 'private unusedHelper(): void {}\n$&')
+    repo.write('part1/src/raft.ts', [edited])
+    const { locations, revert } = findEdits(repo.folder, 'part1')
+    const symbols = [...locations.keys()]
+    expect(symbols).toEqual(['src/raft.ts#ConsensusModule.tally'])
+    expect(revert(symbols).get(file)).not.toMatch(/votesReceived|countVotes|id > 0/)
   })
 
   test('nothing is named if the committed code fails too', async () => {
