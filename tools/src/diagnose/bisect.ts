@@ -18,10 +18,6 @@ export async function bisectMethods(
       else at += size
     }
   }
-  // Methods that depend on each other, like a caller and a changed signature, can't be
-  // dropped one at a time even if they're all correct.
-  if (suspects.length > 1)
-    for (const method of suspects) if (await passesWith([method])) return [method]
   return suspects
 }
 

@@ -28,15 +28,6 @@ describe('bisecting a failure', () => {
     expect(found).toEqual(buggy.length === 0 ? ['g'] : buggy)
   })
 
-  test('clears correct methods that can only be replaced together', async () => {
-    const found = await bisectMethods(
-      methods,
-      async (replaced) =>
-        replaced.includes('d') && replaced.includes('a') === replaced.includes('g'),
-    )
-    expect(found).toEqual(['d'])
-  })
-
   test('finds nothing if the test fails with every method replaced', async () => {
     expect(await bisectMethods(methods, async () => false)).toEqual([])
     expect(await bisectMethods([], async () => true)).toEqual([])
