@@ -1,12 +1,13 @@
-/** Figures on client sessions and linearizable reads. */
+/** Figures on client requests, sessions and linearizable reads. */
+import { MAX_DRIFT } from '../../part5/src/reads.ts'
 import type { Figure } from './render.ts'
-import { arrow, box, label, path } from './shapes.ts'
+import { arrow, arrowhead, box, label, path, straightArrow, tile } from './shapes.ts'
 
 export const CLIENT_FIGURES: readonly Figure[] = [
   {
     name: 'sessions',
-    height: 282,
-    title: 'An append is in the log twice, and the session table caches its response',
+    height: 290,
+    title: 'An append is in the log three times, but executes only once',
     draw: sessions,
   },
   {
@@ -15,54 +16,48 @@ export const CLIENT_FIGURES: readonly Figure[] = [
     title: 'A read waits for a heartbeat round that starts after it arrives',
     draw: readIndexRound,
   },
+  {
+    name: 'request-path',
+    height: 330,
+    title: 'A request’s path through the service, Raft and the store',
+    draw: requestPath,
+  },
+  {
+    name: 'lease',
+    height: 290,
+    title: 'The leader’s lease ends before any follower’s promise does',
+    draw: lease,
+  },
 ]
 
-/** The run that opens part 5, in which client 2 sends its operation 2 twice. */
+/** The run that opens part 5, in which client 2 sends the same append three times. */
 function sessions(): string[] {
-  const out: string[] = [label(24, 30, 'the log', 'strong', 'start')]
-  const entries = [
-    ['register', 'a new client: 2'],
-    ['put', 'client 2, operation 1'],
-    ['append', 'client 2, operation 2'],
-    ['append', 'client 2, operation 2'],
-  ] as const
-  entries.forEach(([command, caption], i) => {
-    const x = 24 + i * 168
-    out.push(label(x + 84, 50, `${i + 2}`, 'small'))
-    out.push(box(x, 58, 168, 48, i < 2 ? 't1' : 't3'))
-    out.push(label(x + 84, 78, command, 'code'), label(x + 84, 96, caption, 'small'))
-  })
-  out.push(label(24, 158, 'the session table', 'strong', 'start'))
-  const rows = [
-    ['client', 'operation', 'response'],
-    ['2', '1', 'dropped: the client has it'],
-    ['2', '2', 'done, version 4'],
-  ] as const
-  const columns = [
-    [24, 56],
-    [80, 84],
-    [164, 196],
-  ] as const
-  rows.forEach((row, i) => {
-    const y = 146 + i * 36
-    columns.forEach(([x, width], at) => {
-      if (i > 0) out.push(box(x, y, width, 36, i === 1 ? 'none' : 't2'))
-      const cssClass = i === 2 && at === 2 ? 'strong' : 'small'
-      out.push(label(x + width / 2, y + (i === 0 ? 29 : 23), row[at] ?? '', cssClass))
-    })
+  const entries = ['register', 'put', 'append', 'append', 'append'].flatMap((op, i) => {
+    const x = 25 + i * 134
+    const caption = i === 0 ? 'opens session 2' : `client 2, sequence ${Math.min(i, 2)}`
+    return [
+      label(x + 67, 50, `${i + 2}`, 'small'),
+      box(x, 58, 134, 48, 't1'),
+      label(x + 67, 78, op, 'code'),
+      label(x + 67, 96, caption, 'small'),
+    ]
   })
   return [
-    ...out,
-    arrow([
-      [444, 106],
-      [444, 230],
-      [364, 230],
-    ]),
-    label(454, 150, 'First time: apply it and', 'small', 'start'),
-    label(454, 166, 'cache the response.', 'small', 'start'),
-    path('M 360 244 H 620 V 114', 'mark'),
-    path('M 614 122 L 620 112 L 626 122', 'mark'),
-    label(454, 264, 'Retry: return the cached response.', 'note', 'start'),
+    label(24, 30, 'the log', 'strong', 'start'),
+    ...entries,
+    label(24, 196, 'session 2', 'strong', 'start'),
+    tile(25, 208, 134, 32, 'none', 'sequence 1', 'small'),
+    tile(25, 240, 134, 32, 'box', 'sequence 2', 'small'),
+    tile(159, 208, 170, 32, 'none', 'acknowledged, dropped', 'small'),
+    tile(159, 240, 170, 32, 'box', 'version 4', 'strong'),
+    path('M 360 106 V 248 H 334', 'wire'),
+    arrowhead(331, 248, Math.PI),
+    label(350, 140, 'executes, and caches', 'small', 'end'),
+    label(350, 156, 'the response', 'small', 'end'),
+    path('M 329 264 H 628 V 110 M 494 264 V 110', 'mark'),
+    path('M 488 120 l 6 -10 l 6 10 M 622 120 l 6 -10 l 6 10', 'mark'),
+    label(561, 180, 'both retries get the', 'note'),
+    label(561, 196, 'cached response', 'note'),
   ]
 }
 
@@ -96,5 +91,83 @@ function readIndexRound(): string[] {
     label(410, followerY + 24, 'round 8', 'strong'),
     label(410, followerY + 42, 'sent after it and acknowledged:', 'small'),
     label(410, followerY + 58, 'two of three follow this leader', 'small'),
+  ]
+}
+
+function requestPath(): string[] {
+  const server = (y: number) => [
+    tile(230, y, 84, 40, 'box', 'service'),
+    tile(424, y, 84, 40, 'box', 'Raft'),
+    tile(600, y, 84, 40, 'box', 'store'),
+    straightArrow(508, y + 20, 598, y + 20),
+    label(552, y + 11, '4 apply', 'strong'),
+  ]
+  return [
+    box(216, 20, 482, 112, 'leader'),
+    label(206, 36, 'leader', 'small', 'end'),
+    ...server(72),
+    ...[184, 260].flatMap((y) => [
+      box(216, y - 12, 482, 64, 'follower'),
+      label(206, y + 4, 'follower', 'small', 'end'),
+      ...server(y),
+      path(`M 466 112 V 152 H 390 V ${y + 20} H 420`, 'wire'),
+      arrowhead(422, y + 20, 0),
+    ]),
+    tile(24, 72, 84, 40, 'box', 'client'),
+    straightArrow(108, 83, 228, 83),
+    label(162, 74, '1 request', 'strong'),
+    straightArrow(314, 92, 422, 92),
+    label(366, 83, '2 submit', 'strong'),
+    label(476, 157, '3 replicate', 'strong', 'start'),
+    path('M 642 72 V 48 H 292 V 68', 'wire'),
+    arrowhead(292, 70, Math.PI / 2),
+    label(466, 41, 'result', 'small'),
+    straightArrow(230, 101, 110, 101),
+    label(162, 121, '5 response', 'strong'),
+  ]
+}
+
+/** One heartbeat round, to scale, on clocks that don't drift. */
+function lease(): string[] {
+  const promiseMs = 150
+  const leaseMs = Math.round((promiseMs * (1 - MAX_DRIFT)) / (1 + MAX_DRIFT))
+  const at = (ms: number) => 120 + ms * 3
+  const follower = (y: number, receivedMs: number) => [
+    label(24, y + 21, 'follower', 'strong', 'start'),
+    straightArrow(at(0), 76, at(receivedMs) - 1, y),
+    tile(
+      at(receivedMs),
+      y,
+      promiseMs * 3,
+      32,
+      'follower',
+      `promise: no votes for ${promiseMs} ms`,
+    ),
+    label(at(receivedMs) + 6, y - 7, 'receives it', 'small', 'start'),
+  ]
+  return [
+    label(24, 65, 'leader', 'strong', 'start'),
+    label(at(0), 36, 'sends a heartbeat', 'small', 'start'),
+    tile(at(0), 44, leaseMs * 3, 32, 'leader', `lease: ${leaseMs} ms`),
+    tile(
+      at(leaseMs),
+      44,
+      (promiseMs - leaseMs) * 3,
+      32,
+      'none',
+      'drift margin',
+      'small',
+    ),
+    ...follower(114, 20),
+    ...follower(184, 10),
+    path(`M ${at(160)} 26 V 248`, 'mark'),
+    label(at(163), 56, 'no new leader', 'note', 'start'),
+    label(at(163), 72, 'before this line', 'note', 'start'),
+    label(24, 252, 'time', 'small', 'start'),
+    straightArrow(at(0), 248, 700, 248),
+    ...[0, leaseMs, promiseMs].flatMap((ms) => [
+      path(`M ${at(ms)} 243 v 10`, 'wire'),
+      label(at(ms), 270, `${ms} ms`, 'small'),
+    ]),
   ]
 }

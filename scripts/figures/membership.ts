@@ -1,6 +1,6 @@
-/** Figures on membership changes. */
+/** Figures on membership changes and disruptive servers. */
 import type { Figure } from './render.ts'
-import { circle, label, logCells, path } from './shapes.ts'
+import { circle, label, logCells, path, straightArrow, tile } from './shapes.ts'
 
 export const MEMBERSHIP_FIGURES: readonly Figure[] = [
   {
@@ -14,6 +14,19 @@ export const MEMBERSHIP_FIGURES: readonly Figure[] = [
     height: 354,
     title: 'How two leaders remove each other, and a committed entry is lost',
     draw: concurrentChangesBug,
+  },
+  {
+    name: 'pre-vote',
+    height: 400,
+    title:
+      'An isolated server deposes the leader on its return, unless it uses pre-vote',
+    draw: () => [...rejoin(0, false), ...rejoin(196, true)],
+  },
+  {
+    name: 'joint-consensus',
+    height: 280,
+    title: 'Joint consensus: between two configurations, a majority of each must agree',
+    draw: jointConsensus,
   },
 ]
 
@@ -111,4 +124,92 @@ function concurrentChangesBug(): string[] {
     ),
   )
   return out
+}
+
+/** One panel: a server times out three times while isolated, and then reconnects. */
+function rejoin(top: number, hasPreVote: boolean): string[] {
+  const [leaderY, serverY] = [top + 46, top + 122]
+  const span = (x: number, y: number, width: number, role: string, text: string) =>
+    tile(x, y, width, 32, role, text)
+  const timeouts = [2, 3, 4].map((term, i) =>
+    hasPreVote
+      ? label(222 + i * 92, serverY - 8, 'pre-vote fails', 'small')
+      : span(176 + i * 92, serverY, term < 4 ? 92 : 336, 'candidate', `term ${term}`) +
+        label(222 + i * 92, serverY - 8, 'election fails', 'small'),
+  )
+  return [
+    label(
+      24,
+      top + 30,
+      hasPreVote ? 'with pre-vote' : 'without pre-vote',
+      'strong',
+      'start',
+    ),
+    label(24, leaderY + 21, 'server 0', 'small', 'start'),
+    span(92, leaderY, hasPreVote ? 604 : 478, 'leader', 'leader of term 1'),
+    ...(hasPreVote ? [] : [span(570, leaderY, 126, 'follower', 'term 4')]),
+    label(24, serverY + 21, 'server 2', 'small', 'start'),
+    span(
+      92,
+      serverY,
+      hasPreVote ? 604 : 84,
+      'follower',
+      hasPreVote ? 'stays in term 1' : 'term 1',
+    ),
+    ...timeouts,
+    path(`M 124 ${serverY + 38} v 6 H 460 v -6`, 'mark'),
+    label(292, serverY + 60, 'isolated', 'note'),
+    straightArrow(524, leaderY + 32, 542, serverY - 2),
+    label(520, leaderY + 52, 'heartbeat', 'small', 'end'),
+    straightArrow(552, serverY, 570, leaderY + 34),
+    label(
+      574,
+      leaderY + 60,
+      hasPreVote ? 'term 1: success' : 'term 4: step down',
+      hasPreVote ? 'small' : 'note',
+      'start',
+    ),
+  ]
+}
+
+/** The paper's §6, replacing {0, 1, 2} with {2, 3, 4}. */
+function jointConsensus(): string[] {
+  const phases = [
+    ['C-old', true, false],
+    ['C-old,new', true, true],
+    ['C-new', false, true],
+  ] as const
+  const columns = phases.flatMap(([name, needsOld, needsNew], i) => {
+    const x = 24 + i * 224
+    const out = [
+      tile(x, 60, 104, 34, 't4', name, 'strong'),
+      ...[104, 144, 184].map((dx) => tile(x + dx, 60, 40, 34, 'box', '…')),
+      path(`M ${x + 6} 102 v 6 h 212 v -6`, 'wire'),
+    ]
+    for (let id = 0; id < 5; id += 1) {
+      const isVoter = (needsOld && id <= 2) || (needsNew && id >= 2)
+      out.push(circle(x + 36 + id * 38, 156, 14, isVoter ? 'follower' : 'none'))
+      out.push(label(x + 36 + id * 38, 161, `${id}`, isVoter ? 'strong' : 'small'))
+    }
+    if (needsOld) out.push(path(`M ${x + 17} 130 h 114 v 46 h -114 Z`, 'mark'))
+    if (needsNew) out.push(path(`M ${x + 93} 136 h 114 v 46 h -114 Z`, 'wire'))
+    const quorums = [
+      ...(needsOld ? ['two of {0, 1, 2}'] : []),
+      ...(needsNew ? [`${needsOld ? 'and ' : ''}two of {2, 3, 4}`] : []),
+    ]
+    return [...out, ...quorums.map((text, at) => label(x + 112, 208 + at * 20, text))]
+  })
+  return [
+    label(24, 46, 'the log', 'strong', 'start'),
+    label(524, 28, 'appended once C-old,new commits', 'small'),
+    straightArrow(524, 35, 524, 58),
+    ...columns,
+    label(
+      24,
+      260,
+      'The latest configuration in a server’s log sets the majorities for its elections and commits.',
+      'small',
+      'start',
+    ),
+  ]
 }

@@ -1,7 +1,16 @@
 /** Figures on persistence, batching and snapshots. */
 import { crc32 } from 'node:zlib'
 import type { Figure } from './render.ts'
-import { arrow, arrowhead, box, label, logCells, path } from './shapes.ts'
+import {
+  arrow,
+  arrowhead,
+  box,
+  label,
+  logCells,
+  path,
+  straightArrow,
+  tile,
+} from './shapes.ts'
 
 export const PERSISTENCE_FIGURES: readonly Figure[] = [
   {
@@ -27,6 +36,13 @@ export const PERSISTENCE_FIGURES: readonly Figure[] = [
     height: 236,
     title: 'A snapshot replaces a prefix of the log',
     draw: snapshot,
+  },
+  {
+    name: 'base-and-tail',
+    height: 350,
+    title:
+      'A follower catches up from the tail, or from the snapshot if it is behind the base',
+    draw: baseAndTail,
   },
 ]
 
@@ -82,55 +98,35 @@ function eventLoopTurns(): string[] {
       )
     })
   }
-  drawTurn(108, 40, 92, 'leader', ['submit(a)', 'submit(b)'])
-  drawTurn(222, 40, 88, 'leader', ['send', 'a, b'])
-  drawTurn(326, 40, 88, 'leader', ['sync once'])
-  drawTurn(304, 170, 158, 'follower', ['storeEntries, sync', 'reply'])
-  drawTurn(440, 40, 140, 'leader', ['onAppendReply', 'commit, apply'])
-  drawTurn(604, 170, 96, 'follower', ['commit', 'apply'])
+  drawTurn(100, 40, 84, 'leader', ['submit(a)', 'submit(b)'])
+  drawTurn(204, 40, 52, 'leader', ['wait'])
+  drawTurn(276, 40, 56, 'leader', ['send', 'a, b'])
+  drawTurn(352, 40, 84, 'leader', ['sync once'])
+  drawTurn(320, 170, 158, 'follower', ['storeEntries, sync', 'reply'])
+  drawTurn(470, 40, 124, 'leader', ['onAppendReply', 'commit, apply'])
+  drawTurn(624, 170, 76, 'follower', ['commit', 'apply'])
   drawTurn(584, 290, 116, 'box', ['a, b done'])
+  for (const x of [194, 266, 342]) {
+    out.push(arrowhead(x + 9, 65, 0), label(x, 30, '0 ms', 'small'))
+  }
   out.push(
-    arrow([
-      [200, 66],
-      [218, 66],
-    ]),
-    label(211, 28, 'setTimeout 0', 'code small'),
-  )
-  out.push(
-    arrow([
-      [290, 92],
-      [326, 166],
-    ]),
-    label(296, 136, 'AppendEntries', 'small', 'end'),
-  )
-  out.push(
-    arrow([
-      [430, 170],
-      [470, 96],
-    ]),
-    label(470, 142, 'success', 'small', 'start'),
-  )
-  out.push(
-    arrow([
-      [568, 92],
-      [618, 166],
-    ]),
-    label(610, 130, 'next heartbeat', 'small', 'start'),
-  )
-  out.push(path('M 520 92 V 305 H 576', 'wire'), arrowhead(582, 305, 0))
-  out.push(
-    arrow([
-      [124, 290],
-      [124, 96],
-    ]),
+    straightArrow(304, 92, 336, 166),
+    label(310, 136, 'AppendEntries', 'small', 'end'),
+    straightArrow(460, 170, 490, 96),
+    label(464, 136, 'success', 'small', 'end'),
+    straightArrow(606, 65, 640, 166),
+    label(636, 116, 'next', 'small', 'start'),
+    label(636, 132, 'heartbeat', 'small', 'start'),
+    path('M 532 92 V 305 H 576', 'wire'),
+    arrowhead(582, 305, 0),
+    straightArrow(124, 315, 124, 96),
     label(134, 270, 'commands', 'small', 'start'),
   )
-
   out.push(
     label(
       24,
       378,
-      'Each box is one turn of an event loop and runs without interruption.',
+      'Each box is one turn of an event loop and runs without interruption. “0 ms” is a timer.',
       'small',
       'start',
     ),
@@ -226,4 +222,37 @@ function snapshot(): string[] {
     ),
   )
   return out
+}
+
+/** As in the run that opens part 6, the snapshot covers 11 and the log starts at 10. */
+function baseAndTail(): string[] {
+  const left = (index: number) => 64 + index * 42
+  const cells = (y: number, first: number, last: number, kind: string) =>
+    Array.from({ length: last - first + 1 }, (_, i) =>
+      tile(left(first + i), y, 42, 30, kind, `${first + i}`, 'code'),
+    )
+  return [
+    label(24, 40, 'follower', 'strong', 'start'),
+    ...cells(20, 1, 4, 't1'),
+    label(left(5) + 12, 40, 'needs entry 5, which is gone', 'small', 'start'),
+    box(14, 96, 692, 144, 'box'),
+    label(24, 120, 'leader', 'strong', 'start'),
+    label(24, 144, 'snapshot', 'small', 'start'),
+    tile(left(1), 124, 11 * 42, 30, 'leader', 'covers entries 1 to 11'),
+    straightArrow(left(5) - 21, 124, left(5) - 21, 53),
+    label(left(5) - 10, 80, 'InstallSnapshot', 'code', 'start'),
+    label(24, 210, 'log', 'small', 'start'),
+    tile(left(1), 190, 8 * 42, 30, 'none', 'discarded', 'small'),
+    ...cells(190, 9, 9, 'none'),
+    ...cells(190, 10, 14, 't1'),
+    label(left(9) + 21, 180, 'base', 'strong'),
+    path(`M ${left(10)} 190 h 84 v 30 h -84 Z`, 'mark'),
+    label(left(11), 180, 'tail', 'strong'),
+    label(left(13) + 21, 180, 'newer entries', 'small'),
+    straightArrow(left(11) + 21, 220, left(11) + 21, 296),
+    label(left(11) + 10, 274, 'AppendEntries, from entry 11', 'code', 'end'),
+    label(24, 318, 'follower', 'strong', 'start'),
+    ...cells(298, 1, 10, 't1'),
+    label(left(11) + 12, 318, 'needs entry 11', 'small', 'start'),
+  ]
 }

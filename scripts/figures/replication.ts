@@ -1,6 +1,6 @@
 /** Figures on log replication and the commit rules. */
 import type { Figure } from './render.ts'
-import { arrow, box, circle, label, logCells, path } from './shapes.ts'
+import { arrow, box, circle, label, logCells, path, tile } from './shapes.ts'
 
 export const REPLICATION_FIGURES: readonly Figure[] = [
   {
@@ -38,6 +38,12 @@ export const REPLICATION_FIGURES: readonly Figure[] = [
     height: 404,
     title: 'How a leader detects that an AppendEntries was lost',
     draw: lostEntry,
+  },
+  {
+    name: 'backing-up',
+    height: 330,
+    title: 'The leader backs up until the logs match, then replaces the rest',
+    draw: backingUp,
   },
 ]
 
@@ -319,4 +325,44 @@ function lostEntry(): string[] {
     )
   })
   return out
+}
+
+/** A new leader repairs a follower's log as in part 2, one entry per rejection. */
+function backingUp(): string[] {
+  const leaderLog = [1, 1, 3, 3]
+  const followerLog = [1, 1, 2, 2, 2]
+  const row = (y: number, name: string, log: number[]) => [
+    label(24, y + 22, name, 'strong', 'start'),
+    ...log.map((term, i) =>
+      tile(116 + i * 44, y, 44, 34, `t${term}`, `${term}`, 'code'),
+    ),
+  ]
+  const attempts = [4, 3, 2].flatMap((prev, i) => {
+    const y = 104 + i * 54
+    const [term, found] = [leaderLog[prev - 1], followerLog[prev - 1]]
+    const request = `prevLogIndex ${prev}, prevLogTerm ${term}`
+    const reply = `${term === found ? 'accepts' : 'rejects'}: its entry ${prev} has term ${found}`
+    return [
+      ...row(y, i === 0 ? 'follower' : '', followerLog),
+      path(`M ${72 + prev * 44} ${y - 4} h 44 v 42 h -44 Z`, 'mark'),
+      label(356, y + 13, `nextIndex ${prev + 1}`, 'strong', 'start'),
+      label(460, y + 13, request, 'code', 'start'),
+      label(460, y + 31, reply, term === found ? 'small' : 'note', 'start'),
+    ]
+  })
+  return [
+    label(24, 30, 'index', 'small', 'start'),
+    ...followerLog.map((_, i) => label(138 + i * 44, 30, `${i + 1}`, 'small')),
+    ...row(40, 'leader', leaderLog),
+    label(356, 62, 'Each entry shows its term.', 'small', 'start'),
+    ...attempts,
+    ...row(276, 'repaired', leaderLog),
+    label(
+      356,
+      298,
+      'The leader’s entries replace everything after entry 2.',
+      'small',
+      'start',
+    ),
+  ]
 }

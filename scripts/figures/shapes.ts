@@ -24,6 +24,20 @@ export function box(
   return `<rect class="${kind}" x="${x}" y="${y}" width="${width}" height="${height}" rx="3"/>`
 }
 
+/** A box with one line of text at its center. */
+export function tile(
+  x: number,
+  y: number,
+  width: number,
+  height: number,
+  kind: string,
+  text: string,
+  textKind = '',
+): string {
+  const caption = label(x + width / 2, y + height / 2 + 5, text, textKind)
+  return box(x, y, width, height, kind) + caption
+}
+
 export function circle(x: number, y: number, radius: number, kind: string): string {
   return `<circle class="${kind}" cx="${x}" cy="${y}" r="${radius}"/>`
 }
@@ -49,6 +63,13 @@ export function arrow(points: [number, number][]): string {
   const d = points.map(([x, y], i) => `${i === 0 ? 'M' : 'L'} ${x} ${y}`).join(' ')
   const [[x1, y1], [x2, y2]] = points.slice(-2) as [[number, number], [number, number]]
   return path(d, 'wire') + arrowhead(x2, y2, Math.atan2(y2 - y1, x2 - x1))
+}
+
+export function straightArrow(x1: number, y1: number, x2: number, y2: number): string {
+  return arrow([
+    [x1, y1],
+    [x2, y2],
+  ])
 }
 
 /** A Bézier curve `M … C …` with an arrowhead along its final tangent. */
