@@ -2,7 +2,7 @@ import { useRoute } from 'vitepress'
 import { nextTick, onMounted, watch } from 'vue'
 import oldAnchors from '../old-anchors.json'
 
-/** For each page, the current anchor of every heading that has been renamed. */
+/** For each page, where its old anchors lead: `anchor`, or `page#anchor` if it moved. */
 const RENAMED_ANCHORS: Readonly<Record<string, Readonly<Record<string, string>>>> =
   oldAnchors
 
@@ -17,6 +17,10 @@ export function redirectOldAnchors(): void {
       ) ?? []
     // A heading that exists today wins over an old one with the same name.
     if (!old || !current || document.getElementById(old)) return
+    if (current.includes('#')) {
+      window.location.replace(current.replace('#', '.html#'))
+      return
+    }
     window.history.replaceState(window.history.state, '', `#${current}`)
     // The heading's own link scrolls it clear of the navigation bar.
     const heading = document.getElementById(current)
