@@ -28,7 +28,7 @@ test('a leader that floods a follower is caught after a removal', SLOW, async ()
     file: null,
     forgets: true,
   }
-  const check = new RegExp(quote('part7', 'args.prevLogIndex > oldMatchIndex'))
+  const check = new RegExp(quote('part7', 'args.prevLogIndex > matchIndex'))
   const floodingPart = await loadEditedPart('part7', 'raft.ts', check, 'true')
   const { violation } = await runSchedule(floodingPart, schedule)
   expect(violation?.message).toMatch(/^Bounded Work: server [1-3] has lost/)
