@@ -5,8 +5,8 @@ import type { CodeAnchor } from './excerpt.ts'
 /** Null for events outside the servers' code. */
 const RULE_ANCHORS: Readonly<Record<RuleName, CodeAnchor | null>> = {
   start: { symbol: 'start', line: "this.role = 'Follower'" },
-  timeout: { symbol: 'resetElectionTimer', line: 'this.startElection' },
-  timeoutAgain: { symbol: 'resetElectionTimer', line: 'this.startElection' },
+  timeout: { symbol: 'resetElectionTimer', line: 'this.start' },
+  timeoutAgain: { symbol: 'resetElectionTimer', line: 'this.start' },
   candidate: { symbol: 'startElection', line: "this.role = 'Candidate'" },
   askVote: {
     symbol: 'askForVotes',

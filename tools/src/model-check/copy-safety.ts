@@ -10,7 +10,7 @@ import { Interner } from './interner.ts'
 export const REVIEWED = {
   part1: 'c1887bb11265c661',
   part2: 'c0a464a5de31596f',
-  part3: 'bc8e3751a14a1067',
+  part3: '6b326c8bdc507c89',
   disk: '4215bea88e0a962a',
 } as const
 

@@ -108,6 +108,7 @@ export const RENAMED_IDENTIFIERS: IdentifierMap = new Map(
     sendPiece: 'sendChunk',
     sendPieces: 'sendChunks',
     sendingTo: 'outgoingTo',
+    startElectionSoon: 'startCampaignSoon',
     syncFolderOf: 'syncParentDirectory',
     syncSome: 'syncBatch',
     takeMoreSoon: 'continueSnapshotSoon',
