@@ -18,6 +18,7 @@
  * The transport, clock and random number generator are injected, so the same code runs
  * over HTTP and in the simulator.
  */
+import { Hedger } from './hedger.ts'
 import {
   type Condition,
   isRead,
@@ -123,10 +124,6 @@ const DEFAULT_TIMEOUT_MS = 10_000
 /** Exponential backoff: the delay between retries doubles within these bounds. */
 const MIN_BACKOFF_MS = 25
 const MAX_BACKOFF_MS = 500
-/** How long a server may stay silent before the client also tries another one. */
-const HEDGE_AFTER_MS = 1_000
-/** How long it may stay silent before the client sends it the same request again. */
-const RESEND_AFTER_MS = 3_000
 
 export class KeyValueClient {
   private readonly options: ClientOptions
@@ -304,103 +301,6 @@ type SendTo = (
   server: string,
   options: Required<Pick<SendOptions, 'signal' | 'onProgress'>>,
 ) => Promise<Reply>
-
-/**
- * Sends the attempts of one operation. A frozen server looks just like a slow one, so we
- * neither wait for a silent server nor give up on it. Its request stays open while we
- * try other servers, and the first result wins. This is called hedging.
- */
-class Hedger {
-  private readonly sendTo: SendTo
-  private readonly clock: Clock
-  private readonly deadline: AbortSignal
-  private readonly isIdempotent: boolean
-  private readonly controller = new AbortController()
-  private readonly cancel = () => this.controller.abort()
-  /** The unanswered requests, and when each was sent or last made progress. */
-  private readonly open = new Set<{ server: string; activeAt: number }>()
-  /** The replies that `next` has yet to return. */
-  private readonly arrived: { server: string; reply: Promise<Reply> }[] = []
-  /** Set while `next` is waiting. */
-  private wake: (() => void) | null = null
-  private timer: unknown = null
-
-  /** @param isIdempotent if false, `next` waits for each reply until the deadline. */
-  constructor(
-    sendTo: SendTo,
-    clock: Clock,
-    deadline: AbortSignal,
-    isIdempotent: boolean,
-  ) {
-    this.sendTo = sendTo
-    this.clock = clock
-    this.deadline = deadline
-    this.isIdempotent = isIdempotent
-    deadline.addEventListener('abort', this.cancel)
-  }
-
-  /** Fires at the deadline, or when a late result makes further attempts pointless. */
-  get signal(): AbortSignal {
-    return this.controller.signal
-  }
-
-  /**
-   * Tries a server and returns the next reply, which may be a late one from another
-   * server. Silence counts as "unknown".
-   */
-  async next(server: string): Promise<{ server: string; reply: Reply }> {
-    if (this.arrived.length === 0 && this.isDue(server)) await this.send(server)
-    this.wake = null
-    this.clock.clearTimeout(this.timer)
-    const first = this.arrived.shift()
-    if (first) return { server: first.server, reply: await first.reply }
-    const reason = `${server} did not respond in time`
-    return { server, reply: { outcome: 'unknown', reason } }
-  }
-
-  /** Cancels the requests that are still open. */
-  close(): void {
-    this.deadline.removeEventListener('abort', this.cancel)
-    this.clock.clearTimeout(this.timer)
-    if (this.open.size > 0) this.cancel()
-  }
-
-  /** A request may be lost, but copies burden a slow server, so they get ever rarer. */
-  private isDue(server: string): boolean {
-    const open = [...this.open].filter((request) => request.server === server)
-    const latest = this.clock.now() - RESEND_AFTER_MS * open.length
-    return open.every(({ activeAt }) => activeAt <= latest)
-  }
-
-  /** Resolves when any reply arrives, or when all the open requests are silent. */
-  private send(server: string): Promise<void> {
-    const { clock, signal } = this
-    const request = { server, activeAt: 0 }
-    const onProgress = () => {
-      if (!this.isIdempotent || !this.open.has(request)) return
-      request.activeAt = clock.now()
-      clock.clearTimeout(this.timer)
-      this.timer = clock.setTimeout(() => this.wake?.(), HEDGE_AFTER_MS)
-    }
-    const reply = this.sendTo(server, { signal, onProgress })
-    const onSettled = (isDone: boolean) => {
-      this.open.delete(request)
-      this.arrived[isDone ? 'unshift' : 'push']({ server, reply })
-      if (this.wake) this.wake()
-      // The caller is backing off, so interrupt it.
-      else if (isDone) this.cancel()
-    }
-    reply.then(
-      ({ outcome }) => onSettled(outcome === 'done'),
-      () => onSettled(false),
-    )
-    this.open.add(request)
-    onProgress()
-    return new Promise((resolve) => {
-      this.wake = resolve
-    })
-  }
-}
 
 function conditionField(options: ChangeOptions): { if?: Condition } {
   return options.if ? { if: options.if } : {}

@@ -20,6 +20,8 @@
  * The transport, clock and random number generator are injected, so the same code runs
  * over HTTP and in the simulator.
  */
+import { Session } from './client-session.ts'
+import { Hedger } from './hedger.ts'
 import {
   type Condition,
   isRead,
@@ -29,7 +31,7 @@ import {
   tooLong,
 } from './kv.ts'
 import type { Clock } from './messages.ts'
-import { type OperationNumber, type Request, type Result, WINDOW } from './sessions.ts'
+import type { Request, Result } from './sessions.ts'
 
 /** A server's response, or what the transport can tell without one. */
 export type Reply<T = Result> =
@@ -143,72 +145,15 @@ const LINEARIZABLE = { consistency: 'linearizable' } as const
 /** Exponential backoff: the delay between retries doubles within these bounds. */
 const MIN_BACKOFF_MS = 25
 const MAX_BACKOFF_MS = 500
-/** How long a server may stay silent before the client also tries another one. */
-const HEDGE_AFTER_MS = 1_000
-/** How long it may stay silent before the client sends it the same request again. */
-const RESEND_AFTER_MS = 3_000
 /** How often to refresh the server list, since membership can change. */
 const DISCOVERY_INTERVAL_MS = 5_000
 
-/** Assigns a session's sequence numbers, and limits how many are in flight. */
-class Session {
-  readonly client: number
-  private last = 0
-  /** The sequence numbers in flight, in order. */
-  private readonly open = new Set<number>()
-  /** Operations waiting for room in the window, in arrival order. */
-  private readonly waiting = new Set<() => void>()
-
-  constructor(client: number) {
-    this.client = client
-  }
-
-  /**
-   * Returns the next sequence number. Waits until the servers have room to cache another
-   * response, or until the caller aborts.
-   */
-  async begin(signal: AbortSignal): Promise<number> {
-    if (this.freeSlots > 0 || signal.aborted) return this.next()
-    return new Promise((resolve) => {
-      const begin = () => {
-        signal.removeEventListener('abort', begin)
-        this.waiting.delete(begin)
-        resolve(this.next())
-      }
-      this.waiting.add(begin)
-      signal.addEventListener('abort', begin)
-    })
-  }
-
-  end(serial: number): void {
-    this.open.delete(serial)
-    for (const begin of this.waiting) {
-      if (this.freeSlots <= 0) return
-      begin()
-    }
-  }
-
-  /** The operation's ID on the wire. Each retry carries the latest acknowledgment. */
-  number(serial: number): OperationNumber {
-    return [this.client, serial, this.acknowledged]
-  }
-
-  private next(): number {
-    this.last += 1
-    this.open.add(this.last)
-    return this.last
-  }
-
-  /** How many more operations may be in flight. */
-  private get freeSlots(): number {
-    return WINDOW - (this.last - this.acknowledged)
-  }
-
-  /** All operations up to this sequence number have finished. */
-  private get acknowledged(): number {
-    const [oldest = this.last + 1] = this.open
-    return oldest - 1
-  }
+/** How the attempts at one request ended. */
+interface Attempts<T> {
+  /** The last reply. */
+  readonly reply: Reply<T>
+  /** How many attempts have an unknown outcome, and so may have executed. */
+  readonly unknown: number
 }
 
 export class KeyValueClient {
@@ -273,7 +218,8 @@ export class KeyValueClient {
     const { consistency = 'linearizable' } = options
     return this.within(options, (signal) => {
       const sendOptions = { consistency, signal }
-      if (isRead(operation)) return this.send(() => operation, sendOptions)
+      if (isRead(operation))
+        return this.send(() => operation, sendOptions).then(resultOf)
       return this.executeOnce(operation, sendOptions)
     })
   }
@@ -283,10 +229,10 @@ export class KeyValueClient {
     const registration = this.session
     if (!registration) return
     const { client } = await registration
-    const result = await this.within(options, (signal) =>
+    const attempts = await this.within(options, (signal) =>
       this.send(() => ({ op: 'keep', client }), { signal, ...LINEARIZABLE }),
     )
-    if (result.kind === 'no session') this.forget(registration)
+    if (resultOf(attempts).kind === 'no session') this.forget(registration)
   }
 
   /** Runs `work` with a signal that fires on timeout or when the caller aborts. */
@@ -339,11 +285,11 @@ export class KeyValueClient {
       // Another caller's registration failed, perhaps on a shorter deadline.
       if (!session) continue
       const serial = await session.begin(options.signal)
-      const attempts = { unknown: 0 }
       const buildRequest = () => ({ ...change, session: session.number(serial) })
-      const result = await this.send(buildRequest, options, attempts).finally(() => {
+      const attempts = await this.send(buildRequest, options).finally(() => {
         session.end(serial)
       })
+      const result = resultOf(attempts)
       if (result.kind !== 'no session' && result.kind !== 'too old') return result
       this.forget(registration)
       // An earlier attempt may have executed, and the servers no longer remember it.
@@ -353,7 +299,8 @@ export class KeyValueClient {
 
   private register(options: SendOptions): Promise<Session> {
     // A retried registration only leaves an unused session behind, which expires.
-    const session = this.send(() => ({ op: 'register' }), options).then(
+    const registered = this.send(() => ({ op: 'register' }), options).then(resultOf)
+    const session = registered.then(
       (result) => new Session(result.kind === 'registered' ? result.client : 0),
       (error: Error) => {
         this.forget(session)
@@ -372,19 +319,17 @@ export class KeyValueClient {
   private send(
     buildRequest: () => Asked,
     options: SendOptions,
-    attempts?: { unknown: number },
-  ): Promise<Result> {
+  ): Promise<Attempts<Result>> {
     const { transport } = this.options
-    const send: SendTo<Result> = (server, overrides) =>
+    const sendTo: SendTo<Result> = (server, overrides) =>
       transport.send(server, buildRequest(), { ...options, ...overrides })
-    return this.attempt(send, options.signal, attempts, true)
+    return this.tryServers(sendTo, options.signal, true)
   }
 
   /**
-   * Tries one server after another until the request is done.
+   * Sends a request of your own, such as an operator's, with this client's retries.
    *
-   * @param attempts counts the attempts whose outcome is unknown.
-   * @param isIdempotent lets attempts overlap, so that a frozen server can't block them.
+   * @param attempts counts the attempts whose outcome is unknown, across calls.
    * @throws NotDone @throws UnknownOutcome
    */
   async attempt<T>(
@@ -393,10 +338,26 @@ export class KeyValueClient {
     attempts = { unknown: 0 },
     isIdempotent = false,
   ): Promise<T> {
+    const { reply, unknown } = await this.tryServers(sendTo, signal, isIdempotent)
+    attempts.unknown += unknown
+    return resultOf({ reply, unknown: attempts.unknown })
+  }
+
+  /**
+   * Tries one server after another until the request is done or has to be given up.
+   *
+   * @param isIdempotent lets attempts overlap, so that a frozen server can't block them.
+   */
+  private async tryServers<T>(
+    sendTo: SendTo<T>,
+    signal: AbortSignal,
+    isIdempotent: boolean,
+  ): Promise<Attempts<T>> {
     if (signal.aborted) throw new NotDone('it timed out before it was sent')
     // Every attempt counts as unknown until its reply says otherwise.
+    let unknown = 0
     const counted: SendTo<T> = (server, overrides) => {
-      attempts.unknown += 1
+      unknown += 1
       return sendTo(server, overrides)
     }
     const hedger = new Hedger(counted, this.options.clock, signal, isIdempotent)
@@ -406,21 +367,21 @@ export class KeyValueClient {
       for (;;) {
         const first = this.servers[0] as string
         const { server, reply } = await hedger.next(first)
-        if (reply.outcome !== 'unknown') attempts.unknown -= 1
+        if (reply.outcome !== 'unknown') unknown -= 1
         if (reply.outcome === 'done') {
           if (server !== first) this.prefer(server)
           this.discoverServers(server)
-          return reply.result
+          return { reply, unknown }
         }
         const leader = reply.outcome === 'not done' ? reply.leader : null
         if (leader === null) this.moveToBack(server)
         else this.follow(server, leader)
-        if (signal.aborted || reply.isFinal) throw failureFor(reply, attempts.unknown)
+        if (signal.aborted || reply.isFinal) return { reply, unknown }
         // Back off if servers redirect in a loop, each naming another as the leader.
         redirects = leader === null ? 0 : redirects + 1
         if (leader !== null && redirects < this.servers.length) continue
         await this.pause(backoffMs, hedger.signal)
-        if (signal.aborted) throw failureFor(reply, attempts.unknown)
+        if (signal.aborted) return { reply, unknown }
         backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)
       }
     } finally {
@@ -489,108 +450,9 @@ type SendTo<T> = (
   options: Required<Pick<SendOptions, 'signal' | 'onProgress'>>,
 ) => Promise<Reply<T>>
 
-/**
- * Sends the attempts of one operation. A frozen server looks just like a slow one, so we
- * neither wait for a silent server nor give up on it. Its request stays open while we
- * try other servers, and the first result wins. This is called hedging.
- */
-class Hedger<T> {
-  private readonly sendTo: SendTo<T>
-  private readonly clock: Clock
-  private readonly deadline: AbortSignal
-  private readonly isIdempotent: boolean
-  private readonly controller = new AbortController()
-  private readonly cancel = () => this.controller.abort()
-  /** The unanswered requests, and when each was sent or last made progress. */
-  private readonly open = new Set<{ server: string; activeAt: number }>()
-  /** The replies that `next` has yet to return. */
-  private readonly arrived: { server: string; reply: Promise<Reply<T>> }[] = []
-  /** Set while `next` is waiting. */
-  private wake: (() => void) | null = null
-  private timer: unknown = null
-
-  /** @param isIdempotent if false, `next` waits for each reply until the deadline. */
-  constructor(
-    sendTo: SendTo<T>,
-    clock: Clock,
-    deadline: AbortSignal,
-    isIdempotent: boolean,
-  ) {
-    this.sendTo = sendTo
-    this.clock = clock
-    this.deadline = deadline
-    this.isIdempotent = isIdempotent
-    deadline.addEventListener('abort', this.cancel)
-  }
-
-  /** Fires at the deadline, or when a late result makes further attempts pointless. */
-  get signal(): AbortSignal {
-    return this.controller.signal
-  }
-
-  /**
-   * Tries a server and returns the next reply, which may be a late one from another
-   * server. Silence counts as "unknown".
-   */
-  async next(server: string): Promise<{ server: string; reply: Reply<T> }> {
-    if (this.arrived.length === 0 && this.isDue(server)) await this.send(server)
-    this.wake = null
-    this.clock.clearTimeout(this.timer)
-    const first = this.arrived.shift()
-    if (first) return { server: first.server, reply: await first.reply }
-    const reason = `${server} did not respond in time`
-    return { server, reply: { outcome: 'unknown', reason } }
-  }
-
-  /** Cancels the requests that are still open. */
-  close(): void {
-    this.deadline.removeEventListener('abort', this.cancel)
-    this.clock.clearTimeout(this.timer)
-    if (this.open.size > 0) this.cancel()
-  }
-
-  /** A request may be lost, but copies burden a slow server, so they get ever rarer. */
-  private isDue(server: string): boolean {
-    const open = [...this.open].filter((request) => request.server === server)
-    const latest = this.clock.now() - RESEND_AFTER_MS * open.length
-    return open.every(({ activeAt }) => activeAt <= latest)
-  }
-
-  /** Resolves when any reply arrives, or when all the open requests are silent. */
-  private send(server: string): Promise<void> {
-    const { clock, signal } = this
-    const request = { server, activeAt: 0 }
-    const onProgress = () => {
-      if (!this.isIdempotent || !this.open.has(request)) return
-      request.activeAt = clock.now()
-      clock.clearTimeout(this.timer)
-      this.timer = clock.setTimeout(() => this.wake?.(), HEDGE_AFTER_MS)
-    }
-    const reply = this.sendTo(server, { signal, onProgress })
-    const onSettled = (isDone: boolean) => {
-      this.open.delete(request)
-      this.arrived[isDone ? 'unshift' : 'push']({ server, reply })
-      if (this.wake) this.wake()
-      // The caller is backing off, so interrupt it.
-      else if (isDone) this.cancel()
-    }
-    reply.then(
-      ({ outcome }) => onSettled(outcome === 'done'),
-      () => onSettled(false),
-    )
-    this.open.add(request)
-    onProgress()
-    return new Promise((resolve) => {
-      this.wake = resolve
-    })
-  }
-}
-
 function conditionField(options: ChangeOptions): { if?: Condition } {
   return options.if ? { if: options.if } : {}
 }
-
-type Failure = Exclude<Reply, { outcome: 'done' }>
 
 /** @throws NotDone if the signal fires first. */
 async function raceWithAbort<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
@@ -607,7 +469,8 @@ async function raceWithAbort<T>(promise: Promise<T>, signal: AbortSignal): Promi
   }
 }
 
-/** @param unknown the number of attempts that may have executed. */
-function failureFor({ reason }: Failure, unknown: number): Error {
-  return unknown > 0 ? new UnknownOutcome(reason) : new NotDone(reason)
+/** A request is not done only if none of its attempts may have executed. */
+function resultOf<T>({ reply, unknown }: Attempts<T>): T {
+  if (reply.outcome === 'done') return reply.result
+  throw unknown > 0 ? new UnknownOutcome(reply.reason) : new NotDone(reply.reason)
 }
