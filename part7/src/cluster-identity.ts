@@ -72,7 +72,7 @@ export class IdentityCheck {
   }
 
   /**
-   * Earlier releases send only their committed cluster ID, and record no first starts.
+   * A peer may send only its committed cluster ID, and record no first starts.
    * An empty server takes itself for a started member, unless it has asked to join.
    */
   legacyHeader(cluster: string): RequestHeader {
