@@ -60,6 +60,16 @@ export function leafDeclarations({ members }: Block): Declaration[] {
   )
 }
 
+/** Prints a block without these declarations and the comments above them. */
+export function printWithout(block: Block, names: readonly string[]): string {
+  const members = block.members
+    .filter(({ name }) => !names.includes(name))
+    .map((each) =>
+      each.block ? { ...each, text: printWithout(each.block, names) } : each,
+    )
+  return printBlock({ ...block, members })
+}
+
 /** The name without its class. */
 export function memberName(name: string): string {
   return name.slice(name.lastIndexOf('.') + 1)

@@ -8,7 +8,7 @@ import {
   membersUsedBy,
   parseDeclarations,
 } from '../exercise/declarations.ts'
-import { parseSymbol } from '../exercise/plan.ts'
+import { helperOwners, parseSymbol } from '../exercise/plan.ts'
 import { translatorFor } from '../exercise/upgrade.ts'
 import { listFilesRecursively } from '../parts/files.ts'
 
@@ -40,6 +40,9 @@ export function addedCodeUsedBy(
 ): AddedCode {
   const studentCode = declarationsIn(folder, translatorFor(folder).upgrade)
   const solutionNames = new Set(declarationsIn(join(root, part)).map(({ name }) => name))
+  // An exercise leaves these out, so they are the student's.
+  for (const helper of helperOwners(root, part).keys())
+    solutionNames.delete(parseSymbol(helper).name)
   const added = studentCode.filter(
     ({ name }) => !solutionNames.has(name.replace('#', '')),
   )

@@ -3,7 +3,13 @@ import { readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { writeFileAtomic } from '../cli/atomic-write.ts'
 import { bodyTexts } from '../exercise/bodies.ts'
-import { parseSymbol, partsWithExercise, readPlan, shortName } from '../exercise/plan.ts'
+import {
+  helperSymbols,
+  parseSymbol,
+  partsWithExercise,
+  readPlan,
+  shortName,
+} from '../exercise/plan.ts'
 import { parseCodeBlocks, parseHeadings, parseLinks } from '../markdown/read.ts'
 
 const PREFACE =
@@ -72,10 +78,7 @@ function hideSolutionQuotes(text: string, solution: string): string {
 
 /** The bodies of all methods that a part's exercise asks for. */
 function readSolution(root: string, part: string): string {
-  const { stages } = readPlan(root, part)
-  const symbols = stages.flatMap(({ write }) =>
-    write.map(({ symbol }) => parseSymbol(symbol)),
-  )
+  const symbols = solutionSymbols(root, part).map(parseSymbol)
   const bodies = [...new Set(symbols.map(({ file }) => file))].flatMap((file) => {
     const bodiesByName = bodyTexts(readFileSync(join(root, part, file), 'utf8'), file)
     return symbols.map(({ name }) => bodiesByName.get(name) ?? '')
@@ -87,14 +90,15 @@ function readSolution(root: string, part: string): string {
 function exerciseMethods(root: string): Set<string> {
   return new Set(
     partsWithExercise(root).flatMap((part) =>
-      readPlan(root, part).stages.flatMap(({ write }) =>
-        write.map(({ symbol }) => {
-          const { file, name } = parseSymbol(symbol)
-          return `${part}/${file}#${name}`
-        }),
-      ),
+      solutionSymbols(root, part).map((symbol) => `${part}/${symbol}`),
     ),
   )
+}
+
+function solutionSymbols(root: string, part: string): string[] {
+  return readPlan(root, part)
+    .stages.flatMap(({ write }) => write)
+    .flatMap((method) => [method.symbol, ...helperSymbols(method)])
 }
 
 /** Rewrites relative links so that they work from another folder. */

@@ -77,6 +77,16 @@ test('a method that the next part changes is kept, and marked with that change',
   )
 })
 
+test('a change to a helper that the student lacks is marked in its caller', () => {
+  const before = baseSource.replace('+= n', '+= this.double(n)')
+  const after = before.replace('2 * n', 'n + n')
+  const inlined = studentVersion.replace(/\n {2}private double.*?\}\n/s, '')
+  const carried = carryOver(inlined, after, { before })
+  expect(carried.changed).toEqual(['Counter.add'])
+  expect(carried.text).toMatch(/\/\/ \+ +return n \+ n\n/)
+  expect(carryOver(inlined, before, { before }).changed).toEqual([])
+})
+
 test('a method to write again gets the stub’s text, not the solution', () => {
   const carried = carryOver(studentVersion, changedSource, {
     exercise: withStub(changedSource),

@@ -46,3 +46,19 @@ test('a renamed parameter is restored, despite a type error elsewhere', () => {
   giveMethod(ROOT, 'part1', folder, 'requestVote')
   expect(readText(join(folder, 'src/raft.ts'))).toContain(`mine: number = ''\n${header}`)
 })
+
+test('a method’s helpers are left out of the exercise, and come with the method', () => {
+  const folder = newExercise('part3')
+  const read = (dir: string) => readText(join(dir, 'src/raft.ts'))
+  const replyHandlers = (dir: string) =>
+    /private onAppendReply\(.*private noteProgress\(/s.exec(read(dir))?.[0]
+  expect(read(folder)).not.toMatch(/onAccepted|onRejected/)
+  expect(giveMethod(ROOT, 'part3', folder, 'onAppendReply').kept).toBeNull()
+  expect(replyHandlers(folder)).toBe(replyHandlers(join(ROOT, 'part3')))
+
+  const line = quote('part3', 'if (args.prevLogIndex > matchIndex) this.sendMore(peer)')
+  replaceInFile(folder, 'src/raft.ts', line, 'if (matchIndex > 7) this.sendMore(peer)')
+  const { kept } = giveMethod(ROOT, 'part3', folder, 'onAppendReply')
+  expect(read(kept ?? '')).toContain('matchIndex > 7')
+  expect(replyHandlers(folder)).toBe(replyHandlers(join(ROOT, 'part3')))
+})
