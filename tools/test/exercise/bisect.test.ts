@@ -91,3 +91,10 @@ test('the spoiler-free chapter neither quotes nor links to the solution', async 
   const [, link = ''] = /\]\((\S+raft\.ts)\)/.exec(chapterCopy) ?? []
   expect(join(outDir, link)).toBe(join(folder, 'src/raft.ts'))
 })
+
+test('the spoiler-free chapter hides the helpers of a method to write', async () => {
+  const folder = newFolderPath('part3')
+  const outDir = join(folder, 'out')
+  await writeSpoilerFreeChapter({ root: ROOT, folder, outDir }, 'part3', '')
+  expect(readFileSync(join(outDir, 'part3.md'), 'utf8')).not.toContain('inFlight.delete')
+})
