@@ -147,7 +147,7 @@ for (const [part, expression] of [
     )
     const { failure } = await gradeFolder(folder)
     expect(failure?.why).toMatch(
-      /^onAppendReply: .*set matchIndex .* never from nextIndex/,
+      /^onAppendReply\b.*: .*set matchIndex .* never from nextIndex/,
     )
   })
 
