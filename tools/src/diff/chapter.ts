@@ -41,13 +41,6 @@ export function readChapterPassages(
   })
 }
 
-/** A part's source files, in the order that its chapter mentions them. */
-export function sourcesInChapterOrder(root: string, part: string): string[] {
-  const text = readIfExists(join(root, 'docs', `${part}.md`))
-  const mentions = text.matchAll(new RegExp(`\\b${part}/(src/[\\w./-]+\\.ts)\\b`, 'g'))
-  return [...new Set([...mentions].map(([, path = '']) => path))]
-}
-
 /** A range of lines, from 1, that a passage explains. */
 export interface ExplainedRange {
   readonly passage: ChapterPassage

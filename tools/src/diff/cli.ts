@@ -18,10 +18,10 @@ import {
   filterComparison,
   type PartComparison,
   SKIP_REASON,
-  splitOperational,
 } from './compare.ts'
+import { splitLesson } from './lesson.ts'
 import { readChangeNote } from './note.ts'
-import { renderDiffPage, summarizeComparison } from './page.ts'
+import { linkOnPage, renderDiffPage, summarizeComparison } from './page.ts'
 
 interface Options {
   readonly file?: string
@@ -31,8 +31,9 @@ interface Options {
 }
 
 const HELP = `
-The page shows the later part's change notes, then the changed files in reading order.
-Operational code, which only runs or protects the process, is collapsed at the bottom.
+The page shows the later part's change notes, then the files that its chapter teaches.
+Tests, READMEs and plumbing are collapsed at the bottom. For an exercise or a part of
+your own, the page opens on every source file that differs, except in src/operation.
 The page is written to timelines/diff/ and opens in your browser.
 
 Examples:
@@ -60,12 +61,16 @@ async function main(): Promise<number> {
       : filterComparison(unfiltered, [findFile(unfiltered, file)])
   const name = `${from}-${to}`.replaceAll('/', '-')
   const page = resolve(out ?? join(writableFolder('timelines'), 'diff', `${name}.html`))
-  const docsUrl = relative(dirname(page), join(ROOT, 'docs')).split(sep).join('/')
+  const rootUrl = relative(dirname(page), ROOT).split(sep).join('/') || '.'
+  const urlOf = (target: string) =>
+    linkOnPage(comparison, target) ?? `${rootUrl}/${target}`
   const laterParts = partsBetween(from, to)
   const notes = laterParts
-    .map((part) => readChangeNote(ROOT, part))
+    .map((part) => readChangeNote(ROOT, part, urlOf))
     .filter((note) => note !== null)
-  const passages = laterParts.flatMap((part) => readChapterPassages(ROOT, part, docsUrl))
+  const passages = laterParts.flatMap((part) =>
+    readChapterPassages(ROOT, part, urlOf('docs')),
+  )
   await writePage(page, renderDiffPage(comparison, notes, passages))
   printSummary(comparison)
   const url = pathToFileURL(page).href
@@ -141,14 +146,13 @@ async function writePage(file: string, page: string): Promise<void> {
 
 function printSummary(comparison: PartComparison): void {
   const { from, to, leftOut } = comparison
-  const [lesson, operational] = splitOperational(comparison)
-  const isFolded = lesson.paths.length > 0 && operational.paths.length > 0
+  const [lesson, rest] = splitLesson(comparison)
   const lines = [
     `${from} → ${to}: ${summarizeComparison(comparison)}`,
-    ...fileSummaryLines(isFolded ? lesson : comparison),
+    ...fileSummaryLines(lesson),
     ...leftOut.map((path) => `  left out   ${path}  ${SKIP_REASON}`),
-    ...(isFolded
-      ? [`  operation  ${summarizeComparison(operational)}; see the page`]
+    ...(rest.paths.length > 0
+      ? [`  the rest   ${summarizeComparison(rest)}; see the page`]
       : []),
   ]
   printLine(lines.join('\n'))

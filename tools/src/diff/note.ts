@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, posix } from 'node:path'
 import MarkdownIt from 'markdown-it'
 import { parseHeadings } from '../markdown/read.ts'
 
@@ -7,19 +7,40 @@ import { parseHeadings } from '../markdown/read.ts'
 const CHANGES_HEADING =
   /^(?:what changes and why|what this part adds|what is new|what changes)\b/i
 
-/** A part's own description of its changes. */
+/** The first table, with the paragraph that introduces it if that ends in a colon. */
+const FIRST_TABLE = /(?<=\n\n)(?:(?:.+\n)*.+:\n\n)?\|/
+
+/** A part's own description of its changes. Markup in the README is shown as text. */
 export interface ChangeNote {
   readonly part: string
-  /** Safe to put into a page: markup in the README is shown as text. */
   readonly html: string
+  /** Reference material: everything from the first table on. */
+  readonly detailsHtml: string
 }
 
-/** The note in a part's README; null when there is none. */
-export function readChangeNote(root: string, part: string): ChangeNote | null {
+/**
+ * The note in a part's README; null when there is none.
+ *
+ * @param urlOf turns a link's target, relative to the repository, into the page's link.
+ */
+export function readChangeNote(
+  root: string,
+  part: string,
+  urlOf: (target: string) => string,
+): ChangeNote | null {
   const markdown = readIfExists(join(root, part, 'README.md'))
   const section = markdown === null ? null : extractChangesSection(markdown)
   if (section === null) return null
-  return { part, html: markdownToHtml(section, `${part}/`) }
+  const render = (text: string) =>
+    markdownToHtml(text, (href) =>
+      urlOf(posix.join(part, href.startsWith('#') ? `README.md${href}` : href)),
+    )
+  const end = FIRST_TABLE.exec(section)?.index ?? section.length
+  return {
+    part,
+    html: render(section.slice(0, end)),
+    detailsHtml: render(section.slice(end)),
+  }
 }
 
 function readIfExists(file: string): string | null {
@@ -42,15 +63,14 @@ export function extractChangesSection(markdown: string): string | null {
   return section.join('\n').trim() || null
 }
 
-/** Links in a README are relative to its folder, not the page, so they become text. */
-function markdownToHtml(markdown: string, folder: string): string {
+/** Links in a README are relative to its folder, so they have to be rewritten. */
+function markdownToHtml(markdown: string, rewrite: (href: string) => string): string {
   const renderer = new MarkdownIt({ html: false, linkify: false })
   renderer.renderer.rules.link_open = (tokens, at) => {
     const href = String(tokens[at]?.attrGet('href') ?? '')
-    const title = /^https?:/.test(href) ? href : `${folder}${href}`
-    return `<span class="link" title="${renderer.utils.escapeHtml(title)}">`
+    const url = URL.canParse(href) ? href : rewrite(href)
+    return `<a href="${renderer.utils.escapeHtml(url)}">`
   }
-  renderer.renderer.rules.link_close = () => '</span>'
   renderer.renderer.rules.image = (tokens, at) =>
     renderer.utils.escapeHtml(tokens[at]?.content ?? '')
   return renderer.render(markdown)

@@ -4,7 +4,7 @@ const steps = document.querySelector('.steps')
 const count = steps.querySelector('output')
 let current = null
 
-/** Changes in operational code count only while that section is expanded. */
+/** A file's changes count only while it is expanded. */
 function visibleChanges() {
   return all.filter((change) => !change.closest('details:not([open])'))
 }

@@ -6,11 +6,11 @@ import {
   type ChangedFile,
   enclosingDefinitionFinder,
   type PartComparison,
-  splitOperational,
   type UnpairedFile,
 } from './compare.ts'
 import { foldSides } from './fold.ts'
 import { highlight, highlightLines } from './highlight.ts'
+import { splitLesson } from './lesson.ts'
 import type { ChangeNote } from './note.ts'
 
 /** Renders a comparison as a self-contained HTML page. */
@@ -20,17 +20,16 @@ export function renderDiffPage(
   passages: readonly ChapterPassage[] = [],
 ): string {
   const { from, to } = comparison
-  const [lesson, operational] = splitOperational(comparison)
+  const [lesson, rest] = splitLesson(comparison)
   return Handlebars.compile(readAsset('page.hbs'))({
     from,
     to,
     notes,
-    lesson: { ...lesson, files: renderFiles(lesson, passages) },
-    operation: operational.paths.length > 0 && {
-      ...operational,
-      files: renderFiles(operational, passages),
-      summary: summarizeComparison(operational),
-      isOpen: lesson.paths.length === 0,
+    lesson: renderFiles(lesson, passages),
+    rest: rest.paths.length > 0 && {
+      files: renderFiles(rest, passages),
+      unchanged: rest.unchanged,
+      summary: summarizeComparison(rest),
     },
     summary: summarizeComparison(comparison),
     style: readAsset('style.css') + readAsset('highlight.css'),
@@ -41,18 +40,17 @@ export function renderDiffPage(
 
 /** The data for each file that differs, in reading order. */
 function renderFiles(comparison: PartComparison, passages: readonly ChapterPassage[]) {
-  const { to, paths, changed, added, removed } = comparison
+  const { paths, changed, added, removed } = comparison
   const files = [
     ...changed.map((file) => ({
       path: file.path,
       id: anchorId(file.path),
       added: file.diff.addedLines,
       deleted: file.diff.deletedLines,
-      isChanged: true,
       sides: sideBySide(file, comparison, passages),
     })),
-    ...added.map((file) => renderUnpaired(file, 'added', `new in ${to}`)),
-    ...removed.map((file) => renderUnpaired(file, 'deleted', `no longer in ${to}`)),
+    ...added.map((file) => renderUnpaired(file, 'added')),
+    ...removed.map((file) => renderUnpaired(file, 'deleted')),
   ]
   return files.sort((a, b) => paths.indexOf(a.path) - paths.indexOf(b.path))
 }
@@ -99,20 +97,21 @@ function chapterLinksFor(
   return links.length > 0 ? `Chapter: ${[...new Set(links)].join(', ')}` : ''
 }
 
-type UnpairedKind = 'added' | 'deleted'
-
-function renderUnpaired(file: UnpairedFile, kind: UnpairedKind, label: string) {
+function renderUnpaired(file: UnpairedFile, kind: 'added' | 'deleted') {
   return {
-    ...file,
+    path: file.path,
     id: anchorId(file.path),
-    kind,
     word: kind === 'added' ? 'new' : 'removed',
-    // A new source is part of the lesson; nobody reads a new test from top to bottom.
-    isOpen: kind === 'added' && file.path.startsWith('src/'),
-    label: `${label}, ${file.lines} lines`,
     [kind]: file.lines,
     html: highlightLines(file.path, file.text).join('\n'),
   }
+}
+
+/** Links to a file's place on the page; null if the page doesn't show that file. */
+export function linkOnPage(comparison: PartComparison, target: string): string | null {
+  const { to, changed, added } = comparison
+  const file = [...changed, ...added].find(({ path }) => `${to}/${path}` === target)
+  return file ? `#${anchorId(file.path)}` : null
 }
 
 function anchorId(path: string): string {

@@ -1,14 +1,26 @@
 // @module-tag slow
 /** End-to-end tests of parts-diff, from the command line to the page in a browser. */
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { execa } from 'execa'
 import type { Browser } from 'playwright-core'
 import { afterAll, beforeAll, expect, inject, test, vi } from 'vitest'
+import { sourcePages } from '../../../docs/.vitepress/source-pages.ts'
+import { writeDiff } from '../../../scripts/site/diffs.ts'
 import { launchBrowser } from '../../src/browser/launch.ts'
+import { ROOT } from '../../src/cli/root.ts'
 import { compareParts } from '../../src/diff/compare.ts'
+import { splitLesson } from '../../src/diff/lesson.ts'
 import { renderDiffPage } from '../../src/diff/page.ts'
 import { seriousAccessibilityProblems } from '../accessibility.ts'
 import { pageTest } from '../browser/page-test.ts'
@@ -45,15 +57,20 @@ pageTest('a page shows what part 2 changes', { timeout: TIMEOUT_MS }, async () =
   const args = [CLI_PATH, 'part1', 'part2', '--out', 'page.html']
   const { stdout: output } = await execa(process.execPath, args, { cwd: folder })
   expect(output).toMatch(/changed {4}src\/raft\.ts {2}\+\d+ −\d+/)
-  expect(output).toMatch(/new {8}test\/replication\.test\.ts/)
+  expect(output).toMatch(/the rest {3}\d+ files changed, \d+ new/)
+  expect(output).not.toMatch(/test\/|^ {2}unchanged/m)
   const address = pathToFileURL(join(folder, 'page.html')).href
   expect(output).toContain(`page  ${address}`)
 
-  const page = await browser.newPage()
+  const page = await browser.newPage({ viewport: { width: 1280, height: 900 } })
   await page.goto(address)
+  const clipped = await page
+    .locator('.side:visible')
+    .evaluateAll((all) => all.map((side) => side.scrollWidth - side.clientWidth))
+  expect(clipped).toEqual([0, 0, 0, 0])
   for (const colorScheme of ['light', 'dark'] as const) {
     await page.emulateMedia({ colorScheme })
-    expect(await page.locator('section.file h3').first().textContent()).toMatch(/raft/)
+    expect(await page.locator('.file h3').first().textContent()).toMatch(/raft/)
     // The two sides must line up row by row.
     const sides = page.locator('#file-src-raft-ts .side')
     const heights = await sides.evaluateAll((all) =>
@@ -95,7 +112,7 @@ pageTest(
 )
 
 pageTest(
-  'keys reach operational code once its section is expanded',
+  'keys reach a collapsed file once it is expanded',
   {
     timeout: TIMEOUT_MS,
   },
@@ -113,7 +130,8 @@ pageTest(
     await page.keyboard.press('n')
     await page.keyboard.press('n')
     expect(await changeCounter.textContent()).toBe('1 of 1 changes')
-    await page.getByText('code that only runs or protects').click()
+    await page.getByRole('link', { name: 'Everything else' }).click()
+    await page.getByRole('heading', { name: 'gate.ts' }).click()
     await page.getByText('1 of 2 changes').waitFor()
     await page.keyboard.press('n')
     expect(await page.evaluate<string>('document.activeElement.id')).toContain('gate')
@@ -143,6 +161,34 @@ pageTest.each([
       expect(await seriousAccessibilityProblems(page), colorScheme).toEqual([])
     }
     await page.close()
+  },
+)
+
+test.each([2, 3, 4, 5, 6, 7])(
+  'part %i opens on at most 1,200 changed lines, and its links on the site resolve',
+  { timeout: TIMEOUT_MS },
+  (n) => {
+    const [from, to] = [`part${n - 1}`, `part${n}`]
+    const [{ changed, added }] = splitLesson(compareParts(ROOT, from, to))
+    const lines = [
+      ...changed.map(({ diff }) => diff.addedLines + diff.deletedLines),
+      ...added.map((file) => file.lines),
+    ]
+    expect(lines.length).toBeGreaterThan(1)
+    expect(lines.reduce((a, b) => a + b)).toBeLessThanOrEqual(1200)
+
+    writeDiff({ path: '', from, to }, folder)
+    const html = readFileSync(join(folder, 'index.html'), 'utf8')
+    const sitePages = [
+      ...readdirSync(join(ROOT, 'docs')).map((file) => file.replace(/\.md$/, '')),
+      ...sourcePages().map(({ slug }) => `source/${slug}`),
+    ].map((name) => `../../${name}.html`)
+    const links = [...html.matchAll(/<a href="(?!https:)([^"#]*)#?([^"]*)"/g)]
+    const broken = links.filter(([, page, id]) =>
+      page ? !sitePages.includes(page) : !html.includes(` id="${id}"`),
+    )
+    expect(links.length).toBeGreaterThan(1)
+    expect(broken.map(([link]) => link)).toEqual([])
   },
 )
 
