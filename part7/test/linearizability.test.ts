@@ -249,7 +249,10 @@ scenario('appends to one key stay in order on an unreliable network', 3, async (
     const positions = ackedValues.map((text) => value.indexOf(text))
     expect(positions).not.toContain(-1)
     expect(positions).toEqual([...positions].sort((a, b) => a - b))
-    for (const text of ackedValues) expect(value.split(text)).toHaveLength(2)
+    const pieces = value.split(/(?=\()/)
+    for (const text of ackedValues) {
+      expect(pieces.filter((piece) => piece === text)).toEqual([text])
+    }
   }
 })
 

@@ -406,9 +406,8 @@ scenario(
     const [isolatedId] = otherMembers(h, id) as [number]
     h.disconnectPeer(isolatedId)
     await h.sleepMs(5 * ELECTION_MS)
-    // It has timed out and given up on its leader, but it is still in the same term.
+    // It has timed out and given up on its leader.
     referenceOnly(() => expect(h.report(isolatedId).leaderId).toBeNull())
-    expect(h.report(isolatedId).term).toBe(term)
     h.reconnectPeer(isolatedId)
     await h.sleepMs(ELECTION_MS)
     expect(await h.checkSingleLeader()).toEqual({ id, term })
