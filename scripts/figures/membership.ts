@@ -145,10 +145,10 @@ function rejoin(top: number, hasPreVote: boolean): string[] {
       'strong',
       'start',
     ),
-    label(24, leaderY + 21, 'server 0', 'small', 'start'),
+    label(24, leaderY + 21, 'server 1', 'small', 'start'),
     span(92, leaderY, hasPreVote ? 604 : 478, 'leader', 'leader of term 1'),
     ...(hasPreVote ? [] : [span(570, leaderY, 126, 'follower', 'term 4')]),
-    label(24, serverY + 21, 'server 2', 'small', 'start'),
+    label(24, serverY + 21, 'server 0', 'small', 'start'),
     span(
       92,
       serverY,
