@@ -36,13 +36,21 @@ export async function findRun(
   return null
 }
 
+/** @throws if "Run until it breaks" doesn't stop at the violation. */
 export async function invariantViolatedBy(
   link: string,
   lab: Part['lab'],
 ): Promise<string | null> {
   const target = fromHash(link)
   if (!target || !('recording' in target)) return null
-  return findViolation(withLab(target.recording.part, lab), target.recording)
+  const part = withLab(target.recording.part, lab)
+  const invariant = await findViolation(part, target.recording)
+  if (invariant === null) return null
+  const playback = new Playback(target.recording, part)
+  await playback.runToViolation()
+  const violatedAt = playback.subject.events.find(({ event }) => event === 'check')?.time
+  if (playback.time === violatedAt) return invariant
+  throw new Error(`it fails at ${violatedAt} ms, but playback stops at ${playback.time}`)
 }
 
 function withLab(partNumber: number, lab: Part['lab']): Part {

@@ -129,6 +129,21 @@ test('playback stops at a violation, and the original can continue', async () =>
   expect(playback.modifiedRun?.violation).toBeNull()
 })
 
+test('playback stops at a violation that an action causes', async () => {
+  const bug = findBug('second-vote')
+  const lab = await loadPart(await compileWithBug(findGalleryBug(bug.name)))
+  const recording = failingRecording(bug)
+  const playback = new Playback(recording, { ...loadedPart(bug.part), lab })
+  await playback.runToViolation()
+  expect(playback.modifiedRun?.violation).not.toBeNull()
+  const failedAt = playback.time
+  expect(recording.actions.map(({ at }) => at)).toContain(failedAt)
+  // From later on, it goes back to the violation.
+  await playback.goTo(failedAt + 100)
+  await playback.runToViolation()
+  expect(playback.time).toBe(failedAt)
+})
+
 test('without a violation, playback stops at the time limit', {
   tags: 'slow',
 }, async () => {

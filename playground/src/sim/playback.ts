@@ -127,10 +127,12 @@ export class Playback {
     if (pauseAt !== undefined || justFailed || this.simulation.isOver) this.pause()
   }
 
-  /** Runs until an invariant is violated or the time limit is reached. */
+  /** Runs to the violation or the time limit. If the violation is past, returns to it. */
   async runToViolation(): Promise<void> {
     this.pause()
-    await this.advanceTo(Math.min(this.time + VIOLATION_WAIT_MS, MAX_TIME_MS), true)
+    const { violation, now } = this.subject
+    if (violation) await this.goTo(now)
+    else await this.advanceTo(Math.min(now + VIOLATION_WAIT_MS, MAX_TIME_MS), true)
   }
 
   /** Advances to the next event. */
@@ -188,28 +190,21 @@ export class Playback {
 
   /** Runs to `time`, performing the recorded actions along the way. */
   private async advanceTo(time: number, stopOnViolation = false): Promise<void> {
+    const { simulation, modifiedRun } = this
+    // Decided up front, because an action can cause the violation, as well as an event.
+    const mayStop = stopOnViolation && modifiedRun?.violation === null
     for (;;) {
       const nextAction = this.recordedActions[this.performedCount]
-      if (!nextAction || nextAction.at > time) break
-      if (await this.runTo(nextAction.at, stopOnViolation)) return
-      this.simulation.perform(nextAction)
-      this.modifiedRun?.perform(nextAction)
+      let end = Math.min(nextAction?.at ?? time, time)
+      await modifiedRun?.runTo(end)
+      if (mayStop && modifiedRun.violation) end = Math.max(modifiedRun.now, this.time)
+      await simulation.runTo(end)
+      this.furthestTime = Math.max(this.furthestTime, this.time)
+      if (!nextAction || nextAction.at > end) return
+      simulation.perform(nextAction)
+      modifiedRun?.perform(nextAction)
       this.performedCount += 1
     }
-    await this.runTo(time, stopOnViolation)
-  }
-
-  /** Runs both clusters to `time`. @returns whether a violation stopped them early. */
-  private async runTo(time: number, stopOnViolation: boolean): Promise<boolean> {
-    const { simulation, modifiedRun } = this
-    const wasPassing = modifiedRun?.violation === null
-    await modifiedRun?.runTo(time)
-    const stoppedEarly = stopOnViolation && wasPassing && modifiedRun?.violation !== null
-    await simulation.runTo(
-      stoppedEarly ? Math.max(modifiedRun.now, simulation.now) : time,
-    )
-    this.furthestTime = Math.max(this.furthestTime, this.time)
-    return stoppedEarly
   }
 }
 
