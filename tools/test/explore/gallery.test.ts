@@ -27,7 +27,7 @@ test('every bug applies to its part and cites the paper', () => {
   for (const bug of gallery) {
     expect(() => applyBug(bug)).not.toThrow()
     expect(bug.path.startsWith(`${bug.part}/src/`), bug.name).toBe(true)
-    expect(bug.breaks, bug.name).toMatch(/\d|Figure/)
+    expect(bug.breaks, bug.name).toMatch(/^(sections?|Figure|part) \d/)
   }
 })
 
