@@ -14,6 +14,7 @@ const RECORDING: Recording = {
     { do: 'crash', at: 300, server: 1 },
     { do: 'ask', at: 310.5, what: 'put', key: 'k,1', value: '' },
     { do: 'align', at: 320 },
+    { do: 'delay', at: 330, from: 100, to: 4, message: 'Put', nth: 2, ms: 100 },
   ],
 }
 
@@ -62,6 +63,8 @@ test.each([
   ['part=1&do=1,submit,0', 'a command must have 1 to 40 characters'],
   ['part=1&do=1,ask,put,,1', 'a key must have 1 to 40 characters'],
   ['part=1&servers=3&do=1,crash,4', 'server must be from 0 to 2, got "4"'],
+  ['part=1&do=1,drop,0,5,RequestVote,1', 'server must be from 0 to 4, got "5"'],
+  ['part=1&do=1,delay,0,1,RequestVote,1,-5', 'delay must be from 0 to'],
   ['part=1&mistake=../x', 'invalid bug name'],
   ['part=5&lease=no', 'lease must be "yes" or omitted'],
   [`part=1&t=${'1'.repeat(100_000)}`, 'too long'],

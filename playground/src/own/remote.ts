@@ -3,12 +3,7 @@ import type { ModelCheckReport, ModelCheckTask } from 'tools/model-check/task'
 import { InvariantViolation } from 'tools/simulator/invariants/invariant'
 import { type Action, type ClusterSetup, MAX_TIME_MS } from '../sim/action.ts'
 import type { Part } from '../sim/part.ts'
-import type {
-  ClientRequest as Asked,
-  MessageInFlight,
-  PlayEvent,
-  Run,
-} from '../sim/simulation.ts'
+import type { ClientRequest as Asked, PlayEvent, Run } from '../sim/simulation.ts'
 import type {
   LoadProblem,
   ServerState,
@@ -123,6 +118,7 @@ const INITIAL_SERVER_STATE: ServerState = {
     isConnected: true,
     electionTimer: null,
     votes: [],
+    progress: null,
   },
   buttons: [],
   canTakeSnapshot: null,
@@ -136,7 +132,7 @@ export class RemoteRun implements Run {
   readonly setup: ClusterSetup
   readonly part: Part
   readonly events: PlayEvent[] = []
-  inFlight: MessageInFlight[] = []
+  inFlight: Run['inFlight'] = []
   requests: Asked[] = []
   violation: InvariantViolation | null = null
   clientId: number | null = null

@@ -38,6 +38,14 @@ const timeSchema = z
 
 const serverSchema = intSchema('server', MAX_SERVERS - 1)
 
+/** The fields of a `MessageId`. Clients have IDs from 100 up. */
+const messageFields = {
+  from: intSchema('sender', 199),
+  to: intSchema('receiver', 199),
+  message: textSchema('message type', 1),
+  nth: intSchema('message number', MAX_SEED),
+}
+
 /** Each action's fields, in the order they appear in a link. */
 const ACTION_FIELDS = {
   timeout: { server: serverSchema },
@@ -53,6 +61,9 @@ const ACTION_FIELDS = {
   lead: { server: serverSchema },
   cut: { server: serverSchema, other: serverSchema },
   mend: { server: serverSchema, other: serverSchema },
+  /** These affect one message in flight. */
+  drop: messageFields,
+  delay: { ...messageFields, ms: intSchema('delay', MAX_TIME_MS) },
   /** A client request, in parts with a service. `what` names one of its operations. */
   ask: {
     what: textSchema('request', 1),

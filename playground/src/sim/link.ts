@@ -10,6 +10,7 @@ import {
   recordingSchema,
 } from './action.ts'
 import { PART_NUMBERS } from './part.ts'
+import { FIRST_CLIENT_ID } from './significance.ts'
 import { decodeTrace } from './trace-codec.ts'
 
 /** What a link opens: a built-in scene or a recorded run. */
@@ -26,13 +27,14 @@ export class LinkError extends Error {
 const MAX_LINK_LENGTH = 100_000
 
 /** Action fields that hold strings. All others are numbers. */
-const STRING_FIELDS: readonly string[] = ['command', 'what', 'key', 'value']
+const STRING_FIELDS: readonly string[] = ['command', 'what', 'key', 'value', 'message']
 
 /**
  * Encodes a run as a URL fragment. Examples:
  *
  *     scene=figure-8
  *     part=3&servers=5&seed=7&t=1200&do=400.5,submit,0,x%3D1;900,crash,0
+ *     part=3&servers=3&seed=7&t=140&do=100,timeout,0;135,drop,1,0,RequestVoteReply,1
  *     part=1&servers=4&seed=7&mistake=half-is-enough&t=0
  *     part=1&servers=4&seed=7&t=0&do=100,timeout,1&change=q1YqS8wpTgUA
  *     part=5&servers=3&seed=7&mistake=lease-without-promise&lease=yes&t=0
@@ -134,7 +136,10 @@ function validateServerIds({ servers, actions }: Recording): void {
   const serverCount = Math.min(servers + addedCount, MAX_SERVERS)
   for (const action of actions) {
     const { server = 0, other = 0 } = action as { server?: number; other?: number }
-    const invalidId = [server, other].find((id) => id >= serverCount)
+    const ends = 'from' in action ? [action.from, action.to] : []
+    const invalidId = [server, other, ...ends].find(
+      (id) => id >= serverCount && id < FIRST_CLIENT_ID,
+    )
     if (invalidId === undefined) continue
     throw new LinkError(
       `server must be from 0 to ${serverCount - 1}, got "${invalidId}"`,

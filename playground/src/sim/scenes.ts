@@ -25,6 +25,17 @@ function healLinks(at: number, server: number, others: readonly number[]): Actio
   return others.map((other) => ({ do: 'mend', at, server, other }))
 }
 
+/** What opens without a link: a cluster that has a leader to crash and logs to compare. */
+export const OPENING: { readonly recording: Recording; readonly time: number } = {
+  recording: {
+    part: 3,
+    servers: 5,
+    seed: 1,
+    actions: [timeout(100, 0), submit(200, 0, 'a=1'), submit(300, 0, 'b=2')],
+  },
+  time: 500,
+}
+
 const FIRST_ELECTION: Scene = {
   id: 'first-election',
   title: 'A first election',
@@ -58,7 +69,7 @@ const FIRST_ELECTION: Scene = {
       at: 700,
       text:
         'Each heartbeat resets the timers before they expire. This continues until ' +
-        'the leader fails. Try it: select the leader and disconnect it.',
+        'the leader fails. Try it: disconnect the leader.',
     },
   ],
 }
@@ -119,7 +130,7 @@ const OLD_LEADER: Scene = {
     {
       at: 690,
       text:
-        'Server 0 is isolated but doesn’t know it. It accepted x=2, but can’t ' +
+        'Server 0 is disconnected but doesn’t know it. It accepted x=2, but can’t ' +
         'replicate the entry, so it can’t commit it.',
     },
     {

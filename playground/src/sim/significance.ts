@@ -3,7 +3,7 @@ import { isHeartbeat, rpcFamily } from 'tools/testlog/rpc'
 import type { PlayEvent } from './simulation.ts'
 
 /** The simulator assigns client IDs starting here. */
-const FIRST_CLIENT_ID = 100
+export const FIRST_CLIENT_ID = 100
 
 /** Whether an RPC is a client's request or the reply to one. */
 export function isClientRpc({ from, to }: { from: number; to: number }): boolean {

@@ -2,13 +2,12 @@ import type { UntimedAction } from '../sim/action.ts'
 import type { Playback } from '../sim/playback.ts'
 import type { Run } from '../sim/simulation.ts'
 import { type ControlActions, togglePlay } from './controls.ts'
-import type { ShortcutKey } from './keys.ts'
+import { isSupported, type ShortcutKey } from './keys.ts'
 
 export interface ShortcutActions extends ControlActions {
   /** Performs several actions in order, at the same instant. */
   readonly act: (...actions: readonly UntimedAction[]) => void
   readonly command: () => void
-  readonly showError: (text: string) => void
 }
 
 /** Our equivalent of RaftScope's shortcut for setting up diverging logs. */
@@ -23,6 +22,7 @@ export class Shortcuts {
   }
 
   press(key: ShortcutKey, { simulation }: Playback): void {
+    if (!shortcutWorks(key, simulation)) return
     const { change, act, command } = this.actions
     const handlers: Readonly<Record<ShortcutKey, () => void>> = {
       space: () => change(togglePlay),
@@ -30,12 +30,15 @@ export class Shortcuts {
       '←': () => change((playback) => playback.back()),
       '+': () => change((playback) => playback.faster()),
       '−': () => change((playback) => playback.slower()),
-      C: () => (simulation.part.hasLog ? command() : this.reportUnsupported('log')),
-      R: () => this.restartLeader(simulation),
+      C: command,
+      R: () => {
+        const server = simulation.leader as number
+        act({ do: 'crash', server }, { do: 'restart', server })
+      },
       T: () => act({ do: 'spread' }),
       A: () => act({ do: 'align' }),
       U: () => act({ do: simulation.isReliable ? 'unreliable' : 'reliable' }),
-      B: () => this.healAll(simulation),
+      B: () => act(...healingActions(simulation)),
       L: () => this.actions.loadScene(DIVERGING_LOGS_SCENE),
       F: () => change((playback) => playback.discardFutureActions()),
       '?': () => {
@@ -45,24 +48,13 @@ export class Shortcuts {
     }
     handlers[key]()
   }
+}
 
-  private restartLeader({ leader, part }: Run): void {
-    if (!part.lab.storage) this.reportUnsupported('disk')
-    else if (leader === null) this.actions.showError('There is no leader to restart.')
-    else {
-      const server = leader
-      this.actions.act({ do: 'crash', server }, { do: 'restart', server })
-    }
-  }
-
-  private healAll(simulation: Run): void {
-    const repairs = healingActions(simulation)
-    if (repairs.length > 0) this.actions.act(...repairs)
-  }
-
-  private reportUnsupported(feature: string): void {
-    this.actions.showError(`The servers in this part have no ${feature} yet.`)
-  }
+/** Whether pressing a key would do anything right now. */
+export function shortcutWorks(key: ShortcutKey, simulation: Run): boolean {
+  if (!isSupported(key, simulation.part)) return false
+  if (key === 'R') return simulation.leader !== null
+  return key !== 'B' || healingActions(simulation).length > 0
 }
 
 /** The actions that recover every server and heal the network. */

@@ -9,6 +9,8 @@ const ACTIONS = [
   'do=1,crash,0',
   'do=1,submit,0,%E0',
   'do=1,cut,0,9;2,mend,0,1',
+  'do=1,drop,0,1,RequestVote,1;2,delay,100,0,Put,1,50',
+  'do=1,delay,0,1,,',
   'do=;;,',
 ]
 const fragment = fc.oneof(

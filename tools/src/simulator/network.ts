@@ -44,6 +44,14 @@ const LATENCY_MS = [1, 5] as const
 
 type OnArrival = (args: Rpc['args']) => void
 
+/** Changes the fate of a message that has departed, but not yet arrived. */
+export interface Flight {
+  drop(): void
+  arriveIn(ms: number): void
+}
+
+export type OnTravel = (rpc: Rpc, delayMs: number, flight: Flight) => void
+
 /**
  * The network between the servers. Every request and reply passes through it, whether
  * simulated or sent over real sockets, so this is where network faults are injected.
@@ -65,7 +73,7 @@ export class Network {
   private readonly transport: Transport
   private readonly delaysOf: (rpc: Rpc) => readonly number[] | null
   private readonly onDrop: (rpc: Rpc, reason: string) => void
-  private readonly onDepart: (rpc: Rpc, delayMs: number) => void
+  private readonly onDepart: OnTravel | undefined
 
   constructor(options: {
     readonly clock: Clock
@@ -83,7 +91,7 @@ export class Network {
     readonly delaysOf?: ((rpc: Rpc) => readonly number[] | null) | undefined
     readonly onDrop: (rpc: Rpc, reason: string) => void
     /** Called when a message departs. It arrives unless its link is cut first. */
-    readonly onTravel?: ((rpc: Rpc, delayMs: number) => void) | undefined
+    readonly onTravel?: OnTravel | undefined
   }) {
     this.clock = options.clock
     this.random = options.random
@@ -91,7 +99,7 @@ export class Network {
     this.transport = options.transport ?? 'calls'
     this.delaysOf = options.delaysOf ?? (() => null)
     this.onDrop = options.onDrop
-    this.onDepart = options.onTravel ?? (() => {})
+    this.onDepart = options.onTravel
   }
 
   /** Isolates a server from all other nodes. */
@@ -233,10 +241,20 @@ export class Network {
   }
 
   private depart(rpc: Rpc, delayMs: number, finishDelivery: () => void): void {
-    this.onDepart(rpc, delayMs)
+    let timer: unknown
+    this.onDepart?.(rpc, delayMs, {
+      drop: () => {
+        this.clock.clearTimeout(timer)
+        this.onDrop(rpc, 'lost')
+      },
+      arriveIn: (ms) => {
+        this.clock.clearTimeout(timer)
+        timer = this.clock.setTimeout(finishDelivery, ms)
+      },
+    })
     // With no simulated delay, the only latency is the real socket's.
     if (delayMs === 0) finishDelivery()
-    else this.clock.setTimeout(finishDelivery, delayMs)
+    else timer = this.clock.setTimeout(finishDelivery, delayMs)
   }
 }
 

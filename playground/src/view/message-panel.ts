@@ -1,0 +1,87 @@
+import { describeCommand } from 'tools/testlog/command'
+import { informativeArgs } from 'tools/testlog/rpc'
+import { button, h } from 'tools/viz/page/dom'
+import type { UntimedAction } from '../sim/action.ts'
+import type { MessageId, MessageInFlight } from '../sim/traffic.ts'
+import { describeMessage, formatTime } from './format.ts'
+import { setText } from './svg.ts'
+
+/** One heartbeat interval, so a few presses outlast an election timeout. */
+const DELAY_MS = 100
+/** A snapshot chunk, for one, is too long to show. */
+const MAX_VALUE_LENGTH = 200
+
+/** The selected message's fields, and the buttons that drop or delay it. */
+export class MessagePanel {
+  readonly element = h('section', {
+    class: 'message',
+    'aria-label': 'The selected message',
+    tabindex: -1,
+    hidden: true,
+  })
+  private readonly title = h('h3')
+  private readonly arrival = h('span', { class: 'time' })
+  private readonly fieldList = h('dl', { class: 'facts' })
+  private message: MessageInFlight | null = null
+
+  constructor(actions: {
+    readonly act: (action: UntimedAction) => void
+    /** Selects another message, which may be hidden behind this one. */
+    readonly selectNext: (id: MessageId) => void
+    readonly close: () => void
+  }) {
+    const messageButton = (label: string, onPress: (id: MessageId) => void) =>
+      button(label, () => this.message && onPress(this.message.id))
+    this.element.append(
+      h('div', { class: 'head' }, this.title, this.arrival),
+      this.fieldList,
+      h(
+        'div',
+        { class: 'row' },
+        messageButton('Drop', (id) => actions.act({ do: 'drop', ...id })),
+        messageButton(`Delay ${DELAY_MS} ms`, (id) =>
+          actions.act({ do: 'delay', ...id, ms: DELAY_MS }),
+        ),
+        messageButton('Next message', actions.selectNext),
+        button('Close', actions.close),
+      ),
+    )
+    this.element.addEventListener('keydown', ({ key }) => {
+      if (key === 'Escape') actions.close()
+    })
+  }
+
+  /** Brings the panel into view, and its buttons within reach of the Tab key. */
+  reveal(): void {
+    const { element } = this
+    element.scrollIntoView({ block: 'nearest' })
+    if (!element.matches(':focus-within')) element.focus({ preventScroll: true })
+  }
+
+  render(message: MessageInFlight | null, now: number): void {
+    this.element.hidden = message === null
+    if (message)
+      setText(this.arrival, `arrives in ${formatTime(message.arrivesAt - now)}`)
+    if (message === this.message) return
+    this.message = message
+    if (!message) return
+    setText(this.title, describeMessage(message))
+    this.fieldList.replaceChildren(
+      ...Object.entries(informativeArgs(message.rpc)).map(([name, value]) =>
+        h('div', {}, h('dt', {}, name), h('dd', {}, formatField(name, value))),
+      ),
+    )
+  }
+}
+
+function formatField(name: string, value: unknown): string {
+  const text =
+    name === 'entries' && Array.isArray(value)
+      ? `[${value.map(formatEntry).join(', ')}]`
+      : (JSON.stringify(value) ?? 'undefined')
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text
+}
+
+function formatEntry(entry: { term?: number; command?: unknown } | null): string {
+  return `${describeCommand(entry?.command)} t${entry?.term}`
+}
