@@ -2,7 +2,8 @@ import { describeCommand } from 'tools/testlog/command'
 import { informativeArgs } from 'tools/testlog/rpc'
 import { button, h } from 'tools/viz/page/dom'
 import type { UntimedAction } from '../sim/action.ts'
-import type { MessageId, MessageInFlight } from '../sim/traffic.ts'
+import type { Playback } from '../sim/playback.ts'
+import { findInFlight, type MessageId, type MessageInFlight } from '../sim/traffic.ts'
 import { describeMessage, formatTime } from './format.ts'
 import { setText } from './svg.ts'
 
@@ -22,14 +23,19 @@ export class MessagePanel {
   private readonly title = h('h3')
   private readonly arrival = h('span', { class: 'time' })
   private readonly fieldList = h('dl', { class: 'facts' })
+  private readonly onFocusLost: () => void
+  /** Null once the message has arrived or is lost. */
+  selected: MessageId | null = null
   private message: MessageInFlight | null = null
+  /** The next message in flight, which may be hidden behind the selected one. */
+  private next: MessageId | null = null
 
   constructor(actions: {
     readonly act: (action: UntimedAction) => void
-    /** Selects another message, which may be hidden behind this one. */
-    readonly selectNext: (id: MessageId) => void
-    readonly close: () => void
+    readonly select: (id: MessageId | null) => void
+    readonly onFocusLost: () => void
   }) {
+    this.onFocusLost = actions.onFocusLost
     const messageButton = (label: string, onPress: (id: MessageId) => void) =>
       button(label, () => this.message && onPress(this.message.id))
     this.element.append(
@@ -42,12 +48,12 @@ export class MessagePanel {
         messageButton(`Delay ${DELAY_MS} ms`, (id) =>
           actions.act({ do: 'delay', ...id, ms: DELAY_MS }),
         ),
-        messageButton('Next message', actions.selectNext),
-        button('Close', actions.close),
+        button('Next message', () => actions.select(this.next)),
+        button('Close', () => actions.select(null)),
       ),
     )
     this.element.addEventListener('keydown', ({ key }) => {
-      if (key === 'Escape') actions.close()
+      if (key === 'Escape') actions.select(null)
     })
   }
 
@@ -58,12 +64,25 @@ export class MessagePanel {
     if (!element.matches(':focus-within')) element.focus({ preventScroll: true })
   }
 
-  render(message: MessageInFlight | null, now: number): void {
-    this.element.hidden = message === null
-    if (message)
+  render({ subject, simulation }: Playback): void {
+    const id = this.selected
+    // With two clusters, a message may be in flight in only one of them.
+    const isInSubject = id && !subject.isOver && findInFlight(subject.inFlight, id)
+    const { inFlight, now } = isInSubject ? subject : simulation
+    const message = (id && findInFlight(inFlight, id)) ?? null
+    this.selected = message?.id ?? null
+    if (message) {
+      const live = inFlight.filter(({ lostAt }) => lostAt === null)
+      this.next = live[(live.indexOf(message) + 1) % live.length]?.id ?? null
       setText(this.arrival, `arrives in ${formatTime(message.arrivesAt - now)}`)
-    if (message === this.message) return
+    }
+    if (message !== this.message) this.show(message)
+  }
+
+  private show(message: MessageInFlight | null): void {
     this.message = message
+    if (!message && this.element.matches(':focus-within')) this.onFocusLost()
+    this.element.hidden = message === null
     if (!message) return
     setText(this.title, describeMessage(message))
     this.fieldList.replaceChildren(

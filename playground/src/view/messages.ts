@@ -120,6 +120,7 @@ const circle = (r: number) =>
 // Each kind of message has its own shape, so that color is never the only cue.
 const VOTE_REQUEST = { classes: 'vote request', path: DIAMOND, sign: '?' }
 const VOTE = { classes: 'vote reply', path: DIAMOND, sign: '✓' }
+const DENIAL = { ...VOTE, sign: '✗' }
 const HEARTBEAT = { classes: 'append request', path: circle(6), sign: '' }
 const ENTRIES = { classes: 'append request', path: circle(11), sign: '2' }
 const SUCCESS = { classes: 'append reply', path: circle(6), sign: '' }
@@ -145,7 +146,7 @@ function messageStyle(rpc: Rpc): MessageStyle {
   }
   if (family === 'vote') {
     if (kind === 'request') return VOTE_REQUEST
-    return args.voteGranted === true ? VOTE : { ...VOTE, sign: '✗' }
+    return args.voteGranted === true ? VOTE : DENIAL
   }
   if (kind === 'reply') return args.success === true ? SUCCESS : REJECTION
   const entryCount = Array.isArray(args.entries) ? args.entries.length : 0
@@ -174,11 +175,13 @@ export function legendItems({ hasLog, lab }: Part): HTMLElement[] {
     item('election timer', svg('circle', ring)),
     message('vote request', VOTE_REQUEST),
     message('vote', VOTE),
+    message('denied', DENIAL),
     message('heartbeat', HEARTBEAT),
     ...(hasLog ? [message('entries', ENTRIES)] : []),
     message('reply', SUCCESS),
     message('rejection', REJECTION),
     ...(lab.clients ? [message('client or other RPC', OTHER)] : []),
     message('lost', LOST),
+    h('li', { class: 'note' }, 'Click a server, message or link.'),
   ]
 }

@@ -1,0 +1,34 @@
+import { button, h } from 'tools/viz/page/dom'
+import type { PlayEvent, Run } from '../sim/simulation.ts'
+import { describeEvent } from './format.ts'
+import { setText } from './svg.ts'
+
+/** The latest event that someone watching from the back of the room should know of. */
+export class Headline {
+  private readonly text = h('span')
+  readonly element = h('p', { class: 'news' }, this.text)
+  private readonly whyButton: HTMLButtonElement | undefined
+  private event: PlayEvent | undefined
+
+  /** @param explain omitted if the page has no explanations. */
+  constructor(explain?: (event: PlayEvent) => void) {
+    if (!explain) return
+    this.whyButton = button('Why?', () => this.event && explain(this.event))
+    this.element.append(this.whyButton)
+  }
+
+  render({ events, ids }: Run): void {
+    this.event = events.findLast(isNotable)
+    const waiting = `${ids.length} servers are waiting for a leader`
+    setText(this.text, this.event ? describeEvent(this.event) : waiting)
+    // A fault is the user's own doing.
+    this.whyButton?.toggleAttribute('hidden', (this.event?.event ?? 'fault') === 'fault')
+  }
+}
+
+/** What followers do in response would crowd out the election or commit itself. */
+function isNotable({ event, role, was }: PlayEvent): boolean {
+  if (event === 'role') return role !== 'Follower' || was === 'Leader'
+  if (event === 'commit') return role === 'Leader'
+  return event === 'fault' || event === 'submit' || event === 'truncate'
+}
