@@ -145,6 +145,8 @@ pageTest(
     await expect
       .poll(() => card(page, secondLeader).textContent(), LONG_WAIT)
       .toContain('is down')
+    const offered = card(page, secondLeader).locator('.do button:enabled')
+    expect(await offered.allTextContents()).toEqual(['Restart', 'Remove'])
     const thirdLeader = await waitForLeader(page, secondLeader)
     expect(
       await sendUntilDone(page, { op: 'get', key: 'color', serverId: thirdLeader }),

@@ -1,4 +1,5 @@
 import { button, h } from '../../viz/page/dom.ts'
+import { usableControls } from '../controls.ts'
 import type { MembershipState } from '../membership.ts'
 import type { ServerView } from '../page-data.ts'
 
@@ -86,8 +87,7 @@ export class ServerCard {
     )
   }
 
-  /** @param others the server's peers. */
-  show(server: ServerView, others: readonly number[]): void {
+  show(server: ServerView, peers: readonly ServerView[]): void {
     this.latestView = server
     const { condition, status, isBlocked, address, pid, standing } = server
     const isDown = condition === 'is down' || condition === 'is gone'
@@ -106,10 +106,12 @@ export class ServerCard {
     setLabel(this.killButton, isDown ? 'Restart' : 'Kill −9')
     setLabel(this.pauseButton, condition === 'stands still' ? 'Resume' : 'Pause')
     setLabel(this.isolateButton, isBlocked ? 'Reconnect' : 'Isolate')
-    this.pauseButton.disabled = isDown
-    this.isolateButton.disabled = condition !== 'runs'
-    this.transferButton.disabled = standing !== 'member' || role === 'Leader'
-    this.removeButton.disabled = standing !== 'member'
+    const usable = usableControls(server, peers)
+    this.pauseButton.disabled = !usable.pauseOrResume
+    this.isolateButton.disabled = !usable.isolateOrReconnect
+    this.transferButton.disabled = !usable.makeLeader
+    this.removeButton.disabled = !usable.remove
+    const others = peers.map(({ id }) => id)
     this.cutRow.show(server.id, { others, faultyPeers: server.cutTo, act: this.act })
     this.delayRow.show(server.id, { others, faultyPeers: server.slowTo, act: this.act })
   }
