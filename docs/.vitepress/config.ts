@@ -2,16 +2,16 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { mistakes } from 'playground/mistakes'
 import { type DefaultTheme, defineConfig } from 'vitepress'
+import { ROOT } from '../../tools/src/cli/root.ts'
 import { headingAnchor } from '../../tools/src/markdown/anchor.ts'
 import { renderFence } from './code-blocks.ts'
 import { addGeneratedLinks, type State } from './generated-links.ts'
 import { GeneratedPages } from './generated-pages.ts'
+import { findRepository, showCloneCommands } from './repository.ts'
+import { anchorGlossaryEntries, miniSearch } from './search.ts'
 import { sharedFiles } from './shared-files.ts'
-import { DOCS_DIR, searchSections, sourcePageFor } from './source-pages.ts'
+import { DOCS_DIR, sourcePageFor } from './source-pages.ts'
 import { withoutNode } from './without-node.ts'
-
-/** Returning undefined makes VitePress split by headings, though its types forbid it. */
-const DEFAULT_SECTIONS = undefined as unknown as []
 
 const TITLE = 'Raft in TypeScript'
 
@@ -60,6 +60,7 @@ const REFERENCE = [
 ]
 
 const generatedPages = new GeneratedPages()
+const repository = findRepository(ROOT, process.env)
 
 export default defineConfig({
   title: TITLE,
@@ -78,6 +79,8 @@ export default defineConfig({
     anchor: { slugify: headingAnchor },
     highlight: renderFence,
     config: (md) => {
+      anchorGlossaryEntries(md)
+      if (repository) showCloneCommands(md, repository)
       md.core.ruler.push('source-links', linkToSource)
       md.core.ruler.push('pictures', makeImagesFocusable)
       md.core.ruler.push('generated-links', (state) => {
@@ -92,41 +95,23 @@ export default defineConfig({
       { text: 'Reference', link: firstLink(REFERENCE) },
       { text: 'Puzzles', link: '/puzzles' },
       { text: 'Playground', link: '/playground' },
+      ...(repository ? [{ text: 'Code', link: repository.page }] : []),
     ],
     sidebar: [
       { text: 'Tutorial', items: existingPages(CHAPTERS) },
       { text: 'Guides', items: existingPages(GUIDES) },
       { text: 'Reference', items: existingPages(REFERENCE) },
     ],
-    search: {
-      provider: 'local',
-      options: {
-        miniSearch: {
-          // Source pages have no headings, so search indexes them by definition.
-          _splitIntoSections: (file) => searchSections(file) ?? DEFAULT_SECTIONS,
-        },
-      },
-    },
+    search: { provider: 'local', options: { miniSearch } },
     outline: { level: [2, 3] },
     docFooter: { prev: 'Previous', next: 'Next' },
   },
   vite: {
     plugins: [withoutNode(), sharedFiles(), mistakes(), generatedPages.plugin()],
-    // Pre-bundled, so that an open page doesn't reload when they are first imported.
+    // The dev server reloads the page whenever it meets a new dependency, so it looks for
+    // them all at startup. Its scan follows imports, but not `new Worker()`.
     optimizeDeps: {
-      include: [
-        ...['commands', 'lang-javascript', 'language', 'state', 'view'].map(
-          (name) => `playground > @codemirror/${name}`,
-        ),
-        ...[
-          '@lezer/highlight',
-          'buffer/',
-          'crc-32',
-          'diff',
-          'sucrase',
-          'tools > pino',
-        ].map((name) => `playground > ${name}`),
-      ],
+      entries: ['.vitepress/theme/index.ts', '../playground/src/**/*worker.ts'],
     },
     // The parts' code is built as is: minified code would be a different program.
     build: {

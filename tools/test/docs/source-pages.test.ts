@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import {
   renderSourcePage,
+  searchSections,
   sourcePageFor,
   sourcePages,
 } from '../../../docs/.vitepress/source-pages.ts'
@@ -26,6 +27,13 @@ test('a listing links to files that have a page, and names the rest', () => {
   }
   const gallery = renderSourcePage({ file: 'tools/gallery', slug: 'tools-gallery' })
   expect(gallery).toMatch(/^- `[\w.-]+`$/m)
+})
+
+test('search skips a definition that is unchanged from the previous part', () => {
+  const names = (part: string) =>
+    searchSections(`source/${part}-src-raft-ts.md`)?.map(({ titles }) => titles.at(-1))
+  expect(names('part2')).toContain('commitUpTo')
+  expect(names('part4')).not.toContain('commitUpTo')
 })
 
 test('heading anchors match the ones that code hosts generate', () => {

@@ -14,7 +14,11 @@ export async function serveSite(
 ): Promise<{ address: string; close: () => Promise<void> }> {
   await execa(VITEPRESS, ['build', 'docs', '--outDir', folder], {
     cwd: ROOT,
-    env: { DOCS_BASE: BASE },
+    env: {
+      DOCS_BASE: BASE,
+      GITHUB_SERVER_URL: 'https://example.org',
+      GITHUB_REPOSITORY: 'class/raft',
+    },
   })
   const server = await preview({
     configFile: false,
