@@ -32,7 +32,7 @@ interface Options extends PortOptions {
 const HELP = `
 The servers listen on 127.0.0.1:8000 and up if those ports are free, which is where
 ./raft.sh looks by default. The page shows them live. From there you can kill, restart,
-pause or isolate a server, cut or delay a link in one direction, and save the run. In
+pause or disconnect a server, cut or delay a link in one direction, and save the run. In
 parts with membership changes, you can also add and remove servers and transfer
 leadership. Ctrl-C stops the servers.
 

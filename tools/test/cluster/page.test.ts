@@ -131,11 +131,11 @@ pageTest(
       }),
     ).toMatch(/^doneput color blueversion \d+/)
 
-    await press(page, first, 'Isolate')
+    await press(page, first, 'Disconnect')
     const secondLeader = await waitForLeader(page, first)
     await expect
       .poll(() => card(page, first).textContent(), LONG_WAIT)
-      .toContain('isolated')
+      .toContain('disconnected')
     expect(
       await sendUntilDone(page, { op: 'get', key: 'color', serverId: secondLeader }),
     ).toMatch(/^doneget color"blue"/)

@@ -105,7 +105,7 @@ export class ServerCard {
     )
     setLabel(this.killButton, isDown ? 'Restart' : 'Kill −9')
     setLabel(this.pauseButton, condition === 'stands still' ? 'Resume' : 'Pause')
-    setLabel(this.isolateButton, isBlocked ? 'Reconnect' : 'Isolate')
+    setLabel(this.isolateButton, isBlocked ? 'Reconnect' : 'Disconnect')
     const usable = usableControls(server, peers)
     this.pauseButton.disabled = !usable.pauseOrResume
     this.isolateButton.disabled = !usable.isolateOrReconnect
@@ -180,7 +180,7 @@ function describeState({ condition, ending, status, isBlocked }: ServerView): st
   if (condition === 'stands still') return 'is paused'
   if (!status) return 'is starting'
   const { role, term } = status
-  return `${role}, term ${term}${isBlocked ? ', isolated' : ''}`
+  return `${role}, term ${term}${isBlocked ? ', disconnected' : ''}`
 }
 
 function definitionPair(name: string, value: number | undefined): HTMLElement[] {
