@@ -84,7 +84,9 @@ export class MessageLayer {
     const body = svg('g', { class: 'at' }, ...drawShape(style))
     if (onSelect && message.lostAt === null) {
       body.prepend(svg('circle', { r: TARGET_RADIUS, class: 'target' }))
-      body.setAttribute('aria-label', describeMessage(message))
+      // Voice control needs the visible sign in the name.
+      const words = [describeMessage(message), style.sign].filter(Boolean)
+      body.setAttribute('aria-label', words.join(', '))
       makeButton(body, () => onSelect(message.id))
       // By the end of a click, the message has moved on.
       body.addEventListener('mousedown', () => onSelect(message.id))
