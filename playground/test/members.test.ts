@@ -59,6 +59,15 @@ test('leadership transfers to the chosen server', async () => {
   expect(simulation.leader).toBe(2)
 })
 
+test.each(['crash', 'pause', 'disconnect'] as const)(
+  'after a %s, a server can be removed but not made leader',
+  async (fault) => {
+    const simulation = await clusterWithLeader()
+    await actAndWait(simulation, { do: fault, server: 2 }, 0)
+    expect(simulation.changesAt(2)).toMatchObject({ canRemove: true, canLead: false })
+  },
+)
+
 test('membership actions do nothing in parts without membership changes', async () => {
   const simulation = newSimulation(6)
   expect(simulation.changesAt(0)).toBeNull()
