@@ -57,10 +57,6 @@ export {
   MAX_NESTING_DEPTH,
 } from '../src/viz/read/limits.ts'
 export {
-  /** @deprecated */
-  LineUnwrapper as Wrapping,
-} from '../src/viz/read/line-unwrapper.ts'
-export {
   type Fields,
   /** @deprecated */
   invalidEventReason as whyNoEvent,
@@ -73,11 +69,6 @@ export {
 } from '../src/viz/read/ndjson.ts'
 export {
   /** @deprecated */
-  PrefixStripper as Prefix,
-  PrefixStripper,
-} from '../src/viz/read/prefix.ts'
-export {
-  /** @deprecated */
   RunRegistry as Runs,
   RunRegistry,
   /** @deprecated */
@@ -88,6 +79,10 @@ export {
   /** @deprecated */
   UnrecognizedFile as OtherFile,
 } from '../src/viz/read/unrecognized-file.ts'
+export {
+  /** @deprecated */
+  LineUnwrapper as Wrapping,
+} from '../src/viz/read/unwrap/terminal-wraps.ts'
 export {
   type ColumnSpec,
   type FaultSpan,
@@ -216,3 +211,8 @@ export {
   /** @deprecated */
   shortLabel as shortTextOf,
 } from '../src/viz/write/short-labels.ts'
+export {
+  /** @deprecated */
+  PrefixStripper as Prefix,
+  PrefixStripper,
+} from './viz-wrappers.ts'

@@ -1,10 +1,8 @@
 import { LIVE_LOG, TEST_LOG } from './cluster/native-events.ts'
 import type { FormatOptions, LogFormat } from './formats/format.ts'
 import { FORMATS, SPECIFIC_FORMATS } from './formats/index.ts'
-import { json } from './formats/json.ts'
-import { pattern } from './formats/pattern.ts'
+import { CLOCK, DAY } from './formats/timestamp.ts'
 import type { Fields } from './ndjson.ts'
-import { looksLikeFormat } from './unwrap/embedded.ts'
 
 /** How many lines to sample after the first recognized one, in case a better match follows. */
 const SPECIFIC_SAMPLE_LINES = 200
@@ -19,7 +17,7 @@ const TEST_OUTPUT =
 const GO_ORIGINAL_LINE =
   /:\d\d(?:\.\d+)? (?:\S+\.go:\d+: )?\[(?:TEST\] |kv \d+\] |\d+\] (?:election timer started \(|listening at |becomes (?:Follower with term=|Candidate \(currentTerm=|Leader; term=|Dead)|(?:RequestVote|AppendEntries): \{Term:))/
 /** The layout of the Go original, which its forks fill with their own messages. */
-const GO_LAYOUT = /(?<!\d{4}[-/]\d\d[-/]\d\d[ T])\d\d:\d\d:\d\d(?:\.\d+)? \[\d+\]/
+const GO_LAYOUT = new RegExp(String.raw`(?<!${DAY}[ T])${CLOCK} \[\d+\]`)
 const GO_TEST_LINE = /=== RUN |--- (?:PASS|FAIL|SKIP): /
 const COURSE_TEST_LINE = /^Test(?: \(\d[A-Z]\))?: /
 
@@ -54,18 +52,14 @@ export class FormatDetector {
   add(text: string, fields: Fields | null): void {
     const { options } = this
     this.bestFormat = FORMATS.find(
-      (format) =>
-        format === this.bestFormat || looksLikeFormat(format, text, fields, options),
+      (format) => format === this.bestFormat || format.recognizes(text, fields, options),
     )
     const prefix = text.slice(0, SEARCHED_CHARACTERS)
     this.hasGoLayout ||= !fields && GO_LAYOUT.test(prefix)
     this.hasGoTest ||= GO_TEST_LINE.test(prefix)
     this.hasCourseTest ||= COURSE_TEST_LINE.test(prefix)
     if (this.format) this.sampledCount += 1
-    const hasMappedField = Object.values(options.fields ?? {}).some(
-      (name) => fields?.[name] !== undefined,
-    )
-    if (this.bestFormat === pattern || (this.bestFormat === json && hasMappedField))
+    if (this.bestFormat?.isRequested?.(fields, options))
       this.confirmedFormat = this.bestFormat
     else if (TEST_FIELD.test(text) && TIME_FIELD.test(text)) {
       this.confirmedFormat = text.startsWith('data:') ? LIVE_LOG : TEST_LOG

@@ -1,6 +1,7 @@
 import type { RunEvent, SourceLocation } from '../shared/event.ts'
 import type { RunStatus } from '../shared/page-format.ts'
 import type { RunSink } from './runs.ts'
+import { DayCounter } from './unwrap/wrapper-time.ts'
 
 export interface GoLine {
   readonly text: string
@@ -20,7 +21,6 @@ interface PendingRow {
 
 const MESSAGE_LINE = /^\s+\S+\.go:\d+:(?: |$)/
 const CONTINUATION = /^ {4}/
-const DAY_MS = 24 * 60 * 60 * 1000
 const MAX_PENDING_ROWS = 50_000
 /** How many lines other goroutines may print between `log.Fatal` and the exit. */
 const MAX_ROWS_AFTER_FATAL = 5
@@ -43,7 +43,7 @@ export class GoRun {
   private lastUntagged: { text: string; row: number } | null = null
   private rowCount = 0
   private time: number | null = null
-  private daysElapsed = 0
+  private readonly days = new DayCounter()
 
   constructor(sink: RunSink) {
     this.sink = sink
@@ -59,13 +59,9 @@ export class GoRun {
     return other === this || other.name.startsWith(`${this.name}/`)
   }
 
-  /** Treats a backward jump of more than 12 hours as passing midnight. */
   setTimeOfDay(ms: number): void {
-    if (ms + this.daysElapsed * DAY_MS < (this.time ?? 0) - DAY_MS / 2)
-      this.daysElapsed += 1
-    const isFirst = this.time === null
-    const time = ms + this.daysElapsed * DAY_MS
-    if (isFirst) this.pending = this.pending.map((row) => ({ ...row, time }))
+    const time = this.days.add(ms)
+    if (this.time === null) this.pending = this.pending.map((row) => ({ ...row, time }))
     this.time = time
   }
 

@@ -1,12 +1,15 @@
 import type { SourceLocation } from '../shared/event.ts'
 import { escapeControlChars, shorten } from '../shared/text.ts'
+import { CLOCK, DAY, parseTimestamp } from './formats/timestamp.ts'
 import { GoCluster, GoProcess } from './go-cluster.ts'
 import { type GoLine, GoRun } from './go-run.ts'
 import type { RunRegistry } from './runs.ts'
 
 /** The header of Go's `log` package (date, time, file), and the rest of the line. */
-const LOG_LINE =
-  /^(\d{4}\/\d\d\/\d\d )?(\d\d):(\d\d):(\d\d(?:\.\d+)?) (\S+\.go:\d+: )?(.*)$/s
+const LOG_LINE = new RegExp(
+  String.raw`^(${DAY}[T ])?(${CLOCK}) (\S+\.go:\d+: )?(.*)$`,
+  's',
+)
 const TAGGED_LINE = /^\[([^\]]*)\] ?(.*)$/s
 const KNOWN_TAG = /^(?:(?:kv |client)?\d+|TEST)$/
 const TEST_MARKER = /^=== (RUN|CONT|NAME|PAUSE)(?:\s+(.*))?$/
@@ -127,15 +130,15 @@ export class GoTestReader {
   }
 
   private handleLogLine(line: GoLine): boolean {
-    const [, date, hours, minutes, seconds, file, rest] = LOG_LINE.exec(line.text) ?? []
-    if (rest === undefined) return false
-    const [, tag, text = ''] = TAGGED_LINE.exec(rest) ?? []
+    const [, date, clock, file, rest = ''] = LOG_LINE.exec(line.text) ?? []
+    const timeOfDay = parseTimestamp(clock)?.time
+    const [, tag = '', text] = TAGGED_LINE.exec(rest) ?? []
     // Libraries use the default header too, with tags such as [INFO].
-    const isEvent = tag !== undefined && (!(date || file) || KNOWN_TAG.test(tag))
-    if (!isEvent && !this.current) return false
+    const isEvent =
+      text !== undefined && (KNOWN_TAG.test(tag) || (this.current && !(date || file)))
+    if (timeOfDay === undefined || (!isEvent && !this.current)) return false
     const run = this.activeRun() ?? this.begin(NO_TEST)
-    const secondOfDay = (Number(hours) * 60 + Number(minutes)) * 60 + Number(seconds)
-    run.setTimeOfDay(Math.round(secondOfDay * 1e6) / 1000)
+    run.setTimeOfDay(Math.round(timeOfDay * 1000) / 1000)
     this.markInterleaved(run)
     if (isEvent) {
       const cluster = this.clusterOf(run)

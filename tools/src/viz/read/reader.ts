@@ -52,7 +52,10 @@ export async function readLog(
     if (!options.collector)
       demux.notes.push(...(await finishStandalone(collector, options)))
   }
-  return { notes: [...new Set(demux.notes)], other: demux.other.describe() }
+  return {
+    notes: [...new Set([...unwrapper.notes(), ...demux.notes])],
+    other: demux.other.describe(),
+  }
 }
 
 async function finishStandalone(

@@ -4,11 +4,10 @@ import {
   type ServerLog,
   type SkipHandler,
 } from './cluster/format-reader.ts'
-import { LIVE_LOG, NativeEventRouter, TEST_LOG } from './cluster/native-events.ts'
+import { NativeEventRouter, TEST_LOG } from './cluster/native-events.ts'
 import type { Segment } from './cluster/track.ts'
 import { FormatDetector } from './detect.ts'
 import type { FormatOptions } from './formats/format.ts'
-import { chooseGroup, json } from './formats/json.ts'
 import { invalidEventReason } from './ndjson.ts'
 import type { RunRegistry } from './runs.ts'
 import { TestLogReader } from './test-log.ts'
@@ -82,11 +81,8 @@ export class LogStream {
   }
 
   flush(): void {
-    if (!this.reader) return
-    const batch = this.lines.splice(0)
-    const lines =
-      this.detector.format === LIVE_LOG ? batch.flatMap(withoutEventFraming) : batch
-    for (const line of lines) this.reader.take(line, lines)
+    const { reader } = this
+    if (reader) for (const line of this.lines.splice(0)) reader.take(line)
   }
 
   finish(): Segment[] {
@@ -122,14 +118,14 @@ export class LogStream {
     const origin = { file }
     const { runs, onSkip, hasSiblings = false } = options
     const { format = TEST_LOG } = this.detector
-    if (format === json) {
-      const sample = this.lines.map(({ bytes }) => decodeLine(bytes).fields ?? {})
-      return new FormatReader(origin, json, {
-        ...options,
-        group: chooseGroup(sample, options, groups),
-      })
+    if (typeof format !== 'string') {
+      const group = format.chooseGroup?.(
+        this.lines.map(({ bytes }) => decodeLine(bytes).fields ?? {}),
+        options,
+        groups,
+      )
+      return new FormatReader(origin, format, { ...options, group })
     }
-    if (typeof format !== 'string') return new FormatReader(origin, format, options)
     const events = new NativeEventRouter(
       origin,
       runs,
@@ -139,12 +135,4 @@ export class LogStream {
     )
     return new TestLogReader({ file, runs, events, other, onSkip })
   }
-}
-
-/** A saved /log stream consists of server-sent events and comments. */
-function withoutEventFraming(line: InputLine): InputLine[] {
-  const [prefix = ''] = /^(?:data: ?|:)/.exec(line.bytes.toString('latin1', 0, 6)) ?? []
-  return prefix === ':'
-    ? []
-    : [{ ...line, bytes: prefix ? line.bytes.subarray(prefix.length) : line.bytes }]
 }

@@ -1,12 +1,11 @@
 /** hashicorp/raft identifies a server by its address, which another pod may get later. */
-import { hashicorp } from '../formats/hashicorp.ts'
 import { groupBy } from './group-by.ts'
 import { rotationStem, siblingLocation } from './names.ts'
 import type { Segment, Track } from './track.ts'
 
 /** Identifies each server by its name instead, wherever the logs tie the two together. */
 export function replaceAddresses(segments: readonly Segment[]): void {
-  const hashicorpLogs = segments.filter(({ format }) => format === hashicorp.name)
+  const hashicorpLogs = segments.filter(({ logFormat }) => logFormat?.hasAddresses)
   const logs = [
     ...groupBy(
       hashicorpLogs,

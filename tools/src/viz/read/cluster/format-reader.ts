@@ -8,18 +8,18 @@ import type {
 } from '../formats/format.ts'
 import { SPECIFIC_FORMATS } from '../formats/index.ts'
 import type { JsonOptions } from '../formats/json.ts'
+import { DAY_MS } from '../formats/timestamp.ts'
 import { type Fields, invalidEventReason, parseObject } from '../ndjson.ts'
 import { plainText } from '../plain-text.ts'
 import { ROLE_CHANGE } from '../unrecognized-file.ts'
 import { findMessage } from '../unwrap/embedded.ts'
 import type { InputLine } from '../unwrap/layer.ts'
-import { WrapperClock, type WrapperTime } from '../unwrap/wrapper-time.ts'
+import { DayCounter, WrapperClock, type WrapperTime } from '../unwrap/wrapper-time.ts'
 import { OrderMonitor } from './order-monitor.ts'
 import type { ParsedLine } from './record-buffer.ts'
 import { SegmentBuilder } from './segments.ts'
 import { type LogOrigin, type Segment, serverIds } from './track.ts'
 
-const DAY_MS = 24 * 60 * 60 * 1000
 /** How long to wait for a line that relates the wrapper's clock to the log's. */
 const MAX_UNSTAMPED_LINES = 1000
 const MAX_QUOTED_CHARACTERS = 300
@@ -82,7 +82,13 @@ export function createSegmentBuilder(
   format: LogFormat,
 ): SegmentBuilder {
   const isGeneric = !SPECIFIC_FORMATS.includes(format)
-  return new SegmentBuilder({ origin, format: format.name, isGeneric, test: undefined })
+  return new SegmentBuilder({
+    origin,
+    format: format.name,
+    logFormat: format,
+    isGeneric,
+    test: undefined,
+  })
 }
 
 /** A line's own bytes would retain a whole chunk of input. */
@@ -100,8 +106,7 @@ export class FormatReader {
   private readonly onSkip: SkipHandler
   private readonly clock = new WrapperClock()
   private readonly unstampedLines: (ParsedLine & { time: WrapperTime })[] = []
-  private lastTime = 0
-  private dayOffset = 0
+  private readonly days = new DayCounter()
   private hasEvents = false
   /** The first line that looks like a change of role, but wasn't read as one. */
   private missedRoleLine: ParsedLine | undefined
@@ -184,15 +189,9 @@ export class FormatReader {
     this.builder.add(line)
   }
 
-  /** A time of day that falls by half a day has passed midnight. */
   private withDayOffset(record: LogRecord): LogRecord {
-    const { time } = record
-    if (time === undefined || time >= DAY_MS) return record
-    this.dayOffset += Math.round((this.lastTime - time) / DAY_MS)
-    this.dayOffset = Math.max(0, this.dayOffset)
-    this.lastTime = time
-    return this.dayOffset === 0
-      ? record
-      : { ...record, time: time + this.dayOffset * DAY_MS }
+    const { time = DAY_MS } = record
+    const fullTime = time < DAY_MS ? this.days.add(time) : time
+    return fullTime === time ? record : { ...record, time: fullTime }
   }
 }

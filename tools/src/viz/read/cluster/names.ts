@@ -1,9 +1,12 @@
 /** Names servers and timelines, and assigns each server a column. */
 import { basename, dirname, resolve } from 'node:path'
+import { DAY } from '../formats/timestamp.ts'
 import { groupBy } from './group-by.ts'
 import { type LogOrigin, type Segment, serverIds } from './track.ts'
 
-const ROTATION_SUFFIX = /[-_.](?:\d{8,}|\d{4}-\d\d-\d\d[\dT:._-]*|old|prev|previous)$/
+const ROTATION_SUFFIX = new RegExp(
+  String.raw`[-_.](?:\d{8,}|${DAY}[\dT:._-]*|old|prev|previous)$`,
+)
 const EXTENSION = /\.(?:log|txt|out|jsonl?|ndjson)(?:[-.][^/\\]*)?$/
 
 /** The directory or combined log in which a stream's siblings are likely to be. */

@@ -6,7 +6,7 @@ import { EventConverter } from './events.ts'
 import { groupSegments } from './group.ts'
 import { mergeSegments } from './merge.ts'
 import { identifyServers, ServerNumbers, timelineName } from './names.ts'
-import { LIVE_LOG, TEST_LOG } from './native-events.ts'
+import { TEST_LOG } from './native-events.ts'
 import { splitRecreated } from './recreated.ts'
 import type { Segment } from './track.ts'
 
@@ -49,8 +49,7 @@ async function addTimeline(
   runs: RunRegistry,
   drain: () => Promise<void>,
 ): Promise<number> {
-  const format = group[0]?.format
-  const isNative = format === TEST_LOG || format === LIVE_LOG
+  const isNative = !group[0]?.logFormat
   const run = runs.begin(name, isNative ? 'raft' : 'cluster')
   const converter = new EventConverter(name, new ServerNumbers(group, run.serverNames))
   let time = -Infinity
@@ -72,7 +71,8 @@ async function addTimeline(
     run.add(event, bytes, { file, line: number })
     if (run.rows % BATCH_LINES === 0) await drain()
   }
-  const isTest = run.isStarted || endEvent || (format === TEST_LOG && group.length === 1)
+  const isWholeTest = group.length === 1 && group[0]?.format === TEST_LOG
+  const isTest = run.isStarted || endEvent || isWholeTest
   if (!isTest) run.setResult('log', null, null)
   return shiftMs
 }

@@ -1,4 +1,4 @@
-import type { LogRecord } from '../formats/format.ts'
+import type { LogFormat, LogRecord } from '../formats/format.ts'
 import { type ParsedLine, RecordBuffer } from './record-buffer.ts'
 
 /** A file, or one container's lines in a combined log. */
@@ -120,6 +120,8 @@ export class Track {
 export interface Segment {
   readonly origin: LogOrigin
   readonly format: string
+  /** Undefined for events in our own format. */
+  readonly logFormat?: LogFormat
   /** Any program could have written this format, and several servers may share a process. */
   readonly isGeneric: boolean
   readonly test: string | undefined

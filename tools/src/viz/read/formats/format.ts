@@ -56,8 +56,36 @@ export interface StreamParser {
   notes?(): string[]
 }
 
+/** How to find a Raft library's messages in the lines of another program's logger. */
+export interface Library {
+  /** Matches the headers of the loggers that the parser knows. */
+  readonly header: RegExp
+  /** Where a message starts. The first pattern that matches wins. */
+  readonly starts: readonly RegExp[]
+  readonly end: RegExp
+  /** The JSON field in which the parser expects a message. */
+  readonly messageKey: string
+  /** Whether the parser can read the line as it is. */
+  isUsual(text: string, fields: Fields | null): boolean
+}
+
 export interface LogFormat {
   readonly name: string
+  readonly library?: Library
+  /** Its roles and terms are guesses. */
+  readonly isProse?: boolean
+  /** Its server IDs are addresses, which another server may get later. */
+  readonly hasAddresses?: boolean
+  /** Advice for a log that shows two leaders in a term, but may be healthy. */
+  readonly splitBrainHint?: string
+  /** Whether the user's options describe a recognized line, which ends the detection. */
+  isRequested?(fields: Fields | null, options: FormatOptions): boolean
+  /** Picks the Raft group to check in a log that may mix several. */
+  chooseGroup?(
+    sample: readonly Fields[],
+    options: FormatOptions,
+    chosen: Set<string>,
+  ): string | undefined
   /** Whether this line, without its container prefix, identifies the format. */
   recognizes(text: string, fields: Fields | null, options: FormatOptions): boolean
   createParser(options: FormatOptions): StreamParser

@@ -4,7 +4,7 @@ import type { Fields } from '../ndjson.ts'
 import { anyPrefix } from './any-prefix.ts'
 import type { LogFormat, LogRecord, StreamParser } from './format.ts'
 import { HashicorpNames } from './hashicorp-names.ts'
-import { parseTimestamp } from './timestamp.ts'
+import { DATE_TIME, parseTimestamp } from './timestamp.ts'
 
 type Facts = { -readonly [Key in keyof LogRecord]?: LogRecord[Key] }
 
@@ -18,11 +18,22 @@ interface Rule {
   readonly term?: 'own' | 'proposed'
 }
 
+const { raw } = String
+
+/** A level, and the caller if hclog is set to include it. */
+const LEVEL = raw`\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] +(?:\S+\.go:\d+: )?`
 /** A time, a level, and the logger's names. */
-const HEADER_PATTERN =
-  /^\s*(?:\[[\w-]+\] )?(?:(\d[\d/:.TZ+-]+(?: [\d:.]+)?) )?\[(?:TRACE|DEBUG|INFO|WARN|ERR|ERROR)\] +(?:(?!Caught:|EventMember)[\w.-]+: )*/
+const HEADER_PATTERN = new RegExp(
+  raw`^\s{0,9}(?:\[[a-z_-]+\] )?(?:(${DATE_TIME}) )?${LEVEL}` +
+    raw`(?:(?!Caught:|EventMember)[\w.-]+: )*`,
+)
+const VERBS = [
+  raw`entering \w+ state|election won|initial configuration|failed to contact`,
+  raw`(?:heartbeat|election) timeout (?:from \S+ )?reached`,
+  'pre-vote successful|vote granted',
+].join('|')
 const SIGNATURE =
-  /Node at \S+ \[(?:Follower|Candidate|Leader)\]|\] +(?:agent\.server|nomad|storage)\.raft: |\] +raft: [Ii]nitial configuration|"@module": ?"(?:[\w.]+\.raft|nomad|agent)[".]|"@message": ?"(?:entering \w+ state|initial configuration)"|election won: (?:term=\d+ )?tally=/
+  /Node at \S+ \[(?:Follower|Candidate|Leader)\]|[\]:] +(?:agent\.server|nomad|storage)\.raft: |[\]:] +raft: [Ii]nitial configuration|"@module": ?"(?:[\w.]+\.raft|nomad|agent)[".]|"@message": ?"(?:entering \w+ state|initial configuration)"|election won: tally=|(?:starting election|election won)\W+term=\d+ tally=|starting election\W+last-leader/
 const STARTUP_BANNER =
   /^(?:==> )?(?:Starting (?:Consul|Nomad) agent|Vault server configuration)/
 const TERM_PATTERN = /(?: term=| in term | same term: )(\d{1,15})\b/
@@ -296,4 +307,17 @@ export const hashicorp: LogFormat = {
   name: 'hashicorp/raft',
   recognizes: (text) => SIGNATURE.test(text) || STARTUP_BANNER.test(text),
   createParser: () => new HashicorpParser(),
+  hasAddresses: true,
+  library: {
+    header: HEADER_PATTERN,
+    starts: [
+      new RegExp(raw`${LEVEL}[\w.-]+: `),
+      /(?<=\braft: )/,
+      new RegExp(raw`\b(?:Node at \S+ \[\w+\] )?(?:${VERBS})`, 'i'),
+    ],
+    end: /"\]/,
+    messageKey: '@message',
+    isUsual: (text, fields) =>
+      fields ? typeof fields['@message'] === 'string' : HEADER_PATTERN.test(text),
+  },
 }

@@ -31,6 +31,12 @@ export function chooseGroup(
 
 export const json: LogFormat = {
   name: 'JSON',
+  splitBrainHint:
+    'if these logs mix several Raft groups, name the field that tells them apart ' +
+    'with --field cluster=NAME',
+  chooseGroup,
+  isRequested: (fields, options) =>
+    Object.values(options.fields ?? {}).some((name) => fields?.[name] !== undefined),
   recognizes(_text, fields, options) {
     // Created first, so that an invalid --field is reported for text input too.
     const mapper = new FieldMapper(options)

@@ -64,6 +64,7 @@ function proseRecord(
 
 export const pattern: LogFormat = {
   name: '--pattern',
+  isRequested: () => true,
   recognizes: (line, _fields, options) =>
     options.pattern !== undefined && patternExtractor(options)(line) !== null,
   createParser(options) {

@@ -3,6 +3,7 @@ import { MAX_MESSAGE_LENGTH } from './event-words.ts'
 import type { LogFormat } from './format.ts'
 import { guessEvent, PROSE_NOTE } from './prose.ts'
 import { TEST_BANNER, TestFraming } from './test-framing.ts'
+import { CLOCK, DAY, ZONE } from './timestamp.ts'
 import { type Timestamp, toRecord, toTime } from './values.ts'
 
 const TIME_FORMATS: readonly (readonly [
@@ -18,10 +19,7 @@ const TIME_FORMATS: readonly (readonly [
   [/^\[?(\d{10,19}(?:\.\d+)?)\]? /, toTime],
   [/^\[? *(\d+\.\d+)s?\]? /, (seconds) => toTime(Number(seconds) * 1000)],
   // Not anchored, because log.SetPrefix puts its text first.
-  [
-    /\[?((?:\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)?)\]?/,
-    toTime,
-  ],
+  [new RegExp(String.raw`\[?((?:${DAY}[T ])?${CLOCK}${ZONE}?)\]?`), toTime],
 ]
 /** The earliest match names the writer; later ones name its peers. */
 const SERVER_PATTERNS: readonly RegExp[] = [
@@ -68,6 +66,7 @@ function splitLine(line: string): LineParts {
 
 export const text: LogFormat = {
   name: 'text',
+  isProse: true,
   recognizes(line, fields) {
     if (fields || line.startsWith('{"')) return false
     if (TEST_BANNER.test(line)) return true

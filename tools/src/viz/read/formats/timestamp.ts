@@ -1,13 +1,52 @@
-/** Parses the timestamps that common loggers write. */
+/** The notations of time that loggers and wrappers write, and their parser. */
 
-interface Timestamp {
+export interface Timestamp {
   /** In ms since 1970, or since midnight if there is no date. */
   readonly time: number
   readonly timeResolutionMs: number
 }
 
-const DATE_TIME =
-  /^((?:\d{4}[-/]\d\d[-/]\d\d[T ])?\d\d?:[0-5]\d):([0-5]\d|60)(?:[.,](\d{1,12}))? ?(?:Z|UTC|GMT|([+-]\d\d(?::?\d\d)?)(?: [\w+-]+)?(?: m=\S+)?)?$/i
+const { raw } = String
+
+export const DAY_MS = 24 * 60 * 60 * 1000
+
+// Pieces for patterns that include a time. They capture nothing.
+export const DAY = raw`\d{4}[-/]\d\d[-/]\d\d`
+export const CLOCK = raw`\d\d:\d\d:\d\d(?:[.,]\d{1,12})?`
+export const ZONE = raw`(?:Z|[+-]\d\d(?::?\d\d)?)`
+export const DATE_TIME = `${DAY}[T ]${CLOCK}(?: ?${ZONE}| UTC)?`
+export const EPOCH = raw`\d{10}(?:\.\d{1,9}|\d{3}|\d{6}|\d{9})?`
+
+const TIMESTAMP = new RegExp(
+  raw`^((?:${DAY}[T ])?\d\d?:[0-5]\d):([0-5]\d|60)(?:[.,](\d{1,12}))? ?` +
+    // An abbreviation such as CET is ambiguous, so it counts as no zone.
+    raw`(?:Z|[A-Z]{3,5}|([+-]\d\d(?::?\d\d)?)(?: [\w+-]+)?(?: m=\S+)?)?$`,
+  'i',
+)
+/** Syslog's "Jun  1", and glog's "0601", to which CockroachDB adds a year. */
+const SHORT_DATE = new RegExp(raw`^ ?(?:(\S+) {1,2}|(\d\d)?(\d\d))(\d\d?) (${CLOCK})$`)
+const TIME_IN_TEXT = [
+  raw`(?<=^[IWEF])\d{4,6} ${CLOCK}`,
+  DATE_TIME,
+  raw`\b[A-Z][a-z]{2} {1,2}\d\d? ${CLOCK}`,
+  raw`\b${CLOCK}`,
+].map((source) => new RegExp(source))
+const ZONED_TIME = new RegExp(`${CLOCK} ?(?:${ZONE}|UTC|GMT)|^${EPOCH}$`)
+/** journalctl follows the locale. These cover English and much of Europe. */
+const MONTHS = [
+  /^(?:jan|ene|gen|янв)/i,
+  /^(?:f[eé][bv]|фев)/i,
+  /^(?:m[aä]r|mrt|мар)/i,
+  /^(?:a[pvb]r|апр)/i,
+  /^(?:ma[yig]|mei|ма[йя])/i,
+  /^(?:jun|juin|giu|июн)/i,
+  /^(?:jul|juil|lug|июл)/i,
+  /^(?:aug|ao[uû]|ago|авг)/i,
+  /^(?:se[pt]|сен)/i,
+  /^(?:o[cku]t|ott|окт)/i,
+  /^(?:nov|ноя)/i,
+  /^(?:d[eéi][cz]|дек)/i,
+]
 const DECIMAL = /^\d+(?:\.\d+)?$/
 const ZERO_CHAR_CODE = 48
 /** Indexed by the number of digits after the seconds. */
@@ -17,16 +56,18 @@ const RESOLUTIONS_MS = Array.from({ length: 13 }, (_, digits) => 1000 / 10 ** di
 let cachedMinute = { minute: '', zone: '', time: Number.NaN }
 
 /**
- * Accepts ISO 8601 and its Python and Go variants (UTC if there is no zone), a time of
- * day, and epoch times. The magnitude of a number tells its unit: s, ms, µs or ns.
+ * Accepts ISO 8601 and its Python and Go variants (UTC if there is no zone), syslog's and
+ * glog's dates, a time of day, and epoch times. The magnitude of a number tells its unit:
+ * s, ms, µs or ns.
  */
 export function parseTimestamp(value: unknown): Timestamp | null {
   if (typeof value === 'number') return parseEpoch(value)
   if (typeof value !== 'string') return null
   const fastResult = parseInCachedMinute(value)
   if (fastResult !== null) return fastResult
-  const match = DATE_TIME.exec(value)
-  if (match === null) return DECIMAL.test(value) ? parseEpoch(Number(value)) : null
+  const match = TIMESTAMP.exec(value)
+  if (match === null)
+    return DECIMAL.test(value) ? parseEpoch(Number(value)) : parseShortDate(value)
   const minute = match[1] ?? ''
   const fraction = match[3] ?? ''
   const zone = match[4] ?? '+00'
@@ -37,6 +78,29 @@ export function parseTimestamp(value: unknown): Timestamp | null {
   const timeResolutionMs = RESOLUTIONS_MS[fraction.length] ?? 0
   const offsetMs = Number(match[2]) * 1000 + Number(fraction) * timeResolutionMs
   return { time: cachedMinute.time + offsetMs, timeResolutionMs }
+}
+
+/** The most complete timestamp in a line's header, as it is written there. */
+export function findTimestamp(header: string): string | undefined {
+  return TIME_IN_TEXT.find((pattern) => pattern.test(header))?.exec(header)?.[0]
+}
+
+/** Otherwise, the text has some local time, perhaps of another year. */
+export const hasZone = (text: string): boolean => ZONED_TIME.test(text)
+
+/** Without a year, this assumes the latest such date that isn't far ahead. */
+function parseShortDate(text: string): Timestamp | null {
+  const [, name = '', year, digits = name, day, clock] = SHORT_DATE.exec(text) ?? []
+  const month = /^\d\d?\D?$/.test(digits)
+    ? Number.parseInt(digits, 10) - 1
+    : MONTHS.findIndex((pattern) => pattern.test(name))
+  const timeOfDay = month < 0 ? null : parseTimestamp(clock)
+  if (!timeOfDay) return null
+  const inYear = (year: number) => Date.UTC(year, month, Number(day)) + timeOfDay.time
+  const thisYear = new Date().getUTCFullYear()
+  const isAhead = inYear(thisYear) > Date.now() + 30 * DAY_MS
+  const time = inYear(year ? 2000 + Number(year) : thisYear - Number(isAhead))
+  return { ...timeOfDay, time }
 }
 
 /** The usual case, `…:SS.fffZ` in the same minute as the line before, needs no regex. */

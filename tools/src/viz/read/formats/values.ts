@@ -2,13 +2,14 @@
 import type { Role } from '../../shared/event.ts'
 import { MAX_INT32 } from '../limits.ts'
 import type { LogRecord } from './format.ts'
-import { parseTimestamp } from './timestamp.ts'
+import { parseTimestamp, type Timestamp } from './timestamp.ts'
+
+export type { Timestamp }
 
 /** A record under construction. */
 export type DraftRecord = {
   -readonly [Name in keyof LogRecord]?: LogRecord[Name] | undefined
 }
-export type Timestamp = Required<Pick<LogRecord, 'time' | 'timeResolutionMs'>>
 
 const NO_SERVER =
   /^(?:|-\d*|none|null|<?nil>?|undefined|unknown|nobody|n\/a|4294967295|1844674407370955\d{4})$/i
@@ -55,11 +56,6 @@ export function toRole(value: unknown): Role | undefined {
   return ROLES_BY_NAME.get(ROLE_PATTERN.exec(value.trim().toLowerCase())?.[1] ?? '')
 }
 
-/** A number too small to be a date counts ms since the start of the run. */
 export function toTime(value: unknown): Timestamp | undefined {
-  const time =
-    typeof value === 'string' && /^\d+(?:\.\d+)?$/.test(value) ? Number(value) : value
-  if (typeof time === 'number' && time >= 0 && time < 1e9)
-    return { time, timeResolutionMs: 1 }
-  return parseTimestamp(time) ?? undefined
+  return parseTimestamp(value) ?? undefined
 }

@@ -9,7 +9,6 @@ import { identifyByHost } from '../cluster/hosts.ts'
 import { OrderMonitor } from '../cluster/order-monitor.ts'
 import type { MergedRecord, ParsedLine } from '../cluster/record-buffer.ts'
 import type { LogOrigin, Segment } from '../cluster/track.ts'
-import { text } from '../formats/text.ts'
 import { logStem } from '../unwrap/layer.ts'
 import { groupExcerpts } from './overlaps.ts'
 import { mergeExcerpts, type Restored, restoreOrder } from './restore.ts'
@@ -34,7 +33,7 @@ export class LogCollector {
   /** Tests and free text keep their order, since their terms can't confirm another. */
   add(log: ServerLog): void {
     const { format, segments } = log
-    if (format === text || segments.some(({ test }) => test !== undefined))
+    if (format.isProse || segments.some(({ test }) => test !== undefined))
       this.addSegments(segments)
     else if (segments.length > 0) this.logs.push(log)
   }

@@ -1,5 +1,7 @@
 /** What a wrapper, such as journalctl or a container runtime, adds to a line. */
 import { basename } from 'node:path'
+import { toText } from '../formats/values.ts'
+import { isObject } from '../ndjson.ts'
 import type { WrapperTime } from './wrapper-time.ts'
 
 /** The writer of a line, as far as its wrappers tell. */
@@ -37,11 +39,12 @@ const PROGRAM_LABELS =
     ' ',
   )
 
-export function sourceOfLabels(labels: Record<string, unknown>): LineSource | undefined {
+export function sourceOfLabels(labels: unknown): LineSource | undefined {
+  if (!isObject(labels)) return undefined
   const firstLabel = (keys: readonly string[]) =>
-    keys.map((key) => labels[key]).find((value) => typeof value === 'string' && value)
-  const program = firstLabel(PROGRAM_LABELS) as string | undefined
-  const name = firstLabel(NAME_LABELS) as string | undefined
+    keys.map((key) => toText(labels[key])).find(Boolean)
+  const program = firstLabel(PROGRAM_LABELS)
+  const name = firstLabel(NAME_LABELS)
   if (name !== undefined) return { name, program }
   if (typeof labels.filename === 'string') return sourceOfPath(labels.filename)
   return program === undefined ? undefined : { name: program.replace(/^\//, '') }

@@ -1,11 +1,10 @@
 /** Finds the wrappers around one line, however they are nested. */
 import { SPECIFIC_FORMATS } from '../formats/index.ts'
-import { type Fields, parseObject } from '../ndjson.ts'
+import { parseJsonText } from '../ndjson.ts'
 import { plainText } from '../plain-text.ts'
-import { hasLoggerHeader, looksLikeFormat, startsWithMessage } from './embedded.ts'
-import { EnvelopeOpener } from './envelopes.ts'
+import { hasLoggerHeader, startsWithMessage } from './embedded.ts'
 import type { Layer, LineSource } from './layer.ts'
-import { PREFIXES } from './prefixes.ts'
+import { type Envelope, type InputState, WRAPPERS } from './wrappers.ts'
 
 /** A line, with what all of its wrappers say. Inner wrappers know best. */
 export interface Peeled extends Layer {
@@ -20,13 +19,17 @@ const MAX_CONFIRMED_KEYS = 10_000
 /** What journalctl's `json-seq` and `json-sse` modes put in front of a record. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: json-seq uses this one
 const RECORD_START = /^(?:\u001e|data: )?(?=\{)/
-const ENVELOPE_FIELD = /"(?:log|MESSAGE|line|podName|textPayload|resultType)" ?:/
+const ENVELOPES = WRAPPERS.filter((wrapper): wrapper is Envelope => 'open' in wrapper)
+const PREFIXES = WRAPPERS.filter((wrapper) => 'pattern' in wrapper)
+const ENVELOPE_FIELD = new RegExp(
+  `"(?:${ENVELOPES.map(({ field }) => field).join('|')})" ?:`,
+)
 const JSON_LOG = /^\{.*?"@?(?:ts|time|timestamp|level|msg|message)" ?:/
-/** Test logs may have any prefix, which their own reader removes. */
+/** A test log proves nothing, since any text may stand in front of it. */
 const TEST_LOG = /"(?:test|Action)": ?"/
 
 export class Peeler {
-  private readonly envelopes = new EnvelopeOpener()
+  private readonly states = new Map<string, InputState>()
   private readonly confirmedKeys = new Set<string>()
   private readonly matchesPattern: (text: string) => boolean
 
@@ -42,9 +45,21 @@ export class Peeler {
     const start = RECORD_START.exec(text)?.[0].length
     if (start === undefined) return this.peelPrefix(line)
     const fields = ENVELOPE_FIELD.test(text) ? parseJsonText(text.slice(start)) : null
-    const layers = fields && !this.matchesPattern(text) && this.envelopes.open(fields)
-    if (!layers) return [line]
-    return layers.flatMap((layer) => this.descend(combine(line, layer, 'envelope')))
+    if (!fields || this.matchesPattern(text)) return [line]
+    for (const { open } of ENVELOPES) {
+      const layers = open(fields, this.stateOf(kinds))
+      if (!layers) continue
+      return [layers]
+        .flat()
+        .flatMap((layer) => this.descend(combine(line, layer, 'envelope')))
+    }
+    return [line]
+  }
+
+  private stateOf(kinds: string): InputState {
+    const state = this.states.get(kinds) ?? {}
+    this.states.set(kinds, state)
+    return state
   }
 
   private descend(line: Peeled): Peeled[] {
@@ -53,19 +68,21 @@ export class Peeler {
 
   private peelPrefix(line: Peeled): Peeled[] {
     const { text, kinds } = line
-    for (const { kind, pattern, needsProof, after, read } of PREFIXES) {
+    const state = this.stateOf(kinds)
+    for (const { kind, pattern, needsProof, after, isContainer, read } of PREFIXES) {
       if (kinds.includes(`<${kind}>`) || (after && !kinds.endsWith(`<${after}>`)))
         continue
-      const match = pattern.exec(text)
+      const match = pattern.exec(text, state)
       if (!match) continue
-      const tail = text.slice(match[0].length)
-      // Syslog escapes the tabs in zap's console output.
-      const rest = kind === 'syslog' ? tail.replaceAll('#011', '\t') : tail
+      const rest = text.slice(match[0].length)
       // The user's pattern may describe the prefix itself, but rarely a container's.
-      const isContainer = kind === 'container' || kind === 'runtime'
       if (this.matchesPattern(text) && !(isContainer && this.matchesPattern(rest)))
         continue
-      const inner = combine(line, { text: rest, ...read(match.groups ?? {}) }, kind)
+      const inner = combine(
+        line,
+        { text: rest, ...read?.(match.groups ?? {}, rest) },
+        kind,
+      )
       const peeled = this.descend(inner)
       const prefixKey = needsProof === 'once' ? inner.kinds : inner.kinds + inner.stream
       if (!needsProof || this.confirmedKeys.has(prefixKey)) return peeled
@@ -76,10 +93,6 @@ export class Peeler {
     }
     return [line]
   }
-}
-
-function parseJsonText(text: string): Fields | null {
-  return parseObject(Buffer.from(text), text)
 }
 
 function combine(outer: Peeled, layer: Layer, kind: string): Peeled {
@@ -104,6 +117,6 @@ function isLogLine({ text, channel }: Peeled): boolean {
   return (
     (hasLoggerHeader(text) ||
       /^(?:time|ts|level)=|^[IWE]\d{4} |^==> |^\[\d{4}/.test(text)) &&
-    SPECIFIC_FORMATS.some((format) => looksLikeFormat(format, text, null))
+    SPECIFIC_FORMATS.some((format) => format.recognizes(text, null, {}))
   )
 }

@@ -1,4 +1,5 @@
 /** The exports whose records aren't JSON. Each record becomes a JSON envelope. */
+import { CLOCK, DAY } from '../formats/timestamp.ts'
 import type { Fields } from '../ndjson.ts'
 import type { InputLine } from './layer.ts'
 
@@ -8,7 +9,7 @@ export interface RecordReader {
   finish(): InputLine[]
 }
 
-const VERBOSE_HEADER = /^\S{1,5} (\d{4}-\d\d-\d\d [\d:.]+ \S+) \[s=/
+const VERBOSE_HEADER = new RegExp(String.raw`^\S{1,5} (${DAY} ${CLOCK} \S+) \[s=`)
 const JOURNAL_FIELD =
   /^(?: {4})?(MESSAGE|_HOSTNAME|_PID|_COMM|SYSLOG_IDENTIFIER|CONTAINER_NAME|__REALTIME_TIMESTAMP)=/
 const CSV_TEXT_COLUMN = /^(?:line|message|log|textPayload)$/i

@@ -4,13 +4,15 @@ import { plainText } from '../plain-text.ts'
 import { type InputLine, type LineSource, sourceOfPath } from './layer.ts'
 import { type Peeled, Peeler } from './peeler.ts'
 import { createRecordReader, type RecordReader } from './records.ts'
+import { LineUnwrapper } from './terminal-wraps.ts'
+import { TEST_PREFIX } from './wrappers.ts'
 
 export interface UnwrappedLine extends InputLine {
   /** Equal for the lines of one program. */
   readonly stream?: string
   readonly source?: LineSource | undefined
-  /** The line as it was saved, if it had a wrapper. */
-  readonly wrapped?: InputLine
+  /** The line as it was saved, if it had a wrapper that a test could have printed. */
+  readonly wrapped?: InputLine | undefined
 }
 
 /** How many lines to look at before deciding what the first one is wrapped in. */
@@ -35,6 +37,7 @@ export class Unwrapper {
   private sample: InputLine[] | null = []
   private sampleBytes = 0
   private recordReader: RecordReader | null = null
+  private terminalWraps: LineUnwrapper | null = null
   private outermost = { kinds: '', stream: '' } as Omit<Peeled, 'text'>
   /** The start of the latest JSON line that had no wrapper. */
   private bareJsonPrefix: Buffer | null = null
@@ -49,20 +52,28 @@ export class Unwrapper {
 
   take(lines: InputLine[]): UnwrappedLine[] {
     const { sample } = this
-    if (!sample) return this.unwrap(this.toRecords(lines))
+    if (!sample) return this.rejoin(this.unwrap(this.toRecords(lines)))
     for (const line of lines) {
       sample.push(line)
       this.sampleBytes += line.bytes.length
     }
     const isFull = sample.length >= SAMPLE_LINES || this.sampleBytes >= SAMPLE_BYTES
-    return isFull ? this.endSampling(sample) : []
+    return isFull ? this.rejoin(this.endSampling(sample)) : []
   }
 
   finish(): UnwrappedLine[] {
     const lines = this.sample ? this.endSampling(this.sample) : []
     lines.push(...this.unwrap(this.recordReader?.finish() ?? []))
     for (const fragments of this.fragments.values()) this.emitJoined(fragments, lines)
-    return lines
+    return this.rejoin(lines, true)
+  }
+
+  notes(): string[] {
+    return this.terminalWraps?.notes() ?? []
+  }
+
+  private rejoin(lines: UnwrappedLine[], isLast = false): UnwrappedLine[] {
+    return this.terminalWraps?.take(lines, isLast) ?? lines
   }
 
   private endSampling(sample: InputLine[]): UnwrappedLine[] {
@@ -79,6 +90,7 @@ export class Unwrapper {
     // If the times don't tell, a last line that is left incomplete does.
     this.isNewestFirst = (timeDirection(trial) || -this.fragments.size) < 0
     this.fragments.clear()
+    this.terminalWraps = LineUnwrapper.forSample(trial)
     for (const stream of multiProcessStreams(trial)) this.sharedStreams.add(stream)
     return this.unwrap(lines)
   }
@@ -139,7 +151,7 @@ export class Unwrapper {
         isMultiProcess && source
           ? { ...source, program: `${source.program}[${source.pid}]` }
           : source,
-      wrapped,
+      wrapped: line.kinds === `<${TEST_PREFIX}>` ? undefined : wrapped,
     })
   }
 

@@ -1,64 +1,33 @@
 /** Reads the timestamps of wrappers, and reconciles them with a line's own. */
 import type { LogRecord } from '../formats/format.ts'
-import { parseTimestamp } from '../formats/timestamp.ts'
+import { DAY_MS, hasZone, parseTimestamp, type Timestamp } from '../formats/timestamp.ts'
 
-export interface WrapperTime {
-  readonly time: number
-  readonly timeResolutionMs: number
-  /** Otherwise, it is some local time, perhaps of another year. */
+export interface WrapperTime extends Timestamp {
   readonly hasZone: boolean
 }
 
-const DAY_MS = 24 * 60 * 60 * 1000
 /** Time zones differ by multiples of this. */
 const ZONE_STEP_MS = 15 * 60 * 1000
 const MAX_ZONE_MS = 14 * 60 * 60 * 1000
 /** How long a line may take to reach the program that stamps it. */
 const MAX_DELAY_MS = 60_000
-const ENDS_IN_ZONE = /(?:Z|UTC|GMT|:\d\d(?:\.\d+)? ?[+-]\d\d:?\d\d|^[\d.]+)$/
-const HAS_ZONE = /:\d\d(?:\.\d+)? ?(?:Z|[+-]\d\d:?\d\d)/
-
-/** journalctl follows the locale. These cover English and much of Europe. */
-const MONTH_PATTERNS = [
-  /^(?:jan|ene|gen|янв)/i,
-  /^(?:f[eé][bv]|фев)/i,
-  /^(?:m[aä]r|mrt|мар)/i,
-  /^(?:a[pvb]r|апр)/i,
-  /^(?:ma[yig]|mei|ма[йя])/i,
-  /^(?:jun|juin|giu|июн)/i,
-  /^(?:jul|juil|lug|июл)/i,
-  /^(?:aug|ao[uû]|ago|авг)/i,
-  /^(?:se[pt]|сен)/i,
-  /^(?:o[cku]t|ott|окт)/i,
-  /^(?:nov|ноя)/i,
-  /^(?:d[eéi][cz]|дек)/i,
-]
 
 export function parseWrapperTime(value: unknown): WrapperTime | undefined {
-  if (typeof value !== 'string' && typeof value !== 'number') return undefined
-  const text = `${value}`
-  // An abbreviation such as CET is ambiguous, so it counts as no zone.
-  const parsed = parseTimestamp(text) ?? parseTimestamp(text.replace(/ [A-Z]{2,5}$/, ''))
-  return parsed ? { ...parsed, hasZone: ENDS_IN_ZONE.test(text) } : undefined
+  const parsed = parseTimestamp(value)
+  return parsed ? { ...parsed, hasZone: hasZone(`${value}`) } : undefined
 }
 
-/** Syslog omits the year, so this assumes the latest such date that isn't far ahead. */
-export function parseSyslogTime(
-  month: string,
-  day: string,
-  clock: string,
-): WrapperTime | undefined {
-  const monthIndex =
-    (Number.parseInt(month, 10) || MONTH_PATTERNS.findIndex((m) => m.test(month)) + 1) -
-    1
-  const timeOfDay = parseTimestamp(clock)
-  if (monthIndex < 0 || !timeOfDay) return undefined
-  const now = new Date()
-  const inYear = (year: number) =>
-    Date.UTC(year, monthIndex, Number(day)) + timeOfDay.time
-  const year = now.getUTCFullYear()
-  const time = inYear(inYear(year) > now.getTime() + 30 * DAY_MS ? year - 1 : year)
-  return { time, timeResolutionMs: timeOfDay.timeResolutionMs, hasZone: false }
+/** Counts the days in a log that has only times of day. */
+export class DayCounter {
+  private days = 0
+  private lastTime = 0
+
+  /** A time of day that falls by half a day has passed midnight. */
+  add(timeOfDay: number): number {
+    this.days = Math.max(0, this.days + Math.round((this.lastTime - timeOfDay) / DAY_MS))
+    this.lastTime = timeOfDay
+    return timeOfDay + this.days * DAY_MS
+  }
 }
 
 /** Puts a stream's lines on one clock, whether or not they have their own time. */
@@ -78,7 +47,7 @@ export class WrapperClock {
       clocksAgree &&
       wrapper.hasZone &&
       Math.abs(zoneMs) <= MAX_ZONE_MS &&
-      !HAS_ZONE.test(line.toString('latin1', 0, 200))
+      !hasZone(line.toString('latin1', 0, 200))
     const time = isLocal ? lineTime + zoneMs : lineTime
     this.offsetMs = time - wrapper.time + (clocksAgree ? delayMs : 0)
     const isMorePrecise =

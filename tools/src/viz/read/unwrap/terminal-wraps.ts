@@ -1,6 +1,12 @@
+import { CLOCK, DAY } from '../formats/timestamp.ts'
+import { plainText } from '../plain-text.ts'
+import type { InputLine } from './layer.ts'
+import { TEST_LINE } from './test-prefix.ts'
+
 /** Matches the start of a new line, as opposed to a wrapped continuation. */
-const LINE_START =
-  /^(?:\{"(?:level|time|Time)":|=== |##\[error\]|(?:\d{4}\/\d\d\/\d\d )?\d\d:\d\d:\d\d(?:\.\d+)? \[|\s*--- [A-Z]{4}: |\s+\S+\.go:\d+: |(?:PASS|FAIL|ok|panic:)(?:\s|$))/
+const LINE_START = new RegExp(
+  String.raw`^(?:\{"(?:level|time|Time)":|=== |##\[error\]|(?:${DAY} )?${CLOCK} \[|\s*--- [A-Z]{4}: |\s+\S+\.go:\d+: |(?:PASS|FAIL|ok|panic:)(?:\s|$))`,
+)
 
 /** Nobody reads logs in a narrower terminal. */
 const MIN_TERMINAL_WIDTH = 40
@@ -17,6 +23,29 @@ export class LineUnwrapper {
   private width: number | null = null
   /** The batch in which the width was last searched for. */
   private searchedBatch: readonly unknown[] | null = null
+  /** The latest line, which the next may continue, and the length of its last fragment. */
+  private held: { line: InputLine; text: string; length: number } | undefined
+
+  /** Returns null unless the sample is of a test log, and some line seems cut. */
+  static forSample(sample: readonly InputLine[]): LineUnwrapper | null {
+    const texts = sample.map(textOf)
+    const isCut = (text: string) => !text.endsWith('}') && hasUnclosedBrackets(text)
+    const isNeeded = texts.some(isCut) && texts.some((text) => TEST_LINE.test(text))
+    return isNeeded ? new LineUnwrapper() : null
+  }
+
+  take(lines: readonly InputLine[], isLast: boolean): InputLine[] {
+    const output: InputLine[] = []
+    for (const next of lines) {
+      const { held } = this
+      const text = textOf(next)
+      const joined = held && text && this.join(held, text, lines, textOf)
+      if (held && !joined) output.push(held.line)
+      const line = joined ? { ...held.line, bytes: Buffer.from(joined) } : next
+      this.held = { line, text: joined || text, length: text.length }
+    }
+    return isLast && this.held ? [...output, this.held.line] : output
+  }
 
   /**
    * Returns the joined line, or null if `next` is not a continuation.
@@ -61,6 +90,8 @@ export class LineUnwrapper {
     return notes
   }
 }
+
+const textOf = ({ bytes }: InputLine): string => plainText(bytes.toString('utf8'))
 
 /** The width at which lines were wrapped, or null if it cannot be determined. */
 function detectWrapWidth(lines: readonly string[]): number | null {
