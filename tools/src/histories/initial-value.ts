@@ -39,7 +39,7 @@ export function suggestInitial(
     [firstRead, ...stuckAt.map((index) => operations[index])]
       .map((operation) => operation && observedValue(operation))
       .filter(
-        (value) => value !== undefined && (!hasAppends || typeof value === 'string'),
+        (value) => value !== undefined && (!hasAppends || typeof value !== 'object'),
       )
       .map((value) => JSON.stringify(value)),
   )

@@ -136,8 +136,8 @@ export const keyValueModel = (knownVersions: ReadonlySet<unknown>): Model<KeySta
       )
     }
     if (isSame(after.value, observed)) return true
-    const prefix = after.value ?? ''
-    if (typeof observed !== 'string' || typeof prefix !== 'string') return false
+    if (typeof observed !== 'string' || appends.length === 0) return false
+    const prefix = appendedTo(after, '')
     if (!observed.startsWith(prefix)) return false
     const rest = observed.slice(prefix.length)
     return appends.some(({ value }) => rest.startsWith(`${value}`))
@@ -217,8 +217,12 @@ function afterWrite(keyState: KeyState, { f, value, answer }: Operation): KeySta
   const above = version === null ? (keyState.version ?? keyState.above) : 0
   if (f === 'delete') return { value: null, version, above }
   if (f === 'cas') return { value: (value as unknown[])[1], version, above }
-  const next = f === 'append' ? `${keyState.value ?? ''}${value}` : value
-  return { value: next, version, above }
+  return { value: f === 'append' ? appendedTo(keyState, value) : value, version, above }
+}
+
+/** An append joins values as text, even if they are numbers. */
+function appendedTo({ value }: KeyState, suffix: unknown): string {
+  return `${value ?? ''}${suffix}`
 }
 
 /** True if the response omitted the field or reported it correctly. */

@@ -124,7 +124,7 @@ function toRow(
     stale: fields.stale ?? call?.stale,
     server: fields.server,
     life: fields.life,
-    time: fields.time,
+    time: Number.isFinite(fields.time) ? fields.time : undefined,
   }
   if (type === 'invoke') validateInvocation(row, conventions)
   if (type === 'ok' && call?.f === f) {

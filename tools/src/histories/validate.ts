@@ -25,7 +25,8 @@ export const eventSchema = z.object({
   stale: z.literal(true).optional(),
   server: z.int().optional(),
   life: z.int().optional(),
-  time: z.number().optional(),
+  // Times only label the diagram, so one that we can't use is no reason to reject.
+  time: z.number().optional().catch(undefined),
 })
 
 const EVENT_TYPES: readonly unknown[] = eventSchema.shape.type.options
@@ -34,12 +35,11 @@ const EVENT_TYPES: readonly unknown[] = eventSchema.shape.type.options
 export function validateFields(
   fields: RawEvent['fields'],
 ): asserts fields is RawEvent['fields'] & z.infer<typeof eventSchema> {
-  const { type, process, f, time, version, held, stale, server, life } = fields
+  const { type, process, f, version, held, stale, server, life } = fields
   const isSimple =
     EVENT_TYPES.includes(type) &&
     Number.isSafeInteger(process) &&
     typeof f === 'string' &&
-    (time === undefined || Number.isFinite(time)) &&
     fields.if === undefined &&
     version === undefined &&
     held === undefined &&

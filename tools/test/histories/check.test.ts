@@ -514,9 +514,9 @@ test('an intractable key does not hide a violation in another', () => {
 
 const responseArb = fc.record(
   {
-    value: fc.constantFrom(null, 'a', 'b', 'ab'),
+    value: fc.constantFrom(null, 'a', 1, '1', '1a'),
     version: fc.constantFrom(undefined, null, 1, 2, 3, 4),
-    previous: fc.constantFrom(undefined, null, 'a'),
+    previous: fc.constantFrom(undefined, null, 'a', 1),
     held: fc.boolean(),
   },
   { requiredKeys: ['value', 'version', 'previous'] },
@@ -525,7 +525,7 @@ const responseArb = fc.record(
 const operationArb = (names: readonly string[]) =>
   fc.record({
     f: fc.constantFrom(...names),
-    value: fc.constantFrom('a', 'b'),
+    value: fc.constantFrom('a', 1),
     key: fc.constantFrom('x', 'y'),
     condition: fc.constantFrom(null, { absent: true }, { version: 1 }),
     answer: fc.option(responseArb),

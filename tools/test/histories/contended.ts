@@ -19,6 +19,8 @@ const VALUE_POOLS = [
   ['a', 'b'],
   ['a', 'b', 'c'],
   ['a', 'b', 'ab', 'aa', ''],
+  [1, 2],
+  [1, '1', 2, 12, '12', 0, ''],
 ]
 
 const step = fc.record({
@@ -36,7 +38,7 @@ export const contendedHistories = fc
     steps: fc.array(fc.noBias(step), { minLength: 4, maxLength: 9, size: 'max' }),
     mix: fc.constantFrom(...OPERATION_MIXES),
     pool: fc.constantFrom(...VALUE_POOLS),
-    initial: fc.constantFrom(null, null, '', 'a'),
+    initial: fc.constantFrom(null, null, null, '', 'a', 1),
     /** Out of ten writes. */
     timeouts: fc.constantFrom(0, 0, 3, 7),
   })

@@ -18,9 +18,11 @@ import { verdictOf } from './verdict.ts'
 const RUNS = Number(process.env.HISTORIES ?? 500)
 
 const STRINGS = ['a', 'b', 'ab', '']
+const NUMBERS = [1, 2, '1', 12]
+const APPENDABLE_POOLS: unknown[][] = [STRINGS, NUMBERS]
 const VALUE_POOLS: unknown[][] = [
-  STRINGS,
-  STRINGS,
+  ...APPENDABLE_POOLS,
+  ...APPENDABLE_POOLS,
   [1, '1', [1], null],
   [0, false, 'null', 'a "b"\t;]'],
   [
@@ -76,7 +78,8 @@ function simulate({ steps, pool, keys, isStore }: Scenario, initial: unknown): C
   const store = new Map<unknown, unknown>()
   return steps.map((step, index) => {
     let kind: Call['kind'] = index === steps.length - 1 ? 'read' : step.kind
-    if (kind === 'append' && !(isStore && pool === STRINGS)) kind = 'write'
+    if (kind === 'append' && !(isStore && APPENDABLE_POOLS.includes(pool)))
+      kind = 'write'
     if (kind === 'delete' && !isStore) kind = 'write'
     const key = keys === 'none' ? 1 : step.key
     const current = store.has(key) ? store.get(key) : initial

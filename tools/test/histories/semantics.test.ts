@@ -165,6 +165,38 @@ test('the API suggests an initial value only if that fixes the history', () => {
   expect(() => checkHistory(read(new Set([1])))).toThrow('not a JSON value')
 })
 
+test.each([
+  [1, 2, '12'],
+  [1, '', '1'],
+  [0, 'a', '0a'],
+  [-1.5, 0, '-1.50'],
+  [false, 1, 'false1'],
+])('a pending put of %j and append of %j explain %j', (base, suffix, text) => {
+  const pending: HistoryRow[] = [
+    { type: 'invoke', process: 2, f: 'put', value: base },
+    { type: 'invoke', process: 3, f: 'append', value: suffix },
+  ]
+  const verdictAfterReading = (value: unknown) =>
+    checkHistory([...pending, ...callRows('get', null, value)]).verdict
+  expect(verdictAfterReading(text)).toBe('linearizable')
+  expect(verdictAfterReading(12)).toBe('not linearizable')
+})
+
+test('a number is suggested as the initial value of a key with appends', () => {
+  const rows = [...callRows('get', null, 1), ...callRows('append', 2)]
+  expect(checkHistory(rows).explanation.at(-1)).toContain('{ initial: 1 }')
+})
+
+test.each(['"2026-03-02T10:00:00Z"', '#inst "2026-03-02"', 'nil'])(
+  'a time of %s is ignored',
+  (time) => {
+    const timed = (text: string) => text.replaceAll('}', ` :time ${time} :version 1}`)
+    const write = timed(ednCall('put', '1'))
+    expect(verdictOf(write + timed(ednCall('get', '', '1')))).toBe('linearizable')
+    expect(verdictOf(write + timed(ednCall('get', '', '2')))).toBe('not linearizable')
+  },
+)
+
 test('an empty append recreates a key that a pending delete removed', () => {
   const pendingDelete = '{:process 1 :type :invoke :f :delete}\n'
   const rest = ednCall('append', '""') + ednCall('get', '', '""')
