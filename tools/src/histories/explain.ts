@@ -4,18 +4,32 @@ import type { Operation } from './history.ts'
 
 const MAX_SHOWN_OPERATIONS = 8
 
-/** Explains why a history is not linearizable, using its longest valid prefix. */
-export function explainCheckResult(result: HistoryCheckResult): string[] {
+/**
+ * Explains why a history is not linearizable, using its longest valid prefix.
+ *
+ * @param initial the history's initial value.
+ */
+export function explainCheckResult(
+  result: HistoryCheckResult,
+  initial: unknown = null,
+): string[] {
   if (result.fault) return explainAnomaly(result.fault)
-  const keySuffix = result.key === null ? '' : ` for key ${JSON.stringify(result.key)}`
-  const lastIndexes = result.longest.slice(-MAX_SHOWN_OPERATIONS)
+  const { key, longest, stuckAt } = result
+  const keySuffix = key ? ` for key ${JSON.stringify(key)}` : ''
+  const toLine = (index: number) => `  ${formatOperationAt(result, index)}`
+  const stuckLines = stuckAt.slice(0, MAX_SHOWN_OPERATIONS).map(toLine)
+  if (longest.length === 0) {
+    return [
+      `the initial value${keySuffix} is ${JSON.stringify(initial)}, so no valid order can begin with`,
+      ...stuckLines,
+    ]
+  }
+  const count = longest.length === 1 ? '1 operation' : `${longest.length} operations`
   return [
-    `the longest valid order${keySuffix} has ${result.longest.length} operations, ending with`,
-    ...lastIndexes.map((index) => `  ${formatOperationAt(result, index)}`),
+    `the longest valid order${keySuffix} has ${count}, ending with`,
+    ...longest.slice(-MAX_SHOWN_OPERATIONS).map(toLine),
     'and cannot be extended with',
-    ...result.stuckAt
-      .slice(0, MAX_SHOWN_OPERATIONS)
-      .map((index) => `  ${formatOperationAt(result, index)}`),
+    ...stuckLines,
   ]
 }
 
@@ -30,10 +44,14 @@ function formatOperationAt({ operations }: HistoryCheckResult, index: number): s
 }
 
 function formatOperation(operation: Operation): string {
-  const { process, f, key, value, condition, answer } = operation
-  const parts = [`process ${process}: ${f} ${key}`]
+  const { answer } = operation
+  return `${formatRequest(operation)} → ${answer ? JSON.stringify(answer) : 'unknown'}`
+}
+
+export function formatRequest({ process, f, key, value, condition }: Operation): string {
+  const parts = [`process ${process}: ${f}`]
+  if (key) parts.push(key)
   if (value != null && f !== 'get' && f !== 'read') parts.push(JSON.stringify(value))
   if (condition) parts.push(`if ${JSON.stringify(condition)}`)
-  parts.push(answer === null ? '→ unknown' : `→ ${JSON.stringify(answer)}`)
   return parts.join(' ')
 }

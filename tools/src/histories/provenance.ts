@@ -172,13 +172,13 @@ function decompose(
 }
 
 /** The value that an operation found in its key, if the response reveals it. */
-function observedValue({ f, value, answer }: Operation): unknown {
+export function observedValue({ f, value, answer }: Operation): unknown {
   if (answer === null || answer.held === false || f === 'list') return undefined
   if (f === 'cas') return (value as unknown[])[0]
   return isReadOnly({ f, answer }) ? answer.value : answer.previous
 }
 
-function writtenValue({ f, value }: Write): unknown {
+export function writtenValue({ f, value }: Write): unknown {
   if (f === 'delete') return null
   return f === 'cas' ? (value as unknown[])[1] : value
 }

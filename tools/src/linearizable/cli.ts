@@ -23,6 +23,7 @@ import {
 } from '../histories/check.ts'
 import { HistoryError } from '../histories/events.ts'
 import { explainCheckResult } from '../histories/explain.ts'
+import { failedWriteHint } from '../histories/failed-writes.ts'
 import { parseInitial, suggestInitial } from '../histories/initial-value.ts'
 import type { CheckedHistory } from '../histories/picture.ts'
 import { HISTORY_LIMITS, ReadAbortedError, readHistory } from '../histories/read.ts'
@@ -155,8 +156,11 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
       left.missing === null
         ? checkLinearizability(history, checkOptions)
         : UNCHECKED_RESULT
+    const notes = [...loaded.notes]
+    const failedWrite = failedWriteHint(history, result, checkOptions)
+    if (failedWrite) notes.push(failedWrite)
     const suggestion = !options.initial && suggestInitial(history, result, checkOptions)
-    const notes = suggestion ? [...loaded.notes, initialHint(suggestion)] : loaded.notes
+    if (suggestion) notes.push(initialHint(suggestion))
     const ms = Math.round(performance.now() - startedAt)
     const reason = left.missing ?? (result.reason && `not enough ${result.reason}`)
     const row: ResultRow = {
@@ -167,7 +171,7 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
       ...(reason && { reason }),
       ...(notes.length > 0 && { notes }),
     }
-    if (!options.json) printRow(row, result)
+    if (!options.json) printRow(row, explainCheckResult(result, history.initial))
     if (options.open)
       await writePicture(file, { history, model, found: result }, options)
     return row
@@ -181,7 +185,7 @@ async function checkFile(file: string, options: Options): Promise<ResultRow | nu
         ms,
         reason: error.message,
       }
-      if (!options.json) printRow(row, UNCHECKED_RESULT)
+      if (!options.json) printRow(row, [])
       return row
     }
     const isTooDeep = error instanceof RangeError
@@ -214,7 +218,7 @@ function describeSkippedLines({ count, first }: SkippedLines): string {
   return `skipped ${count} lines that have no operation, starting at line ${first}`
 }
 
-function printRow(row: ResultRow, result: HistoryCheckResult): void {
+function printRow(row: ResultRow, explanation: readonly string[]): void {
   const { file, verdict, operations, ms, reason, notes = [] } = row
   const style =
     verdict === 'linearizable' ? 'green' : verdict === 'unknown' ? 'yellow' : 'red'
@@ -225,5 +229,5 @@ function printRow(row: ResultRow, result: HistoryCheckResult): void {
     return
   }
   if (verdict === 'linearizable') return
-  for (const line of explainCheckResult(result)) printLine(`  ${line}`)
+  for (const line of explanation) printLine(`  ${line}`)
 }

@@ -3,6 +3,7 @@ import { checkLinearizability } from '../histories/check.ts'
 import { isRead } from '../histories/conventions.ts'
 import { atLine } from '../histories/error-location.ts'
 import { explainCheckResult } from '../histories/explain.ts'
+import { failedWriteHint } from '../histories/failed-writes.ts'
 import { suggestInitial } from '../histories/initial-value.ts'
 import { NdjsonSource } from '../histories/ndjson.ts'
 import { normalize } from '../histories/normalize.ts'
@@ -67,7 +68,11 @@ export function checkHistory(
   const checkOptions = { model, split: true, limits }
   const result = checkLinearizability(history, checkOptions)
   const explanation =
-    result.verdict === 'not linearizable' ? explainCheckResult(result) : []
+    result.verdict === 'not linearizable'
+      ? explainCheckResult(result, history.initial)
+      : []
+  const failedWrite = failedWriteHint(history, result, checkOptions)
+  if (failedWrite) explanation.push(failedWrite)
   const hint = initial === undefined && suggestInitial(history, result, checkOptions)
   if (hint) explanation.push(`it is linearizable with the option { initial: ${hint} }`)
   return { verdict: result.verdict, explanation, ...(notes.length > 0 && { notes }) }

@@ -160,7 +160,7 @@ test('the API suggests an initial value only if that fixes the history', () => {
   expect(checkHistory(read(4), 60_000).explanation.at(-1)).toContain('{ initial: 4 }')
   expect(checkHistory(read(4), { initial: 4 }).verdict).toBe('linearizable')
   expect(checkHistory([...read(4), ...read(5)]).explanation.join()).not.toContain(
-    'initial',
+    '{ initial',
   )
   expect(() => checkHistory(read(new Set([1])))).toThrow('not a JSON value')
 })
