@@ -37,9 +37,11 @@ export interface LinearizationLimits {
 /** Facts about a model that let the search skip orders. */
 export interface Shortcuts<State> {
   /** Equal for operations that behave alike in every state. */
-  signatureOf(operation: Operation): string
+  signatureOf?(operation: Operation): string
   /** Whether an operation, if it fits in this state, can go next at no loss. */
   isHarmless(operation: Operation, state: State): boolean
+  /** Ends the search as unknown. `depth` is the length of the current order. */
+  givesUp?(steps: number, depth: number): boolean
 }
 
 const STEPS_PER_CLOCK_CHECK = 1024
@@ -111,12 +113,13 @@ class Search<State> {
   }
 
   run(): LinearizationResult {
-    const { events, states, visited, limits } = this
+    const { events, states, visited, limits, shortcuts, order } = this
     const stack: Frame[] = [{ state: 0, moves: this.movesFrom(0) }]
     for (let steps = 1; !events.isEmpty; steps += 1) {
       if (steps % STEPS_PER_CLOCK_CHECK === 0 && performance.now() > limits.deadline)
         return this.result('unknown', 'time')
       if (visited.isFull) return this.result('unknown', 'memory')
+      if (shortcuts?.givesUp?.(steps, order.length)) return this.result('unknown', null)
       const { state, moves } = stack.at(-1) as Frame
       const { done, value: index } = moves.next()
       if (done) {
@@ -132,7 +135,7 @@ class Search<State> {
         stack.push({ state: nextId, moves: this.movesFrom(nextId) })
       else this.undo()
     }
-    return { verdict: 'linearizable', reason: null, longest: this.order, stuckAt: [] }
+    return { verdict: 'linearizable', reason: null, longest: order, stuckAt: [] }
   }
 
   /** The operations that fit in this state and are worth trying, best first. */
@@ -166,7 +169,7 @@ class Search<State> {
   /** Adds an operation's signature to a set, and returns whether it was missing. */
   private addIfNew(index: number, signatures: Set<string>): boolean {
     this.signatures[index] ??=
-      this.shortcuts?.signatureOf(this.operationAt(index)) ?? `${index}`
+      this.shortcuts?.signatureOf?.(this.operationAt(index)) ?? `${index}`
     return signatures.size < signatures.add(this.signatures[index]).size
   }
 

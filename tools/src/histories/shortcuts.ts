@@ -12,6 +12,34 @@ import {
 /** How far to look for the wrong response. Each such read has to be traced in full. */
 const MAX_UNPLANNED_READS = 200
 
+/** An easy key takes little more than one step per operation, apart from bursts. */
+const EASY_STEPS_PER_OPERATION = 1.5
+const EASY_BURST_STEPS = 200
+/** One step can take time quadratic in the number of pending operations. */
+const MAX_EASY_PENDING = 50
+
+/**
+ * Preparing the shortcuts costs more than searching a key with little contention, so
+ * this uses only the one that is free. Returns null unless it finds a linearization
+ * without struggling.
+ */
+export function searchEasyKey(
+  model: Model<unknown>,
+  initial: unknown,
+  operations: readonly Operation[],
+  limits: LinearizationLimits,
+): LinearizationResult | null {
+  // The shortcuts pay off on appends at once, since they don't store each long value.
+  if (operations.some(({ f }) => f === 'append')) return null
+  if (operations.filter(({ answer }) => !answer).length > MAX_EASY_PENDING) return null
+  const result = searchLinearization(model, initial, operations, limits, {
+    isHarmless: shortcutsOf(model).isHarmless,
+    givesUp: (steps, depth) =>
+      steps > EASY_STEPS_PER_OPERATION * depth + EASY_BURST_STEPS,
+  })
+  return result.verdict === 'linearizable' ? result : null
+}
+
 /** Searches the operations of all keys together. */
 export function searchStore(
   keyModel: Model<unknown>,

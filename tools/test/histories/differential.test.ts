@@ -10,6 +10,7 @@ import {
 } from '../../src/histories/check.ts'
 import type { Operation } from '../../src/histories/history.ts'
 import { historyFromRows } from '../../src/histories/rows.ts'
+import { searchKey } from '../../src/histories/shortcuts.ts'
 import { contendedHistories, toRows } from './contended.ts'
 import { GOALS, inspectHistory, watchSearches } from './goals.ts'
 import { apply, type Call, isLinearizable } from './oracle.ts'
@@ -232,6 +233,17 @@ function compareShortcutsWithOracle(runs: number): Map<string, number> {
     const result = check(true, 100_000)
     expect(result.verdict).toBe(expected)
     expectValidOrder(result, model, initial)
+    // Most of these histories are so easy that the checker would skip the shortcuts.
+    const { operations } = history
+    const limits = { deadline: Infinity, maxSteps: 100_000 }
+    const shortcutResult = searchKey(
+      MODELS[model](operations),
+      initial,
+      operations,
+      limits,
+    )
+    expect(shortcutResult.verdict).toBe(expected)
+    expectValidOrder({ ...result, ...shortcutResult }, model, initial)
     expect(check(false, 100_000).verdict).toBe(expected)
     // Without room to search, only an impossible read can decide.
     const { verdict, fault } = check(true, 1)

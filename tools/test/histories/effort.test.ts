@@ -1,8 +1,10 @@
 /** Histories that a search without shortcuts cannot finish in a few steps. */
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { simulateHistory, type Workload } from '../../bench/histories.ts'
 import { checkLinearizability, type ModelName } from '../../src/histories/check.ts'
 import { explainCheckResult } from '../../src/histories/explain.ts'
+import { registerModel } from '../../src/histories/model.ts'
+import { PrefixModel } from '../../src/histories/prefix-model.ts'
 import { type HistoryRow, historyFromRows } from '../../src/histories/rows.ts'
 import { randomStreams } from '../../src/simulator/random.ts'
 
@@ -41,6 +43,42 @@ test.each([
   ['timeouts', { ...APPEND_WORKLOAD, timeouts: 0.2 }],
 ])('concurrent appends with %s take few steps', (_, workload) => {
   expect(check(simulate(workload), 'kv', 1000).verdict).toBe('linearizable')
+})
+
+const EASY_WORKLOAD: Workload = {
+  ...APPEND_WORKLOAD,
+  operations: 1000,
+  clients: 2,
+  mix: ['read', 'read', 'write'],
+}
+
+/** Checks a correct history, and counts the steps without and with the shortcuts. */
+function countSteps(changes: Partial<Workload>, model: ModelName = 'register') {
+  const plain = vi.spyOn(registerModel, 'step')
+  const shortcuts = vi.spyOn(PrefixModel.prototype, 'step')
+  onTestFinished(() => void vi.restoreAllMocks())
+  const rows = simulate({ ...EASY_WORKLOAD, ...changes })
+  expect(check(rows, model, 100_000).verdict).toBe('linearizable')
+  return { plain: plain.mock.calls.length, shortcuts: shortcuts.mock.calls.length }
+}
+
+test('a key with little contention needs no shortcuts', () => {
+  expect(countSteps({ timeouts: 0.02 }).shortcuts).toBe(0)
+})
+
+test('the plain search soon gives up on a contended key', () => {
+  const { plain, shortcuts } = countSteps({ clients: 20 })
+  expect(plain).toBeGreaterThan(0)
+  expect(plain).toBeLessThan(shortcuts)
+})
+
+test('a key with many timeouts gets the shortcuts at once', () => {
+  expect(countSteps({ timeouts: 0.5 }).plain).toBe(0)
+})
+
+test('a key with appends gets the shortcuts even without contention', () => {
+  const workload = { clients: 1, mix: APPEND_WORKLOAD.mix }
+  expect(countSteps(workload, 'kv').shortcuts).toBeGreaterThan(0)
 })
 
 test('a counterexample ends at the wrong read, not where planning gave up', () => {
