@@ -122,6 +122,8 @@ export class KeyValueServer {
       objection: (member) =>
         checkTransportSecurity(member, options.insecure || tls !== null),
       checkAddress: (member) => checkNewAddress(network, consensus(), member),
+      onTransfer: (heir) =>
+        logger.info({ heir }, `is transferring leadership to ${heir}`),
     })
     const { service, membership } = this
     this.status = new StatusTracker({

@@ -443,6 +443,8 @@ test(
     const transfer = await runOnLeader('transfer', '--to', `${to}`)
     expect(transfer).toMatchObject({ code: 0, output: `server ${to} is the leader\n` })
     expect(await cluster.leader()).toBe(to)
+    const log = () => cluster.program(oldLeaderId).stderr
+    await expect.poll(log).toContain(`is transferring leadership to ${to}`)
     // Transferring to the current leader is a no-op.
     const repeated = await runOnLeader('transfer', '--to', `${to}`, '--json')
     expect(JSON.parse(repeated.output)).toMatchObject({ leader: to, removed: [] })
