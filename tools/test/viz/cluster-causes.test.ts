@@ -18,7 +18,13 @@ async function lastTerm(lines: readonly Line[], format: (line: Line) => string) 
 
 describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () => {
   const { line, losesStream, follows, starts } = etcd
-  const FIRST_ELECTION = etcd.wins(1, 1, 2, 2, 3)
+  // The first lines show that the log is unfiltered, the last that the clocks agree.
+  const FIRST_ELECTION: Line[] = [
+    line(1, 0, 'became follower at term 1'),
+    [1, 0.5, 'serving client traffic', { caller: 'embed/serve.go:1' }],
+    ...etcd.wins(1, 1, 2),
+    ...[2, 3].flatMap((id) => follows(id, 1.01, 2, 1)),
+  ]
   const FAILOVER = [
     ...FIRST_ELECTION,
     etcd.timesOut(2, 100, 2),
@@ -126,6 +132,25 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
     ])
   })
 
+  test("an isolated ex-leader's lines explain only its own replacement", async () => {
+    const campaigns = [3, 4, 5].flatMap((term) => [
+      etcd.timesOut(1, 98 + term, term - 1),
+      line(1, 98 + term, `became candidate at term ${term}`),
+    ])
+    const lines = [
+      ...FAILOVER,
+      line(1, 100.2, 'stepped down to follower since quorum is not active'),
+      line(1, 100.2, 'became follower at term 2'),
+      ...campaigns,
+    ]
+    const [page] = await summarize(lines, asZap)
+    expect(page?.terms.slice(-3).map(({ cause }) => cause)).toEqual([
+      'leader lost its quorum',
+      "s1 timed out; the log doesn't show why",
+      "s1 timed out; the log doesn't show why",
+    ])
+  })
+
   test('a member that only hears of the winner cannot time the outage', async () => {
     const stepDown = line(1, 99, 'stepped down to follower since quorum is not active')
     const lines = [...etcd.wins(1, 1, 2), stepDown, ...follows(1, 160, 3, 2)]
@@ -187,7 +212,8 @@ describe('hashicorp/raft', () => {
       ],
     ],
   ])('%s (%#)', async (cause, lines) => {
-    const all = [...wins(1, 1, 2), ...lines, ...wins(2, 100, 3)]
+    const agentLine: Line = [1, 1.5, '==> Consul agent running!']
+    const all = [...wins(1, 1, 2), agentLine, ...lines, ...wins(2, 100, 3)]
     expect(await lastTerm(all, asHclog)).toMatchObject({ cause })
   })
 
@@ -195,6 +221,7 @@ describe('hashicorp/raft', () => {
     const wakeUpLines: Line[] = [[1, 60, QUORUM_LOST_MSG], enters(1, 60, 'follower')]
     const lines = [
       ...wins(1, 1, 2),
+      timesOut(2, 50, 1),
       ...wins(2, 50, 3),
       ...wakeUpLines,
       ...wins(1, 65, 4),

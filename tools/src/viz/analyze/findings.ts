@@ -24,6 +24,9 @@ export interface LogLine {
   readonly location: SourceLocation | undefined
 }
 
+/** The time on the clock of the server that wrote the line. */
+export const loggedTime = ({ event }: LogLine): number => event.loggedTime ?? event.time
+
 export type ServerName = (id: number) => string
 
 interface Finding {

@@ -1,28 +1,23 @@
 import type { TermSummary } from '../shared/analysis.ts'
-import type { Election, Explainer } from './causes/explainer.ts'
-import type { LogLine, ServerName } from './findings.ts'
+import type { Election, Explainer, Explanation } from './causes/explainer.ts'
+import { type LogLine, loggedTime, type ServerName } from './findings.ts'
 
 const NO_CAUSE = "the log doesn't show one"
 /** A voter hears of the winner within this time, unless lines are missing. */
 const MAX_VOTE_AGE_MS = 2000
 
-interface Winner extends Election {
-  row: number
-  time: number
-  isOwnLine: boolean
-  isProven: boolean
+interface Candidacy extends Election {
+  /** The time on the merged timeline. */
+  readonly shownTime: number
+  isProven?: boolean
 }
 
 interface Term {
   readonly row: number
   readonly time: number
-  readonly winners: Winner[]
-  readonly votes: {
-    readonly voter: number
-    readonly candidate: number
-    readonly time: number
-  }[]
-  readonly campaigns: Election[]
+  readonly winners: Candidacy[]
+  readonly votes: { voter: number; candidate: number; time: number }[]
+  readonly campaigns: Candidacy[]
 }
 
 /** Builds the summary of each term. It is informational; no check relies on it. */
@@ -50,7 +45,7 @@ export class TermTable {
   addCandidate(server: number, term: number, line: LogLine): void {
     const { campaigns } = this.addTerm(term, line)
     if (campaigns.some((existing) => existing.server === server)) return
-    campaigns.push({ term, server, isWon: false, row: line.row, time: line.event.time })
+    campaigns.push({ term, server, isWon: false, ...momentOf(line) })
     this.explainer.addCampaign?.(server, term, line)
   }
 
@@ -58,23 +53,20 @@ export class TermTable {
     const { votes } = this.addTerm(term, line)
     if (votes.some((vote) => vote.voter === voter && vote.candidate === candidate))
       return
-    votes.push({ voter, candidate, time: line.event.time })
+    votes.push({ voter, candidate, time: loggedTime(line) })
   }
 
   addLeader(server: number, term: number, line: LogLine, isProven: boolean): void {
     const { winners } = this.addTerm(term, line)
-    const { row, event } = line
-    const { time } = event
-    const isOwnLine = event.server === server
     const existing = winners.find((winner) => winner.server === server)
     if (existing) {
       existing.isProven ||= isProven
-      if (isOwnLine && !existing.isOwnLine)
-        Object.assign(existing, { row, time, isOwnLine })
+      if (line.event.server === server && existing.witness !== server)
+        Object.assign(existing, momentOf(line))
       return
     }
     this.addCandidate(server, term, line)
-    winners.push({ term, server, isWon: true, row, time, isOwnLine, isProven })
+    winners.push({ term, server, isWon: true, isProven, ...momentOf(line) })
     this.explainer.addLeader?.(server, term, line)
   }
 
@@ -87,58 +79,41 @@ export class TermTable {
     let explanationIndex = 0
     return terms.flatMap(([term, facts]): TermSummary[] => {
       const { row, time, votes } = facts
-      const emptySummary = {
-        term,
-        leader: null,
-        row,
-        time,
-        voters: [],
-        leaderlessMs: null,
-      }
+      const empty = { term, leader: null, row, time, voters: [], leaderlessMs: null }
       const elections = electionsOf(facts)
-      if (elections.length === 0) return [{ ...emptySummary, cause: null }]
-      return elections.map((election) => {
-        const {
-          cause,
-          leaderlessMs = null,
-          isLowerBound = false,
-        } = explanations[explanationIndex++] ?? {}
-        const causeFields = {
-          cause: cause?.text ?? NO_CAUSE,
-          causeRows: [...new Set(cause?.rows)].sort((a, b) => a - b),
-        }
-        if (!election.isWon) return { ...emptySummary, ...causeFields }
+      if (elections.length === 0) return [{ ...empty, cause: null }]
+      return elections.map(({ server, isWon, row, shownTime: time }) => {
+        const { cause, ...outage } = explanations[explanationIndex++] as Explanation
+        const causeRows = [...new Set(cause?.rows)].sort((a, b) => a - b)
+        const summary = { ...empty, cause: cause?.text ?? NO_CAUSE, causeRows }
+        if (!isWon) return summary
         const voters = votes
-          .filter(({ candidate }) => candidate === election.server)
+          .filter(({ candidate }) => candidate === server)
           .map(({ voter }) => voter)
           .sort((a, b) => a - b)
           .map(name)
-        const { row, time, server } = election
-        const leader = name(server)
-        return {
-          term,
-          leader,
-          row,
-          time,
-          voters,
-          leaderlessMs,
-          isLowerBound,
-          ...causeFields,
-        }
+        return { ...summary, leader: name(server), row, time, voters, ...outage }
       })
     })
   }
 }
 
-function electionsOf({ winners, campaigns, votes }: Term): readonly Election[] {
+function momentOf(line: LogLine) {
+  const { server: witness = -1, time: shownTime, isTimeCoarse = false } = line.event
+  return { row: line.row, witness, time: loggedTime(line), shownTime, isTimeCoarse }
+}
+
+function electionsOf({ winners, campaigns, votes }: Term): Candidacy[] {
   if (winners.length === 0) return campaigns.slice(0, 1)
   // An inferred term that contradicts a logged one was inferred wrongly.
   const proven = winners.filter(({ isProven }) => isProven)
   return (proven.length > 0 ? proven : winners).map((winner) =>
-    winner.isOwnLine ||
+    winner.witness === winner.server ||
     votes.some(
-      ({ candidate, time }) =>
-        candidate === winner.server && winner.time - time <= MAX_VOTE_AGE_MS,
+      ({ voter, candidate, time }) =>
+        voter === winner.witness &&
+        candidate === winner.server &&
+        winner.time - time <= MAX_VOTE_AGE_MS,
     )
       ? winner
       : { ...winner, isHearsay: true },

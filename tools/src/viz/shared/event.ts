@@ -22,6 +22,7 @@ export type ClueKind =
   | 'lateHeartbeat'
   | 'slowDisk'
   | 'forced'
+  | 'founded'
   // About `peer`.
   | 'removed'
   | 'lostLeader'
@@ -71,6 +72,8 @@ export interface RunEvent extends TestLogLine, RaftFacts<number> {
   readonly isFailure?: boolean
   /** The timestamp has only whole seconds. */
   readonly isTimeCoarse?: boolean
+  /** The time on the server's own clock. A merge may make `time` later. */
+  readonly loggedTime?: number
 }
 
 export type { EventName, Fault, LoggedEntry, Role, Rpc, State, TestLogLine }

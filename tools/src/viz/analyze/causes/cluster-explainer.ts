@@ -3,6 +3,7 @@
  * frozen or killed leader reveals what happened only when it comes back.
  */
 import type { LogLine, ServerName } from '../findings.ts'
+import { compareClocks, MAX_SKEW_MS, type Skew } from './clocks.ts'
 import {
   type Election,
   type Explainer,
@@ -11,19 +12,13 @@ import {
   UNKNOWN_OUTAGE,
 } from './explainer.ts'
 import { explainLoss, type Loss, type Start, startAt } from './leader-loss.ts'
-import { type Mark, type MarkKind, Marks } from './marks.ts'
+import { following, type Mark, type MarkKind, Marks } from './marks.ts'
 import { findSearch, MAX_TIMEOUT_MS, type Search } from './search.ts'
 
 /** etcd gives up on a silent peer's connection after 5 s. */
 const REPORT_DELAY_MS = 6000
-/** A leader logs some reasons only after it has stepped down. */
-const AFTERMATH_MS = 2000
-/** Only a leader writes these. */
-const LEADER_MARKS: ReadonlySet<MarkKind> = new Set([
-  'stepDownRequest',
-  'lostQuorum',
-  'lateHeartbeat',
-])
+/** An outage counts as exact if the clocks' skew is at most this part of it. */
+const MAX_ERROR = 0.05
 
 /** Where the lines about an election begin. */
 interface Lookback {
@@ -34,20 +29,20 @@ interface Lookback {
   readonly staleLeader?: number | undefined
 }
 
-interface Finding extends Explanation {
-  /** Set if the cause is what happened to the previous leader: when it was lost. */
-  readonly lostAt: number | undefined
-}
+/** `lostAt` is set if the cause is what happened to the previous leader. */
+type Finding = Explanation & { readonly lostAt?: number | undefined }
 
 export class ClusterExplainer implements Explainer {
   private readonly marks = new Marks()
+  private skewMs: Skew = () => Infinity
 
   add(line: LogLine): void {
     this.marks.add(line)
   }
 
   explain(elections: readonly Election[], name: ServerName): Explanation[] {
-    const findings: Finding[] = []
+    this.skewMs = compareClocks(this.marks.all)
+    const findings: Explanation[] = []
     let lookback: Lookback = { row: -1, leader: undefined }
     let prevLookback = lookback
     let failedCount = 0
@@ -64,16 +59,15 @@ export class ClusterExplainer implements Explainer {
           }
       }
       // An isolated server can campaign in a term before an earlier one is won.
-      const finding = this.explainOne(
-        election,
-        lookback.row < election.row ? lookback : prevLookback,
-        name,
-      )
+      const { witness = -1, time = -Infinity } = lookback.leader ?? {}
+      const isEarly = election.time < time && this.sharesClock(witness, election)
+      const since = isEarly && !election.isWon ? prevLookback : lookback
+      const { lostAt = Infinity, ...finding } = this.explainOne(election, since, name)
       // The campaigns that failed after the leader was lost have the same cause.
-      const { lostAt = Infinity } = finding
       for (let at = i - failedCount; election.isWon && at < i; at += 1) {
-        const { time = -Infinity, row = -1 } = elections[at] ?? {}
-        if (time >= lostAt && row > lookback.row) findings[at] = finding
+        const { time, row, witness } = elections[at] as Election
+        if (this.sharesClock(witness, election) && time >= lostAt && row > lookback.row)
+          findings[at] = finding
       }
       failedCount = election.isWon ? 0 : failedCount + 1
       findings.push(finding)
@@ -83,95 +77,115 @@ export class ClusterExplainer implements Explainer {
 
   /** Whether a server whose log we lack could have led between two elections. */
   private mayHideLeader(before: Election, next: Election): boolean {
-    const { serverCount, terms } = this.marks
-    if (before.isWon && next.term === before.term + 1) return false
-    if (serverCount < 2) return true
-    for (let term = before.term + 1; term < next.term; term += 1) {
-      if (!terms.has(term)) return true
-    }
-    // hashicorp/raft's followers don't log who wins.
-    return serverCount < 3 && !before.isWon && next.time - before.time > MAX_TIMEOUT_MS
+    if (next.term > before.term + 1) return true
+    const { serverCount } = this.marks
+    if (before.isWon || serverCount >= 3) return false
+    // hashicorp/raft's followers don't log who wins, only that they give up campaigning.
+    const hasConceded = this.marks
+      .between(before.row, next.row)
+      .some(
+        ({ isPrompt, term, time }) =>
+          isPrompt && !term && next.time - time > MAX_SKEW_MS,
+      )
+    const gapMs = next.time - before.time + this.skewMs(before.witness, next.witness)
+    return serverCount < 2 || hasConceded || gapMs > MAX_TIMEOUT_MS
   }
 
   private explainOne(election: Election, lookback: Lookback, name: ServerName): Finding {
-    const marks = this.marks.between(lookback.row, election.row)
+    const lastTerm = lookback.leader?.term ?? election.term - 1
+    // A clock that is far behind can put an election before the previous one.
+    const firstRow = lookback.row < election.row ? lookback.row : -1
+    const allMarks = this.marks.between(firstRow, election.row)
+    const marks = allMarks.filter(({ server }) => this.sharesClock(server, election))
     const forcedMark = marks.findLast(({ kind }) => kind === 'forced')
     if (forcedMark?.server === election.server) {
       const text = `${name(forcedMark.server)} was restarted with a forced new membership`
-      return {
-        cause: { text, rows: [forcedMark.row] },
-        lostAt: undefined,
-        ...UNKNOWN_OUTAGE,
-      }
+      return { cause: { text, rows: [forcedMark.row] }, ...UNKNOWN_OUTAGE }
     }
-    const lastTerm = lookback.leader?.term ?? election.term - 1
-    const search = findSearch(marks, election, lastTerm, this.marks.serverCount)
-    const leader = previousLeader(marks, election, lookback, search)
+    const search = findSearch(marks, election, lastTerm, this.marks)
+    const leader = previousLeader(allMarks, election, lookback, search)
     const loss = leader && this.findLoss(leader, marks, search, election)
     const { text, marks: lines = [] } =
       loss ??
       explainTimeout(marks, search, election, !leader && lookback.row < 0, name) ??
       {}
-    const heardMarks = marks.filter(
-      ({ kind, peer, term, time }) =>
-        kind === 'heard' &&
-        peer === leader?.id &&
-        term === lastTerm &&
-        time <= election.time,
-    )
-    const lastHeard = heardMarks.sort((a, b) => a.time - b.time).at(-1)
-    const start = earlierStart(
-      loss?.start ?? startAt(lastHeard),
-      inferLossStart(search, election, loss !== undefined && !loss.start),
-    )
+    const lastHeard = marks
+      .filter(
+        ({ kind, peer, term }) =>
+          kind === 'heard' && peer === leader?.server && term === lastTerm,
+      )
+      .filter(({ time }) => time <= election.time)
+      .sort((a, b) => b.time - a.time)[0]
+    // If the leader is known to have failed, it did so before the timeout began to run.
+    const silenceMs = loss && !loss.starts ? (search.onset?.stallMs ?? 0) : 0
+    const missed = startAt(search.onset, true)
+    const starts = [
+      ...(loss?.starts ?? [startAt(lastHeard)]),
+      missed && { ...missed, time: Math.min(missed.time, election.time) - silenceMs },
+    ]
+    const outage = this.measureOutage(starts, election, lookback)
+    const lostAt = election.time - (outage.leaderlessMs ?? -Infinity)
     const rows = lines.flatMap((mark) => mark?.row ?? [])
     return {
       cause: text === undefined ? null : { text, rows },
-      lostAt: loss && Math.min(start?.time ?? Infinity, search.onset?.time ?? Infinity),
-      ...this.measureOutage(start, election, lookback),
+      lostAt: loss && Math.min(lostAt, search.onset?.time ?? Infinity),
+      ...outage,
     }
   }
 
+  /** Whether a server's times can be compared with an election's. */
+  private sharesClock(server: number, { witness }: Election): boolean {
+    return this.skewMs(server, witness) <= MAX_SKEW_MS
+  }
+
   private findLoss(
-    { id, term, row }: PreviousLeader,
+    { server: leader, term, row }: PreviousLeader,
     marks: readonly Mark[],
     search: Search,
     election: Election,
   ): Loss | undefined {
-    const reign = this.marks.reign(id, term ?? -1, row, election.row)
-    const { end } = reign
-    const aftermath =
-      end && end.kind !== 'start' ? this.marks.after(end, AFTERMATH_MS) : []
-    const laterMarks = this.marks.following(
+    const reign = this.marks.reign(leader, term ?? -1, row, election.row)
+    const later = following(
+      this.marks.all,
       election.row,
       election.time + REPORT_DELAY_MS,
     )
-    const reports = [...marks, ...laterMarks].filter(
-      ({ server, peer, kind }) =>
-        server !== id && (peer === id || kind === 'shutdown' || kind === 'start'),
-    )
-    return explainLoss({ leader: id, term, reign, aftermath, reports, search, election })
+    const reports = [...marks, ...later]
+      .filter(({ server }) => server !== leader && this.sharesClock(server, election))
+      .filter(
+        ({ peer, kind }) => peer === leader || kind === 'shutdown' || kind === 'start',
+      )
+    const skewMs = this.skewMs(leader, election.witness)
+    const keeps = (kind: MarkKind) => this.marks.keeps(leader, kind)
+    return explainLoss({ leader, term, reign, reports, search, election, skewMs, keeps })
   }
 
+  /** From the first start that gives an exact figure, or else the best lower bound. */
   private measureOutage(
-    start: Start | undefined,
+    starts: readonly (Start | undefined)[],
     election: Election,
-    lookback: Lookback,
+    { leader }: Lookback,
   ): Outage {
-    if (!start || election.isHearsay) return UNKNOWN_OUTAGE
-    const since = Math.max(start.time, lookback.leader?.time ?? -Infinity)
-    const leaderlessMs = Math.max(0, Math.round(election.time - since))
-    const [electionMark] = this.marks.between(election.row - 1, election.row)
-    const isLowerBound = start.isLowerBound || (electionMark?.slackMs ?? 0) > 0
-    return isLowerBound && leaderlessMs === 0
-      ? UNKNOWN_OUTAGE
-      : { leaderlessMs, isLowerBound }
+    const { witness, time, isHearsay, isTimeCoarse } = election
+    if (isHearsay) return UNKNOWN_OUTAGE
+    const ledAt =
+      leader && this.sharesClock(leader.witness, election) ? leader.time : -Infinity
+    let boundMs = 0
+    for (const start of starts) {
+      if (!start || !this.sharesClock(start.server, election)) continue
+      const skewMs = this.skewMs(start.server, witness)
+      const ms = Math.max(0, Math.round(time - Math.max(start.time, ledAt)))
+      if (!start.isLowerBound && !isTimeCoarse && skewMs <= ms * MAX_ERROR)
+        return { leaderlessMs: ms, isLowerBound: false }
+      boundMs = Math.max(boundMs, Math.round(ms - skewMs))
+    }
+    return boundMs > 0 ? { leaderlessMs: boundMs, isLowerBound: true } : UNKNOWN_OUTAGE
   }
 }
 
 interface PreviousLeader {
-  readonly id: number
-  readonly term: number | undefined
+  readonly server: number
+  readonly term?: number
   /** Its reign began no later than this row. */
   readonly row: number
 }
@@ -183,19 +197,28 @@ function previousLeader(
   { leader, staleLeader }: Lookback,
   { onset }: Search,
 ): PreviousLeader | undefined {
-  const lastKnown = leader && { id: leader.server, term: leader.term, row: leader.row }
-  if (leader && leader.row > election.row) return undefined
-  if (leader?.term === election.term - 1) return lastKnown
+  if (!election.isWon && leader && leader.row > election.row) return undefined
+  if (leader?.term === election.term - 1) return leader
   const since = (onset ?? election).time - MAX_TIMEOUT_MS
   const recent = marks.filter(({ time }) => time >= since)
-  const id = recent.map(leaderNamedBy).findLast((id) => id !== undefined)
-  if (id === undefined || id === lastKnown?.id || id === staleLeader) return lastKnown
-  return { id, term: undefined, row: (recent[0]?.row ?? 0) - 1 }
+  // An isolated server goes on writing about a leader that has since been replaced.
+  const isCurrent = ({ kind, server, lastTerm }: Mark) =>
+    kind === 'timeout'
+      ? server === election.witness
+      : lastTerm <= election.term && lastTerm > (leader?.term ?? -Infinity)
+  const id = recent
+    .filter(isCurrent)
+    .flatMap((mark) => leaderNamedBy(mark) ?? [])
+    .at(-1)
+  if (id === undefined || id === leader?.server || id === staleLeader) return leader
+  return { server: id, row: (recent[0]?.row ?? 0) - 1 }
 }
 
 function leaderNamedBy({ kind, server, peer }: Mark): number | undefined {
   if (kind === 'timeout' || kind === 'lostLeader' || kind === 'transfer') return peer
-  return LEADER_MARKS.has(kind) ? server : undefined
+  // Only a leader writes these.
+  const isLeader = ['stepDownRequest', 'lostQuorum', 'lateHeartbeat'].includes(kind)
+  return isLeader ? server : undefined
 }
 
 function explainTimeout(
@@ -216,26 +239,4 @@ function explainTimeout(
   return isFirstElection && start && !hadLeader
     ? { text: `${name(server)} timed out with no leader yet`, marks: [start, trigger] }
     : { text: `${name(server)} timed out; the log doesn't show why`, marks: [trigger] }
-}
-
-/** If the leader is known to have failed, it did so before the timeout began to run. */
-function inferLossStart(
-  { onset }: Search,
-  { time }: Election,
-  hasFailed: boolean,
-): Start | undefined {
-  const start = startAt(onset, true)
-  const silenceMs = hasFailed ? (onset?.stallMs ?? 0) : 0
-  return start && { ...start, time: Math.min(start.time, time) - silenceMs }
-}
-
-/** The moment of a known loss stands, unless it is itself only a lower bound. */
-function earlierStart(
-  knownStart: Start | undefined,
-  lowerBound: Start | undefined,
-): Start | undefined {
-  return !knownStart ||
-    (knownStart.isLowerBound && lowerBound && lowerBound.time < knownStart.time)
-    ? lowerBound
-    : knownStart
 }

@@ -9,7 +9,10 @@ export interface Election {
   readonly isWon: boolean
   /** When it won or campaigned. */
   readonly row: number
+  /** The server that wrote that row, on whose clock `time` is. */
+  readonly witness: number
   readonly time: number
+  readonly isTimeCoarse: boolean
   /** The log has only a later mention of the winner, so `time` may be far too late. */
   readonly isHearsay?: boolean
 }

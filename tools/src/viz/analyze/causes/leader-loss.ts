@@ -1,4 +1,5 @@
 /** Decides from the lines about one change of leader what happened to the old one. */
+import { MAX_SKEW_MS } from './clocks.ts'
 import type { Election } from './explainer.ts'
 import type { Mark, MarkKind, Reign } from './marks.ts'
 import { MAX_TIMEOUT_MS, type Search } from './search.ts'
@@ -15,15 +16,19 @@ export interface Change {
   /** Undefined if the log doesn't show its election. */
   readonly term: number | undefined
   readonly reign: Reign
-  /** The leader's marks just after its reign ended. */
-  readonly aftermath: readonly Mark[]
   /** The other servers' marks about it, until shortly after the election. */
   readonly reports: readonly Mark[]
   readonly search: Search
   readonly election: Election
+  /** How far the leader's clock may be from the election's. */
+  readonly skewMs: number
+  /** Whether the leader's log is known to keep such lines. */
+  readonly keeps: (kind: MarkKind) => boolean
 }
 
 export interface Start {
+  /** On whose clock `time` is. */
+  readonly server: number
   readonly time: number
   /** The leader may have been lost earlier. */
   readonly isLowerBound: boolean
@@ -32,26 +37,22 @@ export interface Start {
 export interface Loss {
   readonly text: string
   readonly marks: readonly (Mark | undefined)[]
-  /** When the leader was lost, if these lines show it. */
-  readonly start?: Start | undefined
+  /** When the leader was lost, if these lines show it. The best evidence is first. */
+  readonly starts?: readonly (Start | undefined)[] | undefined
 }
 
 /** The first that applies wins. What a leader says of itself beats what others see. */
-const DETECTORS: readonly ((change: Change) => Loss | undefined)[] = [
-  detectResignation,
-  detectStall,
-  detectStaleLeader,
-  detectStepDown,
-  detectCrash,
-  detectSilence,
-]
-
 export function explainLoss(change: Change): Loss | undefined {
-  for (const detect of DETECTORS) {
-    const loss = detect(change)
-    if (loss) return loss
-  }
-  return undefined
+  // Only the time ties a failed campaign to what the leader logged.
+  if (!change.election.isWon && change.skewMs > MAX_SKEW_MS) return detectCrash(change)
+  return (
+    detectResignation(change) ??
+    detectStall(change) ??
+    detectStaleLeader(change) ??
+    detectStepDown(change) ??
+    detectCrash(change) ??
+    detectSilence(change)
+  )
 }
 
 export function startAt(
@@ -59,8 +60,8 @@ export function startAt(
   isLowerBound = false,
 ): Start | undefined {
   if (!mark) return undefined
-  const { time, slackMs } = mark
-  return { time: time + slackMs, isLowerBound: isLowerBound || slackMs > 0 }
+  const { server, time, slackMs } = mark
+  return { server, time: time + slackMs, isLowerBound: isLowerBound || slackMs > 0 }
 }
 
 const ofKind = (marks: readonly Mark[], ...kinds: MarkKind[]): Mark[] =>
@@ -68,6 +69,14 @@ const ofKind = (marks: readonly Mark[], ...kinds: MarkKind[]): Mark[] =>
 
 const precedes = (mark: Mark | undefined, { time }: Election): mark is Mark =>
   mark !== undefined && mark.time <= time + JITTER_MS
+
+const ownMarks = ({ marks, aftermath }: Reign): Mark[] => [...marks, ...aftermath]
+
+/** A leader that logged one of these neither crashed nor hung. */
+const hasResigned = ({ marks }: Reign): boolean =>
+  ofKind(marks, 'shutdown', 'sealed', 'exit', 'removed').some(
+    ({ server, peer = server }) => peer === server,
+  )
 
 /** The mark at which the leader gave up its role while it was running. */
 function stepDownMark({ reign: { end }, election }: Change): Mark | undefined {
@@ -85,53 +94,60 @@ function detectResignation(change: Change): Loss | undefined {
   const transfer = findTransfer(change)
   const reason = findResignation(change, transfer.length > 0)
   if (!reason && transfer.length === 0) return undefined
-  const { reign, election } = change
+  const { reign, search, election } = change
   const end = stepDownMark(change)
   const exit = ofKind(reign.marks, 'exit').find((mark) => precedes(mark, election))
-  const start =
-    startAt(end) ??
-    reason?.start ??
-    startAt(lostConnections(change).at(-1) ?? exit, true)
+  const lastSign = startAt(lostConnections(change).at(-1) ?? exit, true)
+  // A leader takes no commands while its successor campaigns, which one clock can time.
+  const starts =
+    transfer.length > 0
+      ? [startAt(search.trigger)]
+      : [startAt(end) ?? reason?.starts?.[0] ?? lastSign]
   const marks = [...(reason?.marks ?? []), ...transfer, end]
-  if (!reason) return { text: 'leadership transfer', marks, start }
+  if (!reason) return { text: 'leadership transfer', marks, starts }
   const suffix = transfer.length > 0 ? ' and transferred leadership' : ''
-  return { text: reason.text + suffix, marks, start }
+  return { text: reason.text + suffix, marks, starts }
 }
 
-function findTransfer({ reign, aftermath, search, election }: Change): Mark[] {
+function findTransfer(change: Change): Mark[] {
+  const { reign, search, election } = change
   const { trigger } = search
   if (trigger?.kind === 'timeout') return []
-  const offer = ofKind([...reign.marks, ...aftermath], 'transfer').findLast(
-    ({ time }) => Math.abs(time - election.time) <= MAX_TRANSFER_MS,
+  // An offer may have been aborted, unless the leader stepped down right after it.
+  const end = reign.end ? stepDownMark(change) : election
+  const offer = ofKind(ownMarks(reign), 'transfer').findLast(
+    ({ time }) => end && Math.abs(time - end.time) <= MAX_TRANSFER_MS,
   )
   const isAccepted = trigger?.kind === 'transfer'
+  if (!isAccepted && (end?.term ?? election.term) !== election.term) return []
   if (!isAccepted && search.attempts.some(({ kind }) => kind === 'timeout')) return []
   return [...(offer ? [offer] : []), ...(isAccepted ? [trigger] : [])]
 }
 
 function findResignation(change: Change, isTransfer: boolean): Loss | undefined {
-  const { leader, reign, reports, election } = change
+  const { leader, term, reign, reports, election } = change
   // A leader's own lines come before its transfer, whatever the clocks say.
   const isInTime = (mark?: Mark) => mark && (isTransfer || precedes(mark, election))
   const stops = ofKind(reign.marks, 'shutdown', 'sealed').slice(0, 2)
   const removals = ofKind(
     reign.isLogged
-      ? reign.marks
+      ? reign.marks.concat(reign.end?.term === term ? reign.aftermath : [])
       : reports.filter((mark) => !isReplayed(mark, reports)).concat(reign.marks),
     'removed',
   ).filter((mark) => (mark.peer ?? mark.server) === leader && isInTime(mark))
   const [removal] = removals
   const [stop] = stops
+  const starts = [startAt(removal)]
   // The line about a signal may have no timestamp, so the next one has to date it.
   if (stop && isInTime(stops.at(-1)) && !(removal && removal.row < stop.row)) {
     const isSealed = stops.every(({ kind }) => kind === 'sealed')
     const text = isSealed ? 'leader was sealed' : 'leader was shut down'
     const suffix = removal ? ' and left the cluster' : ''
-    return { text: text + suffix, marks: [...stops, removal], start: startAt(removal) }
+    return { text: text + suffix, marks: [...stops, removal], starts }
   }
   if (removal) {
     const text = 'leader was removed from the cluster'
-    return { text, marks: removals, start: startAt(removal) }
+    return { text, marks: removals, starts }
   }
   const request = ofKind(reign.marks, 'stepDownRequest').findLast(
     (mark) => isInTime(mark) && missedAt(change) - mark.time <= MAX_TIMEOUT_MS,
@@ -149,11 +165,12 @@ function isReplayed({ kind, server, time }: Mark, reports: readonly Mark[]): boo
 
 /** The leader itself measured a delay, which spans the moment when it was missed. */
 function detectStall(change: Change): Loss | undefined {
-  const { reign, aftermath, search } = change
+  const { reign, search } = change
+  if (change.skewMs > MAX_SKEW_MS) return undefined
   const missedTime = Math.min(missedAt(change), stepDownMark(change)?.time ?? Infinity)
   const latestMissedTime =
     missedTime + (search.onset?.slackMs ?? reign.end?.slackMs ?? 0)
-  const stalls = [...reign.marks, ...aftermath].filter(
+  const stalls = ownMarks(reign).filter(
     ({ time, stallMs = 0 }) =>
       stallMs >= MIN_STALL_MS &&
       time - stallMs <= latestMissedTime &&
@@ -163,63 +180,82 @@ function detectStall(change: Change): Loss | undefined {
   const [lateHeartbeat] = ofKind(stalls, 'lateHeartbeat')
   const stall = slowDisk ?? lateHeartbeat
   if (!stall) return undefined
-  const { time, stallMs = 0 } = stall
+  const { server, time, stallMs = 0 } = stall
   const duration = `${Math.round(stallMs / 100) / 10} s`
   return {
     text: slowDisk
       ? `leader stalled for ${duration} on a slow disk`
       : `leader was frozen or overloaded: its heartbeat was ${duration} late`,
     marks: [slowDisk, lateHeartbeat, search.onset],
-    start: { time: time - stallMs, isLowerBound: true },
+    starts: [{ server, time: time - stallMs, isLowerBound: true }],
   }
 }
 
 /** The same process still believed that it led, well after it had been replaced. */
 function detectStaleLeader(change: Change): Loss | undefined {
-  const { term, reign, search, election } = change
+  const { term, reign, search, election, skewMs, keeps } = change
   const { end } = reign
   if (end?.kind !== 'follower' || !election.isWon || !reign.isLogged) return undefined
-  if (election.isHearsay || end.time + end.slackMs - election.time <= JITTER_MS)
-    return undefined
+  const lateMs = end.time + end.slackMs - election.time - JITTER_MS
+  if (election.isHearsay || lateMs <= 0 || hasResigned(reign)) return undefined
   // If the lines about a restart are missing, this may be a new process's first line.
-  const mayBeRestart =
-    end.term === term && ofKind(reign.marks, 'lostQuorum').length === 0
-  if (mayBeRestart || lostConnections(change).length > 0) return undefined
-  return {
-    text: 'leader was unresponsive (frozen or partitioned) until after the election',
-    marks: [search.onset, end],
-  }
+  const isSameProcess =
+    keeps('start') ||
+    ofKind(ownMarks(reign), 'lostQuorum', 'higherTerm').length > 0 ||
+    (keeps('follower') && (end.term ?? 0) > (term ?? Infinity))
+  if (!isSameProcess || lostConnections(change).length > 0) return undefined
+  const text = 'leader was unresponsive (frozen or partitioned)'
+  const marks = [search.onset, end]
+  if (lateMs > skewMs - end.slackMs)
+    return { text: `${text} until after the election`, marks }
+  // The clocks don't prove it, but its successor missed it and it never missed a leader.
+  const wasMissed =
+    search.trigger?.kind === 'timeout' ||
+    (skewMs === Infinity && (end.term ?? 0) >= election.term)
+  return wasMissed && !wasLeaderless(change) ? { text, marks } : undefined
+}
+
+/** A leader that wakes up finds its successor at once; one without a quorum doesn't. */
+function wasLeaderless({ reign, election }: Change): boolean {
+  return ofKind(reign.aftermath, 'timeout').some(
+    ({ peer, lastTerm }) => peer === undefined && lastTerm < election.term,
+  )
 }
 
 function detectStepDown(change: Change): Loss | undefined {
-  const { leader, term, reign, search, election } = change
+  const { leader, term, reign, search, election, skewMs, keeps } = change
   const end = stepDownMark(change)
+  // A frozen leader also steps down, but only when it wakes up after the election.
+  const wasAwake = (mark: Mark) =>
+    mark.time + skewMs <= election.time + JITTER_MS || wasLeaderless(change)
   const quorumLoss = ofKind(reign.marks, 'lostQuorum').find((m) => precedes(m, election))
   if (quorumLoss) {
-    const start = startAt(quorumLoss, true)
-    return { text: 'leader lost its quorum', marks: [quorumLoss, end], start }
+    const text = `leader lost its quorum${wasAwake(quorumLoss) ? '' : ' or was frozen'}`
+    return { text, marks: [quorumLoss, end], starts: [startAt(quorumLoss, true)] }
   }
   if (!end || term === undefined) return undefined
-  const start = startAt(end)
-  if (end.kind === 'stopped') return { text: 'leader stopped', marks: [end], start }
+  const starts = [startAt(end)]
+  if (end.kind === 'stopped') return { text: 'leader stopped', marks: [end], starts }
   if (end.kind === 'follower' && end.term === term) {
-    // After the election, this is likelier the first line of a new process.
-    const isCause = end.time <= election.time
-    return isCause ? { text: 'leader stepped down', marks: [end], start } : undefined
+    // In a log that shows no starts, this may be the first line of a new process.
+    const isCause = keeps('start') && end.time + skewMs <= election.time
+    return isCause ? { text: 'leader stepped down', marks: [end], starts } : undefined
   }
   const rivals = search.attempts.filter((m) => m.server !== leader && m.row < end.row)
   const isSingleRival = rivals.every(({ server }) => server === rivals[0]?.server)
-  const higherTerm = ofKind([...reign.marks, ...change.aftermath], 'higherTerm').find(
+  const higherTerm = ofKind(ownMarks(reign), 'higherTerm').find(
     ({ time }) => Math.abs(time - end.time) <= JITTER_MS,
   )
   // Being told of the winning term is a result of the election, not its cause.
   if (!higherTerm || !isSingleRival || end.time >= election.time || election.isHearsay)
     return undefined
   const isDisruption =
-    end.term === undefined ? rivals[0]?.kind === 'timeout' : end.term < election.term
+    end.term === undefined
+      ? rivals[0]?.kind === 'timeout' && skewMs <= MAX_SKEW_MS
+      : end.term < election.term
   if (!isDisruption) return undefined
   const text = 'leader was deposed by a server with a higher term'
-  return { text, marks: [rivals.at(-1), higherTerm, end], start }
+  return { text, marks: [rivals.at(-1), higherTerm, end], starts }
 }
 
 /** Connections that the leader's side closed before the timeouts, oldest first. */
@@ -245,8 +281,9 @@ function lostConnections(change: Change): Mark[] {
 
 /** The leader's ports closed, and its process wrote nothing more. */
 function detectCrash(change: Change): Loss | undefined {
-  const { reign, reports, search, election } = change
+  const { reign, reports, search, election, keeps } = change
   if (election.isHearsay || (reign.end && reign.end.kind !== 'start')) return undefined
+  if (hasResigned(reign)) return undefined
   const disconnects = lostConnections(change)
   const refusedConnection = ofKind(reports, 'refused').find(
     (mark) => mark.time >= missedAt(change) && precedes(mark, election),
@@ -254,26 +291,31 @@ function detectCrash(change: Change): Loss | undefined {
   const proof = disconnects.at(-1) ?? refusedConnection
   const lastSeen = reign.marks.at(-1)?.time ?? -Infinity
   if (!proof || lastSeen > proof.time + JITTER_MS) return undefined
-  const name = reign.isLogged ? 'it' : 'the leader'
+  // A filter may have hidden a shutdown, or a removal if the leader never came back.
+  const isCrash =
+    reign.isLogged && (keeps('shutdown') || (reign.end && disconnects.length > 0))
+  const name = isCrash ? 'it' : 'the leader'
   const symptom =
     disconnects.length > 0
       ? `peers lost their connections to ${name}`
       : `${name} refused connections`
   return {
-    text: reign.isLogged ? `leader crashed or was killed: ${symptom}` : symptom,
+    text: isCrash ? `leader crashed or was killed: ${symptom}` : symptom,
     marks: [...disconnects, refusedConnection, search.onset, reign.end],
-    start: startAt(disconnects.at(-1)),
+    starts: disconnects.toReversed().map((mark) => startAt(mark)),
   }
 }
 
 /** The leader logged nothing about it. A failed campaign isn't proof that it was gone. */
 function detectSilence(change: Change): Loss | undefined {
-  const { reign, reports, search, election } = change
-  const restart = reign.isLogged && reign.end?.kind === 'start' ? reign.end : undefined
+  const { reign, reports, search, election, skewMs, keeps } = change
+  const isUnbroken = reign.isLogged && keeps('follower') && !hasResigned(reign)
+  const restart = isUnbroken && reign.end?.kind === 'start' ? reign.end : undefined
   const marks = [search.onset, restart]
-  if (restart && restart.time <= missedAt(change) && !election.isHearsay)
-    return { text: 'leader restarted', marks, start: startAt(restart, true) }
-  if (!election.isWon) return undefined
+  if (restart && restart.time + skewMs <= missedAt(change) && !election.isHearsay)
+    return { text: 'leader restarted', marks, starts: [startAt(restart, true)] }
+  // Peers that were frozen themselves also see their connections time out.
+  if (!election.isWon || ofKind(reign.marks, 'lostQuorum').length > 0) return undefined
   const silence = ofKind(reports, 'unresponsive').find(
     ({ time }) => time >= missedAt(change) - MAX_TRANSFER_MS,
   )
@@ -281,6 +323,8 @@ function detectSilence(change: Change): Loss | undefined {
   if (restart && !wasUpAfter)
     return { text: 'leader went silent until its restart', marks }
   if (!silence || election.isHearsay) return undefined
-  const text = 'leader was unresponsive: its peers got no answer from it'
+  const text = isUnbroken
+    ? 'leader was unresponsive: its peers got no answer from it'
+    : 'peers got no answer from the leader'
   return { text, marks: [search.onset, silence] }
 }

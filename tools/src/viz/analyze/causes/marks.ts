@@ -1,6 +1,6 @@
 /** The few lines of a cluster's logs that can explain an election. */
 import type { Clue, ClueKind } from '../../shared/event.ts'
-import type { LogLine } from '../findings.ts'
+import { type LogLine, loggedTime } from '../findings.ts'
 
 /** `heard` stands for a run of requests from `peer`. */
 export type MarkKind =
@@ -13,19 +13,28 @@ export type MarkKind =
   | 'heard'
 
 export interface Mark {
-  readonly kind: MarkKind
+  kind: MarkKind
   readonly server: number
   readonly peer: number | undefined
   readonly term: number | undefined
+  /** The last term that its server had logged, on this line or before. */
+  readonly lastTerm: number
   readonly stallMs: number | undefined
   readonly row: number
+  /** On its server's clock. */
   time: number
   /** How much later than `time` it may have happened. */
   readonly slackMs: number
+  /** A follower's mark that was probably written during the election that it is about. */
+  isPrompt: boolean
 }
 
 /** Bounds the work for one election, even if a server logs the same complaint forever. */
 const MAX_SCANNED = 500
+/** etcd logs a restarted member's role at most this long before its start. */
+const STARTUP_MS = 100
+/** A leader logs some reasons after it has stepped down, and may time out much later. */
+const AFTERMATH_MS = 15_000
 const ROLE_MARKS = {
   Follower: 'follower',
   Candidate: 'candidate',
@@ -33,17 +42,12 @@ const ROLE_MARKS = {
   Dead: 'stopped',
 } as const
 
-const REIGN_END_KINDS: ReadonlySet<MarkKind> = new Set([
-  'follower',
-  'candidate',
-  'start',
-  'stopped',
-])
-
 export interface Reign {
   readonly marks: readonly Mark[]
   /** The first mark that shows that it no longer led. */
   readonly end: Mark | undefined
+  /** Its marks just after that, until it restarts or leads again. */
+  readonly aftermath: readonly Mark[]
   /** The leader's own log is among the inputs, and covers its election. */
   readonly isLogged: boolean
 }
@@ -51,75 +55,115 @@ export interface Reign {
 interface Server {
   readonly id: number
   readonly marks: Mark[]
+  /** The marks that show that it doesn't lead. */
   readonly ends: Mark[]
+  readonly kept: Set<MarkKind>
   role: string | undefined
-  term: number | undefined
+  term: number
+  /** It led or restarted, so it may hear of the next term long after the others. */
+  mayLag?: boolean
   /** Its last line was about a timer. */
-  hasTimer: boolean
+  hasTimer?: boolean
 }
 
 export class Marks {
-  /** Every term that a line shows. */
-  readonly terms = new Set<number>()
-  private readonly allMarks: Mark[] = []
+  readonly all: Mark[] = []
   private readonly servers = new Map<number, Server>()
 
   add(line: LogLine): void {
     const { event } = line
     const { server: id, role, term } = event
-    if (id === undefined || (event.event === 'other' && !event.clue)) return
+    if (id === undefined) return
     let server = this.servers.get(id)
+    if (event.event === 'other' && !event.clue) {
+      // A log that has the program's other lines wasn't filtered for the library's.
+      if (server?.kept.has('shutdown') === false && !/raft/i.test(line.bytes.toString()))
+        server.kept.add('shutdown')
+      return
+    }
     if (!server) {
-      server = { id, marks: [], ends: [], role, term: -1, hasTimer: false }
+      server = { id, marks: [], ends: [], kept: new Set(), role, term: -1 }
       this.servers.set(id, server)
     }
     const isNewTerm = term !== undefined && term !== server.term
-    if (isNewTerm) this.terms.add(term)
     const isCampaign = event.event === 'role' && role === 'Candidate'
     if (event.clue) this.addMark(server, line, event.clue.kind, event.clue)
-    else if (event.electionCause === 'leadership transfer')
-      this.addMark(server, line, 'transfer')
     // In other formats, a timer that no campaign follows may only have been reset.
     else if (server.hasTimer && isCampaign) this.addMark(server, line, 'timeout')
     else if (event.event === 'receive') this.addRequest(server, line)
     server.hasTimer = event.event === 'timer' && !event.clue
-    if (event.event === 'start') this.addMark(server, line, 'start')
-    else if (role === 'Follower') {
-      // A server that lost a pre-vote returns to its leader without a change of role.
-      const isRoleChange = role !== server.role || event.event === 'role'
-      if (isRoleChange && server.marks.at(-1)?.kind !== 'follower')
-        this.addMark(server, line, 'follower')
-    } else if (role && (role !== server.role || isNewTerm || isCampaign))
+    if (event.event === 'start') this.addStart(server, line)
+    else if (role === 'Follower') this.addFollower(server, line, isNewTerm)
+    else if (role && (role !== server.role || isNewTerm || isCampaign))
       this.addMark(server, line, ROLE_MARKS[role])
     if (role === undefined) return
+    if (isNewTerm || role === 'Leader')
+      server.mayLag = role === 'Leader' || event.event === 'start'
     server.role = role
     server.term = term ?? server.term
   }
 
+  private addStart(server: Server, line: LogLine): void {
+    const last = server.marks.at(-1)
+    const { time, slackMs } = this.addMark(server, line, 'start')
+    if (last?.kind === 'follower' && time - last.time <= STARTUP_MS + slackMs)
+      Object.assign(last, { kind: 'start', isPrompt: false })
+    if (/follower/i.test(line.event.msg)) server.kept.add('follower')
+    server.mayLag = true
+  }
+
+  private addFollower(server: Server, line: LogLine, isNewTerm: boolean): void {
+    const isRoleLine = line.event.event === 'role'
+    if (isRoleLine) server.kept.add('follower')
+    // A server that lost a pre-vote returns to its leader without a change of role.
+    const isReturn = isRoleLine && server.marks.at(-1)?.kind !== 'follower'
+    if (server.role === 'Follower' && !isNewTerm && !isReturn) return
+    const mark = this.addMark(server, line, 'follower')
+    mark.isPrompt = isNewTerm ? !server.mayLag : server.role === 'Candidate'
+  }
+
   private addRequest(server: Server, line: LogLine): void {
-    const { rpc, term, time } = line.event
+    const { rpc, term } = line.event
     if (rpc?.kind !== 'request') return
     if (rpc.method === 'TimeoutNow')
       this.addMark(server, line, 'transfer', { peer: rpc.from })
     if (rpc.method !== 'AppendEntries') return
     const last = server.marks.at(-1)
     if (last?.kind === 'heard' && last.peer === rpc.from && last.term === term)
-      last.time = time
+      last.time = loggedTime(line)
     else this.addMark(server, line, 'heard', { peer: rpc.from })
   }
 
   private addMark(
     server: Server,
-    { event, row }: LogLine,
+    line: LogLine,
     kind: MarkKind,
-    { peer, stallMs }: Partial<Clue<number>> = {},
-  ): void {
-    const { term, time, isTimeCoarse } = event
-    const slackMs = isTimeCoarse ? 1000 : 0
-    const mark = { kind, server: server.id, peer, term, stallMs, row, time, slackMs }
+    clue?: Partial<Clue<number>>,
+  ): Mark {
+    const { term, isTimeCoarse } = line.event
+    const mark = {
+      kind,
+      server: server.id,
+      peer: clue?.peer,
+      term,
+      lastTerm: term ?? server.term,
+      stallMs: clue?.stallMs,
+      row: line.row,
+      time: loggedTime(line),
+      slackMs: isTimeCoarse ? 1000 : 0,
+      isPrompt: false,
+    }
     server.marks.push(mark)
-    if (REIGN_END_KINDS.has(kind)) server.ends.push(mark)
-    this.allMarks.push(mark)
+    if (kind === 'start' || kind === 'shutdown') server.kept.add(kind)
+    if (['follower', 'candidate', 'start', 'stopped'].includes(kind))
+      server.ends.push(mark)
+    this.all.push(mark)
+    return mark
+  }
+
+  /** Whether a server's log is known to keep such lines, so that their absence counts. */
+  keeps(id: number, kind: MarkKind): boolean {
+    return this.servers.get(id)?.kept.has(kind) ?? false
   }
 
   /** How many servers have lines. */
@@ -129,20 +173,11 @@ export class Marks {
 
   /** The marks after one row, up to and including another. */
   between(afterRow: number, lastRow: number): Mark[] {
-    const end = indexAfter(this.allMarks, lastRow)
-    return this.allMarks.slice(
-      Math.max(indexAfter(this.allMarks, afterRow), end - MAX_SCANNED),
+    const end = indexAfter(this.all, lastRow)
+    return this.all.slice(
+      Math.max(indexAfter(this.all, afterRow), end - MAX_SCANNED),
       end,
     )
-  }
-
-  /** The marks that follow a row, up to a time. */
-  following(row: number, until: number): Mark[] {
-    const start = indexAfter(this.allMarks, row)
-    let end = start
-    while (end - start < MAX_SCANNED && (this.allMarks[end]?.time ?? Infinity) <= until)
-      end++
-    return this.allMarks.slice(start, end)
   }
 
   /** A leader's own marks, from its election at a row until near another row. */
@@ -156,22 +191,26 @@ export class Marks {
     const first = indexAfter(marks, electedRow)
     const last = end ? indexAfter(marks, end.row) : marks.length
     const middle = Math.min(last, indexAfter(marks, row))
+    const from = Math.max(first, middle - MAX_SCANNED)
+    const to = Math.min(last, middle + MAX_SCANNED)
+    const until = end && end.kind !== 'start' ? end.time + AFTERMATH_MS : -Infinity
+    const after = following(marks, end?.row ?? row, until)
+    const next = after.findIndex(({ kind }) => kind === 'start' || kind === 'leader')
     return {
-      marks: marks
-        .slice(
-          Math.max(first, middle - MAX_SCANNED),
-          Math.min(last, middle + MAX_SCANNED),
-        )
-        .filter((mark) => mark !== end),
+      marks: marks.slice(from, to).filter((mark) => mark !== end),
       end,
+      aftermath: next === -1 ? after : after.slice(0, next),
       isLogged: marks[first - 1]?.kind === 'leader',
     }
   }
+}
 
-  /** A server's marks that follow one of its own within a time. */
-  after({ server, row, time }: Mark, ms: number): Mark[] {
-    return this.following(row, time + ms).filter((mark) => mark.server === server)
-  }
+/** The marks that follow a row, up to a time. */
+export function following(marks: readonly Mark[], row: number, until: number): Mark[] {
+  const start = indexAfter(marks, row)
+  let end = start
+  while (end - start < MAX_SCANNED && (marks[end]?.time ?? Infinity) <= until) end++
+  return marks.slice(start, end)
 }
 
 function precedesReign({ kind, term = Infinity }: Mark, ledTerm: number): boolean {

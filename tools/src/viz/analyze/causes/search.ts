@@ -1,6 +1,6 @@
 /** Finds the run of timeouts that led to an election. */
 import type { Election } from './explainer.ts'
-import type { Mark } from './marks.ts'
+import type { Mark, Marks } from './marks.ts'
 
 /** Servers without a leader time out more often than this; Consul's slowest is 10 s. */
 export const MAX_TIMEOUT_MS = 15_000
@@ -21,7 +21,7 @@ export function findSearch(
   marks: readonly Mark[],
   { server, row, time }: Election,
   lastTerm: number,
-  serverCount: number,
+  log: Marks,
 ): Search {
   // A campaign that ended in a victory, as in a split brain, is no part of this one.
   const lastWinIndex = marks.findLastIndex(
@@ -49,7 +49,9 @@ export function findSearch(
     attempts.push(mark)
   }
   attempts.reverse()
-  return { trigger, attempts, onset: findOnset(attempts, serverCount) }
+  // Without its follower lines, a server may have given up an attempt unnoticed.
+  const open = attempts.filter((m) => m === trigger || log.keeps(m.server, 'follower'))
+  return { trigger, attempts, onset: findOnset(open, log.serverCount) }
 }
 
 /** One mark per campaign: its timeout or transfer if that was logged. */

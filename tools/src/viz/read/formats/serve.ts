@@ -1,4 +1,5 @@
 /** The redirected output of this tutorial's `serve` command, parts 4 to 7. */
+import type { ClueKind } from '../../shared/event.ts'
 import type { Fields } from '../ndjson.ts'
 import type { LogFormat } from './format.ts'
 import {
@@ -18,7 +19,14 @@ const MESSAGE_RULES: readonly (readonly [RegExp, (fields: Fields) => DraftRecord
   ],
   [/^server \d+ listens at http/, ({ id }) => ({ server: toId(id) })],
   [/^is of cluster /, ({ cluster }) => ({ clusterId: toId(cluster) })],
-  [/^has handed leadership over to /, () => ({ electionCause: 'leadership transfer' })],
+]
+
+/** Any program could write these, so they don't identify the format. */
+const CLUES: readonly (readonly [RegExp, ClueKind])[] = [
+  [/^received SIG\w+; shutting down/, 'shutdown'],
+  [/^removed from the cluster/, 'removed'],
+  [/^(?:is transferring leadership|has handed leadership over) to /, 'transfer'],
+  [/^is of cluster /, 'founded'],
 ]
 
 export const serve: LogFormat = {
@@ -37,6 +45,8 @@ export const serve: LogFormat = {
         if (!fields || msg === undefined) return { event: 'other', msg: text }
         const draft =
           MESSAGE_RULES.find(([pattern]) => pattern.test(msg))?.[1](fields) ?? {}
+        const kind = CLUES.find(([pattern]) => pattern.test(msg))?.[1]
+        if (kind) draft.clue = { kind }
         // A restarted container reuses its PID, but announces its address again. If it was
         // wiped or restored, it first reports an older term.
         const isRewound = draft.role === 'Follower' && (draft.term ?? term) < term
