@@ -276,9 +276,11 @@ describe('the term table', () => {
 
   test('a restart explains an election only if the leader was silent', () => {
     const causeAfter = (...lines: Line[]) =>
-      analyze([leader(0, 1), leader(1, 2), ...lines]).terms[1]?.cause
+      analyze([follower(0, 0), leader(0, 1), leader(1, 2), ...lines]).terms[1]?.cause
     expect(causeAfter(START)).toBe('leader went silent until its restart')
-    expect(causeAfter(follower(0, 2), START)).toBe("the log doesn't show one")
+    expect(causeAfter(follower(0, 2), { ...START, time: 900 })).toBe(
+      "the log doesn't show one",
+    )
   })
 
   test.each(['cluster', 'raft'] as const)(
@@ -286,7 +288,7 @@ describe('the term table', () => {
     (source) => {
       const transfer = { server: 0, electionCause: 'leadership transfer' }
       const causeAt = (time: number) =>
-        analyze([leader(0, 1), transfer, { ...candidate(1, 2), time }], source).terms[1]
+        analyze([leader(0, 1), transfer, { ...leader(1, 2), time }], source).terms[1]
           ?.cause
       expect(causeAt(200)).toBe('leadership transfer')
       expect(causeAt(60_000)).toBe("the log doesn't show one")

@@ -31,7 +31,7 @@ const PARTIAL_CAUSES: Readonly<Record<Fault, RegExp>> = {
   partition:
     /^leader lost its quorum or|^leader was unresponsive \(frozen or partitioned/,
   stop: /^leadership transfer|^the leader refused|^leader (went silent|restarted|stopped)/,
-  transfer: /^leadership transfer/,
+  transfer: /if the clocks agree$/,
   remove: /^leader (stepped down|stopped)|^peers lost their connections/,
 }
 
@@ -90,6 +90,15 @@ describe.each(Object.entries(PRODUCTS))('%s', (_, product) => {
       if (!isLowerBound) expect(leaderlessMs, fault).toBeGreaterThanOrEqual(minMs * 0.94)
     }
   }
+
+  test('a filter for role changes hides why a leader was killed', async () => {
+    const lines = faultLog(product, ['kill']).filter(([, , msg]) =>
+      /became|entering|won|leads/.test(msg),
+    )
+    expect(await explain(product, ['kill'], lines)).toMatchObject([
+      { cause: "the log doesn't show one" },
+    ])
+  })
 
   const SIZES = { quick: 15, full: 400 }
 

@@ -3,8 +3,6 @@ import type { Fault } from '../../shared/event.ts'
 import { describeFault, kindEndedBy } from '../../shared/fault-kinds.ts'
 import type { Cause } from './explainer.ts'
 
-export { describeFault }
-
 /** Older faults are forgotten, which bounds the work per election. */
 const MAX_FAULTS = 200
 

@@ -208,11 +208,11 @@ function detectStaleLeader(change: Change): Loss | undefined {
   const marks = [search.onset, end]
   if (lateMs > skewMs - end.slackMs)
     return { text: `${text} until after the election`, marks }
+  if (wasLeaderless(change)) return undefined
   // The clocks don't prove it, but its successor missed it and it never missed a leader.
-  const wasMissed =
-    search.trigger?.kind === 'timeout' ||
-    (skewMs === Infinity && (end.term ?? 0) >= election.term)
-  return wasMissed && !wasLeaderless(change) ? { text, marks } : undefined
+  if (search.trigger?.kind === 'timeout') return { text, marks }
+  const isPlausible = skewMs === Infinity && (end.term ?? 0) >= election.term
+  return isPlausible ? { text: `${text}, if the clocks agree`, marks } : undefined
 }
 
 /** A leader that wakes up finds its successor at once; one without a quorum doesn't. */

@@ -88,6 +88,8 @@ export class Marks {
     const isNewTerm = term !== undefined && term !== server.term
     const isCampaign = event.event === 'role' && role === 'Candidate'
     if (event.clue) this.addMark(server, line, event.clue.kind, event.clue)
+    else if (event.electionCause === 'leadership transfer')
+      this.addMark(server, line, 'transfer')
     // In other formats, a timer that no campaign follows may only have been reset.
     else if (server.hasTimer && isCampaign) this.addMark(server, line, 'timeout')
     else if (event.event === 'receive') this.addRequest(server, line)

@@ -50,7 +50,10 @@ export function findSearch(
   }
   attempts.reverse()
   // Without its follower lines, a server may have given up an attempt unnoticed.
-  const open = attempts.filter((m) => m === trigger || log.keeps(m.server, 'follower'))
+  const open = attempts.filter(
+    (mark) =>
+      time - mark.time <= CAMPAIGN_DELAY_MS || log.keeps(mark.server, 'follower'),
+  )
   return { trigger, attempts, onset: findOnset(open, log.serverCount) }
 }
 

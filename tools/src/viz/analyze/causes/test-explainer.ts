@@ -1,5 +1,6 @@
 /** Explains the elections in a test log, which records every fault and every message. */
 import type { RunEvent } from '../../shared/event.ts'
+import { describeFault } from '../../shared/fault-kinds.ts'
 import type { LogLine } from '../findings.ts'
 import { Ballots } from './ballots.ts'
 import {
@@ -11,11 +12,7 @@ import {
   type Outage,
   UNKNOWN_OUTAGE,
 } from './explainer.ts'
-import {
-  describeFault,
-  type InjectedFault,
-  type InjectedFaults,
-} from './injected-faults.ts'
+import type { InjectedFault, InjectedFaults } from './injected-faults.ts'
 
 /** An older reason, such as an aborted transfer, doesn't explain an election. */
 const MAX_CAUSE_AGE_MS = 5000
