@@ -151,6 +151,17 @@ describe('etcd, after server 1 led term 2 and server 2 timed out at 100 s', () =
     ])
   })
 
+  test("a new process's first role is no step-down", async () => {
+    const restart = [
+      line(1, 99, 'became follower at term 2'),
+      ...starts(1, 99, 2).slice(1),
+    ]
+    expect(await lastTerm([...FAILOVER, ...restart], asZap)).toMatchObject({
+      cause: 'leader restarted',
+      isLowerBound: true,
+    })
+  })
+
   test('a member that only hears of the winner cannot time the outage', async () => {
     const stepDown = line(1, 99, 'stepped down to follower since quorum is not active')
     const lines = [...etcd.wins(1, 1, 2), stepDown, ...follows(1, 160, 3, 2)]
@@ -215,6 +226,20 @@ describe('hashicorp/raft', () => {
     const agentLine: Line = [1, 1.5, '==> Consul agent running!']
     const all = [...wins(1, 1, 2), agentLine, ...lines, ...wins(2, 100, 3)]
     expect(await lastTerm(all, asHclog)).toMatchObject({ cause })
+  })
+
+  test('a candidate that gave up may have lost to a server without a log', async () => {
+    const lines = [
+      ...starts(1, 0, 1),
+      ...wins(1, 1, 2),
+      ...starts(1, 95, 1),
+      enters(2, 92, 'candidate', 'term=3'),
+      enters(2, 92.1, 'follower'),
+      ...wins(2, 100, 4),
+    ]
+    expect(await lastTerm(lines, asHclog)).toMatchObject({
+      cause: "the log doesn't show one",
+    })
   })
 
   test("an older leader's line explains only its own replacement", async () => {
