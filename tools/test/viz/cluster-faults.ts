@@ -12,7 +12,7 @@ export const FAULTS = [
 export type Fault = (typeof FAULTS)[number]
 
 /** One change of leader. The fault is at 0 s, and the successor wins `term`. */
-export interface Failover {
+interface Failover {
   readonly old: number
   readonly next: number
   readonly third: number

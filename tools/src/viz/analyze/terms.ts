@@ -3,6 +3,7 @@ import type { Election, Explainer, Explanation } from './causes/explainer.ts'
 import { type LogLine, loggedTime, type ServerName } from './findings.ts'
 
 const NO_CAUSE = "the log doesn't show one"
+const NO_ELECTION = { leader: null, voters: [], leaderlessMs: null, cause: null }
 /** A voter hears of the winner within this time, unless lines are missing. */
 const MAX_VOTE_AGE_MS = 2000
 
@@ -45,7 +46,7 @@ export class TermTable {
   addCandidate(server: number, term: number, line: LogLine): void {
     const { campaigns } = this.addTerm(term, line)
     if (campaigns.some((existing) => existing.server === server)) return
-    campaigns.push({ term, server, isWon: false, ...momentOf(line) })
+    campaigns.push(candidacy(server, term, line, false))
     this.explainer.addCampaign?.(server, term, line)
   }
 
@@ -62,11 +63,11 @@ export class TermTable {
     if (existing) {
       existing.isProven ||= isProven
       if (line.event.server === server && existing.witness !== server)
-        Object.assign(existing, momentOf(line))
+        Object.assign(existing, candidacy(server, term, line, true))
       return
     }
     this.addCandidate(server, term, line)
-    winners.push({ term, server, isWon: true, isProven, ...momentOf(line) })
+    winners.push(Object.assign(candidacy(server, term, line, true), { isProven }))
     this.explainer.addLeader?.(server, term, line)
   }
 
@@ -76,31 +77,42 @@ export class TermTable {
       .sort(([a], [b]) => a - b)
     const allElections = terms.flatMap(([, facts]) => electionsOf(facts))
     const explanations = this.explainer.explain(allElections, name)
-    let explanationIndex = 0
+    let next = 0
     return terms.flatMap(([term, facts]): TermSummary[] => {
       const { row, time, votes } = facts
-      const empty = { term, leader: null, row, time, voters: [], leaderlessMs: null }
       const elections = electionsOf(facts)
-      if (elections.length === 0) return [{ ...empty, cause: null }]
-      return elections.map(({ server, isWon, row, shownTime: time }) => {
-        const { cause, ...outage } = explanations[explanationIndex++] as Explanation
-        const causeRows = [...new Set(cause?.rows)].sort((a, b) => a - b)
-        const summary = { ...empty, cause: cause?.text ?? NO_CAUSE, causeRows }
-        if (!isWon) return summary
+      if (elections.length === 0) return [{ term, row, time, ...NO_ELECTION }]
+      return elections.map((election) => {
+        const { server, isWon } = election
+        const { cause, leaderlessMs, isLowerBound } = explanations[next++] as Explanation
         const voters = votes
-          .filter(({ candidate }) => candidate === server)
+          .filter(({ candidate }) => isWon && candidate === server)
           .map(({ voter }) => voter)
-          .sort((a, b) => a - b)
-          .map(name)
-        return { ...summary, leader: name(server), row, time, voters, ...outage }
+        return {
+          term,
+          leader: isWon ? name(server) : null,
+          row: isWon ? election.row : row,
+          time: isWon ? election.shownTime : time,
+          voters: voters.sort((a, b) => a - b).map(name),
+          leaderlessMs: isWon ? leaderlessMs : null,
+          isLowerBound: isWon && isLowerBound === true,
+          cause: cause?.text ?? NO_CAUSE,
+          causeRows: [...new Set(cause?.rows)].sort((a, b) => a - b),
+        }
       })
     })
   }
 }
 
-function momentOf(line: LogLine) {
+function candidacy(
+  server: number,
+  term: number,
+  line: LogLine,
+  isWon: boolean,
+): Candidacy {
   const { server: witness = -1, time: shownTime, isTimeCoarse = false } = line.event
-  return { row: line.row, witness, time: loggedTime(line), shownTime, isTimeCoarse }
+  const time = loggedTime(line)
+  return { term, server, isWon, row: line.row, witness, time, shownTime, isTimeCoarse }
 }
 
 function electionsOf({ winners, campaigns, votes }: Term): Candidacy[] {

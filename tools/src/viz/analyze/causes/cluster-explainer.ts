@@ -62,7 +62,8 @@ export class ClusterExplainer implements Explainer {
       const { witness = -1, time = -Infinity } = lookback.leader ?? {}
       const isEarly = election.time < time && this.sharesClock(witness, election)
       const since = isEarly && !election.isWon ? prevLookback : lookback
-      const { lostAt = Infinity, ...finding } = this.explainOne(election, since, name)
+      const finding = this.explainOne(election, since, name)
+      const { lostAt = Infinity } = finding
       // The campaigns that failed after the leader was lost have the same cause.
       for (let at = i - failedCount; election.isWon && at < i; at += 1) {
         const { time, row, witness } = elections[at] as Election
@@ -135,7 +136,7 @@ export class ClusterExplainer implements Explainer {
 
   /** Whether a server's times can be compared with an election's. */
   private sharesClock(server: number, { witness }: Election): boolean {
-    return this.skewMs(server, witness) <= MAX_SKEW_MS
+    return server === witness || this.skewMs(server, witness) <= MAX_SKEW_MS
   }
 
   private findLoss(
@@ -150,11 +151,12 @@ export class ClusterExplainer implements Explainer {
       election.row,
       election.time + REPORT_DELAY_MS,
     )
-    const reports = [...marks, ...later]
-      .filter(({ server }) => server !== leader && this.sharesClock(server, election))
-      .filter(
-        ({ peer, kind }) => peer === leader || kind === 'shutdown' || kind === 'start',
-      )
+    const reports = [...marks, ...later].filter(
+      ({ server, peer, kind }) =>
+        (peer === leader || kind === 'shutdown' || kind === 'start') &&
+        server !== leader &&
+        this.sharesClock(server, election),
+    )
     const skewMs = this.skewMs(leader, election.witness)
     const keeps = (kind: MarkKind) => this.marks.keeps(leader, kind)
     return explainLoss({ leader, term, reign, reports, search, election, skewMs, keeps })
@@ -183,12 +185,8 @@ export class ClusterExplainer implements Explainer {
   }
 }
 
-interface PreviousLeader {
-  readonly server: number
-  readonly term?: number
-  /** Its reign began no later than this row. */
-  readonly row: number
-}
+/** Its reign began no later than `row`. */
+type PreviousLeader = Pick<Election, 'server' | 'row'> & { readonly term?: number }
 
 /** An excerpt may lack the previous leader's election, yet name that leader. */
 function previousLeader(

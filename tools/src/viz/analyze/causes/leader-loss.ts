@@ -26,10 +26,7 @@ export interface Change {
   readonly keeps: (kind: MarkKind) => boolean
 }
 
-export interface Start {
-  /** On whose clock `time` is. */
-  readonly server: number
-  readonly time: number
+export interface Start extends Pick<Mark, 'server' | 'time'> {
   /** The leader may have been lost earlier. */
   readonly isLowerBound: boolean
 }
@@ -145,10 +142,8 @@ function findResignation(change: Change, isTransfer: boolean): Loss | undefined 
     const suffix = removal ? ' and left the cluster' : ''
     return { text: text + suffix, marks: [...stops, removal], starts }
   }
-  if (removal) {
-    const text = 'leader was removed from the cluster'
-    return { text, marks: removals, starts }
-  }
+  if (removal)
+    return { text: 'leader was removed from the cluster', marks: removals, starts }
   const request = ofKind(reign.marks, 'stepDownRequest').findLast(
     (mark) => isInTime(mark) && missedAt(change) - mark.time <= MAX_TIMEOUT_MS,
   )
