@@ -62,6 +62,7 @@ export class EventConverter {
       isTermInferred: record.isTermInferred,
       isIndexInferred: record.isIndexInferred,
       isTimeCoarse: record.timeResolutionMs === 1000 || undefined,
+      loggedTime: line.time,
     }
     return converted as RunEvent
   }
