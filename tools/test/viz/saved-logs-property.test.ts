@@ -13,6 +13,7 @@ import {
   linesOf,
   memberFiles,
   NAMING_WRAPPERS,
+  otherCluster,
   toText,
   WRAPPERS,
   type WrapperName,
@@ -168,6 +169,67 @@ testAtSizes(
         const { verdict, warnings } = await analyzeLogs(Object.assign({}, ...files))
         expect(verdict).toEqual((await analyzeLogs(memberFiles(lines))).verdict)
         for (const warning of warnings) expect(warning).toContain('timestamps are tied')
+      },
+    )
+    await fc.assert(property, seeded(runs))
+  },
+)
+
+const HOUR_MS = 3_600_000
+const clockError = fc.constantFrom(0, 40_000, -40_000, HOUR_MS, -9 * HOUR_MS)
+
+testAtSizes(
+  'a wrong clock never hides a violation',
+  { quick: 6, full: 100 },
+  async (runs) => {
+    const errors = fc.tuple(clockError, clockError, clockError)
+    const property = fc.asyncProperty(
+      logger,
+      winners,
+      errors,
+      async (name, winnerIds, errorsMs) => {
+        const lines = clusterLog(name, winnerIds, true, errorsMs)
+        const { verdict, notes } = await analyzeLogs(memberFiles(lines))
+        expect(verdict, notes).toMatchObject({
+          pages: 1,
+          violations: ['Election Safety'],
+        })
+      },
+    )
+    await fc.assert(property, seeded(runs))
+  },
+)
+
+testAtSizes(
+  'mixing two healthy clusters never creates a violation',
+  { quick: 6, full: 100 },
+  async (runs) => {
+    const layout = fc.constantFrom('one syslog', 'one directory', 'a directory per host')
+    const property = fc.asyncProperty(
+      logger,
+      winners,
+      winners,
+      layout,
+      fc.boolean(),
+      async (name, firstWinners, secondWinners, where, isOtherProduct) => {
+        const first = clusterLog(name, firstWinners)
+        const second = otherCluster(clusterLog(name, secondWinners), isOtherProduct)
+        const files: Files = {}
+        for (const [program, lines] of Object.entries({ first, second })) {
+          for (const line of lines) {
+            const [file, text] =
+              where === 'one syslog'
+                ? ['syslog', WRAPPERS.rsyslog(line).replace('raftd', program)]
+                : [
+                    `m${line.member}${where === 'one directory' ? '-' : '/'}${program}.log`,
+                    line.text,
+                  ]
+            files[file] = `${files[file] ?? ''}${text}\n`
+          }
+        }
+        const { verdict, notes } = await analyzeLogs(files)
+        expect(verdict, notes).toMatchObject({ pages: 2, violations: [] })
+        expect(verdict.leaders).toHaveLength(firstWinners.length + secondWinners.length)
       },
     )
     await fc.assert(property, seeded(runs))

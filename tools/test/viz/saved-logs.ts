@@ -31,7 +31,10 @@ function hashicorpElection(term: number, winner: number): Message[] {
       .filter((member) => member !== winner)
       .map(
         (id) =>
-          [id, `entering follower state: follower=${node(id, 'Follower')}`] as const,
+          [
+            id,
+            `entering follower state: follower=${node(id, 'Follower')} leader-address=10.0.0.${winner + 1}:8201`,
+          ] as const,
       ),
   ]
   const start = election(term, winner)[0]?.time ?? 0
@@ -104,6 +107,7 @@ export function clusterLog(
   logger: LoggerName,
   winners: readonly number[],
   isSplit = false,
+  clockErrorsMs: readonly number[] = [],
 ): Line[] {
   const [elect, format] = LOGGERS[logger]
   const lastTerm = winners.length + 1
@@ -119,7 +123,20 @@ export function clusterLog(
   return [
     ...messages,
     ...rivalMessages.map((line) => ({ ...line, time: line.time + 100 })),
-  ].map((message) => ({ ...message, text: format(message) }))
+  ]
+    .map((line) => ({ ...line, time: line.time + (clockErrorsMs[line.member] ?? 0) }))
+    .map((message) => ({ ...message, text: format(message) }))
+}
+
+/** Gives the members other IDs and ports, and perhaps another product's logger. */
+export function otherCluster(lines: readonly Line[], isOtherProduct: boolean): Line[] {
+  return lines.map((line) => ({
+    ...line,
+    text: line.text
+      .replace(/\b(?=\d*[a-f])[\da-f]{16}\b/g, (id) => `ee${id.slice(2)}`)
+      .replaceAll(':8201', ':4647')
+      .replace('storage.raft', isOtherProduct ? 'nomad.raft' : '$&'),
+  }))
 }
 
 const host = ({ member }: Line) => `m${member}`

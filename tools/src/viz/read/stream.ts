@@ -85,8 +85,11 @@ export class LogStream {
     if (reader) for (const line of this.lines.splice(0)) reader.take(line)
   }
 
-  finish(): Segment[] {
-    if (!this.isRecognized && this.source) this.skipSample()
+  /** @param isLeftover whether the rest of the input is a Raft server's log. */
+  finish(isLeftover = false): Segment[] {
+    // A stray line can look like one of a Go test.
+    const isStray = isLeftover && !this.reader && this.detector.format === TEST_LOG
+    if (isStray || (!this.isRecognized && this.source)) this.skipSample()
     this.reader ??= this.createReader()
     this.flush()
     return this.reader.finish()
@@ -94,9 +97,7 @@ export class LogStream {
 
   /** Null for a test log. */
   serverLog(segments: readonly Segment[]): ServerLog | null {
-    if (!(this.reader instanceof FormatReader)) return null
-    const { format, options, order } = this.reader
-    return { format, options, order, segments }
+    return this.reader instanceof FormatReader ? this.reader.serverLog(segments) : null
   }
 
   notes(): string[] {

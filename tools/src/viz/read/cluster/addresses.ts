@@ -1,14 +1,19 @@
 /** hashicorp/raft identifies a server by its address, which another pod may get later. */
 import { groupBy } from './group-by.ts'
 import { rotationStem, siblingLocation } from './names.ts'
-import type { Segment, Track } from './track.ts'
+import { programOf, type Segment, type Track } from './track.ts'
 
 /** Identifies each server by its name instead, wherever the logs tie the two together. */
 export function replaceAddresses(segments: readonly Segment[]): void {
-  const hashicorpLogs = segments.filter(({ logFormat }) => logFormat?.hasAddresses)
+  const logs = segments.filter(({ logFormat }) => logFormat?.hasAddresses)
+  // A host gives all of its products the same name.
+  for (const programLogs of groupBy(logs, programOf).values()) nameServers(programLogs)
+}
+
+function nameServers(segments: readonly Segment[]): void {
   const logs = [
     ...groupBy(
-      hashicorpLogs,
+      segments,
       ({ origin }) => `${siblingLocation(origin)} ${rotationStem(origin)}`,
     ),
   ].map(([, files]) => ({
@@ -41,7 +46,7 @@ export function replaceAddresses(segments: readonly Segment[]): void {
     for (const track of logTracks) names.set(track, name)
   }
   const sharedTracks = new Set(
-    hashicorpLogs.flatMap(({ tracks }) =>
+    segments.flatMap(({ tracks }) =>
       hasOverlap(tracks.toSorted(byStart)) ? tracks : [],
     ),
   )

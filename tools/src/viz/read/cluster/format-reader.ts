@@ -37,6 +37,7 @@ export interface ServerLog {
   readonly options: FormatOptions
   readonly segments: readonly Segment[]
   readonly order: OrderMonitor
+  readonly needsSecondPass?: boolean
   /** The host, pod or container that the stream's wrapper names. */
   readonly host?: string | undefined
 }
@@ -55,7 +56,7 @@ export function decodeLine(
 /** Parses the lines of one stream, under whichever logger they were written. */
 export class LineParser {
   private readonly format: LogFormat
-  private readonly parser: StreamParser
+  readonly parser: StreamParser
 
   constructor(format: LogFormat, options: FormatOptions) {
     this.format = format
@@ -70,10 +71,6 @@ export class LineParser {
     if (!embedded.time || record.time !== undefined) return record
     const { time, timeResolutionMs } = embedded.time
     return { ...record, time, timeResolutionMs }
-  }
-
-  notes(): string[] {
-    return this.parser.notes?.() ?? []
   }
 }
 
@@ -96,26 +93,31 @@ function copyOf(line: ParsedLine): ParsedLine {
   return { ...line, bytes: Buffer.from(line.bytes) }
 }
 
+/** In an unknown JSON wrapper, only the library's own messages are found. */
+function isNestedRecord({ record, bytes }: ParsedLine): boolean {
+  return record.msg.startsWith('{"') && bytes.includes('"{\\"')
+}
+
 /** Parses a stream with one of the formats in ../formats, and buffers it for merging. */
 export class FormatReader {
-  readonly order = new OrderMonitor()
-  readonly format: LogFormat
-  readonly options: ReaderOptions
-  private readonly parser: LineParser
+  private readonly order = new OrderMonitor()
+  private readonly format: LogFormat
+  private readonly options: ReaderOptions
+  private readonly lineParser: LineParser
   private readonly builder: SegmentBuilder
   private readonly onSkip: SkipHandler
   private readonly clock = new WrapperClock()
   private readonly unstampedLines: (ParsedLine & { time: WrapperTime })[] = []
   private readonly days = new DayCounter()
   private hasEvents = false
-  /** The first line that looks like a change of role, but wasn't read as one. */
-  private missedRoleLine: ParsedLine | undefined
+  /** The first unread line that looks like a change of role, or like a nested record. */
+  private missedLine: ParsedLine | undefined
   private firstLine: ParsedLine | undefined
 
   constructor(origin: LogOrigin, format: LogFormat, options: ReaderOptions) {
     this.format = format
     this.options = options
-    this.parser = new LineParser(format, options)
+    this.lineParser = new LineParser(format, options)
     this.builder = createSegmentBuilder(origin, format)
     this.onSkip = options.onSkip
   }
@@ -123,7 +125,7 @@ export class FormatReader {
   take({ bytes, number, time }: InputLine): void {
     if (bytes === OVERSIZED_LINE) this.onSkip(invalidEventReason(bytes), number)
     if (bytes === OVERSIZED_LINE || bytes.length === 0) return
-    const parsed = this.parser.parse(bytes)
+    const parsed = this.lineParser.parse(bytes)
     const record = time
       ? this.clock.reconcile(parsed, time, bytes)
       : this.withDayOffset(parsed)
@@ -160,14 +162,21 @@ export class FormatReader {
     return segments.slice(1)
   }
 
+  serverLog(segments: readonly Segment[]): ServerLog {
+    const { format, options, order } = this
+    const { needsSecondPass = false } = this.lineParser.parser
+    return { format, options, order, segments, needsSecondPass }
+  }
+
   notes(): string[] {
-    const { missedRoleLine, hasEvents, format } = this
-    const line = missedRoleLine ?? (hasEvents ? undefined : this.firstLine)
-    if (!line || !SPECIFIC_FORMATS.includes(format)) return this.parser.notes()
+    const { missedLine, hasEvents, format } = this
+    const notes = this.lineParser.parser.notes?.() ?? []
+    const line = missedLine ?? (hasEvents ? undefined : this.firstLine)
+    if (!line || !SPECIFIC_FORMATS.includes(format)) return notes
     const text = shorten(escapeControlChars(`${line.bytes}`), MAX_QUOTED_CHARACTERS)
-    const problem = hasEvents ? 'some of its Raft lines' : 'its lines'
+    const problem = hasEvents ? 'some of its lines' : 'its lines'
     return [
-      ...this.parser.notes(),
+      ...notes,
       `it looks like a log of ${format.name}, but ${problem} yield no events, ` +
         `such as line ${line.number}: ${text}`,
     ]
@@ -183,8 +192,8 @@ export class FormatReader {
     if (event === 'test-start') this.options.onTest?.(test)
     this.firstLine ??= copyOf(line)
     if (event !== 'other') this.hasEvents = true
-    else if (!this.missedRoleLine && ROLE_CHANGE.test(msg))
-      this.missedRoleLine = copyOf(line)
+    else if (!this.missedLine && (ROLE_CHANGE.test(msg) || isNestedRecord(line)))
+      this.missedLine = copyOf(line)
     this.order.add(line)
     this.builder.add(line)
   }

@@ -4,6 +4,16 @@
  */
 import { MAX_SKEW_MS } from './causality.ts'
 import { groupBy } from './group-by.ts'
+import {
+  areProvenSeparate,
+  type Identity,
+  identityOf,
+  intersects,
+  linkedParts,
+  membersOf,
+  namesCluster,
+  splitStrangers,
+} from './links.ts'
 import { siblingLocation } from './names.ts'
 import {
   byTime,
@@ -17,19 +27,36 @@ import {
 /** Whole-second timestamps can make consecutive files appear to overlap. */
 const ROTATION_OVERLAP_MS = 1000
 
-interface Group {
+interface Group extends Identity {
   readonly segments: readonly Segment[]
   readonly tracks: readonly Track[]
   readonly servers: ReadonlySet<string>
-  readonly peers: ReadonlySet<string>
+  readonly members: ReadonlySet<string>
   readonly parents: ReadonlySet<string>
-  readonly clusterId: string | undefined
   readonly start: number
   readonly end: number
 }
 
-/** Returns the segments of each timeline, oldest first. Timelines are in input order. */
-export function groupSegments(segments: readonly Segment[]): (readonly Segment[])[] {
+/** Evidence goes first, so that a log which names nobody can't connect two clusters. */
+const JOIN_RULES: readonly ((earlier: Group, later: Group) => boolean)[] = [
+  (a, b) => areLinked(a, b) && areConcurrent(a, b),
+  // A clock may be wrong by any amount.
+  (a, b) => areLinked(a, b) && !intersects(a.servers, b.servers) && !a.segments[0]?.test,
+  areConcurrent,
+  areConsecutive,
+  (a, b) => isLoneSibling(a, b) || isLoneSibling(b, a),
+]
+
+/**
+ * Returns the segments of each timeline, oldest first. Timelines are in input order.
+ *
+ * @param notes receives what was assumed.
+ */
+export function groupSegments(
+  streams: readonly Segment[],
+  notes: string[] = [],
+): (readonly Segment[])[] {
+  const segments = streams.flatMap(splitStrangers)
   const groups = new Map(segments.map((segment) => [segment, createGroup([segment])]))
   const partialSegments = segments.filter(
     ({ test, tracks }) => test === undefined || serverIds(tracks).size <= 1,
@@ -39,7 +66,7 @@ export function groupSegments(segments: readonly Segment[]): (readonly Segment[]
     ({ format, test }) => `${format} ${test}`,
   ).values()) {
     const pairs = closestPairs(candidates)
-    for (const canJoin of [areConcurrent, areConsecutive]) {
+    for (const canJoin of JOIN_RULES) {
       for (const pair of pairs) {
         const [a, b] = pair.map((segment) => groups.get(segment))
         if (!a || !b || a === b || areUnrelated(a, b)) continue
@@ -50,7 +77,22 @@ export function groupSegments(segments: readonly Segment[]): (readonly Segment[]
       }
     }
   }
-  return [...new Set(groups.values())].map((group) => group.segments)
+  const timelines = [...new Set(groups.values())]
+  notes.push(...assumptions(timelines.filter(({ segments }) => !segments[0]?.test)))
+  return timelines.map((group) => group.segments)
+}
+
+function assumptions(clusters: readonly Group[]): string[] {
+  const isJoinAssumed = ({ segments, tracks }: Group) =>
+    segments.length > 1 && linkedParts(tracks).length > 1
+  const isSplitAssumed = (a: Group) =>
+    clusters.some((b) => a !== b && !areProvenSeparate(a, b))
+  return [
+    clusters.some(isJoinAssumed) &&
+      "assuming that these logs belong to one cluster, although they share no cluster ID and don't all name each other",
+    clusters.some(isSplitAssumed) &&
+      'assuming from their times, terms and peers that the clusters are separate, although no cluster ID proves it',
+  ].filter((note) => note !== false)
 }
 
 function createGroup(segments: readonly Segment[]): Group {
@@ -59,9 +101,9 @@ function createGroup(segments: readonly Segment[]): Group {
     segments,
     tracks,
     servers: serverIds(tracks),
-    peers: new Set(tracks.flatMap(({ peers }) => [...peers])),
+    members: membersOf(tracks),
     parents: new Set(segments.map(({ origin }) => siblingLocation(origin))),
-    clusterId: tracks.find(({ clusterId }) => clusterId !== undefined)?.clusterId,
+    ...identityOf(segments),
     start: earliestStart(tracks),
     end: latestEnd(tracks),
   }
@@ -94,8 +136,9 @@ function closestPairs(segments: readonly Segment[]): Segment[][] {
     .map(({ pair }) => pair)
 }
 
-function intersects<T>(a: ReadonlySet<T>, b: ReadonlySet<T>): boolean {
-  return [...a].some((value) => b.has(value))
+function areLinked(a: Group, b: Group): boolean {
+  const isSameId = a.clusterId !== undefined && a.clusterId === b.clusterId
+  return isSameId || intersects(a.members, b.members)
 }
 
 function areUnrelated(a: Group, b: Group): boolean {
@@ -104,11 +147,9 @@ function areUnrelated(a: Group, b: Group): boolean {
     a.segments.some(({ origin }) => b.segments.some((other) => other.origin === origin))
   )
     return true
-  if (a.clusterId !== undefined && b.clusterId !== undefined)
-    return a.clusterId !== b.clusterId
-  const membersOf = ({ servers, peers }: Group) => new Set([...servers, ...peers])
-  if (intersects(membersOf(a), membersOf(b))) return false
-  if (a.peers.size > 0 && b.peers.size > 0) return true
+  if (areProvenSeparate(a, b)) return true
+  if (areLinked(a, b) || intersects(a.servers, b.servers)) return false
+  if (namesCluster(a.tracks) && namesCluster(b.tracks)) return true
   const isSelfContained = ({ servers, parents }: Group) =>
     servers.size > 1 && parents.size === 1
   return isSelfContained(a) && isSelfContained(b) && !intersects(a.parents, b.parents)
@@ -123,6 +164,16 @@ function areConcurrent(earlier: Group, later: Group): boolean {
   if (later.start === Infinity) return intersects(earlier.parents, later.parents)
   // The second condition admits logs so short that clock skew hides their overlap.
   return later.start <= earlier.end || later.start <= earlier.start + MAX_SKEW_MS
+}
+
+/** One server's log beside those of a cluster is likelier a wrong clock than a stranger. */
+function isLoneSibling(lone: Group, cluster: Group): boolean {
+  if (lone.servers.size !== 1 || cluster.servers.size < 2 || lone.segments[0]?.test)
+    return false
+  return (
+    intersects(lone.parents, cluster.parents) &&
+    !intersects(lone.servers, cluster.servers)
+  )
 }
 
 /** Whether `later` continues `earlier`, after a log rotation or a restart. */

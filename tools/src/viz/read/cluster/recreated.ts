@@ -21,6 +21,7 @@ export function splitRecreated(segments: readonly Segment[]): (readonly Segment[
   const serverHistories = [...groupBy(tracks, ({ server }) => server).values()].map(
     (serverTracks) => joinRotated(serverTracks, sourceTracks),
   )
+  alignClocks(serverHistories, sourceTracks)
   const splitTime = serverHistories
     .flatMap((serverTracks) =>
       serverTracks.filter((track, i) => mayStartOver(serverTracks[i - 1], track)),
@@ -78,6 +79,35 @@ function joinRotated(
     }
   }
   return processes
+}
+
+/**
+ * With a wrong clock, a server would seem to start over after the others had stopped.
+ * Votes for one candidate in one term are cast together, so they show the error.
+ */
+function alignClocks(
+  serverHistories: readonly Track[][],
+  sourceTracks: ReadonlyMap<Track, Track[]>,
+): void {
+  const votes = serverHistories.flatMap((voter) =>
+    voter
+      .flatMap((summary) => sourceTracks.get(summary) ?? [])
+      .flatMap(({ voteTimes }) => [...voteTimes])
+      .map(([ballot, time]) => ({ voter, ballot, time })),
+  )
+  const byBallot = groupBy(votes, ({ ballot }) => ballot)
+  for (const [voter, ownVotes] of groupBy(votes, (vote) => vote.voter)) {
+    let offset = Infinity
+    for (const { ballot, time } of ownVotes) {
+      for (const other of byBallot.get(ballot) ?? []) {
+        if (other.voter !== voter && Math.abs(other.time - time) < Math.abs(offset))
+          offset = other.time - time
+      }
+    }
+    if (offset === Infinity || Math.abs(offset) <= MAX_SKEW_MS) continue
+    for (const vote of ownVotes) vote.time += offset
+    for (const summary of voter) summary.shiftSummary(offset)
+  }
 }
 
 /** A server stays in the old history for as long as it restarts with its old term. */

@@ -5,7 +5,7 @@ import { type Segment, Track } from './track.ts'
 /** More than this suggests that a request ID was mistaken for the server. */
 const MAX_SERVERS = 64
 
-/** Splits a stream by test, by cluster and by server. */
+/** Splits a stream by test, by program, by cluster and by server. */
 export class SegmentBuilder {
   private readonly stream: Omit<Segment, 'tracks'>
   private readonly segments: Segment[] = []
@@ -36,8 +36,12 @@ export class SegmentBuilder {
     return this.segments
   }
 
-  private trackFor({ server, event }: ClusterRecord): Track {
-    const { current, byServer } = this
+  private trackFor({ server, event, program }: ClusterRecord): Track {
+    const { byServer } = this
+    const isSameProgram = !program || (this.current?.program ?? program) === program
+    const current = isSameProgram
+      ? this.current
+      : this.tracks.findLast((track) => track.program === program)
     const isSameServer =
       server === undefined || current?.server === undefined || current.server === server
     if (
@@ -48,6 +52,7 @@ export class SegmentBuilder {
     )
       return current
     let track = isSameServer ? current : byServer.get(server)
+    if (program && (track?.program ?? program) !== program) track = undefined
     const isRestart =
       event === 'start' && (track?.server ?? track?.firstTerm) !== undefined
     if (!track || isRestart) {
@@ -64,14 +69,20 @@ export class SegmentBuilder {
     const { tracks, test } = this
     let server = tracks.find((track) => track.server !== undefined)?.server
     let clusterId = tracks.find((track) => track.clusterId !== undefined)?.clusterId
-    for (const track of tracks) {
+    let program = tracks.find((track) => track.program !== undefined)?.program
+    const clusterIds = new Map<string | undefined, string | undefined>()
+    const clusters = groupBy(tracks, (track) => {
       server = track.server ??= server
-      clusterId = track.clusterId ??= clusterId
-      track.lines.compress()
-    }
-    for (const cluster of groupBy(tracks, (track) => track.clusterId).values()) {
+      program = track.program ??= program
+      track.clusterId ??= clusterIds.get(server)
+      clusterIds.set(server, track.clusterId)
+      // Another server's ID is only a guess, so the track doesn't keep it as evidence.
+      clusterId = track.clusterId ?? clusterId
+      return `${program} ${clusterId}`
+    })
+    for (const track of tracks) track.lines.compress()
+    for (const cluster of clusters.values())
       this.segments.push({ ...this.stream, test, tracks: cluster })
-    }
     this.tracks = []
     this.current = undefined
     this.byServer.clear()

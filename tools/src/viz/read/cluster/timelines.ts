@@ -4,6 +4,7 @@ import type { RunRegistry } from '../runs.ts'
 import { replaceAddresses } from './addresses.ts'
 import { EventConverter } from './events.ts'
 import { groupSegments } from './group.ts'
+import { identityOf } from './links.ts'
 import { mergeSegments } from './merge.ts'
 import { identifyServers, ServerNumbers, timelineName } from './names.ts'
 import { TEST_LOG } from './native-events.ts'
@@ -23,10 +24,13 @@ export async function addTimelines(
 ): Promise<string[]> {
   replaceAddresses(segments)
   const notes = identifyServers(segments)
-  const groups = groupSegments(segments).flatMap(splitRecreated)
+  const groups = groupSegments(segments, notes).flatMap(splitRecreated)
   const clusters = groups.filter(([first]) => first?.test === undefined)
+  const programs = new Set(clusters.map((group) => identityOf(group).program))
   for (const group of groups) {
-    const name = timelineName(group)
+    const { program } = identityOf(group)
+    const suffix = program && programs.size > 1 ? ` (${program})` : ''
+    const name = timelineName(group) + suffix
     if (clusters.length > 1 && clusters.includes(group)) {
       const logs = group.map(({ origin }) => origin.container ?? origin.file)
       notes.push(`${name}: treated as a separate cluster: ${logs.join(', ')}`)

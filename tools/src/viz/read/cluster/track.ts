@@ -5,6 +5,8 @@ import { type ParsedLine, RecordBuffer } from './record-buffer.ts'
 export interface LogOrigin {
   readonly file: string
   readonly container?: string | undefined
+  /** Set in a combined log whose hosts run several Raft programs. */
+  readonly program?: string | undefined
 }
 
 /** A line that names a term's leader. */
@@ -20,7 +22,12 @@ export class Track {
   readonly lines = new RecordBuffer()
   readonly peers = new Set<string>()
   readonly termsLed = new Set<number>()
+  /** By term and candidate. */
+  readonly voteTimes = new Map<string, number>()
   server: string | undefined
+  /** False if `server` is only the name of a file or host, which no peer would use. */
+  hasOwnId = false
+  program: string | undefined
   serverName: string | undefined
   clusterId: string | undefined
   hasStart = false
@@ -44,7 +51,10 @@ export class Track {
     // A copy, since a slice of a line is slow to compare.
     this.server ??= record.server && structuredClone(record.server)
     this.serverName = record.serverName ?? this.serverName
+    this.hasOwnId ||= record.server !== undefined
+    this.program ??= record.program
     this.clusterId ??= record.clusterId
+    if (record.peers) for (const peer of record.peers) this.addPeer(peer)
     this.hasStart ||= record.event === 'start'
     const { time, term } = record
     if (time !== undefined) {
@@ -69,6 +79,7 @@ export class Track {
       this.lastTermTime = this.endTime
     }
     if (term !== undefined && record.role === 'Leader') this.termsLed.add(term)
+    if (record.votedFor) this.voteTimes.set(`${term} ${record.votedFor}`, this.endTime)
     this.addPeer(record.rpc?.peer)
     this.addPeer(record.votedFor)
     this.addPeer(record.voteFrom)
@@ -87,6 +98,15 @@ export class Track {
     this.firstTerm ??= next.firstTerm
     this.lastTerm = next.lastTerm
     this.lastTermTime = next.lastTermTime
+  }
+
+  /** Corrects the summary of a server whose clock is wrong. */
+  shiftSummary(ms: number): void {
+    this.startTime += ms
+    this.lastTermTime += ms
+    this.lastRaftTime += ms
+    this.firstLeader &&= { ...this.firstLeader, time: this.firstLeader.time + ms }
+    this.lastLeader &&= { ...this.lastLeader, time: this.lastLeader.time + ms }
   }
 
   /** Replaces the IDs of this server and of its peers, in all lines. */
@@ -136,6 +156,9 @@ export const latestEnd = (tracks: readonly Track[]): number =>
 
 export const serverIds = (tracks: readonly Track[]): Set<string> =>
   new Set(tracks.flatMap(({ server }) => server ?? []))
+
+export const programOf = ({ tracks, origin }: Segment): string | undefined =>
+  tracks.find(({ program }) => program)?.program ?? origin.program
 
 export const byTime = (a: Segment, b: Segment): number =>
   earliestStart(a.tracks) - earliestStart(b.tracks) ||

@@ -16,6 +16,8 @@ export function blankRecord(): AllFields<LogRecord> {
     server: undefined,
     serverName: undefined,
     clusterId: undefined,
+    program: undefined,
+    peers: undefined,
     startsFrom: undefined,
     term: undefined,
     role: undefined,

@@ -14,6 +14,10 @@ export interface LogRecord extends RaftFacts<string> {
   readonly serverName?: string
   /** Streams with different cluster IDs get separate timelines. */
   readonly clusterId?: string
+  /** The product, in lower case, if several use this format. Each gets its own timeline. */
+  readonly program?: string
+  /** Other members that the line names. */
+  readonly peers?: readonly string[]
   /** The starting server has no data, or an operator rewrote its membership. */
   readonly startsFrom?: 'nothing' | 'recovery'
   /** `start` marks a process start, and `other` a line that says nothing about Raft. */
@@ -46,6 +50,8 @@ export interface FormatOptions {
   readonly fields?: Readonly<Record<string, string>> | undefined
   /** From --pattern: a regular expression with named groups. */
   readonly pattern?: string | undefined
+  /** An earlier pass found that several servers write to the stream. */
+  readonly isShared?: boolean
 }
 
 /** Parses one stream: a file, or one container's lines in a combined log. */
@@ -54,6 +60,8 @@ export interface StreamParser {
   parse(text: string, fields: Fields | null): LogRecord
   /** Notes on the inferred and ignored fields, for the user. */
   notes?(): string[]
+  /** Set if it gave lines to one server before it found that the stream is shared. */
+  readonly needsSecondPass?: boolean
 }
 
 /** How to find a Raft library's messages in the lines of another program's logger. */

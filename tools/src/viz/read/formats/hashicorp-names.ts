@@ -5,23 +5,25 @@ const OWN_ADDRESS =
   /(?:Node at|Advertise Addrs: \S+ \S+ RPC:) (?!\[::\]|0\.0\.0\.0|:)([^\s;]+)/
 const PEER_ADDRESS =
   /(?: ID:|\{Voter | from=)(\S+) (?:Address:|address=)?([^\s}=]+)(?:\}|$)/g
+const LEADER_ADDRESS = /leader(?:-addr|-address)?="?([^\s"]+:\d+)/
 const OWN_NAME = /(?:Node name: '|LocalID:\\?")([^'"\\]+)/
 const ADDED_SERVER_LINE = /^adding (?:LAN )?server/i
 const NAME_AND_ADDRESS = /[ ="]([^\s="]+) \(Addr: (?:tcp\/)?([^\s)]+)\)/
 /** Lets most lines skip all of the patterns above. */
 const NAME_PREFILTER =
-  /Node at |Node name: |Advertise Addrs|LocalID:|Voter |^asking for vote|EventMemberJoin|^[Aa]dding /
+  /Node at |Node name: |Advertise Addrs|LocalID:|Voter |last-leader|^asking for vote|EventMemberJoin|^[Aa]dding /
 
 export interface Identity {
   server?: string
   serverName?: string
+  peers?: readonly string[]
 }
 
 export class HashicorpNames {
   /** That of the latest line to show one. JSON logs may never do so. */
   address = ''
   /** Several servers write to this stream, so a line without an address could be anyone's. */
-  isShared = false
+  isShared: boolean
   readonly #addressesById = new Map<string, string>()
   /** The servers that an agent has discovered. */
   readonly #addressesByName = new Map<string, string>()
@@ -34,6 +36,10 @@ export class HashicorpNames {
   #joinedAs: string | undefined
   #expectsAddress = true
   #expectsOwnJoin = false
+
+  constructor(isShared = false) {
+    this.isShared = isShared
+  }
 
   /** A new process may have a new address, even one that was another server's. */
   expectAddress(): void {
@@ -62,8 +68,10 @@ export class HashicorpNames {
       this.#bannerNames.add(name)
       this.#isAmbiguous ||= this.#starting.add(name).size > 1
     }
+    const peers = LEADER_ADDRESS.exec(msg)?.slice(1) ?? []
     for (const [, id = '', address = ''] of msg.matchAll(PEER_ADDRESS)) {
       this.#addressesById.set(id, address)
+      peers.push(address)
     }
     const loggedAddress = OWN_ADDRESS.exec(msg)?.[1]
     // During initialization, Vault shows its ID in place of its address.
@@ -71,6 +79,7 @@ export class HashicorpNames {
       this.#setAddress(this.#addressesById.get(loggedAddress) ?? loggedAddress, identity)
     else if (ADDED_SERVER_LINE.test(msg)) this.#readAddedServer(msg, text, identity)
     else this.#readJoin(msg, text, identity)
+    if (peers.length > 0 && (identity.server || !this.isShared)) identity.peers = peers
   }
 
   /**

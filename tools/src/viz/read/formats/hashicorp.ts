@@ -2,7 +2,7 @@
 import type { ClueKind } from '../../shared/event.ts'
 import type { Fields } from '../ndjson.ts'
 import { anyPrefix } from './any-prefix.ts'
-import type { LogFormat, LogRecord, StreamParser } from './format.ts'
+import type { FormatOptions, LogFormat, LogRecord, StreamParser } from './format.ts'
 import { HashicorpNames } from './hashicorp-names.ts'
 import { DATE_TIME, parseTimestamp } from './timestamp.ts'
 
@@ -36,6 +36,13 @@ const SIGNATURE =
   /Node at \S+ \[(?:Follower|Candidate|Leader)\]|[\]:] +(?:agent\.server|nomad|storage)\.raft: |[\]:] +raft: [Ii]nitial configuration|"@module": ?"(?:[\w.]+\.raft|nomad|agent)[".]|"@message": ?"(?:entering \w+ state|initial configuration)"|election won: tally=|(?:starting election|election won)\W+term=\d+ tally=|starting election\W+last-leader/
 const STARTUP_BANNER =
   /^(?:==> )?(?:Starting (?:Consul|Nomad) agent|Vault server configuration)/
+/** The name of the library's logger tells the products apart. */
+const PRODUCT_LOGGER = /\b(nomad|storage|agent\.server)\.raft[":]/
+const PRODUCTS: Partial<Record<string, string>> = {
+  nomad: 'nomad',
+  storage: 'vault',
+  'agent.server': 'consul',
+}
 const TERM_PATTERN = /(?: term=| in term | same term: )(\d{1,15})\b/
 /** Wording that had disappeared by the time v1.7 introduced pre-votes. */
 const LEGACY_WORDING = /\] entering |[ -]leader=/
@@ -145,7 +152,8 @@ function toText(fields: Fields): string {
 
 /** Servers are identified by address, until all logs are read and their names are known. */
 class HashicorpParser implements StreamParser {
-  readonly #names = new HashicorpNames()
+  needsSecondPass = false
+  readonly #names: HashicorpNames
   /** By address: the term of the election that the server is running or has won. */
   readonly #electionTerms = new Map<string, number>()
   /** The failed connections reported since the last change of role. */
@@ -157,8 +165,15 @@ class HashicorpParser implements StreamParser {
   #hasLeaderWithInferredTerm = false
   #hasLeaderWithNoTerm = false
   #hasJustWon = false
+  #hasAnonymousRole = false
+  /** Whether an event named no server, and no later line has confirmed the address. */
+  #hasAssumedServer = false
   /** In a shared stream: the latest "election won", which doesn't say who won. */
   #anonymousWin: { readonly term: number; readonly time: number } | undefined
+
+  constructor({ isShared }: FormatOptions) {
+    this.#names = new HashicorpNames(isShared)
+  }
 
   parse(text: string, fields: Fields | null): LogRecord {
     const header = fields === null ? HEADER_PATTERN.exec(text) : null
@@ -168,20 +183,22 @@ class HashicorpParser implements StreamParser {
         : text.slice(header?.[0].length)
     const facts: Facts = { event: 'other', msg }
     Object.assign(facts, parseTimestamp(header?.[1] ?? fields?.['@timestamp']))
+    const { address } = this.#names
     this.#names.read(msg, text, facts)
-    if (!ANY_RULE.test(msg)) return facts as LogRecord
+    if (facts.server === address) this.#hasAssumedServer = false
+    this.needsSecondPass ||= this.#hasAssumedServer && this.#names.isShared
+    if (!ANY_RULE.test(msg) && !facts.peers) return facts as LogRecord
+    const program = PRODUCTS[PRODUCT_LOGGER.exec(text)?.[1] ?? '']
+    if (program) facts.program = program
     const rule = RULES.find(({ pattern }) => pattern.test(msg))
     const isAnonymous = this.#names.isShared && facts.server === undefined
     if (rule === undefined) this.#readAgentLine(msg, facts)
-    else if (isAnonymous) {
-      facts.event = 'note'
-      const term = rule.facts.role === 'Leader' && TERM_PATTERN.exec(msg)?.[1]
-      if (term)
-        this.#anonymousWin = { term: Number(term), time: facts.time ?? Number.NaN }
-    } else {
+    else if (isAnonymous) this.#readAnonymous(msg, rule, facts)
+    else {
       Object.assign(facts, { event: 'note' }, rule.facts)
       this.#readStart(msg, facts)
       this.#readTerm(msg, rule, facts)
+      this.#hasAssumedServer ||= facts.server === undefined && facts.event !== 'start'
     }
     if (rule) this.#followsStart = rule.facts.event === 'start'
     if (!isAnonymous) this.#readPeer(msg, facts)
@@ -194,7 +211,17 @@ class HashicorpParser implements StreamParser {
         "a leader's term is inferred from earlier lines, and may be too low if some are missing",
       this.#hasLeaderWithNoTerm &&
         'a line says "entering leader state", but that leader is left out because no line gives its term; keep the "entering candidate state" and "election won" lines',
+      this.#hasAnonymousRole &&
+        "several servers share this log, and its changes of role don't say whose they are; pass each server's own log",
     ].filter((note) => note !== false)
+  }
+
+  #readAnonymous(msg: string, { facts: { role } }: Rule, facts: Facts): void {
+    // Left unread, so that a note quotes the line.
+    if (msg.startsWith('entering')) this.#hasAnonymousRole = true
+    else facts.event = 'note'
+    const term = role === 'Leader' && TERM_PATTERN.exec(msg)?.[1]
+    if (term) this.#anonymousWin = { term: Number(term), time: facts.time ?? Number.NaN }
   }
 
   #readAgentLine(msg: string, facts: Facts): void {
@@ -259,7 +286,8 @@ class HashicorpParser implements StreamParser {
     this.#anonymousWin = undefined
     const isImmediate =
       Math.abs((facts.time ?? Number.NaN) - time) <= MAX_WIN_TO_LEADER_MS
-    if (term === undefined || term !== campaignTerm || !isImmediate) return false
+    if (term === undefined || term !== (campaignTerm ?? term) || !isImmediate)
+      return false
     facts.term = term
     return true
   }
@@ -306,7 +334,7 @@ class HashicorpParser implements StreamParser {
 export const hashicorp: LogFormat = {
   name: 'hashicorp/raft',
   recognizes: (text) => SIGNATURE.test(text) || STARTUP_BANNER.test(text),
-  createParser: () => new HashicorpParser(),
+  createParser: (options) => new HashicorpParser(options),
   hasAddresses: true,
   library: {
     header: HEADER_PATTERN,

@@ -59,7 +59,8 @@ export class LogCollector {
     const [main, ...others] = excerpts.toSorted(
       (a, b) => originOf(a).file.length - originOf(b).file.length,
     ) as [ServerLog, ...ServerLog[]]
-    if (others.length === 0 && !main.order.needsRestoring) return main
+    const needsRepair = others.length > 0 || main.order.needsRestoring
+    if (!needsRepair && !main.needsSecondPass) return main
     const restoredMain = this.restore(main)
     let { lines } = restoredMain
     if (others.length > 0) {
@@ -149,10 +150,10 @@ function asSiblingsIfRotated(segments: readonly Segment[]): Segment[] {
   const files = [...new Set(segments.map(({ origin }) => origin.file))]
   const families = groupBy(files, logStem)
   return segments.map((segment) => {
-    const { file, container } = segment.origin
+    const { file, container, program } = segment.origin
     const isRotated = (families.get(logStem(file))?.length ?? 0) > 1
     const isSingle = container !== undefined && segment.test === undefined
-    return isRotated && isSingle ? { ...segment, origin: { file } } : segment
+    return isRotated && isSingle ? { ...segment, origin: { file, program } } : segment
   })
 }
 
@@ -168,18 +169,17 @@ function describeRepeats({ repeats }: Restored): string {
 }
 
 /** The lines keep their times, which may have come from a wrapper. */
-function reparse(
-  { format, options }: ServerLog,
-  lines: readonly ParsedLine[],
-): ParsedLine[] {
-  const parser = new LineParser(format, options)
-  return lines.map(({ record, bytes, number }) => {
+function reparse(log: ServerLog, lines: readonly ParsedLine[]): ParsedLine[] {
+  const lineParser = new LineParser(log.format, log.options)
+  const result = lines.map(({ record, bytes, number }) => {
     const { time, timeResolutionMs = 0, file }: MergedRecord = record
-    const parsed = parser.parse(bytes)
+    const parsed = lineParser.parse(bytes)
     const timed =
       time === parsed.time || time === undefined
         ? parsed
         : { ...parsed, time, timeResolutionMs }
     return { record: file === undefined ? timed : { ...timed, file }, bytes, number }
   })
+  if (!lineParser.parser.needsSecondPass) return result
+  return reparse({ ...log, options: { ...log.options, isShared: true } }, lines)
 }
