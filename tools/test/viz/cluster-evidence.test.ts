@@ -59,6 +59,17 @@ test('a wrong clock does not make a wiped member look like a restore', async () 
   expect(verdict.violations).toContain('Election Safety')
 })
 
+test('a wrong clock does not make a restore look like a split brain', async () => {
+  const lines = [
+    ...wins(1, 1, 2, 2, 3),
+    ...wins(2, 10, 3, 1, 3),
+    ...[1, 2, 3].flatMap((id) => starts(id, 60, 1)),
+    ...wins(3, 61, 2, 1, 2),
+  ]
+  const { verdict } = await analyzeLogs(perServer(shift(lines, 1, HOUR_S)))
+  expect(verdict).toMatchObject({ pages: 2, violations: [] })
+})
+
 test('two clusters in one file are split only if they never name each other', async () => {
   const lines = [...wins(1, 0, 2, 2), ...wins(4, 1, 2, 5)]
   const apart = await analyzeLogs({ all: toText(lines) })

@@ -2,7 +2,7 @@
 import { basename, dirname, resolve } from 'node:path'
 import { DAY } from '../formats/timestamp.ts'
 import { groupBy } from './group-by.ts'
-import { type LogOrigin, type Segment, serverIds } from './track.ts'
+import { type LogOrigin, programOf, type Segment, serverIds } from './track.ts'
 
 const ROTATION_SUFFIX = new RegExp(
   String.raw`[-_.](?:\d{8,}|${DAY}[\dT:._-]*|old|prev|previous)$`,
@@ -28,16 +28,22 @@ export function rotationStem({ file, container }: LogOrigin): string {
  */
 export function identifyServers(segments: readonly Segment[]): string[] {
   const notes: string[] = []
-  const byLocation = groupBy(segments, ({ origin }) => siblingLocation(origin))
-  for (const [parent, siblings] of byLocation) {
+  // A host's directory may hold one log of each product.
+  const byLocation = groupBy(
+    segments,
+    (segment) =>
+      `${siblingLocation(segment.origin)} ${segment.format} ${programOf(segment)}`,
+  )
+  const locations = new Set(segments.map(({ origin }) => siblingLocation(origin)))
+  for (const siblings of byLocation.values()) {
     const logs = groupBy(siblings, ({ origin }) => rotationStem(origin))
     for (const [stem, files] of logs) {
       const knownIds = [...serverIds(files.flatMap(({ tracks }) => tracks))]
-      const label =
-        logs.size === 1 && byLocation.size > 1 ? `${basename(parent)}/${stem}` : stem
-      const server = knownIds.length === 1 ? knownIds[0] : label
       for (const { tracks, test, origin } of files) {
         if (test !== undefined || serverIds(tracks).size > 0) continue
+        const parent = basename(siblingLocation(origin))
+        const label = logs.size === 1 && locations.size > 1 ? `${parent}/${stem}` : stem
+        const server = knownIds.length === 1 ? knownIds[0] : label
         for (const track of tracks) track.server = server
         notes.push(`${origin.file}: no line names its server; assuming ${server}`)
       }

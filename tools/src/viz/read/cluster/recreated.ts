@@ -83,7 +83,7 @@ function joinRotated(
 
 /**
  * With a wrong clock, a server would seem to start over after the others had stopped.
- * Votes for one candidate in one term are cast together, so they show the error.
+ * The servers take part in an election together, so its lines show the error.
  */
 function alignClocks(
   serverHistories: readonly Track[][],
@@ -92,7 +92,7 @@ function alignClocks(
   const votes = serverHistories.flatMap((voter) =>
     voter
       .flatMap((summary) => sourceTracks.get(summary) ?? [])
-      .flatMap(({ voteTimes }) => [...voteTimes])
+      .flatMap(({ electionTimes }) => [...electionTimes])
       .map(([ballot, time]) => ({ voter, ballot, time })),
   )
   const byBallot = groupBy(votes, ({ ballot }) => ballot)
@@ -123,7 +123,7 @@ function oldTracks(serverTracks: readonly Track[], splitTime: number): readonly 
 }
 
 function mayStartOver(before: Track | undefined, after: Track): boolean {
-  if (before === undefined || !after.hasStart) return false
+  if (!before || before.lastRaftTime === -Infinity || !after.hasStart) return false
   if (after.startsFrom !== undefined || leadsFirstTerm(after)) return true
   return (after.firstTerm ?? -1) < before.lastTerm
 }

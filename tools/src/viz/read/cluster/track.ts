@@ -22,8 +22,8 @@ export class Track {
   readonly lines = new RecordBuffer()
   readonly peers = new Set<string>()
   readonly termsLed = new Set<number>()
-  /** By term and candidate. */
-  readonly voteTimes = new Map<string, number>()
+  /** When it voted for a term's candidate, or else saw it win. */
+  readonly electionTimes = new Map<string, number>()
   server: string | undefined
   /** False if `server` is only the name of a file or host, which no peer would use. */
   hasOwnId = false
@@ -79,7 +79,11 @@ export class Track {
       this.lastTermTime = this.endTime
     }
     if (term !== undefined && record.role === 'Leader') this.termsLed.add(term)
-    if (record.votedFor) this.voteTimes.set(`${term} ${record.votedFor}`, this.endTime)
+    // A process that has just started learns of an election late.
+    const candidate =
+      record.votedFor ??
+      (this.firstLeader?.term === term ? undefined : record.knownLeader)
+    if (candidate) this.electionTimes.set(`${term} ${candidate}`, this.endTime)
     this.addPeer(record.rpc?.peer)
     this.addPeer(record.votedFor)
     this.addPeer(record.voteFrom)

@@ -5,13 +5,13 @@ const OWN_ADDRESS =
   /(?:Node at|Advertise Addrs: \S+ \S+ RPC:) (?!\[::\]|0\.0\.0\.0|:)([^\s;]+)/
 const PEER_ADDRESS =
   /(?: ID:|\{Voter | from=)(\S+) (?:Address:|address=)?([^\s}=]+)(?:\}|$)/g
-const LEADER_ADDRESS = /leader(?:-addr|-address)?="?([^\s"]+:\d+)/
+const NAMED_ADDRESS = /(?:peer|leader(?:-addr|-address)?)="?([^\s"]+:\d+)/
 const OWN_NAME = /(?:Node name: '|LocalID:\\?")([^'"\\]+)/
 const ADDED_SERVER_LINE = /^adding (?:LAN )?server/i
 const NAME_AND_ADDRESS = /[ ="]([^\s="]+) \(Addr: (?:tcp\/)?([^\s)]+)\)/
 /** Lets most lines skip all of the patterns above. */
 const NAME_PREFILTER =
-  /Node at |Node name: |Advertise Addrs|LocalID:|Voter |last-leader|^asking for vote|EventMemberJoin|^[Aa]dding /
+  /Node at |Node name: |Advertise Addrs|LocalID:|Voter |last-leader|peer=|^asking for vote|EventMemberJoin|^[Aa]dding /
 
 export interface Identity {
   server?: string
@@ -68,7 +68,7 @@ export class HashicorpNames {
       this.#bannerNames.add(name)
       this.#isAmbiguous ||= this.#starting.add(name).size > 1
     }
-    const peers = LEADER_ADDRESS.exec(msg)?.slice(1) ?? []
+    const peers = NAMED_ADDRESS.exec(msg)?.slice(1) ?? []
     for (const [, id = '', address = ''] of msg.matchAll(PEER_ADDRESS)) {
       this.#addressesById.set(id, address)
       peers.push(address)
