@@ -27,21 +27,26 @@ export interface ParsedGoRpc {
 
 const ROLE_CHANGE = /^becomes (Follower|Candidate|Leader|Dead)\b/
 const TERM_PATTERN = /(?:\bterm=|\bcurrentTerm=|\{Term:)(\d+)/
-const REQUEST_SENT = /^sending (\w+) to (\d+): (?:ni=-?\d+, args=)?(.*)$/
-const REQUEST_RECEIVED = /^(RequestVote|AppendEntries|InstallSnapshot): (\{.*\})/
-const REPLY_SENT = /^(?:\.\.\. )?(\w+) reply: &?(\{.*\})$/
-const REPLY_RECEIVED = /^received (\w+?)Reply (\{.*\})$/
-const APPEND_REPLY_RECEIVED = /^(\w+) reply from (\d+) (?:!?success)/
+const REQUEST_SENT =
+  /^sending (?<method>\w+) to (?<peer>\d+): (?:ni=-?\d+, args=)?(?<body>.*)$/
+const REQUEST_RECEIVED =
+  /^(?<method>RequestVote|AppendEntries|InstallSnapshot): (?<body>\{.*\})/
+const RPC_LINES = [
+  ['send', 'request', REQUEST_SENT],
+  ['receive', 'request', REQUEST_RECEIVED],
+  ['send', 'reply', /^(?:\.\.\. )?(?<method>\w+) reply: &?(?<body>\{.*\})$/],
+  ['receive', 'reply', /^received (?<method>\w+?)Reply (?<body>\{.*\})$/],
+  ['receive', 'reply', /^(?<method>\w+) reply from (?<peer>\d+) !?success/],
+] as const
 const SENDER_PATTERN = /(?:CandidateId|LeaderId):(\d+)/
 const DROP_LINE = /^(drop|delay) (RequestVote|AppendEntries)/
 const COMMIT_LINE = /(?:setting commitIndex=|leader sets commitIndex := )(-?\d+)/
-const SUBMIT_LINE = /^Submit received by /
+const HARNESS_FAULT = /^(Disconnect|Reconnect|Crash|Restart) (\d+)/
 
 /** Parses the free-form text that a server logs. */
 export function parseServerMessage(text: string): ParsedGoLine {
-  const message = readMessage(text)
-  if (message)
-    return { event: message.isSent ? 'send' : 'receive', ...readTerm(text), message }
+  const rpcLine = readRpcLine(text)
+  if (rpcLine) return rpcLine
   const [, role] = ROLE_CHANGE.exec(text) ?? []
   const entries = readLog(text)
   if (role) return { event: 'role', role: role as Role, ...readTerm(text), ...entries }
@@ -50,7 +55,7 @@ export function parseServerMessage(text: string): ParsedGoLine {
     return { event: 'commit', commitIndex: Number(commitIndex) }
   }
   if (text.startsWith('listening at ')) return { event: 'start' }
-  if (SUBMIT_LINE.test(text)) return { event: 'submit' }
+  if (text.startsWith('Submit received by ')) return { event: 'submit' }
   if (DROP_LINE.test(text)) return { event: 'drop' }
   if (text.startsWith('election timer started')) {
     return { event: 'timer', ...readTerm(text) }
@@ -73,71 +78,31 @@ function readLog(text: string): { entries?: LoggedEntry[] } {
   return { entries }
 }
 
-/** Extracts the server's own term, which can differ from an incoming message's. */
-function readTerm(text: string): { term?: number } {
-  const isIncoming = REQUEST_RECEIVED.test(text) || REPLY_RECEIVED.test(text)
-  const match = isIncoming ? /\bcurrentTerm=(\d+)/.exec(text) : TERM_PATTERN.exec(text)
+function readTerm(text: string, pattern = TERM_PATTERN): { term?: number } {
+  const match = pattern.exec(text)
   return match ? { term: Number(match[1]) } : {}
 }
 
-function readMessage(text: string): ParsedGoRpc | null {
-  const requestSent = REQUEST_SENT.exec(text)
-  if (requestSent)
-    return parsedRequest(
-      requestSent[1] ?? '',
-      true,
-      Number(requestSent[2]),
-      requestSent[3] ?? '',
-    )
-  const requestReceived = REQUEST_RECEIVED.exec(text)
-  if (requestReceived) {
-    const [, method = '', body = ''] = requestReceived
-    const sender = SENDER_PATTERN.exec(body)
-    const peer = sender ? Number(sender[1]) : null
-    return parsedRequest(method, false, peer, body)
+function readRpcLine(text: string): ParsedGoLine | null {
+  for (const [event, kind, pattern] of RPC_LINES) {
+    const groups = pattern.exec(text)?.groups
+    if (!groups) continue
+    const { method = '', body = null } = groups
+    const isSent = event === 'send'
+    const peer =
+      pattern === REQUEST_RECEIVED ? SENDER_PATTERN.exec(body ?? '')?.[1] : groups.peer
+    const message = { method, kind, isSent, peer: peer ? Number(peer) : null, body }
+    // The server's own term can differ from the one in an incoming message.
+    const termPattern = body && !isSent ? /\bcurrentTerm=(\d+)/ : TERM_PATTERN
+    return { event, ...readTerm(text, termPattern), message }
   }
-  const replySent = REPLY_SENT.exec(text)
-  if (replySent) return parsedReply(replySent[1] ?? '', true, null, replySent[2] ?? null)
-  const replyReceived = REPLY_RECEIVED.exec(text)
-  if (replyReceived)
-    return parsedReply(replyReceived[1] ?? '', false, null, replyReceived[2] ?? null)
-  const acked = APPEND_REPLY_RECEIVED.exec(text)
-  if (acked) return parsedReply(acked[1] ?? '', false, Number(acked[2]), null)
   return null
-}
-
-function parsedRequest(
-  method: string,
-  isSent: boolean,
-  peer: number | null,
-  body: string,
-): ParsedGoRpc {
-  return { method, kind: 'request', isSent, peer, body }
-}
-
-function parsedReply(
-  method: string,
-  isSent: boolean,
-  peer: number | null,
-  body: string | null,
-): ParsedGoRpc {
-  return { method, kind: 'reply', isSent, peer, body }
-}
-
-const HARNESS_FAULT =
-  /^(Disconnect|Reconnect|Crash|Restart|PeerDropCallsAfterN|PeerDontDropCalls) (\d+)/
-
-const FAULT_KINDS: Readonly<Record<string, string>> = {
-  Disconnect: 'disconnect',
-  Reconnect: 'reconnect',
-  Crash: 'crash',
-  Restart: 'restart',
 }
 
 /** Parses the free-form text that the test harness logs. */
 export function parseHarnessMessage(text: string): ParsedGoLine {
-  const [, verb = '', peer] = HARNESS_FAULT.exec(text) ?? []
-  const kind = FAULT_KINDS[verb]
+  const [, verb, peer] = HARNESS_FAULT.exec(text) ?? []
+  const kind = verb?.toLowerCase()
   if (kind) return { event: 'fault', fault: { kind, peer: Number(peer) } }
   if (text.startsWith('submitting')) return { event: 'submit' }
   return { event: 'note' }

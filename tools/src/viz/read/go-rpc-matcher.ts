@@ -8,12 +8,13 @@ interface Call {
   readonly method: string
   readonly from: number
   readonly to: number
-  readonly body: string
-  hasArrived: boolean
-  /** The reply's body, once it has been sent. */
-  reply: string | null
-  isReplyReceived: boolean
+  /** The payload of the request, and then of the reply. */
+  body: string
+  /** Each of its four lines advances it by one. */
+  stage: number
 }
+
+const [REQUESTED, DELIVERED, ANSWERED] = [1, 2, 3]
 
 /** How many recent calls to search. Messages delayed for longer go unmatched. */
 const MATCH_WINDOW = 200
@@ -28,87 +29,51 @@ export class GoRpcMatcher {
 
   /** Returns the RPC that a server's line refers to, or null if none matches. */
   match(server: number, message: ParsedGoRpc): Rpc | null {
-    const { method, kind, body } = message
-    const call = this.resolveCall(server, message)
+    const { method, kind, isSent, body } = message
+    const isRequest = kind === 'request'
+    const call =
+      isRequest && isSent
+        ? this.addCall(server, message)
+        : this.findCall(server, message)
     if (!call) return null
-    const isFromCaller = kind === 'request'
-    return {
-      id: call.id,
-      method,
-      kind,
-      from: isFromCaller ? call.from : call.to,
-      to: isFromCaller ? call.to : call.from,
-      args: readGoFields(body ?? call.reply ?? ''),
-    }
+    call.stage += 1
+    call.body = body ?? call.body
+    const from = isRequest ? call.from : call.to
+    const to = isRequest ? call.to : call.from
+    return { id: call.id, method, kind, from, to, args: readGoFields(call.body) }
   }
 
-  private resolveCall(server: number, message: ParsedGoRpc): Call | null {
-    const { kind, isSent } = message
-    if (kind === 'request') {
-      return isSent
-        ? this.sendRequest(server, message)
-        : this.receiveRequest(server, message)
-    }
-    return isSent ? this.sendReply(server, message) : this.receiveReply(server, message)
-  }
-
-  private sendRequest(from: number, { method, peer, body }: ParsedGoRpc): Call | null {
-    if (peer === null) return null
+  private addCall(from: number, { method, peer }: ParsedGoRpc): Call | undefined {
+    if (peer === null) return undefined
     this.callCount += 1
-    const call: Call = {
-      id: `guess-${this.callCount}`,
-      method,
-      from,
-      to: peer,
-      body: body ?? '',
-      hasArrived: false,
-      reply: null,
-      isReplyReceived: false,
-    }
+    const id = `guess-${this.callCount}`
+    const call = { id, method, from, to: peer, body: '', stage: 0 }
     this.calls.push(call)
     if (this.calls.length > 2 * MATCH_WINDOW)
       this.calls = this.calls.slice(-MATCH_WINDOW)
     return call
   }
 
-  /** Picks the newest matching call, since older undelivered ones were probably lost. */
-  private receiveRequest(to: number, { method, peer, body }: ParsedGoRpc): Call | null {
-    const found = this.calls.findLast(
-      (call) =>
-        !call.hasArrived &&
-        call.to === to &&
-        call.method === method &&
-        (peer === null || call.from === peer) &&
-        call.body === body,
-    )
-    if (found) found.hasArrived = true
-    return found ?? null
-  }
-
-  /** A server replies while holding its lock, so the reply is to its latest request. */
-  private sendReply(from: number, { method, body }: ParsedGoRpc): Call | null {
-    const found = this.calls.findLast(
-      (call) =>
-        call.hasArrived &&
-        call.reply === null &&
-        call.to === from &&
-        call.method === method,
-    )
-    if (found) found.reply = body
-    return found ?? null
-  }
-
-  private receiveReply(to: number, { method, peer, body }: ParsedGoRpc): Call | null {
-    const found = this.calls.find(
-      (call) =>
-        !call.isReplyReceived &&
-        call.reply !== null &&
-        call.from === to &&
-        call.method === method &&
-        (peer === null || call.to === peer) &&
-        (body === null || call.reply === body),
-    )
-    if (found) found.isReplyReceived = true
-    return found ?? null
+  private findCall(server: number, message: ParsedGoRpc): Call | undefined {
+    const { method, kind, isSent, peer, body } = message
+    // A server replies while holding its lock, so the reply is to its latest request.
+    if (isSent)
+      return this.calls.findLast(
+        (call) =>
+          call.stage === DELIVERED && call.to === server && call.method === method,
+      )
+    const fits = (call: Call, from: number, to: number) =>
+      to === server &&
+      call.method === method &&
+      (peer === null || from === peer) &&
+      (body === null || call.body === body)
+    // Of equal requests, the older undelivered ones were probably lost.
+    return kind === 'request'
+      ? this.calls.findLast(
+          (call) => call.stage === REQUESTED && fits(call, call.from, call.to),
+        )
+      : this.calls.find(
+          (call) => call.stage === ANSWERED && fits(call, call.to, call.from),
+        )
   }
 }

@@ -4,11 +4,7 @@ import type { Fields } from './ndjson.ts'
 import { plainText } from './plain-text.ts'
 import type { RunRegistry } from './runs.ts'
 
-const RESULT_BY_ACTION: ReadonlyMap<unknown, string> = new Map([
-  ['pass', 'PASS'],
-  ['fail', 'FAIL'],
-  ['skip', 'SKIP'],
-])
+const RESULT_ACTIONS = ['pass', 'fail', 'skip']
 
 interface Package {
   readonly reader: GoTestReader
@@ -31,23 +27,18 @@ export class GoJsonReader {
   take(fields: Fields, location?: SourceLocation): boolean {
     const { Action, Package, Test, Output, Elapsed } = fields
     if (typeof Action !== 'string') return false
-    const pkg = this.getPackage(Package)
+    const pkg = this.packages.get(Package) ?? this.addPackage(Package)
     // The Test field replaces the `=== NAME` lines of `go test -v`.
     if (typeof Test === 'string' && pkg.line === '') pkg.reader.switchTo(Test)
     if (typeof Output === 'string') this.appendOutput(pkg, Output, location)
-    const result = RESULT_BY_ACTION.get(Action)
-    if (result === undefined || typeof Test !== 'string') return true
+    if (!RESULT_ACTIONS.includes(Action) || typeof Test !== 'string') return true
     this.appendOutput(pkg, pkg.line && '\n')
     // A program that dies prints no result.
+    if (!pkg.reader.isRunning(Test)) return true
+    if (Action === 'fail') pkg.reader.abort(Test)
     const seconds = typeof Elapsed === 'number' ? Elapsed : 0
-    if (pkg.reader.isRunning(Test)) {
-      if (result === 'FAIL') pkg.reader.abort(Test)
-      this.appendOutput(
-        pkg,
-        `--- ${result}: ${Test} (${seconds.toFixed(2)}s)\n`,
-        location,
-      )
-    }
+    const result = `--- ${Action.toUpperCase()}: ${Test} (${seconds.toFixed(2)}s)\n`
+    this.appendOutput(pkg, result, location)
     return true
   }
 
@@ -63,9 +54,7 @@ export class GoJsonReader {
     }
   }
 
-  private getPackage(name: unknown): Package {
-    const existing = this.packages.get(name)
-    if (existing) return existing
+  private addPackage(name: unknown): Package {
     const pkg = { reader: new GoTestReader(this.runs), line: '' }
     this.packages.set(name, pkg)
     return pkg
