@@ -1,5 +1,5 @@
 import type { Evidence } from '../shared/analysis.ts'
-import { type Findings, type LogLine, toEvidence } from './findings.ts'
+import { type Findings, type LogLine, type ServerName, toEvidence } from './findings.ts'
 
 const RESTART_NOTE = ' across a restart; it may have been wiped or restored'
 
@@ -64,7 +64,9 @@ export class TermAndVoteCheck {
     if (before) this.findings.checked.add('Monotonic Term')
     if (before?.value === term && before.incarnation === this.incarnation) return
     this.term = this.observe(term, line)
-    if (before && term < before.value) this.reportTerm(before, this.term)
+    if (!before || term >= before.value) return
+    const describe = () => `went from term ${before.value} back to term ${term}`
+    this.report('Monotonic Term', before, this.term, describe)
   }
 
   addVote(candidate: number, term: number, line: LogLine): void {
@@ -73,34 +75,29 @@ export class TermAndVoteCheck {
     this.findings.checked.add('One Vote per Term')
     const vote = this.observe(candidate, line)
     this.votes.set(term, vote)
-    if (before && before.value !== candidate) this.reportVote(before, vote, term)
+    if (!before || before.value === candidate) return
+    const describe = (name: ServerName) =>
+      `voted for both ${name(before.value)} and ${name(candidate)} in term ${term}`
+    this.report('One Vote per Term', before, vote, describe)
   }
 
   private observe(value: number, line: LogLine): Observation {
     return { value, incarnation: this.incarnation, evidence: toEvidence(line) }
   }
 
-  private reportTerm(before: Observation, after: Observation): void {
+  private report(
+    invariant: 'Monotonic Term' | 'One Vote per Term',
+    before: Observation,
+    after: Observation,
+    describe: (name: ServerName) => string,
+  ): void {
     const isWarning = before.incarnation !== after.incarnation
+    const note = isWarning ? RESTART_NOTE : ''
     this.findings.add({
-      invariant: 'Monotonic Term',
+      invariant,
       isWarning,
       evidence: [before.evidence, after.evidence],
-      describe: (name) =>
-        `server ${name(this.id)} went from term ${before.value} back to term ` +
-        `${after.value}${isWarning ? RESTART_NOTE : ''}`,
-    })
-  }
-
-  private reportVote(before: Observation, after: Observation, term: number): void {
-    const isWarning = before.incarnation !== after.incarnation
-    this.findings.add({
-      invariant: 'One Vote per Term',
-      isWarning,
-      evidence: [before.evidence, after.evidence],
-      describe: (name) =>
-        `server ${name(this.id)} voted for both ${name(before.value)} and ` +
-        `${name(after.value)} in term ${term}${isWarning ? RESTART_NOTE : ''}`,
+      describe: (name) => `server ${name(this.id)} ${describe(name)}${note}`,
     })
   }
 }

@@ -134,10 +134,8 @@ export class CommitCheck {
   }
 
   private dropFrom(index: number): void {
-    this.entries.length = Math.min(
-      this.entries.length,
-      Math.max(index - this.baseIndex, 0),
-    )
+    const length = Math.max(index - this.baseIndex, 0)
+    if (length < this.entries.length) this.entries.length = length
   }
 
   private append(entries: readonly LoggedEntry[], line: LogLine): void {
@@ -145,24 +143,19 @@ export class CommitCheck {
       const index = this.truncation.index + entries.length
       this.truncation = index > this.commitIndex ? null : { ...this.truncation, index }
     }
-    let replacedIndex: number | undefined
+    let replacedIndex = Infinity
     for (const entry of entries) {
       const { index, term, command } = entry
       if (this.entries.length === 0) this.baseIndex = Math.max(index - 2 ** 30, 0)
       const old = this.entries[index - this.baseIndex]
       if (old && (old.term !== term || commandsDiffer(old.command, command))) {
-        replacedIndex ??= index
+        if (replacedIndex === Infinity) replacedIndex = index
         this.dropFrom(index)
       }
       this.entries[index - this.baseIndex] = entry
     }
-    if (
-      replacedIndex !== undefined &&
-      replacedIndex <= this.commitIndex &&
-      this.commitLine
-    ) {
+    if (this.commitLine && replacedIndex <= this.commitIndex)
       this.report('replaced', { index: replacedIndex, commit: this.commitLine, line })
-    }
   }
 
   private report(verb: string, { index, commit, line }: Truncation): void {

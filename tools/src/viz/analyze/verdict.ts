@@ -25,16 +25,12 @@ export class ReportedViolations {
   combine(analysis: Analysis): Analysis {
     const reported = this.withFailure([...analysis.checked, ...analysis.unchecked])
     if (reported.size === 0) return analysis
-    const provenInvariants = new Set(
-      analysis.violations.map(({ invariant }) => invariant),
-    )
-    const reportedOnly = [...reported.values()].filter(
-      ({ invariant }) => !provenInvariants.has(invariant),
-    )
+    const unproven = new Map(reported)
+    for (const { invariant } of analysis.violations) unproven.delete(invariant)
     const lastRow = ({ evidence }: Violation) => evidence.at(-1)?.row ?? 0
     return {
       ...analysis,
-      violations: [...analysis.violations, ...reportedOnly].sort(
+      violations: [...analysis.violations, ...unproven.values()].sort(
         (a, b) => lastRow(a) - lastRow(b),
       ),
       warnings: analysis.warnings.filter(({ invariant }) => !reported.has(invariant)),

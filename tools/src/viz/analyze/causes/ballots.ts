@@ -17,6 +17,8 @@ interface Request {
   outcome: RequestOutcome
   /** Rejected by a server that was in the same term. */
   isOutvoted?: boolean
+  /** What ended its campaign before the timeout did. */
+  interruption?: Cause
   row: number
 }
 
@@ -32,8 +34,6 @@ export class Ballots {
   private readonly requestsByTerm = new Map<number, Request[]>()
   /** By candidate and RPC ID: the requests of the campaigns that are still running. */
   private readonly activeRequests = new Map<number, Map<string, Request>>()
-  /** By term and candidate: what ended a campaign before its timeout did. */
-  private readonly interruptions = new Map<string, Cause>()
 
   add({ event, row }: LogLine): void {
     const { rpc, server, term, role, fault } = event
@@ -76,7 +76,7 @@ export class Ballots {
     }
     const causes = candidates.flatMap((id, i) => {
       const ownRequests = requests.filter(({ candidate }) => candidate === id)
-      const cause = this.whyItLost(term, id, ownRequests)
+      const cause = whyItLost(ownRequests)
       if (!cause || i === 0) return cause ?? []
       return { ...cause, text: `server ${id} campaigned too, but ${cause.text}` }
     })
@@ -85,30 +85,11 @@ export class Ballots {
 
   /** @param interruption null if the candidate won, or gave up and campaigned again. */
   private endCampaign(candidate: number, interruption: Cause | null): void {
-    const requests = [...(this.activeRequests.get(candidate)?.values() ?? [])]
-    this.activeRequests.delete(candidate)
-    for (const request of requests) {
-      if (interruption)
-        this.interruptions.set(`${request.term} ${candidate}`, interruption)
+    for (const request of this.activeRequests.get(candidate)?.values() ?? []) {
+      if (interruption) request.interruption = interruption
       else if (request.outcome === 'pending') request.outcome = 'unanswered'
     }
-  }
-
-  /** Names only what the log shows: a reply that was still on its way wasn't late. */
-  private whyItLost(term: number, candidate: number, requests: readonly Request[]) {
-    const interruption = this.interruptions.get(`${term} ${candidate}`)
-    const failures = describeFailures(requests)
-    const granted = requests.filter(({ outcome }) => outcome === 'granted')
-    // With its own vote, half of those that it asked should have been enough.
-    if (2 * granted.length < requests.length)
-      return interruption?.text.includes('crashed')
-        ? interruption
-        : (failures ?? interruption)
-    const votes = {
-      text: `it got ${granted.length + 1} of ${requests.length + 1} votes`,
-      rows: granted.map(({ row }) => row),
-    }
-    return interruption ? joinCauses(votes, ', but ', interruption) : votes
+    this.activeRequests.delete(candidate)
   }
 
   private addRequest(id: string, request: Request): void {
@@ -119,6 +100,23 @@ export class Ballots {
     const activeRequests = this.activeRequests.get(candidate) ?? new Map()
     this.activeRequests.set(candidate, activeRequests.set(id, request))
   }
+}
+
+/** Names only what the log shows: a reply that was still on its way wasn't late. */
+function whyItLost(requests: readonly Request[]): Cause | undefined {
+  const interruption = requests.findLast((request) => request.interruption)?.interruption
+  const failures = describeFailures(requests)
+  const granted = requests.filter(({ outcome }) => outcome === 'granted')
+  // With its own vote, half of those that it asked should have been enough.
+  if (2 * granted.length < requests.length)
+    return interruption?.text.includes('crashed')
+      ? interruption
+      : (failures ?? interruption)
+  const votes = {
+    text: `it got ${granted.length + 1} of ${requests.length + 1} votes`,
+    rows: granted.map(({ row }) => row),
+  }
+  return interruption ? joinCauses(votes, ', but ', interruption) : votes
 }
 
 /** What went wrong with one candidate's requests. */

@@ -50,16 +50,13 @@ export class InjectedFaults {
   }
 
   add(fault: Fault, row: number, time: number): void {
+    let isDuplicate = false
     for (const existing of this.faults) {
-      if (existing.end === Infinity && endsFault(fault, existing)) existing.end = time
+      if (existing.end !== Infinity) continue
+      if (endsFault(fault, existing)) existing.end = time
+      else isDuplicate ||= fault.kind === existing.kind && isSameTarget(fault, existing)
     }
-    if (fault.kind === 'heal' || kindEndedBy(fault) !== null) return
-    if (
-      this.faults.some(
-        (existing) => existing.end === Infinity && isDuplicate(fault, existing),
-      )
-    )
-      return
+    if (isDuplicate || fault.kind === 'heal' || kindEndedBy(fault) !== null) return
     if (this.faults.push({ ...fault, row, start: time, end: Infinity }) <= MAX_FAULTS)
       return
     const oldestIndex = this.faults.findIndex(({ end }) => end !== Infinity)
@@ -93,10 +90,6 @@ export class InjectedFaults {
 
 function isSameTarget(a: Fault, b: Fault): boolean {
   return a.peer === b.peer && a.from === b.from && a.to === b.to
-}
-
-function isDuplicate(fault: Fault, existing: Fault): boolean {
-  return fault.kind === existing.kind && isSameTarget(fault, existing)
 }
 
 function endsFault(fault: Fault, existing: Fault): boolean {

@@ -35,12 +35,7 @@ const MAX_SCANNED = 500
 const STARTUP_MS = 100
 /** A leader logs some reasons after it has stepped down, and may time out much later. */
 const AFTERMATH_MS = 15_000
-const ROLE_MARKS = {
-  Follower: 'follower',
-  Candidate: 'candidate',
-  Leader: 'leader',
-  Dead: 'stopped',
-} as const
+const ROLE_MARKS = { Candidate: 'candidate', Leader: 'leader', Dead: 'stopped' } as const
 
 export interface Reign {
   readonly marks: readonly Mark[]

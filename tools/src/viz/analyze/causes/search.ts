@@ -45,10 +45,9 @@ export function findSearch(
   for (const mark of campaigns.toReversed()) {
     if (mark.row > lastCampaign.row || mark.row < (gaveUpAt.get(mark.server) ?? -1))
       continue
-    if ((attempts.at(-1) ?? lastCampaign).time - mark.time > MAX_TIMEOUT_MS) break
-    attempts.push(mark)
+    if ((attempts[0] ?? lastCampaign).time - mark.time > MAX_TIMEOUT_MS) break
+    attempts.unshift(mark)
   }
-  attempts.reverse()
   // Without its follower lines, a server may have given up an attempt unnoticed.
   const open = attempts.filter(
     (mark) =>

@@ -45,15 +45,6 @@ interface Reign {
   end?: { readonly time: number; readonly cause: Cause; readonly deposedBy?: number }
 }
 
-/** Something that kept heartbeats from a server, and for how much of its timeout. */
-interface Obstacle {
-  readonly cause: Cause
-  readonly ms: number
-}
-
-const rowsOf = (...moments: (Pick<LogPoint, 'row'> | undefined)[]): number[] =>
-  moments.flatMap((moment) => moment?.row ?? [])
-
 export class TestExplainer implements Explainer {
   private readonly faults: InjectedFaults
   private readonly ballots = new Ballots()
@@ -99,7 +90,7 @@ export class TestExplainer implements Explainer {
       this.statedCause(candidate, event.time) ??
       this.statedCause(this.reign?.leader, event.time) ??
       this.explainTimeout(candidate, server) ??
-      this.explainCampaign(candidate, server, { row, time: event.time })
+      this.explainCampaign(candidate, { row, time: event.time })
     // A chain of depositions would otherwise repeat its whole history in every term.
     if (cause && !this.rootCauses.has(term) && !this.reign?.end?.deposedBy)
       this.rootCauses.set(term, cause)
@@ -190,39 +181,34 @@ export class TestExplainer implements Explainer {
   }
 
   private addToReign(reign: Reign, { event, row }: LogLine): void {
-    const { role, term = reign.term, time, state } = event
-    const { leader } = reign
+    const { role, time, state } = event
     if (state?.members && state.members.join() !== reign.members?.join()) {
       reign.members = state.members
       this.checkMajority()
     }
     if (event.event !== 'start' && (role === undefined || role === 'Leader')) return
-    const server = this.server(leader)
-    const endCause = (verb: string): Cause => ({
+    reign.end = { time, ...this.explainEnd(reign, event, row) }
+    restartTimer(this.server(reign.leader), time)
+  }
+
+  private explainEnd(reign: Reign, event: RunEvent, row: number) {
+    const { leader, isolatedBy, members } = reign
+    const { role, term = reign.term, time } = event
+    const ending = (verb: string): Cause => ({
       text: `server ${leader} ${verb}${this.faults.at(time)}`,
       rows: [row],
     })
-    const { isolatedBy } = reign
+    if (event.event === 'start') return { cause: ending('restarted') }
+    if (role === 'Dead') return { cause: ending('stopped') }
     const statedCause = this.statedCause(leader, time)
-    if (event.event === 'start') reign.end = { time, cause: endCause('restarted') }
-    else if (role === 'Dead') reign.end = { time, cause: endCause('stopped') }
-    else if (statedCause) reign.end = { time, cause: statedCause }
-    else if (term > reign.term) {
-      reign.end = {
-        time,
-        cause: endCause(`was deposed by term ${term}`),
-        deposedBy: term,
-      }
-    } else if (reign.members?.includes(leader) === false) {
-      reign.end = { time, cause: endCause('left the cluster') }
-    } else if (isolatedBy) {
-      reign.end = {
-        time,
-        cause: chainCauses(this.faults.cause(isolatedBy), endCause('stepped down')),
-      }
-    } else
-      reign.end = { time, cause: this.withSlowFault(endCause('stepped down'), reign) }
-    restartTimer(server, time)
+    if (statedCause) return { cause: statedCause }
+    if (term > reign.term)
+      return { cause: ending(`was deposed by term ${term}`), deposedBy: term }
+    if (members?.includes(leader) === false) return { cause: ending('left the cluster') }
+    const stepDown = ending('stepped down')
+    if (isolatedBy)
+      return { cause: chainCauses(this.faults.cause(isolatedBy), stepDown) }
+    return { cause: this.withSlowFault(stepDown, reign) }
   }
 
   /** A leader's own slowness, or the network's, may be why its quorum didn't respond. */
@@ -255,19 +241,18 @@ export class TestExplainer implements Explainer {
     const { reign } = this
     const timeoutCause = { text: `server ${id} timed out`, rows: [timeout.row] }
     const withDetail = (text: string, line?: LogPoint) =>
-      joinCauses(timeoutCause, ' ', { text, rows: rowsOf(line) })
+      joinCauses(timeoutCause, ' ', { text, rows: line ? [line.row] : [] })
     if (!reign) {
       return this.faults.isTest ? withDetail('with no leader yet') : timeoutCause
     }
-    const since = Math.max(server.waitingSince, reign.time)
-    const [blocker] = this.obstacles(id, reign, since, timeout.time)
-    if (blocker) {
+    const obstacle = this.mainObstacle(id, reign, timeout.time)
+    if (obstacle) {
       const { cause: ending, deposedBy = -1 } = reign.end ?? {}
-      const rootCause =
-        blocker.cause === ending ? this.rootCauses.get(deposedBy) : undefined
-      const cause = chainCauses(blocker.cause, timeoutCause)
+      const rootCause = obstacle === ending ? this.rootCauses.get(deposedBy) : undefined
+      const cause = chainCauses(obstacle, timeoutCause)
       return rootCause ? joinCauses(rootCause, '; ', cause) : cause
     }
+    const since = Math.max(server.waitingSince, reign.time)
     const leaderLabel = `server ${reign.leader}`
     const isLost = lastDropped !== undefined && lastDropped.time >= since
     const slowFault = this.faults
@@ -277,40 +262,28 @@ export class TestExplainer implements Explainer {
           (!isLost || fault.kind === 'unreliable') &&
           2 * overlap(fault, since, timeout.time) > timeout.time - since,
       )
-    const cause = isLost
-      ? withDetail(`after heartbeats from ${leaderLabel} were lost`, lastDropped)
-      : lastReceived
-        ? withDetail(
-            `${Math.round(timeout.time - lastReceived.time)} ms after it last heard ${leaderLabel}`,
-            lastReceived,
-          )
-        : id === reign.leader
-          ? timeoutCause
-          : withDetail(`before it heard from ${leaderLabel}`)
+    let cause: Cause = timeoutCause
+    if (isLost)
+      cause = withDetail(`after heartbeats from ${leaderLabel} were lost`, lastDropped)
+    else if (lastReceived) {
+      const ms = Math.round(timeout.time - lastReceived.time)
+      cause = withDetail(`${ms} ms after it last heard ${leaderLabel}`, lastReceived)
+    } else if (id !== reign.leader)
+      cause = withDetail(`before it heard from ${leaderLabel}`)
     return slowFault ? chainCauses(this.faults.cause(slowFault), cause) : cause
   }
 
   /** Some implementations don't log their timeouts. */
-  private explainCampaign(
-    id: number,
-    server: Server,
-    { row, time }: LogPoint,
-  ): Cause | null {
-    const { reign } = this
-    if (!reign) return null
-    const [blocker] = this.obstacles(
-      id,
-      reign,
-      Math.max(server.waitingSince, reign.time),
-      time,
-    )
+  private explainCampaign(id: number, { row, time }: LogPoint): Cause | null {
+    const obstacle = this.reign && this.mainObstacle(id, this.reign, time)
     const campaignCause = { text: `server ${id} campaigned`, rows: [row] }
-    return blocker ? chainCauses(blocker.cause, campaignCause) : null
+    return obstacle ? chainCauses(obstacle, campaignCause) : null
   }
 
-  /** Longest first. Empty unless they silenced the leader for most of the timeout. */
-  private obstacles(id: number, reign: Reign, from: number, to: number): Obstacle[] {
+  /** What kept heartbeats away longest, if they were blocked for most of the timeout. */
+  private mainObstacle(id: number, reign: Reign, to: number): Cause | undefined {
     const { leader, end } = reign
+    const from = Math.max(this.server(id).waitingSince, reign.time)
     const obstacles = this.faults
       .blocking(leader, id)
       .filter(({ start }) => start < (end?.time ?? Infinity) && id !== leader)
@@ -320,9 +293,8 @@ export class TestExplainer implements Explainer {
       }))
     if (end) obstacles.push({ cause: end.cause, ms: to - Math.max(from, end.time) })
     const total = obstacles.reduce((sum, { ms }) => sum + Math.max(0, ms), 0)
-    return total > 0 && 2 * total >= to - from
-      ? obstacles.sort((a, b) => b.ms - a.ms)
-      : []
+    if (total <= 0 || 2 * total < to - from) return undefined
+    return obstacles.sort((a, b) => b.ms - a.ms)[0]?.cause
   }
 }
 
