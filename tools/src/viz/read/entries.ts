@@ -38,13 +38,8 @@ export class EntryIndexer {
     if (isEntries(entries) && entries.length > 0) {
       if (entries.every(({ index }) => index !== undefined)) return null
       if (event !== 'send' && event !== 'receive' && event !== 'drop') {
-        const appended = indexAppend(
-          entries,
-          asIndex(fields.index),
-          log,
-          asIndex(state.lastLogIndex),
-          server.next,
-        )
+        const last = asIndex(state.lastLogIndex) ?? log?.entries.at(-1)?.index
+        const appended = indexAppend(entries, asIndex(fields.index), last, server.next)
         server.next = (appended.entries.at(-1)?.index ?? 0) + 1
         return appended
       }
@@ -82,13 +77,11 @@ function indexLog(log: readonly Fields[], state: Fields): IndexedEntries {
 function indexAppend(
   entries: readonly Fields[],
   index: number | undefined,
-  log: IndexedEntries | null,
-  lastLogIndex: number | undefined,
+  last: number | undefined,
   nextIndex: number,
 ): IndexedEntries {
   if (index !== undefined && entries.length === 1)
     return { entries: assignIndexes(index, entries), isIndexInferred: false }
-  const last = lastLogIndex ?? log?.entries.at(-1)?.index
   if (last === undefined)
     return { entries: assignIndexes(index ?? nextIndex, entries), isIndexInferred: true }
   const first = last - entries.length + 1

@@ -58,13 +58,8 @@ export class RpcLineParser {
 
   private cacheTemplate(line: Buffer, sender: string, link: string): RpcEvent | null {
     const event = parseTestLogLine(line)
-    if (
-      !event?.rpc ||
-      !event.role ||
-      event.server === undefined ||
-      event.term === undefined
-    )
-      return null
+    const { rpc, role, server, term } = event ?? {}
+    if (!rpc || !role || server === undefined || term === undefined) return null
     if (this.templates.size >= MAX_SENDERS) this.templates.clear()
     const links = this.templates.get(sender) ?? new Map<string, RpcEvent>()
     if (links.size < MAX_LINKS)

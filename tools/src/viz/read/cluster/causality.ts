@@ -66,27 +66,15 @@ export class DependencyScanner {
   }
 
   scan(record: ClusterRecord): Dependencies | null {
-    if (record.term === undefined && !record.rpc) return null
-    const { server } = this
-    const message = messageKey(record, server)
-    const dependencies: Dependencies = {
-      server,
-      provides: [],
-      requires: [],
-      message,
-      isSend: record.event === 'send',
-    }
-    if (record.term !== undefined) this.scanElection(record, record.term, dependencies)
-    return dependencies
-  }
-
-  private scanElection(
-    record: ClusterRecord,
-    term: number,
-    { provides, requires }: Dependencies,
-  ): void {
+    const { term, role, votedFor, voteFrom, knownLeader } = record
+    if (term === undefined && !record.rpc) return null
     const { server, self, serverIndex } = this
-    const { role, votedFor, voteFrom, knownLeader } = record
+    const provides: Fact[] = []
+    const requires: Fact[] = []
+    const message = messageKey(record, server)
+    const isSend = record.event === 'send'
+    const dependencies = { server, provides, requires, message, isSend }
+    if (term === undefined) return dependencies
     // A log's first line may show a role that the server took long before.
     const isChange = this.term !== undefined || record.event === 'role'
     if (term !== this.term) {
@@ -116,6 +104,7 @@ export class DependencyScanner {
     if (knownLeader !== undefined && knownLeader !== server)
       requires.push(encodeFact(term, WON, serverIndex.of(knownLeader)))
     this.role = role ?? this.role
+    return dependencies
   }
 }
 

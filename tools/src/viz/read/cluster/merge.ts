@@ -44,17 +44,12 @@ export function* mergeSegments(
   const start = earliestStart(sources.map(({ track }) => track))
   const causes = new PendingCauses()
   const index = new ServerIndex()
-  const queues = [...groupBy(sources, ({ track }) => track.server ?? '')].map(
-    ([server, serverSources]) =>
-      new Queue(
-        new ServerReader(
-          serverSources,
-          new DependencyScanner(server, index),
-          start === Infinity ? 0 : start,
-        ),
-        causes,
-      ),
-  )
+  const byServer = groupBy(sources, ({ track }) => track.server ?? '')
+  const queues = [...byServer].map(([server, serverSources]) => {
+    const scanner = new DependencyScanner(server, index)
+    const time = start === Infinity ? 0 : start
+    return new Queue(new ServerReader(serverSources, scanner, time), causes)
+  })
   const areCausesMerged = ({ dependencies }: MergedLine) =>
     !dependencies || !causes.awaitsFact(dependencies)
   // Guesses from prose must not reorder a single file.
@@ -62,11 +57,9 @@ export function* mergeSegments(
     !line.dependencies ||
     (line.record.isProse === true && segments.length === 1) ||
     (areCausesMerged(line) && !causes.awaitsMessage(line.dependencies))
-  for (
-    let firstQueue = earliestQueue(queues);
-    firstQueue?.head;
-    firstQueue = earliestQueue(queues)
-  ) {
+  for (;;) {
+    const firstQueue = earliestQueue(queues)
+    if (!firstQueue?.head) return
     const horizon = firstQueue.head.time + MAX_SKEW_MS
     // Only a line with dependencies can have to wait.
     if (firstQueue.head.dependencies)
@@ -131,23 +124,11 @@ class ServerReader {
   }
 
   private toMerged({ record, bytes, number }: ParsedLine, source: Source): MergedLine {
-    const {
-      time = this.time,
-      server = source.defaultServer,
-      file = source.file,
-    }: MergedRecord = record
-    if (time > this.time) this.time = time
+    const { server = source.defaultServer, file = source.file }: MergedRecord = record
+    if (record.time !== undefined && record.time > this.time) this.time = record.time
+    const { time } = this
     const dependencies = this.scanner.scan(record)
-    return {
-      record,
-      bytes,
-      number,
-      file,
-      server,
-      time: this.time,
-      dependencies,
-      next: undefined,
-    }
+    return { record, bytes, number, file, server, time, dependencies, next: undefined }
   }
 }
 

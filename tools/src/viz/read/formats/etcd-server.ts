@@ -1,5 +1,5 @@
 /** The lines around the Raft library in which etcd 3.3 to 3.6 explains an election. */
-import type { Clue } from '../../shared/event.ts'
+import type { Clue, ClueKind } from '../../shared/event.ts'
 import { anyPrefix } from './any-prefix.ts'
 
 /** Reads a field of zap's output. */
@@ -40,18 +40,12 @@ const RULES: readonly Rule[] = [
   ],
   [
     /^(?:leader )?failed to send out heartbeat on time(?: \(exceeded the \S+ timeout for ([^\s,)]+))?/,
-    ([, delay], field) => ({
-      clue: {
-        kind: 'lateHeartbeat',
-        stallMs: toMs(delay ?? field('exceeded-duration')),
-      },
-    }),
+    ([, delay], field) =>
+      stallClue('lateHeartbeat', delay ?? field('exceeded-duration')),
   ],
   [
     /^(?:slow fdatasync|sync duration of ([^\s,]+))/,
-    ([, took], field) => ({
-      clue: { kind: 'slowDisk', stallMs: toMs(took ?? field('took')) },
-    }),
+    ([, took], field) => stallClue('slowDisk', took ?? field('took')),
   ],
   // A writer notices a closed connection only with its next message, seconds later.
   [
@@ -96,8 +90,12 @@ export function readServerLine(msg: string, field: FieldReader): ServerLine | nu
   return null
 }
 
-function peerClue(kind: Clue<string>['kind'], peer: string | undefined): ServerLine {
+function peerClue(kind: ClueKind, peer: string | undefined): ServerLine {
   return peer === undefined ? {} : { clue: { kind, peer } }
+}
+
+function stallClue(kind: ClueKind, duration: string | undefined): ServerLine {
+  return { clue: { kind, stallMs: toMs(duration) } }
 }
 
 function isTimeout(error: string): boolean {

@@ -41,18 +41,18 @@ function inferMeanings(path: string): FieldMeaning[] {
   let rest = path
   for (let depth = 0; depth < MAX_DEPTH; depth += 1) {
     const key = normalizeFieldName(rest)
-    const meanings = SYNONYMS.filter(({ synonyms }) => synonyms.includes(key)).map(
-      ({ name, synonyms }) => ({
-        name,
-        path,
-        rank: synonyms.indexOf(key) * MAX_DEPTH + depth,
-      }),
-    )
+    const meanings = SYNONYMS.flatMap(({ name, synonyms }) => {
+      const index = synonyms.indexOf(key)
+      return index === -1 ? [] : { name, path, rank: index * MAX_DEPTH + depth }
+    })
     if (meanings.length > 0 || !WRITER_PREFIX.test(rest)) return meanings
     rest = rest.replace(WRITER_PREFIX, '')
   }
   return []
 }
+
+const servesAs = (name: FieldName, wanted: string): boolean =>
+  name === wanted || (name === 'currentTerm' && wanted === 'term')
 
 /** @throws UsageError for an invalid --field. */
 function explicitFields({ fields = {} }: FormatOptions): FieldMeaning[] {
@@ -106,21 +106,14 @@ export class FieldMapper {
           ({ path }) => `${key}.`.startsWith(`${path}.`) || path.startsWith(`${key}.`),
         ),
     )
+    const unused = this.explicitMeanings.filter((field) => !this.usedMeanings.has(field))
     const missing = ['time', 'server', 'term'].filter(
-      (wanted) =>
-        !usedMeanings.some(
-          ({ name }) => name === wanted || (wanted === 'term' && name === 'currentTerm'),
-        ),
+      (wanted) => !usedMeanings.some(({ name }) => servesAs(name, wanted)),
     )
     return [
       ...listNote('inferred fields', inferred.map(toAssignment)),
       ...listNote('ignored fields', ignored),
-      ...listNote(
-        'no line has a usable value for --field',
-        this.explicitMeanings
-          .filter((field) => !this.usedMeanings.has(field))
-          .map(toAssignment),
-      ),
+      ...listNote('no line has a usable value for --field', unused.map(toAssignment)),
       ...missing.map(
         (name) => `found no ${name} field; name it with --field ${name}=PATH`,
       ),
@@ -153,12 +146,9 @@ export class FieldMapper {
       const path = prefix + key
       for (const meaning of this.meaningsOf(path)) {
         const value = FIELDS[meaning.name][0](raw)
+        if (value === undefined) continue
         const current = matches.get(meaning.name)?.meaning
-        if (
-          value === undefined ||
-          (current && this.rankOf(current) <= this.rankOf(meaning))
-        )
-          continue
+        if (current && this.rankOf(current) <= this.rankOf(meaning)) continue
         matches.set(meaning.name, { meaning, value })
       }
       if (typeof raw !== 'object' || raw === null) continue
@@ -180,10 +170,7 @@ export class FieldMapper {
     if (cached) return cached
     const overrides = this.explicitMeanings.filter((field) => field.path === path)
     const isUnmapped = ({ name }: FieldMeaning): boolean =>
-      this.explicitMeanings.every(
-        (field) =>
-          field.name !== name && !(field.name === 'term' && name === 'currentTerm'),
-      )
+      !this.explicitMeanings.some((field) => servesAs(name, field.name))
     const meanings =
       overrides.length > 0 ? overrides : inferMeanings(path).filter(isUnmapped)
     if (this.meanings.size < MAX_PATHS) this.meanings.set(path, meanings)

@@ -6,10 +6,9 @@ import { TEST_BANNER, TestFraming } from './test-framing.ts'
 import { CLOCK, DAY, ZONE } from './timestamp.ts'
 import { type Timestamp, toRecord, toTime } from './values.ts'
 
-const TIME_FORMATS: readonly (readonly [
-  RegExp,
-  (time: string) => Timestamp | undefined,
-])[] = [
+type TimeFormat = readonly [RegExp, (time: string) => Timestamp | undefined]
+
+const TIME_FORMATS: readonly TimeFormat[] = [
   // 6.5840's suggested logger counts tenths of a millisecond.
   [
     /^(\d{6,8}) (?=\[?[A-Z])/,
@@ -30,12 +29,6 @@ const SERVER_PATTERNS: readonly RegExp[] = [
 const RAFT_WORDS =
   /\b(?:term|T\d+)\b|leader|candidate|follower|election|vot(?:e|ing)|heartbeat|append|commit/i
 
-interface LineParts {
-  readonly time: Timestamp | undefined
-  readonly server: string | undefined
-  readonly msg: string
-}
-
 function splitTime(line: string): [Timestamp | undefined, string] {
   for (const [expression, convert] of TIME_FORMATS) {
     const match = expression.exec(line.slice(0, MAX_MESSAGE_LENGTH))
@@ -45,7 +38,7 @@ function splitTime(line: string): [Timestamp | undefined, string] {
   return [undefined, line]
 }
 
-function splitLine(line: string): LineParts {
+function splitLine(line: string) {
   const [time, rest] = splitTime(line)
   const [match] = SERVER_PATTERNS.map((expression) =>
     expression.exec(rest.slice(0, MAX_MESSAGE_LENGTH)),

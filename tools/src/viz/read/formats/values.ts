@@ -1,6 +1,6 @@
 /** Converts loosely typed log values. Each converter returns undefined for anything else. */
 import type { Role } from '../../shared/event.ts'
-import { MAX_INT32 } from '../limits.ts'
+import { isCount } from '../ndjson.ts'
 import type { LogRecord } from './format.ts'
 import { parseTimestamp, type Timestamp } from './timestamp.ts'
 
@@ -47,8 +47,7 @@ export function toId(value: unknown): string | undefined {
 
 export function toCount(value: unknown): number | undefined {
   const count = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value
-  if (typeof count !== 'number' || !Number.isInteger(count)) return undefined
-  return count >= 0 && count <= MAX_INT32 ? count : undefined
+  return isCount(count) ? Number(count) : undefined
 }
 
 export function toRole(value: unknown): Role | undefined {

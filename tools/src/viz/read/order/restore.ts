@@ -24,29 +24,22 @@ type Reparse = (lines: readonly ParsedLine[]) => ParsedLine[]
 const MAX_CLOCK_STEPS = 2
 
 export function restoreOrder(saved: readonly ParsedLine[], reparse: Reparse): Restored {
-  const forward = restoreRuns([saved])
+  const forward = mergeExcerpts([saved])
   const direction = timeDirection(saved)
   if (direction >= 0) return forward
   const flipped = repairTies(reparse(saved.toReversed()))
-  const backward = restoreRuns([flipped.some(wasReordered) ? reparse(flipped) : flipped])
+  const wasReordered = flipped.some(
+    ({ number }, i) => number > (flipped[i - 1]?.number ?? Infinity),
+  )
+  const backward = mergeExcerpts([wasReordered ? reparse(flipped) : flipped])
   const isClockStep =
     direction >= -MAX_CLOCK_STEPS &&
     countConflicts(toEntries(backward.lines)) > countConflicts(toEntries(saved))
   return isClockStep ? forward : { ...backward, isReversed: true }
 }
 
-const wasReordered = (
-  line: ParsedLine,
-  i: number,
-  lines: readonly ParsedLine[],
-): boolean => line.number > (lines[i - 1]?.number ?? Infinity)
-
 /** Merges excerpts of one log, each of which is in order. */
 export function mergeExcerpts(excerpts: readonly (readonly ParsedLine[])[]): Restored {
-  return restoreRuns(excerpts)
-}
-
-function restoreRuns(excerpts: readonly (readonly ParsedLine[])[]): Restored {
   const allRuns = splitRuns(...excerpts)
   const runs = dropRepeats(allRuns)
   const deduped = runs.flat()
@@ -95,10 +88,8 @@ function sortRuns(inputRuns: readonly Run[], isRotated: boolean): ParsedLine[] {
   const serverSwitches = entries.filter(
     ({ server }, i) => server !== entries[i - 1]?.server,
   ).length
-  for (const serverRuns of groupBy(
-    runs.flatMap((run) => [...groupBy(run, ({ server }) => server).values()]),
-    ([first]) => first?.server,
-  ).values()) {
+  const parts = runs.flatMap((run) => [...groupBy(run, ({ server }) => server).values()])
+  for (const serverRuns of groupBy(parts, ([first]) => first?.server).values()) {
     for (const run of isRotated ? serverRuns : joinClockSteps(serverRuns))
       setSortKeys(run)
   }

@@ -44,14 +44,9 @@ function splitExcerpt(lines: readonly ParsedLine[]): Run[] {
 /** Where servers took over each other's addresses, their names tell them apart. */
 function nameSwappedServers(entries: readonly Entry[]): void {
   const named = entries.filter(({ server, line }) => server && line.record.serverName)
-  const hasSwapped = [...groupBy(named, ({ server }) => server).values()].some(
-    (serverEntries) =>
-      serverEntries.some(
-        ({ line }) =>
-          line.record.serverName !== serverEntries[0]?.line.record.serverName,
-      ),
-  )
-  if (!hasSwapped) return
+  const nameOf = ({ line }: Entry) => line.record.serverName
+  const lastNames = new Map(named.map((entry) => [entry.server, nameOf(entry)]))
+  if (named.every((entry) => nameOf(entry) === lastNames.get(entry.server))) return
   const names = new Map<string, string>()
   for (const entry of entries) {
     const { server, serverName } = entry.line.record
