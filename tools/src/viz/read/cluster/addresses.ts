@@ -1,7 +1,7 @@
 /** hashicorp/raft identifies a server by its address, which another pod may get later. */
 import { groupBy } from './group-by.ts'
 import { rotationStem, siblingLocation } from './names.ts'
-import { programOf, type Segment, type Track } from './track.ts'
+import { programOf, type Segment, serverIds, type Track, tracksOf } from './track.ts'
 
 /** Identifies each server by its name instead, wherever the logs tie the two together. */
 export function replaceAddresses(segments: readonly Segment[]): void {
@@ -11,45 +11,30 @@ export function replaceAddresses(segments: readonly Segment[]): void {
 }
 
 function nameServers(segments: readonly Segment[]): void {
-  const logs = [
-    ...groupBy(
-      segments,
-      ({ origin }) => `${siblingLocation(origin)} ${rotationStem(origin)}`,
-    ),
-  ].map(([, files]) => ({
+  const byLog = groupBy(
+    segments,
+    ({ origin }) => `${siblingLocation(origin)} ${rotationStem(origin)}`,
+  )
+  const logs = [...byLog.values()].map((files) => ({
     stem: files[0] ? rotationStem(files[0].origin) : '',
-    tracks: files.flatMap(({ tracks }) => tracks).sort(byStart),
+    tracks: tracksOf(files).sort(byStart),
+    addresses: serverIds(tracksOf(files)),
   }))
   const tracks = logs.flatMap((log) => log.tracks).sort(byStart)
   const names = statedNames(tracks)
-  const addressUses = groupBy(
-    logs.flatMap((log) => [...addressesOf(log.tracks)]),
-    (address) => address,
-  )
-  for (const { stem, tracks: logTracks } of logs) {
-    const claimedNames = new Set(logTracks.flatMap((track) => names.get(track) ?? []))
-    const addresses = [...addressesOf(logTracks)]
-    const hasReusedAddress =
-      addresses.length > 1 && addresses.some((id) => addressUses.get(id)?.length !== 1)
-    const isStemUnique = logs.filter((log) => log.stem === stem).length === 1
-    const name =
-      [...claimedNames][0] ?? (hasReusedAddress && isStemUnique ? stem : undefined)
+  const isReused = (id: string) => logs.filter((log) => log.addresses.has(id)).length > 1
+  for (const { stem, tracks: logTracks, addresses } of logs) {
+    const hasMoved = addresses.size > 1
     // A log whose processes never overlap is one server's, unless it moved without cause.
-    const isOneServer = addresses.length <= 1 || hasReusedAddress
-    if (
-      name === undefined ||
-      claimedNames.size > 1 ||
-      !isOneServer ||
-      hasOverlap(logTracks)
-    )
-      continue
+    if (hasOverlap(logTracks) || (hasMoved && ![...addresses].some(isReused))) continue
+    const claimedNames = new Set(logTracks.flatMap((track) => names.get(track) ?? []))
+    const isStemUnique = logs.filter((log) => log.stem === stem).length === 1
+    const name = [...claimedNames][0] ?? (hasMoved && isStemUnique ? stem : undefined)
+    if (name === undefined || claimedNames.size > 1) continue
     for (const track of logTracks) names.set(track, name)
   }
-  const sharedTracks = new Set(
-    segments.flatMap(({ tracks }) =>
-      hasOverlap(tracks.toSorted(byStart)) ? tracks : [],
-    ),
-  )
+  const sharedLogs = segments.filter((log) => hasOverlap(log.tracks.toSorted(byStart)))
+  const sharedTracks = new Set(tracksOf(sharedLogs))
   const tracksByAddress = groupBy(
     tracks.filter(({ server }) => server !== undefined),
     ({ server }) => server,
@@ -71,9 +56,6 @@ function nameServers(segments: readonly Segment[]): void {
 }
 
 const byStart = (a: Track, b: Track): number => a.startTime - b.startTime || 0
-
-const addressesOf = (tracks: readonly Track[]): Set<string> =>
-  new Set(tracks.flatMap(({ server }) => server ?? []))
 
 /** Whether two addresses were in use at once. The tracks are in order of their start. */
 function hasOverlap(tracks: readonly Track[]): boolean {

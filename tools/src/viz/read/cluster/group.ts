@@ -5,9 +5,6 @@
 import { MAX_SKEW_MS } from './causality.ts'
 import { groupBy } from './group-by.ts'
 import {
-  areProvenSeparate,
-  type Identity,
-  identityOf,
   intersects,
   linkedParts,
   membersOf,
@@ -19,23 +16,17 @@ import {
   byTime,
   earliestStart,
   latestEnd,
+  programOf,
   type Segment,
   serverIds,
   type Track,
+  tracksOf,
 } from './track.ts'
 
 /** Whole-second timestamps can make consecutive files appear to overlap. */
 const ROTATION_OVERLAP_MS = 1000
 
-interface Group extends Identity {
-  readonly segments: readonly Segment[]
-  readonly tracks: readonly Track[]
-  readonly servers: ReadonlySet<string>
-  readonly members: ReadonlySet<string>
-  readonly parents: ReadonlySet<string>
-  readonly start: number
-  readonly end: number
-}
+type Group = Readonly<ReturnType<typeof createGroup>>
 
 /** Evidence goes first, so that a log which names nobody can't connect two clusters. */
 const JOIN_RULES: readonly ((earlier: Group, later: Group) => boolean)[] = [
@@ -95,17 +86,20 @@ function assumptions(clusters: readonly Group[]): string[] {
   ].filter((note) => note !== false)
 }
 
-function createGroup(segments: readonly Segment[]): Group {
-  const tracks = segments.flatMap((segment) => segment.tracks)
+function createGroup(segments: readonly Segment[]) {
+  const tracks = tracksOf(segments)
   return {
     segments,
     tracks,
     servers: serverIds(tracks),
     members: membersOf(tracks),
     parents: new Set(segments.map(({ origin }) => siblingLocation(origin))),
-    ...identityOf(segments),
+    origins: new Set(segments.map(({ origin }) => origin)),
+    program: segments.map(programOf).find(Boolean),
+    clusterId: tracks.find(({ clusterId }) => clusterId !== undefined)?.clusterId,
     start: earliestStart(tracks),
     end: latestEnd(tracks),
+    lastTerm: tracks.reduce((term, track) => Math.max(term, track.lastTerm), 0),
   }
 }
 
@@ -141,12 +135,16 @@ function areLinked(a: Group, b: Group): boolean {
   return isSameId || intersects(a.members, b.members)
 }
 
+/** Different programs or cluster IDs are the only proof that clusters are separate. */
+function areProvenSeparate(a: Group, b: Group): boolean {
+  const key =
+    a.clusterId !== undefined && b.clusterId !== undefined ? 'clusterId' : 'program'
+  return a[key] !== undefined && b[key] !== undefined && a[key] !== b[key]
+}
+
 function areUnrelated(a: Group, b: Group): boolean {
   // A stream is only split where another test or cluster begins.
-  if (
-    a.segments.some(({ origin }) => b.segments.some((other) => other.origin === origin))
-  )
-    return true
+  if (intersects(a.origins, b.origins)) return true
   if (areProvenSeparate(a, b)) return true
   if (areLinked(a, b) || intersects(a.servers, b.servers)) return false
   if (namesCluster(a.tracks) && namesCluster(b.tracks)) return true
@@ -183,27 +181,15 @@ function areConsecutive(earlier: Group, later: Group): boolean {
     ({ server = '', endTime }) => !later.servers.has(server) && endTime > later.start,
   )
   const isSameLocation = intersects(earlier.parents, later.parents)
-  const sharedServers = [...later.servers].filter((server) =>
-    earlier.servers.has(server),
-  )
-  if (
-    !sharedServers.every((server) =>
-      isOneHistory(server, earlier, later, hasSurvivor && isSameLocation),
-    )
-  )
-    return false
+  const sharedServers = [...later.servers].filter((id) => earlier.servers.has(id))
+  const logs = [...earlier.segments, ...later.segments].sort(byTime)
+  const allowWipe = hasSurvivor && isSameLocation
+  if (!sharedServers.every((id) => isOneHistory(id, logs, allowWipe))) return false
   if (hasSurvivor) return true
   const isRotated = (id: string) =>
     !later.tracks.find(({ server }) => server === id)?.hasStart
-  const lastTerm = earlier.tracks.reduce(
-    (term, track) => Math.max(term, track.lastTerm),
-    0,
-  )
-  if (
-    sharedServers.length === 0 &&
-    later.tracks.some(({ firstTerm = Infinity }) => firstTerm < lastTerm)
-  )
-    return false
+  const isStale = ({ firstTerm = Infinity }: Track) => firstTerm < earlier.lastTerm
+  if (sharedServers.length === 0 && later.tracks.some(isStale)) return false
   if (
     isSameLocation &&
     sharedServers.some(isRotated) &&
@@ -232,14 +218,12 @@ function sinceLastRestore(tracks: readonly Track[]): readonly Track[] {
   )
 }
 
-/** Whether a server's logs in both groups follow each other in time and in term. */
-function isOneHistory(server: string, a: Group, b: Group, allowWipe: boolean): boolean {
-  const logs = [...a.segments, ...b.segments]
-    .sort(byTime)
-    .map(({ tracks }) => tracks.filter((track) => track.server === server))
-    .filter((tracks) => tracks.length > 0)
+/** Whether a server's logs follow each other in time and in term. */
+function isOneHistory(server: string, logs: Segment[], allowWipe: boolean): boolean {
   let [start, end, term] = [-Infinity, -Infinity, 0]
-  for (const tracks of logs) {
+  for (const log of logs) {
+    const tracks = log.tracks.filter((track) => track.server === server)
+    if (tracks.length === 0) continue
     const logStart = earliestStart(tracks)
     const tolerance =
       logStart % ROTATION_OVERLAP_MS === 0 && logStart !== start

@@ -1,5 +1,5 @@
 /** What the logs themselves show about which servers form a cluster. No clock counts. */
-import { programOf, type Segment, type Track } from './track.ts'
+import type { Segment, Track } from './track.ts'
 
 export function intersects<T>(a: ReadonlySet<T>, b: ReadonlySet<T>): boolean {
   return [...a].some((value) => b.has(value))
@@ -44,24 +44,4 @@ export function splitStrangers(segment: Segment): Segment[] {
   const others = clusters.slice(1)
   const first = segment.tracks.filter((track) => !others.some((o) => o.includes(track)))
   return [first, ...others].map((tracks) => ({ ...segment, tracks }))
-}
-
-/** Different programs or cluster IDs are the only proof that clusters are separate. */
-export interface Identity {
-  readonly program: string | undefined
-  readonly clusterId: string | undefined
-}
-
-export function identityOf(segments: readonly Segment[]): Identity {
-  const tracks = segments.flatMap((segment) => segment.tracks)
-  return {
-    program: segments.map(programOf).find(Boolean),
-    clusterId: tracks.find(({ clusterId }) => clusterId !== undefined)?.clusterId,
-  }
-}
-
-export function areProvenSeparate(a: Identity, b: Identity): boolean {
-  const key =
-    a.clusterId !== undefined && b.clusterId !== undefined ? 'clusterId' : 'program'
-  return a[key] !== undefined && b[key] !== undefined && a[key] !== b[key]
 }

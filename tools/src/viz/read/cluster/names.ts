@@ -2,7 +2,7 @@
 import { basename, dirname, resolve } from 'node:path'
 import { DAY } from '../formats/timestamp.ts'
 import { groupBy } from './group-by.ts'
-import { type LogOrigin, programOf, type Segment, serverIds } from './track.ts'
+import { type LogOrigin, programOf, type Segment, serverIds, tracksOf } from './track.ts'
 
 const ROTATION_SUFFIX = new RegExp(
   String.raw`[-_.](?:\d{8,}|${DAY}[\dT:._-]*|old|prev|previous)$`,
@@ -38,7 +38,7 @@ export function identifyServers(segments: readonly Segment[]): string[] {
   for (const siblings of byLocation.values()) {
     const logs = groupBy(siblings, ({ origin }) => rotationStem(origin))
     for (const [stem, files] of logs) {
-      const knownIds = [...serverIds(files.flatMap(({ tracks }) => tracks))]
+      const knownIds = [...serverIds(tracksOf(files))]
       for (const { tracks, test, origin } of files) {
         if (test !== undefined || serverIds(tracks).size > 0) continue
         const parent = basename(siblingLocation(origin))
@@ -92,7 +92,7 @@ export class ServerNumbers {
   }
 }
 
-const isSmallNumber = (id: string): boolean => /^\d{1,6}$/.test(id)
+export const isSmallNumber = (id: string): boolean => /^\d{1,6}$/.test(id)
 
 /** Prefers the member name. A hash or an address gives way to the name of its log. */
 function displayNames(segments: readonly Segment[]): Map<string, string> {

@@ -1,10 +1,13 @@
 /** Finds the points at which a cluster was wiped or restored, but kept its log files. */
 import { MAX_SKEW_MS } from './causality.ts'
 import { groupBy } from './group-by.ts'
-import { type LeaderSighting, type Segment, Track } from './track.ts'
+import { type LeaderSighting, type Segment, Track, tracksOf } from './track.ts'
 
 /** A running server notices a missing peer well within this time, and says so. */
 const MAX_SILENCE_MS = 30_000
+
+/** The summary of a process, and the tracks that it was made from. */
+type Process = Track & { readonly sources: Track[] }
 
 /** One server's tracks on both sides of a moment. */
 interface TrackPair {
@@ -16,12 +19,9 @@ interface TrackPair {
 export function splitRecreated(segments: readonly Segment[]): (readonly Segment[])[] {
   const [first] = segments
   if (!first || first.test !== undefined) return [segments]
-  const tracks = segments.flatMap((segment) => segment.tracks)
-  const sourceTracks = new Map<Track, Track[]>()
-  const serverHistories = [...groupBy(tracks, ({ server }) => server).values()].map(
-    (serverTracks) => joinRotated(serverTracks, sourceTracks),
-  )
-  alignClocks(serverHistories, sourceTracks)
+  const byServer = groupBy(tracksOf(segments), ({ server }) => server)
+  const serverHistories = [...byServer.values()].map(joinRotated)
+  alignClocks(serverHistories)
   const splitTime = serverHistories
     .flatMap((serverTracks) =>
       serverTracks.filter((track, i) => mayStartOver(serverTracks[i - 1], track)),
@@ -39,9 +39,7 @@ export function splitRecreated(segments: readonly Segment[]): (readonly Segment[
     })
   if (splitTime === undefined) return [segments]
   const oldHistory = new Set(
-    serverHistories
-      .flatMap((serverTracks) => oldTracks(serverTracks, splitTime))
-      .flatMap((track) => sourceTracks.get(track) ?? []),
+    serverHistories.flatMap((serverTracks) => oldTracks(serverTracks, splitTime)),
   )
   const selectSegments = (isOld: boolean) =>
     segments
@@ -53,29 +51,19 @@ export function splitRecreated(segments: readonly Segment[]): (readonly Segment[
   return [selectSegments(true), ...splitRecreated(selectSegments(false))]
 }
 
-/**
- * Summarizes each process in one track, although its log may span several files.
- *
- * @param sourceTracks receives the original tracks of each summary.
- */
-function joinRotated(
-  serverTracks: readonly Track[],
-  sourceTracks: Map<Track, Track[]>,
-): Track[] {
-  const processes: Track[] = []
+/** Summarizes each process in one track, although its log may span several files. */
+function joinRotated(serverTracks: readonly Track[]): Process[] {
+  const processes: Process[] = []
   for (const track of serverTracks) {
     const last = processes.at(-1)
     const isRotated =
       last && !track.hasStart && (track.firstTerm ?? Infinity) >= last.lastTerm
     if (isRotated) {
       last.extendSummary(track)
-      sourceTracks.get(last)?.push(track)
+      last.sources.push(track)
     } else {
-      const summary = Object.assign(new Track(), track, {
-        termsLed: new Set(track.termsLed),
-      })
-      processes.push(summary)
-      sourceTracks.set(summary, [track])
+      const ownFields = { termsLed: new Set(track.termsLed), sources: [track] }
+      processes.push(Object.assign(new Track(), track, ownFields))
     }
   }
   return processes
@@ -85,13 +73,10 @@ function joinRotated(
  * With a wrong clock, a server would seem to start over after the others had stopped.
  * The servers take part in an election together, so its lines show the error.
  */
-function alignClocks(
-  serverHistories: readonly Track[][],
-  sourceTracks: ReadonlyMap<Track, Track[]>,
-): void {
+function alignClocks(serverHistories: readonly Process[][]): void {
   const votes = serverHistories.flatMap((voter) =>
     voter
-      .flatMap((summary) => sourceTracks.get(summary) ?? [])
+      .flatMap(({ sources }) => sources)
       .flatMap(({ electionTimes }) => [...electionTimes])
       .map(([ballot, time]) => ({ voter, ballot, time })),
   )
@@ -111,7 +96,7 @@ function alignClocks(
 }
 
 /** A server stays in the old history for as long as it restarts with its old term. */
-function oldTracks(serverTracks: readonly Track[], splitTime: number): readonly Track[] {
+function oldTracks(serverTracks: readonly Process[], splitTime: number): Track[] {
   const end = serverTracks.findIndex((track, i) => {
     const before = serverTracks[i - 1]
     if (track.startTime < splitTime) return false
@@ -119,7 +104,8 @@ function oldTracks(serverTracks: readonly Track[], splitTime: number): readonly 
     const { hasStart, startTerm = -1 } = track
     return hasStart && (startTerm < before.lastTerm || before.firstTerm === undefined)
   })
-  return end === -1 ? serverTracks : serverTracks.slice(0, end)
+  const old = end === -1 ? serverTracks : serverTracks.slice(0, end)
+  return old.flatMap(({ sources }) => sources)
 }
 
 function mayStartOver(before: Track | undefined, after: Track): boolean {

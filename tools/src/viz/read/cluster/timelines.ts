@@ -4,12 +4,11 @@ import type { RunRegistry } from '../runs.ts'
 import { replaceAddresses } from './addresses.ts'
 import { EventConverter } from './events.ts'
 import { groupSegments } from './group.ts'
-import { identityOf } from './links.ts'
 import { mergeSegments } from './merge.ts'
 import { identifyServers, ServerNumbers, timelineName } from './names.ts'
 import { TEST_LOG } from './native-events.ts'
 import { splitRecreated } from './recreated.ts'
-import type { Segment } from './track.ts'
+import { programOf, type Segment } from './track.ts'
 
 const BATCH_LINES = 2000
 
@@ -26,9 +25,10 @@ export async function addTimelines(
   const notes = identifyServers(segments)
   const groups = groupSegments(segments, notes).flatMap(splitRecreated)
   const clusters = groups.filter(([first]) => first?.test === undefined)
-  const programs = new Set(clusters.map((group) => identityOf(group).program))
+  const programIn = (group: readonly Segment[]) => group.map(programOf).find(Boolean)
+  const programs = new Set(clusters.map(programIn))
   for (const group of groups) {
-    const { program } = identityOf(group)
+    const program = programIn(group)
     const suffix = program && programs.size > 1 ? ` (${program})` : ''
     const name = timelineName(group) + suffix
     if (clusters.length > 1 && clusters.includes(group)) {
@@ -62,10 +62,8 @@ async function addTimeline(
   for (const line of mergeSegments(group)) {
     const { record, bytes, file, number } = line
     time = Math.max(time, line.time)
-    shiftMs = Math.max(
-      shiftMs,
-      record.time === line.time ? time - line.time - (record.timeResolutionMs ?? 0) : 0,
-    )
+    if (record.time === line.time)
+      shiftMs = Math.max(shiftMs, time - line.time - (record.timeResolutionMs ?? 0))
     let event = converter.convert(line, time)
     if (event.event === 'test-end') {
       // One server's pass must not hide another's failure.

@@ -152,6 +152,9 @@ export interface Segment {
   readonly tracks: readonly Track[]
 }
 
+export const tracksOf = (segments: readonly Segment[]): Track[] =>
+  segments.flatMap(({ tracks }) => tracks)
+
 export const earliestStart = (tracks: readonly Track[]): number =>
   tracks.reduce((time, track) => Math.min(time, track.startTime), Infinity)
 

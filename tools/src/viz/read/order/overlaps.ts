@@ -1,20 +1,17 @@
 /** Finds the streams that are overlapping excerpts of one log. */
 import type { ServerLog } from '../cluster/format-reader.ts'
-import { serverIds } from '../cluster/track.ts'
+import { intersects } from '../cluster/links.ts'
+import { serverIds, type Track, tracksOf } from '../cluster/track.ts'
 
 const MIN_SHARED_LINES = 10
 
 /** Returns every log in exactly one group, in input order. */
 export function groupExcerpts(logs: readonly ServerLog[]): ServerLog[][] {
-  const servers = new Map(
-    logs.map((log) => [log, serverIds(log.segments.flatMap(({ tracks }) => tracks))]),
-  )
   const groups = new Map(logs.map((log) => [log, [log]]))
   for (const [i, a] of logs.entries()) {
     for (const b of logs.slice(i + 1)) {
       const [first = [], second = []] = [groups.get(a), groups.get(b)]
-      if (first === second || !areSameLog(a, b, [servers.get(a), servers.get(b)]))
-        continue
+      if (first === second || !areSameLog(a, b)) continue
       const joined = [...first, ...second]
       for (const log of joined) groups.set(log, joined)
     }
@@ -22,29 +19,19 @@ export function groupExcerpts(logs: readonly ServerLog[]): ServerLog[][] {
   return [...new Set(groups.values())]
 }
 
-function namesOf({ segments }: ServerLog): string[] {
-  return segments.flatMap(({ tracks }) =>
-    tracks.flatMap(({ serverName }) => serverName ?? []),
-  )
-}
+const namesOf = (tracks: readonly Track[]): Set<string> =>
+  new Set(tracks.flatMap(({ serverName }) => serverName ?? []))
 
-function areSameLog(
-  a: ServerLog,
-  b: ServerLog,
-  servers: readonly (Set<string> | undefined)[],
-): boolean {
+function areSameLog(a: ServerLog, b: ServerLog): boolean {
   const start = Math.floor(Math.max(a.order.start, b.order.start))
   const end = Math.floor(Math.min(a.order.end, b.order.end))
   if (a.format !== b.format || start > end) return false
-  const [names, otherNames] = [namesOf(a), namesOf(b)]
+  const [tracksA, tracksB] = [tracksOf(a.segments), tracksOf(b.segments)]
+  const [namesA, namesB] = [namesOf(tracksA), namesOf(tracksB)]
   // Pods may take over each other's addresses.
-  if (
-    names.length * otherNames.length > 0 &&
-    !names.some((name) => otherNames.includes(name))
-  )
-    return false
-  const [serversA = new Set<string>(), serversB = new Set<string>()] = servers
-  const isSameServer = [...serversA].some((server) => serversB.has(server))
+  if (namesA.size * namesB.size > 0 && !intersects(namesA, namesB)) return false
+  const [serversA, serversB] = [serverIds(tracksA), serverIds(tracksB)]
+  const isSameServer = intersects(serversA, serversB)
   // Simulated or coarse clocks give different servers identical lines.
   const isReliable = !a.segments[0]?.isGeneric && a.order.isPrecise && b.order.isPrecise
   const mayBeSame =
