@@ -89,11 +89,10 @@ export class HashicorpNames {
    */
   nameRole(identity: Identity, isFirstRole: boolean): void {
     const isOwnBanner = !this.#isAmbiguous && (isFirstRole || !this.isShared)
-    const address = this.#expectsAddress ? undefined : this.address
     const name =
       (isOwnBanner ? [...this.#starting][0] : undefined) ??
       (this.isShared || this.#isAmbiguous || this.#bannerNames.size === 0
-        ? this.#nameAt(address)
+        ? this.#nameAtOwnAddress()
         : undefined)
     if (name === undefined) return
     identity.serverName = name
@@ -101,12 +100,12 @@ export class HashicorpNames {
   }
 
   /** Vault's name is its Raft ID. */
-  #nameAt(address: string | undefined): string | undefined {
-    if (address === undefined) return undefined
+  #nameAtOwnAddress(): string | undefined {
+    if (this.#expectsAddress) return undefined
     const names = [...this.#bannerNames]
     return (
-      this.#namesByAddress.get(address) ??
-      names.find((name) => this.#addressesById.get(name) === address)
+      this.#namesByAddress.get(this.address) ??
+      names.find((name) => this.#addressesById.get(name) === this.address)
     )
   }
 

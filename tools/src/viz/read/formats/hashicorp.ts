@@ -1,5 +1,5 @@
 /** The logs of hashicorp/raft (Consul, Nomad, Vault and others), as text or hclog JSON. */
-import type { ClueKind } from '../../shared/event.ts'
+import type { ClueKind, Role } from '../../shared/event.ts'
 import type { Fields } from '../ndjson.ts'
 import { anyPrefix } from './any-prefix.ts'
 import type { FormatOptions, LogFormat, LogRecord, StreamParser } from './format.ts'
@@ -59,19 +59,9 @@ const ORIGIN_RULES: readonly (readonly [RegExp, Facts['startsFrom']])[] = [
 /** The first match wins. Most patterns cover both structured and older, plain messages. */
 const RULES: readonly Rule[] = [
   { pattern: /^initial configuration/i, facts: { event: 'start' } },
-  {
-    pattern: /^(?:Node at \S+ \S+ )?entering follower state/i,
-    facts: { event: 'role', role: 'Follower' },
-  },
-  {
-    pattern: /^(?:Node at \S+ \S+ )?entering candidate state/i,
-    facts: { event: 'role', role: 'Candidate' },
-    term: 'proposed',
-  },
-  {
-    pattern: /^(?:Node at \S+ \S+ )?entering leader state/i,
-    facts: { event: 'role', role: 'Leader' },
-  },
+  stateRule('Follower'),
+  { ...stateRule('Candidate'), term: 'proposed' },
+  stateRule('Leader'),
   { pattern: /^election won/i, facts: { event: 'role', role: 'Leader' }, term: 'own' },
   {
     pattern: /^(?:pre-vote successful|voting for self|asking for vote)/,
@@ -84,14 +74,8 @@ const RULES: readonly Rule[] = [
     term: 'own',
   },
   { pattern: /^duplicate requestVote for same term/i, facts: {}, term: 'own' },
-  {
-    pattern: /^heartbeat timeout (?:from \S+ )?reached, starting election/i,
-    facts: { event: 'timer', clue: { kind: 'timeout' } },
-  },
-  {
-    pattern: /^election timeout reached/i,
-    facts: { event: 'timer', clue: { kind: 'timeout' } },
-  },
+  clueRule('timeout', /^heartbeat timeout (?:from \S+ )?reached, starting election/i),
+  clueRule('timeout', /^election timeout reached/i),
   clueRule('lostQuorum', /^failed to contact quorum/i),
   clueRule(
     'transfer',
@@ -130,8 +114,14 @@ const ANY_RULE = anyPrefix(
   'i',
 )
 
+function stateRule(role: Role): Rule {
+  const pattern = new RegExp(raw`^(?:Node at \S+ \S+ )?entering ${role} state`, 'i')
+  return { pattern, facts: { event: 'role', role } }
+}
+
 function clueRule(kind: ClueKind, pattern: RegExp): Rule {
-  return { pattern, facts: { clue: { kind } } }
+  const event = kind === 'timeout' ? 'timer' : 'note'
+  return { pattern, facts: { event, clue: { kind } } }
 }
 
 function addressOf({ Address, IP, Port }: Fields): unknown {
@@ -293,40 +283,31 @@ class HashicorpParser implements StreamParser {
   }
 
   #readTerm(msg: string, rule: Rule, facts: Facts): void {
-    if (
-      facts.role === 'Follower' ||
-      facts.event === 'start' ||
-      facts.event === 'timer'
-    ) {
-      this.#electionTerms.delete(this.#names.address)
-    }
-    if (facts.event !== 'note' && facts.role !== 'Leader' && LEGACY_WORDING.test(msg)) {
+    const { role, event } = facts
+    const { address, isShared } = this.#names
+    if (role === 'Follower' || event === 'start' || event === 'timer')
+      this.#electionTerms.delete(address)
+    if (event !== 'note' && role !== 'Leader' && LEGACY_WORDING.test(msg)) {
       this.#mayPreVote = false
     }
     const statedTerm = rule.term && TERM_PATTERN.exec(msg)?.[1]
-    const inferredTerm =
-      facts.role === 'Leader' ? this.#electionTerms.get(this.#names.address) : undefined
-    if (facts.role === 'Leader' && this.#claimsWin(inferredTerm, facts)) return
-    if (facts.role === 'Leader' && !statedTerm && !this.#hasJustWon) {
+    const inferredTerm = role === 'Leader' ? this.#electionTerms.get(address) : undefined
+    if (role === 'Leader' && this.#claimsWin(inferredTerm, facts)) return
+    if (role === 'Leader' && !statedTerm && !this.#hasJustWon) {
       if (inferredTerm === undefined) this.#hasLeaderWithNoTerm = true
       else this.#hasLeaderWithInferredTerm = true
     }
-    if (facts.role !== undefined)
-      this.#hasJustWon = facts.role === 'Leader' && !!statedTerm
+    if (role !== undefined) this.#hasJustWon = role === 'Leader' && !!statedTerm
     const term = statedTerm ? Number(statedTerm) : inferredTerm
     if (term === undefined) return
     facts.term = term
-    if (facts.role !== undefined) this.#electionTerms.set(this.#names.address, term)
-    if (
-      !statedTerm ||
-      this.#names.isShared ||
-      (rule.term === 'proposed' && this.#mayPreVote)
-    ) {
+    if (role !== undefined) this.#electionTerms.set(address, term)
+    if (!statedTerm || isShared || (rule.term === 'proposed' && this.#mayPreVote)) {
       facts.isTermInferred = true
-    } else if (facts.role === 'Candidate' && this.#names.address !== '') {
-      facts.votedFor = this.#names.address
+    } else if (role === 'Candidate' && address !== '') {
+      facts.votedFor = address
       const voter = this.#names.addressOfId(/ from[= ](\S+)/.exec(msg)?.[1] ?? '')
-      if (facts.event === 'vote' && voter !== undefined) facts.voteFrom = voter
+      if (event === 'vote' && voter !== undefined) facts.voteFrom = voter
     }
   }
 }
