@@ -35,6 +35,7 @@ export async function readLog(
   options: ReadOptions,
 ): Promise<ReadResult> {
   const { collector = new LogCollector(), file = 'log', isOptional = false } = options
+  const { onSegment, runs, onBytes } = options
   const unwrapper = new Unwrapper(
     (text) => options.pattern !== undefined && pattern.recognizes(text, null, options),
   )
@@ -49,26 +50,15 @@ export async function readLog(
     // A corrupt file still shows the events before the corruption.
     demux.take(unwrapper.finish())
     demux.finish(isOptional)
-    if (!options.collector)
-      demux.notes.push(...(await finishStandalone(collector, options)))
+    if (!options.collector) {
+      const segments = collector.finish()
+      demux.notes.push(...collector.notes)
+      if (onSegment) segments.forEach(onSegment)
+      else demux.notes.push(...(await addTimelines(segments, runs, () => onBytes(0))))
+    }
   }
   return {
     notes: [...new Set([...unwrapper.notes(), ...demux.notes])],
     other: demux.other.describe(),
   }
-}
-
-async function finishStandalone(
-  collector: LogCollector,
-  options: ReadOptions,
-): Promise<string[]> {
-  const { onSegment, runs, onBytes } = options
-  const segments = collector.finish()
-  if (!onSegment)
-    return [
-      ...collector.notes,
-      ...(await addTimelines(segments, runs, () => onBytes(0))),
-    ]
-  segments.forEach(onSegment)
-  return collector.notes
 }

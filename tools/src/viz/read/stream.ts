@@ -117,7 +117,7 @@ export class LogStream {
     const { options, source } = this
     const { file, other, groups } = this.context
     const origin = { file }
-    const { runs, onSkip, hasSiblings = false } = options
+    const { runs, onSkip, onTest } = options
     const { format = TEST_LOG } = this.detector
     if (typeof format !== 'string') {
       const group = format.chooseGroup?.(
@@ -127,13 +127,8 @@ export class LogStream {
       )
       return new FormatReader(origin, format, { ...options, group })
     }
-    const events = new NativeEventRouter(
-      origin,
-      runs,
-      format,
-      hasSiblings || source !== undefined,
-      options.onTest,
-    )
+    const hasSiblings = options.hasSiblings || source !== undefined
+    const events = new NativeEventRouter(origin, runs, format, hasSiblings, onTest)
     return new TestLogReader({ file, runs, events, other, onSkip })
   }
 }

@@ -1,5 +1,4 @@
 import { OVERSIZED_LINE } from '../../../cli/lines.ts'
-import { escapeControlChars, shorten } from '../../shared/text.ts'
 import type {
   FormatOptions,
   LogFormat,
@@ -11,18 +10,17 @@ import type { JsonOptions } from '../formats/json.ts'
 import { DAY_MS } from '../formats/timestamp.ts'
 import { type Fields, invalidEventReason, parseObject } from '../ndjson.ts'
 import { plainText } from '../plain-text.ts'
-import { ROLE_CHANGE } from '../unrecognized-file.ts'
+import { quoteLine, ROLE_CHANGE } from '../unrecognized-file.ts'
 import { findMessage } from '../unwrap/embedded.ts'
 import type { InputLine } from '../unwrap/layer.ts'
 import { DayCounter, WrapperClock, type WrapperTime } from '../unwrap/wrapper-time.ts'
 import { OrderMonitor } from './order-monitor.ts'
 import type { ParsedLine } from './record-buffer.ts'
 import { SegmentBuilder } from './segments.ts'
-import { type LogOrigin, type Segment, serverIds } from './track.ts'
+import { type LogOrigin, type Segment, serverIds, tracksOf } from './track.ts'
 
 /** How long to wait for a line that relates the wrapper's clock to the log's. */
 const MAX_UNSTAMPED_LINES = 1000
-const MAX_QUOTED_CHARACTERS = 300
 
 export type SkipHandler = (reason: string | null, line: number) => void
 
@@ -88,9 +86,15 @@ export function createSegmentBuilder(
   })
 }
 
+export function skipSegments(segments: readonly Segment[], onSkip: SkipHandler): void {
+  for (const track of tracksOf(segments)) {
+    for (const { number } of track.lines.drain()) onSkip(null, number)
+  }
+}
+
 /** A line's own bytes would retain a whole chunk of input. */
-function copyOf(line: ParsedLine): ParsedLine {
-  return { ...line, bytes: Buffer.from(line.bytes) }
+function cite({ bytes, number }: ParsedLine): string {
+  return `line ${number}: ${quoteLine(bytes.toString())}`
 }
 
 /** In an unknown JSON wrapper, only the library's own messages are found. */
@@ -105,61 +109,47 @@ export class FormatReader {
   private readonly options: ReaderOptions
   private readonly lineParser: LineParser
   private readonly builder: SegmentBuilder
-  private readonly onSkip: SkipHandler
   private readonly clock = new WrapperClock()
   private readonly unstampedLines: (ParsedLine & { time: WrapperTime })[] = []
   private readonly days = new DayCounter()
   private hasEvents = false
   /** The first unread line that looks like a change of role, or like a nested record. */
-  private missedLine: ParsedLine | undefined
-  private firstLine: ParsedLine | undefined
+  private missedLine: string | undefined
+  private firstLine: string | undefined
 
   constructor(origin: LogOrigin, format: LogFormat, options: ReaderOptions) {
     this.format = format
     this.options = options
     this.lineParser = new LineParser(format, options)
     this.builder = createSegmentBuilder(origin, format)
-    this.onSkip = options.onSkip
   }
 
   take({ bytes, number, time }: InputLine): void {
-    if (bytes === OVERSIZED_LINE) this.onSkip(invalidEventReason(bytes), number)
+    if (bytes === OVERSIZED_LINE) this.options.onSkip(invalidEventReason(bytes), number)
     if (bytes === OVERSIZED_LINE || bytes.length === 0) return
     const parsed = this.lineParser.parse(bytes)
     const record = time
       ? this.clock.reconcile(parsed, time, bytes)
       : this.withDayOffset(parsed)
-    if (time && !record) {
-      const pendingCount = this.unstampedLines.push({
-        record: parsed,
-        bytes,
-        number,
-        time,
-      })
-      if (this.clock.offsetMs !== undefined || pendingCount > MAX_UNSTAMPED_LINES)
-        this.flushUnstamped()
-    } else if (record) {
+    if (record) {
       if (this.unstampedLines.length > 0) this.flushUnstamped()
       this.add({ record, bytes, number })
+    } else if (time) {
+      this.unstampedLines.push({ record: parsed, bytes, number, time })
+      const isFull = this.unstampedLines.length > MAX_UNSTAMPED_LINES
+      if (this.clock.offsetMs !== undefined || isFull) this.flushUnstamped()
     }
   }
 
   finish(): Segment[] {
     this.flushUnstamped()
     const segments = this.builder.finish()
-    const [first, second] = segments
-    if (
-      !first ||
-      !second ||
-      first.test !== undefined ||
-      serverIds(first.tracks).size > 0
-    )
-      return segments
+    const [first, ...rest] = segments
+    if (!first || rest.length === 0) return segments
+    if (first.test !== undefined || serverIds(first.tracks).size > 0) return segments
     // Build output before the first test doesn't need a timeline.
-    for (const track of first.tracks) {
-      for (const { number } of track.lines.drain()) this.onSkip(null, number)
-    }
-    return segments.slice(1)
+    skipSegments([first], this.options.onSkip)
+    return rest
   }
 
   serverLog(segments: readonly Segment[]): ServerLog {
@@ -173,12 +163,11 @@ export class FormatReader {
     const notes = this.lineParser.parser.notes?.() ?? []
     const line = missedLine ?? (hasEvents ? undefined : this.firstLine)
     if (!line || !SPECIFIC_FORMATS.includes(format)) return notes
-    const text = shorten(escapeControlChars(`${line.bytes}`), MAX_QUOTED_CHARACTERS)
     const problem = hasEvents ? 'some of its lines' : 'its lines'
     return [
       ...notes,
       `it looks like a log of ${format.name}, but ${problem} yield no events, ` +
-        `such as line ${line.number}: ${text}`,
+        `such as ${line}`,
     ]
   }
 
@@ -190,10 +179,10 @@ export class FormatReader {
   private add(line: ParsedLine): void {
     const { event, msg, test = '' } = line.record
     if (event === 'test-start') this.options.onTest?.(test)
-    this.firstLine ??= copyOf(line)
+    this.firstLine ??= cite(line)
     if (event !== 'other') this.hasEvents = true
     else if (!this.missedLine && (ROLE_CHANGE.test(msg) || isNestedRecord(line)))
-      this.missedLine = copyOf(line)
+      this.missedLine = cite(line)
     this.order.add(line)
     this.builder.add(line)
   }

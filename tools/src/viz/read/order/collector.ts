@@ -8,7 +8,7 @@ import { groupBy } from '../cluster/group-by.ts'
 import { identifyByHost } from '../cluster/hosts.ts'
 import { OrderMonitor } from '../cluster/order-monitor.ts'
 import type { MergedRecord, ParsedLine } from '../cluster/record-buffer.ts'
-import type { LogOrigin, Segment } from '../cluster/track.ts'
+import { type LogOrigin, type Segment, tracksOf } from '../cluster/track.ts'
 import { logStem } from '../unwrap/layer.ts'
 import { groupExcerpts } from './overlaps.ts'
 import { mergeExcerpts, type Restored, restoreOrder } from './restore.ts'
@@ -61,29 +61,27 @@ export class LogCollector {
     ) as [ServerLog, ...ServerLog[]]
     const needsRepair = others.length > 0 || main.order.needsRestoring
     if (!needsRepair && !main.needsSecondPass) return main
-    const restoredMain = this.restore(main)
-    let { lines } = restoredMain
+    let restored = this.restore(main)
     if (others.length > 0) {
-      const merged = mergeExcerpts([lines, ...others.map((log) => this.linesFrom(log))])
-      lines = merged.lines
+      const otherLines = others.map((log) => this.linesFrom(log))
+      const merged = mergeExcerpts([restored.lines, ...otherLines])
+      restored = { ...restored, lines: merged.lines }
       this.notes.push(
-        `${excerpts.map((log) => describeOrigin(originOf(log))).join(', ')}: merged these ` +
+        `${excerpts.map(describeOrigin).join(', ')}: merged these ` +
           `overlapping excerpts of one log, and dropped ${describeRepeats(merged)}`,
       )
     }
     const builder = createSegmentBuilder(originOf(main), main.format)
     const order = new OrderMonitor()
-    const parsed = reparse(main, lines)
-    for (const line of parsed) {
+    for (const line of reparse(main, restored.lines)) {
       order.add(line)
       builder.add(line)
     }
     const segments = builder.finish()
     const [first] = segments[0]?.tracks ?? []
     // Grouping needs to know when the server ran, even if its lines stay out of order.
-    if (first && restoredMain.step)
-      first.startTime = Math.min(first.startTime, order.start)
-    this.addDoubts(main, parsed, order, restoredMain)
+    if (first && restored.step) first.startTime = Math.min(first.startTime, order.start)
+    this.addDoubts(main, order, restored)
     return { ...main, segments, order, host: excerpts.find(({ host }) => host)?.host }
   }
 
@@ -96,8 +94,8 @@ export class LogCollector {
   }
 
   private restore(log: ServerLog): Restored {
-    const saved = log.segments
-      .flatMap(({ tracks }) => tracks.flatMap(({ lines }) => [...lines.drain()]))
+    const saved = tracksOf(log.segments)
+      .flatMap(({ lines }) => [...lines.drain()])
       .sort((a, b) => a.number - b.number)
     const restored = restoreOrder(saved, (lines) => reparse(log, lines))
     const { isReversed, isSorted, repeats, step } = restored
@@ -110,7 +108,7 @@ export class LogCollector {
           'the lines stay as they are in the file',
     ].filter(Boolean)
     if (actions.length > 0)
-      this.notes.push(`${describeOrigin(originOf(log))}: ${actions.join('; ')}`)
+      this.notes.push(`${describeOrigin(log)}: ${actions.join('; ')}`)
     return restored
   }
 
@@ -118,25 +116,20 @@ export class LogCollector {
    * A term that falls proves nothing unless its line is known to be the later one. For a
    * student's program, whose file shows no other disorder, a bug is the likelier cause.
    */
-  private addDoubts(
-    log: ServerLog,
-    lines: readonly ParsedLine[],
-    order: OrderMonitor,
-    restored: Restored,
-  ): void {
+  private addDoubts(log: ServerLog, order: OrderMonitor, restored: Restored): void {
     const termDrops = new Set(order.falls)
     const isDisordered =
       restored.isReversed || restored.isSorted || restored.repeats > 0 || restored.step
     const isTrusted = log.segments[0]?.isGeneric && !isDisordered && order.trend >= 0
     if (termDrops.size === 0 || isTrusted) return
     const cause = order.start === Infinity ? CAUSE_NO_TIMES : CAUSE_TIED_TIMES
-    for (const { record, number } of lines) {
+    for (const { record, number } of restored.lines) {
       if (!termDrops.has(number)) continue
       const { file = originOf(log).file } = record as MergedRecord
       this.doubts.set(file, (this.doubts.get(file) ?? new Map()).set(number, cause))
     }
     this.notes.push(
-      `${describeOrigin(originOf(log))}: warning: a term falls at line ${order.falls[0]}, but the ` +
+      `${describeOrigin(log)}: warning: a term falls at line ${order.falls[0]}, but the ` +
         `order of the lines can't be determined, because ${cause}`,
     )
   }
@@ -160,7 +153,8 @@ function asSiblingsIfRotated(segments: readonly Segment[]): Segment[] {
 const originOf = ({ segments }: ServerLog): LogOrigin =>
   segments[0]?.origin ?? { file: '' }
 
-function describeOrigin({ file, container }: LogOrigin): string {
+function describeOrigin(log: ServerLog): string {
+  const { file, container } = originOf(log)
   return container === undefined ? file : `${file} (${container})`
 }
 

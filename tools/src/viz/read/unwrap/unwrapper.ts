@@ -1,5 +1,6 @@
 /** The first step of reading: takes each line out of the wrappers it was saved in. */
 import { MAX_LINE_BYTES, OVERSIZED_LINE } from '../../../cli/lines.ts'
+import { groupBy } from '../cluster/group-by.ts'
 import { plainText } from '../plain-text.ts'
 import { type InputLine, type LineSource, sourceOfPath } from './layer.ts'
 import { type Peeled, Peeler } from './peeler.ts'
@@ -161,11 +162,10 @@ export class Unwrapper {
     const { stream, kinds, channel, isPartial } = next.line
     const key = `${stream} ${kinds} ${channel}`
     if (isNewestFirst && !isPartial) {
-      for (const pending of [...fragments].filter(([other]) =>
-        other.startsWith(`${stream} ${kinds} `),
-      )) {
-        fragments.delete(pending[0])
-        this.emitJoined(pending[1], output)
+      for (const [otherKey, other] of fragments) {
+        if (!otherKey.startsWith(`${stream} ${kinds} `)) continue
+        fragments.delete(otherKey)
+        this.emitJoined(other, output)
       }
     }
     const pending = fragments.get(key)
@@ -198,15 +198,10 @@ function timeDirection(lines: readonly UnwrappedLine[]): number {
 
 /** A restart changes the PID once, while concurrent processes take turns. */
 function multiProcessStreams(lines: readonly UnwrappedLine[]): string[] {
-  const streams = new Map<string, { pid: string; pids: Set<string>; turns: number }>()
-  for (const { stream = '', source } of lines) {
-    const pid = source?.pid
-    if (pid === undefined) continue
-    const stats = streams.get(stream) ?? { pid, pids: new Set(), turns: 0 }
-    if (pid !== stats.pid) stats.turns += 1
-    streams.set(stream, { pid, pids: stats.pids.add(pid), turns: stats.turns })
-  }
-  return [...streams]
-    .filter(([, { pids, turns }]) => turns >= 2 * pids.size)
-    .map(([stream]) => stream)
+  const withPid = lines.filter(({ source }) => source?.pid !== undefined)
+  return [...groupBy(withPid, ({ stream = '' }) => stream)].flatMap(([stream, own]) => {
+    const pids = own.map(({ source }) => source?.pid)
+    const turns = pids.filter((pid, i) => pid !== (pids[i - 1] ?? pid)).length
+    return turns >= 2 * new Set(pids).size ? [stream] : []
+  })
 }
