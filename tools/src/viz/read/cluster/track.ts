@@ -1,6 +1,9 @@
 import type { LogFormat, LogRecord } from '../formats/format.ts'
 import { type ParsedLine, RecordBuffer } from './record-buffer.ts'
 
+/** A few shared elections are enough to compare two clocks. */
+const MAX_TIMED_ELECTIONS = 500
+
 /** A file, or one container's lines in a combined log. */
 export interface LogOrigin {
   readonly file: string
@@ -83,7 +86,8 @@ export class Track {
     const candidate =
       record.votedFor ??
       (this.firstLeader?.term === term ? undefined : record.knownLeader)
-    if (candidate) this.electionTimes.set(`${term} ${candidate}`, this.endTime)
+    if (candidate && this.electionTimes.size < MAX_TIMED_ELECTIONS)
+      this.electionTimes.set(`${term} ${candidate}`, this.endTime)
     this.addPeer(record.rpc?.peer)
     this.addPeer(record.votedFor)
     this.addPeer(record.voteFrom)

@@ -1,6 +1,7 @@
 /** Finds our fields in a logger's JSON objects, by synonym or by --field. */
 import { UsageError } from '../../../cli/exit.ts'
 import type { Fields } from '../ndjson.ts'
+import { listNote } from '../unrecognized-file.ts'
 import { classify, extractWords, isAboutOthers } from './event-words.ts'
 import {
   FIELD_NAMES,
@@ -18,7 +19,6 @@ const WRITER_PREFIX =
 const MAX_DEPTH = 5
 /** Bounds memory when a log uses data as keys. */
 const MAX_PATHS = 1000
-const MAX_LISTED = 12
 const EXPLICIT_RANK = -1
 
 interface FieldMeaning {
@@ -176,15 +176,4 @@ export class FieldMapper {
     if (this.meanings.size < MAX_PATHS) this.meanings.set(path, meanings)
     return meanings
   }
-}
-
-function listNote(title: string, items: readonly string[]): string[] {
-  if (items.length === 0) return []
-  const shown = [...items]
-    .sort()
-    .slice(0, MAX_LISTED)
-    .map((item) => JSON.stringify(item.slice(0, 60)).slice(1, -1))
-  const moreNote =
-    items.length > MAX_LISTED ? ` and ${items.length - MAX_LISTED} more` : ''
-  return [`${title}: ${shown.join(', ')}${moreNote}`]
 }
