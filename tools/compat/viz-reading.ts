@@ -6,11 +6,14 @@ import * as reader from '../src/viz/read/cluster/format-reader.ts'
 import type { LogOrigin, Segment } from '../src/viz/read/cluster/track.ts'
 import type { FormatOptions, LogFormat } from '../src/viz/read/formats/format.ts'
 import type { Fields } from '../src/viz/read/ndjson.ts'
+import { plainText } from '../src/viz/read/plain-text.ts'
 import * as stream from '../src/viz/read/stream.ts'
+import * as testLog from '../src/viz/read/test-log.ts'
 import type { UnrecognizedFile } from '../src/viz/read/unrecognized-file.ts'
 import type * as layer from '../src/viz/read/unwrap/layer.ts'
 import { hasAddedTimestamp, type InputLine, splitTimestamp } from './viz-containers.ts'
 import { OutageTracker } from './viz-outage.ts'
+import { PrefixStripper } from './viz-wrappers.ts'
 
 export type { SkipHandler } from '../src/viz/read/cluster/format-reader.ts'
 export type { StreamOptions } from '../src/viz/read/stream.ts'
@@ -25,6 +28,24 @@ function upgrade(line: InputLine): layer.InputLine {
   const { bytes, number, time } = unwrap(line)
   if (time === undefined) return { bytes, number }
   return { bytes, number, time: { time, timeResolutionMs: 0, hasZone: true } }
+}
+
+function withoutPrefix(
+  line: layer.InputLine,
+  stripper: PrefixStripper,
+): layer.InputLine {
+  const text = plainText(line.bytes.toString('utf8'))
+  const rest = stripper.remove(text)
+  return rest === text ? line : { ...line, bytes: Buffer.from(rest) }
+}
+
+/** @deprecated */
+export class TestLogReader extends testLog.TestLogReader {
+  private readonly stripper = new PrefixStripper()
+
+  override take(line: layer.InputLine, _batch?: readonly layer.InputLine[]): void {
+    super.take(withoutPrefix(line, this.stripper))
+  }
 }
 
 /** @deprecated */
@@ -67,6 +88,7 @@ export class FormatReader {
 export class LogStream {
   readonly origin: LogOrigin
   private readonly stream: stream.LogStream
+  private readonly stripper = new PrefixStripper()
 
   constructor(
     origin: LogOrigin,
@@ -91,7 +113,7 @@ export class LogStream {
   }
 
   add(line: InputLine): void {
-    this.stream.add(upgrade(line))
+    this.stream.add(withoutPrefix(upgrade(line), this.stripper))
   }
 
   flush(): void {

@@ -188,7 +188,7 @@ describe('a system log', () => {
       toText(wrap(splitBrainLog('hclog'), 'journalctl'))
     const { verdict, notes } = await analyzeLogs({ log })
     expect(verdict).toEqual(SPLIT_VERDICT)
-    expect(notes).toContain('without Raft logs: m0 systemd, m0 kubelet')
+    expect(notes).toContain('without Raft logs: m0 kubelet, m0 systemd')
   })
 
   test('may hold several members on one host', async () => {
