@@ -2,8 +2,8 @@
  * Decides which logs come from the same cluster. Clusters often reuse IDs and addresses,
  * and merging two of them would show two leaders in a term, so IDs alone aren't enough.
  */
+import { groupBy } from '../group-by.ts'
 import { MAX_SKEW_MS } from './causality.ts'
-import { groupBy } from './group-by.ts'
 import {
   intersects,
   linkedParts,

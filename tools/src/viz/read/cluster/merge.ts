@@ -1,5 +1,6 @@
 /** Merges a cluster's logs by time, except that no effect comes before its cause. */
 
+import { groupBy } from '../group-by.ts'
 import {
   type Dependencies,
   DependencyScanner,
@@ -7,7 +8,6 @@ import {
   PendingCauses,
   ServerIndex,
 } from './causality.ts'
-import { groupBy } from './group-by.ts'
 import type { MergedRecord, ParsedLine } from './record-buffer.ts'
 import { earliestStart, type Segment, serverIds, type Track } from './track.ts'
 

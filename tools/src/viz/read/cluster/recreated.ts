@@ -1,6 +1,6 @@
 /** Finds the points at which a cluster was wiped or restored, but kept its log files. */
+import { groupBy } from '../group-by.ts'
 import { MAX_SKEW_MS } from './causality.ts'
-import { groupBy } from './group-by.ts'
 import { type LeaderSighting, type Segment, Track, tracksOf } from './track.ts'
 
 /** A running server notices a missing peer well within this time, and says so. */

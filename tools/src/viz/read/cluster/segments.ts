@@ -1,4 +1,4 @@
-import { groupBy } from './group-by.ts'
+import { groupBy } from '../group-by.ts'
 import type { ClusterRecord, ParsedLine } from './record-buffer.ts'
 import { type Segment, Track } from './track.ts'
 

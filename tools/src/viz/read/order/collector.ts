@@ -4,11 +4,11 @@ import {
   LineParser,
   type ServerLog,
 } from '../cluster/format-reader.ts'
-import { groupBy } from '../cluster/group-by.ts'
 import { identifyByHost } from '../cluster/hosts.ts'
 import { OrderMonitor } from '../cluster/order-monitor.ts'
 import type { MergedRecord, ParsedLine } from '../cluster/record-buffer.ts'
 import { type LogOrigin, type Segment, tracksOf } from '../cluster/track.ts'
+import { groupBy } from '../group-by.ts'
 import { logStem } from '../unwrap/layer.ts'
 import { groupExcerpts } from './overlaps.ts'
 import { mergeExcerpts, type Restored, restoreOrder } from './restore.ts'
