@@ -67,7 +67,7 @@ export class GoRpcMatcher {
       call.method === method &&
       (peer === null || from === peer) &&
       (body === null || call.body === body)
-    // Of equal requests, the older undelivered ones were probably lost.
+    // If identical requests are waiting, the older ones were probably dropped.
     return kind === 'request'
       ? this.calls.findLast(
           (call) => call.stage === REQUESTED && fits(call, call.from, call.to),
