@@ -34,9 +34,10 @@ const RPC_DEFINITIONS = RaftService as Record<
 const MAX_NUMBER = 2 ** 52
 
 export function encodeMessage({ id, method, kind, args }: Message): EncodedMessage {
-  const type = kind === 'request' ? 'request' : 'response'
+  const { requestSerialize, responseSerialize } = RPC_DEFINITIONS[method]
+  const serialize = kind === 'request' ? requestSerialize : responseSerialize
   const message = 'data' in args ? { ...args, checksum: chunkChecksum(args) } : args
-  return { id, method, bytes: RPC_DEFINITIONS[method][`${type}Serialize`](message) }
+  return { id, method, bytes: serialize(message) }
 }
 
 /** The checksum of a snapshot chunk. */
@@ -52,8 +53,10 @@ export function decodeMessage(
 ): object | string {
   const definition = RPC_DEFINITIONS[method]
   if (!definition) return `unknown RPC ${method}`
+  const { requestDeserialize, responseDeserialize } = definition
+  const deserialize = type === 'request' ? requestDeserialize : responseDeserialize
   try {
-    const message = definition[`${type}Deserialize`](Buffer.from(bytes))
+    const message = deserialize(Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes))
     if ('checksum' in message && message.checksum !== chunkChecksum(message)) {
       return 'its data does not match its checksum'
     }
@@ -76,7 +79,8 @@ function restoreNullCommands(message: object): object {
 
 /** Returns an error message if any number is too large, and null otherwise. */
 function validateNumbers(message: object): string | null {
-  for (const [name, value] of Object.entries(message)) {
+  for (const name in message) {
+    const value: unknown = message[name as keyof object]
     if (typeof value === 'number' && value > MAX_NUMBER) {
       return `${name} is too large: ${value} (limit ${MAX_NUMBER})`
     }

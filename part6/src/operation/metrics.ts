@@ -12,6 +12,7 @@ export interface Metrics {
 
 /** Latency buckets in seconds, from a fast fsync to the request timeout. */
 const BUCKETS_S = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5]
+const BATCH_SIZE = 256
 
 export interface MetricsOptions {
   readonly service: KeyValueService
@@ -78,15 +79,24 @@ export function createMetrics({ service, report, now }: MetricsOptions): Metrics
       },
     })
   }
+  // Recording in batches is cheaper, and no response has to wait for its own metrics.
+  const finished: { op: string; outcome: string; seconds: number }[] = []
+  const record = () => {
+    for (const { op, outcome, seconds } of finished.splice(0)) {
+      operations.inc({ op, outcome })
+      durations.observe({ op }, seconds)
+    }
+  }
   return {
     start(op) {
       const startedAt = now()
       return (outcome) => {
-        operations.inc({ op, outcome })
-        durations.observe({ op }, (now() - startedAt) / 1000)
+        finished.push({ op, outcome, seconds: (now() - startedAt) / 1000 })
+        if (finished.length === BATCH_SIZE) setImmediate(record)
       }
     },
     async reply() {
+      record()
       return textReply(200, registry.contentType, await registry.metrics())
     },
   }

@@ -164,7 +164,7 @@ export function stalenessHeaders(
 }
 
 function valueReply({ value, version }: { value: string; version: number }): Reply {
-  const headers = { ...NO_SNIFFING, ...etagHeader(version) }
+  const headers = Object.assign(etagHeader(version), NO_SNIFFING)
   return textReply(200, 'text/plain; charset=utf-8', value, headers)
 }
 
