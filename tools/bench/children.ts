@@ -81,6 +81,7 @@ export async function startClients(cluster: KvCluster, load: KvLoad) {
   const config: LoadConfig = {
     address,
     requests,
+    grpcPath: cluster.grpcPaths?.[operation],
     session: (useSession && cluster.session?.(address)) || null,
     connections,
     durationMs: seconds * 1000,

@@ -1,4 +1,4 @@
-/** Starts a three-member cluster of the installed etcd and talks to its JSON gateway. */
+/** Starts a three-member cluster of the installed etcd, and builds its requests. */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,6 +7,7 @@ import { execa } from 'execa'
 import { freePorts } from '../src/processes/ports.ts'
 import { eventually } from './benchmark.ts'
 import { directorySize, formatHttpRequest, type KvCluster } from './clusters.ts'
+import { encodeStrings } from './grpc-connection.ts'
 
 /** The same interval as for our servers, so that restart times are comparable. */
 const POLLING = { everyMs: 20, forMs: 30_000 }
@@ -26,6 +27,8 @@ export function etcdVersionNote(): string {
 }
 
 /**
+ * Its puts and gets go through the JSON gateway; see `overGrpc`.
+ *
  * @param args extra arguments for every member.
  * @param logFiles where each member's log is appended. By default it is discarded.
  */
@@ -92,6 +95,16 @@ export async function startEtcd(
       await Promise.all(names.map((_, i) => kill(i)))
       rmSync(folder, { recursive: true })
     },
+  }
+}
+
+/** The same cluster, with puts and gets in etcd's own protocol. */
+export function overGrpc(etcd: KvCluster): KvCluster {
+  return {
+    ...etcd,
+    grpcPaths: { put: '/etcdserverpb.KV/Put', get: '/etcdserverpb.KV/Range' },
+    put: (_host, key, value) => encodeStrings(key, value),
+    get: (_host, key) => encodeStrings(key),
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Compares the parts' throughput and latency over HTTP, with three processes each and
- * real files. A real etcd runs the same workload as a baseline.
+ * real files. A real etcd runs the same workload over gRPC, as a baseline.
  */
 import { UsageError } from '../src/cli/exit.ts'
 import { findServerProgram } from '../src/processes/program.ts'
@@ -11,8 +11,14 @@ import {
   parsePositiveInt,
 } from './benchmark.ts'
 import { KEY_COUNT, type KvLoad, measureKvLoad, startClients } from './children.ts'
-import { type KvCluster, keepsWholeLog, scrapeMetrics, startPart } from './clusters.ts'
-import { etcdVersion, etcdVersionNote, startEtcd } from './etcd.ts'
+import {
+  cpuSeconds,
+  type KvCluster,
+  keepsWholeLog,
+  scrapeMetrics,
+  startPart,
+} from './clusters.ts'
+import { etcdVersion, etcdVersionNote, overGrpc, startEtcd } from './etcd.ts'
 import type { LoadReport } from './load.ts'
 import {
   formatInteger,
@@ -31,6 +37,7 @@ interface Options {
   readonly connections: readonly number[]
   readonly length: number
   readonly etcd: boolean
+  readonly gateway: boolean
   readonly puts?: number
 }
 
@@ -40,8 +47,11 @@ interface WorkloadKey {
   readonly connections: number
 }
 
+/** `serverCpuUs` is the CPU time per operation of all three servers together. */
+type Round = LoadReport & { readonly serverCpuUs: number }
+
 /** Reports are in round order, so they can be compared across clusters. */
-type Measurement = WorkloadKey & { readonly reports: LoadReport[] }
+type Measurement = WorkloadKey & { readonly reports: Round[] }
 
 /** A leader's log length, heap and disk usage around a workload. */
 interface Growth {
@@ -74,8 +84,12 @@ export const run = benchmark({
   help: `
 Clients run in a separate process and send to the leader. From part 5 on, puts use
 sessions. The clusters take turns, and every result is a median over the rounds,
-including the ratios, which are computed per round. etcd is measured through its JSON
-gateway if it is installed (apt-get install etcd-server).
+including the ratios, which are computed per round. etcd is included if it is installed
+(apt-get install etcd-server). Like its own client, we make all calls on one gRPC
+connection, so for etcd --connections counts the calls in flight.
+
+CPU time is per operation: of the three servers together, and of the clients' process,
+which shares the cores with them.
 
 Two clusters of the same part can differ by 5 to 9% for as long as they run. To resolve
 smaller differences, use --starts.
@@ -105,6 +119,7 @@ Examples:
       )
       .option('--length <n>', 'value length in characters', parsePositiveInt, 100)
       .option('--no-etcd', 'skip etcd')
+      .option('--gateway', 'use etcd’s slower JSON gateway instead of gRPC', false)
       .option(
         '--puts <n>',
         'measure log growth over this many puts instead',
@@ -140,7 +155,10 @@ async function measureOnce(
   const clusters: KvCluster[] = []
   try {
     for (const part of parts) clusters.push(await startPart(part))
-    if (options.etcd && etcdVersion()) clusters.push(await startEtcd())
+    if (options.etcd && etcdVersion()) {
+      const etcd = await startEtcd()
+      clusters.push(options.gateway ? etcd : overGrpc(etcd))
+    }
     for (const cluster of clusters) {
       onStep(`${cluster.name}: warming up`)
       await warmUp(cluster, options)
@@ -173,12 +191,18 @@ async function measureLoad(
 ): Promise<void> {
   const { operation, connections } = load
   const clients = await Promise.all(
-    clusters.map((cluster) => startClients(cluster, load)),
+    clusters.map(async (cluster) => ({
+      cluster,
+      ...(await startClients(cluster, load)),
+    })),
   )
   try {
-    const rounds = await measureInterleaved(clients, roundCount, ({ run }) => {
+    const rounds = await measureInterleaved(clients, roundCount, async (client) => {
       onStep(`${operation}, ${connections} connections`, 1 / clients.length)
-      return run()
+      const before = await cpuSeconds(client.cluster)
+      const report = await client.run()
+      const cpuUs = ((await cpuSeconds(client.cluster)) - before) * 1e6
+      return { ...report, serverCpuUs: cpuUs / (report.askedPerSecond * load.seconds) }
     })
     for (const [i, { name }] of clusters.entries()) {
       const reports = rounds[i] ?? []
@@ -205,13 +229,14 @@ type Row = ReturnType<typeof summarize>
 
 /** Takes medians over the rounds, and keeps each round's throughput and latency. */
 function summarize({ reports, ...key }: Measurement) {
-  const { perSecond, p50Ms, p99Ms } = medians(
+  const { perSecond, p50Ms, p99Ms, serverCpuUs, clientCpuUs } = medians(
     reports.map(({ statuses, ...numbers }) => numbers),
   )
   const failures = reports.reduce((sum, report) => sum + report.failures, 0)
   const rounds = reports.map((report) => report.perSecond)
   const roundsP50Ms = reports.map((report) => report.p50Ms)
-  return { ...key, perSecond, p50Ms, p99Ms, failures, rounds, roundsP50Ms }
+  const cpu = { serverCpuUs, clientCpuUs }
+  return { ...key, perSecond, p50Ms, p99Ms, failures, ...cpu, rounds, roundsP50Ms }
 }
 
 function putLoad({ seconds, length }: Pick<Options, 'seconds' | 'length'>): KvLoad {
@@ -227,13 +252,21 @@ async function warmUp(cluster: KvCluster, { length }: Options): Promise<void> {
   }
 }
 
-function formatResults(rows: readonly Row[], { etcd }: Options): string {
+function formatResults(rows: readonly Row[], { etcd, gateway }: Options): string {
   const names = [...new Set(rows.map(({ cluster }) => cluster))]
   const parts = names.filter((name) => name !== 'etcd')
   // Show ratios to the first part and to etcd, when there is something to compare.
   const baselineNames = [...(parts.length > 1 ? parts.slice(0, 1) : []), 'etcd']
   const baselines = baselineNames.filter((name) => names.includes(name))
-  const columns = ['connections', 'ops/s', 'p50', 'p99', 'failures']
+  const columns = [
+    'connections',
+    'ops/s',
+    'p50',
+    'p99',
+    'failures',
+    'server CPU',
+    'client CPU',
+  ]
   const lines = rows.map((row) => [
     `${row.operation}, ${row.cluster}`,
     `${row.connections}`,
@@ -241,12 +274,15 @@ function formatResults(rows: readonly Row[], { etcd }: Options): string {
     formatMs(row.p50Ms),
     formatMs(row.p99Ms),
     `${row.failures}`,
+    ...[row.serverCpuUs, row.clientCpuUs].map((us) => `${formatInteger(us)} µs`),
     ...baselines.map((cluster) =>
       formatRatio(row, findByKey(rows, { ...row, cluster })),
     ),
   ])
+  const protocol = gateway ? ' through its JSON gateway' : ' over gRPC'
+  const etcdNote = etcdVersionNote() + (names.includes('etcd') ? protocol : '')
   return [
-    `${parts.join(', ')}: three processes each, ${MACHINE_SUMMARY}${etcd ? `; ${etcdVersionNote()}` : ''}`,
+    `${parts.join(', ')}: three processes each, ${MACHINE_SUMMARY}${etcd ? `; ${etcdNote}` : ''}`,
     '',
     formatTable([['', ...columns, ...baselines.map((name) => `× ${name}`)], ...lines]),
   ].join('\n')
