@@ -4,8 +4,8 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { request } from 'undici'
-import { expect, onTestFinished, test } from 'vitest'
-import { readinessProblem } from '../../src/operation/status.ts'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { readinessProblem, StatusTracker } from '../../src/operation/status.ts'
 import { eventually, ProcessCluster } from '../support/process-cluster.ts'
 
 const TIMEOUT_MS = 240_000
@@ -76,3 +76,19 @@ test(
   },
   TIMEOUT_MS,
 )
+
+test.each([
+  ['a log that ends before them', { conflictTerm: 0, conflictIndex: 2 }, 1],
+  ['entries of another term in their place', { conflictTerm: 1, conflictIndex: 1 }, 1],
+  ['more entries of the same term', { conflictTerm: 2, conflictIndex: 2 }, 0],
+])('a follower has acknowledged 3 entries, and now has %s', (_, hint, alarms) => {
+  const consensus = () => ({
+    log: [1, 2, 2, 3].map((term) => ({ term })),
+    matchIndex: new Map([[1, 3]]),
+    report: () => ({ lastLogIndex: 4 }),
+  })
+  const logger = { error: vi.fn() }
+  const reply = { kind: 'reply', from: 1, args: { success: false, ...hint } }
+  new StatusTracker({ consensus, logger } as never).hear(reply as never)
+  expect(logger.error).toHaveBeenCalledTimes(alarms)
+})
