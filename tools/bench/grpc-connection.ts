@@ -15,6 +15,11 @@ const INITIAL_WINDOW_SETTING = '\0\x04'
 /** gRPC servers start with at least this window. Ours is so large that it never fills. */
 const THEIR_WINDOW = 65_535
 const OUR_WINDOW = 2 ** 30
+/**
+ * etcd pings again as soon as it has an answer, to size its window. A ping for each call
+ * would cost a lone client over half as much again, so we answer late.
+ */
+const PING_DELAY_MS = 100
 /** In HPACK (RFC 7541): POST and http, and the last four headers that were spelled out. */
 const POST_HTTP = '\x83\x86'
 const SAME_HEADERS = `${POST_HTTP}\xc1\xc0\xbf\xbe`
@@ -37,8 +42,6 @@ export class RawGrpcConnection {
   private window = THEIR_WINDOW
   private unacknowledged = 0
   private buffered = ''
-  /** etcd pings on nearly every call. Our answers wait for the next write. */
-  private acks = ''
 
   static async open(address: string, path: string): Promise<RawGrpcConnection> {
     return new RawGrpcConnection(await openSocket(address), address, path)
@@ -118,8 +121,10 @@ export class RawGrpcConnection {
       if (id === 0) this.window += readUint32(payload, 0)
       else if (call) call.window += readUint32(payload, 0)
       for (const each of this.calls.values()) this.write(this.takeData(each))
-    } else if ((type === SETTINGS || type === PING) && flags !== ACK) {
-      this.acks += frame(type, ACK, 0, type === PING ? payload : '')
+    } else if (type === SETTINGS && flags !== ACK) {
+      this.write(frame(SETTINGS, ACK, 0, ''))
+    } else if (type === PING) {
+      setTimeout(() => this.write(frame(PING, ACK, 0, payload)), PING_DELAY_MS).unref()
     } else if (call && (type === RESET || flags & END_STREAM)) {
       this.end(call, call.hasResponse)
     }
@@ -138,9 +143,7 @@ export class RawGrpcConnection {
   }
 
   private write(bytes: string): void {
-    if (bytes === '') return
-    this.socket.write(this.acks + bytes, 'latin1')
-    this.acks = ''
+    if (bytes !== '') this.socket.write(bytes, 'latin1')
   }
 }
 
