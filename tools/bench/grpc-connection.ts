@@ -11,8 +11,9 @@ const [DATA, HEADERS, RESET, SETTINGS, PING, WINDOW_UPDATE] = [0, 1, 3, 4, 6, 8]
 const [END_STREAM, ACK, END_HEADERS] = [1, 1, 4]
 const FRAME_HEADER_BYTES = 9
 const MAX_FRAME_BYTES = 16_384
+const SETTING_BYTES = 6
 const INITIAL_WINDOW_SETTING = '\0\x04'
-/** gRPC servers start with at least this window. Ours is so large that it never fills. */
+/** The server's windows start at this size. Ours is so large that it never fills. */
 const THEIR_WINDOW = 65_535
 const OUR_WINDOW = 2 ** 30
 /**
@@ -28,7 +29,8 @@ interface Call {
   readonly id: number
   readonly settle: (isOk: boolean | null) => void
   unsent: string
-  window: number
+  /** What the server has granted beyond `callWindow`, less what we have sent. */
+  credit: number
   /** A call that fails ends without a response message. */
   hasResponse: boolean
 }
@@ -40,6 +42,7 @@ export class RawGrpcConnection {
   private headers: string
   private nextId = 1
   private window = THEIR_WINDOW
+  private callWindow = THEIR_WINDOW
   private unacknowledged = 0
   private buffered = ''
 
@@ -74,7 +77,7 @@ export class RawGrpcConnection {
     return new Promise((settle) => {
       const id = this.nextId
       const unsent = `\0${uint32(message.length)}${message}`
-      const call = { id, settle, unsent, window: THEIR_WINDOW, hasResponse: false }
+      const call = { id, settle, unsent, credit: 0, hasResponse: false }
       this.calls.set(id, call)
       this.write(frame(HEADERS, END_HEADERS, id, this.headers) + this.takeData(call))
       this.nextId += 2
@@ -88,11 +91,12 @@ export class RawGrpcConnection {
 
   /** As much of a request as flow control allows. */
   private takeData(call: Call): string {
-    const { unsent, window } = call
+    const { unsent } = call
+    const window = this.callWindow + call.credit
     const size = Math.min(unsent.length, window, this.window, MAX_FRAME_BYTES)
-    if (size === 0) return ''
+    if (size <= 0) return ''
     call.unsent = unsent.slice(size)
-    call.window -= size
+    call.credit -= size
     this.window -= size
     const flags = call.unsent === '' ? END_STREAM : 0
     return frame(DATA, flags, call.id, unsent.slice(0, size)) + this.takeData(call)
@@ -119,15 +123,28 @@ export class RawGrpcConnection {
       this.acknowledge(payload.length)
     } else if (type === WINDOW_UPDATE) {
       if (id === 0) this.window += readUint32(payload, 0)
-      else if (call) call.window += readUint32(payload, 0)
-      for (const each of this.calls.values()) this.write(this.takeData(each))
+      else if (call) call.credit += readUint32(payload, 0)
+      this.sendMore()
     } else if (type === SETTINGS && flags !== ACK) {
-      this.write(frame(SETTINGS, ACK, 0, ''))
+      this.applySettings(payload)
     } else if (type === PING) {
       setTimeout(() => this.write(frame(PING, ACK, 0, payload)), PING_DELAY_MS).unref()
     } else if (call && (type === RESET || flags & END_STREAM)) {
       this.end(call, call.hasResponse)
     }
+  }
+
+  private applySettings(settings: string): void {
+    for (let at = 0; at < settings.length; at += SETTING_BYTES) {
+      if (settings.startsWith(INITIAL_WINDOW_SETTING, at))
+        this.callWindow = readUint32(settings, at + INITIAL_WINDOW_SETTING.length)
+    }
+    this.write(frame(SETTINGS, ACK, 0, ''))
+    this.sendMore()
+  }
+
+  private sendMore(): void {
+    for (const call of this.calls.values()) this.write(this.takeData(call))
   }
 
   private acknowledge(bytes: number): void {

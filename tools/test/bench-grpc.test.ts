@@ -9,7 +9,9 @@ import { encodeStrings, RawGrpcConnection } from '../bench/grpc-connection.ts'
 
 test('concurrent calls of any size arrive whole, and only a response counts', async () => {
   const received: string[] = []
-  const server = createServer().on('stream', async (stream, headers) => {
+  // With this window, the server expects a long message without granting more.
+  const settings = { initialWindowSize: 1_000_000 }
+  const server = createServer({ settings }).on('stream', async (stream, headers) => {
     stream.on('error', () => {})
     const message = (await buffer(stream).catch(() => Buffer.alloc(0)))
       .subarray(5)
