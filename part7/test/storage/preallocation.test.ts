@@ -68,6 +68,25 @@ test('a torn write before the zeros is dropped, but corruption is not', () => {
   storage.close()
 })
 
+test('a write into the zeros may lose any of its sectors', () => {
+  const { file, storage, afterCrash } = openLongLog()
+  const start = fs.readFileSync(file).indexOf(0)
+  storage.saveEntries(4, Array(20).fill(SHORT))
+  storage.sync()
+  const end = fs.readFileSync(file).indexOf(0)
+  const firstSector = start - (start % 512)
+  const sectors = Math.ceil((end - firstSector) / 512)
+  expect(sectors).toBeGreaterThanOrEqual(3)
+  for (let lost = 1; lost < 2 ** sectors; lost += 1) {
+    const torn = afterCrash((bytes) => {
+      for (let i = 0, at = firstSector; i < sectors; i += 1, at += 512)
+        if (lost & (1 << i)) bytes.fill(0, Math.max(at, start), at + 512)
+    })
+    expect(torn.load().log.slice(0, 3)).toEqual([LONG, SHORT, LAST])
+  }
+  storage.close()
+})
+
 test('a crash during a snapshot finds no zeros in the older segment', () => {
   const { storage, afterCrash } = openLongLog()
   storage.startLog({ index: 1, term: 1 }, [SHORT, LAST])
