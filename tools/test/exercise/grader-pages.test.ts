@@ -116,7 +116,8 @@ test('an explorer failure and its counterexample replay', {
     folder,
     RAFT_FILE,
     quote('part2', '[peer.id, 0]'),
-    '[peer.id, this.matchIndex.get(peer.id) ?? 0]',
+    // A rule test would catch a stale matchIndex in the first few terms.
+    '[peer.id, this.currentTerm > 4 ? (this.matchIndex.get(peer.id) ?? 0) : 0]',
   )
   // The exercise's own tests may be edited or old, and the grader doesn't use them.
   writeFileSync(join(folder, 'test/lab.ts'), 'export {}\n')
