@@ -176,11 +176,14 @@ test("a server doesn't campaign under a configuration of the cluster before a re
 
 /** Counts only this directory, because other tests share the process. */
 function countOpenSnapshots(directory: string): number {
-  const fdPaths = readdirSync('/proc/self/fd').map((fd) => `/proc/self/fd/${fd}`)
-  const openPaths = fdPaths.filter((fd) => existsSync(fd)).map((fd) => readlinkSync(fd))
-  return openPaths.filter(
-    (path) => path.startsWith(directory) && path.includes('.snapshot-'),
-  ).length
+  return readdirSync('/proc/self/fd').filter((fd) => {
+    try {
+      const path = readlinkSync(`/proc/self/fd/${fd}`)
+      return path.startsWith(directory) && path.includes('.snapshot-')
+    } catch {
+      return false // It was closed after we listed it.
+    }
+  }).length
 }
 
 const testOnLinux = test.skipIf(process.platform !== 'linux')
