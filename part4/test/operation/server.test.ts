@@ -2,7 +2,7 @@
 /** The Server on real sockets. RAFT_NETWORK=grpc runs the scenarios on them too. */
 import { connect as connectSocket, createServer } from 'node:net'
 import { pino } from 'pino'
-import { freeAddress } from 'tools/processes/ports'
+import { freeAddress, waitUntilReleased } from 'tools/processes/ports'
 import { realClock, silentLogger } from 'tools/simulator'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { Link } from '../../../tools/bench/link.ts'
@@ -82,6 +82,7 @@ test('a restarted peer is reconnected', async () => {
   await servers[followerId]?.stop()
 
   const restarted = newServer(followerId)
+  await waitUntilReleased(addresses[followerId] as string)
   await restarted.listen(addresses[followerId])
   connectAll(restarted, followerId, addresses)
   restarted.start()
@@ -104,6 +105,7 @@ test('streams are opened eagerly, including to a restarted peer', async () => {
   const addresses = [await freeAddress(), await freeAddress()]
   const start = async (id: number) => {
     const server = newServer(id, { timing })
+    await waitUntilReleased(addresses[id] as string)
     await server.listen(addresses[id])
     connectAll(server, id, addresses)
     server.start()

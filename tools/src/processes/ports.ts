@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:net'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { LOOPBACK } from './members.ts'
 
 const FIRST_PORT = 10_000
@@ -29,6 +30,11 @@ export async function freeAddress(): Promise<string> {
   return `${LOOPBACK}:${port}`
 }
 
+/** Waits until a server can listen where one in this process has just stopped. */
+export async function waitUntilReleased(address: string): Promise<void> {
+  while (!(await isReleased(Number(address.split(':')[1])))) await sleep(5)
+}
+
 /** Whether all of these ports are free. */
 export async function areFree(ports: readonly number[]): Promise<boolean> {
   return (await Promise.all(ports.map(isFree))).every(Boolean)
@@ -44,7 +50,7 @@ async function isFree(port: number): Promise<boolean> {
   return didListen
 }
 
-/** A process that another thread is starting keeps a copy of `isFree`'s socket open. */
+/** A process that another thread is starting keeps a copy of a closed socket open. */
 async function isReleased(port: number): Promise<boolean> {
   const socket = connect(port, LOOPBACK)
   const error = await once(socket, 'connect').then(
