@@ -3,6 +3,7 @@ import { expect, test, vi } from 'vitest'
 import { LogPrinter, type PrintMode } from '../src/dotest/log-printer.ts'
 import { seeded } from '../src/harness/index.ts'
 import { describeCommand } from '../src/testlog/command.ts'
+import { KNOWN_EVENTS } from '../src/testlog/event.ts'
 import { logOf } from './viz/logs.ts'
 import { eventfulLog } from './viz/real-logs.ts'
 
@@ -42,6 +43,25 @@ test('part 4 folds the rounds that part 3 shows, but no rejection, truncation or
     expect(count(part4, news)).toBe(count(print(PART3_LOG, 'verbose'), news))
     expect(count(part4, news)).toBeGreaterThan(0)
   }
+})
+
+test('a pipe gets every event but heartbeats, however many', () => {
+  const log = asPart4(PART3_LOG).repeat(3)
+  const [piped, verbose] = [print(log, 'piped'), print(log, 'verbose')]
+  for (const event of [/entries=\[[^\]]/, /RequestVote/, /applies entry/, /Dead/]) {
+    const isEvent = (line: string) => event.test(line) && !line.includes('is lost')
+    expect(piped.filter(isEvent).length).toBe(verbose.filter(isEvent).length)
+    expect(count(piped, event)).toBeGreaterThan(count(print(log), event))
+  }
+  expect(piped.length).toBeLessThan(verbose.length / 2)
+})
+
+test.each(KNOWN_EVENTS)('a field added to a %s event is printed', (event) => {
+  const line = { event, server: 0, role: 'Leader', state: {}, msg: '', mine: 7 }
+  const lines = [1, 2, 3].map((index) => ({ ...line, index }))
+  const log = logOf({ event: 'test-start', part: 'part7', msg: '' }, ...lines)
+  for (const mode of ['brief', 'verbose', 'piped'] as const)
+    expect(count(print(log, mode), /mine=7/), mode).toBe(3)
 })
 
 test('failed campaigns are folded, and the one that wins is not', () => {

@@ -5,6 +5,7 @@ import {
   describeMembershipChange,
   entryConfiguration,
 } from '../testlog/configuration.ts'
+import { addedDetails } from '../testlog/details.ts'
 import { isKnownEvent, type State, type TestLogLine } from '../testlog/event.ts'
 import { prettyLine } from '../testlog/pretty.ts'
 import { FloodLimit } from './flood-limit.ts'
@@ -26,8 +27,11 @@ const REAL_TIME_DELAY_MS = 1000
 const MIN_APPLY_RUN = 3
 const MAX_LISTED_COMMANDS = 5
 
-/** `verbose` prints every event and field. `stepping` holds nothing back or cuts. */
-export type PrintMode = 'brief' | 'verbose' | 'stepping'
+/**
+ * `verbose` prints every event and field. `piped` folds only heartbeats, so that a
+ * program can count the rest. `stepping` holds nothing back or cuts.
+ */
+export type PrintMode = 'brief' | 'verbose' | 'piped' | 'stepping'
 
 export class LogPrinter {
   private readonly mode: PrintMode
@@ -103,8 +107,8 @@ class TestPrinter {
     this.mode = mode
     this.output = output
     const part = Number(/part(\d+)/.exec(`${start.part}`)?.[1] ?? 0)
-    // In a debugger, each step should show up as it is taken.
-    this.detector = new RoutineDetector(mode === 'stepping' ? 0 : part)
+    // The other modes show each step of a round, as part 1 does.
+    this.detector = new RoutineDetector(mode === 'brief' ? part : 0)
   }
 
   add(line: TestLogLine): void {
@@ -139,7 +143,9 @@ class TestPrinter {
     let applied: TestLogLine[] = []
     for (const [i, event] of events.entries()) {
       const { line } = event
-      if (!isShown[importanceOf(event)]) {
+      const isPiped = this.mode === 'piped' && event.repeats !== 'heartbeat'
+      if (isPiped || addedDetails(line) !== '') this.print(line, true)
+      else if (!isShown[importanceOf(event)]) {
         this.fold.add(event)
         this.remember(line)
       } else if (isMergeable(event)) {
@@ -213,9 +219,9 @@ function mustKeep({ event, status, server, state, rpc }: TestLogLine): boolean {
 }
 
 function isMergeable(event: RatedEvent | undefined): boolean {
-  const { event: kind, index } = event?.line ?? {}
-  const isPlain = event?.importance === 'news' && !event.isBeforeFailure
-  return isPlain && kind === 'apply' && index !== undefined
+  if (event?.importance !== 'news' || event.isBeforeFailure) return false
+  const { line } = event
+  return line.event === 'apply' && line.index !== undefined && addedDetails(line) === ''
 }
 
 /** Joins entries that were applied in order. Any other order is a bug to be seen. */

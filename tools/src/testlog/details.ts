@@ -9,6 +9,7 @@ import { describeMembers, entryConfiguration } from './configuration.ts'
 import {
   eventSpecificFields,
   isKnownEvent,
+  type KnownEvent,
   type LoggedEntry,
   type Rpc,
   type State,
@@ -44,20 +45,63 @@ const INITIAL_STATE: State = {
   lastLogTerm: 0,
 }
 
-/** An RPC's arguments or the new state. For a custom event, its own fields. */
+/** The fields that we log with each kind of event. Its message or details cover them. */
+const OWN_FIELDS: Readonly<Record<KnownEvent, readonly string[]>> = {
+  note: ['reason'],
+  'test-start': ['part', 'seed', 'network', 'servers', 'replay'],
+  'test-end': ['status', 'durationMs', 'error', 'evidence'],
+  role: [],
+  timer: [],
+  send: [],
+  receive: [],
+  drop: ['reason'],
+  submit: ['index', 'command'],
+  append: ['entries'],
+  truncate: ['index'],
+  commit: [],
+  apply: ['index', 'command'],
+  persist: ['index'],
+  fault: ['fault'],
+  check: ['invariant', 'evidence'],
+  start: [],
+  vote: [],
+  progress: ['peer', 'matchIndex', 'nextIndex'],
+  invoke: ['f', 'key', 'value', 'if', 'stale'],
+  return: ['f', 'key', 'value', 'if', 'stale', 'outcome', 'answer'],
+  snapshot: ['index', 'snapshot'],
+}
+
+/** The fields that a learner added to a line. For a custom event, that is all of them. */
+export function addedDetails(line: TestLogLine): string {
+  const ours = isKnownEvent(line.event) ? OWN_FIELDS[line.event] : []
+  const fields = Object.entries(eventSpecificFields(line))
+  return describeFields(
+    Object.fromEntries(fields.filter(([name]) => !ours.includes(name))),
+  )
+}
+
+/** An RPC's arguments or the new state, and any added fields. */
 export function allDetails(line: TestLogLine): string {
-  if (!isKnownEvent(line.event)) return describeFields(eventSpecificFields(line))
+  if (!isKnownEvent(line.event)) return addedDetails(line)
   if (line.event === 'invoke' || line.event === 'return') {
     const { f: _f, key: _key, outcome: _outcome, ...rest } = eventSpecificFields(line)
     return describeFields(rest)
   }
-  return describeFields(line.rpc?.args ?? line.state ?? {})
+  return withAdded(describeFields(line.rpc?.args ?? line.state ?? {}), line)
 }
 
 /** Only what the event changed, and what the rest of the line doesn't say. */
 export function newDetails(line: TestLogLine, before: State): string {
+  if (!isKnownEvent(line.event) || line.event === 'invoke') return allDetails(line)
+  return withAdded(describeChange(line, before), line)
+}
+
+function withAdded(details: string, line: TestLogLine): string {
+  return [details, addedDetails(line)].filter(Boolean).join(' ')
+}
+
+function describeChange(line: TestLogLine, before: State): string {
   const { event, rpc, state } = line
-  if (!isKnownEvent(event) || event === 'invoke') return allDetails(line)
   if (event === 'return') return describeResult(eventSpecificFields(line).answer)
   if (event === 'submit') return describeSession(parseOperation(line.command))
   // The line that sent a lost message has its fields.

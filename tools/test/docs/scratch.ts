@@ -191,8 +191,15 @@ function userShellOptions(folder: string) {
   const env = Object.entries(process.env).filter(([name]) => isUserVariable(name))
   return {
     cwd: folder,
-    // Without SHLVL, bash takes the command for a remote one and first runs ~/.bashrc.
-    env: { ...Object.fromEntries(env), NO_COLOR: '1', CI: 'true', SHLVL: '1' },
+    env: {
+      ...Object.fromEntries(env),
+      NO_COLOR: '1',
+      CI: 'true',
+      // The chapters quote a terminal, although this output goes to a pipe.
+      RAFT_BRIEF: '1',
+      // Without SHLVL, bash takes the command for a remote one and first runs ~/.bashrc.
+      SHLVL: '1',
+    },
     extendEnv: false,
   } as const
 }
